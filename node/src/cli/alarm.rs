@@ -4,11 +4,11 @@ use clap::Subcommand;
 use protocol::api::admin as api;
 
 use super::client::Session;
-use super::command::parse_duration_ms;
 use super::failure::Failure;
 use super::format::{labels_text, utc_time};
 use super::json;
 use super::output::{self, Out};
+use super::time::parse_duration_ms;
 use crate::clock::cluster_now;
 
 pub const AFTER_HELP: &str = "\

@@ -21,8 +21,8 @@ use tonic::service::interceptor::InterceptedService;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Status};
 
-use super::context::{Context, Login};
-use super::failure::Failure;
+use super::contexts::{Context, Login};
+use super::failure::{Failure, NoSession};
 use crate::tls::connector::{Connector, Trust};
 use crate::tls::{certificate, credentials};
 
@@ -156,12 +156,6 @@ fn endpoint(at: &str) -> Result<Endpoint, Failure> {
     let endpoint = Endpoint::from_shared(format!("http://{at}")).map_err(|_| wrong())?;
     endpoint.uri().port_u16().ok_or_else(wrong)?;
     Ok(endpoint.timeout(CALL_TIMEOUT).http2_keep_alive_interval(KEEP_ALIVE).keep_alive_timeout(KEEP_ALIVE))
-}
-
-pub enum NoSession {
-    /// It answered, and lets this person not in: the others would say the same.
-    Refused(String),
-    Unreachable(String),
 }
 
 async fn channel(endpoint: &Endpoint, trust: Trust, server: String) -> Result<Channel, String> {

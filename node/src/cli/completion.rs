@@ -16,7 +16,7 @@ use protocol::api::admin as api;
 
 use super::Cli;
 use super::client::Session;
-use super::context::Login;
+use super::contexts::Login;
 use super::failure::Failure;
 
 /// Whoever presses the key does not wait longer.

@@ -6,11 +6,11 @@ use protocol::api::admin as api;
 use raft_store::state::access::Secret;
 
 use super::client::Session;
-use super::context::{Context, Contexts, Login};
+use super::contexts::{Context, Contexts, Login};
 use super::failure::Failure;
-use super::login::check_fingerprint;
 use super::output::Out;
 use super::secret;
+use super::verified_node::check_fingerprint;
 use crate::tls::certificate;
 use crate::tls::connector::{Answering, probe};
 use crate::tls::read_certificates;

@@ -31,6 +31,13 @@ pub enum Failure {
     Other(#[from] anyhow::Error),
 }
 
+/// Why one node cannot be used.
+pub enum NoSession {
+    /// It answered, and lets this person not in: the others would say the same.
+    Refused(String),
+    Unreachable(String),
+}
+
 /// The text of an error and of its causes. Many errors say their cause themselves: it is not repeated.
 fn with_causes(error: &anyhow::Error) -> String {
     let mut text = String::new();

@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
 
-use super::context::{Context, Login};
+use super::contexts::{Context, Login};
 use crate::tls::testing;
 
 type Answers<T> = BoxStream<'static, Result<T, Status>>;

@@ -6,7 +6,6 @@
 //!   with the certificate of a node   for whoever may read it: the first administrator, or one who lost the password
 //! ```
 
-use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
 use protocol::api::admin as api;
@@ -14,18 +13,18 @@ use raft_store::state::access::Secret;
 
 use super::Global;
 use super::client::Session;
-use super::confirm::ask;
-use super::context::{Context, Contexts, Login};
+use super::contexts::{Context, Contexts, Login};
 use super::device_login;
 use super::failure::Failure;
 use super::format::utc_time;
 use super::output::Out;
 use super::secret;
+use super::verified_node::{VerifiedNode, check_fingerprint};
 use crate::cluster::identity::Identity;
 use crate::config::Config;
 use crate::tls::certificate;
-use crate::tls::connector::{Answering, Trust, probe};
-use crate::tls::credentials::{self, Credentials};
+use crate::tls::connector::{Trust, probe};
+use crate::tls::credentials::Credentials;
 use crate::token::Token;
 
 #[derive(Debug, clap::Args)]
@@ -66,21 +65,6 @@ pub async fn run(args: Args, at: &[String], out: Out) -> Result<(), Failure> {
     )
 }
 
-/// A node that answers, and is of the right cluster.
-pub struct VerifiedNode {
-    first: String,
-    answering: Answering,
-}
-
-impl VerifiedNode {
-    pub async fn connect(&self) -> Result<Session, Failure> {
-        let Self { first, answering } = self;
-        let config =
-            credentials::client(&answering.authority, None).map_err(|error| Failure::Refused(error.to_string()))?;
-        Session::connect(first, Trust::Console(config), certificate::cluster_name(&answering.name.cluster)).await
-    }
-}
-
 async fn by_person(args: &Args, at: &[String]) -> Result<(Context, String), Failure> {
     if args.user.is_none() && !args.openid {
         let text = "say who you are: `hearth login USER`, or `hearth login --openid` with an account of the company";
@@ -108,27 +92,6 @@ async fn by_person(args: &Args, at: &[String]) -> Result<(Context, String), Fail
     let login = Login::of(context.clone(), context.at.clone());
     let status = Session::open(&login).await?.status(true).await?;
     Ok((context, status.cluster_name))
-}
-
-/// Who answers is who he says only if a person has compared the fingerprint, or it was known before.
-pub fn check_fingerprint(expected: Option<&str>, at: &str, answering: &Answering) -> Result<(), Failure> {
-    let fingerprint = certificate::hex(&answering.fingerprint);
-    match expected {
-        Some(expected) if expected.eq_ignore_ascii_case(&fingerprint) => Ok(()),
-        Some(expected) => Err(Failure::Refused(format!(
-            "{at} has the fingerprint {fingerprint}, not {expected}: it is another cluster, or somebody between you and it"
-        ))),
-        None if Contexts::knows(&answering.name.cluster, &answering.authority) => Ok(()),
-        None => {
-            let cluster = &answering.name.cluster;
-            eprintln!("{at} says that it is cluster {cluster}, with the fingerprint\n  {fingerprint}");
-            if !std::io::stdin().is_terminal() {
-                let text = "this cluster is not known here: if its fingerprint is right, repeat the command with --fingerprint";
-                return Err(Failure::Refused(text.to_owned()));
-            }
-            ask("An administrator sees the right one with `hearth authority list`. Is it the same")
-        }
-    }
 }
 
 pub fn read_password(file: Option<&Path>, question: &str) -> Result<String, Failure> {

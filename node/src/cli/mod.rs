@@ -14,6 +14,7 @@ mod config_file;
 mod confirm;
 mod context;
 mod context_add;
+mod contexts;
 mod csv;
 mod database;
 mod decode;
@@ -56,6 +57,7 @@ mod token;
 mod top;
 mod trace;
 mod user;
+mod verified_node;
 mod watch;
 
 use std::process::ExitCode;
@@ -64,7 +66,7 @@ use anyhow::Context as _;
 use clap::{Parser, Subcommand};
 
 use client::Session;
-use context::Login;
+use contexts::Login;
 use failure::Failure;
 use output::{Format, Out};
 

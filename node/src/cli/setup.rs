@@ -7,7 +7,7 @@ use anyhow::Context as _;
 use protocol::meter::NodeId;
 use raft_store::state::access::{Authority, Secret};
 
-use super::context::{Context, Contexts};
+use super::contexts::{Context, Contexts};
 use super::random_id;
 use crate::clock::wall_now;
 use crate::cluster::founding::Founding;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use protocol::api::admin as api;
 
 use super::client::Session;
-use super::context::Login;
+use super::contexts::Login;
 use super::failure::Failure;
 use super::format::{count, duration, enum_word, utc_time};
 use super::json;

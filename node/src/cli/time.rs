@@ -116,7 +116,16 @@ pub fn duration(text: &str) -> Option<SignedDuration> {
 
 /// Such as `30s`, `1h` or `90d`.
 pub fn span(text: &str) -> Result<std::time::Duration, String> {
-    super::command::parse_duration_ms(text).map(std::time::Duration::from_millis)
+    parse_duration_ms(text).map(std::time::Duration::from_millis)
+}
+
+/// The same in milliseconds.
+pub fn parse_duration_ms(text: &str) -> Result<u64, String> {
+    let duration = duration(text).ok_or("write a duration such as 15m, 2h or 30d")?;
+    match u64::try_from(duration.as_millis()) {
+        Ok(ms) if ms > 0 => Ok(ms),
+        _ => Err("write a duration longer than 0".to_owned()),
+    }
 }
 
 #[cfg(test)]
@@ -136,5 +145,16 @@ mod tests {
         let now = u64::try_from(Timestamp::now().as_millisecond()).expect("after 1970");
         assert!((7_199_000..=7_201_000).contains(&(now - ago)));
         assert!(parse_utc_ms("yesterday").is_err_and(|text| text.contains("2026-01-31")));
+    }
+
+    #[test]
+    fn durations_are_longer_than_nothing() {
+        assert_eq!(
+            (parse_duration_ms("15m"), parse_duration_ms("2h 30m"), parse_duration_ms("500ms")),
+            (Ok(900_000), Ok(9_000_000), Ok(500))
+        );
+        assert!(
+            parse_duration_ms("0s").is_err() && parse_duration_ms("-5m").is_err() && parse_duration_ms("soon").is_err()
+        );
     }
 }

@@ -7,7 +7,7 @@ use tonic::Response;
 
 use super::{RETRIES_MAX, RETRY_INTERVAL};
 use crate::cli::client::Session;
-use crate::cli::context::Login;
+use crate::cli::contexts::Login;
 use crate::cli::failure::Failure;
 use crate::cli::format::{count, utc_time};
 use crate::cli::json;

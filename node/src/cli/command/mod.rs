@@ -19,7 +19,7 @@ use protocol::api::admin as api;
 use tonic::Response;
 
 use super::client::Session;
-use super::context::Login;
+use super::contexts::Login;
 use super::failure::Failure;
 use super::format::utc_time;
 use super::json;
@@ -194,14 +194,6 @@ fn result_of(command: &api::Command) -> Result<(), Failure> {
     }
 }
 
-pub(super) fn parse_duration_ms(text: &str) -> Result<u64, String> {
-    let duration = super::time::duration(text).ok_or("write a duration such as 15m, 2h or 30d")?;
-    match u64::try_from(duration.as_millis()) {
-        Ok(ms) if ms > 0 => Ok(ms),
-        _ => Err("write a duration longer than 0".to_owned()),
-    }
-}
-
 fn commands_table(commands: &[api::Command]) -> String {
     let row = |command: &api::Command| {
         let api::Command { id, meter, action, requested_at, asked_by, state, detail, .. } = command.clone();
@@ -285,17 +277,6 @@ mod tests {
         let failure =
             wait_for(session, 7, &fake_node::login([at]), Out::new(Format::Json)).await.expect_err("it is gone");
         assert_eq!((failure.exit_code(), failure.to_string().as_str()), (1, "see it in the table command"));
-    }
-
-    #[test]
-    fn deadlines_are_written_as_durations() {
-        assert_eq!(
-            (parse_duration_ms("15m"), parse_duration_ms("2h 30m"), parse_duration_ms("500ms")),
-            (Ok(900_000), Ok(9_000_000), Ok(500))
-        );
-        assert!(
-            parse_duration_ms("0s").is_err() && parse_duration_ms("-5m").is_err() && parse_duration_ms("soon").is_err()
-        );
     }
 
     #[test]

@@ -6,16 +6,17 @@ use protocol::api::admin as api;
 use protocol::meter::{Action, Dialect};
 use tonic::Status;
 
-use super::{batch, parse_duration_ms, show, wait_for};
+use super::{batch, show, wait_for};
 use crate::cli::client::Session;
 use crate::cli::completion;
 use crate::cli::confirm::confirm;
-use crate::cli::context::Login;
+use crate::cli::contexts::Login;
 use crate::cli::failure::Failure;
 use crate::cli::format::{count, duration};
 use crate::cli::import::read_meter_names;
 use crate::cli::output::Out;
 use crate::cli::random_id;
+use crate::cli::time::parse_duration_ms;
 use crate::codes::counted;
 
 #[derive(Debug, clap::Args)]

@@ -19,7 +19,7 @@ use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers
 use tokio::sync::mpsc;
 
 use super::client::Session;
-use super::context::Login;
+use super::contexts::Login;
 use super::failure::Failure;
 use super::status;
 use screen::View;
