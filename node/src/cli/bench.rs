@@ -123,7 +123,7 @@ mod tests {
         let dir = tempfile::tempdir().expect("a folder");
         let text = format!("[node]\nname = \"a\"\ndata_dir = \"{}\"", dir.path().display());
         let config: Config = toml::from_str(&text).expect("valid");
-        let fill = FillArgs { first: 0, meters: 7, slots: 3, from: 1_795_424_400_000 };
+        let fill = FillArgs { first: 0, meters: 7, slots: 3, from: crate::clock::wall_now().0 };
         fill_spool(&config, &fill).await.expect("filled");
         let spool = Spool::open(dir.path(), &config.spool, Metrics::default()).expect("open");
         assert_eq!(spool.pressure().records, 21);

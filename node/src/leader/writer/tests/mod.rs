@@ -58,6 +58,7 @@ pub(super) fn reading(meter: u64, slot: u64) -> SpoolRecord {
     }
 }
 
+const CENTURY: Duration = Duration::from_secs(100 * 365 * 86_400);
 const LIMIT: Duration = Duration::from_secs(60);
 
 fn config(mysql: config::Mysql) -> Arc<Config> {
@@ -75,7 +76,8 @@ struct TestNode {
 
 impl TestNode {
     async fn open(dir: &Path) -> Self {
-        let limits = config::Spool::default();
+        // The readings have a fixed date, and must not become too old for the spool.
+        let limits = config::Spool { max_age: CENTURY, ..config::Spool::default() };
         let spool = Spool::open(dir, &limits, Metrics::default()).unwrap();
         let stop = CancellationToken::new();
         let routes = Routes::new(SpoolServer::new(SpoolService::new(spool.clone(), &limits)));
