@@ -52,9 +52,9 @@ pub const fn lines_to_hold(lines: u64, nodes: u64) -> u64 {
     lines.div_ceil(if nodes > 1 { nodes - 1 } else { 1 })
 }
 
-/// What an operator has to do so that `lines` can be open at once.
+/// What an operator has to do so that `lines` can be open at once, also beside dial-in units.
 pub fn remedy(lines: u64, files: u64) -> String {
-    let needed = (lines * PER_LINE + RESERVED).next_multiple_of(1_024);
+    let needed = (lines * PER_LINE * 3 / 2 + RESERVED).next_multiple_of(1_024);
     format!(
         "raise the node's limit of open files from {files} to {needed} or more: `LimitNOFILE={needed}` in its systemd unit, \
          or `ulimit -Hn {needed}` before it is started; then restart it"
@@ -80,6 +80,7 @@ mod tests {
     #[test]
     fn nodes_have_room_for_the_lines_of_one_that_failed() {
         assert_eq!([lines_to_hold(300, 1), lines_to_hold(300, 2), lines_to_hold(301, 3)], [300, 300, 151]);
-        assert!(remedy(1_000, 1_024).contains("LimitNOFILE=3072"), "{}", remedy(1_000, 1_024));
+        assert!(remedy(1_000, 1_024).contains("LimitNOFILE=4096"), "{}", remedy(1_000, 1_024));
+        assert!(OpenFileLimit::of(4_096, true).lines_at_once() >= 1_000);
     }
 }

@@ -9,7 +9,7 @@ use super::spool_puller::WaitingRecords;
 use crate::clock::cluster_now;
 use crate::cluster::leader_status::LeaderStatus;
 use crate::cluster::recent_slots::EndedSlot;
-use crate::codes::{Coded, coded};
+use crate::codes::{Coded, coded, counted};
 use crate::mysql::{DatabaseError, InsertMethod};
 
 pub(super) struct DatabaseReport {
@@ -52,7 +52,7 @@ impl DatabaseReport {
             self.away_since = Some(Instant::now());
             let records = self.waiting.total();
             let coded = coded!("database-away", error = text, records = records);
-            self.event(coded, format!("database away: {text}; {records} records waiting"));
+            self.event(coded, format!("database away: {text}; {} waiting", counted(records, "record")));
         } else if self.status.error != text {
             tracing::warn!(error = %text, "database still away");
         }
@@ -69,7 +69,7 @@ impl DatabaseReport {
         if let Some(since) = self.away_since.take() {
             let (seconds, records) = (since.elapsed().as_secs(), self.waiting.total());
             let coded = coded!("database-back", seconds = seconds, records = records);
-            self.event(coded, format!("database back after {seconds} s; {records} records waiting"));
+            self.event(coded, format!("database back after {seconds} s; {} waiting", counted(records, "record")));
         }
         let (state, endpoint, writer) = (State::Ok.into(), endpoint.to_owned(), writer.name().to_owned());
         let (error, other_cluster) = Default::default();

@@ -35,7 +35,12 @@ async fn every_record_is_stored_once_though_the_database_is_killed_and_returns()
     assert_stored(&place, &all).await;
     let events: Vec<_> = writer.status.events().into_iter().rev().map(|event| event.text).collect();
     assert_eq!(events.len(), 6, "one event each time it goes away or comes back: {events:?}");
-    assert!(events[0].starts_with("database away: ") && events[0].ends_with("records waiting"), "{}", events[0]);
+    assert!(
+        events[0].starts_with("database away: ")
+            && ["records waiting", " 1 record waiting"].iter().any(|end| events[0].ends_with(end)),
+        "{}",
+        events[0]
+    );
     assert!(events[1].starts_with("database back after "), "{}", events[1]);
     writer.stop().await;
 }
