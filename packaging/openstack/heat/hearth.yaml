@@ -80,6 +80,12 @@ resources:
     properties:
       policies: [anti-affinity]
 
+  # There may be more workers than hosts.
+  spread:
+    type: OS::Nova::ServerGroup
+    properties:
+      policies: [soft-anti-affinity]
+
   first:
     type: OS::Nova::Server
     properties:
@@ -166,6 +172,7 @@ resources:
           key_name: {get_param: key_name}
           networks: [{network: {get_param: network}}]
           security_groups: [{get_resource: access}]
+          scheduler_hints: {group: {get_resource: spread}}
           user_data_format: RAW
           user_data_update_policy: IGNORE
           user_data:

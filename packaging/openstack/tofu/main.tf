@@ -33,6 +33,12 @@ resource "openstack_compute_servergroup_v2" "apart" {
   policies = ["anti-affinity"]
 }
 
+# There may be more workers than hosts.
+resource "openstack_compute_servergroup_v2" "spread" {
+  name     = "${var.name}-workers"
+  policies = ["soft-anti-affinity"]
+}
+
 # With this key a server gets the token from the first node, and can do nothing else there.
 resource "tls_private_key" "joining" {
   algorithm = "ED25519"
@@ -48,7 +54,7 @@ locals {
 
   # HEARTH_JOIN_TOKEN is known on the first node only.
   hand_over = join("", [
-    "HAND_OVER='echo restrict,command=\\\"echo $HEARTH_JOIN_TOKEN\\\" ",
+    "HAND_OVER='mkdir -p /root/.ssh; echo restrict,command=\\\"echo $HEARTH_JOIN_TOKEN\\\" ",
     trimspace(tls_private_key.joining.public_key_openssh), " >>/root/.ssh/authorized_keys'",
   ])
 
@@ -139,7 +145,11 @@ resource "openstack_compute_instance_v2" "workers" {
     name = var.network
   }
 
+  scheduler_hints {
+    group = openstack_compute_servergroup_v2.spread.id
+  }
+
   lifecycle {
-    ignore_changes = [user_data, image_name]
+    ignore_changes = [user_data, image_name, scheduler_hints]
   }
 }

@@ -4,7 +4,7 @@ terraform {
   required_providers {
     openstack = {
       source  = "terraform-provider-openstack/openstack"
-      version = ">= 2.0"
+      version = ">= 1.31"
     }
     tls = {
       source  = "hashicorp/tls"
