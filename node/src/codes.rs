@@ -134,7 +134,11 @@ pub const PROBLEMS: &[Code] = &[
         "alarms have not reached their receiver for so many seconds; so many events wait",
     ),
     code("cloud-away", &["error"], "the cloud on which nodes are started does not answer, or refuses the login"),
-    code("machine-stuck", &["machine", "fault", "detail"], "a machine of the cloud does not go on, by the fault below"),
+    code(
+        "machine-stuck",
+        &["machine", "fault", "detail"],
+        "a machine of the cloud cannot go on: docs/openstack.md lists the faults",
+    ),
     code("alarm-settings-differ", &["nodes"], "these nodes have other settings of alarms than the leader"),
     code("versions-differ", &["versions"], "nodes run different versions"),
     code("commands-near-limit", &["open", "most"], "nearly as many commands are open as are allowed"),

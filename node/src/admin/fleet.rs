@@ -152,10 +152,12 @@ fn message(state: &State, name: &str, machine: &Machine, phase: Option<&api::Mac
         (None, None) => "wanted",
     };
     let phase = phase.cloned().unwrap_or_else(|| api::MachinePhase { phase: likely.to_owned(), ..Default::default() });
+    // The leader's last look may be from before the machine was retired.
+    let is_outdated = retiring_since.is_some() && phase.phase == "running";
     let fault = fault.map(|fault| (fault.code, fault.detail, fault.since.0)).unwrap_or_default();
     api::Machine {
         name: name.to_owned(),
-        phase: phase.phase,
+        phase: if is_outdated { likely.to_owned() } else { phase.phase },
         wanted_by,
         wanted_at: wanted_at.0,
         retiring_since: retiring_since.map_or(0, |since| since.0),

@@ -1,7 +1,7 @@
 //! Starts and stops nodes on machines of the cloud, and shows each step until the end.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use protocol::api::admin as api;
 use serde_json::json;
@@ -11,6 +11,8 @@ use super::failure::Failure;
 use super::output::Out;
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// For how long the cluster may give no answer, as while it elects a leader.
+const NO_ANSWER_MAX: Duration = Duration::from_secs(20);
 
 pub(super) async fn launch(session: &Session, count: u32, no_wait: bool, out: Out) -> Result<(), Failure> {
     let request = api::LaunchMachinesRequest { count };
@@ -39,9 +41,14 @@ async fn follow(
     machines: &[String],
     is_done: impl Fn(Option<&api::Machine>) -> bool,
 ) -> Result<(), Failure> {
-    let mut shown = BTreeMap::new();
+    let (mut shown, mut cloud_error) = (BTreeMap::new(), String::new());
     loop {
-        let fleet = session.fleet().get(api::GetFleetRequest {}).await.map_err(Failure::of_read)?.into_inner();
+        let fleet = ask(session).await?;
+        let error = fleet.status.map(|status| status.error).unwrap_or_default();
+        if !error.is_empty() && error != cloud_error {
+            eprintln!("waiting for the cloud: {error}");
+        }
+        cloud_error = error;
         let find = |name: &String| fleet.machines.iter().find(|machine| machine.name == *name);
         for machine in machines.iter().filter_map(find) {
             let text = progress_text(machine);
@@ -54,6 +61,21 @@ async fn follow(
             return Ok(());
         }
         tokio::time::sleep(LOOK_EVERY).await;
+    }
+}
+
+async fn ask(session: &Session) -> Result<api::FleetReply, Failure> {
+    let began = Instant::now();
+    loop {
+        match session.fleet().get(api::GetFleetRequest {}).await.map_err(Failure::of_read) {
+            Err(Failure::Unreachable(_)) if began.elapsed() < NO_ANSWER_MAX => tokio::time::sleep(LOOK_EVERY).await,
+            Err(Failure::Unreachable(why)) => {
+                let text =
+                    format!("the node that was asked answers no more ({why}): `hearth fleet show` asks another one");
+                return Err(Failure::Unreachable(text));
+            }
+            answer => return answer.map(tonic::Response::into_inner),
+        }
     }
 }
 

@@ -126,8 +126,12 @@ const RETIREMENT: &str = "give away its lines and readings, leave the cluster, a
 const REMOVAL: &str = "be removed: to come back it has to join again, and gets another id";
 
 fn node_in_words(node: &api::Node) -> String {
+    let readings = match node.report.as_ref().map_or(0, |report| report.spool_records) {
+        0 => String::new(),
+        left => format!(" and {} not yet in the database", counted(left, "reading")),
+    };
     format!(
-        "{} at {}, {}, with {},",
+        "{} at {}, {}, with {}{readings},",
         node_name(node),
         node.address,
         enum_word(node.health().as_str_name(), "NODE_HEALTH_"),

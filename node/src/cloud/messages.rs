@@ -120,6 +120,7 @@ pub(super) struct ServerMessage {
     host: Option<String>,
     fault: Option<Fault>,
     created: String,
+    updated: Option<String>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -148,6 +149,7 @@ impl From<ServerMessage> for Server {
             zone: message.zone.unwrap_or_default(),
             host: message.host.unwrap_or_default(),
             created_at: moment(&message.created),
+            changed_at: moment(message.updated.as_ref().unwrap_or(&message.created)),
         }
     }
 }

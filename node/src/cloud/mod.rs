@@ -62,6 +62,8 @@ pub struct Server {
     pub zone: String,
     pub host: String,
     pub created_at: UnixMillis,
+    /// When the cloud last did something with it, or began to.
+    pub changed_at: UnixMillis,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

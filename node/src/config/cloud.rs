@@ -36,7 +36,7 @@ settings! {
         /// How often the leader compares the machines with what is wanted.
         #[serde(with = "humantime_serde")]
         every: Duration = Duration::from_secs(5),
-        /// How long a server may take until its node has joined.
+        /// How long a server may take until its node has joined, until it is off, or until it is deleted.
         #[serde(with = "humantime_serde")]
         join_limit: Duration = Duration::from_secs(15 * 60),
         /// From one failed server to the next; doubled each time.

@@ -6,7 +6,7 @@ mod test_cloud;
 
 use serde_json::Value;
 
-use crate::harness::{Node, cluster, complaint, eventually, run};
+use crate::harness::{Node, cluster, complaint, eventually, import_lines, run};
 use test_cloud::TestCloud;
 
 fn settings(cloud: &TestCloud) -> String {
@@ -15,6 +15,11 @@ fn settings(cloud: &TestCloud) -> String {
         "[cloud]\nclouds_file = \"{file}\"\nimage = \"lab\"\nflavor = \"lab\"\nnetwork = \"lab\"\nevery = \"200ms\"\n\
          retry_after = \"200ms\"\n"
     )
+}
+
+fn succeeds(args: &[&str]) {
+    let output = run(args);
+    assert!(output.status.success(), "{}", complaint(&output));
 }
 
 fn fleet(node: &Node) -> Value {
@@ -45,7 +50,11 @@ async fn a_node_is_launched_holds_lines_and_is_retired_without_a_trace() {
     .await;
     let name = &status.nodes[1].name;
     assert_eq!((name.as_str(), cloud.counts()), ("test-1", [1, 1, 1]));
-    crate::harness::import_lines(&nodes[0], 4).await;
+    // Without meters: there is no database that would empty a spool.
+    let lines = dir.path().join("lines.csv");
+    let rows: Vec<_> = (1..=4).map(|n| format!("L{n},tcp://127.0.0.1:{n}\n")).collect();
+    std::fs::write(&lines, format!("name,endpoint\n{}", rows.concat())).expect("written");
+    succeeds(&["line", "import", &lines.display().to_string(), "--at", &at]);
     eventually("it holds lines", || async {
         nodes[0].status(false).await?.nodes.iter().any(|node| node.name == *name && node.lines_held > 0).then_some(())
     })
@@ -79,4 +88,30 @@ async fn what_keeps_the_cloud_from_being_used_is_named_and_a_corrected_file_need
     let (is_well, text) = check();
     assert!(!is_well && text.contains("correct cloud.flavor") && text.contains("10 more may be started"), "{text}");
     eventually("the leader has found it, too", async || is_away().await.filter(|is_away| !is_away)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_machine_whose_spool_is_not_empty_stays_until_a_person_gives_it_up() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let cloud = TestCloud::start(dir.path()).await;
+    let nodes = cluster(dir.path(), 1, &settings(&cloud)).await;
+    let at = nodes[0].address();
+    succeeds(&["node", "launch", "--at", &at]);
+    import_lines(&nodes[0], 4).await;
+    succeeds(&["meter", "set", "--for", "line=*", "interval_s=2", "--yes", "--at", &at]);
+    eventually("its spool has records, which no database takes", || async {
+        let report = nodes[0].status(false).await?.nodes.get(1)?.report.clone()?;
+        (report.spool_records > 0).then_some(())
+    })
+    .await;
+
+    succeeds(&["node", "retire", "test-1", "--yes", "--no-wait", "--at", &at]);
+    let fault = || fleet(&nodes[0])["machines"][0]["fault"].clone();
+    eventually("the reason is named", || async { (fault() == "cloud-readings-left").then_some(()) }).await;
+    assert_eq!(cloud.counts(), [1, 1, 1]);
+
+    let question = complaint(&run(&["node", "remove", "test-1", "--at", &at]));
+    assert!(question.contains("not yet in the database"), "{question}");
+    succeeds(&["node", "remove", "test-1", "--yes", "--at", &at]);
+    eventually("the machine goes", || async { (cloud.counts() == [0, 0, 0]).then_some(()) }).await;
 }

@@ -206,7 +206,7 @@ async fn make_server(State(cloud): State<Shared>, Json(request): Json<Value>) ->
     }
     let wanted = &request["server"];
     let port = wanted["networks"][0]["port"].as_str().expect("a port").to_owned();
-    let fields = json!({ "name": wanted["name"], "tags": wanted["tags"], "created": now() });
+    let fields = json!({ "name": wanted["name"], "tags": wanted["tags"], "created": now(), "updated": now() });
     let (id, shown) = cloud.make("server", &fields);
     let script = BASE64_STANDARD.decode(wanted["user_data"].as_str().expect("user data")).expect("base64");
     let process = run_user_data(&cloud.dir.join(&id), &String::from_utf8(script).expect("text"));

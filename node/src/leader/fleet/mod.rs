@@ -128,7 +128,7 @@ impl<C: Cloud> FleetKeeper<C> {
             *lines.entry(owner).or_default() += 1;
         }
         let facts = members.iter().map(|(id, member)| {
-            let report = silences.get(id).and_then(|silence| silence.report.clone()).unwrap_or_default();
+            let report = silences.get(id).and_then(|silence| silence.report.as_ref());
             let facts = NodeFacts {
                 id: *id,
                 is_alive: is_alive(id),
@@ -137,8 +137,8 @@ impl<C: Cloud> FleetKeeper<C> {
                 votes: votes.voters.contains(id),
                 is_draining: member.draining,
                 lines: lines.get(id).copied().unwrap_or(0),
-                spooled: report.spool_records,
-                busy_permille: report.lines_busy_permille,
+                is_empty: report.is_some_and(is_empty),
+                busy_permille: report.map_or(0, |report| report.lines_busy_permille),
             };
             (member.name.clone(), facts)
         });
@@ -151,22 +151,24 @@ impl<C: Cloud> FleetKeeper<C> {
         if makes_server && self.not_before.get(name).is_some_and(|moment| Moment::now() < *moment) {
             return;
         }
-        let is_done = matches!(step, Step::Wait);
-        let result = self.carry_out(name, machine, step, state, zone.as_deref()).await;
-        let known = machine.fault.as_ref().map(|fault| (fault.code.as_str(), fault.detail.as_str()));
-        match result {
-            Ok(()) if is_done && known.is_some() && state.membership.members.values().any(|node| node.name == name) => {
-                self.report(name, machine.failures, None).await;
-            }
+        // Until a node has joined, people still want to know why the last server failed.
+        let has_joined = state.membership.members.values().any(|node| node.name == name);
+        let ends_fault = has_joined && matches!(step, Step::Wait | Step::RemoveNode(_));
+        match self.carry_out(name, machine, step, state, zone.as_deref()).await {
+            Ok(()) if ends_fault => self.set_fault(name, machine, None).await,
             Ok(()) => {}
             Err(error) => {
                 let code = if let StepError::Cloud(error) = &error { error.code() } else { "cloud-step" };
-                let detail = error.to_string();
                 self.pause(name, 0);
-                if known != Some((code, detail.as_str())) {
-                    self.report(name, machine.failures, Some((code.to_owned(), detail))).await;
-                }
+                self.set_fault(name, machine, Some((code, &error.to_string()))).await;
             }
+        }
+    }
+
+    /// Writes to the log only what is new.
+    async fn set_fault(&self, name: &str, machine: &Machine, fault: Option<(&str, &str)>) {
+        if machine.fault.as_ref().map(|known| (known.code.as_str(), known.detail.as_str())) != fault {
+            self.report(name, machine.failures, fault.map(|(code, detail)| (code.to_owned(), detail.to_owned()))).await;
         }
     }
 
@@ -185,10 +187,15 @@ impl<C: Cloud> FleetKeeper<C> {
     ) -> Result<(), StepError> {
         match step {
             Step::Wait => {}
+            Step::Report { code, detail } => self.set_fault(name, machine, Some((code, detail))).await,
             Step::CreatePort => self.cloud.create_port(name).await?,
             Step::CreateServer(port) => self.create_server(name, &port, zone, state).await?,
             Step::StartServer(id) => self.cloud.start_server(&id).await?,
             Step::StopServer(id) => self.cloud.stop_server(&id).await?,
+            Step::RestartServer(id) => {
+                self.cloud.stop_server(&id).await?;
+                self.set_fault(name, machine, Some(("cloud-node-dead", "its server is restarted"))).await;
+            }
             Step::DeleteServer(id) => self.cloud.delete_server(&id).await?,
             Step::GiveUpServer { id, code, detail } => {
                 let failures = machine.failures + 1;
@@ -344,6 +351,11 @@ impl<C: Cloud> FleetKeeper<C> {
             error: String::new(),
         }
     }
+}
+
+/// A node that still reads meters has new readings a moment later.
+fn is_empty(report: &api::NodeReport) -> bool {
+    report.spool_records == 0 && report.meters.is_none_or(|meters| meters.known == 0)
 }
 
 #[derive(Debug, Default)]

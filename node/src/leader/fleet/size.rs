@@ -76,19 +76,22 @@ pub fn advise(fleet: &Fleet, rules: &FleetRules, nodes: &BTreeMap<String, NodeFa
     if present + coming < rules.min.into() {
         return Advice::Grow(Why::BelowMin);
     }
-    if coming > 0 || fleet.machines.values().any(|machine| machine.retiring_since.is_some()) {
+    let busy: u64 = staying.values().map(|node| node.busy_permille).sum();
+    let target = u64::from(rules.target_percent);
+    let is_busy = load_percent(busy, alive, rules) > target && alive <= rules.max.into();
+    // A machine with a fault may need days to go, and nodes that are too busy cannot wait for that.
+    let mut going = fleet.machines.values().filter(|machine| machine.retiring_since.is_some());
+    if coming > 0 || going.any(|machine| machine.fault.is_none() || !is_busy) {
         return Advice::Stay(Why::Changing);
     }
     if !settled {
         return Advice::Stay(Why::Unsettled);
     }
-    let busy: u64 = staying.values().map(|node| node.busy_permille).sum();
-    let target = u64::from(rules.target_percent);
     let shrink = |why| least_useful(fleet, &staying).map(|name| Advice::Shrink(name, why));
     if alive > rules.max.into() {
         return shrink(Why::AboveMax).unwrap_or(Advice::Stay(Why::IdleAtMin));
     }
-    if load_percent(busy, alive, rules) > target {
+    if is_busy {
         return if alive < rules.max.into() { Advice::Grow(Why::Busy) } else { Advice::Stay(Why::BusyAtMax) };
     }
     if load_percent(busy, alive.saturating_sub(1), rules) * 100 >= target * SHRINK_BELOW_PERCENT {
@@ -109,7 +112,7 @@ mod tests {
     use imbl::OrdMap;
     use protocol::meter::NodeId;
     use raft_store::state::UnixMillis;
-    use raft_store::state::fleet::Machine;
+    use raft_store::state::fleet::{Machine, MachineFault};
 
     use super::*;
 
@@ -131,7 +134,7 @@ mod tests {
             lines: 100 - n,
             busy_permille: busy_lines_each * 1_000,
             is_draining: false,
-            spooled: 0,
+            is_empty: false,
         };
         let nodes: BTreeMap<_, _> = (1..=count).map(|n| (format!("north-{n}"), node(n))).collect();
         let machines = nodes.keys().map(|name| (name.clone(), machine(false))).collect();
@@ -170,6 +173,19 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn a_machine_that_cannot_go_keeps_others_from_going_but_not_from_coming() {
+        let advice = |busy, has_fault: bool| {
+            let (mut fleet, nodes) = cluster(5, busy);
+            let fault = MachineFault { code: "cloud-slow".to_owned(), detail: String::new(), since: UnixMillis(1) };
+            fleet.machines.insert("north-9".to_owned(), Machine { fault: has_fault.then_some(fault), ..machine(true) });
+            advise(&fleet, &RULES, &nodes, true)
+        };
+        assert_eq!(advice(90, false), Advice::Stay(Why::Changing));
+        assert_eq!(advice(90, true), Advice::Grow(Why::Busy));
+        assert_eq!(advice(10, true), Advice::Stay(Why::Changing));
     }
 
     #[test]

@@ -6,6 +6,9 @@
 //!                           +---- deleted ----+--- failed, late ---+
 //!   to go     node drains --> holds no lines --> spool is empty --> server off --> node removed --> server gone --> port gone --> nothing
 //! ```
+//!
+//! The disk of a node may have readings that exist nowhere else. So its server is deleted only after the node has said that it has
+//! none, or after a person has removed the node.
 
 use protocol::meter::NodeId;
 use raft_store::state::UnixMillis;
@@ -25,8 +28,8 @@ pub struct NodeFacts {
     pub votes: bool,
     pub is_draining: bool,
     pub lines: usize,
-    /// Readings that are not yet in the database.
-    pub spooled: u64,
+    /// Its last heartbeat to this leader said that it reads no meters, and that all its readings are in the database.
+    pub is_empty: bool,
     /// On how many lines it speaks at the same time, in thousandths, by the schedules of its meters and measured times.
     pub busy_permille: u64,
 }
@@ -60,11 +63,18 @@ impl Phase {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Step {
     Wait,
+    /// Waits, too, but people should know why.
+    Report {
+        code: &'static str,
+        detail: &'static str,
+    },
     CreatePort,
     /// At this port.
     CreateServer(String),
     StartServer(String),
     StopServer(String),
+    /// Stops the server of a node that stays dead. A later look finds it off, and starts it.
+    RestartServer(String),
     DeleteServer(String),
     /// The server came to nothing: another one is made later.
     GiveUpServer {
@@ -92,10 +102,16 @@ pub fn next_step(
     // The one in use, else always the same.
     ports.sort_by_key(|port| (port.server.is_empty(), port.id.as_str()));
     match (machine.retiring_since, node) {
-        (Some(since), Some(node)) => retire_node(node, &servers, since, now, settings),
-        (Some(_), None) => delete(&servers, &ports),
+        (Some(_), Some(node)) => retire_node(node, main_server(&servers, &ports), now, settings),
+        (Some(_), None) => delete(&servers, &ports, now, settings),
         (None, _) => keep(&servers, &ports, node, now, settings),
     }
+}
+
+/// The one that has the machine's address.
+fn main_server<'a>(servers: &[&'a Server], ports: &[&Port]) -> Option<&'a Server> {
+    let is_main = |server: &&&Server| ports.first().is_some_and(|port| port.server == server.id);
+    servers.iter().find(is_main).or(servers.first()).copied()
 }
 
 fn keep(
@@ -112,8 +128,7 @@ fn keep(
         return (Phase::Wanted, Step::DeletePort(spare.id.clone()));
     }
     let port = ports.first();
-    let is_main = |server: &&&Server| port.is_some_and(|port| port.server == server.id);
-    let server = servers.iter().find(is_main).or(servers.first());
+    let server = main_server(servers, ports);
     let spare = servers.iter().find(|other| server.is_some_and(|server| server.id != other.id));
     if let Some(spare) = spare.filter(|spare| spare.status != ServerStatus::Deleting) {
         return (Phase::Building, Step::DeleteServer(spare.id.clone()));
@@ -131,6 +146,9 @@ fn keep(
     let give_up = |code, detail: &str| Step::GiveUpServer { id: server.id.clone(), code, detail: detail.to_owned() };
     match (server.status, node) {
         (ServerStatus::Off, Some(node)) if !node.is_alive => (Phase::Booting, Step::StartServer(server.id.clone())),
+        // Somebody who has drained it may be working on it.
+        (_, Some(node)) if node.is_lost && !node.is_draining => (Phase::Running, restart(server, now, settings)),
+        (ServerStatus::Deleting, None) => (Phase::Building, wait_for_cloud(server, now, settings)),
         (_, Some(_)) => (Phase::Running, Step::Wait),
         (ServerStatus::Failed, None) => (Phase::Building, give_up(failure_code(&server.fault), &server.fault)),
         (ServerStatus::Off, None) => (Phase::Booting, give_up("cloud-not-joined", "it switched itself off")),
@@ -147,38 +165,70 @@ fn failure_code(fault: &str) -> &'static str {
     if fault.contains("No valid host") { "cloud-no-room" } else { "cloud-server-failed" }
 }
 
-fn retire_node(
-    node: &NodeFacts,
-    servers: &[&Server],
-    since: UnixMillis,
-    now: UnixMillis,
-    settings: &config::Cloud,
-) -> (Phase, Step) {
+/// For a node that stays dead.
+fn restart(server: &Server, now: UnixMillis, settings: &config::Cloud) -> Step {
+    let detail = match server.status {
+        ServerStatus::Active if is_long_unchanged(server, now, settings) => {
+            return Step::RestartServer(server.id.clone());
+        }
+        ServerStatus::Failed => "its node does not answer, and the cloud reports an error of its server",
+        _ => "its node does not answer",
+    };
+    Step::Report { code: "cloud-node-dead", detail }
+}
+
+fn retire_node(node: &NodeFacts, server: Option<&Server>, now: UnixMillis, settings: &config::Cloud) -> (Phase, Step) {
     if node.leads {
         return (Phase::Draining, Step::HandOverLeadership);
     }
     if !node.is_draining {
         return (Phase::Draining, Step::Drain(node.id));
     }
-    let running = servers.iter().find(|server| server.status == ServerStatus::Active);
-    let Some(running) = running else {
-        let is_free = !node.is_alive && node.lines == 0;
-        return (Phase::Stopping, if is_free { Step::RemoveNode(node.id) } else { Step::Wait });
-    };
-    // The leader needs time to bring its readings to the database; but not for ever.
-    let may_wait = now.0.saturating_sub(since.0) < millis(settings.join_limit);
     // Without its vote the others could be no majority. `membership` takes it away while the node lives.
-    let is_needed = node.lines > 0 || (node.is_alive && node.votes);
-    if is_needed || (node.is_alive && node.spooled > 0 && may_wait) {
+    if node.lines > 0 || (node.is_alive && node.votes) {
         return (Phase::Draining, Step::Wait);
     }
-    (Phase::Stopping, Step::StopServer(running.id.clone()))
+    let step = match server.map(|server| (server, server.status)) {
+        Some((server, _)) if !node.is_empty => {
+            return (Phase::Draining, wait_for_readings(node, server, now, settings));
+        }
+        Some((server, ServerStatus::Active)) => Step::StopServer(server.id.clone()),
+        Some((server, ServerStatus::Stopping)) => wait_for_cloud(server, now, settings),
+        _ if node.is_alive => Step::Wait,
+        _ => Step::RemoveNode(node.id),
+    };
+    (Phase::Stopping, step)
 }
 
-fn delete(servers: &[&Server], ports: &[&Port]) -> (Phase, Step) {
+/// Without a limit of time: the database may be away for days.
+fn wait_for_readings(node: &NodeFacts, server: &Server, now: UnixMillis, settings: &config::Cloud) -> Step {
+    let detail = match server.status {
+        ServerStatus::Off => return Step::StartServer(server.id.clone()),
+        _ if node.is_lost => return restart(server, now, settings),
+        _ if node.is_alive => "not all its readings are in the database yet",
+        _ => "its node does not answer, and may have readings that are not in the database",
+    };
+    Step::Report { code: "cloud-readings-left", detail }
+}
+
+/// While the cloud switches a server off or deletes it.
+fn wait_for_cloud(server: &Server, now: UnixMillis, settings: &config::Cloud) -> Step {
+    let detail = match server.status {
+        _ if !is_long_unchanged(server, now, settings) => return Step::Wait,
+        ServerStatus::Deleting => "the cloud is still deleting its server",
+        _ => "the cloud is still switching its server off",
+    };
+    Step::Report { code: "cloud-slow", detail }
+}
+
+fn is_long_unchanged(server: &Server, now: UnixMillis, settings: &config::Cloud) -> bool {
+    now.0.saturating_sub(server.changed_at.0) > millis(settings.join_limit)
+}
+
+fn delete(servers: &[&Server], ports: &[&Port], now: UnixMillis, settings: &config::Cloud) -> (Phase, Step) {
     let step = match (servers.iter().find(|server| server.status != ServerStatus::Deleting), servers, ports) {
         (Some(server), _, _) => Step::DeleteServer(server.id.clone()),
-        (None, [_, ..], _) => Step::Wait,
+        (None, [server, ..], _) => wait_for_cloud(server, now, settings),
         (None, [], [port, ..]) => Step::DeletePort(port.id.clone()),
         (None, [], []) => Step::Forget,
     };

@@ -12,7 +12,7 @@ pub fn find(view: &ClusterView<'_>) -> Vec<Problem> {
     let stuck = |(name, machine): (&String, &Machine)| {
         let MachineFault { code, detail, .. } = machine.fault.as_ref()?;
         let coded = coded!("machine-stuck", machine = name, fault = code, detail = detail);
-        let what = format!("machine {name} of the cloud does not go on, by {code}: {detail}");
+        let what = format!("machine {name} of the cloud cannot go on ({code}): {detail}");
         Some(warning(coded, what, remedy(code)))
     };
     let status = view.leader_view.and_then(|leader_view| leader_view.fleet.as_ref());
@@ -34,6 +34,15 @@ fn remedy(code: &str) -> &'static str {
             "look at what the server wrote while it started (`openstack console log show`): mostly it cannot reach port 7400 of the \
              nodes, or has no hearth; another server is tried"
         }
+        "cloud-readings-left" => {
+            "see to it that the database and the node run, and it goes on by itself; `hearth node remove` gives up the node with \
+             its readings"
+        }
+        "cloud-node-dead" => {
+            "hearth restarts the server from time to time; if that does not help, `hearth node remove` gives up the node with the \
+             readings on its disk"
+        }
+        "cloud-slow" => "ask the cloud's administrators about the server: `hearth fleet show -o wide` has its id",
         "cloud-settings" => "`hearth cloud check` says which setting to correct",
         "cloud-login" => "make a new application credential, and put it into cloud.clouds_file on every node",
         _ => "it is tried again; `hearth node retire` gives it up",

@@ -21,22 +21,23 @@ interface Props {
 
 export function NodeActs({ node, machine, onAsk }: Props) {
   const isGone = node.health === NodeHealth.DEAD || (node.draining && node.linesHeld === 0);
-  // The leader drains and removes it by itself.
-  if (machine?.retiringSince) return null;
+  const isRetiring = Boolean(machine?.retiringSince);
+  // The leader drains and removes it by itself. Only a person may give up one that cannot go on.
+  if (isRetiring && !machine?.fault) return null;
   const resume = () => void api.cluster.resume({ node: node.id }).catch(noted);
   return (
     <span class="row end node-acts">
-      {node.draining && (
+      {node.draining && !isRetiring && (
         <Act call={Cluster.method.resume} onClick={resume}>
           {w.resume}
         </Act>
       )}
-      {isGone && machine && (
+      {isGone && machine && !isRetiring && (
         <Act call={Fleet.method.retire} onClick={() => onAsk("retire")}>
           {fleet.retire}
         </Act>
       )}
-      {isGone && !machine && node.role !== NodeRole.LEADER && (
+      {isGone && (!machine || machine.fault) && node.role !== NodeRole.LEADER && (
         <Act call={Cluster.method.remove} onClick={() => onAsk("remove")}>
           {w.remove}
         </Act>
@@ -75,10 +76,12 @@ export function DrainDialog({ node, status, onClose }: DialogProps & { status: S
 }
 
 export function RemoveDialog({ node, onClose }: DialogProps) {
+  const left = node.report?.spoolRecords;
   return (
     <Ask
       title={w.removeTitle(node.name)}
       sub={w.removeText}
+      facts={[left ? [w.lost, <b class="bad">{w.lostReadings(left)}</b>] : undefined]}
       leave={w.leave}
       act={w.removeAct(node.name)}
       isRisky

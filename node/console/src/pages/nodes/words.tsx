@@ -58,6 +58,8 @@ export const w = words({
   remove: ["Remove…", "移除…"],
   removeTitle: (node: string) => [`Remove ${node} from the cluster?`, `将 ${node} 移出集群？`],
   removeText: ["All others refuse it from then on. To come back it joins as a new node.", "此后其他节点会拒绝它。如需恢复，须作为新节点加入。"],
+  lost: ["Lost with it", "将丢失"],
+  lostReadings: (n: number) => [`${counted(n, "reading")} not yet in the database`, `${number(n)} 条尚未入库的读数`],
   removeAct: (node: string) => [`Remove ${node}`, `移除 ${node}`],
 
   // adding

@@ -45,7 +45,7 @@ fn node() -> NodeFacts {
         votes: true,
         is_draining: false,
         lines: 7,
-        spooled: 30,
+        is_empty: false,
         busy_permille: 900,
     }
 }
@@ -94,7 +94,7 @@ impl World {
     fn carry_out(&mut self, step: Step) {
         let World { seen, node, .. } = self;
         match step {
-            Step::Wait | Step::HandOverLeadership => {}
+            Step::Wait | Step::Report { .. } | Step::HandOverLeadership => {}
             Step::CreatePort => {
                 self.made += 1;
                 let id = format!("port {}", self.made);
@@ -117,10 +117,20 @@ impl World {
                 }
                 let status = if is_free { ServerStatus::Building } else { ServerStatus::Failed };
                 let (fault, zone, host) = Default::default();
-                seen.servers.push(Server { id, machine: NAME.into(), status, fault, zone, host, created_at: self.now });
+                let (created_at, changed_at) = (self.now, self.now);
+                seen.servers.push(Server {
+                    id,
+                    machine: NAME.into(),
+                    status,
+                    fault,
+                    zone,
+                    host,
+                    created_at,
+                    changed_at,
+                });
             }
             Step::StartServer(id) => self.set(&id, ServerStatus::Active),
-            Step::StopServer(id) => {
+            Step::StopServer(id) | Step::RestartServer(id) => {
                 let is_needed = |node: &NodeFacts| node.is_alive && (node.lines > 0 || node.votes);
                 assert!(!node.as_ref().is_some_and(is_needed), "a node that has lines or votes is switched off");
                 self.set(&id, ServerStatus::Stopping);
@@ -134,7 +144,9 @@ impl World {
     }
 
     fn set(&mut self, id: &str, status: ServerStatus) {
-        self.seen.servers.iter_mut().filter(|server| server.id == id).for_each(|server| server.status = status);
+        for server in self.seen.servers.iter_mut().filter(|server| server.id == id) {
+            (server.status, server.changed_at) = (status, self.now);
+        }
     }
 
     /// What happens by itself until the next look.
@@ -173,7 +185,8 @@ impl World {
         }
         if node.is_draining || !node.is_alive {
             node.votes &= node.lines > 0;
-            (node.spooled, node.lines) = (if node.lines == 0 { 0 } else { node.spooled }, 0);
+            node.is_empty |= node.is_alive && node.lines == 0;
+            node.lines = 0;
         }
     }
 }
@@ -225,15 +238,25 @@ fn servers_are_spread_over_zones_and_go_elsewhere_after_a_failure() {
     assert_eq!(chosen, [Some("b"), Some("a"), Some("b")]);
 }
 
-fn step_of(status: ServerStatus, fault: &str, age: UnixMillis, node: Option<&NodeFacts>) -> Step {
+fn with_server(status: ServerStatus, fault: &str) -> (Machine, Seen) {
     let mut world = World::new(0);
     world.carry_out(Step::CreatePort);
     world.carry_out(Step::CreateServer("port 1".to_owned()));
     for server in &mut world.seen.servers {
         (server.status, server.fault) = (status, fault.to_owned());
     }
-    let machine = world.machine.expect("it is wanted");
-    next_step(NAME, &machine, &world.seen, node, age, &settings()).1
+    (world.machine.expect("it is wanted"), world.seen)
+}
+
+fn step_of(status: ServerStatus, fault: &str, age: UnixMillis, node: Option<&NodeFacts>) -> Step {
+    let (machine, seen) = with_server(status, fault);
+    next_step(NAME, &machine, &seen, node, age, &settings()).1
+}
+
+fn retiring_step(status: ServerStatus, age: UnixMillis, node: Option<&NodeFacts>) -> Step {
+    let (machine, seen) = with_server(status, "");
+    let machine = Machine { retiring_since: Some(UnixMillis(1)), ..machine };
+    next_step(NAME, &machine, &seen, node, age, &settings()).1
 }
 
 #[test]
@@ -257,4 +280,41 @@ fn a_server_that_was_switched_off_is_started_again_since_its_disk_has_readings()
     let step = step_of(ServerStatus::Off, "", UnixMillis(3_600_000), Some(&dead));
     assert_eq!(step, Step::StartServer("server 2".to_owned()));
     assert_eq!(step_of(ServerStatus::Active, "", UnixMillis(3_600_000), Some(&dead)), Step::Wait);
+}
+
+const SOON: UnixMillis = UnixMillis(10_000);
+const NEXT_WEEK: UnixMillis = UnixMillis(7 * 86_400_000);
+
+fn drained() -> NodeFacts {
+    NodeFacts { is_draining: true, votes: false, lines: 0, ..node() }
+}
+
+#[test]
+fn a_node_that_may_have_readings_is_not_given_up_however_long_that_lasts() {
+    let step = |status, node: &NodeFacts| retiring_step(status, NEXT_WEEK, Some(node));
+    let dead = NodeFacts { is_alive: false, ..drained() };
+    assert!(matches!(step(ServerStatus::Active, &drained()), Step::Report { code: "cloud-readings-left", .. }));
+    assert!(matches!(step(ServerStatus::Active, &dead), Step::Report { code: "cloud-readings-left", .. }));
+    assert_eq!(step(ServerStatus::Off, &dead), Step::StartServer("server 2".to_owned()));
+    let lost = NodeFacts { is_lost: true, ..dead };
+    assert!(matches!(step(ServerStatus::Failed, &lost), Step::Report { code: "cloud-node-dead", .. }));
+}
+
+#[test]
+fn a_node_is_removed_only_when_its_server_is_off_and_a_slow_cloud_is_named() {
+    let stopped = NodeFacts { is_alive: false, is_empty: true, ..drained() };
+    assert_eq!(retiring_step(ServerStatus::Off, SOON, Some(&stopped)), Step::RemoveNode(ID));
+    for (status, node) in [(ServerStatus::Stopping, Some(&stopped)), (ServerStatus::Deleting, None)] {
+        assert_eq!(retiring_step(status, SOON, node), Step::Wait);
+        assert!(matches!(retiring_step(status, NEXT_WEEK, node), Step::Report { code: "cloud-slow", .. }));
+    }
+}
+
+#[test]
+fn the_server_of_a_node_that_stays_dead_is_restarted_unless_it_has_just_started_or_somebody_drained_it() {
+    let step = |age, node: &NodeFacts| step_of(ServerStatus::Active, "", age, Some(node));
+    let lost = NodeFacts { is_alive: false, is_lost: true, ..node() };
+    assert_eq!(step(NEXT_WEEK, &lost), Step::RestartServer("server 2".to_owned()));
+    assert!(matches!(step(SOON, &lost), Step::Report { code: "cloud-node-dead", .. }));
+    assert_eq!(step(NEXT_WEEK, &NodeFacts { is_draining: true, ..lost }), Step::Wait);
 }

@@ -34,6 +34,24 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     ["The cloud has no room for its server", "云平台没有足够的资源"],
     ["Choose a smaller flavor in cloud.flavor; it is tried again", "在 cloud.flavor 中选择更小的规格；会自动重试"],
   ],
+  "cloud-slow": [
+    ["The cloud is slow to stop or delete its server", "云平台迟迟未能关闭或删除主机"],
+    ["Ask the cloud's administrators about the server", "请联系云平台管理员检查该主机"],
+  ],
+  "cloud-readings-left": [
+    ["It stays until its readings are in the database", "读数全部入库后才会下线"],
+    [
+      "See to it that the database and the node run; removing the node gives up its readings",
+      "请确认数据库和该节点运行正常；移除节点将丢弃其未入库的读数",
+    ],
+  ],
+  "cloud-node-dead": [
+    ["Its node stays dead", "节点长时间没有响应"],
+    [
+      "The server is restarted from time to time; removing the node gives up the readings on its disk",
+      "主机会定期自动重启；移除节点将丢弃其磁盘上未入库的读数",
+    ],
+  ],
   "cloud-not-joined": [
     ["Its server started, but no node joined", "主机已启动，但节点没有加入"],
     [
