@@ -63,7 +63,7 @@ console-check: console-modules ## the tests of the web console, and whether node
 	    { echo "node/console/dist is of older sources: run make console, and commit what it writes"; exit 1; }
 
 .PHONY: console-browser
-console-browser: needs-mariadb needs-chromium console-modules programs ## the web console in a real browser, on a real cluster (about 1 minute)
+console-browser: needs-mariadb needs-chromium console-modules programs ## the web console in a real browser, on a real cluster (about 3 minutes)
 	$(IN_CONSOLE) && npm run --silent test:browser
 
 .PHONY: console-modules
@@ -138,7 +138,7 @@ openstack-demo: needs-mariadb needs-openstack programs ## nodes on a small real 
 	bash chaos/openstack/demo $(TARGET)/debug
 
 .PHONY: openstack-faults
-openstack-faults: needs-mariadb needs-openstack programs ## what can go wrong with a cloud, tried on the same one (about 20 minutes; needs root): FAULTS="quota away" tries only these
+openstack-faults: needs-mariadb needs-openstack programs ## what can go wrong with a cloud, tried on the same one (about 30 minutes; needs root): FAULTS="quota away" tries only these
 	bash chaos/openstack/faults $(TARGET)/debug $(FAULTS)
 
 .PHONY: fuzz
