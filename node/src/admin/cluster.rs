@@ -120,7 +120,7 @@ impl Admin {
         self.silent_meters.get(self.area_text(), |_| true, list).await
     }
 
-    fn area_text(&self) -> String {
+    pub(super) fn area_text(&self) -> String {
         self.area().map(ToString::to_string).unwrap_or_default()
     }
 

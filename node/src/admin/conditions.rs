@@ -12,6 +12,15 @@ use raft_store::state::State;
 use raft_store::state::assignment::Phase;
 
 use super::Admin;
+use crate::status::source::SilentMeters;
+
+/// What is wrong with a line.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct LineFault {
+    /// Also where it has no owner, or its owner does not answer.
+    pub is_down: bool,
+    pub silent: u32,
+}
 
 impl Admin {
     pub(super) async fn with_conditions(&self, state: &State, lines: Vec<api::Line>) -> Vec<api::Line> {
@@ -38,24 +47,26 @@ impl Admin {
         lines.into_iter().map(|line| api::Line { condition: Some(condition(&line)), ..line }).collect()
     }
 
-    /// Lines that are down, that have no owner, or whose owner does not answer.
-    pub(super) async fn down_lines(&self, state: &State) -> BTreeSet<LineId> {
+    /// All lines that are down or have silent meters.
+    pub(super) async fn line_faults(&self, state: &State) -> BTreeMap<LineId, LineFault> {
         let members: Vec<NodeId> = state.membership.members.keys().copied().collect();
-        let ask = |node: NodeId| async move { (node, self.status.ask_conditions(node, Vec::new()).await) };
-        let (mut down, mut no_answer) = (BTreeSet::new(), BTreeSet::new());
+        let ask = |node: NodeId| async move { (node, self.status.ask_silent_meters(node, SilentMeters::All).await) };
+        let (mut faults, mut no_answer) = (BTreeMap::new(), BTreeSet::new());
         for (node, reply) in join_all(members.into_iter().map(ask)).await {
             let Ok(reply) = reply else {
                 no_answer.insert(node);
                 continue;
             };
-            let is_down = |condition: &api::LineCondition| condition.state() == LineState::Down;
-            let lines = reply.lines.iter().filter(|held| held.condition.as_ref().is_some_and(is_down));
-            down.extend(lines.map(|held| LineId(held.line)));
+            faults.extend(reply.lines.into_iter().filter_map(|held| {
+                let condition = held.condition?;
+                let fault = LineFault { is_down: condition.state() == LineState::Down, silent: condition.silent };
+                Some((LineId(held.line), fault))
+            }));
         }
         let is_unserved = |phase: &Phase| phase.owner().is_none_or(|node| no_answer.contains(&node));
         let unserved = state.assignment.lines.iter().filter(|(_, ownership)| is_unserved(&ownership.phase));
-        down.extend(unserved.map(|(line, _)| *line));
-        down
+        faults.extend(unserved.map(|(line, _)| (*line, LineFault { is_down: true, silent: 0 })));
+        faults
     }
 }
 

@@ -4,14 +4,13 @@
 //!   remove: a line with an owner --> the owner is asked to let go --> it has let go --> the line is removed
 //! ```
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use protocol::api::admin as api;
 use protocol::api::admin::lines_server::Lines;
-use protocol::meter::{LineId, NodeId};
+use protocol::meter::LineId;
 use raft_store::state::assignment::{Ownership, Phase, Revocation};
 use raft_store::state::{Entry, State};
 use tonic::{Request, Response, Status};
@@ -20,12 +19,10 @@ use super::Admin;
 use super::client_stream::{ClientStream, StreamSender};
 use super::errors::{node_stopping, not_found};
 use super::import::line_message;
+use super::line_list::with_load;
 use super::line_owner::LineOwner;
 use super::line_streams::scan_methods;
 use super::names::find_line;
-use super::page::Page;
-use super::selection::line_selector;
-use crate::capacity::LineLoads;
 use crate::clock::cluster_now;
 use crate::cluster::Applied;
 
@@ -41,19 +38,7 @@ impl Lines for Admin {
     }
 
     async fn list(&self, request: Request<api::ListLinesRequest>) -> Result<Response<api::ListLinesReply>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(async {
-            let page = Page::new(request.limit, &request.page_token, &self.config.admin)?;
-            let state = self.read().await?.state;
-            let down = if request.down { Some(self.down_lines(&state).await) } else { None };
-            let reply = list(&state, &request, page, down.as_ref(), &self.line_loads())?;
-            if !request.down && !request.with_condition {
-                return Ok(reply);
-            }
-            let lines = self.with_conditions(&state, reply.lines).await;
-            Ok(api::ListLinesReply { lines, ..reply })
-        })
-        .await
+        self.with_timeout(self.list_lines(request.into_inner())).await
     }
 
     async fn get(&self, request: Request<api::GetLineRequest>) -> Result<Response<api::Line>, Status> {
@@ -105,32 +90,6 @@ impl Lines for Admin {
         let admin = self.clone();
         self.watch_stream(move |sender| admin.stream_scan(sender, owner, request, caller)).map(Response::new)
     }
-}
-
-fn with_load(line: api::Line, loads: &LineLoads) -> api::Line {
-    let load_permille = Some(loads.of(LineId(line.id)).map_or(0, |load| load.permille));
-    api::Line { load_permille, ..line }
-}
-
-/// A page of the lines that `request` selects; where `only` is given, of those among them.
-fn list(
-    state: &State,
-    request: &api::ListLinesRequest,
-    page: Page<'_>,
-    only: Option<&BTreeSet<LineId>>,
-    loads: &LineLoads,
-) -> Result<api::ListLinesReply, Status> {
-    let selector = line_selector(state, &request.selector)?;
-    let node = Some(NodeId(request.node)).filter(|node| node.0 > 0);
-    let (lines, next_page_token) = page.take(&state.registry.line_names, |name, id: LineId| {
-        let is_selected = name.contains(&request.name_contains)
-            && node.is_none_or(|node| state.assignment.owner(id) == Some(node))
-            && only.is_none_or(|only| only.contains(&id));
-        let line = state.registry.lines.get(&id).filter(|_| is_selected)?;
-        selector.as_ref().is_none_or(|selector| selector.selects_line(line)).then_some(())?;
-        Some(with_load(line_message(state, line), loads))
-    });
-    Ok(api::ListLinesReply { lines, next_page_token })
 }
 
 /// What to do next to remove a line.
@@ -221,37 +180,11 @@ fn changed_lines(before: &OrdMap<LineId, Ownership>, after: &OrdMap<LineId, Owne
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::Epoch;
+    use protocol::meter::{Epoch, NodeId};
     use raft_store::state::UnixMillis;
 
     use super::*;
-    use crate::capacity::MeasuredReadTimes;
-    use crate::config;
     use crate::status::testing;
-
-    fn listed_names(request: &api::ListLinesRequest) -> Vec<String> {
-        let page = Page::new(request.limit, &request.page_token, &config::Admin::default()).expect("within the limit");
-        let mut loads = LineLoads::new((&config::Polling::default()).into(), MeasuredReadTimes::default());
-        let state = testing::cluster_of_three();
-        loads.update(&state, 1);
-        let reply = list(&state, request, page, None, &loads).expect("nothing unknown is asked for");
-        assert!(reply.lines.iter().all(|line| (line.load_permille > Some(0)) == (line.meters > 0)), "{reply:?}");
-        reply.lines.into_iter().filter_map(|line| line.spec).map(|spec| spec.name).collect()
-    }
-
-    #[test]
-    fn lines_are_listed_by_owner_and_by_part_of_their_name() {
-        assert_eq!(listed_names(&api::ListLinesRequest::default()), ["l1", "l2", "l3"]);
-        assert_eq!(listed_names(&api::ListLinesRequest { node: 2, ..Default::default() }), ["l2"]);
-        assert_eq!(
-            listed_names(&api::ListLinesRequest { name_contains: "3".to_owned(), ..Default::default() }),
-            ["l3"]
-        );
-        assert_eq!(
-            listed_names(&api::ListLinesRequest { limit: 1, page_token: "l1".to_owned(), ..Default::default() }),
-            ["l2"]
-        );
-    }
 
     #[test]
     fn a_watcher_is_sent_only_lines_whose_ownership_changed() {

@@ -2,9 +2,11 @@
 
 use std::sync::Arc;
 
+use imbl::OrdMap;
 use protocol::api::admin as api;
 use protocol::api::admin::meters_server::Meters;
 use protocol::meter::MeterId;
+use raft_store::state::plant::Selector;
 use raft_store::state::registry::Meter;
 use raft_store::state::{Entry, State};
 use tonic::{Request, Response, Status};
@@ -12,10 +14,14 @@ use tonic::{Request, Response, Status};
 use super::import::meter_message;
 use super::names::{find_line, find_meter, id_of};
 use super::page::{Page, rows};
+use super::place_index::PlaceIndex;
 use super::search::{MeterSearch, Search};
 use super::selection::selector;
 use super::{Admin, places, run_blocking};
 use crate::clock::cluster_now;
+
+/// So many meters are sorted for one page of a list. Of more, a page is found sooner among all names, which are sorted already.
+const SORTED_METERS_MAX: u32 = 20_000;
 
 #[tonic::async_trait]
 impl Meters for Admin {
@@ -27,13 +33,15 @@ impl Meters for Admin {
     async fn list(&self, request: Request<api::ListMetersRequest>) -> Result<Response<api::ListMetersReply>, Status> {
         let request = request.into_inner();
         self.with_timeout(async {
-            let page = Page::new(request.limit, &request.page_token, &self.config.admin)?;
-            let state = self.read().await?.state;
-            if request.search.trim().is_empty() {
-                list(&state, &request, page)
-            } else {
-                self.search(state, request).await
+            let (admin, state) = (self.clone(), self.read().await?.state);
+            if !request.search.trim().is_empty() {
+                return self.search(state, request).await;
             }
+            run_blocking(move || {
+                let page = Page::new(request.limit, &request.page_token, &admin.config.admin)?;
+                list(&state, &admin.place_index(&state), &request, page)
+            })
+            .await
         })
         .await
     }
@@ -86,8 +94,8 @@ impl Meters for Admin {
         let within = request.into_inner().within;
         self.with_timeout(async {
             let silent = self.all_silent_meters().await?;
-            let state = self.state();
-            run_blocking(move || places::within(&state, &within, &silent)).await
+            let (admin, state) = (self.clone(), self.state());
+            run_blocking(move || places::within(&state, &admin.place_index(&state), &within, &silent)).await
         })
         .await
     }
@@ -172,14 +180,29 @@ fn meter_named(state: &State, name: &str) -> Result<api::Meter, Status> {
     find_meter(state, name).map(|meter| meter_message(state, meter))
 }
 
-fn list(state: &State, request: &api::ListMetersRequest, page: Page<'_>) -> Result<api::ListMetersReply, Status> {
+/// The names of all meters on the lines that `selector` is about, unless these are very many.
+fn few_names(state: &State, index: &PlaceIndex, selector: &Selector) -> Option<OrdMap<String, MeterId>> {
+    let lines = index.lines(&state.registry, Some(selector));
+    let are_few = lines.iter().map(|(_, meters)| meters.count).sum::<u32>() <= SORTED_METERS_MAX;
+    let meters = lines.iter().flat_map(|(line, _)| state.registry.meters_of(line.id));
+    are_few.then(|| meters.map(|meter| (meter.name.clone(), meter.id)).collect())
+}
+
+fn list(
+    state: &State,
+    index: &PlaceIndex,
+    request: &api::ListMetersRequest,
+    page: Page<'_>,
+) -> Result<api::ListMetersReply, Status> {
     let line = match request.line.as_str() {
         "" => None,
         name => Some(find_line(state, name)?.id),
     };
     let selector = selector(state, &request.selector)?;
     let is_selected = |meter: &Meter| selector.as_ref().is_none_or(|s| s.selects(&state.registry, meter));
-    let (meters, next_page_token) = page.take(&state.registry.meter_names, |name, id: MeterId| {
+    let few = selector.as_ref().and_then(|selector| few_names(state, index, selector));
+    let names = few.as_ref().unwrap_or(&state.registry.meter_names);
+    let (meters, next_page_token) = page.take(names, |name, id: MeterId| {
         let meter = state.registry.meters.get(&id).filter(|_| name.contains(&request.name_contains))?;
         let is_listed = line.is_none_or(|line| meter.line == line) && is_selected(meter);
         is_listed.then(|| meter_message(state, meter))
@@ -190,12 +213,14 @@ fn list(state: &State, request: &api::ListMetersRequest, page: Page<'_>) -> Resu
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::admin::place_index::PlaceIndexes;
     use crate::config;
     use crate::status::testing;
 
     fn listed(request: &api::ListMetersRequest) -> Result<(Vec<String>, String), Status> {
         let page = Page::new(request.limit, &request.page_token, &config::Admin::default())?;
-        let reply = list(&testing::cluster_of_three(), request, page)?;
+        let state = testing::cluster_of_three();
+        let reply = list(&state, &PlaceIndexes::default().of(String::new(), &state.registry), request, page)?;
         let names = reply.meters.into_iter().filter_map(|meter| meter.spec).map(|spec| spec.name).collect();
         Ok((names, reply.next_page_token))
     }

@@ -23,12 +23,15 @@ mod for_caller;
 mod import;
 mod kept_answers;
 mod ledger;
+mod line_list;
 mod line_owner;
 mod line_streams;
 mod lines;
 mod meters;
 mod names;
+mod natural_order;
 mod page;
+mod place_index;
 mod places;
 mod plant;
 mod readings;
@@ -80,6 +83,7 @@ use client_stream::{ClientStream, StreamSender};
 use errors::{cluster_error, node_stopping};
 use for_caller::ForCaller;
 use kept_answers::KeptAnswers;
+use place_index::{PlaceIndex, PlaceIndexes};
 use search::MeterSearch;
 
 /// The most watchers at once.
@@ -122,6 +126,7 @@ pub struct Admin {
     statuses: KeptAnswers<StatusReply>,
     silent_meters: KeptAnswers<Vec<SilentMeter>>,
     meter_search: MeterSearch,
+    place_indexes: PlaceIndexes,
 }
 
 impl Admin {
@@ -152,6 +157,7 @@ impl Admin {
             statuses: KeptAnswers::new(Duration::ZERO),
             silent_meters: KeptAnswers::new(SILENT_METERS_LIFE),
             meter_search: MeterSearch::default(),
+            place_indexes: PlaceIndexes::default(),
             config,
         }
     }
@@ -267,6 +273,11 @@ impl Admin {
     /// How busy all lines are.
     fn line_loads(&self) -> MutexGuard<'_, LineLoads> {
         self.status.line_loads()
+    }
+
+    /// `state` is what the caller sees. The first call goes through all its meters.
+    fn place_index(&self, state: &State) -> Arc<PlaceIndex> {
+        self.place_indexes.of(self.area_text(), &state.registry)
     }
 
     /// Ends `work` with an error if it takes too long.

@@ -6,72 +6,110 @@
 //!
 //! Levels that nobody fills in are left out.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use protocol::api::admin as api;
 use protocol::meter::LineId;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
-use raft_store::state::registry::{Meter, PLACES};
+use raft_store::state::registry::{Line, Meter, PLACES, Registry};
 use tonic::Status;
 
+use super::natural_order::NaturalOrder;
+use super::place_index::{LineMeters, PlaceIndex};
 use super::selection::selector;
 
 /// The most places in one answer. A plant with more on one level needs a level between them.
 const PLACES_MAX: usize = 10_000;
-/// Numbers in names are compared as if they had so many digits.
-const DIGITS: usize = 20;
 
 #[derive(Default)]
 struct Counts {
     meters: u32,
     silent: u32,
     silent_since: u64,
-    lines: BTreeSet<LineId>,
+    lines: u32,
+    /// Meters are counted line by line.
+    last_line: Option<LineId>,
 }
 
-/// The places directly within `within`.
-pub fn within(state: &State, within: &str, silent: &[api::SilentMeter]) -> Result<api::ListPlacesReply, Status> {
-    let selector = selector(state, within)?;
-    let silent: BTreeMap<&str, u64> = silent.iter().map(|silent| (silent.meter.as_str(), silent.since)).collect();
-    let is_within = |meter: &&Meter| selector.as_ref().is_none_or(|s| s.selects(&state.registry, meter));
-    let meters: Vec<&Meter> = state.registry.meters.values().filter(is_within).collect();
-    let label = next_label(state, selector.as_ref(), &meters).unwrap_or_default();
-    let mut places = BTreeMap::<&str, Counts>::new();
-    let mut all = Counts::default();
-    for meter in &meters {
-        let since = silent.get(meter.name.as_str()).copied();
-        add(&mut all, meter, since);
-        if let Some(name) = state.registry.label(meter, label) {
-            add(places.entry(name).or_default(), meter, since);
+impl Counts {
+    fn add(&mut self, line: LineId, meters: u32) {
+        self.meters += meters;
+        self.lines += u32::from(self.last_line.replace(line) != Some(line));
+    }
+
+    /// `since` is 0 where it is not known.
+    fn add_silent(&mut self, since: u64) {
+        self.silent += 1;
+        if self.silent_since == 0 || (1..self.silent_since).contains(&since) {
+            self.silent_since = since;
         }
     }
+}
+
+/// By the name of the place; `None`: meters that have no place of this kind.
+type Level<'a> = BTreeMap<Option<&'a str>, Counts>;
+
+/// The places directly within `within`.
+pub fn within(
+    state: &State,
+    index: &PlaceIndex,
+    within: &str,
+    silent: &[api::SilentMeter],
+) -> Result<api::ListPlacesReply, Status> {
+    let (registry, selector) = (&state.registry, selector(state, within)?);
+    let (label, mut level) = next_level(registry, &index.lines(registry, selector.as_ref()), selector.as_ref());
+    for api::SilentMeter { meter, since, .. } in silent {
+        if let Some(meter) = registry.meter_named(meter)
+            && selector.as_ref().is_none_or(|selector| selector.selects(registry, meter))
+        {
+            level.entry(registry.label(meter, label)).or_default().add_silent(*since);
+        }
+    }
+    let (meters, silent) = level.values().fold((0, 0), |(meters, silent), at| (meters + at.meters, silent + at.silent));
+    let places: Vec<_> = level.into_iter().filter_map(|(name, counts)| Some((name?, counts))).collect();
     if places.len() > PLACES_MAX {
         let text =
             format!("more than {PLACES_MAX} places of the kind {label}: give them a place above, or select some");
         return Err(Status::invalid_argument(text));
     }
     let mut places: Vec<_> = places.into_iter().map(|(name, at)| place(selector.as_ref(), label, name, &at)).collect();
-    places.sort_by_cached_key(|place| with_long_numbers(&place.name));
-    Ok(api::ListPlacesReply { label: label.to_owned(), places, meters: all.meters, silent: all.silent })
+    places.sort_by(|a, b| NaturalOrder(&a.name).cmp(&NaturalOrder(&b.name)));
+    Ok(api::ListPlacesReply { label: label.to_owned(), places, meters, silent })
 }
 
-fn add(counts: &mut Counts, meter: &Meter, silent_since: Option<u64>) {
-    counts.meters += 1;
-    counts.lines.insert(meter.line);
-    if let Some(since) = silent_since {
-        counts.silent += 1;
-        let earlier = counts.silent_since;
-        counts.silent_since = if earlier == 0 || (since > 0 && since < earlier) { since } else { earlier };
-    }
-}
-
-/// The first kind of place below those that `within` names that any of the meters has.
-fn next_label(state: &State, within: Option<&Selector>, meters: &[&Meter]) -> Option<&'static str> {
+/// The first kind of place below those that `within` names that any of its meters has; empty: there is none.
+fn next_level<'a>(
+    registry: &'a Registry,
+    lines: &[(&'a Line, LineMeters)],
+    within: Option<&Selector>,
+) -> (&'static str, Level<'a>) {
     let named = within.into_iter().flat_map(Selector::names).filter_map(|name| PLACES.iter().position(|p| *p == name));
     let first = named.max().map_or(0, |place| place + 1);
-    let is_used = |label: &&&str| meters.iter().any(|meter| state.registry.label(meter, label).is_some());
-    PLACES.iter().skip(first).find(is_used).copied()
+    let counted = |label| (label, count(registry, lines, within, label));
+    let mut levels = PLACES.into_iter().skip(first).map(counted);
+    levels.find(|(_, level)| level.keys().any(Option::is_some)).unwrap_or_else(|| counted(""))
+}
+
+fn count<'a>(
+    registry: &'a Registry,
+    lines: &[(&'a Line, LineMeters)],
+    within: Option<&Selector>,
+    label: &str,
+) -> Level<'a> {
+    let mut level = Level::new();
+    for (line, meters) in lines {
+        let mut labels = within.into_iter().flat_map(Selector::names).chain([label]);
+        if labels.all(|label| label.is_empty() || meters.inherit(label)) {
+            level.entry(line.spec.labels.get(label).map(String::as_str)).or_default().add(line.id, meters.count);
+            continue;
+        }
+        let is_within = |meter: &&Meter| within.is_none_or(|within| within.selects(registry, meter));
+        for meter in registry.meters_of(line.id).filter(is_within) {
+            level.entry(registry.label(meter, label)).or_default().add(line.id, 1);
+        }
+    }
+    level
 }
 
 fn place(within: Option<&Selector>, label: &str, name: &str, counts: &Counts) -> api::Place {
@@ -82,31 +120,40 @@ fn place(within: Option<&Selector>, label: &str, name: &str, counts: &Counts) ->
         selector: selector.to_string(),
         meters: counts.meters,
         silent: counts.silent,
-        lines: u32::try_from(counts.lines.len()).unwrap_or(u32::MAX),
+        lines: counts.lines,
         silent_since: counts.silent_since,
     }
-}
-
-/// So that 2 comes before 10.
-fn with_long_numbers(name: &str) -> String {
-    let (mut sortable, mut digits) = (String::new(), String::new());
-    for letter in name.chars().chain(['\0']) {
-        if letter.is_ascii_digit() {
-            digits.push(letter);
-            continue;
-        }
-        if !digits.is_empty() {
-            sortable.push_str(&format!("{:0>DIGITS$}", std::mem::take(&mut digits)));
-        }
-        sortable.push(letter);
-    }
-    sortable
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::admin::place_index::PlaceIndexes;
+    use crate::admin::place_index::tests::{SELECTORS, plants};
     use crate::status::testing;
+
+    fn within(state: &State, text: &str, silent: &[api::SilentMeter]) -> Result<api::ListPlacesReply, Status> {
+        super::within(state, &PlaceIndexes::default().of(String::new(), &state.registry), text, silent)
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn a_place_counts_the_meters_and_lines_that_its_selector_selects(state in plants(), text in SELECTORS) {
+            let counted = |text: &str| {
+                let selector: Selector = text.parse().expect("a selector");
+                let meters = state.registry.meters.values().filter(|meter| selector.selects(&state.registry, meter));
+                let mut lines: Vec<_> = meters.map(|meter| meter.line).collect();
+                let meters = lines.len();
+                lines.dedup();
+                (meters, lines.len())
+            };
+            let reply = within(&state, &text, &[]).expect("places");
+            assert_eq!(reply.meters as usize, counted(&text).0);
+            for place in reply.places {
+                assert_eq!((place.meters as usize, place.lines as usize), counted(&place.selector));
+            }
+        }
+    }
 
     fn plant() -> State {
         let mut state = testing::cluster_of_three();
@@ -137,12 +184,5 @@ mod tests {
         assert_eq!((units.label.as_str(), selectors), ("unit", vec!["building=2,unit=1", "building=2,unit=2"]));
         let lowest = within(&state, "building=2,unit=1", &silent).expect("a unit");
         assert_eq!((lowest.label.as_str(), lowest.places.len(), lowest.meters), ("", 0, 1));
-    }
-
-    #[test]
-    fn numbers_in_names_are_sorted_by_value() {
-        let mut names = ["B10", "B2", "A", "12-3", "12-21", "5"];
-        names.sort_by_key(|name| with_long_numbers(name));
-        assert_eq!(names, ["5", "12-3", "12-21", "A", "B2", "B10"]);
     }
 }

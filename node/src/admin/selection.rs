@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use protocol::api::admin as api;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
-use raft_store::state::registry::{Meter, PLACES};
+use raft_store::state::registry::PLACES;
 use tonic::Status;
 
 use super::errors::{database_error, not_found};
@@ -127,10 +127,9 @@ impl Admin {
     }
 
     async fn meters_ever_selected(&self, state: &State, selector: &Selector) -> Result<BTreeSet<u64>, Status> {
-        let (copy, wanted) = (state.clone(), selector.clone());
+        let (admin, copy, wanted) = (self.clone(), state.clone(), selector.clone());
         let mut meters: BTreeSet<u64> = run_blocking(move || {
-            let is_selected = |meter: &&Meter| wanted.selects(&copy.registry, meter);
-            Ok(copy.registry.meters.values().filter(is_selected).map(|meter| meter.id.0).collect())
+            Ok(admin.place_index(&copy).selected(&copy.registry, &wanted).map(|meter| meter.id.0).collect())
         })
         .await?;
         let conditions = MeterCondition::all_of(selector);

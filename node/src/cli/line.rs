@@ -1,8 +1,9 @@
 //! `hearth line`: import, export, set, list, show, remove, watch and trace lines.
 
-use clap::Subcommand;
+use clap::{Subcommand, ValueEnum};
 use protocol::api::admin as api;
 use protocol::api::admin::line_condition::State;
+use protocol::api::admin::list_lines_request::Order;
 use serde_json::json;
 use tonic::Response;
 
@@ -46,7 +47,7 @@ pub enum Command {
     ///
     /// The columns are those of the import.
     Set(SetArgs),
-    /// List lines by name
+    /// List lines
     ///
     /// LOAD is how much of the available time reading the line's meters takes; above 100 % some readings are late or missed.
     List {
@@ -59,6 +60,12 @@ pub enum Command {
         /// Only lines that this names: station=S1,building=12* selects those that have both labels
         #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
         selector: String,
+        /// Only lines that have all these words in their name, endpoint or places: "garden 12"
+        #[arg(long, value_name = "WORDS", default_value = "", hide_default_value = true)]
+        search: String,
+        /// The order of the lines
+        #[arg(long, value_enum, default_value = "name")]
+        sort: LineOrder,
         /// Only lines whose name contains this text
         #[arg(default_value = "", hide_default_value = true)]
         name: String,
@@ -95,6 +102,27 @@ pub enum Command {
     Trace(trace::Args),
 }
 
+#[derive(Debug, Clone, Copy, ValueEnum)]
+pub enum LineOrder {
+    Name,
+    /// Lines that are down, then overloaded ones, then those with the most silent meters
+    Worst,
+    /// By station, community and building
+    Place,
+    Node,
+}
+
+impl From<LineOrder> for Order {
+    fn from(order: LineOrder) -> Self {
+        match order {
+            LineOrder::Name => Self::Unspecified,
+            LineOrder::Worst => Self::Worst,
+            LineOrder::Place => Self::Place,
+            LineOrder::Node => Self::Node,
+        }
+    }
+}
+
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
         Command::Import(args) => import::import::<api::LineSpec>(&args, session, out).await,
@@ -106,7 +134,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             };
             import::set::<api::LineSpec>(&args, selected, session, out).await
         }
-        Command::List { node, down, selector, name } => {
+        Command::List { node, down, selector, search, sort, name } => {
             let node = match node {
                 Some(node) => node::find(&session.status(false).await?, &node)?.id,
                 None => 0,
@@ -115,6 +143,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 node,
                 down,
                 selector,
+                search,
+                order: Order::from(sort).into(),
                 name_contains: name,
                 with_condition: true,
                 ..Default::default()

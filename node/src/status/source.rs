@@ -119,12 +119,13 @@ impl StatusSource {
         loads
     }
 
-    /// The conditions of these lines; of an empty list: those of all its lines that are down or have silent meters.
+    /// The conditions of these lines, of which there is at least one.
     pub async fn ask_conditions(&self, node: NodeId, lines: Vec<u64>) -> Result<ConditionsReply, String> {
         self.ask_node(node, ConditionsRequest { lines, ..REQUEST }).await
     }
 
-    async fn ask_silent_meters(&self, node: NodeId, listed: SilentMeters) -> Result<ConditionsReply, String> {
+    /// The lines of a node that are down or have silent meters.
+    pub async fn ask_silent_meters(&self, node: NodeId, listed: SilentMeters) -> Result<ConditionsReply, String> {
         if listed == SilentMeters::OfLinesThatAreUp {
             return self.ask_node(node, REQUEST).await;
         }

@@ -1,4 +1,4 @@
-// One of a few: each has its own address, so that back and forward work.
+// One of a few: each has its own address, so that back and forward work. A list begins at its first page again.
 import { changed } from "../browser/address";
 
 interface Props<T extends string> {
@@ -16,7 +16,7 @@ export function Choice<T extends string>({ name, chosen, among, label }: Props<T
       {among.map(([value, text], index) => (
         <a
           key={value}
-          href={changed({ [name]: index === 0 ? undefined : value })}
+          href={changed({ [name]: index === 0 ? undefined : value, page: undefined })}
           aria-current={value === chosen ? "true" : undefined}
         >
           {text}

@@ -1,4 +1,4 @@
-// What the search finds: pages and nodes at once, lines by part of their name, meters by whatever is known of them.
+// What the search finds: pages and nodes at once, lines and meters by whatever is known of them.
 import { api } from "../api/client";
 import type { Meter } from "../api/generated/admin_pb";
 import { status } from "../api/status";
@@ -43,7 +43,7 @@ const about = ({ spec, labels }: Meter): string =>
 export async function find(text: string, signal: AbortSignal): Promise<Hit[]> {
   if (!text) return near("").slice(0, 2 * MOST);
   // A search that cannot be answered finds only what this browser knows; the page says why.
-  const lines = api.lines.list({ nameContains: text, limit: MOST }, { signal }).then((reply) => reply.lines, () => []);
+  const lines = api.lines.list({ search: text, limit: MOST }, { signal }).then((reply) => reply.lines, () => []);
   const meters = api.meters.list({ search: text, limit: MOST }, { signal }).then((reply) => reply.meters, () => []);
   return [
     ...(await meters).map((meter) => ({

@@ -157,6 +157,17 @@ impl Index {
     }
 }
 
+/// Says of a line whether it has all words of `text`.
+pub fn line_filter(text: &str) -> impl Fn(&Line) -> bool + use<> {
+    let words = Word::all_of(text);
+    move |line| {
+        words.is_empty() || {
+            let (text, endpoint) = (line_text(line), line.spec.endpoint.to_string().to_lowercase());
+            words.iter().all(|word| word.is_in(&text) || word.is_in_endpoint(&endpoint))
+        }
+    }
+}
+
 fn line_text(line: &Line) -> String {
     let labels = line.spec.labels.values().map(|value| format!("\n{value}"));
     std::iter::once(line.spec.name.clone()).chain(labels).collect::<String>().to_lowercase()

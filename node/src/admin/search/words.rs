@@ -36,6 +36,11 @@ impl Word {
         text.contains(&self.text)
     }
 
+    /// A short number is a house, not a part of an IP address.
+    pub fn is_in_endpoint(&self, endpoint: &str) -> bool {
+        !self.stands_alone && self.may_be_in(endpoint)
+    }
+
     /// Whether it is in `text`, which is in small letters.
     pub fn is_in(&self, text: &str) -> bool {
         if !self.stands_alone {

@@ -1,3 +1,4 @@
+import "./alarms.css";
 import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { type Alarm, Alarms } from "../../api/generated/admin_pb";
@@ -6,6 +7,7 @@ import { ago, when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
 import { type Kind, Say } from "../../parts/Mark";
+import { placeName, placesAround } from "../../parts/placeNames";
 import { Sentence } from "../../parts/Sentence";
 import { w } from "./words";
 
@@ -18,7 +20,7 @@ export function AlarmTable({ alarms, onChanged }: Props) {
   const [asked, ask] = useState<Alarm>();
   return (
     <div class="scroll live">
-      <table class="tbl cards">
+      <table class="tbl cards alarms">
         <thead>
           <tr>
             <th>{w.what}</th>
@@ -67,7 +69,7 @@ function AlarmRow({ alarm, onAsk }: { alarm: Alarm; onAsk: () => void }) {
           </>
         )}
       </td>
-      <td>{Object.values(alarm.place).join(" ")}</td>
+      <td class="dim">{placesAround(alarm.place).map(({ label, value }) => placeName(label, value)).join(" · ")}</td>
       <td class="nowrap">
         <time dateTime={new Date(alarm.since).toISOString()}>{when(alarm.since)}</time>
       </td>

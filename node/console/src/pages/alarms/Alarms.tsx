@@ -3,9 +3,10 @@ import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import { Alarms as Calls, type ListAlarmsReply } from "../../api/generated/admin_pb";
-import { asked } from "../../browser/address";
+import { asked, changed } from "../../browser/address";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
+import { Blank } from "../../parts/Blank";
 import { Choice } from "../../parts/Choice";
 import { Head } from "../../parts/Head";
 import { AlarmTable } from "./AlarmTable";
@@ -55,7 +56,7 @@ export function Alarms() {
       <Answered of={alarms} example={EXAMPLE}>
         {({ alarms: rows, nextBefore }) => (
           <>
-            {rows.length > 0 ? <AlarmTable alarms={rows} onChanged={again} /> : state === "ended" && <p class="dim">{w.noneEnded}</p>}
+            {rows.length > 0 ? <AlarmTable alarms={rows} onChanged={again} /> : <NoAlarms state={state} />}
             {nextBefore > 0 && (
               <button class="btn" onClick={() => setLimit(limit + PAGE)}>
                 {w.older}
@@ -66,6 +67,20 @@ export function Alarms() {
       </Answered>
       <Silences silences={silences.value?.silences ?? []} onChanged={again} />
     </>
+  );
+}
+
+function NoAlarms({ state }: { state: string }) {
+  if (state === "ended") return <p class="sec dim">{w.noneEnded}</p>;
+  const next = (
+    <a class="btn" href={changed({ which: "ended" })}>
+      {w.showEnded}
+    </a>
+  );
+  return (
+    <Blank title={w.noneTitle} next={next}>
+      {w.noneText}
+    </Blank>
   );
 }
 

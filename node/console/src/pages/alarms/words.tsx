@@ -14,6 +14,9 @@ export const w = words({
   openOnes: ["Open", "未结束"],
   ended: ["Ended", "已结束"],
   noneEnded: ["No alarm has ended within the last 7 days.", "最近 7 天没有已结束的报警。"],
+  noneTitle: ["No alarm is open", "当前没有报警"],
+  noneText: ["An alarm opens when a fault of a meter, a line or a node lasts.", "热表、线路或节点的故障持续一段时间后才会报警。"],
+  showEnded: ["Look at ended alarms", "查看已结束的报警"],
   older: ["Show older", "显示更早"],
 
   // rows

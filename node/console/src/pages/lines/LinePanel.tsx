@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { type Line, Lines } from "../../api/generated/admin_pb";
 import { status } from "../../api/status";
-import { query } from "../../browser/address";
+import { go, query } from "../../browser/address";
 import { at } from "../../browser/places";
 import { ownershipText } from "../../codes/ownership";
 import { ago, when } from "../../format/time";
@@ -55,7 +55,7 @@ export function LinePanel({ line }: { line: Line }) {
           leave={w.leave}
           act={w.removeAct(name)}
           isRisky
-          onAct={(reason) => api.lines.remove({ name }, because(reason))}
+          onAct={(reason) => api.lines.remove({ name }, because(reason)).then(() => go(at.lines() + query()))}
           onClose={close}
         />
       )}
@@ -64,7 +64,7 @@ export function LinePanel({ line }: { line: Line }) {
 }
 
 function About({ line }: { line: Line }) {
-  const { text, rank } = condition(line);
+  const { text, kind } = condition(line);
   const known = line.condition;
   const owner = status.value?.nodes.find((node) => node.id === line.node)?.name;
   return (
@@ -78,7 +78,7 @@ function About({ line }: { line: Line }) {
           line.why ? [w.why, ownershipText(line)] : undefined,
         ]}
       />
-      {rank === 1 && <p class="small next">→ {w.tooSlowStep}</p>}
+      {kind === "late" && <p class="small next">→ {w.tooSlowStep}</p>}
     </>
   );
 }

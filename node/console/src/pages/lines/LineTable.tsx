@@ -1,8 +1,7 @@
-import { useEffect, useRef, useState } from "preact/hooks";
 import type { Line } from "../../api/generated/admin_pb";
 import { useAnswer } from "../../api/answer";
 import { status } from "../../api/status";
-import { query } from "../../browser/address";
+import { changed, query } from "../../browser/address";
 import { at } from "../../browser/places";
 import { number } from "../../format/number";
 import { Drawing, Paths } from "../../parts/Drawing";
@@ -10,24 +9,22 @@ import { Load } from "../../parts/Load";
 import { Say } from "../../parts/Mark";
 import { shares } from "../../parts/strips";
 import { condition, placeOf } from "./condition";
-import { type Day, lastDay } from "./calls";
+import { type Day, ROWS, lastDay } from "./calls";
 import { w } from "./words";
 
-/** Rows that are drawn at first, and again whenever somebody comes near the end. */
-const ROWS = 100;
 const DAY_EVERY_MS = 60_000;
 
 interface Props {
   lines: readonly Line[];
-  selected?: Line;
-  /** Of the whole cluster. */
+  /** Its name. */
+  selected?: string;
+  page: number;
+  /** On all pages. */
   total: number;
 }
 
-export function LineTable({ lines, selected, total }: Props) {
-  const [most, setMost] = useState(ROWS);
-  const shown = lines.slice(0, most);
-  const names = shown.map((line) => line.spec?.name ?? "");
+export function LineTable({ lines, selected, page, total }: Props) {
+  const names = lines.map((line) => line.spec?.name ?? "");
   const day = useAnswer((options) => lastDay(names, options), [names.join("\n")], DAY_EVERY_MS).value;
   return (
     <section class="scroll">
@@ -44,26 +41,29 @@ export function LineTable({ lines, selected, total }: Props) {
           </tr>
         </thead>
         <tbody>
-          {shown.map((line) => (
-            <LineRow key={line.id} line={line} isSelected={line === selected} day={day} />
+          {lines.map((line) => (
+            <LineRow key={line.id} line={line} isSelected={line.spec?.name === selected} day={day} />
           ))}
         </tbody>
       </table>
-      {shown.length < lines.length && <NearEnd key={shown.length} onSeen={() => setMost(shown.length + ROWS)} />}
-      {total > lines.length && <p class="small faint more">{w.more(total - lines.length)}</p>}
+      {total > ROWS && <Pages page={page} total={total} />}
     </section>
   );
 }
 
-/** Stands below the last row, and says when it comes into sight. */
-function NearEnd({ onSeen }: { onSeen: () => void }) {
-  const mark = useRef<HTMLDivElement>(null);
-  useEffect(() => {
-    const observer = new IntersectionObserver((seen) => seen.some((one) => one.isIntersecting) && onSeen(), { rootMargin: "800px" });
-    if (mark.current) observer.observe(mark.current);
-    return () => observer.disconnect();
-  }, []);
-  return <div ref={mark} />;
+function Pages({ page, total }: { page: number; total: number }) {
+  const link = (to: number, text: string) => (
+    <a class="btn" href={changed({ page: to > 1 ? String(to) : undefined })} onClick={() => scrollTo(0, 0)}>
+      {text}
+    </a>
+  );
+  return (
+    <nav class="row wrap more" aria-label={w.pages}>
+      {page > 1 && link(page - 1, w.previous)}
+      {page * ROWS < total && link(page + 1, w.next)}
+      <span class="small faint">{w.shown((page - 1) * ROWS + 1, Math.min(page * ROWS, total), total)}</span>
+    </nav>
+  );
 }
 
 function LineRow({ line, isSelected, day }: { line: Line; isSelected: boolean; day?: Day }) {

@@ -1,29 +1,42 @@
 // Which lines do not speak, and what is said on one now?
 import { useAnswer } from "../../api/answer";
-import { type Line, Lines as Calls } from "../../api/generated/admin_pb";
+import { api } from "../../api/client";
+import { type Line, type ListedLines, type ListLinesReply, Lines as Calls } from "../../api/generated/admin_pb";
 import { status } from "../../api/status";
-import { asked } from "../../browser/address";
+import { asked, changed, go } from "../../browser/address";
 import { at } from "../../browser/places";
 import { Answered } from "../../parts/Answered";
-import { Blank } from "../../parts/Blank";
+import { Blank, Trouble } from "../../parts/Blank";
 import { Choice } from "../../parts/Choice";
 import { Head } from "../../parts/Head";
-import { type Order, condition, sorted } from "./condition";
+import { useSettled } from "../../parts/useSettled";
 import { EXAMPLE } from "./example";
 import { LinePanel } from "./LinePanel";
 import { LineTable } from "./LineTable";
-import { allLines } from "./calls";
+import { type Order, linesPage } from "./calls";
 import { w } from "./words";
 
 const LINES_EVERY_MS = 5_000;
 
 export function Lines({ name }: { name?: string }) {
-  const lines = useAnswer(allLines, [], LINES_EVERY_MS);
   const order = asked<Order>("by", "worst");
-  if (lines.value?.length === 0) return <Empty />;
+  const typed = asked<string>("find", "");
+  const search = useSettled(typed);
+  const page = Math.max(1, Number.parseInt(asked("page", "")) || 1);
+  const lines = useAnswer((options) => linesPage(order, search, page, options), [order, search, page], LINES_EVERY_MS);
+  const counts = lines.value?.counts;
+  if (counts?.total === 0 && status.value?.lines?.total === 0) return <Empty />;
   return (
     <>
-      <Head title={w.title} answer={lines.value && answer(lines.value)} acts={[Calls.method.import]}>
+      <Head title={w.title} answer={counts && answer(counts)} acts={[Calls.method.import]}>
+        <input
+          class="in find-line"
+          type="search"
+          placeholder={w.filter}
+          aria-label={w.filter}
+          value={typed}
+          onInput={(event) => go(changed({ find: event.currentTarget.value || undefined, page: undefined }), true)}
+        />
         <Choice
           name="by"
           label={w.order}
@@ -39,31 +52,43 @@ export function Lines({ name }: { name?: string }) {
         </a>
       </Head>
       <Answered of={lines} example={EXAMPLE}>
-        {(lines) => <Both lines={sorted(lines, order)} name={name} />}
+        {(reply) => <Both reply={reply} page={page} name={name} />}
       </Answered>
     </>
   );
 }
 
 /** The list, and one line beside it: the one in the address, else the first. */
-function Both({ lines, name }: { lines: Line[]; name?: string }) {
-  const selected = name ? lines.find((line) => line.spec?.name === name) : lines[0];
+function Both({ reply: { lines, counts }, page, name }: { reply: ListLinesReply; page: number; name?: string }) {
+  const [first] = lines;
   return (
     <div class={`pane r live ${name ? "pick" : ""}`}>
-      <LineTable lines={lines} selected={selected} total={status.value?.lines?.total ?? 0} />
-      {selected && <LinePanel key={selected.id} line={selected} />}
+      {first ? (
+        <LineTable lines={lines} selected={name ?? first.spec?.name} page={page} total={counts?.total ?? 0} />
+      ) : (
+        <section>
+          <a class="btn" href={at.lines()}>
+            {w.back}
+          </a>
+        </section>
+      )}
+      {name && <NamedLine key={name} name={name} listed={lines.find((line) => line.spec?.name === name)} />}
+      {!name && first && <LinePanel key={first.id} line={first} />}
     </div>
   );
 }
 
-function answer(lines: readonly Line[]): string {
-  const ranks = lines.map((line) => condition(line).rank);
-  const count = (rank: number) => ranks.filter((other) => other === rank).length;
-  // Of a plant with very many lines only some are listed; the nodes count them all.
-  const total = Math.max(lines.length, status.value?.lines?.total ?? 0);
-  const counted = status.value?.nodes.reduce((all, node) => all + (node.report?.linesDown ?? 0), 0) ?? 0;
-  const down = total > lines.length ? Math.max(count(0), counted) : count(0);
-  const parts = [down && w.down(down, total), count(1) && w.slow(count(1))].filter(Boolean);
+/** It may be on another page of the list, or move there while somebody looks at it. */
+function NamedLine({ name, listed }: { name: string; listed?: Line }) {
+  const { value, failure, again } = useAnswer((options) => api.lines.get({ name }, options), [], LINES_EVERY_MS);
+  const line = listed ?? (failure ? undefined : value);
+  if (line) return <LinePanel line={line} />;
+  return <aside>{failure && <Trouble failure={failure} again={again} />}</aside>;
+}
+
+function answer({ total, down, overloaded }: ListedLines): string {
+  if (total === 0) return w.noneFound;
+  const parts = [down && w.down(down, total), overloaded && w.slow(overloaded)].filter(Boolean);
   return parts.length ? parts.join(", ") : w.fine(total);
 }
 

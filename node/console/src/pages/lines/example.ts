@@ -1,8 +1,7 @@
-import { LineSchema } from "../../api/generated/admin_pb";
+import { LineSchema, ListLinesReplySchema } from "../../api/generated/admin_pb";
 import { message } from "../../api/numbers";
 
-/** Only their shape is seen. */
-export const EXAMPLE = Array.from({ length: 12 }, (_, id) =>
+const lines = Array.from({ length: 12 }, (_, id) =>
   message(LineSchema, {
     id: id + 1,
     spec: { name: `S07-${id}`, endpoint: "tcp://10.20.7.12:4001", labels: { station: "S07", community: "harbour" } },
@@ -10,3 +9,6 @@ export const EXAMPLE = Array.from({ length: 12 }, (_, id) =>
     why: "it had the fewest lines",
   }),
 );
+
+/** Only its shape is seen. */
+export const EXAMPLE = message(ListLinesReplySchema, { lines, counts: { total: lines.length } });

@@ -26,7 +26,15 @@ export const w = words({
   missing: ["Silent", "缺抄"],
   load: ["Load", "占用率"],
   day: ["Last 24 hours", "最近 24 小时"],
-  more: (n: number) => [`${counted(n, "more line")}. Search finds them by name.`, `还有 ${number(n)} 条线路，可按名称搜索。`],
+  filter: ["Name, place or endpoint", "名称、位置或地址"],
+  pages: ["Pages of the list", "分页"],
+  previous: ["Previous", "上一页"],
+  next: ["Next", "下一页"],
+  shown: (first: number, last: number, of: number) => [
+    `${number(first)} to ${number(last)} of ${number(of)}`,
+    `第 ${number(first)} 至 ${number(last)} 条，共 ${number(of)} 条`,
+  ],
+  noneFound: ["No line was found", "没有找到线路"],
 
   speaks: ["speaks", "正常"],
   some: ["some silent", "部分无应答"],

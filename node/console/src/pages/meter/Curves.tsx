@@ -11,11 +11,10 @@ import { Choice } from "../../parts/Choice";
 import type { ChartsProps } from "./charts/Charts";
 import { ofSeries } from "./long";
 import { MOST } from "./readings";
-import { DAYS, type Span } from "./spans";
+import { type Span, lengthOf } from "./spans";
 import { w } from "./words";
 
 const MINUTE = 60_000;
-const DAY = 86_400_000;
 
 /** Days that are over change only where something was read late. */
 const SERIES_EVERY_MS = 600_000;
@@ -48,7 +47,7 @@ export function Curves(props: Props) {
   }, []);
   // The charts move on once a minute, and whenever something was read.
   const to = Math.ceil(now() / MINUTE) * MINUTE;
-  const from = to - (DAYS[span] ?? 1) * DAY;
+  const from = to - lengthOf(span, readings?.[0] && to - readings[0].slot);
   const { isLong, long, failure } = useLong(props, from);
   const shown = isLong ? long?.readings : readings;
   const { Charts, isLost } = loaded;

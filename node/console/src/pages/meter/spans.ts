@@ -2,3 +2,13 @@
 export type Span = "day" | "week" | "month" | "year";
 
 export const DAYS: Readonly<Record<Span, number>> = { day: 1, week: 7, month: 30, year: 365 };
+
+const MINUTE = 60_000;
+const DAY = 86_400_000;
+const PARTS_OF_A_DAY = [10 * MINUTE, 60 * MINUTE, 360 * MINUTE];
+
+/** How much time the charts show, ms. Of a new meter it is less than the day: its readings would all be in one pixel. */
+export function lengthOf(span: Span, sinceFirstSlot = Infinity): number {
+  const shorter = span === "day" ? PARTS_OF_A_DAY.find((length) => length >= sinceFirstSlot) : undefined;
+  return shorter ?? (DAYS[span] ?? 1) * DAY;
+}

@@ -19,7 +19,7 @@ const HALF_HOURS = 48;
 
 /** As people speak of it: "garden-1 3". */
 export const placeOf = ({ station, community, building }: Record<string, string>): string =>
-  [community || station, building].filter(Boolean).join(" ");
+  [community || station, building].filter(Boolean).join(" · ");
 
 export function SilentTable({ found, onMore }: { found: Silent; onMore: () => void }) {
   const { meters, total } = found;

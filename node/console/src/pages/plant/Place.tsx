@@ -1,6 +1,6 @@
 // One place: how many of its meters were not read, and where they are.
 import { useState } from "preact/hooks";
-import { useAnswer } from "../../api/answer";
+import { type Answer, useAnswer } from "../../api/answer";
 import { Commands, type ListPlacesReply } from "../../api/generated/admin_pb";
 import { changed } from "../../browser/address";
 import { at } from "../../browser/places";
@@ -23,6 +23,10 @@ const EVERY_MS = 10_000;
 
 export function Place({ selector }: { selector: string }) {
   const places = useAnswer((options) => placesIn(selector, options), [selector], EVERY_MS);
+  return <PlaceView selector={selector} places={places} />;
+}
+
+export function PlaceView({ selector, places }: { selector: string; places: Answer<ListPlacesReply> }) {
   const [isReading, read] = useState(false);
   const around = selector ? placesOf(selector) : [];
   const here = around.at(-1);
@@ -44,7 +48,7 @@ export function Place({ selector }: { selector: string }) {
               {w.readAll}
             </Act>
           )}
-          <a class="btn" href={at.commands()}>
+          <a class="btn" href={selector ? `${at.commands()}?${new URLSearchParams({ for: selector })}` : at.commands()}>
             {w.commands}
           </a>
         </Head>
@@ -56,7 +60,7 @@ export function Place({ selector }: { selector: string }) {
           {(places) => <Places places={places} />}
         </Answered>
       )}
-      <Week selector={selector} />
+      {places.value && <Week selector={selector} meters={places.value.meters} />}
       {isReading && <ReadAll selector={selector} onClose={() => read(false)} />}
     </section>
   );

@@ -7,7 +7,7 @@ import { Answered } from "../../parts/Answered";
 import { Blank, Trouble } from "../../parts/Blank";
 import { PLACES } from "./example";
 import { placesIn } from "./calls";
-import { Place, answer } from "./Place";
+import { Place, PlaceView, answer } from "./Place";
 import { Tree } from "./Tree";
 import { w } from "./words";
 
@@ -38,7 +38,7 @@ export function Plant() {
           {(whole) => <Tree whole={whole} selected={selected} />}
         </Answered>
       </nav>
-      <Place key={selected} selector={selected} />
+      {selected ? <Place key={selected} selector={selected} /> : <PlaceView selector="" places={whole} />}
     </div>
   );
 }

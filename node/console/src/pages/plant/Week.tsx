@@ -1,4 +1,5 @@
 // How many readings came on each of the last days, as the database accounts for them.
+import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { plantZone } from "../../api/plant";
 import { now } from "../../api/status";
@@ -9,10 +10,25 @@ import { type Day, lastDays } from "./calls";
 import { w } from "./words";
 
 const EVERY_MS = 60_000;
+/** For more meters the database needs seconds: it is asked once, and only if somebody wants it. */
+const FEW_METERS = 20_000;
 
-export function Week({ selector }: { selector: string }) {
-  const days = useAnswer((options) => lastDays(selector, options), [selector], EVERY_MS);
-  if (!days.value?.length) return null;
+export function Week({ selector, meters }: { selector: string; meters: number }) {
+  const [isWanted, want] = useState(false);
+  if (meters <= FEW_METERS || isWanted) return <Days selector={selector} isWanted={isWanted} />;
+  return (
+    <button class="btn sec" onClick={() => want(true)}>
+      {w.countWeek}
+    </button>
+  );
+}
+
+function Days({ selector, isWanted }: { selector: string; isWanted: boolean }) {
+  const days = useAnswer((options) => lastDays(selector, options), [selector], isWanted ? undefined : EVERY_MS);
+  if (!days.value?.length) {
+    const text = days.failure?.text ?? (days.value ? w.noneDue : w.counting);
+    return isWanted ? <p class="sec dim" role="status">{text}</p> : null;
+  }
   return (
     <div class="sec">
       <h2 class="h2">{w.week}</h2>

@@ -57,6 +57,9 @@ export const w = words({
   most: (n: number) => [`Only the first ${number(n)} meters are here. Search finds all by name.`, `仅显示前 ${number(n)} 块热表，其余可按名称搜索。`],
 
   // the last days
+  countWeek: ["Count the last seven days", "统计最近 7 天"],
+  counting: ["The database is counting…", "数据库正在统计…"],
+  noneDue: ["No reading was due in these days.", "这几天没有应抄的读数。"],
   week: ["Last seven days", "最近七天"],
   day: ["Day", "日期"],
   soFar: (day: string) => [`${day}, so far`, `${day}（截至目前）`],

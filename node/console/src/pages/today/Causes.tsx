@@ -24,7 +24,7 @@ export function Causes({ causes, past, onLight }: Props) {
   const most = Math.max(1, ...causes.map((cause) => cause.meters));
   return (
     <>
-      <h2 class="h2 why later">{w.why(causes.length)}</h2>
+      <h2 class="h2 why later">{causes.some(({ code }) => code === "causes-not-listed") ? w.whyMany : w.why(causes.length)}</h2>
       {causes.map((cause, index) => (
         <a
           key={`${cause.code} ${cause.subject}`}

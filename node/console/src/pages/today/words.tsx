@@ -38,6 +38,7 @@ export const w = words({
   ],
 
   // the causes
+  whyMany: ["Why: the largest causes", "原因：影响最大的几项"],
   why: (n: number) => [n === 1 ? "Why: one cause" : `Why: ${n} causes, the largest first`, n === 1 ? "原因" : `原因：共 ${n} 个，影响大的在前`],
   since: (n: number, at: string) => [`${lines(n)[0]}, since ${at}`, `${lines(n)[1]}，自 ${at} 起`],
   on: (n: number) => [lines(n)[0], lines(n)[1]],

@@ -4,8 +4,8 @@ import { at } from "../../../format/time";
 import { dayBegins, dayNumber } from "../../../format/zoned";
 import { dayName } from "../dayName";
 
-const HOUR = 3_600_000;
-const DAY = 24 * HOUR;
+const MINUTE = 60_000;
+const DAY = 86_400_000;
 
 /** Midnights from the last one before `from` to the first one after `to`. */
 export function days(from: number, to: number): number[] {
@@ -14,9 +14,9 @@ export function days(from: number, to: number): number[] {
   return Array.from({ length: last - first + 1 }, (_, index) => dayBegins(first + index, zone));
 }
 
-/** Every so many hours of each day. */
-function hours(from: number, to: number, step: number): number[] {
-  const all = days(from, to).flatMap((begins) => Array.from({ length: 24 / step }, (_, index) => begins + index * step * HOUR));
+/** Every so many minutes of each day. */
+function minutes(from: number, to: number, step: number): number[] {
+  const all = days(from, to).flatMap((begins) => Array.from({ length: DAY / MINUTE / step }, (_, index) => begins + index * step * MINUTE));
   return all.filter((moment) => moment >= from && moment <= to);
 }
 
@@ -25,7 +25,7 @@ export const isHourly = (from: number, to: number): boolean => to - from <= 2 * 
 
 /** Where each amount begins and ends. */
 export const steps = (from: number, to: number): number[] =>
-  isHourly(from, to) ? hours(from, to, 1) : days(from, to).filter((moment) => moment >= from && moment <= to);
+  isHourly(from, to) ? minutes(from, to, 60) : days(from, to).filter((moment) => moment >= from && moment <= to);
 
 export interface Time {
   at: number;
@@ -35,8 +35,8 @@ export interface Time {
 /** What stands under the charts: at most `most` times. */
 export function times(from: number, to: number, most: number): Time[] {
   if (isHourly(from, to)) {
-    const step = [3, 6, 12].find((step) => (to - from) / HOUR / step <= most) ?? 24;
-    return hours(from, to, step).map((moment) => ({ at: moment, text: at(moment) }));
+    const step = [2, 5, 15, 30, 60, 180, 360, 720].find((step) => (to - from) / MINUTE / step <= most) ?? DAY / MINUTE;
+    return minutes(from, to, step).map((moment) => ({ at: moment, text: at(moment) }));
   }
   const midnights = days(from, to).filter((moment) => moment >= from && moment <= to);
   const each = Math.ceil(midnights.length / most);
