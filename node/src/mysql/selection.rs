@@ -78,7 +78,7 @@ impl MeterCondition {
         path.into_iter().chain(wanted).map(Value::from).collect()
     }
 
-    fn is_about_lines(&self) -> bool {
+    pub fn is_about_lines(&self) -> bool {
         matches!(self.field, Field::Column { table: 'l', .. })
     }
 }

@@ -49,6 +49,11 @@ impl SlotFilter {
         self.only.iter().map(|condition| format!(" AND {}", condition.sql())).collect()
     }
 
+    /// Whether a condition is about the table of meters.
+    pub fn names_meters(&self) -> bool {
+        self.only.iter().any(|condition| !condition.is_about_lines())
+    }
+
     pub fn values(&self) -> impl Iterator<Item = Value> {
         self.only.iter().flat_map(MeterCondition::values)
     }

@@ -124,10 +124,10 @@ async fn count(
     if is_by_time {
         for (from, to, ahead) in zone.stretches(filter.from, filter.to) {
             let moments = CountMoments { ahead, ..moments.clone() };
-            statements.extend(statements_for(session, &moments, by, (from, to), Some(zone)).await?);
+            statements.extend(statements_for(session, filter, &moments, by, (from, to), Some(zone)).await?);
         }
     } else {
-        statements = statements_for(session, &moments, by, (filter.from, filter.to), None).await?;
+        statements = statements_for(session, filter, &moments, by, (filter.from, filter.to), None).await?;
     }
     for statement in statements {
         let sql = statement.sql(filter, by, limit);
@@ -141,6 +141,7 @@ async fn count(
 
 async fn statements_for(
     session: &mut Session,
+    filter: &SlotFilter,
     moments: &CountMoments,
     by: &[Group],
     span: (u64, u64),
@@ -152,7 +153,7 @@ async fn statements_for(
     };
     let moments = moments.within(span);
     let mut statements = vec![whole_duties(&moments, by), partial_duties(&moments)];
-    statements.extend(days.counted.iter().map(|range| tallies(range.tallies(&days.outdated))));
+    statements.extend(days.counted.iter().map(|range| tallies(range, &days.outdated, filter)));
     for day in &days.outdated {
         let moments = moments.within((day.from, day.to));
         let statements_of_day = [readings(&moments), missed_slots(&moments)];
@@ -253,9 +254,17 @@ fn partial_duties(moments: &CountMoments) -> CountStatement {
     }
 }
 
-fn tallies(condition: String) -> CountStatement {
+fn tallies(range: &DayRange, outdated: &[DayRange], filter: &SlotFilter) -> CountStatement {
+    let (first_table, joins) = if filter.names_meters() {
+        // The key begins with the day: the tallies of a meter are found only day by day.
+        let days = format!("SELECT t.day FROM slot_tally t WHERE {} GROUP BY t.day", range.tallies(&[]));
+        let same = "t.day = k.day AND t.meter_id = d.meter_id AND t.due_from = d.due_from";
+        (DUTIES, format!("CROSS JOIN ({days}) k JOIN slot_tally t ON {same}"))
+    } else {
+        ("slot_tally t JOIN duty d ON d.meter_id = t.meter_id AND d.due_from = t.due_from", String::new())
+    };
     CountStatement {
-        first_table: "slot_tally t JOIN duty d ON d.meter_id = t.meter_id AND d.due_from = t.due_from",
+        first_table,
         hour: "0".to_owned(),
         day: "TO_DAYS(t.day)".to_owned(),
         node: "t.node_id",
@@ -263,8 +272,8 @@ fn tallies(condition: String) -> CountStatement {
         // All slots of a counted day are closed.
         end_class: "0",
         counts: ["0", "SUM(t.on_time)", "SUM(t.late)", "SUM(t.backfilled)", "SUM(t.missed)"],
-        joins: String::new(),
-        condition,
+        joins,
+        condition: range.tallies(outdated),
         values: Vec::new(),
     }
 }
@@ -339,15 +348,24 @@ impl CountStatement {
         let [due, on_time, late, backfilled, missed] = self.counts;
         format!(
             "SELECT STRAIGHT_JOIN {columns}{} AS end_class, {due} AS due, {on_time} AS on_time, {late} AS late, \
-             {backfilled} AS backfilled, {missed} AS missed FROM {}{} {} WHERE {}{} GROUP BY {}",
+             {backfilled} AS backfilled, {missed} AS missed FROM {} {} WHERE {}{} GROUP BY {}",
             self.end_class,
-            self.first_table,
-            name_joins([conditions.as_str()], "d"),
+            self.first_tables(filter),
             self.joins,
             self.condition,
             conditions,
             column_numbers(ids.len() + 1)
         )
+    }
+
+    /// The duties with the tables that `filter` is about. Meters come first then: an index finds those of a place, where
+    /// otherwise all duties would be read.
+    fn first_tables(&self, filter: &SlotFilter) -> String {
+        if self.first_table == DUTIES && filter.names_meters() {
+            return "meter m JOIN duty d ON d.meter_id = m.meter_id LEFT JOIN line l ON l.line_id = d.line_id"
+                .to_owned();
+        }
+        format!("{}{}", self.first_table, name_joins([filter.conditions().as_str()], "d"))
     }
 
     /// The expression for the id by which the name in `group` is looked up, and its column.
@@ -365,8 +383,7 @@ impl CountStatement {
     }
 }
 
-/// Joins the tables in which the names of `groups` are looked up, by the ids in `table`.
-/// The tables of names that the expressions use.
+/// Joins the tables of names that the expressions use, by the ids in `table`.
 fn name_joins<'a>(expressions: impl IntoIterator<Item = &'a str>, table: &str) -> String {
     let expressions: Vec<_> = expressions.into_iter().collect();
     let is_used = |alias: &str| expressions.iter().any(|sql| sql.contains(&format!("({alias}.")));

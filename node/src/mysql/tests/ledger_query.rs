@@ -176,13 +176,17 @@ async fn compare_with_view(db: &TestDatabase, spans: &[(u64, u64)], zone: &Plant
     ];
     let mut compared = 0;
     for (from, to) in spans {
-        for (first, second) in by.iter().flat_map(|first| by.iter().map(move |second| (first, second))) {
+        let of_all = by.iter().flat_map(|first| by.iter().map(move |second| (first, second, "TRUE", Vec::new())));
+        // The slots of a place are counted by other statements.
+        let place = vec![MeterCondition::new("region", "north"), MeterCondition::new("line", "l3")];
+        let of_place = by.iter().map(|group| (group, group, "m.region = 'north' AND l.name = 'l3'", place.clone()));
+        for (first, second, condition, only) in of_all.chain(of_place) {
             let sql = format!(
                 "SELECT {}, {}, {VIEW} WHERE v.slot >= FROM_UNIXTIME({from} / 1000) AND v.slot < FROM_UNIXTIME({to} / 1000) \
-                 GROUP BY 1, 2 ORDER BY 1, 2",
+                 AND {condition} GROUP BY 1, 2 ORDER BY 1, 2",
                 first.1, second.1
             );
-            let filter = SlotFilter { from: *from, to: *to, only: Vec::new() };
+            let filter = SlotFilter { from: *from, to: *to, only };
             let counts = ledger_query.summary(&filter, &[group(first.0), group(second.0)], zone, 100).await.unwrap();
             let rows = counts.iter().map(|c| {
                 let numbers = [c.due, c.on_time, c.late, c.backfilled, c.missed, c.waiting, c.open, c.unaccounted];
