@@ -33,7 +33,7 @@ export class Demo {
     const demo = new Demo(process, outer);
     await demo.prints("first reading stored");
     writeFileSync(join(outer, "password"), PASSWORD);
-    demo.hearth("user", "set", USER, "--role", "admin", "--password-file", join(outer, "password"));
+    demo.addUser(USER, "admin");
     return demo;
   }
 
@@ -54,6 +54,16 @@ export class Demo {
 
   hearth(...args: string[]): string {
     return execFileSync(HEARTH, args, { env: Demo.environment(this.outer), encoding: "utf8" });
+  }
+
+  addUser(name: string, role: string, area = ""): void {
+    this.hearth("user", "set", name, "--role", role, "--area", area, "--password-file", join(this.outer, "password"));
+  }
+
+  importLines(csv: string): void {
+    const file = join(this.outer, "lines.csv");
+    writeFileSync(file, csv);
+    this.hearth("line", "import", file);
   }
 
   /** Where the first node serves the console. */

@@ -14,7 +14,7 @@ export interface Visitor {
   demo: Demo;
   /** A browser of its own, with nobody logged in. */
   newPage(): Promise<Page>;
-  logIn(path: string): Promise<Page>;
+  logIn(path: string, user?: string): Promise<Page>;
 }
 
 /** Starts both before the tests of a file, and stops them afterwards. What the browser complains about fails a test. */
@@ -30,7 +30,13 @@ export function visits(script?: string, settings?: string): Visitor {
     await browser?.close();
     await visitor.demo?.stop();
   });
-  afterEach(() => expect(complaints).toEqual([]));
+  afterEach(async () => {
+    const seen = [...complaints];
+    // An open page goes on asking, and would complain during the next test.
+    const own = browser.browserContexts().filter((context) => context !== browser.defaultBrowserContext());
+    await Promise.all(own.map((context) => context.close()));
+    expect(seen).toEqual([]);
+  });
   visitor.newPage = async () => {
     const page = await (await browser.createBrowserContext()).newPage();
     complaints = [];
@@ -41,10 +47,10 @@ export function visits(script?: string, settings?: string): Visitor {
     await page.emulateMediaFeatures([{ name: "prefers-reduced-motion", value: "reduce" }]);
     return page;
   };
-  visitor.logIn = async (path) => {
+  visitor.logIn = async (path, user = USER) => {
     const page = await visitor.newPage();
     await page.goto(visitor.demo.address + path);
-    await page.locator("input[name=username]").fill(USER);
+    await page.locator("input[name=username]").fill(user);
     await page.locator("input[name=password]").fill(PASSWORD);
     await page.locator("button.main").click();
     await page.waitForSelector(".top");
@@ -60,6 +66,13 @@ export async function shows(page: Page, text: string): Promise<void> {
     throw new Error(`"${text}" is not shown, but:\n${seen}`, { cause });
   });
 }
+
+/** Waits until the page shows real data: what is still on its way is grey and inert. */
+export async function isLoaded(page: Page): Promise<void> {
+  await page.waitForFunction(() => document.querySelector("main h1") && !document.querySelector("main [inert]"));
+}
+
+export const textOf = (page: Page, selector = "main"): Promise<string> => page.$eval(selector, (part) => part.textContent);
 
 /** Everybody can use what is on the page now, in light and dark. */
 export async function isUsable(page: Page): Promise<void> {

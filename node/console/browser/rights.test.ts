@@ -1,0 +1,42 @@
+// Roles and areas, as their users see them.
+import { expect, test } from "vitest";
+import { isLoaded, shows, textOf, visits } from "./visitor";
+
+const visitor = visits();
+const METER = "line-001-m001";
+const READ_NOW = ".act:not([inert] *) button";
+
+function commands(meter: string): unknown[] {
+  return (JSON.parse(visitor.demo.hearth("command", "list", "--meter", meter, "-o", "json")) as { commands: unknown[] }).commands;
+}
+
+test("a viewer may not command and is told which role may; an operator reads the meter now", async () => {
+  visitor.demo.addUser("guest", "viewer");
+  visitor.demo.addUser("li", "operator");
+  const viewer = await visitor.logIn(`/meters/${METER}`, "guest");
+  await viewer.waitForSelector(`${READ_NOW}[aria-disabled=true][title="Needs the role operator"]`);
+  await viewer.locator(READ_NOW).click();
+
+  const operator = await visitor.logIn(`/meters/${METER}`, "li");
+  await operator.locator(`${READ_NOW}:not([aria-disabled])`).click();
+  await expect.poll(() => commands(METER), { timeout: 30_000 }).toMatchObject([{ action: "read-now", state: "verified" }]);
+});
+
+test("an area hides the rest: in lists, in sums, in the search, and at the address of a meter", async () => {
+  visitor.demo.addUser("caretaker", "operator", "building=2");
+  const page = await visitor.logIn("/lines", "caretaker");
+  await shows(page, "line-002");
+  expect(await textOf(page)).not.toMatch(/line-00[13]/);
+
+  await page.keyboard.press("/");
+  await page.locator(".search input").fill("m001");
+  await page.waitForSelector('.hits a[href$="line-002-m001"]');
+  expect(await textOf(page, ".hits")).not.toMatch(/line-00[13]/);
+
+  await page.goto(`${visitor.demo.address}/plant`);
+  await isLoaded(page);
+  expect(await textOf(page, ".tree-box .answer")).toMatch(/\b4 meters/);
+
+  await page.goto(`${visitor.demo.address}/meters/${METER}`);
+  await shows(page, "It may have been renamed or removed.");
+});
