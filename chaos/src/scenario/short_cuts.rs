@@ -23,12 +23,18 @@ pub const SCENARIO: Scenario = Scenario {
 
 const NODES: u8 = 3;
 const LINES: u16 = 12;
-/// Each node is cut off for each of these.
-const CUTS: [Duration; 2] = [Duration::from_millis(3_000), Duration::from_millis(3_600)];
+/// The leader is cut off for each of these, and so is a follower. They end at different moments between two attempts to
+/// connect.
+const CUTS: [Duration; 4] = [
+    Duration::from_millis(3_000),
+    Duration::from_millis(3_200),
+    Duration::from_millis(3_400),
+    Duration::from_millis(3_600),
+];
 /// From the end of a cut to the next heartbeat.
 const WANTED: Duration = Duration::from_millis(500);
-/// After so many cuts at least; on a busy machine the others may wait for a processor.
-const IN_TIME: usize = 4;
+/// After so many of the cuts at least; on a busy machine the others may wait for a processor.
+const IN_TIME: usize = 3;
 /// Lines that stay where they are for this long have found their places.
 const AT_REST: Duration = Duration::from_secs(2);
 
@@ -40,19 +46,18 @@ async fn run(setup: &Setup, checks: &mut Checks) -> Result<()> {
     import(&cluster).await?;
     cluster.until_held(PATIENCE).await?;
     let before = until_at_rest(&cluster).await?;
-    let mut silences = Vec::new();
-    for cut in CUTS {
-        for number in 1..=NODES {
-            network.cut(number).await?;
-            sleep(cut).await;
-            network.mend(number).await?;
-            silences.push(until_heard(&cluster, u64::from(number)).await?);
+    // A leader has more to do after a cut: it has to learn that another node leads by now.
+    for (who, is_leader) in [("a follower", false), ("the leader", true)] {
+        let mut silences = Vec::new();
+        for cut in CUTS {
+            let leader = until_agreed_on_leader(&cluster).await?;
+            let number = if is_leader { leader } else { leader % NODES + 1 };
+            silences.push(silence_after_cut(&cluster, &network, number, cut).await?);
         }
+        let in_time = silences.iter().filter(|silence| **silence <= WANTED).count();
+        let claim = format!("{who} is heard again within {WANTED:?} after {IN_TIME} of {} cuts or more", CUTS.len());
+        checks.add(claim, in_time >= IN_TIME, format!("{silences:.1?}"));
     }
-    silences.sort_unstable();
-    let in_time = silences.iter().filter(|silence| **silence <= WANTED).count();
-    let claim = format!("heartbeats are through within {WANTED:?} after {IN_TIME} of {} cuts or more", silences.len());
-    checks.add(claim, in_time >= IN_TIME, format!("{silences:?}"));
     let after = owners(&cluster).await?;
     let moved: Vec<_> = after.iter().filter(|(name, owner)| before.get(*name) != Some(owner)).collect();
     checks.add("no line has moved", moved.is_empty(), format!("{} of {LINES} moved: {moved:?}", moved.len()));
@@ -91,27 +96,40 @@ async fn until_at_rest(cluster: &Cluster) -> Result<Owners> {
     Ok(known)
 }
 
-/// Waits until the leader has heard node `node` again; how long that took.
-async fn until_heard(cluster: &Cluster, node: u64) -> Result<Duration> {
-    let began = Instant::now();
+/// Cuts node `number` off for `cut`. Returns the time from the end of the cut until the leader has heard it again.
+async fn silence_after_cut(cluster: &Cluster, network: &Network, number: u8, cut: Duration) -> Result<Duration> {
+    network.cut(number).await?;
+    sleep(cut).await;
+    network.mend(number).await?;
+    let mended = Instant::now();
+    // The node itself is not asked: it may still believe that it leads, and then it hears its own heartbeats.
+    let other = cluster.nodes().get(usize::from(number % NODES)).context("the cluster has too few nodes")?;
     loop {
-        if heard_ago(&status_of_leader(cluster).await, node).is_some_and(|ago| ago < began.elapsed()) {
-            return Ok(began.elapsed());
+        let since_mended = mended.elapsed();
+        let status = other.status(false).await.unwrap_or_default();
+        if let Some(ago) = heard_ago(&status, number.into()).filter(|ago| *ago < since_mended) {
+            return Ok(mended.elapsed().saturating_sub(ago));
         }
-        ensure!(began.elapsed() < PATIENCE, "node {node} is not heard within {PATIENCE:?}: see the nodes' logs");
-        sleep(Duration::from_millis(10)).await;
+        ensure!(since_mended < PATIENCE, "node {number} is not heard within {PATIENCE:?}: see the nodes' logs");
+        sleep(LOOK_EVERY).await;
     }
 }
 
-/// Only a node that leads in its own view says when it heard the others.
-async fn status_of_leader(cluster: &Cluster) -> StatusReply {
-    for node in cluster.up() {
-        let status = node.status(false).await.unwrap_or_default();
-        if status.leader != 0 && status.leader == status.answered_by {
-            return status;
+/// The number of the node that all nodes name as their leader.
+async fn until_agreed_on_leader(cluster: &Cluster) -> Result<u8> {
+    let began = Instant::now();
+    loop {
+        let mut named = Vec::new();
+        for node in cluster.up() {
+            named.push(node.status(true).await.unwrap_or_default().leader);
         }
+        named.dedup();
+        if let [leader @ (1..)] = named[..] {
+            return Ok(u8::try_from(leader)?);
+        }
+        ensure!(began.elapsed() < PATIENCE, "the nodes do not agree on a leader within {PATIENCE:?}: see their logs");
+        sleep(LOOK_EVERY).await;
     }
-    StatusReply::default()
 }
 
 fn heard_ago(status: &StatusReply, node: u64) -> Option<Duration> {
