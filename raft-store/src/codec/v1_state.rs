@@ -139,7 +139,7 @@ impl HasLayout for registry::Registry {
         let meter_names = index("meter name", meters.values().map(|meter| (meter.name.clone(), meter.id)))?;
         let addresses = meters.values().map(|meter| ((meter.line, meter.address), meter.id));
         let addresses = index("meter address", addresses)?;
-        let channels = registry::Channels::of(lines.values());
+        let channels = registry::Channels::of(lines.values().map(|line| (&line.spec.endpoint, line.id)));
         Ok(Self { lines, meters, line_names, meter_names, addresses, channels, next_line, next_meter })
     }
 }

@@ -11,7 +11,7 @@
 use imbl::OrdSet;
 use protocol::meter::LineId;
 
-use super::registry::{Line, LineSpec};
+use super::membership::Labels;
 
 /// The channel of a line.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -77,8 +77,8 @@ pub(crate) struct Channels {
 }
 
 impl Channels {
-    pub(crate) fn of<'a>(lines: impl Iterator<Item = &'a Line>) -> Self {
-        Self { lines: lines.map(|line| ((&line.spec.endpoint).into(), line.id)).collect() }
+    pub(crate) fn of<'a>(lines: impl Iterator<Item = (&'a Endpoint, LineId)>) -> Self {
+        Self { lines: lines.map(|(endpoint, line)| (endpoint.into(), line)).collect() }
     }
 
     pub(super) fn insert(&mut self, endpoint: &Endpoint, line: LineId) {
@@ -107,13 +107,13 @@ pub enum Parity {
     Odd,
 }
 
-/// Whether both can be the same physical channel, given that they have the same [`Physical`]. A serial port is one of
-/// its node: nodes that cannot be the same (some label differs) have ports of their own by the same path.
-pub(super) fn is_shared(spec: &LineSpec, other: &LineSpec) -> bool {
-    let differs = |(name, value): (&String, &String)| other.requires.get(name).is_some_and(|theirs| theirs != value);
-    match spec.endpoint {
+/// Whether two lines at `endpoint`, which require these labels of their nodes, can be the same physical channel. A serial
+/// port is one of its node: nodes that cannot be the same (some label differs) have ports of their own by the same path.
+pub(super) fn is_shared(endpoint: &Endpoint, requires: &Labels, other: &Labels) -> bool {
+    let differs = |(name, value): (&String, &String)| other.get(name).is_some_and(|theirs| theirs != value);
+    match endpoint {
         Endpoint::Tcp { .. } | Endpoint::ModbusTcp { .. } | Endpoint::DialIn { .. } => true,
-        Endpoint::Serial { .. } => !spec.requires.iter().any(differs),
+        Endpoint::Serial { .. } => !requires.iter().any(differs),
     }
 }
 

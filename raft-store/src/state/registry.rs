@@ -11,7 +11,6 @@ pub(crate) use super::endpoint::Channels;
 use super::endpoint::{self, Physical};
 pub use super::endpoint::{Endpoint, Parity};
 use super::membership::Labels;
-use super::plant::Selector;
 use super::plant::schedule::Schedule;
 use super::{Refused, Reply};
 
@@ -297,7 +296,8 @@ impl Registry {
             let registered = self.lines_on(&channel).filter(|line| !named.contains(line.name.as_str()));
             let earlier = earlier_rows.entry(channel.clone()).or_default();
             let mut others = registered.chain(earlier.iter().copied());
-            if let Some(other) = others.find(|other| other.name != spec.name && endpoint::is_shared(spec, other)) {
+            let is_shared = |other: &LineSpec| endpoint::is_shared(&spec.endpoint, &spec.requires, &other.requires);
+            if let Some(other) = others.find(|other| other.name != spec.name && is_shared(other)) {
                 let text =
                     format!("{} is the channel of line {} already: a channel is one line", spec.endpoint, other.name);
                 faults.push(RowFault::new(row, "endpoint", text));
@@ -404,34 +404,10 @@ impl Registry {
         Ok(())
     }
 
-    fn put_meter(&mut self, meter: Meter) {
+    pub(super) fn put_meter(&mut self, meter: Meter) {
         self.addresses.insert((meter.line, meter.address), meter.id);
         self.meter_names.insert(meter.name.clone(), meter.id);
         self.meters.insert(meter.id, meter);
-    }
-
-    /// Whether `selector` would name this meter, if it existed. Its line has to be here.
-    pub fn would_select(&self, selector: &Selector, spec: &MeterSpec) -> bool {
-        let line = self.line_named(&spec.line);
-        line.is_some_and(|line| selector.selects(self, &spec.clone().into_meter(MeterId(0), line.id)))
-    }
-
-    /// Only the lines and meters that `selector` names, and the lines of these meters.
-    #[must_use]
-    pub fn part(&self, selector: &Selector) -> Self {
-        let mut part = Self { next_line: self.next_line, next_meter: self.next_meter, ..Self::default() };
-        for meter in self.meters.values().filter(|meter| selector.selects(self, meter)) {
-            part.put_meter(meter.clone());
-        }
-        let has_meter = |line: &Line| part.meters_of(line.id).next().is_some();
-        let lines: Vec<Line> =
-            self.lines.values().filter(|line| selector.selects_line(line) || has_meter(line)).cloned().collect();
-        for line in lines {
-            part.line_names.insert(line.spec.name.clone(), line.id);
-            part.channels.insert(&line.spec.endpoint, line.id);
-            part.lines.insert(line.id, line);
-        }
-        part
     }
 
     pub(super) fn remove_line(&mut self, id: LineId) -> Result<(), Refused> {
@@ -490,7 +466,7 @@ impl Registry {
         if let Some(line) = self.lines.values().find(|line| self.line_names.get(&line.spec.name) != Some(&line.id)) {
             return Err(format!("line {} is not found by its name {}", line.id, line.spec.name));
         }
-        if self.channels != Channels::of(self.lines.values()) {
+        if self.channels != Channels::of(self.lines.values().map(|line| (&line.spec.endpoint, line.id))) {
             return Err("the index of channels is not that of the lines".to_owned());
         }
         if let Some(meter) = self.meters.values().find(|meter| !self.is_indexed(meter)) {
@@ -507,7 +483,7 @@ impl Registry {
 const FIRST_ADDRESS: Address = Address::MbusPrimary(0);
 
 impl MeterSpec {
-    fn into_meter(self, id: MeterId, line: LineId) -> Meter {
+    pub(super) fn into_meter(self, id: MeterId, line: LineId) -> Meter {
         let Self { name, line: _, address, profile, schedule, enabled, labels, identity } = self;
         Meter { id, name, line, address, profile, schedule, enabled, labels, identity }
     }

@@ -12,6 +12,8 @@
 //! what the last one had begun, if the action may be repeated ([`Action::is_safe_to_repeat`]): closing a closed valve does no harm.
 //! If it may not, the next owner only reads back whether it was done, where that can be seen.
 
+mod batches;
+
 use imbl::{OrdMap, OrdSet};
 use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 
