@@ -19,9 +19,8 @@ use tokio::time::{MissedTickBehavior, interval};
 
 use super::client::NodeProcesses;
 use super::events::EventLog;
-use super::operations::Demo;
+use super::operations::{Demo, Operation};
 use super::screen::{Content, draw};
-use super::script::Operation;
 use super::signals::StopSignals;
 use super::valves::Valves;
 use super::view::View;

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail};
+use protocol::meter::Action;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -19,7 +20,6 @@ use super::client::{Client, NodeProcesses};
 use super::directory::Directory;
 use super::events::EventLog;
 use super::places;
-use super::script::{ANY, Operation};
 use super::valves::Valves;
 use super::view::{ClusterView, View, Watcher};
 use crate::field::Field;
@@ -46,6 +46,35 @@ pub(super) fn browser_address(node: &str, password: &str) -> String {
 const PASSWORD_LETTERS: usize = 10;
 /// Memory of the database server for its pages, MiB.
 const BUFFER_POOL_MIB: u32 = 64;
+
+/// Stands for a meter that has a valve.
+const ANY: &str = "any";
+
+/// Something to be done to the cluster, by a script or by a key.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Operation {
+    /// One node more.
+    AddNode,
+    /// `kill -9` of a node that does not lead.
+    KillFollower,
+    /// `kill -9` of the node that leads.
+    KillLeader,
+    /// `kill -9` of a node by name.
+    KillNode(String),
+    /// Every node that does not run is started again.
+    RestartAll,
+    /// The database goes away.
+    StopDatabase,
+    /// The database comes back.
+    StartDatabase,
+    /// A valve is moved.
+    Valve {
+        /// Of this meter, or of [`ANY`].
+        meter: String,
+        /// Where to.
+        action: Action,
+    },
+}
 
 /// What a demo is made of.
 #[derive(Debug, Clone)]

@@ -14,7 +14,7 @@ use protocol::meter::Action;
 use tokio::time::sleep;
 
 use super::events::EventLog;
-use super::operations::Demo;
+use super::operations::{Demo, Operation};
 use super::view::{ClusterView, wall_now};
 
 /// For so many rows to be stored.
@@ -53,35 +53,6 @@ Each await has a time limit; a step that fails ends the demo with exit code 1.
 
 On a terminal, without --script and --exit-after, there is a live screen instead; its keys are shown there.
 Exit code 0: everything is as promised. 1: it is not, or a step failed. The data is removed unless --keep is given.";
-
-/// Stands for a meter that has a valve.
-pub(super) const ANY: &str = "any";
-
-/// Something to be done to the cluster, by a script or by a key.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Operation {
-    /// One node more.
-    AddNode,
-    /// `kill -9` of a node that does not lead.
-    KillFollower,
-    /// `kill -9` of the node that leads.
-    KillLeader,
-    /// `kill -9` of a node by name.
-    KillNode(String),
-    /// Every node that does not run is started again.
-    RestartAll,
-    /// The database goes away.
-    StopDatabase,
-    /// The database comes back.
-    StartDatabase,
-    /// A valve is moved.
-    Valve {
-        /// Of this meter, or of [`ANY`].
-        meter: String,
-        /// Where to.
-        action: Action,
-    },
-}
 
 /// What a script may wait for.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -10,7 +10,7 @@
 use protocol::meter::Dialect;
 
 use super::config::Fault;
-use super::reply::Reply;
+use super::reply::{AnswerFault, Reply};
 use crate::ledger::AnswerKind;
 use crate::random::mix;
 
@@ -24,39 +24,6 @@ const MOST_DELAYED: usize = 3;
 const MOST_NOISE: u64 = 6;
 /// The acknowledgement of M-Bus: among noise it would be an answer.
 const ACK: u8 = 0xE5;
-
-/// What a planted fault makes of an answer.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum AnswerFault {
-    /// A wrong checksum.
-    Damaged,
-    /// Other bytes.
-    Garbled,
-    /// The end is missing.
-    Truncated,
-    /// A heartbeat amid it.
-    HeartbeatInside,
-    /// Another meter answered at the same time.
-    Collision,
-}
-
-impl AnswerFault {
-    /// The ledger's word.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Damaged => "damaged",
-            Self::Garbled => "garbled",
-            Self::Truncated => "truncated",
-            Self::HeartbeatInside => "heartbeat-inside",
-            Self::Collision => "collision",
-        }
-    }
-
-    /// Whether what is written is no longer what the meter meant.
-    pub const fn is_damage(self) -> bool {
-        !matches!(self, Self::HeartbeatInside)
-    }
-}
 
 /// Which fault shows in the `count`th answer with values.
 pub fn fault_of(fault: &Fault, count: u64) -> Option<AnswerFault> {

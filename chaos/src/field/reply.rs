@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use protocol::meter::Dialect;
 
-use super::faults::AnswerFault;
 use crate::ledger::{AnswerKind, Values, ValveIs};
 
 /// What a meter answers.
@@ -67,5 +66,38 @@ impl Outcome {
     /// A reply.
     pub fn with(kind: &'static str, reply: Reply) -> Self {
         Self { kind, meter: None, reply: Some(reply) }
+    }
+}
+
+/// What a planted fault makes of an answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum AnswerFault {
+    /// A wrong checksum.
+    Damaged,
+    /// Other bytes.
+    Garbled,
+    /// The end is missing.
+    Truncated,
+    /// A heartbeat amid it.
+    HeartbeatInside,
+    /// Another meter answered at the same time.
+    Collision,
+}
+
+impl AnswerFault {
+    /// The ledger's word.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Damaged => "damaged",
+            Self::Garbled => "garbled",
+            Self::Truncated => "truncated",
+            Self::HeartbeatInside => "heartbeat-inside",
+            Self::Collision => "collision",
+        }
+    }
+
+    /// Whether what is written is no longer what the meter meant.
+    pub const fn is_damage(self) -> bool {
+        !matches!(self, Self::HeartbeatInside)
     }
 }

@@ -14,9 +14,9 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::sleep;
 
-use super::faults::{self, AnswerFault};
+use super::faults;
 use super::line_timing::LineTiming;
-use super::reply::Reply;
+use super::reply::{AnswerFault, Reply};
 use super::request_scanner::Received;
 use crate::clock::Stamp;
 use crate::ledger::{Answer, Event, Ledger};

@@ -15,8 +15,8 @@ use serde::Serialize;
 
 use crate::efficiency::account::Account;
 use crate::field::config::{MbusOptions, MeterConfig};
-use crate::field::faults::AnswerFault;
 use crate::field::line_timing::LineTiming;
+use crate::field::reply::AnswerFault;
 use crate::ledger::Event;
 use crate::random::mix;
 

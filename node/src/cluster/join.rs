@@ -14,7 +14,7 @@ use raft_store::state::{Entry, Reply, State};
 use tonic::Status;
 
 use super::Cluster;
-use super::service::status;
+use super::leader_calls::status;
 use crate::clock::{cluster_now, wall_now};
 use crate::config::CommonSettings;
 use crate::tls::TlsError;

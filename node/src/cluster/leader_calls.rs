@@ -141,7 +141,16 @@ fn missing_freeze(freeze: &messages::MissingFreeze) -> Option<MissingFreeze> {
     Some(MissingFreeze { meter: MeterId(meter), slot: UnixMillis(slot), freeze })
 }
 
-/// What the leader's status says about the proposal; `service::status` makes it.
+/// What the leader answers to a proposal that failed.
+pub(super) fn status(error: ProposeError) -> tonic::Status {
+    match error {
+        ProposeError::Refused(refused) => tonic::Status::failed_precondition(refused.to_string()),
+        ProposeError::NoLeader(text) => tonic::Status::aborted(text),
+        ProposeError::Unknown(text) => tonic::Status::unknown(text),
+    }
+}
+
+/// What the leader's status says about the proposal; [`status`] makes it.
 fn propose_error(status: &tonic::Status) -> ProposeError {
     let text = status.message().to_owned();
     match status.code() {

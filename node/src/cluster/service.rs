@@ -13,7 +13,8 @@ use tonic::{Code, Request, Response, Status};
 
 use super::agreed_time::{ClockReading, ClockRules};
 use super::heartbeat_table::NodeSilence;
-use super::{Cluster, ProposeError, join};
+use super::leader_calls::status;
+use super::{Cluster, join};
 use crate::caller::Caller;
 use crate::clock::{Moment, cluster_clock, cluster_now};
 use crate::metrics::Metrics;
@@ -84,15 +85,6 @@ const fn speaks_for(entry: &Entry) -> Option<NodeId> {
         | Entry::ReportUnits { node, .. }
         | Entry::StartCommand { node, .. } => Some(*node),
         _ => None,
-    }
-}
-
-/// `leader_calls::propose_error` turns it back.
-pub(super) fn status(error: ProposeError) -> Status {
-    match error {
-        ProposeError::Refused(refused) => Status::failed_precondition(refused.to_string()),
-        ProposeError::NoLeader(text) => Status::aborted(text),
-        ProposeError::Unknown(text) => Status::unknown(text),
     }
 }
 

@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use anyhow::{Result, bail, ensure};
 use serde::Deserialize;
 
+use super::line_kind::LineKind;
 use super::meter::{Fault, MeterConfig, check_fault};
 use super::unit::UnitConfig;
 use crate::field::modbus::map;
@@ -148,22 +149,6 @@ impl LineConfig {
         }
         Ok(())
     }
-}
-
-/// What carries a line.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum LineKind {
-    /// A transparent serial gateway on TCP.
-    #[default]
-    Tcp,
-    /// A pseudo-terminal.
-    Serial,
-    /// A unit that calls.
-    #[serde(rename = "dialin")]
-    DialIn,
-    /// A Modbus TCP gateway.
-    ModbusTcp,
 }
 
 /// The dialects of a line's generated meters.

@@ -16,7 +16,7 @@ use anyhow::{Context, Result, ensure};
 use protocol::meter::{Address, Dialect};
 use serde::Deserialize;
 
-use super::line::LineKind;
+use super::line_kind::LineKind;
 use crate::field::modbus::map::Map;
 
 /// The most telegrams one answer may take: what masters are made for.

@@ -7,6 +7,7 @@
 //! The words of faults are in [`Fault`], those of meters in [`MeterConfig`], those of units in [`UnitConfig`].
 
 mod line;
+mod line_kind;
 mod meter;
 mod unit;
 
@@ -17,7 +18,8 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 
-pub use line::{LineConfig, LineKind, MAX_BAUD, MIN_BAUD, Mix};
+pub use line::{LineConfig, MAX_BAUD, MIN_BAUD, Mix};
+pub use line_kind::LineKind;
 pub use meter::{CjtOptions, DiOrder, Fault, Layout, MbusOptions, Measures, MeterConfig, Ser};
 pub use unit::{Registration, UnitConfig};
 

@@ -12,11 +12,22 @@ use calamine::{Data, Reader as _};
 use encoding_rs::{Encoding, GB18030};
 use protocol::api::admin::RowError;
 
-use super::rows::{ImportFileError, cell_fault};
-
 /// The first bytes of an XLSX file, which is a ZIP archive.
 const ZIP: &[u8] = b"PK\x03\x04";
 const SEPARATORS: [u8; 3] = [b',', b';', b'\t'];
+
+#[derive(Debug, Clone, PartialEq, thiserror::Error)]
+pub enum ImportFileError {
+    #[error("{0}")]
+    File(String),
+    #[error("{} cells are wrong", .0.len())]
+    Cells(Vec<RowError>),
+}
+
+/// What is wrong with a cell of a file. Only what the cluster finds has a code.
+pub fn cell_fault(row: u32, column: &str, message: String) -> RowError {
+    RowError { row, column: column.to_owned(), message, ..RowError::default() }
+}
 
 /// The cells of a file as text, without white space around them.
 #[derive(Debug, Default, PartialEq)]

@@ -32,7 +32,8 @@ use super::progress;
 use super::table_file::{self, Cell, FileTable};
 use crate::codes::counted;
 use crate::import_columns::{LINE_COLUMNS, METER_COLUMNS, line_cells, meter_cells};
-use rows::{ImportFileError, ImportRow, List, Row};
+use file::ImportFileError;
+use rows::{ImportRow, List, Row};
 
 /// Rows of one request.
 const PART_ROWS: usize = 5_000;

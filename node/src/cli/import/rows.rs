@@ -9,15 +9,7 @@ use protocol::api::admin::{LineSpec, MeterSpec, RowError};
 use raft_store::state::registry::PLACES;
 
 use super::Listed;
-use super::file::Sheet;
-
-#[derive(Debug, Clone, PartialEq, thiserror::Error)]
-pub enum ImportFileError {
-    #[error("{0}")]
-    File(String),
-    #[error("{} cells are wrong", .0.len())]
-    Cells(Vec<RowError>),
-}
+use super::file::{ImportFileError, Sheet, cell_fault};
 
 /// What an import file lists.
 #[derive(Debug, Clone, PartialEq)]
@@ -32,11 +24,6 @@ pub struct ImportRow<T> {
     /// As a spreadsheet counts: the names of the columns stand in row 1.
     pub number: u32,
     pub item: T,
-}
-
-/// What is wrong with a cell of a file. Only what the cluster finds has a code.
-pub fn cell_fault(row: u32, column: &str, message: String) -> RowError {
-    RowError { row, column: column.to_owned(), message, ..RowError::default() }
 }
 
 pub fn read_line(row: &mut Row<'_>) -> LineSpec {

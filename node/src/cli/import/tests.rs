@@ -31,7 +31,7 @@ fn faults<T: Listed + std::fmt::Debug>(text: &str) -> Vec<(u32, String)> {
 
 #[test]
 fn the_faults_of_an_import_are_shown_as_a_table_and_it_has_failed() {
-    let errors = vec![rows::cell_fault(2, "baud", "7 bit/s".to_owned())];
+    let errors = vec![file::cell_fault(2, "baud", "7 bit/s".to_owned())];
     let reply = ImportReply { errors, ..ImportReply::default() };
     assert_eq!(import_text(&reply), " ROW  COLUMN  FAULT\n   2  baud    7 bit/s");
     let failure = show_import(&reply, Out::new(Format::Json)).expect_err("a fault");

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use protocol::api::admin as api;
 
-use super::readings::{Report, Section, group_name, last_read, meter_name, percent, share};
+use super::day::{Report, Section, group_name, last_read, meter_name, percent, share};
 use crate::cli::format::count;
 use crate::cli::time::Zone;
 
@@ -106,7 +106,7 @@ fn escaped(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cli::report::readings::example;
+    use crate::cli::report::day::example;
 
     #[test]
     fn names_are_text_and_never_markup() {

@@ -3,11 +3,11 @@ import { type StatusReply } from "../../api/generated/admin_pb";
 import { theStatus } from "../../api/status";
 import { asked } from "../../browser/address";
 import { Answered } from "../../parts/Answered";
-import { Choice } from "../../parts/Choice";
 import { Head } from "../../parts/Head";
 import { EXAMPLE } from "./example";
 import { Now } from "./Now";
-import { type Span, Past } from "./Past";
+import { Past } from "./Past";
+import { type Span, Spans } from "./Spans";
 import { w } from "./words";
 import "./missing.css";
 
@@ -24,21 +24,6 @@ export function Missing() {
         {(status) => <Now status={status} />}
       </Answered>
     </>
-  );
-}
-
-export function Spans({ chosen }: { chosen: Span | "last" }) {
-  return (
-    <Choice
-      name="span"
-      label={w.span}
-      chosen={chosen}
-      among={[
-        ["last", w.last],
-        ["today", w.today],
-        ["week", w.week],
-      ]}
-    />
   );
 }
 

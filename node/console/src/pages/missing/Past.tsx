@@ -17,10 +17,8 @@ import { Head } from "../../parts/Head";
 import { Mark } from "../../parts/Mark";
 import { EXAMPLE_UNREAD } from "./example";
 import { Export } from "./Export";
-import { Spans } from "./Missing";
+import { type Span, Spans } from "./Spans";
 import { w } from "./words";
-
-export type Span = "today" | "week";
 
 const EVERY_MS = 60_000;
 const PAGE = 200;
