@@ -39,8 +39,10 @@ pub struct ExportSpan {
 /// Where a partition ends, Unix ms (`None`: it takes all later rows), and an estimate of its rows.
 type Partition = (Option<u64>, u64);
 
-const PARTITIONS: &str = "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', \
-     CAST(NULLIF(REPLACE(partition_description, '''', ''), 'MAXVALUE') AS DATETIME)) DIV 1000, table_rows \
+/// Not with `NULLIF` inside the `CAST`: MySQL takes its result for a number, and finds no date in it.
+const PARTITIONS: &str = "SELECT CASE WHEN partition_description <> 'MAXVALUE' THEN \
+     TIMESTAMPDIFF(MICROSECOND, '1970-01-01', CAST(REPLACE(partition_description, '''', '') AS DATETIME)) DIV 1000 \
+     END, table_rows \
      FROM information_schema.partitions WHERE table_schema = DATABASE() AND table_name = ? \
      ORDER BY partition_ordinal_position";
 

@@ -24,7 +24,8 @@ fn documented_grant(database: &str, user: &str) -> String {
 #[tokio::test]
 async fn the_rights_that_the_documentation_names_are_enough_for_everything() {
     let Some(db) = TestDatabase::shared().await else { return };
-    db.sql("CREATE OR REPLACE USER least@'127.0.0.1' IDENTIFIED BY 's3cret'").await;
+    db.sql("DROP USER IF EXISTS least@'127.0.0.1'").await;
+    db.sql("CREATE USER least@'127.0.0.1' IDENTIFIED BY 's3cret'").await;
     db.sql(&documented_grant(db.name(), "least@'127.0.0.1'")).await;
     let config = config::Mysql { endpoints: vec![db.url("least:s3cret")], ..db.config() };
     let mut session = connect(&config, SessionPurpose::Maintain).await.unwrap();
