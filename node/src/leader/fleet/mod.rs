@@ -17,7 +17,7 @@ use std::time::Duration;
 
 use protocol::api::admin as api;
 use protocol::meter::NodeId;
-use raft_store::state::access::JoinToken;
+use raft_store::state::access::{AccessChange, JoinToken};
 use raft_store::state::fleet::{Fleet, FleetChange, Machine};
 use raft_store::state::{Entry, State};
 use tokio_util::sync::CancellationToken;
@@ -152,8 +152,7 @@ impl<C: Cloud> FleetKeeper<C> {
             return;
         }
         // Until a node has joined, people still want to know why the last server failed.
-        let has_joined = state.membership.members.values().any(|node| node.name == name);
-        let ends_fault = has_joined && matches!(step, Step::Wait | Step::RemoveNode(_));
+        let ends_fault = has_node(state, name) && matches!(step, Step::Wait | Step::RemoveNode(_));
         match self.carry_out(name, machine, step, state, zone.as_deref()).await {
             Ok(()) if ends_fault => self.set_fault(name, machine, None).await,
             Ok(()) => {}
@@ -198,6 +197,12 @@ impl<C: Cloud> FleetKeeper<C> {
             }
             Step::DeleteServer(id) => self.cloud.delete_server(&id).await?,
             Step::GiveUpServer { id, code, detail } => {
+                // The cloud may have taken long to answer, and may take long to delete. A node that has joined meanwhile
+                // keeps its server, and none can join afterwards.
+                self.remove_unused_tokens(name).await?;
+                if has_node(&self.cluster.read().await?.state, name) {
+                    return Ok(());
+                }
                 let failures = machine.failures + 1;
                 self.pause(name, failures - 1);
                 self.report(name, failures, Some((code.to_owned(), detail))).await;
@@ -230,6 +235,17 @@ impl<C: Cloud> FleetKeeper<C> {
         let script = user_data::script(&machine, &self.config.cloud);
         let script = script.map_err(|error| StepError::Script(format!("cloud.script_file cannot be read: {error}")))?;
         self.cloud.create_server(NewServer { machine: name, port, zone, script: &script }).await?;
+        Ok(())
+    }
+
+    async fn remove_unused_tokens(&self, machine: &str) -> Result<(), ProposeError> {
+        let applied = self.cluster.read().await?;
+        for (id, token) in &applied.state.access.join_tokens {
+            if token.machine() == Some(machine) && token.uses_left > 0 {
+                let change = AccessChange::RemoveToken(*id);
+                self.cluster.propose(Entry::ChangeAccess { at: cluster_now(), change }).await?;
+            }
+        }
         Ok(())
     }
 
@@ -288,9 +304,8 @@ impl<C: Cloud> FleetKeeper<C> {
             ),
             _ => return,
         };
-        let is_taken = |name: &String| applied.state.membership.members.values().any(|node| node.name == *name);
         if let FleetChange::Launch { name, .. } = &change
-            && is_taken(name)
+            && has_node(&applied.state, name)
         {
             tracing::warn!(
                 name,
@@ -351,6 +366,10 @@ impl<C: Cloud> FleetKeeper<C> {
             error: String::new(),
         }
     }
+}
+
+fn has_node(state: &State, name: &str) -> bool {
+    state.membership.members.values().any(|node| node.name == name)
 }
 
 /// A node that still reads meters has new readings a moment later.
