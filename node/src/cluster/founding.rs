@@ -71,9 +71,13 @@ impl Founding {
     }
 }
 
-/// Writes the first entries of a new cluster's log: its name and its first node, and who may use it.
+/// Writes the first entries of a new cluster's log: its name and its first node, and who may use it. Where several
+/// nodes have the file, the first that leads writes them.
 pub async fn found(cluster: Cluster, identity: Identity, first: NewNode, data_dir: PathBuf, stop: CancellationToken) {
     let path = data_dir.join(FILE);
+    if !identity.founder && !path.exists() {
+        return;
+    }
     loop {
         let state = cluster.state().state;
         let entry = if state.membership.cluster_id.is_empty() {
