@@ -220,6 +220,7 @@ pub const ALARMS: &[Code] = &[
 
 pub const EVENTS: &[Code] = &[
     code("leader-elected", &["node", "term"], "the node leads"),
+    code("feature-level-raised", &["level"], "all nodes read the formats of this level, and the cluster writes them"),
     code("leader-clock-off", &["node", "to"], "the node hands its leadership over: its clock is off"),
     code("node-dead", &["node", "seconds"], "the node is dead: not heard from for so long"),
     code("node-alive", &["node"], "the node is alive again"),

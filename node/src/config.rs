@@ -65,6 +65,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use raft_store::state::level::FeatureLevel;
 use serde::{Deserialize, Serialize};
 
 pub use alarms::{Alarms, Email, LeastSeverity, MailEncryption, Mqtt, Webhook, name_and_address};
@@ -128,6 +129,10 @@ settings! {
         labels: BTreeMap<String, String> = BTreeMap::new(),
         /// A folder with meter profiles of your own. It has to be the same on every node.
         profiles: Option<PathBuf> = None,
+        /// Keeps the cluster from rising above this feature level, so that an upgrade can still be rolled back.
+        max_feature_level: Option<u32> = None,
+        /// The `host:port` of the other nodes. Needed only when a majority of the nodes gets new addresses at the same time.
+        peers: Vec<String> = Vec::new(),
     }
 }
 
@@ -185,6 +190,11 @@ impl Config {
         hosts.sort_unstable();
         hosts.dedup();
         hosts
+    }
+
+    /// The highest feature level that this node accepts.
+    pub fn feature_level(&self) -> FeatureLevel {
+        self.node.max_feature_level.map_or(FeatureLevel::NEWEST, FeatureLevel::reported).min(FeatureLevel::NEWEST)
     }
 
     /// Where others reach this node, `host:port`.

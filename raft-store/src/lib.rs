@@ -8,6 +8,7 @@
 //!   |  machine    applies entries, makes snapshots        |
 //!   |  log        votes and entries on the disk           |
 //!   |  snapshot   the state in a file                     |
+//!   |  offline    reads or replaces a closed store        |
 //!   |  codec      every durable byte, both directions     |
 //!   +-----+----------------------------------------------+
 //!         |
@@ -22,6 +23,7 @@ pub mod codec;
 mod folder;
 pub mod log;
 pub mod machine;
+pub mod offline;
 pub mod snapshot;
 pub mod state;
 pub mod types;

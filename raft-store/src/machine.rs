@@ -90,19 +90,6 @@ impl StateMachine {
         Ok((machine, StateReader { applied }))
     }
 
-    fn apply_one(&mut self, entry: &RaftEntry) -> Reply {
-        let at = position(entry.log_id);
-        self.image.applied = Some(at);
-        match &entry.payload {
-            EntryPayload::Blank => Reply::Done,
-            EntryPayload::Normal(change) => state::apply(&mut self.image.state, at, change),
-            EntryPayload::Membership(membership) => {
-                self.image.membership = StoredMembership::new(Some(entry.log_id), membership.clone());
-                Reply::Done
-            }
-        }
-    }
-
     fn publish(&self) {
         self.publisher.send_replace(applied(&self.image));
     }
@@ -111,7 +98,7 @@ impl StateMachine {
         let mut answers = Vec::new();
         for item in batch {
             let (entry, responder) = item?;
-            let reply = self.apply_one(&entry);
+            let reply = apply_entry(&mut self.image, &entry);
             answers.extend(responder.map(|responder| (responder, reply)));
         }
         self.publish();
@@ -119,6 +106,19 @@ impl StateMachine {
             responder.send(reply);
         }
         Ok(())
+    }
+}
+
+pub(crate) fn apply_entry(image: &mut SnapshotContent, entry: &RaftEntry) -> Reply {
+    let at = position(entry.log_id);
+    image.applied = Some(at);
+    match &entry.payload {
+        EntryPayload::Blank => Reply::Done,
+        EntryPayload::Normal(change) => state::apply(&mut image.state, at, change),
+        EntryPayload::Membership(membership) => {
+            image.membership = StoredMembership::new(Some(entry.log_id), membership.clone());
+            Reply::Done
+        }
     }
 }
 

@@ -26,6 +26,8 @@ pub fn status() -> api::StatusReply {
     };
     api::StatusReply {
         authorities: String::new(),
+        feature_level: 3,
+        backup_at: NOW - 7_200_000,
         state_digest: String::new(),
         cluster_id: "6f2a".to_owned(),
         cluster_name: "demo".to_owned(),
@@ -97,6 +99,11 @@ fn node(id: u64, name: &str, role: api::NodeRole, health: api::NodeHealth, lines
         certificate_signed_by: String::new(),
         logins_refused: 0,
         alarm_settings: String::new(),
+        feature_level: 3,
+        backup_at: 22,
+        backup_error: String::new(),
+        disk_free_bytes: Some(23),
+        log_stalled_ms: 24,
     };
     api::Node {
         id,
@@ -335,6 +342,8 @@ fn full_status() -> api::StatusReply {
         parameters: parameters.clone(),
     };
     api::StatusReply {
+        feature_level: 3,
+        backup_at: 25,
         authorities: text("PEM"),
         cluster_id: text("6f2a"),
         cluster_name: text("demo"),
@@ -394,6 +403,11 @@ fn full_node() -> api::Node {
         certificate_signed_by: String::new(),
         logins_refused: 0,
         alarm_settings: String::new(),
+        feature_level: 3,
+        backup_at: 22,
+        backup_error: String::new(),
+        disk_free_bytes: Some(23),
+        log_stalled_ms: 24,
     };
     api::Node {
         id: 1,

@@ -73,6 +73,7 @@ impl Votes {
 pub struct Consensus {
     node: NodeId,
     raft: Raft,
+    state: StateReader,
     proposals: ProposalQueue,
     propose_timeout: Duration,
     stopped: CancellationToken,
@@ -122,7 +123,10 @@ impl Consensus {
         let raft = raft.map_err(|error| StartError::Stopped(error.to_string()))?;
         let proposals = ProposalQueue::start(raft.clone(), config.propose_timeout);
         let stopped = CancellationToken::new();
-        Ok((Self { node, raft, proposals, propose_timeout: config.propose_timeout, stopped }, handle))
+        Ok((
+            Self { node, raft, state: handle.clone(), proposals, propose_timeout: config.propose_timeout, stopped },
+            handle,
+        ))
     }
 
     /// What other nodes call.
@@ -147,6 +151,7 @@ impl Consensus {
 
     /// Commits `entry`, if this node leads. Returns the result of applying it, and its index.
     pub async fn propose(&self, entry: Entry) -> Result<(Reply, u64), ProposeError> {
+        self.state.state().level.require(entry.level(), &entry)?;
         let limit = self.propose_timeout;
         let answer = timeout(limit, self.proposals.propose(entry)).await;
         answer.unwrap_or_else(|_| Err(ProposeError::Unknown(format!("not committed within {limit:?}"))))

@@ -171,6 +171,7 @@ impl HeartbeatSender {
             certificate_ends_at: credentials.certificate.ends_at.0,
             certificate_signed_by: certificate::hex(&credentials.signed_by),
             alarm_settings: self.alarm_settings.clone(),
+            feature_level: self.config.feature_level().0,
             ..self.metrics.report()
         };
         HeartbeatRequest {

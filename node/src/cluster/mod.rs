@@ -234,6 +234,8 @@ impl Cluster {
             encoded(&entry)?;
             self.consensus.propose(entry).await?
         } else {
+            // A leader of an earlier release could not even decode it.
+            self.machine.state().level.require(entry.level(), &entry)?;
             self.propose_to(self.leader()?, entry).await?
         };
         self.applied_at(index).await?;

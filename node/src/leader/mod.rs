@@ -13,6 +13,7 @@
 //!   nodes            who follows the log, who votes                         membership
 //!   alarms           what has been wrong for a while, and who is told   alarms
 //!   machines         nodes on the company's cloud: started, stopped and replaced    fleet
+//!   feature level    raised when all nodes read the new formats             feature_level
 //!   leadership       given away where this node's clock is off              leadership_transfer
 //! ```
 //!
@@ -21,6 +22,7 @@
 mod alarms;
 mod assigner;
 mod command_archiver;
+mod feature_level;
 mod fleet;
 mod history;
 mod leadership_transfer;
@@ -136,6 +138,7 @@ impl Leader {
         tasks.spawn(assigner::Assigner::new(cluster.clone(), Arc::clone(config)).run(stop.clone()));
         tasks.spawn(membership::Membership::new(cluster.clone(), Arc::clone(config)).run(stop.clone()));
         tasks.spawn(fleet::run(cluster.clone(), Arc::clone(config), stop.clone()));
+        tasks.spawn(feature_level::run(cluster.clone(), stop.clone()));
         tasks.spawn(leadership_transfer::run(cluster.clone(), Arc::clone(config), stop.clone()));
         tasks
     }

@@ -79,7 +79,11 @@ pub fn build(view: ClusterView<'_>) -> api::StatusReply {
         ledger: view.leader_view.and_then(|leader_view| leader_view.ledger.clone()),
         reading: None,
         authorities: String::new(),
+        feature_level: state.level.0,
+        backup_at: 0,
     };
+    let reports = reply.nodes.iter().filter_map(|node| node.report.as_ref());
+    reply.backup_at = reports.map(|report| report.backup_at).max().unwrap_or(0);
     reply.reading = view.leader_view.map(|leader_view| meters_status(&view, leader_view));
     reply.problems = problems::find(&view, &reply);
     reply

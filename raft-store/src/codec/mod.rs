@@ -17,6 +17,9 @@ mod v1_state;
 mod v3_access;
 mod v4_alarms;
 mod v5_fleet;
+mod v6_database;
+mod v6_recovery;
+mod v6_servers;
 
 use bincode::config;
 use sha2::{Digest as _, Sha256};

@@ -6,6 +6,7 @@
 //!   version 3   the state, batches of commands, who may use the cluster, the record
 //!   version 4   the state, batches of commands, who may use the cluster, the record, alarms
 //!   version 5   the same, and the machines of the cloud
+//!   version 6   the same, the feature level, recovery, database checkpoints and cloud servers
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -19,7 +20,11 @@ use super::v1_entry::Action;
 use super::v3_access::{Access, Record};
 use super::v4_alarms::Alarms;
 use super::v5_fleet::Fleet;
+use super::v6_database::Database;
+use super::v6_recovery::Recovery;
+use super::v6_servers::Servers;
 use super::{CodecError, Kind, Versioned, from_bytes, to_bytes, v1_raft, v1_state};
+use crate::state::level::FeatureLevel;
 use crate::state::{State, access, alarms, batch, fleet, record};
 use crate::types::SnapshotContent;
 
@@ -36,9 +41,16 @@ layout_struct!(Batch = batch::Batch {
 });
 
 type Batches = List<(u64, Batch)>;
+/// What version 6 adds; the number is the feature level.
+type Version6 = (u32, Recovery, Database, Servers);
+
+fn version_6(state: &State) -> Version6 {
+    (state.level.to_layout(), state.recovery.to_layout(), state.database.to_layout(), state.servers.to_layout())
+}
 
 fn version(state: &State) -> u16 {
     match () {
+        () if state.level >= FeatureLevel::RECOVERY => 6,
         () if state.fleet != fleet::Fleet::default() => 5,
         () if state.alarms != alarms::Alarms::default() => 4,
         () if state.access != access::Access::default() || state.record != record::Record::default() => 3,
@@ -55,6 +67,7 @@ fn complete(
     access: Option<(Access, Record)>,
     alarms: Option<Alarms>,
     fleet: Option<Fleet>,
+    version_6: Option<Version6>,
 ) -> Result<(), CodecError> {
     let batches: OrdMap<CommandId, batch::Batch> = HasLayout::from_layout(batches)?;
     state.commands.batches = batches;
@@ -67,6 +80,10 @@ fn complete(
     if let Some(fleet) = fleet {
         state.fleet = HasLayout::from_layout(fleet)?;
     }
+    if let Some((level, recovery, database, servers)) = version_6 {
+        (state.level, state.recovery) = HasLayout::from_layout((level, recovery))?;
+        (state.database, state.servers) = HasLayout::from_layout((database, servers))?;
+    }
     if version(state) == written {
         return Ok(());
     }
@@ -77,7 +94,7 @@ macro_rules! versions {
     ($($kind:ident: $type:ty = $layout:ty, $value:ident => $state:expr;)+) => {$(
         impl Versioned for $type {
             const KIND: Kind = Kind::$kind;
-            const NEWEST: u16 = 5;
+            const NEWEST: u16 = 6;
 
             fn version(&self) -> u16 {
                 let $value = self;
@@ -93,36 +110,43 @@ macro_rules! versions {
                     2 => to_bytes(Self::KIND, (first, batches)),
                     3 => to_bytes(Self::KIND, (first, batches, access())),
                     4 => to_bytes(Self::KIND, (first, batches, access(), $state.alarms.to_layout())),
-                    _ => {
-                        let later = ($state.alarms.to_layout(), $state.fleet.to_layout());
-                        to_bytes(Self::KIND, (first, batches, access(), later.0, later.1))
+                    version => {
+                        let version_5 = (first, batches, access(), $state.alarms.to_layout(), $state.fleet.to_layout());
+                        match version {
+                            5 => to_bytes(Self::KIND, version_5),
+                            _ => to_bytes(Self::KIND, (version_5, version_6(&$state))),
+                        }
                     }
                 }
             }
 
             fn from_payload(version: u16, payload: &[u8]) -> Result<Self, CodecError> {
-                let (first, batches, access, alarms, fleet) = match version {
+                type Version5 = ($layout, Batches, (Access, Record), Alarms, Fleet);
+                let (first, batches, access, alarms, fleet, added) = match version {
                     1 => return HasLayout::from_layout(from_bytes::<$layout>(Self::KIND, payload)?),
                     2 => {
                         let (first, batches) = from_bytes::<($layout, Batches)>(Self::KIND, payload)?;
-                        (first, batches, None, None, None)
+                        (first, batches, None, None, None, None)
                     }
                     3 => {
                         let read = from_bytes::<($layout, Batches, (Access, Record))>(Self::KIND, payload)?;
-                        (read.0, read.1, Some(read.2), None, None)
+                        (read.0, read.1, Some(read.2), None, None, None)
                     }
                     4 => {
                         let read = from_bytes::<($layout, Batches, (Access, Record), Alarms)>(Self::KIND, payload)?;
-                        (read.0, read.1, Some(read.2), Some(read.3), None)
+                        (read.0, read.1, Some(read.2), Some(read.3), None, None)
+                    }
+                    5 => {
+                        let read = from_bytes::<Version5>(Self::KIND, payload)?;
+                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), None)
                     }
                     _ => {
-                        type Parts = ($layout, Batches, (Access, Record), Alarms, Fleet);
-                        let read = from_bytes::<Parts>(Self::KIND, payload)?;
-                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4))
+                        let (read, added) = from_bytes::<(Version5, Version6)>(Self::KIND, payload)?;
+                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some(added))
                     }
                 };
                 let mut $value = Self::from_layout(first)?;
-                complete(&mut $state, version, batches, access, alarms, fleet)?;
+                complete(&mut $state, version, batches, access, alarms, fleet, added)?;
                 Ok($value)
             }
         }

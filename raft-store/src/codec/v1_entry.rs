@@ -8,6 +8,9 @@ use super::layout::{HasLayout, List, layout_enum, layout_struct, unique};
 use super::v3_access::{AccessChange, Act, RecordedAct};
 use super::v4_alarms::AlarmChange;
 use super::v5_fleet::FleetChange;
+use super::v6_database::DatabaseChange;
+use super::v6_recovery::RecoveryChange;
+use super::v6_servers::ServerChange;
 use super::{CodecError, Kind, from_bytes};
 use crate::state::plant::schedule::Schedule;
 use crate::state::plant::{self, Selector, calendar};
@@ -51,6 +54,12 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     ForgetActs { upto: u64 },
     ChangeAlarms { at: u64, term: Option<u64>, changes: List<AlarmChange> },
     ChangeFleet { at: u64, term: Option<u64>, changes: List<FleetChange> },
+    RaiseLevel { level: u32, nodes: List<u64> },
+    ChangeRecovery { at: u64, term: u64, change: RecoveryChange },
+    AdoptLines { at: u64, lines: List<(u64, LineSpec)> },
+    AdoptMeters { at: u64, meters: List<(u64, MeterSpec)> },
+    ChangeDatabase { at: u64, term: Option<u64>, change: DatabaseChange },
+    ChangeServers { at: u64, term: Option<u64>, change: ServerChange },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {

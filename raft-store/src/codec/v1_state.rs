@@ -13,7 +13,7 @@ use super::CodecError;
 use super::layout::{HasLayout, List, layout_enum, layout_struct, unique};
 use super::v1_entry::{Action, Address, Calendar, LineSpec, MeterSchedule, Outcome, Policy, Request};
 use crate::state::plant::{self, duty};
-use crate::state::{self, access, alarms, assignment, command, fleet, membership, presence, record, registry};
+use crate::state::{self, assignment, command, membership, presence, registry};
 
 #[derive(Debug, Clone, PartialEq, Encode, Decode)]
 pub(super) struct State {
@@ -28,7 +28,7 @@ pub(super) struct State {
 impl HasLayout for state::State {
     type Layout = State;
 
-    /// Who may use the cluster, and the record, came with version 3; alarms with version 4; machines of the cloud with version 5.
+    /// The other parts came with later versions: see `state_versions`.
     fn to_layout(&self) -> State {
         let Self {
             membership,
@@ -41,6 +41,10 @@ impl HasLayout for state::State {
             record: _,
             alarms: _,
             fleet: _,
+            level: _,
+            recovery: _,
+            database: _,
+            servers: _,
         } = self;
         State {
             membership: membership.to_layout(),
@@ -60,10 +64,7 @@ impl HasLayout for state::State {
             assignment: HasLayout::from_layout(layout.assignment)?,
             commands: HasLayout::from_layout(layout.commands)?,
             presence: HasLayout::from_layout(layout.presence)?,
-            access: access::Access::default(),
-            record: record::Record::default(),
-            alarms: alarms::Alarms::default(),
-            fleet: fleet::Fleet::default(),
+            ..Self::default()
         })
     }
 }

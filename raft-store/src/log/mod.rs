@@ -171,7 +171,7 @@ impl LogStore {
     }
 
     /// The same in pieces; nothing follows an error.
-    fn pieces(self, start: u64, end: u64) -> impl Iterator<Item = Vec<io::Result<RaftEntry>>> {
+    pub(crate) fn pieces(self, start: u64, end: u64) -> impl Iterator<Item = Vec<io::Result<RaftEntry>>> {
         let mut next = start;
         std::iter::from_fn(move || {
             let piece = self.read(next, end, self.limits.read_bytes);

@@ -181,6 +181,16 @@ impl Assignment {
         true
     }
 
+    /// Takes every line from its owner, who has not released it.
+    pub(super) fn orphan_all(&mut self, at: UnixMillis, cause: &str) {
+        for line in self.lines.keys().copied().collect::<Vec<_>>() {
+            if let Some(ownership) = self.lines.get_mut(&line) {
+                ownership.orphan(at, cause.to_owned());
+                ownership.was_released = false;
+            }
+        }
+    }
+
     pub(super) fn check(&self) -> Result<(), String> {
         let nobody = |o: &&Ownership| o.epoch == Epoch(0) && o.phase != Phase::Orphan;
         match self.lines.values().find(nobody) {

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use protocol::meter::{CommandId, Epoch, LineId, NodeId};
+use protocol::meter::{CommandId, Epoch, LineId, MeterId, NodeId};
 
 use super::UnixMillis;
 use super::access::AccessChange;
@@ -10,12 +10,16 @@ use super::alarms::AlarmChange;
 use super::assignment::{Move, Revocation};
 use super::batch::NewBatch;
 use super::command::{Outcome, Request};
+use super::database::DatabaseChange;
 use super::fleet::FleetChange;
+use super::level::FeatureLevel;
 use super::membership::NewNode;
 use super::plant::Policy;
 use super::plant::calendar::Calendar;
 use super::record::{Act, RecordedAct};
+use super::recovery::RecoveryChange;
 use super::registry::{LineSpec, LineUpdate, MeterSpec, MeterUpdate, RowFault};
+use super::servers::ServerChange;
 
 /// A change, as proposed. Durable and replicated: see the codec for its bytes.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -309,6 +313,54 @@ pub enum Entry {
         term: Option<u64>,
         /// The changes.
         changes: Vec<FleetChange>,
+    },
+    /// Raises the feature level.
+    RaiseLevel {
+        /// The new level.
+        level: FeatureLevel,
+        /// The nodes that have reported it; refused if there are others.
+        nodes: Vec<NodeId>,
+    },
+    /// A step of comparing the state with the database.
+    ChangeRecovery {
+        /// When it was proposed.
+        at: UnixMillis,
+        /// The term in which the leader decided this; refused in any other.
+        term: u64,
+        /// The step.
+        change: RecoveryChange,
+    },
+    /// Creates lines with the ids that they have in the database.
+    AdoptLines {
+        /// When it was proposed.
+        at: UnixMillis,
+        /// The lines, by rising id.
+        lines: Vec<(LineId, LineSpec)>,
+    },
+    /// Creates meters with the ids that they have in the database.
+    AdoptMeters {
+        /// When it was proposed.
+        at: UnixMillis,
+        /// The meters, by rising id.
+        meters: Vec<(MeterId, MeterSpec)>,
+    },
+    /// Changes what is known about the database.
+    ChangeDatabase {
+        /// When it was proposed.
+        at: UnixMillis,
+        /// The term in which the leader decided this; refused in any other. `None`: a user did.
+        term: Option<u64>,
+        /// The change.
+        change: DatabaseChange,
+    },
+    /// Changes what is known about the servers of the fleet.
+    ChangeServers {
+        /// When it was proposed.
+        at: UnixMillis,
+        /// The term in which the leader decided this; refused in any other. `None`: a user did.
+        term: Option<u64>,
+        /// The change.
+        change: ServerChange,
     },
 }
 

@@ -126,8 +126,10 @@ impl Membership {
         self.members.get_mut(&node).ok_or_else(|| Refused::missing("node", node))
     }
 
-    pub(super) fn set_address(&mut self, node: NodeId, address: &str) -> Result<Reply, Refused> {
-        if let Some((other, _)) = self.members.iter().find(|(id, m)| **id != node && m.address == address) {
+    /// With `may_share`, a node may take an address that another one has yet to give up: nodes can then exchange addresses.
+    pub(super) fn set_address(&mut self, node: NodeId, address: &str, may_share: bool) -> Result<Reply, Refused> {
+        let other = self.members.iter().find(|(id, m)| **id != node && m.address == address);
+        if let Some((other, _)) = other.filter(|_| !may_share) {
             return Err(Refused::Conflict(format!("address {address} belongs to node {other}: choose another")));
         }
         self.member_mut(node)?.address = address.to_owned();

@@ -13,6 +13,10 @@
 //!                  +-- record       who changed what, until it is in the database
 //!                  +-- alarms       what is wrong, and who was told
 //!                  +-- fleet        the machines of the cloud, and how many nodes there are to be
+//!                  +-- servers      the cloud server of each machine
+//!                  +-- level        the newest formats that all nodes read
+//!                  +-- database     what the cluster has written to its database
+//!                  +-- recovery     whether this state may be older than the database
 //! ```
 //!
 //! The same entries in the same order give the same state, byte for byte, on every node and in every release. An entry that
@@ -24,14 +28,18 @@ pub mod alarms;
 pub mod assignment;
 pub mod batch;
 pub mod command;
+pub mod database;
 mod endpoint;
 mod entry;
 pub mod fleet;
+pub mod level;
 pub mod membership;
 pub mod plant;
 pub mod presence;
 pub mod record;
+pub mod recovery;
 pub mod registry;
+pub mod servers;
 
 use std::fmt;
 
@@ -42,13 +50,17 @@ use alarms::Alarms;
 use assignment::Assignment;
 use batch::NewBatch;
 use command::{Commands, Outcome, Request};
+use database::Database;
 use fleet::Fleet;
+use level::FeatureLevel;
 use membership::{Membership, NewNode};
 use plant::Plant;
 use presence::{Presence, UnitReport};
 use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 use record::{Act, Record, RecordedAct};
+use recovery::Recovery;
 use registry::{LineSpec, LineUpdate, MeterSpec, MeterUpdate, Registry};
+use servers::Servers;
 
 /// A moment of the cluster's time, Unix milliseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
@@ -100,17 +112,30 @@ pub struct State {
     pub alarms: Alarms,
     /// The machines of the cloud, and how many nodes there are to be.
     pub fleet: Fleet,
+    /// The newest formats that all nodes read.
+    pub level: FeatureLevel,
+    /// Whether this state may be older than the database.
+    pub recovery: Recovery,
+    /// What the cluster has written to its database.
+    pub database: Database,
+    /// The cloud server of each machine.
+    pub servers: Servers,
 }
 
 /// Carries out one entry.
 pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
+    if let Err(refused) = state.level.require(entry.level(), "this change") {
+        return Reply::Refused(refused);
+    }
     let State { membership, assignment, commands, .. } = state;
     match entry {
         Entry::CreateCluster { at, cluster_id, cluster_name, first } => {
             membership.create_cluster(*at, cluster_id, cluster_name, first).into()
         }
         Entry::AddNode { at, newcomer, key } => membership.add_node(*at, newcomer, key).into(),
-        Entry::SetNodeAddress { node, address } => membership.set_address(*node, address).into(),
+        Entry::SetNodeAddress { node, address } => {
+            membership.set_address(*node, address, state.level >= FeatureLevel::RECOVERY).into()
+        }
         Entry::SetDraining { node, draining } => membership.set_draining(*node, *draining).into(),
         Entry::RemoveNode { node } => state.remove_node(*node).into(),
         Entry::ImportLines { at, lines } => state.import_lines(*at, lines),
@@ -177,6 +202,19 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
             Reply::Refused(Refused::Stale(format!("what was decided about the fleet in term {term}")))
         }
         Entry::ChangeFleet { at, changes, .. } => state.fleet.change(*at, changes).into(),
+        Entry::RaiseLevel { level, nodes } => state.raise_level(*level, nodes).into(),
+        Entry::ChangeRecovery { term, .. }
+        | Entry::ChangeDatabase { term: Some(term), .. }
+        | Entry::ChangeServers { term: Some(term), .. }
+            if *term != position.term =>
+        {
+            Reply::Refused(Refused::Stale(format!("what was found in term {term}")))
+        }
+        Entry::ChangeRecovery { at, change, .. } => state.change_recovery(position, *at, change),
+        Entry::AdoptLines { at, lines } => state.adopt_lines(*at, lines),
+        Entry::AdoptMeters { at, meters } => state.adopt_meters(*at, meters),
+        Entry::ChangeDatabase { at, change, .. } => state.database.change(*at, change).into(),
+        Entry::ChangeServers { at, change, .. } => state.change_servers(*at, change).into(),
     }
 }
 
@@ -318,6 +356,9 @@ impl State {
     fn submit(&mut self, at: UnixMillis, request: &Request) -> Result<Reply, Refused> {
         let meter = self.registry.meters.get(&request.meter);
         let line = meter.ok_or_else(|| Refused::missing("meter", request.meter))?.line;
+        if !self.commands.keys.contains_key(&request.key) {
+            self.skip_unverified_command_ids(at);
+        }
         self.commands.submit(at, request, line)
     }
 
@@ -350,6 +391,7 @@ impl State {
                 return Err(Refused::Conflict(format!("address {address} is for one meter, not for {}", lines.len())));
             }
         }
+        self.skip_unverified_command_ids(at);
         Ok(self.commands.submit_batch(at, batch, &lines))
     }
 

@@ -64,6 +64,15 @@ impl Record {
         self.acts.insert(self.next, act);
     }
 
+    /// Gives the acts from number `first` on the next numbers, in their order.
+    pub(super) fn renumber_from(&mut self, first: u64) {
+        for number in self.acts.range(first..).map(|(number, _)| *number).collect::<Vec<_>>() {
+            if let Some(act) = self.acts.remove(&number) {
+                self.add(act);
+            }
+        }
+    }
+
     pub(super) fn forget(&mut self, upto: u64) -> u32 {
         let gone: Vec<u64> = self.acts.range(..=upto).map(|(number, _)| *number).collect();
         for number in &gone {

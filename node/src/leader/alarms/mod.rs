@@ -49,8 +49,6 @@ struct LookResult {
     found: Vec<FoundTrouble>,
     /// All nodes were heard: what is not found is not there.
     is_complete: bool,
-    /// Every node can read what is written about alarms.
-    are_versions_equal: bool,
 }
 
 impl AlarmUpdater {
@@ -113,16 +111,9 @@ impl AlarmUpdater {
         let subject = Subject { applied: &applied, has_area: false, leadership, leader_view: Some(&leader_view) };
         let look = |view: ClusterView<'_>| {
             let status = status::build(view);
-            LookResult {
-                found: troubles::find(&view, &status, &marked),
-                is_complete: is_complete(&view),
-                are_versions_equal: !status.problems.iter().any(|problem| problem.code == "versions-differ"),
-            }
+            LookResult { found: troubles::find(&view, &status, &marked), is_complete: is_complete(&view) }
         };
         let look = self.status.look(subject, SilentMeters::OfLinesThatAreUp, look).await;
-        if !look.are_versions_equal {
-            return Err("nodes run different versions, and the older ones may not know alarms".to_owned());
-        }
         let changes = self.decide(tracker, &applied, &look).await;
         if changes.is_empty() {
             return Ok(());

@@ -1,0 +1,1 @@
+//! A database that went back, and clocks that are wrong.

@@ -1,0 +1,39 @@
+//! Turns the state of a cluster that is lost into the state of a cluster of one node.
+
+use protocol::meter::{CommandId, NodeId};
+
+use super::Unverified;
+use crate::state::level::FeatureLevel;
+use crate::state::membership::{Member, NewNode};
+use crate::state::presence::Presence;
+use crate::state::record::{Act, RecordedAct};
+use crate::state::{State, UnixMillis};
+
+/// Node ids that a restore leaves out. Nodes that joined after the state was saved have them, and so count as removed.
+const SKIPPED_NODE_IDS: u64 = 100;
+
+impl State {
+    /// Makes `node` the only member, and returns its id: that of the `survivor`, or else a new one. Open commands end, all lines lose
+    /// their owners, and `act` goes into the audit log. `index` is the first log index of the new cluster.
+    pub fn restore(&mut self, at: UnixMillis, index: u64, survivor: Option<NodeId>, node: NewNode, act: Act) -> NodeId {
+        let new_id = self.membership.next_node + SKIPPED_NODE_IDS;
+        let id = survivor.unwrap_or(NodeId(new_id));
+        self.forget_machines_except(if survivor.is_some() { &node.name } else { "" });
+        let NewNode { name, address, labels } = node;
+        let added_at = self.membership.members.get(&id).map_or(at, |member| member.added_at);
+        self.membership.members = imbl::OrdMap::unit(id, Member { name, address, labels, draining: false, added_at });
+        self.membership.join_keys.clear();
+        self.membership.next_node = new_id + 1;
+        // They may have been used up or revoked since.
+        self.access.join_tokens.clear();
+        self.presence = Presence::default();
+        self.assignment.orphan_all(at, "the cluster was restored");
+        let last_command = self.commands.next_command;
+        self.end_commands_upto(at, CommandId(last_command));
+        self.level = self.level.max(FeatureLevel::RECOVERY);
+        let from_index = self.recovery.unverified.map_or(index, |earlier| earlier.from_index);
+        self.recovery.unverified = Some(Unverified { from_index, last_command, is_restored: true });
+        self.record.add(RecordedAct { at, act, is_done: true, result: format!("node {id}"), times: 1 });
+        id
+    }
+}

@@ -1,0 +1,38 @@
+//! The ids of the cloud servers on which the fleet's machines run.
+
+use imbl::OrdMap;
+
+use super::{Refused, Reply, State, UnixMillis};
+
+/// The servers of the fleet.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Servers {
+    /// Server ids by machine name.
+    pub ids: OrdMap<String, String>,
+}
+
+/// A change of what is known about servers.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ServerChange {
+    /// A machine runs on this server.
+    Record {
+        /// The machine's name.
+        machine: String,
+        /// The server's id.
+        id: String,
+    },
+}
+
+impl State {
+    pub(super) fn change_servers(&mut self, _at: UnixMillis, change: &ServerChange) -> Result<Reply, Refused> {
+        let ServerChange::Record { machine, id } = change;
+        self.servers.ids.insert(machine.clone(), id.clone());
+        Ok(Reply::Done)
+    }
+
+    /// Forgets every machine but that of the node `survivor`. Their servers are left to the operator.
+    pub(super) fn forget_machines_except(&mut self, survivor: &str) {
+        self.fleet.machines = self.fleet.machines.clone().into_iter().filter(|(name, _)| name == survivor).collect();
+        self.servers.ids = self.servers.ids.clone().into_iter().filter(|(name, _)| name == survivor).collect();
+    }
+}
