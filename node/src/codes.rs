@@ -133,6 +133,11 @@ pub const PROBLEMS: &[Code] = &[
         &["channel", "receiver", "error", "seconds", "events"],
         "alarms have not reached their receiver for so many seconds; so many events wait",
     ),
+    code(
+        "server-unknown",
+        &["machine", "server"],
+        "a server of the cloud belongs to no machine, and may have readings",
+    ),
     code("cloud-away", &["error"], "the cloud on which nodes are started does not answer, or refuses the login"),
     code(
         "machine-stuck",
@@ -244,7 +249,7 @@ pub const EVENTS: &[Code] = &[
     code("machine-wanted", &["machine"], "the rules of the fleet want this machine of the cloud"),
     code("machine-retired", &["machine"], "the rules of the fleet do not need this machine any more"),
     code("machine-gone", &["machine"], "nothing is left of the machine"),
-    code("machine-orphan", &["machine", "server"], "a server that belongs to no machine was deleted"),
+    code("machine-orphan", &["machine", "server"], "an unused port, or a server that never ran, was deleted"),
 ];
 
 /// `1 line`, `2 lines`.

@@ -47,6 +47,7 @@ export const PROBLEMS: Readonly<Record<string, (p: Parameters) => Chinese>> = {
   "spool-damaged": (p) => [`节点 ${p.name} 的缓存中有 ${p.records} 条记录因磁盘损坏丢失`, "检查该节点的磁盘"],
   "spool-backlog": (p) => [`节点 ${p.name} 的缓存中有 ${count(p.records)} 条等待写入，最早的已等待 ${count(p.seconds)} 秒`, "恢复数据库；缓存随后自动写入"],
   "alarms-not-sent": (p) => [`报警无法通过 ${p.channel} 送达 ${p.receiver}：${p.error}`, "修复后用 `hearth alarm test` 试发；未送出的报警会补发"],
+  "server-unknown": (p) => [`云主机 ${p.machine}（${p.server}）不属于本集群的任何节点，可能存有未入库的读数`, "hearth 不会删除它：如需其中的读数，请先保存 /var/lib/hearth，再用 `openstack server delete` 删除"],
   "cloud-away": (p) => [`云平台无法访问：${p.error}`, "抄表不受影响，期间不增减节点；`hearth cloud check` 会指出问题"],
   "machine-stuck": (p) => [`云主机 ${p.machine} 未能继续：${p.detail}`, "会自动重试；`hearth fleet show` 显示其状态"],
   "alarm-settings-differ": (p) => [`以下节点的报警设置与主节点不同：${p.nodes}`, "使各节点配置中的 [alarms] 部分一致，然后重新启动；否则更换主节点后报警方式会改变"],

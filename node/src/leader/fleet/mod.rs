@@ -363,6 +363,7 @@ impl<C: Cloud> FleetKeeper<C> {
             why: why.to_owned(),
             why_for_ms: u64::try_from(lasts.as_millis()).unwrap_or(0),
             phases: machines.iter().map(|(name, phase, facts)| phase_message(name, *phase, facts)).collect(),
+            unknown_servers: Vec::new(),
             error: String::new(),
         }
     }
