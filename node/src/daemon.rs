@@ -234,11 +234,9 @@ impl Node {
             tokio::spawn(presence.run(stop.clone())),
         ];
         background.extend(dialin_ports.into_iter().map(|port| tokio::spawn(port.run(stop.clone()))));
-        if identity.founder {
-            let (name, address, labels) = (config.node.name.clone(), config.advertise(), config.node.labels.clone());
-            let (first, data_dir) = (NewNode { name, address, labels }, config.node.data_dir.clone());
-            background.push(tokio::spawn(found(cluster.clone(), identity, first, data_dir, stop.clone())));
-        }
+        let (name, address, labels) = (config.node.name.clone(), config.advertise(), config.node.labels.clone());
+        let (first, data_dir) = (NewNode { name, address, labels }, config.node.data_dir.clone());
+        background.push(tokio::spawn(found(cluster.clone(), identity, first, data_dir, stop.clone())));
         let leader = Leader::new(cluster, config, metrics, status);
         Self {
             leader: start_part(|stop| leader.run(stop)),

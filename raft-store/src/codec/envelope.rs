@@ -285,7 +285,7 @@ impl From<CodecError> for std::io::Error {
 }
 
 /// Puts `payload` into an envelope.
-pub(super) fn seal(kind: Kind, version: u16, payload: &[u8]) -> Result<Vec<u8>, CodecError> {
+pub fn seal(kind: Kind, version: u16, payload: &[u8]) -> Result<Vec<u8>, CodecError> {
     kind.check_length(payload.len())?;
     let length = u32::try_from(payload.len()).map_err(|_| CodecError::too_long(kind, payload.len()))?;
     let mut out = Vec::with_capacity(HEADER_LEN + payload.len());
@@ -301,7 +301,7 @@ pub(super) fn seal(kind: Kind, version: u16, payload: &[u8]) -> Result<Vec<u8>, 
 }
 
 /// Takes the payload of a whole envelope of `kind`; nothing may follow it.
-pub(super) fn open(kind: Kind, bytes: &[u8]) -> Result<(u16, &[u8]), CodecError> {
+pub fn open(kind: Kind, bytes: &[u8]) -> Result<(u16, &[u8]), CodecError> {
     let Some((head, payload)) = bytes.split_first_chunk::<HEADER_LEN>() else {
         return Err(CodecError::Short { kind, found: bytes.len() });
     };

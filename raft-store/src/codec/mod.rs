@@ -27,7 +27,7 @@ use sha2::{Digest as _, Sha256};
 use crate::state::{Entry, Reply, State};
 use crate::types::{LogId, Membership, Payload, RaftEntry, SnapshotContent, Vote};
 
-pub use envelope::{CodecError, HEADER_LEN, Header, Kind, MAGIC};
+pub use envelope::{CodecError, HEADER_LEN, Header, Kind, MAGIC, open, seal};
 use layout::HasLayout;
 
 /// An encoded entry is at most this long, bytes. Larger imports are split by whoever proposes them.

@@ -121,6 +121,14 @@ impl LogStore {
         self.wal().log_state().last().map(|last| last.0)
     }
 
+    /// Every entry with its payload still in the envelope, for a reader of another format.
+    ///
+    /// # Errors
+    /// A file of the log cannot be read.
+    pub fn sealed_entries(&self) -> io::Result<Vec<(LogPosition, Arc<[u8]>)>> {
+        self.wal().read(0, u64::MAX).map(|record| record.map(|(at, payload)| (at.0, payload.0))).collect()
+    }
+
     /// Bytes on the disk.
     pub fn disk_bytes(&self) -> u64 {
         self.wal().on_disk_size()
