@@ -30,6 +30,8 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (3, "audit", include_str!("../../../migrations/0003_audit.sql")),
 ];
 
+/// Of migration 1 of release 4dc8e1c, which numbered its migrations differently.
+const FORMAT_1_CHECKSUM: &str = "fe344da386cf44ab";
 /// Error numbers of a statement that was done before: a column or key exists, or the one to be dropped does not.
 const DONE_BEFORE: [u16; 3] = [1060, 1061, 1091];
 /// The error number of a creation "if not exists" where something of that name exists.
@@ -102,6 +104,10 @@ async fn apply(
     let row = vec![version.into(), name.into(), checksum.as_str().into(), statements.len().into()];
     session.execute_with(begin, row).await?;
     let (applied, done) = applied(session, version).await?;
+    if applied == FORMAT_1_CHECKSUM {
+        let remedy = "run `hearth convert --config FILE` on a node: see docs/upgrading.md";
+        return Err(refused(session, "its tables are of release 4dc8e1c".to_owned(), remedy));
+    }
     if applied != checksum {
         let remedy = "its text differs from the one applied here: run the release that applied it, or a later one";
         return Err(refused(session, format!("migration {version} {name} was edited"), remedy));
