@@ -30,7 +30,11 @@ pub struct TakeOver {
     yes: bool,
 }
 
-pub async fn run(command: Command) -> Result<(), Failure> {
+pub fn run(command: Command, _: &super::Global, _: super::Out) -> Result<(), Failure> {
+    super::with_runtime(take_over(command))
+}
+
+async fn take_over(command: Command) -> Result<(), Failure> {
     let Command::TakeOver(TakeOver { config, yes }) = command;
     let config = Config::load(&config).map_err(|error| Failure::Refused(format!("{error:#}")))?;
     let identity = Identity::load(&config.node.data_dir).map_err(|error| Failure::Refused(error.to_string()))?;

@@ -155,7 +155,7 @@ enum Command {
     /// Show or replace the authority that signs the nodes' certificates
     #[command(subcommand)]
     Authority(authority::Command),
-    /// Take over the database of a cluster that is gone
+    /// Decide about the database: after a restore, before a large deletion, or to take it over
     #[command(subcommand)]
     Database(database::Command),
     /// Try everything: run a whole cluster with simulated meters on this machine
@@ -258,7 +258,7 @@ fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::Authority(command) => {
             with_session(global, async |session| authority::run(command, session, out).await)
         }
-        Command::Database(command) => with_runtime(database::run(command)),
+        Command::Database(command) => database::run(command, global, out),
         Command::Demo(args) => Ok(demo::run(args)?),
         Command::Status(args) => with_runtime(status::run(args, &global.login()?, out)),
         Command::Top(_) => with_runtime(top::run(&global.login()?)),
