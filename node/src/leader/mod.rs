@@ -133,7 +133,7 @@ impl Leader {
         tasks.spawn(record_archiver::RecordArchiver::new(cluster.clone(), history).run(stop.clone()));
         let ledger = ledger::LedgerUpdater::new(cluster.clone(), Arc::clone(config));
         tasks.spawn(ledger.run(stop.clone()));
-        let maintenance = table_maintenance::TableMaintenance::new(cluster.clone(), config.mysql.clone());
+        let maintenance = table_maintenance::TableMaintenance::new(cluster.clone(), Arc::clone(config));
         tasks.spawn(maintenance.run(stop.clone()));
         tasks.spawn(assigner::Assigner::new(cluster.clone(), Arc::clone(config)).run(stop.clone()));
         tasks.spawn(membership::Membership::new(cluster.clone(), Arc::clone(config)).run(stop.clone()));

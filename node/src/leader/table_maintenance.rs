@@ -3,6 +3,7 @@
 //!
 //! All of it is done in small steps that a later leader can continue. Where somebody has locked a table, a step soon gives way.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
@@ -11,7 +12,7 @@ use super::Ticks;
 use crate::clock::{Moment, cluster_now};
 use crate::cluster::Cluster;
 use crate::codes::coded;
-use crate::config;
+use crate::config::Config;
 use crate::mysql::{self, DatabaseError, PlantZone, Session, SessionPurpose};
 
 /// The most steps of table maintenance at one look.
@@ -26,7 +27,7 @@ const TICKS_BETWEEN_TRIES: u32 = 6;
 #[derive(Debug)]
 pub(super) struct TableMaintenance {
     cluster: Cluster,
-    config: config::Mysql,
+    config: Arc<Config>,
     partitioned_at: Option<Moment>,
     /// Before partitions are changed again.
     ticks_left: u32,
@@ -34,12 +35,12 @@ pub(super) struct TableMaintenance {
 }
 
 impl TableMaintenance {
-    pub(super) const fn new(cluster: Cluster, config: config::Mysql) -> Self {
+    pub(super) const fn new(cluster: Cluster, config: Arc<Config>) -> Self {
         Self { cluster, config, partitioned_at: None, ticks_left: 0, is_failing: false }
     }
 
     pub(super) async fn run(mut self, stop: CancellationToken) {
-        if self.config.endpoints.is_empty() {
+        if self.config.mysql.endpoints.is_empty() {
             return stop.cancelled().await;
         }
         let mut ticks = Ticks::every(MAINTENANCE_EVERY);
@@ -62,7 +63,7 @@ impl TableMaintenance {
     }
 
     async fn connect(&self) -> Result<Session, DatabaseError> {
-        let mut session = mysql::connect(&self.config, SessionPurpose::Maintain).await?;
+        let mut session = mysql::connect(&self.config.mysql, SessionPurpose::Maintain).await?;
         mysql::migrate(&mut session).await?;
         Ok(session)
     }
@@ -86,7 +87,7 @@ impl TableMaintenance {
         self.ticks_left = TICKS_BETWEEN_TRIES;
         mysql::make_partitions(session, cluster_now()).await?;
         // Where more partitions are too old than may be dropped at once, the next tick goes on.
-        if mysql::drop_old_days(session, cluster_now()).await? < self.config.retention_drops {
+        if mysql::drop_old_days(session, cluster_now()).await? < self.config.mysql.retention_drops {
             self.partitioned_at = Some(Moment::now());
         }
         self.ticks_left = 0;
