@@ -26,7 +26,7 @@ demo: needs-mariadb programs ## a cluster with 800 simulated meters on this mach
 	$(TARGET)/debug/hearth demo $(ARGS)
 
 .PHONY: test
-test: tools check interop console-browser smoke fuzz-short ## installs what is missing and runs everything CI runs
+test: tools check interop console-browser smoke fuzz-short test-mysql ## installs what is missing and runs everything CI runs
 
 .PHONY: check
 check: fmt clippy deny doc console-check tests ## format, lints, licences, documentation and all tests; edits nothing
@@ -73,6 +73,21 @@ console-modules: needs-console
 .PHONY: tests
 tests:
 	$(CARGO) test --workspace --locked
+
+# The last part of `make test`, so that its last lines say if MySQL is missing.
+.PHONY: test-mysql
+test-mysql: needs-compiler needs-mysql ## the tests of the database, the writer and the ledger on MySQL 8.4 (about 2 minutes)
+	@if [ -x .tools/mysql/bin/mysqld ]; then \
+	    .tools/mysql/bin/mysqld --no-defaults --version; \
+	    HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --bin hearth -- mysql:: leader::writer:: leader::ledger:: --skip galera; \
+	else \
+	    echo "NOT RUN: all tests on MySQL 8.4, because it is missing."; \
+	    echo "Put mysqld, mysql and mysqldump of MySQL 8.4 on the PATH, or install micromamba, mamba or conda. Then run make test again."; \
+	fi
+
+.PHONY: test-upgrade
+test-upgrade: needs-mariadb programs ## builds the last release from the git history, and upgrades three of its nodes under load
+	bash .ci/test-upgrade
 
 # The tests say aloud what is not to be had, and so does the end: nobody should have to look for it.
 .PHONY: interop
@@ -202,8 +217,8 @@ audit: needs-deny ## known vulnerabilities of what we depend on; needs the netwo
 	$(DENY) check advisories
 
 .PHONY: tools
-tools: needs-compiler needs-mariadb needs-galera needs-faketime needs-iproute needs-openid needs-mosquitto needs-deny needs-fuzz ## installs what check and demo need: by apt, and into .tools
+tools: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-openid needs-mosquitto needs-deny needs-fuzz ## installs what check and demo need: by apt, and into .tools
 
-.PHONY: needs-compiler needs-mariadb needs-galera needs-faketime needs-iproute needs-mosquitto needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-openid needs-prometheus needs-openstack needs-image needs-emulator
-needs-compiler needs-mariadb needs-galera needs-faketime needs-iproute needs-mosquitto needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-openid needs-prometheus needs-openstack needs-image needs-emulator: needs-%:
+.PHONY: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-openid needs-prometheus needs-openstack needs-image needs-emulator
+needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-openid needs-prometheus needs-openstack needs-image needs-emulator: needs-%:
 	@bash .ci/need $*

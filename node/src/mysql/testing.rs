@@ -1,4 +1,5 @@
-//! A MariaDB server for tests, or any server that `HEARTH_TEST_DATABASE` names (`mysql://user:password@host:port`).
+//! A server for tests: MariaDB, MySQL with `HEARTH_TEST_SERVER=mysql`, or the one that `HEARTH_TEST_DATABASE` names
+//! (`mysql://user:password@host:port`).
 //!
 //! Our own server listens on the loopback only, keeps its files in a temporary folder, and ends with the last test that
 //! uses it. Every test has a database to itself. Where MariaDB is not installed a test says that it was skipped; under
@@ -6,8 +7,8 @@
 #![allow(clippy::unwrap_used, clippy::panic)]
 
 use std::net::TcpListener;
-use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::path::PathBuf;
+use std::process::Child;
 use std::sync::atomic::{AtomicU16, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
@@ -21,8 +22,10 @@ use super::{RecordWriter, Session, SessionPurpose, connect, migrate};
 use crate::config;
 
 mod galera;
+mod kind;
 
 pub(crate) use galera::Galera;
+pub(crate) use kind::Kind;
 
 const START_LIMIT: Duration = Duration::from_secs(60);
 
@@ -111,6 +114,24 @@ impl TestDatabase {
 
     pub(crate) async fn is_mariadb(&self) -> bool {
         self.sql("SELECT VERSION()").await.concat().to_ascii_lowercase().contains("mariadb")
+    }
+
+    /// Makes its server a replica of `primary`, from the start of that one's binary log.
+    pub(crate) async fn replicate(&self, primary: &Self) {
+        let port = primary.port();
+        let statements = match Kind::chosen() {
+            // Its own changes before would be in conflict with the replicated ones.
+            Kind::MariaDb => format!(
+                "RESET MASTER; SET GLOBAL gtid_slave_pos=''; CHANGE MASTER TO MASTER_HOST='127.0.0.1', \
+                 MASTER_PORT={port}, MASTER_USER='root', MASTER_USE_GTID=slave_pos"
+            ),
+            Kind::MySql => {
+                format!("CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1', SOURCE_PORT={port}, SOURCE_USER='root'")
+            }
+        };
+        for statement in statements.split(';').chain(["START REPLICA"]) {
+            self.sql(statement).await;
+        }
     }
 
     /// Starts the server again, on the same port and files.
@@ -208,20 +229,8 @@ impl OwnServer {
 
     /// Makes its files without starting it.
     fn install(args: Vec<String>) -> Option<Self> {
-        let Some(install) = program("mariadb-install-db").filter(|_| program("mariadbd").is_some()) else {
-            assert!(std::env::var("CI").as_deref() != Ok("true"), "mariadbd is not installed");
-            eprintln!("skipped: mariadbd is not installed");
-            return None;
-        };
         let dir = tempfile::tempdir().unwrap();
-        let installed = Command::new(install)
-            .args(["--no-defaults", "--skip-test-db", "--auth-root-authentication-method=normal"])
-            .arg(format!("--datadir={}", dir.path().join("data").display()))
-            .arg(format!("--tmpdir={}", dir.path().display()))
-            .args(as_root())
-            .output()
-            .unwrap();
-        assert!(installed.status.success(), "{}", String::from_utf8_lossy(&installed.stderr));
+        Kind::chosen().initialize(dir.path())?;
         Some(Self { dir, port: free_port(), args, programs: None, process: Mutex::new(None) })
     }
 
@@ -239,26 +248,12 @@ impl OwnServer {
     /// Starts it, this time with more arguments.
     async fn resume_with(&self, more: &[&str]) {
         let dir = self.dir.path();
-        let log = std::fs::File::create(dir.join("log")).unwrap();
-        let mut command = Command::new(program("mariadbd").unwrap());
+        let mut command = Kind::chosen().server(dir, self.port);
         if let Some(programs) = &self.programs {
             let path = std::env::var("PATH").unwrap_or_default();
             command.env("PATH", format!("{}:{path}", programs.display()));
         }
-        let process = command
-            .args(["--no-defaults", "--bind-address=127.0.0.1"])
-            .arg(format!("--datadir={}", dir.join("data").display()))
-            .arg(format!("--socket={}", dir.join("socket").display()))
-            .arg(format!("--tmpdir={}", dir.display()))
-            .arg(format!("--pid-file={}", dir.join("pid").display()))
-            .arg(format!("--port={}", self.port))
-            .args(as_root())
-            .args(&self.args)
-            .args(more)
-            .stdout(Stdio::null())
-            .stderr(log)
-            .spawn()
-            .unwrap();
+        let process = command.args(&self.args).args(more).spawn().unwrap();
         *self.process.lock().unwrap() = Some(process);
         let opts = Opts::from_url(&format!("{}/mysql?prefer_socket=false", self.url())).unwrap();
         let up = async {
@@ -269,7 +264,7 @@ impl OwnServer {
             }
         };
         if tokio::time::timeout(START_LIMIT, up).await.is_err() {
-            panic!("mariadbd does not start: {}", std::fs::read_to_string(dir.join("log")).unwrap());
+            panic!("the server does not start: {}", std::fs::read_to_string(dir.join("log")).unwrap());
         }
     }
 
@@ -284,20 +279,17 @@ impl Drop for OwnServer {
     }
 }
 
+/// A table for `FROM` whose column `n` has the numbers from 1 to `count`. It needs an alias.
+pub(crate) fn numbers(count: u64) -> String {
+    let array = format!("CONCAT('[0', REPEAT(',0', {count} - 1), ']')");
+    format!("JSON_TABLE({array}, '$[*]' COLUMNS (n FOR ORDINALITY))")
+}
+
 fn text(value: &mysql_async::Value) -> String {
     match value {
         mysql_async::Value::Bytes(bytes) => String::from_utf8_lossy(bytes).into_owned(),
         other => other.as_sql(true),
     }
-}
-
-fn as_root() -> Option<&'static str> {
-    rustix::process::geteuid().is_root().then_some("--user=root")
-}
-
-fn program(name: &str) -> Option<PathBuf> {
-    let places = ["/usr/sbin", "/usr/bin", "/usr/local/sbin", "/usr/local/bin"];
-    places.map(|dir| Path::new(dir).join(name)).into_iter().find(|path| path.exists())
 }
 
 /// A free port that no other test of this process was given. It lies below the ports that the system gives to outgoing

@@ -1,54 +1,43 @@
-//! A MariaDB server of a test's own: on loopback, with its files in the test's folder, gone when the test is.
+//! A MariaDB or MySQL server of a test's own: on loopback, with its files in the test's folder, gone when the test is.
+
+#[path = "../../src/mysql/testing/kind.rs"]
+mod kind;
 
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command};
 use std::time::{Duration, Instant};
 
 use crate::harness::free_port;
+pub use kind::Kind;
 
 const START_LIMIT: Duration = Duration::from_secs(60);
 
-/// It runs until it is dropped, and has an empty database `hearth`.
+/// It has an empty database `hearth`, and is killed when it is dropped.
 pub struct Server {
+    pub port: u16,
+    kind: Kind,
     dir: PathBuf,
-    port: u16,
     process: Child,
 }
 
 impl Server {
-    /// `None` where no MariaDB is installed: the test is skipped, and says so; under `CI=true` it fails.
+    /// MariaDB, or what `HEARTH_TEST_SERVER` names. `None` where it is not installed: the test is skipped, and says so.
     pub fn start(dir: &Path) -> Option<Self> {
-        let Some(install) = program("mariadb-install-db").filter(|_| program("mariadbd").is_some()) else {
-            assert!(std::env::var("CI").as_deref() != Ok("true"), "mariadbd is not installed");
-            eprintln!("skipped: mariadbd is not installed");
-            return None;
-        };
-        std::fs::create_dir_all(dir).expect("a directory can be made");
-        let installed = Command::new(install)
-            .args(["--no-defaults", "--skip-test-db", "--auth-root-authentication-method=normal"])
-            .arg(format!("--datadir={}", dir.join("data").display()))
-            .arg(format!("--tmpdir={}", dir.display()))
-            .args(as_root())
-            .output()
-            .expect("it runs");
-        assert!(installed.status.success(), "{}", String::from_utf8_lossy(&installed.stderr));
+        Self::start_with(dir, Kind::chosen(), &[])
+    }
+
+    /// With more options, such as `--server-id=2`. Its binary log begins after `hearth` is made, so that one such server can
+    /// replicate another from the start.
+    pub fn start_with(dir: &Path, kind: Kind, options: &[&str]) -> Option<Self> {
+        kind.initialize(dir)?;
         let port = free_port();
-        let process = Command::new(program("mariadbd").expect("it is installed"))
-            .args(["--no-defaults", "--bind-address=127.0.0.1"])
-            .arg(format!("--datadir={}", dir.join("data").display()))
-            .arg(format!("--socket={}", dir.join("socket").display()))
-            .arg(format!("--tmpdir={}", dir.display()))
-            .arg(format!("--pid-file={}", dir.join("pid").display()))
-            .arg(format!("--port={port}"))
-            .args(as_root())
-            .stdout(Stdio::null())
-            .stderr(std::fs::File::create(dir.join("log")).expect("a log can be made"))
-            .spawn()
-            .expect("mariadbd starts");
-        let server = Self { dir: dir.to_owned(), port, process };
+        let process = kind.server(dir, port).args(options).spawn().expect("the server starts");
+        let mut server = Self { port, kind, dir: dir.to_owned(), process };
         let began = Instant::now();
-        while server.ask("mysql", "CREATE DATABASE IF NOT EXISTS hearth").is_none() {
-            assert!(began.elapsed() < START_LIMIT, "mariadbd does not start: see {}", dir.join("log").display());
+        while server.ask("mysql", "SET sql_log_bin = 0; CREATE DATABASE IF NOT EXISTS hearth").is_none() {
+            let runs = server.process.try_wait().expect("it can be asked").is_none();
+            let log = || std::fs::read_to_string(dir.join("log")).unwrap_or_default();
+            assert!(runs && began.elapsed() < START_LIMIT, "the server does not start: {}", log());
             std::thread::sleep(Duration::from_millis(50));
         }
         Some(server)
@@ -64,14 +53,19 @@ impl Server {
         self.ask("hearth", statements)
     }
 
-    fn ask(&self, database: &str, statements: &str) -> Option<String> {
-        let output = Command::new(program("mariadb").expect("the client is installed"))
-            .args(["--no-defaults", "--user=root", "--batch", "--skip-column-names"])
-            .arg(format!("--socket={}", self.dir.join("socket").display()))
-            .args([database, "--execute", statements])
-            .output()
-            .expect("it runs");
+    /// Like [`Self::sql`], in another database.
+    pub fn ask(&self, database: &str, statements: &str) -> Option<String> {
+        let args = ["--batch", "--skip-column-names", database, "--execute", statements];
+        let output = self.client("mariadb", "mysql").args(args).output().expect("it runs");
         output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
+    }
+
+    /// A client program that connects as root, by its name for each kind: `client("mariadb-dump", "mysqldump")`.
+    pub fn client(&self, mariadb: &str, mysql: &str) -> Command {
+        let mut command = Command::new(self.kind.program(mariadb, mysql).expect("the client is installed"));
+        command.args(["--no-defaults", "--user=root", "--default-character-set=utf8mb4"]);
+        command.arg(format!("--socket={}", self.dir.join("socket").display()));
+        command
     }
 }
 
@@ -80,13 +74,4 @@ impl Drop for Server {
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
-}
-
-fn as_root() -> Option<&'static str> {
-    rustix::process::geteuid().is_root().then_some("--user=root")
-}
-
-fn program(name: &str) -> Option<PathBuf> {
-    let places = ["/usr/sbin", "/usr/bin", "/usr/local/sbin", "/usr/local/bin"];
-    places.map(|dir| Path::new(dir).join(name)).into_iter().find(|path| path.exists())
 }

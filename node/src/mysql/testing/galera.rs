@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use tempfile::TempDir;
 
-use super::{NAMED_SERVER, OwnServer, START_LIMIT, Server, TestDatabase, free_port};
+use super::{Kind, NAMED_SERVER, OwnServer, START_LIMIT, Server, TestDatabase, free_port};
 
 const NODES: usize = 3;
 const PROVIDERS: [&str; 2] = ["/usr/lib/galera/libgalera_smm.so", "/usr/lib64/galera-4/libgalera_smm.so"];
@@ -96,6 +96,10 @@ async fn start() -> Option<Vec<Server>> {
 fn provider() -> Option<&'static str> {
     if std::env::var_os(NAMED_SERVER).is_some() {
         eprintln!("skipped: the server of {NAMED_SERVER} is no Galera cluster to be broken");
+        return None;
+    }
+    if Kind::chosen() == Kind::MySql {
+        eprintln!("skipped: Galera is tested with MariaDB");
         return None;
     }
     let provider = PROVIDERS.into_iter().find(|path| Path::new(path).exists());
