@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 
 use crate::config;
-use crate::mysql::testing::TestDatabase;
+use crate::mysql::testing::{Kind, TestDatabase};
 use crate::mysql::{DatabaseError, Session, SessionPurpose, check, connect, examine};
 
 async fn connect_any(endpoints: &[String]) -> Result<Session, DatabaseError> {
@@ -207,7 +207,8 @@ async fn a_server_that_wants_a_certificate_is_shown_the_one_of_this_node() {
 
 #[tokio::test]
 async fn where_only_one_side_encrypts_the_error_says_which_setting_to_change() {
-    let Some(db) = TestDatabase::alone_with(vec!["--skip-ssl".to_owned()]).await else { return };
+    let no_tls = if Kind::chosen() == Kind::MySql { "--tls-version=" } else { "--skip-ssl" };
+    let Some(db) = TestDatabase::alone_with(vec![no_tls.to_owned()]).await else { return };
     let text = refusal(&encrypted(&db, None)).await;
     assert!(text.contains("mysql.tls = false"), "{text}");
     let authority = Authority::new();

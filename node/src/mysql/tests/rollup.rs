@@ -8,7 +8,7 @@ use raft_store::state::UnixMillis;
 use super::{QUARTER, reading};
 use crate::clock::cluster_now;
 use crate::config;
-use crate::mysql::testing::TestDatabase;
+use crate::mysql::testing::{TestDatabase, numbers};
 use crate::mysql::{PlantZone, Reader, Session, SessionPurpose, connect, roll_up};
 
 /// 2020-01-01 00:00 UTC.
@@ -137,8 +137,10 @@ async fn a_tenth_of_a_large_plant_is_rolled_up_in_seconds() {
              volume_millilitre, power_milliwatt, flow_millilitre_per_hour, supply_milli_celsius, return_milli_celsius, \
              difference_millikelvin, quality, attempts, identity, raw) \
              SELECT m.n, TIMESTAMPADD(MINUTE, 15 * s.n, '2020-01-01'), 1, '2020-01-01', 1, 1, 1, s.n, s.n, 5, 6, 70000, \
-             40000, 30000, 0, 1, '1', REPEAT('x', 80) FROM (SELECT seq AS n FROM seq_1_to_{meters}) m \
-             JOIN (SELECT seq AS n FROM seq_0_to_95) s ORDER BY 1, 2"
+             40000, 30000, 0, 1, '1', REPEAT('x', 80) FROM {} m \
+             JOIN (SELECT n - 1 AS n FROM {} slots) s ORDER BY 1, 2",
+            numbers(meters),
+            numbers(96)
         ))
         .await;
     let started = Instant::now();

@@ -6,7 +6,7 @@ use super::ledger::duty;
 use super::{NINE, miss, reading};
 use crate::config::{self, ClusterName};
 use crate::mysql::schema::{MIGRATIONS, migrate_at, migrate_to};
-use crate::mysql::testing::TestDatabase;
+use crate::mysql::testing::{Kind, TestDatabase};
 use crate::mysql::{
     DatabaseError, Ledger, Owner, RecordWriter, ScheduleRow, SessionPurpose, SlotRow, SweepLimits, connect,
     drop_old_days, empty_old_frames, make_partitions, migrate, owner, take_over,
@@ -55,6 +55,9 @@ async fn a_migration_that_was_interrupted_goes_on_where_it_stopped() {
 
 #[tokio::test]
 async fn a_table_is_created_though_a_killed_server_left_files_of_its_partitions() {
+    if Kind::chosen() == Kind::MySql {
+        return eprintln!("skipped: MySQL creates tables atomically");
+    }
     let Some(db) = TestDatabase::alone().await else { return };
     let mut session = db.session().await;
     let text = "CREATE TABLE IF NOT EXISTS days (n INT)\nPARTITION BY RANGE (n) (\n  \

@@ -282,6 +282,7 @@ async fn a_missed_slot_of_the_ledger_is_replaced_by_a_node_s_own_and_no_other_is
 #[tokio::test]
 async fn a_server_that_stops_taking_files_is_written_to_by_statements() {
     let Some(db) = TestDatabase::alone().await else { return };
+    db.sql("SET GLOBAL local_infile = 1").await;
     let mut writer = db.migrated().await;
     assert_eq!(writer.session.insert_method().name(), "load-data");
     db.sql("SET GLOBAL local_infile = 0").await;

@@ -95,14 +95,7 @@ fn args(args: &[&str]) -> Vec<String> {
 async fn primary_and_replica() -> Option<(TestDatabase, TestDatabase)> {
     let primary = TestDatabase::alone_with(args(&["--log-bin=log-bin", "--server-id=1"])).await?;
     let replica = TestDatabase::alone_with(args(&["--log-bin=log-bin", "--server-id=2", "--read-only=1"])).await?;
-    let follow = format!(
-        "CHANGE MASTER TO MASTER_HOST='127.0.0.1', MASTER_PORT={}, MASTER_USER='root', MASTER_USE_GTID=slave_pos",
-        primary.port()
-    );
-    // Its own changes before would be in conflict with the replicated ones.
-    for statement in ["RESET MASTER", "SET GLOBAL gtid_slave_pos=''", &follow, "START SLAVE"] {
-        replica.sql(statement).await;
-    }
+    replica.replicate(&primary).await;
     Some((primary, replica))
 }
 
@@ -144,7 +137,7 @@ async fn a_promoted_replica_takes_over_with_every_record_once() {
     until("the read-only replica is not written to", async || writer.status.database().error.contains("read-only"))
         .await;
     assert_eq!(node.spool.pressure().records, 200, "they wait in the spool");
-    for statement in ["STOP SLAVE", "SET GLOBAL read_only = 0"] {
+    for statement in ["STOP REPLICA", "SET GLOBAL read_only = 0"] {
         replica.sql(statement).await;
     }
     node.until_empty().await;
