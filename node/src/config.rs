@@ -51,6 +51,7 @@ mod cloud;
 mod cluster;
 mod common;
 mod console;
+mod deprecated;
 mod dialin;
 mod lines;
 mod openid;
@@ -88,6 +89,9 @@ pub struct Config {
     /// The file that they were read from.
     #[serde(skip)]
     pub file: PathBuf,
+    /// A warning for each deprecated setting in that file.
+    #[serde(skip)]
+    pub deprecated: Vec<String>,
     pub node: Node,
     pub mysql: Mysql,
     pub spool: Spool,
@@ -160,7 +164,7 @@ impl Config {
             Ok(text) => text,
             Err(source) => return Err(ConfigError::Unreadable { path, source }),
         };
-        let mut config: Self = match toml::from_str(&text) {
+        let mut config = match deprecated::parse(&text) {
             Ok(config) => config,
             Err(error) => {
                 let error = without_password_values(&without_passwords(&toml::de::Error::to_string(&error)));

@@ -100,6 +100,15 @@ pub(super) fn machine_name() -> String {
     if name.is_empty() { "node-1".to_owned() } else { name }
 }
 
+/// Reads a configuration file, and warns of its deprecated settings.
+pub(super) fn load(file: &Path) -> anyhow::Result<Config> {
+    let config = Config::load(file)?;
+    for warning in &config.deprecated {
+        eprintln!("warning: {warning}");
+    }
+    Ok(config)
+}
+
 fn check(file: &Path, out: Out) -> Result<(), Failure> {
     let config = Config::load(file).map_err(anyhow::Error::from)?;
     mysql::check(&config.mysql).map_err(anyhow::Error::from)?;
@@ -125,7 +134,7 @@ fn text(file: &Path, changed: &[ChangedSetting], unusual: &[String]) -> String {
 
 /// What can be used, and is mostly not meant so.
 pub(super) fn unusual(file: &Path, config: &Config) -> Vec<String> {
-    let mut found = Vec::new();
+    let mut found = config.deprecated.clone();
     if config.node.listen.ip().is_loopback() {
         found.push(format!(
             "node.listen = {} can be reached only from this machine: write the address of this server, so that other nodes can join",

@@ -9,7 +9,7 @@ use anyhow::{Context as _, bail};
 use protocol::api::peer::cluster_client::ClusterClient;
 use protocol::api::peer::{JoinReply, JoinRequest};
 
-use super::config_file::machine_name;
+use super::config_file::{self, machine_name};
 use super::random_id;
 use super::setup::{hand_over, make_private};
 use crate::clock::Moment;
@@ -50,17 +50,27 @@ pub struct Join {
     /// From `hearth token create --for node`, which prints this whole command. In the variable nobody else on this machine sees it
     #[arg(long, env = "HEARTH_JOIN_TOKEN", hide_env_values = true)]
     token: String,
+    /// Deprecated: refuse any cluster but this one
+    #[arg(long, hide = true, value_name = "ID")]
+    cluster_id: Option<String>,
 }
 
 pub fn join(args: &Join) -> anyhow::Result<()> {
     let own = if args.take_settings { Some(own_settings(args)?) } else { None };
     let config = match &own {
         Some(node) => toml::Table::from_iter([("node".to_owned(), node.clone().into())]).try_into::<Config>()?,
-        None => Config::load(&args.config)?,
+        None => config_file::load(&args.config)?,
     };
     let data_dir = &config.node.data_dir;
     Identity::refuse_taken(data_dir)?;
     let token = JoinToken::parse(&args.token)?;
+    if let Some(wanted) = &args.cluster_id {
+        eprintln!("warning: --cluster-id is deprecated: the token names the cluster");
+        let named = token::cluster_id(token.cluster);
+        if !wanted.is_empty() && *wanted != named {
+            bail!("--cluster-id {wanted}: the token is for cluster {named}: use a token of the cluster that you mean");
+        }
+    }
     let (key, request) = authority::request()?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let reply = runtime.block_on(request_join(args, &config, &token, &request))?;

@@ -8,14 +8,18 @@ use super::completion;
 use super::confirm::confirm;
 use super::failure::Failure;
 use super::format::{enum_word, labels_text, utc_time};
-use super::output::Out;
+use super::output::{Format, Out};
 use super::{json, machines, output, status};
 use crate::codes::counted;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// List the nodes; with -o wide their addresses, versions, labels, and when their certificates end
-    List,
+    List {
+        /// Deprecated: -o wide
+        #[arg(long, hide = true)]
+        wide: bool,
+    },
     /// Move all lines of a node to others, and its leadership, for example before an upgrade; it stays in the cluster
     Drain {
         /// Id or name of the node
@@ -70,7 +74,13 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     let mut cluster = session.cluster();
     let key = String::new();
     match command {
-        Command::List => out.show(|| json::list("nodes", &status.nodes), || nodes_text(&status, out)),
+        Command::List { wide } => {
+            if wide {
+                eprintln!("warning: --wide is deprecated: use -o wide");
+            }
+            let table = if wide { Out::new(Format::Wide) } else { out };
+            out.show(|| json::list("nodes", &status.nodes), || nodes_text(&status, table))
+        }
         Command::Drain { node } => {
             let node = find(&status, &node)?;
             cluster.drain(api::DrainRequest { node: node.id, key }).await.map_err(Failure::of_change)?;

@@ -33,6 +33,9 @@ pub struct Args {
     /// Stop when standard input is closed: for programs that start nodes, and end without stopping them
     #[arg(long, hide = true)]
     stop_with_stdin: bool,
+    /// Deprecated, and without effect
+    #[arg(long, hide = true)]
+    accept_unauthenticated_access: bool,
 }
 
 pub fn run(args: &Args) -> Result<(), Failure> {
@@ -42,6 +45,12 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     }
     let filter = EnvFilter::try_from_env("HEARTH_LOG").unwrap_or_else(|_| EnvFilter::new(LOG_FILTER));
     tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).with_ansi(false).init();
+    if args.accept_unauthenticated_access {
+        tracing::warn!("--accept-unauthenticated-access is deprecated and has no effect: every client has to log in");
+    }
+    for warning in &config.deprecated {
+        tracing::warn!("{warning}");
+    }
     let runtime = Builder::new_multi_thread().enable_all().build().context("the runtime cannot start")?;
     let urgent =
         Builder::new_multi_thread().worker_threads(CONSENSUS_THREADS).thread_name("consensus").enable_all().build();

@@ -245,11 +245,14 @@ fn free_name(name: &str, taken: &BTreeSet<String>) -> String {
     candidates.find(|candidate| !taken.contains(candidate)).unwrap_or_else(|| name.to_owned())
 }
 
-pub(super) fn write_import_file(path: &Path, rows: &[MeterSpec]) -> csv::Result<()> {
+pub(super) fn write_import_file(path: &Path, rows: &[MeterSpec], interval_s: Option<u32>) -> csv::Result<()> {
     let mut writer = csv::Writer::from_path(path)?;
-    writer.write_record(IMPORT_COLUMNS)?;
+    writer.write_record(IMPORT_COLUMNS.into_iter().chain(interval_s.map(|_| "interval_s")))?;
+    let interval = interval_s.map(|seconds| seconds.to_string());
     for MeterSpec { name, line, dialect, address, profile, disabled, .. } in rows {
-        writer.write_record([name, line, dialect, address, profile, &disabled.to_string()])?;
+        writer.write_record(
+            [name, line, dialect, address, profile, &disabled.to_string()].into_iter().chain(&interval),
+        )?;
     }
     Ok(writer.flush()?)
 }

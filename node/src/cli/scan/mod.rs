@@ -68,6 +68,9 @@ pub struct Args {
     /// Write the meters that are not registered to this file, for `hearth meter import`
     #[arg(long, value_name = "FILE")]
     import_file: Option<PathBuf>,
+    /// Deprecated: seconds between readings, in the import file
+    #[arg(long, hide = true)]
+    interval: Option<u32>,
     /// Overwrite the import file without asking
     #[arg(long, short)]
     yes: bool,
@@ -83,6 +86,9 @@ struct ScanResult {
 }
 
 pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure> {
+    if args.interval.is_some() {
+        eprintln!("warning: --interval is deprecated: without it the meters follow the policies of `hearth schedule`");
+    }
     if let Some(path) = args.import_file.as_ref().filter(|path| path.exists()) {
         confirm(&path.display().to_string(), "be overwritten", args.yes)?;
     }
@@ -163,7 +169,8 @@ async fn write_import_file(path: &Path, args: &Args, session: &Session, found: &
     // Names for new meters begin with the line's name: only such names can be taken.
     let named_alike = meter::list(session, String::new(), String::new(), format!("{}-", args.line)).await?;
     let rows = found::import_rows(found, &args.line, &named_alike);
-    found::write_import_file(path, &rows).map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))?;
+    found::write_import_file(path, &rows, args.interval)
+        .map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))?;
     let file = path.display();
     eprintln!("{} in {file}: check the file, then run `hearth meter import {file}`", meters_text(rows.len()));
     if rows.iter().any(|row| row.disabled) {
