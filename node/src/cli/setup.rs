@@ -4,11 +4,10 @@ use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as 
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
-use protocol::meter::NodeId;
 use raft_store::state::access::{Authority, Secret};
 
 use super::contexts::{Context, Contexts};
-use super::random_id;
+use super::{config_file, random_id};
 use crate::clock::wall_now;
 use crate::cluster::founding::Founding;
 use crate::cluster::identity::Identity;
@@ -27,6 +26,13 @@ pub struct Init {
     /// Name of the cluster, for people
     #[arg(long, default_value = "hearth")]
     cluster_name: String,
+    #[command(flatten)]
+    access: FirstAccess,
+}
+
+// The certificate authority and the administrator with which a cluster begins.
+#[derive(Debug, clap::Args)]
+pub(super) struct FirstAccess {
     /// Name of the first user, who may do everything: you
     #[arg(long, value_name = "USER", default_value = "admin")]
     admin: String,
@@ -38,23 +44,36 @@ pub struct Init {
     authority_key: Option<PathBuf>,
 }
 
+impl FirstAccess {
+    /// With the administrator's first token.
+    pub(super) fn create(&self, cluster_name: &str) -> anyhow::Result<(Founding, Token)> {
+        let authority = match self.authority.as_ref().zip(self.authority_key.as_ref()) {
+            Some((certificate, key)) => company_authority::read(&read(certificate)?, &read(key)?)?,
+            None => authority::create(cluster_name, wall_now())?,
+        };
+        let token = Token::random()?;
+        Ok((Founding::new(authority, &self.admin, &token), token))
+    }
+}
+
+/// Writes `founding` into `dir`, and a certificate of the node that its authority has signed.
+pub(super) fn write_keys(dir: &Path, config: &Config, identity: &Identity, founding: &Founding) -> anyhow::Result<()> {
+    let name = NodeName { cluster: identity.cluster_id.clone(), node: identity.node_id() };
+    let (authority, hosts, life) = (founding.authority(), config.hosts(), config.access.certificate_life);
+    let own = authority::issue(&authority, &Subject { name: &name, hosts: &hosts, now: wall_now(), life })?;
+    make_private(dir)?;
+    Credentials::write(dir, &own, &authority.certificate, &authority.certificate)?;
+    Ok(founding.write(dir)?)
+}
+
 pub fn init(args: &Init) -> anyhow::Result<()> {
-    let config = Config::load(&args.config)?;
+    let config = config_file::load(&args.config)?;
     let data_dir = &config.node.data_dir;
     Identity::refuse_taken(data_dir)?;
-    let authority = match args.authority.as_ref().zip(args.authority_key.as_ref()) {
-        Some((certificate, key)) => company_authority::read(&read(certificate)?, &read(key)?)?,
-        None => authority::create(&args.cluster_name, wall_now())?,
-    };
+    let (founding, token) = args.access.create(&args.cluster_name)?;
     let identity =
         Identity { cluster_id: random_id()?, cluster_name: args.cluster_name.clone(), node: 1, founder: true };
-    let name = NodeName { cluster: identity.cluster_id.clone(), node: NodeId(1) };
-    let (hosts, life) = (config.hosts(), config.access.certificate_life);
-    let own = authority::issue(&authority, &Subject { name: &name, hosts: &hosts, now: wall_now(), life })?;
-    let token = Token::random()?;
-    make_private(data_dir)?;
-    Credentials::write(data_dir, &own, &authority.certificate, &authority.certificate)?;
-    Founding::new(authority.clone(), &args.admin, &token).write(data_dir)?;
+    write_keys(data_dir, &config, &identity, &founding)?;
     // The node exists from here on.
     identity.create(data_dir)?;
     hand_over(data_dir)?;
@@ -64,7 +83,7 @@ pub fn init(args: &Init) -> anyhow::Result<()> {
         identity.cluster_name,
         data_dir.display()
     );
-    keep_context(args, &config, &identity, &authority, &token);
+    keep_context(&args.access, &config, &identity, &founding.authority(), &token);
     eprintln!("next: hearth serve --config {}", args.config.display());
     Ok(())
 }
@@ -74,7 +93,13 @@ fn read(path: &Path) -> anyhow::Result<String> {
 }
 
 /// Logs in the person who typed the command. A cluster without that is complete, too.
-fn keep_context(args: &Init, config: &Config, identity: &Identity, authority: &Authority, token: &Token) {
+pub(super) fn keep_context(
+    args: &FirstAccess,
+    config: &Config,
+    identity: &Identity,
+    authority: &Authority,
+    token: &Token,
+) {
     let listen = config.node.listen;
     let local = if listen.ip().is_unspecified() { format!("127.0.0.1:{}", listen.port()) } else { listen.to_string() };
     let context = Context {
@@ -88,7 +113,7 @@ fn keep_context(args: &Init, config: &Config, identity: &Identity, authority: &A
         Ok(name) => eprintln!("you are logged in to it as {} (context {name})", args.admin),
         Err(error) => eprintln!(
             "you are not logged in to it ({error}): once the node runs, use `hearth login --node {}`",
-            args.config.display()
+            config.file.display()
         ),
     }
 }

@@ -43,6 +43,10 @@ impl Founding {
         }
     }
 
+    pub fn authority(&self) -> Authority {
+        Authority { certificate: self.authority_certificate.clone(), key: Secret(self.authority_key.clone()) }
+    }
+
     pub fn write(&self, data_dir: &Path) -> Result<(), TlsError> {
         let path = data_dir.join(FILE);
         let text = toml::to_string(self).expect("texts and a number are valid TOML");
@@ -59,15 +63,14 @@ impl Founding {
         let hash: Vec<u8> = (0..32).map(byte).collect::<Option<_>>()?;
         let token = Token {
             hash: hash.try_into().ok()?,
-            user: self.admin,
+            user: self.admin.clone(),
             name: "hearth init".to_owned(),
             is_login: false,
             created_at: at,
             expires_at: None,
         };
         let id = u64::from_str_radix(&self.token, 16).ok()?;
-        let authority = Authority { certificate: self.authority_certificate, key: Secret(self.authority_key) };
-        Some(AccessChange::Create { authority, id, token })
+        Some(AccessChange::Create { authority: self.authority(), id, token })
     }
 }
 
