@@ -102,6 +102,7 @@ impl MariaDb {
         std::fs::create_dir_all(&self.dir).with_context(|| format!("directory {}", self.dir.display()))?;
         let mut args: Vec<OsString> = vec!["--no-defaults".into(), flag("datadir", self.dir.join("data"))];
         args.extend(["--auth-root-authentication-method=normal".into(), "--skip-test-db".into()]);
+        args.push(self.own_tmpdir());
         args.extend(as_this_user());
         let path = program("mariadb-install-db")?;
         let install = Program {
@@ -113,6 +114,11 @@ impl MariaDb {
         };
         install.run(INSTALL_LIMIT).await?;
         std::fs::write(self.first_statements(), self.grants()).context("the database's first statements")
+    }
+
+    /// A server that starts deletes all temporary tables in this folder, also those of other servers.
+    fn own_tmpdir(&self) -> OsString {
+        flag("tmpdir", &self.dir)
     }
 
     fn first_statements(&self) -> PathBuf {
@@ -137,6 +143,7 @@ impl MariaDb {
         args.push(flag("init-file", self.first_statements()));
         args.push(flag("innodb-buffer-pool-size", format!("{}M", self.buffer_pool_mib)));
         args.push("--skip-name-resolve".into());
+        args.push(self.own_tmpdir());
         args.extend(as_this_user());
         let log = self.dir.join("log");
         Ok(Program { name: "mariadbd".to_owned(), path: program("mariadbd")?, args, env: Vec::new(), log })
