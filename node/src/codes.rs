@@ -50,7 +50,12 @@ const fn code(name: &'static str, parameters: &'static [&'static str], means: &'
 
 /// Problems in the status.
 pub const PROBLEMS: &[Code] = &[
-    code("no-leader", &["node"], "the node knows no leader: nothing can be changed"),
+    code("no-leader", &["node", "peers"], "the node knows no leader: it reads no meter, and nothing can be changed"),
+    code("log-stalled", &["node", "seconds"], "the leader's Raft log commits nothing: nothing can be changed"),
+    code("commands-held", &["commands"], "commands from before the cluster's start wait for the database"),
+    code("disk-low", &["node", "name", "bytes"], "the file system of the node's data directory is nearly full"),
+    code("backup-failed", &["node", "name", "error"], "the node cannot write its automatic backup"),
+    code("feature-level-held", &["node", "name", "level"], "the node keeps the cluster's feature level from rising"),
     code("one-voter", &[], "the cluster has only one voter: if that node fails, nothing can be changed"),
     code("voters-none-to-spare", &["alive", "voters", "needed"], "no further voter may fail"),
     code("voters-too-few", &["alive", "voters", "needed"], "too few voters are alive: nothing can be changed"),
@@ -226,6 +231,11 @@ pub const ALARMS: &[Code] = &[
 pub const EVENTS: &[Code] = &[
     code("leader-elected", &["node", "term"], "the node leads"),
     code("feature-level-raised", &["level"], "all nodes read the formats of this level, and the cluster writes them"),
+    code(
+        "state-restored",
+        &["lines", "meters", "skipped"],
+        "the cluster continues above the ids of its database, and adopted these lines and meters; so many rows could not be adopted",
+    ),
     code("leader-clock-off", &["node", "to"], "the node hands its leadership over: its clock is off"),
     code("node-dead", &["node", "seconds"], "the node is dead: not heard from for so long"),
     code("node-alive", &["node"], "the node is alive again"),

@@ -46,6 +46,7 @@ macro_rules! settings {
 }
 
 mod alarms;
+mod backup;
 mod check;
 mod cloud;
 mod cluster;
@@ -70,6 +71,7 @@ use raft_store::state::level::FeatureLevel;
 use serde::{Deserialize, Serialize};
 
 pub use alarms::{Alarms, Email, LeastSeverity, MailEncryption, Mqtt, Webhook, name_and_address};
+pub use backup::Backup;
 pub use check::WrongSetting;
 pub use cloud::Cloud;
 pub use cluster::{Assigner, Lease, Membership, Raft};
@@ -95,6 +97,7 @@ pub struct Config {
     pub node: Node,
     pub mysql: Mysql,
     pub spool: Spool,
+    pub backup: Backup,
     pub polling: Polling,
     pub backfill: Backfill,
     pub sanity: Sanity,
@@ -174,6 +177,7 @@ impl Config {
         let secrets = |config: &mut Self| {
             config.mysql.read_password()?;
             config.alarms.read_secrets()?;
+            config.backup.read_passphrase()?;
             config.access.openid.read_secret()
         };
         match config.check().and_then(|()| secrets(&mut config)) {

@@ -19,6 +19,8 @@ mod console;
 mod gate;
 mod metrics_page;
 mod openid_login;
+mod quorum_alarm;
+mod self_check;
 mod server;
 mod service_manager;
 
@@ -36,6 +38,7 @@ use tokio::task::JoinHandle;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
+use crate::backup;
 use crate::capacity::MeasuredReadTimes;
 use crate::cluster::certificate_renewal::{self, keep_certificate};
 use crate::cluster::consensus::{Consensus, StartError};
@@ -45,7 +48,7 @@ use crate::cluster::heartbeat_table::keep_leadership_lease;
 use crate::cluster::identity::{Identity, IdentityError};
 use crate::cluster::peers::Peers;
 use crate::cluster::raft_transport::RaftTransport;
-use crate::cluster::{Cluster, Leadership};
+use crate::cluster::{Cluster, Expulsion, Leadership};
 use crate::condition::Conditions;
 use crate::config::{Config, DialIn};
 use crate::dialin::{ConnectedUnits, DialInPort, PresenceReporter};
@@ -94,8 +97,37 @@ pub enum DaemonError {
          `hearth join` again"
     )]
     Removed { node: NodeId, data_dir: String },
+    #[error(
+        "node {node} ({name}) is already running at {address}, and {data_dir} is a copy of its data directory: to add a node, \
+         move the copy away and run `hearth join`"
+    )]
+    Duplicate { node: NodeId, name: String, address: String, data_dir: String },
+    #[error(
+        "node {node} is a former member: its database says that the cluster was recovered without this data directory. To come \
+         back as a new node, move {data_dir} away and run `hearth join` (docs/disaster-recovery.md)"
+    )]
+    Superseded { node: NodeId, data_dir: String },
     #[error("{part} failed: {reason}")]
     Failed { part: &'static str, reason: String },
+}
+
+impl DaemonError {
+    fn expelled(why: Expulsion, shared: &Shared) -> Self {
+        let (node, data_dir) = (shared.cluster.node(), shared.config.node.data_dir.display().to_string());
+        match why {
+            Expulsion::Removed => Self::Removed { node, data_dir },
+            Expulsion::Superseded => Self::Superseded { node, data_dir },
+            Expulsion::Duplicate { address } => {
+                let member = shared.cluster.state().state.membership.members.get(&node).cloned();
+                Self::Duplicate { node, name: member.map(|member| member.name).unwrap_or_default(), address, data_dir }
+            }
+        }
+    }
+
+    /// Whether this process must not act for its node any more, not even to release lines: they are not its own.
+    pub const fn is_expelled(&self) -> bool {
+        matches!(self, Self::Removed { .. } | Self::Duplicate { .. } | Self::Superseded { .. })
+    }
 }
 
 /// Runs a node until `stop`, or until a part of it fails.
@@ -105,7 +137,9 @@ pub async fn run(config: Config, urgent: Handle, stop: CancellationToken) -> Res
     let watchdog = urgent.spawn(service_manager::keep_alive(node.shared.cluster.consensus()));
     let cause = node.wait(stop).await;
     service_manager::stopping();
-    node.stop().await;
+    if !cause.as_ref().is_err_and(DaemonError::is_expelled) {
+        node.stop().await;
+    }
     watchdog.abort();
     cause
 }
@@ -196,6 +230,7 @@ impl Node {
             config,
         };
         let server = server::serve(listener, &identity, &shared, &urgent);
+        shared.cluster.check_identity().await.map_err(|why| DaemonError::expelled(why, &shared))?;
         if identity.founder {
             shared.cluster.consensus().found_cluster(&shared.config.advertise()).await?;
         }
@@ -228,7 +263,9 @@ impl Node {
             urgent.spawn(keep_leadership_lease(cluster.clone(), stop.clone())),
             urgent.spawn(heartbeats),
             tokio::spawn(cluster.clone().follow_members(stop.clone())),
-            tokio::spawn(cluster.clone().announce_address(stop.clone())),
+            spawn_until(&stop, backup::rotation::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
+            spawn_until(&stop, self_check::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
+            spawn_until(&stop, quorum_alarm::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             tokio::spawn(cluster.refusals().clone().record(cluster.clone(), stop.clone())),
             tokio::spawn(keep_certificate(cluster.clone(), credentials, stop.clone())),
             tokio::spawn(presence.run(stop.clone())),
@@ -253,12 +290,12 @@ impl Node {
     async fn wait(&self, stop: CancellationToken) -> Result<(), DaemonError> {
         let Shared { config, cluster, spool, .. } = &self.shared;
         let consensus = cluster.consensus();
+        let expelled = |why| Err(DaemonError::expelled(why, &self.shared));
         let (part, reason) = tokio::select! {
             () = stop.cancelled() => return Ok(()),
-            () = self.removed.cancelled() => {
-                let data_dir = config.node.data_dir.display().to_string();
-                return Err(DaemonError::Removed { node: cluster.node(), data_dir });
-            }
+            () = self.removed.cancelled() => return expelled(Expulsion::Removed),
+            () = cluster.superseded().cancelled() => return expelled(Expulsion::Superseded),
+            why = cluster.keep_in_touch() => return expelled(why),
             reason = consensus.wait_for_failure() => {
                 let dir = config.node.data_dir.display();
                 let remedy = format!(
@@ -300,6 +337,11 @@ impl Node {
 fn start_part<F: Future<Output = ()> + Send + 'static>(run: impl FnOnce(CancellationToken) -> F) -> RunningPart {
     let stop = CancellationToken::new();
     RunningPart { task: tokio::spawn(run(stop.clone())), stop }
+}
+
+fn spawn_until(stop: &CancellationToken, task: impl Future<Output = ()> + Send + 'static) -> JoinHandle<()> {
+    let task = stop.clone().run_until_cancelled_owned(task);
+    tokio::spawn(async { task.await.unwrap_or_default() })
 }
 
 fn polling(shared: Shared) -> Polling {

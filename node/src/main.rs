@@ -1,6 +1,7 @@
 //! The hearth daemon and its command line.
 
 mod admin;
+mod backup;
 mod caller;
 mod capacity;
 mod cli;
@@ -12,6 +13,7 @@ mod condition;
 mod config;
 mod daemon;
 mod dialin;
+mod disk;
 mod handover;
 mod http_client;
 mod import_columns;

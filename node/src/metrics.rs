@@ -56,6 +56,10 @@ impl Default for Metrics {
 
 #[derive(Debug, Default)]
 struct Values {
+    backup_at: Gauge,
+    backup_error: Mutex<String>,
+    disk_free_bytes: Mutex<Option<u64>>,
+    log_stalled_ms: Gauge,
     exchanges: Counter,
     exchange_durations: Durations,
     slots_read: Counter,
@@ -100,6 +104,17 @@ struct Values {
 }
 
 impl Metrics {
+    /// `newest`: when this node's newest backup was written, or 0. `error`: why the last one failed, or empty.
+    pub fn backed_up(&self, newest: u64, error: String) {
+        self.values.backup_at.set(signed(newest));
+        *self.values.backup_error.lock().unwrap_or_else(PoisonError::into_inner) = error;
+    }
+
+    pub fn self_checked(&self, disk_free_bytes: Option<u64>, log_stalled: Duration) {
+        *self.values.disk_free_bytes.lock().unwrap_or_else(PoisonError::into_inner) = disk_free_bytes;
+        self.values.log_stalled_ms.set(i64::try_from(log_stalled.as_millis()).unwrap_or(i64::MAX));
+    }
+
     /// A dialogue with a meter is over, with or without an answer.
     pub fn exchange_ended(&self, spent: Duration) {
         self.values.exchanges.inc();
@@ -289,6 +304,10 @@ impl Metrics {
         NodeReport {
             clocks_ahead_minutes,
             clocks_alike,
+            backup_at: value(&n.backup_at),
+            backup_error: n.backup_error.lock().unwrap_or_else(PoisonError::into_inner).clone(),
+            disk_free_bytes: *n.disk_free_bytes.lock().unwrap_or_else(PoisonError::into_inner),
+            log_stalled_ms: value(&n.log_stalled_ms),
             exchanges: n.exchanges.get(),
             readings_accepted: n.readings_accepted.get(),
             readings_missed: n.readings_missed.get(),

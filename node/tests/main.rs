@@ -7,6 +7,7 @@
 mod access;
 mod alarms;
 mod backfill;
+mod backup;
 mod bad_input;
 mod certificates;
 mod cloud;
@@ -16,6 +17,7 @@ mod decode;
 mod dialin;
 mod disk_full;
 mod export;
+mod feature_level;
 mod field;
 mod harness;
 mod interop;

@@ -159,6 +159,7 @@ fn request(node: &Node, token: &str, key: &str) -> (JoinRequest, KeyPair) {
         key: key.to_owned(),
         token: token.to_owned(),
         certificate_request: request,
+        feature_level: raft_store::state::level::FeatureLevel::NEWEST.0,
         ..JoinRequest::default()
     };
     (request, pair)
@@ -199,6 +200,13 @@ async fn a_token_lets_one_newcomer_in_under_its_own_number_and_nobody_who_repeat
     assert_eq!(join(&wrong_secret).await.expect_err("let in").code(), Code::Unauthenticated);
     // Whoever does not have the private key cannot sign the request for its certificate.
     let (sound, pair) = request(&nodes[0], &token, "bb");
+    eventually("the level has risen", || async {
+        nodes[0].status(false).await.filter(|status| status.feature_level > 2)
+    })
+    .await;
+    let older =
+        join(&JoinRequest { feature_level: 0, ..sound.clone() }).await.expect_err("an earlier release was let in");
+    assert!(older.message().contains("reads feature level 2"), "{older}");
     let broken = JoinRequest { certificate_request: badly_signed(&sound.certificate_request), ..sound.clone() };
     assert_eq!(join(&broken).await.expect_err("let in").code(), Code::InvalidArgument);
     assert_eq!(nodes[0].ready().await.nodes.len(), 1, "a newcomer without a certificate is a member");

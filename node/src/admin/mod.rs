@@ -11,6 +11,7 @@ mod access;
 mod alarms;
 mod area;
 mod audit;
+mod backups;
 mod client_stream;
 mod cluster;
 mod commands;
@@ -48,6 +49,7 @@ use std::time::{Duration, Instant};
 use protocol::api::admin::access_server::AccessServer;
 use protocol::api::admin::alarms_server::AlarmsServer;
 use protocol::api::admin::audit_server::AuditServer;
+use protocol::api::admin::backups_server::BackupsServer;
 use protocol::api::admin::cluster_server::ClusterServer;
 use protocol::api::admin::commands_server::CommandsServer;
 use protocol::api::admin::fleet_server::FleetServer;
@@ -177,6 +179,7 @@ impl Admin {
             .add_service(self.service(|admin| ReportsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
             .add_service(self.service(|admin| CommandsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
             .add_service(self.service(|admin| AccessServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
+            .add_service(self.service(|admin| BackupsServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
             .add_service(self.service(|admin| AlarmsServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
             .add_service(self.service(|admin| FleetServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
             .add_service(self.service(|admin| AuditServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))

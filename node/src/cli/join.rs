@@ -8,6 +8,7 @@ use std::time::Duration;
 use anyhow::{Context as _, bail};
 use protocol::api::peer::cluster_client::ClusterClient;
 use protocol::api::peer::{JoinReply, JoinRequest};
+use raft_store::state::level::FeatureLevel;
 
 use super::config_file::{self, machine_name};
 use super::random_id;
@@ -168,6 +169,7 @@ async fn request_join(args: &Join, config: &Config, token: &JoinToken, certifica
         token: args.token.clone(),
         certificate_request: certificate.to_owned(),
         wants_settings: args.take_settings,
+        feature_level: FeatureLevel::NEWEST.0,
     };
     let mut peers = Vec::new();
     for peer in &args.peer {

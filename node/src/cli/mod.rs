@@ -5,6 +5,7 @@
 mod alarm;
 mod audit;
 mod authority;
+mod backup;
 mod bench;
 mod calendar;
 mod client;
@@ -40,7 +41,9 @@ mod output;
 mod profile;
 mod progress;
 mod reading;
+mod recover;
 mod report;
+mod saved_state;
 mod scan;
 mod schedule;
 mod secret;
@@ -77,7 +80,7 @@ Exit codes:
   2  the command line is wrong
   3  the cluster cannot be reached or has no leader, or its database cannot be read; nothing was changed
   4  it is not known whether the change was made: look before you try again
-  78 `hearth serve`: this node was removed from its cluster
+  78 `hearth serve`: this node was removed from its cluster, was left out by a recovery, or is a clone
 
 Output:
   Answers go to stdout, everything else to stderr.
@@ -90,7 +93,7 @@ Output:
 
 /// Reads heat meters with a cluster of nodes
 #[derive(Debug, Parser)]
-#[command(name = "hearth", version, after_long_help = AFTER_HELP, propagate_version = true)]
+#[command(name = "hearth", version = env!("HEARTH_VERSION"), after_long_help = AFTER_HELP, propagate_version = true)]
 struct Cli {
     #[command(flatten)]
     global: Global,
@@ -152,6 +155,10 @@ enum Command {
     #[command(subcommand)]
     Token(token::Command),
     Audit(audit::Args),
+    /// Create, verify and restore backups of the cluster's state
+    #[command(subcommand)]
+    Backup(backup::Command),
+    Recover(recover::Args),
     /// Show or replace the authority that signs the nodes' certificates
     #[command(subcommand)]
     Authority(authority::Command),
@@ -255,6 +262,12 @@ fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::User(command) => with_session(global, async |session| user::run(command, session, out).await),
         Command::Token(command) => with_session(global, async |session| token::run(command, session, out).await),
         Command::Audit(args) => with_session(global, async |session| audit::run(args, session, out).await),
+        Command::Backup(backup::Command::Create(args)) => {
+            with_session(global, async |session| backup::create(args, session, out).await)
+        }
+        Command::Backup(backup::Command::Verify(args)) => backup::verify(&args, out),
+        Command::Backup(backup::Command::Restore(args)) => with_runtime(backup::restore(&args, &global.reason, out)),
+        Command::Recover(args) => with_runtime(recover::run(&args, &global.reason, out)),
         Command::Authority(command) => {
             with_session(global, async |session| authority::run(command, session, out).await)
         }

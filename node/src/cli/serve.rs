@@ -10,7 +10,7 @@ use tracing_subscriber::EnvFilter;
 
 use super::failure::Failure;
 use crate::config::Config;
-use crate::daemon::{self, DaemonError};
+use crate::daemon;
 
 /// These threads serve the port, the consensus and the heartbeats, and nothing else: so no long work can delay an election.
 const CONSENSUS_THREADS: usize = 3;
@@ -64,7 +64,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
             stop_with_stdin(&stop);
         }
         daemon::run(config, for_consensus, stop).await.map_err(|error| match error {
-            DaemonError::Removed { .. } => Failure::Removed(error.to_string()),
+            error if error.is_expelled() => Failure::Removed(error.to_string()),
             error => Failure::from(anyhow::Error::from(error)),
         })
     });

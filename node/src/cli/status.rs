@@ -5,6 +5,7 @@
 use std::time::Duration;
 
 use protocol::api::admin as api;
+use raft_store::state::level::FeatureLevel;
 
 use super::client::Session;
 use super::contexts::Login;
@@ -99,11 +100,12 @@ fn header(status: &api::StatusReply) -> String {
     };
     let (name, id) = (&status.cluster_name, &status.cluster_id);
     format!(
-        "hearth  cluster {name} ({id}), {leader}, term {}, entry {}\n        {} UTC, answered by node {}",
+        "hearth  cluster {name} ({id}), {leader}, term {}, entry {}\n        {} UTC, answered by node {}, feature level {}",
         status.term,
         status.applied_index,
         utc_time(status.at),
-        status.answered_by
+        status.answered_by,
+        FeatureLevel::reported(status.feature_level)
     )
 }
 
@@ -167,8 +169,16 @@ fn counts(status: &api::StatusReply) -> String {
         format!("commands  {queued} queued, {running} running, {ended} ended lately"),
         format!("database  {}", database(status)),
         format!("ledger    {}", ledger(status)),
+        format!("backup    {}", backup(status)),
     ]
     .join("\n")
+}
+
+fn backup(status: &api::StatusReply) -> String {
+    match status.backup_at {
+        0 => "no automatic backup is known".to_owned(),
+        at => format!("the newest is {} old", duration(status.at.saturating_sub(at))),
+    }
 }
 
 pub fn meters(status: &api::StatusReply) -> String {

@@ -13,6 +13,7 @@ use openraft::errors::{ClientWriteError, RaftError};
 use openraft::raft::ClientWriteResponse;
 use openraft::{ChangeMembers, ReadPolicy, SnapshotPolicy};
 use protocol::meter::NodeId;
+use raft_store::state::recovery::RecoveryChange;
 use raft_store::state::{Entry, Reply};
 use raft_store::types::{Node, TypeConfig};
 use raft_store::{Limits, LogStore, Raft, SnapshotError, StateMachine, StateReader, StoreError};
@@ -20,9 +21,11 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
+use super::cold_start::{ColdStart, refuse_held};
 use super::proposal_queue::ProposalQueue;
 use super::raft_transport::{RaftService, RaftTransport};
 use super::{Leadership, ProposeError};
+use crate::clock::cluster_now;
 use crate::config;
 
 /// The most entries in one append.
@@ -32,7 +35,7 @@ const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(60);
 /// Entries that stay in the log after a snapshot, for followers that are behind.
 const KEEP_ENTRIES: u64 = 2_000;
 /// In the data directory.
-const FOLDER: &str = "raft";
+pub const FOLDER: &str = "raft";
 
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
@@ -74,6 +77,7 @@ pub struct Consensus {
     node: NodeId,
     raft: Raft,
     state: StateReader,
+    cold_start: ColdStart,
     proposals: ProposalQueue,
     propose_timeout: Duration,
     stopped: CancellationToken,
@@ -102,6 +106,8 @@ fn settings(cluster: &str, config: &config::Raft) -> Result<openraft::Config, St
         enable_pre_vote: Some(true),
         // A leader that was killed starts again as a follower: another may have been elected meanwhile.
         enable_leader_restore: Some(false),
+        // A follower that was restored from an older copy is caught up like any that is behind.
+        allow_log_reversion: Some(true),
         ..openraft::Config::default()
     };
     wanted.validate().map_err(|error| StartError::Settings(error.to_string()))
@@ -124,7 +130,15 @@ impl Consensus {
         let proposals = ProposalQueue::start(raft.clone(), config.propose_timeout);
         let stopped = CancellationToken::new();
         Ok((
-            Self { node, raft, state: handle.clone(), proposals, propose_timeout: config.propose_timeout, stopped },
+            Self {
+                node,
+                raft,
+                state: handle.clone(),
+                cold_start: ColdStart::default(),
+                proposals,
+                propose_timeout: config.propose_timeout,
+                stopped,
+            },
             handle,
         ))
     }
@@ -152,6 +166,36 @@ impl Consensus {
     /// Commits `entry`, if this node leads. Returns the result of applying it, and its index.
     pub async fn propose(&self, entry: Entry) -> Result<(Reply, u64), ProposeError> {
         self.state.state().level.require(entry.level(), &entry)?;
+        self.mark_cold_start().await?;
+        if matches!(entry, Entry::Recorded { .. }) {
+            self.cold_start.wait().await;
+        }
+        refuse_held(&self.state.state(), &entry)?;
+        self.commit(entry).await
+    }
+
+    pub const fn cold_start(&self) -> &ColdStart {
+        &self.cold_start
+    }
+
+    /// Marks the state as unverified, if this node leads after a cold start and has not done so yet.
+    pub async fn mark_cold_start(&self) -> Result<(), ProposeError> {
+        let mark = async {
+            if !self.state.state().recovery.was_verified {
+                return Ok(());
+            }
+            let term = self.raft.metrics().borrow_watched().current_term;
+            let entry = Entry::ChangeRecovery { at: cluster_now(), term, change: RecoveryChange::ColdStart };
+            match self.commit(entry).await {
+                Ok((Reply::Done, _)) => Ok(()),
+                // Whatever became of the mark, the proposal behind it was not written.
+                _ => Err(ProposeError::NoLeader("this node does not lead, or has no quorum".to_owned())),
+            }
+        };
+        self.cold_start.mark_once(mark).await
+    }
+
+    async fn commit(&self, entry: Entry) -> Result<(Reply, u64), ProposeError> {
         let limit = self.propose_timeout;
         let answer = timeout(limit, self.proposals.propose(entry)).await;
         answer.unwrap_or_else(|_| Err(ProposeError::Unknown(format!("not committed within {limit:?}"))))

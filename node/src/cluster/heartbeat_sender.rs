@@ -123,6 +123,7 @@ impl HeartbeatSender {
             return Err(format!("node {leader} answered another heartbeat").into());
         }
         if leader != self.cluster.node() {
+            self.cluster.cold_start().skip();
             follow_cluster_time(UnixMillis(reply.cluster_time), now.since(sent), now);
         }
         // Without these entries the node may believe that it still owns lines that others got while it was away.
@@ -180,6 +181,8 @@ impl HeartbeatSender {
             wall_clock: if Moment::now() < Moment::default() + CLOCK_SETTLES { 0 } else { wall_now().0 },
             cluster_time: cluster_clock().map_or(0, |clock| clock.at(Moment::now()).0),
             report: Some(report),
+            address: self.config.advertise(),
+            incarnation: self.cluster.incarnation,
         }
     }
 }

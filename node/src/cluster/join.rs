@@ -9,6 +9,7 @@
 
 use protocol::api::peer as messages;
 use raft_store::state::access::{self, AccessChange};
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::membership::NewNode;
 use raft_store::state::{Entry, Reply, State};
 use tonic::Status;
@@ -29,8 +30,17 @@ const TEXT_MAX: usize = 8_192;
 const LABELS_MAX: usize = 100;
 
 pub(super) async fn admit(cluster: &Cluster, request: messages::JoinRequest) -> Result<messages::JoinReply, Status> {
-    let messages::JoinRequest { cluster_id, name, address, labels, key, token, certificate_request, wants_settings } =
-        request;
+    let messages::JoinRequest {
+        cluster_id,
+        name,
+        address,
+        labels,
+        key,
+        token,
+        certificate_request,
+        wants_settings,
+        feature_level,
+    } = request;
     let texts = [&cluster_id, &name, &address, &key, &token, &certificate_request].into_iter();
     let longest = texts.chain(labels.keys()).chain(labels.values()).map(String::len).max().unwrap_or(0);
     if longest > TEXT_MAX || labels.len() > LABELS_MAX {
@@ -46,16 +56,22 @@ pub(super) async fn admit(cluster: &Cluster, request: messages::JoinRequest) -> 
         return Err(Status::unavailable("the cluster is just being created: ask again"));
     }
     let token = known_token(state, &token)?;
+    refuse_older(state, &name, feature_level)?;
     let invalid = |error: TlsError| Status::invalid_argument(error.to_string());
     let request = CertificateRequest::parse(&certificate_request).map_err(invalid)?;
     // Who repeats a join gets the same number, but only with the same key pair.
     let key = if key.is_empty() { key } else { format!("{key} {}", certificate::hex(&request.fingerprint())) };
-    let newcomer = NewNode { name, address: address.clone(), labels: labels.into_iter().collect() };
+    let newcomer = NewNode { name: name.clone(), address: address.clone(), labels: labels.into_iter().collect() };
     let settings = if wants_settings { Some(settings(cluster)?) } else { None };
     let entry = Entry::AdmitNode { at: cluster_now(), newcomer, key, token };
     let Reply::NodeAdded(node) = cluster.propose(entry).await.map_err(status)? else {
         return Err(Status::internal("the join has an unexpected result"));
     };
+    // The level may have risen just before the node became a member.
+    if let Err(refused) = refuse_older(&cluster.state().state, &name, feature_level) {
+        cluster.propose(Entry::RemoveNode { node }).await.map_err(status)?;
+        return Err(refused);
+    }
     let ours = &state.membership;
     let signing = state.access.signing_authority().ok_or_else(|| Status::internal("there is no authority"))?;
     let host = address.rsplit_once(':').map_or(address.as_str(), |(host, _)| host).trim_matches(['[', ']']).to_owned();
@@ -76,6 +92,16 @@ pub(super) async fn admit(cluster: &Cluster, request: messages::JoinRequest) -> 
         authorities: state.access.trusted(),
         settings,
     })
+}
+
+fn refuse_older(state: &State, name: &str, reported: u32) -> Result<(), Status> {
+    let (theirs, ours) = (FeatureLevel::reported(reported), state.level);
+    if theirs >= ours {
+        return Ok(());
+    }
+    Err(Status::failed_precondition(format!(
+        "node {name} reads feature level {theirs}, and the cluster is at level {ours}: upgrade hearth on it, then join again"
+    )))
 }
 
 /// A new node may lead one day, and needs the database then: whoever may join may have the passwords.

@@ -11,11 +11,14 @@
 
 pub mod agreed_time;
 pub mod certificate_renewal;
+pub mod cold_start;
 pub mod consensus;
+mod discovery;
 pub mod founding;
 pub mod heartbeat_sender;
 pub mod heartbeat_table;
 pub mod identity;
+mod incarnations;
 pub mod join;
 mod leader_calls;
 pub mod leader_status;
@@ -47,6 +50,7 @@ use crate::clock::Moment;
 use crate::config::{self, Config};
 use crate::metrics::Metrics;
 use agreed_time::AgreedTime;
+use cold_start::ColdStart;
 use consensus::Consensus;
 use heartbeat_sender::ShutdownNotice;
 use heartbeat_table::HeartbeatTable;
@@ -89,6 +93,17 @@ pub enum ProposeError {
     Unknown(String),
 }
 
+/// Why this process must not act for its node.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Expulsion {
+    /// The node is no member any more.
+    Removed,
+    /// Another process with this identity runs at `address`.
+    Duplicate { address: String },
+    /// The database has seen a later recovery of this cluster.
+    Superseded,
+}
+
 /// The bytes of an entry. One that is too large is refused before it reaches the log, which would stop at it for good.
 fn encoded(entry: &Entry) -> Result<Vec<u8>, Refused> {
     encode_entry(entry).map_err(|error| Refused::Conflict(format!("{error}: make the change in smaller parts")))
@@ -98,6 +113,9 @@ fn encoded(entry: &Entry) -> Result<Vec<u8>, Refused> {
 #[derive(Debug, Clone)]
 pub struct Cluster {
     node: NodeId,
+    /// Tells this process from others of the same node.
+    incarnation: u64,
+    superseded: CancellationToken,
     config: Arc<Config>,
     consensus: Consensus,
     machine: StateReader,
@@ -124,7 +142,14 @@ impl Cluster {
     ) -> Self {
         // The writer commits up to mysql.gather_rows at once: a watcher that reads without a pause must not lose any.
         let watch_records = WATCH_RECORDS.max(config.mysql.gather_rows);
+        let state = machine.state();
+        let has_nothing_to_verify = config.mysql.endpoints.is_empty() && !state.recovery.was_verified;
+        if state.recovery.unverified.is_none() && (has_nothing_to_verify || state.membership.members.is_empty()) {
+            consensus.cold_start().skip();
+        }
         Self {
+            incarnation: getrandom::u64().unwrap_or_else(|_| Moment::now().as_nanos()),
+            superseded: CancellationToken::new(),
             leader_status: LeaderStatus::new(EVENTS_KEPT, watch_records),
             lease: NodeLease::default(),
             heartbeats: HeartbeatTable::default(),
@@ -201,6 +226,20 @@ impl Cluster {
         self.consensus.clone()
     }
 
+    pub const fn cold_start(&self) -> &ColdStart {
+        self.consensus.cold_start()
+    }
+
+    /// Cancelled to stop this node for [`Expulsion::Superseded`].
+    pub const fn superseded(&self) -> &CancellationToken {
+        &self.superseded
+    }
+
+    /// The address of a member in the replicated state.
+    fn address_of(&self, node: NodeId) -> Option<String> {
+        self.machine.state().membership.members.get(&node).map(|member| member.address.clone())
+    }
+
     /// The leader, if a leader was in touch with this node lately. A node that is cut off goes on naming the last one in
     /// [`Self::leadership`].
     pub fn present_leader(&self) -> Option<NodeId> {
@@ -219,9 +258,9 @@ impl Cluster {
 
     /// A connection to a node of the cluster, also to this one.
     pub fn peer(&self, node: NodeId) -> Result<Peer, ProposeError> {
-        let applied = self.machine.applied();
-        let member = applied.state.membership.members.get(&node).ok_or_else(|| Refused::missing("node", node))?;
-        self.peers.channel(node, &member.address).map_err(|error| ProposeError::NoLeader(error.to_string()))
+        let registered = self.address_of(node).ok_or_else(|| Refused::missing("node", node))?;
+        let address = if node == self.node { self.config.advertise() } else { registered };
+        self.peers.channel(node, &address).map_err(|error| ProposeError::NoLeader(error.to_string()))
     }
 
     /// Commits `entry` through the leader. Returns the result of applying it; [`Reply::Refused`] comes as an error.
@@ -285,35 +324,6 @@ impl Cluster {
             tokio::select! {
                 () = stop.cancelled() => return,
                 changed = applied.changed() => if changed.is_err() { return },
-            }
-        }
-    }
-
-    /// Tells the cluster this node's address if it has changed, until the replicated state shows the new one. The node
-    /// asks every member in turn: while the others know only its old address, it may not hear who leads.
-    pub async fn announce_address(self, stop: CancellationToken) {
-        let mut applied = self.applied();
-        let address = self.config.advertise();
-        let own = |now: &Applied| now.state.membership.members.get(&self.node).map(|member| member.address.clone());
-        loop {
-            let (known, members) = {
-                let now = applied.borrow_and_update();
-                (own(&now), now.state.membership.members.keys().copied().collect::<Vec<_>>())
-            };
-            if known.as_ref().is_some_and(|known| *known != address) {
-                for node in members.into_iter().filter(|node| *node != self.node) {
-                    let entry = Entry::SetNodeAddress { node: self.node, address: address.clone() };
-                    if self.propose_to(node, entry).await.is_ok() {
-                        break;
-                    }
-                }
-            } else if known.is_some() {
-                return;
-            }
-            tokio::select! {
-                () = stop.cancelled() => return,
-                changed = applied.changed() => if changed.is_err() { return },
-                () = tokio::time::sleep(self.config.raft.election_max) => {}
             }
         }
     }

@@ -36,6 +36,8 @@ pub struct Peers {
     channels: Arc<Mutex<HashMap<NodeId, (String, Channel)>>>,
     /// By the replicated state.
     addresses: Arc<Mutex<HashMap<NodeId, String>>>,
+    /// By node: a registered address that is out of date, and where the node was found instead.
+    redirects: Arc<Mutex<HashMap<NodeId, (String, String)>>>,
 }
 
 /// A connection is given up when the other machine has acknowledged nothing for so long. The operating system would
@@ -49,8 +51,16 @@ const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(4);
 impl Peers {
     /// The connections are served by the threads of `runtime`.
     pub fn new(cluster_id: &str, credentials: Credentials, connect_timeout: Duration, runtime: Handle) -> Self {
-        let (channels, addresses) = Default::default();
-        Self { cluster_id: Arc::from(cluster_id), credentials, connect_timeout, runtime, channels, addresses }
+        let (channels, addresses, redirects) = Default::default();
+        Self {
+            cluster_id: Arc::from(cluster_id),
+            credentials,
+            connect_timeout,
+            runtime,
+            channels,
+            addresses,
+            redirects,
+        }
     }
 
     pub fn cluster_id(&self) -> &str {
@@ -58,16 +68,28 @@ impl Peers {
     }
 
     pub fn channel(&self, node: NodeId, address: &str) -> Result<Peer, AddressError> {
+        let redirect = self.redirects.lock().unwrap_or_else(PoisonError::into_inner).get(&node).cloned();
+        let address = redirect.as_ref().filter(|(from, _)| from == address).map_or(address, |(_, to)| to);
         let mut channels = self.channels.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((_, channel)) = channels.get(&node).filter(|(known, _)| known == address) {
             return Ok(channel.clone());
         }
-        let _serving_threads = self.runtime.enter();
-        let server = NodeName { cluster: self.cluster_id.to_string(), node }.server_name();
-        let channel = connect_lazily(address, self.connect_timeout, Trust::Node(self.credentials.clone()), server)
-            .ok_or_else(|| AddressError { node, address: address.to_owned() })?;
+        let channel = self.connect(node, address)?;
         channels.insert(node, (address.to_owned(), channel.clone()));
         Ok(channel)
+    }
+
+    /// A connection of its own to `node` at exactly this address.
+    pub fn connect(&self, node: NodeId, address: &str) -> Result<Peer, AddressError> {
+        let _serving_threads = self.runtime.enter();
+        let server = NodeName { cluster: self.cluster_id.to_string(), node }.server_name();
+        connect_lazily(address, self.connect_timeout, Trust::Node(self.credentials.clone()), server)
+            .ok_or_else(|| AddressError { node, address: address.to_owned() })
+    }
+
+    /// Reaches `node` at `found` for as long as it is registered at `registered`.
+    pub fn redirect(&self, node: NodeId, registered: String, found: String) {
+        self.redirects.lock().unwrap_or_else(PoisonError::into_inner).insert(node, (registered, found));
     }
 
     /// The channel to `node` at its present address; at `fallback` while the replicated state is not known here.
@@ -81,6 +103,10 @@ impl Peers {
         let members: HashMap<NodeId, String> = members.collect();
         let is_member = |node: &NodeId| members.contains_key(node);
         self.channels.lock().unwrap_or_else(PoisonError::into_inner).retain(|node, _| is_member(node));
+        self.redirects
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .retain(|node, (from, _)| members.get(node) == Some(from));
         *self.addresses.lock().unwrap_or_else(PoisonError::into_inner) = members;
     }
 }

@@ -1,6 +1,6 @@
 //! The calls of other nodes about the cluster: join it, renew a lease, commit an entry, ask what only the leader knows.
 //!
-//! All but `Join` work only on the leader.
+//! All but `Join` and `Hello` work only on the leader.
 
 use protocol::api::admin::{NodeHealth, NodeReport, NodeRole};
 use protocol::api::peer as messages;
@@ -13,6 +13,7 @@ use tonic::{Code, Request, Response, Status};
 
 use super::agreed_time::{ClockReading, ClockRules};
 use super::heartbeat_table::NodeSilence;
+use super::incarnations::Incarnations;
 use super::leader_calls::status;
 use super::{Cluster, join};
 use crate::caller::Caller;
@@ -23,11 +24,12 @@ use crate::metrics::Metrics;
 pub struct ClusterService {
     cluster: Cluster,
     metrics: Metrics,
+    incarnations: Incarnations,
 }
 
 impl ClusterService {
-    pub const fn new(cluster: Cluster, metrics: Metrics) -> Self {
-        Self { cluster, metrics }
+    pub fn new(cluster: Cluster, metrics: Metrics) -> Self {
+        Self { cluster, metrics, incarnations: Incarnations::default() }
     }
 
     fn refuse_unless_leading(&self) -> Result<(), Status> {
@@ -111,8 +113,14 @@ impl cluster_server::Cluster for ClusterService {
         let node = NodeId(message.node);
         caller.refuse_other_node(node)?;
         self.refuse_unless_leading()?;
-        if !self.cluster.applied().borrow().state.membership.members.contains_key(&node) {
+        let Some(address) = self.cluster.address_of(node) else {
             return Err(Status::permission_denied(format!("node {node} is no member of this cluster")));
+        };
+        let is_elsewhere = !message.address.is_empty() && message.address != address;
+        if is_elsewhere || !self.incarnations.admit(&message, self.cluster.lease_settings(), Moment::now()) {
+            return Err(Status::unavailable(format!(
+                "another process of node {node}, at {address}, may hold its lease"
+            )));
         }
         let (wall, cluster) = (UnixMillis(message.wall_clock), UnixMillis(message.cluster_time));
         let ahead_ms = self.cluster.agreed_time().update(ClockReading { node, wall, cluster }, &self.clock_rules());
@@ -123,11 +131,18 @@ impl cluster_server::Cluster for ClusterService {
         let answer = answer.ok_or_else(|| {
             Status::unavailable("the leader is not sure that it still leads, or gives your lines to other nodes")
         })?;
+        if !self.cluster.cold_start().is_over() {
+            return Err(Status::unavailable("the leader is comparing the replicated state with the database"));
+        }
         Ok(Response::new(messages::HeartbeatReply {
             sequence: message.sequence,
             cluster_time: clock.at(Moment::now()).0,
             applied: answer.applied,
         }))
+    }
+
+    async fn hello(&self, request: Request<messages::HelloRequest>) -> Result<Response<messages::HelloReply>, Status> {
+        Ok(Response::new(self.cluster.hello_reply(NodeId(request.into_inner().node))))
     }
 
     async fn propose(

@@ -42,10 +42,18 @@ impl Config {
                 "is every address of this machine: node.advertise has to say by which one other nodes reach it";
             return Err(WrongSetting::new("node.listen", self.node.listen, remedy));
         }
+        let has_port = |peer: &str| {
+            peer.rsplit_once(':')
+                .is_some_and(|(host, port)| !host.is_empty() && !host.contains('/') && port.parse::<u16>().is_ok())
+        };
+        if let Some(peer) = self.node.peers.iter().find(|peer| !has_port(peer)) {
+            return Err(WrongSetting::new("node.peers", format!("\"{peer}\""), "has to be HOST:PORT"));
+        }
         self.check_elections()?;
         self.check_lease()?;
         self.mysql.check()?;
         self.spool.check()?;
+        self.backup.check()?;
         self.polling.check()?;
         self.backfill.check()?;
         self.sanity.check()?;

@@ -1,8 +1,9 @@
 //! The sections of the file, what their settings do, and their defaults; and which settings of a file differ from them.
 
 use super::{
-    Access, Admin, Alarms, Assigner, Backfill, Cloud, Commands, Config, DialIn, Email, Lease, Ledger, Membership, Mqtt,
-    Mysql, Node, OpenId, Polling, Raft, Sanity, Spool, Survey, Trace, Units, Webhook, without_passwords,
+    Access, Admin, Alarms, Assigner, Backfill, Backup, Cloud, Commands, Config, DialIn, Email, Lease, Ledger,
+    Membership, Mqtt, Mysql, Node, OpenId, Polling, Raft, Sanity, Spool, Survey, Trace, Units, Webhook,
+    without_passwords,
 };
 
 /// A section of the file.
@@ -25,6 +26,7 @@ pub(super) const SECTIONS: &[Section] = &[
     section!("[node]", Node),
     section!("[mysql]", Mysql),
     section!("[spool]", Spool),
+    section!("[backup]", Backup),
     section!("[polling]", Polling),
     section!("[backfill]", Backfill),
     section!("[sanity]", Sanity),

@@ -8,6 +8,7 @@
 //!   tables           partitions, retention, days and months                 table_maintenance
 //!   ended commands   replicated state --> writer --> database               command_archiver
 //!   what users did   replicated state --> writer --> database               record_archiver
+//!   restores         highest ids --> database --> a state that is behind    progress_marks, reconcile
 //!
 //!   lines            which node gets which line                             assigner
 //!   nodes            who follows the log, who votes                         membership
@@ -30,6 +31,8 @@ mod ledger;
 mod membership;
 pub mod missing_freezes;
 mod past_slots;
+mod progress_marks;
+mod reconcile;
 mod record_archiver;
 mod table_maintenance;
 mod writer;
@@ -138,6 +141,7 @@ impl Leader {
         tasks.spawn(assigner::Assigner::new(cluster.clone(), Arc::clone(config)).run(stop.clone()));
         tasks.spawn(membership::Membership::new(cluster.clone(), Arc::clone(config)).run(stop.clone()));
         tasks.spawn(fleet::run(cluster.clone(), Arc::clone(config), stop.clone()));
+        tasks.spawn(progress_marks::run(cluster.clone(), Arc::clone(config), stop.clone()));
         tasks.spawn(feature_level::run(cluster.clone(), stop.clone()));
         tasks.spawn(leadership_transfer::run(cluster.clone(), Arc::clone(config), stop.clone()));
         tasks

@@ -40,6 +40,10 @@ impl RecordArchiver {
     }
 
     async fn archive(&self, state: &State) {
+        // A restored state may have given numbers that the database has already: they are corrected first.
+        if !self.cluster.cold_start().is_over() || state.recovery.unverified.is_some() {
+            return;
+        }
         let record = &state.record;
         let rows: Vec<ActRow> =
             record.acts.iter().take(COPIED_AT_ONCE).map(|(number, act)| ActRow::of(*number, act)).collect();

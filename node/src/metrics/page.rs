@@ -213,6 +213,8 @@ impl Metrics {
             u64::from(facts.cluster.is_some()),
         );
         hearth.gauge("cluster_term", "Number of the present leadership: each election raises it", facts.term);
+        let backup = "Unix time of this node's newest automatic backup; 0 if it has none";
+        hearth.gauge("backup_timestamp_seconds", backup, n.backup_at.get() / 1_000);
         let proposal = "Time until a change of the cluster's state was agreed on and applied by this node";
         hearth.durations("proposal_duration_seconds", proposal, &n.proposal_durations);
         let offset = "How far the machine's clock is ahead of the cluster's time; negative: behind it";

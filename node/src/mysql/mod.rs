@@ -2,6 +2,7 @@
 //!
 //! ```text
 //!   examine      what a server is like, for people who set it up
+//!   recovery     what a restored cluster learns from its database
 //!   read         lists of readings for the console, exports, freezes that nobody read
 //!   ledger       which slots were due, and what became of each
 //!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
@@ -18,6 +19,7 @@ mod connection;
 mod examine;
 mod ledger;
 mod read;
+pub mod recovery;
 mod rollup;
 mod schema;
 mod selection;

@@ -28,6 +28,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (1, "tables", include_str!("../../../migrations/0001_tables.sql")),
     (2, "history", include_str!("../../../migrations/0002_history.sql")),
     (3, "audit", include_str!("../../../migrations/0003_audit.sql")),
+    (4, "recovery", include_str!("../../../migrations/0004_recovery.sql")),
 ];
 
 /// Of migration 1 of release 4dc8e1c, which numbered its migrations differently.

@@ -55,7 +55,7 @@ fn message(settings: &Email, notices: &[Notice]) -> Result<Option<(Envelope, Vec
         .from(shown(&from))
         .to(Address::new_list(to.iter().map(shown).collect()))
         .subject(subject)
-        .message_id(format!("{}-{}-{}@hearth", first.cluster_id, first.number, last.number))
+        .message_id(format!("{}-{}@hearth", first.id(), last.number))
         .text_body(body)
         .write_to_vec();
     let wrong = |error: &dyn std::fmt::Display| format!("the message cannot be written: {error}");

@@ -31,13 +31,28 @@ pub struct Notice {
     /// Together with the number no other notice has it.
     pub cluster_id: String,
     pub cluster_name: String,
-    /// Of the event.
+    /// Of the event; 0 if a node sends it by itself.
     pub number: u64,
     pub event: Event,
     /// Sent because somebody tries the channel.
     pub is_test: bool,
     /// The address of the web console.
     pub console: Option<String>,
+}
+
+impl Notice {
+    /// Whether its alarm is in the replicated state. Tests are not, nor are the alarms that a node sends by itself.
+    const fn is_listed(&self) -> bool {
+        !self.is_test && self.number > 0
+    }
+
+    /// The same for each delivery of this notice, and for no other notice.
+    fn id(&self) -> String {
+        match self.event.alarm.trouble.parameters.get("node").filter(|_| self.number == 0) {
+            Some(node) => format!("{}-node{node}-{}", self.cluster_id, self.event.at),
+            None => format!("{}-{}", self.cluster_id, self.number),
+        }
+    }
 }
 
 /// A receiver that is set up.

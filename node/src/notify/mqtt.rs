@@ -49,7 +49,7 @@ fn messages(settings: &Mqtt, notice: &Notice) -> Vec<(String, bool, String)> {
     let alarm = message.get("alarm").filter(|_| notice.event.alarm.end.is_none());
     let retained = alarm.map(ToString::to_string).unwrap_or_default();
     let of_alarm = (format!("{}/alarm/{}", settings.topic, notice.event.number), true, retained);
-    if notice.is_test { vec![event] } else { vec![event, of_alarm] }
+    if notice.is_listed() { vec![event, of_alarm] } else { vec![event] }
 }
 
 async fn publish<S: AsyncRead + AsyncWrite + Unpin>(

@@ -75,7 +75,7 @@ pub fn body(notice: &Notice) -> String {
         let note = if acknowledged.note.is_empty() { String::new() } else { format!(": {}", acknowledged.note) };
         line("looks after", format!("{}{note}", acknowledged.by));
     }
-    if !notice.is_test {
+    if notice.is_listed() {
         line("alarm", format!("{number}, see `hearth alarm show {number}`"));
     }
     line("console", link(notice).unwrap_or_default());
@@ -93,7 +93,7 @@ pub fn message(notice: &Notice) -> Value {
     let acknowledged = event.alarm.acknowledged.as_ref();
     let end = event.alarm.end.as_ref();
     json!({
-        "id": format!("{cluster_id}-{number}"),
+        "id": notice.id(),
         "event": number,
         "kind": kind(notice),
         "at": event.at.0,

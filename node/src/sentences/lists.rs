@@ -13,6 +13,11 @@ pub const ACTS: &[Sentence] = &[
     sentence("node-resumed", "resume node {node}"),
     sentence("node-removed", "remove node {node}"),
     sentence("leadership-moved", "hand over the leadership"),
+    sentence("backup-created", "create a backup"),
+    sentence("backup-restored", "restore the backup of {time}"),
+    sentence("cluster-recovered", "recover the cluster from node {node}"),
+    sentence("cluster-rebuilt", "rebuild the cluster from its database"),
+    sentence("state-restored", "continue above the ids of the database"),
     sentence("lines-imported", "import {lines:line}: {changes}"),
     sentence("meters-imported", "import {meters:meter}: {changes}"),
     sentence("line-removed", "remove line {line}"),
@@ -84,6 +89,14 @@ pub const OWNERSHIP: &[Sentence] = &[
 
 /// Errors that people can do something about.
 pub const ERRORS: &[Sentence] = &[
+    sentence(
+        "feature-level-too-low",
+        "{what} needs feature level {needed}, and the cluster is at level {level}: upgrade or remove the older nodes, and unset node.max_feature_level",
+    ),
+    sentence(
+        "ids-unverified",
+        "the cluster has not reached its database since it started, so it cannot tell which ids are free: bring the database back, then add lines and meters",
+    ),
     sentence("password-wrong", "the user or the password is wrong"),
     sentence("present-password-wrong", "the present password is wrong"),
     sentence("token-invalid", "the token is not valid, or not any more: log in again with `hearth login`"),

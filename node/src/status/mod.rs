@@ -30,6 +30,7 @@ use crate::capacity::LineLoads;
 use crate::cluster::{Applied, Leadership};
 use crate::config::Config;
 use crate::timetable::Zone;
+pub use problems::continuity::{log_stalled, no_leader};
 use silent_meters::{LinesByHost, NodeReply, UnservedLine};
 
 /// Everything that a status is made of, at one moment.

@@ -5,6 +5,7 @@
 
 mod access;
 mod alarms;
+pub(super) mod continuity;
 mod fleet;
 mod meter_clocks;
 mod nodes;
@@ -41,7 +42,7 @@ const LINE_CAUSES: [&str; 3] = ["node-silent", "gateway-silent", "line-silent"];
 /// The critical ones first.
 pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     let mut problems = Vec::new();
-    problems.extend(no_leader(reply));
+    problems.extend(continuity::find(view, reply));
     problems.extend(voters_alive(reply));
     problems.extend(database(view, reply));
     problems.extend(rejected_rows(reply));
@@ -82,13 +83,6 @@ fn node_text(node: &Node) -> String {
 
 fn report(node: &Node) -> NodeReport {
     node.report.clone().unwrap_or_default()
-}
-
-fn no_leader(reply: &StatusReply) -> Option<Problem> {
-    let remedy = "start the nodes that are down and repair the network between them: a majority of the voters elects a \
-                  leader within a second";
-    let what = format!("node {} knows no leader: nothing can be changed", reply.answered_by);
-    (reply.leader == 0).then(|| critical(coded!("no-leader", node = reply.answered_by), what, remedy))
 }
 
 fn voters_alive(reply: &StatusReply) -> Option<Problem> {

@@ -245,3 +245,21 @@ async fn alarms_go_encrypted_and_only_to_receivers_whose_authority_is_named() {
         }
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_without_a_leader_sends_the_alarm_itself_and_its_end() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let webhook = Webhook::listen(free_port());
+    let settings = format!("{FAST}[alarms.webhook]\nurl = \"http://127.0.0.1:{}/alarms\"\n", webhook.port);
+    let mut nodes = cluster(dir.path(), 3, &settings).await;
+    nodes[1].kill();
+    nodes[2].kill();
+    let told = async |kind: &str| {
+        webhook.events().into_iter().find(|event| event["alarm"]["code"] == "no-leader" && event["kind"] == kind)
+    };
+    let opened = eventually("the survivor sends an alarm", || told("opened")).await;
+    assert!(opened["text"].to_string().contains("no meter is being read"), "{opened}");
+    assert!(opened["alarm"]["remedy"].to_string().contains(&nodes[1].address()), "{opened}");
+    nodes[1].start();
+    assert_ne!(eventually("its end is sent", || told("ended")).await["id"], opened["id"]);
+}

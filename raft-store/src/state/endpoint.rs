@@ -43,6 +43,19 @@ pub enum Endpoint {
 }
 
 impl Endpoint {
+    /// The endpoint that is displayed as `text`. What people type needs more checks than this.
+    pub fn from_display(text: &str) -> Option<Self> {
+        let (scheme, rest) = text.split_once("://")?;
+        let socket = || rest.rsplit_once(':').and_then(|(host, port)| Some((host.to_owned(), port.parse().ok()?)));
+        match scheme {
+            "tcp" => socket().map(|(host, port)| Self::Tcp { host, port }),
+            "modbus-tcp" => socket().map(|(host, port)| Self::ModbusTcp { host, port }),
+            "serial" => Some(Self::Serial { path: rest.to_owned() }),
+            "dialin" => Some(Self::DialIn { unit: rest.to_owned() }),
+            _ => None,
+        }
+    }
+
     /// The unit that calls in, where the channel is one.
     pub const fn unit(&self) -> Option<&String> {
         match self {

@@ -13,7 +13,7 @@ mod restore;
 
 use protocol::meter::{Action, CommandId, MeterId};
 
-use super::command::Outcome;
+use super::command::{Command, Outcome};
 use super::{Entry, LogPosition, Reply, State, UnixMillis};
 
 /// How the state relates to the database.
@@ -81,6 +81,12 @@ pub enum Held {
     OldCommand,
 }
 
+impl Unverified {
+    fn holds(self, command: &Command) -> bool {
+        command.id.0 <= self.last_command && command.is_open() && command.request.action != Action::ReadNow
+    }
+}
+
 impl LastIds {
     /// The higher id of each kind.
     #[must_use]
@@ -117,8 +123,7 @@ impl State {
         let creates = match entry {
             Entry::Recorded { entry, .. } => return self.holds(entry),
             Entry::StartCommand { command, .. } => {
-                let is_read = self.commands.commands.get(command)?.request.action == Action::ReadNow;
-                return (command.0 <= unverified.last_command && !is_read).then_some(Held::OldCommand);
+                return unverified.holds(self.commands.commands.get(command)?).then_some(Held::OldCommand);
             }
             Entry::UpdateLines { lines, .. } => lines.iter().any(|row| row.before.is_none()),
             Entry::UpdateMeters { meters, .. } => meters.iter().any(|row| row.before.is_none()),
@@ -126,6 +131,13 @@ impl State {
             _ => false,
         };
         creates.then_some(Held::NewId)
+    }
+
+    /// The commands that do not start before the state is verified.
+    pub fn held_commands(&self) -> impl Iterator<Item = &Command> {
+        let held =
+            |unverified: Unverified| self.commands.commands.values().filter(move |command| unverified.holds(command));
+        self.recovery.unverified.into_iter().flat_map(held)
     }
 
     /// Valves must move while the database is away. An unverified state numbers their commands from the cluster's age in

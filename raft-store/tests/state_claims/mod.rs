@@ -10,6 +10,7 @@ mod membership;
 mod plant;
 mod presence;
 mod record;
+mod recovery;
 mod registry;
 
 use crate::common::{create_cluster, dial_in_spec, is_refused, line_spec, meter_spec, newcomer, run, small_cluster};

@@ -11,6 +11,7 @@ const count = (value: string | undefined): string => number(Number(value));
 export const EVENTS: Readonly<Record<string, (p: Parameters) => string>> = {
   "leader-elected": (p) => `节点 ${p.node} 成为主节点`,
   "feature-level-raised": (p) => `集群的功能级别已升至 ${p.level}`,
+  "state-restored": (p) => `集群已与数据库对齐：接管 ${count(p.lines)} 条线路、${count(p.meters)} 块表，跳过 ${count(p.skipped)} 行`,
   "leader-clock-off": (p) => `节点 ${p.node} 时钟偏差过大，主节点移交给节点 ${p.to}`,
   "node-dead": (p) => `节点 ${p.node} 已停止，${p.seconds} 秒没有响应`,
   "node-alive": (p) => `节点 ${p.node} 恢复在线`,

@@ -12,7 +12,15 @@ const seconds = (ms: string | undefined): string => `${(Number(ms) / 1000).toFix
 const count = (value: string | undefined): string => number(Number(value));
 
 export const PROBLEMS: Readonly<Record<string, (p: Parameters) => Chinese>> = {
-  "no-leader": (p) => [`节点 ${p.node} 找不到主节点：无法更改任何内容`, "启动未运行的节点，检查节点之间的网络"],
+  "no-leader": (p) => [
+    `节点 ${p.node} 找不到主节点：没有主节点时不会抄表，也无法更改任何内容`,
+    `启动未运行的节点并检查网络（正在尝试 ${p.peers}）；若地址已变更，请写入 node.peers；若节点已永久丢失，请运行 \`hearth recover\``,
+  ],
+  "log-stalled": (p) => [`节点 ${p.node} 的 Raft 日志已有 ${p.seconds} 秒未提交：无法更改任何内容`, "查看投票节点的日志，检查其磁盘和版本"],
+  "commands-held": (p) => [`集群启动前的 ${count(p.commands)} 条命令正在等待数据库确认是否已执行`, "恢复数据库，或取消这些命令后重新提交"],
+  "disk-low": (p) => [`节点 ${p.name} 的磁盘仅剩 ${count(p.bytes)} 字节：磁盘写满后节点将停止`, "清理或扩容 node.data_dir 所在的文件系统"],
+  "backup-failed": (p) => [`节点 ${p.name} 无法写入备份：${p.error}`, "确保 backup.dir 可写且空间充足；节点每分钟重试一次"],
+  "feature-level-held": (p) => [`节点 ${p.name} 将集群保持在功能级别 ${p.level}：新功能未启用`, "确认无需回退后，删除 node.max_feature_level 并重启该节点"],
   "one-voter": () => ["集群只有一个投票节点：它一旦故障，就无法更改任何内容", "再加入两个节点"],
   "voters-none-to-spare": (p) => [`${p.voters} 个投票节点中 ${p.alive} 个在线，至少需要 ${p.needed} 个：不能再有节点故障`, "启动停止的节点"],
   "voters-too-few": (p) => [`${p.voters} 个投票节点中只有 ${p.alive} 个在线，至少需要 ${p.needed} 个：无法更改任何内容`, "启动停止的节点"],

@@ -3,6 +3,11 @@ type Texts = Readonly<Record<string, string>>;
 
 /** What users did: in the record of changes. */
 export const ACTS: Texts = {
+  "backup-created": "创建备份",
+  "backup-restored": "恢复 {time} 的备份",
+  "cluster-recovered": "从节点 {node} 恢复集群",
+  "cluster-rebuilt": "从数据库重建集群",
+  "state-restored": "从数据库已用编号之后继续编号",
   "node-drained": "移出节点 {node} 的线路",
   "node-resumed": "恢复节点 {node}",
   "node-removed": "移除节点 {node}",
@@ -98,6 +103,8 @@ export const ERRORS: Texts = {
   "queue-too-short": "未结束的指令有 {open} 条，再加 {new} 条将超过上限 {most}：请减少热表",
   "line-has-meters": "线路 {line} 上还有 {meters} 块热表：请先删除或移走",
   "text-wrong": "无法识别 {kind} “{text}”，应为：{expected}",
+  "feature-level-too-low": "{what} 需要功能级别 {needed}，集群当前为 {level}：请升级或移除旧节点，并删除 node.max_feature_level",
+  "ids-unverified": "集群启动后尚未连上数据库，无法确定哪些编号可用：请先恢复数据库，再添加线路和表",
   "no-leader": "无法联系主节点，未作任何更改，请重试",
   "outcome-unknown": "结果未知：更改可能已执行，请先核对再重试",
   "node-stopping": "该节点正在停机，请使用其他节点",

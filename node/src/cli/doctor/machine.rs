@@ -8,10 +8,11 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use bytesize::ByteSize;
-use rustix::fs::{Access, access, statvfs};
+use rustix::fs::{Access, access};
 
 use super::Finding;
 use crate::config::Config;
+use crate::disk::free_bytes;
 use crate::open_files::{self, OpenFileLimit};
 use crate::tls::connector::probe;
 
@@ -126,11 +127,6 @@ fn disk(config: &Config) -> Vec<Finding> {
 /// The folder, or the nearest above it that exists.
 fn existing(dir: &Path) -> PathBuf {
     dir.ancestors().find(|dir| dir.is_dir()).unwrap_or_else(|| Path::new("/")).to_owned()
-}
-
-fn free_bytes(dir: &Path) -> Option<u64> {
-    let stat = statvfs(dir).ok()?;
-    Some(stat.f_bavail.saturating_mul(stat.f_frsize))
 }
 
 /// The middle one of several.

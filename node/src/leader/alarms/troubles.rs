@@ -35,6 +35,7 @@ fn identifying(code: &str) -> &'static [&'static str] {
         "meters-report-error" => &["error", "line"],
         "readings-doubtful" => &["mark", "line"],
         "alarms-not-sent" => &["channel"],
+        "disk-low" | "backup-failed" => &["node"],
         "node-silent" | "node-dead" | "node-suspect" | "node-draining" | "logins-refused" | "certificate-ends"
         | "clock-off" | "clock-too-far-off" | "open-files-low" | "unit-unknown" | "unit-contested" | "spool-fills"
         | "spool-damaged" | "spool-backlog" | "meters-not-listed" => &["node"],
@@ -43,7 +44,7 @@ fn identifying(code: &str) -> &'static [&'static str] {
 }
 
 /// Problems that are no news: they say what somebody is doing, or how the cluster was set up.
-const NO_ALARM: [&str; 3] = ["node-draining", "one-voter", "database-none"];
+const NO_ALARM: [&str; 4] = ["feature-level-held", "node-draining", "one-voter", "database-none"];
 
 /// Everything that is wrong.
 pub fn find(view: &ClusterView<'_>, status: &api::StatusReply, marked: &[MarkedGroup]) -> Vec<FoundTrouble> {

@@ -62,7 +62,7 @@ pub(super) async fn run(
     let pullers = SpoolPullers::new(Arc::clone(&config), senders, waiting.clone());
     let report = DatabaseReport::new(leader_status, waiting);
     let write_loop = WriteLoop::new(&config, report, metrics, batches, commands, cluster.applied());
-    let write_loop = write_loop.with_marks(marks);
+    let write_loop = write_loop.with_marks(marks).with_cluster(cluster.clone());
     let connect = |node| cluster.peer(node).map_err(|error| error.to_string());
     tokio::join!(pullers.run(cluster.applied(), connect, stop.clone()), write_loop.run(stop));
 }

@@ -25,11 +25,12 @@ use super::database_report::DatabaseReport;
 use super::last_readings::{ChangeLimits, LastReadings};
 use super::registry_sync::RegistrySync;
 use super::slot_outcomes::SlotOutcomes;
-use crate::cluster::Applied;
+use crate::cluster::{Applied, Cluster};
 use crate::codes::coded;
 use crate::config::{self, Config};
 use crate::leader::alarms::meter_marks::MeterMarks;
 use crate::leader::history::{HistoryError, HistoryRows, StoreHistory};
+use crate::leader::reconcile;
 use crate::metrics::Metrics;
 use crate::mysql::{self, DatabaseError, RecordWriter, UnreadableRecord, WriteResult};
 
@@ -37,6 +38,8 @@ use crate::mysql::{self, DatabaseError, RecordWriter, UnreadableRecord, WriteRes
 const LATEST_EVERY: Duration = Duration::from_secs(1);
 
 pub(super) struct WriteLoop {
+    /// Whose state is compared with the database; tests of the loop have no cluster.
+    cluster: Option<Cluster>,
     config: config::Mysql,
     change_limits: ChangeLimits,
     metrics: Metrics,
@@ -92,6 +95,7 @@ impl WriteLoop {
         applied: watch::Receiver<Applied>,
     ) -> Self {
         Self {
+            cluster: None,
             config: config.mysql.clone(),
             change_limits: (&config.sanity).into(),
             metrics,
@@ -107,6 +111,10 @@ impl WriteLoop {
             write_size: WriteSize::new(&config.mysql),
             pause: config.mysql.retry_min,
         }
+    }
+
+    pub(super) fn with_cluster(self, cluster: Cluster) -> Self {
+        Self { cluster: Some(cluster), ..self }
     }
 
     pub(super) fn with_marks(mut self, marks: MeterMarks) -> Self {
@@ -137,6 +145,9 @@ impl WriteLoop {
     async fn write_on_one_connection(&mut self) -> Result<(), DatabaseError> {
         let mut writer = RecordWriter::connect(&self.config).await?;
         mysql::migrate(&mut writer.session).await?;
+        if let Some(cluster) = &self.cluster {
+            reconcile::with_database(cluster, &mut writer.session).await?;
+        }
         self.copy_registry(&mut writer).await?;
         self.write_pending(&mut writer).await?;
         self.report.back(writer.session.endpoint(), writer.session.insert_method());

@@ -10,8 +10,8 @@ use std::sync::Arc;
 use mysql_async::{DriverError, Error, IoError, ServerError};
 
 /// The remedy for a database that belongs to another cluster.
-pub const OTHER_CLUSTER: &str = "name a database of its own in mysql.endpoints; or, if that cluster is gone for good, run \
-                                 `hearth database take-over` on a node of this one";
+pub const OTHER_CLUSTER: &str = "name a database of its own in mysql.endpoints; or, if that cluster is gone for good, continue it \
+                                 with `hearth recover --from-database`, or set its tables aside with `hearth database take-over`";
 
 /// What went wrong, and where.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -9,6 +9,9 @@ use crate::mysql::{
 
 fn line(id: u64, name: &str) -> LineRow {
     LineRow {
+        extra_answer_ms: 0,
+        repeats: 2,
+        requires: None,
         id,
         name: name.to_owned(),
         endpoint: "tcp://gw:4001".to_owned(),

@@ -29,6 +29,10 @@ pub struct LineRow {
     pub endpoint: String,
     pub baud: u32,
     pub parity: String,
+    pub extra_answer_ms: u32,
+    pub repeats: u8,
+    /// The labels that a node needs, as a JSON object; `None` where there are none.
+    pub requires: Option<String>,
     /// The schedule of meters that have no other; empty where there is none.
     pub schedule: String,
     pub labels: PlantLabels,
@@ -105,6 +109,9 @@ const LINES: Insert = Insert {
         "baud",
         "parity",
         "schedule",
+        "extra_answer_ms",
+        "repeats",
+        "requires",
         "region",
         "station",
         "community",
@@ -246,15 +253,23 @@ impl LineRow {
             endpoint: line.spec.endpoint.to_string(),
             baud: line.spec.baud,
             parity: line.spec.parity.name().to_owned(),
+            extra_answer_ms: line.spec.extra_answer_ms,
+            repeats: line.spec.repeats,
+            requires: serde_json::to_string(&line.spec.requires).ok().filter(|_| !line.spec.requires.is_empty()),
             schedule: schedule.as_ref().map(ToString::to_string).unwrap_or_default(),
             labels: PlantLabels::new(|place| labels.get(place).map(String::as_str), labels.iter()),
         }
     }
 
     fn values(&self) -> Vec<Value> {
-        let Self { id, name, endpoint, baud, parity, schedule, labels } = self;
+        let Self { id, name, endpoint, baud, parity, extra_answer_ms, repeats, requires, schedule, labels } = self;
         let mut values = vec![Value::UInt(*id), name.as_str().into(), endpoint.as_str().into()];
         values.extend([Value::UInt(u64::from(*baud)), parity.as_str().into(), schedule.as_str().into()]);
+        values.extend([
+            Value::UInt((*extra_answer_ms).into()),
+            Value::UInt((*repeats).into()),
+            requires.as_deref().into(),
+        ]);
         values.extend(labels.values());
         values
     }

@@ -1,0 +1,11 @@
+//! Backups of the replicated state, and the way from a saved state to a running cluster (docs/backup.md).
+//!
+//! ```text
+//!   file       the bytes of a backup, their checksum and encryption
+//!   rotation   the automatic backups of a node
+//!   restore    a data directory whose node is the only voter
+//! ```
+
+pub mod file;
+pub mod restore;
+pub mod rotation;

@@ -1,0 +1,120 @@
+//! Keeps this node in touch with the others when addresses change, and finds out when it must not run.
+//!
+//! ```text
+//!   Hello to the other members      refused: this node was removed, or left out by a recovery
+//!   Hello to its own address        another process answers: this node is a clone
+//!   no lease: probe node.peers      which member listens there now?
+//!   registered elsewhere            announce the present address
+//! ```
+
+use std::time::Duration;
+
+use futures::future::join_all;
+use protocol::api::peer::cluster_client::ClusterClient;
+use protocol::api::peer::{HelloReply, HelloRequest};
+use protocol::meter::NodeId;
+use raft_store::state::Entry;
+use tokio::time::{sleep, timeout};
+use tonic::{Code, Status};
+
+use super::peers::Peer;
+use super::{Cluster, Expulsion};
+use crate::clock::Moment;
+use crate::tls::connector::probe;
+
+const CHECK_EVERY: Duration = Duration::from_secs(1);
+const HELLO_TIMEOUT: Duration = Duration::from_secs(1);
+
+impl Cluster {
+    pub(super) fn hello_reply(&self, caller: NodeId) -> HelloReply {
+        let applied = self.state().index;
+        HelloReply {
+            incarnation: self.incarnation,
+            caller_address: self.address_of(caller).unwrap_or_default(),
+            applied,
+        }
+    }
+
+    /// Runs until this node has to stop, and says why.
+    pub async fn keep_in_touch(&self) -> Expulsion {
+        loop {
+            if let Err(expulsion) = self.check_in().await {
+                return expulsion;
+            }
+            sleep(CHECK_EVERY).await;
+        }
+    }
+
+    async fn check_in(&self) -> Result<(), Expulsion> {
+        if !self.lease().remaining().is_zero() {
+            // Former members may have a quorum among themselves: only the node that they miss can tell them.
+            return self.greet(self.dead_members()).await.map(drop);
+        }
+        join_all(self.config.node.peers.iter().map(|address| self.discover(address))).await;
+        if self.check_identity().await?.is_some_and(|registered| registered != self.config.advertise()) {
+            self.announce_address().await;
+        }
+        Ok(())
+    }
+
+    /// Checks that this node is a member, and the only process with its identity. Returns its registered address.
+    pub async fn check_identity(&self) -> Result<Option<String>, Expulsion> {
+        let others = self.members().into_iter().filter(|node| *node != self.node).collect();
+        let replies = self.greet(others).await?.into_iter().chain([self.hello_reply(self.node)]);
+        let newest = replies.filter(|reply| !reply.caller_address.is_empty()).max_by_key(|reply| reply.applied);
+        let Some(address) = newest.map(|reply| reply.caller_address) else { return Ok(None) };
+        let is_another = match self.hello(self.peers.connect(self.node, &address).ok()).await {
+            Ok(reply) => reply.incarnation != self.incarnation,
+            // It has this node's certificate, and runs an earlier release.
+            Err(status) => status.code() == Code::Unimplemented,
+        };
+        if is_another { Err(Expulsion::Duplicate { address }) } else { Ok(Some(address)) }
+    }
+
+    async fn greet(&self, nodes: Vec<NodeId>) -> Result<Vec<HelloReply>, Expulsion> {
+        let replies = join_all(nodes.into_iter().map(|node| self.hello(self.peer(node).ok()))).await;
+        if replies.iter().any(|reply| reply.as_ref().is_err_and(|status| status.code() == Code::NotFound)) {
+            return Err(Expulsion::Removed);
+        }
+        Ok(replies.into_iter().flatten().collect())
+    }
+
+    async fn hello(&self, peer: Option<Peer>) -> Result<HelloReply, Status> {
+        let mut client = ClusterClient::new(peer.ok_or_else(|| Status::unavailable("no address"))?);
+        let reply = timeout(HELLO_TIMEOUT, client.hello(HelloRequest { node: self.node.0 })).await;
+        reply.map_err(|_| Status::deadline_exceeded("no answer"))?.map(tonic::Response::into_inner)
+    }
+
+    /// Learns which member listens at `address`. The probe trusts nobody; the call after it verifies the certificate.
+    async fn discover(&self, address: &str) -> Option<()> {
+        let node = timeout(HELLO_TIMEOUT, probe(address)).await.ok()?.ok()?.name.node;
+        let registered = self.address_of(node).filter(|_| node != self.node)?;
+        self.hello(self.peers.connect(node, address).ok()).await.ok()?;
+        self.peers.redirect(node, registered, address.to_owned());
+        Some(())
+    }
+
+    /// Asks every member in turn: while the others know only its old address, this node may not hear who leads.
+    async fn announce_address(&self) {
+        for node in self.members() {
+            let entry = Entry::SetNodeAddress { node: self.node, address: self.config.advertise() };
+            if self.propose_to(node, entry).await.is_ok() {
+                return;
+            }
+        }
+    }
+
+    fn members(&self) -> Vec<NodeId> {
+        self.state().state.membership.members.keys().copied().collect()
+    }
+
+    /// None unless this node leads.
+    fn dead_members(&self) -> Vec<NodeId> {
+        let (_, silences) = self.heartbeats.silences(self.members().into_iter(), Moment::now()).unwrap_or_default();
+        silences
+            .into_iter()
+            .filter(|(_, silence)| silence.span >= self.config.lease.dead_after)
+            .map(|(node, _)| node)
+            .collect()
+    }
+}

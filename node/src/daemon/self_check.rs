@@ -1,0 +1,28 @@
+//! Measures what would stop this node unannounced: its disk filling up, and its Raft log not committing.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, sleep};
+
+use crate::cluster::Cluster;
+use crate::config::Config;
+use crate::disk::free_bytes;
+use crate::metrics::Metrics;
+
+const CHECK_EVERY: Duration = Duration::from_secs(1);
+
+pub(super) async fn run(cluster: Cluster, config: Arc<Config>, metrics: Metrics) {
+    let (mut applied, mut progressed) = (0, Instant::now());
+    loop {
+        let index = cluster.state().index;
+        if index != applied || cluster.consensus().votes().last <= index {
+            (applied, progressed) = (index, Instant::now());
+        }
+        let stalled = progressed.elapsed();
+        let dir = config.node.data_dir.clone();
+        metrics.self_checked(spawn_blocking(move || free_bytes(&dir)).await.ok().flatten(), stalled);
+        sleep(CHECK_EVERY).await;
+    }
+}
