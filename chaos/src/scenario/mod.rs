@@ -19,7 +19,12 @@ mod leader_clock_off;
 mod leader_killed;
 mod many_lines;
 mod network;
+mod nodes_moved;
+mod only_database_left;
+mod operator;
+mod quorum_lost;
 mod repaired_line;
+mod restored;
 mod rolling_restart;
 mod short_cuts;
 mod silent_meters;
@@ -43,6 +48,11 @@ pub const ALL: &[Scenario] = &[
     silent_meters::SCENARIO,
     damaged_spool::SCENARIO,
     database_owner::SCENARIO,
+    quorum_lost::SCENARIO,
+    restored::FROM_BACKUP,
+    restored::FROM_COPY,
+    only_database_left::SCENARIO,
+    nodes_moved::SCENARIO,
     repaired_line::SCENARIO,
     rolling_restart::SCENARIO,
     few_descriptors::SCENARIO,
