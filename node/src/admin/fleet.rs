@@ -1,5 +1,7 @@
 //! Nodes on machines of the cloud, for administrators. What they want is proposed to the log; the leader does it.
 
+use std::time::Duration;
+
 use protocol::api::admin as api;
 use protocol::api::admin::fleet_server::Fleet;
 use raft_store::state::fleet::{FleetChange, FleetRules, Machine};
@@ -9,10 +11,14 @@ use tonic::{Request, Response, Status};
 use super::Admin;
 use super::errors::cluster_error;
 use crate::clock::cluster_now;
+use crate::cloud::names::launches;
 use crate::cloud::{Finding, OpenStack};
 
 /// Machines launched by one request.
 const LAUNCHED_MAX: u32 = 50;
+/// How often, and with which pause, a launch asks a new leader for its first look at the cloud.
+const FIRST_LOOK_ATTEMPTS: u32 = 50;
+const FIRST_LOOK_PAUSE: Duration = Duration::from_millis(200);
 const NO_CLOUD: &str =
     "no cloud is configured: set cloud.clouds_file, image, flavor and network on every node (docs/openstack.md)";
 
@@ -60,20 +66,9 @@ impl Fleet for Admin {
         }
         self.require_cloud()?;
         self.with_timeout(async {
-            let state = self.read().await?.state;
-            let by = self.caller.name();
-            let launch = |nth| state.fleet.next_launch(&state.membership.cluster_name, nth, &by);
-            let changes: Vec<_> = (1..=u64::from(count)).map(launch).collect();
-            let name = |change: &FleetChange| match change {
-                FleetChange::Launch { name, .. } => Some(name.clone()),
-                _ => None,
-            };
-            let machines: Vec<String> = changes.iter().filter_map(name).collect();
-            let is_taken = |name: &&String| state.membership.members.values().any(|member| member.name == **name);
-            if let Some(name) = machines.iter().find(is_taken) {
-                let text = format!("a node is called {name} already: remove it, or give it another name");
-                return Err(Status::failed_precondition(text));
-            }
+            let unknown = self.unknown_servers().await?;
+            let (machines, changes) =
+                launches(&self.read().await?.state, &unknown, count as usize, &self.caller.name());
             self.change_fleet(changes).await?;
             Ok(api::LaunchMachinesReply { machines })
         })
@@ -100,6 +95,18 @@ impl Fleet for Admin {
 impl Admin {
     fn require_cloud(&self) -> Result<(), Status> {
         if self.config.cloud.is_on() { Ok(()) } else { Err(Status::failed_precondition(NO_CLOUD)) }
+    }
+
+    /// Empty if the cloud has not answered this leader yet. A machine that gets such a server's name then reports that.
+    async fn unknown_servers(&self) -> Result<Vec<api::UnknownServer>, Status> {
+        self.read().await?;
+        for _ in 0..FIRST_LOOK_ATTEMPTS {
+            if let Some(status) = self.cluster.leader_view().await.map_err(cluster_error)?.fleet {
+                return Ok(status.unknown_servers);
+            }
+            tokio::time::sleep(FIRST_LOOK_PAUSE).await;
+        }
+        Ok(Vec::new())
     }
 
     async fn change_fleet(&self, changes: Vec<FleetChange>) -> Result<(), Status> {
@@ -183,7 +190,8 @@ pub fn act(state: &State, changes: &[FleetChange]) -> String {
         FleetChange::Launch { name, .. } | FleetChange::Retire { name, .. } => Some(name.as_str()),
         _ => None,
     });
-    let names = names.collect::<Vec<_>>().join(", ");
+    let is_skipped = |name: &str| changes.contains(&FleetChange::Forget(name.to_owned()));
+    let names = names.filter(|name| !is_skipped(name)).collect::<Vec<_>>().join(", ");
     match changes.first() {
         Some(FleetChange::SetRules(rules)) => {
             format!("set the rules of the fleet: {} -> {}", rules_text(&state.fleet.rules), rules_text(rules))

@@ -82,6 +82,9 @@ fn fleet_text(reply: &api::FleetReply, is_wide: bool) -> String {
     if let Some(error) = reply.status.as_ref().map(|status| &status.error).filter(|error| !error.is_empty()) {
         lines.push(format!("the cloud cannot be asked, and nothing is changed meanwhile: {error}"));
     }
+    for api::UnknownServer { server, machine } in reply.status.iter().flat_map(|status| &status.unknown_servers) {
+        lines.push(format!("server {server} ({machine}) belongs to no machine, and is kept: see `hearth status`"));
+    }
     if !reply.machines.is_empty() {
         lines.push(String::new());
         lines.push(machines_text(&reply.machines, is_wide));

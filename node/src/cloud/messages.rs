@@ -2,8 +2,12 @@
 
 use raft_store::state::UnixMillis;
 use serde::Deserialize;
+use serde_json::Value;
 
 use super::{Port, Server, ServerStatus};
+
+/// How the tag for [`Server::unjoined`] begins.
+pub(super) const UNJOINED: &str = "hearth-unjoined-";
 
 /// The answer to a login.
 #[derive(Debug, Clone, Deserialize)]
@@ -40,17 +44,38 @@ pub(super) struct Named {
     pub(super) name: Option<String>,
 }
 
-/// A list of them, which every service calls otherwise.
+/// One page of a list, which every service calls otherwise.
 #[derive(Debug, Deserialize)]
-pub(super) struct NamedList {
+pub(super) struct Page<T> {
     #[serde(
+        alias = "servers",
+        alias = "ports",
         alias = "images",
         alias = "flavors",
         alias = "networks",
         alias = "security_groups",
         alias = "server_groups"
     )]
-    pub(super) all: Vec<Named>,
+    pub(super) all: Vec<T>,
+    #[serde(default, alias = "servers_links", alias = "ports_links", alias = "flavors_links")]
+    #[serde(alias = "networks_links", alias = "security_groups_links")]
+    links: Vec<Link>,
+    /// The image service has this in place of links.
+    next: Option<String>,
+}
+
+#[derive(Debug, Deserialize)]
+struct Link {
+    rel: String,
+    href: String,
+}
+
+impl<T> Page<T> {
+    /// The query that asks for the next page. The rest of the link is not used: behind a proxy it may name another host.
+    pub(super) fn next_query(&self) -> Option<&str> {
+        let link = self.links.iter().find(|link| link.rel == "next").map(|link| &link.href).or(self.next.as_ref())?;
+        Some(link.split_once('?').unwrap_or_default().1)
+    }
 }
 
 #[derive(Debug, Deserialize)]
@@ -97,11 +122,6 @@ pub(super) struct AbsoluteLimits {
 }
 
 #[derive(Debug, Deserialize)]
-pub(super) struct Servers {
-    pub(super) servers: Vec<ServerMessage>,
-}
-
-#[derive(Debug, Deserialize)]
 pub(super) struct OneServer {
     pub(super) server: ServerMessage,
 }
@@ -110,6 +130,11 @@ pub(super) struct OneServer {
 pub(super) struct ServerMessage {
     id: String,
     name: String,
+    #[serde(default)]
+    tags: Vec<String>,
+    /// Null until its first boot.
+    #[serde(rename = "OS-SRV-USG:launched_at", default = "not_shown")]
+    launched: Value,
     status: String,
     #[serde(rename = "OS-EXT-STS:task_state")]
     task: Option<String>,
@@ -129,8 +154,13 @@ struct Fault {
     message: String,
 }
 
-impl From<ServerMessage> for Server {
-    fn from(message: ServerMessage) -> Self {
+fn not_shown() -> Value {
+    Value::from("not shown")
+}
+
+impl Server {
+    /// `tag` is the cluster's.
+    pub(super) fn of(message: ServerMessage, tag: &str) -> Self {
         let status = match (message.status.as_str(), message.task.as_deref()) {
             (_, Some("deleting" | "soft-deleting")) | ("DELETED" | "SOFT_DELETED", _) => ServerStatus::Deleting,
             (_, Some("powering-off")) => ServerStatus::Stopping,
@@ -143,7 +173,10 @@ impl From<ServerMessage> for Server {
         };
         Self {
             id: message.id,
-            machine: message.name,
+            name: message.name,
+            is_ours: message.tags.iter().any(|own| own == tag),
+            unjoined: message.tags.iter().find_map(|tag| tag.strip_prefix(UNJOINED)?.parse().ok()).map(UnixMillis),
+            has_run: !message.launched.is_null(),
             status,
             fault: message.fault.map(|fault| fault.message).unwrap_or_default(),
             zone: message.zone.unwrap_or_default(),
@@ -155,8 +188,8 @@ impl From<ServerMessage> for Server {
 }
 
 #[derive(Debug, Deserialize)]
-pub(super) struct Ports {
-    pub(super) ports: Vec<PortMessage>,
+pub(super) struct OnePort {
+    pub(super) port: PortMessage,
 }
 
 #[derive(Debug, Deserialize)]
@@ -166,8 +199,10 @@ pub(super) struct PortMessage {
     #[serde(default)]
     fixed_ips: Vec<FixedAddress>,
     #[serde(default)]
-    device_id: String,
-    created_at: Option<String>,
+    pub(super) device_id: String,
+    #[serde(default)]
+    pub(super) device_owner: String,
+    pub(super) description: Option<String>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -179,10 +214,9 @@ impl From<PortMessage> for Port {
     fn from(message: PortMessage) -> Self {
         Self {
             id: message.id,
-            machine: message.name,
+            name: message.name,
             address: message.fixed_ips.into_iter().next().map(|fixed| fixed.ip_address).unwrap_or_default(),
             server: message.device_id,
-            created_at: message.created_at.map_or(UnixMillis(0), |created| moment(&created)),
         }
     }
 }
@@ -202,8 +236,17 @@ mod tests {
             r#"{{"servers": [{{"id": "b55c", "name": "north-1", "status": "{status}", "OS-EXT-STS:task_state": {task}, {fault}
                 "metadata": {{}}, "hostId": "0d5e", "created": "2026-12-20T07:51:53Z", "OS-EXT-STS:power_state": 1}}]}}"#
         );
-        let servers: Servers = serde_json::from_str(&text).expect("an answer");
-        servers.servers.into_iter().next().expect("a server").into()
+        let servers: Page<ServerMessage> = serde_json::from_str(&text).expect("an answer");
+        Server::of(servers.all.into_iter().next().expect("a server"), "hearth-1")
+    }
+
+    #[test]
+    fn what_an_answer_leaves_out_is_no_reason_to_delete() {
+        let silent = server("ERROR", "null", "");
+        assert_eq!((silent.is_ours, silent.unjoined, silent.has_run), (false, None, true));
+        let new =
+            server("ERROR", "null", r#""tags": ["hearth-1", "hearth-unjoined-7"], "OS-SRV-USG:launched_at": null,"#);
+        assert_eq!((new.is_ours, new.unjoined, new.has_run), (true, Some(UnixMillis(7)), false));
     }
 
     #[test]

@@ -3,14 +3,18 @@
 //! ```text
 //!   Cloud (trait)    what the leader needs: look, make a port, make a server, stop, start, delete
 //!     OpenStack      by HTTP:   clouds_file --> session (token, addresses of the services) --> compute, network, image
+//!   names            what new machines are called
 //!   user_data        the script that makes a new machine a node
 //! ```
 
 mod clouds_file;
 mod messages;
+pub mod names;
 mod openstack;
 mod session;
 pub mod user_data;
+
+use std::collections::BTreeSet;
 
 use raft_store::state::UnixMillis;
 
@@ -18,23 +22,30 @@ pub use openstack::{Finding, OpenStack};
 
 /// What a cloud can do. Every call may fail although it was carried out: the caller looks before it repeats one.
 pub trait Cloud {
-    /// All servers and ports that were made for this cluster.
-    fn look(&self) -> impl Future<Output = Result<Seen, CloudError>> + Send;
+    /// All servers and ports that were made for this cluster. Servers that are `recorded` or use one of the ports are asked
+    /// for by id if the list leaves them out.
+    fn look(&self, recorded: &[&str]) -> impl Future<Output = Result<Seen, CloudError>> + Send;
     /// Reserves an address for a machine.
     fn create_port(&self, machine: &str) -> impl Future<Output = Result<(), CloudError>> + Send;
     fn create_server(&self, server: NewServer<'_>) -> impl Future<Output = Result<(), CloudError>> + Send;
     /// Tells the machine to shut down.
     fn stop_server(&self, id: &str) -> impl Future<Output = Result<(), CloudError>> + Send;
     fn start_server(&self, id: &str) -> impl Future<Output = Result<(), CloudError>> + Send;
+    /// Removes the mark [`Server::unjoined`].
+    fn mark_joined(&self, id: &str, launch: UnixMillis) -> impl Future<Output = Result<(), CloudError>> + Send;
+    /// Refuses a server that does not have the cluster's tag at this moment.
     fn delete_server(&self, id: &str) -> impl Future<Output = Result<(), CloudError>> + Send;
     /// Deletes what servers have in common, once there are none.
     fn tidy(&self) -> impl Future<Output = Result<(), CloudError>> + Send;
+    /// Refuses a port that is in use, or does not have the cluster's description, at this moment.
     fn delete_port(&self, id: &str) -> impl Future<Output = Result<(), CloudError>> + Send;
 }
 
 #[derive(Debug, Clone, Copy)]
 pub struct NewServer<'a> {
     pub machine: &'a str,
+    /// When its machine was launched.
+    pub launch: UnixMillis,
     /// The id of the port whose address it gets.
     pub port: &'a str,
     /// The availability zone; `None`: the cloud chooses.
@@ -48,13 +59,21 @@ pub struct NewServer<'a> {
 pub struct Seen {
     pub servers: Vec<Server>,
     pub ports: Vec<Port>,
+    /// The ids of servers for which the cloud has answered 404.
+    pub gone: BTreeSet<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Server {
     pub id: String,
-    /// The name of its machine.
-    pub machine: String,
+    /// That of its machine, unless somebody has changed it.
+    pub name: String,
+    /// It has the cluster's tag.
+    pub is_ours: bool,
+    /// A mark that it has from its creation until its node has joined: when its machine was launched.
+    pub unjoined: Option<UnixMillis>,
+    /// `false` only if the cloud says that it never booted.
+    pub has_run: bool,
     pub status: ServerStatus,
     /// What the cloud says of an error; empty: nothing.
     pub fault: String,
@@ -85,12 +104,11 @@ pub enum ServerStatus {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Port {
     pub id: String,
-    /// The name of its machine.
-    pub machine: String,
+    /// That of its machine, unless somebody has changed it.
+    pub name: String,
     pub address: String,
     /// The server that uses it; empty: none.
     pub server: String,
-    pub created_at: UnixMillis,
 }
 
 /// Why the cloud did not do something. `code` stands in docs/codes.md.

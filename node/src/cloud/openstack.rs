@@ -1,13 +1,20 @@
 //! OpenStack as [`Cloud`]. What belongs to a cluster is known by a tag of its servers and by the description of its ports.
+//! Both are checked on each object, because a service may ignore a filter.
+
+use std::collections::BTreeSet;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
+use futures::future::join_all;
+use raft_store::state::UnixMillis;
 use serde_json::{Map, Value, json};
 use url::form_urlencoded::byte_serialize;
 
-use super::messages::{AbsoluteLimits, LimitsAnswer, Named, NamedList, OneServer, Ports, ServerGroup, Servers, Zones};
+use super::messages::{
+    AbsoluteLimits, LimitsAnswer, Named, OnePort, OneServer, PortMessage, ServerGroup, UNJOINED, Zones,
+};
 use super::session::{Service, Session};
-use super::{Cloud, CloudError, NewServer, Seen, Server, ServerStatus};
+use super::{Cloud, CloudError, NewServer, Port, Seen, Server, ServerStatus};
 use crate::config;
 
 /// Servers of one group are spread over the physical machines as far as there are enough.
@@ -111,7 +118,7 @@ impl OpenStack {
     }
 
     async fn list(&self, service: Service, path: &str) -> Result<Vec<Named>, CloudError> {
-        self.session.get::<NamedList>(service, path).await.map(|list| list.all)
+        self.session.list(service, path).await
     }
 
     /// A cloud may have very many images: they are not all listed.
@@ -166,29 +173,48 @@ impl OpenStack {
         Ok(made.server_group.id)
     }
 
+    /// `None`: it is gone.
+    async fn server(&self, id: &str) -> Result<Option<Server>, CloudError> {
+        let found = self.session.find(Service::Compute, &format!("/servers/{}", encoded(id))).await?;
+        Ok(found.map(|OneServer { server }| Server::of(server, &self.tag())))
+    }
+
+    fn owns(&self, port: &PortMessage) -> bool {
+        port.description == Some(self.description())
+    }
+
     async fn make(&self, service: Service, path: &str, what: Value) -> Result<(), CloudError> {
         self.session.post::<Value>(service, path, what).await.map(drop)
     }
 }
 
 impl Cloud for OpenStack {
-    async fn look(&self) -> Result<Seen, CloudError> {
+    async fn look(&self, recorded: &[&str]) -> Result<Seen, CloudError> {
         let servers = format!("/servers/detail?tags={}", encoded(&self.tag()));
         let ports = format!("/ports?description={}", encoded(&self.description()));
-        let Servers { servers } = self.session.get(Service::Compute, &servers).await?;
-        let Ports { ports } = self.session.get(Service::Network, &ports).await?;
-        let mut servers: Vec<Server> = servers.into_iter().map(Into::into).collect();
-        for server in
-            servers.iter_mut().filter(|server| server.status == ServerStatus::Failed && server.fault.is_empty())
-        {
-            // The list leaves out why a server found no host. It may be gone by now.
-            if let Ok(OneServer { server: alone }) =
-                self.session.get(Service::Compute, &format!("/servers/{}", server.id)).await
-            {
-                *server = alone.into();
+        let servers = self.session.list(Service::Compute, &servers).await?.into_iter();
+        let servers = servers.map(|server| Server::of(server, &self.tag())).filter(|server| server.is_ours);
+        let mut servers: Vec<Server> = servers.collect();
+        let ports = self.session.list(Service::Network, &ports).await?;
+        let ports: Vec<Port> = ports.into_iter().filter(|port| self.owns(port)).map(Into::into).collect();
+        // The list leaves out the servers of a cell that is down, and why a server found no host.
+        let expected = recorded.iter().copied().chain(ports.iter().map(|port| port.server.as_str()));
+        let unlisted = expected.filter(|id| !id.is_empty() && servers.iter().all(|server| server.id != *id));
+        let failed = servers.iter().filter(|server| server.status == ServerStatus::Failed && server.fault.is_empty());
+        let ids: BTreeSet<String> = unlisted.chain(failed.map(|server| server.id.as_str())).map(Into::into).collect();
+        let answers = join_all(ids.iter().map(|id| self.server(id))).await;
+        let mut gone = BTreeSet::new();
+        for (id, answer) in ids.into_iter().zip(answers) {
+            match answer {
+                Ok(found) => {
+                    servers.retain(|server| server.id != id);
+                    gone.extend(found.is_none().then_some(id));
+                    servers.extend(found);
+                }
+                Err(error) => tracing::debug!(%error, server = id, "the cloud does not show a server"),
             }
         }
-        Ok(Seen { servers, ports: ports.into_iter().map(Into::into).collect() })
+        Ok(Seen { servers, ports, gone })
     }
 
     async fn create_port(&self, machine: &str) -> Result<(), CloudError> {
@@ -208,10 +234,10 @@ impl Cloud for OpenStack {
     }
 
     async fn create_server(&self, wanted: NewServer<'_>) -> Result<(), CloudError> {
-        let NewServer { machine, port, zone, script } = wanted;
+        let NewServer { machine, launch, port, zone, script } = wanted;
         let mut server = Map::from_iter([
             ("name".to_owned(), machine.into()),
-            ("tags".to_owned(), json!([self.tag()])),
+            ("tags".to_owned(), json!([self.tag(), format!("{UNJOINED}{}", launch.0)])),
             ("imageRef".to_owned(), self.image().await?.into()),
             ("flavorRef".to_owned(), self.flavor().await?.into()),
             ("networks".to_owned(), json!([{ "port": port }])),
@@ -234,15 +260,23 @@ impl Cloud for OpenStack {
     }
 
     async fn stop_server(&self, id: &str) -> Result<(), CloudError> {
-        self.make(Service::Compute, &format!("/servers/{id}/action"), json!({ "os-stop": null })).await
+        self.session.act(id, json!({ "os-stop": null })).await
     }
 
     async fn start_server(&self, id: &str) -> Result<(), CloudError> {
-        self.make(Service::Compute, &format!("/servers/{id}/action"), json!({ "os-start": null })).await
+        self.session.act(id, json!({ "os-start": null })).await
+    }
+
+    async fn mark_joined(&self, id: &str, launch: UnixMillis) -> Result<(), CloudError> {
+        self.session.delete(Service::Compute, &format!("/servers/{id}/tags/{UNJOINED}{}", launch.0)).await
     }
 
     async fn delete_server(&self, id: &str) -> Result<(), CloudError> {
-        self.session.delete(Service::Compute, &format!("/servers/{id}")).await
+        match self.server(id).await? {
+            None => Ok(()),
+            Some(server) if server.is_ours => self.session.delete(Service::Compute, &format!("/servers/{id}")).await,
+            Some(_) => Err(CloudError::Refused(format!("server {id} is not deleted: it has no tag {}", self.tag()))),
+        }
     }
 
     async fn tidy(&self) -> Result<(), CloudError> {
@@ -253,7 +287,15 @@ impl Cloud for OpenStack {
     }
 
     async fn delete_port(&self, id: &str) -> Result<(), CloudError> {
-        self.session.delete(Service::Network, &format!("/ports/{id}")).await
+        let path = format!("/ports/{id}");
+        let Some(OnePort { port }) = self.session.find(Service::Network, &path).await? else { return Ok(()) };
+        // Nova deletes a server even if it cannot unbind the port.
+        let is_free = port.device_id.is_empty()
+            || (port.device_owner.starts_with("compute:") && self.server(&port.device_id).await?.is_none());
+        if !is_free || !self.owns(&port) {
+            return Err(CloudError::Refused(format!("port {id} is not deleted: it is in use, or not this cluster's")));
+        }
+        self.session.delete(Service::Network, &path).await
     }
 }
 

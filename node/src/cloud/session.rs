@@ -12,7 +12,7 @@ use tokio::sync::Mutex;
 
 use super::CloudError;
 use super::clouds_file::Credentials;
-use super::messages::{Endpoint, LoginAnswer, TokenDetails};
+use super::messages::{Endpoint, LoginAnswer, Page, TokenDetails};
 use crate::clock::Moment;
 use crate::http_client::{Answer, HttpClient, HttpError};
 
@@ -22,6 +22,9 @@ const ANSWER_LIMIT: Duration = Duration::from_secs(30);
 const TOKEN_LIFE: Duration = Duration::from_secs(45 * 60);
 /// The version of the compute service in which servers are made with tags: since the release Pike.
 const COMPUTE_VERSION: &str = "compute 2.52";
+const VERSION_HEADER: &str = "OpenStack-API-Version";
+/// Pages of one list, at most.
+const PAGES_MAX: usize = 1_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Service {
@@ -75,8 +78,34 @@ impl Session {
     }
 
     pub(super) async fn get<T: DeserializeOwned>(&self, service: Service, path: &str) -> Result<T, CloudError> {
+        accepted(service, &self.ask(Method::GET, service, path, None).await?)
+    }
+
+    /// `None`: the service answers 404.
+    pub(super) async fn find<T: DeserializeOwned>(
+        &self,
+        service: Service,
+        path: &str,
+    ) -> Result<Option<T>, CloudError> {
         let answer = self.ask(Method::GET, service, path, None).await?;
-        understood(service, &answer)
+        if answer.status == StatusCode::NOT_FOUND { Ok(None) } else { accepted(service, &answer).map(Some) }
+    }
+
+    /// All pages of a list.
+    pub(super) async fn list<T: DeserializeOwned>(&self, service: Service, path: &str) -> Result<Vec<T>, CloudError> {
+        let list = path.split_once('?').map_or(path, |(list, _)| list);
+        let (mut all, mut path) = (Vec::new(), path.to_owned());
+        for _ in 0..PAGES_MAX {
+            let mut page: Page<T> = self.get(service, &path).await?;
+            all.append(&mut page.all);
+            match page.next_query().map(|query| format!("{list}?{query}")) {
+                None => return Ok(all),
+                Some(next) if next == path => break,
+                Some(next) => path = next,
+            }
+        }
+        let service = service.name();
+        Err(CloudError::Away(format!("the cloud's {service} service does not end {list} within {PAGES_MAX} pages")))
     }
 
     pub(super) async fn post<T: DeserializeOwned>(
@@ -85,22 +114,28 @@ impl Session {
         path: &str,
         body: Value,
     ) -> Result<T, CloudError> {
-        let answer = self.ask(Method::POST, service, path, Some(body)).await?;
-        // An action is answered with nothing, or with its refusal where its server is gone.
-        understood(service, if path.ends_with("/action") { b"null" } else { &answer })
+        accepted(service, &self.ask(Method::POST, service, path, Some(body)).await?)
     }
 
+    /// Does something to a server, unless it is gone.
+    pub(super) async fn act(&self, server: &str, action: Value) -> Result<(), CloudError> {
+        let path = format!("/servers/{server}/action");
+        self.ask(Method::POST, Service::Compute, &path, Some(action)).await.map(drop)
+    }
+
+    /// Deletes something, unless it is gone.
     pub(super) async fn delete(&self, service: Service, path: &str) -> Result<(), CloudError> {
         self.ask(Method::DELETE, service, path, None).await.map(drop)
     }
 
+    /// The answer is a success or 404.
     async fn ask(
         &self,
         method: Method,
         service: Service,
         path: &str,
         body: Option<Value>,
-    ) -> Result<Vec<u8>, CloudError> {
+    ) -> Result<Answer, CloudError> {
         let answer = self.send(&method, service, path, body.as_ref()).await?;
         // The token ended early, or somebody made it invalid.
         let answer = if answer.status == StatusCode::UNAUTHORIZED {
@@ -109,13 +144,22 @@ impl Session {
         } else {
             answer
         };
-        // What is gone need not be deleted, stopped or started.
-        let may_be_gone = method == Method::DELETE || path.ends_with("/action");
-        let is_gone = may_be_gone && answer.status == StatusCode::NOT_FOUND;
-        if answer.status.is_success() || is_gone {
-            return Ok(answer.body);
+        if !answer.status.is_success() && answer.status != StatusCode::NOT_FOUND {
+            return Err(refusal(service, &answer));
         }
-        Err(refusal(service, &answer))
+        // Nova's legacy /v2 ignores the version, and with it the filter by tags. The 404 of a proxy has no version either.
+        let has_version = answer.headers.get(VERSION_HEADER).is_some_and(|version| version == COMPUTE_VERSION);
+        if service == Service::Compute && !has_version {
+            let address = self.login().await?.address(service)?;
+            // The catalog comes with the token, and may have been corrected by the next request.
+            *self.login.lock().await = None;
+            return Err(CloudError::Settings(format!(
+                "the cloud's compute service at {address} answers without the microversion \"{COMPUTE_VERSION}\" (HTTP {}): ask the \
+                 cloud's administrators to list Nova's /v2.1 in the catalog, and to let the header {VERSION_HEADER} through",
+                answer.status.as_u16()
+            )));
+        }
+        Ok(answer)
     }
 
     async fn send(
@@ -133,7 +177,7 @@ impl Session {
             _ => login.client.get(address),
         };
         let request = request.timeout(ANSWER_LIMIT).header("X-Auth-Token", &login.token);
-        let request = request.header("OpenStack-API-Version", COMPUTE_VERSION);
+        let request = request.header(VERSION_HEADER, COMPUTE_VERSION);
         let request = body.into_iter().fold(request, reqwest::RequestBuilder::json);
         login.client.send(request).await.map_err(|error| away(service, &error))
     }
@@ -188,6 +232,10 @@ fn away(service: Service, error: &HttpError) -> CloudError {
 #[derive(Deserialize)]
 struct Part {
     message: String,
+}
+
+fn accepted<T: DeserializeOwned>(service: Service, answer: &Answer) -> Result<T, CloudError> {
+    if answer.status.is_success() { understood(service, &answer.body) } else { Err(refusal(service, answer)) }
 }
 
 fn understood<T: DeserializeOwned>(service: Service, answer: &[u8]) -> Result<T, CloudError> {

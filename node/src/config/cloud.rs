@@ -39,10 +39,10 @@ settings! {
         /// How long a server may take until its node has joined, until it is off, or until it is deleted.
         #[serde(with = "humantime_serde")]
         join_limit: Duration = Duration::from_secs(15 * 60),
-        /// From one failed server to the next; doubled each time.
+        /// From one failed or refused server to the next; doubled each time.
         #[serde(with = "humantime_serde")]
         retry_after: Duration = Duration::from_secs(30),
-        /// How long servers and ports that belong to no machine may stay.
+        /// How long unused ports, and servers that failed before they ran, stay after they are first seen without a machine.
         #[serde(with = "humantime_serde")]
         orphan_grace: Duration = Duration::from_secs(5 * 60),
         /// From one change by the rules to the next, and how long a reason for it has to last.

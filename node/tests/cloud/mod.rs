@@ -2,6 +2,7 @@
 //!
 //! `make openstack-faults` does the same on a real OpenStack.
 
+mod deletion;
 mod test_cloud;
 
 use serde_json::Value;

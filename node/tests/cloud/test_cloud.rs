@@ -1,5 +1,5 @@
 //! A cloud whose answers are those of a real OpenStack (`answers.json`, release 2025.1), and whose servers are processes here: each runs
-//! its user data in a folder of its own.
+//! its user data in a folder of its own. Its lists of servers and ports have one item on each page.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -8,14 +8,15 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use axum::Json;
 use axum::extract::{Path as InPath, State};
-use axum::http::StatusCode;
+use axum::http::{HeaderValue, StatusCode, Uri};
+use axum::middleware::map_response_with_state;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{delete, get, post};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
 
-use crate::harness::free_port;
+use crate::harness::{eventually, free_port};
 
 type Shared = Arc<Mutex<Inner>>;
 
@@ -34,6 +35,19 @@ struct Inner {
     groups: BTreeMap<String, Value>,
     made: usize,
     servers_max: usize,
+    faults: Faults,
+    /// How often the list of servers was begun.
+    looks: usize,
+    refused: usize,
+}
+
+#[derive(Default)]
+pub struct Faults {
+    /// As behind Nova's `LegacyV2CompatibleWrapper`: no microversion, no tags, and no filter by them.
+    pub is_legacy: bool,
+    pub ignores_filters: bool,
+    /// As Nova below microversion 2.69: the list is 200 without the cell's servers, and each of them is 500.
+    pub is_cell_down: bool,
 }
 
 struct Server {
@@ -60,8 +74,12 @@ impl TestCloud {
             groups: BTreeMap::new(),
             made: 0,
             servers_max: 10,
+            faults: Faults::default(),
+            looks: 0,
+            refused: 0,
         }));
-        let routes = routes().with_state(Arc::clone(&inner));
+        let routes =
+            routes().layer(map_response_with_state(Arc::clone(&inner), add_version)).with_state(Arc::clone(&inner));
         tokio::spawn(async move { axum::serve(listener, routes).await });
         Self { file, inner }
     }
@@ -73,6 +91,49 @@ impl TestCloud {
     /// The quota of the project.
     pub fn set_servers_max(&self, count: usize) {
         self.lock().servers_max = count;
+    }
+
+    pub fn set(&self, change: impl FnOnce(&mut Faults)) {
+        change(&mut self.lock().faults);
+    }
+
+    /// Waits until the leader has acted on what the cloud has now, several times.
+    pub async fn looks(&self) {
+        let enough = self.lock().looks + 5;
+        eventually("the leader looks at the cloud", async || (self.lock().looks >= enough).then_some(())).await;
+    }
+
+    /// How many servers the quota has refused.
+    pub fn refused(&self) -> usize {
+        self.lock().refused
+    }
+
+    /// An old server and an unused port of somebody else in the project.
+    pub fn add_foreign(&self) {
+        let (mut cloud, old) = (self.lock(), "2020-01-01T00:00:00Z");
+        let (id, shown) = cloud.make("server", &json!({ "name": "billing", "tags": [], "created": old }));
+        let process = Command::new("cat").stdin(Stdio::piped()).spawn().expect("cat starts");
+        cloud.servers.insert(id, Server { shown, process });
+        let (id, port) = cloud.make("port", &json!({ "description": "", "device_id": "", "created_at": old }));
+        cloud.ports.insert(id, port);
+    }
+
+    /// Changes a field of a server, and returns what it was.
+    pub fn edit(&self, id: &str, field: &str, value: Value) -> Value {
+        std::mem::replace(&mut self.lock().servers.get_mut(id).expect("the server is there").shown[field], value)
+    }
+
+    /// The server stays active, but its node answers no more.
+    pub fn freeze(&self, id: &str) {
+        self.lock().servers[id].signal("-STOP");
+    }
+
+    pub fn delete(&self, id: &str) {
+        assert!(self.lock().delete_server(id));
+    }
+
+    pub fn server_ids(&self) -> Vec<String> {
+        self.lock().servers.keys().cloned().collect()
     }
 
     /// How many servers, ports and groups of servers it has.
@@ -92,6 +153,12 @@ impl Server {
     fn end(&mut self) {
         let _ = self.process.kill();
         let _ = self.process.wait();
+    }
+
+    fn signal(&self, signal: &str) {
+        assert!(
+            Command::new("kill").args([signal, &self.process.id().to_string()]).status().expect("kill runs").success()
+        );
     }
 
     /// As the cloud shows it now.
@@ -114,16 +181,38 @@ fn routes() -> axum::Router<Shared> {
         .route("/compute/v2.1/os-server-groups/{id}", delete(delete_group))
         .route("/compute/v2.1/servers", post(make_server))
         .route("/compute/v2.1/servers/detail", get(list_servers))
-        .route("/compute/v2.1/servers/{id}", delete(delete_server))
+        .route("/compute/v2.1/servers/{id}", get(show_server).delete(delete_server))
+        .route("/compute/v2.1/servers/{id}/tags/{tag}", delete(delete_tag))
         .route("/compute/v2.1/servers/{id}/action", post(act))
         .route("/image/v2/images", get(|cloud: State<Shared>| recorded(cloud, "images")))
         .route("/network/v2.0/networks", get(|cloud: State<Shared>| recorded(cloud, "networks")))
         .route("/network/v2.0/ports", get(list_ports).post(make_port))
-        .route("/network/v2.0/ports/{id}", delete(delete_port))
+        .route("/network/v2.0/ports/{id}", get(show_port).delete(delete_port))
 }
 
 fn lock(cloud: &Shared) -> MutexGuard<'_, Inner> {
     cloud.lock().expect("no answer panics")
+}
+
+async fn add_version(State(cloud): State<Shared>, uri: Uri, mut answer: Response) -> Response {
+    if uri.path().starts_with("/compute") && !lock(&cloud).faults.is_legacy {
+        answer.headers_mut().insert("openstack-api-version", HeaderValue::from_static("compute 2.52"));
+    }
+    answer
+}
+
+fn parameter(uri: &Uri, name: &str) -> Option<String> {
+    url::form_urlencoded::parse(uri.query()?.as_bytes()).find(|(key, _)| key == name).map(|(_, value)| value.into())
+}
+
+/// The item after the request's marker. As in Nova, a full page links to the next one even if that is empty.
+fn page(uri: &Uri, list: &str, mut all: impl Iterator<Item = Value>) -> Json<Value> {
+    let marker = parameter(uri, "marker");
+    let Some(item) = all.find(|item| item["id"].as_str() > marker.as_deref()) else { return Json(json!({ list: [] })) };
+    let uri = uri.to_string();
+    let next =
+        format!("{}&marker={}", uri.split("&marker=").next().expect("a path"), item["id"].as_str().expect("an id"));
+    Json(json!({ list: [item], format!("{list}_links"): [{ "rel": "next", "href": next }] }))
 }
 
 async fn recorded(State(cloud): State<Shared>, answer: &'static str) -> Json<Value> {
@@ -149,6 +238,11 @@ async fn limits(State(cloud): State<Shared>) -> Json<Value> {
 }
 
 impl Inner {
+    fn delete_server(&mut self, id: &str) -> bool {
+        self.ports.values_mut().filter(|port| port["device_id"] == id).for_each(|port| port["device_id"] = "".into());
+        self.servers.remove(id).as_mut().map(Server::end).is_some()
+    }
+
     /// A new thing like the recorded one, with an id of its own.
     fn make(&mut self, recorded: &str, fields: &Value) -> (String, Value) {
         self.made += 1;
@@ -177,8 +271,14 @@ async fn delete_group(State(cloud): State<Shared>, InPath(id): InPath<String>) -
     removed(lock(&cloud).groups.remove(&id).is_some())
 }
 
-async fn list_ports(State(cloud): State<Shared>) -> Json<Value> {
-    Json(json!({ "ports": lock(&cloud).ports.values().collect::<Vec<_>>() }))
+async fn list_ports(State(cloud): State<Shared>, uri: Uri) -> Json<Value> {
+    let (cloud, wanted) = (lock(&cloud), json!(parameter(&uri, "description")));
+    let ports = cloud.ports.values().filter(|port| cloud.faults.ignores_filters || port["description"] == wanted);
+    page(&uri, "ports", ports.cloned())
+}
+
+async fn show_port(State(cloud): State<Shared>, InPath(id): InPath<String>) -> Result<Json<Value>, StatusCode> {
+    lock(&cloud).ports.get(&id).map(|port| Json(json!({ "port": port }))).ok_or(StatusCode::NOT_FOUND)
 }
 
 async fn make_port(State(cloud): State<Shared>, Json(request): Json<Value>) -> (StatusCode, Json<Value>) {
@@ -194,14 +294,38 @@ async fn delete_port(State(cloud): State<Shared>, InPath(id): InPath<String>) ->
     removed(lock(&cloud).ports.remove(&id).is_some())
 }
 
-async fn list_servers(State(cloud): State<Shared>) -> Json<Value> {
-    let servers: Vec<_> = lock(&cloud).servers.values_mut().map(Server::show).collect();
-    Json(json!({ "servers": servers }))
+async fn list_servers(State(cloud): State<Shared>, uri: Uri) -> Json<Value> {
+    let Inner { servers, faults, looks, .. } = &mut *lock(&cloud);
+    *looks += usize::from(parameter(&uri, "marker").is_none());
+    let wanted = json!(parameter(&uri, "tags"));
+    let listed = servers.values_mut().filter(|_| !faults.is_cell_down).map(Server::show).filter_map(|mut server| {
+        let has_tag = server["tags"].as_array()?.contains(&wanted);
+        if faults.is_legacy {
+            server.as_object_mut()?.remove("tags");
+        }
+        (has_tag || faults.is_legacy || faults.ignores_filters).then_some(server)
+    });
+    page(&uri, "servers", listed)
+}
+
+async fn show_server(State(cloud): State<Shared>, InPath(id): InPath<String>) -> Result<Json<Value>, StatusCode> {
+    let mut cloud = lock(&cloud);
+    if cloud.faults.is_cell_down {
+        return Err(StatusCode::INTERNAL_SERVER_ERROR);
+    }
+    cloud.servers.get_mut(&id).map(|server| Json(json!({ "server": server.show() }))).ok_or(StatusCode::NOT_FOUND)
+}
+
+async fn delete_tag(State(cloud): State<Shared>, InPath((id, tag)): InPath<(String, String)>) -> StatusCode {
+    let mut cloud = lock(&cloud);
+    let tags = cloud.servers.get_mut(&id).and_then(|server| server.shown["tags"].as_array_mut());
+    removed(tags.is_some_and(|tags| tags.extract_if(.., |own| *own == tag).count() > 0))
 }
 
 async fn make_server(State(cloud): State<Shared>, Json(request): Json<Value>) -> Response {
     let mut cloud = lock(&cloud);
     if cloud.servers.len() >= cloud.servers_max {
+        cloud.refused += 1;
         return (StatusCode::FORBIDDEN, Json(cloud.answers["quota_exceeded"].clone())).into_response();
     }
     let wanted = &request["server"];
@@ -241,11 +365,7 @@ fn run_user_data(dir: &Path, script: &str) -> Child {
 }
 
 async fn delete_server(State(cloud): State<Shared>, InPath(id): InPath<String>) -> StatusCode {
-    let mut cloud = lock(&cloud);
-    let mut server = cloud.servers.remove(&id);
-    server.iter_mut().for_each(Server::end);
-    cloud.ports.values_mut().filter(|port| port["device_id"] == id).for_each(|port| port["device_id"] = "".into());
-    removed(server.is_some())
+    removed(lock(&cloud).delete_server(&id))
 }
 
 async fn act(State(cloud): State<Shared>, InPath(id): InPath<String>, Json(request): Json<Value>) -> StatusCode {
@@ -253,8 +373,7 @@ async fn act(State(cloud): State<Shared>, InPath(id): InPath<String>, Json(reque
     let Some(server) = cloud.servers.get_mut(&id) else { return StatusCode::NOT_FOUND };
     assert!(request.get("os-stop").is_some(), "hearth asks for something else: {request}");
     server.shown["OS-EXT-STS:task_state"] = "powering-off".into();
-    let stopped = Command::new("kill").arg(server.process.id().to_string()).status();
-    assert!(stopped.expect("kill runs").success());
+    server.signal("-TERM");
     StatusCode::ACCEPTED
 }
 

@@ -9,4 +9,5 @@ layout_struct!(Servers = servers::Servers { ids: List<(String, String)> });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] ServerChange = servers::ServerChange {
     Record { machine: String, id: String },
+    Forget { machine: String, id: String },
 });

@@ -7,7 +7,8 @@ use super::{Refused, Reply, State, UnixMillis};
 /// The servers of the fleet.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Servers {
-    /// Server ids by machine name.
+    /// Server ids by machine name, recorded once the machine's node has joined. A record without a node proves that the node
+    /// was removed, and so that the server may be deleted.
     pub ids: OrdMap<String, String>,
 }
 
@@ -21,12 +22,29 @@ pub enum ServerChange {
         /// The server's id.
         id: String,
     },
+    /// This server is gone, or is left to the operator.
+    Forget {
+        /// The machine's name.
+        machine: String,
+        /// The server's id.
+        id: String,
+    },
+}
+
+impl Servers {
+    /// Applies a change.
+    pub fn change(&mut self, change: &ServerChange) {
+        match change {
+            ServerChange::Record { machine, id } => drop(self.ids.insert(machine.clone(), id.clone())),
+            ServerChange::Forget { machine, id } if self.ids.get(machine) == Some(id) => drop(self.ids.remove(machine)),
+            ServerChange::Forget { .. } => {}
+        }
+    }
 }
 
 impl State {
     pub(super) fn change_servers(&mut self, _at: UnixMillis, change: &ServerChange) -> Result<Reply, Refused> {
-        let ServerChange::Record { machine, id } = change;
-        self.servers.ids.insert(machine.clone(), id.clone());
+        self.servers.change(change);
         Ok(Reply::Done)
     }
 

@@ -6,8 +6,10 @@
 //!   nodes: who is alive, how busy -----+--> size: one machine more or less ----> replicated state: what is wanted
 //! ```
 //!
-//! Nothing is remembered here that the next leader would miss. While the cloud does not answer, nothing is decided.
+//! The next leader can go on from any step. While the cloud does not answer, nothing is decided.
 
+mod inventory;
+mod join_tokens;
 mod size;
 mod steps;
 
@@ -17,21 +19,25 @@ use std::time::Duration;
 
 use protocol::api::admin as api;
 use protocol::meter::NodeId;
-use raft_store::state::access::{AccessChange, JoinToken};
-use raft_store::state::fleet::{Fleet, FleetChange, Machine};
+use raft_store::state::access::JoinToken;
+use raft_store::state::fleet::{FleetChange, Machine};
+use raft_store::state::level::FeatureLevel;
+use raft_store::state::servers::{ServerChange, Servers};
 use raft_store::state::{Entry, State};
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
 use crate::clock::{Moment, cluster_now, wall_now};
+use crate::cloud::names::launches;
 use crate::cloud::user_data::{self, NewMachine};
 use crate::cloud::{Cloud, CloudError, NewServer, OpenStack, Seen};
 use crate::cluster::join::new_join_token;
 use crate::cluster::{Applied, Cluster, ProposeError};
 use crate::codes::coded;
 use crate::config::Config;
+use inventory::{Found, Inventory, Orphan, Resources};
 use size::{Advice, Why, advise, load_percent};
-use steps::{NodeFacts, Orphan, Phase, Step, next_step, next_zone, orphans};
+use steps::{NodeFacts, Phase, Step, next_step, next_zone};
 
 /// After so many doublings the pause between two servers for a machine does not grow any more.
 const DOUBLINGS_MAX: u32 = 5;
@@ -42,6 +48,14 @@ pub(super) struct FleetKeeper<C> {
     cloud: C,
     /// Machines that have to wait before the next server is made for them.
     not_before: BTreeMap<String, Moment>,
+    /// How many requests for a port or a server have failed in a row, by machine.
+    refusals: BTreeMap<String, u32>,
+    /// Stands in for the state's records until every node reads them. A new leader finds the servers by their ports again.
+    local_records: Servers,
+    /// Since when each orphan has been seen without a break.
+    orphans: BTreeMap<Orphan, Moment>,
+    /// As of the cloud's last answer.
+    unknown: Vec<api::UnknownServer>,
     /// What the rules say, and since when.
     advice: Option<(Advice, Moment)>,
 }
@@ -75,8 +89,9 @@ pub(super) async fn run(cluster: Cluster, config: Arc<Config>, stop: Cancellatio
 }
 
 impl<C: Cloud> FleetKeeper<C> {
-    const fn new(cluster: Cluster, config: Arc<Config>, cloud: C) -> Self {
-        Self { cluster, config, cloud, not_before: BTreeMap::new(), advice: None }
+    fn new(cluster: Cluster, config: Arc<Config>, cloud: C) -> Self {
+        let (not_before, refusals, local_records, orphans, unknown) = Default::default();
+        Self { cluster, config, cloud, not_before, refusals, local_records, orphans, unknown, advice: None }
     }
 
     async fn run(mut self, stop: CancellationToken) {
@@ -92,24 +107,32 @@ impl<C: Cloud> FleetKeeper<C> {
     async fn look(&mut self) {
         let applied = self.cluster.state();
         let Some(nodes) = self.nodes(&applied) else { return };
-        let seen = match self.cloud.look().await {
+        let records = if has_records(&applied.state) { &applied.state.servers } else { &self.local_records }.clone();
+        let recorded: Vec<&str> = records.ids.values().map(String::as_str).collect();
+        let seen = match self.cloud.look(&recorded).await {
             Ok(seen) => seen,
             Err(error) => {
                 // What the nodes need does not change by that, and the reason has to last from now on again.
                 self.advice = None;
-                let status = api::FleetStatus { error: error.to_string(), ..self.status(&applied.state, &nodes, &[]) };
+                let status =
+                    api::FleetStatus { error: error.to_string(), ..self.status(&applied.state, &nodes, Vec::new()) };
                 return self.cluster.leader_status().set_fleet(Some(status));
             }
         };
+        let Inventory { machines, orphans, unknown } = Inventory::new(&applied.state.fleet, &records, &seen);
+        self.unknown = unknown;
         let mut phases = Vec::new();
-        for (name, machine) in &applied.state.fleet.machines {
-            let (phase, step) = next_step(name, machine, &seen, nodes.get(name), wall_now(), &self.config.cloud);
-            phases.push((name.clone(), phase, server_facts(&seen, name)));
-            self.take(name, machine, step, &applied.state, &seen).await;
+        for (name, has) in machines {
+            let (phase, step) = next_step(name, &has, nodes.get(name), wall_now(), &self.config.cloud);
+            phases.push(phase_message(name, phase, &has));
+            self.take(name, has.machine, step, &applied.state, &seen).await;
+            if nodes.contains_key(name) {
+                self.mark_joined(&has).await;
+            }
         }
-        self.delete_orphans(&applied.state.fleet, &seen).await;
+        self.delete_orphans(orphans).await;
         self.follow_rules(&applied, &nodes).await;
-        let status = self.status(&applied.state, &nodes, &phases);
+        let status = self.status(&applied.state, &nodes, phases);
         self.cluster.leader_status().set_fleet(Some(status));
     }
 
@@ -154,11 +177,14 @@ impl<C: Cloud> FleetKeeper<C> {
         // Until a node has joined, people still want to know why the last server failed.
         let ends_fault = has_node(state, name) && matches!(step, Step::Wait | Step::RemoveNode(_));
         match self.carry_out(name, machine, step, state, zone.as_deref()).await {
+            Ok(()) if makes_server => drop(self.refusals.remove(name)),
             Ok(()) if ends_fault => self.set_fault(name, machine, None).await,
             Ok(()) => {}
             Err(error) => {
                 let code = if let StepError::Cloud(error) = &error { error.code() } else { "cloud-step" };
-                self.pause(name, 0);
+                let refusals = self.refusals.get(name).copied().unwrap_or(0);
+                self.refusals.insert(name.to_owned(), refusals + u32::from(makes_server));
+                self.pause(name, refusals);
                 self.set_fault(name, machine, Some((code, &error.to_string()))).await;
             }
         }
@@ -187,20 +213,22 @@ impl<C: Cloud> FleetKeeper<C> {
         match step {
             Step::Wait => {}
             Step::Report { code, detail } => self.set_fault(name, machine, Some((code, detail))).await,
+            Step::ChangeRecord(change) => self.change_record(state, change).await?,
             Step::CreatePort => self.cloud.create_port(name).await?,
-            Step::CreateServer(port) => self.create_server(name, &port, zone, state).await?,
+            Step::CreateServer(port) => self.create_server(name, machine, &port, zone).await?,
             Step::StartServer(id) => self.cloud.start_server(&id).await?,
             Step::StopServer(id) => self.cloud.stop_server(&id).await?,
             Step::RestartServer(id) => {
                 self.cloud.stop_server(&id).await?;
                 self.set_fault(name, machine, Some(("cloud-node-dead", "its server is restarted"))).await;
             }
-            Step::DeleteServer(id) => self.cloud.delete_server(&id).await?,
+            Step::DeleteServer(id) => {
+                if self.shut_out(name).await? {
+                    self.cloud.delete_server(&id).await?;
+                }
+            }
             Step::GiveUpServer { id, code, detail } => {
-                // The cloud may have taken long to answer, and may take long to delete. A node that has joined meanwhile
-                // keeps its server, and none can join afterwards.
-                self.remove_unused_tokens(name).await?;
-                if has_node(&self.cluster.read().await?.state, name) {
+                if !self.shut_out(name).await? {
                     return Ok(());
                 }
                 let failures = machine.failures + 1;
@@ -213,6 +241,9 @@ impl<C: Cloud> FleetKeeper<C> {
             Step::Drain(node) => drop(self.cluster.propose(Entry::SetDraining { node, draining: true }).await?),
             Step::RemoveNode(node) => drop(self.cluster.propose(Entry::RemoveNode { node }).await?),
             Step::Forget => {
+                self.shut_out(name).await?;
+                self.not_before.remove(name);
+                self.refusals.remove(name);
                 if state.fleet.machines.len() == 1 {
                     self.cloud.tidy().await?;
                 }
@@ -224,29 +255,56 @@ impl<C: Cloud> FleetKeeper<C> {
     }
 
     /// The machine is let in once, by a token that nobody else knows.
-    async fn create_server(&self, name: &str, port: &str, zone: Option<&str>, state: &State) -> Result<(), StepError> {
+    async fn create_server(
+        &self,
+        name: &str,
+        machine: &Machine,
+        port: &str,
+        zone: Option<&str>,
+    ) -> Result<(), StepError> {
+        let (state, launch) = (&self.cluster.state().state, machine.wanted_at);
         let (at, life) = (cluster_now(), self.config.cloud.join_limit * 2);
         let expires_at = at.plus(u64::try_from(life.as_millis()).unwrap_or(u64::MAX));
         let known = |hash| JoinToken::for_machine(name, hash, at, expires_at);
         let (token, change) = new_join_token(state, known).map_err(StepError::Script)?;
-        self.cluster.propose(Entry::ChangeAccess { at, change }).await?;
         let peers: Vec<String> = state.membership.members.values().map(|member| member.address.clone()).collect();
         let machine = NewMachine { name, zone, join_token: &token.reveal(), peers: &peers };
         let script = user_data::script(&machine, &self.config.cloud);
         let script = script.map_err(|error| StepError::Script(format!("cloud.script_file cannot be read: {error}")))?;
-        self.cloud.create_server(NewServer { machine: name, port, zone, script: &script }).await?;
-        Ok(())
+        join_tokens::remove(&self.cluster, join_tokens::obsolete(state, name, at)).await?;
+        self.cluster.propose(Entry::ChangeAccess { at, change }).await?;
+        let made = self.cloud.create_server(NewServer { machine: name, launch, port, zone, script: &script }).await;
+        if !matches!(made, Ok(()) | Err(CloudError::Away(_))) {
+            join_tokens::remove(&self.cluster, vec![token.token.id]).await?;
+        }
+        Ok(made?)
     }
 
-    async fn remove_unused_tokens(&self, machine: &str) -> Result<(), ProposeError> {
-        let applied = self.cluster.read().await?;
-        for (id, token) in &applied.state.access.join_tokens {
-            if token.machine() == Some(machine) && token.uses_left > 0 {
-                let change = AccessChange::RemoveToken(*id);
-                self.cluster.propose(Entry::ChangeAccess { at: cluster_now(), change }).await?;
-            }
+    /// Revokes the machine's tokens, and says whether it is still without a node. The cloud may have taken long to answer, and
+    /// may take long to delete: a node that has joined meanwhile keeps its server, and none can join afterwards.
+    async fn shut_out(&self, machine: &str) -> Result<bool, ProposeError> {
+        let unused = join_tokens::unused(&self.cluster.read().await?.state, machine);
+        join_tokens::remove(&self.cluster, unused).await?;
+        Ok(!has_node(&self.cluster.read().await?.state, machine))
+    }
+
+    async fn change_record(&mut self, state: &State, change: ServerChange) -> Result<(), ProposeError> {
+        if !has_records(state) {
+            self.local_records.change(&change);
+            return Ok(());
         }
-        Ok(())
+        let term = Some(self.cluster.leadership().borrow().term);
+        self.cluster.propose(Entry::ChangeServers { at: cluster_now(), term, change }).await.map(drop)
+    }
+
+    /// Notes on the server itself that it has a node, for a cluster that is restored to a time before the join.
+    async fn mark_joined(&self, has: &Resources<'_>) {
+        if let Found::Server(server) = has.server
+            && let Some(launch) = server.unjoined.filter(|_| server.has_run)
+            && let Err(error) = self.cloud.mark_joined(&server.id, launch).await
+        {
+            tracing::warn!(%error, server = server.id, "a server is still tagged as not joined: it is tried again");
+        }
     }
 
     /// In a task of its own, because this one is stopped as soon as the leadership ends.
@@ -259,9 +317,15 @@ impl<C: Cloud> FleetKeeper<C> {
         });
     }
 
-    async fn delete_orphans(&self, fleet: &Fleet, seen: &Seen) {
-        for step in orphans(fleet, seen, wall_now(), &self.config.cloud) {
-            let (machine, id, deleted) = match step {
+    async fn delete_orphans(&mut self, orphans: Vec<Orphan>) {
+        let (now, before) = (Moment::now(), std::mem::take(&mut self.orphans));
+        for orphan in orphans {
+            let since = before.get(&orphan).copied().unwrap_or(now);
+            if now.since(since) <= self.config.cloud.orphan_grace {
+                self.orphans.insert(orphan, since);
+                continue;
+            }
+            let (machine, id, deleted) = match orphan {
                 Orphan::Server { machine, id } => (machine, id.clone(), self.cloud.delete_server(&id).await),
                 Orphan::Port { machine, id } => (machine, id.clone(), self.cloud.delete_port(&id).await),
             };
@@ -288,32 +352,21 @@ impl<C: Cloud> FleetKeeper<C> {
         // Too few nodes are too few now; everything else can wait.
         let may_act =
             advice == Advice::Grow(Why::BelowMin) || (now.since(since) >= settle_time && paused >= settle_time);
-        let change = match advice {
+        let (changes, coded, text) = match advice {
             _ if !may_act => return,
             Advice::Stay(_) => return,
-            Advice::Grow(_) => fleet.next_launch(&applied.state.membership.cluster_name, 1, ""),
-            Advice::Shrink(name, _) => FleetChange::Retire { name, by: String::new() },
-        };
-        let (coded, text) = match &change {
-            FleetChange::Launch { name, .. } => {
-                (coded!("machine-wanted", machine = name), format!("machine {name} of the cloud is wanted"))
+            Advice::Grow(_) => {
+                let (names, changes) = launches(&applied.state, &self.unknown, 1, "");
+                let name = names.concat();
+                (changes, coded!("machine-wanted", machine = name), format!("machine {name} of the cloud is wanted"))
             }
-            FleetChange::Retire { name, .. } => (
+            Advice::Shrink(name, _) => (
+                vec![FleetChange::Retire { name: name.clone(), by: String::new() }],
                 coded!("machine-retired", machine = name),
                 format!("machine {name} of the cloud is not needed any more"),
             ),
-            _ => return,
         };
-        if let FleetChange::Launch { name, .. } = &change
-            && has_node(&applied.state, name)
-        {
-            tracing::warn!(
-                name,
-                "no machine is launched: a node has its name already, remove it or give it another name"
-            );
-            return;
-        }
-        match self.change(vec![change]).await {
+        match self.change(changes).await {
             Ok(()) => self.event(coded, text),
             Err(error) => tracing::warn!(%error, "the fleet is not changed: it is tried again"),
         }
@@ -342,7 +395,7 @@ impl<C: Cloud> FleetKeeper<C> {
         &self,
         state: &State,
         nodes: &BTreeMap<String, NodeFacts>,
-        machines: &[(String, Phase, ServerFacts)],
+        phases: Vec<api::MachinePhase>,
     ) -> api::FleetStatus {
         let staying = nodes.values().filter(|node| node.is_alive && !node.is_draining);
         let (count, busy) = staying.fold((0, 0), |(count, busy), node| (count + 1, busy + node.busy_permille));
@@ -362,11 +415,15 @@ impl<C: Cloud> FleetKeeper<C> {
             action: action.to_owned(),
             why: why.to_owned(),
             why_for_ms: u64::try_from(lasts.as_millis()).unwrap_or(0),
-            phases: machines.iter().map(|(name, phase, facts)| phase_message(name, *phase, facts)).collect(),
-            unknown_servers: Vec::new(),
+            phases,
+            unknown_servers: self.unknown.clone(),
             error: String::new(),
         }
     }
+}
+
+fn has_records(state: &State) -> bool {
+    state.level >= FeatureLevel::RECOVERY
 }
 
 fn has_node(state: &State, name: &str) -> bool {
@@ -378,29 +435,12 @@ fn is_empty(report: &api::NodeReport) -> bool {
     report.spool_records == 0 && report.meters.is_none_or(|meters| meters.known == 0)
 }
 
-#[derive(Debug, Default)]
-struct ServerFacts {
-    server: String,
-    address: String,
-    host: String,
-}
-
-fn server_facts(seen: &Seen, name: &str) -> ServerFacts {
-    let server = seen.servers.iter().find(|server| server.machine == name);
-    let port = seen.ports.iter().find(|port| port.machine == name);
-    ServerFacts {
-        server: server.map(|server| server.id.clone()).unwrap_or_default(),
-        address: port.map(|port| port.address.clone()).unwrap_or_default(),
-        host: server.map(|server| server.host.clone()).unwrap_or_default(),
-    }
-}
-
-fn phase_message(name: &str, phase: Phase, facts: &ServerFacts) -> api::MachinePhase {
+fn phase_message(name: &str, phase: Phase, has: &Resources<'_>) -> api::MachinePhase {
     api::MachinePhase {
         machine: name.to_owned(),
         phase: phase.name().to_owned(),
-        server: facts.server.clone(),
-        address: facts.address.clone(),
-        host: facts.host.clone(),
+        server: has.server.id().unwrap_or_default().to_owned(),
+        address: has.ports.first().map(|port| port.address.clone()).unwrap_or_default(),
+        host: if let Found::Server(server) = has.server { server.host.clone() } else { String::new() },
     }
 }

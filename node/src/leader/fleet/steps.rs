@@ -8,13 +8,15 @@
 //! ```
 //!
 //! The disk of a node may have readings that exist nowhere else. So its server is deleted only after the node has said that it has
-//! none, or after a person has removed the node.
+//! none, or after a person has removed the node. Without proof, a server stays and a person is told.
 
 use protocol::meter::NodeId;
 use raft_store::state::UnixMillis;
-use raft_store::state::fleet::{Fleet, Machine};
+use raft_store::state::fleet::Machine;
+use raft_store::state::servers::ServerChange;
 
-use crate::cloud::{Port, Seen, Server, ServerStatus};
+use super::inventory::{Found, Resources};
+use crate::cloud::{Seen, Server, ServerStatus};
 use crate::config;
 
 /// What the cluster knows of the node on a machine.
@@ -68,6 +70,7 @@ pub enum Step {
         code: &'static str,
         detail: &'static str,
     },
+    ChangeRecord(ServerChange),
     CreatePort,
     /// At this port.
     CreateServer(String),
@@ -89,75 +92,83 @@ pub enum Step {
     Forget,
 }
 
+const MISSING: Step = Step::Report {
+    code: "cloud-server-missing",
+    detail: "the cloud does not show its server, and has not confirmed that it was deleted",
+};
+const UNTAGGED: Step = Step::Report { code: "cloud-server-untagged", detail: "its server lacks the cluster's tag" };
+const KEPT: Step = Step::Report {
+    code: "cloud-server-kept",
+    detail: "its server may have had a node that the cluster does not know, and may have readings",
+};
+
 pub fn next_step(
     name: &str,
-    machine: &Machine,
-    seen: &Seen,
+    has: &Resources<'_>,
     node: Option<&NodeFacts>,
     now: UnixMillis,
     settings: &config::Cloud,
 ) -> (Phase, Step) {
-    let servers: Vec<&Server> = seen.servers.iter().filter(|server| server.machine == name).collect();
-    let mut ports: Vec<&Port> = seen.ports.iter().filter(|port| port.machine == name).collect();
-    // The one in use, else always the same.
-    ports.sort_by_key(|port| (port.server.is_empty(), port.id.as_str()));
-    match (machine.retiring_since, node) {
-        (Some(_), Some(node)) => retire_node(node, main_server(&servers, &ports), now, settings),
-        (Some(_), None) => delete(&servers, &ports, now, settings),
-        (None, _) => keep(&servers, &ports, node, now, settings),
-    }
+    let (phase, step) = match (has.machine.retiring_since, node) {
+        (Some(_), Some(node)) => retire_node(node, has, now, settings),
+        (Some(_), None) => (Phase::Deleting, delete(has, now, settings)),
+        (None, Some(node)) => keep_node(node, has, now, settings),
+        (None, None) => launch(has, now, settings),
+    };
+    let machine = name.to_owned();
+    let step = match (node, has.recorded, has.server, has.ports.as_slice()) {
+        (Some(_), None, Found::Server(server), [port, ..]) if server.is_ours && port.server == server.id => {
+            Step::ChangeRecord(ServerChange::Record { machine, id: server.id.clone() })
+        }
+        (None, Some(id), server, _) if matches!(server, Found::Gone(_)) || step == Step::Forget => {
+            Step::ChangeRecord(ServerChange::Forget { machine, id: id.to_owned() })
+        }
+        // Two answers that came too late may have made two of them.
+        (.., [_, spare, ..]) if spare.server.is_empty() => Step::DeletePort(spare.id.clone()),
+        _ => step,
+    };
+    (phase, step)
 }
 
-/// The one that has the machine's address.
-fn main_server<'a>(servers: &[&'a Server], ports: &[&Port]) -> Option<&'a Server> {
-    let is_main = |server: &&&Server| ports.first().is_some_and(|port| port.server == server.id);
-    servers.iter().find(is_main).or(servers.first()).copied()
-}
-
-fn keep(
-    servers: &[&Server],
-    ports: &[&Port],
-    node: Option<&NodeFacts>,
-    now: UnixMillis,
-    settings: &config::Cloud,
-) -> (Phase, Step) {
-    // Two answers that came too late may have made two of them.
-    if let [_, spare, ..] = ports
-        && spare.server.is_empty()
-    {
-        return (Phase::Wanted, Step::DeletePort(spare.id.clone()));
-    }
-    let port = ports.first();
-    let server = main_server(servers, ports);
-    let spare = servers.iter().find(|other| server.is_some_and(|server| server.id != other.id));
-    if let Some(spare) = spare.filter(|spare| spare.status != ServerStatus::Deleting) {
-        return (Phase::Building, Step::DeleteServer(spare.id.clone()));
-    }
-    let Some(server) = server else {
-        return match (node, port) {
-            // Its disk is gone, and it cannot come back: another one takes its place under its name.
-            (Some(node), _) if node.is_lost && node.lines == 0 => (Phase::Wanted, Step::RemoveNode(node.id)),
-            (Some(_), _) => (Phase::Running, Step::Wait),
-            (None, None) => (Phase::Wanted, Step::CreatePort),
-            (None, Some(port)) => (Phase::Wanted, Step::CreateServer(port.id.clone())),
-        };
+fn launch(has: &Resources<'_>, now: UnixMillis, settings: &config::Cloud) -> (Phase, Step) {
+    let server = match (has.server, has.ports.first()) {
+        (Found::Server(server), _) => server,
+        (Found::Missing(_), _) => return (Phase::Building, MISSING),
+        (Found::Gone(_), Some(port)) => return (Phase::Wanted, Step::DeletePort(port.id.clone())),
+        (_, Some(port)) => return (Phase::Wanted, Step::CreateServer(port.id.clone())),
+        (_, None) => return (Phase::Wanted, Step::CreatePort),
     };
     let is_late = now.0.saturating_sub(server.created_at.0) > millis(settings.join_limit);
     let give_up = |code, detail: &str| Step::GiveUpServer { id: server.id.clone(), code, detail: detail.to_owned() };
-    match (server.status, node) {
-        (ServerStatus::Off, Some(node)) if !node.is_alive => (Phase::Booting, Step::StartServer(server.id.clone())),
+    match server.status {
+        ServerStatus::Deleting => (Phase::Building, wait_for_cloud(server, now, settings)),
+        _ if !server.is_ours => (Phase::Booting, UNTAGGED),
+        // A person has removed its node.
+        _ if has.recorded.is_some() => (Phase::Building, Step::DeleteServer(server.id.clone())),
+        _ if !has.never_joined(server) => (Phase::Booting, KEPT),
+        ServerStatus::Failed => (Phase::Building, give_up(failure_code(&server.fault), &server.fault)),
+        ServerStatus::Off => (Phase::Booting, give_up("cloud-not-joined", "it switched itself off")),
+        ServerStatus::Building if is_late => (Phase::Building, give_up("cloud-stuck", "the cloud still builds it")),
+        ServerStatus::Active if is_late => (Phase::Booting, give_up("cloud-not-joined", "it runs")),
+        ServerStatus::Active => (Phase::Booting, Step::Wait),
+        _ => (Phase::Building, Step::Wait),
+    }
+}
+
+fn keep_node(node: &NodeFacts, has: &Resources<'_>, now: UnixMillis, settings: &config::Cloud) -> (Phase, Step) {
+    let server = match has.server {
+        Found::Server(server) => server,
+        _ if !has.is_deleted() => return (Phase::Running, MISSING),
+        // Its disk is gone, and it cannot come back: another one takes its place under its name.
+        _ if node.is_lost && node.lines == 0 => return (Phase::Wanted, Step::RemoveNode(node.id)),
+        _ => return (Phase::Running, Step::Wait),
+    };
+    match server.status {
+        _ if !server.is_ours => (Phase::Running, UNTAGGED),
+        ServerStatus::Off if !node.is_alive => (Phase::Booting, Step::StartServer(server.id.clone())),
         // Somebody who has drained it may be working on it.
-        (_, Some(node)) if node.is_lost && !node.is_draining => (Phase::Running, restart(server, now, settings)),
-        (ServerStatus::Deleting, None) => (Phase::Building, wait_for_cloud(server, now, settings)),
-        (_, Some(_)) => (Phase::Running, Step::Wait),
-        (ServerStatus::Failed, None) => (Phase::Building, give_up(failure_code(&server.fault), &server.fault)),
-        (ServerStatus::Off, None) => (Phase::Booting, give_up("cloud-not-joined", "it switched itself off")),
-        (ServerStatus::Building, None) if is_late => {
-            (Phase::Building, give_up("cloud-stuck", "the cloud still builds it"))
-        }
-        (ServerStatus::Active, None) if is_late => (Phase::Booting, give_up("cloud-not-joined", "it runs")),
-        (ServerStatus::Active, None) => (Phase::Booting, Step::Wait),
-        (_, None) => (Phase::Building, Step::Wait),
+        _ if node.is_lost && !node.is_draining => (Phase::Running, restart(server, now, settings)),
+        _ => (Phase::Running, Step::Wait),
     }
 }
 
@@ -177,7 +188,7 @@ fn restart(server: &Server, now: UnixMillis, settings: &config::Cloud) -> Step {
     Step::Report { code: "cloud-node-dead", detail }
 }
 
-fn retire_node(node: &NodeFacts, server: Option<&Server>, now: UnixMillis, settings: &config::Cloud) -> (Phase, Step) {
+fn retire_node(node: &NodeFacts, has: &Resources<'_>, now: UnixMillis, settings: &config::Cloud) -> (Phase, Step) {
     if node.leads {
         return (Phase::Draining, Step::HandOverLeadership);
     }
@@ -188,6 +199,12 @@ fn retire_node(node: &NodeFacts, server: Option<&Server>, now: UnixMillis, setti
     if node.lines > 0 || (node.is_alive && node.votes) {
         return (Phase::Draining, Step::Wait);
     }
+    let server = match has.server {
+        Found::Server(server) if server.is_ours => Some(server),
+        Found::Server(_) => return (Phase::Draining, UNTAGGED),
+        _ if has.is_deleted() => None,
+        _ => return (Phase::Draining, MISSING),
+    };
     let step = match server.map(|server| (server, server.status)) {
         Some((server, _)) if !node.is_empty => {
             return (Phase::Draining, wait_for_readings(node, server, now, settings));
@@ -225,14 +242,17 @@ fn is_long_unchanged(server: &Server, now: UnixMillis, settings: &config::Cloud)
     now.0.saturating_sub(server.changed_at.0) > millis(settings.join_limit)
 }
 
-fn delete(servers: &[&Server], ports: &[&Port], now: UnixMillis, settings: &config::Cloud) -> (Phase, Step) {
-    let step = match (servers.iter().find(|server| server.status != ServerStatus::Deleting), servers, ports) {
-        (Some(server), _, _) => Step::DeleteServer(server.id.clone()),
-        (None, [server, ..], _) => wait_for_cloud(server, now, settings),
-        (None, [], [port, ..]) => Step::DeletePort(port.id.clone()),
-        (None, [], []) => Step::Forget,
-    };
-    (Phase::Deleting, step)
+fn delete(has: &Resources<'_>, now: UnixMillis, settings: &config::Cloud) -> Step {
+    match (has.server, has.ports.first()) {
+        (Found::Server(server), _) if server.status == ServerStatus::Deleting => wait_for_cloud(server, now, settings),
+        (Found::Server(server), _) if server.is_ours && (has.recorded.is_some() || has.never_joined(server)) => {
+            Step::DeleteServer(server.id.clone())
+        }
+        (Found::Missing(_), _) => MISSING,
+        // A server that is left is reported as unknown from then on.
+        (Found::Server(_), _) | (_, None) => Step::Forget,
+        (_, Some(port)) => Step::DeletePort(port.id.clone()),
+    }
 }
 
 /// Where the next server for `machine` is made: where the cluster has the fewest, and elsewhere after each failure.
@@ -242,25 +262,6 @@ pub fn next_zone<'a>(zones: &'a [String], machine: &Machine, seen: &Seen) -> Opt
     zones.sort_by_key(servers);
     let failures = usize::try_from(machine.failures).unwrap_or(0);
     zones.get(failures % zones.len().max(1)).map(|zone| zone.as_str())
-}
-
-/// What the cloud has for this cluster although no machine needs it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Orphan {
-    Server { machine: String, id: String },
-    Port { machine: String, id: String },
-}
-
-/// A call that was carried out late leaves them, and somebody who makes servers in the name of this cluster. Ports go after their
-/// servers.
-pub fn orphans(fleet: &Fleet, seen: &Seen, now: UnixMillis, settings: &config::Cloud) -> Vec<Orphan> {
-    let is_orphan = |machine: &String, created_at: UnixMillis| {
-        !fleet.machines.contains_key(machine) && now.0.saturating_sub(created_at.0) > millis(settings.orphan_grace)
-    };
-    let servers = seen.servers.iter().filter(|server| is_orphan(&server.machine, server.created_at));
-    let servers = servers.map(|server| Orphan::Server { machine: server.machine.clone(), id: server.id.clone() });
-    let ports = seen.ports.iter().filter(|port| port.server.is_empty() && is_orphan(&port.machine, port.created_at));
-    servers.chain(ports.map(|port| Orphan::Port { machine: port.machine.clone(), id: port.id.clone() })).collect()
 }
 
 fn millis(span: std::time::Duration) -> u64 {

@@ -1,6 +1,6 @@
 //! Machines of the cloud that do not come or go as they should.
 
-use protocol::api::admin::Problem;
+use protocol::api::admin::{Problem, UnknownServer};
 use raft_store::state::fleet::{Machine, MachineFault};
 
 use super::warning;
@@ -20,7 +20,18 @@ pub fn find(view: &ClusterView<'_>) -> Vec<Problem> {
         let remedy = "nodes go on reading meters, and no machine comes or goes meanwhile: `hearth cloud check` says what is wrong";
         warning(coded!("cloud-away", error = status.error), format!("the cloud cannot be asked: {}", status.error), remedy)
     });
-    away.into_iter().chain(machines.iter().filter_map(stuck)).collect()
+    let unknown = status.iter().flat_map(|status| &status.unknown_servers).map(unknown_server);
+    away.into_iter().chain(machines.iter().filter_map(stuck)).chain(unknown).collect()
+}
+
+fn unknown_server(UnknownServer { server, machine }: &UnknownServer) -> Problem {
+    let what = format!(
+        "server {server} ({machine}) of the cloud belongs to no machine of this cluster, and may have readings"
+    );
+    let remedy = format!(
+        "hearth does not delete it: save /var/lib/hearth from it if you need its spool, then run `openstack server delete {server}`"
+    );
+    warning(coded!("server-unknown", machine = machine, server = server), what, remedy)
 }
 
 /// What to do about a machine's fault.
@@ -41,6 +52,16 @@ fn remedy(code: &str) -> &'static str {
         "cloud-node-dead" => {
             "hearth restarts the server from time to time; if that does not help, `hearth node remove` gives up the node with the \
              readings on its disk"
+        }
+        "cloud-server-missing" => {
+            "ask the cloud's administrators about the server (`hearth fleet show -o wide` has its id); if it is gone for good, \
+             `hearth node remove` gives up the node"
+        }
+        "cloud-server-untagged" => {
+            "hearth leaves the server alone until it has the tag hearth-CLUSTER_ID again: `hearth status -o json` has the id"
+        }
+        "cloud-server-kept" => {
+            "`hearth node retire` ends the machine and leaves the server to you; if you delete the server, the machine gets a new one"
         }
         "cloud-slow" => "ask the cloud's administrators about the server: `hearth fleet show -o wide` has its id",
         "cloud-settings" => "`hearth cloud check` says which setting to correct",

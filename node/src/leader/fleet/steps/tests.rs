@@ -1,8 +1,12 @@
 //! A cloud and a cluster in memory, in which every call may fail, also after it was carried out.
 
 use proptest::prelude::*;
+use raft_store::state::fleet::Fleet;
+use raft_store::state::servers::Servers;
 
 use super::*;
+use crate::cloud::Port;
+use crate::leader::fleet::inventory::{Inventory, Orphan};
 
 const NAME: &str = "north-1";
 const ID: NodeId = NodeId(4);
@@ -24,6 +28,9 @@ struct World {
     now: UnixMillis,
     machine: Option<Machine>,
     seen: Seen,
+    records: Servers,
+    /// Whether a node may join.
+    has_token: bool,
     node: Option<NodeFacts>,
     /// Steps that the cloud carries out late.
     late: Vec<Step>,
@@ -60,15 +67,28 @@ impl World {
             fault: None,
         };
         let (seen, now) = (Seen::default(), UnixMillis(1));
-        Self { now, machine: Some(machine), seen, node: None, late: Vec::new(), made: 0, failing }
+        Self {
+            now,
+            machine: Some(machine),
+            seen,
+            records: Servers::default(),
+            has_token: false,
+            node: None,
+            late: Vec::new(),
+            made: 0,
+            failing,
+        }
     }
 
     /// One look of a leader, who knows nothing of earlier ones.
     fn look(&mut self, luck: Luck) {
-        let Some(machine) = self.machine.clone() else { return self.delete_orphans() };
-        let (_, step) = next_step(NAME, &machine, &self.seen, self.node.as_ref(), self.now, &settings());
-        let is_deletion = matches!(step, Step::DeleteServer(_) | Step::GiveUpServer { .. });
-        assert!(!is_deletion || self.node.is_none() || self.seen.servers.len() > 1, "the server of a node is deleted");
+        let (step, orphans) = self.decide();
+        if matches!(step, Step::DeleteServer(_) | Step::GiveUpServer { .. }) {
+            assert!(self.node.is_none(), "the server of a node is deleted");
+            self.has_token = false;
+        }
+        self.has_token |= matches!(step, Step::CreateServer(_));
+        orphans.into_iter().for_each(|orphan| self.carry_out(orphan));
         for late in std::mem::take(&mut self.late) {
             self.carry_out(late);
         }
@@ -80,31 +100,28 @@ impl World {
         self.live();
     }
 
-    fn delete_orphans(&mut self) {
-        std::mem::take(&mut self.late).into_iter().for_each(|late| self.carry_out(late));
-        for orphan in orphans(&Fleet::default(), &self.seen, self.now, &settings()) {
-            match orphan {
-                Orphan::Server { id, .. } => self.carry_out(Step::DeleteServer(id)),
-                Orphan::Port { id, .. } => self.carry_out(Step::DeletePort(id)),
-            }
-        }
-        self.live();
+    /// The step of the machine, and the deletions of orphans.
+    fn decide(&self) -> (Step, Vec<Step>) {
+        let machines = self.machine.iter().map(|machine| (NAME.to_owned(), machine.clone())).collect();
+        let fleet = Fleet { machines, ..Fleet::default() };
+        let Inventory { machines, orphans, .. } = Inventory::new(&fleet, &self.records, &self.seen);
+        let step = machines.get(NAME).map(|has| next_step(NAME, has, self.node.as_ref(), self.now, &settings()).1);
+        let orphans = orphans.into_iter().map(|orphan| match orphan {
+            Orphan::Server { id, .. } => Step::DeleteServer(id),
+            Orphan::Port { id, .. } => Step::DeletePort(id),
+        });
+        (step.unwrap_or(Step::Wait), orphans.collect())
     }
 
     fn carry_out(&mut self, step: Step) {
         let World { seen, node, .. } = self;
         match step {
             Step::Wait | Step::Report { .. } | Step::HandOverLeadership => {}
+            Step::ChangeRecord(change) => self.records.change(&change),
             Step::CreatePort => {
                 self.made += 1;
                 let id = format!("port {}", self.made);
-                seen.ports.push(Port {
-                    id,
-                    machine: NAME.into(),
-                    address: String::new(),
-                    server: String::new(),
-                    created_at: self.now,
-                });
+                seen.ports.push(Port { id, name: NAME.into(), address: String::new(), server: String::new() });
             }
             Step::CreateServer(port) => {
                 self.made += 1;
@@ -120,7 +137,10 @@ impl World {
                 let (created_at, changed_at) = (self.now, self.now);
                 seen.servers.push(Server {
                     id,
-                    machine: NAME.into(),
+                    name: NAME.into(),
+                    is_ours: true,
+                    unjoined: Some(UnixMillis(1)),
+                    has_run: false,
                     status,
                     fault,
                     zone,
@@ -136,7 +156,7 @@ impl World {
                 self.set(&id, ServerStatus::Stopping);
             }
             Step::DeleteServer(id) | Step::GiveUpServer { id, .. } => self.set(&id, ServerStatus::Deleting),
-            Step::DeletePort(id) => seen.ports.retain(|port| port.id != id),
+            Step::DeletePort(id) => seen.ports.retain(|port| port.id != id || !port.server.is_empty()),
             Step::Drain(_) => node.iter_mut().for_each(|node| node.is_draining = true),
             Step::RemoveNode(_) => self.node = None,
             Step::Forget => self.machine = None,
@@ -158,7 +178,8 @@ impl World {
                 port.server.clear();
             }
         }
-        self.seen.servers.retain(|server| server.status != ServerStatus::Deleting);
+        let deleted = self.seen.servers.extract_if(.., |server| server.status == ServerStatus::Deleting);
+        self.seen.gone.extend(deleted.map(|server| server.id));
         let is_wanted = self.machine.as_ref().is_some_and(|machine| machine.retiring_since.is_none());
         for server in &mut self.seen.servers {
             let is_main = self.seen.ports.iter().any(|port| port.server == server.id);
@@ -167,9 +188,11 @@ impl World {
                     self.failing -= 1;
                     server.status = ServerStatus::Failed;
                 }
-                ServerStatus::Building => server.status = ServerStatus::Active,
+                ServerStatus::Building => (server.status, server.has_run) = (ServerStatus::Active, true),
                 // Its token is valid only as long as the machine is to stay.
-                ServerStatus::Active if is_main && is_wanted && self.node.is_none() => self.node = Some(node()),
+                ServerStatus::Active if is_main && is_wanted && self.has_token && self.node.is_none() => {
+                    (self.node, server.unjoined) = (Some(node()), None);
+                }
                 ServerStatus::Stopping => {
                     server.status = ServerStatus::Off;
                     self.node.iter_mut().for_each(|node| node.is_alive = false);
@@ -178,7 +201,6 @@ impl World {
             }
         }
         let Some(node) = &mut self.node else { return };
-        // A deletion that comes late may meet a node that has just joined.
         let runs = |server: &Server| matches!(server.status, ServerStatus::Active | ServerStatus::Stopping);
         if !self.seen.servers.iter().any(runs) {
             (node.is_lost, node.is_alive) = (true, false);
@@ -196,9 +218,11 @@ fn luck() -> impl Strategy<Value = Luck> {
 }
 
 /// Far more looks than any way takes.
-const LOOKS: usize = 150;
+const LOOKS: usize = 250;
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
     /// Whatever fails, is heard of late or not at all, and whoever leads: the leader of the next look goes on.
     #[test]
     fn a_machine_ends_as_one_server_with_one_port_and_goes_without_a_trace(
@@ -222,7 +246,7 @@ proptest! {
         world.machine.iter_mut().for_each(|machine| machine.retiring_since = Some(world.now));
         (0..LOOKS).for_each(|_| world.look(Luck::Done));
         assert!(world.machine.is_none() && world.node.is_none(), "{:?} {:?} {:?}", world.machine, world.node, world.seen);
-        assert_eq!(world.seen, Seen::default());
+        assert_eq!((world.seen.servers, world.seen.ports, world.records), Default::default());
     }
 }
 
@@ -248,15 +272,20 @@ fn with_server(status: ServerStatus, fault: &str) -> (Machine, Seen) {
     (world.machine.expect("it is wanted"), world.seen)
 }
 
+fn recorded_step(machine: &Machine, seen: &Seen, age: UnixMillis, node: Option<&NodeFacts>) -> Step {
+    let records = Servers { ids: node.iter().map(|_| (NAME.to_owned(), "server 2".to_owned())).collect() };
+    next_step(NAME, &Resources::new(NAME, machine, &records, seen), node, age, &settings()).1
+}
+
 fn step_of(status: ServerStatus, fault: &str, age: UnixMillis, node: Option<&NodeFacts>) -> Step {
     let (machine, seen) = with_server(status, fault);
-    next_step(NAME, &machine, &seen, node, age, &settings()).1
+    recorded_step(&machine, &seen, age, node)
 }
 
 fn retiring_step(status: ServerStatus, age: UnixMillis, node: Option<&NodeFacts>) -> Step {
     let (machine, seen) = with_server(status, "");
     let machine = Machine { retiring_since: Some(UnixMillis(1)), ..machine };
-    next_step(NAME, &machine, &seen, node, age, &settings()).1
+    recorded_step(&machine, &seen, age, node)
 }
 
 #[test]
@@ -317,4 +346,65 @@ fn the_server_of_a_node_that_stays_dead_is_restarted_unless_it_has_just_started_
     assert_eq!(step(NEXT_WEEK, &lost), Step::RestartServer("server 2".to_owned()));
     assert!(matches!(step(SOON, &lost), Step::Report { code: "cloud-node-dead", .. }));
     assert_eq!(step(NEXT_WEEK, &NodeFacts { is_draining: true, ..lost }), Step::Wait);
+}
+
+/// A machine whose node has readings, and has been silent for a week.
+fn with_lost_node() -> World {
+    let mut world = World::new(0);
+    (0..10).for_each(|_| world.look(Luck::Done));
+    assert_eq!(world.records.ids.len(), 1);
+    World { now: NEXT_WEEK, node: Some(NodeFacts { is_alive: false, is_lost: true, ..drained() }), ..world }
+}
+
+type Mishap = (&'static str, fn(&mut World));
+
+/// None of them shows that a disk is gone, or has no readings.
+const MISHAPS: [Mishap; 13] = [
+    ("renamed", |world| world.seen.servers.iter_mut().for_each(|server| server.name.push('x'))),
+    ("untagged", |world| world.seen.servers.iter_mut().for_each(|server| server.is_ours = false)),
+    ("off", |world| world.set("server 2", ServerStatus::Off)),
+    ("failed", |world| world.set("server 2", ServerStatus::Failed)),
+    ("tag of another launch", |world| world.seen.servers.iter_mut().for_each(|server| server.unjoined = Some(SOON))),
+    ("cell down", |world| world.seen.servers.clear()),
+    ("port renamed", |world| world.seen.ports.iter_mut().for_each(|port| port.name.push('x'))),
+    ("port detached", |world| world.seen.ports.iter_mut().for_each(|port| port.server.clear())),
+    ("other project", |world| world.seen = Seen { gone: ["server 2".to_owned()].into(), ..Seen::default() }),
+    ("retired", |world| world.machine.iter_mut().for_each(|machine| machine.retiring_since = Some(SOON))),
+    ("id not recorded", |world| world.records = Servers::default()),
+    ("restored to before the join", |world| (world.node, world.records) = Default::default()),
+    ("restored to before the launch", |world| (world.machine, world.node, world.records) = Default::default()),
+];
+
+#[test]
+fn no_combination_of_mishaps_deletes_a_server_with_readings_or_its_port_or_node() {
+    for chosen in 0..1 << MISHAPS.len() {
+        let (mut world, mut names) = (with_lost_node(), Vec::new());
+        for (_, (name, happen)) in MISHAPS.iter().enumerate().filter(|(bit, _)| chosen >> bit & 1 == 1) {
+            happen(&mut world);
+            names.push(*name);
+        }
+        for _ in 0..4 {
+            let (step, orphans) = world.decide();
+            for step in orphans.into_iter().chain([step]) {
+                let harms = match &step {
+                    Step::DeleteServer(id) | Step::GiveUpServer { id, .. } => id == "server 2",
+                    Step::DeletePort(id) => id == "port 1" && !names.contains(&"port detached"),
+                    step => matches!(step, Step::RemoveNode(_)),
+                };
+                assert!(!harms, "{step:?} after {names:?}");
+                world.carry_out(step);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_node_is_replaced_once_its_server_is_not_found_and_its_port_is_free() {
+    let mut world = with_lost_node();
+    world.seen.gone.extend(world.seen.servers.drain(..).map(|server| server.id));
+    assert_eq!(world.decide().0, MISSING);
+    world.seen.ports.iter_mut().for_each(|port| port.server.clear());
+    assert_eq!(world.decide().0, Step::RemoveNode(ID));
+    (0..10).for_each(|_| world.look(Luck::Done));
+    assert_eq!(world.records.ids.get(NAME).map(String::as_str), Some("server 3"));
 }

@@ -34,6 +34,24 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     ["The cloud has no room for its server", "云平台没有足够的资源"],
     ["Choose a smaller flavor in cloud.flavor; it is tried again", "在 cloud.flavor 中选择更小的规格；会自动重试"],
   ],
+  "cloud-server-missing": [
+    ["The cloud does not show its server", "云平台查不到该主机"],
+    [
+      "Ask the cloud's administrators about the server; if it is gone for good, remove the node",
+      "请联系云平台管理员检查该主机；如确已删除，请移除节点",
+    ],
+  ],
+  "cloud-server-untagged": [
+    ["Its server lacks the cluster's tag", "主机缺少本集群的标签"],
+    ["Give the server the tag hearth-CLUSTER_ID again", "请为主机重新添加标签 hearth-CLUSTER_ID"],
+  ],
+  "cloud-server-kept": [
+    ["Its server may have readings of an unknown node", "主机上可能存有未知节点的读数"],
+    [
+      "Retire the machine, which leaves the server to you; or delete the server to get a new one",
+      "可将其下线，主机会保留；或手动删除主机，系统将自动新建",
+    ],
+  ],
   "cloud-slow": [
     ["The cloud is slow to stop or delete its server", "云平台迟迟未能关闭或删除主机"],
     ["Ask the cloud's administrators about the server", "请联系云平台管理员检查该主机"],
