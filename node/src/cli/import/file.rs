@@ -6,14 +6,19 @@
 //! ```
 
 use std::borrow::Cow;
-use std::io::Cursor;
 
-use calamine::{Data, Reader as _};
+use calamine::Data;
 use encoding_rs::{Encoding, GB18030};
 use protocol::api::admin::RowError;
+use rust_xlsxwriter::utility::column_number_to_name;
+
+use super::workbook::filled_cells;
+use crate::cli::format::count;
 
 /// The first bytes of an XLSX file, which is a ZIP archive.
 const ZIP: &[u8] = b"PK\x03\x04";
+/// Rows of one list, at most: it is held in memory whole. A sheet of a workbook has fewer.
+const ROWS_MAX: usize = 2_000_000;
 const SEPARATORS: [u8; 3] = [b',', b';', b'\t'];
 
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
@@ -36,7 +41,7 @@ pub struct Sheet {
     pub header: Vec<String>,
     /// Each with its number as a spreadsheet counts; empty ones are left out.
     pub rows: Vec<(u32, Vec<String>)>,
-    /// Cells that a spreadsheet has changed.
+    /// Cells that a spreadsheet has changed, or that are outside the table.
     pub faults: Vec<RowError>,
 }
 
@@ -52,6 +57,11 @@ pub fn read_sheet(
         return xlsx_sheet(bytes).map_err(|error| fault(error.to_string()));
     }
     let text = csv_text(file, bytes, encoding).map_err(fault)?;
+    let rows = text.split_terminator(if text.contains('\n') { '\n' } else { '\r' }).count().saturating_sub(1);
+    if rows > ROWS_MAX {
+        let (rows, most) = (count(rows as u64), count(ROWS_MAX as u64));
+        return Err(fault(format!("has {rows} rows, and a list may have {most}: split it into several files")));
+    }
     csv_sheet(&text, known).map_err(|error| fault(error.to_string()))
 }
 
@@ -110,21 +120,35 @@ fn separator(text: &str, known: &[&str]) -> u8 {
 }
 
 fn xlsx_sheet(bytes: &[u8]) -> Result<Sheet, calamine::Error> {
-    let mut workbook = calamine::open_workbook_auto_from_rs(Cursor::new(bytes))?;
-    for name in workbook.sheet_names() {
-        let range = workbook.worksheet_range(&name)?;
-        let Some((first, _)) = range.start() else { continue };
-        let mut sheet = Sheet::default();
-        for (number, cells) in (first + 1..).zip(range.rows()) {
-            sheet.add(number, cells.iter().map(cell_text).collect());
-            let dates = cells.iter().zip(&sheet.header).filter(|(cell, _)| matches!(cell, Data::DateTime(_)));
-            let message = "a spreadsheet has made a date of this: write it again, in a column formatted as text";
-            let fault = |column: &String| cell_fault(number, column, message.to_owned());
-            sheet.faults.extend(dates.map(|(_, column)| fault(column)).collect::<Vec<_>>());
+    let cells = filled_cells(bytes)?;
+    let mut rows = cells.chunk_by(|(one, ..), (other, ..)| one == other);
+    let header = rows.next().unwrap_or_default();
+    let mut sheet = Sheet { header: header.iter().map(|(.., name)| cell_text(name)).collect(), ..Sheet::default() };
+    for row in rows {
+        let number = row.first().map_or(0, |(row, ..)| row.saturating_add(1));
+        let mut texts = Vec::new();
+        for (_, column, value) in row {
+            let Ok(position) = header.binary_search_by_key(column, |(_, column, _)| *column) else {
+                sheet.faults.push(stray_cell(number, *column, value));
+                continue;
+            };
+            if let (Data::DateTime(_), Some(name)) = (value, sheet.header.get(position)) {
+                let message = "a spreadsheet has made a date of this: write it again, in a column formatted as text";
+                sheet.faults.push(cell_fault(number, name, message.to_owned()));
+            }
+            texts.resize(position, String::new());
+            texts.push(cell_text(value));
         }
-        return Ok(sheet);
+        sheet.add(number, texts);
     }
-    Ok(Sheet::default())
+    Ok(sheet)
+}
+
+fn stray_cell(row: u32, column: u32, value: &Data) -> RowError {
+    let known = u16::try_from(column).ok().filter(|column| *column < u16::MAX);
+    let (column, text) = (known.map_or_else(|| "?".to_owned(), column_number_to_name), cell_text(value));
+    let remedy = "clear the cell, or name the column in the first row";
+    cell_fault(row, &column, format!("cell {column}{row} has \"{text}\", but its column has no name: {remedy}"))
 }
 
 fn cell_text(cell: &Data) -> String {
@@ -194,6 +218,33 @@ mod tests {
         let text = "\nname,unit\n\n\nm1,\"two\nlines\"\nm2,\n,\n\nm3,x";
         let numbers: Vec<u32> = read(text.as_bytes()).rows.iter().map(|(number, _)| *number).collect();
         assert_eq!(numbers, [5, 6, 9]);
+    }
+
+    #[test]
+    fn a_list_of_too_many_rows_is_refused_with_the_limit() {
+        let text = format!("name\n{}", "m\n".repeat(ROWS_MAX + 1));
+        let error = read_sheet("m.csv", text.as_bytes(), &METER_COLUMNS, None).err().map(|error| error.to_string());
+        assert!(error.is_some_and(|error| error.contains("has 2,000,001 rows, and a list may have 2,000,000")));
+    }
+
+    proptest::proptest! {
+        #![proptest_config(proptest::test_runner::Config {
+            cases: 16,
+            rng_seed: proptest::test_runner::RngSeed::Fixed(1),
+            ..Default::default()
+        })]
+
+        #[test]
+        fn stray_cells_are_named_wherever_they_are(left in 0..5_u16, row in 2..1_048_575_u32, column in 8..16_384_u16) {
+            let mut workbook = rust_xlsxwriter::Workbook::new();
+            let table = workbook.add_worksheet();
+            table.write_row_matrix(0, left, [["name", "line", "unit"], ["m1", "", "2"]]).expect("written");
+            table.write(row, column, "x").and_then(|table| table.write(1_048_575, 16_383, "y")).expect("written");
+            let read = read(&workbook.save_to_buffer().expect("saved"));
+            assert_eq!(read.rows, sheet(&[], &[(2, &["m1", "", "2"])]).rows);
+            let named: Vec<_> = read.faults.iter().filter_map(|fault| fault.message.split(' ').nth(1)).collect();
+            assert_eq!(named, [rust_xlsxwriter::utility::row_col_to_cell(row, column).as_str(), "XFD1048576"]);
+        }
     }
 
     #[test]

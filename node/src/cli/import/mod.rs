@@ -10,6 +10,7 @@ mod file;
 mod rows;
 #[cfg(test)]
 mod tests;
+mod workbook;
 
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -37,6 +38,12 @@ use rows::{ImportRow, List, Row};
 
 /// Rows of one request.
 const PART_ROWS: usize = 5_000;
+/// The largest file, MiB.
+const FILE_MIB_MAX: u64 = 512;
+/// Without a terminal, progress is a line after so many rows.
+const PROGRESS_ROWS: u64 = 50_000;
+/// Faults that a table for people shows, at most.
+const FAULTS_SHOWN: usize = 1_000;
 /// Changes that a table for people shows, at most.
 const CHANGES_SHOWN: usize = 50;
 /// Columns that decide when meters are read.
@@ -247,11 +254,14 @@ fn changed_rows<T: Listed>(names: &[String], changes: &[String]) -> Result<List<
 fn read_bytes(path: &Path) -> Result<(String, Vec<u8>), Failure> {
     let name = if path == Path::new("-") { "stdin".to_owned() } else { path.display().to_string() };
     let refused = |error: std::io::Error| Failure::Refused(format!("{name}: {error}"));
-    let mut bytes = Vec::new();
+    let (mut bytes, most) = (Vec::new(), FILE_MIB_MAX << 20);
     if path == Path::new("-") {
-        std::io::stdin().lock().read_to_end(&mut bytes).map_err(refused)?;
+        std::io::stdin().lock().take(most + 1).read_to_end(&mut bytes).map_err(refused)?;
     } else {
-        bytes = std::fs::read(path).map_err(refused)?;
+        std::fs::File::open(path).and_then(|file| file.take(most + 1).read_to_end(&mut bytes)).map_err(refused)?;
+    }
+    if bytes.len() as u64 > most {
+        return Err(Failure::Refused(format!("{name} is larger than {FILE_MIB_MAX} MiB: split it into several files")));
     }
     Ok((name, bytes))
 }
@@ -311,7 +321,7 @@ impl<T: Listed> Import<'_, T> {
             let reply = self.send(part, true, String::new()).await.map_err(Failure::of_read)?;
             parts.push(reply.plan.clone());
             add(&mut all, reply);
-            bar.inc(part.len() as u64);
+            advance(&bar, part.len(), "checked");
         }
         all.plan = match parts.as_slice() {
             [plan] => plan.clone(),
@@ -333,7 +343,7 @@ impl<T: Listed> Import<'_, T> {
             }
             let reply = reply.map_err(Failure::of_change)?;
             add(&mut all, reply);
-            bar.inc(part.len() as u64);
+            advance(&bar, part.len(), "imported");
         }
         Ok(all)
     }
@@ -350,6 +360,13 @@ impl<T: Listed> Import<'_, T> {
         reply.warnings.iter_mut().for_each(|warning| warning.row = number(warning.row));
         reply.changes.iter_mut().for_each(|change| change.row = number(change.row));
         Ok(reply)
+    }
+}
+
+fn advance(bar: &indicatif::ProgressBar, rows: usize, what: &str) {
+    bar.inc(rows as u64);
+    if bar.is_hidden() && bar.position().is_multiple_of(PROGRESS_ROWS) {
+        eprintln!("{} of {} rows {what}", count(bar.position()), count(bar.length().unwrap_or_default()));
     }
 }
 
@@ -390,7 +407,11 @@ fn import_text(reply: &ImportReply) -> String {
         return format!("{created} created, {updated} changed, {unchanged} unchanged");
     }
     let row = |error: &RowError| [error.row.to_string(), error.column.clone(), error.message.clone()];
-    table(["ROW", "COLUMN", "FAULT"], &["ROW"], reply.errors.iter().map(row))
+    let text = table(["ROW", "COLUMN", "FAULT"], &["ROW"], reply.errors.iter().take(FAULTS_SHOWN).map(row));
+    match reply.errors.len().saturating_sub(FAULTS_SHOWN) {
+        0 => text,
+        more => format!("{text}\n.. and {} more: -o json shows all", count(more as u64)),
+    }
 }
 
 fn counts(reply: &ImportReply) -> [String; 3] {
