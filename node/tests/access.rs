@@ -375,6 +375,48 @@ async fn every_change_and_every_refusal_is_on_record_with_who_what_before_and_wh
 }
 
 #[tokio::test]
+async fn what_a_user_tries_outside_the_area_is_audited_and_its_policies_are_hidden() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(server) = Server::start(&dir.path().join("database")) else { return };
+    let nodes = cluster(dir.path(), 1, &format!("[mysql]\nendpoints = [\"{}\"]\n", server.url())).await;
+    two_stations(&nodes[0]).await;
+    user(&nodes[0], "li", "engineer").await;
+    restrict(&nodes[0], "li").await;
+    let (at, contexts) = (nodes[0].address(), dir.path().join("li.toml"));
+    for (name, selector) in [("north", "station=S1"), ("south", "station=S2"), ("plant", "name=*")] {
+        assert!(run(&["--at", &at, "schedule", "set", name, "every 1h", "--for", selector, "--yes"]).status.success());
+    }
+    assert!(run(&["--at", &at, "command", "submit", "theirs", "valve-open", "--yes"]).status.success());
+    let authorities = nodes[0].data_dir.join("certificates/authorities.pem").display().to_string();
+    let add = ["context", "add", "li", "--at", &at, "--token-file", "-", "--authority", &authorities];
+    assert!(run_elsewhere(&contexts, &add, &console_token(&nodes[0], "li").await.1).status.success());
+    let li = |line: &str| run_elsewhere(&contexts, &line.split(' ').collect::<Vec<_>>(), "");
+
+    let listed = String::from_utf8(li("schedule list").stdout).expect("text");
+    assert_eq!(["north", "south", "plant"].map(|name| listed.contains(name)), [true, false, true], "{listed}");
+    let attempts = [
+        ("command submit theirs valve-close --yes", "valve-close on meters theirs"),
+        ("command submit theirs read-now", "read-now on meter theirs"),
+        ("command submit --for station=S2 valve-close --yes", "valve-close on meters station=S2"),
+        ("command cancel 1", "Commands/Cancel"),
+        ("command pause 1", "Commands/ControlBatch"),
+        ("meter set theirs building=7 --yes", "change meter theirs"),
+        ("meter disable theirs", "Meters/SetEnabled"),
+        ("line remove far --yes", "line far does not exist"),
+    ];
+    for (line, _) in attempts {
+        let refused = li(line);
+        assert_eq!(refused.status.code(), Some(1), "{line}: {}", complaint(&refused));
+    }
+    let refusals = || server.sql("SELECT what, result FROM audit WHERE user = 'li' AND NOT is_done");
+    for (line, entry) in attempts {
+        eventually(line, async || refusals().filter(|rows| rows.contains(entry))).await;
+    }
+    let hidden = complaint(&li("command show 1"));
+    assert!(hidden.contains("not in your area") && !hidden.contains("command show"), "{hidden}");
+}
+
+#[tokio::test]
 async fn closing_a_valve_may_need_a_reason_and_a_second_person() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let settings = "[commands]\nreason_to_close = true\nsecond_person_to_close = true\n";

@@ -8,14 +8,19 @@ use std::task::{Context, Poll};
 use axum::http::{HeaderMap, HeaderValue, Request, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
-use tonic::Status;
+use protocol::api::{Caller as Needed, caller_of};
 use tonic::body::Body;
 use tonic::codegen::Service;
 use tonic::server::NamedService;
+use tonic::{Code, Status};
 
 use super::Admin;
+use super::names::{find_line, find_meter};
 use crate::caller::Caller;
 use crate::sentences::{self, ERRORS};
+
+/// These calls write their own audit entry, which has the action.
+const SUBMITS: &str = "/hearth.admin.v1.Commands/Submit";
 
 #[derive(Clone)]
 pub struct ForCaller<S> {
@@ -45,12 +50,40 @@ where
 
     fn call(&mut self, request: Request<Body>) -> Self::Future {
         let caller = request.extensions().get::<Caller>().cloned().unwrap_or_default();
-        let answer = (self.service)(self.admin.for_caller(caller)).call(request);
-        Box::pin(async {
+        let admin = self.admin.for_caller(caller);
+        let restricted = admin.area().map(|_| (admin.clone(), request.uri().path().to_owned()));
+        let answer = (self.service)(admin).call(request);
+        Box::pin(async move {
             let mut answer = answer.await?;
+            if let Some((admin, path)) = restricted
+                && let Some(status) = Status::from_header_map(answer.headers())
+                && !path.starts_with(SUBMITS)
+                && (caller_of(&path) != Some(Needed::Viewer) || admin.names_hidden(&status))
+            {
+                admin.audit_not_found(path.trim_start_matches('/'), &status);
+            }
             add_code(answer.headers_mut());
             Ok(answer)
         })
+    }
+}
+
+impl Admin {
+    /// A user is told that what is outside the area does not exist. For the audit log that is a refusal.
+    pub(super) fn audit_not_found(&self, what: &str, status: &Status) {
+        if let Some(area) = self.area().filter(|_| status.code() == Code::NotFound) {
+            self.cluster.refusals().note(&self.caller, what, &format!("in the area {area}: {}", status.message()));
+        }
+    }
+
+    /// Whether an error is about a line or meter that exists. Clients look one up before they change it, and stop there.
+    fn names_hidden(&self, status: &Status) -> bool {
+        let (state, (_, parameters)) = (self.cluster.state().state, sentences::find(status.message(), ERRORS));
+        match (parameters.get("kind").map(String::as_str), parameters.get("name")) {
+            (Some("meter"), Some(name)) => find_meter(&state, name).is_ok(),
+            (Some("line"), Some(name)) => find_line(&state, name).is_ok(),
+            _ => false,
+        }
     }
 }
 

@@ -6,12 +6,13 @@ use std::sync::Arc;
 
 use protocol::api::admin as api;
 use protocol::api::admin::plant_server::Plant;
-use raft_store::state::plant::Policy;
 use raft_store::state::plant::calendar::{Calendar, Date};
+use raft_store::state::plant::{Policy, Selector};
 use raft_store::state::registry::{Meter, MeterSchedule};
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 use tonic::{Request, Response, Status};
 
+use super::area::is_narrower;
 use super::errors::{cluster_error, unexpected_reply};
 use super::import::{self, SOURCES, schedule_source};
 use super::names::find_meter;
@@ -49,7 +50,8 @@ impl Plant for Admin {
     ) -> Result<Response<api::ListPoliciesReply>, Status> {
         self.with_timeout(async {
             let state = self.read().await?.state;
-            run_blocking(move || Ok(api::ListPoliciesReply { policies: policies(&state) })).await
+            let area = self.area().cloned();
+            run_blocking(move || Ok(api::ListPoliciesReply { policies: policies(&state, area.as_ref()) })).await
         })
         .await
     }
@@ -152,8 +154,9 @@ fn to_u32(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }
 
-/// In the order in which they count, with how many meters each selects and how many follow it.
-fn policies(state: &State) -> Vec<api::SchedulePolicy> {
+/// In the order in which they count, with how many meters each selects and how many follow it. With an `area`, only those that
+/// concern it.
+fn policies(state: &State, area: Option<&Selector>) -> Vec<api::SchedulePolicy> {
     let mut policies: Vec<&Policy> = state.plant.policies.values().collect();
     policies.sort_by_key(|policy| (policy.rank, &policy.name));
     let meters = || state.registry.meters.values();
@@ -162,16 +165,17 @@ fn policies(state: &State) -> Vec<api::SchedulePolicy> {
         let follows = |meter: &&Meter| state.plant.schedule_of(&state.registry, meter).1 == policy.name;
         let selected: Vec<&Meter> = meters().filter(selects).collect();
         let following = selected.iter().copied().filter(follows).count();
-        api::SchedulePolicy {
+        let is_shown = !selected.is_empty() || area.is_none_or(|area| is_narrower(Some(&policy.selector), area));
+        is_shown.then(|| api::SchedulePolicy {
             name: policy.name.clone(),
             rank: policy.rank,
             selector: policy.selector.to_string(),
             schedule: policy.schedule.to_string(),
             selected: to_u32(selected.len()),
             following: to_u32(following),
-        }
+        })
     };
-    policies.into_iter().map(message).collect()
+    policies.into_iter().filter_map(message).collect()
 }
 
 fn upcoming(state: &State, name: &str, after: u64, rows: u32) -> Result<api::UpcomingReply, Status> {
@@ -276,7 +280,7 @@ mod tests {
         let mut state = plant();
         let entries = vec![policy("all", 9, "name=*", "every 1h"), policy("two", 1, "building=2", "daily 00:00")];
         testing::applied(&mut state, entries);
-        let listed = policies(&state);
+        let listed = policies(&state, None);
         let listed: Vec<_> = listed.iter().map(|p| (p.name.as_str(), p.selected, p.following)).collect();
         assert_eq!(listed, [("two", 1, 1), ("all", 3, 1)]);
     }

@@ -41,7 +41,9 @@ impl Admin {
             return Ok(api::SubmitBatchReply { batch: Some(find(&state, used.command.0)?), ..Default::default() });
         }
         let (registered, request, catalogue) = (state.clone(), asked.clone(), self.catalogue.clone());
-        let plan = run_blocking(move || Plan::new(&registered, &request, &catalogue)).await?;
+        let plan = run_blocking(move || Plan::new(&registered, &request, &catalogue)).await;
+        let what = || format!("{} on meters {}{}", asked.action, asked.selector, asked.meters.join(", "));
+        let plan = plan.inspect_err(|status| self.audit_not_found(&what(), status))?;
         let interval_ms = if asked.per_minute == 0 { 0 } else { 60_000 / asked.per_minute.min(60_000) };
         let paced = Duration::from_millis(u64::from(interval_ms) * plan.batch_meters.len() as u64);
         let extra = paced + TIME_PER_METER * plan.longest_line.saturating_sub(1);

@@ -28,10 +28,16 @@ impl Admin {
 
     pub(super) async fn find_command(&self, id: u64) -> Result<api::Command, Status> {
         let state = self.read().await?.state;
-        let missing = match find(&state, id) {
-            Err(missing) if self.has_database() && id > 0 && id <= state.commands.next_command => missing,
-            found => return found,
-        };
+        let found = find(&state, id);
+        if found.is_ok() || !(1..=state.commands.next_command).contains(&id) {
+            return found;
+        }
+        let or_hidden =
+            self.area().map(|area| format!(", or is not in your area, which is {area}")).unwrap_or_default();
+        let missing = Status::not_found(format!("command {id} is no longer kept{or_hidden}"));
+        if !self.has_database() {
+            return Err(missing);
+        }
         let meters = self.asked_meters(&state, &AskedMeters::default()).await?;
         let query = CommandQuery { id: Some(id), meters, limit: 1, ..CommandQuery::default() };
         let stored = self.reader.commands(&query).await.map_err(database_error)?;

@@ -189,7 +189,9 @@ impl Admin {
         if find_meter(&state, &asked.meter).is_err() {
             state = self.read().await?.state;
         }
-        let meter = find_meter(&state, &asked.meter)?;
+        let audit =
+            |status: &Status| self.audit_not_found(&format!("{} on meter {}", asked.action, asked.meter), status);
+        let meter = find_meter(&state, &asked.meter).inspect_err(audit)?;
         let action = parse_action(meter.address.dialect(), &asked.action)?;
         let at = cluster_now();
         let deadline = at.plus(deadline_ms(asked.deadline_ms, Duration::ZERO, &self.config.commands)?);

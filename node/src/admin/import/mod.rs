@@ -19,7 +19,7 @@ use protocol::api::admin::{ImportOptions, ImportReply, RowError, RowWarning};
 use raft_store::state::{Reply, State};
 use tonic::{Code, Status};
 
-use super::errors::unexpected_reply;
+use super::errors::{not_found, unexpected_reply};
 use super::{Admin, run_blocking};
 use crate::capacity::{LineLoads, Load};
 use crate::clock::cluster_now;
@@ -44,6 +44,7 @@ impl Admin {
     ) -> Result<ImportReply, Status> {
         let options = options.unwrap_or_default();
         check_request::<R>(&rows, &options, &self.config.admin)?;
+        self.audit_hidden(&rows);
         let rows = Arc::new(rows);
         for _ in 0..IMPORT_ATTEMPTS {
             let state = self.read().await?.state;
@@ -68,6 +69,17 @@ impl Admin {
         }
         let text = format!("others change the same {}s at this moment: nothing was imported, try again", R::KIND);
         Err(Status::aborted(text))
+    }
+
+    /// A row for something outside the caller's area fails as if that did not exist, often before anything is proposed.
+    fn audit_hidden<R: Listed>(&self, rows: &[R]) {
+        let Some(area) = self.area() else { return };
+        let all = self.cluster.state().state;
+        let visible = self.areas.visible(&all, area);
+        let is_hidden = |name: &&str| R::find(&visible, name).is_none() && R::find(&all, name).is_some();
+        if let Some(name) = rows.iter().map(Listed::name).find(is_hidden) {
+            self.audit_not_found(&format!("change {} {name}", R::KIND), &not_found(R::KIND, name));
+        }
     }
 
     async fn import_plan<R: Listed>(

@@ -84,9 +84,14 @@ async fn to_one(
     out: Out,
 ) -> Result<(), Failure> {
     if changes_meter(&args.action) {
-        let found =
-            session.meters().get(api::GetMeterRequest { name: meter.clone() }).await.map_err(Failure::of_read)?;
-        let spec = found.into_inner().spec.unwrap_or_default();
+        let found = session.meters().get(api::GetMeterRequest { name: meter.clone() }).await;
+        if found.as_ref().is_err_and(|status| status.code() == tonic::Code::NotFound) {
+            // It may be outside the user's area. A dry run tells the audit log what was asked for, and can move no valve.
+            let (meters, action) = (vec![meter.clone()], args.action.clone());
+            let attempt = api::SubmitBatchRequest { meters, action, dry_run: true, ..Default::default() };
+            let _ = session.commands().submit_batch(attempt).await;
+        }
+        let spec = found.map_err(Failure::of_read)?.into_inner().spec.unwrap_or_default();
         check_action(&spec.dialect, &args.action)?;
         let subject = format!("meter {meter} ({} {} on line {})", spec.dialect, spec.address, spec.line);
         confirm(&subject, &format!("be sent {}", args.action), args.yes)?;
