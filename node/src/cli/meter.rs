@@ -61,6 +61,9 @@ pub enum Command {
         /// Only meters that this names: station=S1,building=12* selects those that have both labels
         #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
         selector: String,
+        /// Deprecated: --for
+        #[arg(long = "label", hide = true, conflicts_with = "selector")]
+        labels: Vec<String>,
         /// Only meters that have all these words in their name, address, identity, line or labels, such as garden 12 301
         #[arg(value_name = "WORD")]
         words: Vec<String>,
@@ -108,7 +111,11 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             };
             import::set::<api::MeterSpec>(&args, selected, session, out).await
         }
-        Command::List { line, selector, words } => {
+        Command::List { line, mut selector, labels, words } => {
+            if !labels.is_empty() {
+                eprintln!("warning: --label is deprecated: use --for");
+                selector = labels.join(",");
+            }
             let meters = list(session, line, selector, words.join(" ")).await?;
             out.show(
                 || json::meters(&meters),

@@ -54,7 +54,12 @@ impl Meta {
 
     pub(super) fn load(table: &impl ReadableTable<&'static str, u64>) -> Result<Self, Error> {
         let damaged = || Error::Corrupted("the numbers in its table meta are not as written".to_owned());
-        Self::from_numbers(&numbers(table)?).ok_or_else(damaged)
+        let numbers = numbers(table)?;
+        if numbers.iter().map(|(name, _)| name).eq(["bytes", "next", "spool", "version"]) {
+            let text = "it is of release 4dc8e1c: run `hearth convert` on the data directory that it belongs to";
+            return Err(Error::Io(std::io::Error::other(text)));
+        }
+        Self::from_numbers(&numbers).ok_or_else(damaged)
     }
 
     /// `numbers` are in the order of their names. `None` where their checksum does not hold.
