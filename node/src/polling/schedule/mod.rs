@@ -144,6 +144,9 @@ pub(super) struct Schedule {
     read_before: ReadSlots,
 }
 
+/// A slot that was handed over and begins later than this was named by a wrong clock: its meter must not wait for it.
+const HANDED_AHEAD_MS: u64 = 60_000;
+
 impl Schedule {
     /// Without meters.
     pub(super) const fn new(line: LineId, limits: ScheduleLimits) -> Self {
@@ -177,7 +180,7 @@ impl Schedule {
         let read_before: BTreeMap<_, _> = std::mem::take(&mut self.read_before).into_iter().collect();
         for scheduled in meters {
             let id = scheduled.meter.id;
-            if let Some(slot) = read_before.get(&id) {
+            if let Some(slot) = read_before.get(&id).filter(|slot| **slot <= now.plus(HANDED_AHEAD_MS)) {
                 before.entry(id).or_insert_with(|| MeterPlan::read_before(scheduled, *slot, now.0, &mut slots));
             }
             let (plan, lost) = replan(scheduled, before.remove(&id), now.0, &mut slots);
