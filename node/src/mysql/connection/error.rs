@@ -173,7 +173,8 @@ fn classify_server_error(error: &ServerError, fault: Fault) -> DatabaseError {
         1048 | 1062 | 1264 | 1292 | 1365 | 1366 | 1406 | 1411 | 1441 | 1525 | 1526 | 3140 | 3819 | 4025 => {
             DatabaseError::BadRow(fault)
         }
-        1045 | 1129 | 1130 | 1251 | 1698 | 1820 | 4151 => refused(fault, CHECK_LOGIN),
+        // MySQL checks an unknown user with a random plugin. 1524 says that this plugin is not loaded.
+        1045 | 1129 | 1130 | 1251 | 1524 | 1698 | 1820 | 4151 => refused(fault, CHECK_LOGIN),
         3159 => refused(fault, USE_TLS),
         1044 | 1142 | 1143 | 1227 | 1370 => refused(fault, GRANT_RIGHTS),
         1049 => refused(fault, CHECK_DATABASE_NAME),
