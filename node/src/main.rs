@@ -14,6 +14,7 @@ mod config;
 mod daemon;
 mod dialin;
 mod disk;
+mod format1;
 mod handover;
 mod http_client;
 mod import_columns;

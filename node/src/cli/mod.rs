@@ -16,6 +16,7 @@ mod confirm;
 mod context;
 mod context_add;
 mod contexts;
+mod convert;
 mod csv;
 mod database;
 mod decode;
@@ -141,6 +142,7 @@ enum Command {
     Serve(serve::Args),
     /// Make this machine a node of a cluster that exists
     Join(join::Join),
+    Convert(convert::Args),
     /// Log in to a cluster: commands use it from then on
     Login(login::Args),
     /// End a login, and forget the cluster
@@ -256,6 +258,7 @@ fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::Init(args) => Ok(setup::init(&args)?),
         Command::Serve(args) => serve::run(&args),
         Command::Join(args) => Ok(join::join(&args)?),
+        Command::Convert(args) => with_runtime(async { Ok(convert::run(&args).await?) }),
         Command::Login(args) => with_runtime(login::run(args, &global.at, out)),
         Command::Logout => with_runtime(login::logout(global)),
         Command::Context(command) => with_runtime(context::run(command, &global.at, out)),

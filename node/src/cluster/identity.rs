@@ -18,7 +18,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::config::ClusterName;
 
-const FILE: &str = "identity.toml";
+pub const FILE: &str = "identity.toml";
+/// The folder in which `hearth convert` prepares the new files. Their identity is the last to leave it.
+pub const CONVERTING: &str = "converting";
 const VERSION: i64 = 1;
 /// Begins the last line, a TOML comment; the crc32c of all lines before follows, in hexadecimal.
 const CHECKSUM: &str = "# check ";
@@ -47,6 +49,12 @@ pub enum IdentityError {
     /// Another release wrote it.
     #[error("{path} is of version {version}, and this release knows {VERSION}: start the release that wrote it")]
     Version { path: PathBuf, version: i64 },
+    #[error(
+        "{path} is of release 4dc8e1c: stop all nodes, then run `hearth convert --config FILE`, which keeps all data (docs/upgrading.md)"
+    )]
+    Format1 { path: PathBuf, identity: Identity },
+    #[error("the conversion of {dir} was interrupted: run `hearth convert` again, as before")]
+    Converting { dir: PathBuf },
     #[error("{path}: {source}")]
     Io { path: PathBuf, source: std::io::Error },
 }
@@ -64,13 +72,22 @@ impl Identity {
         let path = dir.join(FILE);
         let text = match fs::read_to_string(&path) {
             Ok(text) => text,
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Err(IdentityError::Absent { path }),
-            Err(source) => return Err(IdentityError::Io { path, source }),
+            Err(source) if source.kind() != std::io::ErrorKind::NotFound => {
+                return Err(IdentityError::Io { path, source });
+            }
+            Err(_) if dir.join(CONVERTING).join(FILE).exists() => {
+                return Err(IdentityError::Converting { dir: dir.to_owned() });
+            }
+            Err(_) => return Err(IdentityError::Absent { path }),
         };
         Self::parse(path, &text)
     }
 
     fn parse(path: PathBuf, text: &str) -> Result<Self, IdentityError> {
+        // Format 1 has the same keys, but neither a version nor a checksum.
+        if let (false, Ok(identity)) = (text.contains(CHECKSUM), toml::from_str(text)) {
+            return Err(IdentityError::Format1 { path, identity });
+        }
         let is_whole = text.rsplit_once(CHECKSUM).is_some_and(|(before, check)| check.trim_end() == checksum(before));
         if !is_whole {
             return Err(IdentityError::Damaged { path, reason: "it is not as it was written".to_owned() });
