@@ -159,14 +159,13 @@ impl Node {
 
     /// Starts the node with more arguments.
     pub fn start_with(&mut self, more: &[&str]) {
+        self.spawn(hearth().args(["serve", "--config", self.config_arg()]).args(more));
+    }
+
+    /// Starts the node by a `hearth serve` of the caller's own.
+    pub fn spawn(&mut self, serve: &mut Command) {
         let log = std::fs::OpenOptions::new().create(true).append(true).open(self.log()).expect("a log can be opened");
-        let child = hearth()
-            .args(["serve", "--config", self.config_arg(), "--stop-with-stdin"])
-            .args(more)
-            .stdin(Stdio::piped())
-            .stdout(Stdio::null())
-            .stderr(log)
-            .spawn();
+        let child = serve.arg("--stop-with-stdin").stdin(Stdio::piped()).stdout(Stdio::null()).stderr(log).spawn();
         self.process = Some(child.expect("hearth starts"));
     }
 
