@@ -19,6 +19,7 @@ mod interop;
 mod judge;
 mod lines;
 mod measurements;
+mod rolling_upgrade;
 mod sanity;
 mod scan;
 mod scenarios;

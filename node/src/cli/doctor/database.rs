@@ -7,6 +7,7 @@ use bytesize::ByteSize;
 use super::Finding;
 use crate::cluster::identity::Identity;
 use crate::config::{self, Config};
+use crate::format1::database::{Tables, tables};
 use crate::mysql::{self, ServerFacts, SessionPurpose};
 
 /// Rows of many readings go to the server in statements of this size.
@@ -43,6 +44,10 @@ async fn examine_server(settings: &config::Mysql, config: &Config) -> Result<Vec
     {
         let text = format!("{endpoint} belongs to {owner}: this cluster writes nothing to it");
         findings.push(Finding::problem("database", text, mysql::OTHER_CLUSTER));
+    }
+    if tables(&mut session).await? == Tables::Format1 {
+        let text = format!("{endpoint} has the tables of release 4dc8e1c");
+        findings.push(Finding::problem("database", text, "run `hearth convert --config FILE`: see docs/upgrading.md"));
     }
     findings.extend(judge(&endpoint, &mysql::examine(&mut session).await?));
     Ok(findings)

@@ -17,6 +17,7 @@ use serde_json::json;
 use super::config_file;
 use super::failure::Failure;
 use super::output::Out;
+use crate::cluster::identity::{Identity, IdentityError};
 use crate::config::Config;
 
 /// Check whether this machine and the database have what a node needs
@@ -76,6 +77,10 @@ pub async fn run(args: Args, out: Out) -> Result<(), Failure> {
     let config = Config::load(&args.config).map_err(anyhow::Error::from)?;
     let unusual = config_file::unusual(&args.config, &config);
     let mut findings: Vec<_> = unusual.into_iter().map(|text| Finding::warning("settings", text, "")).collect();
+    match Identity::load(&config.node.data_dir) {
+        Ok(_) | Err(IdentityError::Absent { .. } | IdentityError::Io { .. }) => {}
+        Err(error) => findings.push(Finding::problem("data", error.to_string(), "")),
+    }
     findings.extend(machine::examine(&config).await);
     findings.extend(database::examine(&config).await);
     findings.extend(openid::examine(&config.access.openid).await);
