@@ -72,6 +72,27 @@ pub const PROBLEMS: &[Code] = &[
         &["endpoint", "seconds", "records"],
         "a write has been waiting for its commit for so many seconds",
     ),
+    code("database-held", &["endpoint", "error"], "the database is empty or partly restored: nothing is written"),
+    code(
+        "database-replaying",
+        &["to", "nodes"],
+        "the database went back to this moment, and these nodes have not replayed their spools yet",
+    ),
+    code(
+        "database-rolled-back",
+        &["to", "replayed", "records", "slots", "audit_rows", "commands"],
+        "the database went back to this moment; so many records were replayed, and the other numbers are what is lost",
+    ),
+    code(
+        "database-clock-differs",
+        &["ahead_ms"],
+        "the database's clock and the cluster's time differ by more than ten minutes",
+    ),
+    code(
+        "deletion-held",
+        &["settings", "from", "before"],
+        "these retention settings would delete more than a week of data at once, and wait for approval",
+    ),
     code("rows-set-aside", &["rows"], "rows that the database never takes are in the table rejected"),
     code("slots-unaccounted", &["slots"], "slots have ended without a reading or a mark in the database"),
     code("accounts-stopped", &["error"], "the ledger of due slots cannot be carried on"),

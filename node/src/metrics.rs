@@ -70,6 +70,9 @@ struct Values {
     commands_ended: Counter,
     spool_records: Gauge,
     spool_bytes: Gauge,
+    spool_replay_records: Gauge,
+    spool_replay_bytes: Gauge,
+    database_rollbacks: Counter,
     oldest_spooled_at: Gauge,
     spool_max_bytes: Gauge,
     spool_percent: Gauge,
@@ -155,6 +158,16 @@ impl Metrics {
         self.values.spool_records.set(signed(records));
         self.values.spool_bytes.set(signed(bytes));
         self.values.oldest_spooled_at.set(signed(oldest_at));
+    }
+
+    /// What the replay window holds.
+    pub fn spool_keeps(&self, records: u64, bytes: u64) {
+        self.values.spool_replay_records.set(signed(records));
+        self.values.spool_replay_bytes.set(signed(bytes));
+    }
+
+    pub fn database_rolled_back(&self) {
+        self.values.database_rollbacks.inc();
     }
 
     /// `level`: what the spool still accepts, from 0 (everything) to 3 (only marks of missed slots).

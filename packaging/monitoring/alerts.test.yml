@@ -120,6 +120,8 @@ tests:
         values: 0.72x30
       - series: hearth_ledger_slots_unaccounted{cluster="north", instance="a"}
         values: 3x30
+      - series: hearth_database_rollbacks_total{cluster="north", instance="a"}
+        values: 0 1x30
       - series: hearth_database_rows_rejected_total{cluster="north", instance="a"}
         values: 0 2x30
       - series: hearth_spool_records_damaged_total{cluster="north", instance="a"}
@@ -138,6 +140,8 @@ tests:
           - labels: '{alertname="HearthSpoolFills", instance="a"}'
             value: 1
           - labels: '{alertname="HearthSlotsUnaccounted"}'
+            value: 1
+          - labels: '{alertname="HearthDatabaseRolledBack"}'
             value: 1
           - labels: '{alertname="HearthRowsRejected"}'
             value: 1

@@ -117,7 +117,7 @@ impl Bench<'_> {
             } else {
                 self.from
             };
-            let drain = self.drain(server, from, self.options.rows).await?;
+            let drain = self.drain(server, tables, from, self.options.rows).await?;
             let found = tables.count().await?;
             let expected = self.options.rows * if self.options.grow { u64::from(number) + 1 } else { 1 };
             self.report.expect("rows", expected, found);
@@ -166,8 +166,8 @@ impl Bench<'_> {
         if sum.is_none() {
             return Ok(());
         }
-        self.drain(server, self.from, self.options.rows).await?;
-        let speed = self.drain(server, self.from, self.options.rows).await?;
+        self.drain(server, tables, self.from, self.options.rows).await?;
+        let speed = self.drain(server, tables, self.from, self.options.rows).await?;
         self.report.replayed(speed);
         self.report.expect("rows after a replay", self.options.rows, tables.count().await?);
         self.report.expect("checksum after a replay", sum.unwrap_or(0), tables.checksum().await?);
@@ -175,7 +175,7 @@ impl Bench<'_> {
     }
 
     /// Rows a second from the first to the last; the nodes do not run after.
-    async fn drain(&mut self, server: &Server, from: u64, rows: u64) -> Result<Speed> {
+    async fn drain(&mut self, server: &Server, tables: &mut Tables, from: u64, rows: u64) -> Result<Speed> {
         self.cluster.kill_all().await?;
         let meters = self.options.meters / NODES;
         for (node, number) in self.cluster.nodes().iter().zip(0..) {
@@ -191,6 +191,7 @@ impl Bench<'_> {
         let server_us = self.each(before, server.cpu_time());
         let (leader_us, others_us) = self.nodes_us().await;
         self.cluster.kill_all().await?;
+        tables.prevent_replay(NODES).await?;
         Ok(Speed { rows, server_us, leader_us, others_us })
     }
 

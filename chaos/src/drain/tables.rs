@@ -85,6 +85,19 @@ impl Tables {
         Ok(self.conn.query_first(ask).await?.unwrap_or(0))
     }
 
+    /// Edits the checkpoint of a stopped cluster, so that it neither misses the rows of this round nor writes them in the next.
+    pub async fn prevent_replay(&mut self, nodes: u64) -> Result<()> {
+        let positions: String = (1..=nodes).map(|node| format!(", '$.spools.\"{node}\".upto', {}", i64::MAX)).collect();
+        for table in self.conn.query::<String, _>("SHOW TABLES LIKE '%checkpoint'").await? {
+            self.conn
+                .query_drop(format!(
+                    "UPDATE {table} SET contents = JSON_REPLACE(contents, '$.witness', NULL{positions})"
+                ))
+                .await?;
+        }
+        Ok(())
+    }
+
     pub async fn empty(&mut self) -> Result<()> {
         self.conn.query_drop("TRUNCATE TABLE reading").await?;
         Ok(self.conn.query_drop("TRUNCATE TABLE reading_latest").await?)

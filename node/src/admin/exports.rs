@@ -40,6 +40,7 @@ impl Admin {
             Status::resource_exhausted(format!("{most} exports are under way (admin.exports): try another node"))
         })?;
         let state = self.read().await?.state;
+        self.refuse_during_replay()?;
         let meters = self.asked_meters(&state, &AskedMeters::from(&request)).await?;
         let query = query(&state, &request, meters)?;
         let export = self.reader.export(query).await.map_err(database_error)?;

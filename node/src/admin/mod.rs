@@ -16,6 +16,7 @@ mod client_stream;
 mod cluster;
 mod commands;
 mod conditions;
+mod database;
 mod errors;
 mod explain;
 mod exports;
@@ -52,6 +53,7 @@ use protocol::api::admin::audit_server::AuditServer;
 use protocol::api::admin::backups_server::BackupsServer;
 use protocol::api::admin::cluster_server::ClusterServer;
 use protocol::api::admin::commands_server::CommandsServer;
+use protocol::api::admin::database_server::DatabaseServer;
 use protocol::api::admin::fleet_server::FleetServer;
 use protocol::api::admin::ledger_server::LedgerServer;
 use protocol::api::admin::lines_server::LinesServer;
@@ -76,7 +78,7 @@ use crate::clock::cluster_now;
 use crate::cluster::{Applied, Cluster, ProposeError};
 use crate::config::Config;
 use crate::metrics::Metrics;
-use crate::mysql::{LedgerQuery, Reader};
+use crate::mysql::{ExpectedCheckpoint, LedgerQuery, Reader};
 use crate::openid::OpenId;
 use crate::status::source::StatusSource;
 use access::Logins;
@@ -142,12 +144,14 @@ impl Admin {
         status: StatusSource,
         stop: CancellationToken,
     ) -> Self {
+        let applied = cluster.applied();
+        let expected = ExpectedCheckpoint(Arc::new(move || applied.borrow().state.database.checkpoint.number));
         Self {
             caller: Caller::default(),
             areas: Areas::default(),
             cluster,
-            reader,
-            ledger: LedgerQuery::new(&config.mysql, &config.ledger),
+            reader: reader.expecting(expected.clone()),
+            ledger: LedgerQuery::new(&config.mysql, &config.ledger).expecting(expected),
             catalogue,
             metrics,
             stop,
@@ -181,6 +185,7 @@ impl Admin {
             .add_service(self.service(|admin| AccessServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
             .add_service(self.service(|admin| BackupsServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
             .add_service(self.service(|admin| AlarmsServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
+            .add_service(self.service(|admin| DatabaseServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
             .add_service(self.service(|admin| FleetServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
             .add_service(self.service(|admin| AuditServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
     }

@@ -90,6 +90,7 @@ fn describe(state: &State, entry: &Entry) -> Option<String> {
         Entry::CancelBatch { batch, .. } => format!("cancel commands {batch}"),
         Entry::ChangeAccess { change, .. } => access_change(state, change),
         Entry::ChangeAlarms { changes, .. } => super::alarms::act(state, changes),
+        Entry::ChangeDatabase { change, .. } => super::database::act(change)?,
         Entry::ChangeFleet { changes, .. } => super::fleet::act(state, changes),
         _ => return None,
     })

@@ -1,4 +1,6 @@
-//! `hearth database`: take over the database of a cluster that is gone. Runs on the machine of a node.
+//! `hearth database`: decisions about the database. Taking over that of a cluster that is gone runs on the machine of a node.
+
+mod decisions;
 
 use std::path::PathBuf;
 
@@ -18,6 +20,8 @@ pub enum Command {
     /// with empty tables, and those of the old cluster get other names. A cluster that was restored from its data does not need
     /// this: it is still the same cluster.
     TakeOver(TakeOver),
+    #[command(flatten)]
+    Decide(decisions::Decision),
 }
 
 #[derive(Debug, clap::Args)]
@@ -30,12 +34,16 @@ pub struct TakeOver {
     yes: bool,
 }
 
-pub fn run(command: Command, _: &super::Global, _: super::Out) -> Result<(), Failure> {
-    super::with_runtime(take_over(command))
+pub fn run(command: Command, global: &super::Global, out: super::Out) -> Result<(), Failure> {
+    match command {
+        Command::TakeOver(args) => super::with_runtime(take_over(args)),
+        Command::Decide(decision) => {
+            super::with_session(global, async |session| decisions::run(decision, session, out).await)
+        }
+    }
 }
 
-async fn take_over(command: Command) -> Result<(), Failure> {
-    let Command::TakeOver(TakeOver { config, yes }) = command;
+async fn take_over(TakeOver { config, yes }: TakeOver) -> Result<(), Failure> {
     let config = Config::load(&config).map_err(|error| Failure::Refused(format!("{error:#}")))?;
     let identity = Identity::load(&config.node.data_dir).map_err(|error| Failure::Refused(error.to_string()))?;
     if config.mysql.endpoints.is_empty() {

@@ -15,6 +15,8 @@ pub fn status() -> api::StatusReply {
         writer: "bulk".to_owned(),
         writing_since: 0,
         other_cluster: String::new(),
+        is_held: false,
+        retention: None,
     };
     let counts = api::MeterCounts {
         known: 2_000,
@@ -321,6 +323,11 @@ fn full_status() -> api::StatusReply {
         writer: text("bulk"),
         writing_since: 4,
         other_cluster: text("other"),
+        is_held: true,
+        retention: Some(api::RetentionStatus {
+            clock_ahead_ms: 5,
+            held: vec![api::Deletion { setting: text("mysql.retention"), from: 6, before: 7 }],
+        }),
     };
     let counts = full_counts();
     let cause = api::Silence {

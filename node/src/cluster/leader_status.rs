@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use protocol::api::admin::{AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus};
+use protocol::api::admin::{AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, RetentionStatus};
 use protocol::api::peer::SpoolRecord;
 use protocol::meter::MeterId;
 use tokio::sync::mpsc;
@@ -72,8 +72,15 @@ impl LeaderStatus {
         self.with(|status| status.events.iter().cloned().collect())
     }
 
+    /// All but its `retention`.
     pub fn set_database(&self, database: DatabaseStatus) {
-        self.with(|status| status.database = database);
+        self.with(|status| {
+            status.database = DatabaseStatus { retention: status.database.retention.take(), ..database }
+        });
+    }
+
+    pub fn set_retention(&self, retention: RetentionStatus) {
+        self.with(|status| status.database.retention = Some(retention));
     }
 
     pub fn database(&self) -> DatabaseStatus {

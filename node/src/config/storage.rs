@@ -17,6 +17,10 @@ settings! {
         /// The longest that its oldest record may wait. Bytes and age both count; the one nearer its limit decides.
         #[serde(with = "humantime_serde")]
         max_age: Duration = Duration::from_secs(30 * 24 * 3600),
+        /// How long records stay after the database has confirmed them, counted from their reading. They are replayed into a
+        /// database that has lost them. They count towards `max_bytes`, and give way to new records.
+        #[serde(with = "humantime_serde")]
+        replay_window: Duration = days(2),
         /// What happens near these limits. `slow-down`: meters are read less often. `stop`: everything is read up to the
         /// limit, and nothing after it.
         when_full: WhenFull = WhenFull::SlowDown,
@@ -29,6 +33,8 @@ settings! {
         slow_every: u32 = 4,
         /// The share of `max_bytes` that only marks of missed slots may use, percent.
         reserve_percent: u32 = 5,
+        /// With less free space on the disk the replay window stops growing.
+        disk_reserve: ByteSize = ByteSize::gib(1),
         /// The most records in one durable commit.
         batch_records: usize = 256,
         /// The most records that wait to be made durable; further ones wait at their line.

@@ -2,18 +2,22 @@
 //! readings up to days and months, and counts the slots of past days.
 //!
 //! All of it is done in small steps that a later leader can continue. Where somebody has locked a table, a step soon gives way.
+//! It goes by a time that the database's clock has reached, too, and leaves what the retention guard holds.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use protocol::api::admin::RetentionStatus;
+use protocol::api::admin::database_status::State as DatabaseState;
+use raft_store::state::UnixMillis;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
-use crate::clock::{Moment, cluster_now};
+use crate::clock::Moment;
 use crate::cluster::Cluster;
 use crate::codes::coded;
 use crate::config::Config;
-use crate::mysql::{self, DatabaseError, PlantZone, Session, SessionPurpose};
+use crate::mysql::{self, Clocks, DatabaseError, PlantZone, Retention, Session, SessionPurpose};
 
 /// The most steps of table maintenance at one look.
 const MAINTENANCE_STEPS: usize = 2_000;
@@ -32,11 +36,13 @@ pub(super) struct TableMaintenance {
     /// Before partitions are changed again.
     ticks_left: u32,
     is_failing: bool,
+    /// Deletions that wait for a person.
+    held: Vec<Retention>,
 }
 
 impl TableMaintenance {
     pub(super) const fn new(cluster: Cluster, config: Arc<Config>) -> Self {
-        Self { cluster, config, partitioned_at: None, ticks_left: 0, is_failing: false }
+        Self { cluster, config, partitioned_at: None, ticks_left: 0, is_failing: false, held: Vec::new() }
     }
 
     pub(super) async fn run(mut self, stop: CancellationToken) {
@@ -46,6 +52,14 @@ impl TableMaintenance {
         let mut ticks = Ticks::every(MAINTENANCE_EVERY);
         let mut session = None;
         while ticks.next(&stop).await {
+            // The writer creates the tables.
+            while matches!(
+                self.cluster.leader_status().database().state(),
+                DatabaseState::Unspecified | DatabaseState::Connecting
+            ) && !stop.is_cancelled()
+            {
+                tokio::time::sleep(self.config.mysql.retry_min).await;
+            }
             let Some(result) = stop.run_until_cancelled(self.maintain(&mut session)).await else { return };
             self.report(&result);
         }
@@ -55,50 +69,68 @@ impl TableMaintenance {
         // Kept only where everything went well: a connection that failed may be in the middle of anything.
         let mut session = match open.take() {
             Some(session) => session,
-            None => self.connect().await?,
+            None => mysql::connect(&self.config.mysql, SessionPurpose::Maintain).await?,
         };
         self.maintain_tables(&mut session).await?;
         *open = Some(session);
         Ok(())
     }
 
-    async fn connect(&self) -> Result<Session, DatabaseError> {
-        let mut session = mysql::connect(&self.config.mysql, SessionPurpose::Maintain).await?;
-        mysql::migrate(&mut session).await?;
-        Ok(session)
-    }
-
     async fn maintain_tables(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
+        mysql::require_checkpoint(session, self.cluster.state().state.database.checkpoint.number).await?;
+        let clocks = Clocks::read(session).await?;
+        mysql::repair_progress(session, clocks).await?;
+        self.guard_retention(session, clocks).await?;
         // A table that somebody has locked keeps partitions from being changed, and nothing else.
-        let partitioned = self.change_partitions(session).await;
+        let partitioned = self.change_partitions(session, clocks.reached()).await;
         if let Err(DatabaseError::Lost(_)) = partitioned {
             return partitioned;
         }
-        self.roll_up(session).await?;
+        self.roll_up(session, clocks.reached()).await?;
         partitioned
     }
 
-    async fn change_partitions(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
+    async fn guard_retention(&mut self, session: &mut Session, clocks: Clocks) -> Result<(), DatabaseError> {
+        let approved = self.cluster.state().state.database.approved_deletions.clone();
+        let (mut held, mut status) = (Vec::new(), RetentionStatus::default());
+        for retention in Retention::ALL {
+            if let Some(deletion) = retention.held(session, &self.config.ledger, clocks.reached(), &approved).await? {
+                held.push(retention);
+                status.held.push(deletion);
+            }
+        }
+        if held != self.held {
+            (self.held, self.partitioned_at) = (held, None);
+        }
+        if clocks.agreed().is_none() {
+            status.clock_ahead_ms = clocks.database.cast_signed() - clocks.cluster.cast_signed();
+        }
+        self.cluster.leader_status().set_retention(status);
+        Ok(())
+    }
+
+    async fn change_partitions(&mut self, session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
         let age = self.partitioned_at.map_or(Duration::MAX, |at| Moment::now().since(at));
         if age < PARTITIONS_EVERY || self.ticks_left > 0 {
             self.ticks_left = self.ticks_left.saturating_sub(1);
             return Ok(());
         }
         self.ticks_left = TICKS_BETWEEN_TRIES;
-        mysql::make_partitions(session, cluster_now()).await?;
+        mysql::make_partitions(session, now).await?;
+        let are_days_held = self.held.contains(&Retention::Readings) || self.held.contains(&Retention::Missed);
         // Where more partitions are too old than may be dropped at once, the next tick goes on.
-        if mysql::drop_old_days(session, cluster_now()).await? < self.config.mysql.retention_drops {
+        if are_days_held || mysql::drop_old_days(session, now).await? < self.config.mysql.retention_drops {
             self.partitioned_at = Some(Moment::now());
         }
         self.ticks_left = 0;
-        mysql::drop_old_acts(session, cluster_now()).await
+        if self.held.contains(&Retention::Audit) { Ok(()) } else { mysql::drop_old_acts(session, now).await }
     }
 
-    async fn roll_up(&self, session: &mut Session) -> Result<(), DatabaseError> {
+    async fn roll_up(&self, session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
         let zone = PlantZone::new(&self.cluster.applied().borrow().state.plant.calendar.zone);
         for _ in 0..MAINTENANCE_STEPS {
-            let rolled = mysql::roll_up(session, &zone, cluster_now()).await?;
-            let emptied = mysql::empty_old_frames(session, cluster_now()).await?;
+            let rolled = mysql::roll_up(session, &zone, now).await?;
+            let emptied = !self.held.contains(&Retention::Frames) && mysql::empty_old_frames(session, now).await?;
             if !rolled && !emptied {
                 break;
             }
@@ -110,6 +142,7 @@ impl TableMaintenance {
     fn report(&mut self, result: &Result<(), DatabaseError>) {
         if let Err(error) = result
             && !self.is_failing
+            && !matches!(error, DatabaseError::Incomplete(_))
         {
             let text = format!("the tables cannot be kept, will try again: {error}");
             self.cluster.leader_status().event(coded!("tables-not-kept", error = error), text);

@@ -171,6 +171,12 @@ impl Metrics {
             n.spool_records.get(),
         );
         hearth.gauge("spool_bytes", "Size of these records", n.spool_bytes.get());
+        hearth.gauge(
+            "spool_replay_records",
+            "Confirmed records that this node keeps for a replay",
+            n.spool_replay_records.get(),
+        );
+        hearth.gauge("spool_replay_bytes", "Size of the records kept for a replay", n.spool_replay_bytes.get());
         hearth.gauge("spool_max_bytes", "Size that they may have", n.spool_max_bytes.get());
         let oldest = u64::try_from(n.oldest_spooled_at.get()).unwrap_or(0);
         let age_ms = if oldest == 0 { 0 } else { cluster_now().0.saturating_sub(oldest) };
@@ -199,6 +205,8 @@ impl Metrics {
         hearth.counter("database_rows_rejected", rejected, n.rows_rejected.get());
         let failed = "Failed attempts to connect to the database or to write to it";
         hearth.counter("database_failures", failed, n.writes_failed.get());
+        let rollbacks = "Times this node found that the database had lost writes, or was told to replay into it";
+        hearth.counter("database_rollbacks", rollbacks, n.database_rollbacks.get());
         let write = "Time to write one batch of readings to the database";
         hearth.durations("database_write_duration_seconds", write, &n.write_durations);
     }

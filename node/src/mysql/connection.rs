@@ -7,9 +7,11 @@
 //!   insert_method   how rows go to a server
 //!   values          values and moments as the tables have them
 //!   owner           the one cluster whose database this is
+//!   checkpoint      whether the database has what the cluster wrote
 //!   tls             encryption and certificates
 //! ```
 
+pub mod checkpoint;
 mod error;
 mod insert_method;
 mod owner;
@@ -95,11 +97,53 @@ fn most_urgent(mut errors: Vec<DatabaseError>) -> DatabaseError {
 pub struct SharedConnection {
     settings: Arc<config::Mysql>,
     session: Arc<Mutex<Option<Session>>>,
+    expected: ExpectedCheckpoint,
+}
+
+/// Gives the number of the last checkpoint in the replicated state.
+#[derive(Clone)]
+pub struct ExpectedCheckpoint(pub Arc<dyn Fn() -> u64 + Send + Sync>);
+
+impl std::fmt::Debug for ExpectedCheckpoint {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        (self.0)().fmt(f)
+    }
 }
 
 impl SharedConnection {
     pub fn new(settings: config::Mysql) -> Self {
-        Self { settings: Arc::new(settings), session: Arc::default() }
+        Self { settings: Arc::new(settings), session: Arc::default(), expected: ExpectedCheckpoint(Arc::new(|| 0)) }
+    }
+
+    pub fn expecting(self, expected: ExpectedCheckpoint) -> Self {
+        Self { expected, ..self }
+    }
+
+    /// A new connection to the server that takes writes; failing that, to a read-only one that has the last checkpoint.
+    pub async fn connect(&self) -> Result<Session, DatabaseError> {
+        let (mut read_only, mut errors) = (None, Vec::new());
+        for url in &self.settings.endpoints {
+            match open(url, &self.settings, SessionPurpose::Read).await {
+                Ok(mut session) => match self.is_primary(&mut session).await {
+                    Ok(true) => return Ok(session),
+                    Ok(false) => read_only = read_only.or(Some(session)),
+                    Err(error) => errors.push(error),
+                },
+                Err(error) => errors.push(error),
+            }
+        }
+        read_only.ok_or_else(|| most_urgent(errors))
+    }
+
+    /// Whether the server takes writes. Refuses one that may be stale.
+    async fn is_primary(&self, session: &mut Session) -> Result<bool, DatabaseError> {
+        let expected = (self.expected.0)();
+        checkpoint::require_checkpoint(session, expected).await?;
+        let is_read_only = session.is_read_only().await?;
+        if is_read_only && expected == 0 && self.settings.endpoints.len() > 1 {
+            return Err(DatabaseError::NextEndpoint(session.fault("it is read-only, and may be stale")));
+        }
+        Ok(!is_read_only)
     }
 
     pub const fn settings(&self) -> &Arc<config::Mysql> {
@@ -112,9 +156,14 @@ impl SharedConnection {
         query: impl AsyncFnOnce(&mut Session) -> Result<T, DatabaseError>,
     ) -> Result<T, DatabaseError> {
         let mut kept = self.session.lock().await;
-        let mut session = match kept.take() {
+        // The server may have closed the connection, or stopped being the primary.
+        let usable = match kept.take() {
+            Some(mut session) => (self.is_primary(&mut session).await == Ok(true)).then_some(session),
+            None => None,
+        };
+        let mut session = match usable {
             Some(session) => session,
-            None => connect(&self.settings, SessionPurpose::Read).await?,
+            None => self.connect().await?,
         };
         let answer = query(&mut session).await;
         if !answer.as_ref().is_err_and(DatabaseError::ends_connection) {

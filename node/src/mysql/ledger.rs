@@ -21,6 +21,7 @@ pub use query::{GROUPS, Group, LedgerQuery, LedgerSlot, SlotFilter, UnreadRow};
 pub use summary::SlotCounts;
 pub use sweep::SweepLimits;
 
+use super::clocks::{CLOCK_TOLERANCE_MS, Clocks};
 use super::connection::{self, DatabaseError, Insert, OnDuplicate, Session, SessionPurpose, cell, millis};
 use crate::config;
 
@@ -137,6 +138,23 @@ impl Ledger {
         let mut ledger = Self { session, settings: settings.clone(), cluster: cluster.to_owned() };
         let state = ledger.state("").await?.ok_or_else(|| ledger.unexpected("ledger_horizon"))?;
         Ok((ledger, state))
+    }
+
+    pub const fn session(&mut self) -> &mut Session {
+        &mut self.session
+    }
+
+    /// Takes a ledger that a wrong clock has carried into the future back to the present. Returns whether it did.
+    pub async fn return_from_future(&mut self, state: LedgerState, clocks: Clocks) -> Result<bool, DatabaseError> {
+        if state.horizon <= clocks.cluster + CLOCK_TOLERANCE_MS || clocks.future(&mut self.session).await?.is_none() {
+            return Ok(false);
+        }
+        let now = vec![self.session.moment(clocks.cluster)?; 2];
+        // The horizon last: until it has moved, an interrupted repair is made again.
+        let slots = "UPDATE schedule SET made_from = LEAST(made_from, ?), made_to = LEAST(made_to, ?)";
+        self.session.execute_with(slots, now.clone()).await?;
+        let horizon = "UPDATE ledger_horizon SET begins = LEAST(begins, ?), horizon = LEAST(horizon, ?) WHERE id = 1";
+        self.session.execute_with(horizon, now).await.map(|()| true)
     }
 
     /// The duties in the tables that go on.

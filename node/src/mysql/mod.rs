@@ -3,6 +3,8 @@
 //! ```text
 //!   examine      what a server is like, for people who set it up
 //!   recovery     what a restored cluster learns from its database
+//!   retention    which deletions are too large to be made without a person
+//!   clocks       the database's clock beside the cluster's time; repairs after a clock that was ahead
 //!   read         lists of readings for the console, exports, freezes that nobody read
 //!   ledger       which slots were due, and what became of each
 //!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
@@ -15,11 +17,13 @@
 //! Each room uses only rooms below it. Its functions take a [`Session`]: one connection, with the settings it was opened
 //! with. Every statement has a time limit, and writing something again changes nothing.
 
+mod clocks;
 mod connection;
 mod examine;
 mod ledger;
 mod read;
 pub mod recovery;
+mod retention;
 mod rollup;
 mod schema;
 mod selection;
@@ -29,8 +33,11 @@ pub(crate) mod testing;
 mod tests;
 mod write;
 
+pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_latest, repair_progress};
+pub use connection::checkpoint::{SpoolPosition, StoredCheckpoint, Witness, inspect, require_checkpoint};
 pub use connection::{
-    DatabaseError, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError, check, connect, owner,
+    DatabaseError, ExpectedCheckpoint, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError,
+    check, connect, owner,
 };
 pub use examine::{ServerFacts, examine};
 pub use ledger::{
@@ -41,11 +48,17 @@ pub use read::{
     ActQuery, CommandQuery, Counter, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters, MeterDay, MeterPlace,
     MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, Register, Registers, StoredCommand,
 };
+pub use retention::Retention;
 pub use rollup::{PlantZone, roll_up};
-pub use schema::{TakeOverResult, drop_old_days, empty_old_frames, make_partitions, migrate, take_over};
+pub use schema::{
+    TakeOverResult, create_checkpoint_tables, drop_old_days, empty_old_frames, make_partitions, migrate, migrate_for,
+    take_over,
+};
 pub use selection::MeterCondition;
 pub use write::{
-    ActRow, CommandRow, LastReading, LineRow, MeterRow, RecordWriter, RegistryChanges, UnreadableRecord, WriteResult,
-    drop_old_acts, in_key_order, last_readings, reject_unreadable, update_last_readings, update_registry, write_acts,
-    write_commands,
+    ActRow, CheckpointRows, CommandRow, LastReading, LineRow, MeterRow, RecordWriter, RegistryChanges,
+    UnreadableRecord, WriteResult, drop_old_acts, first_checkpoint, in_key_order, last_readings, reject_unreadable,
+    update_registry,
 };
+#[cfg(test)]
+pub use write::{update_last_readings, write_acts, write_commands};

@@ -26,7 +26,7 @@ pub use marked::{MarkedMeter, MarkedMeters};
 pub use missing_freezes::{MissedFreeze, MissingFreezes};
 pub use registers::{Counter, MeterPlace, Register, Registers};
 
-use super::connection::{DatabaseError, Session, SharedConnection, millis, moment};
+use super::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, millis, moment};
 use super::selection::{self, MeterCondition};
 use super::write::QUANTITIES;
 use crate::config;
@@ -89,6 +89,11 @@ impl Reader {
     /// Connects with its first query.
     pub fn new(config: config::Mysql) -> Self {
         Self { connection: SharedConnection::new(config) }
+    }
+
+    /// Refuses servers that lack the cluster's last checkpoint.
+    pub fn expecting(self, expected: ExpectedCheckpoint) -> Self {
+        Self { connection: self.connection.expecting(expected) }
     }
 
     /// The meters for which all conditions hold, also removed ones.

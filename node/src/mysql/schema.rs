@@ -5,8 +5,8 @@
 //!   lock -> for each migration in order: statement -> done + 1 -> statement -> done + 1 ...
 //! ```
 //!
-//! One node at a time changes tables. A migration that was interrupted goes on where it stopped. Migrations only add,
-//! so that the release before this one can still write; one whose text was changed after it was applied is refused.
+//! One node at a time changes tables. A migration that was interrupted goes on where it stopped. Each waits for the feature
+//! level that it needs; one whose text was changed after it was applied is refused.
 
 pub mod lock;
 pub mod partitions;
@@ -18,7 +18,9 @@ pub use progress::{progress, set_progress};
 pub use take_over::{TakeOverResult, take_over};
 
 use raft_store::state::UnixMillis;
+use raft_store::state::level::FeatureLevel;
 
+use super::connection::checkpoint::CHECKPOINT_MIGRATION;
 use super::connection::{DatabaseError, Session, claim, refuse_foreign_tables};
 use crate::clock::cluster_now;
 use lock::{SchemaLock, count, create_migration_table, has_migration_table};
@@ -29,6 +31,17 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (2, "history", include_str!("../../../migrations/0002_history.sql")),
     (3, "audit", include_str!("../../../migrations/0003_audit.sql")),
     (4, "recovery", include_str!("../../../migrations/0004_recovery.sql")),
+    (5, "checkpoint", include_str!("../../../migrations/0005_checkpoint.sql")),
+];
+
+/// The feature level that each migration waits for: the lowest at which every node can work with its result.
+const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
+    FeatureLevel::LOWEST,
+    FeatureLevel::LOWEST,
+    FeatureLevel::LOWEST,
+    FeatureLevel::LOWEST,
+    // A leader below this level would write rows without moving the checkpoint.
+    FeatureLevel::RECOVERY,
 ];
 
 /// Of migration 1 of release 4dc8e1c, which numbered its migrations differently.
@@ -38,14 +51,32 @@ const DONE_BEFORE: [u16; 3] = [1060, 1061, 1091];
 /// The error number of a creation "if not exists" where something of that name exists.
 const TABLE_EXISTS: u16 = 1050;
 
-/// Brings the tables to what this release needs, and makes the partitions of the next days.
+/// Applies all migrations: for a database that no node of an earlier release uses.
 pub async fn migrate(session: &mut Session) -> Result<(), DatabaseError> {
-    migrate_at(session, cluster_now()).await
+    migrate_for(session, FeatureLevel::NEWEST).await
 }
 
-pub async fn migrate_at(session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
+/// Applies the migrations that a cluster at `level` may have, and makes the partitions of the next days.
+pub async fn migrate_for(session: &mut Session, level: FeatureLevel) -> Result<(), DatabaseError> {
+    migrate_at(session, level, cluster_now()).await
+}
+
+/// A dump that was loaded in part may have recorded their migration and not brought them.
+pub async fn create_checkpoint_tables(session: &mut Session) -> Result<(), DatabaseError> {
+    for (version, _, text) in MIGRATIONS {
+        if *version == CHECKPOINT_MIGRATION {
+            for statement in statements(text) {
+                session.execute_slow(&statement).await?;
+            }
+        }
+    }
+    Ok(())
+}
+
+pub async fn migrate_at(session: &mut Session, level: FeatureLevel, now: UnixMillis) -> Result<(), DatabaseError> {
     refuse_foreign_tables(session).await?;
-    migrate_to(session, MIGRATIONS).await?;
+    let (allowed, _) = MIGRATIONS.split_at(LEVELS.iter().take_while(|needed| **needed <= level).count());
+    migrate_to(session, allowed).await?;
     claim(session).await?;
     match make_partitions(session, now).await {
         // The table maintenance makes them, and reports what keeps it from that. Until then new rows go to the last

@@ -13,6 +13,7 @@
 //! again.
 
 mod audit;
+mod checkpoint;
 mod last_readings;
 mod load_file;
 mod registry_tables;
@@ -29,13 +30,18 @@ use prost::Message;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 
-pub use audit::{ActRow, drop_old_acts, write_acts};
-pub use last_readings::{LastReading, last_readings, update_last_readings};
-#[cfg(test)]
-pub use registry_tables::PlantLabels;
-pub use registry_tables::{CommandRow, LineRow, MeterRow, RegistryChanges, update_registry, write_commands};
+pub use audit::{ActRow, drop_old_acts};
+pub use checkpoint::{CheckpointRows, first_checkpoint};
+pub use last_readings::{LastReading, last_readings};
+pub use registry_tables::{CommandRow, LineRow, MeterRow, RegistryChanges, update_registry};
 pub use rows::{QUANTITIES, SlotKey};
 pub use transaction::MISSED_BUT_READ;
+#[cfg(test)]
+pub use {
+    audit::write_acts,
+    last_readings::update_last_readings,
+    registry_tables::{PlantLabels, write_commands},
+};
 
 use super::connection::{self, DatabaseError, Session, SessionPurpose, moment};
 use super::rollup::{PlantZone, RollupSpan, days_over, request, slot_tally};

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use tokio::sync::{mpsc, oneshot, watch};
 
 use super::error::{catch_panic, is_damage};
-use super::store::{ChangeResult, RecordKind, SpoolContents, Store, StoreChange};
+use super::store::{ChangeResult, CursorChange, RecordKind, SpoolContents, Store, StoreChange};
 use super::{SpoolError, recovery};
 use crate::clock::Moment;
 use crate::metrics::Metrics;
@@ -21,8 +21,8 @@ pub(super) enum CommitJob {
         kind: RecordKind,
         done: oneshot::Sender<Result<u64, SpoolError>>,
     },
-    Acknowledge {
-        upto: u64,
+    Cursor {
+        change: CursorChange,
         done: oneshot::Sender<Result<(), SpoolError>>,
     },
     Close {
@@ -110,6 +110,7 @@ impl Committer {
     fn publish_contents(&self) {
         let contents = self.store.contents();
         self.metrics.spool_holds(contents.records, contents.bytes, contents.oldest_at);
+        self.metrics.spool_keeps(contents.window.records, contents.window.bytes);
         self.contents.send_replace(contents);
     }
 
@@ -142,7 +143,7 @@ impl CommitJob {
     fn change(&self) -> Option<StoreChange<'_>> {
         match self {
             Self::Append { bytes, kind, .. } => Some(StoreChange::Append(bytes, *kind)),
-            Self::Acknowledge { upto, .. } => Some(StoreChange::Acknowledge(*upto)),
+            Self::Cursor { change, .. } => Some(StoreChange::Cursor(*change)),
             Self::Close { .. } | Self::Damaged { .. } => None,
         }
     }
@@ -155,16 +156,16 @@ impl CommitJob {
     fn answer(self, result: ChangeResult) {
         match (self, result) {
             (Self::Append { done, .. }, ChangeResult::Appended(sequence)) => drop(done.send(Ok(sequence))),
-            (Self::Acknowledge { done, .. }, ChangeResult::Acknowledged) => drop(done.send(Ok(()))),
+            (Self::Cursor { done, .. }, ChangeResult::CursorMoved) => drop(done.send(Ok(()))),
             (job, ChangeResult::Refused(error)) => job.fail(&error),
-            (job, ChangeResult::Appended(_) | ChangeResult::Acknowledged) => job.fail(&SpoolError::Closed),
+            (job, ChangeResult::Appended(_) | ChangeResult::CursorMoved) => job.fail(&SpoolError::Closed),
         }
     }
 
     fn fail(self, error: &SpoolError) {
         match self {
             Self::Append { done, .. } => drop(done.send(Err(error.clone()))),
-            Self::Acknowledge { done, .. } => drop(done.send(Err(error.clone()))),
+            Self::Cursor { done, .. } => drop(done.send(Err(error.clone()))),
             Self::Close { done } => drop(done.send(())),
             Self::Damaged { .. } => {}
         }

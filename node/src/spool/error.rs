@@ -40,6 +40,8 @@ pub enum SpoolError {
     WrongSpool { asked: u64, own: u64 },
     #[error("sequence {upto} was acknowledged, but {last} is the last one stored")]
     NeverStored { upto: u64, last: u64 },
+    #[error("generation {asked} of the leader's database connection was superseded by {own}")]
+    Superseded { asked: u64, own: u64 },
     #[error("spool {path} is in use by another process: one node per node.data_dir")]
     InUse { path: PathBuf },
     #[error("spool {path} cannot be used: {cause}")]

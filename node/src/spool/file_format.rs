@@ -2,11 +2,12 @@
 //!
 //! ```text
 //!   table "meta"       name -> u64
-//!     version            1
+//!     version            1; 2 once it keeps acknowledged records
 //!     spool              random, not zero: cursors and acknowledgements name the spool they belong to
-//!     first              the first sequence held; `next` where there is none
+//!     first              the first sequence not acknowledged; `next` where there is none
 //!     next               the next sequence to give; only grows, also while the spool is empty
-//!     bytes              bytes of all records held, without their checksums
+//!     bytes              bytes of the records not acknowledged, without their checksums
+//!     kept, kept_bytes   version 2: the acknowledged records before `first` that are kept for replay
 //!     check              crc32c of all other names and numbers
 //!
 //!   table "records"    sequence u64 -> checksums and one SpoolRecord
@@ -29,6 +30,8 @@ use redb::{Error, ReadableTable, Table, TableDefinition};
 pub(super) const META: TableDefinition<&str, u64> = TableDefinition::new("meta");
 pub(super) const RECORDS: TableDefinition<u64, &[u8]> = TableDefinition::new("records");
 pub(super) const VERSION: u64 = 1;
+/// The version of a file with a replay window. Only a leader at feature level 3 asks for one.
+pub(super) const WINDOW_VERSION: u64 = 2;
 /// The name of the checksum in table `meta`.
 const CHECK: &str = "check";
 
@@ -45,11 +48,19 @@ pub(super) struct Meta {
     pub(super) first: u64,
     pub(super) next: u64,
     pub(super) bytes: u64,
+    pub(super) window: ReplayWindow,
+}
+
+/// Acknowledged records that are still in the file. They lie right before the first one that is not acknowledged.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(super) struct ReplayWindow {
+    pub(super) records: u64,
+    pub(super) bytes: u64,
 }
 
 impl Meta {
     pub(super) const fn of_new_file(spool: u64) -> Self {
-        Self { version: VERSION, spool, first: 1, next: 1, bytes: 0 }
+        Self { version: VERSION, spool, first: 1, next: 1, bytes: 0, window: ReplayWindow { records: 0, bytes: 0 } }
     }
 
     pub(super) fn load(table: &impl ReadableTable<&'static str, u64>) -> Result<Self, Error> {
@@ -72,17 +83,22 @@ impl Meta {
             first: known("first"),
             next: known("next"),
             bytes: known("bytes"),
+            window: ReplayWindow { records: known("kept"), bytes: known("kept_bytes") },
         };
         (number(CHECK) == Some(check_of(numbers))).then_some(meta)
     }
 
     pub(super) fn save(&self, table: &mut Table<'_, &'static str, u64>) -> Result<(), Error> {
-        let Self { version, spool, first, next, bytes } = *self;
+        let Self { version, spool, first, next, bytes, window } = *self;
         table.insert("version", version)?;
         table.insert("spool", spool)?;
         table.insert("first", first)?;
         table.insert("next", next)?;
         table.insert("bytes", bytes)?;
+        if version >= WINDOW_VERSION {
+            table.insert("kept", window.records)?;
+            table.insert("kept_bytes", window.bytes)?;
+        }
         let check = check_of(&numbers(table)?);
         table.insert(CHECK, check)?;
         Ok(())
@@ -160,6 +176,19 @@ impl<'v> CheckedRecord<'v> {
         let head = head.filter(|head| checksum(sequence, head) == u32::from_le_bytes([e, f, g, h]));
         Self::Damaged(head.and_then(|head| RecordHead::decode(head).ok()))
     }
+}
+
+/// The field `at` of a `SpoolRecord`.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+struct RecordTime {
+    #[prost(uint64, tag = "7")]
+    at: u64,
+}
+
+/// When the record in a stored value was accepted, Unix ms; `None` where it is damaged.
+pub(super) fn accepted_at(sequence: u64, value: &[u8]) -> Option<u64> {
+    let CheckedRecord::Intact(record) = CheckedRecord::check(sequence, value) else { return None };
+    RecordTime::decode(record).ok().map(|time| time.at)
 }
 
 /// The record that is delivered in place of a damaged one: its slot as missed, or no bytes where the slot is unknown.

@@ -1,9 +1,10 @@
 //! The durable queue between this node's meters and the database. A record is safe once [`Spool::append`] has returned, and
-//! stays until the leader acknowledges that the database has it.
+//! stays until the leader acknowledges that the database has it, and then for the replay window.
 //!
 //! ```text
 //!   polling -- append ------> committer -----> spool.redb     one durable commit for all that waits
-//!   leader  -- acknowledge -> committer -----> spool.redb     deletes what the database has
+//!   leader  -- acknowledge -> committer -----> spool.redb     what the database has enters the replay window
+//!   leader  -- rewind ------> committer -----> spool.redb     what it has lost waits again
 //!   leader  <- pull ---------------------------- spool.redb   records, oldest first
 //!   leader  <- pull_chunk --- sorted chunk <---- spool.redb   a backlog, sorted by meter
 //! ```
@@ -29,8 +30,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use prost::Message;
-use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
+use protocol::api::peer::{RewindReply, SpoolRecord};
 use redb::Database;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, timeout, timeout_at};
@@ -46,10 +47,9 @@ use pressure::PressureGauge;
 pub use pressure::{Pressure, SpoolLevel};
 use sorted_chunks::{ChunkCache, SortedChunk};
 pub use sorted_chunks::{ChunkCursor, ChunkProgress, SortKey};
-use store::{ReadRecords, RecordKind, SpoolContents, Store, read_records};
+pub use store::Keep;
+use store::{CursorChange, RECORDS_PER_STEP, ReadRecords, RecordKind, SpoolContents, Store, read_records};
 
-/// Records that are deleted in one commit, at most: appends wait meanwhile.
-const DELETED_PER_COMMIT: u64 = 20_000;
 /// Damaged records that are remembered, so that each is counted once.
 const DAMAGED_REMEMBERED: usize = 100_000;
 
@@ -151,15 +151,39 @@ impl Spool {
         self.commit(|done| CommitJob::Append { bytes, kind, done }).await
     }
 
-    /// Deletes everything up to and including `upto`, durably. Asking again changes nothing.
+    /// The database has everything up to and including `upto`. Asking again changes nothing.
     pub async fn acknowledge(&self, spool_id: u64, upto: u64) -> Result<(), SpoolError> {
+        self.advance(spool_id, upto, None).await
+    }
+
+    /// The same, and the records stay for the replay window.
+    pub async fn acknowledge_and_keep(&self, spool_id: u64, upto: u64, keep: Keep) -> Result<(), SpoolError> {
+        self.advance(spool_id, upto, Some(keep)).await
+    }
+
+    /// The records after `after` wait for the database again, as far as the replay window has them.
+    pub async fn rewind(&self, after: u64, generation: u64) -> Result<RewindReply, SpoolError> {
+        let before = self.contents.borrow().last_acknowledged();
+        loop {
+            self.commit(|done| CommitJob::Cursor { change: CursorChange::Rewind { after, generation }, done }).await?;
+            let contents = *self.contents.borrow();
+            let acknowledged = contents.last_acknowledged();
+            if acknowledged <= after || contents.window.records == 0 {
+                self.shared.chunks.rewound().await;
+                let records = before.saturating_sub(acknowledged);
+                return Ok(RewindReply { spool: self.id(), acknowledged, last: contents.last, records });
+            }
+        }
+    }
+
+    async fn advance(&self, spool_id: u64, upto: u64, keep: Option<Keep>) -> Result<(), SpoolError> {
         self.check_not_failed()?;
         if spool_id != self.id() {
             return Err(SpoolError::WrongSpool { asked: spool_id, own: self.id() });
         }
         let contents = *self.contents.borrow();
         for upto in acknowledge_steps(contents, upto) {
-            self.commit(|done| CommitJob::Acknowledge { upto, done }).await?;
+            self.commit(|done| CommitJob::Cursor { change: CursorChange::Acknowledge { upto, keep }, done }).await?;
         }
         self.shared.chunks.acknowledged(upto);
         Ok(())
@@ -319,6 +343,6 @@ impl Spool {
 fn acknowledge_steps(contents: SpoolContents, upto: u64) -> impl Iterator<Item = u64> {
     // What was never stored is refused in one step.
     let end = if upto > contents.last { 0 } else { upto };
-    let step = usize::try_from(DELETED_PER_COMMIT).unwrap_or(usize::MAX);
+    let step = usize::try_from(RECORDS_PER_STEP).unwrap_or(usize::MAX);
     (contents.last_acknowledged()..end).step_by(step).skip(1).chain([upto])
 }

@@ -110,7 +110,8 @@ impl PressureGauge {
 
     /// The pressure of a spool with these `contents` at `now`, Unix ms.
     pub(super) fn measure(&self, contents: SpoolContents, now: u64) -> Pressure {
-        let age_ms = if contents.records == 0 { 0 } else { now.saturating_sub(contents.oldest_at) };
+        let age_ms =
+            if contents.records == 0 { 0 } else { now.saturating_sub(contents.oldest_at.max(contents.rewound_at)) };
         let mut pressure = Pressure {
             records: contents.records,
             bytes: contents.bytes,
@@ -153,7 +154,10 @@ mod tests {
     }
 
     fn level(gauge: &PressureGauge, bytes: u64) -> u32 {
-        gauge.measure(SpoolContents { last: 9, records: 9, bytes, oldest_at: 1_000 }, 1_000).level.number()
+        gauge
+            .measure(SpoolContents { last: 9, records: 9, bytes, oldest_at: 1_000, ..SpoolContents::default() }, 1_000)
+            .level
+            .number()
     }
 
     #[test]
@@ -172,10 +176,10 @@ mod tests {
     #[test]
     fn an_old_record_counts_like_many_bytes_and_an_empty_spool_has_no_age() {
         let gauge = gauge(|config| config.max_age = Duration::from_secs(100));
-        let old = SpoolContents { last: 1, records: 1, bytes: 1, oldest_at: 1_000 };
+        let old = SpoolContents { last: 1, records: 1, bytes: 1, oldest_at: 1_000, ..SpoolContents::default() };
         let at = |seconds: u64| gauge.measure(old, 1_000 + seconds * 1_000).level.number();
         assert_eq!([at(69), at(70), at(85), at(100)], [0, 1, 2, 3]);
-        let empty = SpoolContents { last: 1, records: 0, bytes: 0, oldest_at: 0 };
+        let empty = SpoolContents { last: 1, records: 0, bytes: 0, oldest_at: 0, ..SpoolContents::default() };
         assert_eq!(gauge.measure(empty, u64::MAX).level, SpoolLevel::Everything);
         assert_eq!(gauge.measure(old, 0).age, Duration::ZERO, "a clock that was set back makes nothing old");
     }
@@ -183,8 +187,12 @@ mod tests {
     #[test]
     fn the_text_has_the_numbers_and_the_remedy() {
         let gauge = gauge(|_| {});
-        let text =
-            gauge.measure(SpoolContents { last: 1, records: 1, bytes: 900, oldest_at: 0 }, 86_400_000).to_string();
+        let text = gauge
+            .measure(
+                SpoolContents { last: 1, records: 1, bytes: 900, oldest_at: 0, ..SpoolContents::default() },
+                86_400_000,
+            )
+            .to_string();
         assert!(text.contains("900 of 1000 bytes") && text.contains("1day of"), "{text}");
         assert!(text.contains("bring the database back"), "{text}");
     }

@@ -15,9 +15,6 @@ use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
-use prost::Message as _;
-use protocol::api::peer::SpoolRecord;
-
 use super::SpoolError;
 use super::file_format::{CheckedRecord, Meta, RecordHead, replacement};
 use super::store::{ChangeResult, FILE, RecordKind, Store, StoreChange};
@@ -61,7 +58,7 @@ pub(super) fn open_or_recover(dir: &Path, config: &config::Spool) -> Result<(Sto
     };
     let mut store = store?;
     File::open(dir).and_then(|dir| dir.sync_all()).map_err(unusable)?;
-    let result = recover_damaged_files(dir, &mut store, config)?;
+    let result = recover_damaged_files(dir, &mut store)?;
     Ok((store, result))
 }
 
@@ -75,16 +72,14 @@ pub(super) fn set_aside(path: &Path) -> io::Result<()> {
     }
 }
 
-fn recover_damaged_files(dir: &Path, store: &mut Store, config: &config::Spool) -> Result<RecoveryResult, SpoolError> {
+fn recover_damaged_files(dir: &Path, store: &mut Store) -> Result<RecoveryResult, SpoolError> {
     let mut all = RecoveryResult::default();
     for path in files_named(dir, DAMAGED).map_err(|error| SpoolError::unusable(dir, &error))? {
         let unusable = |error: io::Error| SpoolError::unusable(&path, &error);
-        let max_age = u64::try_from(config.max_age.as_millis()).unwrap_or(u64::MAX);
         let file = File::open(&path).map_err(unusable)?;
         let mut recovery = Recovery {
             store,
             unacknowledged: unacknowledged_sequences(&file).map_err(unusable)?,
-            oldest_at: cluster_now().0.saturating_sub(max_age),
             found: SequenceSet::default(),
             damaged: BTreeMap::new(),
         };
@@ -135,8 +130,6 @@ fn unacknowledged_sequences(file: &File) -> io::Result<Option<(u64, u64)>> {
 struct Recovery<'s> {
     store: &'s mut Store,
     unacknowledged: Option<(u64, u64)>,
-    /// Records accepted before, Unix ms, are not taken where the file does not say what was acknowledged.
-    oldest_at: u64,
     found: SequenceSet,
     damaged: BTreeMap<u64, RecordHead>,
 }
@@ -173,19 +166,13 @@ impl Recovery<'_> {
             return None;
         }
         match CheckedRecord::check(sequence, value) {
-            CheckedRecord::Intact(record) if self.unacknowledged.is_some() || self.is_young(record) => {
-                self.found.insert(sequence).then(|| record.to_vec())
-            }
+            CheckedRecord::Intact(record) => self.found.insert(sequence).then(|| record.to_vec()),
             CheckedRecord::Damaged(Some(head)) if self.damaged.len() < MAX_MISSED_SLOTS => {
                 self.damaged.insert(sequence, head);
                 None
             }
-            CheckedRecord::Intact(_) | CheckedRecord::Damaged(_) => None,
+            CheckedRecord::Damaged(_) => None,
         }
-    }
-
-    fn is_young(&self, record: &[u8]) -> bool {
-        SpoolRecord::decode(record).is_ok_and(|record| record.at >= self.oldest_at)
     }
 
     /// Stores `records` in the new file, as far as there is room; how many that were.

@@ -7,10 +7,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use protocol::api::peer::spool_server::Spool as SpoolApi;
-use protocol::api::peer::{AcknowledgeReply, AcknowledgeRequest, NumberedRecord, PullReply, PullRequest, SortedKey};
+use protocol::api::peer::{
+    AcknowledgeReply, AcknowledgeRequest, NumberedRecord, PullReply, PullRequest, RewindReply, RewindRequest, SortedKey,
+};
 use tonic::{Request, Response, Status};
 
-use super::{ChunkCursor, Pulled, SortKey, Spool, SpoolError, checksum};
+use super::{ChunkCursor, Keep, Pulled, SortKey, Spool, SpoolError, checksum};
 use crate::config;
 
 /// The longest that a pull waits for the first record.
@@ -59,9 +61,20 @@ impl SpoolApi for SpoolService {
     }
 
     async fn acknowledge(&self, request: Request<AcknowledgeRequest>) -> Result<Response<AcknowledgeReply>, Status> {
-        let AcknowledgeRequest { spool, upto } = request.into_inner();
-        self.spool.acknowledge(spool, upto).await?;
+        let AcknowledgeRequest { spool, upto, generation, agreed_time } = request.into_inner();
+        if generation == 0 {
+            self.spool.acknowledge(spool, upto).await?;
+        } else {
+            let keep = Keep { generation, agreed_time: (agreed_time > 0).then_some(agreed_time) };
+            self.spool.acknowledge_and_keep(spool, upto, keep).await?;
+        }
         Ok(Response::new(AcknowledgeReply {}))
+    }
+
+    async fn rewind(&self, request: Request<RewindRequest>) -> Result<Response<RewindReply>, Status> {
+        let RewindRequest { spool, after, generation } = request.into_inner();
+        let after = if spool == self.spool.id() { after } else { 0 };
+        Ok(Response::new(self.spool.rewind(after, generation).await?))
     }
 }
 
@@ -94,6 +107,7 @@ impl From<SpoolError> for Status {
             SpoolError::Full { .. } | SpoolError::NoReadings(_) | SpoolError::TooLarge { .. } => {
                 Self::resource_exhausted(text)
             }
+            SpoolError::Superseded { .. } => Self::aborted(text),
             SpoolError::Closed => Self::unavailable(text),
             SpoolError::Broken { .. }
             | SpoolError::Damaged { .. }

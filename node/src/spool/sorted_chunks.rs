@@ -222,6 +222,12 @@ impl ChunkCache {
         }
     }
 
+    /// A chunk that was read before a rewind lacks the records that were acknowledged then.
+    pub(super) async fn rewound(&self) {
+        let _sorting = self.lock_sorting().await;
+        self.state().cached = None;
+    }
+
     fn state(&self) -> MutexGuard<'_, CacheState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -7,13 +7,14 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Weak};
 
 use bytes::{Bytes, BytesMut};
-use prost::Message;
-use protocol::api::peer::SpoolRecord;
 use redb::{Database, DatabaseError, Error, ReadableDatabase, ReadableTable, ReadableTableMetadata};
 
 use super::SpoolError;
 use super::error::catch_panic;
-use super::file_format::{CheckedRecord, HEADER_BYTES, META, Meta, RECORDS, VERSION, replacement, with_checksums};
+use super::file_format::{
+    CheckedRecord, HEADER_BYTES, META, Meta, RECORDS, ReplayWindow, VERSION, WINDOW_VERSION, accepted_at, replacement,
+    with_checksums,
+};
 use crate::clock::cluster_now;
 use crate::config;
 
@@ -27,6 +28,9 @@ const READ_ON_OPEN: u64 = 1_000_000;
 /// Bytes of a damaged record that go to the table `rejected`, at most.
 const DAMAGED_BYTES: usize = 16 << 10;
 
+/// Records that one commit acknowledges, rewinds or expires, at most: appends wait meanwhile.
+pub(super) const RECORDS_PER_STEP: u64 = 20_000;
+
 /// What the spool holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) struct SpoolContents {
@@ -37,6 +41,9 @@ pub(super) struct SpoolContents {
     pub(super) bytes: u64,
     /// When the oldest record was accepted, Unix ms; 0 where there is none.
     pub(super) oldest_at: u64,
+    /// Rewound records count as waiting only since this moment, Unix ms: their age must not stop new readings.
+    pub(super) rewound_at: u64,
+    pub(super) window: ReplayWindow,
 }
 
 impl SpoolContents {
@@ -49,7 +56,25 @@ impl SpoolContents {
 #[derive(Debug)]
 pub(super) enum StoreChange<'a> {
     Append(&'a [u8], RecordKind),
-    Acknowledge(u64),
+    Cursor(CursorChange),
+}
+
+/// Moves the border between the records that the database has and those that wait for it.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum CursorChange {
+    /// Without `keep` the records are deleted, unless the file has a replay window already.
+    Acknowledge { upto: u64, keep: Option<Keep> },
+    /// Goes back towards `after` by one step.
+    Rewind { after: u64, generation: u64 },
+}
+
+/// Asks that acknowledged records stay for the replay window.
+#[derive(Debug, Clone, Copy)]
+pub struct Keep {
+    /// Of the leader's connection to the database.
+    pub generation: u64,
+    /// The time on which the cluster and the database agree, Unix ms. Without it nothing expires.
+    pub agreed_time: Option<u64>,
 }
 
 /// Missed slots may use all of `spool.max_bytes`; readings leave them a reserve.
@@ -63,7 +88,7 @@ pub(super) enum RecordKind {
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum ChangeResult {
     Appended(u64),
-    Acknowledged,
+    CursorMoved,
     Refused(SpoolError),
 }
 
@@ -75,6 +100,11 @@ pub(super) struct Store {
     spool_id: u64,
     max_reading_bytes: u64,
     max_bytes: u64,
+    window_ms: u64,
+    disk_reserve: u64,
+    version: u64,
+    /// The last one that the spool was rewound for. What an earlier one acknowledges may be in a database that is gone.
+    generation: u64,
     contents: SpoolContents,
 }
 
@@ -101,8 +131,11 @@ impl Store {
     pub(super) fn of_database(database: Database, path: PathBuf, config: &config::Spool) -> Result<Self, SpoolError> {
         let opened = catch_panic(|| read_or_create_meta(&database));
         let (meta, contents) = opened.map_err(|error| SpoolError::of_redb(&path, &error))?;
-        if meta.version != VERSION {
-            let cause = format!("version {} is not {VERSION}: start the release that wrote it", meta.version);
+        if !is_known(meta.version) {
+            let cause = format!(
+                "version {} is not {VERSION} or {WINDOW_VERSION}: start the release that wrote it",
+                meta.version
+            );
             return Err(SpoolError::Unusable { path, cause: Arc::from(cause) });
         }
         catch_panic(|| check_readable(&database)).map_err(|error| SpoolError::of_redb(&path, &error))?;
@@ -112,6 +145,10 @@ impl Store {
             spool_id: meta.spool,
             max_reading_bytes: config.readings_bytes(),
             max_bytes: config.max_bytes.as_u64(),
+            window_ms: u64::try_from(config.replay_window.as_millis()).unwrap_or(u64::MAX),
+            disk_reserve: config.disk_reserve.as_u64(),
+            version: meta.version,
+            generation: 0,
             contents,
         })
     }
@@ -143,8 +180,12 @@ impl Store {
             for change in changes {
                 results.push(self.apply(change, &mut records, &mut after)?);
             }
+            if after.window.records > 0 {
+                let room = self.room().saturating_sub(after.bytes);
+                shrink_window(&mut records, &mut after.window, |window, _| window.bytes > room)?;
+            }
             check_no_gaps(&records, &after)?;
-            after.oldest_at = oldest_at(&records, after.oldest_at)?;
+            after.oldest_at = oldest_at(&records, &after)?;
             self.meta(&after).save(&mut transaction.open_table(META)?)?;
         }
         if after == self.contents {
@@ -158,11 +199,25 @@ impl Store {
 
     const fn meta(&self, contents: &SpoolContents) -> Meta {
         let (first, next) = (contents.last_acknowledged().saturating_add(1), contents.last.saturating_add(1));
-        Meta { version: VERSION, spool: self.spool_id, first, next, bytes: contents.bytes }
+        Meta {
+            version: self.version,
+            spool: self.spool_id,
+            first,
+            next,
+            bytes: contents.bytes,
+            window: contents.window,
+        }
+    }
+
+    /// Bytes that waiting records and the replay window may take together.
+    fn room(&self) -> u64 {
+        let free = rustix::fs::statvfs(&self.path).map_or(u64::MAX, |disk| disk.f_bavail.saturating_mul(disk.f_frsize));
+        let held = self.contents.bytes.saturating_add(self.contents.window.bytes);
+        if free < self.disk_reserve { held.min(self.max_bytes) } else { self.max_bytes }
     }
 
     fn apply(
-        &self,
+        &mut self,
         change: &StoreChange<'_>,
         records: &mut Records<'_>,
         contents: &mut SpoolContents,
@@ -183,19 +238,101 @@ impl Store {
                 *contents = SpoolContents { last: sequence, records: held, bytes, ..*contents };
                 Ok(ChangeResult::Appended(sequence))
             }
-            StoreChange::Acknowledge(upto) if *upto > contents.last => {
-                Ok(ChangeResult::Refused(SpoolError::NeverStored { upto: *upto, last: contents.last }))
-            }
-            StoreChange::Acknowledge(upto) => {
-                for deleted in records.extract_from_if(..=*upto, |_, _| true)? {
-                    let bytes = deleted?.1.value().len().saturating_sub(HEADER_BYTES) as u64;
-                    contents.bytes = contents.bytes.saturating_sub(bytes);
-                    contents.records = contents.records.saturating_sub(1);
-                }
-                Ok(ChangeResult::Acknowledged)
-            }
+            StoreChange::Cursor(change) => self.move_cursor(*change, records, contents),
         }
     }
+
+    fn move_cursor(
+        &mut self,
+        change: CursorChange,
+        records: &mut Records<'_>,
+        contents: &mut SpoolContents,
+    ) -> Result<ChangeResult, Error> {
+        let asked = match change {
+            CursorChange::Acknowledge { keep, .. } => keep.map_or(0, |keep| keep.generation),
+            CursorChange::Rewind { generation, .. } => generation,
+        };
+        if asked < self.generation {
+            return Ok(ChangeResult::Refused(SpoolError::Superseded { asked, own: self.generation }));
+        }
+        match change {
+            CursorChange::Acknowledge { upto, .. } if upto > contents.last => {
+                return Ok(ChangeResult::Refused(SpoolError::NeverStored { upto, last: contents.last }));
+            }
+            CursorChange::Acknowledge { upto, keep: None } if self.version < WINDOW_VERSION => {
+                for deleted in records.extract_from_if(..=upto, |_, _| true)? {
+                    contents.bytes = contents.bytes.saturating_sub(record_bytes(deleted?.1.value()));
+                    contents.records = contents.records.saturating_sub(1);
+                }
+            }
+            CursorChange::Acknowledge { upto, keep } => {
+                self.version = WINDOW_VERSION;
+                let (count, bytes) = measure(records, contents.last_acknowledged(), upto)?;
+                contents.records = contents.records.saturating_sub(count);
+                contents.bytes = contents.bytes.saturating_sub(bytes);
+                contents.window.records += count;
+                contents.window.bytes += bytes;
+                self.expire(records, &mut contents.window, keep)?;
+            }
+            CursorChange::Rewind { after, generation } => {
+                self.generation = generation;
+                let upto = contents.last_acknowledged();
+                let (count, bytes) = measure(records, after.max(upto.saturating_sub(RECORDS_PER_STEP)), upto)?;
+                if count > 0 {
+                    let waiting_since = if contents.records == 0 { cluster_now().0 } else { contents.oldest_at };
+                    contents.rewound_at = contents.rewound_at.max(waiting_since);
+                }
+                contents.records += count;
+                contents.bytes += bytes;
+                contents.window.records = contents.window.records.saturating_sub(count);
+                contents.window.bytes = contents.window.bytes.saturating_sub(bytes);
+            }
+        }
+        Ok(ChangeResult::CursorMoved)
+    }
+
+    /// Runs only on an acknowledgement, so the window loses nothing by age while the database is away.
+    fn expire(&self, records: &mut Records<'_>, window: &mut ReplayWindow, keep: Option<Keep>) -> Result<(), Error> {
+        let Some(now) = keep.and_then(|keep| keep.agreed_time) else { return Ok(()) };
+        let least = window.records.saturating_sub(RECORDS_PER_STEP);
+        // A record that a wrong clock dated into the future must not keep those behind it for years.
+        let is_expired = |at: u64| at.abs_diff(now) >= self.window_ms;
+        shrink_window(records, window, |window, at| window.records > least && at.is_none_or(is_expired))
+    }
+}
+
+const fn is_known(version: u64) -> bool {
+    matches!(version, VERSION | WINDOW_VERSION)
+}
+
+const fn record_bytes(value: &[u8]) -> u64 {
+    value.len().saturating_sub(HEADER_BYTES) as u64
+}
+
+/// Number and bytes of the records after `after` up to `upto`.
+fn measure(records: &Records<'_>, after: u64, upto: u64) -> Result<(u64, u64), Error> {
+    let mut rows = records.range(after.min(upto).saturating_add(1)..upto.saturating_add(1))?;
+    rows.try_fold((0, 0), |(count, bytes), row| Ok((count + 1, bytes + record_bytes(row?.1.value()))))
+}
+
+/// Deletes the oldest records of the window while `goes` says so of what is left, and of when the oldest was accepted.
+fn shrink_window(
+    records: &mut Records<'_>,
+    window: &mut ReplayWindow,
+    goes: impl Fn(ReplayWindow, Option<u64>) -> bool,
+) -> Result<(), Error> {
+    let mut last = None;
+    for row in records.iter()? {
+        let (sequence, value) = row?;
+        if window.records == 0 || !goes(*window, accepted_at(sequence.value(), value.value())) {
+            break;
+        }
+        window.records -= 1;
+        window.bytes = window.bytes.saturating_sub(record_bytes(value.value()));
+        last = Some(sequence.value());
+    }
+    let Some(last) = last else { return Ok(()) };
+    Ok(records.extract_from_if(..=last, |_, _| true)?.try_for_each(|deleted| deleted.map(drop))?)
 }
 
 type Records<'t> = redb::Table<'t, u64, &'static [u8]>;
@@ -203,20 +340,18 @@ type Records<'t> = redb::Table<'t, u64, &'static [u8]>;
 /// Fails where the table does not begin and end with the records that `contents` counts.
 fn check_no_gaps(records: &Records<'_>, contents: &SpoolContents) -> Result<(), Error> {
     let found = (records.first()?.map(|(first, _)| first.value()), records.last()?.map(|(last, _)| last.value()));
-    let expected = (contents.records > 0).then(|| (contents.last_acknowledged().saturating_add(1), contents.last));
-    if records.len()? == contents.records && found == expected.unzip() {
+    let held = contents.records.saturating_add(contents.window.records);
+    let expected = (held > 0).then(|| (contents.last.saturating_sub(held).saturating_add(1), contents.last));
+    if records.len()? == held && found == expected.unzip() {
         return Ok(());
     }
     Err(Error::Corrupted(format!("records {found:?} lie where {expected:?} were accepted")))
 }
 
-/// When the oldest record was accepted; `known`, where that record is damaged.
-fn oldest_at(records: &impl ReadableTable<u64, &'static [u8]>, known: u64) -> Result<u64, Error> {
-    let Some((sequence, value)) = records.first()? else { return Ok(0) };
-    let CheckedRecord::Intact(record) = CheckedRecord::check(sequence.value(), value.value()) else {
-        return Ok(known);
-    };
-    Ok(SpoolRecord::decode(record).map_or(known, |record| record.at))
+/// When the oldest waiting record was accepted; as before, where that record is damaged.
+fn oldest_at(records: &Records<'_>, contents: &SpoolContents) -> Result<u64, Error> {
+    let first = contents.last_acknowledged().saturating_add(1);
+    Ok(records.get(first)?.map_or(0, |value| accepted_at(first, value.value()).unwrap_or(contents.oldest_at)))
 }
 
 /// What the file says of itself. A new file gets its identity here.
@@ -231,8 +366,10 @@ fn read_or_create_meta(database: &Database) -> Result<(Meta, SpoolContents), Err
         }
         let meta = Meta::load(&table)?;
         let (last, held) = (meta.next.saturating_sub(1), meta.next.saturating_sub(meta.first));
-        let contents = SpoolContents { last, records: held, bytes: meta.bytes, oldest_at: oldest_at(&records, 0)? };
-        if meta.version == VERSION {
+        let mut contents =
+            SpoolContents { last, records: held, bytes: meta.bytes, window: meta.window, ..SpoolContents::default() };
+        contents.oldest_at = oldest_at(&records, &contents)?;
+        if is_known(meta.version) {
             check_no_gaps(&records, &contents)?;
         }
         (meta, contents)

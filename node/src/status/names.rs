@@ -12,3 +12,9 @@ pub fn meter_name(state: &State, meter: MeterId) -> String {
 pub fn line_name(state: &State, line: LineId) -> String {
     state.registry.lines.get(&line).map_or_else(|| format!("#{line}"), |line| line.spec.name.clone())
 }
+
+/// `2026-11-23 09:00:00 UTC`
+pub fn utc_text(unix_ms: u64) -> String {
+    let stamp = i64::try_from(unix_ms).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
+    stamp.unwrap_or_default().strftime("%Y-%m-%d %H:%M:%S UTC").to_string()
+}

@@ -6,6 +6,7 @@
 mod access;
 mod alarms;
 pub(super) mod continuity;
+mod database_recovery;
 mod fleet;
 mod meter_clocks;
 mod nodes;
@@ -15,7 +16,6 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use jiff::Timestamp;
 use protocol::api::admin::database_status::State as Database;
 use protocol::api::admin::problem::Severity;
 use protocol::api::admin::{Node, NodeHealth, NodeReport, NodeRole, Problem, Silence, StatusReply};
@@ -24,6 +24,7 @@ use raft_store::state::assignment::Phase;
 use raft_store::state::membership::Labels;
 
 use super::ClusterView;
+use super::names::utc_text;
 use super::silent_meters::WAS_DOWN;
 use super::unowned::{labels_text, why_unowned};
 use crate::capacity::Load;
@@ -45,6 +46,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(continuity::find(view, reply));
     problems.extend(voters_alive(reply));
     problems.extend(database(view, reply));
+    problems.extend(database_recovery::find(view, reply));
     problems.extend(rejected_rows(reply));
     problems.extend(unaccounted_slots(reply));
     problems.extend(ledger_behind(view, reply));
@@ -140,6 +142,13 @@ fn database(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem> {
             ),
             OTHER_CLUSTER,
         )),
+        Database::Refused if status.is_held => Some(critical(
+            coded!("database-held", endpoint = status.endpoint, error = status.error),
+            format!("nothing is written to the database {}{why}", status.endpoint),
+            format!(
+                "load a whole dump, and writing resumes by itself; or accept the database as it is with `hearth database resume`; {kept}"
+            ),
+        )),
         Database::Refused => Some(critical(
             coded!("database-refuses", endpoint = status.endpoint, error = status.error),
             format!("the database {} refuses{why}", status.endpoint),
@@ -192,7 +201,7 @@ fn ledger_behind(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem>
     let behind = ledger.horizon > 0 && u128::from(lag_ms) > LAG_WARNING.as_millis();
     let (why, remedy) = match ledger.held_by {
         0 => (
-            String::new(),
+            ": the ledger is catching up".to_owned(),
             "wait while the number falls; if it grows, the database is too slow: see its load".to_owned(),
         ),
         node => (
@@ -326,8 +335,7 @@ fn silent_meters(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
 }
 
 fn since(unix_ms: u64) -> String {
-    let stamp = i64::try_from(unix_ms).ok().filter(|ms| *ms > 0).and_then(|ms| Timestamp::from_millisecond(ms).ok());
-    stamp.map_or_else(String::new, |stamp| stamp.strftime(" since %Y-%m-%d %H:%M:%S UTC").to_string())
+    if unix_ms == 0 { String::new() } else { format!(" since {}", utc_text(unix_ms)) }
 }
 
 fn node_versions(reply: &StatusReply) -> Option<Problem> {

@@ -1,1 +1,168 @@
-//! A database that went back, and clocks that are wrong.
+//! A database that goes back under a running cluster, as docs/database-recovery.md describes it.
+
+mod plant;
+mod retention;
+
+use std::io::Write as _;
+use std::process::Stdio;
+
+use protocol::api::admin::problem::Severity;
+
+use crate::harness::{complaint, run};
+use crate::server::{Kind, Server};
+use plant::{Plant, readings, until, value};
+
+/// The statements of each table, and at the end those of the views.
+struct Dump {
+    head: String,
+    parts: Vec<String>,
+}
+
+impl Dump {
+    fn of(server: &Server) -> Self {
+        let output =
+            server.client("mariadb-dump", "mysqldump").args(["--single-transaction", "--hex-blob", "hearth"]).output();
+        let output = output.expect("it runs");
+        assert!(output.status.success(), "{}", complaint(&output));
+        let text = String::from_utf8(output.stdout).expect("text");
+        let mut parts = text.split("Table structure for table").map(|part| format!("-- {part}\n"));
+        Self { head: parts.next().expect("its settings"), parts: parts.collect() }
+    }
+
+    /// Loads the tables whose names are `chosen`.
+    fn load(&self, server: &Server, chosen: impl Fn(&str) -> bool) {
+        let parts = self.parts.iter().filter(|part| part.split('`').nth(1).is_some_and(&chosen));
+        let text = parts.fold(self.head.clone(), |text, part| text + part);
+        let mut client =
+            server.client("mariadb", "mysql").arg("hearth").stdin(Stdio::piped()).spawn().expect("it runs");
+        client.stdin.take().expect("its input").write_all(text.as_bytes()).expect("it reads");
+        assert!(client.wait().expect("it ends").success(), "the dump is not loaded");
+    }
+}
+
+#[tokio::test]
+async fn a_lagging_replica_is_promoted_while_the_leader_dies_and_no_reading_is_lost() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let start = |name, options| Server::start_with(&dir.path().join(name), Kind::MySql, options);
+    let Some(primary) = start("primary", &["--server-id=1", "--log-bin=binlog"]) else { return };
+    let replica = start("replica", &["--server-id=2", "--read-only"]).expect("a second server");
+    let source = format!("SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {}, SOURCE_USER = 'root'", primary.port);
+    value(&replica, &format!("CHANGE REPLICATION SOURCE TO {source}; START REPLICA"));
+    let mut plant = Plant::start(dir.path(), 3, &[&primary, &replica], "").await;
+    until(&replica, "SELECT COUNT(*) = 6 FROM audit WHERE what LIKE 'import%'").await;
+    value(&replica, "STOP REPLICA");
+    plant.add_meter("late", &primary).await;
+    plant.run("reading list late").await;
+    // Audit rows leave the replicated state after they are stored: the first two have, once the next are there.
+    plant.add_meter("last", &primary).await;
+
+    let leader = plant.status("a leader", |status| status.leader.checked_sub(1)).await as usize;
+    plant.nodes[leader].kill();
+    value(&primary, "SET GLOBAL super_read_only = ON");
+    let before = readings(&primary);
+    assert!(readings(&replica).len() < before.len());
+    value(&replica, "RESET REPLICA ALL; SET GLOBAL read_only = OFF");
+
+    let dead = (leader + 1).to_string();
+    let waits = |problem: &protocol::api::admin::Problem| {
+        problem.code == "database-replaying" && problem.parameters["nodes"] == dead
+    };
+    plant.status("only the dead node is awaited", |status| status.problems.into_iter().find(waits)).await;
+    assert_eq!(plant.answer("status").await.status.code(), Some(1));
+    for command in ["database acknowledge", "report bill --from 2025-01-01 --to 2025-02-01"] {
+        assert!(complaint(&plant.answer(command).await).contains("has not replayed"), "{command}");
+    }
+    // Another leader has to finish the replay.
+    plant.run("node transfer-leader").await;
+    plant.nodes[leader].start();
+    let report = plant.replayed(&replica, &before).await;
+    assert_ne!(report.parameters["audit_rows"], "0", "{}", report.what);
+
+    plant.add_meter("fresh", &replica).await;
+    assert!(
+        plant.run("reading list fresh -o csv").await.lines().count() > 1,
+        "the former primary, first in the list, answered"
+    );
+    let doctor = run(&["doctor", "--config", plant.nodes[0].config.to_str().expect("text")]);
+    assert!(String::from_utf8_lossy(&doctor.stdout).contains("once it is promoted"), "{doctor:?}");
+    plant.check_against_spools(&replica).await;
+}
+
+#[tokio::test]
+async fn an_older_dump_is_loaded_at_once_slowly_or_out_of_order_and_no_reading_is_lost() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(server) = Server::start_with(&dir.path().join("db"), Kind::MySql, &[]) else { return };
+    let plant = Plant::start(dir.path(), 3, &[&server], "").await;
+    let dump = Dump::of(&server);
+    plant.add_meter("late", &server).await;
+
+    let before = readings(&server);
+    dump.load(&server, |_| true);
+    let report = plant.replayed(&server, &before).await;
+    assert_eq!((report.severity(), report.parameters["audit_rows"].as_str()), (Severity::Critical, "2"));
+
+    let first_parts: [fn(&str) -> bool; 2] = [|table| table < "reading", |table| table == "reading"];
+    for is_first in first_parts {
+        let before = readings(&server);
+        dump.load(&server, is_first);
+        plant.problem("database-held").await;
+        assert_eq!(plant.try_run("reading list M0").status.code(), Some(3));
+        dump.load(&server, |table| !is_first(table));
+        plant.replayed(&server, &before).await;
+    }
+    plant.check_against_spools(&server).await;
+}
+
+#[tokio::test]
+async fn an_emptied_database_stays_empty_until_a_dump_is_loaded_or_a_person_resumes() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(server) = Server::start_with(&dir.path().join("db"), Kind::MySql, &[]) else { return };
+    let mut plant = Plant::start(dir.path(), 1, &[&server], "").await;
+    let dump = Dump::of(&server);
+    plant.add_meter("late", &server).await;
+    for has_dump in [true, false] {
+        let before = readings(&server);
+        value(&server, "DROP DATABASE hearth; CREATE DATABASE hearth");
+        if !has_dump {
+            plant.nodes[0].kill();
+            plant.nodes[0].start();
+        }
+        plant.problem("database-held").await;
+        assert_eq!(plant.try_run("database resume").status.code(), Some(2), "it asks first");
+        assert_eq!(value(&server, "SHOW TABLES"), "");
+        if has_dump {
+            dump.load(&server, |_| true);
+        } else {
+            plant.run("database resume --yes").await;
+        }
+        plant.replayed(&server, &before).await;
+    }
+    assert!(plant.run("audit").await.contains("accept the database as it is"));
+    plant.check_against_spools(&server).await;
+}
+
+#[tokio::test]
+async fn what_has_left_the_replay_window_is_counted_and_marked_with_its_true_reason() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(server) = Server::start(&dir.path().join("db")) else { return };
+    let plant = Plant::start(dir.path(), 1, &[&server], "[spool]\nreplay_window = \"0s\"").await;
+    until(&server, "SELECT COUNT(*) > 0 FROM schedule_slot").await;
+    let dump = Dump::of(&server);
+    until(&server, &format!("SELECT COUNT(*) > {} FROM reading", readings(&server).len() + 1)).await;
+    let before = readings(&server);
+    dump.load(&server, |_| true);
+    let report = plant.problem("database-rolled-back").await;
+    let lost = before.difference(&readings(&server)).count();
+    assert!(
+        lost > 0 && report.parameters["records"].parse::<usize>().is_ok_and(|records| records >= lost),
+        "{}",
+        report.what
+    );
+    assert_eq!(report.severity(), Severity::Critical);
+    until(&server, &format!("SELECT COUNT(*) >= {lost} FROM missed WHERE reason = 'database-rollback'")).await;
+    plant
+        .status("slots are counted", |status| {
+            status.problems.into_iter().find(|problem| problem.what.contains("marked database-rollback"))
+        })
+        .await;
+}

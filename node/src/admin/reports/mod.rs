@@ -40,6 +40,7 @@ impl Reports for Admin {
         let request = request.into_inner();
         self.with_timeout(async {
             let state = self.read().await?.state;
+            self.refuse_during_replay()?;
             let selector = selection::selector(&state, &request.selector)?;
             let selected = self.conditions(selector.as_ref());
             let plant = PlantZone::new(&state.plant.calendar.zone);

@@ -19,11 +19,17 @@ const SLOW_ANSWER: Duration = Duration::from_millis(20);
 const SLOW_COMMIT: Duration = Duration::from_millis(50);
 
 pub(super) async fn examine(config: &Config) -> Vec<Finding> {
-    let mut findings = Vec::new();
+    let (mut findings, mut read_only, mut has_primary) = (Vec::new(), Vec::new(), false);
     for endpoint in &config.mysql.endpoints {
         let settings = config::Mysql { endpoints: vec![endpoint.clone()], ..config.mysql.clone() };
         match examine_server(&settings, config).await {
-            Ok(found) => findings.extend(found),
+            Ok(found) => {
+                has_primary = true;
+                findings.extend(found);
+            }
+            Err(mysql::DatabaseError::NextEndpoint(fault)) if is_read_only(&settings).await => {
+                read_only.push(fault.endpoint);
+            }
             // The text names the server, and says what to do.
             Err(error) => {
                 let text = error.to_string();
@@ -31,7 +37,20 @@ pub(super) async fn examine(config: &Config) -> Vec<Finding> {
             }
         }
     }
+    findings.extend(read_only.iter().map(|endpoint| {
+        if has_primary {
+            Finding::ok("database", format!("{endpoint} is read-only: it is written to once it is promoted"))
+        } else {
+            let text = format!("{endpoint} is read-only, and no other server takes writes");
+            Finding::problem("database", text, "promote it, or add the primary to mysql.endpoints")
+        }
+    }));
     findings
+}
+
+async fn is_read_only(settings: &config::Mysql) -> bool {
+    let Ok(mut session) = mysql::connect(settings, SessionPurpose::Read).await else { return false };
+    session.is_read_only().await == Ok(true)
 }
 
 async fn examine_server(settings: &config::Mysql, config: &Config) -> Result<Vec<Finding>, mysql::DatabaseError> {

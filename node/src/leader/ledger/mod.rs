@@ -22,8 +22,9 @@ use std::time::Duration;
 use protocol::api::admin::LedgerStatus;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::meter::NodeId;
+use raft_store::state::database::DatabaseChange;
 use raft_store::state::plant::duty::ZonedSchedule;
-use raft_store::state::{Entry, State};
+use raft_store::state::{Entry, State, UnixMillis};
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
@@ -32,7 +33,10 @@ use crate::cluster::heartbeat_table::NodeSilence;
 use crate::cluster::recent_slots::{EndedSlot, Outcome};
 use crate::cluster::{Applied, Cluster};
 use crate::config::{self, Config};
-use crate::mysql::{self, DatabaseError, GeneratedSlots, LedgerError, LedgerState, SlotRow, SweepLimits};
+use crate::mysql::{
+    self, Clocks, DatabaseError, GeneratedSlots, LedgerError, LedgerState, Retention, SessionPurpose, SlotRow,
+    SweepLimits,
+};
 use crate::timetable::{NoSuchZone, Timetable, Zone};
 use duties::StoredDuties;
 
@@ -51,6 +55,12 @@ enum UpdateError {
     Zone(#[from] NoSuchZone),
     #[error("the log cannot be read: {0}")]
     Log(String),
+}
+
+impl From<DatabaseError> for UpdateError {
+    fn from(error: DatabaseError) -> Self {
+        Self::Ledger(error.into())
+    }
 }
 
 #[derive(Debug)]
@@ -72,6 +82,8 @@ struct OpenLedger {
     /// Of all schedules, slots are generated up to here.
     generated_to: u64,
     checked_at: Option<Moment>,
+    /// The last rollback of the database before it was opened.
+    rollback: Option<u64>,
 }
 
 impl LedgerUpdater {
@@ -89,6 +101,7 @@ impl LedgerUpdater {
         while ticks.next(&stop).await {
             // The writer creates the tables.
             if leader_status.database().state() != DatabaseState::Ok {
+                self.open = None;
                 continue;
             }
             let Some(result) = stop.run_until_cancelled(self.update()).await else { return };
@@ -109,21 +122,39 @@ impl LedgerUpdater {
 
     async fn update(&mut self) -> Result<(), UpdateError> {
         let applied = self.cluster.read().await.map_err(|error| UpdateError::Log(error.to_string()))?;
-        let now = cluster_now().0;
-        let mut open = match self.open.take() {
+        let read_at = cluster_now().0;
+        let mut open = match self.open.take().filter(|open| open.rollback == rollback_number(&applied)) {
             Some(open) => open,
-            None => self.open_ledger(&applied, now).await?,
+            None => self.open_ledger(&applied).await?,
         };
-        let result = self.update_open(&mut open, &applied, now).await;
+        let clocks = Clocks::read(open.ledger.session()).await?;
+        mysql::require_checkpoint(open.ledger.session(), applied.state.database.checkpoint.number).await?;
+        if open.ledger.return_from_future(open.state, clocks).await? {
+            tracing::warn!("the slot ledger was ahead of the clocks, and goes on from now");
+            return Ok(());
+        }
+        let result = self.update_open(&mut open, &applied, clocks.reached().0.min(read_at)).await;
         self.open = Some(open);
         result
     }
 
-    async fn open_ledger(&self, applied: &Applied, now: u64) -> Result<OpenLedger, UpdateError> {
+    async fn open_ledger(&self, applied: &Applied) -> Result<OpenLedger, UpdateError> {
+        // Opening inserts a row, which a dump that is being loaded would collide with.
+        let mut session = mysql::connect(&self.config.mysql, SessionPurpose::Write).await?;
+        mysql::require_checkpoint(&mut session, applied.state.database.checkpoint.number).await?;
+        let now = Clocks::read(&mut session).await?.reached().0;
         let cluster = &applied.state.membership.cluster_id;
         let (mut ledger, state) = mysql::Ledger::open(&self.config.mysql, &self.config.ledger, cluster, now).await?;
         let duties = StoredDuties::new(state.applied, ledger.open_duties().await?);
-        Ok(OpenLedger { ledger, state, duties, generate_at: 0, generated_to: 0, checked_at: None })
+        Ok(OpenLedger {
+            ledger,
+            state,
+            duties,
+            generate_at: 0,
+            generated_to: 0,
+            checked_at: None,
+            rollback: rollback_number(applied),
+        })
     }
 
     async fn update_open(&mut self, open: &mut OpenLedger, applied: &Applied, now: u64) -> Result<(), UpdateError> {
@@ -133,7 +164,7 @@ impl LedgerUpdater {
         }
         self.settle_duties(open, &applied.state).await;
         self.close_slots(open, applied, now).await?;
-        self.prune_and_check(open, now).await
+        self.prune_and_check(open, &applied.state, now).await
     }
 
     /// Ended duties leave the replicated state when the database has them and all their slots.
@@ -147,10 +178,19 @@ impl LedgerUpdater {
     async fn close_slots(&mut self, open: &mut OpenLedger, applied: &Applied, now: u64) -> Result<(), UpdateError> {
         let members = applied.state.membership.members.keys().copied();
         let Some((_, silences)) = self.cluster.heartbeats().silences(members, Moment::now()) else { return Ok(()) };
-        let spools = CloseLimit::new(&silences, now, self.config.ledger.silent_node_limit);
+        let spools = CloseLimit::new(&silences, cluster_now().0, self.config.ledger.silent_node_limit);
+        let rollback = applied.state.database.rollback.as_ref();
+        let is_awaited = |node: &&NodeId| {
+            silences.get(node).is_some_and(|silence| silence.span < self.config.ledger.silent_node_limit)
+        };
+        if let Some(node) = rollback.and_then(|rollback| rollback.not_replayed.iter().find(is_awaited)) {
+            (self.status.horizon, self.status.held_by) = (open.state.horizon, node.0);
+            return Ok(());
+        }
+        let rolled_back = rollback.map_or(0, |rollback| rollback.until.0);
         let grace = millis(self.config.ledger.grace);
-        let limit = spools.until.saturating_sub(grace).min(open.generated_to);
-        let limits = SweepLimits { limit, lost: spools.lost, grace };
+        let limit = spools.until.min(now).saturating_sub(grace).min(open.generated_to);
+        let limits = SweepLimits { limit, lost: spools.lost, grace, rolled_back };
         for _ in 0..SWEEPS_PER_LOOK {
             let swept = open.ledger.sweep(open.duties.applied(), &limits).await?;
             open.state.horizon = swept.horizon;
@@ -158,27 +198,47 @@ impl LedgerUpdater {
             self.status.marked += swept.missed.len() as u64;
             let missed = swept.missed.iter().map(|&(meter, slot)| EndedSlot { meter, slot, outcome: Outcome::Missed });
             self.cluster.leader_status().recent_slots().add(missed, now);
+            self.count_lost(swept.missed.iter().filter(|(_, slot)| *slot < rolled_back).count() as u64).await;
             if swept.horizon >= limits.limit {
                 break;
             }
         }
-        self.status.held_by = spools.limited_by.map_or(0, |node| node.0);
+        // A ledger that is still catching up waits for nobody.
+        let is_waiting = open.state.horizon >= spools.until.min(now).saturating_sub(grace) && spools.until <= now;
+        self.status.held_by = spools.limited_by.filter(|_| is_waiting).map_or(0, |node| node.0);
         Ok(())
     }
 
+    async fn count_lost(&self, slots: u64) {
+        let entry = Entry::ChangeDatabase { at: cluster_now(), term: None, change: DatabaseChange::SlotsLost(slots) };
+        if slots > 0
+            && let Err(error) = self.cluster.propose(entry).await
+        {
+            tracing::warn!(%error, slots, "slots marked database-rollback are not counted in the status");
+        }
+    }
+
     /// Deletes what is older than `ledger.keep`, and counts slots without an outcome: there must be none.
-    async fn prune_and_check(&mut self, open: &mut OpenLedger, now: u64) -> Result<(), UpdateError> {
+    async fn prune_and_check(&mut self, open: &mut OpenLedger, state: &State, now: u64) -> Result<(), UpdateError> {
         let settings = &self.config.ledger;
         if open.checked_at.is_some_and(|at| Moment::now().since(at) < CHECK_EVERY) {
             return Ok(());
         }
-        let begins = open.ledger.prune(open.duties.applied(), now.saturating_sub(millis(settings.keep))).await?;
+        let approved = &state.database.approved_deletions;
+        let begins = match Retention::Ledger.held(open.ledger.session(), settings, UnixMillis(now), approved).await? {
+            Some(_) => open.state.begins,
+            None => open.ledger.prune(open.duties.applied(), now.saturating_sub(millis(settings.keep))).await?,
+        };
         let to = open.state.horizon;
         let from = to.saturating_sub(millis(CHECK_SPAN)).max(begins);
         self.status.unaccounted = open.ledger.count_unaccounted(from, to).await?;
         open.checked_at = Some(Moment::now());
         Ok(())
     }
+}
+
+fn rollback_number(applied: &Applied) -> Option<u64> {
+    applied.state.database.rollback.as_ref().map(|rollback| rollback.number)
 }
 
 async fn store_duties(open: &mut OpenLedger, applied: &Applied, now: u64) -> Result<(), UpdateError> {

@@ -199,6 +199,7 @@ async fn every_slot_is_due_once_in_the_database_through_changes_and_another_lead
             generate_at: 0,
             generated_to: 0,
             checked_at: None,
+            rollback: None,
         };
         while open.generate_at == 0 {
             generate_slots(&mut open, &duties::plans(&state), now, &settings).await.unwrap();

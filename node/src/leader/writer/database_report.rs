@@ -41,13 +41,15 @@ impl DatabaseReport {
 
     /// One event, however often connecting fails after that.
     pub(super) fn away(&mut self, error: &DatabaseError) {
+        let is_held = matches!(error, DatabaseError::Incomplete(_));
         let state = match error {
-            error if error.needs_person() => State::Refused,
+            error if is_held || error.needs_person() => State::Refused,
             // The server answers, but somebody holds a lock.
             DatabaseError::Retry(_) => State::Stalled,
             _ => State::Unreachable,
         };
-        let (endpoint, text) = (error.fault().endpoint.to_string(), error.to_string());
+        let endpoint = error.fault().endpoint.to_string();
+        let text = if is_held { error.fault().to_string() } else { error.to_string() };
         if self.away_since.is_none() {
             self.away_since = Some(Instant::now());
             let records = self.waiting.total();
@@ -61,7 +63,7 @@ impl DatabaseReport {
             _ => String::new(),
         };
         let status = self.status.clone();
-        self.set(DatabaseStatus { state: state.into(), endpoint, error: text, other_cluster, ..status });
+        self.set(DatabaseStatus { state: state.into(), endpoint, error: text, other_cluster, is_held, ..status });
     }
 
     pub(super) fn back(&mut self, endpoint: &str, writer: InsertMethod) {
@@ -72,8 +74,8 @@ impl DatabaseReport {
             self.event(coded, format!("database back after {seconds} s; {} waiting", counted(records, "record")));
         }
         let (state, endpoint, writer) = (State::Ok.into(), endpoint.to_owned(), writer.name().to_owned());
-        let (error, other_cluster) = Default::default();
-        self.set(DatabaseStatus { state, endpoint, writer, error, other_cluster, ..self.status.clone() });
+        let (error, other_cluster, is_held) = Default::default();
+        self.set(DatabaseStatus { state, endpoint, writer, error, other_cluster, is_held, ..self.status.clone() });
     }
 
     /// `stored` are in the tables, in so many `rows`, and say what became of slots; so many others are in the table `rejected`.

@@ -5,20 +5,23 @@
 //!   spool of node 2 --> puller --+--> batch queue --> write loop --> database
 //!   spool of node 3 --> puller --+                        |
 //!          ^             |   ^                            |
-//!          +- delete ----+   +------- committed ----------+
+//!          +- confirm ---+   +------- committed ----------+
 //! ```
 //!
 //! To follow a reading, open `spool_puller`, `batch_queue` and `write_loop` in this order. `spool_cursors` decides what is pulled
 //! next, `last_readings` marks doubtful values, `slot_outcomes` tells the console what became of the slots, and `registry_sync` copies
-//! lines and meters beside the readings.
+//! lines and meters beside the readings. `checkpoints` notices a database that went back, and `replay` refills it.
 //!
 //! A spool keeps its records until they are committed, so whatever is lost on the way is pulled again, also by the next leader.
 //! The keys of the tables make records that come twice one row.
 
 mod batch_queue;
+mod checkpoints;
+mod database_log;
 mod database_report;
 mod last_readings;
 mod registry_sync;
+mod replay;
 mod slot_outcomes;
 mod spool_cursors;
 mod spool_puller;
@@ -39,6 +42,8 @@ use crate::cluster::Cluster;
 use crate::config::Config;
 use crate::metrics::Metrics;
 use batch_queue::batch_queue;
+use checkpoints::Checkpoints;
+use database_log::DatabaseLog;
 use database_report::DatabaseReport;
 use spool_puller::{SpoolPullers, WaitingRecords};
 use write_loop::WriteLoop;
@@ -59,10 +64,11 @@ pub(super) async fn run(
     }
     let waiting = WaitingRecords::default();
     let (senders, batches) = batch_queue(&config.mysql);
-    let pullers = SpoolPullers::new(Arc::clone(&config), senders, waiting.clone());
+    let (checkpoints, generations) = Checkpoints::new(DatabaseLog::new(cluster.clone()));
+    let pullers = SpoolPullers::new(Arc::clone(&config), senders, waiting.clone()).with_generations(generations);
     let report = DatabaseReport::new(leader_status, waiting);
     let write_loop = WriteLoop::new(&config, report, metrics, batches, commands, cluster.applied());
-    let write_loop = write_loop.with_marks(marks).with_cluster(cluster.clone());
+    let write_loop = write_loop.with_marks(marks).with_cluster(cluster.clone()).with_checkpoints(checkpoints);
     let connect = |node| cluster.peer(node).map_err(|error| error.to_string());
     tokio::join!(pullers.run(cluster.applied(), connect, stop.clone()), write_loop.run(stop));
 }

@@ -1,4 +1,4 @@
-//! Pulls the records of every node's spool, hands them to the write loop, and tells the spool what it may delete.
+//! Pulls the records of every node's spool, hands them to the write loop, and tells the spool what the database has.
 //!
 //! ```text
 //!   SpoolPullers    one puller for each member of the cluster
@@ -28,6 +28,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::{Code, Request, Status};
 
 use super::batch_queue::{BatchPermit, BatchSender, BatchSenders};
+use super::replay::{Generations, SpoolReplay};
 use super::spool_cursors::{ChunkPosition, CursorLimits, Pull, PullAnswer, PullKind, SpoolCursors, WriteLoopGone};
 use crate::cluster::Applied;
 use crate::cluster::peers::Peer;
@@ -37,6 +38,8 @@ use crate::spool;
 
 /// How long a call to a node's spool may take, beyond the time it was asked to wait.
 const PULL_TIMEOUT: Duration = Duration::from_secs(10);
+/// A rewind reads the records that it passes. One that takes longer goes on with the next call.
+const REWIND_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// How many records wait in the spools, as the pullers last heard. The number is only shown to people; clones share it.
 #[derive(Debug, Clone, Default)]
@@ -62,11 +65,16 @@ pub(super) struct SpoolPullers {
     /// The address that each running puller calls.
     running: BTreeMap<NodeId, (String, CancellationToken)>,
     tasks: JoinSet<()>,
+    generations: Option<Generations>,
 }
 
 impl SpoolPullers {
     pub(super) fn new(config: Arc<Config>, batches: BatchSenders, waiting: WaitingRecords) -> Self {
-        Self { config, batches, waiting, running: BTreeMap::new(), tasks: JoinSet::new() }
+        Self { config, batches, waiting, running: BTreeMap::new(), tasks: JoinSet::new(), generations: None }
+    }
+
+    pub(super) fn with_generations(self, generations: Generations) -> Self {
+        Self { generations: Some(generations), ..self }
     }
 
     /// Runs until `stop`; `connect` makes the channel to a node.
@@ -125,7 +133,8 @@ impl SpoolPullers {
         let puller =
             SpoolPuller::new(node, peer, Arc::clone(&self.config), self.batches.for_node(), self.waiting.clone());
         let until = running.clone();
-        self.tasks.spawn(async move { until.run_until_cancelled(puller.run()).await.unwrap_or_default() });
+        let pulling = puller.run(self.generations.clone());
+        self.tasks.spawn(async move { until.run_until_cancelled(pulling).await.unwrap_or_default() });
         self.running.insert(node, (address, running));
     }
 }
@@ -137,6 +146,7 @@ pub(super) struct SpoolPuller {
     batches: BatchSender,
     waiting: WaitingRecords,
     cursors: SpoolCursors,
+    replay: Option<SpoolReplay>,
 }
 
 enum PullError {
@@ -167,11 +177,26 @@ impl SpoolPuller {
         let message_bytes = usize::try_from(config.raft.message_bytes.as_u64()).unwrap_or(usize::MAX);
         let client = SpoolClient::new(peer).max_decoding_message_size(message_bytes);
         let cursors = SpoolCursors::new(CursorLimits::new(&config));
-        Self { node, client, config, batches, waiting, cursors }
+        Self { node, client, config, batches, waiting, cursors, replay: None }
     }
 
-    /// Pulls until the write loop is gone.
-    pub(super) async fn run(mut self) {
+    /// Pulls until the write loop is gone, and starts over with each generation.
+    pub(super) async fn run(mut self, generations: Option<Generations>) {
+        let Some(mut generations) = generations else { return self.pull_on().await };
+        loop {
+            self.replay =
+                generations.borrow_and_update().clone().map(|generation| SpoolReplay::new(self.node, generation));
+            self.cursors = SpoolCursors::new(CursorLimits::new(&self.config));
+            tokio::select! {
+                biased;
+                changed = generations.changed() => if changed.is_err() { return },
+                // The write loop drops the batches of a generation only after it has begun the next one.
+                () = self.pull_on() => if generations.changed().await.is_err() { return },
+            }
+        }
+    }
+
+    async fn pull_on(&mut self) {
         let mut pause: Option<Duration> = None;
         loop {
             match self.step().await {
@@ -194,6 +219,12 @@ impl SpoolPuller {
     async fn step(&mut self) -> Result<(), PullError> {
         if let Some((spool, upto)) = self.cursors.deletable()? {
             self.acknowledge(spool, upto).await?;
+        }
+        if let Some(replay) = &mut self.replay {
+            if let Some(request) = replay.rewind_request() {
+                replay.rewound(within(REWIND_TIMEOUT, self.client.rewind(request)).await?).await?;
+            }
+            replay.finish().await?;
         }
         let now = Instant::now();
         let Some(next) = self.cursors.next_pull(now) else { return self.wait(None).await };
@@ -277,7 +308,10 @@ impl SpoolPuller {
     }
 
     async fn acknowledge(&mut self, spool: u64, upto: u64) -> Result<(), PullError> {
-        let request = AcknowledgeRequest { spool, upto };
+        let request = match &self.replay {
+            Some(replay) => replay.stored(spool, upto),
+            None => AcknowledgeRequest { spool, upto, ..AcknowledgeRequest::default() },
+        };
         match within(PULL_TIMEOUT, self.client.acknowledge(Request::new(request))).await {
             Ok(_) => {}
             // The node has another spool now: there is nothing left to delete.

@@ -1,12 +1,12 @@
 //! The write loop: everything that the leader writes to the database, but for table maintenance and the slot ledger.
 //!
 //! ```text
-//!   connect --> migrate --> copy lines and meters --> wait for batches, ended commands, or changes of lines and meters
+//!   connect --> check   --> copy lines and meters --> wait for batches, ended commands, or changes of lines and meters
 //!      ^                                                 ^  |
 //!      |                                                 |  v
 //!      +-- pause <------ an error that lasts <---------- write
 //!
-//!   batches:  sort --> compare with the last readings --> write --> update reading_latest --> tell the pullers
+//!   batches:  sort --> compare with the last readings --> write --> reading_latest, checkpoint --> tell the pullers
 //! ```
 //!
 //! Batches stay pending until they are committed. `reading_latest` is updated when no batch waits, or every second. The pullers
@@ -16,15 +16,18 @@ use std::collections::HashSet;
 use std::time::Duration;
 
 use protocol::api::peer::SpoolRecord;
+use raft_store::state::level::FeatureLevel;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot, watch};
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 use super::batch_queue::{Batch, BatchReceiver, WriteSize};
+use super::checkpoints::Checkpoints;
 use super::database_report::DatabaseReport;
 use super::last_readings::{ChangeLimits, LastReadings};
 use super::registry_sync::RegistrySync;
 use super::slot_outcomes::SlotOutcomes;
+use crate::clock::cluster_now;
 use crate::cluster::{Applied, Cluster};
 use crate::codes::coded;
 use crate::config::{self, Config};
@@ -32,10 +35,15 @@ use crate::leader::alarms::meter_marks::MeterMarks;
 use crate::leader::history::{HistoryError, HistoryRows, StoreHistory};
 use crate::leader::reconcile;
 use crate::metrics::Metrics;
-use crate::mysql::{self, DatabaseError, RecordWriter, UnreadableRecord, WriteResult};
+use crate::mysql::{
+    self, CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, RecordWriter, Session, UnreadableRecord,
+    WriteResult,
+};
 
 /// How often `reading_latest` is updated while batches wait.
 const LATEST_EVERY: Duration = Duration::from_secs(1);
+/// How often the database's checkpoint and clock are looked at, also while nothing is written.
+const CHECK_EVERY: Duration = Duration::from_secs(5);
 
 pub(super) struct WriteLoop {
     /// Whose state is compared with the database; tests of the loop have no cluster.
@@ -48,6 +56,9 @@ pub(super) struct WriteLoop {
     commands: mpsc::Receiver<StoreHistory>,
     applied: watch::Receiver<Applied>,
     registry: RegistrySync,
+    /// `None` without a replicated log.
+    checkpoints: Option<Checkpoints>,
+    is_latest_repaired: bool,
     last_readings: LastReadings,
     slot_outcomes: SlotOutcomes,
     pending: Option<PendingWrite>,
@@ -76,6 +87,10 @@ impl PendingWrite {
     fn new(batches: Vec<Batch>) -> Self {
         let mut pending = Self::default();
         for Batch { records, unreadable, committed, memory } in batches {
+            // Its puller has started over.
+            if committed.is_closed() {
+                continue;
+            }
             pending.batches.push(records);
             pending.unreadable.extend(unreadable);
             pending.committed.push(committed);
@@ -104,6 +119,8 @@ impl WriteLoop {
             commands,
             applied,
             registry: RegistrySync::default(),
+            checkpoints: None,
+            is_latest_repaired: false,
             last_readings: LastReadings::default(),
             slot_outcomes: SlotOutcomes::default(),
             pending: None,
@@ -122,6 +139,10 @@ impl WriteLoop {
         self
     }
 
+    pub(super) fn with_checkpoints(self, checkpoints: Checkpoints) -> Self {
+        Self { checkpoints: Some(checkpoints), ..self }
+    }
+
     /// Writes until `stop`. The server rolls back what is under way then, and the next leader pulls it again.
     pub(super) async fn run(mut self, stop: CancellationToken) {
         stop.run_until_cancelled(self.reconnect_and_write()).await;
@@ -132,9 +153,6 @@ impl WriteLoop {
             let Err(error) = self.write_on_one_connection().await else { return };
             self.metrics.write_failed();
             self.report.away(&error);
-            // The next connection may lead to another server.
-            self.registry.forget();
-            self.last_readings.forget();
             let pause = if error.needs_person() { self.config.retry_max } else { self.pause };
             self.pause = (self.pause * 2).min(self.config.retry_max);
             sleep(pause).await;
@@ -144,15 +162,17 @@ impl WriteLoop {
     /// Ends without an error only where every puller is gone.
     async fn write_on_one_connection(&mut self) -> Result<(), DatabaseError> {
         let mut writer = RecordWriter::connect(&self.config).await?;
-        mysql::migrate(&mut writer.session).await?;
-        if let Some(cluster) = &self.cluster {
-            reconcile::with_database(cluster, &mut writer.session).await?;
-        }
-        self.copy_registry(&mut writer).await?;
+        let mut level = self.open(&mut writer).await?;
         self.write_pending(&mut writer).await?;
         self.report.back(writer.session.endpoint(), writer.session.insert_method());
         self.pause = self.config.retry_min;
+        let mut check_at = Instant::now() + CHECK_EVERY;
         loop {
+            let state = self.applied.borrow().state.clone();
+            if state.level > level || state.database.is_resumed(cluster_now()) {
+                level = self.open(&mut writer).await?;
+            }
+            drop(state);
             self.report.write_ended();
             tokio::select! {
                 batches = self.batches.next(self.write_size.records()) => match batches {
@@ -161,9 +181,52 @@ impl WriteLoop {
                 },
                 Some(commands) = self.commands.recv() => self.store_history(&mut writer, commands).await?,
                 Ok(()) = self.applied.changed() => self.copy_registry(&mut writer).await?,
+                () = sleep_until(check_at) => {
+                    self.report.write_begins();
+                    self.update_latest(&mut writer).await?;
+                    self.check_clocks(&mut writer.session).await?;
+                    check_at = Instant::now() + CHECK_EVERY;
+                }
             }
             self.write_pending(&mut writer).await?;
         }
+    }
+
+    /// Makes the database ready for rows, assuming nothing of what it holds. Returns the feature level it went by.
+    async fn open(&mut self, writer: &mut RecordWriter) -> Result<FeatureLevel, DatabaseError> {
+        self.registry.forget();
+        self.last_readings.forget();
+        let level = self.applied.borrow().state.level;
+        let (level, found) = match &self.checkpoints {
+            Some(checkpoints) => checkpoints.check(&mut writer.session, &self.metrics).await?,
+            None => (level, None),
+        };
+        mysql::migrate_for(&mut writer.session, level).await?;
+        if let Some(cluster) = &self.cluster {
+            reconcile::with_database(cluster, &mut writer.session).await?;
+        }
+        if let (Some(checkpoints), Some(found)) = (&mut self.checkpoints, found) {
+            checkpoints.begin(&mut writer.session, found).await?;
+            // No checkpoint covers these, so they may be lost. The new generation pulls them again.
+            self.written = WrittenBatches::default();
+            self.last_readings.clear_changed();
+        }
+        self.is_latest_repaired = false;
+        self.check_clocks(&mut writer.session).await?;
+        self.copy_registry(writer).await?;
+        Ok(level)
+    }
+
+    async fn check_clocks(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
+        let clocks = Clocks::read(session).await?;
+        if let Some(checkpoints) = &self.checkpoints {
+            checkpoints.set_clocks(clocks);
+        }
+        if !self.is_latest_repaired && mysql::repair_latest(session, clocks).await? {
+            self.last_readings.forget();
+        }
+        self.is_latest_repaired = clocks.agreed().is_some();
+        Ok(())
     }
 
     async fn write_pending(&mut self, writer: &mut RecordWriter) -> Result<(), DatabaseError> {
@@ -189,7 +252,12 @@ impl WriteLoop {
             let rejected: HashSet<_> = result.rejected.iter().collect();
             let stored = records.iter().enumerate().filter(|(index, _)| !rejected.contains(index));
             let stored = stored.map(|(_, record)| *record);
-            self.last_readings.written_last_first(stored.clone().rev());
+            // A spool may still have readings from a start with a wrong clock.
+            let future = cluster_now().0 + CLOCK_TOLERANCE_MS;
+            self.last_readings.written_last_first(stored.clone().rev().filter(|record| record.at <= future));
+            if let Some(checkpoints) = &mut self.checkpoints {
+                checkpoints.written(stored.clone());
+            }
             let rejected = result.rejected.len().saturating_add(pending.unreadable.len()) as u64;
             let ended = self.slot_outcomes.of(stored.clone(), &self.applied.borrow().state);
             self.report.committed(stored, &ended, result.rows, rejected);
@@ -212,11 +280,10 @@ impl WriteLoop {
     async fn update_latest(&mut self, writer: &mut RecordWriter) -> Result<(), DatabaseError> {
         let changed = self.last_readings.changed();
         let mut retries = Retries::new(&self.config, &self.metrics);
-        while !changed.is_empty() {
-            match mysql::update_last_readings(&mut writer.session, &changed).await {
-                Ok(()) => break,
-                Err(error) => retries.pause_after(error).await?,
-            }
+        while let Err(error) =
+            commit(&mut self.checkpoints, &mut writer.session, CheckpointRows::Latest(&changed)).await
+        {
+            retries.pause_after(error).await?;
         }
         self.last_readings.clear_changed();
         for committed in std::mem::take(&mut self.written).committed {
@@ -230,10 +297,11 @@ impl WriteLoop {
         if job.done.is_closed() {
             return Ok(());
         }
-        let stored = match &job.rows {
-            HistoryRows::Commands(commands) => mysql::write_commands(&mut writer.session, commands).await,
-            HistoryRows::Acts(acts) => mysql::write_acts(&mut writer.session, acts).await,
+        let rows = match &job.rows {
+            HistoryRows::Commands(commands) => CheckpointRows::Commands(commands),
+            HistoryRows::Acts(acts) => CheckpointRows::Acts(acts),
         };
+        let stored = commit(&mut self.checkpoints, &mut writer.session, rows).await;
         let answer = stored.as_ref().copied().map_err(|error| HistoryError::Unavailable(error.to_string()));
         // Who asked may have stopped waiting, and will ask again.
         let _ = job.done.send(answer);
@@ -252,6 +320,17 @@ impl WriteLoop {
         }
         self.registry.copied(copied);
         Ok(())
+    }
+}
+
+async fn commit(
+    checkpoints: &mut Option<Checkpoints>,
+    session: &mut Session,
+    rows: CheckpointRows<'_>,
+) -> Result<(), DatabaseError> {
+    match checkpoints {
+        Some(checkpoints) => checkpoints.commit(session, rows).await,
+        None => rows.commit(session).await,
     }
 }
 

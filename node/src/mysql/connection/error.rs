@@ -13,6 +13,9 @@ use mysql_async::{DriverError, Error, IoError, ServerError};
 pub const OTHER_CLUSTER: &str = "name a database of its own in mysql.endpoints; or, if that cluster is gone for good, continue it \
                                  with `hearth recover --from-database`, or set its tables aside with `hearth database take-over`";
 
+/// The error number of a statement on a table that does not exist.
+pub const NO_SUCH_TABLE: u16 = 1146;
+
 /// What went wrong, and where.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fault {
@@ -53,6 +56,9 @@ pub enum DatabaseError {
     /// The database belongs to another cluster, `owner`.
     #[error("{fault}: {OTHER_CLUSTER}")]
     OtherCluster { fault: Fault, owner: String },
+    /// The database lacks what the cluster has written: it is empty, partly restored, or behind.
+    #[error("{0}: see `hearth status` and docs/database-recovery.md")]
+    Incomplete(Fault),
     /// The server has no room left.
     #[error("{0}: make room on the database server")]
     DiskFull(Fault),
@@ -68,7 +74,7 @@ impl DatabaseError {
     pub const fn fault(&self) -> &Fault {
         match self {
             Self::Lost(fault) | Self::Retry(fault) | Self::NextEndpoint(fault) | Self::DiskFull(fault) => fault,
-            Self::TooLarge(fault) | Self::BadRow(fault) => fault,
+            Self::TooLarge(fault) | Self::BadRow(fault) | Self::Incomplete(fault) => fault,
             Self::Refused { fault, .. } | Self::OtherCluster { fault, .. } => fault,
         }
     }
@@ -76,7 +82,7 @@ impl DatabaseError {
     pub const fn fault_mut(&mut self) -> &mut Fault {
         match self {
             Self::Lost(fault) | Self::Retry(fault) | Self::NextEndpoint(fault) | Self::DiskFull(fault) => fault,
-            Self::TooLarge(fault) | Self::BadRow(fault) => fault,
+            Self::TooLarge(fault) | Self::BadRow(fault) | Self::Incomplete(fault) => fault,
             Self::Refused { fault, .. } | Self::OtherCluster { fault, .. } => fault,
         }
     }
@@ -211,6 +217,7 @@ mod tests {
             DatabaseError::NextEndpoint(_) => "next endpoint",
             DatabaseError::Refused { .. } => "refused",
             DatabaseError::OtherCluster { .. } => "other cluster",
+            DatabaseError::Incomplete(_) => "incomplete",
             DatabaseError::DiskFull(_) => "disk full",
             DatabaseError::TooLarge(_) => "too large",
             DatabaseError::BadRow(_) => "bad row",

@@ -8,10 +8,8 @@
 //!
 //! A cluster numbers its meters from 1, so rows of two clusters can never share a table.
 
-use super::error::DatabaseError;
+use super::error::{DatabaseError, NO_SUCH_TABLE};
 use super::session::Session;
-
-const NO_SUCH_TABLE: u16 = 1146;
 
 /// The cluster that owns a database.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -137,7 +137,7 @@ impl Session {
         };
         let lock_wait = lock_wait.as_secs().max(1);
         self.execute(&format!(
-            "SET SESSION time_zone = '+00:00', lc_messages = 'en_US', sql_mode = '{SQL_MODE}', \
+            "SET SESSION autocommit = 1, time_zone = '+00:00', lc_messages = 'en_US', sql_mode = '{SQL_MODE}', \
              innodb_lock_wait_timeout = {lock_wait}, lock_wait_timeout = {lock_wait}"
         ))
         .await?;
@@ -161,14 +161,14 @@ impl Session {
     }
 
     async fn look_at_server(&mut self, purpose: SessionPurpose) -> Result<(), DatabaseError> {
-        let variables = "SELECT VERSION(), @@max_allowed_packet, @@read_only, @@local_infile";
+        let variables = "SELECT VERSION(), @@max_allowed_packet, @@local_infile";
         let rows = self.query(variables, Params::Empty).await?;
         let row = rows.into_iter().next();
-        let row = row.and_then(|row| mysql_async::from_row_opt::<(String, usize, u8, u8)>(row).ok());
-        let Some((version, packet_bytes, read_only, local_infile)) = row else {
+        let row = row.and_then(|row| mysql_async::from_row_opt::<(String, usize, u8)>(row).ok());
+        let Some((version, packet_bytes, local_infile)) = row else {
             return Err(DatabaseError::Lost(self.fault("it does not say what it is")));
         };
-        if purpose != SessionPurpose::Read && read_only != 0 {
+        if purpose != SessionPurpose::Read && self.is_read_only().await? {
             return Err(DatabaseError::NextEndpoint(self.fault("it is read-only")));
         }
         let is_mariadb = version.to_ascii_lowercase().contains("mariadb");
@@ -178,6 +178,13 @@ impl Session {
         let galera = self.query_text("SHOW VARIABLES LIKE 'wsrep_on'".to_owned()).await?;
         self.is_galera = galera.first().and_then(|row| row.get::<String, _>(1)).is_some_and(|value| value == "ON");
         Ok(())
+    }
+
+    /// Asks the server: a failover changes it while connections stay open.
+    pub async fn is_read_only(&mut self) -> Result<bool, DatabaseError> {
+        let rows = self.query_text("SELECT @@read_only".to_owned()).await?;
+        let value = rows.first().and_then(|row| values::cell::<String>(row, 0));
+        Ok(!matches!(value.as_deref(), Some("0" | "OFF")))
     }
 
     /// `host:port/database`

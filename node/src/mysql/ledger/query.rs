@@ -5,7 +5,7 @@ use mysql_async::{Row, Value};
 
 use super::counted_days::{CountedDays, DayRange};
 use crate::config;
-use crate::mysql::connection::{DatabaseError, Session, SharedConnection, cell, millis, moment};
+use crate::mysql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, cell, millis, moment};
 use crate::mysql::selection::{self, MeterCondition};
 
 /// Something that due slots can be grouped by.
@@ -96,6 +96,11 @@ impl LedgerQuery {
     pub fn new(config: &config::Mysql, settings: &config::Ledger) -> Self {
         let config = config::Mysql { statement_timeout: settings.statement_timeout, ..config.clone() };
         Self { connection: SharedConnection::new(config) }
+    }
+
+    /// Refuses servers that lack the cluster's last checkpoint.
+    pub fn expecting(self, expected: ExpectedCheckpoint) -> Self {
+        Self { connection: self.connection.expecting(expected) }
     }
 
     /// Meters with slots that were not read, by meter and reason: at most `limit`, beginning after `after`.

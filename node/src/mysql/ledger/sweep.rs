@@ -23,6 +23,8 @@ pub struct SweepLimits {
     pub lost: Vec<u64>,
     /// How long after the end of a slot its record may arrive, ms.
     pub grace: u64,
+    /// Slots that began before this moment had their outcome in a database that has lost it since.
+    pub rolled_back: u64,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -203,6 +205,12 @@ fn missed_row(row: &Row, limits: &SweepLimits, now: &Value) -> Option<Vec<Value>
 
 /// Why nobody accounted for a slot from `begin` to `end`, as far as that can be told, with a detail.
 fn reason(begin: u64, end: u64, due_until: Option<u64>, limits: &SweepLimits) -> (&'static str, &'static str) {
+    if begin < limits.rolled_back {
+        return (
+            "database-rollback",
+            "the database went back to an earlier state, and no spool had the record any more",
+        );
+    }
     let is_lost_with = |heard: &u64| begin <= *heard && end.saturating_add(limits.grace) > *heard;
     if limits.lost.iter().any(is_lost_with) {
         return ("node-lost", "a node is gone that may have read it; its spool still counts");

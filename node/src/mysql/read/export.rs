@@ -19,13 +19,14 @@ use super::Reader;
 use super::export_page::{ExportPage, ExportedRow};
 use super::export_spans::{ExportQuery, ExportSpan, spans};
 use crate::config;
-use crate::mysql::connection::{self, DatabaseError, ServerKind, Session, SessionPurpose};
+use crate::mysql::connection::{self, DatabaseError, ServerKind, Session, SessionPurpose, SharedConnection};
 use crate::mysql::write::SlotKey;
 
 /// An export that is running.
 #[derive(Debug)]
 pub struct Export {
     settings: Arc<config::Mysql>,
+    servers: SharedConnection,
     session: Session,
     /// Meters that are named in one query together, in ascending order; a single `None` for all meters.
     groups: Vec<Option<Vec<u64>>>,
@@ -53,7 +54,7 @@ impl Reader {
     /// Begins an export.
     pub async fn export(&self, query: ExportQuery) -> Result<Export, DatabaseError> {
         let settings = Arc::clone(self.connection.settings());
-        let mut session = connect(&settings).await?;
+        let mut session = connect(&self.connection).await?;
         let spans = spans(&mut session, &query).await?;
         let groups: Vec<_> = match query.meters {
             None => vec![None],
@@ -65,6 +66,7 @@ impl Reader {
         };
         Ok(Export {
             settings,
+            servers: self.connection.clone(),
             session,
             spans: if groups.is_empty() { VecDeque::new() } else { spans },
             groups,
@@ -76,10 +78,10 @@ impl Reader {
     }
 }
 
-async fn connect(settings: &config::Mysql) -> Result<Session, DatabaseError> {
-    let mut session = connection::connect(settings, SessionPurpose::Read).await?;
+async fn connect(servers: &SharedConnection) -> Result<Session, DatabaseError> {
+    let mut session = servers.connect().await?;
     // The server ends a query by itself whose answer nobody waits for any more.
-    let limit = settings.statement_timeout;
+    let limit = session.settings.statement_timeout;
     let set = match session.server() {
         ServerKind::MariaDb => format!("SET SESSION max_statement_time = {}", limit.as_secs().max(1)),
         ServerKind::MySql => format!("SET SESSION max_execution_time = {}", limit.as_millis().max(1)),
@@ -162,7 +164,7 @@ impl Export {
                 Err(DatabaseError::Lost(_) | DatabaseError::Retry(_)) if failed < self.settings.retries => {
                     failed += 1;
                     tokio::time::sleep(self.settings.retry_min.saturating_mul(failed)).await;
-                    match connect(&self.settings).await {
+                    match connect(&self.servers).await {
                         Ok(session) => self.session = session,
                         Err(error) if failed == self.settings.retries => return Err(error),
                         Err(error) => tracing::debug!(%error, "an export has no connection"),

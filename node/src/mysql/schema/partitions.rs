@@ -62,21 +62,26 @@ async fn partitioned_days(session: &mut Session, table: &str) -> Result<Vec<Date
 /// The statement that makes the days missing between yesterday and `ahead` days from `today`, if any are.
 fn statement_for_missing(table: &str, partitioned: &[Date], today: Date, ahead: u32) -> Option<String> {
     let yesterday = today.saturating_sub(1.day());
-    let last = partitioned.iter().max();
-    let first = last.map_or(yesterday, |last| last.saturating_add(1.day()).max(yesterday));
     let end = today.saturating_add(i64::from(ahead).days());
+    let last = partitioned.iter().filter(|day| **day <= end).max();
+    let first = last.map_or(yesterday, |last| last.saturating_add(1.day()).max(yesterday));
     let definition = |day: Date| {
         let next = day.saturating_add(1.day());
         format!("PARTITION {} VALUES LESS THAN ('{next} 00:00:00')", day.strftime(NAME))
     };
     let days: Vec<_> = first.series(1.day()).take_while(|day| *day <= end).map(definition).collect();
-    (!days.is_empty()).then(|| {
-        format!(
-            "ALTER TABLE {table} REORGANIZE PARTITION p_future INTO \
-             ({}, PARTITION p_future VALUES LESS THAN (MAXVALUE))",
-            days.join(", ")
-        )
-    })
+    // A clock that was ahead has left later days: the first of them holds the missing ones.
+    let (split, rest) = match partitioned.iter().filter(|day| **day > end).min() {
+        Some(later) => (later.strftime(NAME).to_string(), definition(*later)),
+        None => ("p_future".to_owned(), "PARTITION p_future VALUES LESS THAN (MAXVALUE)".to_owned()),
+    };
+    (!days.is_empty())
+        .then(|| format!("ALTER TABLE {table} REORGANIZE PARTITION {split} INTO ({}, {rest})", days.join(", ")))
+}
+
+/// Whether `table` has the partition of a day that was over at `moment`.
+pub async fn has_day_before(session: &mut Session, table: &str, moment: UnixMillis) -> Result<bool, DatabaseError> {
+    Ok(partitioned_days(session, table).await?.first().is_some_and(|first| *first < day_of(moment)))
 }
 
 /// Drops days that were kept long enough at `now`, at most `retention_drops` of them. Returns how many.

@@ -6,6 +6,7 @@ mod galera;
 mod ledger;
 mod ledger_query;
 mod read;
+mod recovery;
 mod registry_tables;
 mod rights;
 mod rollup;

@@ -1,6 +1,7 @@
 use std::time::Duration;
 
 use raft_store::state::UnixMillis;
+use raft_store::state::level::FeatureLevel;
 
 use super::ledger::duty;
 use super::{NINE, miss, reading};
@@ -23,7 +24,7 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
     second.unwrap();
     migrate(&mut one).await.unwrap();
     let migrations = db.sql("SELECT name, statements - done FROM hearth_migration ORDER BY version").await;
-    assert_eq!(migrations, ["tables|0", "history|0", "audit|0"]);
+    assert_eq!(migrations, ["tables|0", "history|0", "audit|0", "recovery|0", "checkpoint|0"]);
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
     for table in ["reading", "missed", "reading_latest", "rejected", "line", "meter", "command", "reading_kwh"] {
         assert!(tables.iter().any(|name| name == table), "{table} is not among {tables:?}");
@@ -104,9 +105,9 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
     before.write_all(&[reading(1, NINE, 5)]).await.unwrap();
     let text = "ALTER TABLE reading\n  ADD COLUMN later INT NOT NULL DEFAULT 7,\n  ALGORITHM=INSTANT;\n";
     let mut session = db.session().await;
-    migrate_to(&mut session, &[MIGRATIONS, &[(4, "later", text)]].concat()).await.unwrap();
+    migrate_to(&mut session, &[MIGRATIONS, &[(99, "later", text)]].concat()).await.unwrap();
     let migrations = db.sql("SELECT name, statements - done FROM hearth_migration ORDER BY version").await;
-    assert_eq!(migrations, ["tables|0", "history|0", "audit|0", "later|0"]);
+    assert_eq!(migrations, ["tables|0", "history|0", "audit|0", "recovery|0", "checkpoint|0", "later|0"]);
     migrate(&mut session).await.unwrap();
     before.write_all(&[reading(2, NINE, 5)]).await.unwrap();
     assert_eq!(db.sql("SELECT later FROM reading").await, ["7", "7"]);
@@ -147,7 +148,7 @@ async fn old_days_are_dropped_and_a_reading_older_than_all_of_them_is_written_al
         ..db.config()
     };
     let mut writer = RecordWriter::connect(&config).await.unwrap();
-    migrate_at(&mut writer.session, UnixMillis(NINE - 20 * DAY)).await.unwrap();
+    migrate_at(&mut writer.session, FeatureLevel::NEWEST, UnixMillis(NINE - 20 * DAY)).await.unwrap();
     let records: Vec<_> = [20, 11, 8, 5, 3].map(|age| reading(1, NINE - age * DAY, age as i64)).to_vec();
     writer.write_all(&records).await.unwrap();
     while drop_old_days(&mut writer.session, UnixMillis(NINE)).await.unwrap() > 0 {}
@@ -169,7 +170,7 @@ async fn no_slot_is_ever_unaccounted_for_because_its_day_was_dropped() {
     let two_days = Duration::from_secs(2 * 86_400);
     let config = config::Mysql { retention: two_days, missed_retention: two_days, ..db.config() };
     let mut writer = RecordWriter::connect(&config).await.unwrap();
-    migrate_at(&mut writer.session, UnixMillis(NINE - 5 * DAY)).await.unwrap();
+    migrate_at(&mut writer.session, FeatureLevel::NEWEST, UnixMillis(NINE - 5 * DAY)).await.unwrap();
     let settings = config::Ledger::default();
     let (mut ledger, _) = Ledger::open(&config, &settings, "plant", NINE - 5 * DAY).await.unwrap();
     let daily = ScheduleRow { id: 5, expression: "daily 09:00".to_owned(), calendar: String::new() };

@@ -38,13 +38,11 @@ impl ActRow {
     }
 }
 
-/// Stores acts, all or none. Storing one again changes nothing.
+/// Stores acts. Storing one again changes nothing.
 pub async fn write_acts(session: &mut Session, acts: &[ActRow]) -> Result<(), DatabaseError> {
     let rows = acts.iter().map(ActRow::values).collect::<Result<Vec<_>, _>>();
     let rows = rows.map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
-    session.execute("START TRANSACTION").await?;
-    let written = ACTS.insert(session, rows).await;
-    session.end_transaction(written).await
+    ACTS.insert(session, rows).await
 }
 
 /// Deletes some acts that were kept longer than `mysql.audit_retention` at `now`.

@@ -96,14 +96,12 @@ pub async fn last_readings(session: &mut Session, meters: &[u64]) -> Result<Vec<
     Ok(found)
 }
 
-/// Writes which readings are the last, as `(meter, slot, kind)`, all or none. Where a later one is known, the row
+/// Writes which readings are the last, as `(meter, slot, kind)`. Where a later one is known, the row
 /// stays.
 pub async fn update_last_readings(session: &mut Session, last: &[(u64, u64, u8)]) -> Result<(), DatabaseError> {
     // Each slot stands in a row of `reading`, and so is a moment.
     let row = |(meter, slot, kind): &(u64, u64, u8)| {
         Some(vec![Value::UInt(*meter), moment("slot", *slot).ok()?, Value::UInt((*kind).into())])
     };
-    session.execute("START TRANSACTION").await?;
-    let written = LAST_READINGS.insert(session, last.iter().filter_map(row).collect()).await;
-    session.end_transaction(written).await
+    LAST_READINGS.insert(session, last.iter().filter_map(row).collect()).await
 }

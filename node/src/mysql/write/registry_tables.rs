@@ -217,13 +217,11 @@ async fn ids(session: &mut Session, sql: &str) -> Result<BTreeSet<u64>, Database
     Ok(rows.iter().filter_map(|row| cell(row, 0)).collect())
 }
 
-/// Stores commands that have ended, all or none. Storing a command again changes nothing.
+/// Stores commands that have ended. Storing a command again changes nothing.
 pub async fn write_commands(session: &mut Session, commands: &[CommandRow]) -> Result<(), DatabaseError> {
     let rows = commands.iter().map(CommandRow::values).collect::<Result<Vec<_>, _>>();
     let rows = rows.map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
-    session.execute("START TRANSACTION").await?;
-    let written = COMMANDS.insert(session, rows).await;
-    session.end_transaction(written).await
+    COMMANDS.insert(session, rows).await
 }
 
 impl PlantLabels {

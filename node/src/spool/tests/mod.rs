@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing)]
 
 mod faults;
+mod replay_window;
 mod sorted_chunks;
 
 use std::path::Path;
@@ -218,12 +219,12 @@ async fn a_file_of_a_later_version_is_refused_with_its_number() {
     {
         let mut table = transaction.open_table(META).unwrap();
         let meta = Meta::load(&table).unwrap();
-        Meta { version: 2, ..meta }.save(&mut table).unwrap();
+        Meta { version: 3, ..meta }.save(&mut table).unwrap();
     }
     transaction.commit().unwrap();
     drop(database);
     let refused = Spool::open(dir.path(), &config::Spool::default(), Metrics::default()).unwrap_err();
-    assert!(refused.to_string().contains("version 2 is not 1"), "{refused}");
+    assert!(refused.to_string().contains("version 3 is not 1"), "{refused}");
 }
 
 const READING_BYTES: &str = "08011002180320042880e588bda034300238e8ec88bda03440024a340a04080110090a05080b10d804\
@@ -324,7 +325,7 @@ async fn a_pull_never_exceeds_the_node_s_own_bounds() {
 async fn an_acknowledgement_has_to_name_the_spool() {
     let dir = tempfile::tempdir().unwrap();
     let (spool, service) = three_records(dir.path(), &config::Spool::default()).await;
-    let ask = |spool, upto| service.acknowledge(Request::new(AcknowledgeRequest { spool, upto }));
+    let ask = |spool, upto| service.acknowledge(Request::new(AcknowledgeRequest { spool, upto, ..Default::default() }));
     for (id, upto) in [(0, 3), (spool.id() ^ 1, 3), (spool.id(), 4)] {
         assert_eq!(ask(id, upto).await.unwrap_err().code(), Code::FailedPrecondition);
     }

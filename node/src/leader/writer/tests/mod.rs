@@ -13,8 +13,8 @@ use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::spool_server::{self, SpoolServer};
 use protocol::api::peer::{
-    AcknowledgeReply, AcknowledgeRequest, NumberedRecord, PullReply, PullRequest, SpoolRecord, SpooledReading,
-    SpooledValue,
+    AcknowledgeReply, AcknowledgeRequest, NumberedRecord, PullReply, PullRequest, RewindReply, RewindRequest,
+    SpoolRecord, SpooledReading, SpooledValue,
 };
 use protocol::meter::NodeId;
 use raft_store::state::UnixMillis;
@@ -135,6 +135,10 @@ impl spool_server::Spool for FakeSpoolService {
     async fn acknowledge(&self, request: Request<AcknowledgeRequest>) -> Result<Response<AcknowledgeReply>, Status> {
         self.acknowledged.send_replace(request.into_inner().upto);
         Ok(Response::new(AcknowledgeReply {}))
+    }
+
+    async fn rewind(&self, _: Request<RewindRequest>) -> Result<Response<RewindReply>, Status> {
+        Err(Status::unimplemented("a node of feature level 2"))
     }
 }
 

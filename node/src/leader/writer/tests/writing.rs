@@ -302,7 +302,7 @@ async fn no_more_is_pulled_than_may_be_in_memory_and_only_what_is_committed_is_a
     let node = TestNode::open(dir.path()).await;
     node.append(&(0..5).map(|n| reading(n, 0)).collect::<Vec<_>>()).await;
     let (puller, mut batches, waiting) = puller(&node, one_record_a_pull());
-    let puller = tokio::spawn(puller.run());
+    let puller = tokio::spawn(puller.run(None));
     let mut next_batch = async || batches.next(1).await.unwrap().pop().unwrap();
 
     let (first, second) = (next_batch().await, next_batch().await);
@@ -334,7 +334,7 @@ async fn a_puller_whose_batches_nobody_takes_uses_no_processor() {
     node.append(&(0..20).map(|n| reading(n, 0)).collect::<Vec<_>>()).await;
     let mysql = Mysql { backlog_records: 3, fresh_every: Duration::from_millis(5), ..one_record_a_pull() };
     let (puller, batches, waiting) = puller(&node, mysql);
-    let mut running = Box::pin(puller.run());
+    let mut running = Box::pin(puller.run(None));
     let polls = Arc::new(AtomicU64::new(0));
     let counted = Arc::clone(&polls);
     let puller = tokio::spawn(std::future::poll_fn(move |context| {

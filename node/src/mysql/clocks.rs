@@ -1,0 +1,91 @@
+//! The database's clock as a second opinion on the cluster's time, and the repair of what a clock that was ahead has left in the
+//! future. No repair deletes a reading or a mark: the clocks that ask for it may be the wrong ones.
+
+use mysql_async::Value;
+use raft_store::state::UnixMillis;
+
+use super::connection::{DatabaseError, Session, cell, millis};
+use crate::clock::cluster_now;
+
+/// Clocks that differ by no more than this agree.
+pub const CLOCK_TOLERANCE_MS: u64 = 10 * 60_000;
+
+/// Two clocks at one moment, Unix ms.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Clocks {
+    pub cluster: u64,
+    pub database: u64,
+}
+
+impl Clocks {
+    pub async fn read(session: &mut Session) -> Result<Self, DatabaseError> {
+        let rows = session.query(&format!("SELECT {}", millis("UTC_TIMESTAMP(3)")), ()).await?;
+        let database = rows.first().and_then(|row| cell(row, 0));
+        let database = database.ok_or_else(|| session.unexpected("function", "UTC_TIMESTAMP"))?;
+        Ok(Self { cluster: cluster_now().0, database })
+    }
+
+    /// The cluster's time, if the database agrees with it.
+    pub fn agreed(self) -> Option<u64> {
+        (self.cluster.abs_diff(self.database) <= CLOCK_TOLERANCE_MS).then_some(self.cluster)
+    }
+
+    /// A moment that has come by both clocks.
+    pub fn reached(self) -> UnixMillis {
+        UnixMillis(self.agreed().unwrap_or(self.cluster.min(self.database)))
+    }
+
+    /// The moment after which rows lie in the future. `None` where the clocks disagree, or show a time before the database was
+    /// set up.
+    pub(super) async fn future(self, session: &mut Session) -> Result<Option<Value>, DatabaseError> {
+        let Some(now) = self.agreed() else { return Ok(None) };
+        let future = session.moment(now + CLOCK_TOLERANCE_MS)?;
+        let later = session.query("SELECT 1 FROM database_owner WHERE since > ?", vec![future.clone()]).await?;
+        Ok(later.is_empty().then_some(future))
+    }
+}
+
+/// Points the rows of `reading_latest` that lie in the future at the newest reading that does not. Returns whether there were any.
+pub async fn repair_latest(session: &mut Session, clocks: Clocks) -> Result<bool, DatabaseError> {
+    let Some(future) = clocks.future(session).await? else { return Ok(false) };
+    let rows = session.query("SELECT meter_id FROM reading_latest WHERE slot > ?", vec![future.clone()]).await?;
+    for rows in rows.chunks(session.settings.rollup_meters) {
+        session.execute("START TRANSACTION").await?;
+        let repaired = async {
+            for row in rows {
+                let meter = Value::from(cell::<u64>(row, 0));
+                session.execute_with("DELETE FROM reading_latest WHERE meter_id = ?", vec![meter.clone()]).await?;
+                let newest = "INSERT INTO reading_latest (meter_id, slot, kind) SELECT meter_id, slot, kind FROM reading \
+                              WHERE meter_id = ? AND slot <= ? ORDER BY slot DESC LIMIT 1";
+                session.execute_with(newest, vec![meter, future.clone()]).await?;
+            }
+            Ok(())
+        };
+        let repaired: Result<(), DatabaseError> = repaired.await;
+        session.end_transaction(repaired).await?;
+    }
+    Ok(!rows.is_empty())
+}
+
+/// Takes table maintenance back to the present where it has counted future days as done.
+pub async fn repair_progress(session: &mut Session, clocks: Clocks) -> Result<(), DatabaseError> {
+    let Some(future) = clocks.future(session).await? else { return Ok(()) };
+    let now = session.moment(clocks.cluster)?;
+    let requests = "UPDATE rollup_due SET marked_at = ? WHERE marked_at > ?";
+    session.execute_with(requests, vec![now.clone(), future.clone()]).await?;
+    // The plant's day may be one ahead of that of UTC.
+    let ahead = "SELECT duty FROM keeper_progress WHERE day > DATE(?) + INTERVAL 1 DAY";
+    for row in session.query(ahead, vec![future]).await? {
+        let duty: String = cell(&row, 0).unwrap_or_default();
+        let day = match duty.as_str() {
+            "rolled" => "SELECT MAX(day) FROM reading_day WHERE day < DATE(?)",
+            "tallied" => "SELECT MAX(day) FROM slot_tally WHERE day < DATE(?)",
+            _ => "SELECT DATE(MIN(slot)) FROM reading WHERE slot < DATE(?)",
+        };
+        let sql = format!(
+            "UPDATE keeper_progress SET after_meter = 0, day = COALESCE(({day}), DATE(?) - INTERVAL 1 DAY) WHERE duty = ?"
+        );
+        session.execute_with(&sql, vec![now.clone(), now.clone(), duty.into()]).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,81 @@
+//! A database that went back, and deletions that wait (docs/database-recovery.md).
+
+use protocol::api::admin::{Deletion, Problem, StatusReply};
+use raft_store::state::State;
+use raft_store::state::database::Losses;
+
+use super::{critical, warning};
+use crate::codes::{coded, counted};
+use crate::status::ClusterView;
+use crate::status::names::utc_text;
+
+pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> impl Iterator<Item = Problem> {
+    let retention = reply.database.as_ref().and_then(|database| database.retention.clone()).unwrap_or_default();
+    [rollback(&view.applied.state), clock(retention.clock_ahead_ms), held(&retention.held)].into_iter().flatten()
+}
+
+fn rollback(state: &State) -> Option<Problem> {
+    let rollback = state.database.unacknowledged_rollback()?;
+    let (to, replayed) = (rollback.to.0, rollback.replayed);
+    let happened = match (to, rollback.is_resumed) {
+        (0, _) => "the database was resumed without a checkpoint".to_owned(),
+        (_, true) => format!("the database was resumed at its checkpoint of {}", utc_text(to)),
+        (_, false) => format!("the database went back to {}", utc_text(to)),
+    };
+    let nodes = rollback.awaited(&state.membership).map(|node| node.to_string()).collect::<Vec<_>>().join(", ");
+    if !nodes.is_empty() {
+        return Some(critical(
+            coded!("database-replaying", to = to, nodes = nodes),
+            format!("{happened}: readings are missing until the spool of node {nodes} is replayed"),
+            "wait; start the nodes that are down, or remove those that are gone for good",
+        ));
+    }
+    let Losses { records, slots, audit_rows, commands } = rollback.lost;
+    let coded = coded!(
+        "database-rolled-back",
+        to = to,
+        replayed = replayed,
+        records = records,
+        slots = slots,
+        audit_rows = audit_rows,
+        commands = commands
+    );
+    let what = format!("{happened}: {} replayed", counted(replayed, "record"));
+    if rollback.lost == Losses::default() {
+        return Some(warning(coded, what + ", no loss found", "find out why, then run `hearth database acknowledge`"));
+    }
+    let losses = [
+        (records, format!("up to {} older than the replay window", counted(records, "record"))),
+        (slots, format!("{} marked database-rollback", counted(slots, "slot"))),
+        (audit_rows, counted(audit_rows, "audit row")),
+        (commands, counted(commands, "ended command")),
+    ];
+    let losses: Vec<_> = losses.into_iter().filter(|(count, _)| *count > 0).map(|(_, text)| text).collect();
+    let remedy =
+        "copy the rows from the former server or a newer dump, if there is one; then run `hearth database acknowledge`";
+    Some(critical(coded, format!("{what}; lost: {}", losses.join(", ")), remedy))
+}
+
+fn clock(ahead_ms: i64) -> Option<Problem> {
+    let (seconds, side) = (ahead_ms.unsigned_abs() / 1000, if ahead_ms > 0 { "ahead of" } else { "behind" });
+    let what = format!(
+        "the database's clock is {seconds} s {side} the cluster's time: retention, rollups and the ledger go by the earlier one"
+    );
+    let remedy = "set the clock that is wrong; if it is that of the nodes, stop all of them and start them again";
+    (ahead_ms != 0).then(|| critical(coded!("database-clock-differs", ahead_ms = ahead_ms), what, remedy))
+}
+
+fn held(deletions: &[Deletion]) -> Option<Problem> {
+    let from = deletions.iter().map(|deletion| deletion.from).min()?;
+    let before = deletions.iter().map(|deletion| deletion.before).max()?;
+    let settings = deletions.iter().map(|deletion| deletion.setting.as_str()).collect::<Vec<_>>().join(", ");
+    Some(warning(
+        coded!("deletion-held", settings = settings, from = from, before = before),
+        format!(
+            "an unusually large deletion waits: {settings} would delete data from {} to {}",
+            utc_text(from),
+            utc_text(before)
+        ),
+        "check the clocks and these settings; if they are right, run `hearth database approve-deletion`",
+    ))
+}

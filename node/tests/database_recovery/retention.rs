@@ -1,0 +1,47 @@
+//! Retention deletes only what is old by two clocks, and much of it only when a person says so.
+
+use std::process::Stdio;
+
+use super::plant::{Plant, readings, until, value};
+use crate::harness::{complaint, hearth};
+use crate::server::Server;
+
+#[tokio::test]
+async fn a_start_ten_years_ahead_deletes_nothing_and_a_large_deletion_waits_for_approval() {
+    let library = format!("/usr/lib/{}-linux-gnu/faketime/libfaketimeMT.so.1", std::env::consts::ARCH);
+    assert!(std::path::Path::new(&library).exists(), "{library} is missing: `bash .ci/need faketime` installs it");
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(server) = Server::start(&dir.path().join("db")) else { return };
+    let mut plant = Plant::start(dir.path(), 1, &[&server], "").await;
+    assert!(complaint(&plant.try_run("database approve-deletion --yes")).contains("no deletion waits"));
+    plant.nodes[0].stop();
+    let before = readings(&server);
+    // Maintenance takes up a request for a rollup after it has applied retention.
+    let request_rollup = "INSERT INTO rollup_due VALUES (2, '2020-01-01', 1, 1, '2020-01-01')";
+    let is_maintained = "SELECT COUNT(*) = 0 FROM rollup_due WHERE day = '2020-01-01'";
+    value(&server, request_rollup);
+
+    let mut ahead = hearth();
+    ahead.envs([("LD_PRELOAD", library.as_str()), ("FAKETIME", "+3640d"), ("FAKETIME_DONT_FAKE_MONOTONIC", "1")]);
+    ahead.args(["serve", "--stop-with-stdin", "--config"]).arg(&plant.nodes[0].config);
+    let log = std::fs::File::create(plant.nodes[0].log()).expect("a log");
+    let mut ahead = ahead.stdin(Stdio::piped()).stderr(log).spawn().expect("it starts");
+    until(&server, "SELECT slot > NOW() + INTERVAL 9 YEAR FROM reading_latest").await;
+    until(&server, is_maintained).await;
+    ahead.wait().expect("it stops when its input is closed");
+    assert!(before.is_subset(&readings(&server)), "readings were deleted");
+    assert_eq!(value(&server, "SELECT COUNT(*) FROM audit WHERE what LIKE 'import%'"), "2");
+    assert_eq!(value(&server, "SELECT horizon < UTC_TIMESTAMP(3) FROM ledger_horizon"), "1");
+
+    value(&server, "UPDATE audit SET at = at - INTERVAL 500 DAY WHERE what LIKE 'import%'");
+    value(&server, request_rollup);
+    plant.nodes[0].start();
+    until(&server, "SELECT slot < UTC_TIMESTAMP(3) FROM reading_latest").await;
+    assert_eq!(plant.problem("deletion-held").await.parameters["settings"], "mysql.audit_retention");
+    until(&server, is_maintained).await;
+    assert_eq!(value(&server, "SELECT COUNT(*) FROM audit WHERE what LIKE 'import%'"), "2");
+    plant.run("database approve-deletion --yes").await;
+    until(&server, "SELECT COUNT(*) = 0 FROM audit WHERE what LIKE 'import%'").await;
+    assert!(plant.run("audit").await.contains("approve deletion: mysql.audit_retention"));
+    plant.check_against_spools(&server).await;
+}
