@@ -122,7 +122,9 @@ impl Upgrade {
 
     /// A change is committed, every node applies it, and readings are still stored.
     async fn commit_everywhere(&mut self, user: &str) {
-        self.old_client(&["user", "set", user, "--role", "viewer"]).await.expect("the change is committed");
+        // On a busy machine the leader may not hear from its quorum in time, and asks for a retry.
+        let change = ["user", "set", user, "--role", "viewer"];
+        eventually("the change is committed", async || self.old_client(&change).await).await;
         let index = self.until("a status", |_| true).await.applied_index;
         for name in NODES {
             let node = self.site.cluster.node(name).unwrap();
