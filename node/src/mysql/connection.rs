@@ -86,7 +86,9 @@ fn most_urgent(mut errors: Vec<DatabaseError>) -> DatabaseError {
     }
     let mut urgent = errors.remove(errors.iter().position(DatabaseError::needs_person).unwrap_or(0));
     for other in errors {
-        urgent.fault_mut().text.push_str(&format!("; {other}"));
+        let has_same_remedy = matches!((&urgent, &other), (DatabaseError::Incomplete(_), DatabaseError::Incomplete(_)));
+        let text = if has_same_remedy { other.fault().to_string() } else { other.to_string() };
+        urgent.fault_mut().text.push_str(&format!("; {text}"));
     }
     urgent
 }

@@ -8,7 +8,7 @@ use std::process::Stdio;
 
 use protocol::api::admin::problem::Severity;
 
-use crate::harness::{complaint, run};
+use crate::harness::{complaint, eventually, run};
 use crate::server::{Kind, Server};
 use plant::{Plant, readings, until, value};
 
@@ -145,7 +145,8 @@ async fn an_emptied_database_stays_empty_until_a_dump_is_loaded_or_a_person_resu
 async fn what_has_left_the_replay_window_is_counted_and_marked_with_its_true_reason() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some(server) = Server::start(&dir.path().join("db")) else { return };
-    let plant = Plant::start(dir.path(), 1, &[&server], "[spool]\nreplay_window = \"0s\"").await;
+    let plant =
+        Plant::start(dir.path(), 1, &[&server], "[spool]\nreplay_window = '0s'\n[alarms]\nopen_after = '1s'").await;
     until(&server, "SELECT COUNT(*) > 0 FROM schedule_slot").await;
     let dump = Dump::of(&server);
     until(&server, &format!("SELECT COUNT(*) > {} FROM reading", readings(&server).len() + 1)).await;
@@ -159,6 +160,7 @@ async fn what_has_left_the_replay_window_is_counted_and_marked_with_its_true_rea
         report.what
     );
     assert_eq!(report.severity(), Severity::Critical);
+    eventually("an alarm", async || plant.run("alarm list -o json").await.contains(&report.code).then_some(())).await;
     until(&server, &format!("SELECT COUNT(*) >= {lost} FROM missed WHERE reason = 'database-rollback'")).await;
     plant
         .status("slots are counted", |status| {

@@ -115,6 +115,7 @@ impl Plant {
         let confirmed: BTreeSet<_> = self.nodes.iter().flat_map(confirmed_readings).collect();
         println!("{} readings confirmed", confirmed.len());
         assert!(!confirmed.is_empty());
+        assert_eq!(value(server, "SELECT COUNT(*) FROM missed WHERE reason = 'database-rollback'"), "0");
         assert_eq!(confirmed.difference(&readings(server)).collect::<Vec<_>>(), [""; 0], "readings are lost");
         assert_eq!(value(server, "SELECT COUNT(*) > 0, SUM(outcome = 'unaccounted') FROM slot_ledger"), "1\t0");
     }

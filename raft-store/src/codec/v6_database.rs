@@ -23,6 +23,7 @@ layout_struct!(Rollback = database::Rollback {
     not_replayed: List<u64>,
     replayed: u64,
     lost: Losses,
+    is_spool_gone: bool,
     is_acknowledged: bool,
 });
 
@@ -31,7 +32,7 @@ layout_struct!(Losses = database::Losses { records: u64, slots: u64, audit_rows:
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] DatabaseChange = database::DatabaseChange {
     Checkpoint(checkpoint: Checkpoint),
     RolledBack { found: Checkpoint, until: u64, nodes: List<u64>, is_resumed: bool },
-    Rewound { rollback: u64, node: u64, records: u64, lost: u64 },
+    Rewound { rollback: u64, node: u64, records: u64, lost: u64, is_spool_gone: bool },
     Replayed { rollback: u64, node: u64 },
     SlotsLost(slots: u64),
     Resume,

@@ -53,6 +53,8 @@ pub struct Rollback {
     pub replayed: u64,
     /// What no replay brings back.
     pub lost: Losses,
+    /// A spool is gone that may have had records which the database lacks.
+    pub is_spool_gone: bool,
     /// A user has taken note of it.
     pub is_acknowledged: bool,
 }
@@ -81,7 +83,7 @@ pub enum DatabaseChange {
         found: Checkpoint,
         /// As in [`Rollback`].
         until: UnixMillis,
-        /// Those that have to replay.
+        /// Those that may have delivered records since, also former members.
         nodes: Vec<NodeId>,
         /// As in [`Rollback`].
         is_resumed: bool,
@@ -96,6 +98,8 @@ pub enum DatabaseChange {
         records: u64,
         /// Records that it does not have any more.
         lost: u64,
+        /// It has another spool than the checkpoint names.
+        is_spool_gone: bool,
     },
     /// A node's replay has ended.
     Replayed {
@@ -118,6 +122,11 @@ pub enum DatabaseChange {
 }
 
 impl Rollback {
+    /// Whether every record that the database lost is back in it.
+    pub const fn is_fully_replayed(&self) -> bool {
+        self.not_replayed.is_empty() && self.lost.records == 0 && !self.is_spool_gone
+    }
+
     /// The members whose replay has not ended.
     pub fn awaited(&self, membership: &Membership) -> impl Iterator<Item = NodeId> {
         self.not_replayed.iter().copied().filter(|node| membership.members.contains_key(node))
@@ -142,10 +151,11 @@ impl Database {
             DatabaseChange::RolledBack { found, until, nodes, is_resumed } => {
                 self.roll_back(*found, *until, nodes, *is_resumed);
             }
-            DatabaseChange::Rewound { rollback, node, records, lost } => {
+            DatabaseChange::Rewound { rollback, node, records, lost, is_spool_gone } => {
                 let rollback = self.numbered(*rollback)?;
                 if rollback.not_rewound.contains(node) {
                     rollback.not_rewound.retain(|other| other != node);
+                    rollback.is_spool_gone |= is_spool_gone;
                     rollback.replayed = rollback.replayed.saturating_add(*records);
                     rollback.lost.records = rollback.lost.records.saturating_add(*lost);
                 }
@@ -193,6 +203,7 @@ impl Database {
             not_replayed: nodes.to_vec(),
             replayed: open.replayed,
             lost,
+            is_spool_gone: open.is_spool_gone,
             is_acknowledged: false,
         });
     }
@@ -224,7 +235,7 @@ mod tests {
                 }
                 let rollback = database.rollback.as_ref().map_or(0, |rollback| rollback.number);
                 for _ in 0..times {
-                    database.change(at, &DatabaseChange::Rewound { rollback, node, records: 1, lost })?;
+                    database.change(at, &DatabaseChange::Rewound { rollback, node, records: 1, lost, is_spool_gone: false })?;
                 }
                 let late = DatabaseChange::Replayed { rollback: rollback - 1, node };
                 prop_assert!(database.change(at, &late).is_err());

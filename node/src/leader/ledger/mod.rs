@@ -102,6 +102,8 @@ impl LedgerUpdater {
             // The writer creates the tables.
             if leader_status.database().state() != DatabaseState::Ok {
                 self.open = None;
+                self.status.error.clear();
+                leader_status.set_ledger(self.status.clone());
                 continue;
             }
             let Some(result) = stop.run_until_cancelled(self.update()).await else { return };
@@ -187,7 +189,8 @@ impl LedgerUpdater {
             (self.status.horizon, self.status.held_by) = (open.state.horizon, node.0);
             return Ok(());
         }
-        let rolled_back = rollback.map_or(0, |rollback| rollback.until.0);
+        let rolled_back =
+            rollback.filter(|rollback| !rollback.is_fully_replayed()).map_or(0, |rollback| rollback.until.0);
         let grace = millis(self.config.ledger.grace);
         let limit = spools.until.min(now).saturating_sub(grace).min(open.generated_to);
         let limits = SweepLimits { limit, lost: spools.lost, grace, rolled_back };

@@ -118,7 +118,11 @@ impl Checkpoints {
             is_resumed,
             "the spools are replayed into the database"
         );
-        let nodes = state.membership.members.keys().copied().collect();
+        let newest = found.spools.keys().next_back().copied().unwrap_or(0);
+        let may_have_delivered = |node: &NodeId| {
+            node.0 > newest || found.spools.contains_key(&node.0) || state.membership.members.contains_key(node)
+        };
+        let nodes = (1..state.membership.next_node).map(NodeId).filter(may_have_delivered).collect();
         self.log.propose(DatabaseChange::RolledBack { found: summary(found), until, nodes, is_resumed }).await
     }
 

@@ -91,7 +91,15 @@ impl SpoolReplay {
         if let Some(rollback) = self.rollback() {
             let stored = self.position();
             let lost = acknowledged.saturating_sub(if stored.spool == spool { stored.upto } else { 0 });
-            self.propose(DatabaseChange::Rewound { rollback: rollback.number, node: self.node, records, lost }).await?;
+            let is_spool_gone = stored.spool != 0 && stored.spool != spool;
+            self.propose(DatabaseChange::Rewound {
+                rollback: rollback.number,
+                node: self.node,
+                records,
+                lost,
+                is_spool_gone,
+            })
+            .await?;
         }
         self.stored(spool, acknowledged);
         self.progress = Progress::Replaying(SpoolPosition { spool, upto: last });
