@@ -55,7 +55,8 @@ struct MarkWriter {
 impl MarkWriter {
     async fn update(&mut self) {
         // The write loop creates the tables, and compares first.
-        if self.cluster.leader_status().database().state() != DatabaseState::Ok {
+        let is_unverified = self.cluster.state().state.recovery.unverified.is_some();
+        if is_unverified || self.cluster.leader_status().database().state() != DatabaseState::Ok {
             self.session = None;
             return;
         }
@@ -74,9 +75,6 @@ impl MarkWriter {
             Some(session) => session,
             None => mysql::connect(&self.config.mysql, SessionPurpose::Write).await?,
         };
-        if reconcile::is_due(&self.cluster.state().state) {
-            reconcile::with_database(&self.cluster, &mut session).await?;
-        }
         let applied = self.cluster.state();
         if raise_marks(&mut session, &applied).await? > applied.state.recovery.generation {
             self.cluster.superseded().cancel();

@@ -13,14 +13,14 @@ use protocol::meter::{LineId, MeterId};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::record::{Act, RecordedAct};
 use raft_store::state::recovery::{LastIds, RecoveryChange};
-use raft_store::state::{Entry, State};
+use raft_store::state::{Entry, State, UnixMillis};
 use tokio::time::timeout;
 
 use crate::clock::cluster_now;
 use crate::cluster::{Applied, Cluster, ProposeError};
 use crate::codes::{coded, counted};
 use crate::mysql::recovery::{self, Marks, StoredRow};
-use crate::mysql::{DatabaseError, Session};
+use crate::mysql::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, repair_duties};
 
 /// Ids that a restore leaves out. Some may have been given while the database was away, and still be in the spool of a former member.
 const SKIPPED_IDS: u64 = 1_000_000;
@@ -38,7 +38,7 @@ enum ReconcileError {
 }
 
 /// Whether the state has yet to record that it was compared.
-pub(super) fn is_due(state: &State) -> bool {
+fn is_due(state: &State) -> bool {
     state.level >= FeatureLevel::RECOVERY && (state.recovery.unverified.is_some() || !state.recovery.was_verified)
 }
 
@@ -85,7 +85,23 @@ async fn reconcile(cluster: &Cluster, session: &mut Session) -> Result<(), Recon
     if is_due(&cluster.state().state) {
         change(cluster, &applied, RecoveryChange::Verified { generation }).await?;
     }
+    rewind_duties(cluster, session, &applied).await?;
     cluster.cold_start().end();
+    Ok(())
+}
+
+/// A meter that was imported or rescheduled under a clock that was ahead would not be due before that date.
+async fn rewind_duties(cluster: &Cluster, session: &mut Session, applied: &Applied) -> Result<(), ReconcileError> {
+    let state = &applied.state;
+    if state.level < FeatureLevel::RECOVERY || !state.plant.duties.changes_after(cluster_now().plus(CLOCK_TOLERANCE_MS))
+    {
+        return Ok(());
+    }
+    let clocks = Clocks::read(session).await?;
+    if repair_duties(session, clocks).await? {
+        let (at, change) = (UnixMillis(clocks.cluster), RecoveryChange::RewindDuties);
+        cluster.propose(Entry::ChangeRecovery { at, term: applied.term, change }).await?;
+    }
     Ok(())
 }
 

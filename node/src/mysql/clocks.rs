@@ -89,3 +89,14 @@ pub async fn repair_progress(session: &mut Session, clocks: Clocks) -> Result<()
     }
     Ok(())
 }
+
+/// Ends now the duties that end in the future, and drops those that begin there. Returns false if the clocks cannot be trusted.
+pub async fn repair_duties(session: &mut Session, clocks: Clocks) -> Result<bool, DatabaseError> {
+    let Some(future) = clocks.future(session).await? else { return Ok(false) };
+    let now = session.moment(clocks.cluster)?;
+    session.execute_with("DELETE FROM duty WHERE due_from > ?", vec![future.clone()]).await?;
+    session
+        .execute_with("UPDATE duty SET due_until = GREATEST(due_from, ?) WHERE due_until > ?", vec![now, future])
+        .await?;
+    Ok(true)
+}

@@ -33,7 +33,7 @@ pub(crate) mod testing;
 mod tests;
 mod write;
 
-pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_latest, repair_progress};
+pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
 pub use connection::checkpoint::{SpoolPosition, StoredCheckpoint, Witness, inspect, require_checkpoint};
 pub use connection::{
     DatabaseError, ExpectedCheckpoint, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError,

@@ -33,4 +33,5 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] RecoveryChange =
     RestartDuties(meters: List<u64>),
     Advance { ids: LastIds, renumber_acts_from: u64 },
     Verified { generation: u64 },
+    RewindDuties,
 });

@@ -70,6 +70,8 @@ pub enum RecoveryChange {
         /// The generation that the database has recorded.
         generation: u64,
     },
+    /// Duties that a wrong clock began or ended in the future do so now.
+    RewindDuties,
 }
 
 /// Why an entry has to wait until the state is verified.
@@ -164,6 +166,7 @@ impl State {
                     }
                 }
             }
+            RecoveryChange::RewindDuties => self.plant.duties.rewind(at),
             RecoveryChange::Advance { ids, renumber_acts_from } => self.advance(at, *ids, *renumber_acts_from),
             RecoveryChange::Verified { generation } => {
                 self.recovery = Recovery { generation: *generation, was_verified: true, unverified: None };

@@ -107,6 +107,23 @@ impl Duties {
         }
     }
 
+    /// Whether a duty begins or ends after `moment`.
+    pub fn changes_after(&self, moment: UnixMillis) -> bool {
+        self.current.values().any(|duty| duty.since > moment) || self.ended.values().any(|duty| duty.until > moment)
+    }
+
+    /// Moves every later beginning and end to `now`.
+    pub(in crate::state) fn rewind(&mut self, now: UnixMillis) {
+        self.current = self
+            .current
+            .iter()
+            .map(|(meter, duty)| (*meter, CurrentDuty { since: duty.since.min(now), ..*duty }))
+            .collect();
+        let begun = self.ended.iter().filter(|(_, duty)| duty.since < now);
+        self.ended =
+            begun.map(|(number, duty)| (*number, EndedDuty { until: duty.until.min(now), ..duty.clone() })).collect();
+    }
+
     /// Forgets ended duties up to and including `upto`, which the ledger has. How many these were.
     pub(in crate::state) fn forget_ended(&mut self, upto: u64) -> u32 {
         let before = self.ended.len();
