@@ -159,5 +159,5 @@ pub fn write_secret(path: &Path, text: &str) -> std::io::Result<()> {
     file.write_all(text.as_bytes())?;
     file.sync_all()?;
     fs::rename(&draft, path)?;
-    path.parent().map_or(Ok(()), |dir| fs::File::open(dir)?.sync_all())
+    std::path::absolute(path)?.parent().map_or(Ok(()), |dir| fs::File::open(dir)?.sync_all())
 }
