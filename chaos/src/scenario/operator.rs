@@ -14,6 +14,9 @@ use super::{Checks, Setup, Site};
 use crate::field::import;
 use crate::programs::{CONTEXTS_VARIABLE, Host, Node};
 
+/// An exit code of `hearth`.
+const NO_LEADER: i32 = 3;
+
 /// Runs `hearth` in the scenario's folder, against the nodes that are up. `line` is split at spaces; `~` is a space within a word.
 pub async fn hearth(setup: &Setup, site: &Site, line: &str) -> Result<String> {
     let mut command = Command::new(&setup.hearth);
@@ -23,8 +26,17 @@ pub async fn hearth(setup: &Setup, site: &Site, line: &str) -> Result<String> {
         .stdin(Stdio::null())
         .kill_on_drop(true);
     command.args(site.cluster.up().map(|node| format!("--at={}", node.address)));
-    let output = timeout(PATIENCE, command.env(CONTEXTS_VARIABLE, site.cluster.contexts()).output()).await;
-    let output = output.with_context(|| format!("hearth {line} does not end"))??;
+    command.env(CONTEXTS_VARIABLE, site.cluster.contexts());
+    let wait = Wait::until("the cluster has a leader");
+    let output = loop {
+        let output =
+            timeout(PATIENCE, command.output()).await.with_context(|| format!("hearth {line} does not end"))??;
+        // A busy machine causes elections. Nothing was changed or shown, so an operator tries again.
+        if output.status.code() != Some(NO_LEADER) || !output.stdout.is_empty() {
+            break output;
+        }
+        wait.pause().await?;
+    };
     let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     ensure!(output.status.success(), "{}: {}{}", output.status, out, err.trim());
     Ok(out.into_owned())
