@@ -16,6 +16,9 @@ IN_CONSOLE = export PATH="$(CURDIR)/.tools/node/node_modules/.bin:$$PATH" && cd 
 # Arguments for the demo: make demo ARGS="--exit-after 60s"
 ARGS ?=
 FUZZ_SECONDS ?= 600
+BUILD_PROGRAMS = build --locked -p node -p chaos
+# Building the tests builds the programs, too. Their dependencies have other features, so both ways would compile hearth twice.
+test test-upgrade: BUILD_PROGRAMS = test --workspace --locked --test suite --no-run
 
 .PHONY: help
 help: ## this list
@@ -47,7 +50,8 @@ deny:
 doc:
 	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --workspace --no-deps --document-private-items --locked
 
-MESSAGES = $(CARGO) run --quiet --locked -p protocol --example descriptors
+# Of the whole workspace, so that it shares its dependencies with the tests.
+MESSAGES = $(CARGO) run --quiet --locked --example descriptors
 
 .PHONY: console
 console: console-modules ## builds node/console/dist, the web console: after each change of its sources or of the API
@@ -138,7 +142,7 @@ openstack-down: ## stops it, and the servers in it
 
 .PHONY: programs
 programs: needs-compiler ## target/debug/hearth, and the simulated meters beside it: built in half the time of a release, and slower
-	$(CARGO) build --locked -p node -p chaos
+	$(CARGO) $(BUILD_PROGRAMS)
 
 .PHONY: smoke
 smoke: programs ## a short demo
