@@ -17,8 +17,8 @@ pub enum Command {
     /// Use the database of a cluster that is gone for good; its tables are renamed and kept
     ///
     /// A new cluster numbers its meters from 1 again. So that readings of two meters are never mixed, the new cluster begins
-    /// with empty tables, and those of the old cluster get other names. A cluster that was restored from its data does not need
-    /// this: it is still the same cluster.
+    /// with empty tables, and those of the old cluster get other names. To keep the meters and their history, use
+    /// `hearth recover --from-database` instead.
     TakeOver(TakeOver),
     #[command(flatten)]
     Decide(decisions::Decision),
