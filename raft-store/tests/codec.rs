@@ -14,14 +14,18 @@ use raft_store::state::alarms::{AlarmChange, Severity, Silence, Trouble};
 use raft_store::state::assignment::{Move, Revocation};
 use raft_store::state::batch::NewBatch;
 use raft_store::state::command::{Outcome, Request};
+use raft_store::state::database::{Checkpoint, DatabaseChange};
 use raft_store::state::fleet::{FleetChange, FleetRules};
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::membership::NewNode;
 use raft_store::state::plant::Policy;
 use raft_store::state::plant::calendar::{Calendar, Date, MonthDay};
 use raft_store::state::record::{Act, RecordedAct};
+use raft_store::state::recovery::{LastIds, RecoveryChange};
 use raft_store::state::registry::{
     Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate, Parity, RowFault,
 };
+use raft_store::state::servers::ServerChange;
 use raft_store::state::{Entry, LogPosition, Refused, Reply, State, UnixMillis};
 use raft_store::types::{Membership, Node, Payload, RaftEntry, SnapshotContent, StoredMembership, Vote, log_id};
 
@@ -554,6 +558,52 @@ fn states_and_snapshots_of_version_5_stay_readable_and_are_written_the_same() {
     let state = state_with_fleet();
     assert_frozen("state with fleet", &state, codec::encode_state, codec::decode_state);
     assert_frozen("snapshot with fleet", &image(state), codec::encode_snapshot, codec::decode_snapshot);
+}
+
+/// In an order that leaves something in every part of the state.
+fn entries_of_level_3(machine: &str) -> Vec<(&'static str, Entry)> {
+    let recovery = |change| Entry::ChangeRecovery { at: AT, term: 7, change };
+    let database = |change| Entry::ChangeDatabase { at: AT, term: None, change };
+    let servers = |change| Entry::ChangeServers { at: AT, term: Some(7), change };
+    let ids = LastIds { node: 11, line: 120, meter: 130, command: 14, act: 15, alarm: 16, alarm_event: 17 };
+    let checkpoint = |number| Checkpoint { number, at: AT, audit_rows: 2 * number, command_rows: 3 * number };
+    let (node, nodes) = (NodeId(1), (1..9).map(NodeId).collect::<Vec<_>>());
+    vec![
+        ("raise-level", Entry::RaiseLevel { level: FeatureLevel::RECOVERY, nodes: nodes.clone() }),
+        ("adopt-lines", Entry::AdoptLines { at: AT, lines: (100..).map(LineId).zip(lines()).collect() }),
+        ("adopt-meters", Entry::AdoptMeters { at: AT, meters: (100..).map(MeterId).zip(meters()).collect() }),
+        ("restart-duties", recovery(RecoveryChange::RestartDuties(vec![MeterId(1)]))),
+        ("rewind-duties", recovery(RecoveryChange::RewindDuties)),
+        ("advance", recovery(RecoveryChange::Advance { ids, renumber_acts_from: 1 })),
+        ("verified", recovery(RecoveryChange::Verified { generation: 2 })),
+        ("cold-start", recovery(RecoveryChange::ColdStart)),
+        ("checkpoint", database(DatabaseChange::Checkpoint(checkpoint(9)))),
+        (
+            "rolled-back",
+            database(DatabaseChange::RolledBack { found: checkpoint(5), until: AT.plus(1), nodes, is_resumed: true }),
+        ),
+        ("rewound", database(DatabaseChange::Rewound { rollback: 1, node, records: 20, lost: 3, is_spool_gone: true })),
+        ("replayed", database(DatabaseChange::Replayed { rollback: 1, node })),
+        ("acknowledge", database(DatabaseChange::Acknowledge { rollback: 1 })),
+        ("slots-lost", database(DatabaseChange::SlotsLost(4))),
+        ("resume", database(DatabaseChange::Resume)),
+        ("approve-deletions", database(DatabaseChange::ApproveDeletions(vec![("ledger.keep".to_owned(), AT)]))),
+        ("forget-server", servers(ServerChange::Forget { machine: machine.to_owned(), id: "a1".to_owned() })),
+        ("record-server", servers(ServerChange::Record { machine: machine.to_owned(), id: "b2".to_owned() })),
+    ]
+}
+
+#[test]
+fn entries_of_level_3_and_states_of_version_6_stay_readable_and_are_written_the_same() {
+    let mut state = state_with_fleet();
+    for (name, entry) in entries_of_level_3("north-1") {
+        assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
+        raft_store::state::apply(&mut state, LogPosition { term: 7, index: 99 }, &entry);
+    }
+    state.servers.ids.insert("north-1".to_owned(), "b2".to_owned());
+    assert!(state.recovery.unverified.is_some() && state.database.rollback.is_some());
+    assert_frozen("state of level 3", &state, codec::encode_state, codec::decode_state);
+    assert_frozen("snapshot of level 3", &image(state), codec::encode_snapshot, codec::decode_snapshot);
 }
 
 #[test]
