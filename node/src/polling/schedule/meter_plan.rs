@@ -113,6 +113,11 @@ impl MeterPlan {
         next
     }
 
+    /// Whether a wrong clock had dated the meter's duty too late, which is corrected now.
+    pub(super) const fn is_due_earlier(&self, scheduled: &ScheduledMeter) -> bool {
+        scheduled.due_since.0 < self.due_since
+    }
+
     /// Whether it is the plan for what `scheduled` says.
     pub(super) fn follows(&self, scheduled: &ScheduledMeter) -> bool {
         let is_same_table = Arc::ptr_eq(&self.table, &scheduled.table) || self.table == scheduled.table;

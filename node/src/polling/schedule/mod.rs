@@ -278,7 +278,7 @@ fn replan(
     slots: &mut SlotLookup,
 ) -> (Option<MeterPlan>, Option<(MeterPlan, &'static str)>) {
     let is_enabled = scheduled.meter.enabled;
-    match old {
+    match old.filter(|plan| !plan.is_due_earlier(scheduled)) {
         Some(plan) if !is_enabled => (None, plan.is_open(now).then_some((plan, "disabled"))),
         Some(plan) if plan.follows(scheduled) => (Some(plan), None),
         Some(plan) => {
