@@ -22,6 +22,8 @@ pub(crate) async fn plant(dir: &Path, settings: &str) -> Option<(Server, Vec<Nod
         (database.state() == DatabaseState::Ok).then_some(())
     };
     eventually("all tables are made", takes_rows).await;
+    // Table maintenance would roll up the past days that the tests make up, while they look at them.
+    server.sql("REPLACE INTO keeper_progress VALUES ('rolled', UTC_DATE(), 0, 'UTC')").expect("the past is rolled up");
     Some((server, nodes))
 }
 

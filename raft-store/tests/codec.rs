@@ -650,8 +650,8 @@ fn sealed(kind: Kind, version: u16, payload: &[u8]) -> Vec<u8> {
 fn a_newer_version_is_named_with_the_remedy() {
     let error = codec::decode_entry(&sealed(Kind::Entry, 2, &[])).unwrap_err();
     assert_eq!(error.to_string(), "entry version 2 is newer than 1, the newest known: upgrade this node");
-    let error = codec::decode_state(&sealed(Kind::State, 6, &[])).unwrap_err();
-    assert_eq!(error.to_string(), "state version 6 is newer than 5, the newest known: upgrade this node");
+    let error = codec::decode_state(&sealed(Kind::State, 7, &[])).unwrap_err();
+    assert_eq!(error.to_string(), "state version 7 is newer than 6, the newest known: upgrade this node");
 }
 
 #[test]

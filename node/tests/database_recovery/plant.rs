@@ -105,7 +105,11 @@ impl Plant {
     /// Ends the nodes. Every reading that a spool counts as confirmed has to be in the database, and in its ledger.
     pub async fn check_against_spools(mut self, server: &Server) {
         let now = value(server, "SELECT UTC_TIMESTAMP(3)");
-        until(server, &format!("SELECT horizon > '{now}' FROM ledger_horizon")).await;
+        until(
+            server,
+            &format!("SELECT horizon > GREATEST(TIMESTAMP('{now}'), begins + INTERVAL 2 SECOND) FROM ledger_horizon"),
+        )
+        .await;
         until(
             server,
             &format!("SELECT COUNT(*) = (SELECT COUNT(*) FROM meter) FROM reading_latest WHERE slot > '{now}'"),
