@@ -149,7 +149,7 @@ smoke: programs ## a short demo
 	$(TARGET)/debug/hearth demo --exit-after 20s
 
 .PHONY: scenarios
-scenarios: needs-mariadb needs-faketime needs-iproute programs ## every named fault on real processes, with what has to hold (about 4 minutes)
+scenarios: needs-mariadb needs-faketime needs-iproute programs ## every named fault on real processes, with what has to hold (about 7 minutes)
 	$(TARGET)/debug/chaos scenario run --all
 
 .PHONY: openstack-demo
