@@ -48,7 +48,7 @@ use crate::cluster::heartbeat_table::keep_leadership_lease;
 use crate::cluster::identity::{Identity, IdentityError};
 use crate::cluster::peers::Peers;
 use crate::cluster::raft_transport::RaftTransport;
-use crate::cluster::{Cluster, Expulsion, Leadership};
+use crate::cluster::{Cluster, FencingReason, Leadership};
 use crate::condition::Conditions;
 use crate::config::{Config, DialIn};
 use crate::dialin::{ConnectedUnits, DialInPort, PresenceReporter};
@@ -112,12 +112,12 @@ pub enum DaemonError {
 }
 
 impl DaemonError {
-    fn expelled(why: Expulsion, shared: &Shared) -> Self {
+    fn expelled(why: FencingReason, shared: &Shared) -> Self {
         let (node, data_dir) = (shared.cluster.node(), shared.config.node.data_dir.display().to_string());
         match why {
-            Expulsion::Removed => Self::Removed { node, data_dir },
-            Expulsion::Superseded => Self::Superseded { node, data_dir },
-            Expulsion::Duplicate { address } => {
+            FencingReason::Removed => Self::Removed { node, data_dir },
+            FencingReason::Superseded => Self::Superseded { node, data_dir },
+            FencingReason::Duplicate { address } => {
                 let member = shared.cluster.state().state.membership.members.get(&node).cloned();
                 Self::Duplicate { node, name: member.map(|member| member.name).unwrap_or_default(), address, data_dir }
             }
@@ -293,8 +293,8 @@ impl Node {
         let expelled = |why| Err(DaemonError::expelled(why, &self.shared));
         let (part, reason) = tokio::select! {
             () = stop.cancelled() => return Ok(()),
-            () = self.removed.cancelled() => return expelled(Expulsion::Removed),
-            () = cluster.superseded().cancelled() => return expelled(Expulsion::Superseded),
+            () = self.removed.cancelled() => return expelled(FencingReason::Removed),
+            () = cluster.superseded().cancelled() => return expelled(FencingReason::Superseded),
             why = cluster.keep_in_touch() => return expelled(why),
             reason = consensus.wait_for_failure() => {
                 let dir = config.node.data_dir.display();

@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use serde::{Deserialize, Serialize};
 
 use super::config_file;
-use super::setup::{FirstAccess, give, keep_context, make_private, write_keys};
+use super::setup::{BootstrapArgs, give, keep_context, make_private, write_keys};
 use crate::cluster::founding::Founding;
 use crate::cluster::identity::{Identity, IdentityError};
 use crate::config::{ClusterName, Config, Mysql};
@@ -33,13 +33,13 @@ pub struct Args {
     #[arg(long, value_name = "FILE")]
     new_keys: Option<PathBuf>,
     /// On every other node: the file that --new-keys wrote
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["new_keys", "FirstAccess"])]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["new_keys", "BootstrapArgs"])]
     keys: Option<PathBuf>,
     /// Convert only the database: for a cluster whose data directories are lost
-    #[arg(long, conflicts_with_all = ["new_keys", "keys", "FirstAccess"])]
+    #[arg(long, conflicts_with_all = ["new_keys", "keys", "BootstrapArgs"])]
     database_only: bool,
     #[command(flatten)]
-    access: FirstAccess,
+    access: BootstrapArgs,
 }
 
 /// The file of `--new-keys`.

@@ -11,7 +11,7 @@ use super::config_file;
 use super::failure::Failure;
 use super::output::Out;
 use super::saved_state::{self, Approval};
-use super::setup::{FirstAccess, hand_over, keep_context, make_private, write_keys};
+use super::setup::{BootstrapArgs, hand_over, keep_context, make_private, write_keys};
 use crate::backup::file::Backup;
 use crate::backup::restore;
 use crate::clock::wall_now;
@@ -37,7 +37,7 @@ pub struct Args {
     #[command(flatten)]
     approval: Approval,
     #[command(flatten, next_help_heading = "With --from-database")]
-    access: FirstAccess,
+    access: BootstrapArgs,
 }
 
 pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {

@@ -27,12 +27,12 @@ pub struct Init {
     #[arg(long, default_value = "hearth")]
     cluster_name: String,
     #[command(flatten)]
-    access: FirstAccess,
+    access: BootstrapArgs,
 }
 
 // The certificate authority and the administrator with which a cluster begins.
 #[derive(Debug, clap::Args)]
-pub(super) struct FirstAccess {
+pub(super) struct BootstrapArgs {
     /// Name of the first user, who may do everything: you
     #[arg(long, value_name = "USER", default_value = "admin")]
     admin: String,
@@ -44,7 +44,7 @@ pub(super) struct FirstAccess {
     authority_key: Option<PathBuf>,
 }
 
-impl FirstAccess {
+impl BootstrapArgs {
     /// With the administrator's first token.
     pub(super) fn create(&self, cluster_name: &str) -> anyhow::Result<(Founding, Token)> {
         let authority = match self.authority.as_ref().zip(self.authority_key.as_ref()) {
@@ -94,7 +94,7 @@ fn read(path: &Path) -> anyhow::Result<String> {
 
 /// Logs in the person who typed the command. A cluster without that is complete, too.
 pub(super) fn keep_context(
-    args: &FirstAccess,
+    args: &BootstrapArgs,
     config: &Config,
     identity: &Identity,
     authority: &Authority,

@@ -18,7 +18,7 @@ use tokio::time::{sleep, timeout};
 use tonic::{Code, Status};
 
 use super::peers::Peer;
-use super::{Cluster, Expulsion};
+use super::{Cluster, FencingReason};
 use crate::clock::Moment;
 use crate::tls::connector::probe;
 
@@ -36,16 +36,16 @@ impl Cluster {
     }
 
     /// Runs until this node has to stop, and says why.
-    pub async fn keep_in_touch(&self) -> Expulsion {
+    pub async fn keep_in_touch(&self) -> FencingReason {
         loop {
-            if let Err(expulsion) = self.check_in().await {
-                return expulsion;
+            if let Err(fencing_reason) = self.check_in().await {
+                return fencing_reason;
             }
             sleep(CHECK_EVERY).await;
         }
     }
 
-    async fn check_in(&self) -> Result<(), Expulsion> {
+    async fn check_in(&self) -> Result<(), FencingReason> {
         if !self.lease().remaining().is_zero() {
             // Former members may have a quorum among themselves: only the node that they miss can tell them.
             return self.greet(self.dead_members()).await.map(drop);
@@ -58,7 +58,7 @@ impl Cluster {
     }
 
     /// Checks that this node is a member, and the only process with its identity. Returns its registered address.
-    pub async fn check_identity(&self) -> Result<Option<String>, Expulsion> {
+    pub async fn check_identity(&self) -> Result<Option<String>, FencingReason> {
         let others = self.members().into_iter().filter(|node| *node != self.node).collect();
         let replies = self.greet(others).await?.into_iter().chain([self.hello_reply(self.node)]);
         let newest = replies.filter(|reply| !reply.caller_address.is_empty()).max_by_key(|reply| reply.applied);
@@ -68,13 +68,13 @@ impl Cluster {
             // It has this node's certificate, and runs an earlier release.
             Err(status) => status.code() == Code::Unimplemented,
         };
-        if is_another { Err(Expulsion::Duplicate { address }) } else { Ok(Some(address)) }
+        if is_another { Err(FencingReason::Duplicate { address }) } else { Ok(Some(address)) }
     }
 
-    async fn greet(&self, nodes: Vec<NodeId>) -> Result<Vec<HelloReply>, Expulsion> {
+    async fn greet(&self, nodes: Vec<NodeId>) -> Result<Vec<HelloReply>, FencingReason> {
         let replies = join_all(nodes.into_iter().map(|node| self.hello(self.peer(node).ok()))).await;
         if replies.iter().any(|reply| reply.as_ref().is_err_and(|status| status.code() == Code::NotFound)) {
-            return Err(Expulsion::Removed);
+            return Err(FencingReason::Removed);
         }
         Ok(replies.into_iter().flatten().collect())
     }

@@ -95,7 +95,7 @@ pub enum ProposeError {
 
 /// Why this process must not act for its node.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Expulsion {
+pub enum FencingReason {
     /// The node is no member any more.
     Removed,
     /// Another process with this identity runs at `address`.
@@ -230,7 +230,7 @@ impl Cluster {
         self.consensus.cold_start()
     }
 
-    /// Cancelled to stop this node for [`Expulsion::Superseded`].
+    /// Cancelled to stop this node for [`FencingReason::Superseded`].
     pub const fn superseded(&self) -> &CancellationToken {
         &self.superseded
     }

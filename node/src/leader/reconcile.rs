@@ -19,7 +19,7 @@ use tokio::time::timeout;
 use crate::clock::cluster_now;
 use crate::cluster::{Applied, Cluster, ProposeError};
 use crate::codes::{coded, counted};
-use crate::mysql::recovery::{self, Marks, StoredRow};
+use crate::mysql::recovery::{self, HighWaterMarks, StoredRow};
 use crate::mysql::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, repair_duties};
 
 /// Ids that a restore leaves out. Some may have been given while the database was away, and still be in the spool of a former member.
@@ -109,7 +109,7 @@ fn is_restored(state: &State) -> bool {
     state.recovery.unverified.is_some_and(|unverified| unverified.is_restored)
 }
 
-fn is_behind(applied: &Applied, marks: &Marks) -> bool {
+fn is_behind(applied: &Applied, marks: &HighWaterMarks) -> bool {
     let (state, ids) = (&applied.state, applied.state.last_ids());
     is_restored(state)
         || ids.max(marks.ids) != ids

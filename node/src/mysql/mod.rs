@@ -34,7 +34,7 @@ mod tests;
 mod write;
 
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
-pub use connection::checkpoint::{SpoolPosition, StoredCheckpoint, Witness, inspect, require_checkpoint};
+pub use connection::checkpoint::{SampleRow, SpoolPosition, StoredCheckpoint, inspect, require_checkpoint};
 pub use connection::{
     DatabaseError, ExpectedCheckpoint, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError,
     check, connect, owner,

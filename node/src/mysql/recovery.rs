@@ -28,7 +28,7 @@ const ID_COLUMNS: [&str; 7] =
 
 /// How far the cluster had come, by everything in the database.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Marks {
+pub struct HighWaterMarks {
     pub generation: u64,
     /// The highest index of the log that a leader has recorded.
     pub applied: u64,
@@ -38,7 +38,7 @@ pub struct Marks {
 }
 
 /// Creates the row if there is none.
-pub async fn marks(session: &mut Session) -> Result<Marks, DatabaseError> {
+pub async fn marks(session: &mut Session) -> Result<HighWaterMarks, DatabaseError> {
     session.execute("INSERT IGNORE INTO cluster_progress (id) VALUES (1)").await?;
     let highest = |column: &str, table: &str| format!("COALESCE((SELECT MAX({column}) FROM {table}), 0)");
     let sql = format!(
@@ -54,7 +54,7 @@ pub async fn marks(session: &mut Session) -> Result<Marks, DatabaseError> {
     let row = session.query_text(sql).await?.pop().and_then(|row| mysql_async::from_row_opt(row).ok());
     let (generation, applied, ledger_applied, node, line, meter, command, act, alarm, alarm_event) =
         row.ok_or_else(|| session.unexpected("table", "cluster_progress"))?;
-    Ok(Marks {
+    Ok(HighWaterMarks {
         generation,
         applied,
         ledger_applied,

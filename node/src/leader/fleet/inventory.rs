@@ -25,13 +25,13 @@ pub struct Resources<'a> {
     pub machine: &'a Machine,
     /// The id of the server on which its node has joined.
     pub recorded: Option<&'a str>,
-    pub server: Found<'a>,
+    pub server: ServerLookup<'a>,
     /// The one in use first, else always the same.
     pub ports: Vec<&'a Port>,
 }
 
 #[derive(Debug, Clone, Copy)]
-pub enum Found<'a> {
+pub enum ServerLookup<'a> {
     Nothing,
     Server(&'a Server),
     /// The cloud answers 404 for this id.
@@ -54,27 +54,27 @@ impl<'a> Inventory<'a> {
         let mut inventory = Self { machines: machines.collect(), orphans: Vec::new(), unknown: Vec::new() };
         for port in &seen.ports {
             if !port.server.is_empty() {
-                inventory.add_unclaimed(&port.name, Found::by_id(seen, &port.server));
+                inventory.add_unclaimed(&port.name, ServerLookup::by_id(seen, &port.server));
             } else if !fleet.machines.contains_key(&port.name) {
                 inventory.orphans.push(Orphan::Port { machine: port.name.clone(), id: port.id.clone() });
             }
         }
         for server in seen.servers.iter().filter(|server| !has_port(seen, server)) {
-            inventory.add_unclaimed(&server.name, Found::Server(server));
+            inventory.add_unclaimed(&server.name, ServerLookup::Server(server));
         }
         inventory
     }
 
-    fn add_unclaimed(&mut self, name: &str, found: Found<'_>) {
+    fn add_unclaimed(&mut self, name: &str, found: ServerLookup<'_>) {
         let is_claimed = |id: &&str| self.machines.values().any(|resources| resources.server.id() == Some(id));
         let Some(id) = found.id().filter(|id| !is_claimed(id)) else { return };
         match found {
-            Found::Gone(_) | Found::Server(Server { status: ServerStatus::Deleting, .. }) => {}
-            Found::Server(Server { status: ServerStatus::Failed, has_run: false, is_ours: true, .. }) => {
+            ServerLookup::Gone(_) | ServerLookup::Server(Server { status: ServerStatus::Deleting, .. }) => {}
+            ServerLookup::Server(Server { status: ServerStatus::Failed, has_run: false, is_ours: true, .. }) => {
                 self.orphans.push(Orphan::Server { machine: name.to_owned(), id: id.to_owned() });
             }
             // A repeated request has made a second one. It will find the port in use, and fail.
-            Found::Server(Server { has_run: false, .. }) if self.machines.contains_key(name) => {}
+            ServerLookup::Server(Server { has_run: false, .. }) if self.machines.contains_key(name) => {}
             _ => self.unknown.push(UnknownServer { server: id.to_owned(), machine: name.to_owned() }),
         }
     }
@@ -95,8 +95,8 @@ impl<'a> Resources<'a> {
         };
         let new = seen.servers.iter().filter(is_new).min_by_key(|server| server.status != ServerStatus::Building);
         let server = match recorded.or(on_port) {
-            Some(id) => Found::by_id(seen, id),
-            None => new.map_or(Found::Nothing, Found::Server),
+            Some(id) => ServerLookup::by_id(seen, id),
+            None => new.map_or(ServerLookup::Nothing, ServerLookup::Server),
         };
         Self { machine, recorded, server, ports }
     }
@@ -109,11 +109,11 @@ impl<'a> Resources<'a> {
 
     /// Whether both services say that its server was deleted. A credential of another project gets 404, too, but sees no port.
     pub fn is_deleted(&self) -> bool {
-        matches!(self.server, Found::Gone(_)) && self.ports.first().is_some_and(|port| port.server.is_empty())
+        matches!(self.server, ServerLookup::Gone(_)) && self.ports.first().is_some_and(|port| port.server.is_empty())
     }
 }
 
-impl<'a> Found<'a> {
+impl<'a> ServerLookup<'a> {
     fn by_id(seen: &'a Seen, id: &'a str) -> Self {
         match seen.servers.iter().find(|server| server.id == id) {
             Some(server) => Self::Server(server),

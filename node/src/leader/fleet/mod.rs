@@ -35,7 +35,7 @@ use crate::cluster::join::new_join_token;
 use crate::cluster::{Applied, Cluster, ProposeError};
 use crate::codes::coded;
 use crate::config::Config;
-use inventory::{Found, Inventory, Orphan, Resources};
+use inventory::{Inventory, Orphan, Resources, ServerLookup};
 use size::{Advice, Why, advise, load_percent};
 use steps::{NodeFacts, Phase, Step, next_step, next_zone};
 
@@ -299,7 +299,7 @@ impl<C: Cloud> FleetKeeper<C> {
 
     /// Notes on the server itself that it has a node, for a cluster that is restored to a time before the join.
     async fn mark_joined(&self, has: &Resources<'_>) {
-        if let Found::Server(server) = has.server
+        if let ServerLookup::Server(server) = has.server
             && let Some(launch) = server.unjoined.filter(|_| server.has_run)
             && let Err(error) = self.cloud.mark_joined(&server.id, launch).await
         {
@@ -441,6 +441,6 @@ fn phase_message(name: &str, phase: Phase, has: &Resources<'_>) -> api::MachineP
         phase: phase.name().to_owned(),
         server: has.server.id().unwrap_or_default().to_owned(),
         address: has.ports.first().map(|port| port.address.clone()).unwrap_or_default(),
-        host: if let Found::Server(server) = has.server { server.host.clone() } else { String::new() },
+        host: if let ServerLookup::Server(server) = has.server { server.host.clone() } else { String::new() },
     }
 }

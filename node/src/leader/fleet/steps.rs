@@ -15,7 +15,7 @@ use raft_store::state::UnixMillis;
 use raft_store::state::fleet::Machine;
 use raft_store::state::servers::ServerChange;
 
-use super::inventory::{Found, Resources};
+use super::inventory::{Resources, ServerLookup};
 use crate::cloud::{Seen, Server, ServerStatus};
 use crate::config;
 
@@ -117,10 +117,10 @@ pub fn next_step(
     };
     let machine = name.to_owned();
     let step = match (node, has.recorded, has.server, has.ports.as_slice()) {
-        (Some(_), None, Found::Server(server), [port, ..]) if server.is_ours && port.server == server.id => {
+        (Some(_), None, ServerLookup::Server(server), [port, ..]) if server.is_ours && port.server == server.id => {
             Step::ChangeRecord(ServerChange::Record { machine, id: server.id.clone() })
         }
-        (None, Some(id), server, _) if matches!(server, Found::Gone(_)) || step == Step::Forget => {
+        (None, Some(id), server, _) if matches!(server, ServerLookup::Gone(_)) || step == Step::Forget => {
             Step::ChangeRecord(ServerChange::Forget { machine, id: id.to_owned() })
         }
         // Two answers that came too late may have made two of them.
@@ -132,9 +132,9 @@ pub fn next_step(
 
 fn launch(has: &Resources<'_>, now: UnixMillis, settings: &config::Cloud) -> (Phase, Step) {
     let server = match (has.server, has.ports.first()) {
-        (Found::Server(server), _) => server,
-        (Found::Missing(_), _) => return (Phase::Building, MISSING),
-        (Found::Gone(_), Some(port)) => return (Phase::Wanted, Step::DeletePort(port.id.clone())),
+        (ServerLookup::Server(server), _) => server,
+        (ServerLookup::Missing(_), _) => return (Phase::Building, MISSING),
+        (ServerLookup::Gone(_), Some(port)) => return (Phase::Wanted, Step::DeletePort(port.id.clone())),
         (_, Some(port)) => return (Phase::Wanted, Step::CreateServer(port.id.clone())),
         (_, None) => return (Phase::Wanted, Step::CreatePort),
     };
@@ -157,7 +157,7 @@ fn launch(has: &Resources<'_>, now: UnixMillis, settings: &config::Cloud) -> (Ph
 
 fn keep_node(node: &NodeFacts, has: &Resources<'_>, now: UnixMillis, settings: &config::Cloud) -> (Phase, Step) {
     let server = match has.server {
-        Found::Server(server) => server,
+        ServerLookup::Server(server) => server,
         _ if !has.is_deleted() => return (Phase::Running, MISSING),
         // Its disk is gone, and it cannot come back: another one takes its place under its name.
         _ if node.is_lost && node.lines == 0 => return (Phase::Wanted, Step::RemoveNode(node.id)),
@@ -200,8 +200,8 @@ fn retire_node(node: &NodeFacts, has: &Resources<'_>, now: UnixMillis, settings:
         return (Phase::Draining, Step::Wait);
     }
     let server = match has.server {
-        Found::Server(server) if server.is_ours => Some(server),
-        Found::Server(_) => return (Phase::Draining, UNTAGGED),
+        ServerLookup::Server(server) if server.is_ours => Some(server),
+        ServerLookup::Server(_) => return (Phase::Draining, UNTAGGED),
         _ if has.is_deleted() => None,
         _ => return (Phase::Draining, MISSING),
     };
@@ -244,13 +244,15 @@ fn is_long_unchanged(server: &Server, now: UnixMillis, settings: &config::Cloud)
 
 fn delete(has: &Resources<'_>, now: UnixMillis, settings: &config::Cloud) -> Step {
     match (has.server, has.ports.first()) {
-        (Found::Server(server), _) if server.status == ServerStatus::Deleting => wait_for_cloud(server, now, settings),
-        (Found::Server(server), _) if server.is_ours && (has.recorded.is_some() || has.never_joined(server)) => {
+        (ServerLookup::Server(server), _) if server.status == ServerStatus::Deleting => {
+            wait_for_cloud(server, now, settings)
+        }
+        (ServerLookup::Server(server), _) if server.is_ours && (has.recorded.is_some() || has.never_joined(server)) => {
             Step::DeleteServer(server.id.clone())
         }
-        (Found::Missing(_), _) => MISSING,
+        (ServerLookup::Missing(_), _) => MISSING,
         // A server that is left is reported as unknown from then on.
-        (Found::Server(_), _) | (_, None) => Step::Forget,
+        (ServerLookup::Server(_), _) | (_, None) => Step::Forget,
         (_, Some(port)) => Step::DeletePort(port.id.clone()),
     }
 }

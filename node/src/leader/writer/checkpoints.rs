@@ -27,7 +27,7 @@ use crate::clock::cluster_now;
 use crate::cluster::ProposeError;
 use crate::metrics::Metrics;
 use crate::mysql::{
-    self, CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, Session, StoredCheckpoint, Witness,
+    self, CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, SampleRow, Session, StoredCheckpoint,
 };
 
 /// A generation begins at the next multiple of this, above every number that a former primary may have reached unseen.
@@ -45,7 +45,7 @@ pub(super) struct Checkpoints {
 }
 
 /// A database that may be written to.
-pub(super) struct Checked {
+pub(super) struct CheckedDatabase {
     /// The checkpoint that it has; `None`: it is accepted in any state.
     found: Option<u64>,
     first: StoredCheckpoint,
@@ -64,7 +64,7 @@ impl Checkpoints {
         &self,
         session: &mut Session,
         metrics: &Metrics,
-    ) -> Result<(FeatureLevel, Option<Checked>), DatabaseError> {
+    ) -> Result<(FeatureLevel, Option<CheckedDatabase>), DatabaseError> {
         let state = self.log.read().await.map_err(|error| not_logged(session, &error))?;
         if state.level < FeatureLevel::RECOVERY {
             return Ok((state.level, None));
@@ -85,14 +85,14 @@ impl Checkpoints {
         let number = (written.max(found.number) / GENERATION_STEP + 1) * GENERATION_STEP;
         let mut first = StoredCheckpoint { number, at: cluster_now().0, ..found.clone() };
         first.spools.retain(|node, _| state.membership.members.contains_key(&NodeId(*node)));
-        Ok((state.level, Some(Checked { found: (!is_accepted).then_some(found.number), first })))
+        Ok((state.level, Some(CheckedDatabase { found: (!is_accepted).then_some(found.number), first })))
     }
 
     /// Begins a generation in a database that is checked and migrated.
     pub(super) async fn begin(
         &mut self,
         session: &mut Session,
-        Checked { found, first }: Checked,
+        CheckedDatabase { found, first }: CheckedDatabase,
     ) -> Result<(), DatabaseError> {
         if found.is_none() {
             mysql::create_checkpoint_tables(session).await?;
@@ -144,7 +144,7 @@ impl Checkpoints {
         self.has_unlogged_rows = true;
         let future = cluster_now().0 + CLOCK_TOLERANCE_MS;
         let readings = records.filter(|record| matches!(record.content, Some(Content::Reading(_))));
-        let witnesses = readings.map(|record| Witness { meter: record.meter, slot: record.slot, read_at: record.at });
+        let witnesses = readings.map(|record| SampleRow { meter: record.meter, slot: record.slot, read_at: record.at });
         let witnesses = witnesses.chain(self.last.witness).filter(|witness| witness.read_at <= future);
         self.last.witness = witnesses.max_by_key(|witness| witness.read_at);
     }

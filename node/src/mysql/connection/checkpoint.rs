@@ -30,7 +30,7 @@ pub struct StoredCheckpoint {
     pub command_rows: u64,
     /// By node.
     pub spools: BTreeMap<u64, SpoolPosition>,
-    pub witness: Option<Witness>,
+    pub witness: Option<SampleRow>,
 }
 
 /// The database has the records of this spool up to this sequence, and may have later ones.
@@ -42,7 +42,7 @@ pub struct SpoolPosition {
 
 /// A row of `reading`. Moments are Unix ms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Witness {
+pub struct SampleRow {
     pub meter: u64,
     pub slot: u64,
     pub read_at: u64,
@@ -126,8 +126,8 @@ async fn load(session: &mut Session, table: &str, lock: &str) -> Result<Option<S
     parse().map(Some).ok_or_else(|| session.unexpected("table", table))
 }
 
-async fn has_witness(session: &mut Session, witness: Option<Witness>) -> Result<bool, DatabaseError> {
-    let Some(Witness { meter, slot, .. }) = witness else { return Ok(true) };
+async fn has_witness(session: &mut Session, witness: Option<SampleRow>) -> Result<bool, DatabaseError> {
+    let Some(SampleRow { meter, slot, .. }) = witness else { return Ok(true) };
     // Retention may have dropped its day.
     let sql = "SELECT 1 FROM reading WHERE meter_id = ? AND slot = ? \
                UNION ALL SELECT 1 FROM keeper_progress WHERE duty = 'kept' AND day > ?";

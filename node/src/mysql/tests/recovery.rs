@@ -33,7 +33,7 @@ async fn a_migration_waits_for_its_feature_level() {
 async fn no_checkpoint_commits_after_any_part_of_the_database_went_back() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await;
-    let witness = Some(Witness { meter: 1, slot: NINE, read_at: NINE });
+    let witness = Some(SampleRow { meter: 1, slot: NINE, read_at: NINE });
     let numbered = |number| StoredCheckpoint { number, at: NINE, witness, ..StoredCheckpoint::default() };
     for (fault, is_held) in [
         ("UPDATE aa_checkpoint a, zz_checkpoint z SET a.number = 5, z.number = 5", false),
