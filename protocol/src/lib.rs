@@ -26,3 +26,4 @@ pub mod scale;
 pub mod scan;
 mod scanner;
 mod setting;
+pub mod telnet;

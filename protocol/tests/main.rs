@@ -25,3 +25,4 @@ mod search_mbus;
 mod services_cjt188;
 mod services_mbus;
 mod slaves_mbus;
+mod telnet;

@@ -5,11 +5,13 @@
 //!   resync                  the same bytes split differently give the same frames, and every byte is accounted for
 //!   exchange                a meter that answers anything: every dialogue ends, and a reading has sound frames only
 //!   dialin                  a unit that says anything, also into its meters' answers
+//!   telnet                  a serial server that says anything: the data does not depend on how it is cut
 //! ```
 //!
 //! A target panics where one of these does not hold, and never otherwise.
 
 mod dialin;
+mod telnet;
 
 use std::sync::LazyLock;
 use std::time::Duration;
@@ -29,18 +31,20 @@ use protocol::mbus::{self, frame::FrameFault};
 use protocol::meter::{Action, Address, CivilTime, Dialect};
 use protocol::modbus;
 use protocol::profile::Catalogue;
+pub use telnet::telnet;
 
 /// A target.
 pub type Try = fn(&[u8]);
 
 /// Every target by its name.
-pub const TARGETS: [(&str, Try); 6] = [
+pub const TARGETS: [(&str, Try); 7] = [
     ("mbus", mbus),
     ("cjt188", cjt188),
     ("modbus", modbus),
     ("resync", resync),
     ("exchange", exchange),
     ("dialin", dialin),
+    ("telnet", telnet),
 ];
 
 /// The longest input looked at, in bytes: as much as a scanner holds.
