@@ -16,6 +16,7 @@ use raft_store::state::batch::NewBatch;
 use raft_store::state::command::{Outcome, Request};
 use raft_store::state::database::{Checkpoint, DatabaseChange};
 use raft_store::state::fleet::{FleetChange, FleetRules};
+use raft_store::state::identity::Identity;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::membership::NewNode;
 use raft_store::state::plant::Policy;
@@ -606,6 +607,53 @@ fn entries_of_level_3_and_states_of_version_6_stay_readable_and_are_written_the_
     assert_frozen("snapshot of level 3", &image(state), codec::encode_snapshot, codec::decode_snapshot);
 }
 
+fn entries_of_level_4() -> Vec<(&'static str, Entry)> {
+    let (host, port) = (|| "gw4.example".to_owned(), 4001);
+    let endpoints = [Endpoint::Rfc2217 { host: host(), port }, Endpoint::Udp { host: host(), port: port + 1 }];
+    let line = |(name, endpoint): (&str, _)| LineSpec { name: name.to_owned(), endpoint, ..lines().remove(0) };
+    let addresses = [
+        Address::MbusPrimary(0),
+        Address::MbusPrimary(254),
+        Address::MbusSecondary { id: 0x1234_5678, manufacturer: 0xFFFF, version: 0xFF, medium: 0xFF },
+        Address::ModbusUnit(0),
+        Address::ModbusUnit(255),
+    ];
+    let meter = |(number, address)| MeterSpec {
+        name: format!("new-{number}"),
+        line: "udp".to_owned(),
+        address,
+        ..meters().remove(0)
+    };
+    let identity = Identity { issuer: "https://login.example".to_owned(), subject: "248289761001".to_owned() };
+    let area = Some("station=S1".parse().unwrap());
+    let change = AccessChange::SetOpenIdUser { name: "openid:li".to_owned(), identity, role: Role::Operator, area };
+    vec![
+        (
+            "raise-level 4",
+            Entry::RaiseLevel { level: FeatureLevel::FIELD_DEVICES, nodes: (1..9).map(NodeId).collect() },
+        ),
+        (
+            "import-lines 4",
+            Entry::ImportLines { at: AT, lines: ["telnet", "udp"].into_iter().zip(endpoints).map(line).collect() },
+        ),
+        ("import-meters 4", Entry::ImportMeters { at: AT, meters: (1..).zip(addresses).map(meter).collect() }),
+        ("change-access set-openid-user", Entry::ChangeAccess { at: AT, change }),
+    ]
+}
+
+#[test]
+fn entries_of_level_4_and_states_of_version_7_stay_readable_and_are_written_the_same() {
+    let mut state = state_with_fleet();
+    for (name, entry) in entries_of_level_4() {
+        assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
+        let reply = raft_store::state::apply(&mut state, LogPosition { term: 7, index: 99 }, &entry);
+        assert!(!common::is_refused(&reply), "{name}: {reply:?}");
+    }
+    assert_eq!(codec::encode_state(&state).unwrap()[6], 7);
+    assert_frozen("state of level 4", &state, codec::encode_state, codec::decode_state);
+    assert_frozen("snapshot of level 4", &image(state), codec::encode_snapshot, codec::decode_snapshot);
+}
+
 #[test]
 fn a_flipped_bit_anywhere_is_refused() {
     let bytes = codec::encode_snapshot(&image(full_state())).unwrap();
@@ -650,8 +698,8 @@ fn sealed(kind: Kind, version: u16, payload: &[u8]) -> Vec<u8> {
 fn a_newer_version_is_named_with_the_remedy() {
     let error = codec::decode_entry(&sealed(Kind::Entry, 2, &[])).unwrap_err();
     assert_eq!(error.to_string(), "entry version 2 is newer than 1, the newest known: upgrade this node");
-    let error = codec::decode_state(&sealed(Kind::State, 7, &[])).unwrap_err();
-    assert_eq!(error.to_string(), "state version 7 is newer than 6, the newest known: upgrade this node");
+    let error = codec::decode_state(&sealed(Kind::State, 8, &[])).unwrap_err();
+    assert_eq!(error.to_string(), "state version 8 is newer than 7, the newest known: upgrade this node");
 }
 
 #[test]

@@ -6,9 +6,9 @@
 
 use protocol::api::admin as api;
 use protocol::meter::{CommandId, NodeId};
-use raft_store::state::access::AccessChange;
+use raft_store::state::access::{AccessChange, Role};
 use raft_store::state::batch::NewBatch;
-use raft_store::state::plant::Policy;
+use raft_store::state::plant::{Policy, Selector};
 use raft_store::state::record::Act;
 use raft_store::state::{Entry, State};
 
@@ -33,9 +33,10 @@ pub fn act(caller: &Caller, state: &State, entry: &Entry) -> Option<Act> {
             token.user.clone()
         }
         // Only his own login changes him.
-        Entry::ChangeAccess { change: AccessChange::SetUser { name, .. }, .. } if is_from_provider(name) => {
-            name.clone()
-        }
+        Entry::ChangeAccess {
+            change: AccessChange::SetUser { name, .. } | AccessChange::SetOpenIdUser { name, .. },
+            ..
+        } if is_from_provider(name) => name.clone(),
         _ => caller.name(),
     };
     let from = caller.address.map(|address| address.ip().to_string()).unwrap_or_default();
@@ -124,16 +125,10 @@ fn access_change(state: &State, change: &AccessChange) -> String {
             count => format!("stop trusting {count} old authorities"),
         },
         AccessChange::SetUser { name, role, area, password } => {
-            let text = |role: &str, area: Option<String>| {
-                format!("{role} for {}", area.unwrap_or_else(|| "everything".to_owned()))
-            };
-            let before = state.access.users.get(name);
-            let before = before.map(|user| text(user.role.name(), user.area.as_ref().map(ToString::to_string)));
-            let after = text(role.name(), area.as_ref().map(ToString::to_string));
             let password = if password.is_some() { ", with another password" } else { "" };
-            let source = if is_from_provider(name) { " as the OpenID provider says" } else { "" };
-            format!("set user {name}{source}: {} -> {after}{password}", before.unwrap_or_else(|| "new".to_owned()))
+            user_change(state, name, *role, area.as_ref()) + password
         }
+        AccessChange::SetOpenIdUser { name, role, area, .. } => user_change(state, name, *role, area.as_ref()),
         AccessChange::RemoveUser(name) => format!("remove user {name}"),
         AccessChange::SetPassword { name, .. } => format!("set the password of {name}"),
         AccessChange::AddToken { token, .. } if token.is_login => "log in".to_owned(),
@@ -151,6 +146,16 @@ fn access_change(state: &State, change: &AccessChange) -> String {
             format!("let {} join, by token {id:016x}", counted(token.uses_left, "node"))
         }
     }
+}
+
+fn user_change(state: &State, name: &str, role: Role, area: Option<&Selector>) -> String {
+    let text = |role: Role, area: Option<&Selector>| {
+        format!("{} for {}", role.name(), area.map_or_else(|| "everything".to_owned(), ToString::to_string))
+    };
+    let before =
+        state.access.users.get(name).map_or_else(|| "new".to_owned(), |user| text(user.role, user.area.as_ref()));
+    let source = if is_from_provider(name) { " as the OpenID provider says" } else { "" };
+    format!("set user {name}{source}: {before} -> {}", text(role, area))
 }
 
 #[cfg(test)]

@@ -19,7 +19,8 @@ use super::{json, node, trace};
 const IMPORT_HELP: &str = "\
 The first row names the columns, in any order:
   name             needed; a name that exists changes that line, another one creates a line
-  endpoint         needed to create a line: tcp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT
+  endpoint         needed to create a line: tcp://HOST:PORT, rfc2217://HOST:PORT (telnet), udp://HOST:PORT,
+                   modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT
 
 Optional:
   baud, parity     2400 and even by default

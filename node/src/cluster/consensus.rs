@@ -165,7 +165,7 @@ impl Consensus {
 
     /// Commits `entry`, if this node leads. Returns the result of applying it, and its index.
     pub async fn propose(&self, entry: Entry) -> Result<(Reply, u64), ProposeError> {
-        self.state.state().level.require(entry.level(), "this change")?;
+        self.state.state().level.admit(&entry)?;
         self.mark_cold_start().await?;
         if matches!(entry, Entry::Recorded { .. }) {
             self.cold_start.wait().await;

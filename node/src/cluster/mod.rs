@@ -274,7 +274,7 @@ impl Cluster {
             self.consensus.propose(entry).await?
         } else {
             // A leader of an earlier release could not even decode it.
-            self.machine.state().level.require(entry.level(), "this change")?;
+            self.machine.state().level.admit(&entry)?;
             self.propose_to(self.leader()?, entry).await?
         };
         self.applied_at(index).await?;

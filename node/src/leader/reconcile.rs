@@ -78,7 +78,7 @@ async fn reconcile(cluster: &Cluster, session: &mut Session) -> Result<(), Recon
         return std::future::pending().await;
     }
     if is_behind(&applied, &marks) {
-        await_level(cluster, session).await?;
+        await_level(cluster, session, FeatureLevel::RECOVERY).await?;
         catch_up(cluster, session, &applied, marks.ids).await?;
         recovery::begin_generation(session, generation).await?;
     }
@@ -126,13 +126,14 @@ fn next_ids(state: &State, stored: LastIds) -> LastIds {
     LastIds { line: ids.line + gap, meter: ids.meter + gap, command: ids.command + gap, act: ids.act + gap, ..ids }
 }
 
-async fn await_level(cluster: &Cluster, session: &mut Session) -> Result<(), DatabaseError> {
+async fn await_level(cluster: &Cluster, session: &mut Session, level: FeatureLevel) -> Result<(), DatabaseError> {
     let mut applied = cluster.applied();
-    if timeout(LEVEL_WAIT, applied.wait_for(|applied| applied.state.level >= FeatureLevel::RECOVERY)).await.is_ok() {
+    if timeout(LEVEL_WAIT, applied.wait_for(|applied| applied.state.level >= level)).await.is_ok() {
         return Ok(());
     }
     let fault = session.fault("it is ahead of the cluster, which runs on an older copy of its data directories");
-    let remedy = "catching up needs feature level 3: upgrade and start all nodes, and unset node.max_feature_level";
+    let remedy =
+        "catching up needs a higher feature level: upgrade and start all nodes, and unset node.max_feature_level";
     Err(DatabaseError::Refused { fault, remedy })
 }
 
@@ -160,7 +161,7 @@ async fn adopt_lines(cluster: &Cluster, session: &mut Session) -> Result<Vec<Str
     let (mut after, mut skipped) = (cluster.state().state.registry.next_line, Vec::new());
     while let rows @ [.., last] = recovery::lines_after(session, after).await?.as_slice() {
         after = last.id;
-        cluster.propose(Entry::AdoptLines { at: cluster_now(), lines: readable(rows, LineId) }).await?;
+        adopt(cluster, session, Entry::AdoptLines { at: cluster_now(), lines: readable(rows, LineId) }).await?;
         let state = cluster.state().state;
         let missing = rows.iter().filter(|row| !state.registry.lines.contains_key(&LineId(row.id)));
         skipped.extend(missing.map(|row| format!("line {}", row.name)));
@@ -175,11 +176,18 @@ async fn adopt_meters(cluster: &Cluster, session: &mut Session) -> Result<Vec<St
     loop {
         let rows = recovery::meters_after(session, after, &state.registry).await?;
         let Some(last) = rows.last() else { return Ok(skipped) };
-        cluster.propose(Entry::AdoptMeters { at: cluster_now(), meters: readable(&rows, MeterId) }).await?;
+        adopt(cluster, session, Entry::AdoptMeters { at: cluster_now(), meters: readable(&rows, MeterId) }).await?;
         (after, state) = (last.id, cluster.state().state);
         let missing = rows.iter().filter(|row| !state.registry.meters.contains_key(&MeterId(row.id)));
         skipped.extend(missing.map(|row| format!("meter {}", row.name)));
     }
+}
+
+/// The database may have endpoints and addresses of a higher feature level than the restored state has.
+async fn adopt(cluster: &Cluster, session: &mut Session, rows: Entry) -> Result<(), ReconcileError> {
+    await_level(cluster, session, rows.level()).await?;
+    cluster.propose(rows).await?;
+    Ok(())
 }
 
 fn readable<Id, Spec: Clone>(rows: &[StoredRow<Spec>], id: fn(u64) -> Id) -> Vec<(Id, Spec)> {

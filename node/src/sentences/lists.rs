@@ -159,7 +159,7 @@ pub const ROWS: &[Sentence] = &[
     sentence("labels-too-many", "{labels} labels: write at most {most}"),
     sentence(
         "endpoint-wrong",
-        "\"{text}\" is no endpoint: write tcp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT",
+        "\"{text}\" is no endpoint: write tcp://HOST:PORT, rfc2217://HOST:PORT, udp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT",
     ),
     sentence("baud-unusual", "{baud} bit/s is no usual speed: write one of [{bauds}]"),
     sentence("parity-wrong", "\"{text}\" is no parity: write none, even or odd"),

@@ -20,6 +20,7 @@ mod v5_fleet;
 mod v6_database;
 mod v6_recovery;
 mod v6_servers;
+mod v7_identities;
 
 use bincode::config;
 use sha2::{Digest as _, Sha256};

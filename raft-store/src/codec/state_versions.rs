@@ -7,6 +7,7 @@
 //!   version 4   the state, batches of commands, who may use the cluster, the record, alarms
 //!   version 5   the same, and the machines of the cloud
 //!   version 6   the same, the feature level, recovery, database checkpoints and cloud servers
+//!   version 7   the same, and the OpenID identities of users
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -23,6 +24,7 @@ use super::v5_fleet::Fleet;
 use super::v6_database::Database;
 use super::v6_recovery::Recovery;
 use super::v6_servers::Servers;
+use super::v7_identities::Identities;
 use super::{CodecError, Kind, Versioned, from_bytes, to_bytes, v1_raft, v1_state};
 use crate::state::level::FeatureLevel;
 use crate::state::{State, access, alarms, batch, fleet, record};
@@ -50,6 +52,7 @@ fn version_6(state: &State) -> Version6 {
 
 fn version(state: &State) -> u16 {
     match () {
+        () if state.level >= FeatureLevel::FIELD_DEVICES => 7,
         () if state.level >= FeatureLevel::RECOVERY => 6,
         () if state.fleet != fleet::Fleet::default() => 5,
         () if state.alarms != alarms::Alarms::default() => 4,
@@ -67,7 +70,7 @@ fn complete(
     access: Option<(Access, Record)>,
     alarms: Option<Alarms>,
     fleet: Option<Fleet>,
-    version_6: Option<Version6>,
+    added: Option<(Version6, Option<Identities>)>,
 ) -> Result<(), CodecError> {
     let batches: OrdMap<CommandId, batch::Batch> = HasLayout::from_layout(batches)?;
     state.commands.batches = batches;
@@ -80,9 +83,10 @@ fn complete(
     if let Some(fleet) = fleet {
         state.fleet = HasLayout::from_layout(fleet)?;
     }
-    if let Some((level, recovery, database, servers)) = version_6 {
+    if let Some(((level, recovery, database, servers), identities)) = added {
         (state.level, state.recovery) = HasLayout::from_layout((level, recovery))?;
         (state.database, state.servers) = HasLayout::from_layout((database, servers))?;
+        state.access.identities = identities.map(HasLayout::from_layout).transpose()?.unwrap_or_default();
     }
     if version(state) == written {
         return Ok(());
@@ -94,7 +98,7 @@ macro_rules! versions {
     ($($kind:ident: $type:ty = $layout:ty, $value:ident => $state:expr;)+) => {$(
         impl Versioned for $type {
             const KIND: Kind = Kind::$kind;
-            const NEWEST: u16 = 6;
+            const NEWEST: u16 = 7;
 
             fn version(&self) -> u16 {
                 let $value = self;
@@ -114,7 +118,11 @@ macro_rules! versions {
                         let version_5 = (first, batches, access(), $state.alarms.to_layout(), $state.fleet.to_layout());
                         match version {
                             5 => to_bytes(Self::KIND, version_5),
-                            _ => to_bytes(Self::KIND, (version_5, version_6(&$state))),
+                            6 => to_bytes(Self::KIND, (version_5, version_6(&$state))),
+                            _ => {
+                                let identities = $state.access.identities.to_layout();
+                                to_bytes(Self::KIND, (version_5, version_6(&$state), identities))
+                            }
                         }
                     }
                 }
@@ -140,9 +148,13 @@ macro_rules! versions {
                         let read = from_bytes::<Version5>(Self::KIND, payload)?;
                         (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), None)
                     }
-                    _ => {
+                    6 => {
                         let (read, added) = from_bytes::<(Version5, Version6)>(Self::KIND, payload)?;
-                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some(added))
+                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some((added, None)))
+                    }
+                    _ => {
+                        let (read, added, last) = from_bytes::<(Version5, Version6, Identities)>(Self::KIND, payload)?;
+                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some((added, Some(last))))
                     }
                 };
                 let mut $value = Self::from_layout(first)?;

@@ -99,6 +99,8 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Endpoint = regis
     Serial { path: String },
     ModbusTcp { host: String, port: u16 },
     DialIn { unit: String },
+    Rfc2217 { host: String, port: u16 },
+    Udp { host: String, port: u16 },
 });
 
 layout_enum!(

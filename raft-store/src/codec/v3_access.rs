@@ -4,14 +4,41 @@ use bincode::{Decode, Encode};
 
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_enum, layout_struct};
+use super::v7_identities::Identity;
 use crate::state::{access, record};
 
-layout_struct!(Access = access::Access {
+#[derive(Debug, Clone, PartialEq, Encode, Decode)]
+pub(super) struct Access {
     authorities: List<Authority>,
     users: List<(String, User)>,
     tokens: List<(u64, Token)>,
     join_tokens: List<(u64, JoinToken)>,
-});
+}
+
+/// The identities are a part of version 7.
+impl HasLayout for access::Access {
+    type Layout = Access;
+
+    fn to_layout(&self) -> Access {
+        let Self { authorities, users, tokens, join_tokens, identities: _ } = self;
+        Access {
+            authorities: authorities.to_layout(),
+            users: users.to_layout(),
+            tokens: tokens.to_layout(),
+            join_tokens: join_tokens.to_layout(),
+        }
+    }
+
+    fn from_layout(layout: Access) -> Result<Self, CodecError> {
+        Ok(Self {
+            authorities: HasLayout::from_layout(layout.authorities)?,
+            users: HasLayout::from_layout(layout.users)?,
+            tokens: HasLayout::from_layout(layout.tokens)?,
+            join_tokens: HasLayout::from_layout(layout.join_tokens)?,
+            ..Self::default()
+        })
+    }
+}
 
 layout_struct!(Authority = access::Authority { certificate: String, key: String });
 
@@ -45,6 +72,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] AccessChange = a
     RemoveToken(id: u64),
     AddJoinToken { id: u64, token: JoinToken },
     SetPassword { name: String, password: String },
+    SetOpenIdUser { name: String, identity: Identity, role: Role, area: Option<String> },
 });
 
 layout_struct!(Record = record::Record { acts: List<(u64, RecordedAct)>, next: u64 });

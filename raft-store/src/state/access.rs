@@ -1,10 +1,12 @@
 //! Who may use the cluster: the authorities that sign the nodes' certificates, the users, and the tokens of users and of
 //! new nodes. Of a token only its hash is here.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use imbl::OrdMap;
 
+use super::identity::{Identities, Identity};
 use super::plant::Selector;
 use super::{Refused, Reply, UnixMillis};
 
@@ -173,6 +175,18 @@ pub enum AccessChange {
         /// The hash of the password.
         password: Secret,
     },
+    /// Adds or changes the user of a person at an OpenID provider. A user of this name who has no identity yet gets this one, and
+    /// loses all tokens: nobody knows who has them.
+    SetOpenIdUser {
+        /// The name, as [`Identities::user_for`] gives it.
+        name: String,
+        /// The person.
+        identity: Identity,
+        /// What it may do.
+        role: Role,
+        /// The lines and meters that it may see and use; none: all.
+        area: Option<Selector>,
+    },
 }
 
 /// Who may use the cluster.
@@ -186,6 +200,8 @@ pub struct Access {
     pub tokens: OrdMap<u64, Token>,
     /// The tokens of new nodes by number.
     pub join_tokens: OrdMap<u64, JoinToken>,
+    /// Whom the users from an OpenID provider belong to.
+    pub identities: Identities,
 }
 
 impl Access {
@@ -218,6 +234,12 @@ impl Access {
             }
             AccessChange::AddAuthority(authority) => self.add_authority(authority)?,
             AccessChange::RemoveAuthorities(certificates) => self.remove_authorities(certificates)?,
+            AccessChange::SetUser { name, .. } if self.identities.of_user(name).is_some() => {
+                return Err(Refused::Conflict(format!("only a login at the OpenID provider changes user {name}")));
+            }
+            AccessChange::SetOpenIdUser { name, identity, role, area } => {
+                self.set_openid_user(at, name, identity, *role, area.as_ref())?;
+            }
             AccessChange::SetUser { name, role, area, password } => {
                 self.set_user(at, name, *role, area.as_ref(), password.as_ref())?;
             }
@@ -294,12 +316,35 @@ impl Access {
         Ok(())
     }
 
+    fn set_openid_user(
+        &mut self,
+        at: UnixMillis,
+        name: &str,
+        identity: &Identity,
+        role: Role,
+        area: Option<&Selector>,
+    ) -> Result<(), Refused> {
+        if self.identities.user_for(identity, name) != name {
+            return Err(Refused::Stale(format!("what the login knows of user {name}")));
+        }
+        self.set_user(at, name, role, area, Some(&Secret::default()))?;
+        if self.identities.users.insert(identity.clone(), name.to_owned()).is_none() {
+            self.remove_tokens_of(name);
+        }
+        Ok(())
+    }
+
     fn remove_user(&mut self, name: &str) -> Result<(), Refused> {
         self.refuse_last_admin(name)?;
         self.users.remove(name).ok_or_else(|| Refused::missing("user", name))?;
+        self.identities.forget(name);
+        self.remove_tokens_of(name);
+        Ok(())
+    }
+
+    fn remove_tokens_of(&mut self, name: &str) {
         keep(&mut self.tokens, |token| token.user != name);
         keep(&mut self.join_tokens, |token| token.made_by != name);
-        Ok(())
     }
 
     fn refuse_last_admin(&self, name: &str) -> Result<(), Refused> {
@@ -352,6 +397,11 @@ impl Access {
     pub(super) fn check(&self) -> Result<(), String> {
         if let Some((id, token)) = self.tokens.iter().find(|(_, token)| !self.users.contains_key(&token.user)) {
             return Err(format!("token {id:016x} belongs to user {}, who does not exist", token.user));
+        }
+        let mut seen = BTreeSet::new();
+        let mut names = self.identities.users.values();
+        if let Some(name) = names.find(|name| !self.users.contains_key(*name) || !seen.insert(*name)) {
+            return Err(format!("user {name} does not exist, or has two OpenID identities"));
         }
         let has_admin = self.users.values().any(|user| user.role == Role::Admin);
         if self.authorities.is_empty() == has_admin {

@@ -1,7 +1,8 @@
 //! Where a line is reached, and which endpoints are the same physical channel.
 //!
 //! ```text
-//!   tcp://host:port   modbus-tcp://host:port     one physical channel: that host's port
+//!   tcp://host:port   modbus-tcp://host:port     one physical channel: that host's port,
+//!   rfc2217://host:port   udp://host:port        whatever is spoken there
 //!   serial:///dev/..                             one per node
 //!   dialin://UNIT                                one wherever the unit calls; capital and small letters are one
 //! ```
@@ -40,6 +41,20 @@ pub enum Endpoint {
         /// The id it registers with.
         unit: String,
     },
+    /// A serial server that speaks telnet, and is told the port's settings (RFC 2217).
+    Rfc2217 {
+        /// Host name or address.
+        host: String,
+        /// Port.
+        port: u16,
+    },
+    /// A transparent serial server that takes and sends datagrams.
+    Udp {
+        /// Host name or address.
+        host: String,
+        /// Port.
+        port: u16,
+    },
 }
 
 impl Endpoint {
@@ -50,6 +65,8 @@ impl Endpoint {
         match scheme {
             "tcp" => socket().map(|(host, port)| Self::Tcp { host, port }),
             "modbus-tcp" => socket().map(|(host, port)| Self::ModbusTcp { host, port }),
+            "rfc2217" => socket().map(|(host, port)| Self::Rfc2217 { host, port }),
+            "udp" => socket().map(|(host, port)| Self::Udp { host, port }),
             "serial" => Some(Self::Serial { path: rest.to_owned() }),
             "dialin" => Some(Self::DialIn { unit: rest.to_owned() }),
             _ => None,
@@ -60,7 +77,22 @@ impl Endpoint {
     pub const fn unit(&self) -> Option<&String> {
         match self {
             Self::DialIn { unit } => Some(unit),
-            Self::Tcp { .. } | Self::Serial { .. } | Self::ModbusTcp { .. } => None,
+            Self::Tcp { .. }
+            | Self::Serial { .. }
+            | Self::ModbusTcp { .. }
+            | Self::Rfc2217 { .. }
+            | Self::Udp { .. } => None,
+        }
+    }
+
+    /// The gateway's host, where the node connects to one.
+    pub fn host(&self) -> Option<&str> {
+        match self {
+            Self::Tcp { host, .. }
+            | Self::ModbusTcp { host, .. }
+            | Self::Rfc2217 { host, .. }
+            | Self::Udp { host, .. } => Some(host),
+            Self::Serial { .. } | Self::DialIn { .. } => None,
         }
     }
 }
@@ -76,7 +108,10 @@ pub(super) enum Physical {
 impl From<&Endpoint> for Physical {
     fn from(endpoint: &Endpoint) -> Self {
         match endpoint {
-            Endpoint::Tcp { host, port } | Endpoint::ModbusTcp { host, port } => Self::Network(host.clone(), *port),
+            Endpoint::Tcp { host, port }
+            | Endpoint::ModbusTcp { host, port }
+            | Endpoint::Rfc2217 { host, port }
+            | Endpoint::Udp { host, port } => Self::Network(host.clone(), *port),
             Endpoint::Serial { path } => Self::Device(path.clone()),
             Endpoint::DialIn { unit } => Self::Unit(unit.to_ascii_uppercase()),
         }
@@ -124,10 +159,7 @@ pub enum Parity {
 /// port is one of its node: nodes that cannot be the same (some label differs) have ports of their own by the same path.
 pub(super) fn is_shared(endpoint: &Endpoint, requires: &Labels, other: &Labels) -> bool {
     let differs = |(name, value): (&String, &String)| other.get(name).is_some_and(|theirs| theirs != value);
-    match endpoint {
-        Endpoint::Tcp { .. } | Endpoint::ModbusTcp { .. } | Endpoint::DialIn { .. } => true,
-        Endpoint::Serial { .. } => !requires.iter().any(differs),
-    }
+    !matches!(endpoint, Endpoint::Serial { .. }) || !requires.iter().any(differs)
 }
 
 impl std::fmt::Display for Endpoint {
@@ -137,6 +169,8 @@ impl std::fmt::Display for Endpoint {
             Self::Serial { path } => write!(f, "serial://{path}"),
             Self::ModbusTcp { host, port } => write!(f, "modbus-tcp://{host}:{port}"),
             Self::DialIn { unit } => write!(f, "dialin://{unit}"),
+            Self::Rfc2217 { host, port } => write!(f, "rfc2217://{host}:{port}"),
+            Self::Udp { host, port } => write!(f, "udp://{host}:{port}"),
         }
     }
 }

@@ -3,8 +3,10 @@
 
 use std::fmt;
 
-use protocol::meter::NodeId;
+use protocol::meter::{Action, Address, NodeId};
 
+use super::access::AccessChange;
+use super::registry::{Endpoint, LineSpec, MeterSpec, RowFault};
 use super::{Entry, Refused, Reply, State};
 
 /// A set of durable and wire formats. Each level includes those below it.
@@ -16,8 +18,10 @@ impl FeatureLevel {
     pub const LOWEST: Self = Self(2);
     /// State version 6: recovery, database checkpoints, ids of cloud servers.
     pub const RECOVERY: Self = Self(3);
+    /// State version 7: `rfc2217://` and `udp://` lines, reserved and wildcard meter addresses, OpenID identities.
+    pub const FIELD_DEVICES: Self = Self(4);
     /// The highest level that this release reads.
-    pub const NEWEST: Self = Self::RECOVERY;
+    pub const NEWEST: Self = Self::FIELD_DEVICES;
 
     /// The level of a node that reports `number`, which is 0 if it reports none.
     pub fn reported(number: u32) -> Self {
@@ -33,6 +37,82 @@ impl FeatureLevel {
             "{what} needs feature level {needed}, and the cluster is at level {self}: upgrade or remove the older nodes, \
              and unset node.max_feature_level"
         )))
+    }
+
+    /// Refuses `entry` if it needs more than this level, and names the first endpoint or address that does.
+    pub fn admit(self, entry: &Entry) -> Result<(), Refused> {
+        if self >= Self::NEWEST {
+            return Ok(());
+        }
+        entry.gated_values().iter().try_for_each(|value| self.require(value.level, &value.text))?;
+        self.require(entry.level_of_kind(), "this change")
+    }
+
+    /// The reply to an entry that needs more than this level. An import is answered with every row at fault.
+    pub(super) fn refusal(self, entry: &Entry) -> Option<Reply> {
+        let refused = self.admit(entry).err()?;
+        let fault = |value: GatedValue| {
+            let ((row, column), why) = (value.cell?, self.require(value.level, &value.text).err()?);
+            Some(RowFault::new(row, column, why.to_string()))
+        };
+        let faults: Vec<RowFault> = entry.gated_values().into_iter().filter_map(fault).collect();
+        Some(if faults.is_empty() { Reply::Refused(refused) } else { Reply::Rows(faults) })
+    }
+
+    /// The level from which a line may have `endpoint`.
+    pub const fn of_endpoint(endpoint: &Endpoint) -> Self {
+        match endpoint {
+            Endpoint::Tcp { .. } | Endpoint::Serial { .. } | Endpoint::ModbusTcp { .. } | Endpoint::DialIn { .. } => {
+                Self::LOWEST
+            }
+            Endpoint::Rfc2217 { .. } | Endpoint::Udp { .. } => Self::FIELD_DEVICES,
+        }
+    }
+
+    /// The level from which a meter may have `address`. Older nodes decode every address, but cannot poll all of them.
+    pub const fn of_address(address: &Address) -> Self {
+        match *address {
+            Address::MbusPrimary(1..=250) | Address::ModbusUnit(1..=247) | Address::Cjt188(_) => Self::LOWEST,
+            Address::MbusSecondary { manufacturer, version, medium, .. }
+            | Address::MbusEnhanced { manufacturer, version, medium, .. }
+                if manufacturer != 0xFFFF && version != 0xFF && medium != 0xFF =>
+            {
+                Self::LOWEST
+            }
+            Address::MbusPrimary(_)
+            | Address::ModbusUnit(_)
+            | Address::MbusSecondary { .. }
+            | Address::MbusEnhanced { .. } => Self::FIELD_DEVICES,
+        }
+    }
+}
+
+/// An endpoint or address in an entry that needs more than the lowest level.
+struct GatedValue {
+    level: FeatureLevel,
+    text: String,
+    /// Row, from 0, and column of an import.
+    cell: Option<(usize, &'static str)>,
+}
+
+impl GatedValue {
+    fn of_line((row, line): (usize, &LineSpec)) -> Option<Self> {
+        let (level, cell) = (FeatureLevel::of_endpoint(&line.endpoint), Some((row, "endpoint")));
+        (level > FeatureLevel::LOWEST).then(|| Self { level, text: line.endpoint.to_string(), cell })
+    }
+
+    fn of_meter((row, meter): (usize, &MeterSpec)) -> Option<Self> {
+        Self::of_address(&meter.address, Some((row, "address")))
+    }
+
+    fn of_action(action: &Action) -> Option<Self> {
+        let Action::SetAddress(address) = action else { return None };
+        Self::of_address(address, None)
+    }
+
+    fn of_address(address: &Address, cell: Option<(usize, &'static str)>) -> Option<Self> {
+        let level = FeatureLevel::of_address(address);
+        (level > FeatureLevel::LOWEST).then(|| Self { level, text: format!("address {address}"), cell })
     }
 }
 
@@ -51,8 +131,37 @@ impl fmt::Display for FeatureLevel {
 impl Entry {
     /// The level that the cluster must have reached before this entry is written to the log.
     pub fn level(&self) -> FeatureLevel {
+        self.gated_values().iter().map(|value| value.level).fold(self.level_of_kind(), Ord::max)
+    }
+
+    /// What an update says was there before is left out: it is in the state, so the cluster has its level.
+    fn gated_values(&self) -> Vec<GatedValue> {
+        fn lines<'a>(rows: impl Iterator<Item = &'a LineSpec>) -> Vec<GatedValue> {
+            rows.enumerate().filter_map(GatedValue::of_line).collect()
+        }
+        fn meters<'a>(rows: impl Iterator<Item = &'a MeterSpec>) -> Vec<GatedValue> {
+            rows.enumerate().filter_map(GatedValue::of_meter).collect()
+        }
         match self {
-            Self::Recorded { entry, .. } => entry.level(),
+            Self::Recorded { entry, .. } => entry.gated_values(),
+            Self::ImportLines { lines: rows, .. } => lines(rows.iter()),
+            Self::UpdateLines { lines: rows, .. } => lines(rows.iter().map(|row| &row.after)),
+            Self::AdoptLines { lines: rows, .. } => lines(rows.iter().map(|(_, line)| line)),
+            Self::ImportMeters { meters: rows, .. } => meters(rows.iter()),
+            Self::UpdateMeters { meters: rows, .. } => meters(rows.iter().map(|row| &row.after)),
+            Self::AdoptMeters { meters: rows, .. } => meters(rows.iter().map(|(_, meter)| meter)),
+            Self::SubmitCommand { request, .. } => Vec::from_iter(GatedValue::of_action(&request.action)),
+            Self::SubmitBatch { batch, .. } | Self::SubmitPausedBatch { batch, .. } => {
+                Vec::from_iter(GatedValue::of_action(&batch.action))
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn level_of_kind(&self) -> FeatureLevel {
+        match self {
+            Self::Recorded { entry, .. } => entry.level_of_kind(),
+            Self::ChangeAccess { change: AccessChange::SetOpenIdUser { .. }, .. } => FeatureLevel::FIELD_DEVICES,
             Self::ChangeRecovery { .. }
             | Self::AdoptLines { .. }
             | Self::AdoptMeters { .. }

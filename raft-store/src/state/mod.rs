@@ -32,6 +32,7 @@ pub mod database;
 mod endpoint;
 mod entry;
 pub mod fleet;
+pub mod identity;
 pub mod level;
 pub mod membership;
 pub mod plant;
@@ -124,8 +125,8 @@ pub struct State {
 
 /// Carries out one entry.
 pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
-    if let Err(refused) = state.level.require(entry.level(), "this change") {
-        return Reply::Refused(refused);
+    if let Some(refusal) = state.level.refusal(entry) {
+        return refusal;
     }
     let State { membership, assignment, commands, .. } = state;
     match entry {

@@ -161,7 +161,7 @@ pub struct RowFault {
 }
 
 impl RowFault {
-    fn new(row: usize, column: &str, message: String) -> Self {
+    pub(super) fn new(row: usize, column: &str, message: String) -> Self {
         Self { row: u32::try_from(row + 1).unwrap_or(u32::MAX), column: column.to_owned(), message }
     }
 }

@@ -6,6 +6,8 @@ mod assignment;
 mod batches;
 mod commands;
 mod fleet;
+mod identities;
+mod level;
 mod membership;
 mod plant;
 mod presence;
@@ -17,6 +19,7 @@ use crate::common::{create_cluster, dial_in_spec, is_refused, line_spec, meter_s
 use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 use raft_store::state::assignment::{Move, Ownership, Phase, Revocation};
 use raft_store::state::command::{self, KEY_WINDOW_MS, Outcome, Request};
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::registry::{Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate, RowFault};
 use raft_store::state::{Entry, LogPosition, Refused, Reply, State, UnixMillis, apply};
 
@@ -32,6 +35,10 @@ fn lines(rows: Vec<LineSpec>) -> Entry {
 
 fn meters(rows: Vec<MeterSpec>) -> Entry {
     Entry::ImportMeters { at: AT, meters: rows }
+}
+
+fn raise_to(level: FeatureLevel) -> Entry {
+    Entry::RaiseLevel { level, nodes: (1..9).map(NodeId).collect() }
 }
 
 fn assign(from: u64, to: NodeId) -> Entry {

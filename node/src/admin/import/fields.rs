@@ -59,18 +59,20 @@ pub fn idempotency_key(key: String) -> Result<String, Status> {
     name(key).map_err(|fault| Status::invalid_argument(format!("key {fault}")))
 }
 
-/// `tcp://HOST:PORT`, `modbus-tcp://HOST:PORT`, `serial:///dev/NAME` or `dialin://UNIT`
+/// `tcp://HOST:PORT` and the same with `rfc2217`, `udp` or `modbus-tcp`; `serial:///dev/NAME` or `dialin://UNIT`
 pub fn endpoint(text: &str) -> Result<Endpoint, String> {
     let endpoint = match text.split_once("://") {
         Some(("tcp", rest)) => host_and_port(rest).map(|(host, port)| Endpoint::Tcp { host, port }),
         Some(("modbus-tcp", rest)) => host_and_port(rest).map(|(host, port)| Endpoint::ModbusTcp { host, port }),
+        Some(("rfc2217", rest)) => host_and_port(rest).map(|(host, port)| Endpoint::Rfc2217 { host, port }),
+        Some(("udp", rest)) => host_and_port(rest).map(|(host, port)| Endpoint::Udp { host, port }),
         Some(("serial", rest)) => serial_device(rest),
         Some(("dialin", rest)) => dial_in_unit(rest),
         _ => None,
     };
     endpoint.ok_or_else(|| {
         format!(
-            "\"{text}\" is no endpoint: write tcp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT"
+            "\"{text}\" is no endpoint: write tcp://HOST:PORT, rfc2217://HOST:PORT, udp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT"
         )
     })
 }
@@ -102,10 +104,10 @@ fn serial_device(path: &str) -> Option<Endpoint> {
 
 /// Written so that [`endpoint`] reads it back.
 pub fn endpoint_text(endpoint: &Endpoint) -> String {
-    match endpoint {
-        Endpoint::Tcp { host, port } if host.contains(':') => format!("tcp://[{host}]:{port}"),
-        Endpoint::ModbusTcp { host, port } if host.contains(':') => format!("modbus-tcp://[{host}]:{port}"),
-        other => other.to_string(),
+    let text = endpoint.to_string();
+    match endpoint.host().filter(|host| host.contains(':')) {
+        Some(host) => text.replacen(&format!("//{host}"), &format!("//[{host}]"), 1),
+        None => text,
     }
 }
 
@@ -217,7 +219,7 @@ mod tests {
     fn an_error_names_the_value_and_the_remedy() {
         assert!(baud(2401).is_err_and(|f| f.contains("2401") && f.contains("2400")));
         assert!(parity("mark").is_err_and(|f| f.contains("mark") && f.contains("none, even or odd")));
-        assert!(endpoint("udp://h:1").is_err_and(|f| f.contains("udp://h:1") && f.contains("tcp://HOST:PORT")));
+        assert!(endpoint("ssh://h:1").is_err_and(|f| f.contains("ssh://h:1") && f.contains("tcp://HOST:PORT")));
     }
 
     #[test]
@@ -227,6 +229,10 @@ mod tests {
             "tcp://10.0.0.7:1",
             "tcp://[fe80::1]:4001",
             "serial:///dev/ttyS0",
+            "rfc2217://gw:2217",
+            "rfc2217://[::1]:2217",
+            "udp://gw:4001",
+            "udp://[::1]:4001",
             "modbus-tcp://plc:502",
             "modbus-tcp://[fe80::1]:502",
             "dialin://00012345",
@@ -248,6 +254,8 @@ mod tests {
             "serial:///etc/passwd",
             "gw:4001",
             "modbus-tcp://gw",
+            "rfc2217://gw",
+            "udp://gw:0",
             "dialin://",
             "dialin://a b",
             "dialin://热",

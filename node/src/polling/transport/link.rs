@@ -254,7 +254,7 @@ impl Drop for Link {
 /// connection of a unit is open already.
 const fn descriptors(endpoint: &Endpoint) -> u32 {
     match endpoint {
-        Endpoint::Tcp { .. } | Endpoint::ModbusTcp { .. } => 2,
+        Endpoint::Tcp { .. } | Endpoint::ModbusTcp { .. } | Endpoint::Rfc2217 { .. } | Endpoint::Udp { .. } => 2,
         Endpoint::Serial { .. } => 3,
         Endpoint::DialIn { .. } => 1,
     }

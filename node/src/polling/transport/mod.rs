@@ -5,11 +5,13 @@
 
 mod link;
 mod open;
+mod telnet;
+mod udp;
 
 pub(super) use link::Link;
 
 use std::io;
-use std::os::fd::OwnedFd;
+use std::os::fd::{AsFd, OwnedFd};
 use std::time::Duration;
 
 use protocol::dialin::Pattern;
@@ -21,6 +23,8 @@ use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
 use tokio_serial::SerialStream;
 
+use self::telnet::TelnetStream;
+use self::udp::UdpGateway;
 use super::watchdog::{CutHandle, OpenChannels, Registration};
 use crate::config;
 use crate::dialin::{AttachedUnit, ConnectedUnits};
@@ -45,9 +49,11 @@ pub(super) fn timing(spec: &LineSpec) -> Timing {
 pub(super) fn speak_margin(spec: &LineSpec, settings: &config::Polling, units: &config::Units) -> Duration {
     match spec.endpoint {
         // The kernel repeats what a gateway did not acknowledge for as long as this.
-        Endpoint::Tcp { .. } | Endpoint::ModbusTcp { .. } => settings.speak_margin + settings.unacked_limit,
+        Endpoint::Tcp { .. } | Endpoint::ModbusTcp { .. } | Endpoint::Rfc2217 { .. } => {
+            settings.speak_margin + settings.unacked_limit
+        }
         Endpoint::DialIn { .. } => settings.speak_margin + units.unacked_limit,
-        Endpoint::Serial { .. } => settings.speak_margin,
+        Endpoint::Serial { .. } | Endpoint::Udp { .. } => settings.speak_margin,
     }
 }
 
@@ -62,6 +68,8 @@ pub(super) fn longest_answer(timing: &Timing) -> Duration {
 #[derive(Debug)]
 enum ChannelKind {
     Gateway(TcpStream),
+    Telnet(Box<TelnetStream>),
+    Udp(UdpGateway),
     /// The port, and a second descriptor by which it is read whether or not the runtime was told that bytes came.
     Serial(SerialStream, OwnedFd),
     /// A unit that called in, and what it said last.
@@ -84,11 +92,23 @@ impl Channel {
         open_channels: &OpenChannels,
         units: &ConnectedUnits,
     ) -> io::Result<Self> {
-        let (kind, cut_handle) = match &spec.endpoint {
+        let limit = settings.connect_timeout;
+        let no_connection = |_| late("no connection", limit);
+        let (mut kind, cut_handle) = match &spec.endpoint {
             Endpoint::Tcp { host, port } | Endpoint::ModbusTcp { host, port } => {
-                let opened = timeout(settings.connect_timeout, open::gateway(host, *port, settings)).await;
-                let (stream, cut_handle) = opened.map_err(|_| late("no connection", settings.connect_timeout))??;
+                let (stream, cut_handle) =
+                    timeout(limit, open::gateway(host, *port, settings)).await.map_err(no_connection)??;
                 (ChannelKind::Gateway(stream), cut_handle)
+            }
+            Endpoint::Rfc2217 { host, port } => {
+                let (stream, cut_handle) =
+                    timeout(limit, open::gateway(host, *port, settings)).await.map_err(no_connection)??;
+                (ChannelKind::Telnet(Box::new(TelnetStream::new(stream, spec))), cut_handle)
+            }
+            Endpoint::Udp { host, port } => {
+                let opened = timeout(limit, UdpGateway::open(host, *port, settings.source)).await;
+                let (gateway, cut_handle) = opened.map_err(no_connection)??;
+                (ChannelKind::Udp(gateway), cut_handle)
             }
             Endpoint::Serial { path } => {
                 let (port, cut_handle) = open::serial_port(path, spec.baud, spec.parity)?;
@@ -102,6 +122,9 @@ impl Channel {
             }
         };
         let registration = open_channels.register(cut_handle);
+        if let ChannelKind::Telnet(stream) = &mut kind {
+            stream.negotiate(limit).await?;
+        }
         Ok(Self { kind, registration, buffer: [0; BUFFER], gap_allowance: settings.gap_allowance })
     }
 
@@ -114,6 +137,8 @@ impl Channel {
         self.check_not_cut()?;
         let written = match &mut self.kind {
             ChannelKind::Gateway(stream) => timeout(limit, stream.write_all(bytes)).await,
+            ChannelKind::Telnet(stream) => timeout(limit, stream.write(bytes)).await,
+            ChannelKind::Udp(gateway) => timeout(limit, gateway.write(bytes)).await,
             ChannelKind::Serial(port, _) => timeout(limit, port.write_all(bytes)).await,
             ChannelKind::Unit(unit, _) => timeout(limit, unit.write(bytes)).await,
         };
@@ -124,9 +149,11 @@ impl Channel {
     pub(super) async fn read(&mut self, wait: Duration) -> io::Result<&[u8]> {
         self.check_not_cut()?;
         let Self { kind, buffer, .. } = self;
-        let read = match kind {
-            ChannelKind::Gateway(stream) => timeout(wait, stream.read(buffer)).await,
-            ChannelKind::Serial(port, _) => timeout(wait, port.read(buffer)).await,
+        let (read, descriptor) = match kind {
+            ChannelKind::Gateway(stream) => (timeout(wait, stream.read(buffer)).await, (*stream).as_fd()),
+            ChannelKind::Serial(port, second) => (timeout(wait, port.read(buffer)).await, (*second).as_fd()),
+            ChannelKind::Telnet(stream) => return stream.read(wait, buffer).await,
+            ChannelKind::Udp(gateway) => return gateway.read(wait).await,
             ChannelKind::Unit(unit, said) => {
                 let read = timeout(wait, unit.read()).await;
                 *said = match read {
@@ -137,7 +164,7 @@ impl Channel {
             }
         };
         let count = match read {
-            Err(_) => read_from_kernel(kind, buffer)?,
+            Err(_) => read_now(descriptor, buffer)?,
             Ok(Ok(0)) => return Err(closed()),
             Ok(count) => count?,
         };
@@ -183,34 +210,41 @@ impl Channel {
     pub(super) fn unit_messages(&self) -> Vec<Pattern> {
         match &self.kind {
             ChannelKind::Unit(unit, _) => unit.own_messages(),
-            ChannelKind::Gateway(_) | ChannelKind::Serial(..) => Vec::new(),
+            ChannelKind::Gateway(_) | ChannelKind::Telnet(_) | ChannelKind::Udp(_) | ChannelKind::Serial(..) => {
+                Vec::new()
+            }
         }
     }
 
     /// Throws away what came so far: it answers nothing that will be asked. `stale` is shown all of it.
     pub(super) fn drain(&mut self, stale: impl Fn(&[u8])) -> io::Result<()> {
         self.check_not_cut()?;
-        if let ChannelKind::Unit(unit, _) = &mut self.kind {
-            return unit.discard_received(stale);
-        }
+        let Self { kind, buffer, .. } = self;
         for _ in 0..MAX_DRAINED {
-            match read_from_kernel(&self.kind, &mut self.buffer)? {
-                0 => return Ok(()),
-                count => stale(self.buffer.get(..count).unwrap_or_default()),
+            let bytes = match kind {
+                ChannelKind::Gateway(stream) => read_now(stream, buffer).map(|count| filled(buffer, count))?,
+                ChannelKind::Serial(_, second) => read_now(second, buffer).map(|count| filled(buffer, count))?,
+                ChannelKind::Telnet(stream) => stream.read_now(buffer)?,
+                ChannelKind::Udp(gateway) => gateway.read_now()?,
+                ChannelKind::Unit(unit, _) => return unit.discard_received(stale),
+            };
+            match bytes {
+                None => break,
+                Some([]) => {}
+                Some(bytes) => stale(bytes),
             }
         }
         Ok(())
     }
 }
 
+fn filled(buffer: &[u8], count: usize) -> Option<&[u8]> {
+    buffer.get(..count).filter(|bytes| !bytes.is_empty())
+}
+
 /// Reads what lies in the kernel, even if the runtime was not told of it. Returns how many bytes it is.
-fn read_from_kernel(kind: &ChannelKind, buffer: &mut [u8]) -> io::Result<usize> {
-    let read = match kind {
-        ChannelKind::Gateway(stream) => rustix::io::read(stream, buffer),
-        ChannelKind::Serial(_, second) => rustix::io::read(second, buffer),
-        ChannelKind::Unit(..) => return Ok(0),
-    };
-    match read {
+fn read_now(stream: impl AsFd, buffer: &mut [u8]) -> io::Result<usize> {
+    match rustix::io::read(stream, buffer) {
         Ok(0) => Err(closed()),
         Err(Errno::WOULDBLOCK) => Ok(0),
         read => Ok(read?),

@@ -18,7 +18,7 @@ use crate::polling::watchdog::CutHandle;
 
 /// Connects to a transparent serial server or gateway, from the configured address.
 pub(super) async fn gateway(host: &str, port: u16, settings: &config::Polling) -> io::Result<(TcpStream, CutHandle)> {
-    let mut last = io::Error::new(io::ErrorKind::NotFound, format!("{host} has no usable address"));
+    let mut last = no_address(host);
     for address in lookup_host((host, port)).await? {
         match connect(address, settings.source).await {
             Ok(stream) => return prepare(stream, settings),
@@ -26,6 +26,10 @@ pub(super) async fn gateway(host: &str, port: u16, settings: &config::Polling) -
         }
     }
     Err(last)
+}
+
+pub(super) fn no_address(host: &str) -> io::Error {
+    io::Error::new(io::ErrorKind::NotFound, format!("{host} has no usable address"))
 }
 
 async fn connect(address: SocketAddr, source: Option<IpAddr>) -> io::Result<TcpStream> {

@@ -22,7 +22,7 @@ use protocol::api::admin::{LineCondition, Silence};
 use protocol::api::peer::{ConditionsReply, HeldLine, SilentMeter};
 use protocol::meter::{LineId, MeterId, NodeId};
 use raft_store::state::State;
-use raft_store::state::registry::{Endpoint, Line, Meter};
+use raft_store::state::registry::{Line, Meter};
 
 use super::names::line_name;
 
@@ -372,8 +372,5 @@ impl LinesByHost {
 
 /// `None` for lines without a gateway: serial ports and units that call in.
 fn gateway_host(line: &Line) -> Option<&str> {
-    match &line.spec.endpoint {
-        Endpoint::Tcp { host, .. } | Endpoint::ModbusTcp { host, .. } => Some(host),
-        Endpoint::Serial { .. } | Endpoint::DialIn { .. } => None,
-    }
+    line.spec.endpoint.host()
 }

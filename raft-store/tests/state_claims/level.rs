@@ -1,0 +1,90 @@
+//! Endpoints and addresses that older nodes cannot use wait for feature level 4.
+
+use protocol::meter::Address;
+use raft_store::state::batch::NewBatch;
+use raft_store::state::record::Act;
+
+use super::*;
+
+fn too_low(what: &str) -> String {
+    format!(
+        "{what} needs feature level 4, and the cluster is at level 3: upgrade or remove the older nodes, and unset \
+         node.max_feature_level"
+    )
+}
+
+fn at_level(level: FeatureLevel) -> State {
+    let mut state = small_cluster();
+    all(&mut state, [raise_to(level)]);
+    state
+}
+
+const fn secondary(manufacturer: u16, version: u8, medium: u8) -> Address {
+    Address::MbusSecondary { id: 0x1234_5678, manufacturer, version, medium }
+}
+
+#[test]
+fn every_entry_with_a_new_endpoint_waits_for_level_4_and_names_it() {
+    let (host, port) = (|| "gw".to_owned(), 4001);
+    for endpoint in [Endpoint::Rfc2217 { host: host(), port }, Endpoint::Udp { host: host(), port }] {
+        assert_eq!(Endpoint::from_display(&endpoint.to_string()).as_ref(), Some(&endpoint));
+        let words = too_low(&endpoint.to_string());
+        let line = LineSpec { endpoint, ..line_spec("new", 9) };
+        for entry in [
+            lines(vec![line.clone()]),
+            Entry::UpdateLines { at: AT, lines: vec![LineUpdate { before: None, after: line.clone() }] },
+            Entry::AdoptLines { at: AT, lines: vec![(LineId(50), line.clone())] },
+        ] {
+            let recorded = Entry::Recorded { at: AT, act: Act::default(), entry: Box::new(entry.clone()) };
+            assert_eq!(FeatureLevel::RECOVERY.admit(&recorded), Err(Refused::Conflict(words.clone())));
+            assert_eq!(recorded.level(), FeatureLevel::FIELD_DEVICES);
+            faulty(&mut at_level(FeatureLevel::RECOVERY), &entry, 1, "endpoint", &words);
+            all(&mut at_level(FeatureLevel::FIELD_DEVICES), [entry]);
+        }
+    }
+}
+
+#[test]
+fn every_entry_with_a_new_address_waits_for_level_4_and_names_it() {
+    let enhanced = Address::MbusEnhanced { id: 1, manufacturer: 0xFFFF, version: 1, medium: 4, fabrication: 2 };
+    let primaries = [0, 251, 254].map(Address::MbusPrimary);
+    let units = [0, 248, 255].map(Address::ModbusUnit);
+    let wildcards = [secondary(0xFFFF, 1, 4), secondary(0x2C2D, 0xFF, 4), secondary(0x2C2D, 1, 0xFF), enhanced];
+    for address in primaries.into_iter().chain(units).chain(wildcards) {
+        let words = too_low(&format!("address {address}"));
+        let meter = MeterSpec { address, ..meter_spec("new", "l1", 9) };
+        for entry in [
+            meters(vec![meter.clone()]),
+            Entry::UpdateMeters { at: AT, meters: vec![MeterUpdate { before: None, after: meter.clone() }] },
+            Entry::AdoptMeters { at: AT, meters: vec![(MeterId(50), meter.clone())] },
+        ] {
+            faulty(&mut at_level(FeatureLevel::RECOVERY), &entry, 1, "address", &words);
+            all(&mut at_level(FeatureLevel::FIELD_DEVICES), [entry]);
+        }
+        let batch = NewBatch {
+            meters: vec![MeterId(1)],
+            action: Action::SetAddress(address),
+            deadline: UnixMillis(1_000),
+            key: "k".to_owned(),
+            asked_by: String::new(),
+            selector: String::new(),
+            interval_ms: 0,
+        };
+        for entry in [
+            submit(AT, "k", batch.action.clone()),
+            Entry::SubmitBatch { at: AT, batch: batch.clone() },
+            Entry::SubmitPausedBatch { at: AT, batch },
+        ] {
+            refused(&mut at_level(FeatureLevel::RECOVERY), &entry, &words);
+            all(&mut at_level(FeatureLevel::FIELD_DEVICES), [entry]);
+        }
+    }
+}
+
+#[test]
+fn the_addresses_of_earlier_releases_need_no_new_level() {
+    let ends = [1, 250].map(Address::MbusPrimary).into_iter().chain([1, 247].map(Address::ModbusUnit));
+    for address in ends.chain([secondary(0xFFFE, 0xFE, 0xFE), Address::Cjt188([0xFF; 7])]) {
+        assert_eq!(meters(vec![MeterSpec { address, ..meter_spec("m", "l1", 9) }]).level(), FeatureLevel::LOWEST);
+    }
+}
