@@ -107,6 +107,9 @@ settings! {
         tls: bool = false,
         /// A PEM file with the authorities that may have signed it; absent: the public ones.
         tls_ca: Option<PathBuf> = None,
+        /// `false`: take any certificate that `tls_ca` has signed, like `VERIFY_CA` of MySQL's client. The certificates that MySQL
+        /// generates name no host.
+        tls_verify_host: bool = true,
         /// A PEM file with the certificate that this node shows to servers which ask for one.
         tls_certificate: Option<PathBuf> = None,
         /// A PEM file with the private key of that certificate.
@@ -262,6 +265,10 @@ impl Mysql {
         if let Some((key, path)) = self.unused_tls_file() {
             let remedy = "needs mysql.tls = true, and certificate and key need each other";
             return Err(WrongSetting::new(key, path, remedy));
+        }
+        if !self.tls_verify_host && self.tls_ca.is_none() {
+            let remedy = "needs mysql.tls_ca: anybody can get a certificate from a public authority";
+            return Err(WrongSetting::new("mysql.tls_verify_host", "false", remedy));
         }
         at_least_one("mysql.connections", self.connections)?;
         at_least_one("mysql.gather_rows", self.gather_rows)?;

@@ -63,7 +63,10 @@ pub enum DatabaseError {
     #[error("{0}: make room on the database server")]
     DiskFull(Fault),
     /// One message, or one transaction, was too large for the server: send less at once.
-    #[error("{0}: raise max_allowed_packet, or in a Galera cluster wsrep_max_ws_rows and wsrep_max_ws_size")]
+    #[error(
+        "{0}: raise max_allowed_packet, max_binlog_cache_size, group_replication_transaction_size_limit, or in a Galera cluster \
+         wsrep_max_ws_rows and wsrep_max_ws_size"
+    )]
     TooLarge(Fault),
     /// The server refuses one of the rows for what is in it. Which one has to be found out.
     #[error("{0}")]
@@ -139,12 +142,14 @@ const CHECK_LOGIN: &str = "correct user and password in mysql.endpoints, let thi
                      where it takes encrypted connections only";
 const CHECK_TLS: &str = "give the server a certificate, or set mysql.tls = false";
 const USE_TLS: &str = "the server takes encrypted connections only: set mysql.tls = true";
-const CHECK_CERTIFICATE: &str =
-    "mysql.tls_ca has to name who signed the server's certificate, and that the name in mysql.endpoints";
+const CHECK_CERTIFICATE: &str = "mysql.tls_ca has to name who signed the server's certificate, and that the name in \
+                                 mysql.endpoints; for one that names no host, set mysql.tls_verify_host = false";
 const GRANT_RIGHTS: &str = "grant the user all privileges on the database";
 const CHECK_URL: &str = "mysql.endpoints has to be mysql://user:password@host:port/database";
 const CHECK_DATABASE_NAME: &str = "create the database, or correct its name in mysql.endpoints";
 pub const CHECK_TABLES: &str = "the tables are not as this release made them: see the migrations";
+const CHECK_GROUP: &str = "the server is not an online member of its replication group, or the transaction is larger than \
+                           group_replication_transaction_size_limit: see the server's own log";
 const CHECK_SERVER_LOG: &str = "see the database server's own log";
 
 /// What Galera says of a transaction that is too large; the error numbers that come with it have other meanings, too.
@@ -169,10 +174,12 @@ fn classify_server_error(error: &ServerError, fault: Fault) -> DatabaseError {
         | 1615
         | 1969
         | 3024 => DatabaseError::Retry(fault),
-        1047 | 1290 | 1792 | 1836 | 3100 => DatabaseError::NextEndpoint(fault),
+        1047 | 1290 | 1792 | 1836 => DatabaseError::NextEndpoint(fault),
+        // It may mean that the server is ill, so no row is set aside for it.
+        3100 => refused(fault, CHECK_GROUP),
         1021 | 1114 => DatabaseError::DiskFull(fault),
         3 | 1026 | 1030 if error.message.contains("28") => DatabaseError::DiskFull(fault),
-        1153 | 1301 => DatabaseError::TooLarge(fault),
+        1153 | 1197 | 1301 | 3231 => DatabaseError::TooLarge(fault),
         1105 | 1180 if WRITE_SET_TOO_LARGE.iter().any(|text| error.message.contains(text)) => {
             DatabaseError::TooLarge(fault)
         }
@@ -230,9 +237,9 @@ mod tests {
             ("lost", &[1053, 1927, 2006, 2013]),
             ("retry", &[1213, 1205, 1040, 1158, 1159, 1160, 1161, 1317, 1969]),
             ("next endpoint", &[1290, 1836, 1047]),
-            ("refused", &[1045, 1049, 1146, 1054, 1064, 3948, 1044, 1142]),
+            ("refused", &[1045, 1049, 1146, 1054, 1064, 3948, 1044, 1142, 3100]),
             ("disk full", &[1021, 1114]),
-            ("too large", &[1153]),
+            ("too large", &[1153, 1197, 3231]),
             ("bad row", &[1264, 1366, 1406, 1048, 3140, 4025, 1292]),
         ];
         for (expected, codes) in classes {

@@ -175,16 +175,24 @@ impl Session {
         self.server = if is_mariadb { ServerKind::MariaDb } else { ServerKind::MySql };
         self.insert_method = InsertMethod::of(self.server, local_infile != 0);
         self.packet_bytes = packet_bytes;
-        let galera = self.query_text("SHOW VARIABLES LIKE 'wsrep_on'".to_owned()).await?;
-        self.is_galera = galera.first().and_then(|row| row.get::<String, _>(1)).is_some_and(|value| value == "ON");
+        self.is_galera = self.is_on("wsrep_on").await?;
+        // The default since MariaDB 11.6. It fails a transaction that locks a row which changed after its first read.
+        if self.is_on("innodb_snapshot_isolation").await? {
+            self.execute("SET SESSION innodb_snapshot_isolation = OFF").await?;
+        }
         Ok(())
+    }
+
+    /// `false` where the server has no such variable.
+    async fn is_on(&mut self, variable: &str) -> Result<bool, DatabaseError> {
+        let rows = self.query_text(format!("SHOW VARIABLES LIKE '{variable}'")).await?;
+        Ok(rows.first().and_then(|row| values::cell::<String>(row, 1)).is_some_and(|value| value == "ON"))
     }
 
     /// Asks the server: a failover changes it while connections stay open.
     pub async fn is_read_only(&mut self) -> Result<bool, DatabaseError> {
         let rows = self.query_text("SELECT @@read_only".to_owned()).await?;
-        let value = rows.first().and_then(|row| values::cell::<String>(row, 0));
-        Ok(!matches!(value.as_deref(), Some("0" | "OFF")))
+        Ok(!rows.first().and_then(|row| values::cell::<String>(row, 0)).is_some_and(|value| takes_writes(&value)))
     }
 
     /// `host:port/database`
@@ -333,6 +341,11 @@ impl Session {
     }
 }
 
+/// `@@read_only` is a number in MySQL and up to MariaDB 11, and an enumeration since MariaDB 12.
+fn takes_writes(read_only: &str) -> bool {
+    matches!(read_only, "0" | "OFF")
+}
+
 fn unreachable(error: DatabaseError) -> DatabaseError {
     match error {
         DatabaseError::Lost(mut fault) => {
@@ -340,5 +353,16 @@ fn unreachable(error: DatabaseError) -> DatabaseError {
             DatabaseError::Lost(fault)
         }
         other => other,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::takes_writes;
+
+    #[test]
+    fn read_only_is_understood_as_a_number_and_as_the_enumeration_of_mariadb_12() {
+        let values = ["0", "1", "OFF", "ON", "NO_LOCK", "NO_LOCK_NO_ADMIN"];
+        assert_eq!(values.map(takes_writes), [true, false, true, false, false, false]);
     }
 }

@@ -1,5 +1,5 @@
-//! Encrypted connections: with `mysql.tls` the server has to show a certificate for the name in its endpoint, signed by
-//! one of the configured authorities, before anything is sent to it.
+//! Encrypted connections: with `mysql.tls` the server has to show a certificate signed by one of the configured authorities,
+//! before anything is sent to it. With `mysql.tls_verify_host` that has to be for the name in its endpoint.
 
 use std::path::Path;
 
@@ -20,6 +20,10 @@ pub struct TlsFileError {
 const NAME_CERTIFICATES: &str = "name a PEM file with one or more certificates";
 const NAME_KEY: &str = "name a PEM file with a private key";
 
+/// mysql_async 0.37 skips a wrong name only if the text of the error has this word. rustls no longer writes it, but does
+/// write the expected name, and checks the name last.
+const ANY_HOST: &str = "NotValidForName";
+
 /// `None` where connections are not encrypted.
 pub fn options(config: &config::Mysql) -> Option<SslOpts> {
     config.tls.then(|| {
@@ -29,6 +33,8 @@ pub fn options(config: &config::Mysql) -> Option<SslOpts> {
         SslOpts::default()
             .with_disable_built_in_roots(has_own_authority)
             .with_root_certs(authorities)
+            .with_danger_skip_domain_validation(!config.tls_verify_host)
+            .with_danger_tls_hostname_override((!config.tls_verify_host).then_some(ANY_HOST))
             .with_client_identity(identity.map(|(chain, key)| ClientIdentity::new(chain.into(), key.into())))
     })
 }

@@ -102,6 +102,20 @@ async fn a_read_only_server_is_skipped_for_the_next_endpoint() {
 }
 
 #[tokio::test]
+async fn a_transaction_may_lock_a_row_that_changed_after_its_first_read_whatever_the_servers_default() {
+    let Some(db) = TestDatabase::alone_with(vec!["--loose-innodb-snapshot-isolation=ON".to_owned()]).await else {
+        return;
+    };
+    db.sql("CREATE TABLE counter (id INT PRIMARY KEY, n INT); INSERT INTO counter VALUES (1, 1)").await;
+    let mut session = db.session().await;
+    session.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT").await.unwrap();
+    db.sql("UPDATE counter SET n = n + 1").await;
+    let updated = session.execute("UPDATE counter SET n = n + 1").await;
+    session.end_transaction(updated).await.unwrap();
+    assert_eq!(db.sql("SELECT n FROM counter").await, ["3"]);
+}
+
+#[tokio::test]
 async fn a_connection_is_never_used_again_after_a_statement_that_took_too_long() {
     let Some(db) = TestDatabase::shared().await else { return };
     let config = config::Mysql { statement_timeout: Duration::from_millis(200), ..db.config() };
@@ -186,6 +200,23 @@ async fn a_certificate_for_another_name_is_refused() {
     let Some(db) = server_with_certificate(&authority, "db.example").await else { return };
     let text = refusal(&encrypted(&db, Some(authority.path("ca.pem")))).await;
     assert!(text.contains("mysql.endpoints"), "{text}");
+}
+
+#[tokio::test]
+async fn without_the_check_of_the_host_only_the_authority_counts() {
+    let (authority, other) = (Authority::new(), Authority::new());
+    let (db, ca) = match Kind::chosen() {
+        Kind::MariaDb => (server_with_certificate(&authority, "db.example").await, None),
+        // The certificates that it generates for itself.
+        Kind::MySql => (TestDatabase::alone().await, Some("ca.pem")),
+    };
+    let Some(db) = db else { return };
+    let strict = encrypted(&db, Some(ca.map_or(authority.path("ca.pem"), |ca| db.files().with_file_name(ca))));
+    assert!(refusal(&strict).await.contains("mysql.tls_verify_host = false"));
+    let lax = config::Mysql { tls_verify_host: false, ..strict };
+    connect(&lax, SessionPurpose::Write).await.unwrap();
+    let text = refusal(&config::Mysql { tls_ca: Some(other.path("ca.pem")), ..lax }).await;
+    assert!(text.contains("invalid peer certificate"), "{text}");
 }
 
 #[tokio::test]

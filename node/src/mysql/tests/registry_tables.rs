@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use crate::mysql::testing::TestDatabase;
+use crate::mysql::testing::{Kind, TestDatabase};
 use crate::mysql::write::PlantLabels;
 use crate::mysql::{
     CommandQuery, CommandRow, LineRow, MeterRow, Reader, RegistryChanges, StoredCommand, update_registry,
@@ -40,6 +40,47 @@ fn meter(id: u64, name: &str, interval_s: u32) -> MeterRow {
             others: Some(r#"{"riser":"east"}"#.to_owned()),
         },
     }
+}
+
+/// A server that refuses transactions above 1 MB.
+async fn with_small_transactions() -> Option<TestDatabase> {
+    if Kind::chosen() == Kind::MariaDb {
+        let options = ["--log-bin", "--binlog-format=ROW", "--max-binlog-cache-size=1M"];
+        return TestDatabase::alone_with(options.map(str::to_owned).to_vec()).await;
+    }
+    let options = [
+        "--gtid-mode=ON --enforce-gtid-consistency --report-host=127.0.0.1 --plugin-load-add=group_replication.so",
+        "--group-replication-group-name=aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa --group-replication-start-on-boot=OFF",
+        "--group-replication-bootstrap-group=ON --group-replication-transaction-size-limit=1000000",
+        // With this stack the group uses the server's own port, which is on the loopback.
+        "--group-replication-communication-stack=MYSQL",
+    ];
+    let db = TestDatabase::alone_with(options.join(" ").split(' ').map(str::to_owned).collect()).await?;
+    db.sql(&format!("SET GLOBAL group_replication_local_address = '127.0.0.1:{}'", db.port())).await;
+    db.sql("START GROUP_REPLICATION USER = 'root'").await;
+    for _ in 0..600 {
+        if db.sql("SELECT @@read_only").await == ["0"] {
+            break;
+        }
+        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
+    }
+    Some(db)
+}
+
+#[tokio::test]
+async fn a_registry_larger_than_the_servers_limit_for_a_transaction_is_written_and_removed() {
+    let Some(db) = with_small_transactions().await else { return };
+    let mut writer = db.migrated().await;
+    let meters = (1..=12_000).map(|id| meter(id, &format!("m{id}"), 900)).collect();
+    let all = RegistryChanges { complete: true, lines: vec![line(1, "a")], meters, ..RegistryChanges::default() };
+    update_registry(&mut writer.session, &all).await.unwrap();
+    let refused = writer.session.execute("UPDATE meter SET offset_s = 1").await.unwrap_err();
+    let limit =
+        if db.is_mariadb().await { "max_binlog_cache_size" } else { "group_replication_transaction_size_limit" };
+    assert!(refused.to_string().contains(limit), "{refused}");
+    let none = RegistryChanges { complete: true, ..RegistryChanges::default() };
+    update_registry(&mut writer.session, &none).await.unwrap();
+    assert_eq!(db.sql("SELECT COUNT(removed_at) FROM meter").await, ["12000"]);
 }
 
 #[tokio::test]

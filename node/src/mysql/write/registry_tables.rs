@@ -169,10 +169,10 @@ const COMMANDS: Insert = Insert {
     ],
     on_duplicate: OnDuplicate::Keep,
 };
-/// Rows that are marked as removed in one statement.
-const REMOVED_AT_ONCE: usize = 10_000;
+/// Rows in one transaction. Group Replication and Galera limit the size of a transaction.
+const TRANSACTION_ROWS: usize = 1_000;
 
-/// Brings the tables `line` and `meter` to what `changes` say, all or none.
+/// Brings the tables `line` and `meter` to what `changes` say, lines before their meters. It commits in parts, and may be repeated.
 pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -> Result<(), DatabaseError> {
     let (mut lines_gone, mut meters_gone) = (changes.lines_gone.clone(), changes.meters_gone.clone());
     if changes.complete {
@@ -182,27 +182,27 @@ pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -
         meters_gone
             .extend(ids(session, "SELECT meter_id FROM meter WHERE removed_at IS NULL").await?.difference(&meters));
     }
-    session.execute("START TRANSACTION").await?;
-    let written = write_registry(session, changes, &lines_gone, &meters_gone).await;
-    session.end_transaction(written).await
+    mark_removed(session, "meter", &meters_gone).await?;
+    mark_removed(session, "line", &lines_gone).await?;
+    for lines in changes.lines.chunks(TRANSACTION_ROWS) {
+        commit_rows(session, &LINES, lines.iter().map(LineRow::values).collect()).await?;
+    }
+    for meters in changes.meters.chunks(TRANSACTION_ROWS) {
+        commit_rows(session, &METERS, meters.iter().map(MeterRow::values).collect()).await?;
+    }
+    Ok(())
 }
 
-async fn write_registry(
-    session: &mut Session,
-    changes: &RegistryChanges,
-    lines_gone: &BTreeSet<u64>,
-    meters_gone: &BTreeSet<u64>,
-) -> Result<(), DatabaseError> {
-    mark_removed(session, "meter", meters_gone).await?;
-    mark_removed(session, "line", lines_gone).await?;
-    LINES.insert(session, changes.lines.iter().map(LineRow::values).collect()).await?;
-    METERS.insert(session, changes.meters.iter().map(MeterRow::values).collect()).await
+async fn commit_rows(session: &mut Session, insert: &Insert, rows: Vec<Vec<Value>>) -> Result<(), DatabaseError> {
+    session.execute("START TRANSACTION").await?;
+    let written = insert.insert(session, rows).await;
+    session.end_transaction(written).await
 }
 
 /// What was removed stays in the tables: its readings keep its name and place.
 async fn mark_removed(session: &mut Session, table: &str, ids: &BTreeSet<u64>) -> Result<(), DatabaseError> {
     let ids: Vec<_> = ids.iter().map(u64::to_string).collect();
-    for ids in ids.chunks(REMOVED_AT_ONCE) {
+    for ids in ids.chunks(TRANSACTION_ROWS) {
         let ids = ids.join(",");
         let sql = format!(
             "UPDATE {table} SET removed_at = UTC_TIMESTAMP(3) WHERE {table}_id IN ({ids}) AND removed_at IS NULL"
