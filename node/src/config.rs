@@ -49,6 +49,7 @@ mod alarms;
 mod backup;
 mod check;
 mod cloud;
+mod clouds_file;
 mod cluster;
 mod common;
 mod console;
@@ -74,6 +75,7 @@ pub use alarms::{Alarms, Email, LeastSeverity, MailEncryption, Mqtt, Webhook, na
 pub use backup::Backup;
 pub use check::WrongSetting;
 pub use cloud::Cloud;
+pub use clouds_file::CloudOptions;
 pub use cluster::{Assigner, Lease, Membership, Raft};
 pub use common::CommonSettings;
 pub use console::{Access, Admin, Commands, Survey, Trace};

@@ -19,6 +19,7 @@ pub(super) struct LoginAnswer {
 pub(super) struct TokenDetails {
     #[serde(default)]
     pub(super) catalog: Vec<CatalogEntry>,
+    pub(super) project: Option<Named>,
 }
 
 #[derive(Debug, Clone, Deserialize)]
@@ -103,13 +104,13 @@ pub(super) struct ZoneState {
 }
 
 #[derive(Debug, Deserialize)]
-pub(super) struct LimitsAnswer {
-    pub(super) limits: Limits,
+pub(super) struct LimitsAnswer<T> {
+    pub(super) limits: Limits<T>,
 }
 
 #[derive(Debug, Deserialize)]
-pub(super) struct Limits {
-    pub(super) absolute: AbsoluteLimits,
+pub(super) struct Limits<T> {
+    pub(super) absolute: T,
 }
 
 #[derive(Debug, Deserialize)]
@@ -119,6 +120,48 @@ pub(super) struct AbsoluteLimits {
     pub(super) max_total_instances: i64,
     #[serde(default)]
     pub(super) total_instances_used: i64,
+    pub(super) max_total_cores: Option<i64>,
+    #[serde(default)]
+    pub(super) total_cores_used: i64,
+    /// MiB.
+    #[serde(rename = "maxTotalRAMSize")]
+    pub(super) max_total_ram: Option<i64>,
+    #[serde(default, rename = "totalRAMUsed")]
+    pub(super) total_ram_used: i64,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(super) struct VolumeLimits {
+    pub(super) max_total_volumes: Option<i64>,
+    pub(super) total_volumes_used: i64,
+    pub(super) max_total_volume_gigabytes: Option<i64>,
+    pub(super) total_gigabytes_used: i64,
+}
+
+#[derive(Debug, Deserialize)]
+pub(super) struct OneFlavor {
+    pub(super) flavor: Flavor,
+}
+
+#[derive(Debug, Deserialize)]
+pub(super) struct Flavor {
+    pub(super) vcpus: u32,
+    /// MiB.
+    pub(super) ram: u32,
+    /// GiB.
+    pub(super) disk: u32,
+}
+
+#[derive(Debug, Deserialize)]
+pub(super) struct Image {
+    /// Bytes of its file, and of the disk in it.
+    pub(super) size: Option<u64>,
+    pub(super) virtual_size: Option<u64>,
+    /// GiB.
+    pub(super) min_disk: Option<u64>,
+    /// MiB.
+    pub(super) min_ram: Option<u64>,
 }
 
 #[derive(Debug, Deserialize)]

@@ -2,15 +2,19 @@
 //!
 //! ```text
 //!   Cloud (trait)    what the leader needs: look, make a port, make a server, stop, start, delete
-//!     OpenStack      by HTTP:   clouds_file --> session (token, addresses of the services) --> compute, network, image
+//!     OpenStack      by HTTP:   credentials --> session (token; catalog, rate_limit) --> compute, network, image, volumes
+//!   capacity         whether the flavor, the image and the quotas allow another server
 //!   names            what new machines are called
 //!   user_data        the script that makes a new machine a node
 //! ```
 
-mod clouds_file;
+mod capacity;
+mod catalog;
+mod credentials;
 mod messages;
 pub mod names;
 mod openstack;
+mod rate_limit;
 mod session;
 pub mod user_data;
 
@@ -31,8 +35,6 @@ pub trait Cloud {
     /// Tells the machine to shut down.
     fn stop_server(&self, id: &str) -> impl Future<Output = Result<(), CloudError>> + Send;
     fn start_server(&self, id: &str) -> impl Future<Output = Result<(), CloudError>> + Send;
-    /// Removes the mark [`Server::unjoined`].
-    fn mark_joined(&self, id: &str, launch: UnixMillis) -> impl Future<Output = Result<(), CloudError>> + Send;
     /// Refuses a server that does not have the cluster's tag at this moment.
     fn delete_server(&self, id: &str) -> impl Future<Output = Result<(), CloudError>> + Send;
     /// Deletes what servers have in common, once there are none.
@@ -44,8 +46,8 @@ pub trait Cloud {
 #[derive(Debug, Clone, Copy)]
 pub struct NewServer<'a> {
     pub machine: &'a str,
-    /// When its machine was launched.
-    pub launch: UnixMillis,
+    /// See [`Server::unjoined`].
+    pub unjoined: Option<UnixMillis>,
     /// The id of the port whose address it gets.
     pub port: &'a str,
     /// The availability zone; `None`: the cloud chooses.
@@ -70,7 +72,7 @@ pub struct Server {
     pub name: String,
     /// It has the cluster's tag.
     pub is_ours: bool,
-    /// A mark that it has from its creation until its node has joined: when its machine was launched.
+    /// A mark that it has from its creation until just before its node is admitted: when its machine was launched.
     pub unjoined: Option<UnixMillis>,
     /// `false` only if the cloud says that it never booted.
     pub has_run: bool,

@@ -6,15 +6,18 @@ use std::collections::BTreeSet;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use futures::future::join_all;
-use raft_store::state::UnixMillis;
+use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 use url::form_urlencoded::byte_serialize;
 
+use super::capacity::{check_fit, compute_quotas, servers_left, volume_quotas};
+use super::catalog::Service;
 use super::messages::{
-    AbsoluteLimits, LimitsAnswer, Named, OnePort, OneServer, PortMessage, ServerGroup, UNJOINED, Zones,
+    AbsoluteLimits, Flavor, Image, LimitsAnswer, Named, OneFlavor, OnePort, OneServer, PortMessage, ServerGroup,
+    UNJOINED, Zones,
 };
-use super::session::{Service, Session};
-use super::{Cloud, CloudError, NewServer, Port, Seen, Server, ServerStatus};
+use super::session::Session;
+use super::{Cloud, CloudError, NewServer, Port, Seen, Server, ServerStatus, user_data};
 use crate::config;
 
 /// Servers of one group are spread over the physical machines as far as there are enough.
@@ -62,19 +65,23 @@ impl OpenStack {
 
     pub async fn check(&self) -> Check {
         let config::Cloud { image, flavor, network, security_groups, key_pair, .. } = &self.settings;
-        let quota = self.quota().await;
-        let may_log_in = !matches!(quota, Err(CloudError::Login(_) | CloudError::Away(_) | CloudError::Settings(_)));
+        let limits = self.limits(Service::Compute).await;
+        if let Err(error @ (CloudError::Login(_) | CloudError::Away(_) | CloudError::Settings(_))) = limits {
+            return Check { findings: vec![finding("servers", "", Err(error))], servers_left: None };
+        }
+        let (found_image, found_flavor) = (self.image_details().await, self.flavor_details().await);
+        let quota = self.quota(limits, found_flavor.as_ref().ok().map(|(_, flavor)| flavor)).await;
         let servers_left = quota.as_ref().ok().copied().flatten();
         let quota = quota.map(|left| match left {
             Some(left) => format!("{left} more may be started"),
             None => "as many as are wanted may be started".to_owned(),
         });
-        let mut findings = vec![finding("servers", "", quota)];
-        if !may_log_in {
-            return Check { findings, servers_left };
-        }
-        findings.push(finding("image", image, self.image().await));
-        findings.push(finding("flavor", flavor, self.flavor().await));
+        let needs = found_image.as_ref().ok().map(|(_, image)| image);
+        let fit =
+            found_flavor.and_then(|(id, flavor)| check_fit(&flavor, needs, self.settings.volume_gib).map(|()| id));
+        let mut findings = vec![finding("servers", "", user_data::check(&self.settings).and(quota))];
+        findings.push(finding("image", image, found_image.map(|(id, _)| id)));
+        findings.push(finding("flavor", flavor, fit));
         findings.push(finding("network", network, self.network().await));
         for zone in &self.settings.zones {
             findings.push(finding("zone", zone, self.zone(zone).await));
@@ -90,17 +97,64 @@ impl OpenStack {
         Check { findings, servers_left }
     }
 
+    async fn limits<T: DeserializeOwned>(&self, service: Service) -> Result<T, CloudError> {
+        Ok(self.session.get::<LimitsAnswer<T>>(service, "/limits").await?.limits.absolute)
+    }
+
     /// How many servers the project may still have; `None`: as many as are wanted.
-    async fn quota(&self) -> Result<Option<u32>, CloudError> {
-        let answer: LimitsAnswer = self.session.get(Service::Compute, "/limits").await?;
-        let AbsoluteLimits { max_total_instances: most, total_instances_used: used } = answer.limits.absolute;
-        match most - used {
-            _ if most < 0 => Ok(None),
-            ..=0 => Err(CloudError::Quota(format!(
-                "the project has {used} servers, and may have no more: ask the cloud's administrators for a larger quota"
-            ))),
-            more => Ok(Some(u32::try_from(more).unwrap_or(u32::MAX))),
+    async fn quota(
+        &self,
+        limits: Result<AbsoluteLimits, CloudError>,
+        flavor: Option<&Flavor>,
+    ) -> Result<Option<u32>, CloudError> {
+        let mut quotas = compute_quotas(&limits?, flavor);
+        if self.settings.volume_gib > 0 {
+            quotas.extend(volume_quotas(&self.limits(Service::Volume).await?, self.settings.volume_gib));
         }
+        servers_left(&quotas)
+    }
+
+    async fn image_details(&self) -> Result<(String, Image), CloudError> {
+        let id = self.image().await?;
+        self.session.get(Service::Image, &format!("/images/{}", encoded(&id))).await.map(|image| (id, image))
+    }
+
+    async fn flavor_details(&self) -> Result<(String, Flavor), CloudError> {
+        let id = self.flavor().await?;
+        let OneFlavor { flavor } = self.session.get(Service::Compute, &format!("/flavors/{}", encoded(&id))).await?;
+        Ok((id, flavor))
+    }
+
+    /// Removes the mark [`Server::unjoined`] from the server on the port of `machine`.
+    pub async fn mark_joined(&self, machine: &str) -> Result<(), CloudError> {
+        let mut ports = self.ports().await?;
+        ports.retain(|port| port.name == machine && !port.server.is_empty());
+        let unknown = || CloudError::Refused(format!("the cloud shows no server on a port called {machine}"));
+        for Port { server: id, .. } in Some(ports).filter(|ports| !ports.is_empty()).ok_or_else(unknown)? {
+            if let Some(launch) = self.server(&id).await?.ok_or_else(unknown)?.unjoined {
+                self.session.delete(Service::Compute, &format!("/servers/{id}/tags/{UNJOINED}{}", launch.0)).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn ports(&self) -> Result<Vec<Port>, CloudError> {
+        let path = format!("/ports?description={}", encoded(&self.description()));
+        let ports = self.session.list(Service::Network, &path).await?;
+        Ok(ports.into_iter().filter(|port| self.owns(port)).map(Into::into).collect())
+    }
+
+    /// The field of a new server that says what it boots from.
+    async fn boot_source(&self) -> Result<(String, Value), CloudError> {
+        let image = self.image().await?;
+        if self.settings.volume_gib == 0 {
+            return Ok(("imageRef".to_owned(), image.into()));
+        }
+        let volume = json!({
+            "boot_index": 0, "source_type": "image", "uuid": image, "destination_type": "volume",
+            "volume_size": self.settings.volume_gib, "delete_on_termination": true,
+        });
+        Ok(("block_device_mapping_v2".to_owned(), json!([volume])))
     }
 
     /// The id of the one among `all` that has this name or id.
@@ -191,12 +245,10 @@ impl OpenStack {
 impl Cloud for OpenStack {
     async fn look(&self, recorded: &[&str]) -> Result<Seen, CloudError> {
         let servers = format!("/servers/detail?tags={}", encoded(&self.tag()));
-        let ports = format!("/ports?description={}", encoded(&self.description()));
         let servers = self.session.list(Service::Compute, &servers).await?.into_iter();
         let servers = servers.map(|server| Server::of(server, &self.tag())).filter(|server| server.is_ours);
         let mut servers: Vec<Server> = servers.collect();
-        let ports = self.session.list(Service::Network, &ports).await?;
-        let ports: Vec<Port> = ports.into_iter().filter(|port| self.owns(port)).map(Into::into).collect();
+        let ports = self.ports().await?;
         // The list leaves out the servers of a cell that is down, and why a server found no host.
         let expected = recorded.iter().copied().chain(ports.iter().map(|port| port.server.as_str()));
         let unlisted = expected.filter(|id| !id.is_empty() && servers.iter().all(|server| server.id != *id));
@@ -234,11 +286,12 @@ impl Cloud for OpenStack {
     }
 
     async fn create_server(&self, wanted: NewServer<'_>) -> Result<(), CloudError> {
-        let NewServer { machine, launch, port, zone, script } = wanted;
+        let NewServer { machine, unjoined, port, zone, script } = wanted;
+        let tags = [self.tag()].into_iter().chain(unjoined.map(|launch| format!("{UNJOINED}{}", launch.0)));
         let mut server = Map::from_iter([
             ("name".to_owned(), machine.into()),
-            ("tags".to_owned(), json!([self.tag(), format!("{UNJOINED}{}", launch.0)])),
-            ("imageRef".to_owned(), self.image().await?.into()),
+            ("tags".to_owned(), tags.collect()),
+            self.boot_source().await?,
             ("flavorRef".to_owned(), self.flavor().await?.into()),
             ("networks".to_owned(), json!([{ "port": port }])),
             ("user_data".to_owned(), BASE64_STANDARD.encode(script).into()),
@@ -265,10 +318,6 @@ impl Cloud for OpenStack {
 
     async fn start_server(&self, id: &str) -> Result<(), CloudError> {
         self.session.act(id, json!({ "os-start": null })).await
-    }
-
-    async fn mark_joined(&self, id: &str, launch: UnixMillis) -> Result<(), CloudError> {
-        self.session.delete(Service::Compute, &format!("/servers/{id}/tags/{UNJOINED}{}", launch.0)).await
     }
 
     async fn delete_server(&self, id: &str) -> Result<(), CloudError> {

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use reqwest::{Method, StatusCode};
@@ -11,9 +12,12 @@ use serde_json::Value;
 use tokio::sync::Mutex;
 
 use super::CloudError;
-use super::clouds_file::Credentials;
-use super::messages::{Endpoint, LoginAnswer, Page, TokenDetails};
+use super::catalog::{self, Service};
+use super::credentials::Credentials;
+use super::messages::{LoginAnswer, Page, TokenDetails};
+use super::rate_limit::RateLimits;
 use crate::clock::Moment;
+use crate::config::CloudOptions;
 use crate::http_client::{Answer, HttpClient, HttpError};
 
 /// For the whole answer. Making a server takes some clouds long.
@@ -26,46 +30,19 @@ const VERSION_HEADER: &str = "OpenStack-API-Version";
 /// Pages of one list, at most.
 const PAGES_MAX: usize = 1_000;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Service {
-    Identity,
-    Compute,
-    Network,
-    Image,
-}
-
-impl Service {
-    const fn name(self) -> &'static str {
-        match self {
-            Self::Identity => "identity",
-            Self::Compute => "compute",
-            Self::Network => "network",
-            Self::Image => "image",
-        }
-    }
-
-    /// The first part of each path, unless the cloud's list of addresses has it already.
-    const fn version(self) -> &'static str {
-        match self {
-            Self::Identity | Self::Compute => "",
-            Self::Network => "/v2.0",
-            Self::Image => "/v2",
-        }
-    }
-}
-
 pub(super) struct Session {
     file: PathBuf,
     /// Which of the clouds in this file.
     cloud: String,
     login: Mutex<Option<Login>>,
+    rate_limits: RateLimits,
 }
 
 #[derive(Clone)]
 struct Login {
     client: HttpClient,
     token: String,
-    region: Option<String>,
+    options: Arc<CloudOptions>,
     /// Has the addresses of the services.
     details: TokenDetails,
     since: Moment,
@@ -74,7 +51,12 @@ struct Login {
 impl Session {
     /// The file is read at each login: who replaces a credential in it need not restart the node.
     pub(super) fn new(file: &Path, cloud: &str) -> Self {
-        Self { file: file.to_owned(), cloud: cloud.to_owned(), login: Mutex::new(None) }
+        Self {
+            file: file.to_owned(),
+            cloud: cloud.to_owned(),
+            login: Mutex::new(None),
+            rate_limits: RateLimits::default(),
+        }
     }
 
     pub(super) async fn get<T: DeserializeOwned>(&self, service: Service, path: &str) -> Result<T, CloudError> {
@@ -169,8 +151,16 @@ impl Session {
         path: &str,
         body: Option<&Value>,
     ) -> Result<Answer, CloudError> {
+        self.rate_limits.admit(service)?;
         let login = self.login().await?;
-        let address = format!("{}{path}", login.address(service)?);
+        let address = match login.address(service) {
+            Ok(address) => address + path,
+            Err(error) => {
+                // The next request reads the file again.
+                *self.login.lock().await = None;
+                return Err(error);
+            }
+        };
         let request = match *method {
             Method::POST => login.client.post(address),
             Method::DELETE => login.client.delete(address),
@@ -179,7 +169,8 @@ impl Session {
         let request = request.timeout(ANSWER_LIMIT).header("X-Auth-Token", &login.token);
         let request = request.header(VERSION_HEADER, COMPUTE_VERSION);
         let request = body.into_iter().fold(request, reqwest::RequestBuilder::json);
-        login.client.send(request).await.map_err(|error| away(service, &error))
+        let answer = login.client.send(request).await.map_err(|error| away(service, &error))?;
+        self.rate_limits.note(service, &answer).map(|()| answer)
     }
 
     async fn login(&self) -> Result<Login, CloudError> {
@@ -187,42 +178,44 @@ impl Session {
         if let Some(login) = known.as_ref().filter(|login| Moment::now().since(login.since) < TOKEN_LIFE) {
             return Ok(login.clone());
         }
-        let Credentials { identity, login, region, authorities } = Credentials::read(&self.file, &self.cloud)?;
-        let client = HttpClient::new(authorities.as_deref())
+        self.rate_limits.admit(Service::Identity)?;
+        let wrong = |what| CloudError::Settings(format!("cloud.clouds_file = {}: {what}", self.file.display()));
+        let options = Arc::new(CloudOptions::read(&self.file, &self.cloud).map_err(wrong)?);
+        let Credentials { identity, login } = Credentials::of(&options).map_err(wrong)?;
+        let client = HttpClient::new(options.get("cacert").map(Path::new))
             .map_err(|error| CloudError::Settings(format!("{error}: correct cacert in cloud.clouds_file")))?;
         let request = client.post(format!("{identity}/auth/tokens")).timeout(ANSWER_LIMIT).json(&login);
-        let answer = client.send(request).await.map_err(|error| away(Service::Identity, &error))?;
+        let answer = client.send(request).await;
+        let answer = answer.map_err(|error| with_ignored_option(away(Service::Identity, &error), &options))?;
+        self.rate_limits.note(Service::Identity, &answer)?;
         let token = answer.headers.get("X-Subject-Token").and_then(|token| token.to_str().ok()).unwrap_or_default();
         if answer.status != StatusCode::CREATED || token.is_empty() {
             return Err(refusal(Service::Identity, &answer));
         }
         let LoginAnswer { token: details } = understood(Service::Identity, &answer.body)?;
-        let login = Login { client, token: token.to_owned(), region, details, since: Moment::now() };
+        let login = Login { client, token: token.to_owned(), options, details, since: Moment::now() };
         *known = Some(login.clone());
         Ok(login)
     }
 }
 
 impl Login {
-    /// Where the cloud says that the service is.
     fn address(&self, service: Service) -> Result<String, CloudError> {
-        let ours = self.details.catalog.iter().filter(|entry| entry.service == service.name());
-        let region = self.region.as_deref();
-        let is_ours = |endpoint: &&Endpoint| {
-            endpoint.interface == "public" && region.is_none_or(|region| endpoint.region_id.as_deref() == Some(region))
-        };
-        let mut public = ours.flat_map(|entry| &entry.endpoints).filter(is_ours);
-        let endpoint = public.next().ok_or_else(|| {
-            let place = region.map_or_else(String::new, |region| format!(" in the region {region}"));
-            CloudError::Settings(format!(
-                "the cloud has no {} service{place}: correct region_name in cloud.clouds_file",
-                service.name()
-            ))
-        })?;
-        let address = endpoint.url.trim_end_matches('/');
-        let version = if address.ends_with(service.version()) { "" } else { service.version() };
-        Ok(format!("{address}{version}"))
+        catalog::address(service, &self.options, &self.details)
     }
+}
+
+/// Names an option that hearth does not follow, where the identity service cannot be reached.
+fn with_ignored_option(error: CloudError, options: &CloudOptions) -> CloudError {
+    let is = |option, value: &str| options.get(option).is_some_and(|own| own.eq_ignore_ascii_case(value));
+    let note = if is("verify", "false") || is("insecure", "true") {
+        "hearth always verifies certificates: name the cloud's certificate authority as cacert"
+    } else if options.get("cert").is_some() {
+        "hearth shows no client certificate, whatever cert says"
+    } else {
+        return error;
+    };
+    CloudError::Away(format!("{error}; {note} in cloud.clouds_file"))
 }
 
 fn away(service: Service, error: &HttpError) -> CloudError {

@@ -15,6 +15,7 @@ use raft_store::state::{Entry, Reply, State};
 use tonic::Status;
 
 use super::Cluster;
+use super::join_marks::JoinMarks;
 use super::leader_calls::status;
 use crate::clock::{cluster_now, wall_now};
 use crate::config::CommonSettings;
@@ -29,7 +30,11 @@ const TEXT_MAX: usize = 8_192;
 /// The most labels of a node.
 const LABELS_MAX: usize = 100;
 
-pub(super) async fn admit(cluster: &Cluster, request: messages::JoinRequest) -> Result<messages::JoinReply, Status> {
+pub(super) async fn admit(
+    cluster: &Cluster,
+    marks: &JoinMarks,
+    request: messages::JoinRequest,
+) -> Result<messages::JoinReply, Status> {
     let messages::JoinRequest {
         cluster_id,
         name,
@@ -63,6 +68,7 @@ pub(super) async fn admit(cluster: &Cluster, request: messages::JoinRequest) -> 
     let key = if key.is_empty() { key } else { format!("{key} {}", certificate::hex(&request.fingerprint())) };
     let newcomer = NewNode { name: name.clone(), address: address.clone(), labels: labels.into_iter().collect() };
     let settings = if wants_settings { Some(settings(cluster)?) } else { None };
+    marks.mark(state, &cluster.config.cloud, token).await?;
     let entry = Entry::AdmitNode { at: cluster_now(), newcomer, key, token };
     let Reply::NodeAdded(node) = cluster.propose(entry).await.map_err(status)? else {
         return Err(Status::internal("the join has an unexpected result"));

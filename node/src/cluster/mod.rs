@@ -20,6 +20,7 @@ pub mod heartbeat_table;
 pub mod identity;
 mod incarnations;
 pub mod join;
+mod join_marks;
 mod leader_calls;
 pub mod leader_status;
 pub mod lease;

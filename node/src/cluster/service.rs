@@ -14,6 +14,7 @@ use tonic::{Code, Request, Response, Status};
 use super::agreed_time::{ClockReading, ClockRules};
 use super::heartbeat_table::NodeSilence;
 use super::incarnations::Incarnations;
+use super::join_marks::JoinMarks;
 use super::leader_calls::status;
 use super::{Cluster, join};
 use crate::caller::Caller;
@@ -25,11 +26,12 @@ pub struct ClusterService {
     cluster: Cluster,
     metrics: Metrics,
     incarnations: Incarnations,
+    join_marks: JoinMarks,
 }
 
 impl ClusterService {
     pub fn new(cluster: Cluster, metrics: Metrics) -> Self {
-        Self { cluster, metrics, incarnations: Incarnations::default() }
+        Self { cluster, metrics, incarnations: Incarnations::default(), join_marks: JoinMarks::default() }
     }
 
     fn refuse_unless_leading(&self) -> Result<(), Status> {
@@ -94,7 +96,7 @@ const fn speaks_for(entry: &Entry) -> Option<NodeId> {
 impl cluster_server::Cluster for ClusterService {
     async fn join(&self, request: Request<messages::JoinRequest>) -> Result<Response<messages::JoinReply>, Status> {
         let caller = Caller::of(&request);
-        let admitted = join::admit(&self.cluster, request.into_inner()).await;
+        let admitted = join::admit(&self.cluster, &self.join_marks, request.into_inner()).await;
         if let Err(refused) = &admitted
             && !matches!(refused.code(), Code::Unavailable | Code::Aborted | Code::Unknown)
         {

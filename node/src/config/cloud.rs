@@ -18,6 +18,8 @@ settings! {
         image: String = String::new(),
         /// Their flavor, which says how many processors and how much memory they have: its name or id.
         flavor: String = String::new(),
+        /// Machines boot from a new volume of so many GiB, which is deleted with them; 0: from the disk of their flavor.
+        volume_gib: u32 = 0,
         /// The network on which nodes reach one another: its name or id.
         network: String = String::new(),
         /// The security groups of new machines, by name or id; none: the project's default. Port 7400 has to be open between nodes.

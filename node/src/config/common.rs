@@ -9,10 +9,13 @@ use std::path::{Path, PathBuf};
 use toml::{Table, Value};
 
 use super::storage::PASSWORD_VARIABLE;
-use super::{ConfigError, WrongSetting};
+use super::{CloudOptions, ConfigError, WrongSetting};
 
 /// Settings whose value is the path of a file, beside those that end in `_file`.
 const FILES: [&str; 3] = ["tls_ca", "tls_certificate", "tls_key"];
+/// The names in `files` of `cloud.clouds_file`, and of the file that it names as `cacert`.
+const CLOUDS_FILE: &str = "cloud-clouds";
+const CLOUD_CACERT: &str = "cloud-cacert";
 /// Whoever runs the node may read it, and nobody else.
 const PRIVATE: u32 = 0o600;
 
@@ -30,10 +33,18 @@ impl CommonSettings {
         let text = std::fs::read_to_string(path).map_err(|source| unreadable(path, source))?;
         let mut settings = parse(&text, path)?;
         settings.remove("node");
-        let mut files = BTreeMap::new();
+        let (mut files, cloud) = (BTreeMap::new(), cloud_name(&settings));
         each_file(&mut settings, "", &mut |name, value| {
             let content = std::fs::read(&*value).map_err(|source| unreadable(Path::new(value), source))?;
             files.insert(name.to_owned(), content);
+            // A file that cannot be used is copied as it is: the leader reports it, and it is no reason to refuse a node.
+            if name == CLOUDS_FILE
+                && let Ok(options) = CloudOptions::read(Path::new(value), &cloud)
+            {
+                files.extend(options.to_yaml(&cloud).map(|text| (name.to_owned(), text.into_bytes())));
+                let cacert = options.get("cacert").and_then(|path| std::fs::read(path).ok());
+                files.extend(cacert.map(|content| (CLOUD_CACERT.to_owned(), content)));
+            }
             name.clone_into(value);
             Ok(())
         })?;
@@ -59,12 +70,31 @@ impl CommonSettings {
             written.push(file);
             Ok(())
         })?;
+        if let Some(content) = self.files.get(CLOUD_CACERT) {
+            written.push(write_cacert(folder, content, &cloud_name(&settings))?);
+        }
         let head = "# Written by `hearth join`, with the settings of the cluster. `hearth config init -` explains every setting.\n";
         let node = Table::from_iter([("node".to_owned(), Value::Table(node.clone()))]);
         write_private(path, format!("{head}{node}\n{settings}").as_bytes())?;
         written.push(path.to_owned());
         Ok(written)
     }
+}
+
+fn cloud_name(settings: &Table) -> String {
+    settings.get("cloud").and_then(|cloud| cloud.get("name")?.as_str()).unwrap_or_default().to_owned()
+}
+
+/// Also names it in the clouds file of `folder`. That came with the sender's path, for a `hearth join` that does not know this file.
+fn write_cacert(folder: &Path, content: &[u8], cloud: &str) -> Result<PathBuf, ConfigError> {
+    let (cacert, clouds_file) = (folder.join(CLOUD_CACERT), folder.join(CLOUDS_FILE));
+    write_private(&cacert, content)?;
+    let text = CloudOptions::read(&clouds_file, cloud).and_then(|mut options| {
+        options.set("cacert", cacert.display().to_string());
+        options.to_yaml(cloud)
+    });
+    let text = text.map_err(|error| ConfigError::Malformed { path: clouds_file.clone(), error })?;
+    write_private(&clouds_file, text.as_bytes()).map(|()| cacert)
 }
 
 fn parse(text: &str, path: &Path) -> Result<Table, ConfigError> {
@@ -125,6 +155,28 @@ mod tests {
             let is_file = about.trim().starts_with("A file") || about.trim().starts_with("A PEM file");
             assert_eq!(names_a_file(key), is_file, "{key}: {about}");
         }
+    }
+
+    #[test]
+    fn a_new_node_gets_the_secrets_and_the_authority_of_its_cloud_and_nothing_of_other_clouds() {
+        let [old, new] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
+        let settings = format!("[cloud]\nclouds_file = \"{}/clouds.yaml\"\nname = \"a\"", old.path().display());
+        for (file, text) in [
+            ("hearth.toml", settings.as_str()),
+            ("clouds.yaml", "clouds: {a: {cacert: ca.pem, regions: [north]}, b: {auth: {password: foreign}}}"),
+            ("secure.yaml", "clouds: {a: {auth: {password: s3cret}}}"),
+            ("ca.pem", "the authority"),
+        ] {
+            std::fs::write(old.path().join(file), text).expect("a file");
+        }
+        let settings = CommonSettings::read(&old.path().join("hearth.toml")).expect("settings");
+        drop(old);
+        let written = settings.write(&new.path().join("hearth.toml"), &Table::new()).expect("written");
+        let options = CloudOptions::read(&new.path().join(CLOUDS_FILE), "a").expect("the cloud");
+        assert_eq!((options.get("password"), options.get("region_name")), (Some("s3cret"), Some("north")));
+        let text = |path: &Path| std::fs::read_to_string(path).expect("a file");
+        assert_eq!(text(options.get("cacert").expect("an authority").as_ref()), "the authority");
+        assert!(written.len() == 3 && written.iter().all(|file| !text(file).contains("foreign")));
     }
 
     #[test]

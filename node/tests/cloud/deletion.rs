@@ -142,3 +142,25 @@ async fn refused_servers_leave_no_join_tokens_behind() {
     eventually("a server is made", async || cloud.server_ids().pop()).await;
     assert_eq!(tokens(), 1);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_node_joins_while_its_server_is_tagged_as_unjoined_so_an_older_copy_of_the_cluster_keeps_it() {
+    let (dir, cloud, mut node) = start().await;
+    let (data, before_join) = (node.data_dir.clone(), dir.path().join("before-join"));
+    let nodes = async |node: &Node| node.ready().await.nodes.len();
+    eventually("the level rises", async || node.status(false).await.filter(|status| status.feature_level > 2)).await;
+    cloud.set(|faults| faults.keeps_tags = true);
+    succeeds(&["node", "launch", "--no-wait", "--at", &node.address()]);
+    eventually("it asks again and again", async || (cloud.refused() >= 3).then_some(())).await;
+    assert_eq!(nodes(&node).await, 1);
+    copy_folder(&mut node, &data, &before_join).await;
+
+    cloud.set(|faults| faults.keeps_tags = false);
+    eventually("it joins", async || (nodes(&node).await == 2).then_some(())).await;
+    let server = cloud.server_ids().remove(0);
+    cloud.freeze(&server);
+    cloud.edit(&server, "created", json!("2020-01-01T00:00:00Z"));
+    copy_folder(&mut node, &before_join, &data).await;
+    until_problem(&node, "machine-stuck", "cloud-server-kept").await;
+    assert_eq!(cloud.server_ids(), [server]);
+}

@@ -116,3 +116,37 @@ async fn a_machine_whose_spool_is_not_empty_stays_until_a_person_gives_it_up() {
     succeeds(&["node", "remove", "test-1", "--yes", "--at", &at]);
     eventually("the machine goes", || async { (cloud.counts() == [0, 0, 0]).then_some(()) }).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_flavor_without_a_disk_is_named_and_its_servers_boot_from_a_volume() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let cloud = TestCloud::start(dir.path()).await;
+    cloud.set(|faults| faults.is_diskless = true);
+    // The secret is in a file that a new node does not have.
+    let whole = std::fs::read_to_string(&cloud.file).expect("a file");
+    std::fs::write(&cloud.file, whole.replace(", application_credential_secret: s3cret", "")).expect("written");
+    let secure = "clouds: {test: {auth: {application_credential_secret: s3cret}}}";
+    std::fs::write(cloud.file.with_file_name("secure.yaml"), secure).expect("written");
+    let mut node = cluster(dir.path(), 1, &settings(&cloud)).await.remove(0);
+    let check = |at: &str| {
+        let output = run(&["cloud", "check", "--at", at]);
+        (output.status.success(), String::from_utf8_lossy(&output.stdout).into_owned())
+    };
+    let (is_well, text) = check(&node.address());
+    assert!(!is_well && text.contains("set cloud.volume_gib"), "{text}");
+
+    node.stop();
+    let settings = std::fs::read_to_string(&node.config).expect("its settings");
+    std::fs::write(&node.config, settings + "volume_gib = 20\n").expect("written");
+    node.start();
+    node.ready().await;
+    succeeds(&["node", "launch", "--at", &node.address()]);
+    let request = cloud.last_request();
+    let volume = &request["block_device_mapping_v2"][0];
+    assert_eq!((&volume["volume_size"], &volume["delete_on_termination"]), (&20.into(), &true.into()));
+    assert!(request.get("imageRef").is_none(), "{request}");
+    let launched = node.ready().await.nodes.remove(1).address;
+    let answers = async || Some(check(&launched)).filter(|(is_well, _)| *is_well);
+    let (_, text) = eventually("the new node reaches the cloud", answers).await;
+    assert!(text.contains("3 more may be started"), "{text}");
+}

@@ -39,6 +39,7 @@ struct Inner {
     /// How often the list of servers was begun.
     looks: usize,
     refused: usize,
+    last_request: Value,
 }
 
 #[derive(Default)]
@@ -48,6 +49,10 @@ pub struct Faults {
     pub ignores_filters: bool,
     /// As Nova below microversion 2.69: the list is 200 without the cell's servers, and each of them is 500.
     pub is_cell_down: bool,
+    /// Nova answers 500 to the removal of a tag.
+    pub keeps_tags: bool,
+    /// The flavor has a disk of 0 GiB, with which Nova's default policy allows only servers that boot from a volume.
+    pub is_diskless: bool,
 }
 
 struct Server {
@@ -77,6 +82,7 @@ impl TestCloud {
             faults: Faults::default(),
             looks: 0,
             refused: 0,
+            last_request: Value::Null,
         }));
         let routes =
             routes().layer(map_response_with_state(Arc::clone(&inner), add_version)).with_state(Arc::clone(&inner));
@@ -103,7 +109,7 @@ impl TestCloud {
         eventually("the leader looks at the cloud", async || (self.lock().looks >= enough).then_some(())).await;
     }
 
-    /// How many servers the quota has refused.
+    /// How many servers the quota has refused, and how many tags were not removed.
     pub fn refused(&self) -> usize {
         self.lock().refused
     }
@@ -116,6 +122,11 @@ impl TestCloud {
         cloud.servers.insert(id, Server { shown, process });
         let (id, port) = cloud.make("port", &json!({ "description": "", "device_id": "", "created_at": old }));
         cloud.ports.insert(id, port);
+    }
+
+    /// What was asked for with the last server.
+    pub fn last_request(&self) -> Value {
+        self.lock().last_request.clone()
     }
 
     /// Changes a field of a server, and returns what it was.
@@ -176,6 +187,12 @@ fn routes() -> axum::Router<Shared> {
         .route("/identity/v3/auth/tokens", post(login))
         .route("/compute/v2.1/limits", get(limits))
         .route("/compute/v2.1/flavors", get(|cloud: State<Shared>| recorded(cloud, "flavors")))
+        .route("/compute/v2.1/flavors/{id}", get(show_flavor))
+        .route("/volume/v3/limits", get(volume_limits))
+        .route(
+            "/image/v2/images/{id}",
+            get(async |cloud: State<Shared>| Json(lock(&cloud).answers["images"]["images"][0].clone())),
+        )
         .route("/compute/v2.1/os-availability-zone", get(|cloud: State<Shared>| recorded(cloud, "zones")))
         .route("/compute/v2.1/os-server-groups", get(list_groups).post(make_group))
         .route("/compute/v2.1/os-server-groups/{id}", delete(delete_group))
@@ -225,8 +242,25 @@ async fn login(State(cloud): State<Shared>, Json(request): Json<Value>) -> Respo
     if (&credential["id"], &credential["secret"]) != (&json!("known"), &json!("s3cret")) {
         return (StatusCode::NOT_FOUND, Json(cloud.answers["login_refused"].clone())).into_response();
     }
-    let answer = Json(cloud.answers["login"].clone());
-    (StatusCode::CREATED, [("X-Subject-Token", "token")], answer).into_response()
+    let mut answer = cloud.answers["login"].clone();
+    // The recorded cloud has no Cinder.
+    let catalog = answer["token"]["catalog"].as_array_mut().expect("a catalog");
+    let network = catalog.iter().find(|entry| entry["type"] == "network").expect("Neutron").to_string();
+    let volume = network.replace("/network", "/volume/v3").replace("network", "volumev3");
+    catalog.push(serde_json::from_str(&volume).expect("JSON"));
+    (StatusCode::CREATED, [("X-Subject-Token", "token")], Json(answer)).into_response()
+}
+
+/// Not recorded: as in Nova's `views/flavors.py`.
+async fn show_flavor(State(cloud): State<Shared>, InPath(id): InPath<String>) -> Json<Value> {
+    let disk = u32::from(!lock(&cloud).faults.is_diskless);
+    Json(json!({ "flavor": { "id": id, "name": "lab", "vcpus": 1, "ram": 512, "disk": disk, "swap": "" } }))
+}
+
+/// Not recorded: as openstacksdk reads them.
+async fn volume_limits() -> Json<Value> {
+    let absolute = json!({ "maxTotalVolumes": 10, "totalVolumesUsed": 1, "maxTotalVolumeGigabytes": 100, "totalGigabytesUsed": 30 });
+    Json(json!({ "limits": { "rate": [], "absolute": absolute } }))
 }
 
 async fn limits(State(cloud): State<Shared>) -> Json<Value> {
@@ -318,6 +352,10 @@ async fn show_server(State(cloud): State<Shared>, InPath(id): InPath<String>) ->
 
 async fn delete_tag(State(cloud): State<Shared>, InPath((id, tag)): InPath<(String, String)>) -> StatusCode {
     let mut cloud = lock(&cloud);
+    if cloud.faults.keeps_tags {
+        cloud.refused += 1;
+        return StatusCode::INTERNAL_SERVER_ERROR;
+    }
     let tags = cloud.servers.get_mut(&id).and_then(|server| server.shown["tags"].as_array_mut());
     removed(tags.is_some_and(|tags| tags.extract_if(.., |own| *own == tag).count() > 0))
 }
@@ -329,6 +367,12 @@ async fn make_server(State(cloud): State<Shared>, Json(request): Json<Value>) ->
         return (StatusCode::FORBIDDEN, Json(cloud.answers["quota_exceeded"].clone())).into_response();
     }
     let wanted = &request["server"];
+    cloud.last_request = wanted.clone();
+    if cloud.faults.is_diskless && wanted["block_device_mapping_v2"][0]["destination_type"] != "volume" {
+        let message = "Only volume-backed servers are allowed for flavors with zero disk.";
+        return (StatusCode::FORBIDDEN, Json(json!({ "forbidden": { "code": 403, "message": message } })))
+            .into_response();
+    }
     let port = wanted["networks"][0]["port"].as_str().expect("a port").to_owned();
     let fields = json!({ "name": wanted["name"], "tags": wanted["tags"], "created": now(), "updated": now() });
     let (id, shown) = cloud.make("server", &fields);

@@ -68,7 +68,7 @@ enum StepError {
     #[error(transparent)]
     Cluster(#[from] ProposeError),
     #[error("{0}")]
-    Script(String),
+    Token(String),
 }
 
 /// Runs until `stop`. Without a cloud in the settings there is nothing to do.
@@ -126,9 +126,6 @@ impl<C: Cloud> FleetKeeper<C> {
             let (phase, step) = next_step(name, &has, nodes.get(name), wall_now(), &self.config.cloud);
             phases.push(phase_message(name, phase, &has));
             self.take(name, has.machine, step, &applied.state, &seen).await;
-            if nodes.contains_key(name) {
-                self.mark_joined(&has).await;
-            }
         }
         self.delete_orphans(orphans).await;
         self.follow_rules(&applied, &nodes).await;
@@ -262,18 +259,19 @@ impl<C: Cloud> FleetKeeper<C> {
         port: &str,
         zone: Option<&str>,
     ) -> Result<(), StepError> {
-        let (state, launch) = (&self.cluster.state().state, machine.wanted_at);
+        let state = &self.cluster.state().state;
+        // An older node would admit the machine without removing this mark.
+        let unjoined = has_records(state).then_some(machine.wanted_at);
         let (at, life) = (cluster_now(), self.config.cloud.join_limit * 2);
         let expires_at = at.plus(u64::try_from(life.as_millis()).unwrap_or(u64::MAX));
         let known = |hash| JoinToken::for_machine(name, hash, at, expires_at);
-        let (token, change) = new_join_token(state, known).map_err(StepError::Script)?;
+        let (token, change) = new_join_token(state, known).map_err(StepError::Token)?;
         let peers: Vec<String> = state.membership.members.values().map(|member| member.address.clone()).collect();
         let machine = NewMachine { name, zone, join_token: &token.reveal(), peers: &peers };
-        let script = user_data::script(&machine, &self.config.cloud);
-        let script = script.map_err(|error| StepError::Script(format!("cloud.script_file cannot be read: {error}")))?;
+        let script = user_data::script(&machine, &self.config.cloud)?;
         join_tokens::remove(&self.cluster, join_tokens::obsolete(state, name, at)).await?;
         self.cluster.propose(Entry::ChangeAccess { at, change }).await?;
-        let made = self.cloud.create_server(NewServer { machine: name, launch, port, zone, script: &script }).await;
+        let made = self.cloud.create_server(NewServer { machine: name, unjoined, port, zone, script: &script }).await;
         if !matches!(made, Ok(()) | Err(CloudError::Away(_))) {
             join_tokens::remove(&self.cluster, vec![token.token.id]).await?;
         }
@@ -295,16 +293,6 @@ impl<C: Cloud> FleetKeeper<C> {
         }
         let term = Some(self.cluster.leadership().borrow().term);
         self.cluster.propose(Entry::ChangeServers { at: cluster_now(), term, change }).await.map(drop)
-    }
-
-    /// Notes on the server itself that it has a node, for a cluster that is restored to a time before the join.
-    async fn mark_joined(&self, has: &Resources<'_>) {
-        if let ServerLookup::Server(server) = has.server
-            && let Some(launch) = server.unjoined.filter(|_| server.has_run)
-            && let Err(error) = self.cloud.mark_joined(&server.id, launch).await
-        {
-            tracing::warn!(%error, server = server.id, "a server is still tagged as not joined: it is tried again");
-        }
     }
 
     /// In a task of its own, because this one is stopped as soon as the leadership ends.

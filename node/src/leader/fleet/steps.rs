@@ -145,12 +145,13 @@ fn launch(has: &Resources<'_>, now: UnixMillis, settings: &config::Cloud) -> (Ph
         _ if !server.is_ours => (Phase::Booting, UNTAGGED),
         // A person has removed its node.
         _ if has.recorded.is_some() => (Phase::Building, Step::DeleteServer(server.id.clone())),
+        // It loses its mark a moment before its node is admitted.
+        ServerStatus::Active if !is_late => (Phase::Booting, Step::Wait),
         _ if !has.never_joined(server) => (Phase::Booting, KEPT),
         ServerStatus::Failed => (Phase::Building, give_up(failure_code(&server.fault), &server.fault)),
         ServerStatus::Off => (Phase::Booting, give_up("cloud-not-joined", "it switched itself off")),
         ServerStatus::Building if is_late => (Phase::Building, give_up("cloud-stuck", "the cloud still builds it")),
-        ServerStatus::Active if is_late => (Phase::Booting, give_up("cloud-not-joined", "it runs")),
-        ServerStatus::Active => (Phase::Booting, Step::Wait),
+        ServerStatus::Active => (Phase::Booting, give_up("cloud-not-joined", "it runs")),
         _ => (Phase::Building, Step::Wait),
     }
 }

@@ -304,6 +304,13 @@ fn each_failure_of_a_server_has_its_code() {
 }
 
 #[test]
+fn a_server_that_has_lost_its_mark_and_has_no_node_is_awaited_and_then_kept() {
+    let (machine, mut seen) = with_server(ServerStatus::Active, "");
+    seen.servers.iter_mut().for_each(|server| (server.has_run, server.unjoined) = (true, None));
+    assert_eq!([SOON, NEXT_WEEK].map(|age| recorded_step(&machine, &seen, age, None)), [Step::Wait, KEPT]);
+}
+
+#[test]
 fn a_server_that_was_switched_off_is_started_again_since_its_disk_has_readings() {
     let dead = NodeFacts { is_alive: false, ..node() };
     let step = step_of(ServerStatus::Off, "", UnixMillis(3_600_000), Some(&dead));
