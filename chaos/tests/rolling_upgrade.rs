@@ -76,6 +76,38 @@ async fn a_rolling_upgrade_with_an_alarm_and_a_rollback_misses_no_slot() {
     std::fs::remove_dir_all(dir).unwrap();
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "make test-upgrade builds the release that it needs"]
+async fn the_database_refuses_a_quorum_of_former_members_that_run_the_last_release() {
+    let old = PathBuf::from(std::env::var_os("HEARTH_RELEASED").expect("HEARTH_RELEASED names the old program"));
+    let new = crate::support::hearth().expect("hearth is built");
+    let dir = tempfile::tempdir().unwrap();
+    let mut upgrade = Upgrade::start(dir.path(), &old).await;
+    upgrade.site.cluster.kill_all().await.unwrap();
+    upgrade.install(&new);
+    let survivor = upgrade.site.cluster.node("node-1").unwrap();
+    survivor.command("recover", &["--yes"]).await.unwrap();
+    survivor.start().unwrap();
+    let is_fenced = "SELECT COUNT(*) FROM database_owner WHERE cluster LIKE '%-recovered'";
+    eventually("the fence", async || upgrade.site.number(is_fenced).await.unwrap().filter(|rows| *rows == 1)).await;
+    upgrade.site.until_stored(METERS.into()).await.unwrap();
+    upgrade.site.cluster.node("node-1").unwrap().stop().await.unwrap();
+
+    let rows = "SELECT (SELECT COUNT(*) FROM reading) + (SELECT COUNT(*) FROM missed) + (SELECT COUNT(*) FROM audit)";
+    let before = upgrade.site.number(rows).await.unwrap();
+    upgrade.install(&old);
+    for name in ["node-2", "node-3"] {
+        upgrade.site.cluster.node(name).unwrap().start().unwrap();
+    }
+    let is_refused = |status: &StatusReply| {
+        let spooled: u64 = status.nodes.iter().filter_map(|node| Some(node.report.as_ref()?.spool_records)).sum();
+        spooled > METERS.into() && status.problems.iter().any(|problem| problem.what.contains("-recovered"))
+    };
+    upgrade.until("they are refused, and keep their readings", is_refused).await;
+    assert_eq!(upgrade.site.number(rows).await.unwrap(), before);
+    upgrade.site.cluster.kill_all().await.unwrap();
+}
+
 impl Upgrade {
     async fn start(dir: &Path, old: &Path) -> Self {
         let installed = dir.join("hearth");
@@ -86,10 +118,14 @@ impl Upgrade {
         Self { site: Site::start(&setup, &plan).await.unwrap(), installed, old: old.to_owned() }
     }
 
-    async fn restart(&mut self, name: &str, program: &Path) {
-        println!("{name} restarts as {}", program.display());
+    fn install(&self, program: &Path) {
         std::fs::remove_file(&self.installed).unwrap();
         std::os::unix::fs::symlink(program, &self.installed).unwrap();
+    }
+
+    async fn restart(&mut self, name: &str, program: &Path) {
+        println!("{name} restarts as {}", program.display());
+        self.install(program);
         let node = self.site.cluster.node(name).unwrap();
         node.stop().await.unwrap();
         node.start().unwrap();

@@ -82,6 +82,7 @@ async fn from_database(args: &Args, config: &Config, reason: &str, out: Out) -> 
             "an earlier release wrote this database: set the calendar, and each line's repeats, extra_answer_ms and requires, again"
         );
     }
+    eprintln!("{}", saved_state::FORMER_MEMBERS);
     let effect = "become the only node of this cluster, with new users and a new certificate authority, and refuse all former members";
     if args.approval.confirm(&format!("{} at {}", config.node.name, config.advertise()), effect)? {
         create_node(args, config, owner, inventory, reason)?;

@@ -13,6 +13,9 @@ use crate::backup::restore;
 use crate::codes::counted;
 use crate::config::Config;
 
+pub const FORMER_MEMBERS: &str = "keep former members off until they join again. Those of release d6fe9fb do not stop by themselves: \
+    the database refuses them, but a quorum of them polls meters and sends commands (docs/disaster-recovery.md)";
+
 #[derive(Debug, clap::Args)]
 pub struct Approval {
     /// Show what would be done, and change nothing
@@ -44,6 +47,9 @@ impl Approval {
         show(saved, out)?;
         restore::refuse_running_members(&saved.state, config).await.map_err(anyhow::Error::from)?;
         let former = saved.state.membership.members.keys().filter(|node| Some(**node) != survivor).count();
+        if former > 0 {
+            eprintln!("{FORMER_MEMBERS}");
+        }
         let effect = format!(
             "become the only node of this cluster, refuse {} for good, and end {} as unknown",
             counted(former as u64, "former member"),

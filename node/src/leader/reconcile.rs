@@ -20,7 +20,7 @@ use crate::clock::cluster_now;
 use crate::cluster::{Applied, Cluster, ProposeError};
 use crate::codes::{coded, counted};
 use crate::mysql::recovery::{self, HighWaterMarks, StoredRow};
-use crate::mysql::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, repair_duties};
+use crate::mysql::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, fence_former_members, repair_duties};
 
 /// Ids that a restore leaves out. Some may have been given while the database was away, and still be in the spool of a former member.
 const SKIPPED_IDS: u64 = 1_000_000;
@@ -81,6 +81,10 @@ async fn reconcile(cluster: &Cluster, session: &mut Session) -> Result<(), Recon
         await_level(cluster, session, FeatureLevel::RECOVERY).await?;
         catch_up(cluster, session, &applied, marks.ids).await?;
         recovery::begin_generation(session, generation).await?;
+    }
+    // A node that reads only level 3 would be locked out, too.
+    if generation > 0 && cluster.state().state.level >= FeatureLevel::FIELD_DEVICES {
+        fence_former_members(session).await?;
     }
     if is_due(&cluster.state().state) {
         change(cluster, &applied, RecoveryChange::Verified { generation }).await?;

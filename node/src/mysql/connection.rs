@@ -26,7 +26,7 @@ use tokio::sync::Mutex;
 
 pub use error::{DatabaseError, Fault, OTHER_CLUSTER};
 pub use insert_method::{InsertMethod, ServerKind};
-pub use owner::{Owner, claim, owner, refuse_foreign_tables, table_names};
+pub use owner::{Owner, claim, end_other_connections, fence_former_members, owner, refuse_foreign_tables, table_names};
 pub use session::{LoadResult, Session, SessionPurpose};
 pub use statement::{Delete, Insert, OnDuplicate, StatementRow};
 pub use tls::TlsFileError;

@@ -10,6 +10,11 @@
 
 use super::error::{DatabaseError, NO_SUCH_TABLE};
 use super::session::Session;
+use super::values::cell;
+
+/// Follows the id of a cluster that was recovered or restored. Former members of release d6fe9fb know nothing of recoveries, but
+/// then take the database for another cluster's.
+const RECOVERED: &str = "-recovered";
 
 /// The cluster that owns a database.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,7 +40,31 @@ pub async fn owner(session: &mut Session) -> Result<Option<Owner>, DatabaseError
         rows => rows?,
     };
     let row = rows.into_iter().next().and_then(|row| mysql_async::from_row_opt::<(String, String)>(row).ok());
-    Ok(row.map(|(cluster, name)| Owner { cluster, name }))
+    Ok(row.map(|(cluster, name)| Owner { cluster: cluster.trim_end_matches(RECOVERED).to_owned(), name }))
+}
+
+/// Locks out former members that do not compare their generation with the database's, and ends their connections.
+pub async fn fence_former_members(session: &mut Session) -> Result<(), DatabaseError> {
+    let this = session.settings.cluster.id.clone();
+    if session.query("SELECT 1 FROM database_owner WHERE id = 1 AND cluster = ?", (&this,)).await?.is_empty() {
+        return Ok(());
+    }
+    let fence = "UPDATE database_owner SET cluster = CONCAT(cluster, ?) WHERE id = 1 AND cluster = ?";
+    session.execute_with(fence, vec![RECOVERED.into(), this.into()]).await?;
+    end_other_connections(session, "user = SUBSTRING_INDEX(USER(), '@', 1)").await
+}
+
+/// Those to this database that meet `condition`. They checked the owner before it changed, and do so again when they connect anew.
+pub async fn end_other_connections(session: &mut Session, condition: &str) -> Result<(), DatabaseError> {
+    let sql = format!(
+        "SELECT id FROM information_schema.processlist WHERE db = DATABASE() AND id <> CONNECTION_ID() AND {condition}"
+    );
+    let rows = session.query(&sql, ()).await?;
+    for id in rows.iter().filter_map(|row| cell::<u64>(row, 0)) {
+        // It may have ended by itself.
+        let _ = session.execute(&format!("KILL {id}")).await;
+    }
+    Ok(())
 }
 
 /// Refuses the database of another cluster than the one in the session's settings.

@@ -1,7 +1,9 @@
 //! Giving the database of a cluster that is gone for good to another one, which begins with empty tables.
 
 use super::{MIGRATIONS, created_table, statements};
-use crate::mysql::connection::{DatabaseError, Owner, Session, cell, refuse_foreign_tables, table_names};
+use crate::mysql::connection::{
+    DatabaseError, Owner, Session, end_other_connections, refuse_foreign_tables, table_names,
+};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TakeOverResult {
@@ -29,17 +31,6 @@ pub async fn take_over(session: &mut Session, owner: &Owner, suffix: &str) -> Re
     let mut renames: Vec<_> = former.iter().map(|table| format!("{table} TO {table}{suffix}")).collect();
     renames.push("database_owner_next TO database_owner".to_owned());
     session.execute_slow(&format!("RENAME TABLE {}", renames.join(", "))).await?;
-    end_other_connections(session).await?;
+    end_other_connections(session, "TRUE").await?;
     Ok(TakeOverResult { suffix: suffix.to_owned(), tables: former.len() })
-}
-
-/// Whoever is connected checked the owner before it changed, and checks it again when connecting anew.
-async fn end_other_connections(session: &mut Session) -> Result<(), DatabaseError> {
-    let sql = "SELECT id FROM information_schema.processlist WHERE db = DATABASE() AND id <> CONNECTION_ID()";
-    let rows = session.query(sql, ()).await?;
-    for id in rows.iter().filter_map(|row| cell::<u64>(row, 0)) {
-        // It may have ended by itself.
-        let _ = session.execute(&format!("KILL {id}")).await;
-    }
-    Ok(())
 }

@@ -249,6 +249,20 @@ async fn tables_without_an_owner_belong_to_the_cluster_whose_ledger_they_hold() 
 }
 
 #[tokio::test]
+async fn a_fenced_database_serves_its_cluster_and_is_another_clusters_to_release_d6fe9fb() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (mut former, mut recovered) = (migrated_by(&db, "one").await.unwrap(), migrated_by(&db, "one").await.unwrap());
+    crate::mysql::fence_former_members(&mut recovered.session).await.unwrap();
+    former.write_all(&[reading(1, NINE, 100)]).await.unwrap_err();
+    let mut later = migrated_by(&db, "one").await.unwrap();
+    crate::mysql::fence_former_members(&mut recovered.session).await.unwrap();
+    later.write_all(&[reading(1, NINE, 100)]).await.unwrap();
+    // That release compares this with its cluster's id.
+    assert_eq!(db.sql("SELECT cluster FROM database_owner WHERE id = 1").await, ["one-recovered"]);
+    assert!(migrated_by(&db, "two").await.is_err());
+}
+
+#[tokio::test]
 async fn a_database_with_tables_of_something_else_is_left_alone() {
     let Some(db) = TestDatabase::shared().await else { return };
     db.sql("CREATE TABLE meter (id INT)").await;
