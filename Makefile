@@ -80,10 +80,11 @@ tests:
 
 # The last part of `make test`, so that its last lines say if MySQL is missing.
 .PHONY: test-mysql
-test-mysql: needs-compiler needs-mysql ## the tests of the database, the writer and the ledger on MySQL 8.4 (about 2 minutes)
+test-mysql: needs-compiler needs-mysql ## the tests of the database, the writer, the ledger and a conversion on MySQL 8.4 (about 2 minutes)
 	@if [ -x .tools/mysql/bin/mysqld ]; then \
 	    .tools/mysql/bin/mysqld --no-defaults --version; \
 	    HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --bin hearth -- mysql:: leader::writer:: leader::ledger:: --skip galera; \
+	    HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --test suite -- releases::data::format_1_is_named; \
 	else \
 	    echo "NOT RUN: all tests on MySQL 8.4, because it is missing."; \
 	    echo "Put mysqld, mysql and mysqldump of MySQL 8.4 on the PATH, or install micromamba, mamba or conda. Then run make test again."; \

@@ -165,3 +165,31 @@ fn a_database_address_that_is_none_is_named_before_anything_starts() {
     let text = serve(&node);
     assert!(text.contains("mysql.endpoints") && !text.contains("s3cret"), "{text}");
 }
+
+#[tokio::test]
+async fn a_stray_cell_in_the_last_corner_of_a_sheet_is_named_and_takes_no_memory() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let nodes = cluster(dir.path(), 1, "").await;
+    let (mut book, file) = (rust_xlsxwriter::Workbook::new(), dir.path().join("lines.xlsx"));
+    let sheet = book.add_worksheet();
+    sheet.write_row_matrix(0, 0, [["name", "endpoint"], ["L1", "tcp://127.0.0.1:1"]]).expect("two rows");
+    sheet.write(1_048_575, 16_383, "x").expect("a cell");
+    book.save(&file).expect("saved");
+    let mut import = std::process::Command::new("prlimit");
+    import
+        .arg("--as=3000000000")
+        .arg(harness::hearth().get_program())
+        .env(harness::access::VARIABLE, harness::access::contexts());
+    let output = import.args(["line", "import", "--at", &nodes[0].address()]).arg(&file).output().expect("it runs");
+    let said = complaint(&output) + &String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.code() == Some(1) && said.contains("XFD1048576"), "{output:?}");
+}
+
+#[test]
+fn the_systemd_unit_has_no_option_that_denies_serial_ports() {
+    let unit = include_str!("../../packaging/hearth/hearth.service");
+    // Each of them turns the access to devices into an allow list, at least in some versions of systemd.
+    for option in ["ProtectClock=", "PrivateDevices=", "DeviceAllow=", "DevicePolicy="] {
+        assert!(!unit.lines().any(|line| line.starts_with(option)), "{option}");
+    }
+}

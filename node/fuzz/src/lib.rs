@@ -1,13 +1,17 @@
-//! What must hold of anything that somebody without a login sends to a node.
+//! What must hold of anything that somebody without a login sends to a node, and of old files.
 //!
 //! ```text
 //!   tokens                  what is read as a token is written in this way only, and is a token of one kind
 //!   certificate_requests    a newcomer's request has a key that can be used, or is refused with a reason
+//!   format1_layouts         a value of format 1 ends where it ends, whatever follows, and is refused when it is cut short
 //! ```
 //!
 //! A target panics where one of these does not hold, and never otherwise. `node` is a program, which others cannot use: the files under
 //! test are compiled into this crate.
 
+#[allow(dead_code, reason = "the fuzzers use a part of it")]
+#[path = "../../src/format1/layout.rs"]
+mod layout;
 #[allow(dead_code, reason = "the fuzzers use a part of it")]
 mod tls;
 #[allow(dead_code, reason = "the fuzzers use a part of it")]
@@ -47,5 +51,17 @@ pub fn certificate_requests(bytes: &[u8]) {
             Ok(request) => assert_ne!(request.fingerprint(), Sha256::digest([]).as_slice(), "an empty key"),
             Err(error) => assert!(error.to_string().starts_with("the request for a certificate: ")),
         }
+    }
+}
+
+/// Bytes as each of the large values in a log or snapshot of format 1.
+pub fn format1_layouts(bytes: &[u8]) {
+    use layout::{ASSIGNMENT_AND_COMMANDS, CALENDAR_AND_POLICIES, IMPORTED_METER, LINE, Reader, SNAPSHOT_HEAD};
+    for layout in [SNAPSHOT_HEAD, LINE, IMPORTED_METER, ASSIGNMENT_AND_COMMANDS, CALENDAR_AND_POLICIES] {
+        let mut reader = Reader(bytes);
+        let Ok(value) = reader.take(layout) else { continue };
+        assert_eq!([value, reader.0].concat(), bytes);
+        assert_eq!(Reader(value).take(layout).ok(), Some(value));
+        assert!(Reader(&value[..value.len() - 1]).take(layout).is_err());
     }
 }

@@ -31,6 +31,8 @@ settings! {
         attempts: u32 = 5,
         /// Pause between attempts.
         attempt_pause: Duration = Duration::from_secs(2),
+        /// How long ended commands stay in the replicated state, at least.
+        keep_ended: Duration = Duration::from_secs(600),
         /// The most open commands in the cluster.
         open_max: usize = 100_000,
     }

@@ -21,6 +21,7 @@ const EFFECTIVE: &[(&str, &str, Apply)] = &[
     ("backfill", "statement_timeout", |config, value| span(&mut config.backfill.statement_timeout, value)),
     ("commands", "attempt_pause", |config, value| span(&mut config.commands.attempt_pause, value)),
     ("commands", "attempts", |config, value| number(&mut config.commands.attempts, value)),
+    ("commands", "keep_ended", |config, value| span(&mut config.commands.keep_ended, value)),
     ("commands", "open_max", |config, value| number(&mut config.commands.open_max, value)),
     ("commands", "read_back_every", |config, value| span(&mut config.commands.read_back_every, value)),
     ("ledger", "ahead", |config, value| span(&mut config.ledger.ahead, value)),
@@ -70,7 +71,7 @@ const IGNORED: &[(&str, &[&str])] = &[
         "every", "moves_per_entry", "moves_under_way",
     ]),
     ("commands", &[
-        "every", "keep_ended",
+        "every",
     ]),
     ("lease", &[
         "dead_after", "heartbeat", "heartbeat_timeout", "length", "quorum_every", "quorum_fresh", "watchdog_every",

@@ -6,7 +6,7 @@
 //!          +------- removed, after the commit ------+
 //! ```
 //!
-//! Without a database there is no history: ended commands are removed after `KEEP_ENDED`.
+//! Without a database there is no history: ended commands are removed after `commands.keep_ended`.
 
 use std::time::Duration;
 
@@ -23,8 +23,6 @@ use crate::mysql::CommandRow;
 
 /// How often the leader looks for late and ended commands.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// How long ended commands stay in the replicated state, at least.
-const KEEP_ENDED: Duration = Duration::from_secs(600);
 /// Commands removed in one entry, at most.
 const REMOVED_AT_ONCE: usize = 1_000;
 
@@ -32,11 +30,12 @@ const REMOVED_AT_ONCE: usize = 1_000;
 pub(super) struct CommandArchiver {
     cluster: Cluster,
     history: History,
+    keep_ended: Duration,
 }
 
 impl CommandArchiver {
-    pub(super) const fn new(cluster: Cluster, history: History) -> Self {
-        Self { cluster, history }
+    pub(super) const fn new(cluster: Cluster, history: History, keep_ended: Duration) -> Self {
+        Self { cluster, history, keep_ended }
     }
 
     pub(super) async fn run(self, stop: CancellationToken) {
@@ -55,7 +54,7 @@ impl CommandArchiver {
         if state.commands.has_late(now) {
             self.propose(Entry::ExpireCommands { at: now }).await;
         }
-        let ended = ended_long_enough(state, now, KEEP_ENDED.as_millis());
+        let ended = ended_long_enough(state, now, self.keep_ended.as_millis());
         if ended.is_empty() {
             return;
         }

@@ -131,7 +131,8 @@ impl Leader {
         tasks.spawn(writer);
         let alarms = AlarmUpdater::new(cluster.clone(), Arc::clone(config), self.status.clone(), marks);
         tasks.spawn(alarms.run(stop.clone()));
-        let archiver = command_archiver::CommandArchiver::new(cluster.clone(), history.clone());
+        let archiver =
+            command_archiver::CommandArchiver::new(cluster.clone(), history.clone(), config.commands.keep_ended);
         tasks.spawn(archiver.run(stop.clone()));
         tasks.spawn(record_archiver::RecordArchiver::new(cluster.clone(), history).run(stop.clone()));
         let ledger = ledger::LedgerUpdater::new(cluster.clone(), Arc::clone(config));

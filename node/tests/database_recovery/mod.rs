@@ -6,6 +6,7 @@ mod retention;
 use std::io::Write as _;
 use std::process::Stdio;
 
+use protocol::api::admin::CancelCommandRequest;
 use protocol::api::admin::problem::Severity;
 
 use crate::harness::{complaint, eventually, run};
@@ -167,4 +168,53 @@ async fn what_has_left_the_replay_window_is_counted_and_marked_with_its_true_rea
             status.problems.into_iter().find(|problem| problem.what.contains("marked database-rollback"))
         })
         .await;
+}
+
+#[tokio::test]
+async fn ended_commands_that_a_dump_lacks_are_counted_and_their_ids_are_not_given_again() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(server) = Server::start(&dir.path().join("db")) else { return };
+    let plant = Plant::start(dir.path(), 1, &[&server], "[commands]\nkeep_ended = '1s'").await;
+    let archive = async |ids: std::ops::RangeInclusive<u32>| {
+        for _ in ids.clone() {
+            plant.run("command submit M0 read-now").await;
+        }
+        until(&server, &format!("SELECT MAX(command_id) = {} FROM command", ids.end())).await;
+    };
+    archive(1..=1).await;
+    let dump = Dump::of(&server);
+    archive(2..=4).await;
+    // A command that is still in the replicated state would be stored again.
+    let is_forgotten = async || {
+        let cancelled = plant.nodes[0].commands().cancel(CancelCommandRequest { id: 4 }).await;
+        cancelled.err().filter(|status| status.code() == tonic::Code::NotFound)
+    };
+    eventually("the commands have left the replicated state", is_forgotten).await;
+    let before = readings(&server);
+    dump.load(&server, |_| true);
+    let report = plant.replayed(&server, &before).await;
+    assert_eq!((report.severity(), report.parameters["commands"].as_str()), (Severity::Critical, "3"));
+    assert!(report.what.contains("3 ended commands"), "{}", report.what);
+    archive(5..=5).await;
+    assert_eq!(value(&server, "SELECT GROUP_CONCAT(command_id ORDER BY command_id) FROM command"), "1,5");
+}
+
+#[tokio::test]
+async fn after_a_stop_of_months_the_status_says_that_the_ledger_catches_up_and_blames_no_running_node() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(server) = Server::start(&dir.path().join("db")) else { return };
+    let mut plant = Plant::start(dir.path(), 1, &[&server], "").await;
+    until(&server, "SELECT COUNT(*) > 0 FROM schedule_slot").await;
+    plant.nodes[0].stop();
+    value(
+        &server,
+        "SET @stop = UTC_TIMESTAMP() - INTERVAL 213 DAY; UPDATE ledger_horizon SET begins = @stop, horizon = @stop; \
+         UPDATE schedule SET made_from = @stop, made_to = @stop",
+    );
+    plant.nodes[0].start();
+    until(&server, "SELECT horizon > begins FROM ledger_horizon").await;
+    let now = value(&server, "SELECT UTC_TIMESTAMP(3)");
+    until(&server, &format!("SELECT slot > '{now}' FROM reading_latest")).await;
+    let behind = plant.problem("accounts-behind").await;
+    assert!(behind.what.contains("catching up") && !behind.remedy.contains("start node"), "{behind:?}");
 }

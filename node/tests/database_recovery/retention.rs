@@ -13,7 +13,7 @@ async fn a_start_ten_years_ahead_deletes_nothing_and_a_large_deletion_waits_for_
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some(server) = Server::start(&dir.path().join("db")) else { return };
     let mut plant = Plant::start(dir.path(), 1, &[&server], "").await;
-    assert!(complaint(&plant.try_run("database approve-deletion --yes")).contains("no deletion waits"));
+    let too_early = complaint(&plant.try_run("database approve-deletion --yes"));
     plant.nodes[0].stop();
     let before = readings(&server);
     // Maintenance takes up a request for a rollup after it has applied retention.
@@ -29,12 +29,14 @@ async fn a_start_ten_years_ahead_deletes_nothing_and_a_large_deletion_waits_for_
     let mut ahead = ahead.stdin(Stdio::piped()).stderr(log).spawn().expect("it starts");
     until(&server, "SELECT slot > NOW() + INTERVAL 9 YEAR FROM reading_latest").await;
     until(&server, is_maintained).await;
+    assert!(before.is_subset(&readings(&server)), "readings were deleted");
     let rescheduled = ["meter", "set", "M0", "interval_s=2", "--yes", "--at", &plant.nodes[0].address()];
     let rescheduled = hearth().envs(wrong_clock).args(rescheduled).output().expect("it runs");
     assert!(rescheduled.status.success(), "{}", complaint(&rescheduled));
     until(&server, "SELECT COUNT(*) FROM duty WHERE due_from > NOW() + INTERVAL 9 YEAR").await;
     ahead.wait().expect("it stops when its input is closed");
-    assert!(before.is_subset(&readings(&server)), "readings were deleted");
+    assert!(before.is_subset(&readings(&server)), "readings were deleted later");
+    assert!(too_early.contains("no deletion waits"), "{too_early}");
     assert_eq!(value(&server, "SELECT COUNT(*) FROM audit WHERE result LIKE '1 created%'"), "2");
     assert_eq!(value(&server, "SELECT horizon < UTC_TIMESTAMP(3) FROM ledger_horizon"), "1");
 

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::fixture::{FORMAT_1, Fixture, RELEASES};
 use crate::harness::{Node, eventually};
-use crate::server::Server;
+use crate::server::{Kind, Server};
 
 /// The logs name these ports of 127.0.0.1: three of nodes, one of a line, three for units.
 const PORTS: [u16; 7] = [19_741, 19_742, 19_743, 19_750, 19_751, 19_752, 19_753];
@@ -97,6 +97,15 @@ impl Site {
     fn of(release: &'static str) -> Self {
         let fixture = Fixture::of(release);
         let server = Server::start(&fixture.path("database")).expect("MariaDB is installed");
+        if Kind::chosen() == Kind::MySql {
+            // MariaDB has dumped its JSON columns as checked text. On MySQL the migrations made them JSON.
+            let as_json = |line: &str| match line.split_once(" CHECK (json_valid(") {
+                Some((column, _)) => column.replacen("longtext", "json", 1) + ",\n",
+                None => format!("{line}\n"),
+            };
+            fs::write(fixture.path("dump.sql"), fixture.text("dump.sql").lines().map(as_json).collect::<String>())
+                .expect("written");
+        }
         server.sql(&format!("source {}", fixture.path("dump.sql").display())).expect("the dump is loaded");
         for name in ["n1.toml", "n2.toml", "n3.toml"] {
             fs::write(fixture.path(name), fixture.text(name).replace(DATABASE, &server.url())).expect("written");
