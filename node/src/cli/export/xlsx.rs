@@ -14,6 +14,11 @@ use crate::cli::time::Zone;
 
 /// With the header: spreadsheets cannot read more.
 pub(super) const SHEET_ROWS: u32 = 1_048_576;
+/// A sheet above 4 GiB would need ZIP64, which LibreOffice 7.4 cannot open.
+const SHEET_BYTES_MAX: u64 = 4_200_000_000;
+/// The XML of a cell without its text is shorter, and that of a byte of text is no longer than `_x0001_`.
+const CELL_BYTES_MAX: u64 = 96;
+const ESCAPED_BYTES_MAX: u64 = 7;
 /// Numbers in spreadsheets have no more digits.
 const DIGITS_MAX: u32 = 15;
 /// The end of the year 9999, Unix ms: spreadsheets know no later time.
@@ -30,6 +35,8 @@ pub(super) struct XlsxWriter {
     sheets: usize,
     /// In the current sheet, with the header.
     rows: u32,
+    /// The XML of the current sheet is no longer.
+    bytes: u64,
     time: Format,
     whole: Format,
     decimal: Format,
@@ -45,7 +52,7 @@ impl XlsxWriter {
     /// Rows are kept in `dir` until the file is finished.
     pub(super) fn new(dir: &Path, zone: &Zone, sheet_rows: u32) -> Result<Self> {
         let mut workbook = Workbook::new();
-        workbook.set_tempdir(dir)?.use_zip_large_file(true);
+        workbook.set_tempdir(dir)?;
         let format = |text| Format::new().set_num_format(text);
         let mut xlsx = Self {
             workbook,
@@ -54,6 +61,7 @@ impl XlsxWriter {
             sheet_rows,
             sheets: 0,
             rows: 0,
+            bytes: 0,
             time: format("yyyy-mm-dd hh:mm:ss.000"),
             whole: format("0"),
             decimal: format("0.000"),
@@ -64,7 +72,7 @@ impl XlsxWriter {
 
     fn next_sheet(&mut self) -> Result<()> {
         self.sheets += 1;
-        self.rows = 1;
+        (self.rows, self.bytes) = (1, 0);
         let bold = Format::new().set_bold();
         let sheet = self.workbook.add_worksheet_with_constant_memory()?;
         sheet.set_name(format!("readings {}", self.sheets))?.set_freeze_panes(1, 0)?;
@@ -78,12 +86,18 @@ impl XlsxWriter {
 
     pub(super) fn rows(&mut self, rows: &[ExportRow]) -> Result<()> {
         for row in rows {
-            if self.rows >= self.sheet_rows {
+            if self.rows >= self.sheet_rows || self.bytes >= SHEET_BYTES_MAX {
                 self.next_sheet()?;
             }
             let sheet = self.workbook.worksheet_from_index(self.sheets - 1)?;
             for (at, (name, column)) in (0..).zip(&self.columns) {
-                match (column.cell)(row) {
+                let cell = (column.cell)(row);
+                self.bytes += match &cell {
+                    Cell::Empty => 0,
+                    Cell::Text(text) => CELL_BYTES_MAX + text.bytes().map(escaped_bytes).sum::<u64>(),
+                    _ => CELL_BYTES_MAX,
+                };
+                match cell {
                     Cell::Empty => {}
                     Cell::Text(text) => drop(sheet.write_string(self.rows, at, text)?),
                     Cell::Utc(unix_ms) => write_time(sheet, self.rows, at, unix_ms, &self.time)?,
@@ -106,6 +120,10 @@ impl XlsxWriter {
     pub(super) fn finish(mut self, file: impl Write + Seek + Send) -> Result<()> {
         Ok(self.workbook.save_to_writer(file)?)
     }
+}
+
+fn escaped_bytes(byte: u8) -> u64 {
+    if byte.is_ascii_control() || b"&<>_".contains(&byte) { ESCAPED_BYTES_MAX } else { 1 }
 }
 
 fn write_time(sheet: &mut Worksheet, row: u32, column: u16, unix_ms: u64, format: &Format) -> Result<()> {
