@@ -90,6 +90,10 @@ test-mysql: needs-compiler needs-mysql ## the tests of the database, the writer,
 	    echo "Put mysqld, mysql and mysqldump of MySQL 8.4 on the PATH, or install micromamba, mamba or conda. Then run make test again."; \
 	fi
 
+.PHONY: test-libreoffice
+test-libreoffice: needs-compiler needs-mariadb needs-libreoffice ## every kind of XLSX and CSV export, opened by LibreOffice (about 1 minute)
+	$(CARGO) test --workspace --test suite --locked libreoffice:: -- --ignored
+
 .PHONY: test-upgrade
 test-upgrade: needs-mariadb programs ## builds the last release from the git history, and upgrades three of its nodes under load
 	bash .ci/test-upgrade
@@ -224,6 +228,6 @@ audit: needs-deny ## known vulnerabilities of what we depend on; needs the netwo
 .PHONY: tools
 tools: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-openid needs-mosquitto needs-deny needs-fuzz ## installs what check and demo need: by apt, and into .tools
 
-.PHONY: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-openid needs-prometheus needs-openstack needs-image needs-emulator
-needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-openid needs-prometheus needs-openstack needs-image needs-emulator: needs-%:
+.PHONY: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-libreoffice needs-openid needs-prometheus needs-openstack needs-image needs-emulator
+needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-libreoffice needs-openid needs-prometheus needs-openstack needs-image needs-emulator: needs-%:
 	@bash .ci/need $*

@@ -84,7 +84,7 @@ async fn a_file_changes_only_the_columns_it_has_unless_it_replaces_all_and_a_fau
     let both = "name,line,dialect,address,schedule,interval_s,building\nown,L1,mbus,1,hourly,,\"a,b\"\nolder,L1,mbus,2,daily 00:00,60,\n";
     let errors = import(&nodes[0], dir.path(), "meter", both)["errors"].clone();
     let faults: Vec<_> = errors.as_array().expect("a list").iter().map(|e| (&e["row"], &e["column"])).collect();
-    let [one, two, building] = [Value::from(2), Value::from(3), Value::from("labels")];
+    let [one, two, building] = [Value::from(2), Value::from(3), Value::from("building")];
     assert_eq!(faults, [(&one, &Value::from("schedule")), (&one, &building), (&two, &Value::from("schedule"))]);
     let less = "name,line,dialect,address\nown,L1,mbus,1\n";
     assert_eq!(import(&nodes[0], dir.path(), "meter", less)["unchanged"], 1, "what it does not say stays as it is");

@@ -13,7 +13,7 @@ async fn json(node: &Node, args: &[&str]) -> Value {
 }
 
 /// Meter 1 was read at both ends. Meter 2 got another device. Meter 77 was removed, and had been read until the middle.
-const FILL: &str = "SET time_zone = '+00:00'; \
+pub const FILL: &str = "SET time_zone = '+00:00'; \
     INSERT INTO meter (meter_id, name, line_id, dialect, address, interval_s, offset_s, enabled, building, household, removed_at) \
     VALUES (77, 'old', 1, 'mbus', '9', 900, 0, 1, '7', '701', NOW(3)); \
     INSERT INTO reading (meter_id, slot, kind, read_at, node_id, line_id, epoch, energy_joule, quality, attempts, identity, raw) \

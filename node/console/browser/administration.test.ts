@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ElementHandle, Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { shows, visits } from "./visitor";
+import { isUsable, shows, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -30,6 +30,26 @@ test("a list is compared, mended and imported, and the audit knows why", async (
   expect(visitor.demo.hearth("meter", "show", "line-001-m002")).toContain("7B");
   await page.goto(`${visitor.demo.address}/audit`);
   await shows(page, "new numbers on the doors");
+});
+
+test("a list with unknown headings, a title and totals is mapped, corrected and imported", async () => {
+  const file = join(tmpdir(), `hearth-mapped-${process.pid}.csv`);
+  writeFileSync(file, "一号站热表\n序号,设备,户号\n1,line-001-m003,4月1日\n合计,1,\n");
+  const page = await visitor.logIn("/import");
+  await choose(page, file);
+  await shows(page, "has no column name");
+  rmSync(file);
+  await page.select('select[aria-label="Column of 设备"]', "name");
+  await shows(page, "is a date that a spreadsheet has made");
+  await shows(page, "rows with totals or notes are ignored");
+  await isUsable(page);
+  await page.locator(".import-cell").fill("4-1");
+  await page.keyboard.press("Tab");
+  await page.waitForSelector(".import-cell", { hidden: true });
+  await click(page, "Apply 1 change");
+  await page.locator("dialog .btn.main").click();
+  await shows(page, "is imported");
+  expect(visitor.demo.hearth("meter", "show", "line-001-m003")).toContain("4-1");
 });
 
 test("a workbook of the command line is the same as what is there", async () => {

@@ -1,9 +1,10 @@
-//! What must hold of anything that somebody without a login sends to a node, and of old files.
+//! What must hold of anything that somebody without a login sends to a node, of old files, and of uploaded lists.
 //!
 //! ```text
 //!   tokens                  what is read as a token is written in this way only, and is a token of one kind
 //!   certificate_requests    a newcomer's request has a key that can be used, or is refused with a reason
 //!   format1_layouts         a value of format 1 ends where it ends, whatever follows, and is refused when it is cut short
+//!   tables                  CSV text and the records of an XLS file give cells within the limits, or a reason; a format loses no digit
 //! ```
 //!
 //! A target panics where one of these does not hold, and never otherwise. `node` is a program, which others cannot use: the files under
@@ -12,6 +13,8 @@
 #[allow(dead_code, reason = "the fuzzers use a part of it")]
 #[path = "../../src/format1/layout.rs"]
 mod layout;
+#[allow(dead_code, reason = "the fuzzers use a part of it")]
+mod table;
 #[allow(dead_code, reason = "the fuzzers use a part of it")]
 mod tls;
 #[allow(dead_code, reason = "the fuzzers use a part of it")]
@@ -64,4 +67,19 @@ pub fn format1_layouts(bytes: &[u8]) {
         assert_eq!(Reader(value).take(layout).ok(), Some(value));
         assert!(Reader(&value[..value.len() - 1]).take(layout).is_err());
     }
+}
+
+/// Bytes as a CSV file, as the records of an XLS file, and as a number format.
+pub fn tables(bytes: &[u8]) {
+    let limits = table::grid::Limits { file_mib: 1, unpacked_mib: 1, rows: 1_000, cells: 1_000, text_mib: 1 };
+    let (text, budget) = (String::from_utf8_lossy(bytes), || table::grid::Budget::new(limits));
+    let csv = table::delimited::read(&text, &|cell| cell == "name", &mut budget());
+    for sheet in table::biff::read(bytes, &mut budget()).into_iter().flatten().chain(csv) {
+        assert!(sheet.entries().len() as u64 <= limits.cells);
+        assert!(sheet.entries().is_sorted_by(|one, next| (one.row, one.column) < (next.row, next.column)));
+    }
+    let content = table::number_format::NumberFormat::parse(&text).content(123.45, false);
+    let mut displayed = content.displayed.chars();
+    let is_whole = "12345".chars().all(|digit| displayed.any(|shown| shown == digit));
+    assert!(is_whole || content.kind == table::grid::Kind::Date, "{text:?} displays {content:?}");
 }

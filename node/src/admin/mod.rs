@@ -29,6 +29,7 @@ mod line_list;
 mod line_owner;
 mod line_streams;
 mod lines;
+mod lists;
 mod meters;
 mod names;
 mod natural_order;
@@ -57,6 +58,7 @@ use protocol::api::admin::database_server::DatabaseServer;
 use protocol::api::admin::fleet_server::FleetServer;
 use protocol::api::admin::ledger_server::LedgerServer;
 use protocol::api::admin::lines_server::LinesServer;
+use protocol::api::admin::lists_server::ListsServer;
 use protocol::api::admin::meters_server::MetersServer;
 use protocol::api::admin::plant_server::PlantServer;
 use protocol::api::admin::readings_server::ReadingsServer;
@@ -87,6 +89,7 @@ use client_stream::{ClientStream, StreamSender};
 use errors::{cluster_error, node_stopping};
 use for_caller::ForCaller;
 use kept_answers::KeptAnswers;
+use lists::UPLOAD_BYTES_MAX;
 use place_index::{PlaceIndex, PlaceIndexes};
 use search::MeterSearch;
 
@@ -176,6 +179,7 @@ impl Admin {
     pub fn routes(self) -> Routes {
         Routes::new(self.service(|admin| ClusterServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
             .add_service(self.service(|admin| LinesServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
+            .add_service(self.service(|admin| ListsServer::new(admin).max_decoding_message_size(UPLOAD_BYTES_MAX)))
             .add_service(self.service(|admin| MetersServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
             .add_service(self.service(|admin| PlantServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
             .add_service(self.service(|admin| ReadingsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))

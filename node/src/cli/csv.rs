@@ -15,7 +15,8 @@ use protocol::api::admin as api;
 use protocol::meter::Quantity;
 use serde_json::{Map, Value};
 
-use super::json;
+use super::{bom, json};
+use crate::csv_writer::CsvWriter;
 
 /// These columns come first, in this order; the others follow by name.
 const FIRST_COLUMNS: [&str; 14] = [
@@ -167,12 +168,12 @@ impl CsvTable {
 
     /// The lines end with CR LF, as RFC 4180 says. `has_header`: the first has the names of the columns.
     pub fn text(&self, has_header: bool) -> String {
-        let mut writer = csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(Vec::new());
+        let mut writer = CsvWriter::new(Vec::from(if has_header { bom::text() } else { "" }));
         let columns = Some(&self.columns).filter(|columns| has_header && !columns.is_empty());
         for row in columns.into_iter().chain(&self.rows) {
-            writer.write_record(row).expect("writing to memory cannot fail, and all rows have the same length");
+            writer.row(row).expect("writing to memory cannot fail, and all rows have the same length");
         }
-        let bytes = writer.into_inner().unwrap_or_default();
+        let bytes = writer.finish().unwrap_or_default();
         String::from_utf8_lossy(&bytes).into_owned()
     }
 }

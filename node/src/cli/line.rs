@@ -17,7 +17,9 @@ use super::output::{Out, table};
 use super::{json, node, trace};
 
 const IMPORT_HELP: &str = "\
-The first row names the columns, in any order:
+The list is CSV, XLSX, XLS or ODS. A row of headings names the columns, in any order and case, also in Chinese or German; --column
+says what other headings mean. Titles, totals and unknown columns are ignored.
+
   name             needed; a name that exists changes that line, another one creates a line
   endpoint         needed to create a line: tcp://HOST:PORT, rfc2217://HOST:PORT (telnet), udp://HOST:PORT,
                    modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT

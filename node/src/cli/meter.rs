@@ -14,7 +14,9 @@ use super::json;
 use super::output::{Out, table};
 
 const IMPORT_HELP: &str = "\
-The first row names the columns, in any order:
+The list is CSV, XLSX, XLS or ODS. A row of headings names the columns, in any order and case, also in Chinese or German; --column
+says what other headings mean. Titles, totals and unknown columns are ignored.
+
   name             needed; a name that exists changes that meter, another one creates a meter
 
 Needed to create a meter:

@@ -7,6 +7,7 @@ mod audit;
 mod authority;
 mod backup;
 mod bench;
+mod bom;
 mod calendar;
 mod client;
 mod command;
@@ -121,6 +122,9 @@ struct Global {
     /// Show the answer again every two seconds, until Ctrl-C
     #[arg(long, global = true)]
     watch: bool,
+    /// Begin CSV with a byte order mark, so that Excel reads it as UTF-8
+    #[arg(long, global = true)]
+    bom: bool,
 }
 
 impl Global {
@@ -229,6 +233,7 @@ enum Command {
 pub fn run() -> ExitCode {
     completion::answer_shell();
     let cli = Cli::parse();
+    bom::set(cli.global.bom);
     match run_command(cli) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => failure.report(),

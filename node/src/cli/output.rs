@@ -128,10 +128,15 @@ fn put(text: &str) -> Result<(), Failure> {
 
 /// A table for people. The columns named in `right` are aligned to the right.
 pub fn table<const N: usize>(header: [&str; N], right: &[&str], rows: impl IntoIterator<Item = [String; N]>) -> String {
+    table_of(&header.map(str::to_owned), right, rows.into_iter().map(Vec::from))
+}
+
+/// The same where the columns are not known beforehand.
+pub fn table_of(header: &[String], right: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
     let mut table = Table::new();
     table.load_style(presets::NOTHING).set_content_arrangement(ContentArrangement::Disabled).set_header(header);
     for (column, name) in table.column_iter_mut().zip(header) {
-        if right.contains(&name) {
+        if right.contains(&name.as_str()) {
             column.set_cell_alignment(CellAlignment::Right);
         }
     }

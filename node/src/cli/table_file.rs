@@ -5,8 +5,11 @@ use std::path::Path;
 
 use rust_xlsxwriter::{Format, Workbook, Worksheet};
 
+use super::bom;
 use super::failure::Failure;
 use super::target::Target;
+use crate::csv_writer::CsvWriter;
+use crate::table::escape_formula;
 
 /// A table. All rows have as many cells as the header.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,6 +23,8 @@ pub struct FileTable {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Cell {
     Text(String),
+    /// Text that has its apostrophe already, where it needs one.
+    Escaped(String),
     /// An exact decimal, such as 12.5; a spreadsheet gets it as a number.
     Number(String),
 }
@@ -27,7 +32,7 @@ pub enum Cell {
 impl Cell {
     fn text(&self) -> &str {
         match self {
-            Self::Text(text) | Self::Number(text) => text,
+            Self::Text(text) | Self::Escaped(text) | Self::Number(text) => text,
         }
     }
 }
@@ -36,15 +41,27 @@ impl Cell {
 const WIDTH_MAX: usize = 48;
 /// Rows that are looked at for the width of a column.
 const WIDTH_ROWS: usize = 1_000;
+/// Rows of a sheet below its header.
+const SHEET_ROWS_MAX: usize = 1_048_575;
 
-/// The ending of `path` says the format. A CSV file has the first table only.
+/// The ending of `path` says the format.
+pub fn is_xlsx(path: &Path) -> Result<bool, Failure> {
+    match path.extension().and_then(|ending| ending.to_str()).map(str::to_ascii_lowercase).as_deref() {
+        Some("xlsx") => Ok(true),
+        Some("csv") => Ok(false),
+        None if path == Path::new("-") => Ok(false),
+        _ => Err(Failure::Usage(format!("{} does not end with .csv or .xlsx", path.display()))),
+    }
+}
+
+/// A CSV file has the first table only.
 pub fn write(path: &Path, force: bool, tables: &[FileTable]) -> Result<(), Failure> {
-    let is_xlsx = match path.extension().and_then(|ending| ending.to_str()).map(str::to_ascii_lowercase).as_deref() {
-        Some("xlsx") => true,
-        Some("csv") => false,
-        None if path == Path::new("-") => false,
-        _ => return Err(Failure::Usage(format!("{} does not end with .csv or .xlsx", path.display()))),
-    };
+    let is_xlsx = is_xlsx(path)?;
+    if let Some(rows) = tables.iter().map(|table| table.rows.len()).find(|rows| is_xlsx && *rows > SHEET_ROWS_MAX) {
+        return Err(Failure::Refused(format!(
+            "{rows} rows do not fit into a sheet of {SHEET_ROWS_MAX}: export them as CSV"
+        )));
+    }
     let target = Target::open(path, force)?;
     let file = BufWriter::new(target.file()?);
     let written = if is_xlsx { write_xlsx(file, tables) } else { write_csv(file, tables.first()) };
@@ -53,14 +70,18 @@ pub fn write(path: &Path, force: bool, tables: &[FileTable]) -> Result<(), Failu
 }
 
 fn write_csv(file: BufWriter<std::fs::File>, table: Option<&FileTable>) -> anyhow::Result<()> {
-    let mut csv = csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(file);
+    let mut csv = CsvWriter::new(bom::begin(file)?);
     if let Some(table) = table {
-        csv.write_record(&table.header)?;
+        csv.row(&table.header)?;
         for row in &table.rows {
-            csv.write_record(row.iter().map(Cell::text))?;
+            csv.escaped_row(row.iter().map(|cell| match cell {
+                Cell::Escaped(text) => text.clone(),
+                other => escape_formula(other.text()).into_owned(),
+            }))?;
         }
     }
-    Ok(csv.flush()?)
+    csv.finish()?;
+    Ok(())
 }
 
 fn write_xlsx(mut file: BufWriter<std::fs::File>, tables: &[FileTable]) -> anyhow::Result<()> {
@@ -84,8 +105,8 @@ fn write_sheet(sheet: &mut Worksheet, table: &FileTable) -> anyhow::Result<()> {
     for (row, cells) in (1..).zip(&table.rows) {
         for (column, cell) in (0..).zip(cells) {
             match cell {
-                Cell::Text(text) if text.is_empty() => {}
-                Cell::Text(text) => drop(sheet.write_string(row, column, text)?),
+                Cell::Text(text) | Cell::Escaped(text) if text.is_empty() => {}
+                Cell::Text(text) | Cell::Escaped(text) => drop(sheet.write_string(row, column, text)?),
                 Cell::Number(text) => match text.parse::<f64>() {
                     Ok(number) => drop(sheet.write_number(row, column, number)?),
                     Err(_) => drop(sheet.write_string(row, column, text)?),

@@ -218,15 +218,18 @@ impl FullAnswers {
                     message: text("is wrong"),
                     code: text("baud-unusual"),
                     parameters: [(text("baud"), text("7"))].into(),
+                    sheet: text("S"),
                 }],
                 warnings: vec![api::RowWarning {
                     row: 5,
                     message: text("is slow"),
                     code: text("line-too-slow"),
                     parameters: [(text("line"), text("l1"))].into(),
+                    sheet: text("S"),
                 }],
                 changes: vec![api::RowChange {
                     row: 6,
+                    sheet: text("S"),
                     name: text("m1"),
                     created: true,
                     fields: vec![api::FieldChange { column: text("unit"), before: text("1"), after: text("2") }],

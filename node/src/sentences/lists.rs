@@ -7,6 +7,87 @@ const fn sentence(code: &'static str, template: &'static str) -> Sentence {
     Sentence { code, template }
 }
 
+/// About the file of a list and its cells. Those about a file follow its name.
+pub const FILES: &[Sentence] = &[
+    sentence("file-empty", "is empty"),
+    sentence("file-format-unknown", "is no CSV, XLSX, XLS or ODS file: save it as one of them"),
+    sentence(
+        "file-markup",
+        "is a web page or XML, whatever its name says: open it in a spreadsheet and save it as XLSX",
+    ),
+    sentence("file-too-old", "is a workbook of Excel 95 or earlier: save it as XLSX"),
+    sentence("file-encrypted", "is protected by a password: save a copy without one"),
+    sentence("file-damaged", "is damaged or incomplete ({cause}): open it in a spreadsheet and save it again"),
+    sentence(
+        "file-xlsb",
+        "is an XLSB workbook, whose number formats and merged cells are not read: save it as XLSX if it has any",
+    ),
+    sentence("limit-unpacked", "is larger than {most} MiB when it is unpacked: split it into several files"),
+    sentence("limit-file", "is larger than {most} MiB: split it into several files"),
+    sentence("limit-cells", "has more than {most} filled cells: split it into several files"),
+    sentence("limit-text", "has more than {most} MiB of text: split it into several files"),
+    sentence("limit-sheets", "has more than {most} sheets: split it into several files"),
+    sentence("limit-rows", "has {rows} rows, and a list may have {most}: split it into several files"),
+    sentence("columns-too-many", "has more than {most} columns in row {row}: remove the columns that are not needed"),
+    sentence("encoding-guessed", "is not UTF-8 and was read as {encoding}: check that \"{example}\" is right"),
+    sentence("encoding-unknown", "is not UTF-8, UTF-16, GB18030 or Windows-1252: save it as UTF-8"),
+    sentence("encoding-wrong", "has bytes in line {line} that are not {encoding}: correct them, and save it as UTF-8"),
+    sentence("quote-open", "has a quote in row {row} that is not closed: close it, or remove it"),
+    sentence("sheet-missing", "has no sheet {sheet} with cells: it has {sheets}"),
+    sentence("sheets-differ", "has different columns in the sheets {one} and {other}: import them one by one"),
+    sentence("sheets-all-hidden", "has only hidden sheets: choose the one to read"),
+    sentence("sheets-hidden", "hidden sheets are ignored: {sheets}"),
+    sentence("sheets-ignored", "sheets without the headings of this list are ignored: {sheets}"),
+    sentence("column-unknown", "column \"{column}\" is not known: use {columns}"),
+    sentence("heading-missing", "has no heading {heading}: its headings are {headings}"),
+    sentence("key-column-missing", "has no column {column}: its headings are {headings}"),
+    sentence(
+        "headings-ambiguous",
+        "has two headings for {column}, \"{first}\" in column {one} and \"{second}\" in column {other}: keep one, or choose one",
+    ),
+    sentence("columns-ignored", "columns are ignored: {columns}"),
+    sentence("rows-ignored", "rows with totals or notes are ignored: {rows}"),
+    sentence(
+        "cell-exponent",
+        "\"{text}\" is a long number that a spreadsheet has shortened: write all its digits, in a column formatted as text",
+    ),
+    sentence(
+        "cell-rounded",
+        "{text} is a number, of which spreadsheets keep only 15 digits: write all its digits, in a column formatted as text",
+    ),
+    sentence("cell-error", "\"{text}\" is an error of a spreadsheet: write the value"),
+    sentence(
+        "cell-garbled",
+        "\"{text}\" has lost characters in a wrong encoding: write it again, and save the file as XLSX or CSV UTF-8",
+    ),
+    sentence(
+        "cell-date",
+        "\"{text}\" is a date that a spreadsheet has made: write the value again in a column formatted as text, or put ' before it if it is meant",
+    ),
+    sentence(
+        "cell-point",
+        "\"{text}\" may be a whole number that a program has changed: remove .0, or put ' before it if it is meant",
+    ),
+    sentence("cell-uncalculated", "has a formula without its result: open the file in a spreadsheet and save it again"),
+    sentence(
+        "cell-merged",
+        "cell {cell} is merged with the one to its left, which has \"{text}\": split it, and write the value of each column",
+    ),
+    sentence(
+        "cell-surplus",
+        "cell {cell} has \"{text}\", but its column has no name: put cells that contain the separator into quotes, or give the column a heading",
+    ),
+    sentence(
+        "cell-stray",
+        "cell {cell} has \"{text}\", but its column has no name: clear the cell, or give the column a heading",
+    ),
+    sentence("number-wrong", "\"{text}\" is not a valid number: write a whole number in digits only"),
+    sentence("flag-wrong", "\"{text}\" is neither true nor false: write one of them"),
+    sentence("label-wrong", "\"{text}\" is not a label: write name=value;name=value"),
+    sentence("label-twice", "label {label} has two values: keep one"),
+    sentence("place-twice", "\"{text}\" here and \"{other}\" in the column labels: keep one"),
+];
+
 /// What users did: in the record of changes.
 pub const ACTS: &[Sentence] = &[
     sentence("node-drained", "drain node {node}"),

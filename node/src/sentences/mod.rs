@@ -11,7 +11,7 @@ mod lists;
 
 use std::collections::HashMap;
 
-pub use lists::{ACTS, ERRORS, OWNERSHIP, RESULTS, ROWS, TELEGRAM};
+pub use lists::{ACTS, ERRORS, FILES, OWNERSHIP, RESULTS, ROWS, TELEGRAM};
 
 /// The longest sentence that is looked at. A longer one is cut, and so its last parameter is, too.
 const TEXT_MAX: usize = 4_096;
@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn every_template_is_found_by_its_own_sentences() {
-        for sentences in [ACTS, RESULTS, OWNERSHIP, ERRORS, ROWS, TELEGRAM] {
+        for sentences in [ACTS, RESULTS, OWNERSHIP, ERRORS, FILES, ROWS, TELEGRAM] {
             for Sentence { code, template } in sentences {
                 assert_eq!(find(&example(template), sentences).0, *code, "{template}");
             }
@@ -115,7 +115,7 @@ mod tests {
     #[test]
     fn the_document_lists_every_sentence() {
         let written = std::fs::read_to_string(DOCUMENT).expect("docs/codes.md");
-        for sentences in [ACTS, RESULTS, OWNERSHIP, ERRORS, ROWS, TELEGRAM] {
+        for sentences in [ACTS, RESULTS, OWNERSHIP, ERRORS, FILES, ROWS, TELEGRAM] {
             let row = |sentence: &Sentence| format!("| `{}` | {} |\n", sentence.code, sentence.template);
             let table = format!("| code | it says |\n|---|---|\n{}", sentences.iter().map(row).collect::<String>());
             assert!(written.contains(&table), "docs/codes.md has to contain this table:\n\n{table}");

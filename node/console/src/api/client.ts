@@ -29,6 +29,7 @@ export const api = {
   fleet: createClient(messages.Fleet, transport),
   ledger: createClient(messages.Ledger, transport),
   lines: createClient(messages.Lines, transport),
+  lists: createClient(messages.Lists, transport),
   meters: createClient(messages.Meters, transport),
   plant: createClient(messages.Plant, transport),
   readings: createClient(messages.Readings, transport),

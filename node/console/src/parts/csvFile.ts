@@ -1,8 +1,14 @@
 // Tables as CSV files, which every spreadsheet opens: saveCsv("silent.csv", [["meter", "line"], ["S1-101", "S1"]])
 type Rows = readonly (readonly (string | number)[])[];
 
+const FORMULA = /^[\t\r]|^'*\s*[=+\-@＝＋－＠]/;
+const NUMBER = /^-$|^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?$/;
+
+/** Text that a spreadsheet would run as a formula gets an apostrophe, as in the files of the command line. */
+const escaped = (text: string): string => (FORMULA.test(text) && !NUMBER.test(text) ? `'${text}` : text);
+
 function quoted(cell: string | number): string {
-  const text = String(cell);
+  const text = escaped(String(cell));
   return /["\r\n,;\t]|^\s|\s$/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
@@ -15,9 +21,14 @@ const KEPT_MS = 60_000;
 
 /** `parts` are the file in their order: a large one is never one text in memory. */
 export function saveText(name: string, parts: readonly BlobPart[]): void {
-  const link = document.createElement("a");
   // Its first bytes tell spreadsheets that it is UTF-8.
-  link.href = URL.createObjectURL(new Blob(["\uFEFF", ...parts], { type: "text/csv;charset=utf-8" }));
+  saveFile(name, ["\uFEFF", ...parts]);
+}
+
+/** A CSV file exactly as it is. */
+export function saveFile(name: string, parts: BlobPart[]): void {
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(new Blob(parts, { type: "text/csv;charset=utf-8" }));
   link.download = name;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), KEPT_MS);

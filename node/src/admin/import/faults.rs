@@ -1,7 +1,12 @@
 //! What is wrong with the rows of an import: the column, a sentence, and its code.
 
-use protocol::api::admin::{RowError, RowWarning};
+use std::collections::HashMap;
 
+use protocol::api::admin::{RowError, RowWarning};
+use raft_store::state::membership::Labels;
+use raft_store::state::registry::PLACES;
+
+use super::fields;
 use crate::sentences::{self, ROWS};
 
 /// What is wrong with one field of a row. The message names the value and the remedy.
@@ -29,6 +34,18 @@ impl RowFaults {
         })
     }
 
+    /// The fault of a place is one of its own column.
+    pub(super) fn take_labels(&mut self, mut labels: HashMap<String, String>) -> Labels {
+        for place in PLACES {
+            let label = labels.get_key_value(place).map(|(name, value)| (name.clone(), value.clone()));
+            if let Err(message) = fields::labels(label.into_iter().collect()) {
+                self.0.push(FieldFault { column: place, message });
+                labels.remove(place);
+            }
+        }
+        self.take("labels", fields::labels(labels))
+    }
+
     /// `row`, if it has no fault.
     pub(super) fn finish<T>(self, row: T) -> Result<T, Vec<FieldFault>> {
         if self.0.is_empty() { Ok(row) } else { Err(self.0) }
@@ -38,13 +55,13 @@ impl RowFaults {
 /// The fault as callers get it. `row` is counted in the request.
 pub(super) fn row_error(row: u32, column: &str, message: String) -> RowError {
     let (code, parameters) = sentences::find(&message, ROWS);
-    RowError { row, column: column.to_owned(), message, code, parameters }
+    RowError { row, column: column.to_owned(), message, code, parameters, sheet: String::new() }
 }
 
 /// What was imported and will not work as asked. `row` is counted in the request; 0 is about no single row.
 pub(super) fn row_warning(row: u32, message: String) -> RowWarning {
     let (code, parameters) = sentences::find(&message, ROWS);
-    RowWarning { row, message, code, parameters }
+    RowWarning { row, message, code, parameters, sheet: String::new() }
 }
 
 #[cfg(test)]

@@ -14,7 +14,7 @@ use raft_store::state::{Entry, State, UnixMillis};
 use super::faults::{FieldFault, RowFaults};
 use super::fields;
 use super::merge::{GivenColumns, merge_line};
-use super::plan::Listed;
+use super::plan::{Listed, fold_name};
 use crate::import_columns::{LINE_COLUMNS, line_cells};
 use crate::sentences::{self, OWNERSHIP};
 use crate::status::unowned::why_unowned;
@@ -37,6 +37,10 @@ impl Listed for api::LineSpec {
 
     fn find(state: &State, name: &str) -> Option<LineSpec> {
         state.registry.line_spec(name).cloned()
+    }
+
+    fn fold_names(&mut self, state: &State) {
+        fold_name::<Self>(&mut self.name, state);
     }
 
     fn show(spec: &LineSpec) -> Self {
@@ -79,7 +83,7 @@ fn line_row(row: api::LineSpec) -> Result<LineSpec, Vec<FieldFault>> {
         requires: faults.take("requires", requires(row.requires, &endpoint)),
         endpoint,
         schedule: faults.take("schedule", schedule(&row.schedule)),
-        labels: faults.take("labels", fields::labels(row.labels)),
+        labels: faults.take_labels(row.labels),
     };
     faults.finish(spec)
 }

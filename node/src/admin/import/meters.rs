@@ -9,7 +9,7 @@ use raft_store::state::{Entry, State, UnixMillis};
 use super::faults::{FieldFault, RowFaults};
 use super::fields;
 use super::merge::{GivenColumns, merge_meter};
-use super::plan::Listed;
+use super::plan::{Listed, fold_name};
 use crate::import_columns::{METER_COLUMNS, meter_cells};
 
 const DAY_S: u32 = 24 * 60 * 60;
@@ -27,6 +27,11 @@ impl Listed for api::MeterSpec {
 
     fn find(state: &State, name: &str) -> Option<MeterSpec> {
         state.registry.meter_spec(name)
+    }
+
+    fn fold_names(&mut self, state: &State) {
+        fold_name::<Self>(&mut self.name, state);
+        fold_name::<api::LineSpec>(&mut self.line, state);
     }
 
     fn show(spec: &MeterSpec) -> Self {
@@ -65,7 +70,7 @@ fn meter_row(row: api::MeterSpec, catalogue: &Catalogue) -> Result<MeterSpec, Ve
         profile: faults.take("profile", profile(row.profile, &row.dialect, catalogue)),
         schedule,
         enabled: !row.disabled,
-        labels: faults.take("labels", fields::labels(row.labels)),
+        labels: faults.take_labels(row.labels),
         identity: faults.take("identity", fields::identity(&row.identity)),
     };
     faults.finish(spec)

@@ -25,8 +25,9 @@ use crate::capacity::{LineLoads, Load};
 use crate::clock::cluster_now;
 use crate::config;
 use faults::row_warning;
+pub(super) use plan::Listed;
+use plan::Plan;
 pub use plan::changes_text;
-use plan::{Listed, Plan};
 
 pub use fields::{METER_FIELDS, idempotency_key, name, schedule, selector};
 pub use lines::line_message;
@@ -39,11 +40,15 @@ impl Admin {
     /// Creates and changes what `rows` list: all of them or none.
     pub(super) async fn import<R: Listed>(
         &self,
-        rows: Vec<R>,
+        mut rows: Vec<R>,
         options: Option<ImportOptions>,
     ) -> Result<ImportReply, Status> {
         let options = options.unwrap_or_default();
         check_request::<R>(&rows, &options, &self.config.admin)?;
+        if options.fold_names {
+            let state = self.read().await?.state;
+            rows.iter_mut().for_each(|row| row.fold_names(&state));
+        }
         self.audit_hidden(&rows);
         let rows = Arc::new(rows);
         for _ in 0..IMPORT_ATTEMPTS {

@@ -27,6 +27,8 @@ pub(in crate::admin) trait Listed: Clone + Default + Send + Sync + 'static {
 
     fn name(&self) -> &str;
     fn find(state: &State, name: &str) -> Option<Self::Spec>;
+    /// See `ImportOptions.fold_names`.
+    fn fold_names(&mut self, state: &State);
     fn show(spec: &Self::Spec) -> Self;
     fn merge(self, known: Self, given: &GivenColumns) -> Self;
     fn parse(self, catalogue: &Catalogue) -> Result<Self::Spec, Vec<FieldFault>>;
@@ -125,6 +127,13 @@ impl<R: Listed> Plan<R> {
     }
 }
 
+/// A name with full-width letters or digits is kept where it is in use.
+pub(super) fn fold_name<R: Listed>(name: &mut String, state: &State) {
+    if !name.is_ascii() && R::find(state, name).is_none() {
+        *name = crate::table::fold(name).into_owned();
+    }
+}
+
 /// A row without a name has that fault instead.
 fn repeated_names<R: Listed>(rows: &[R]) -> Vec<RowError> {
     let mut first = HashMap::new();
@@ -194,6 +203,7 @@ fn row_change<R: Listed>(change: &Change<R::Spec>) -> RowChange {
         row: change.row,
         name: after.name().to_owned(),
         created: before.is_none(),
+        sheet: String::new(),
         fields: fields
             .map(|(column, (before, after))| FieldChange { column: (*column).to_owned(), before, after })
             .collect(),

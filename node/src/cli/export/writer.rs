@@ -12,7 +12,9 @@ use super::columns::{Cell, Column, columns, utc_text};
 use super::parquet::ParquetWriter;
 use super::xlsx::XlsxWriter;
 use super::{Format, xlsx};
+use crate::cli::bom;
 use crate::cli::time::Zone;
+use crate::csv_writer::CsvWriter;
 
 /// What the writing thread is sent.
 #[derive(Debug)]
@@ -24,7 +26,7 @@ pub(super) enum WriteJob {
 
 #[derive(Debug)]
 enum FormatWriter {
-    Csv(Box<CsvWriter>),
+    Csv(Box<CsvReadings>),
     Xlsx(Box<XlsxWriter>, BufWriter<File>),
     Parquet(Box<ParquetWriter>),
 }
@@ -56,7 +58,7 @@ impl FormatWriter {
     fn new(format: Format, file: File, dir: &Path, zone: &Zone) -> Result<Self> {
         let file = BufWriter::new(file);
         Ok(match format {
-            Format::Csv => Self::Csv(Box::new(CsvWriter::new(file, zone)?)),
+            Format::Csv => Self::Csv(Box::new(CsvReadings::new(file, zone)?)),
             Format::Xlsx => Self::Xlsx(Box::new(XlsxWriter::new(dir, zone, xlsx::SHEET_ROWS)?), file),
             Format::Parquet => Self::Parquet(Box::new(ParquetWriter::new(file, zone)?)),
         })
@@ -94,47 +96,44 @@ fn finish_xlsx(xlsx: XlsxWriter, mut file: BufWriter<File>) -> Result<()> {
 }
 
 /// UTF-8 with commas, and quotes where they are needed.
-struct CsvWriter {
-    csv: csv::Writer<BufWriter<File>>,
+struct CsvReadings {
+    csv: CsvWriter<BufWriter<File>>,
     zone: Zone,
     columns: Vec<(String, &'static Column)>,
 }
 
-impl std::fmt::Debug for CsvWriter {
+impl std::fmt::Debug for CsvReadings {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("CsvWriter").field("zone", &self.zone).finish_non_exhaustive()
+        f.debug_struct("CsvReadings").field("zone", &self.zone).finish_non_exhaustive()
     }
 }
 
-impl CsvWriter {
+impl CsvReadings {
     fn new(file: BufWriter<File>, zone: &Zone) -> Result<Self> {
-        let mut csv = csv::Writer::from_writer(file);
+        let mut csv = CsvWriter::with_line_feeds(bom::begin(file)?);
         let columns = columns(zone);
-        csv.write_record(columns.iter().map(|(name, _)| name))?;
+        csv.row(columns.iter().map(|(name, _)| name))?;
         Ok(Self { csv, zone: zone.clone(), columns })
     }
 
     fn rows(&mut self, rows: &[ExportRow]) -> Result<()> {
         for row in rows {
-            for (_, column) in &self.columns {
-                match (column.cell)(row) {
-                    Cell::Empty => self.csv.write_field("")?,
-                    Cell::Text(text) => self.csv.write_field(&*text)?,
-                    Cell::Utc(at) => self.csv.write_field(utc_text(at))?,
-                    Cell::Local(at) => match self.zone.local_time(at) {
-                        Some(time) => self.csv.write_field(time.strftime("%Y-%m-%d %H:%M:%S%.3f").to_string())?,
-                        None => self.csv.write_field(at.to_string())?,
-                    },
-                    Cell::Number(decimal) => self.csv.write_field(decimal.to_string())?,
-                }
-            }
-            self.csv.write_record(None::<&[u8]>)?;
+            self.csv.row(self.columns.iter().map(|(_, column)| match (column.cell)(row) {
+                Cell::Empty => "".into(),
+                Cell::Text(text) => text,
+                Cell::Utc(at) => utc_text(at).into(),
+                Cell::Local(at) => match self.zone.local_time(at) {
+                    Some(time) => time.strftime("%Y-%m-%d %H:%M:%S%.3f").to_string().into(),
+                    None => at.to_string().into(),
+                },
+                Cell::Number(decimal) => decimal.to_string().into(),
+            }))?;
         }
         Ok(())
     }
 
     fn finish(self) -> Result<()> {
-        let mut file = self.csv.into_inner().map_err(csv::IntoInnerError::into_error)?;
-        Ok(file.flush()?)
+        self.csv.finish()?;
+        Ok(())
     }
 }

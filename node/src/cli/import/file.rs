@@ -1,270 +1,136 @@
-//! The cells of an import file, however it was saved.
-//!
-//! ```text
-//!   XLSX   the first sheet that is not empty
-//!   CSV    UTF-8 with or without byte order mark, UTF-16 with one, or GB18030; separated by comma, semicolon or tab
-//! ```
+//! Reads the list that a command names, and says on stderr what of it is ignored.
 
-use std::borrow::Cow;
+use std::io::Read as _;
+use std::path::Path;
 
-use calamine::Data;
-use encoding_rs::{Encoding, GB18030};
-use protocol::api::admin::RowError;
-use rust_xlsxwriter::utility::column_number_to_name;
+use encoding_rs::Encoding;
 
-use super::workbook::filled_cells;
-use crate::cli::format::count;
+use super::advance;
+use crate::cli::failure::Failure;
+use crate::cli::progress;
+use crate::lists::{self, Edits, FILE_LIMITS, ListRow, Listed, METER_NAME};
+use crate::table::{self, Choices, Column, Table};
 
-/// The first bytes of an XLSX file, which is a ZIP archive.
-const ZIP: &[u8] = b"PK\x03\x04";
-/// Rows of one list, at most: it is held in memory whole. A sheet of a workbook has fewer.
-const ROWS_MAX: usize = 2_000_000;
-const SEPARATORS: [u8; 3] = [b',', b';', b'\t'];
+/// A larger file takes long enough to say that it is being read.
+const QUIET_BYTES_MAX: usize = 2 << 20;
 
-#[derive(Debug, Clone, PartialEq, thiserror::Error)]
-pub enum ImportFileError {
-    #[error("{0}")]
-    File(String),
-    #[error("{} cells are wrong", .0.len())]
-    Cells(Vec<RowError>),
-}
-
-/// What is wrong with a cell of a file. Only what the cluster finds has a code.
-pub fn cell_fault(row: u32, column: &str, message: String) -> RowError {
-    RowError { row, column: column.to_owned(), message, ..RowError::default() }
-}
-
-/// The cells of a file as text, without white space around them.
-#[derive(Debug, Default, PartialEq)]
-pub struct Sheet {
-    /// The first row: the names of the columns.
-    pub header: Vec<String>,
-    /// Each with its number as a spreadsheet counts; empty ones are left out.
-    pub rows: Vec<(u32, Vec<String>)>,
-    /// Cells that a spreadsheet has changed, or that are outside the table.
-    pub faults: Vec<RowError>,
-}
-
-/// `known` are the columns there may be; `encoding` is that of a CSV file, where it is said.
-pub fn read_sheet(
-    file: &str,
-    bytes: &[u8],
-    known: &[&str],
+#[derive(Debug, Default, clap::Args)]
+pub struct FileArgs {
+    /// Read the cells below HEADING as COLUMN, such as 'Serial no.=address'; without COLUMN they are ignored. May be repeated
+    #[arg(long = "column", value_name = "HEADING=COLUMN", value_parser = mapping)]
+    columns: Vec<(String, String)>,
+    /// Read only this sheet, even if it is hidden; all visible ones with the headings if absent. May be repeated
+    #[arg(long = "sheet", value_name = "NAME")]
+    sheets: Vec<String>,
+    /// Encoding of a CSV file, such as windows-1252; found out if absent
+    #[arg(long, value_name = "NAME", value_parser = encoding)]
     encoding: Option<&'static Encoding>,
-) -> Result<Sheet, ImportFileError> {
-    let fault = |text: String| ImportFileError::File(format!("{file}: {text}"));
-    if bytes.starts_with(ZIP) {
-        return xlsx_sheet(bytes).map_err(|error| fault(error.to_string()));
-    }
-    let text = csv_text(file, bytes, encoding).map_err(fault)?;
-    let rows = text.split_terminator(if text.contains('\n') { '\n' } else { '\r' }).count().saturating_sub(1);
-    if rows > ROWS_MAX {
-        let (rows, most) = (count(rows as u64), count(ROWS_MAX as u64));
-        return Err(fault(format!("has {rows} rows, and a list may have {most}: split it into several files")));
-    }
-    csv_sheet(&text, known).map_err(|error| fault(error.to_string()))
 }
 
-fn csv_text<'a>(file: &str, bytes: &'a [u8], encoding: Option<&'static Encoding>) -> Result<Cow<'a, str>, String> {
-    let said = encoding.or_else(|| Encoding::for_bom(bytes).map(|(encoding, _)| encoding));
-    if let Some(encoding) = said {
-        let (text, _, has_errors) = encoding.decode(bytes);
-        return if has_errors { Err(format!("is not {}", encoding.name())) } else { Ok(text) };
-    }
-    if let Ok(text) = std::str::from_utf8(bytes) {
-        return Ok(Cow::Borrowed(text));
-    }
-    let text = GB18030.decode_without_bom_handling_and_without_replacement(bytes);
-    let text = text.ok_or("is neither UTF-8 nor GB18030: save it as CSV UTF-8, or name its --encoding")?;
-    let example = text.split([',', ';', '\t', '\n']).find(|cell| !cell.is_ascii()).unwrap_or_default();
-    eprintln!(
-        "hearth: {file} is not UTF-8 and was read as GB18030, with cells such as {}: if that is wrong, name its --encoding",
-        example.trim()
-    );
-    Ok(text)
+fn encoding(name: &str) -> Result<&'static Encoding, String> {
+    Encoding::for_label(name.as_bytes())
+        .ok_or_else(|| "is no known encoding: write utf-8, gb18030 or windows-1252".into())
 }
 
-fn csv_sheet(text: &str, known: &[&str]) -> csv::Result<Sheet> {
-    // Rows are counted by their line breaks: each has to be one character, and the last row needs one, too.
-    let text = text.replace("\r\n", "\n").replace('\r', "\n");
-    let text = format!("{}\n", text.trim_end_matches('\n'));
-    let mut reader = csv::ReaderBuilder::new()
-        .delimiter(separator(&text, known))
-        .has_headers(false)
-        .flexible(true)
-        .from_reader(text.as_bytes());
-    let (mut sheet, mut number) = (Sheet::default(), 0);
-    let mut record = csv::StringRecord::new();
-    loop {
-        let begin = reader.position().line();
-        if !reader.read_record(&mut record)? {
-            return Ok(sheet);
+fn mapping(text: &str) -> Result<(String, String), String> {
+    let (heading, column) = text.rsplit_once('=').ok_or("write HEADING=COLUMN, such as Flat=household")?;
+    Ok((heading.trim().to_owned(), column.trim().to_owned()))
+}
+
+impl FileArgs {
+    /// As a shell reads them, each after a space.
+    pub(super) fn words(&self) -> String {
+        let columns = self.columns.iter().map(|(heading, column)| ("column", format!("{heading}={column}")));
+        let sheets = self.sheets.iter().map(|sheet| ("sheet", sheet.clone()));
+        let encoding = self.encoding.map(|encoding| ("encoding", encoding.name().to_owned()));
+        columns
+            .chain(sheets)
+            .chain(encoding)
+            .map(|(option, value)| format!(" --{option} {}", shell_word(&value)))
+            .collect()
+    }
+}
+
+pub(super) fn shell_word(text: &str) -> String {
+    let is_plain = text.chars().all(|c| c.is_alphanumeric() || "-_./=".contains(c));
+    if is_plain { text.to_owned() } else { format!("'{}'", text.replace('\'', "'\\''")) }
+}
+
+/// What an import file lists.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct List<T> {
+    /// Those that the file has.
+    pub columns: Vec<String>,
+    pub rows: Vec<ListRow<T>>,
+}
+
+pub(super) fn read_list<T: Listed>(path: &Path, args: &FileArgs) -> Result<List<T>, Failure> {
+    let choices = Choices { encoding: args.encoding, sheets: args.sheets.clone(), columns: args.columns.clone() };
+    let (name, bytes) = read_bytes(path)?;
+    let table = table::read(&bytes, T::COLUMNS, &choices, FILE_LIMITS);
+    let table = table.map_err(|refusal| Failure::Refused(format!("{name}: {}", with_option(refusal.message))))?;
+    for note in &table.notes {
+        eprintln!("hearth: {name}: {}", with_option(note.clone()));
+    }
+    let (bar, edits) = (progress::rows_bar(table.len(), "rows read"), Edits::new());
+    let rows = lists::rows(&table, &edits).map(|(row, _)| row).inspect(|_| advance(&bar, 1, "read")).collect();
+    Ok(List { columns: table.columns.iter().map(|column| (*column).to_owned()).collect(), rows })
+}
+
+/// The message with the option that helps.
+fn with_option(message: String) -> String {
+    let error = lists::coded(message);
+    let option = match error.code.as_str() {
+        "key-column-missing" | "columns-ignored" | "headings-ambiguous" => {
+            "--column HEADING=COLUMN says what a heading means"
         }
-        // Empty lines are rows for a spreadsheet, and line breaks within a cell are none.
-        let within: usize = record.iter().map(|cell| cell.matches('\n').count()).sum();
-        let rows = reader.position().line().saturating_sub(begin).saturating_sub(within as u64);
-        number += u32::try_from(rows).unwrap_or(u32::MAX).max(1);
-        sheet.add(number, record.iter().map(|cell| cell.trim().to_owned()).collect());
-    }
-}
-
-/// The one that gives the first row the most known columns.
-fn separator(text: &str, known: &[&str]) -> u8 {
-    let header = text.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
-    let columns = |separator: &u8| {
-        let names = header.split(char::from(*separator)).map(|name| name.trim().trim_matches('"'));
-        names.filter(|name| known.contains(name)).count()
+        "sheets-differ" | "sheets-all-hidden" | "sheets-hidden" => "--sheet NAME reads one sheet",
+        "encoding-guessed" | "encoding-unknown" | "encoding-wrong" => "--encoding NAME reads another encoding",
+        _ => return error.message,
     };
-    // Of equals the last one counts for `max_by_key`: the comma.
-    SEPARATORS.into_iter().rev().max_by_key(columns).unwrap_or(b',')
+    format!("{} ({option})", error.message)
 }
 
-fn xlsx_sheet(bytes: &[u8]) -> Result<Sheet, calamine::Error> {
-    let cells = filled_cells(bytes)?;
-    let mut rows = cells.chunk_by(|(one, ..), (other, ..)| one == other);
-    let header = rows.next().unwrap_or_default();
-    let mut sheet = Sheet { header: header.iter().map(|(.., name)| cell_text(name)).collect(), ..Sheet::default() };
-    for row in rows {
-        let number = row.first().map_or(0, |(row, ..)| row.saturating_add(1));
-        let mut texts = Vec::new();
-        for (_, column, value) in row {
-            let Ok(position) = header.binary_search_by_key(column, |(_, column, _)| *column) else {
-                sheet.faults.push(stray_cell(number, *column, value));
-                continue;
-            };
-            if let (Data::DateTime(_), Some(name)) = (value, sheet.header.get(position)) {
-                let message = "a spreadsheet has made a date of this: write it again, in a column formatted as text";
-                sheet.faults.push(cell_fault(number, name, message.to_owned()));
-            }
-            texts.resize(position, String::new());
-            texts.push(cell_text(value));
-        }
-        sheet.add(number, texts);
-    }
-    Ok(sheet)
-}
-
-fn stray_cell(row: u32, column: u32, value: &Data) -> RowError {
-    let known = u16::try_from(column).ok().filter(|column| *column < u16::MAX);
-    let (column, text) = (known.map_or_else(|| "?".to_owned(), column_number_to_name), cell_text(value));
-    let remedy = "clear the cell, or name the column in the first row";
-    cell_fault(row, &column, format!("cell {column}{row} has \"{text}\", but its column has no name: {remedy}"))
-}
-
-fn cell_text(cell: &Data) -> String {
-    const EXACT: f64 = 1e15;
-    match cell {
-        Data::Float(number) if number.fract() == 0.0 && number.abs() < EXACT => format!("{number:.0}"),
-        other => other.to_string().trim().to_owned(),
-    }
-}
-
-impl Sheet {
-    fn add(&mut self, number: u32, mut cells: Vec<String>) {
-        while cells.len() > self.header.len() && cells.last().is_some_and(String::is_empty) {
-            cells.pop();
-        }
-        if cells.iter().all(String::is_empty) {
-            return;
-        }
-        if self.header.is_empty() {
-            self.header = cells;
+/// The meters that a list names; it may have other columns.
+pub fn read_meter_names(path: &Path) -> Result<Vec<String>, Failure> {
+    const COLUMNS: [Column; 1] = [METER_NAME];
+    let (name, bytes) = read_bytes(path)?;
+    let refused = |text: String| Failure::Refused(format!("{name}: {text}"));
+    let table: Table = table::read(&bytes, &COLUMNS, &Choices::default(), FILE_LIMITS).map_err(|refusal| {
+        let is_missing = lists::coded(refusal.message.clone()).code == "key-column-missing";
+        refused(if is_missing {
+            "has no column name or meter: write one of them above the names".to_owned()
         } else {
-            self.rows.push((number, cells));
-        }
+            refusal.message
+        })
+    })?;
+    for note in table.notes.iter().filter(|note| lists::coded((*note).clone()).code != "columns-ignored") {
+        eprintln!("hearth: {name}: {note}");
     }
+    let names = table.rows().map(|row| {
+        let fault = |message| refused(format!("row {}: {message}", lists::place(row.sheet(), row.number())));
+        row.cell(METER_NAME.name).unfolded().map(str::to_owned).map_err(fault)
+    });
+    let mut names = names.collect::<Result<Vec<_>, _>>()?;
+    names.retain(|name| !name.is_empty());
+    if names.is_empty() { Err(Failure::Refused(format!("{name} names no meter"))) } else { Ok(names) }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::import_columns::METER_COLUMNS;
-
-    fn read(bytes: &[u8]) -> Sheet {
-        read_sheet("meters.csv", bytes, &METER_COLUMNS, None).expect("a sound file")
+/// What people call a file, and its bytes; `-` is stdin.
+fn read_bytes(path: &Path) -> Result<(String, Vec<u8>), Failure> {
+    let name = if path == Path::new("-") { "stdin".to_owned() } else { path.display().to_string() };
+    let refused = |error: &dyn std::fmt::Display| Failure::Refused(format!("{name}: {error}"));
+    let source: Box<dyn std::io::Read> = if path == Path::new("-") {
+        Box::new(std::io::stdin().lock())
+    } else {
+        let file = std::fs::File::open(path).map_err(|error| refused(&error))?;
+        FILE_LIMITS.check_file(file.metadata().map_or(0, |file| file.len())).map_err(|text| refused(&text))?;
+        Box::new(file)
+    };
+    let mut bytes = Vec::new();
+    source.take((FILE_LIMITS.file_mib << 20) + 1).read_to_end(&mut bytes).map_err(|error| refused(&error))?;
+    if bytes.len() > QUIET_BYTES_MAX {
+        eprintln!("reading {name}, {} MiB", bytes.len() >> 20);
     }
-
-    fn sheet(header: &[&str], rows: &[(u32, &[&str])]) -> Sheet {
-        let texts = |cells: &[&str]| cells.iter().map(|cell| (*cell).to_owned()).collect();
-        let rows = rows.iter().map(|(number, cells)| (*number, texts(cells))).collect();
-        Sheet { header: texts(header), rows, faults: Vec::new() }
-    }
-
-    #[test]
-    fn a_file_is_read_in_every_encoding_that_spreadsheets_save() {
-        let text = "name,building\nm1,阳光花园\n";
-        let expected = sheet(&["name", "building"], &[(2, &["m1", "阳光花园"])]);
-        let utf_16: Vec<u8> = "\u{feff}".encode_utf16().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect();
-        for bytes in [text.as_bytes(), format!("\u{feff}{text}").as_bytes(), &GB18030.encode(text).0, &utf_16] {
-            assert_eq!(read(bytes), expected);
-        }
-        assert!(read_sheet("m.csv", b"name\n\xff\n", &METER_COLUMNS, None).is_err());
-        let latin = read_sheet("m.csv", b"name\nStra\xdfe\n", &METER_COLUMNS, Encoding::for_label(b"windows-1252"));
-        assert_eq!(latin.expect("sound").rows, [(2, vec!["Straße".to_owned()])]);
-    }
-
-    #[test]
-    fn columns_are_separated_by_comma_semicolon_or_tab() {
-        let expected = sheet(&["name", "labels"], &[(2, &["a, b", "x=1;y=2"])]);
-        for text in
-            ["name,labels\n\"a, b\",x=1;y=2", "name;labels\r\na, b;\"x=1;y=2\"\r\n", "name\tlabels\na, b\tx=1;y=2\n"]
-        {
-            assert_eq!(read(text.as_bytes()), expected, "{text}");
-        }
-    }
-
-    #[test]
-    fn rows_are_counted_as_a_spreadsheet_counts_them() {
-        let text = "\nname,unit\n\n\nm1,\"two\nlines\"\nm2,\n,\n\nm3,x";
-        let numbers: Vec<u32> = read(text.as_bytes()).rows.iter().map(|(number, _)| *number).collect();
-        assert_eq!(numbers, [5, 6, 9]);
-    }
-
-    #[test]
-    fn a_list_of_too_many_rows_is_refused_with_the_limit() {
-        let text = format!("name\n{}", "m\n".repeat(ROWS_MAX + 1));
-        let error = read_sheet("m.csv", text.as_bytes(), &METER_COLUMNS, None).err().map(|error| error.to_string());
-        assert!(error.is_some_and(|error| error.contains("has 2,000,001 rows, and a list may have 2,000,000")));
-    }
-
-    proptest::proptest! {
-        #![proptest_config(proptest::test_runner::Config {
-            cases: 16,
-            rng_seed: proptest::test_runner::RngSeed::Fixed(1),
-            ..Default::default()
-        })]
-
-        #[test]
-        fn stray_cells_are_named_wherever_they_are(left in 0..5_u16, row in 2..1_048_575_u32, column in 8..16_384_u16) {
-            let mut workbook = rust_xlsxwriter::Workbook::new();
-            let table = workbook.add_worksheet();
-            table.write_row_matrix(0, left, [["name", "line", "unit"], ["m1", "", "2"]]).expect("written");
-            table.write(row, column, "x").and_then(|table| table.write(1_048_575, 16_383, "y")).expect("written");
-            let read = read(&workbook.save_to_buffer().expect("saved"));
-            assert_eq!(read.rows, sheet(&[], &[(2, &["m1", "", "2"])]).rows);
-            let named: Vec<_> = read.faults.iter().filter_map(|fault| fault.message.split(' ').nth(1)).collect();
-            assert_eq!(named, [rust_xlsxwriter::utility::row_col_to_cell(row, column).as_str(), "XFD1048576"]);
-        }
-    }
-
-    #[test]
-    fn a_workbook_is_read_with_its_numbers_and_made_up_dates_are_faults() {
-        let mut workbook = rust_xlsxwriter::Workbook::new();
-        workbook.add_worksheet();
-        let sheet = workbook.add_worksheet();
-        let date = rust_xlsxwriter::Format::new().set_num_format("d-mmm");
-        sheet.write_row(0, 0, ["name", "household", "unit"]).expect("written");
-        sheet.write_string(2, 0, "m1").expect("written");
-        sheet.write_number(2, 1, 401.0).expect("written");
-        sheet.write_number_with_format(2, 2, 46_000.0, &date).expect("written");
-        let read = read(&workbook.save_to_buffer().expect("saved"));
-        assert_eq!(
-            read.rows.first().map(|(row, cells)| (*row, cells.get(1).cloned())),
-            Some((3, Some("401".to_owned())))
-        );
-        assert_eq!(
-            read.faults.iter().map(|fault| (fault.row, fault.column.as_str())).collect::<Vec<_>>(),
-            [(3, "unit")]
-        );
-    }
+    Ok((name, bytes))
 }

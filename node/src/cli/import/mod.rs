@@ -7,98 +7,49 @@
 //! A list of one part is imported at once, all rows or none. A longer one is checked whole before its first part is imported.
 
 mod file;
-mod rows;
+mod show;
 #[cfg(test)]
 mod tests;
-mod workbook;
 
-use std::io::Read as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use encoding_rs::Encoding;
-use protocol::api::admin::{
-    ImportLinesRequest, ImportMetersRequest, ImportOptions, ImportReply, LineSpec, MeterSpec, RowChange, RowError,
-    RowWarning,
-};
-use serde_json::{Value, json};
+use protocol::api::admin::{ImportLinesRequest, ImportMetersRequest, ImportOptions, ImportReply, LineSpec, MeterSpec};
 use tonic::{Response, Status};
 
 use super::client::Session;
 use super::confirm::confirm;
 use super::failure::Failure;
 use super::format::count;
-use super::json;
-use super::output::{Out, table};
+use super::output::Out;
 use super::progress;
 use super::table_file::{self, Cell, FileTable};
 use crate::codes::counted;
-use crate::import_columns::{LINE_COLUMNS, METER_COLUMNS, line_cells, meter_cells};
-use file::ImportFileError;
-use rows::{ImportRow, List, Row};
+use crate::lists::{self, ListRow, Listed};
+use crate::table;
+pub use file::read_meter_names;
+use file::{FileArgs, List, read_list, shell_word};
+use show::{changes_table, show_import, show_plan};
 
 /// Rows of one request.
 const PART_ROWS: usize = 5_000;
-/// The largest file, MiB.
-const FILE_MIB_MAX: u64 = 512;
 /// Without a terminal, progress is a line after so many rows.
 const PROGRESS_ROWS: u64 = 50_000;
-/// Faults that a table for people shows, at most.
-const FAULTS_SHOWN: usize = 1_000;
-/// Changes that a table for people shows, at most.
-const CHANGES_SHOWN: usize = 50;
 /// Columns that decide when meters are read.
 const SCHEDULE_COLUMNS: [&str; 3] = ["schedule", "interval_s", "offset_s"];
 
-/// What import files list: lines or meters.
-pub trait Listed: Clone {
-    const NOUN: &'static str;
-    const COLUMNS: &'static [&'static str];
-
-    fn read(row: &mut Row<'_>) -> Self;
-    fn name(&self) -> &str;
-    /// In the order of `COLUMNS`.
-    fn cells(&self) -> Vec<String>;
+/// What the cluster imports.
+pub trait Imported: Listed {
     async fn send(session: &Session, rows: Vec<Self>, options: ImportOptions) -> Result<ImportReply, Status>;
 }
 
-impl Listed for LineSpec {
-    const NOUN: &'static str = "line";
-    const COLUMNS: &'static [&'static str] = &LINE_COLUMNS;
-
-    fn read(row: &mut Row<'_>) -> Self {
-        rows::read_line(row)
-    }
-
-    fn name(&self) -> &str {
-        &self.name
-    }
-
-    fn cells(&self) -> Vec<String> {
-        line_cells(self)
-    }
-
+impl Imported for LineSpec {
     async fn send(session: &Session, lines: Vec<Self>, options: ImportOptions) -> Result<ImportReply, Status> {
         let request = ImportLinesRequest { lines, key: String::new(), options: Some(options) };
         session.lines().import(request).await.map(Response::into_inner)
     }
 }
 
-impl Listed for MeterSpec {
-    const NOUN: &'static str = "meter";
-    const COLUMNS: &'static [&'static str] = &METER_COLUMNS;
-
-    fn read(row: &mut Row<'_>) -> Self {
-        rows::read_meter(row)
-    }
-
-    fn name(&self) -> &str {
-        &self.name
-    }
-
-    fn cells(&self) -> Vec<String> {
-        meter_cells(self)
-    }
-
+impl Imported for MeterSpec {
     async fn send(session: &Session, meters: Vec<Self>, options: ImportOptions) -> Result<ImportReply, Status> {
         let request = ImportMetersRequest { meters, key: String::new(), options: Some(options) };
         session.meters().import(request).await.map(Response::into_inner)
@@ -107,7 +58,7 @@ impl Listed for MeterSpec {
 
 #[derive(Debug, clap::Args)]
 pub struct ImportArgs {
-    /// The list, as CSV or XLSX; - for stdin
+    /// The list, as CSV, XLSX, XLS or ODS; - for stdin
     file: PathBuf,
     /// Only show what would change, column by column
     #[arg(long)]
@@ -118,14 +69,8 @@ pub struct ImportArgs {
     /// What the file does not say goes back to its default, instead of staying as it is
     #[arg(long)]
     replace: bool,
-    /// Encoding of a CSV file, such as windows-1252; found out if absent
-    #[arg(long, value_name = "NAME", value_parser = encoding)]
-    encoding: Option<&'static Encoding>,
-}
-
-fn encoding(name: &str) -> Result<&'static Encoding, String> {
-    Encoding::for_label(name.as_bytes())
-        .ok_or_else(|| "is no known encoding: write utf-8, gb18030 or windows-1252".into())
+    #[command(flatten)]
+    reading: FileArgs,
 }
 
 #[derive(Debug, clap::Args)]
@@ -154,18 +99,18 @@ pub struct SetArgs {
 }
 
 /// `hearth line import`, `hearth meter import`
-pub async fn import<T: Listed>(args: &ImportArgs, session: &Session, out: Out) -> Result<(), Failure> {
-    let list = read_file::<T>(&args.file, args.encoding, out)?;
+pub async fn import<T: Imported>(args: &ImportArgs, session: &Session, out: Out) -> Result<(), Failure> {
+    let list = read_list::<T>(&args.file, &args.reading)?;
+    let errors: Vec<_> = list.rows.iter().flat_map(|row| row.faults.clone()).collect();
+    if !errors.is_empty() {
+        return show_import(&ImportReply { errors, ..ImportReply::default() }, out);
+    }
     let columns = if args.replace { Vec::new() } else { list.columns.clone() };
-    let import = Import { session, rows: &list.rows, columns, check_zeros: true };
+    let import = Import { session, rows: &list.rows, columns, is_from_file: true, shows_changes: args.dry_run };
     if args.dry_run {
-        let planned = import.plan().await?;
-        let command = format!("hearth {} import {}", T::NOUN, args.file.display());
-        return show_plan::<T>(
-            &planned.reply,
-            &format!("{command}{}", if args.replace { " --replace" } else { "" }),
-            out,
-        );
+        let (file, replace) = (shell_word(&args.file.to_string_lossy()), if args.replace { " --replace" } else { "" });
+        let command = format!("hearth {} import {file}{}{replace}", T::NOUN, args.reading.words());
+        return show_plan::<T>(&import.plan().await?.reply, &command, out);
     }
     let plans = match &args.plan {
         None if list.rows.len() <= PART_ROWS => vec![String::new()],
@@ -186,13 +131,14 @@ pub async fn import<T: Listed>(args: &ImportArgs, session: &Session, out: Out) -
 
 /// `hearth line export`, `hearth meter export`
 pub fn export<T: Listed>(args: &ExportArgs, items: &[T]) -> Result<(), Failure> {
-    let header = T::COLUMNS.iter().map(|column| (*column).to_owned()).collect();
-    let rows = items.iter().map(|item| item.cells().into_iter().map(Cell::Text).collect()).collect();
+    let (header, is_csv) = (lists::header::<T>(), !table_file::is_xlsx(&args.file)?);
+    let rows = items.iter().map(|item| lists::export_cells(item, is_csv).into_iter().map(Cell::Escaped).collect());
+    let rows = rows.collect();
     table_file::write(&args.file, args.force, &[FileTable { name: format!("{}s", T::NOUN), header, rows }])
 }
 
 /// `hearth line set`, `hearth meter set`. `selected` are the names that the selector gave.
-pub async fn set<T: Listed>(
+pub async fn set<T: Imported>(
     args: &SetArgs,
     selected: Option<Vec<String>>,
     session: &Session,
@@ -207,7 +153,7 @@ pub async fn set<T: Listed>(
         return Err(Failure::Refused(format!("no {} is selected: nothing was changed", T::NOUN)));
     }
     let list = changed_rows::<T>(&names, changes)?;
-    let import = Import { session, rows: &list.rows, columns: list.columns, check_zeros: false };
+    let import = Import { session, rows: &list.rows, columns: list.columns, is_from_file: false, shows_changes: true };
     let planned = import.plan().await?;
     if !planned.reply.errors.is_empty() {
         return show_import(&planned.reply, out);
@@ -228,7 +174,6 @@ fn changed_rows<T: Listed>(names: &[String], changes: &[String]) -> Result<List<
     if changes.is_empty() {
         return Err(Failure::Usage(format!("nothing to change is given: {example}")));
     }
-    let mut header = vec!["name".to_owned()];
     let mut values = Vec::new();
     for change in changes {
         let (column, value) =
@@ -236,74 +181,38 @@ fn changed_rows<T: Listed>(names: &[String], changes: &[String]) -> Result<List<
         if column == "name" {
             return Err(Failure::Usage(format!("a {} cannot get another name: import it anew", T::NOUN)));
         }
-        header.push(column.to_owned());
-        values.push(value.trim().to_owned());
-    }
-    let row = |name: &String| [vec![name.clone()], values.clone()].concat();
-    let sheet = file::Sheet { header, rows: (1..).zip(names.iter().map(row)).collect(), faults: Vec::new() };
-    rows::read_rows("the command line", sheet).map_err(|error| match error {
-        ImportFileError::File(text) => Failure::Usage(text),
-        ImportFileError::Cells(cells) => {
-            let texts: Vec<_> = cells.into_iter().map(|cell| format!("{}: {}", cell.column, cell.message)).collect();
-            Failure::Usage(texts.first().cloned().unwrap_or_default())
+        if !T::COLUMNS.iter().any(|known| known.name == column) {
+            return Err(Failure::Usage(format!(
+                "column \"{column}\" is not known: use {}",
+                lists::header::<T>().join(", ")
+            )));
         }
-    })
-}
-
-/// What people call a file, and its bytes; `-` is stdin.
-fn read_bytes(path: &Path) -> Result<(String, Vec<u8>), Failure> {
-    let name = if path == Path::new("-") { "stdin".to_owned() } else { path.display().to_string() };
-    let refused = |error: std::io::Error| Failure::Refused(format!("{name}: {error}"));
-    let (mut bytes, most) = (Vec::new(), FILE_MIB_MAX << 20);
-    if path == Path::new("-") {
-        std::io::stdin().lock().take(most + 1).read_to_end(&mut bytes).map_err(refused)?;
-    } else {
-        std::fs::File::open(path).and_then(|file| file.take(most + 1).read_to_end(&mut bytes)).map_err(refused)?;
-    }
-    if bytes.len() as u64 > most {
-        return Err(Failure::Refused(format!("{name} is larger than {FILE_MIB_MAX} MiB: split it into several files")));
-    }
-    Ok((name, bytes))
-}
-
-/// The meters that a list names in its column `name` or `meter`; it may have others.
-pub fn read_meter_names(path: &Path) -> Result<Vec<String>, Failure> {
-    const COLUMNS: [&str; 2] = ["name", "meter"];
-    let (name, bytes) = read_bytes(path)?;
-    let sheet = file::read_sheet(&name, &bytes, &COLUMNS, None).map_err(|error| match error {
-        ImportFileError::File(text) => Failure::Refused(text),
-        ImportFileError::Cells(_) => Failure::Refused(format!("{name} cannot be read as a list")),
-    })?;
-    let column = COLUMNS.iter().find_map(|column| sheet.header.iter().position(|cell| cell == column));
-    let column = column.ok_or_else(|| {
-        let text = format!("{name} has no column name or meter: write the name of the column into its first row");
-        Failure::Refused(text)
-    })?;
-    let names = sheet.rows.into_iter().filter_map(|(_, cells)| cells.into_iter().nth(column));
-    let names: Vec<_> = names.filter(|name| !name.is_empty()).collect();
-    if names.is_empty() { Err(Failure::Refused(format!("{name} names no meter"))) } else { Ok(names) }
-}
-
-/// Reads a list, and shows the faults of its cells as those of the cluster are shown.
-fn read_file<T: Listed>(path: &Path, encoding: Option<&'static Encoding>, out: Out) -> Result<List<T>, Failure> {
-    let (name, bytes) = read_bytes(path)?;
-    let sheet = file::read_sheet(&name, &bytes, T::COLUMNS, encoding);
-    match sheet.and_then(|sheet| rows::read_rows(&name, sheet)) {
-        Ok(list) => Ok(list),
-        Err(ImportFileError::File(text)) => Err(Failure::Refused(text)),
-        Err(ImportFileError::Cells(errors)) => {
-            eprintln!("hearth: {name} has wrong cells");
-            show_import(&ImportReply { errors, ..ImportReply::default() }, out)?;
-            Err(Failure::Reported)
+        if values.iter().any(|(other, _)| *other == column) {
+            return Err(Failure::Usage(format!("column \"{column}\" is there twice: keep one")));
         }
+        values.push((column, value));
     }
+    let row = |(number, name): (u32, &String)| {
+        let value = |column: &str| values.iter().find(|(given, _)| *given == column).map_or("", |(_, value)| value);
+        let cell = |column: &str| table::Cell::literal(if column == "name" { name } else { value(column) });
+        let (item, faults) = lists::read_row::<T>(&cell);
+        match faults.first() {
+            Some((column, message)) => Err(Failure::Usage(format!("{column}: {message}"))),
+            None => Ok(ListRow { sheet: "".into(), number, item, faults: Vec::new() }),
+        }
+    };
+    let columns = std::iter::once("name").chain(values.iter().map(|(column, _)| *column)).map(str::to_owned).collect();
+    Ok(List { columns, rows: (1..).zip(names).map(row).collect::<Result<_, _>>()? })
 }
 
 struct Import<'a, T> {
     session: &'a Session,
-    rows: &'a [ImportRow<T>],
+    rows: &'a [ListRow<T>],
     columns: Vec<String>,
-    check_zeros: bool,
+    /// A spreadsheet or an input method may have changed its cells.
+    is_from_file: bool,
+    /// Otherwise they are not kept: those of a long list take more memory than the list.
+    shows_changes: bool,
 }
 
 /// What an import would do.
@@ -313,7 +222,7 @@ struct Planned {
     parts: Vec<String>,
 }
 
-impl<T: Listed> Import<'_, T> {
+impl<T: Imported> Import<'_, T> {
     async fn plan(&self) -> Result<Planned, Failure> {
         let bar = progress::rows_bar(self.rows.len(), "rows checked");
         let (mut all, mut parts) = (ImportReply::default(), Vec::new());
@@ -349,16 +258,20 @@ impl<T: Listed> Import<'_, T> {
     }
 
     /// Rows are counted as in the file.
-    async fn send(&self, part: &[ImportRow<T>], dry_run: bool, plan: String) -> Result<ImportReply, Status> {
-        let options = ImportOptions { columns: self.columns.clone(), dry_run, plan, check_zeros: self.check_zeros };
+    async fn send(&self, part: &[ListRow<T>], dry_run: bool, plan: String) -> Result<ImportReply, Status> {
+        let (columns, check_zeros, fold_names) = (self.columns.clone(), self.is_from_file, self.is_from_file);
+        let options = ImportOptions { columns, dry_run, plan, check_zeros, fold_names };
         let mut reply = T::send(self.session, part.iter().map(|row| row.item.clone()).collect(), options).await?;
-        let number = |row: u32| {
+        if !self.shows_changes {
+            reply.changes.clear();
+        }
+        let place = |row: u32| {
             let at = usize::try_from(row).unwrap_or_default().checked_sub(1);
-            at.and_then(|at| part.get(at)).map_or(row, |row| row.number)
+            at.and_then(|at| part.get(at)).map_or((String::new(), row), |row| (row.sheet.to_string(), row.number))
         };
-        reply.errors.iter_mut().for_each(|error| error.row = number(error.row));
-        reply.warnings.iter_mut().for_each(|warning| warning.row = number(warning.row));
-        reply.changes.iter_mut().for_each(|change| change.row = number(change.row));
+        reply.errors.iter_mut().for_each(|error| (error.sheet, error.row) = place(error.row));
+        reply.warnings.iter_mut().for_each(|warning| (warning.sheet, warning.row) = place(warning.row));
+        reply.changes.iter_mut().for_each(|change| (change.sheet, change.row) = place(change.row));
         Ok(reply)
     }
 }
@@ -384,97 +297,4 @@ fn add(all: &mut ImportReply, part: ImportReply) {
     all.errors.extend(part.errors);
     all.warnings.extend(part.warnings);
     all.changes.extend(part.changes);
-}
-
-/// Shows what an import did. An import with faults has failed.
-fn show_import(reply: &ImportReply, out: Out) -> Result<(), Failure> {
-    for RowWarning { row, message, .. } in &reply.warnings {
-        match row {
-            0 => eprintln!("hearth: warning: {message}"),
-            row => eprintln!("hearth: warning: row {row}: {message}"),
-        }
-    }
-    out.show(|| json::message(reply), || import_text(reply))?;
-    if reply.errors.is_empty() {
-        return Ok(());
-    }
-    Err(Failure::Refused(format!("nothing was imported: {}", counted(reply.errors.len() as u64, "fault"))))
-}
-
-fn import_text(reply: &ImportReply) -> String {
-    if reply.errors.is_empty() {
-        let [created, updated, unchanged] = counts(reply);
-        return format!("{created} created, {updated} changed, {unchanged} unchanged");
-    }
-    let row = |error: &RowError| [error.row.to_string(), error.column.clone(), error.message.clone()];
-    let text = table(["ROW", "COLUMN", "FAULT"], &["ROW"], reply.errors.iter().take(FAULTS_SHOWN).map(row));
-    match reply.errors.len().saturating_sub(FAULTS_SHOWN) {
-        0 => text,
-        more => format!("{text}\n.. and {} more: -o json shows all", count(more as u64)),
-    }
-}
-
-fn counts(reply: &ImportReply) -> [String; 3] {
-    [reply.created, reply.updated, reply.unchanged].map(|rows| count(rows.into()))
-}
-
-/// `command` is the one that would import the list.
-fn show_plan<T: Listed>(reply: &ImportReply, command: &str, out: Out) -> Result<(), Failure> {
-    if !reply.errors.is_empty() {
-        out.show(|| json::message(reply), || import_text(reply))?;
-        return Err(Failure::Refused(format!(
-            "this cannot be imported: {}",
-            counted(reply.errors.len() as u64, "fault")
-        )));
-    }
-    out.show(|| plan_json(reply), || plan_text::<T>(reply, command))
-}
-
-fn plan_text<T: Listed>(reply: &ImportReply, command: &str) -> String {
-    let [created, updated, unchanged] = counts(reply);
-    let summary = format!("{created} would be created, {updated} changed, {unchanged} stay as they are");
-    if reply.changes.is_empty() {
-        return summary;
-    }
-    let plan = &reply.plan;
-    format!("{}\n\n{summary}\nTo do exactly this: {command} --plan {plan}", changes_table::<T>(&reply.changes))
-}
-
-fn changes_table<T: Listed>(changes: &[RowChange]) -> String {
-    let row = |change: &RowChange| {
-        let first = [change.row.to_string(), change.name.clone()];
-        if change.created {
-            let [row, name] = first;
-            return vec![[row, name, "(new)".to_owned(), String::new(), String::new()]];
-        }
-        let fields = change.fields.iter().enumerate().map(|(at, field)| {
-            let [row, name] = if at == 0 { first.clone() } else { Default::default() };
-            [row, name, field.column.clone(), field.before.clone(), field.after.clone()]
-        });
-        fields.collect()
-    };
-    let noun = T::NOUN.to_ascii_uppercase();
-    let header = ["ROW", noun.as_str(), "COLUMN", "NOW", "THEN"];
-    let text = table(header, &["ROW"], changes.iter().take(CHANGES_SHOWN).flat_map(row));
-    match changes.len().saturating_sub(CHANGES_SHOWN) {
-        0 => text,
-        more => format!("{text}\n.. and {} more: -o csv shows all", count(more as u64)),
-    }
-}
-
-/// One item for each cell that changes.
-fn plan_json(reply: &ImportReply) -> Value {
-    let cells = reply.changes.iter().flat_map(|change| {
-        change.fields.iter().map(|field| {
-            json!({
-                "row": change.row, "name": change.name, "created": change.created,
-                "column": field.column, "before": field.before, "after": field.after,
-            })
-        })
-    });
-    let ImportReply { created, updated, unchanged, plan, .. } = reply;
-    json!({
-        "plan": plan, "to_create": created, "to_change": updated, "unchanged": unchanged,
-        "changes": cells.collect::<Vec<_>>(),
-    })
 }

@@ -1,52 +1,20 @@
-//! Rows of files as lines and meters, and what an import says.
+//! Exports that are read back, and what an import says.
 
-use protocol::api::admin::FieldChange;
+use protocol::api::admin::{FieldChange, RowChange, RowError};
+use serde_json::Value;
 
+use super::show::{import_text, plan_json, plan_text};
 use super::*;
 use crate::cli::output::Format;
 
-fn read<T: Listed>(text: &str) -> Result<List<T>, ImportFileError> {
-    let sheet = file::read_sheet("list.csv", text.as_bytes(), T::COLUMNS, None)?;
-    rows::read_rows("list.csv", sheet)
-}
-
-fn items<T: Listed>(text: &str) -> Vec<T> {
-    let Ok(list) = read::<T>(text) else { unreachable!("{text} is sound") };
-    list.rows.into_iter().map(|row| row.item).collect()
-}
-
-fn file_error<T: Listed + std::fmt::Debug>(text: &str) -> String {
-    match read::<T>(text).expect_err("a bad file") {
-        ImportFileError::File(text) => text,
-        ImportFileError::Cells(cells) => format!("{cells:?}"),
-    }
-}
-
-fn faults<T: Listed + std::fmt::Debug>(text: &str) -> Vec<(u32, String)> {
-    match read::<T>(text).expect_err("a bad file") {
-        ImportFileError::File(text) => unreachable!("{text}"),
-        ImportFileError::Cells(cells) => cells.into_iter().map(|cell| (cell.row, cell.column)).collect(),
-    }
-}
-
 #[test]
 fn the_faults_of_an_import_are_shown_as_a_table_and_it_has_failed() {
-    let errors = vec![file::cell_fault(2, "baud", "7 bit/s".to_owned())];
+    let errors =
+        vec![RowError { row: 2, column: "baud".to_owned(), message: "7 bit/s".to_owned(), ..RowError::default() }];
     let reply = ImportReply { errors, ..ImportReply::default() };
     assert_eq!(import_text(&reply), " ROW  COLUMN  FAULT\n   2  baud    7 bit/s");
     let failure = show_import(&reply, Out::new(Format::Json)).expect_err("a fault");
     assert_eq!((failure.exit_code(), failure.to_string().as_str()), (1, "nothing was imported: 1 fault"));
-}
-
-#[test]
-fn columns_may_come_in_any_order_and_be_absent() {
-    let list =
-        read::<LineSpec>("\u{feff}endpoint, name ,requires\ntcp://gw:1,l1,site=north; rack = 2\ntcp://gw:2,l2,\n");
-    let list = list.expect("a sound file");
-    assert_eq!(list.columns, ["name", "endpoint", "requires"]);
-    let first = list.rows.first().expect("two rows");
-    assert_eq!((first.number, first.item.name.as_str(), first.item.endpoint.as_str()), (2, "l1", "tcp://gw:1"));
-    assert_eq!(first.item.requires.get("rack").map(String::as_str), Some("2"));
 }
 
 #[test]
@@ -67,7 +35,11 @@ fn what_an_export_writes_is_read_back_unchanged() {
             ("building", "3号楼"),
             ("household", "0401"),
             ("riser", "east"),
-            ("side", "b"),
+            ("side", "甲；b=c"),
+            ("-a", "１"),
+            ("station", "=1+1"),
+            ("community", "#N/A"),
+            ("unit", "'2"),
         ]),
         identity: "12".to_owned(),
     };
@@ -88,41 +60,12 @@ fn what_an_export_writes_is_read_back_unchanged() {
         let args = |file| ExportArgs { file, selector: String::new(), force: false };
         export(&args(file("meters")), std::slice::from_ref(&meter)).expect("written");
         export(&args(file("lines")), std::slice::from_ref(&line)).expect("written");
-        let out = Out::new(Format::Json);
-        let meters = read_file::<MeterSpec>(&file("meters"), None, out).expect("sound");
-        assert_eq!((meters.columns.len(), meters.rows.len()), (METER_COLUMNS.len(), 1));
+        let meters = read_list::<MeterSpec>(&file("meters"), &FileArgs::default()).expect("sound");
+        assert_eq!((meters.columns.len(), meters.rows.len()), (MeterSpec::COLUMNS.len(), 1));
         assert_eq!(meters.rows.first().map(|row| &row.item), Some(&meter));
-        let lines = read_file::<LineSpec>(&file("lines"), None, out).expect("sound");
+        let lines = read_list::<LineSpec>(&file("lines"), &FileArgs::default()).expect("sound");
         assert_eq!(lines.rows.first().map(|row| &row.item), Some(&line));
     }
-}
-
-#[test]
-fn unknown_missing_and_repeated_columns_are_named() {
-    let error = file_error::<LineSpec>("name,endpoint,speed\n");
-    assert!(error.starts_with("list.csv: column \"speed\" is not known: use name, endpoint, baud"), "{error}");
-    assert!(file_error::<MeterSpec>("line,dialect\n").contains("column \"name\" is missing"));
-    assert!(file_error::<LineSpec>("name,name\n").contains("\"name\" is there twice"));
-    assert!(file_error::<LineSpec>("").contains("is missing"));
-}
-
-#[test]
-fn every_wrong_cell_is_named_by_row_and_column() {
-    let text = "name,endpoint,baud,repeats,requires\nl1,e,fast,-1,\nl2,e,2400,2,north\nl3,e,1,1,,,x\n";
-    let column = |row, column: &str| (row, column.to_owned());
-    assert_eq!(
-        faults::<LineSpec>(text),
-        [column(2, "baud"), column(2, "repeats"), column(3, "requires"), column(4, "-")]
-    );
-    assert_eq!(
-        faults::<LineSpec>("name,station,labels\nl1,S1,station=S2;riser=east\nl2,,station=S2\n"),
-        [column(2, "station")]
-    );
-    assert_eq!(faults::<LineSpec>("name\na\nb\na\n"), [column(4, "name")], "it stands in row 2 already");
-    assert_eq!(
-        faults::<MeterSpec>("name,address\n1.23457E+13,7\nm,1.2E+13\n"),
-        [column(2, "name"), column(3, "address")]
-    );
 }
 
 #[test]
@@ -146,21 +89,28 @@ fn a_plan_shows_what_changes_column_by_column_and_how_to_do_exactly_that() {
         after: after.to_owned(),
     };
     let changes = vec![
-        RowChange { row: 2, name: "m1".to_owned(), created: true, fields: vec![field("line", "", "l")] },
+        RowChange {
+            row: 2,
+            name: "m1".to_owned(),
+            created: true,
+            sheet: "A".to_owned(),
+            fields: vec![field("line", "", "l")],
+        },
         RowChange {
             row: 5,
             name: "m2".to_owned(),
             created: false,
+            sheet: String::new(),
             fields: vec![field("building", "12", "13"), field("unit", "2", "")],
         },
     ];
     let reply =
         ImportReply { created: 1, updated: 1, unchanged: 9, changes, plan: "5f3a".to_owned(), ..Default::default() };
-    let expected = " ROW  METER  COLUMN    NOW  THEN\n   2  m1     (new)\n   5  m2     building  12   13\n             unit      2\n\n\
+    let expected = " ROW  METER  COLUMN    NOW  THEN\n   5  m2     building  12   13\n             unit      2\n\n \
+                    ROW  NEW METER  LINE\n A!2  m1         l\n\n\
                     1 would be created, 1 changed, 9 stay as they are\nTo do exactly this: hearth meter import m.csv --plan 5f3a";
     assert_eq!(plan_text::<MeterSpec>(&reply, "hearth meter import m.csv"), expected);
     assert_eq!(plan_json(&reply).get("changes").and_then(Value::as_array).map(Vec::len), Some(3));
-    assert_eq!(items::<MeterSpec>("name\nm1\n").len(), 1);
 }
 
 #[test]

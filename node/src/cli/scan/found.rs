@@ -11,7 +11,9 @@ use protocol::exchange::LineFault;
 use protocol::meter::{Address, Dialect};
 use serde_json::{Value, json};
 
+use crate::cli::bom;
 use crate::cli::output;
+use crate::csv_writer::CsvWriter;
 use crate::telegram::words;
 
 /// Columns of the import file. It says no schedule, so that the meters follow the plant's policies.
@@ -246,13 +248,12 @@ fn free_name(name: &str, taken: &BTreeSet<String>) -> String {
 }
 
 pub(super) fn write_import_file(path: &Path, rows: &[MeterSpec], interval_s: Option<u32>) -> csv::Result<()> {
-    let mut writer = csv::Writer::from_path(path)?;
-    writer.write_record(IMPORT_COLUMNS.into_iter().chain(interval_s.map(|_| "interval_s")))?;
+    let mut writer = CsvWriter::with_line_feeds(bom::begin(std::fs::File::create(path)?)?);
+    writer.row(IMPORT_COLUMNS.into_iter().chain(interval_s.map(|_| "interval_s")))?;
     let interval = interval_s.map(|seconds| seconds.to_string());
     for MeterSpec { name, line, dialect, address, profile, disabled, .. } in rows {
-        writer.write_record(
-            [name, line, dialect, address, profile, &disabled.to_string()].into_iter().chain(&interval),
-        )?;
+        writer.row([name, line, dialect, address, profile, &disabled.to_string()].into_iter().chain(&interval))?;
     }
-    Ok(writer.flush()?)
+    writer.finish()?;
+    Ok(())
 }

@@ -1,13 +1,13 @@
 // Before a file is chosen: the file, the present list as a beginning, and what the columns mean.
 import { useState } from "preact/hooks";
+import { api } from "../../api/client";
 import type { Failure } from "../../api/failure";
 import { whyNot } from "../../api/rights";
 import { noted } from "../../api/session";
-import { saveCsv } from "../../parts/csvFile";
-import { PLACES } from "./cells";
+import { saveFile } from "../../parts/csvFile";
 import { ChooseFile } from "./ChooseFile";
 import { openFile } from "./draft";
-import { KINDS, type What } from "./kinds";
+import { KINDS, PLACES, type What } from "./kinds";
 import { columnsOf, w } from "./words";
 
 export function Choose({ what }: { what: What }) {
@@ -38,13 +38,18 @@ export function Choose({ what }: { what: What }) {
   );
 }
 
+async function savePresent(kind: What): Promise<void> {
+  const parts: BlobPart[] = [];
+  for await (const { data } of api.lists.export({ kind })) parts.push(data.slice());
+  saveFile(`${kind}.csv`, parts);
+}
+
 function Present({ what }: { what: What }) {
   const [isBusy, setBusy] = useState(false);
   const [failure, setFailure] = useState<Failure>();
   const save = async () => {
     setBusy(true);
-    const { present, columns } = KINDS[what];
-    await present().then((rows) => saveCsv(`${what}.csv`, [columns, ...rows]), (error: unknown) => setFailure(noted(error)));
+    await savePresent(what).catch((error: unknown) => setFailure(noted(error)));
     setBusy(false);
   };
   return (

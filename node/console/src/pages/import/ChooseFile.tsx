@@ -14,7 +14,7 @@ export function ChooseFile({ what, look, children }: { what: What; look?: "main"
   };
   return (
     <>
-      <input ref={input} type="file" accept=".csv,.txt,.tsv,.xlsx" hidden onChange={chosen} />
+      <input ref={input} type="file" accept=".csv,.txt,.tsv,.xlsx,.xlsm,.xlsb,.xls,.ods" hidden onChange={chosen} />
       <Act call={KINDS[what].call} look={look} onClick={() => input.current?.click()}>
         {children}
       </Act>

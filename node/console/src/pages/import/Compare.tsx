@@ -1,6 +1,7 @@
 // A file beside what is there: what cannot be taken, what differs, and the button that applies it.
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
+import { api } from "../../api/client";
 import { number } from "../../format/number";
 import { language } from "../../language/words";
 import { Act } from "../../parts/Act";
@@ -9,46 +10,56 @@ import { Ask } from "../../parts/Ask";
 import { Head } from "../../parts/Head";
 import { ChooseFile } from "./ChooseFile";
 import { Differences } from "./Differences";
-import { type Draft, mended, readAs, show } from "./draft";
+import { type Draft, mended, placeText, show } from "./draft";
 import { EXAMPLE } from "./example";
-import { KINDS } from "./kinds";
-import { type Plan, apply, planOf } from "./plan";
-import { ENCODINGS, type Encoding } from "./sheet";
+import { KINDS, type What } from "./kinds";
+import { type Plan, apply, planOf, progress } from "./plan";
+import { Reading } from "./Reading";
 import { w } from "./words";
 
-export function Compare({ draft }: { draft: Draft }) {
-  const { what, sheet } = draft;
+async function compare(draft: Draft, signal: AbortSignal) {
+  const { what, file, encoding, sheets, columns, edits } = draft;
+  const list = await api.lists.read({ kind: what, file, encoding, sheets, columns, edits }, { signal });
+  return { draft, list, plan: await planOf(KINDS[list.kind as What], list, signal) };
+}
+
+export function Compare({ draft: asked }: { draft: Draft }) {
   const [isAsking, ask] = useState(false);
-  const plan = useAnswer(() => planOf(KINDS[what], sheet), [sheet, language.value]);
-  const columns = KINDS[what].columns.filter((column) => sheet.header.includes(column)).join(", ");
-  const changes = plan.value && plan.value.faults.length === 0 ? plan.value.changes.length : 0;
+  const answer = useAnswer(({ signal }) => compare(asked, signal), [asked, language.value]);
+  // The last answer stays while the next is on its way: it may be shown if it is of this file, but not applied.
+  const value = answer.value?.draft.file === asked.file && (answer.value.draft === asked || !answer.failure) ? answer.value : undefined;
+  const { list, plan } = value ?? {};
+  const draft = { ...asked, what: (list?.kind as What | undefined) ?? asked.what };
+  const { call } = KINDS[draft.what];
+  const changes = plan?.changes.length ?? 0;
+  const about = list && !list.refusal ? w.has(draft.name, list.rows.length, draft.what, list.columns.join(", ")) : draft.name;
   return (
     <>
-      <Head title={w.title} answer={w.has(draft.name, sheet.rows.length, what, columns)} acts={[KINDS[what].call]}>
-        <ChooseFile what={what}>{w.another}</ChooseFile>
-        {changes > 0 ? (
-          <Act call={KINDS[what].call} look="main" onClick={() => ask(true)}>
+      <Head title={list?.refusal ? w.unreadable : w.title} answer={progress.value || about} acts={[call]}>
+        <ChooseFile what={draft.what}>{w.another}</ChooseFile>
+        {changes > 0 && plan?.faults.length === 0 && value?.draft === asked ? (
+          <Act call={call} look="main" onClick={() => ask(true)}>
             {w.apply(changes)}
           </Act>
         ) : (
           <button class="btn main" disabled>
-            {w.apply(plan.value?.changes.length ?? 0)}
+            {w.apply(changes)}
           </button>
         )}
       </Head>
-      <Reading draft={draft} />
-      <Answered of={plan} example={EXAMPLE}>
-        {(plan) => (
-          <>
-            <Tally plan={plan} />
-            <Faulty draft={draft} plan={plan} />
-            <Differences draft={draft} plan={plan} />
-          </>
-        )}
-      </Answered>
-      {isAsking && plan.value && (
-        <Apply draft={draft} plan={plan.value} onClose={() => ask(false)} onOther={plan.again} />
+      {list && <Reading draft={draft} list={list} />}
+      {!list?.refusal && (
+        <Answered of={{ ...answer, value: plan }} example={EXAMPLE}>
+          {(plan) => (
+            <>
+              <Tally plan={plan} />
+              <Faulty draft={draft} plan={plan} />
+              <Differences draft={draft} plan={plan} />
+            </>
+          )}
+        </Answered>
       )}
+      {isAsking && plan && <Apply draft={draft} plan={plan} onClose={() => ask(false)} onOther={answer.again} />}
     </>
   );
 }
@@ -64,7 +75,7 @@ interface ApplyProps {
 function Apply({ draft, plan, onClose, onOther }: ApplyProps) {
   const act = async (reason: string) => {
     try {
-      const done = await apply(KINDS[draft.what], draft.sheet.header, plan, reason);
+      const done = await apply(KINDS[draft.what], plan, reason);
       show({ ...draft, done });
     } catch (error) {
       onOther();
@@ -74,7 +85,7 @@ function Apply({ draft, plan, onClose, onOther }: ApplyProps) {
   return (
     <Ask
       title={w.applyTitle(plan.changes.length)}
-      sub={w.applyText}
+      sub={progress.value || w.applyText}
       facts={[
         [w.created, number(plan.created)],
         [w.updated, number(plan.updated)],
@@ -87,36 +98,8 @@ function Apply({ draft, plan, onClose, onOther }: ApplyProps) {
   );
 }
 
-/** What is not sure about the file itself. */
-function Reading({ draft }: { draft: Draft }) {
-  const { encoding, sheet, what } = draft;
-  const unknown = sheet.header.filter((column) => column && !KINDS[what].columns.includes(column));
-  const foreign = sheet.rows.flatMap((row) => row.cells).find((cell) => /[^\x20-\x7e]/.test(cell));
-  const isGuessed = encoding === "gb18030" || encoding === "windows-1252";
-  return (
-    <>
-      {isGuessed && foreign && (
-        <p class="note import-note import-two">
-          <span>{w.readAsText(foreign)}</span>
-          <select
-            class="in"
-            aria-label={w.readAs}
-            value={encoding}
-            onChange={(event) => show(readAs(draft, event.currentTarget.value as Encoding))}
-          >
-            {ENCODINGS.map((name) => (
-              <option key={name}>{name}</option>
-            ))}
-          </select>
-        </p>
-      )}
-      {unknown.length > 0 && <p class="note late import-note">{w.unknown(unknown.join(", "))}</p>}
-    </>
-  );
-}
-
 function Tally({ plan }: { plan: Plan }) {
-  const faulty = new Set(plan.faults.map((fault) => fault.row)).size;
+  const faulty = new Set(plan.faults.map(placeText)).size;
   const counts: [number, string, string?][] = [
     [faulty, w.faulty, "bad"],
     [plan.created, w.created],
@@ -136,14 +119,10 @@ function Tally({ plan }: { plan: Plan }) {
 }
 
 function Faulty({ draft, plan }: { draft: Draft; plan: Plan }) {
-  const rows = new Set(plan.faults.map((fault) => fault.row)).size;
+  const rows = new Set(plan.faults.map(placeText)).size;
   const known = plan.faults.filter((fault) => fault.instead);
-  const takeAll = () =>
-    show({
-      ...draft,
-      sheet: known.reduce((sheet, { row, column, instead = "" }) => mended(sheet, row, column, instead), draft.sheet),
-    });
-  if (rows === 0) return plan.changes.length === 0 ? <p class="note">{w.nothing}</p> : null;
+  const takeAll = () => show(known.reduce((draft, fault) => mended(draft, fault, fault.column, fault.instead ?? ""), draft));
+  if (rows === 0) return plan.changes.length === 0 ? <p class="note">{plan.unchanged > 0 ? w.nothing : w.noRows}</p> : null;
   return (
     <div class="note miss import-note import-two">
       <span>{w.whole(rows)}</span>

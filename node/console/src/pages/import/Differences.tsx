@@ -1,11 +1,10 @@
 // Row by row: first what cannot be taken, with its cell to mend, then what is changed, then what is new.
 import { useState } from "preact/hooks";
-import type { FieldChange, RowChange } from "../../api/generated/admin_pb";
+import type { RowChange } from "../../api/generated/admin_pb";
 import { Mark } from "../../parts/Mark";
 import { Sentence } from "../../parts/Sentence";
-import { type Fault, PLACES } from "./cells";
-import { type Draft, mended, show, without } from "./draft";
-import type { Plan } from "./plan";
+import { type Draft, mended, placeText, show, without } from "./draft";
+import type { Fault, Plan } from "./plan";
 import { w } from "./words";
 
 const FIRST = 100;
@@ -13,7 +12,7 @@ const MORE = 1_000;
 
 export function Differences({ draft, plan }: { draft: Draft; plan: Plan }) {
   const [shown, setShown] = useState(FIRST);
-  const changes = [...plan.changes].sort((a, b) => Number(a.created) - Number(b.created) || a.row - b.row);
+  const changes = [...plan.changes].sort((a, b) => Number(a.created) - Number(b.created));
   const left = plan.faults.length + changes.length - shown;
   if (plan.faults.length + changes.length === 0) return null;
   return (
@@ -31,10 +30,10 @@ export function Differences({ draft, plan }: { draft: Draft; plan: Plan }) {
           </thead>
           <tbody>
             {plan.faults.slice(0, shown).map((fault) => (
-              <FaultRow key={`${fault.row} ${fault.column} ${fault.text}`} draft={draft} fault={fault} />
+              <FaultRow key={`${placeText(fault)} ${fault.column} ${fault.text}`} draft={draft} fault={fault} />
             ))}
             {changes.slice(0, Math.max(0, shown - plan.faults.length)).map((change) => (
-              <ChangeRows key={change.row} change={change} />
+              <ChangeRows key={placeText(change)} change={change} />
             ))}
           </tbody>
         </table>
@@ -54,27 +53,25 @@ export function Differences({ draft, plan }: { draft: Draft; plan: Plan }) {
   );
 }
 
-function FaultRow({ draft, fault: { row, column, text, instead } }: { draft: Draft; fault: Fault }) {
-  const { sheet } = draft;
-  const cells = sheet.rows.find((known) => known.number === row)?.cells ?? [];
-  const mend = (text: string) => show({ ...draft, sheet: mended(sheet, row, column, text) });
-  const position = sheet.header.indexOf(column);
+function FaultRow({ draft, fault }: { draft: Draft; fault: Fault }) {
+  const { name, column, cell, text, instead } = fault;
+  const mend = (text: string) => show(mended(draft, fault, column, text));
   return (
     <tr>
-      <td class="num faint">{row}</td>
-      <td class="med nowrap first">{cells[sheet.header.indexOf("name")]}</td>
+      <td class="num faint nowrap">{placeText(fault)}</td>
+      <td class="med nowrap first">{name}</td>
       <td class="bad b">
         <span class="say">
           <Mark kind="miss" />
-          {column || w.wholeRow}
+          {column}
         </span>
       </td>
       <td>
-        {position >= 0 && (
+        {cell !== undefined && (
           <input
             class="in mono import-cell"
-            aria-label={w.cellOf(column, row)}
-            value={cells[position]}
+            aria-label={w.cellOf(column, placeText(fault))}
+            value={cell}
             onChange={(event) => mend(event.currentTarget.value)}
           />
         )}
@@ -89,7 +86,7 @@ function FaultRow({ draft, fault: { row, column, text, instead } }: { draft: Dra
               {w.take(instead)}
             </button>
           )}
-          <button class="btn bare" onClick={() => show({ ...draft, sheet: without(sheet, row) })}>
+          <button class="btn bare" onClick={() => show(without(draft, fault))}>
             {w.leaveOut}
           </button>
         </span>
@@ -104,7 +101,7 @@ function ChangeRows({ change }: { change: RowChange }) {
     <>
       {change.fields.map(({ column, before, after }, index) => (
         <tr key={column}>
-          <td class="num faint">{index === 0 && change.row}</td>
+          <td class="num faint nowrap">{index === 0 && placeText(change)}</td>
           <td class="med nowrap first">{index === 0 && change.name}</td>
           <td>{column}</td>
           <td class="mono">
@@ -119,18 +116,24 @@ function ChangeRows({ change }: { change: RowChange }) {
 }
 
 /** Where people look first to recognise it. */
-const TELLING = ["line", "endpoint", "address"];
+const TELLING = ["line", "endpoint", "dialect", "address"];
 
-function NewRow({ change: { row, name, fields } }: { change: RowChange }) {
-  const cells = (columns: readonly string[]) =>
-    columns.flatMap((column) => fields.find((field: FieldChange) => field.column === column)?.after ?? []);
+function NewRow({ change }: { change: RowChange }) {
+  const { name, fields } = change;
+  const others = fields.filter(({ column }) => !TELLING.includes(column));
   return (
     <tr>
-      <td class="num faint">{row}</td>
+      <td class="num faint nowrap">{placeText(change)}</td>
       <td class="med nowrap first">{name}</td>
       <td>{w.created}</td>
-      <td class="mono">{cells(TELLING).join(", ")}</td>
-      <td class="wide dim">{cells(PLACES).join(" ")}</td>
+      <td class="mono">{fields.flatMap(({ column, after }) => (TELLING.includes(column) ? after : [])).join(", ")}</td>
+      <td class="wide">
+        {others.map(({ column, after }) => (
+          <span key={column} class="import-value">
+            <span class="dim">{column}</span> {after}{" "}
+          </span>
+        ))}
+      </td>
     </tr>
   );
 }

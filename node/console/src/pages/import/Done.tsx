@@ -4,7 +4,7 @@ import { Head } from "../../parts/Head";
 import { Mark } from "../../parts/Mark";
 import { Sentence } from "../../parts/Sentence";
 import { ChooseFile } from "./ChooseFile";
-import type { Draft } from "./draft";
+import { type Draft, placeText } from "./draft";
 import { Differences } from "./Differences";
 import type { Applied } from "./plan";
 import { w } from "./words";
@@ -24,7 +24,7 @@ export function Done({ draft, done }: { draft: Draft; done: Applied }) {
           <li key={warning.message} class="note late">
             <Mark kind="late" />
             <span>
-              {warning.row > 0 && `${w.row} ${warning.row}: `}
+              {warning.row > 0 && `${w.row} ${placeText(warning)}: `}
               <Sentence text={rowText(warning)} />
             </span>
           </li>

@@ -8,15 +8,12 @@ import { Done } from "./Done";
 import { draftOf } from "./draft";
 import "./import.css";
 import { KINDS, type What } from "./kinds";
-import { Unusable, whyUnusable } from "./Unusable";
 import { w } from "./words";
 
 export function Import() {
   const what = asked<What>("what", "meters");
   const draft = draftOf(what);
   if (draft?.done) return <Done draft={draft} done={draft.done} />;
-  const why = draft && whyUnusable(draft);
-  if (why) return <Unusable draft={draft} why={why} />;
   if (draft) return <Compare draft={draft} />;
   return (
     <>

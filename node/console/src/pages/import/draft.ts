@@ -3,20 +3,34 @@ import { signal } from "@preact/signals";
 import { me } from "../../api/session";
 import { go } from "../../browser/address";
 import { at } from "../../browser/places";
-import { KINDS, type What, whatIsIn } from "./kinds";
+import type { What } from "./kinds";
 import type { Applied } from "./plan";
-import { type Encoding, type Sheet, encodingOf, sheetOf, textOf, withHeader } from "./sheet";
-import { isWorkbook, workbookRows } from "./workbook";
+
+/** A byte more than a node reads: it then names its limit, and a larger file is never in memory. */
+const UPLOAD_BYTES = (32 << 20) + 1;
+
+/** A row of a file. */
+export interface Place {
+  sheet: string;
+  row: number;
+}
+
+interface Edit extends Place {
+  cells: Record<string, string>;
+  leftOut: boolean;
+}
 
 export interface Draft {
   user: string;
   what: What;
   name: string;
-  bytes: Uint8Array;
-  /** undefined: the bytes cannot be read. */
-  encoding?: Encoding | "workbook";
-  /** As in the file, and then as mended on this page. */
-  sheet: Sheet;
+  file: Uint8Array;
+  /** These three are empty until the user chooses. */
+  encoding: string;
+  sheets: string[];
+  columns: Record<string, string>;
+  /** What was corrected on this page. */
+  edits: Edit[];
   /** What came of it. */
   done?: Applied;
 }
@@ -35,42 +49,25 @@ export function show(draft: Draft): void {
 
 export const forget = (): void => void (last.value = undefined);
 
-/** `otherwise` says what it lists where its columns do not. */
-export async function openFile(file: File, otherwise: What): Promise<void> {
-  // It may have been moved or removed since it was chosen.
-  const read = await file.arrayBuffer().catch(() => undefined);
-  const bytes = new Uint8Array(read ?? []);
-  const draft = { user: me.value?.name ?? "", what: otherwise, name: file.name, bytes, sheet: { header: [], rows: [] } };
-  if (!read) return show(draft);
-  show(isWorkbook(bytes) ? await readWorkbook(draft) : readAs(draft, encodingOf(bytes)));
+/** `what` says what it lists where its headings do not. */
+export async function openFile(chosen: File, what: What): Promise<void> {
+  // It may have been moved or removed since it was chosen: then it is empty.
+  const read = await chosen.slice(0, UPLOAD_BYTES).arrayBuffer().catch(() => undefined);
+  const file = new Uint8Array(read ?? []);
+  show({ user: me.value?.name ?? "", what, name: chosen.name, file, encoding: "", sheets: [], columns: {}, edits: [] });
 }
 
-async function readWorkbook(draft: Draft): Promise<Draft> {
-  const read = await workbookRows(draft.bytes).catch(() => undefined);
-  if (!read) return draft;
-  const sheet = withHeader(read.rows);
-  const dates = new Set(read.dates.map(([row, column]) => `${row} ${sheet.header[column] ?? ""}`));
-  return { ...draft, what: whatIsIn(sheet.header, draft.what), encoding: "workbook", sheet: { ...sheet, dates } };
-}
-
-export function readAs(draft: Draft, encoding: Encoding | undefined): Draft {
-  const text = (encoding && textOf(draft.bytes, encoding)) ?? "";
-  const { header } = sheetOf(text, Object.values(KINDS).flatMap((kind) => kind.columns));
-  const what = whatIsIn(header, draft.what);
-  return { ...draft, what, encoding, sheet: sheetOf(text, KINDS[what].columns) };
+function edited(draft: Draft, { sheet, row }: Place, cells: Record<string, string>, leftOut: boolean): Draft {
+  const earlier = draft.edits.find((edit) => edit.sheet === sheet && edit.row === row);
+  const edit = { sheet, row, cells: { ...earlier?.cells, ...cells }, leftOut };
+  return { ...draft, edits: [...draft.edits.filter((other) => other !== earlier), edit] };
 }
 
 /** The same with another cell. */
-export function mended(sheet: Sheet, row: number, column: string, text: string): Sheet {
-  const position = sheet.header.indexOf(column);
-  const rows = sheet.rows.map((known) =>
-    known.number === row ? { ...known, cells: known.cells.with(position, text.trim()) } : known,
-  );
-  const dates = new Set([...(sheet.dates ?? [])].filter((cell) => cell !== `${row} ${column}`));
-  return { ...sheet, rows, dates };
-}
+export const mended = (draft: Draft, place: Place, column: string, text: string): Draft =>
+  edited(draft, place, { [column]: text }, false);
 
-export const without = (sheet: Sheet, row: number): Sheet => ({
-  ...sheet,
-  rows: sheet.rows.filter((known) => known.number !== row),
-});
+export const without = (draft: Draft, place: Place): Draft => edited(draft, place, {}, true);
+
+/** As spreadsheets name it: 5, or Building 3!5 */
+export const placeText = ({ sheet, row }: Place): string => (sheet ? `${sheet}!${row}` : String(row));

@@ -11,5 +11,6 @@ export const EXAMPLE: Plan = {
   updated: 18,
   unchanged: 1_192,
   changes: Array.from({ length: 10 }, (_, row) => message(RowChangeSchema, { row: row + 2, name: "SG-11-2-301", fields })),
+  columns: [],
   parts: [],
 };

@@ -1,46 +1,46 @@
 import { expect, test } from "vitest";
-import { type ImportReply, ImportReplySchema } from "../../api/generated/admin_pb";
+import { type ImportReply, ImportReplySchema, ReadListReplySchema } from "../../api/generated/admin_pb";
 import { message } from "../../api/numbers";
-import { mended, without } from "./draft";
 import { KINDS, type Kind } from "./kinds";
 import { planOf } from "./plan";
-import { sheetOf } from "./sheet";
 
-const sheet = (text: string) => sheetOf(text, KINDS.meters.columns);
-
-/** A cluster that refuses each address of two digits and changes all other meters. */
+/** A cluster that knows each address of two digits with zeros in front, and changes all other meters. */
 const kind: Kind = {
   ...KINDS.meters,
   import: async (rows): Promise<ImportReply> => {
-    const names = rows.map((row) => ({ name: row.text("name"), address: row.text("address") }));
-    const all = names.map((row, index) => ({ ...row, row: index + 1 }));
-    const errors = all.filter((row) => row.address.length === 2).map(({ row }) => ({ row, column: "address", message: "wrong" }));
+    const all = rows.map(({ meter }, index) => ({ name: meter!.name, address: meter!.address, row: index + 1 }));
+    const lost = all.filter(({ address }) => address.length === 2);
+    const errors = lost.map(({ row, address }) => ({ row, column: "address", code: "zeros-lost", parameters: { known: `00${address}` } }));
     const changes = errors.length ? [] : all.map(({ row, name }) => ({ row, name }));
     return message(ImportReplySchema, { errors, changes, updated: changes.length, plan: "p" });
   },
-  present: async () => [["m1", "l1", "cjt188", "0012"]],
 };
 
-test("faults have the rows of the file, and the changes of the other rows are known all the same", async () => {
-  const text = "name,address,offset_s\n\nm1,12,\nm2,345,x\nm3,345,\nm3,678,\nm4,1.2E+13,\nm5,345,";
-  const plan = await planOf(kind, sheet(text));
-  expect(plan.faults.map(({ row, column }) => [row, column])).toEqual([
-    [3, "address"],
-    [4, "offset_s"],
-    [6, "name"],
-    [7, "address"],
+const row = (sheet: string, row: number, name: string, address: string) => ({ sheet, row, cells: [name, address], meter: { name, address } });
+
+const list = message(ReadListReplySchema, {
+  columns: ["name", "address"],
+  rows: [
+    row("A", 3, "m1", "345"),
+    row("A", 4, "m2", "12"),
+    { ...row("B", 2, "m3", "#N/A"), errors: [{ column: "address", message: "an error" }] },
+    row("B", 3, "m4", "678"),
+  ],
+});
+
+test("faults have the sheets and rows of the file, and the changes of the other rows are known all the same", async () => {
+  const plan = await planOf(kind, list);
+  expect(plan.faults.map(({ sheet, row, name, cell }) => [sheet, row, name, cell])).toEqual([
+    ["A", 4, "m2", "12"],
+    ["B", 2, "m3", "#N/A"],
   ]);
-  expect(plan.changes.map(({ row, name }) => [row, name])).toEqual([
-    [5, "m3"],
-    [8, "m5"],
+  expect(plan.changes.map(({ sheet, row, name }) => [sheet, row, name])).toEqual([
+    ["A", 3, "m1"],
+    ["B", 3, "m4"],
   ]);
 });
 
-test("zeros that a spreadsheet has removed can be put back", async () => {
-  const file = sheet("name,address\nm1,12\nm9,12");
-  const { faults } = await planOf(kind, file);
+test("zeros that a spreadsheet has removed are offered", async () => {
+  const { faults } = await planOf(kind, list);
   expect(faults.map((fault) => fault.instead)).toEqual(["0012", undefined]);
-  const plan = await planOf(kind, without(mended(file, 2, "address", "0012"), 3));
-  expect(plan.faults).toEqual([]);
-  expect(plan.updated).toBe(1);
 });

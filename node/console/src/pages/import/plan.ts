@@ -1,104 +1,106 @@
 // What an import would do, and doing exactly that.
 //
-//   rows --> form of the cells --> parts of 5,000 --> dry run: faults, or changes --> the same parts with their plans
+//   file --> a node reads it --> parts of 5,000 --> dry run: faults, or changes --> the same parts with their plans
 //
 // The cluster names the changes only of rows without a fault: so it is asked again without the others.
-import { type ImportReply, ImportReplySchema, type RowChange, type RowWarning } from "../../api/generated/admin_pb";
-import { message } from "../../api/numbers";
+import { signal } from "@preact/signals";
+import type { ImportReply, ListRow, ReadListReply, RowChange, RowError, RowWarning } from "../../api/generated/admin_pb";
 import { rowText } from "../../codes/rows";
-import { Cells, type Fault } from "./cells";
+import { type Place, placeText } from "./draft";
 import type { Kind } from "./kinds";
-import type { Sheet, SheetRow } from "./sheet";
 import { w } from "./words";
-import { suggested } from "./zeros";
 
 const PART_ROWS = 5_000;
 /** Some faults are only seen once others are mended. */
 const ROUNDS = 4;
 
+/** How far a list of several parts is, in words; empty where none is under way. */
+export const progress = signal("");
+
+export interface Fault extends Place {
+  name: string;
+  column: string;
+  /** As the file displays it; undefined where it has no such column. */
+  cell?: string;
+  text: string;
+  /** What was probably meant. */
+  instead?: string;
+}
+
 export interface Plan {
-  /** By row; where there is one, nothing can be applied. */
+  /** In the order of the file; where there is one, nothing can be applied. */
   faults: Fault[];
   created: number;
   updated: number;
   unchanged: number;
   /** Their rows are counted as in the file. */
   changes: RowChange[];
+  columns: string[];
   parts: Part[];
 }
 
 interface Part {
-  rows: readonly SheetRow[];
+  rows: readonly ListRow[];
   plan: string;
 }
 
-export async function planOf(kind: Kind, sheet: Sheet): Promise<Plan> {
-  const faults = formFaults(kind, sheet);
+export async function planOf(kind: Kind, { columns, rows }: ReadListReply, stop?: AbortSignal): Promise<Plan> {
+  const wrong = new Map(rows.filter((row) => row.errors.length > 0).map((row) => [row, row.errors]));
   for (let round = 0; ; round++) {
-    const wrong = new Set(faults.map((fault) => fault.row));
-    const rows = sheet.rows.filter((row) => !wrong.has(row.number));
-    const { reply, parts } = await dryRun(kind, sheet.header, rows);
-    faults.push(...reply.errors.map((error) => ({ row: error.row, column: error.column, text: rowText(error) })));
-    if (reply.errors.length === 0 || round === ROUNDS) {
-      const { created, updated, unchanged, changes } = reply;
-      const known = await suggested(kind, sheet, faults);
-      return { faults: known.sort((a, b) => a.row - b.row), created, updated, unchanged, changes, parts };
+    const sound = rows.filter((row) => !wrong.has(row));
+    const plan: Plan = { faults: [], created: 0, updated: 0, unchanged: 0, changes: [], columns, parts: [] };
+    const known = wrong.size;
+    await inParts(sound, w.checked, async (part) => {
+      stop?.throwIfAborted();
+      const reply = await send(kind, columns, part, { dryRun: true });
+      for (const error of reply.errors) {
+        const row = part[error.row - 1] ?? part[0]!;
+        wrong.set(row, [...(wrong.get(row) ?? []), error]);
+      }
+      plan.created += reply.created;
+      plan.updated += reply.updated;
+      plan.unchanged += reply.unchanged;
+      plan.changes.push(...inFile(reply.changes, part));
+      plan.parts.push({ rows: part, plan: reply.plan });
+    });
+    if (wrong.size === known || round === ROUNDS) {
+      return { ...plan, faults: rows.flatMap((row) => (wrong.get(row) ?? []).map((error) => faultOf(columns, row, error))) };
     }
   }
 }
 
-function formFaults(kind: Kind, { header, rows, dates }: Sheet): Fault[] {
-  const faults: Fault[] = [];
-  const first = new Map<string, number>();
-  for (const row of rows) {
-    if (row.cells.length > header.length) faults.push({ row: row.number, column: "", text: w.tooManyCells });
-    kind.check(new Cells(header, row, faults));
-    for (const column of kind.columns) {
-      if (dates?.has(`${row.number} ${column}`)) faults.push({ row: row.number, column, text: w.madeDate });
+function faultOf(columns: readonly string[], { sheet, row, cells }: ListRow, error: RowError): Fault {
+  const { column, code, parameters } = error;
+  const instead = code === "zeros-lost" ? parameters.known : undefined;
+  const text = instead ? w.zeros(instead) : rowText(error);
+  return { sheet, row, name: cells[columns.indexOf("name")] ?? "", column, cell: cells[columns.indexOf(column)], text, instead };
+}
+
+async function inParts(
+  rows: readonly ListRow[],
+  say: (done: number, all: number) => string,
+  work: (part: readonly ListRow[], index: number) => Promise<void>,
+): Promise<void> {
+  try {
+    for (let from = 0; from < rows.length; from += PART_ROWS) {
+      if (rows.length > PART_ROWS) progress.value = say(from, rows.length);
+      await work(rows.slice(from, from + PART_ROWS), from / PART_ROWS);
     }
-    const name = row.cells[header.indexOf("name")] ?? "";
-    const earlier = name && first.get(name);
-    if (earlier) faults.push({ row: row.number, column: "name", text: w.nameTwice(earlier) });
-    else first.set(name, row.number);
+  } finally {
+    progress.value = "";
   }
-  return faults;
 }
 
-async function dryRun(kind: Kind, header: readonly string[], rows: readonly SheetRow[]) {
-  const all = message(ImportReplySchema, {});
-  const parts: Part[] = [];
-  for (let from = 0; from < rows.length; from += PART_ROWS) {
-    const part = rows.slice(from, from + PART_ROWS);
-    const reply = await send(kind, header, part, { dryRun: true });
-    add(all, reply);
-    parts.push({ rows: part, plan: reply.plan });
-  }
-  return { reply: all, parts };
+function send(kind: Kind, columns: string[], rows: readonly ListRow[], options: { dryRun?: boolean; plan?: string }, reason?: string): Promise<ImportReply> {
+  return kind.import(rows, { columns, checkZeros: true, foldNames: true, ...options }, reason);
 }
 
-/** Rows of the answer are counted as in the file. */
-async function send(
-  kind: Kind,
-  header: readonly string[],
-  rows: readonly SheetRow[],
-  options: { dryRun?: boolean; plan?: string },
-  reason?: string,
-): Promise<ImportReply> {
-  const columns = kind.columns.filter((column) => header.includes(column));
-  const cells = rows.map((row) => new Cells(header, row, []));
-  const reply = await kind.import(cells, { columns, checkZeros: true, ...options }, reason);
-  for (const about of [...reply.errors, ...reply.warnings, ...reply.changes]) {
-    about.row = rows[about.row - 1]?.number ?? about.row;
-  }
-  return reply;
-}
-
-function add(all: ImportReply, part: ImportReply): void {
-  all.created += part.created;
-  all.updated += part.updated;
-  all.unchanged += part.unchanged;
-  all.errors.push(...part.errors);
-  all.changes.push(...part.changes);
+/** The same with their rows counted as in the file. */
+function inFile<T extends Place>(found: readonly T[], part: readonly ListRow[]): T[] {
+  return found.map((about) => {
+    const { sheet, row } = part[about.row - 1] ?? about;
+    return { ...about, sheet, row };
+  });
 }
 
 export interface Applied {
@@ -107,13 +109,13 @@ export interface Applied {
 }
 
 /** Does what the plan says, or refuses where that would be something else by now. */
-export async function apply(kind: Kind, header: readonly string[], plan: Plan, reason: string): Promise<Applied> {
+export async function apply(kind: Kind, plan: Plan, reason: string): Promise<Applied> {
   const warnings: RowWarning[] = [];
-  for (const [index, { rows, plan: name }] of plan.parts.entries()) {
-    const reply = await send(kind, header, rows, { plan: name }, reason);
-    const fault = reply.errors[0];
-    if (fault) throw new Error(w.stopped(index * PART_ROWS, fault.row, rowText(fault)));
-    warnings.push(...reply.warnings);
-  }
+  await inParts(plan.parts.flatMap((part) => part.rows), w.imported, async (rows, index) => {
+    const reply = await send(kind, plan.columns, rows, { plan: plan.parts[index]!.plan }, reason);
+    const [fault] = inFile(reply.errors, rows);
+    if (fault) throw new Error(w.stopped(index * PART_ROWS, placeText(fault), rowText(fault)));
+    warnings.push(...inFile(reply.warnings, rows));
+  });
   return { plan, warnings };
 }

@@ -15,8 +15,8 @@ export const w = words({
   choose: ["Choose a file", "选择文件"],
   another: ["Another file", "换一个文件"],
   drop: [
-    "Or drop it here. XLSX, or CSV as your spreadsheet saves it: any separator, UTF-8, UTF-16 or GB18030.",
-    "也可以把文件拖到这里。支持 XLSX，以及电子表格保存的 CSV：分隔符不限，编码可为 UTF-8、UTF-16 或 GB18030。",
+    "Or drop it here. XLSX, XLS, ODS or CSV as your spreadsheet saves it, up to 32 MiB and 200,000 rows.",
+    "也可以把文件拖到这里。支持电子表格保存的 XLSX、XLS、ODS 和 CSV，最大 32 MiB、200,000 行。",
   ],
   present: ["Save the present list", "导出现有清单"],
   presentText: [
@@ -25,17 +25,15 @@ export const w = words({
   ],
   columns: ["Columns", "列"],
   columnsText: [
-    "The first row names them, in any order. What the file has no column for stays as it is; an empty cell removes what is there.",
-    "第一行为列名，顺序不限。文件中没有的列保持不变；空单元格会清除现有内容。",
+    "A row of headings names them, in any order, also in Chinese or German. What the file has no column for stays as it is; an empty cell removes what is there.",
+    "列名顺序不限，可用中文、英文或德文。文件中没有的列保持不变；空单元格会清除现有内容。",
   ],
   needed: ["needed", "必填"],
 
   // a file that cannot be used
   unreadable: ["This file cannot be read", "无法读取此文件"],
-  noText: ["Save it as XLSX or “CSV UTF-8” in your spreadsheet.", "请在电子表格中另存为 XLSX 或“CSV UTF-8”。"],
-  noNames: ["The first row has to name the columns, and one of them has to be “name”.", "第一行必须是列名，并且包含“name”列。"],
   noRows: ["It has no rows below the names of the columns.", "列名下面没有数据。"],
-  columnTwice: (column: string) => [`The column “${column}” is there twice: keep one.`, `“${column}”列出现了两次，请保留一列。`],
+  larger: ["The command line imports larger lists.", "更大的清单可用命令行导入。"],
 
   // what it has
   has: (file: string, rows: number, what: string, columns: string) => [
@@ -43,11 +41,13 @@ export const w = words({
     `${file}：${number(rows)} ${what === "lines" ? "条线路" : "块热表"}，包含列 ${columns}`,
   ],
   readAs: ["Read as", "编码"],
-  readAsText: (example: string) => [
-    `The file does not say its encoding. If “${example}” is wrong, choose another one.`,
-    `文件没有注明编码。如果“${example}”显示不正确，请选择其他编码。`,
-  ],
-  unknown: (columns: string) => [`Not known, and left out: ${columns}`, `未知列，已忽略：${columns}`],
+  about: (file: string, text: string) => [`${file}: ${text}.`, `${file}：${text}。`],
+  sheets: ["Sheets", "工作表"],
+  headings: ["What the headings mean", "列名对应"],
+  columnOf: (heading: string) => [`Column of ${heading}`, `“${heading}”对应的列`],
+  ignored: ["(ignored)", "（忽略）"],
+  checked: (done: number, all: number) => [`${number(done)} of ${number(all)} rows checked`, `已检查 ${number(done)} 行，共 ${number(all)} 行`],
+  imported: (done: number, all: number) => [`${number(done)} of ${number(all)} rows imported`, `已导入 ${number(done)} 行，共 ${number(all)} 行`],
 
   // differences
   faulty: ["cannot be taken", "无法导入"],
@@ -66,14 +66,13 @@ export const w = words({
   ],
 
   row: ["Row", "行"],
-  wholeRow: ["the row", "整行"],
   meter: ["Meter", "热表"],
   line: ["Line", "线路"],
   column: ["Column", "列"],
   change: ["Now → then", "现在 → 之后"],
   note: ["Note", "说明"],
   empty: ["empty", "空"],
-  cellOf: (column: string, row: number) => [`${column} of row ${row}`, `第 ${row} 行 ${column}`],
+  cellOf: (column: string, row: string) => [`${column} of row ${row}`, `第 ${row} 行 ${column}`],
   take: (text: string) => [`Take ${text}`, `改为 ${text}`],
   leaveOut: ["Leave out", "不导入此行"],
   more: (rows: number) => [`${counted(rows, "more row")} with a difference.`, `还有 ${number(rows)} 行有差异。`],
@@ -94,28 +93,11 @@ export const w = words({
   doneText: (file: string) => [`${file} is imported.`, `${file} 已导入。`],
 
   // faults of cells
-  shortened: [
-    "A spreadsheet has shortened this long number: write all its digits, in a column formatted as text.",
-    "电子表格缩短了这个长数字：请把该列设为文本格式，写出全部数字。",
-  ],
   zeros: (before: string) => [
     `It is ${before} now. Spreadsheets remove zeros in front.`,
     `现有内容为 ${before}。电子表格会去掉开头的 0。`,
   ],
-  madeDate: [
-    "A spreadsheet has made a date of this: write it again, in a column formatted as text.",
-    "电子表格把它变成了日期：请把该列设为文本格式后重新填写。",
-  ],
-  noNumber: ["This has to be a whole number.", "必须是整数。"],
-  noFlag: ["This is neither true nor false.", "必须是 true 或 false。"],
-  noLabels: ["Labels are written name=value;name=value", "标签写作 name=value;name=value"],
-  labelTwice: ["The column “labels” says this, too: keep one of them.", "“labels”列中也有此项，请保留一个。"],
-  nameTwice: (row: number) => [`Row ${row} has this name, too: keep one of them.`, `第 ${row} 行也是这个名称，请保留一行。`],
-  tooManyCells: [
-    "This row has more cells than there are columns: put cells that contain a comma into quotes.",
-    "此行单元格多于列数：含逗号的单元格请加引号。",
-  ],
-  stopped: (rows: number, row: number, text: string) => [
+  stopped: (rows: number, row: string, text: string) => [
     `Row ${row}: ${text}. ${rows ? `The first ${number(rows)} rows are imported.` : "Nothing was changed."}`,
     `第 ${row} 行：${text}。${rows ? `前 ${number(rows)} 行已导入。` : "未做任何更改。"}`,
   ],

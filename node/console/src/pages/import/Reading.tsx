@@ -1,0 +1,95 @@
+// How a node has read the file: what it ignored or guessed, and the choices that correct it.
+import type { ReadListReply } from "../../api/generated/admin_pb";
+import { rowText } from "../../codes/rows";
+import { type Draft, show } from "./draft";
+import { KINDS } from "./kinds";
+import { w } from "./words";
+
+const ENCODINGS = ["utf-8", "utf-16le", "gb18030", "big5", "windows-1252", "windows-1250", "windows-1251"];
+/** A sheet may have thousands. */
+const HEADINGS_SHOWN = 100;
+
+interface Props {
+  draft: Draft;
+  list: ReadListReply;
+}
+
+export function Reading({ draft, list }: Props) {
+  const { refusal, notes, headings, sheets } = list;
+  const isEncoding = [refusal, ...notes].some((note) => note?.code.startsWith("encoding-")) || draft.encoding !== "";
+  return (
+    <>
+      {refusal && (
+        <p class="note miss import-note" role="alert">
+          <span>
+            {w.about(draft.name, rowText(refusal))} {refusal.code.startsWith("limit-") && w.larger}
+          </span>
+        </p>
+      )}
+      {notes.map((note) => (
+        <p key={note.message} class="note late import-note">
+          {w.about(draft.name, rowText(note))}
+        </p>
+      ))}
+      {isEncoding && <Encoding draft={draft} list={list} />}
+      {(sheets.length > 1 || sheets.some((sheet) => !sheet.read)) && <Sheets draft={draft} list={list} />}
+      {headings.length > 0 && <Headings draft={draft} list={list} />}
+    </>
+  );
+}
+
+function Encoding({ draft, list }: Props) {
+  return (
+    <label class="row import-note">
+      {w.readAs}
+      <select class="in" value={draft.encoding || list.encoding} onChange={(event) => show({ ...draft, encoding: event.currentTarget.value })}>
+        {ENCODINGS.map((name) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+function Sheets({ draft, list }: Props) {
+  const read = list.sheets.filter((sheet) => sheet.read).map((sheet) => sheet.name);
+  const toggle = (name: string) => show({ ...draft, sheets: read.includes(name) ? read.filter((other) => other !== name) : [...read, name] });
+  return (
+    <div class="row wrap import-note" role="group" aria-label={w.sheets}>
+      {w.sheets}
+      {list.sheets.map(({ name, read: isRead }) => (
+        <label key={name} class="row import-sheet">
+          <input type="checkbox" checked={isRead} disabled={isRead && read.length === 1} onChange={() => toggle(name)} />
+          {name}
+        </label>
+      ))}
+    </div>
+  );
+}
+
+function Headings({ draft, list }: Props) {
+  const choose = (heading: string, column: string) => {
+    // A column has one heading: another one that was chosen for it is free again.
+    const others = Object.entries(draft.columns).filter(([, chosen]) => !column || chosen !== column);
+    show({ ...draft, columns: { ...Object.fromEntries(others), [heading]: column } });
+  };
+  const isOpen = list.headings.some((heading) => !heading.column) || Object.keys(draft.columns).length > 0;
+  return (
+    <details class="import-note" open={isOpen}>
+      <summary>{w.headings}</summary>
+      <div class="import-headings">
+        {list.headings.slice(0, HEADINGS_SHOWN).map(({ text, column }) => (
+          <label key={`${text} ${column}`}>
+            <span class="small dim">{text}</span>
+            <select class="in" aria-label={w.columnOf(text)} value={column} onChange={(event) => choose(text, event.currentTarget.value)}>
+              <option value="">{w.ignored}</option>
+              {KINDS[draft.what].columns.map((name) => (
+                <option key={name}>{name}</option>
+              ))}
+            </select>
+          </label>
+        ))}
+      </div>
+    </details>
+  );
+}

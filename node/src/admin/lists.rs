@@ -1,0 +1,151 @@
+//! Lists as files, for the console: it uploads one to have it read, and downloads the present one.
+
+use std::sync::Arc;
+
+use encoding_rs::Encoding;
+use protocol::api::admin as api;
+use protocol::api::admin::lists_server::Lists;
+use raft_store::state::State;
+use tokio::sync::Semaphore;
+use tonic::{Request, Response, Status};
+
+use super::client_stream::{ClientStream, StreamSender};
+use super::{Admin, import, run_blocking};
+use crate::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
+use crate::lists::{self, Edits, Listed, UPLOAD_LIMITS};
+use crate::table::{self, Choices, Outline, Refusal, Table};
+
+/// A file, and what is said about it.
+pub(super) const UPLOAD_BYTES_MAX: usize = (UPLOAD_LIMITS.file_mib as usize + 4) << 20;
+const PART_ROWS: usize = 1_000;
+const PARTS_QUEUED: usize = 4;
+
+/// One file is read at a time, so that the limits of a file are those of the node.
+static READER: Semaphore = Semaphore::const_new(1);
+
+#[tonic::async_trait]
+impl Lists for Admin {
+    type ExportStream = ClientStream<api::ListPart>;
+
+    async fn read(&self, request: Request<api::ReadListRequest>) -> Result<Response<api::ReadListReply>, Status> {
+        let request = request.into_inner();
+        self.with_timeout(async {
+            let permit = READER.acquire().await;
+            run_blocking(move || {
+                let _permit = permit;
+                read(&request)
+            })
+            .await
+        })
+        .await
+    }
+
+    async fn export(&self, request: Request<api::ExportListRequest>) -> Result<Response<Self::ExportStream>, Status> {
+        let is_lines = is_lines(&request.into_inner().kind)?;
+        let state = self.read().await?.state;
+        Ok(Response::new(self.stream(None, PARTS_QUEUED, self.config.admin.export_patience, async move |sender| {
+            if is_lines {
+                send_list::<api::LineSpec>(&state, state.registry.line_names.keys(), sender).await
+            } else {
+                send_list::<api::MeterSpec>(&state, state.registry.meter_names.keys(), sender).await
+            }
+        })))
+    }
+}
+
+fn is_lines(kind: &str) -> Result<bool, Status> {
+    match kind {
+        "lines" | "meters" => Ok(kind == "lines"),
+        _ => Err(Status::invalid_argument(format!("kind \"{kind}\" is not understood: expected lines or meters"))),
+    }
+}
+
+async fn send_list<T: Listed + import::Listed>(
+    state: &State,
+    names: impl Iterator<Item = &String>,
+    sender: Arc<StreamSender<api::ListPart>>,
+) -> Result<(), Status> {
+    let mut rows = vec![lists::header::<T>()];
+    let (mut names, mut data) = (names.peekable(), BYTE_ORDER_MARK.as_bytes().to_vec());
+    loop {
+        let specs = names.by_ref().take(PART_ROWS).filter_map(|name| T::find(state, name));
+        rows.extend(specs.map(|spec| lists::export_cells(&T::show(&spec), true)));
+        let mut csv = CsvWriter::new(std::mem::take(&mut data));
+        rows.drain(..).try_for_each(|row| csv.escaped_row(row)).map_err(|error| Status::internal(error.to_string()))?;
+        if sender.send(api::ListPart { data: csv.finish()? }).await.is_err() || names.peek().is_none() {
+            return Ok(());
+        }
+    }
+}
+
+fn read(request: &api::ReadListRequest) -> Result<api::ReadListReply, Status> {
+    let encoding = Encoding::for_label(request.encoding.as_bytes());
+    if encoding.is_none() && !request.encoding.is_empty() {
+        let text =
+            format!("encoding \"{}\" is not understood: expected utf-8, gb18030 or windows-1252", request.encoding);
+        return Err(Status::invalid_argument(text));
+    }
+    let choices =
+        Choices { encoding, sheets: request.sheets.clone(), columns: request.columns.clone().into_iter().collect() };
+    let read = |is_lines| {
+        let columns = if is_lines { api::LineSpec::COLUMNS } else { api::MeterSpec::COLUMNS };
+        (is_lines, table::read(&request.file, columns, &choices, UPLOAD_LIMITS))
+    };
+    let count = |read: &Result<Table, Refusal>, is_known: bool| {
+        let outline = read.as_ref().map_or_else(|refusal| &refusal.outline, |table| &table.outline);
+        outline.headings.iter().filter(|(_, column)| column.is_some() == is_known).count()
+    };
+    let asked = read(is_lines(&request.kind)?);
+    let other = (choices.columns.is_empty() && count(&asked.1, false) > 0).then(|| read(!asked.0));
+    let other = other.filter(|other| other.1.is_ok() && count(&other.1, true) > count(&asked.1, true).max(1));
+    let edits = edits(&request.edits);
+    Ok(match other.unwrap_or(asked) {
+        (true, read) => reply(read, &edits, |line| api::ListRow { line: Some(line), ..Default::default() }),
+        (false, read) => reply(read, &edits, |meter| api::ListRow { meter: Some(meter), ..Default::default() }),
+    })
+}
+
+fn edits(edits: &[api::ListEdit]) -> Edits {
+    let edit = |edit: &api::ListEdit| ((edit.sheet.clone(), edit.row), (!edit.left_out).then(|| edit.cells.clone()));
+    edits.iter().map(edit).collect()
+}
+
+fn reply<T: Listed>(
+    read: Result<Table, Refusal>,
+    edits: &Edits,
+    with_item: fn(T) -> api::ListRow,
+) -> api::ReadListReply {
+    let table = match read {
+        Ok(table) => table,
+        Err(Refusal { message, outline }) => {
+            return api::ReadListReply { refusal: Some(lists::coded(message)), ..outline_reply::<T>(&outline) };
+        }
+    };
+    let rows = lists::rows::<T>(&table, edits).map(|(row, cell)| api::ListRow {
+        sheet: row.sheet.to_string(),
+        row: row.number,
+        cells: table.columns.iter().map(|column| cell(column).displayed().into_owned()).collect(),
+        errors: row.faults,
+        ..with_item(row.item)
+    });
+    api::ReadListReply {
+        columns: table.columns.iter().map(|column| (*column).to_owned()).collect(),
+        rows: rows.collect(),
+        notes: table.notes.iter().cloned().map(lists::coded).collect(),
+        ..outline_reply::<T>(&table.outline)
+    }
+}
+
+fn outline_reply<T: Listed>(outline: &Outline) -> api::ReadListReply {
+    let heading = |(text, column): &(String, Option<&str>)| api::ListHeading {
+        text: text.clone(),
+        column: column.unwrap_or_default().to_owned(),
+    };
+    api::ReadListReply {
+        kind: format!("{}s", T::NOUN),
+        encoding: outline.encoding.map(|encoding| encoding.name().to_ascii_lowercase()).unwrap_or_default(),
+        sheets: outline.sheets.iter().map(|(name, read)| api::ListSheet { name: name.clone(), read: *read }).collect(),
+        headings: outline.headings.iter().map(heading).collect(),
+        ..Default::default()
+    }
+}

@@ -1,0 +1,124 @@
+//! A number as its format displays it (ECMA-376 part 1, 18.8.31): 401 with `0000` is `0401`, and 3 with `0"号楼"` is `3号楼`.
+//!
+//! A format never takes digits away here: a number that it would round or show with an exponent is written in full. Separators
+//! of thousands are left out.
+
+use super::grid::{Content, Kind};
+
+/// Longer codes are not valid in Excel.
+const CODE_CHARACTERS_MAX: usize = 255;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Token {
+    /// `0`
+    Digit,
+    /// `#` and `?`
+    OptionalDigit,
+    Point,
+    Literal(char),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct NumberFormat {
+    /// Empty: the number is written as it is.
+    tokens: Vec<Token>,
+    is_date: bool,
+}
+
+impl NumberFormat {
+    /// For the formats that a file only names by their number (18.8.30).
+    pub fn built_in(id: u32) -> Self {
+        match id {
+            2 | 4 | 39 | 40 | 43 => Self::parse("0.00"),
+            14..=22 | 27..=36 | 45..=47 | 50..=58 => Self { tokens: Vec::new(), is_date: true },
+            _ => Self::default(),
+        }
+    }
+
+    /// Only the first section counts: that of positive numbers.
+    pub fn parse(code: &str) -> Self {
+        let code: String = code.chars().take(CODE_CHARACTERS_MAX).collect();
+        let code = ["G/通用格式", "General", "GENERAL"]
+            .iter()
+            .fold(code, |code, general| code.replace(general, "0.###############"));
+        let (mut tokens, mut rest) = (Vec::new(), code.chars());
+        while let Some(c) = rest.next() {
+            match c {
+                ';' => break,
+                '0' => tokens.push(Token::Digit),
+                '#' | '?' => tokens.push(Token::OptionalDigit),
+                '.' => tokens.push(Token::Point),
+                ',' => {}
+                '"' => tokens.extend(rest.by_ref().take_while(|c| *c != '"').map(Token::Literal)),
+                '\\' | '!' => tokens.extend(rest.next().map(Token::Literal)),
+                '_' | '*' => drop(rest.next()),
+                '[' => drop(rest.by_ref().find(|c| *c == ']')),
+                'y' | 'm' | 'd' | 'h' | 's' | 'Y' | 'M' | 'D' | 'H' | 'S' => return Self::built_in(14),
+                'E' | 'e' | '%' | '@' => return Self::default(),
+                '/' if tokens.last() == Some(&Token::OptionalDigit) => return Self::default(),
+                other => tokens.push(Token::Literal(other)),
+            }
+        }
+        Self { tokens, is_date: false }
+    }
+
+    /// `is_1904`: the workbook counts days from 1904-01-01.
+    pub fn content(&self, value: f64, is_1904: bool) -> Content<'static> {
+        const DAYS_BEFORE_1904: f64 = 1_462.0;
+        if self.is_date {
+            return Content::date(if is_1904 { value + DAYS_BEFORE_1904 } else { value });
+        }
+        let value = significant(value);
+        let plain = value.to_string();
+        let displayed = if value.is_finite() && value >= 0.0 { self.display(&plain) } else { None };
+        Content { value: Some(value), ..Content::of(Kind::Number, displayed.unwrap_or(plain)) }
+    }
+
+    fn display(&self, plain: &str) -> Option<String> {
+        let (whole, fraction) = plain.split_once('.').unwrap_or((plain, ""));
+        let point = self.tokens.iter().position(|token| *token == Token::Point).unwrap_or(self.tokens.len());
+        let (before, after) = self.tokens.split_at(point);
+        Some(whole_part(before, whole)? + &fraction_part(after, fraction)?)
+    }
+}
+
+/// Spreadsheets keep 15 digits: the rest is the noise of binary fractions.
+pub fn significant(value: f64) -> f64 {
+    if value.fract() == 0.0 { value } else { format!("{value:.14e}").parse().unwrap_or(value) }
+}
+
+const fn is_digit(token: &Token) -> bool {
+    matches!(token, Token::Digit | Token::OptionalDigit)
+}
+
+/// Digits fill the places from the right, and the first place takes all that are left.
+fn whole_part(tokens: &[Token], digits: &str) -> Option<String> {
+    let first = tokens.iter().position(is_digit)?;
+    let (mut digits, mut reversed) = (digits.chars().rev(), Vec::new());
+    for (at, token) in tokens.iter().enumerate().rev() {
+        match token {
+            Token::Digit => reversed.push(digits.next().unwrap_or('0')),
+            Token::OptionalDigit => reversed.extend(digits.next()),
+            Token::Literal(c) => reversed.push(*c),
+            Token::Point => {}
+        }
+        if at == first {
+            reversed.extend(digits.by_ref());
+        }
+    }
+    Some(reversed.into_iter().rev().collect())
+}
+
+/// `None` where there are more digits than places.
+fn fraction_part(tokens: &[Token], digits: &str) -> Option<String> {
+    let has_digits = !digits.is_empty() || tokens.contains(&Token::Digit);
+    let mut digits = digits.chars();
+    let shown = tokens.iter().filter_map(|token| match token {
+        Token::Digit => Some(digits.next().unwrap_or('0')),
+        Token::OptionalDigit => digits.next(),
+        Token::Point => (has_digits || !tokens.iter().any(is_digit)).then_some('.'),
+        Token::Literal(c) => Some(*c),
+    });
+    let shown = shown.collect();
+    digits.next().is_none().then_some(shown)
+}
