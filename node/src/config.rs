@@ -53,6 +53,7 @@ mod clouds_file;
 mod cluster;
 mod common;
 mod console;
+mod database_url;
 mod deprecated;
 mod dialin;
 mod lines;
@@ -165,17 +166,19 @@ impl Config {
     /// Reads and checks the file at `path`.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let path = path.to_owned();
-        let text = match std::fs::read_to_string(&path) {
+        let text = match crate::encoding::read_file(&path) {
             Ok(text) => text,
             Err(source) => return Err(ConfigError::Unreadable { path, source }),
         };
         let mut config = match deprecated::parse(&text) {
             Ok(config) => config,
             Err(error) => {
-                let error = without_password_values(&without_passwords(&toml::de::Error::to_string(&error)));
+                let remedy = error.span().and_then(|span| look_alike(&text, span.start)).unwrap_or_default();
+                let error = without_password_values(&without_passwords(&toml::de::Error::to_string(&error))) + &remedy;
                 return Err(ConfigError::Malformed { path, error });
             }
         };
+        config.mysql.endpoints.iter_mut().for_each(|url| *url = database_url::with_encoded_login(url));
         let secrets = |config: &mut Self| {
             config.mysql.read_password()?;
             config.alarms.read_secrets()?;
@@ -211,6 +214,21 @@ impl Config {
     pub fn advertise(&self) -> String {
         self.node.advertise.clone().unwrap_or_else(|| self.node.listen.to_string())
     }
+}
+
+/// The remedy for a character that only looks like one of TOML, in the line around the byte `at`. Pages and input methods make them.
+fn look_alike(text: &str, at: usize) -> Option<String> {
+    let (before, after) = text.split_at_checked(at)?;
+    let line = before.rsplit('\n').next()?.chars().chain(after.chars().take_while(|c| *c != '\n'));
+    line.take_while(|c| *c != '#').find_map(|c| {
+        let meant = match c {
+            '\u{A0}' | '\u{3000}' => "a plain space",
+            '“' | '”' | '„' | '‘' | '’' | '＂' => "a straight quote",
+            '＝' | '，' | '［' | '］' | '【' | '】' | '＃' => "its ASCII form",
+            _ => return None,
+        };
+        Some(format!("\nthis line has the character \"{c}\" (U+{:04X}): write {meant} instead", u32::from(c)))
+    })
 }
 
 /// The text with `***` in place of the passwords of all addresses such as `mysql://user:password@host`.
@@ -273,6 +291,39 @@ mod tests {
         let unknown =
             loaded(&format!("{NODE}[mysql]\npassword = \"s3cret\"\n")).expect_err("no such setting").to_string();
         assert!(unknown.contains("password_file") && !unknown.contains("s3cret"), "{unknown}");
+    }
+
+    #[test]
+    fn a_file_and_its_password_are_read_as_windows_editors_save_them() {
+        let dir = tempfile::tempdir().expect("a scratch directory");
+        let (path, password) = (dir.path().join("hearth.toml"), dir.path().join("password"));
+        let text = format!(
+            "# 一号换热站\r\n{NODE}labels = {{ site = \"北区\" }}\r\n[mysql]\r\n\
+             endpoints = [\"mysql://me:se#c@t@db/x\"]\r\npassword_file = {password:?}\r\n"
+        );
+        let encodings: [fn(&str) -> Vec<u8>; 3] = [
+            |text| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect(),
+            |text| format!("\u{feff}{text}").into_bytes(),
+            |text| encoding_rs::GBK.encode(text).0.into_owned(),
+        ];
+        for encode in encodings {
+            std::fs::write(&path, encode(&text)).expect("a file");
+            std::fs::write(&password, encode("s3cret\r\n")).expect("a file");
+            let config = Config::load(&path).expect("valid");
+            assert_eq!(config.node.labels.get("site").map(String::as_str), Some("北区"));
+            assert_eq!(config.mysql.endpoints, ["mysql://me:se%23c%40t@db/x"]);
+            assert_eq!(config.mysql.password.get(), Some("s3cret"));
+        }
+    }
+
+    #[test]
+    fn a_character_that_only_looks_right_is_named() {
+        for (line, named) in
+            [("name =\u{a0}\"a\"", "U+00A0"), ("name = “a”", "a straight quote"), ("name ＝ \"a\"", "U+FF1D")]
+        {
+            let error = loaded(&format!("[node]\n{line}\n")).expect_err("no TOML").to_string();
+            assert!(error.contains(named), "{error}");
+        }
     }
 
     #[test]

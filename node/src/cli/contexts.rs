@@ -77,7 +77,7 @@ impl Contexts {
     pub fn load() -> Result<Self, Failure> {
         let path = Self::path()?;
         let refused = |reason: String| Failure::Refused(format!("{}: {reason}", path.display()));
-        match std::fs::read_to_string(&path) {
+        match crate::encoding::read_file(&path) {
             Ok(text) => toml::from_str(&text)
                 .map_err(|error| refused(format!("{}: remove it, and log in again", error.message()))),
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(Self::default()),

@@ -97,7 +97,7 @@ pub fn join(args: &Join) -> anyhow::Result<()> {
 
 /// `[node]` of the configuration file, completed with what fits a machine that has only this node.
 fn own_settings(args: &Join) -> anyhow::Result<toml::Table> {
-    let mut node = match std::fs::read_to_string(&args.config) {
+    let mut node = match crate::encoding::read_file(&args.config) {
         Ok(text) => {
             let whole: toml::Table = text.parse().with_context(|| args.config.display().to_string())?;
             whole.get("node").and_then(toml::Value::as_table).cloned().unwrap_or_default()

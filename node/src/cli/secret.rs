@@ -13,9 +13,8 @@ const BYTES_MAX: u64 = 4_096;
 pub fn read(thing: &str, option: &str, file: Option<&Path>, question: &str) -> Result<String, Failure> {
     let refused = |error: std::io::Error| Failure::Refused(format!("{thing} cannot be read: {error}"));
     let text = match file {
-        Some(path) if path != Path::new("-") => {
-            std::fs::read_to_string(path).map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))?
-        }
+        Some(path) if path != Path::new("-") => crate::encoding::read_file(path)
+            .map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))?,
         None if std::io::stdin().is_terminal() => rpassword::prompt_password(question).map_err(refused)?,
         None => return Err(Failure::Usage(format!("without a terminal {thing} comes from {option} FILE"))),
         Some(_) => {

@@ -89,7 +89,7 @@ pub fn init(args: &Init) -> anyhow::Result<()> {
 }
 
 fn read(path: &Path) -> anyhow::Result<String> {
-    std::fs::read_to_string(path).with_context(|| path.display().to_string())
+    crate::encoding::read_file(path).with_context(|| path.display().to_string())
 }
 
 /// Logs in the person who typed the command. A cluster without that is complete, too.

@@ -30,7 +30,7 @@ impl CommonSettings {
     /// Those in the file of this node, as it is now.
     pub fn read(path: &Path) -> Result<Self, ConfigError> {
         let unreadable = |path: &Path, source| ConfigError::Unreadable { path: path.to_owned(), source };
-        let text = std::fs::read_to_string(path).map_err(|source| unreadable(path, source))?;
+        let text = crate::encoding::read_file(path).map_err(|source| unreadable(path, source))?;
         let mut settings = parse(&text, path)?;
         settings.remove("node");
         let (mut files, cloud) = (BTreeMap::new(), cloud_name(&settings));

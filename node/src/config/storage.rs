@@ -79,7 +79,7 @@ impl Password {
 
     /// Reads it from the file that the setting `key` names.
     pub(super) fn read(key: &'static str, path: &Path) -> Result<Self, WrongSetting> {
-        let text = std::fs::read_to_string(path);
+        let text = crate::encoding::read_file(path);
         let text = text.map_err(|error| WrongSetting::new(key, path.display(), format!("cannot be read: {error}")))?;
         Ok(Self(Some(text.trim_end_matches(['\r', '\n']).to_owned())))
     }
