@@ -74,18 +74,25 @@ impl Founding {
     }
 }
 
-/// Writes the first entries of a new cluster's log: its name and its first node, and who may use it. Where several
-/// nodes have the file, the first that leads writes them.
+/// Writes the first entries of a new cluster's log: its name and its first node, its feature level, and who may use it. Where
+/// several nodes have the file, the first that leads writes them.
 pub async fn found(cluster: Cluster, identity: Identity, first: NewNode, data_dir: PathBuf, stop: CancellationToken) {
     let path = data_dir.join(FILE);
     if !identity.founder && !path.exists() {
         return;
     }
+    let level = cluster.config.feature_level();
     loop {
         let state = cluster.state().state;
         let entry = if state.membership.cluster_id.is_empty() {
             let (cluster_id, cluster_name) = (identity.cluster_id.clone(), identity.cluster_name.clone());
             Entry::CreateCluster { at: cluster_now(), cluster_id, cluster_name, first: first.clone() }
+        } else if state.access.authorities.is_empty()
+            && state.level < level
+            && state.membership.members.keys().eq([&cluster.node()])
+        {
+            // Before anybody can log in: the first import must not be refused for a level that is about to rise.
+            Entry::RaiseLevel { level, nodes: vec![cluster.node()] }
         } else if state.access.authorities.is_empty() {
             let Some(change) = Founding::read(&path).and_then(|founding| founding.change(wall_now())) else {
                 return tracing::error!(
