@@ -284,6 +284,10 @@ impl Admin {
         if !caller.is_admin() && !is_own || !self.read().await?.state.access.users.contains_key(user) {
             return Err(not_found("user", user));
         }
+        self.remove_tokens_of(user).await
+    }
+
+    async fn remove_tokens_of(&self, user: &str) -> Result<(), Status> {
         // Again and again: with one that is still valid, somebody may make more of them meanwhile.
         loop {
             let state = self.read().await?.state;

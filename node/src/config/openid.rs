@@ -24,9 +24,9 @@ settings! {
         client_secret_file: Option<PathBuf> = None,
         /// What the provider is asked for. Some providers tell the groups only if `groups` is here, too.
         scopes: Vec<String> = ["openid", "profile", "email"].map(str::to_owned).to_vec(),
-        /// The claim with the user's name. People must not be able to change it themselves. Where it is missing, `email` counts.
+        /// The claim that names a user at the first login. Where it is missing, `email` counts.
         name_claim: String = "preferred_username".to_owned(),
-        /// The claim whose values give the role.
+        /// The claim whose values give the role. Dots lead into objects, as in `realm_access.roles`.
         roles_claim: String = "groups".to_owned(),
         /// Which value gives which role: viewer, operator, engineer or admin. Of several, the highest counts.
         roles: BTreeMap<String, String> = BTreeMap::new(),
@@ -47,7 +47,7 @@ impl OpenId {
         !self.issuer.is_empty()
     }
 
-    pub(super) fn read_secret(&mut self) -> Result<(), WrongSetting> {
+    pub fn read_secret(&mut self) -> Result<(), WrongSetting> {
         if let Some(path) = &self.client_secret_file {
             self.client_secret = Password::read("access.openid.client_secret_file", path)?;
         }

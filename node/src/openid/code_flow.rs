@@ -13,7 +13,7 @@ use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
 use url::Url;
 
-use super::provider::Refusal;
+use super::provider::{Flow, Refusal};
 use super::{OpenId, OpenIdError, Person};
 
 /// A login that has begun.
@@ -39,15 +39,25 @@ fn derived(secret: &str, usage: &str) -> String {
     URL_SAFE_NO_PAD.encode(Sha256::digest(format!("{usage} {secret}")))
 }
 
+/// 43 letters, digits, `-` and `_`.
+pub(super) fn new_secret() -> Result<String, OpenIdError> {
+    let mut random = [0; 32];
+    getrandom::fill(&mut random)
+        .map_err(|error| OpenIdError::Refused(format!("the system gives no random numbers: {error}")))?;
+    Ok(URL_SAFE_NO_PAD.encode(random))
+}
+
+/// By the method S256.
+pub(super) fn challenge(verifier: &str) -> String {
+    URL_SAFE_NO_PAD.encode(Sha256::digest(verifier))
+}
+
 impl OpenId {
     /// `back` is where the browser comes back to; the provider has to know this address.
     pub async fn begin_browser_login(&self, back: &str) -> Result<BrowserLogin, OpenIdError> {
         let _turn = self.turn()?;
-        let mut random = [0; 32];
-        getrandom::fill(&mut random)
-            .map_err(|error| OpenIdError::Refused(format!("the system gives no random numbers: {error}")))?;
-        let (secret, settings) = (URL_SAFE_NO_PAD.encode(random), &self.provider.settings);
-        let challenge = URL_SAFE_NO_PAD.encode(Sha256::digest(derived(&secret, "verifier")));
+        let (secret, settings) = (new_secret()?, &self.provider.settings);
+        let challenge = challenge(&derived(&secret, "verifier"));
         let mut address = self.provider.addresses().await?.authorization_endpoint.clone();
         address
             .query_pairs_mut()
@@ -84,7 +94,7 @@ impl OpenId {
             ("redirect_uri", back),
             ("code_verifier", &verifier),
         ];
-        let tokens = self.provider.tokens(&form).await??;
+        let tokens = self.provider.tokens(Flow::Browser, &form).await??;
         self.person(&tokens, Some(&derived(secret, "nonce"))).await
     }
 }

@@ -1,13 +1,18 @@
 //! Login of a person at a terminal: he opens an address on any device and enters a code there (RFC 8628).
+//!
+//! Keycloak can require PKCE here, too. Its verifier travels with the device code, so that any node can finish the login.
 
 use serde::Deserialize;
 use url::Url;
 
-use super::provider::Refusal;
+use super::code_flow::{challenge, new_secret};
+use super::provider::{Flow, Refusal};
 use super::{OpenId, OpenIdError, Person};
 use crate::config::is_protected;
 
 const GRANT: &str = "urn:ietf:params:oauth:grant-type:device_code";
+/// Then the verifier, a dot and the provider's code. A node of an earlier release gives the code alone.
+const WITH_VERIFIER: &str = "pkce.";
 /// Between two questions whether the person has entered the code, where the provider names no time, s.
 const INTERVAL: u32 = 5;
 
@@ -49,8 +54,12 @@ impl OpenId {
         let address = addresses.device_authorization_endpoint.as_ref().ok_or_else(|| {
             OpenIdError::Provider("it has no login with a code: log in with a browser or a password".to_owned())
         })?;
-        let scope = self.provider.settings.scopes.join(" ");
-        let login: DeviceLogin = self.provider.ask(address, &[("scope", &scope)]).await??;
+        let (scope, verifier) = (self.provider.settings.scopes.join(" "), new_secret()?);
+        let form =
+            [("scope", scope.as_str()), ("code_challenge", &challenge(&verifier)), ("code_challenge_method", "S256")];
+        let login = self.provider.ask(Flow::Device, address, &form).await?;
+        let mut login: DeviceLogin = login.map_err(|refusal| refusal.of_request())?;
+        login.device_code = format!("{WITH_VERIFIER}{verifier}.{}", login.device_code);
         // The person opens them: they must be neither a program nor a file.
         let mut pages = std::iter::once(&login.verification_uri).chain(&login.verification_uri_complete);
         match pages.find(|page| !is_protected(page)) {
@@ -61,7 +70,11 @@ impl OpenId {
 
     pub async fn finish_device_login(&self, device_code: &str) -> Result<DeviceAnswer, OpenIdError> {
         let _turn = self.turn()?;
-        match self.provider.tokens(&[("grant_type", GRANT), ("device_code", device_code)]).await? {
+        let form = match device_code.strip_prefix(WITH_VERIFIER).and_then(|rest| rest.split_once('.')) {
+            Some((verifier, code)) => vec![("grant_type", GRANT), ("device_code", code), ("code_verifier", verifier)],
+            None => vec![("grant_type", GRANT), ("device_code", device_code)],
+        };
+        match self.provider.tokens(Flow::Device, &form).await? {
             Ok(tokens) => self.person(&tokens, None).await.map(DeviceAnswer::LoggedIn),
             Err(Refusal { error, .. }) if error == "authorization_pending" => Ok(DeviceAnswer::Pending),
             Err(Refusal { error, .. }) if error == "slow_down" => Ok(DeviceAnswer::SlowDown),

@@ -13,6 +13,8 @@ mod id_token;
 mod person;
 mod provider;
 mod signatures;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 

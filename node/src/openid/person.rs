@@ -1,6 +1,7 @@
 //! Who somebody is in hearth, from what the provider says about him.
 
 use raft_store::state::access::Role;
+use raft_store::state::identity::Identity;
 use raft_store::state::plant::Selector;
 use serde_json::Value;
 
@@ -12,6 +13,8 @@ use crate::config;
 const PREFIX: &str = "openid:";
 /// The longest name.
 const NAME_MAX: usize = 90;
+/// The longest `sub`, bytes (OpenID Connect Core 1.0, 2).
+const SUBJECT_MAX: usize = 255;
 /// So many values of a claim are named in a refusal, and so many characters of each.
 const VALUES_SHOWN: usize = 20;
 const VALUE_CHARS: usize = 60;
@@ -21,7 +24,8 @@ const EMAIL: &str = "email";
 /// A user as the provider describes him at this login.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Person {
-    /// With the prefix.
+    pub identity: Identity,
+    /// What the provider calls him now, with the prefix. His user may have another name.
     pub name: String,
     pub role: Role,
     /// Only these lines and meters; none: all.
@@ -36,7 +40,15 @@ pub fn is_from_provider(name: &str) -> bool {
 /// Whether nothing is missing that the settings name.
 pub(super) fn has_all_claims(claims: &Claims, settings: &config::OpenId) -> bool {
     let needed = [Some(&settings.name_claim), Some(&settings.roles_claim), settings.area_claim.as_ref()];
-    needed.into_iter().flatten().all(|name| claims.contains_key(name))
+    needed.into_iter().flatten().all(|name| claim(claims, name).is_some())
+}
+
+/// A name with dots that is no claim itself leads into objects: Keycloak has roles in `realm_access.roles`.
+fn claim<'a>(claims: &'a Claims, name: &str) -> Option<&'a Value> {
+    claims.get(name).or_else(|| {
+        let (outer, inner) = name.split_once('.')?;
+        claim(claims.get(outer)?.as_object()?, inner)
+    })
 }
 
 pub(super) fn from_claims(claims: &Claims, settings: &config::OpenId) -> Result<Person, OpenIdError> {
@@ -44,11 +56,19 @@ pub(super) fn from_claims(claims: &Claims, settings: &config::OpenId) -> Result<
     let role = role(claims, settings, &name)?;
     // An admin can change every area, also his own.
     let area = if role == Role::Admin { None } else { area(claims, settings, &name)? };
-    Ok(Person { name: format!("{PREFIX}{name}"), role, area })
+    let subject =
+        claims.get("sub").and_then(Value::as_str).filter(|subject| (1..=SUBJECT_MAX).contains(&subject.len()));
+    let subject = subject.ok_or_else(|| {
+        OpenIdError::Refused(format!(
+            "the OpenID provider does not say who you are: the claim sub is no text of 1 to {SUBJECT_MAX} bytes"
+        ))
+    })?;
+    let identity = Identity { issuer: settings.issuer.clone(), subject: subject.to_owned() };
+    Ok(Person { identity, name: format!("{PREFIX}{name}"), role, area })
 }
 
 fn name(claims: &Claims, settings: &config::OpenId) -> Result<String, OpenIdError> {
-    let text = |name: &str| claims.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
+    let text = |name: &str| claim(claims, name).and_then(Value::as_str).filter(|text| !text.is_empty());
     let wanted = &settings.name_claim;
     // Where the provider has not checked the address, somebody may have written that of another.
     let is_checked = claims.get("email_verified").is_none_or(|checked| *checked == Value::Bool(true));
@@ -68,14 +88,23 @@ fn name(claims: &Claims, settings: &config::OpenId) -> Result<String, OpenIdErro
 }
 
 fn role(claims: &Claims, settings: &config::OpenId, name: &str) -> Result<Role, OpenIdError> {
-    let claim = &settings.roles_claim;
-    let values: Vec<&str> = match claims.get(claim) {
+    let (found, claim) = (claim(claims, &settings.roles_claim), &settings.roles_claim);
+    let values: Vec<&str> = match found {
         Some(Value::String(value)) => vec![value],
         Some(Value::Array(values)) => values.iter().filter_map(Value::as_str).collect(),
         _ => Vec::new(),
     };
+    let is_left_out = claims.get("_claim_names").is_some_and(|names| names.get(claim).is_some())
+        || claim == "groups" && claims.contains_key("hasgroups");
+    if values.is_empty() && is_left_out {
+        return Err(OpenIdError::Refused(format!(
+            "{name} has no role in hearth: the provider leaves out the claim {claim} because it has too many values; an administrator \
+             can use app roles instead, or send only the groups that are assigned to hearth"
+        )));
+    }
     let role_of = |value: &&str| {
-        let role = settings.roles.get(*value)?;
+        // Keycloak writes a group as its path.
+        let role = settings.roles.get(*value).or_else(|| settings.roles.get(value.strip_prefix('/')?))?;
         Role::ALL.into_iter().find(|known| known.name() == role)
     };
     values.iter().filter_map(role_of).max().ok_or_else(|| {
@@ -93,7 +122,7 @@ fn role(claims: &Claims, settings: &config::OpenId, name: &str) -> Result<Role, 
 /// Without an area a user sees everything: a claim that is missing must not have this effect.
 fn area(claims: &Claims, settings: &config::OpenId, name: &str) -> Result<Option<Selector>, OpenIdError> {
     let Some(claim) = &settings.area_claim else { return Ok(None) };
-    let text = claims.get(claim).and_then(Value::as_str).unwrap_or_default();
+    let text = self::claim(claims, claim).and_then(Value::as_str).unwrap_or_default();
     text.parse().map(Some).map_err(|_| {
         let shown = shown(text);
         OpenIdError::Refused(format!(
@@ -120,7 +149,44 @@ mod tests {
     }
 
     fn person(claims: &Value, settings: &config::OpenId) -> Result<Person, String> {
-        from_claims(claims.as_object().expect("claims"), settings).map_err(|error| error.to_string())
+        let mut claims = claims.as_object().expect("claims").clone();
+        claims.entry("sub").or_insert(json!("7"));
+        from_claims(&claims, settings).map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn a_person_is_known_by_issuer_and_subject() {
+        let settings = config::OpenId { issuer: "https://login.example".to_owned(), ..settings() };
+        let identity = |sub: Value| {
+            person(&json!({ "sub": sub, "preferred_username": "li", "groups": "staff" }), &settings)
+                .map(|person| person.identity)
+        };
+        assert_eq!(identity(json!("A1")), Ok(Identity { issuer: settings.issuer.clone(), subject: "A1".to_owned() }));
+        for wrong in [json!(""), json!(7), json!("x".repeat(256))] {
+            assert!(identity(wrong).expect_err("nobody").contains("the claim sub"));
+        }
+    }
+
+    #[test]
+    fn keycloaks_group_paths_and_realm_roles_give_roles() {
+        let role =
+            |group: &str| person(&json!({ "email": "a@b", "groups": [group] }), &settings()).map(|person| person.role);
+        assert_eq!(role("/heating"), Ok(Role::Operator));
+        assert!(role("/guests/heating-admins").is_err(), "a subgroup is not the group of its name");
+        let settings = config::OpenId { roles_claim: "realm_access.roles".to_owned(), ..settings() };
+        let claims = json!({ "email": "a@b", "realm_access": { "roles": ["offline_access", "staff"] } });
+        assert_eq!(person(&claims, &settings).map(|person| person.role), Ok(Role::Viewer));
+    }
+
+    #[test]
+    fn groups_that_entra_id_leaves_out_are_named_with_the_remedy() {
+        for claims in [
+            json!({ "email": "a@b", "_claim_names": { "groups": "src1" } }),
+            json!({ "email": "a@b", "hasgroups": true }),
+        ] {
+            let text = person(&claims, &settings()).expect_err("no role");
+            assert!(text.contains("too many values") && text.contains("app roles"), "{text}");
+        }
     }
 
     #[test]

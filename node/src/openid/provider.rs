@@ -45,6 +45,28 @@ pub(super) struct Addresses {
     pub device_authorization_endpoint: Option<Url>,
     userinfo_endpoint: Option<Url>,
     token_endpoint_auth_methods_supported: Option<Vec<String>>,
+    /// Only Entra ID has it.
+    cloud_instance_name: Option<String>,
+}
+
+/// The two ways to log in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Flow {
+    Browser,
+    Device,
+}
+
+/// How hearth says who it is (RFC 6749, 2.3.1).
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum ClientAuth {
+    /// Id and secret in the header, and the id in the form, too.
+    BasicAndId,
+    /// Only in the header: Okta takes the id in the form for a second credential.
+    Basic,
+    /// Id and secret in the form.
+    Post,
+    /// Only the id.
+    Public,
 }
 
 /// What a login gives.
@@ -68,18 +90,29 @@ impl Refusal {
         let shown = |text: &str| text.chars().filter(|letter| !letter.is_control()).take(TEXT_MAX).collect();
         Self { error: shown(error), error_description: shown(description) }
     }
+
+    /// As a fault of the settings here or there, and not of a login.
+    pub fn of_request(&self) -> OpenIdError {
+        let Self { error, error_description } = Self::new(&self.error, &self.error_description);
+        OpenIdError::Provider(format!("it refuses the request: {error} {error_description}").trim_end().to_owned())
+    }
 }
 
 impl From<Refusal> for OpenIdError {
     fn from(refusal: Refusal) -> Self {
         let Refusal { error, error_description } = Refusal::new(&refusal.error, &refusal.error_description);
         match error.as_str() {
-            "access_denied" => Self::Refused("the login was refused at the OpenID provider".to_owned()),
-            "expired_token" => Self::Refused("nobody has entered the code in time: begin the login again".to_owned()),
-            "invalid_grant" => {
-                Self::Refused("the OpenID provider does not know this login any more: begin it again".to_owned())
+            "access_denied" | "authorization_declined" => {
+                Self::Refused("the login was refused at the OpenID provider".to_owned())
             }
-            _ => Self::Provider(format!("it refuses the request: {error} {error_description}").trim_end().to_owned()),
+            "expired_token" => Self::Refused("nobody has entered the code in time: begin the login again".to_owned()),
+            "invalid_grant" | "bad_verification_code" => {
+                let words = if error_description.is_empty() { error } else { error_description };
+                Self::Refused(format!(
+                    "the OpenID provider does not know this login any more ({words}): begin it again"
+                ))
+            }
+            _ => refusal.of_request(),
         }
     }
 }
@@ -143,38 +176,46 @@ impl Provider {
         self.fetch(&address, self.http.get(address.clone())).await.map(Arc::new)
     }
 
-    /// Asks for tokens, or for a code that a person enters. The provider learns that it is hearth who asks.
+    /// Asks for tokens, or for a code that a person enters. While the provider refuses how hearth names itself, the next way is
+    /// tried; if it takes none, its first refusal is returned.
     pub async fn ask<T: DeserializeOwned>(
         &self,
+        flow: Flow,
         address: &Url,
         form: &[(&str, &str)],
     ) -> Result<Result<T, Refusal>, OpenIdError> {
-        let addresses = self.addresses().await?;
-        let (id, secret) = (self.settings.client_id.as_str(), self.settings.client_secret.get());
-        let mut form = form.to_vec();
-        let mut request = self.http.post(address.clone());
-        match secret {
-            // RFC 6749, 2.3.1: both are encoded like a form before they are a user and a password.
-            Some(secret) if addresses.takes_password() => {
-                let encoded = |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
-                request = request.basic_auth(encoded(id), Some(encoded(secret)));
+        let mut first = None;
+        for auth in self.addresses().await?.client_auths(flow, self.settings.client_secret.get().is_some()) {
+            let answer = self.send(address, self.request(*auth, address, form)).await?;
+            if answer.status.is_success() {
+                return read(address, &answer).map(Ok);
             }
-            secret => {
-                form.push(("client_id", id));
-                form.extend(secret.map(|secret| ("client_secret", secret)));
+            let refusal: Refusal = serde_json::from_slice(&answer.body).map_err(|_| failed(address, answer.status))?;
+            if !["invalid_client", "invalid_request", "unauthorized_client"].contains(&refusal.error.as_str()) {
+                return Ok(Err(refusal));
             }
+            first.get_or_insert(refusal);
         }
-        let answer = self.send(address, request.form(&form)).await?;
-        if answer.status.is_success() {
-            return read(address, &answer).map(Ok);
+        Ok(Err(first.unwrap_or_default()))
+    }
+
+    fn request(&self, auth: ClientAuth, address: &Url, form: &[(&str, &str)]) -> RequestBuilder {
+        let (id, secret) = (self.settings.client_id.as_str(), self.settings.client_secret.get().unwrap_or_default());
+        let (mut request, mut form) = (self.http.post(address.clone()), form.to_vec());
+        if matches!(auth, ClientAuth::BasicAndId | ClientAuth::Basic) {
+            // Both are encoded like a form before they are a user and a password.
+            let encoded = |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
+            request = request.basic_auth(encoded(id), Some(encoded(secret)));
         }
-        serde_json::from_slice(&answer.body).map(Err).map_err(|_| failed(address, answer.status))
+        form.extend((auth != ClientAuth::Basic).then_some(("client_id", id)));
+        form.extend((auth == ClientAuth::Post).then_some(("client_secret", secret)));
+        request.form(&form)
     }
 
     /// RFC 6749, 4.1.3, and RFC 8628, 3.4.
-    pub async fn tokens(&self, form: &[(&str, &str)]) -> Result<Result<Tokens, Refusal>, OpenIdError> {
+    pub async fn tokens(&self, flow: Flow, form: &[(&str, &str)]) -> Result<Result<Tokens, Refusal>, OpenIdError> {
         let address = self.addresses().await?.token_endpoint.clone();
-        self.ask(&address, form).await
+        self.ask(flow, &address, form).await
     }
 
     /// Adds the claims that the provider tells only to those who ask (OpenID Connect Core 1.0, 5.3).
@@ -213,10 +254,19 @@ fn read<T: DeserializeOwned>(address: &Url, answer: &Answer) -> Result<T, OpenId
 }
 
 impl Addresses {
-    /// Whether hearth can show its secret as a password. Every provider that does not say otherwise takes it so.
-    fn takes_password(&self) -> bool {
+    /// In the order in which they are tried. Entra ID has the device flow for public clients only, and so may others.
+    fn client_auths(&self, flow: Flow, has_secret: bool) -> &'static [ClientAuth] {
+        use ClientAuth::{Basic, BasicAndId, Post, Public};
         let methods = self.token_endpoint_auth_methods_supported.as_ref();
-        methods.is_none_or(|methods| methods.iter().any(|method| method == "client_secret_basic"))
+        let takes_basic = methods.is_none_or(|methods| methods.iter().any(|method| method == "client_secret_basic"));
+        match (flow, takes_basic) {
+            _ if !has_secret => &[Public],
+            (Flow::Device, _) if self.cloud_instance_name.is_some() => &[Public],
+            (Flow::Device, true) => &[BasicAndId, Basic, Public],
+            (Flow::Device, false) => &[Post, Public],
+            (Flow::Browser, true) => &[BasicAndId, Basic],
+            (Flow::Browser, false) => &[Post],
+        }
     }
 }
 

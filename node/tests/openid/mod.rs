@@ -152,3 +152,75 @@ async fn people_of_the_company_have_no_other_way_in_that_outlives_their_login() 
     let users: Vec<_> = users.iter().map(|user| (user.name.as_str(), user.is_openid)).collect();
     assert_eq!(users, [("admin", false), ("openid:admin", true)]);
 }
+
+/// The name and the role that a login has now.
+async fn rights(node: &Node, login: &LoginReply) -> Result<(String, String), Code> {
+    let me = AccessClient::new(node.console_with(&login.token)).who_am_i(WhoAmIRequest {}).await;
+    me.map(|me| (me.get_ref().name.clone(), me.into_inner().role)).map_err(|refused| refused.code())
+}
+
+fn user(name: &str, role: &str) -> Result<(String, String), Code> {
+    Ok((name.to_owned(), role.to_owned()))
+}
+
+fn two_called_li() -> Value {
+    json!({ "1": { "preferred_username": "li", "groups": "/heating" }, "2": { "preferred_username": "li", "groups": "/heads" } })
+}
+
+#[tokio::test]
+async fn two_people_with_one_name_are_two_users_and_a_new_name_makes_no_new_user() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(provider) = Provider::start(dir.path()) else { return };
+    provider.set_people(&two_called_li());
+    let nodes = cluster(dir.path(), 1, &provider.settings()).await;
+    let first = log_in(&nodes[0], &provider, "1").await.expect("logged in");
+    let second = log_in(&nodes[0], &provider, "2").await.expect("logged in");
+    assert_eq!(rights(&nodes[0], &first).await, user("openid:li", "operator"));
+    assert_eq!(rights(&nodes[0], &second).await, user("openid:li~2", "admin"));
+    provider.set_people(&json!({ "1": { "preferred_username": "wang", "groups": "heating" } }));
+    let renamed = log_in(&nodes[0], &provider, "1").await.expect("logged in");
+    assert_eq!(rights(&nodes[0], &renamed).await, user("openid:li", "operator"));
+}
+
+#[tokio::test]
+async fn a_login_from_before_feature_level_4_never_gets_the_rights_of_a_namesake() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(provider) = Provider::start(dir.path()) else { return };
+    provider.set_people(&two_called_li());
+    let mut node = Node::new(dir.path(), "n1", &provider.settings());
+    let free = std::fs::read_to_string(&node.config).expect("its settings");
+    std::fs::write(&node.config, free.replace("[node]", "[node]\nmax_feature_level = 3")).expect("written");
+    node.init();
+    node.start();
+    node.ready().await;
+    let operator = log_in(&node, &provider, "1").await.expect("logged in");
+    let admin = log_in(&node, &provider, "2").await.expect("logged in");
+    assert_eq!(
+        (rights(&node, &operator).await, rights(&node, &admin).await),
+        (Err(Code::Unauthenticated), user("openid:li", "admin"))
+    );
+    let operator = log_in(&node, &provider, "1").await.expect("logged in");
+
+    node.stop();
+    std::fs::write(&node.config, free).expect("written");
+    node.start();
+    eventually("the level rises", || async { node.status(false).await.filter(|status| status.feature_level >= 4) })
+        .await;
+    assert_eq!(rights(&node, &operator).await, user("openid:li", "operator"), "the upgrade ends no login");
+    let admin = log_in(&node, &provider, "2").await.expect("logged in");
+    assert_eq!(
+        (rights(&node, &operator).await, rights(&node, &admin).await),
+        (Err(Code::Unauthenticated), user("openid:li", "admin"))
+    );
+}
+
+#[tokio::test]
+async fn a_provider_that_has_the_device_flow_only_for_public_clients_is_asked_without_the_secret() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(provider) = Provider::start(dir.path()) else { return };
+    provider.set_people(&json!({ "li": { "groups": "heating" } }));
+    let nodes =
+        cluster(dir.path(), 1, &provider.settings().replace("client_id = \"hearth\"", "client_id = \"public\"")).await;
+    let login = log_in(&nodes[0], &provider, "li").await.expect("logged in");
+    assert_eq!(rights(&nodes[0], &login).await, user("openid:li", "operator"));
+}

@@ -19,6 +19,11 @@ const provider = new Provider(issuer, {
     client_secret: settings.secret,
     redirect_uris: ['https://localhost/session/openid/done'],
     grant_types: ['authorization_code', 'urn:ietf:params:oauth:grant-type:device_code'],
+  }, {
+    client_id: 'public',
+    token_endpoint_auth_method: 'none',
+    response_types: [],
+    grant_types: ['urn:ietf:params:oauth:grant-type:device_code'],
   }],
   claims: { openid: ['sub'], profile: ['preferred_username'], groups: ['groups', 'area'] },
   features: { deviceFlow: { enabled: true } },

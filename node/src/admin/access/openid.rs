@@ -3,6 +3,7 @@
 
 use protocol::api::admin as api;
 use raft_store::state::access::{AccessChange, Secret};
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::{State, UnixMillis};
 use tonic::Status;
 
@@ -86,17 +87,35 @@ impl Admin {
 
     /// Brings the user up to date, and gives him a token.
     async fn log_in(&self, person: Person) -> Result<api::LoginReply, Status> {
-        let Person { name, role, area } = person;
         let state = self.read().await?.state;
-        let known = state.access.users.get(&name);
-        if known.is_none_or(|known| known.role != role || known.area != area || !known.password.0.is_empty()) {
-            let password = known.filter(|known| !known.password.0.is_empty()).map(|_| Secret::default());
-            self.change_access(AccessChange::SetUser { name: name.clone(), role, area, password }).await?;
+        let name = state.access.identities.user_for(&person.identity, &person.name);
+        if !is_up_to_date(&state, &name, &person) {
+            self.set_user_of(&person, &name, &state).await?;
         }
         let (token, details) = self.make_token(&name, "login", true, Some(self.login_end())).await?;
+        let state = self.state();
+        if !is_up_to_date(&state, &name, &person) {
+            // Nobody has seen the token: it does no harm if it stays.
+            let _ = self.change_access(AccessChange::RemoveToken(token.id)).await;
+            return Err(Status::aborted(format!("user {name} was changed during this login: log in again")));
+        }
         self.logins.succeeded_at_provider(self.caller.address.map(|address| address.ip()));
-        let user = user_message(&self.state(), &name);
-        Ok(api::LoginReply { token: token.reveal(), expires_at: details.expires_at, user })
+        Ok(api::LoginReply { token: token.reveal(), expires_at: details.expires_at, user: user_message(&state, &name) })
+    }
+
+    async fn set_user_of(&self, person: &Person, name: &str, state: &State) -> Result<(), Status> {
+        let (user, role, area) = (name.to_owned(), person.role, person.area.clone());
+        if state.level >= FeatureLevel::FIELD_DEVICES {
+            let identity = person.identity.clone();
+            return self.change_access(AccessChange::SetOpenIdUser { name: user, identity, role, area }).await;
+        }
+        // The state cannot say whose the earlier tokens are, so none may get the new rights: neither one from before the change, nor
+        // one that is made meanwhile.
+        self.remove_tokens_of(name).await?;
+        let password =
+            state.access.users.get(name).filter(|known| !known.password.0.is_empty()).map(|_| Secret::default());
+        self.change_access(AccessChange::SetUser { name: user, role, area, password }).await?;
+        self.remove_tokens_of(name).await
     }
 
     fn refused_login(&self, error: &OpenIdError) -> Status {
@@ -128,6 +147,15 @@ impl Admin {
         let of_login = own.and_then(|caller| state.access.tokens.get(&caller.token)?.expires_at);
         [wanted, of_login, Some(self.login_end())].into_iter().flatten().min()
     }
+}
+
+/// Whether the user `name` is `person`, as far as the feature level can tell, and has his rights.
+fn is_up_to_date(state: &State, name: &str, person: &Person) -> bool {
+    let is_his = state.level < FeatureLevel::FIELD_DEVICES
+        || state.access.identities.users.get(&person.identity).is_some_and(|user| user == name);
+    let user = state.access.users.get(name);
+    is_his
+        && user.is_some_and(|user| user.role == person.role && user.area == person.area && user.password.0.is_empty())
 }
 
 /// Goes on when the request is given up: otherwise somebody could keep the provider busy, and never have to wait.
