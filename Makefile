@@ -226,8 +226,8 @@ audit: needs-deny ## known vulnerabilities of what we depend on; needs the netwo
 	$(DENY) check advisories
 
 .PHONY: tools
-tools: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-openid needs-mosquitto needs-deny needs-fuzz ## installs what check and demo need: by apt, and into .tools
+tools: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-openid needs-mosquitto needs-ser2net needs-deny needs-fuzz ## installs what check and demo need: by apt, and into .tools
 
-.PHONY: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-libreoffice needs-openid needs-prometheus needs-openstack needs-image needs-emulator
-needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-libreoffice needs-openid needs-prometheus needs-openstack needs-image needs-emulator: needs-%:
+.PHONY: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-ser2net needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-libreoffice needs-openid needs-prometheus needs-openstack needs-image needs-emulator
+needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-ser2net needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-libreoffice needs-openid needs-prometheus needs-openstack needs-image needs-emulator: needs-%:
 	@bash .ci/need $*

@@ -14,6 +14,7 @@ mod dialin;
 mod dialogue;
 mod faults;
 mod field;
+mod gateways;
 mod history;
 mod interop;
 mod judge;

@@ -1,7 +1,7 @@
 //! A field of simulated lines, served until it is told to stop.
 //!
 //! ```text
-//!   config ---> lines (tcp | pty | dial-in | modbus-tcp) of meters (mbus | cjt188 | modbus: physics, valve, faults)
+//!   config ---> lines (tcp | rfc2217 | udp | pty | dial-in | modbus-tcp) of meters (mbus | cjt188 | modbus: physics, valve, faults)
 //!      |             |
 //!      |             +--> ledger.jsonl     every byte heard and said
 //!      +--> lines.csv, meters.csv          what hearth imports
@@ -27,7 +27,9 @@ pub mod reply;
 pub mod request_scanner;
 pub mod responder;
 pub mod tcp;
+pub mod telnet;
 pub mod terminal;
+pub mod udp;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -124,6 +126,8 @@ impl Field {
             let endpoint = match line.kind {
                 LineKind::Tcp => self.open_tcp(config, line, "tcp")?,
                 LineKind::ModbusTcp => self.open_tcp(config, line, "modbus-tcp")?,
+                LineKind::Rfc2217 => self.open_tcp(config, line, "rfc2217")?,
+                LineKind::Udp => self.open_udp(config, line).await?,
                 LineKind::Serial => self.open_terminal(config, line, index, &holders)?,
                 LineKind::DialIn => self.open_dialin(config, line)?,
             };
@@ -140,8 +144,16 @@ impl Field {
         let listener = port.listen().with_context(|| format!("line {}", line.name))?;
         self.ports.push(port);
         let endpoint = format!("{scheme}://{}", listener.local_addr().context("listener's own address")?);
+        let telnet_baud = (line.kind == LineKind::Rfc2217).then(|| line.told_baud());
         let line = self.build(config, line, &endpoint)?;
-        self.shared.spawn(tcp::serve(line, listener));
+        self.shared.spawn(tcp::serve(line, listener, telnet_baud));
+        Ok(endpoint)
+    }
+
+    async fn open_udp(&self, config: &Config, line: &LineConfig) -> Result<String> {
+        let socket = udp::bind(line.port).await.with_context(|| format!("line {}", line.name))?;
+        let endpoint = format!("udp://{}", socket.local_addr().context("socket's own address")?);
+        self.shared.spawn(udp::serve(self.build(config, line, &endpoint)?, socket));
         Ok(endpoint)
     }
 

@@ -14,6 +14,7 @@ use tokio::time::{sleep, timeout};
 
 use super::line::{Input, Line};
 use super::responder::{Output, SEND_LIMIT};
+use super::telnet;
 use crate::clock::Stamp;
 use crate::ledger::{Event, Speaker};
 
@@ -50,25 +51,28 @@ fn bound(address: SocketAddr) -> io::Result<TcpSocket> {
     Ok(socket)
 }
 
-/// Serves a line on its port until the field stops.
-pub async fn serve(line: Arc<Line>, listener: TcpListener) {
+/// Serves a line on its port until the field stops; with `telnet_baud`, by RFC 2217 to meters of that speed.
+pub async fn serve(line: Arc<Line>, listener: TcpListener, telnet_baud: Option<u32>) {
     loop {
         // Accepting fails for a connection that is gone already, or for want of descriptors: a later one may do.
         match listener.accept().await {
-            Ok((stream, peer)) => line.shared().spawn(connection(Arc::clone(&line), stream, peer)),
+            Ok((stream, peer)) => line.shared().spawn(connection(Arc::clone(&line), stream, peer, telnet_baud)),
             Err(_) => sleep(ACCEPT_AGAIN).await,
         }
     }
 }
 
-async fn connection(line: Arc<Line>, stream: TcpStream, peer: SocketAddr) {
+async fn connection(line: Arc<Line>, stream: TcpStream, peer: SocketAddr, telnet_baud: Option<u32>) {
     let speaker = Speaker::Tcp { peer, connection: line.shared().ledger.number() };
     // Without it the kernel gathers small pieces: slower, never wrong.
     let _ = stream.set_nodelay(true);
     let (bytes, output) = stream.into_split();
     let input = TcpInput { bytes, speaker, line: Arc::clone(&line) };
     input.note_open();
-    line.serve(input, output).await;
+    match telnet_baud {
+        Some(baud) => telnet::serve(line, input, output, baud).await,
+        None => line.serve(input, output).await,
+    }
 }
 
 struct TcpInput {

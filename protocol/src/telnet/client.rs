@@ -8,9 +8,11 @@
 
 use super::{ANSWER, BINARY, COM_PORT, Decoder, Item, SUPPRESS_GO_AHEAD, Verb, escape};
 
-const SET_BAUDRATE: u8 = 1;
+/// The command for the speed: four bytes, the highest first.
+pub const SET_BAUDRATE: u8 = 1;
 const SET_DATASIZE: u8 = 2;
-const SET_PARITY: u8 = 3;
+/// The command for the [`Parity`].
+pub const SET_PARITY: u8 = 3;
 const SET_STOPSIZE: u8 = 4;
 const SET_CONTROL: u8 = 5;
 /// With XON/XOFF, the port would swallow the data bytes 11 and 13.

@@ -11,7 +11,7 @@
 
 mod client;
 
-pub use client::{Client, Parity, PortSettings, Progress};
+pub use client::{Client, Parity, PortSettings, Progress, SET_BAUDRATE, SET_PARITY};
 
 /// Interpret as command.
 const IAC: u8 = 0xFF;

@@ -26,7 +26,7 @@ pub struct LineConfig {
     /// What carries it.
     #[serde(default)]
     pub kind: LineKind,
-    /// TCP port; 0 takes a free one.
+    /// TCP or UDP port; 0 takes a free one.
     #[serde(default)]
     pub port: u16,
     /// Line speed, bit/s; 0 is no speed at all: bytes take no time, and hearth is told 9600.
@@ -128,8 +128,8 @@ impl LineConfig {
             (_, None) => Ok(()),
         }?;
         ensure!(
-            self.kind == LineKind::Tcp || self.kind == LineKind::ModbusTcp || self.port == 0,
-            "line {name}: port {} is only for kinds tcp and modbus-tcp: leave it out",
+            !matches!(self.kind, LineKind::Serial | LineKind::DialIn) || self.port == 0,
+            "line {name}: port {} is only for kinds tcp, rfc2217, udp and modbus-tcp: leave it out",
             self.port
         );
         Ok(())

@@ -16,4 +16,8 @@ pub enum LineKind {
     DialIn,
     /// A Modbus TCP gateway.
     ModbusTcp,
+    /// A serial server that speaks telnet; its meters hear nothing until the master has set its port up.
+    Rfc2217,
+    /// A transparent serial gateway on UDP.
+    Udp,
 }

@@ -26,7 +26,7 @@ const LINE_STEPS: Readonly<Record<string, Both<string>>> = {
   "line-busy": ["Find the other master and take it off the line", "找到另一台主站并断开"],
   "no-lease": ["Check the network between the node and the leader", "检查节点与主节点之间的网络"],
   "no-answer": ["Check the power of the bus and its wiring", "检查总线供电和接线"],
-  "answers-garbled": ["Check baud rate and parity", "检查波特率和校验位"],
+  "answers-garbled": ["Check baud rate and parity; a gateway in telnet mode needs rfc2217://", "检查波特率和校验位；telnet 模式的网关需使用 rfc2217://"],
   "line-down": ["Wait: its meters are read in their next slots", "稍候：下一次抄读时恢复"],
 };
 const LOOK: Both<string> = ["Listen to the line", "查看线路报文"];

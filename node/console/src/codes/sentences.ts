@@ -178,7 +178,7 @@ export const ROWS: Texts = {
   "label-spaces": "标签 {label} 的值“{text}”的开头或结尾有空格，请删除",
   "label-signs": "标签 {label} 的值“{text}”不能含有 , 和 ;，也不能以 * 结尾",
   "labels-too-many": "有 {labels} 个标签，最多 {most} 个",
-  "endpoint-wrong": "“{text}”不是有效的地址，应为 tcp://HOST:PORT、modbus-tcp://HOST:PORT、serial:///dev/NAME 或 dialin://UNIT",
+  "endpoint-wrong": "“{text}”不是有效的地址，应为 tcp://HOST:PORT、rfc2217://HOST:PORT、udp://HOST:PORT、modbus-tcp://HOST:PORT、serial:///dev/NAME 或 dialin://UNIT",
   "baud-unusual": "{baud} bit/s 不是常用波特率，可选：{bauds}",
   "parity-wrong": "“{text}”不是有效的校验位，应为 none、even 或 odd",
   "answer-time-too-long": "{ms} 毫秒过长，最多 {most} 毫秒",

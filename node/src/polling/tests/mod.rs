@@ -10,6 +10,7 @@ mod arrival;
 mod backfill;
 mod channels;
 mod commands;
+mod gateways;
 mod ownership;
 mod readings;
 mod scans_and_traces;

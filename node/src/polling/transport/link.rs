@@ -56,6 +56,8 @@ pub(in crate::polling) struct Link {
     last_error: String,
     code: &'static str,
     is_down: bool,
+    /// Whether the last error was a refusal of the port, and no answer came since.
+    was_refused: bool,
     /// Whether it was down and is open again, and nobody asked yet.
     has_recovered: bool,
     channel_permit: Option<ChannelPermit>,
@@ -93,6 +95,7 @@ impl Link {
             last_error: String::new(),
             code: "",
             is_down: false,
+            was_refused: false,
             has_recovered: false,
             channel_permit: None,
             pending_permit: PendingPermit::default(),
@@ -110,7 +113,9 @@ impl Link {
                 return Err(self.as_down());
             }
             self.wait_for_permit().await?;
-            match Channel::open(&self.spec, &self.config.polling, &self.open_channels, &self.units).await {
+            match Channel::open(&self.spec, &self.config.polling, &self.open_channels, &self.units, self.was_refused)
+                .await
+            {
                 Ok(channel) => self.opened(channel),
                 Err(error) => {
                     self.channel_permit = None;
@@ -200,7 +205,7 @@ impl Link {
 
     /// The channel carried an answer: the next pause is short again.
     pub(in crate::polling) fn worked(&mut self) {
-        self.pause = RECONNECT_MIN;
+        (self.pause, self.was_refused) = (RECONNECT_MIN, false);
     }
 
     /// Whether the channel could not be opened the last time.
@@ -236,6 +241,7 @@ impl Link {
 
     fn note_failure(&mut self, error: &std::io::Error) {
         (self.last_error, self.code) = (error.to_string(), channel_code(error));
+        self.was_refused = error.kind() == std::io::ErrorKind::ConnectionRefused;
         self.retry_at = Instant::now() + jittered(self.pause);
         self.pause = (self.pause * 2).min(self.config.polling.reconnect_max);
     }

@@ -34,6 +34,8 @@ const BUFFER: usize = 512;
 /// The most reads by which old bytes are thrown away before a transmission. It is more than any kernel keeps: a line
 /// that babbles without end is not emptied, and its answer is noise.
 const MAX_DRAINED: usize = 1_024;
+/// For the refusal of a datagram to come back, beyond the line's extra answer time.
+const REFUSAL_WAIT: Duration = Duration::from_millis(200);
 /// The longest frame of any dialect, bytes.
 pub(super) const LONGEST_FRAME: usize = 261;
 /// Bit times of quiet that end a frame.
@@ -91,6 +93,7 @@ impl Channel {
         settings: &config::Polling,
         open_channels: &OpenChannels,
         units: &ConnectedUnits,
+        was_refused: bool,
     ) -> io::Result<Self> {
         let limit = settings.connect_timeout;
         let no_connection = |_| late("no connection", limit);
@@ -122,8 +125,11 @@ impl Channel {
             }
         };
         let registration = open_channels.register(cut_handle);
-        if let ChannelKind::Telnet(stream) = &mut kind {
-            stream.negotiate(limit).await?;
+        match &mut kind {
+            ChannelKind::Telnet(stream) => stream.negotiate(limit).await?,
+            // A UDP socket always opens: without the probe, the line would count as up again.
+            ChannelKind::Udp(gateway) if was_refused => gateway.probe(REFUSAL_WAIT + timing(spec).extra).await?,
+            _ => {}
         }
         Ok(Self { kind, registration, buffer: [0; BUFFER], gap_allowance: settings.gap_allowance })
     }

@@ -34,6 +34,12 @@ impl UdpGateway {
         Ok((Self { socket, buffer: vec![0; DATAGRAM_MAX] }, cut_handle))
     }
 
+    /// Fails if the gateway's host refuses the port within `wait`. An empty datagram puts no byte on the line.
+    pub(super) async fn probe(&mut self, wait: Duration) -> io::Result<()> {
+        self.write(&[]).await?;
+        self.read(wait).await.map(drop)
+    }
+
     pub(super) async fn write(&self, bytes: &[u8]) -> io::Result<()> {
         self.socket.send(bytes).await.map(drop)
     }

@@ -135,7 +135,11 @@ fn line_remedy(reason: &str, line: &str) -> String {
                 "check the bus's power and wiring; `hearth line trace {line}` shows what is sent and received"
             );
         }
-        "answers-garbled" => return format!("check baud rate and parity: `hearth line show {line}`"),
+        "answers-garbled" => {
+            return format!(
+                "check baud rate and parity: `hearth line show {line}`; a gateway in telnet mode needs rfc2217://"
+            );
+        }
         "line-down" => "wait: its channel is open again, and its meters are read in their next slots",
         _ => return format!("see what the line says: `hearth line show {line}`"),
     }
