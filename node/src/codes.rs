@@ -155,6 +155,11 @@ pub const PROBLEMS: &[Code] = &[
     code("spool-damaged", &["node", "name", "records"], "records of the spool were damaged on the node's disk"),
     code("spool-backlog", &["node", "name", "records", "seconds"], "records wait in the spool, the oldest for so long"),
     code(
+        "alarm-recipients-refused",
+        &["channel", "refused"],
+        "a channel of alarms reaches only some of its recipients",
+    ),
+    code(
         "alarms-not-sent",
         &["channel", "receiver", "error", "seconds", "events"],
         "alarms have not reached their receiver for so many seconds; so many events wait",

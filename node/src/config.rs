@@ -72,7 +72,7 @@ use std::time::Duration;
 use raft_store::state::level::FeatureLevel;
 use serde::{Deserialize, Serialize};
 
-pub use alarms::{Alarms, Email, LeastSeverity, MailEncryption, Mqtt, Webhook, name_and_address};
+pub use alarms::{Alarms, Email, LeastSeverity, MailEncryption, Mqtt, Webhook, WebhookFormat, name_and_address};
 pub use backup::Backup;
 pub use check::WrongSetting;
 pub use cloud::Cloud;

@@ -194,9 +194,9 @@ fn silences_text(silences: &[api::AlarmSilence]) -> String {
 fn test_text(reply: &api::TestAlarmsReply) -> String {
     let rows = reply.channels.iter().map(|test| {
         let result = if test.error.is_empty() { "accepted".to_owned() } else { format!("FAILED: {}", test.error) };
-        [test.channel.clone(), test.receiver.clone(), result]
+        [test.channel.clone(), test.receiver.clone(), result, test.answer.clone()]
     });
-    output::table(["channel", "receiver", "result"], &[], rows)
+    output::table(["channel", "receiver", "result", "answer"], &[], rows)
 }
 
 #[cfg(test)]
@@ -221,9 +221,10 @@ mod tests {
             channel: channel.to_owned(),
             receiver: "there".to_owned(),
             error: error.to_owned(),
+            answer: "250 queued".to_owned(),
         };
         let reply = api::TestAlarmsReply { node: 1, channels: vec![test("email", ""), test("mqtt", "refused")] };
         let text = test_text(&reply);
-        assert!(text.contains("accepted") && text.contains("FAILED: refused"), "{text}");
+        assert!(text.contains("accepted") && text.contains("250 queued") && text.contains("FAILED: refused"), "{text}");
     }
 }

@@ -308,7 +308,12 @@ impl FullAnswers {
             },
             alarm_test: api::TestAlarmsReply {
                 node: 1,
-                channels: vec![api::AlarmTest { channel: text("mqtt"), receiver: text("b:1"), error: text("refused") }],
+                channels: vec![api::AlarmTest {
+                    channel: text("mqtt"),
+                    receiver: text("b:1"),
+                    error: text("refused"),
+                    answer: text("MQTT 5"),
+                }],
             },
         }
     }

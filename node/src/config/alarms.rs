@@ -33,6 +33,20 @@ pub enum MailEncryption {
     None,
 }
 
+/// The body that a webhook gets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum WebhookFormat {
+    /// hearth's own, for programs.
+    Json,
+    DingTalk,
+    WeCom,
+    #[serde(alias = "lark")]
+    Feishu,
+    Slack,
+    Teams,
+}
+
 settings! {
     /// Alarms: problems that last (docs/alarms.md). This section and those of the channels have to be the same on every node.
     pub struct Alarms {
@@ -68,13 +82,16 @@ settings! {
 }
 
 settings! {
-    /// Alarms as HTTP requests (POST with JSON) to a program of yours.
+    /// Alarms as HTTP requests (POST with JSON) to a program of yours, or to a chat group.
     pub struct Webhook {
         /// Where they go. Without an address there are none.
         url: Option<String> = None,
+        /// `json` for a program; `dingtalk`, `wecom`, `feishu`, `slack` or `teams` for a chat. Absent: that of the chat service in `url`, else `json`.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        format: Option<WebhookFormat> = None,
         /// A file with a token that goes along as `Authorization: Bearer TOKEN`.
         token_file: Option<PathBuf> = None,
-        /// A file with a secret by which each request is signed: the receiver can tell that it comes from hearth.
+        /// A file with a secret by which each request is signed: the receiver can tell that it comes from hearth. For DingTalk and Feishu, the secret of the bot.
         secret_file: Option<PathBuf> = None,
         /// A PEM file with the authorities that may have signed the receiver's certificate; absent: the public ones.
         authority_file: Option<PathBuf> = None,
@@ -104,6 +121,9 @@ settings! {
         from: String = String::new(),
         /// Who gets them.
         to: Vec<String> = Vec::new(),
+        /// The name by which a node greets the server (EHLO); absent: the full name of its host.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        hello_name: Option<String> = None,
         /// A PEM file with the authorities that may have signed the server's certificate; absent: the public ones.
         authority_file: Option<PathBuf> = None,
         /// `warning` for all alarms, `critical` for the critical ones only.
@@ -124,6 +144,9 @@ settings! {
         user: Option<String> = None,
         /// A file with the user's password.
         password_file: Option<PathBuf> = None,
+        /// The client identifier, for brokers that admit only known ones; absent: a random one for each connection.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        client_id: Option<String> = None,
         /// What the topics begin with.
         topic: String = "hearth".to_owned(),
         /// A PEM file with the authorities that may have signed the broker's certificate; absent: the public ones.
@@ -174,7 +197,8 @@ impl Alarms {
 }
 
 impl Alarms {
-    /// The same for the same settings, without telling them. Secrets from files are no part of it.
+    /// The same for the same settings, without telling them. Secrets from files are no part of it. Settings that an earlier
+    /// release lacks are left out while they are absent, so that the nodes of a rolling upgrade agree.
     pub fn fingerprint(&self) -> String {
         let settings = serde_json::to_vec(self).expect("settings are texts, numbers and lists");
         Sha256::digest(settings).iter().take(FINGERPRINT_BYTES).map(|byte| format!("{byte:02x}")).collect()
@@ -194,6 +218,23 @@ fn unprotected(key: &'static str, path: &Option<PathBuf>, remedy: &str) -> Wrong
 }
 
 impl Webhook {
+    /// The format that is set, or that of the chat service which the address belongs to.
+    pub fn format(&self) -> WebhookFormat {
+        let of_service = || {
+            let address = Url::parse(self.url.as_ref()?).ok()?;
+            // Their other addresses start workflows, which take any JSON.
+            let is_below = |path: &str| address.path().starts_with(path);
+            match address.host_str()? {
+                "oapi.dingtalk.com" => Some(WebhookFormat::DingTalk),
+                "qyapi.weixin.qq.com" if is_below("/cgi-bin/webhook/") => Some(WebhookFormat::WeCom),
+                "open.feishu.cn" | "open.larksuite.com" if is_below("/open-apis/bot/") => Some(WebhookFormat::Feishu),
+                "hooks.slack.com" if is_below("/services/") => Some(WebhookFormat::Slack),
+                host => host.ends_with(".webhook.office.com").then_some(WebhookFormat::Teams),
+            }
+        };
+        self.format.or_else(of_service).unwrap_or(WebhookFormat::Json)
+    }
+
     fn check(&self) -> Result<(), WrongSetting> {
         let Some(address) = &self.url else { return Ok(()) };
         let address = http_address("alarms.webhook.url", address)?;
@@ -240,6 +281,13 @@ impl Email {
         }
         if let Some(wrong) = self.to.iter().find(|address| !is_address(address)) {
             return Err(WrongSetting::new("alarms.email.to", format!("\"{wrong}\""), remedy));
+        }
+        let is_name = |name: &String| {
+            !name.is_empty() && name.bytes().all(|c| c.is_ascii_alphanumeric() || b".-[]:".contains(&c))
+        };
+        if let Some(name) = self.hello_name.as_ref().filter(|name| !is_name(name)) {
+            let remedy = "has to be a host name such as hearth.example.com";
+            return Err(WrongSetting::new("alarms.email.hello_name", format!("{name:?}"), remedy));
         }
         if self.user.is_some() != self.password_file.is_some() {
             let user = self.user.as_deref().unwrap_or("nobody");
@@ -330,6 +378,32 @@ mod tests {
     }
 
     #[test]
+    fn settings_that_are_absent_leave_the_fingerprint_of_earlier_releases() {
+        let hashed = serde_json::to_string(&sound()).expect("JSON");
+        assert!(["format", "hello_name", "client_id"].iter().all(|key| !hashed.contains(key)), "{hashed}");
+    }
+
+    #[test]
+    fn the_address_of_a_chat_bot_chooses_its_format_unless_one_is_set() {
+        let format = |url: &str, format| Webhook { url: Some(url.to_owned()), format, ..Webhook::default() }.format();
+        for (url, expected) in [
+            ("https://oapi.dingtalk.com/robot/send?access_token=x", WebhookFormat::DingTalk),
+            ("https://qyapi.weixin.qq.com/cgi-bin/webhook/send?key=x", WebhookFormat::WeCom),
+            ("https://open.larksuite.com/open-apis/bot/v2/hook/x", WebhookFormat::Feishu),
+            ("https://hooks.slack.com/services/T/B/x", WebhookFormat::Slack),
+            ("https://hooks.slack.com/triggers/T/1/x", WebhookFormat::Json),
+            ("https://north.webhook.office.com/webhookb2/x", WebhookFormat::Teams),
+            ("https://ops.example.com/oapi.dingtalk.com", WebhookFormat::Json),
+        ] {
+            assert_eq!(
+                (format(url, None), format(url, Some(WebhookFormat::Json))),
+                (expected, WebhookFormat::Json),
+                "{url}"
+            );
+        }
+    }
+
+    #[test]
     fn a_setting_that_cannot_be_used_is_named() {
         assert_eq!((sound().check(), Alarms::default().check()), (Ok(()), Ok(())));
         assert_eq!(sound().channels(), ["webhook", "email", "mqtt"]);
@@ -340,6 +414,7 @@ mod tests {
         assert_eq!(wrong(|a| a.email.to.clear()), "alarms.email.to");
         assert_eq!(wrong(|a| a.email.to.push("duty".to_owned())), "alarms.email.to");
         assert_eq!(wrong(|a| a.email.user = Some("hearth".to_owned())), "alarms.email.user");
+        assert_eq!(wrong(|a| a.email.hello_name = Some("a\r\nRSET".to_owned())), "alarms.email.hello_name");
         assert_eq!(wrong(|a| a.mqtt.broker = Some("broker.example.com:1883".to_owned())), "alarms.mqtt.broker");
         assert_eq!(wrong(|a| a.mqtt.topic = "plant/#".to_owned()), "alarms.mqtt.topic");
     }

@@ -1,94 +1,99 @@
 //! Notices by e-mail: several go as one message.
+//!
+//! A recipient who is refused for good (5xx) is named, and the others get the mail. One who is deferred (4xx) makes the sending fail,
+//! so that it is repeated for a while: the others then get only what is new to them.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use lettre::address::Envelope;
-use lettre::transport::smtp::authentication::Credentials;
-use lettre::transport::smtp::client::{Certificate, CertificateStore, Tls, TlsParameters};
-use lettre::{AsyncSmtpTransport, AsyncTransport as _, Tokio1Executor};
 use mail_builder::MessageBuilder;
 use mail_builder::headers::address::Address;
+use tokio::time::Instant;
 
-use super::{Notice, text};
-use crate::config::{Email, MailEncryption, name_and_address};
+use super::smtp::{Refusal, Session};
+use super::{Notice, Receipt, text};
+use crate::config::{Email, name_and_address};
 
-/// For one step of the dialogue with the server.
-const STEP_LIMIT: Duration = Duration::from_secs(10);
+/// Notices in one mail.
+pub(super) const AT_ONCE: usize = 50;
+/// How long a deferred recipient is retried after others have got the mail. Greylisting ends sooner.
+const DEFERRED_MAX: Duration = Duration::from_secs(15 * 60);
 
-pub(super) async fn send(settings: &Email, notices: &[Notice]) -> Result<(), String> {
-    let Some((envelope, message)) = message(settings, notices)? else { return Ok(()) };
-    let sent = transport(settings)?.send_raw(&envelope, &message).await;
-    sent.map(|_| ()).map_err(|error| {
-        let text = last_cause(&error);
-        let remedy = match error.status().map(u16::from) {
-            Some(530 | 534 | 535 | 538) => ": correct alarms.email.user and password_file",
-            Some(550..=553) => ": correct alarms.email.from and to",
-            _ if error.is_tls() || text.contains("certificate") => {
-                ": correct alarms.email.encryption, or authority_file"
-            }
-            _ => "",
+/// Who has got which of the notices that are being sent.
+#[derive(Debug, Default)]
+pub(super) struct Progress {
+    delivered: BTreeSet<(lettre::Address, String)>,
+    /// When the first of them got one.
+    since: Option<Instant>,
+}
+
+pub(super) async fn send(settings: &Email, notices: &[Notice], progress: &mut Progress) -> Result<Receipt, String> {
+    let (_, from) = address(&settings.from)?;
+    // By the first notice that they lack.
+    let mut groups: BTreeMap<usize, Vec<lettre::Address>> = BTreeMap::new();
+    for to in &settings.to {
+        let (_, to) = address(to)?;
+        if let Some(first) = notices.iter().position(|notice| !progress.delivered.contains(&(to.clone(), notice.id())))
+        {
+            groups.entry(first).or_default().push(to);
+        }
+    }
+    let (mut session, mut refused, mut answer) = (Session::open(settings, &from).await?, Vec::new(), String::new());
+    for (first, to) in groups {
+        let notices = notices.get(first..).unwrap_or_default();
+        let delivery = session.send(&from, &to, &message(settings, notices)?).await?;
+        for to in delivery.accepted {
+            progress.delivered.extend(notices.iter().map(|notice| (to.clone(), notice.id())));
+            progress.since.get_or_insert_with(Instant::now);
+            answer.clone_from(&delivery.answer);
+        }
+        refused.extend(delivery.refused);
+    }
+    session.close().await;
+    let refused = progress.settle(&refused, notices.len(), Instant::now())?;
+    Ok(Receipt { answer, refused })
+}
+
+impl Progress {
+    /// Whom the notices did not reach; an error if they have to be sent again.
+    fn settle(&mut self, refused: &[Refusal], notices: usize, now: Instant) -> Result<String, String> {
+        let names = refused.iter().map(|refusal| refusal.text.as_str()).collect::<Vec<_>>().join(", ");
+        let Some(since) = self.since else {
+            return Err(format!("the server refuses {names}: correct alarms.email.to, from or hello_name"));
         };
-        format!("{text}{remedy}")
-    })
+        // With a full mail, later notices could not reach the others.
+        if refused.iter().any(|refusal| refusal.is_temporary) && now < since + DEFERRED_MAX && notices < AT_ONCE {
+            return Err(format!("the server refuses {names} for now; the others have got the mail"));
+        }
+        *self = Self::default();
+        Ok(names)
+    }
 }
 
-/// Each error of the library has the text of its cause in its own.
-fn last_cause(error: &dyn std::error::Error) -> String {
-    error.source().map_or_else(|| error.to_string(), last_cause)
+fn address(text: &str) -> Result<(&str, lettre::Address), String> {
+    name_and_address(text).ok_or_else(|| format!("{text} is no address"))
 }
 
-/// `None`: there is nothing to tell. The same notices give a message with the same id.
-fn message(settings: &Email, notices: &[Notice]) -> Result<Option<(Envelope, Vec<u8>)>, String> {
-    let (Some(first), Some(last)) = (notices.first(), notices.last()) else { return Ok(None) };
+/// The same notices give a message with the same id.
+fn message(settings: &Email, notices: &[Notice]) -> Result<Vec<u8>, String> {
+    let (first, last) = notices.first().zip(notices.last()).ok_or("there is nothing to tell")?;
     let subject = match notices.len() {
         1 => format!("[{}] {}", first.cluster_name, text::title(first)),
         count => format!("[{}] {count} messages, the first: {}", first.cluster_name, text::title(first)),
     };
     let body = notices.iter().map(text::body).collect::<Vec<_>>().join("\n\n") + "\n";
-    let address = |text| name_and_address(text).ok_or_else(|| format!("{text} is no address"));
-    let shown = |(name, address): &(&str, lettre::Address)| {
-        Address::new_address(Some((*name).to_owned()).filter(|name| !name.is_empty()), address.to_string())
+    let shown = |text: &String| {
+        let (name, address) = address(text)?;
+        Ok(Address::new_address(Some(name.to_owned()).filter(|name| !name.is_empty()), address.to_string()))
     };
-    let from = address(&settings.from)?;
-    let to = settings.to.iter().map(|to| address(to)).collect::<Result<Vec<_>, _>>()?;
     let message = MessageBuilder::new()
-        .from(shown(&from))
-        .to(Address::new_list(to.iter().map(shown).collect()))
-        .subject(subject)
+        .from(shown(&settings.from)?)
+        .to(Address::new_list(settings.to.iter().map(shown).collect::<Result<_, String>>()?))
+        .subject(subject.replace(char::is_control, " "))
         .message_id(format!("{}-{}@hearth", first.id(), last.number))
         .text_body(body)
         .write_to_vec();
-    let wrong = |error: &dyn std::fmt::Display| format!("the message cannot be written: {error}");
-    let receivers = to.into_iter().map(|(_, address)| address).collect();
-    let envelope = Envelope::new(Some(from.1), receivers).map_err(|error| wrong(&error))?;
-    Ok(Some((envelope, message.map_err(|error| wrong(&error))?)))
-}
-
-fn transport(settings: &Email) -> Result<AsyncSmtpTransport<Tokio1Executor>, String> {
-    let (host, port) = settings.host_and_port().ok_or("alarms.email.server is not host:port")?;
-    let tls = match settings.encryption {
-        MailEncryption::None => Tls::None,
-        MailEncryption::Starttls => Tls::Required(encryption(settings, host)?),
-        MailEncryption::Tls => Tls::Wrapper(encryption(settings, host)?),
-    };
-    let mut transport =
-        AsyncSmtpTransport::<Tokio1Executor>::builder_dangerous(host).port(port).tls(tls).timeout(Some(STEP_LIMIT));
-    if let (Some(user), Some(password)) = (&settings.user, settings.password.get()) {
-        transport = transport.credentials(Credentials::new(user.clone(), password.to_owned()));
-    }
-    Ok(transport.build())
-}
-
-fn encryption(settings: &Email, host: &str) -> Result<TlsParameters, String> {
-    let mut parameters = TlsParameters::builder(host.to_owned());
-    if let Some(path) = &settings.authority_file {
-        let wrong =
-            |error: &dyn std::fmt::Display| format!("{}: {error}: correct alarms.email.authority_file", path.display());
-        let text = std::fs::read(path).map_err(|error| wrong(&error))?;
-        parameters = parameters.certificate_store(CertificateStore::None);
-        parameters = parameters.add_root_certificate(Certificate::from_pem(&text).map_err(|error| wrong(&error))?);
-    }
-    parameters.build_rustls().map_err(|error| error.to_string())
+    message.map_err(|error| format!("the message cannot be written: {error}"))
 }
 
 #[cfg(test)]
@@ -104,8 +109,22 @@ mod tests {
             to: vec!["Duty <duty@example.com>".to_owned(), "boss@example.com".to_owned()],
             ..Email::default()
         };
-        let (_, message) = message(&settings, notices).expect("it can be written").expect("something to tell");
-        String::from_utf8(message).expect("text")
+        String::from_utf8(message(&settings, notices).expect("it can be written")).expect("text")
+    }
+
+    #[test]
+    fn a_deferred_recipient_is_retried_until_that_would_hold_up_the_others() {
+        let now = Instant::now();
+        let settle = |since, is_temporary, notices, now| {
+            let refused = [Refusal { text: "wu".to_owned(), is_temporary }];
+            Progress { since, ..Progress::default() }.settle(&refused, notices, now).ok()
+        };
+        let given_up = Some("wu".to_owned());
+        assert_eq!(settle(None, false, AT_ONCE, now), None, "nobody has got it");
+        assert_eq!(settle(Some(now), true, 1, now), None);
+        assert_eq!(settle(Some(now), false, 1, now), given_up);
+        assert_eq!(settle(Some(now), true, AT_ONCE, now), given_up);
+        assert_eq!(settle(Some(now), true, 1, now + DEFERRED_MAX), given_up);
     }
 
     #[test]

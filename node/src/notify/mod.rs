@@ -1,16 +1,18 @@
 //! Tells alarms to people and programs, each over its own channel.
 //!
 //! ```text
-//!   Notice --> webhook: POST with JSON            accepted: 2xx
-//!          --> email:   several in one message    accepted: 250
-//!          --> mqtt:    QoS 1, retained by alarm  accepted: PUBACK
+//!   Notice --> webhook: POST with JSON or a chat's message   accepted: 2xx, and no refusal in the body
+//!          --> email:   several in one message               accepted: 250
+//!          --> mqtt:    QoS 1, retained by alarm             accepted: PUBACK without a refusal
 //! ```
 //!
 //! Sending answers only after the receiver has accepted. Who calls it repeats what was not accepted, so a notice can come twice:
 //! its number says so.
 
+mod chat;
 mod email;
 mod mqtt;
+mod smtp;
 mod text;
 mod webhook;
 
@@ -18,6 +20,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use raft_store::state::alarms::{Event, Severity};
+use tokio::sync::Mutex;
 use tokio::time::timeout;
 
 use crate::config::{Config, LeastSeverity};
@@ -55,11 +58,21 @@ impl Notice {
     }
 }
 
+/// What a receiver said when it accepted.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Receipt {
+    /// Its answer, for whoever tests the channel.
+    pub answer: String,
+    /// The mail recipients or MQTT topics that were refused while others were not, and why.
+    pub refused: String,
+}
+
 /// A receiver that is set up.
 #[derive(Debug, Clone)]
 pub struct Channel {
     kind: Kind,
     config: Arc<Config>,
+    mail: Arc<Mutex<email::Progress>>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,7 +87,7 @@ impl Channel {
     pub fn all(config: &Arc<Config>) -> Vec<Self> {
         let kinds = [Kind::Webhook, Kind::Email, Kind::Mqtt].into_iter();
         let is_on = |kind: &Kind| config.alarms.channels().contains(&kind.name());
-        kinds.filter(is_on).map(|kind| Self { kind, config: Arc::clone(config) }).collect()
+        kinds.filter(is_on).map(|kind| Self { kind, config: Arc::clone(config), mail: Arc::default() }).collect()
     }
 
     pub const fn name(&self) -> &'static str {
@@ -102,10 +115,10 @@ impl Channel {
     }
 
     /// How many notices go as one message.
-    pub const fn at_once(&self) -> usize {
+    pub fn at_once(&self) -> usize {
         match self.kind {
-            Kind::Webhook => 1,
-            Kind::Email => 50,
+            Kind::Webhook => chat::at_once(self.config.alarms.webhook.format()),
+            Kind::Email => email::AT_ONCE,
             Kind::Mqtt => 20,
         }
     }
@@ -114,17 +127,18 @@ impl Channel {
     pub fn pause(&self) -> Duration {
         match self.kind {
             Kind::Email => self.config.alarms.mail_every,
-            Kind::Webhook | Kind::Mqtt => Duration::ZERO,
+            Kind::Webhook => chat::pause(self.config.alarms.webhook.format()),
+            Kind::Mqtt => Duration::ZERO,
         }
     }
 
     /// Returns once the receiver has accepted all of them. The error says why it did not, and what to do.
-    pub async fn send(&self, notices: &[Notice]) -> Result<(), String> {
+    pub async fn send(&self, notices: &[Notice]) -> Result<Receipt, String> {
         let alarms = &self.config.alarms;
         let sent = async {
             match self.kind {
                 Kind::Webhook => webhook::send(&alarms.webhook, notices).await,
-                Kind::Email => email::send(&alarms.email, notices).await,
+                Kind::Email => email::send(&alarms.email, notices, &mut *self.mail.lock().await).await,
                 Kind::Mqtt => mqtt::send(&alarms.mqtt, notices).await,
             }
         };

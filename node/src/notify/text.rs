@@ -54,6 +54,11 @@ fn is_over(alarm: &Alarm) -> bool {
 
 /// Everything that whoever has to act needs.
 pub fn body(notice: &Notice) -> String {
+    lines(notice).join("\n")
+}
+
+/// The title, and the other lines of the body.
+pub fn lines(notice: &Notice) -> Vec<String> {
     let (alarm, number) = (&notice.event.alarm, notice.event.number);
     let mut lines = vec![title(notice)];
     let mut line = |name: &str, value: String| {
@@ -79,7 +84,7 @@ pub fn body(notice: &Notice) -> String {
         line("alarm", format!("{number}, see `hearth alarm show {number}`"));
     }
     line("console", link(notice).unwrap_or_default());
-    lines.join("\n")
+    lines
 }
 
 fn link(notice: &Notice) -> Option<String> {

@@ -1,6 +1,7 @@
 //! Alarms of real clusters, told to real receivers.
 
 mod receivers;
+mod refusals;
 
 use std::collections::BTreeSet;
 use std::fs::Permissions;

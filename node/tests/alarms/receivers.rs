@@ -100,7 +100,8 @@ pub enum Speech {
     Starttls(Arc<Certificate>),
 }
 
-/// Accepts every mail; over an encrypted connection only from `duty` with the password `s3cret`.
+/// Accepts every mail; over an encrypted connection only from `duty` with the password `s3cret`. It wants to be greeted with a full
+/// name, does not know the recipient `gone`, and defers `grey` until it has a mail about a line.
 pub struct MailServer {
     pub port: u16,
     messages: Arc<Mutex<Vec<String>>>,
@@ -121,7 +122,7 @@ impl MailServer {
         Self { port, messages }
     }
 
-    /// Head and text, without the breaks that quoted-printable makes.
+    /// The accepted `RCPT` commands, head and text, without the breaks that quoted-printable makes.
     pub fn messages(&self) -> Vec<String> {
         let messages = self.messages.lock().expect("no server panics");
         messages.iter().map(|message| message.replace("=\r\n", "").replace("\r\n ", " ")).collect()
@@ -172,10 +173,18 @@ fn line(reader: &mut impl BufRead) -> Option<String> {
 
 /// The dialogue of RFC 5321, as far as the client needs it.
 fn dialogue(stream: impl Read + Write, mut may_send: bool, received: &Mutex<Vec<String>>) -> Option<()> {
-    let mut reader = BufReader::new(stream);
+    let (mut reader, mut recipients) = (BufReader::new(stream), String::new());
+    let has_alarm = || received.lock().expect("no server panics").iter().any(|message| message.contains("line L"));
     loop {
         let said = line(&mut reader)?;
         let answer = match said.get(..4).unwrap_or_default().to_uppercase().as_str() {
+            "EHLO" if said.contains('[') || !said.contains('.') => "504 5.5.2 need fully-qualified hostname",
+            "RCPT" if said.contains("<gone@") => "550 5.1.1 user unknown",
+            "RCPT" if said.contains("<grey@") && !has_alarm() => "450 4.2.0 greylisted",
+            "RCPT" if may_send => {
+                recipients += &said;
+                "250 fine"
+            }
             "EHLO" => "250-mail.example.com\r\n250 AUTH PLAIN",
             "AUTH" => {
                 may_send = said.trim_end() == LOGIN;
@@ -183,7 +192,7 @@ fn dialogue(stream: impl Read + Write, mut may_send: bool, received: &Mutex<Vec<
             }
             "DATA" if may_send => {
                 say(reader.get_mut(), "354 go on")?;
-                let mut message = String::new();
+                let mut message = std::mem::take(&mut recipients);
                 while !message.ends_with("\r\n.\r\n") {
                     message += &line(&mut reader)?;
                 }
@@ -207,6 +216,14 @@ pub struct Broker {
 impl Broker {
     /// `None` where Mosquitto is not installed: the test is skipped, and says so; under `CI=true` it fails.
     pub fn start(dir: &Path, certificate: Option<&Certificate>) -> Option<Self> {
+        let encrypted = certificate.map_or_else(String::new, |certificate| {
+            format!("certfile {}\nkeyfile {}\n", certificate.file.display(), certificate.key_file.display())
+        });
+        Self::with_settings(dir, &encrypted)
+    }
+
+    /// Returns once it listens.
+    pub fn with_settings(dir: &Path, settings: &str) -> Option<Self> {
         let places = ["/usr/sbin/mosquitto", "/usr/bin/mosquitto", "/usr/local/sbin/mosquitto"];
         let Some(program) = places.into_iter().find(|path| Path::new(path).exists()) else {
             assert!(std::env::var("CI").as_deref() != Ok("true"), "mosquitto is not installed");
@@ -214,13 +231,36 @@ impl Broker {
             return None;
         };
         let (port, config) = (free_port(), dir.join("mosquitto.conf"));
-        let encrypted = certificate.map_or_else(String::new, |certificate| {
-            format!("certfile {}\nkeyfile {}\n", certificate.file.display(), certificate.key_file.display())
-        });
-        let text = format!("listener {port} 127.0.0.1\n{encrypted}allow_anonymous true\npersistence false\n");
+        // As root it would change to a user who cannot read the test's files.
+        let text = format!("user root\nlistener {port} 127.0.0.1\n{settings}allow_anonymous true\npersistence false\n");
         std::fs::write(&config, text).expect("written");
-        let process = Command::new(program).arg("-c").arg(config).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
-        Some(Self { port, process: process.expect("mosquitto starts") })
+        let process = Command::new(program).arg("-c").arg(config).stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
+        let mut process = process.expect("mosquitto starts");
+        let mut log = BufReader::new(process.stderr.take().expect("its log")).lines().map_while(Result::ok);
+        let broker = Self { port, process };
+        assert!(log.any(|line| line.ends_with("running")), "mosquitto has ended");
+        thread::spawn(move || log.count());
+        Some(broker)
+    }
+
+    /// A port at which it seems to be a broker of version 3.1.1, which refuses any other (MQTT-3.1.2-2).
+    pub fn without_version_5(&self) -> u16 {
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
+        let (port, behind) = (listener.local_addr().expect("it is bound").port(), self.port);
+        thread::spawn(move || {
+            for mut stream in listener.incoming().flatten() {
+                let mut connect = [0; 512];
+                let count = stream.read(&mut connect).expect("a packet");
+                if connect.windows(5).any(|name| name == b"MQTT\x05") {
+                    stream.write_all(&[0x20, 2, 0, 1]).expect("it listens");
+                    continue;
+                }
+                let mut inner = TcpStream::connect(("127.0.0.1", behind)).expect("it runs");
+                inner.write_all(&connect[..count]).expect("it listens");
+                join(&stream, &inner);
+            }
+        });
+        port
     }
 
     /// Waits for a retained message.
@@ -268,12 +308,7 @@ impl Gateway {
                     continue;
                 }
                 let inner = TcpStream::connect(("127.0.0.1", behind)).expect("it runs");
-                for (mut from, mut to) in [(copy(&stream), copy(&inner)), (copy(&inner), copy(&stream))] {
-                    thread::spawn(move || {
-                        let _ = std::io::copy(&mut from, &mut to);
-                        let _ = to.shutdown(Shutdown::Both);
-                    });
-                }
+                join(&stream, &inner);
                 open.extend([stream, inner]);
             }
         });
@@ -292,6 +327,15 @@ impl Gateway {
 
     pub fn mend(&self) {
         self.is_cut.store(false, Ordering::Release);
+    }
+}
+
+fn join(one: &TcpStream, other: &TcpStream) {
+    for (mut from, mut to) in [(copy(one), copy(other)), (copy(other), copy(one))] {
+        thread::spawn(move || {
+            let _ = std::io::copy(&mut from, &mut to);
+            let _ = to.shutdown(Shutdown::Both);
+        });
     }
 }
 

@@ -65,6 +65,7 @@ export const PROBLEMS: Readonly<Record<string, (p: Parameters) => Chinese>> = {
   "spool-fills": (p) => [`节点 ${p.name} 的缓存已用 ${p.percent} %`, "恢复数据库，或提高 spool.max_bytes"],
   "spool-damaged": (p) => [`节点 ${p.name} 的缓存中有 ${p.records} 条记录因磁盘损坏丢失`, "检查该节点的磁盘"],
   "spool-backlog": (p) => [`节点 ${p.name} 的缓存中有 ${count(p.records)} 条等待写入，最早的已等待 ${count(p.seconds)} 秒`, "恢复数据库；缓存随后自动写入"],
+  "alarm-recipients-refused": (p) => [`通过 ${p.channel} 发送的报警已送达其他接收方，但未送达 ${p.refused}`, "请更正该接收方或其权限；下一条消息全部送达后此问题即消除"],
   "alarms-not-sent": (p) => [`报警无法通过 ${p.channel} 送达 ${p.receiver}：${p.error}`, "修复后用 `hearth alarm test` 试发；未送出的报警会补发"],
   "server-unknown": (p) => [`云主机 ${p.machine}（${p.server}）不属于本集群的任何节点，可能存有未入库的读数`, "hearth 不会删除它：如需其中的读数，请先保存 /var/lib/hearth，再用 `openstack server delete` 删除"],
   "cloud-away": (p) => [`云平台无法访问：${p.error}`, "抄表不受影响，期间不增减节点；`hearth cloud check` 会指出问题"],

@@ -20,7 +20,7 @@ use super::page::rows;
 use super::selection::check_names;
 use crate::clock::cluster_now;
 use crate::codes::{ALARMS, CAUSES, PROBLEMS};
-use crate::notify::{Channel, Notice};
+use crate::notify::{Channel, Notice, Receipt};
 pub use messages::act;
 use messages::{message, silence_message, state_name, visible};
 
@@ -145,10 +145,15 @@ impl Alarms for Admin {
         }
         self.with_timeout(async {
             let notice = self.test_notice();
-            let test = async |channel: &Channel| api::AlarmTest {
-                channel: channel.name().to_owned(),
-                receiver: channel.receiver(),
-                error: channel.send(std::slice::from_ref(&notice)).await.err().unwrap_or_default(),
+            let test = async |channel: &Channel| {
+                let (error, answer) = match channel.send(std::slice::from_ref(&notice)).await {
+                    Ok(Receipt { answer, refused }) if refused.is_empty() => (String::new(), answer),
+                    Ok(Receipt { answer, refused }) => {
+                        (format!("the server refuses {refused}; the others have got it"), answer)
+                    }
+                    Err(error) => (error, String::new()),
+                };
+                api::AlarmTest { channel: channel.name().to_owned(), receiver: channel.receiver(), error, answer }
             };
             let channels = join_all(channels.iter().map(test)).await;
             let failed = channels.iter().filter(|channel| !channel.error.is_empty()).count();

@@ -23,6 +23,8 @@ pub(super) struct Sender {
     /// The last event that the receiver accepted; the replicated state may not say so yet.
     accepted: u64,
     failing_since: u64,
+    /// Whom the last message did not reach.
+    refused: String,
 }
 
 /// What is to be told next.
@@ -37,7 +39,7 @@ struct NextMessage {
 
 impl Sender {
     pub(super) const fn new(cluster: Cluster, config: Arc<Config>, channel: Channel) -> Self {
-        Self { cluster, config, channel, accepted: 0, failing_since: 0 }
+        Self { cluster, config, channel, accepted: 0, failing_since: 0, refused: String::new() }
     }
 
     /// Until it is dropped.
@@ -62,17 +64,26 @@ impl Sender {
             let newest = applied.borrow_and_update().clone();
             let next = self::next(&newest.state.alarms, &self.channel, self.accepted).unwrap_or(next);
             let notices: Vec<_> = next.events.iter().map(|event| self.notice(&newest, event)).collect();
-            if let Err(error) = self.channel.send(&notices).await {
-                let (channel, receiver) = (self.channel.name(), self.channel.receiver());
-                tracing::warn!(channel, receiver, error, "alarms are not told: it is tried again");
-                self.report(&newest, &error);
-                sleep(pause).await;
-                pause = (pause * 2).min(self.config.alarms.retry_max);
-                continue;
+            let (channel, receiver) = (self.channel.name(), self.channel.receiver());
+            match self.channel.send(&notices).await {
+                Ok(receipt) => self.refused = receipt.refused,
+                Err(error) => {
+                    tracing::warn!(channel, receiver, error, "alarms are not told: it is tried again");
+                    self.report(&newest, &error);
+                    sleep(pause).await;
+                    pause = (pause * 2).min(self.config.alarms.retry_max);
+                    continue;
+                }
+            }
+            if !self.refused.is_empty() {
+                tracing::warn!(channel, refused = self.refused, "an alarm did not reach all recipients");
             }
             if next.lost > 0 {
-                let (channel, events) = (self.channel.name(), next.lost);
-                tracing::warn!(channel, events, "events of alarms were given up: the receiver was away for too long");
+                tracing::warn!(
+                    channel,
+                    events = next.lost,
+                    "events of alarms were given up: the receiver was away for too long"
+                );
             }
             (pause, next_at) = (RETRY_MIN, Instant::now() + self.channel.pause());
             self.sent(next.upto).await;
@@ -113,6 +124,7 @@ impl Sender {
             error: error.to_owned(),
             failing_since: self.failing_since,
             waiting,
+            refused: self.refused.clone(),
         });
     }
 }

@@ -34,7 +34,7 @@ fn identifying(code: &str) -> &'static [&'static str] {
         "lines-without-node" => &["requires"],
         "meters-report-error" => &["error", "line"],
         "readings-doubtful" => &["mark", "line"],
-        "alarms-not-sent" => &["channel"],
+        "alarms-not-sent" | "alarm-recipients-refused" => &["channel"],
         "disk-low" | "backup-failed" => &["node"],
         "node-silent" | "node-dead" | "node-suspect" | "node-draining" | "logins-refused" | "certificate-ends"
         | "clock-off" | "clock-too-far-off" | "open-files-low" | "unit-unknown" | "unit-contested" | "spool-fills"

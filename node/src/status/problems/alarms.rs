@@ -6,7 +6,7 @@ use super::{node_text, report, warning};
 use crate::codes::coded;
 use crate::status::ClusterView;
 
-/// Channels that have failed for a while.
+/// Channels that have failed for a while, or that reach only some of their recipients.
 pub fn find(view: &ClusterView<'_>) -> Vec<Problem> {
     let limit = view.config.alarms.failing_after;
     let failing_for = |channel: &AlarmChannel| view.now.0.saturating_sub(channel.failing_since) / 1_000;
@@ -26,7 +26,17 @@ pub fn find(view: &ClusterView<'_>) -> Vec<Problem> {
         warning(coded, what, "repair it, then try it with `hearth alarm test`; what was not sent waits")
     };
     let channels = view.leader_view.map(|leader_view| leader_view.alarm_channels.as_slice()).unwrap_or_default();
-    channels.iter().filter(is_failing).map(problem).collect()
+    channels.iter().filter(is_failing).map(problem).chain(channels.iter().filter_map(partly_refused)).collect()
+}
+
+fn partly_refused(AlarmChannel { name, refused, .. }: &AlarmChannel) -> Option<Problem> {
+    (!refused.is_empty()).then(|| {
+        warning(
+            coded!("alarm-recipients-refused", channel = name, refused = refused),
+            format!("alarms by {name} reach the other recipients, but not {refused}"),
+            "correct the recipient or its rights; this ends with the next message that reaches all",
+        )
+    })
 }
 
 /// Nodes that would tell alarms otherwise than the leader does.
