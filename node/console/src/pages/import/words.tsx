@@ -107,7 +107,7 @@ export const w = words({
 export const columnsOf = words({
   name: ["an existing one is changed, another one is created", "已存在则更改，否则新建"],
   line: ["the line it is on", "所在线路"],
-  endpoint: ["tcp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT", "tcp://HOST:PORT、modbus-tcp://HOST:PORT、serial:///dev/NAME 或 dialin://UNIT"],
+  endpoint: ["tcp://HOST:PORT, rfc2217://HOST:PORT, udp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT", "tcp://HOST:PORT、rfc2217://HOST:PORT、udp://HOST:PORT、modbus-tcp://HOST:PORT、serial:///dev/NAME 或 dialin://UNIT"],
   dialect: ["mbus, cjt188 or modbus", "mbus、cjt188 或 modbus"],
   address: ["1 to 250 or 16 digits, up to 14 digits for CJ/T 188, 1 to 247 for Modbus", "M-Bus 为 1–250 或 16 位，CJ/T 188 至多 14 位，Modbus 为 1–247"],
   profile: ["the model, only for Modbus", "型号，仅 Modbus 需要"],
