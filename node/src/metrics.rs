@@ -21,20 +21,24 @@ const LATELY: Duration = Duration::from_secs(15 * 60);
 const REFUSALS_MAX: usize = 10_000;
 
 /// Why due slots ended without a reading. Beside these, slots end as `disabled` or `rescheduled`: they were not due any more.
-const MISS_REASONS: [&str; 13] = [
+const MISS_REASONS: [&str; 17] = [
     "bad-checksum",
     "collision",
     "garbled",
+    "late-answer",
     "line-busy",
     "line-down",
     "no-answer",
+    "no-data",
     "no-lease",
+    "no-main-register",
     "no-time",
     "refused",
     "silent-backoff",
     "spool-pressure",
     "undecodable",
     "wrong-meter",
+    "wrong-transaction",
 ];
 
 /// Why connections are closed that the other side would have kept.

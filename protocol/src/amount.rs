@@ -19,6 +19,8 @@ pub enum Unit {
     WattHour,
     /// Joule.
     Joule,
+    /// Calorie of the International Table, 4.1868 J.
+    Calorie,
     /// Cubic metre.
     CubicMetre,
     /// Watt.
@@ -72,7 +74,7 @@ impl Unit {
     /// What it measures.
     pub const fn dimension(self) -> Dimension {
         match self {
-            Self::WattHour | Self::Joule => Dimension::Energy,
+            Self::WattHour | Self::Joule | Self::Calorie => Dimension::Energy,
             Self::CubicMetre => Dimension::Volume,
             Self::Watt | Self::JoulePerHour => Dimension::Power,
             Self::CubicMetrePerHour | Self::CubicMetrePerMinute | Self::CubicMetrePerSecond => Dimension::Flow,
@@ -89,6 +91,7 @@ impl Unit {
             Self::WattHour => 1,
             Self::Joule => 2,
             Self::CubicMetre => 3,
+            Self::Calorie => 4,
             _ => 0,
         }
     }
@@ -98,6 +101,7 @@ impl Unit {
         match self {
             Self::WattHour => ("Wh", 1),
             Self::Joule => ("J", 1),
+            Self::Calorie => ("cal", 1),
             Self::CubicMetre => ("m3", 1),
             Self::Watt => ("W", 1),
             Self::JoulePerHour => ("J/h", 1),
@@ -121,6 +125,7 @@ impl Unit {
             Self::Joule | Self::Second | Self::Plain => (1, 1),
             Self::CubicMetre | Self::CubicMetrePerHour => (1_000_000, 1),
             Self::Watt | Self::Celsius | Self::Kelvin => (1000, 1),
+            Self::Calorie => (41_868, 10_000),
             Self::JoulePerHour => (1000, 3600),
             Self::CubicMetrePerMinute => (60_000_000, 1),
             Self::CubicMetrePerSecond => (3_600_000_000, 1),
@@ -171,6 +176,19 @@ impl Amount {
         };
         let mantissa = if bits >> 31 == 1 { -mantissa } else { mantissa };
         Some(Self { mantissa, exp2, exp10: 0, unit: Unit::Plain })
+    }
+
+    /// A whole number plus the IEEE 754 single `fraction`, which is cut to 24 binary places; `None` unless it is below 2.
+    pub fn with_fraction(whole: i64, fraction: u32) -> Option<Self> {
+        const PLACES: i32 = 24;
+        let Self { mantissa, exp2, .. } = Self::real32(fraction)?;
+        let shift = exp2 + PLACES;
+        let part = match shift {
+            2.. => return None,
+            0..=1 => mantissa << shift,
+            _ => mantissa / (1 << (-shift).min(PLACES)),
+        };
+        Some(Self { mantissa: (i128::from(whole) << PLACES) + part, exp2: -PLACES, exp10: 0, unit: Unit::Plain })
     }
 
     /// The same number, ten to the `exp10` as large, of `unit`.

@@ -75,7 +75,7 @@ fn differences(catalogue: &Catalogue, entry: &Entry, golden: &Golden) -> Vec<Dif
 
 /// Carries the dialogue through with the replies of the telegrams.
 fn replay(target: &Target, golden: &Golden) -> (Answer, Vec<Difference>) {
-    let mut exchange = Exchange::perform(target, golden.action.clone());
+    let mut exchange = Exchange::perform(target, golden.action.clone()).without_duplicates();
     let (mut telegrams, mut differences, mut pending) = ((1..).zip(&golden.telegrams), Vec::new(), None);
     for _ in 0..MOST_STEPS {
         match exchange.poll() {

@@ -66,6 +66,32 @@ pub trait MeterDialogue {
     fn handle_timeout(&mut self);
 }
 
+impl<D: MeterDialogue> MeterDialogue for &mut D {
+    fn poll(&mut self) -> Step {
+        D::poll(self)
+    }
+
+    fn is_listening(&self) -> bool {
+        D::is_listening(self)
+    }
+
+    fn handle_wait(&mut self, waited: Duration) {
+        D::handle_wait(self, waited);
+    }
+
+    fn handle_bytes(&mut self, bytes: &[u8]) {
+        D::handle_bytes(self, bytes);
+    }
+
+    fn handle_gap(&mut self) {
+        D::handle_gap(self);
+    }
+
+    fn handle_timeout(&mut self) {
+        D::handle_timeout(self);
+    }
+}
+
 /// What the driver of a dialogue does next.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Step {
@@ -130,6 +156,14 @@ pub enum LineFault {
     WrongMeter,
     /// A sound frame came whose content cannot be read without guessing.
     Undecodable,
+    /// Replies came, but after their requests had timed out.
+    Late,
+    /// A Modbus TCP reply had a transaction identifier that no request had.
+    WrongTransaction,
+    /// The meter acknowledged, and sent no data when asked for them.
+    NoData,
+    /// The reply lacks the register that the meter is read for. Only the driver says so, never a dialogue.
+    NoMainRegister,
     /// The channel itself failed (closed, unplugged, gateway gone). Only the driver says so, never a dialogue.
     LineDown,
 }
@@ -144,10 +178,12 @@ impl LineFault {
     const fn detail(self) -> u8 {
         match self {
             Self::Silent => 0,
-            Self::Garbled | Self::Collision => 1,
-            Self::BadChecksum => 2,
-            Self::WrongMeter => 3,
-            Self::Undecodable | Self::LineDown => 4,
+            Self::NoData => 1,
+            Self::Late => 2,
+            Self::Garbled | Self::Collision => 3,
+            Self::BadChecksum => 4,
+            Self::WrongMeter | Self::WrongTransaction => 5,
+            Self::Undecodable | Self::NoMainRegister | Self::LineDown => 6,
         }
     }
 
@@ -160,6 +196,10 @@ impl LineFault {
             Self::Collision => "collision",
             Self::WrongMeter => "wrong-meter",
             Self::Undecodable => "undecodable",
+            Self::Late => "late-answer",
+            Self::WrongTransaction => "wrong-transaction",
+            Self::NoData => "no-data",
+            Self::NoMainRegister => "no-main-register",
             Self::LineDown => "line-down",
         }
     }

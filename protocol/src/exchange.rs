@@ -15,6 +15,7 @@ use crate::setting::{Setting, SettingDialogue};
 use crate::{cjt188, mbus, modbus};
 
 pub use crate::dialogue::{Answer, LineFault, MeterDialogue, Reach, Refusal, Step, Timing};
+pub use crate::pending::REPLY_LIFETIME_MS;
 
 /// Which meter is asked, and what has to be known of it.
 #[derive(Debug, Clone)]
@@ -33,6 +34,22 @@ pub struct Target {
 #[derive(Debug, Clone)]
 pub struct Exchange {
     dialogue: DialectDialogue,
+}
+
+/// The requests on one line whose replies may still arrive. Whoever drives the line carries them from exchange to exchange.
+#[derive(Debug, Clone, Default)]
+pub struct PendingRequests {
+    mbus: mbus::attribution::PendingReplies,
+    cjt188: cjt188::attribution::PendingReplies,
+    modbus: modbus::attribution::PendingReplies,
+}
+
+impl PendingRequests {
+    fn age(&mut self, now_ms: u64) {
+        self.mbus.age(now_ms);
+        self.cjt188.age(now_ms);
+        self.modbus.age(now_ms);
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -66,6 +83,48 @@ impl Exchange {
     /// Reads the meter's current values.
     pub fn read(target: &Target) -> Self {
         Self::perform(target, Action::ReadNow)
+    }
+
+    /// Reads an M-Bus meter after an application reset, which rewinds its sequence of telegrams. It is meant to follow a read
+    /// of the same meter at once. `None` for other dialects.
+    pub fn read_after_reset(target: &Target) -> Option<Self> {
+        let Target { address, timing, profile, catalogue } = target;
+        let profiles = catalogue.mbus(profile.as_deref()).filter(|_| address.dialect() == Dialect::Mbus)?;
+        let reach = Reach { address: *address, timing: *timing };
+        Some(Self { dialogue: DialectDialogue::Mbus(mbus::exchange::Dialogue::after_reset(&reach, profiles)) })
+    }
+
+    /// Takes over the requests that earlier exchanges left unanswered, so that their late replies are not taken for its own.
+    /// `now_ms` is of any monotonic clock. Call it before the first poll.
+    pub fn begin(&mut self, pending: &mut PendingRequests, now_ms: u64) {
+        pending.age(now_ms);
+        self.swap(pending);
+    }
+
+    /// Hands back the requests that are still unanswered, however the exchange ended.
+    pub fn end(&mut self, pending: &mut PendingRequests, now_ms: u64) {
+        self.swap(pending);
+        pending.age(now_ms);
+    }
+
+    fn swap(&mut self, pending: &mut PendingRequests) {
+        match &mut self.dialogue {
+            DialectDialogue::Mbus(dialogue) => std::mem::swap(&mut dialogue.pending, &mut pending.mbus),
+            DialectDialogue::Cjt188(dialogue) => dialogue.swap_pending(&mut pending.cjt188),
+            DialectDialogue::Modbus(dialogue) => std::mem::swap(&mut dialogue.pending, &mut pending.modbus),
+            DialectDialogue::Cjt188Past(_)
+            | DialectDialogue::Setting(_)
+            | DialectDialogue::Raw(_)
+            | DialectDialogue::Impossible(_) => {}
+        }
+    }
+
+    /// The same exchange with recorded replies, of which none is a duplicate.
+    pub(crate) fn without_duplicates(mut self) -> Self {
+        if let DialectDialogue::Modbus(dialogue) = &mut self.dialogue {
+            dialogue.suspects_duplicates = false;
+        }
+        self
     }
 
     /// Asks `action` of the meter. A valve action ends when the meter accepts it; whether the valve has arrived is seen
@@ -194,7 +253,7 @@ impl DialectDialogue {
         let dialect = address.dialect();
         let unknown = || catalogue.unknown(name.unwrap_or_default(), dialect);
         let dialogue = match dialect {
-            Dialect::Mbus => SettingDialogue::mbus(&reach, setting)?,
+            Dialect::Mbus => SettingDialogue::mbus(&reach, &catalogue.mbus(name).ok_or_else(unknown)?, setting)?,
             Dialect::Cjt188 => SettingDialogue::cjt188(&reach, &catalogue.cjt188(name).ok_or_else(unknown)?, setting)?,
             Dialect::Modbus => {
                 return Err(format!("a Modbus meter has no standard way to {}: see its manual", setting.in_words()));

@@ -125,6 +125,18 @@ impl<F> Scanner<F> {
         self.skip(excess);
     }
 
+    /// The sound frames in `bytes`, after which nothing comes.
+    pub(crate) fn frames_in(mut self, bytes: &[u8]) -> Vec<F> {
+        let mut frames = Vec::new();
+        for chunk in bytes.chunks(MOST_HELD / 2) {
+            self.push(chunk);
+            frames.extend(std::iter::from_fn(|| self.next()).flatten());
+        }
+        self.close_gap();
+        frames.extend(std::iter::from_fn(|| self.next()).flatten());
+        frames
+    }
+
     /// Says that the line went quiet: what is held and unfinished will be searched as noise by [`Scanner::next`].
     pub const fn close_gap(&mut self) {
         self.closed = true;

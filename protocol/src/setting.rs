@@ -51,7 +51,11 @@ enum Service {
 }
 
 impl SettingDialogue {
-    pub(crate) fn mbus(target: &Reach, setting: Setting) -> Result<Self, String> {
+    pub(crate) fn mbus(
+        target: &Reach,
+        profiles: &Choice<mbus::profile::Profile>,
+        setting: Setting,
+    ) -> Result<Self, String> {
         let service = match setting {
             Setting::Clock(time) => MbusService::SetClock(time),
             Setting::Address(Address::MbusPrimary(address)) => MbusService::SetPrimary(address),
@@ -62,6 +66,9 @@ impl SettingDialogue {
         };
         let is_sent_once = setting.is_sent_once();
         let service = mbus::service::ServiceDialogue::of_meter(&target.address, &service, target.timing, is_sent_once);
+        let link_reset = profiles.pick(|profile| profile.knows_address(&target.address)).link_reset;
+        let is_primary = matches!(target.address, Address::MbusPrimary(_));
+        let service = if is_primary && link_reset == Some(false) { service.without_link_reset() } else { service };
         Ok(Self { service: Service::Mbus(service), is_sent_once })
     }
 

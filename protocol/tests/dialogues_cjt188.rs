@@ -247,12 +247,11 @@ fn water_data_under_the_same_identifier_are_a_volume_a_clock_and_a_valve() {
 }
 
 #[test]
-fn a_water_meter_whose_clock_was_never_set_is_refused_until_a_profile_names_its_layout() {
+fn a_water_meter_whose_clock_was_never_set_is_read_in_the_standard_layout_and_flagged() {
     // The bytes published for cold water meter 00002020120218: 2.00 m3, clock all zeros, status 00 FF.
     let rest = [0x00, 0x02, 0x00, 0x00, 0x2C, 0x00, 0x02, 0x00, 0x00, 0x2C, 0, 0, 0, 0, 0, 0, 0, 0x00, 0xFF];
     let (answer, spoken) =
         read(1, |request| reply::answer(&parse(request), NUMBER, &rest).expect("a request").encode());
-    let Answer::Refused(refusal) = answer else { unreachable!("{answer:?}") };
-    assert!(refusal.text.contains("ambiguous") && refusal.text.contains("profile"), "{}", refusal.text);
-    assert_eq!(spoken, 2, "a clock may be clearer in the next answer");
+    let Answer::Reading(reading) = answer else { unreachable!("{answer:?}") };
+    assert_eq!((reading.value(Quantity::Volume), reading.quality, spoken), (Some(2_000_000), Quality::CLOCK_OFF, 1));
 }

@@ -93,7 +93,7 @@ fn silence_is_told_as_silence_after_the_repeats_and_no_more() {
 #[test]
 fn a_meter_that_only_acknowledges_is_reset_once_and_then_given_up() {
     // Reset, three requests, the recovering reset, one request.
-    assert_eq!(read(2, |request| slave(request, Vec::new)), (Answer::Lost(LineFault::Silent), 6));
+    assert_eq!(read(2, |request| slave(request, Vec::new)), (Answer::Lost(LineFault::NoData), 6));
 }
 
 #[test]

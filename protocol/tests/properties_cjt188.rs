@@ -97,7 +97,8 @@ proptest! {
             let frame = answer(&water, [0x90, 0x1F], layout);
             let current = Current::read_as(&frame, named(layout)).expect("named");
             prop_assert_eq!((current.data, current.layout), (Data::Water(water), layout));
-            if let Ok(current) = Current::read(&frame) {
+            // Without a clock, layout C needs its name.
+            if let Some(current) = Current::read(&frame).ok().filter(|_| layout != Layout::C || water.clock.is_some()) {
                 prop_assert_eq!(current.data, Data::Water(water));
             }
         }

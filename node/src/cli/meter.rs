@@ -22,10 +22,10 @@ says what other headings mean. Titles, totals and unknown columns are ignored.
 Needed to create a meter:
   line             the line has to be imported first
   dialect          mbus, cjt188 or modbus
-  address          mbus: 1 to 250, or the 16 hex digits of a secondary address; where two meters share it, add - and the 8
-                   digits of the fabrication number
+  address          mbus: 0 to 250; 254 for the only meter of a line; the 8 digits of the printed number; or the 16 hex digits
+                   of a secondary address; where two meters share that, add - and the 8 digits of the fabrication number
                    cjt188: up to 14 digits
-                   modbus: 1 to 247
+                   modbus: 1 to 247; on a modbus-tcp line also 0 or 255
   profile          only for modbus; other meters are recognised by their answers
 
 Optional:

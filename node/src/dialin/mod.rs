@@ -20,10 +20,12 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use protocol::api::admin::UnknownUnit;
+use protocol::cjt188::push::PushedFrame;
 use protocol::dialin::UnitDecoder;
 use protocol::meter::LineId;
+use raft_store::state::UnixMillis;
 use tokio::net::TcpStream;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 
 use crate::clock::cluster_now;
 use crate::config;
@@ -42,6 +44,17 @@ const UNKNOWN_KEPT: usize = 1_000;
 const CONTESTED_FROM: u64 = 5;
 const CONTESTED_WITHIN_MS: u64 = 5 * 60_000;
 
+/// The most pushed readings that wait to be stored.
+const PUSHES_WAITING: usize = 65_536;
+
+/// Current data that a unit has sent unasked.
+#[derive(Debug)]
+pub(crate) struct PushedReading {
+    pub(crate) line: LineId,
+    pub(crate) at: UnixMillis,
+    pub(crate) pushed: PushedFrame,
+}
+
 type LinesByUnit = Arc<BTreeMap<String, LineId>>;
 
 /// The units that are connected to this node; clones share them.
@@ -55,6 +68,7 @@ pub(crate) struct ConnectedUnits {
     lines: watch::Sender<LinesByUnit>,
     /// This node takes units now.
     is_open: watch::Sender<bool>,
+    pushed: Arc<Notify>,
 }
 
 #[derive(Debug, Default)]
@@ -66,6 +80,7 @@ struct UnitTable {
     /// Numbers the connections since the start of this node.
     last_connection: u64,
     connections_by_address: BTreeMap<IpAddr, usize>,
+    pushes: Vec<PushedReading>,
 }
 
 impl ConnectedUnits {
@@ -78,6 +93,7 @@ impl ConnectedUnits {
             changes: watch::channel(0).0,
             lines: watch::channel(LinesByUnit::default()).0,
             is_open: watch::channel(false).0,
+            pushed: Arc::default(),
         }
     }
 
@@ -89,6 +105,27 @@ impl ConnectedUnits {
     pub(crate) fn attach(&self, id: &str) -> Option<AttachedUnit> {
         let unit = self.table().units.get(id).cloned()?;
         AttachedUnit::new(&unit, self.settings.pieces)
+    }
+
+    /// Keeps the pushed readings that end in these bytes of `unit`.
+    fn look_for_pushes(&self, unit: &Unit, bytes: &[u8]) {
+        let at = cluster_now();
+        let frames = unit.pushes().received(bytes, at.0);
+        for pushed in frames {
+            let Some(line) = self.lines.borrow().get(&unit.id).copied() else { return };
+            let mut table = self.table();
+            if table.pushes.len() >= PUSHES_WAITING {
+                return tracing::warn!(unit = %unit.id, "a pushed reading is lost: {PUSHES_WAITING} wait for the spool");
+            }
+            table.pushes.push(PushedReading { line, at, pushed });
+            self.pushed.notify_one();
+        }
+    }
+
+    /// Waits for pushed readings, and takes all that wait.
+    pub(crate) async fn pushed_readings(&self) -> Vec<PushedReading> {
+        self.pushed.notified().await;
+        std::mem::take(&mut self.table().pushes)
     }
 
     /// A unit has registered. An earlier connection of the same unit is closed: it is most likely half open.

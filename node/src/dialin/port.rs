@@ -238,7 +238,10 @@ impl UnitConnection<'_> {
         let limit = ANSWER_LIMIT;
         for event in events {
             match event {
-                UnitEvent::Data(bytes) => self.unit.pass_to_line(bytes),
+                UnitEvent::Data(bytes) => {
+                    self.port.units.look_for_pushes(self.unit, &bytes);
+                    self.unit.pass_to_line(bytes);
+                }
                 UnitEvent::Answer(bytes) => self.unit.answer(&bytes, limit).await?,
                 UnitEvent::Echo(bytes) => self.unit.echo(bytes, limit).await?,
                 UnitEvent::Registered(_) => {}

@@ -15,12 +15,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use protocol::cjt188::push::PushDetector;
 use protocol::dialin::{Pattern, UnitDecoder};
 use rustix::net::connect_unspec;
 use tokio::net::TcpStream;
 use tokio::sync::{Notify, mpsc};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
+
+use crate::clock::cluster_now;
 
 #[derive(Debug)]
 pub(super) struct Unit {
@@ -40,6 +43,7 @@ pub(super) struct Unit {
     /// The echo of a heartbeat that came while a meter was being asked.
     delayed_echo: Mutex<Option<Vec<u8>>>,
     pub(super) exchange_ended: Notify,
+    pushes: Mutex<PushDetector>,
 }
 
 impl Unit {
@@ -56,6 +60,7 @@ impl Unit {
             in_exchange: AtomicBool::new(false),
             delayed_echo: Mutex::default(),
             exchange_ended: Notify::new(),
+            pushes: Mutex::default(),
         }
     }
 
@@ -65,6 +70,10 @@ impl Unit {
 
     fn delayed_echo(&self) -> MutexGuard<'_, Option<Vec<u8>>> {
         self.delayed_echo.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn pushes(&self) -> MutexGuard<'_, PushDetector> {
+        self.pushes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Whether a meter behind the unit is being asked.
@@ -158,6 +167,7 @@ impl AttachedUnit {
         if self.is_closed() {
             return Err(hung_up());
         }
+        self.unit.pushes().sent(frame, cluster_now().0);
         self.unit.write(&self.unit.decoder.wrap(frame)).await
     }
 
@@ -167,6 +177,7 @@ impl AttachedUnit {
 
     pub(crate) fn end_exchange(&self) {
         self.unit.in_exchange.store(false, Ordering::SeqCst);
+        self.unit.pushes().exchange_ended();
         self.unit.exchange_ended.notify_one();
     }
 

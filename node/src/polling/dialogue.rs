@@ -17,6 +17,7 @@ use std::time::Duration;
 use protocol::dialin::{HeartbeatFilter, Pattern};
 use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, Step, Timing};
 use protocol::scan::{Scan, Step as ScanStep};
+use protocol::wake_up::WakeUp;
 use raft_store::state::UnixMillis;
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -138,6 +139,9 @@ enum Received<'a> {
 
 /// How often a dialogue that hears nothing more is polled until it ends, at most: twice for each repeat at each stage.
 const MAX_POLLS: usize = 4_096;
+/// How much of a wake-up sequence is written at once, and how long before the last piece has left.
+const WAKE_UP_PIECE: Duration = Duration::from_millis(200);
+const WAKE_UP_LEAD: Duration = Duration::from_millis(50);
 
 impl<'a> LineDialogue<'a> {
     pub(super) fn new(channel: &'a mut Channel, rules: DialogueRules<'a>) -> Self {
@@ -157,12 +161,51 @@ impl<'a> LineDialogue<'a> {
     }
 
     /// Carries an exchange with a meter through to its end.
-    pub(super) async fn exchange(&mut self, exchange: Exchange) -> Result<Answer, Interrupted> {
+    pub(super) async fn exchange(&mut self, exchange: &mut Exchange) -> Result<Answer, Interrupted> {
         let unit_messages = self.channel.unit_messages();
         if unit_messages.is_empty() {
             return self.carry_through(exchange).await;
         }
-        self.carry_through(HeartbeatFilter::new(exchange, unit_messages)).await
+        let mut filter = HeartbeatFilter::new(exchange.clone(), unit_messages);
+        let answer = self.carry_through(&mut filter).await;
+        *exchange = filter.into_exchange();
+        answer
+    }
+
+    /// Sends a wake-up sequence, and pauses after it. It goes out in pieces, because the lease has to cover each write.
+    pub(super) async fn wake_up(&mut self, wake_up: WakeUp) -> Result<(), Interrupted> {
+        let limit = self.rules.permit.margin;
+        let former = match wake_up.parity {
+            true => None,
+            false => self.channel.switch_parity_off(limit).await.map_err(Interrupted::LineDown)?,
+        };
+        let sent = self.send_run(wake_up, if former.is_some() { 10 } else { 11 }).await;
+        // Nothing is owed to the sequence.
+        self.has_asked = false;
+        // An adapter may still hold the last characters, so the parity changes after the pause.
+        tokio::time::sleep(wake_up.pause).await;
+        if let Some(former) = former {
+            self.channel.restore_parity(former, limit).await.map_err(Interrupted::LineDown)?;
+        }
+        match sent {
+            Err(Stop::Interrupted(Interrupted::Denied { why, .. })) => Err(Interrupted::Denied { why, asked: false }),
+            Err(Stop::Interrupted(interrupted)) => Err(interrupted),
+            Ok(()) | Err(Stop::OutOfTime) => Ok(()),
+        }
+    }
+
+    /// Keeps the line busy with characters of `bits` bits, and returns when the last has left.
+    async fn send_run(&mut self, WakeUp { byte, duration, .. }: WakeUp, bits: u32) -> Result<(), Stop> {
+        let character = Duration::from_secs(bits.into()) / self.rules.timing.baud.max(1);
+        let count = |span: Duration| span.as_nanos().div_ceil(character.as_nanos().max(1)) as usize;
+        let mut busy_until = Instant::now();
+        for piece in vec![byte; count(duration)].chunks(count(WAKE_UP_PIECE)) {
+            self.send(piece).await?;
+            busy_until = busy_until.max(Instant::now()) + character * piece.len() as u32;
+            tokio::time::sleep_until(busy_until - WAKE_UP_LEAD).await;
+        }
+        tokio::time::sleep_until(busy_until).await;
+        Ok(())
     }
 
     /// What was heard last: kept as evidence where it was no answer.
@@ -173,12 +216,18 @@ impl<'a> LineDialogue<'a> {
     pub(super) async fn carry_through(&mut self, mut dialogue: impl MeterDialogue) -> Result<Answer, Interrupted> {
         match self.drive(&mut dialogue).await {
             Ok(answer) => Ok(answer),
-            Err(Stop::OutOfTime) => {
-                Ok(Answer::Lost(if self.has_heard { LineFault::Garbled } else { LineFault::Silent }))
-            }
+            Err(Stop::OutOfTime) => Ok(match end_unheard(&mut dialogue, true) {
+                Some(incomplete @ Answer::Reading(_)) => incomplete,
+                _ => Answer::Lost(if self.has_heard { LineFault::Garbled } else { LineFault::Silent }),
+            }),
             Err(Stop::Interrupted(Interrupted::Denied { why, asked: true })) => {
                 let is_silent = why == Denied::TooLate && self.is_unanswered;
-                end_unheard(&mut dialogue, is_silent).ok_or(Interrupted::Denied { why, asked: true })
+                // Without a lease the slot is still open, and the line's next owner reads all telegrams.
+                let is_best = |answer: &Answer| match answer {
+                    Answer::Reading(reading) => why == Denied::TooLate && !reading.lacks_main_register,
+                    _ => true,
+                };
+                end_unheard(&mut dialogue, is_silent).filter(is_best).ok_or(Interrupted::Denied { why, asked: true })
             }
             Err(Stop::Interrupted(interrupted)) => Err(interrupted),
         }

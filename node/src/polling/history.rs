@@ -12,7 +12,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::meter::{CivilTime, Frozen, MeterId, Quality, Reading, Shape};
+use protocol::meter::{CivilTime, MeterId, Quality, Reading};
 use raft_store::state::UnixMillis;
 use raft_store::state::plant::schedule::Freeze;
 
@@ -67,7 +67,9 @@ impl HistoryMatcher {
                 found.entry(Reverse((freeze, slot))).or_insert(kept);
             }
         }
-        found.into_iter().take(max).map(|(Reverse((_, slot)), kept)| earlier(slot, kept, answer)).collect()
+        let earlier =
+            |(Reverse((_, slot)), kept)| EarlierReading { slot: UnixMillis(slot), reading: answer.backfilled(kept) };
+        found.into_iter().take(max).map(earlier).collect()
     }
 
     /// That slot is stored now.
@@ -110,26 +112,12 @@ impl HistoryMatcher {
     }
 }
 
-/// The reading of that slot: the values that were kept, and everything else from the answer they came in.
-fn earlier(slot: u64, kept: &Frozen, answer: &Reading) -> EarlierReading {
-    let reading = Reading {
-        measurements: kept.measurements.clone(),
-        meter_time: Some(kept.at),
-        valve: None,
-        valve_percent: None,
-        quality: kept.quality.with(Quality::BACKFILLED),
-        shape: Shape::default(),
-        history: Vec::new(),
-        ..answer.clone()
-    };
-    EarlierReading { slot: UnixMillis(slot), reading }
-}
-
 #[cfg(test)]
 mod tests {
     use std::sync::Arc;
 
     use protocol::meter::{Address, LineId, Measurement, Quantity};
+    use protocol::meter::{Frozen, Shape};
     use raft_store::state::plant::calendar::Calendar;
     use raft_store::state::registry::{Meter, MeterSchedule};
 
@@ -177,6 +165,7 @@ mod tests {
             shape: Shape(7),
             history,
             raw: vec![0x68],
+            lacks_main_register: false,
         }
     }
 

@@ -37,12 +37,13 @@ pub(super) struct ScheduledMeter {
 impl ScheduledMeter {
     /// All meters of a line.
     pub(super) fn all_of(state: &State, line: LineId, timetables: &mut Timetables) -> Vec<Self> {
-        let scheduled = |meter: &Meter| {
-            let table = timetables.of(state, meter);
-            let due_since = state.plant.duties.current.get(&meter.id).map_or(UnixMillis(0), |duty| duty.since);
-            Self { meter: meter.clone(), since: first_slot(due_since, &table), due_since, table }
-        };
-        state.registry.meters_of(line).map(scheduled).collect()
+        state.registry.meters_of(line).map(|meter| Self::of(state, meter, timetables)).collect()
+    }
+
+    pub(super) fn of(state: &State, meter: &Meter, timetables: &mut Timetables) -> Self {
+        let table = timetables.of(state, meter);
+        let due_since = state.plant.duties.current.get(&meter.id).map_or(UnixMillis(0), |duty| duty.since);
+        Self { meter: meter.clone(), since: first_slot(due_since, &table), due_since, table }
     }
 }
 

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::iter;
 
 use protocol::exchange::LineFault;
-use protocol::meter::{Address, Dialect, MeterId};
+use protocol::meter::{Address, Dialect, MeterId, Reading};
 use protocol::{cjt188, mbus};
 use raft_store::state::UnixMillis;
 
@@ -59,13 +59,33 @@ pub(super) struct HeardInstead {
     pub(super) raw: Vec<u8>,
     /// Which meter answered instead; empty where none named itself.
     pub(super) identity: String,
+    /// What was wrong with it, for people.
+    pub(super) detail: String,
 }
 
 impl HeardInstead {
     /// The evidence of an exchange that ended with `fault` after `raw` was heard.
     pub(super) fn new(fault: LineFault, dialect: Dialect, raw: Vec<u8>) -> Self {
         let sender = if fault == LineFault::WrongMeter { sender(dialect, &raw) } else { None };
-        Self { identity: sender.unwrap_or_default(), raw }
+        Self::of_other_meter(raw, sender.unwrap_or_default())
+    }
+
+    /// `identity` is empty where nobody knows who sent `raw`.
+    pub(super) fn of_other_meter(mut raw: Vec<u8>, identity: String) -> Self {
+        raw.truncate(MAX_EVIDENCE);
+        let detail = if identity.is_empty() { String::new() } else { format!("{identity} answered") };
+        Self { raw, identity, detail }
+    }
+
+    /// The telegrams of a reading that lacks its main register, with what they have.
+    pub(super) fn without_main_register(reading: Reading) -> Self {
+        let Reading { mut raw, profile, measurements, quality, .. } = reading;
+        raw.truncate(MAX_EVIDENCE);
+        let found: Vec<_> = measurements.iter().map(|measurement| measurement.quantity.name()).collect();
+        let found = if found.is_empty() { "no value".to_owned() } else { format!("only {}", found.join(", ")) };
+        let flags = Some(quality.words().join(", ")).filter(|flags| !flags.is_empty());
+        let flags = flags.map(|flags| format!(" ({flags})")).unwrap_or_default();
+        Self { raw, identity: String::new(), detail: format!("profile {profile} finds {found}{flags}") }
     }
 }
 
@@ -152,7 +172,7 @@ mod tests {
     }
 
     fn heard() -> HeardInstead {
-        HeardInstead { raw: vec![1], identity: String::new() }
+        HeardInstead { raw: vec![1], ..HeardInstead::default() }
     }
 
     #[test]

@@ -23,6 +23,7 @@ mod miss_evidence;
 mod missing_freezes;
 mod open_commands;
 mod proposer;
+mod pushed;
 mod release;
 mod running_command;
 mod schedule;
@@ -59,6 +60,7 @@ use line_supervisor::LineSupervisor;
 use meter_clocks::MeterClocks;
 use missing_freezes::{MissingFreezePoller, WantedFreezes};
 use proposer::Proposer;
+use pushed::{PushReceiver, PushedSlots};
 use watchdog::{OpenChannels, Watchdog};
 
 /// The most proposals of this node's lines under way at once.
@@ -95,6 +97,7 @@ struct LineContext {
     measured: MeasuredReadTimes,
     meter_clocks: MeterClocks,
     wanted_freezes: WantedFreezes,
+    pushed: PushedSlots,
     handovers: Handovers,
 }
 
@@ -142,13 +145,15 @@ impl Polling {
             settings: self.config.backfill.within(self.config.mysql.retention),
         };
         let (cluster, handovers) = (self.cluster.clone(), self.handovers.clone());
-        let supervisor = LineSupervisor::new(self.context(proposer, open_channels, wanted_freezes));
+        let context = self.context(proposer, open_channels, wanted_freezes);
+        let (pushes, supervisor) = (PushReceiver::new(context.clone()), LineSupervisor::new(context));
         tokio::select! {
             () = supervisor.run(stop) => {}
             // None of the others ends before the supervisor does.
             () = proposer::forward(cluster, handovers, proposals, PROPOSALS_UNDER_WAY) => {}
             () = watchdog.beat(WATCHDOG_EVERY) => {}
             () = missing_freezes.run() => {}
+            () = pushes.run() => {}
         }
     }
 
@@ -171,6 +176,7 @@ impl Polling {
             measured: self.measured,
             meter_clocks,
             wanted_freezes,
+            pushed: PushedSlots::default(),
             handovers: self.handovers,
         }
     }

@@ -360,6 +360,7 @@ fn in_hex(bytes: &[u8]) -> String {
 pub(super) fn reading_in_words(reading: &Reading) -> String {
     let shown = [
         (Quantity::Energy, 3_600_000, "kWh"),
+        (Quantity::CoolingEnergy, 3_600_000, "kWh"),
         (Quantity::Volume, 1_000_000, "m3"),
         (Quantity::Power, 1_000_000, "kW"),
         (Quantity::SupplyTemp, 1_000, "°C"),
@@ -416,6 +417,7 @@ mod tests {
             shape: Shape::default(),
             history: Vec::new(),
             raw: Vec::new(),
+            lacks_main_register: false,
         })
     }
 

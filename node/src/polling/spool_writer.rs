@@ -11,8 +11,8 @@
 use std::time::Duration;
 
 use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
-use protocol::meter::{CommandId, MeterId, Quantity, Reading, ValveState};
+use protocol::api::peer::{SpoolRecord, SpooledMiss};
+use protocol::meter::{CommandId, MeterId, Reading};
 use raft_store::state::UnixMillis;
 use tokio::sync::watch;
 
@@ -22,7 +22,7 @@ use super::line_update::LineUpdate;
 use super::miss_evidence::HeardInstead;
 use super::schedule::{DueRead, MissedSlot};
 use crate::config::WhenFull;
-use crate::spool::{Spool, SpoolError};
+use crate::spool::{Spool, SpoolError, spooled};
 
 /// Before a record that the spool refused is tried again.
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
@@ -61,46 +61,32 @@ pub(super) struct OnDemandRead {
 impl SpoolWriter {
     /// Stores the reading of a slot.
     pub(super) async fn store_reading(&self, due: DueRead, reading: &Reading, at: UnixMillis) -> StoreResult {
-        let record = self.record(Kind::Scheduled, at, Content::Reading(spooled(reading)));
-        self.store(SpoolRecord { meter: due.meter.0, slot: due.slot.0, attempts: due.attempt, ..record }).await
+        self.store(reading_record(self.held, due, reading, at)).await
     }
 
     /// Stores what the meter kept for an earlier slot.
     pub(super) async fn store_earlier(&self, meter: MeterId, earlier: &EarlierReading, at: UnixMillis) -> StoreResult {
-        let record = self.record(Kind::Scheduled, at, Content::Reading(spooled(&earlier.reading)));
+        let record = record(self.held, Kind::Scheduled, at, Content::Reading(spooled(&earlier.reading)));
         self.store(SpoolRecord { meter: meter.0, slot: earlier.slot.0, origin: ORIGIN_METER_HISTORY, ..record }).await
     }
 
     /// Stores that a slot ended unread, with what was heard instead.
     pub(super) async fn store_miss(&self, miss: MissedSlot, heard: HeardInstead, at: UnixMillis) -> StoreResult {
-        let HeardInstead { raw, identity } = heard;
-        let mut detail = if identity.is_empty() { miss.detail } else { format!("{identity} answered") };
+        let HeardInstead { raw, identity, detail } = heard;
+        let mut detail = if detail.is_empty() { miss.detail } else { detail };
         if let Some((end, _)) = detail.char_indices().nth(MAX_DETAIL) {
             detail.truncate(end);
         }
         let content = Content::Miss(SpooledMiss { reason: miss.reason.to_owned(), detail, raw, identity });
-        let record = self.record(Kind::Scheduled, at, content);
+        let record = record(self.held, Kind::Scheduled, at, content);
         self.store(SpoolRecord { meter: miss.meter.0, slot: miss.slot.0, attempts: miss.attempts, ..record }).await
     }
 
     /// Stores the reading that a command asked for.
     pub(super) async fn store_on_demand(&self, asked: OnDemandRead, reading: &Reading, at: UnixMillis) -> StoreResult {
-        let record = self.record(Kind::OnDemand, at, Content::Reading(spooled(reading)));
+        let record = record(self.held, Kind::OnDemand, at, Content::Reading(spooled(reading)));
         let OnDemandRead { meter, command, requested_at, attempts } = asked;
         self.store(SpoolRecord { meter: meter.0, slot: requested_at.0, attempts, command: command.0, ..record }).await
-    }
-
-    fn record(&self, kind: Kind, at: UnixMillis, content: Content) -> SpoolRecord {
-        let HeldLine { node, line, epoch } = self.held;
-        SpoolRecord {
-            line: line.0,
-            epoch: epoch.0,
-            node: node.0,
-            kind: kind.into(),
-            at: at.0,
-            content: Some(content),
-            ..SpoolRecord::default()
-        }
     }
 
     async fn store(&self, record: SpoolRecord) -> StoreResult {
@@ -122,35 +108,21 @@ impl SpoolWriter {
     }
 }
 
+/// The record of the reading of a slot.
+pub(super) fn reading_record(held: HeldLine, due: DueRead, reading: &Reading, at: UnixMillis) -> SpoolRecord {
+    let record = record(held, Kind::Scheduled, at, Content::Reading(spooled(reading)));
+    SpoolRecord { meter: due.meter.0, slot: due.slot.0, attempts: due.attempt, ..record }
+}
+
+fn record(HeldLine { node, line, epoch }: HeldLine, kind: Kind, at: UnixMillis, content: Content) -> SpoolRecord {
+    let (line, epoch, node) = (line.0, epoch.0, node.0);
+    SpoolRecord { line, epoch, node, kind: kind.into(), at: at.0, content: Some(content), ..SpoolRecord::default() }
+}
+
 const fn is_no_room(error: &SpoolError) -> bool {
     matches!(error, SpoolError::Full { .. } | SpoolError::NoReadings(_))
 }
 
 const fn is_reading(record: &SpoolRecord) -> bool {
     matches!(record.content, Some(Content::Reading(_)))
-}
-
-fn spooled(reading: &Reading) -> SpooledReading {
-    let number =
-        |wanted| Quantity::ALL.iter().zip(1..).find(|(quantity, _)| **quantity == wanted).map_or(0, |(_, n)| n);
-    let values = reading.measurements.iter();
-    SpooledReading {
-        values: values.map(|m| SpooledValue { quantity: number(m.quantity), value: m.value }).collect(),
-        meter_time: reading.meter_time.map(|time| time.to_string()).unwrap_or_default(),
-        valve: valve_number(reading.valve),
-        quality: reading.quality.0,
-        raw: reading.raw.clone(),
-        identity: reading.identity.clone(),
-        shape: reading.shape.0,
-    }
-}
-
-/// 0 where the meter names no valve.
-const fn valve_number(valve: Option<ValveState>) -> u32 {
-    match valve {
-        None => 0,
-        Some(ValveState::Open) => 1,
-        Some(ValveState::Closed) => 2,
-        Some(ValveState::Fault) => 3,
-    }
 }

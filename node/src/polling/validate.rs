@@ -12,10 +12,10 @@
 use std::time::Duration;
 
 use jiff::civil::date;
-use protocol::meter::{Address, CivilTime, Quality, Quantity, Reading};
+use protocol::meter::{Address, CivilTime, Measurement, Quality, Reading};
 use raft_store::state::UnixMillis;
 
-use super::miss_evidence::{HeardInstead, MAX_EVIDENCE};
+use super::miss_evidence::HeardInstead;
 use crate::timetable::Zone;
 
 /// Digits of an identification: it is printed on the meter, and begins its secondary address.
@@ -66,7 +66,7 @@ impl ValidationRules {
 /// The doubts about a reading that was heard at `at`.
 fn doubts(reading: &Reading, at: UnixMillis, rules: &ValidationRules) -> Quality {
     let is_off = reading.meter_time.is_some_and(|shown| is_off(shown, at, rules));
-    let is_strange = reading.measurements.iter().any(|m| !plausible(m.quantity).contains(&m.value));
+    let is_strange = !reading.measurements.iter().all(Measurement::is_plausible);
     let marks = [(is_off, Quality::CLOCK_OFF), (is_strange, Quality::IMPLAUSIBLE)];
     marks.into_iter().filter(|(is_so, _)| *is_so).fold(Quality::default(), |all, (_, mark)| all.with(mark))
 }
@@ -108,26 +108,6 @@ pub(super) fn shown(moment: u64, zone: &Zone) -> Option<CivilTime> {
     })
 }
 
-/// What a heat, cold or water meter can show, in the quantity's fixed unit.
-const fn plausible(quantity: Quantity) -> std::ops::RangeInclusive<i64> {
-    match quantity {
-        // 10^10 kWh, or 10^10 m3, is more than a city uses in a lifetime.
-        Quantity::Energy | Quantity::CoolingEnergy => 0..=36_000_000_000_000_000,
-        Quantity::Volume => 0..=10_000_000_000_000_000,
-        // 1 GW is more than the main of a power station carries. It is negative where a meter counts heat and cold.
-        Quantity::Power => -1_000_000_000_000..=1_000_000_000_000,
-        // 20,000 m3/h fills a main of 1.4 m at 3.6 m/s. Water runs backwards through a leaking check valve, or through
-        // a meter that is built in the wrong way round: in a house, not in a city's main.
-        Quantity::Flow => -1_000_000_000..=20_000_000_000,
-        // Sensors of EN 1434 end at 180 °C, those for superheated water at 200 °C. A broken one shows 327 or 999.
-        Quantity::SupplyTemp | Quantity::ReturnTemp => -50_000..=250_000,
-        Quantity::TempDifference => -250_000..=250_000,
-        // A century.
-        Quantity::OperatingTime | Quantity::OnTime => 0..=3_155_760_000,
-        Quantity::ErrorFlags => i64::MIN..=i64::MAX,
-    }
-}
-
 /// Whether another meter than the `expected` one answered at the address `asked`. `expected` is an identification of
 /// eight digits, a secondary address, or the whole identity as the meter's dialect writes it. An answer without an
 /// identity is taken for that of the expected meter.
@@ -153,9 +133,7 @@ pub(super) fn check(
     rules: &ValidationRules,
 ) -> Result<Reading, HeardInstead> {
     if is_other_meter(expected, asked, &reading.identity) {
-        let Reading { mut raw, identity, .. } = reading;
-        raw.truncate(MAX_EVIDENCE);
-        return Err(HeardInstead { raw, identity });
+        return Err(HeardInstead::of_other_meter(reading.raw, reading.identity));
     }
     reading.quality = reading.quality.with(doubts(&reading, at, rules));
     Ok(reading)
@@ -163,9 +141,10 @@ pub(super) fn check(
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::{Measurement, Shape};
+    use protocol::meter::{Quantity, Shape};
 
     use super::*;
+    use crate::polling::miss_evidence::MAX_EVIDENCE;
 
     const LIMIT: Duration = Duration::from_secs(600);
 
@@ -190,6 +169,7 @@ mod tests {
             shape: Shape::default(),
             history: Vec::new(),
             raw: Vec::new(),
+            lacks_main_register: false,
         }
     }
 
@@ -322,7 +302,11 @@ mod tests {
             ..reading(None, &[(Quantity::SupplyTemp, 999_000)])
         };
         let (asked, now) = (Address::MbusPrimary(5), UnixMillis(0));
-        let kept = HeardInstead { raw: vec![0x68; MAX_EVIDENCE], identity: said.identity.clone() };
+        let kept = HeardInstead {
+            raw: vec![0x68; MAX_EVIDENCE],
+            identity: said.identity.clone(),
+            detail: "222200002C2D0104 answered".to_owned(),
+        };
         assert_eq!(check(Some("12345678"), &asked, said.clone(), now, &rules), Err(kept));
         let taken = check(Some("22220000"), &asked, said, now, &rules).expect("it is who was expected");
         assert_eq!(taken.quality, Quality::IMPLAUSIBLE);

@@ -294,7 +294,7 @@ pub const ROWS: &[Sentence] = &[
     sentence("dialect-wrong", "dialect \"{text}\" is not understood: expected one of {dialects}"),
     sentence(
         "mbus-address-wrong",
-        "M-Bus address \"{text}\" is not understood: expected 1 to 250, or 16 hex digits of a secondary address",
+        "M-Bus address \"{text}\" is not understood: expected 0 to 250, 254, all 8 digits of the printed number, or 16 hex digits of a secondary address",
     ),
     sentence(
         "mbus-secondary-wrong",
@@ -302,7 +302,7 @@ pub const ROWS: &[Sentence] = &[
     ),
     sentence(
         "mbus-secondary-of-many",
-        "M-Bus secondary address \"{text}\" is not understood: expected one meter, without wildcards (F in the identification, FFFF, FF): these are for scans",
+        "M-Bus secondary address \"{text}\" is not understood: expected one meter, without the wildcard F in its first 8 digits: that is for scans",
     ),
     sentence(
         "mbus-fabrication-wrong",
@@ -316,7 +316,10 @@ pub const ROWS: &[Sentence] = &[
         "cjt188-address-of-all",
         "CJ/T 188 address \"{text}\" is not understood: expected one meter, not the address of whoever is alone on the line (AA..): that is for scans",
     ),
-    sentence("modbus-address-wrong", "Modbus address \"{text}\" is not understood: expected a unit from 1 to 247"),
+    sentence(
+        "modbus-address-wrong",
+        "Modbus address \"{text}\" is not understood: expected a unit from 1 to 247; over Modbus TCP also 0 or 255",
+    ),
     sentence("profile-missing", "{dialect} does not say what a model is: name one of {profiles}"),
     sentence(
         "profile-of-other-dialect",
@@ -333,6 +336,18 @@ pub const ROWS: &[Sentence] = &[
     sentence("channel-of-modbus", "{endpoint} carries Modbus only, and meter {meter} is no Modbus unit"),
     sentence("line-missing", "line {line} does not exist: import lines first"),
     sentence("meter-not-modbus", "{address} is no Modbus unit, and line {line} carries nothing else"),
+    sentence(
+        "channel-not-modbus-tcp",
+        "{endpoint} is not Modbus TCP, and meter {meter} has unit {address}: give it a unit from 1 to 247 first",
+    ),
+    sentence(
+        "unit-of-modbus-tcp",
+        "unit {address} exists only in Modbus TCP, and line {line} is RTU: use a unit from 1 to 247",
+    ),
+    sentence(
+        "point-to-point-shared",
+        "every M-Bus meter answers at 254, and line {line} has meter {meter} too: give each its own address",
+    ),
     sentence("address-taken", "{address} belongs to meter {meter} on line {line} already"),
     sentence("slot-too-short", "line {line} needs {need} of a slot of {slot}: {reads} reads of {each}: {remedy}"),
     sentence("line-too-slow", "line {line} needs {need} of {span}: {reads} reads of {each}: {remedy}"),

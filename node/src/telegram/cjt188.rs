@@ -181,6 +181,7 @@ pub fn quantities(data: &Data) -> Json {
     match data {
         Data::Heat(heat) => of_heat(heat),
         Data::Water(water) => of_water(water),
+        Data::Volume(volume, _) => Json::Object(vec![("volume", shown(volume, DECIMALS))]),
         // Without a profile's slots layout D has no numbers.
         Data::Binary(_) => Json::Object(Vec::new()),
     }

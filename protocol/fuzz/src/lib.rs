@@ -11,6 +11,7 @@
 //! A target panics where one of these does not hold, and never otherwise.
 
 mod dialin;
+mod readings;
 mod telnet;
 
 use std::sync::LazyLock;
@@ -31,6 +32,7 @@ use protocol::mbus::{self, frame::FrameFault};
 use protocol::meter::{Action, Address, CivilTime, Dialect};
 use protocol::modbus;
 use protocol::profile::Catalogue;
+use readings::{pushed, stored};
 pub use telnet::telnet;
 
 /// A target.
@@ -58,6 +60,7 @@ const MOST_STEPS: usize = 20_000;
 
 /// Any bytes as a stream of M-Bus frames, and as the data of one.
 pub fn mbus(bytes: &[u8]) {
+    stored(Dialect::Mbus, None, bytes);
     let mut scanner = mbus::frame::Scanner::new();
     for piece in bytes.chunks(97) {
         scanner.push(piece);
@@ -104,6 +107,8 @@ fn payload(kind: u8, data: &[u8]) {
 
 /// Any bytes as a stream of CJ/T 188 frames.
 pub fn cjt188(bytes: &[u8]) {
+    stored(Dialect::Cjt188, None, bytes);
+    pushed(bytes);
     let mut scanner = cjt188::frame::Scanner::new();
     for piece in bytes.chunks(97) {
         scanner.push(piece);
@@ -140,7 +145,7 @@ fn cjt188_data(frame: &cjt188::frame::Frame) {
                 assert!(cjt188::body::write(&water, layout).is_some());
                 Counts::Water(water)
             }
-            Ok((Data::Binary(_), _)) | Err(_) => continue,
+            Ok((Data::Binary(_) | Data::Volume(..), _)) | Err(_) => continue,
         };
         let _ = Slave::new(frame.address, frame.meter_type, counts).answer(frame);
     }
@@ -166,6 +171,7 @@ fn cjt188_service(service: cjt188::service::Service, bytes: &[u8]) {
 
 /// Any bytes as a stream of Modbus frames, either way, and as a request to a slave.
 pub fn modbus(bytes: &[u8]) {
+    stored(Dialect::Modbus, Some("modbus-tuf-2000m"), bytes);
     for direction in [modbus::frame::Direction::Requests, modbus::frame::Direction::Replies] {
         let mut scanner = modbus::frame::Scanner::new(direction);
         for piece in bytes.chunks(97) {
@@ -349,6 +355,7 @@ fn check(address: Address, answer: &Answer) {
     let Answer::Reading(reading) = answer else { return };
     assert!(!reading.raw.is_empty(), "a reading out of nothing");
     if address.dialect() == Dialect::Mbus {
+        let _ = protocol::stored::decode(Dialect::Mbus, &reading.raw, None, &Catalogue::builtin());
         let sifted = sift!(mbus::frame::Scanner::new(), &reading.raw, std::iter::empty());
         assert!(!sifted.frames.is_empty() && (sifted.unsound, sifted.garbage) == (0, 0), "{sifted:?}");
     }

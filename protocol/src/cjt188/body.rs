@@ -34,6 +34,9 @@ pub trait Body: Copy + PartialEq {
     /// Their parts in order.
     const SHAPE: &'static [Part];
 
+    /// Whether data without a clock that tells their layout are taken for the standard's.
+    const DEFAULTS_TO_STANDARD: bool = false;
+
     /// The bytes in standard order.
     fn encode(&self) -> Vec<u8>;
 
@@ -167,6 +170,7 @@ pub struct Water {
 
 impl Body for Water {
     const SHAPE: &'static [Part] = &[Part::Value, Part::Value, Part::Clock, Part::Status];
+    const DEFAULTS_TO_STANDARD: bool = true;
 
     fn encode(&self) -> Vec<u8> {
         let volumes = [self.volume, self.settled].map(|shown| shown.encode());

@@ -5,13 +5,14 @@
 //!   valve         04 DI A017 55|99 -> 84 status           C4 refused      makers differ, and stay silent if not theirs
 //! ```
 //!
-//! An answer counts only from the address asked, with our SER, or with 12h or 00, which some meters always send; its T is not
+//! An answer counts only from the address asked, with our SER, or with 00, 01 or 12h, which some meters always send; its T is not
 //! looked at. 84 says that a valve's move was accepted, not that the valve has moved.
 
+use super::attribution::{FIRST_SER, PendingReplies};
 use super::control;
 use super::frame::{ANYONE, Frame};
 use super::identifier::{Order, di};
-use super::payload::{Current, PayloadFault, Plain};
+use super::payload::{PayloadFault, Plain};
 use super::profile::Profile;
 use super::reading;
 use super::reply::{CLOSE, OPEN};
@@ -30,6 +31,8 @@ pub struct Dialogue {
     profiles: Choice<Profile>,
     /// Why the last reply could not be read.
     unread: Option<PayloadFault>,
+    /// The line's pending requests while no transaction has them.
+    pending: PendingReplies,
 }
 
 #[derive(Debug, Clone)]
@@ -47,7 +50,15 @@ impl Dialogue {
             Some(request) => Stage::Asking(Box::new(Transaction::new(request, target.timing))),
             None => Stage::Over(refused(format!("profile \"{}\" cannot be asked to {action}", profile.name))),
         };
-        Self { stage, action, profiles: profiles.clone(), unread: None }
+        Self { stage, action, profiles: profiles.clone(), unread: None, pending: PendingReplies::default() }
+    }
+
+    /// Exchanges its pending requests for those of the line.
+    pub(crate) fn swap_pending(&mut self, pending: &mut PendingReplies) {
+        match &mut self.stage {
+            Stage::Asking(current) => current.swap_pending(pending),
+            Stage::Over(_) => std::mem::swap(&mut self.pending, pending),
+        }
     }
 
     /// What to do next.
@@ -63,7 +74,11 @@ impl Dialogue {
                 Turn::Done(heard) => heard,
             };
             match self.answer(heard) {
-                Some(answer) => self.stage = Stage::Over(answer),
+                Some(answer) => {
+                    if let Stage::Asking(mut ended) = std::mem::replace(&mut self.stage, Stage::Over(answer)) {
+                        ended.swap_pending(&mut self.pending);
+                    }
+                }
                 None => current_of(&mut self.stage).into_iter().for_each(Transaction::turn_down),
             }
         }
@@ -106,10 +121,8 @@ impl Dialogue {
     }
 
     fn read(&mut self, frame: &Frame) -> Option<Answer> {
-        let knows = |profile: &Profile| profile.knows_seen(frame.address, Some(frame.meter_type));
-        let profile = self.profiles.pick(knows);
-        match Current::read_as(frame, profile.rules()) {
-            Ok(current) => Some(Answer::Reading(reading::assemble(&current.data, profile, frame))),
+        match reading::of_frame(frame, &self.profiles) {
+            Ok(reading) => Some(Answer::Reading(reading)),
             // The next answer may be clearer: a clock moves on.
             Err(fault @ PayloadFault::Ambiguous(_)) => {
                 self.unread = Some(fault);
@@ -162,7 +175,7 @@ fn asking(profile: &Profile, address: [u8; 7], control: u8, code: u16, tail: Opt
         has_one_order: profile.di_order.is_some(),
         layout: profile.layout,
         tail: tail.into_iter().collect(),
-        first_ser: 1,
+        first_ser: FIRST_SER,
     }
 }
 

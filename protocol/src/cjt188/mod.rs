@@ -8,6 +8,7 @@
 //!                                 <- past (Dialogue), months -> Answer
 //! ```
 
+pub(crate) mod attribution;
 pub mod binary;
 pub mod body;
 pub mod control;
@@ -22,7 +23,8 @@ pub mod months;
 pub mod past;
 pub mod payload;
 pub mod profile;
-mod reading;
+pub mod push;
+pub(crate) mod reading;
 mod recognise;
 pub mod reply;
 pub mod service;

@@ -2,22 +2,29 @@
 //!
 //! ```text
 //!   frame --DI, offset--> 901F, 43 bytes --> Heat, Binary      D12x, 5 bytes --> Total
-//!                       901F, 19 bytes --> Water             911F D2xx D3xx D4xx --> refused by name
+//!                       901F, 19, 7 or 6 --> Water, Volume   911F D2xx D3xx D4xx --> refused by name
 //! ```
 //!
 //! What is not read is refused with its reason. Data of a length that no identifier has are encrypted (2018 edition, clause 7)
 //! or a maker's own: nothing in them says which.
 
 use super::binary::{self, Binary, Slot};
-use super::body::{self, Heat, Prices, Total, Water};
+use super::body::{self, Heat, Prices, Shown, Total, Water};
 use super::frame::Frame;
 use super::identifier::{self, Lead, di};
 use super::layout::{Layout, remove_offset};
 use super::recognise;
 use super::status::Status;
+use super::unit::UnitCode;
+use crate::amount::Dimension;
 use crate::meter::CivilTime;
 
 pub use super::fault::PayloadFault;
+
+/// T of water meters.
+const WATER_TYPES: std::ops::RangeInclusive<u8> = 0x10..=0x1F;
+/// The lengths of a water meter's short reply.
+const SHORT_WATER: [usize; 2] = [6, 7];
 
 /// How a profile says data are to be read.
 #[derive(Debug, Clone, Copy, Default)]
@@ -37,6 +44,8 @@ pub enum Data {
     Water(Water),
     /// Of a heat meter in layout D.
     Binary(Binary),
+    /// Of a water meter that sends only its volume and status.
+    Volume(Shown, Status),
 }
 
 /// Current data, and what they were read by.
@@ -117,6 +126,9 @@ impl Current {
         let is_water = plain.rest.len() == body::length::<Water>();
         let (data, layout) = match named {
             Some(Layout::D) => (Data::Binary(binary::read(&plain.rest, rules.slots)?), Layout::D),
+            _ if WATER_TYPES.contains(&frame.meter_type) && SHORT_WATER.contains(&plain.rest.len()) => {
+                short_water(&plain.rest, named)?
+            }
             _ if is_water => {
                 let (water, layout): (Water, _) = recognise::read(&plain.rest, named)?;
                 (Data::Water(water), layout)
@@ -133,7 +145,7 @@ impl Current {
     pub const fn heat(&self) -> Option<&Heat> {
         match &self.data {
             Data::Heat(heat) => Some(heat),
-            Data::Water(_) | Data::Binary(_) => None,
+            Data::Water(_) | Data::Binary(_) | Data::Volume(..) => None,
         }
     }
 }
@@ -145,6 +157,7 @@ impl Data {
             Self::Heat(heat) => heat.clock,
             Self::Water(water) => water.clock,
             Self::Binary(binary) => binary.clock,
+            Self::Volume(..) => None,
         }
     }
 
@@ -154,6 +167,7 @@ impl Data {
             Self::Heat(heat) => heat.status,
             Self::Water(water) => water.status,
             Self::Binary(binary) => binary.status,
+            Self::Volume(_, status) => *status,
         }
     }
 }
@@ -172,6 +186,23 @@ impl Past {
         let (total, layout) = recognise::read(&plain.rest, plain.named(rules))?;
         Ok(Self { month, total, layout: plain.seen(layout), ser: plain.lead.ser })
     }
+}
+
+/// Four bytes of digits, perhaps a unit, and the status. Without a unit the volume is in m3.
+fn short_water(bytes: &[u8], named: Option<Layout>) -> Result<(Data, Layout), PayloadFault> {
+    let (value, status) = bytes.split_last_chunk().ok_or(PayloadFault::Length(bytes.len()))?;
+    let cubic_metre = [UnitCode::M3.code()];
+    let value = match (value.len(), named) {
+        (4, Some(Layout::B)) => [&cubic_metre, value].concat(),
+        (4, _) => [value, &cubic_metre].concat(),
+        _ => value.to_vec(),
+    };
+    let (Total(volume), layout) = match recognise::read(&value, named) {
+        Err(PayloadFault::Ambiguous(_)) => recognise::read(&value, Some(Layout::A)),
+        recognised => recognised,
+    }?;
+    let is_volume = volume.unit.dimension() == Dimension::Volume;
+    is_volume.then_some((Data::Volume(volume, Status(*status)), layout)).ok_or(PayloadFault::Length(bytes.len()))
 }
 
 fn opened(wire: [u8; 2]) -> [u8; 2] {

@@ -12,12 +12,14 @@ use super::binary::Binary;
 use super::body::{Body, Heat, Water};
 use super::digits::Shown;
 use super::field::HeatField;
-use super::frame::Frame;
-use super::payload::Data;
+use super::frame::{Frame, Scanner};
+use super::payload::{Current, Data, PayloadFault};
 use super::profile::{Column, Profile};
 use crate::amount::{Amount, Unit};
+use crate::choice::Choice;
 use crate::gather::Gathering;
-use crate::meter::{Address, Quality, Reading, ValveState};
+use crate::main_register;
+use crate::meter::{Address, Quality, Quantity, Reading, ValveState};
 
 /// Years before this one are a clock never set, ...
 const FIRST_YEAR: u16 = 2000;
@@ -28,6 +30,18 @@ pub(super) const COLD: u8 = 0x21;
 /// T of a meter that counts heat and cold.
 pub(super) const HEAT_AND_COLD: u8 = 0x22;
 
+/// The reading in a reply with current data, by the profile that fits.
+pub(super) fn of_frame(frame: &Frame, profiles: &Choice<Profile>) -> Result<Reading, PayloadFault> {
+    let profile = profiles.pick(|profile| profile.knows_seen(frame.address, Some(frame.meter_type)));
+    Current::read_as(frame, profile.rules()).map(|current| assemble(&current.data, profile, frame))
+}
+
+/// The same of a stored reply.
+pub(crate) fn of_stored(raw: &[u8], profiles: &Choice<Profile>) -> Result<Reading, String> {
+    let frame = Scanner::new().frames_in(raw).into_iter().find(Frame::is_from_meter);
+    of_frame(&frame.ok_or("no CJ/T 188 reply")?, profiles).map_err(|fault| fault.to_string())
+}
+
 pub(super) fn assemble(data: &Data, profile: &Profile, frame: &Frame) -> Reading {
     let mut gathering = Gathering::default();
     for column in &profile.columns {
@@ -36,15 +50,22 @@ pub(super) fn assemble(data: &Data, profile: &Profile, frame: &Frame) -> Reading
         }
     }
     let (clock, status) = (data.clock(), data.status());
+    let has_clock = !matches!(data, Data::Volume(..));
     let doubts = [
         (status.is_battery_low(), Quality::LOW_BATTERY),
         (status.valve() == Some(ValveState::Fault), Quality::METER_ERROR),
-        (clock.is_none_or(|clock| !(FIRST_YEAR..=LAST_YEAR).contains(&clock.year)), Quality::CLOCK_OFF),
+        (has_clock && clock.is_none_or(|clock| !(FIRST_YEAR..=LAST_YEAR).contains(&clock.year)), Quality::CLOCK_OFF),
         (!is_plausible(data), Quality::IMPLAUSIBLE),
     ];
     doubts.into_iter().filter(|(is_so, _)| *is_so).for_each(|(_, doubt)| gathering.doubt(doubt));
     let shape = gathering.shape(&profile.name);
     let (measurements, quality) = gathering.finish();
+    let expected = match data {
+        Data::Heat(_) | Data::Binary(_) => main_register::ENERGIES,
+        Data::Water(_) | Data::Volume(..) => &[Quantity::Volume],
+    };
+    let reads = |quantity| profile.columns.iter().any(|column| column.quantity == quantity);
+    let lacks_main_register = main_register::is_missing(expected, reads, &measurements);
     let identity = Address::Cjt188(profile.turned(frame.address)).to_string();
     let raw = frame.encode_after(0);
     let (profile, valve) = (profile.name.clone(), status.valve());
@@ -59,6 +80,7 @@ pub(super) fn assemble(data: &Data, profile: &Profile, frame: &Frame) -> Reading
         shape,
         history: Vec::new(),
         raw,
+        lacks_main_register,
     }
 }
 
@@ -66,7 +88,7 @@ fn is_plausible(data: &Data) -> bool {
     match data {
         Data::Heat(heat) => heat.is_plausible(),
         Data::Water(water) => water.is_plausible(),
-        Data::Binary(_) => true,
+        Data::Binary(_) | Data::Volume(..) => true,
     }
 }
 
@@ -86,6 +108,7 @@ fn amount(data: &Data, field: HeatField, column: &Column) -> Option<Option<Amoun
     match data {
         Data::Heat(heat) => Some(of_heat(heat, field, decimals)),
         Data::Water(water) => of_water(water, field).map(|shown| shown.amount(decimals)),
+        Data::Volume(volume, _) => (field == HeatField::Volume).then(|| volume.amount(decimals)),
         Data::Binary(binary) => of_binary(binary, field, decimals),
     }
 }

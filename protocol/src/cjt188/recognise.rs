@@ -7,10 +7,11 @@
 //!      |-- in both: only one has water temperatures --------------------------> read
 //!      |            century 20 last and 00 first ------------------------------> A; the other way round an A whose
 //!      |            century was never set is known, so that nothing is told
+//!      |-- a water meter without a clock ------------------------------------> A
 //!      +-- else --> refused: ambiguous
 //! ```
 //!
-//! Either exactly one layout agrees with all the evidence, or nothing is read and the reason is told.
+//! Otherwise exactly one layout has to agree with all the evidence, or nothing is read and the reason is told.
 
 use super::body::{self, Body};
 use super::digits::BodyFault;
@@ -56,7 +57,7 @@ fn tell_apart<B: Body>(several: &[(B, Layout)]) -> Result<(B, Layout), &'static 
     let plausible = clocked(Body::is_plausible);
     let any = clocked(|_| true);
     let left = match (plausible.is_empty(), any.is_empty()) {
-        (_, true) => return Err(NO_CLOCK),
+        (_, true) => return standard(several).ok_or(NO_CLOCK),
         (true, false) if several.iter().any(|(body, _)| body.is_plausible()) => return Err(DISPUTED),
         (true, false) => any,
         (false, _) => plausible,
@@ -67,6 +68,13 @@ fn tell_apart<B: Body>(several: &[(B, Layout)]) -> Result<(B, Layout), &'static 
         (_, [only]) if only.1 != Layout::C => Ok(**only),
         _ => Err(TWO_CLOCKS),
     }
+}
+
+/// Layout A, for data that may be taken for it, unless only another layout has a date.
+fn standard<B: Body>(several: &[(B, Layout)]) -> Option<(B, Layout)> {
+    let standard = several.iter().find(|(_, layout)| B::DEFAULTS_TO_STANDARD && *layout == Layout::A)?;
+    let is_contradicted = standard.0.clock().is_none() && several.iter().any(|(body, _)| body.clock().is_some());
+    (!is_contradicted).then_some(*standard)
 }
 
 const DISPUTED: &str =
@@ -193,7 +201,9 @@ mod tests {
             assert_eq!(seen(&sent, layout), Ok((sent, layout)));
         }
         let sent = Water { clock: None, ..sent };
-        assert_eq!(seen(&sent, Layout::A), Err(PayloadFault::Ambiguous(NO_CLOCK)));
+        assert_eq!(seen(&sent, Layout::A), Ok((sent, Layout::A)));
+        let sent = Water { clock: Some(CivilTime { year: 1999, ..CLOCK }), ..sent };
+        assert_eq!(seen(&sent, Layout::C), Err(PayloadFault::Ambiguous(NO_CLOCK)));
     }
 
     #[test]

@@ -11,6 +11,7 @@
 
 use std::time::Duration;
 
+use super::attribution::{CONSTANT_SERS, FIRST_SER, PendingReplies};
 use super::control;
 use super::frame::{self, ANYONE, Frame, FrameFault, Scanner};
 use super::identifier::Order;
@@ -25,9 +26,6 @@ pub use crate::dialogue::Turn;
 pub(super) const MOST_HEARD: usize = 2048;
 const ANSWER_CHARACTERS: usize = 30;
 const ANSWER_FIXED: Duration = Duration::from_millis(500);
-
-/// What some meters answer as SER whatever was sent.
-const SER_CONSTANTS: [u8; 2] = [0x12, 0x00];
 
 /// What is asked of whom.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -84,12 +82,24 @@ pub(super) struct Transaction {
     heard: usize,
     scanner: Scanner,
     worst: LineFault,
+    pending: PendingReplies,
+    /// Whether it is a dialogue's first request.
+    is_first: bool,
 }
 
 impl Transaction {
     pub(super) fn new(request: Request, timing: Timing) -> Self {
         let (phase, worst) = (Phase::Speak, LineFault::Silent);
-        Self { request, timing, phase, sent: 0, heard: 0, scanner: Scanner::new(), worst }
+        let (pending, is_first) = (PendingReplies::default(), request.first_ser == FIRST_SER);
+        Self { request, timing, phase, sent: 0, heard: 0, scanner: Scanner::new(), worst, pending, is_first }
+    }
+
+    /// Exchanges its pending requests for those of the line. Before the first request they decide its SER.
+    pub(super) fn swap_pending(&mut self, pending: &mut PendingReplies) {
+        std::mem::swap(&mut self.pending, pending);
+        if self.sent == 0 {
+            self.request.first_ser = self.pending.first_ser(self.request.address);
+        }
     }
 
     /// What to do next.
@@ -97,6 +107,7 @@ impl Transaction {
         match &self.phase {
             Phase::Speak => {
                 self.sent = self.sent.saturating_add(1);
+                self.pending.sent(self.request.address, self.next_ser().wrapping_sub(1));
                 self.scanner = Scanner::new();
                 (self.phase, self.heard) = (Phase::Listen, 0);
                 Turn::Send(self.frame().encode())
@@ -177,6 +188,10 @@ impl Transaction {
 
     fn handle_reply(&mut self, frame: Frame) {
         let Request { address, or_from, control, code, layout, .. } = &self.request;
+        let plain = Plain::of(&frame, *code, *layout);
+        if plain.as_ref().is_some_and(|plain| self.pending.is_late(&frame, plain.lead.ser)) {
+            return self.note(LineFault::Late);
+        }
         if *address != ANYONE && frame.address != *address && Some(frame.address) != *or_from {
             return self.note(LineFault::WrongMeter);
         }
@@ -186,7 +201,7 @@ impl Transaction {
         if frame.is_refusal() {
             return self.handle_refusal(&frame.data);
         }
-        match Plain::of(&frame, *code, *layout) {
+        match plain {
             Some(plain) if self.is_ours(plain.lead.ser) => self.phase = Phase::Over(Heard::Reply(frame, plain)),
             _ => self.note(LineFault::Undecodable),
         }
@@ -227,7 +242,8 @@ impl Transaction {
     }
 
     fn is_ours(&self, ser: u8) -> bool {
-        ser.wrapping_sub(self.request.first_ser) < self.sent || SER_CONSTANTS.contains(&ser)
+        let is_constant = CONSTANT_SERS.contains(&ser) && (ser != FIRST_SER || self.is_first);
+        ser.wrapping_sub(self.request.first_ser) < self.sent || is_constant
     }
 
     fn answer_time(&self) -> Duration {

@@ -66,6 +66,11 @@ impl HeartbeatFilter {
         Self { exchange, messages, question: None, is_settling: false, last_wait: Duration::ZERO, waited: None }
     }
 
+    /// The exchange as it stands.
+    pub fn into_exchange(self) -> Exchange {
+        self.exchange
+    }
+
     /// Whether what was heard holds a message of the unit, or the beginning of one at its end. Messages at the very
     /// front do not count: no answer begins before them.
     fn may_hold_messages(&self) -> bool {

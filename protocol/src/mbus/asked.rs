@@ -1,7 +1,7 @@
 //! Whom a dialogue asks: how it is addressed, and by what its answer is known.
 //!
 //! ```text
-//!   1..250, FE              primary                  the address in the answer
+//!   0..250, FE              primary                  the address in the answer
 //!   id man. ver med         at FD, once selected     the long header in the answer
 //!   .. fabrication number   at FD, selected by both  these, and the record of the fabrication number
 //! ```
@@ -10,6 +10,7 @@
 //! stands for it.
 
 use super::frame;
+use super::header::Header;
 use super::selection::Selection;
 use super::telegram::Telegram;
 use crate::bytes::packed_bcd;
@@ -55,6 +56,12 @@ impl Asked {
     /// Whether an answer with this address in its frame may be its.
     pub(super) const fn speaks_as(self, address: u8) -> bool {
         address == self.primary() || matches!(self.primary(), frame::ANYONE | frame::SELECTED)
+    }
+
+    /// Whether a telegram with this link address and header may be its.
+    pub(super) fn may_send(self, address: u8, header: Option<&Header>) -> bool {
+        self.speaks_as(address)
+            && self.selection().zip(header).is_none_or(|(selection, header)| selection.matches(header))
     }
 
     /// Whether what a telegram says of its sender fits.

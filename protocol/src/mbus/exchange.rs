@@ -8,47 +8,58 @@
 //! ```
 //!
 //! A slave keeps one frame count bit for each of its addresses, and one for FD. A dialogue puts it to a known state before
-//! it asks, by the reset or by the selection, so it needs none from the dialogue before.
+//! it asks, by the reset or by the selection, so it needs none from the dialogue before. The last retry of an unanswered reset
+//! asks for data instead. A slave that answers only that is read twice, because its first answer may repeat an old one.
 //!
 //! One's own echo, noise and late frames are stepped over, and a late answer to a repeated frame is never taken for the answer
-//! to the next one. More than [`MOST_TELEGRAMS`] telegrams are not joined; the quality then says that something is missing.
+//! to the next one. Where a later telegram fails, or there are more than [`MOST_TELEGRAMS`], the reading is incomplete.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use super::asked::Asked;
+use super::attribution::{Origin, PendingReplies};
 use super::compact::Formats;
 use super::frame::{self, Frame, FrameFault, Scanner, ci, control};
 use super::kind;
-use super::payload::application_error;
+use super::payload::{application_error, sender};
 use super::profile::Profile;
-use super::reading;
+use super::readout::Readout;
+use super::task::{Goal, Task};
 use super::telegram::{Arrival, Telegram};
 use super::transaction::{MOST_HEARD, answer_time};
 use crate::choice::Choice;
-use crate::dialogue::{Answer, LineFault, Reach, Refusal, Step};
+use crate::dialogue::{Answer, LineFault, Reach, Refusal, Step, Timing};
 use crate::meter::{Action, Quality};
 
+/// How often the reset or selection is sent again to let the stale telegrams of an earlier dialogue go by, at most.
+const MOST_BARRIERS: u8 = 3;
+/// With the barriers, the most requests beyond the retries: one for each telegram that has to count as stale.
+const MOST_CATCH_UPS: u8 = 24;
+/// The most unanswered requests for data to a silent slave. Each has to be caught up with when it answers again.
+const MOST_PROBES: usize = 2;
 /// The most telegrams joined into one answer: some meters announce more for ever.
 pub const MOST_TELEGRAMS: usize = 16;
 
 /// One dialogue.
 #[derive(Debug, Clone)]
 pub struct Dialogue {
-    target: Reach,
-    action: Action,
-    /// Whether it is asked for its history.
-    of_past: bool,
-    profiles: Choice<Profile>,
+    task: Task,
+    timing: Timing,
     stage: Stage,
     phase: Phase,
     /// Repeats left for the frame of this stage.
     repeats: u8,
     recovered: bool,
+    link: Link,
+    barriers: u8,
+    /// Whether this request has brought a telegram that counts as stale.
+    is_catching_up: bool,
     fcb: bool,
     scanner: Scanner,
     worst: LineFault,
-    telegrams: Vec<Telegram>,
+    readout: Readout,
+    /// What had been read when the dialogue started over.
+    partial: Readout,
     /// How many format frames came.
     told: usize,
     formats: Formats,
@@ -56,7 +67,20 @@ pub struct Dialogue {
     repeated: u8,
     /// Copies of the last telegram that may still come.
     late: u8,
-    raw: Vec<u8>,
+    pub(crate) pending: PendingReplies,
+}
+
+/// What is known of the slave's frame count bit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Link {
+    /// The reset or the selection sets it.
+    Reset,
+    /// The reset got no answer, and nothing else has.
+    Unheard,
+    /// The slave ignores the reset: it may take a request for a repeat.
+    Unknown,
+    /// Known from a read-out that was thrown away.
+    Synchronised,
 }
 
 /// What is being asked.
@@ -87,39 +111,53 @@ enum Phase {
 impl Dialogue {
     /// A dialogue that asks `action` of `target`, whose answer is read by one of `profiles`.
     pub fn new(target: &Reach, profiles: Choice<Profile>, action: Action) -> Self {
-        Self::with(target, profiles, action, false)
+        Self::with(target, profiles, Goal::Perform(action))
     }
 
     /// A dialogue that asks `target` for its history: the reading's `history` has what it kept; what it measures may be
     /// absent.
     pub fn of_past(target: &Reach, profiles: Choice<Profile>) -> Self {
-        Self::with(target, profiles, Action::ReadNow, true)
+        Self::with(target, profiles, Goal::History)
     }
 
-    fn with(target: &Reach, profiles: Choice<Profile>, action: Action, of_past: bool) -> Self {
+    /// A read that rewinds the sequence of telegrams first. A slave that is still selected is reset, too: its selection may
+    /// not rewind it.
+    pub(crate) fn after_reset(target: &Reach, profiles: Choice<Profile>) -> Self {
+        let mut dialogue = Self::with(target, profiles, Goal::ReadAfterReset);
+        if dialogue.asked().is_secondary() {
+            (dialogue.stage, dialogue.repeats) = (Stage::Reset, 0);
+        }
+        dialogue
+    }
+
+    fn with(target: &Reach, profiles: Choice<Profile>, goal: Goal) -> Self {
         let mut dialogue = Self {
-            target: *target,
-            action,
-            of_past,
-            profiles,
+            task: Task { asked: Asked(target.address), goal, profiles },
+            timing: target.timing,
             stage: Stage::Reset,
             phase: Phase::Speak,
             repeats: target.timing.repeats,
             recovered: false,
+            link: Link::Reset,
+            barriers: 0,
+            is_catching_up: false,
             fcb: true,
             scanner: Scanner::new(),
             worst: LineFault::Silent,
-            telegrams: Vec::new(),
+            readout: Readout::default(),
+            partial: Readout::default(),
             told: 0,
             formats: Formats::new(),
             repeated: 0,
             late: 0,
-            raw: Vec::new(),
+            pending: PendingReplies::default(),
         };
         if dialogue.asked().is_secondary() {
             dialogue.stage = Stage::Select;
+        } else if dialogue.task.profile().link_reset == Some(false) {
+            (dialogue.stage, dialogue.link) = (dialogue.asking(), Link::Unknown);
         }
-        if let Some(why) = dialogue.impossible() {
+        if let Some(why) = dialogue.task.impossible() {
             dialogue.finish(Answer::Refused(Refusal { code: 0, text: why }));
         }
         dialogue
@@ -130,7 +168,11 @@ impl Dialogue {
         match &self.phase {
             Phase::Speak => {
                 let bytes = self.request().encode();
-                self.scanner = Scanner::new();
+                match self.stage {
+                    Stage::Read => self.pending.await_data(self.task.asked),
+                    _ => self.pending.await_ack(),
+                }
+                (self.scanner, self.is_catching_up) = (Scanner::new(), false);
                 self.phase = Phase::Listen { heard: 0 };
                 Step::Send(bytes)
             }
@@ -192,55 +234,84 @@ impl Dialogue {
             match self.scanner.next() {
                 None => return,
                 Some(Ok(frame)) if frame.is_from_master() => {}
-                Some(Ok(frame)) => self.handle_frame(frame),
+                Some(Ok(frame)) => self.handle_frame(&frame),
                 Some(Err(FrameFault::BadChecksum)) => self.note(LineFault::BadChecksum),
                 Some(Err(FrameFault::Garbage(_))) => self.note(LineFault::Garbled),
             }
         }
     }
 
-    fn handle_frame(&mut self, frame: Frame) {
-        match (self.stage, frame) {
-            (Stage::Reset, Frame::Ack) => {
-                self.pass(if self.asked().is_secondary() { Stage::Select } else { self.asking() });
+    fn handle_frame(&mut self, frame: &Frame) {
+        match *frame {
+            Frame::Ack => self.handle_ack(),
+            Frame::Long { control, address, ci, ref data } if control & control::KIND == control::RSP_UD => {
+                let origin = self.pending.settle_data(frame, address, sender(ci, data).as_ref());
+                match (origin, self.stage) {
+                    (Origin::EarlierDialogue, _) | (Origin::ThisDialogue, Stage::Reset | Stage::Select) => {
+                        self.is_catching_up |= self.stage == Stage::Read && self.asked().speaks_as(address);
+                        self.note(LineFault::Late);
+                    }
+                    _ if !self.asked().speaks_as(address) => self.note(LineFault::WrongMeter),
+                    (_, Stage::Reset | Stage::Select) => self.note(LineFault::Garbled),
+                    (_, Stage::Read | Stage::Command | Stage::Turn) => self.handle_reply(frame, ci, data),
+                }
             }
-            (Stage::Select, Frame::Ack) => {
+            Frame::Long { address, .. } if !self.asked().speaks_as(address) => self.note(LineFault::WrongMeter),
+            Frame::Short { .. } | Frame::Long { .. } => self.note(LineFault::Garbled),
+        }
+    }
+
+    fn handle_ack(&mut self) {
+        self.pending.settle_ack();
+        match self.stage {
+            Stage::Reset if self.asked().is_secondary() => self.pass(Stage::Select),
+            Stage::Reset | Stage::Select
+                if self.barriers < MOST_BARRIERS && self.pending.stale_data(self.asked()) > 0 =>
+            {
+                self.barriers += 1;
+                self.pass(self.stage);
+            }
+            Stage::Reset => self.pass(self.asking()),
+            Stage::Select => {
                 // What is asked next must not look like a repeat of the selection.
                 self.fcb = !self.selects_with_count();
                 self.pass(self.asking());
             }
-            (Stage::Turn, Frame::Ack) => {
+            Stage::Turn => {
                 self.fcb = !self.fcb;
+                self.heard_without_reset();
                 self.pass(Stage::Read);
             }
-            (Stage::Command, Frame::Ack) => self.finish(Answer::Accepted { valve: None }),
-            (Stage::Read | Stage::Command | Stage::Turn, Frame::Long { control, address, ci, data })
-                if control & control::KIND == control::RSP_UD =>
-            {
-                self.handle_reply(control, address, ci, data);
+            Stage::Command => self.finish(Answer::Accepted { valve: None }),
+            // The reset was answered after all, or the slave has no data. The telegram is still waited for.
+            Stage::Read if self.link == Link::Unheard => {
+                self.link = Link::Unknown;
+                self.note(LineFault::Late);
             }
-            (_, Frame::Long { address, .. }) if !self.asked().speaks_as(address) => self.note(LineFault::WrongMeter),
-            (_, Frame::Ack | Frame::Short { .. } | Frame::Long { .. }) => self.note(LineFault::Garbled),
+            Stage::Read => self.note(LineFault::NoData),
         }
     }
 
-    fn handle_reply(&mut self, control: u8, address: u8, ci: u8, data: Vec<u8>) {
-        if !self.asked().speaks_as(address) {
-            return self.note(LineFault::WrongMeter);
+    fn heard_without_reset(&mut self) {
+        if self.link == Link::Unheard {
+            self.link = Link::Unknown;
         }
-        if let Some(code) = kind::error_code(ci, &data) {
+    }
+
+    fn handle_reply(&mut self, frame: &Frame, ci: u8, data: &[u8]) {
+        if let Some(code) = kind::error_code(ci, data) {
             let text = application_error(code).to_owned();
-            return self.finish(Answer::Refused(Refusal { code: code.into(), text }));
+            return self.fail(Answer::Refused(Refusal { code: code.into(), text }));
         }
         if matches!(self.stage, Stage::Command | Stage::Turn) {
             return self.note(LineFault::Garbled);
         }
-        match Telegram::take(ci, &data, &self.telegrams, &mut self.formats) {
-            None => self.finish(Answer::Lost(LineFault::Undecodable)),
+        self.heard_without_reset();
+        match Telegram::take(ci, data, self.readout.telegrams(), &mut self.formats) {
+            None if self.link == Link::Unknown => self.read_again(),
+            None => self.fail(Answer::Lost(LineFault::Undecodable)),
             Some(Arrival::Format) => self.handle_format(),
-            Some(Arrival::Telegram(telegram)) => {
-                self.handle_telegram(telegram, &Frame::Long { control, address, ci, data });
-            }
+            Some(Arrival::Telegram(telegram)) => self.handle_telegram(telegram, frame),
         }
     }
 
@@ -248,7 +319,7 @@ impl Dialogue {
     fn handle_format(&mut self) {
         self.told += 1;
         if self.told > MOST_TELEGRAMS {
-            return self.finish(Answer::Lost(LineFault::Undecodable));
+            return self.fail(Answer::Lost(LineFault::Undecodable));
         }
         self.ask_on();
     }
@@ -257,32 +328,31 @@ impl Dialogue {
         if !self.asked().is_sender_of(&telegram) {
             return self.note(LineFault::WrongMeter);
         }
-        if self.telegrams.last().is_some_and(|last| last.records() == telegram.records()) {
+        if self.readout.telegrams().last().is_some_and(|last| last.records() == telegram.records()) {
             return self.handle_same();
         }
-        self.raw.extend(frame.encode());
-        self.join(telegram);
+        let is_last = !telegram.more_follow();
+        self.readout.push(telegram, frame);
+        match (is_last, self.link) {
+            (true, Link::Unknown) => self.read_again(),
+            (false, _) if self.readout.telegrams().len() < MOST_TELEGRAMS => self.ask_on(),
+            _ => self.conclude(),
+        }
     }
 
     /// The last telegram once more: late, where its request was repeated; else the meter has no other.
     fn handle_same(&mut self) {
         match self.late.checked_sub(1) {
             Some(late) => self.late = late,
-            None => self.conclude(Quality::INCOMPLETE),
+            None => self.conclude(),
         }
     }
 
-    /// Adds a telegram and asks for the next while there is one.
-    fn join(&mut self, telegram: Telegram) {
-        let more = telegram.more_follow();
-        self.telegrams.push(telegram);
-        if !more {
-            return self.conclude(Quality::default());
-        }
-        if self.telegrams.len() >= MOST_TELEGRAMS {
-            return self.conclude(Quality::INCOMPLETE);
-        }
-        self.ask_on();
+    /// Throws the first read-out of a slave that ignores the reset away: the next one is new.
+    fn read_again(&mut self) {
+        (self.link, self.readout, self.fcb) = (Link::Synchronised, Readout::default(), !self.fcb);
+        self.pending.abandon();
+        self.pass(Stage::Read);
     }
 
     fn ask_on(&mut self) {
@@ -291,15 +361,17 @@ impl Dialogue {
         self.enter(Stage::Read);
     }
 
-    fn conclude(&mut self, doubt: Quality) {
-        let payloads: Vec<_> = self.telegrams.iter().filter_map(Telegram::payload).collect();
-        let header = payloads.iter().find_map(|payload| payload.header);
-        let profile = self.profiles.pick(|profile| header.is_some_and(|header| profile.knows(&header)));
-        let asked = self.target.address.to_string();
-        let raw = std::mem::take(&mut self.raw);
-        let mut reading = reading::assemble(&payloads, profile, asked, raw);
-        reading.quality = reading.quality.with(doubt);
-        self.finish(Answer::Reading(reading));
+    fn conclude(&mut self) {
+        let reading = std::mem::take(&mut self.readout).into_reading(&self.task.profiles, self.asked().0.to_string());
+        self.finish(reading.map_or(Answer::Lost(self.worst), Answer::Reading));
+    }
+
+    /// Ends with the telegrams that were sound, if there are any; else with `otherwise`.
+    fn fail(&mut self, otherwise: Answer) {
+        if self.partial.telegrams().len() > self.readout.telegrams().len() {
+            self.readout = std::mem::take(&mut self.partial);
+        }
+        if self.readout.telegrams().is_empty() { self.finish(otherwise) } else { self.conclude() }
     }
 
     /// Goes on to `stage`. A second acknowledgement of a repeated frame would look like that of the next one: where
@@ -315,35 +387,54 @@ impl Dialogue {
         self.stage = stage;
         self.phase = Phase::Speak;
         self.repeated = 0;
-        self.repeats = if self.recovered { 0 } else { self.target.timing.repeats };
+        self.repeats = if self.recovered { 0 } else { self.timing.repeats };
     }
 
     fn try_again(&mut self) {
-        if self.repeats > 0 {
+        let is_asking = matches!(self.stage, Stage::Read | Stage::Command | Stage::Turn);
+        let is_secondary = self.asked().is_secondary();
+        let is_unheard =
+            self.stage == Stage::Reset && self.worst == LineFault::Silent && !self.recovered && self.barriers == 0;
+        let may_probe = !is_secondary && self.task.is_read() && self.pending.stale_data(self.asked()) < MOST_PROBES;
+        if self.repeats == 1 && is_unheard && may_probe {
+            self.enter(self.asking());
+            (self.link, self.repeats) = (Link::Unheard, 0);
+        } else if self.is_catching_up && self.barriers < MOST_CATCH_UPS {
+            (self.barriers, self.repeated, self.phase) =
+                (self.barriers + 1, self.repeated.saturating_add(1), Phase::Speak);
+        } else if self.repeats > 0 {
             self.repeats -= 1;
             self.repeated = self.repeated.saturating_add(1);
             self.phase = Phase::Speak;
-        } else if !self.recovered && matches!(self.stage, Stage::Read | Stage::Command | Stage::Turn) {
+        } else if self.stage == Stage::Turn && self.link != Link::Unheard && self.task.is_turn_optional() {
+            self.enter(Stage::Read);
+        } else if is_asking && !self.recovered && self.link == Link::Reset {
             self.recover();
-        } else if self.recovered && self.stage == Stage::Reset && self.asked().is_secondary() {
+        } else if self.stage == Stage::Reset && is_secondary {
             self.enter(Stage::Select);
         } else {
-            self.finish(Answer::Lost(self.worst));
+            if self.stage == Stage::Read && self.recovered {
+                self.note(LineFault::NoData);
+            }
+            self.fail(Answer::Lost(self.worst));
         }
     }
 
     /// Starts over once: the reset puts the frame count bit and the telegrams of the slave back to the first.
     fn recover(&mut self) {
-        self.recovered = true;
-        self.fcb = true;
-        self.telegrams.clear();
-        self.told = 0;
-        self.late = 0;
-        self.raw.clear();
+        (self.recovered, self.fcb) = (true, true);
+        self.partial = std::mem::take(&mut self.readout);
+        self.pending.abandon();
+        (self.told, self.late, self.barriers) = (0, 0, 0);
         self.enter(Stage::Reset);
     }
 
     fn finish(&mut self, answer: Answer) {
+        let is_whole = matches!(&answer, Answer::Reading(reading) if !reading.quality.has(Quality::INCOMPLETE));
+        let has_caught_up = self.barriers > 0 && self.link == Link::Synchronised && is_whole;
+        if has_caught_up || self.barriers == MOST_CATCH_UPS {
+            self.pending.forget_if_unacknowledged(self.task.asked);
+        }
         self.phase = Phase::Over(answer);
     }
 
@@ -351,16 +442,7 @@ impl Dialogue {
     fn note(&mut self, fault: LineFault) {
         let wild = self.asked().selection().is_some_and(|selection| selection.is_wild());
         let fault = if wild && fault == LineFault::Garbled { LineFault::Collision } else { fault };
-        let weight = |fault: LineFault| match fault {
-            LineFault::Silent => 0,
-            LineFault::Garbled => 1,
-            LineFault::Collision => 2,
-            LineFault::BadChecksum => 3,
-            LineFault::WrongMeter | LineFault::Undecodable | LineFault::LineDown => 4,
-        };
-        if weight(fault) > weight(self.worst) {
-            self.worst = fault;
-        }
+        self.worst = self.worst.or_more_telling(fault);
     }
 
     fn request(&self) -> Frame {
@@ -376,16 +458,12 @@ impl Dialogue {
                 send(control::SND_UD | count, ci::SELECT, self.asked().selecting())
             }
             Stage::Turn => {
-                let (ci, data) = self.turning().and_then(<[u8]>::split_first).unwrap_or((&ci::RESET, &[]));
+                let turning = self.task.turning().unwrap_or_default();
+                let (ci, data) = turning.split_first().unwrap_or((&ci::RESET, &[]));
                 send(control::SND_UD | count, *ci, data.to_vec())
             }
-            Stage::Command => send(control::SND_UD | count, ci::SEND, self.command().unwrap_or_default()),
+            Stage::Command => send(control::SND_UD | count, ci::SEND, self.task.command().unwrap_or_default()),
         }
-    }
-
-    /// The profile before the meter has said what it is: its address may tell.
-    fn addressed(&self) -> &Arc<Profile> {
-        self.profiles.pick(|profile| profile.knows_address(&self.target.address))
     }
 
     /// Whether the selection of this try has the frame count bit set.
@@ -393,45 +471,19 @@ impl Dialogue {
         self.repeated > 1 && self.repeats == 0
     }
 
-    fn command(&self) -> Option<Vec<u8>> {
-        let valve = self.addressed().valve.as_ref()?;
-        match self.action {
-            Action::ValveOpen => Some(valve.open.clone()),
-            Action::ValveClose => Some(valve.close.clone()),
-            _ => None,
-        }
-    }
-
-    /// What turns the meter's answer to what is asked for.
-    fn turning(&self) -> Option<&[u8]> {
-        let turning = self.addressed().history.as_ref()?;
-        Some(if self.of_past { &turning.ask } else { &turning.back })
-    }
-
-    fn impossible(&self) -> Option<String> {
-        if self.of_past && self.turning().is_none() {
-            let name = &self.addressed().name;
-            return Some(format!("profile \"{name}\" does not say how history is asked for: add [history] to it"));
-        }
-        let is_command = self.asking() == Stage::Command;
-        let profile = self.addressed();
-        let lacks = if profile.valve.is_some() { "valve that opens by degrees" } else { "valve" };
-        (is_command && self.command().is_none()).then(|| format!("profile \"{}\" has no {lacks}", profile.name))
-    }
-
     fn asking(&self) -> Stage {
-        match self.action {
-            Action::ReadNow if self.turning().is_some() => Stage::Turn,
-            Action::ReadNow => Stage::Read,
-            _ => Stage::Command,
+        match (self.task.is_read(), self.task.turning()) {
+            (true, Some(_)) => Stage::Turn,
+            (true, None) => Stage::Read,
+            (false, _) => Stage::Command,
         }
     }
 
     fn answer_time(&self) -> Duration {
-        answer_time(&self.target.timing, self.request().encode().len(), &self.scanner)
+        answer_time(&self.timing, self.request().encode().len(), &self.scanner)
     }
 
     const fn asked(&self) -> Asked {
-        Asked(self.target.address)
+        self.task.asked
     }
 }

@@ -14,8 +14,8 @@
 
 use std::collections::BTreeSet;
 
-use super::profile::Profile;
-use super::record::{Place, Record};
+use super::column::Column;
+use super::record::{Function, Place, Record};
 use super::time::{Parts, TimePoint};
 use super::value::Value;
 use super::vif::Meaning;
@@ -26,10 +26,14 @@ use crate::meter::{CivilTime, Frozen, SetDay};
 const MOST_FROZEN: usize = 64;
 
 /// What the meter kept, in the order of its storage numbers.
-pub(super) fn frozen(records: &[&Record<'_>], profile: &Profile) -> Vec<Frozen> {
+pub(super) fn frozen(records: &[&Record<'_>], columns: &[Column], set_day: Option<SetDay>) -> Vec<Frozen> {
     let dated = records.iter().filter(|record| is_date(record));
     let storages: BTreeSet<u64> = dated.map(|record| record.place.storage).collect();
-    storages.into_iter().filter_map(|storage| of_storage(records, storage, profile)).take(MOST_FROZEN).collect()
+    storages
+        .into_iter()
+        .filter_map(|storage| of_storage(records, storage, columns, set_day))
+        .take(MOST_FROZEN)
+        .collect()
 }
 
 fn is_date(record: &Record<'_>) -> bool {
@@ -41,22 +45,17 @@ const fn at(storage: u64) -> Place {
     Place { storage, ..Place::CURRENT }
 }
 
-fn of_storage(records: &[&Record<'_>], storage: u64, profile: &Profile) -> Option<Frozen> {
-    let at = moment(records, at(storage), profile.set_day)?;
+fn of_storage(records: &[&Record<'_>], storage: u64, columns: &[Column], set_day: Option<SetDay>) -> Option<Frozen> {
+    let at = moment(records, at(storage), set_day)?;
     let mut gathering = Gathering::default();
-    for column in profile.columns.iter().filter(|column| column.place() == Place::CURRENT) {
-        if !Frozen::COUNTERS.contains(&column.quantity) {
-            continue;
-        }
-        for record in records.iter().filter(|record| record.is(column.record, self::at(storage))) {
-            match &record.value {
-                Value::Number(amount) => {
-                    gathering.put_corrected(column.quantity, Some(*amount), &column.correction());
-                }
-                Value::Invalid => gathering.put(column.quantity, None),
-                Value::Time(_) | Value::Text(_) | Value::Bytes(_) | Value::Nothing => {}
-            }
-        }
+    // Records that only their order tells apart may stand in another order under a storage number.
+    let is_current =
+        |column: &&Column| (column.storage, column.function, column.occurrence) == (0, Function::Instantaneous, None);
+    for column in columns.iter().filter(is_current).filter(|column| Frozen::COUNTERS.contains(&column.quantity)) {
+        records
+            .iter()
+            .filter(|record| column.holds(record, storage))
+            .for_each(|record| column.gather(record, &mut gathering));
     }
     let (measurements, quality) = gathering.finish();
     (!measurements.is_empty()).then_some(Frozen { at, measurements, quality })
@@ -97,10 +96,14 @@ mod tests {
     fn kept(set_day: &str, data: &[&[u8]]) -> Vec<(String, Vec<i64>)> {
         let text = "name = 'p'\ncolumn = [{ quantity = 'energy', record = 'energy' }, \
                     { quantity = 'power', record = 'power' }]\n";
-        let profile: Profile = toml::from_str(&format!("{text}{set_day}")).expect("a profile");
+        let profile: crate::mbus::profile::Profile = toml::from_str(&format!("{text}{set_day}")).expect("a profile");
         let data = data.concat();
         let records: Vec<_> = Records::new(&data, false).collect::<Result<_, _>>().expect("records");
-        let frozen = frozen(&records.iter().collect::<Vec<_>>(), &profile);
+        let frozen = frozen(
+            &records.iter().collect::<Vec<_>>(),
+            profile.columns.as_deref().unwrap_or_default(),
+            profile.set_day,
+        );
         assert!(frozen.iter().all(|kept| kept.measurements.iter().all(|m| m.quantity == Quantity::Energy)));
         let values = |kept: &Frozen| kept.measurements.iter().map(|m| m.value / 3_600_000).collect();
         frozen.iter().map(|kept| (kept.at.to_string(), values(kept))).collect()

@@ -14,6 +14,8 @@
 
 mod answer_pauses;
 mod asked;
+pub(crate) mod attribution;
+mod column;
 pub mod compact;
 mod encryption;
 pub mod exchange;
@@ -28,12 +30,14 @@ pub mod payload;
 pub(crate) mod primary_scan;
 pub mod profile;
 mod reading;
+pub(crate) mod readout;
 pub mod record;
 pub mod reply;
 pub mod search;
 pub(crate) mod secondary_scan;
 pub mod selection;
 pub mod service;
+mod task;
 mod telegram;
 pub mod text;
 pub mod time;

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //!   [recognise] manufacturer SEN, versions [11], media [4]   against the header of the answer, or a secondary address
+//!   standard = true                   what no column names is read by the rules of EN 13757-3
 //!   [[column]]  quantity = "energy"   record = "energy" at storage 0, tariff 0, subunit 0, instantaneous
 //!   [history]   ask, back             what turns its answer to what it kept, and back to what it measures
 //! ```
@@ -10,14 +11,15 @@ use std::fmt;
 
 use serde::{Deserialize, Deserializer, de};
 
+use super::column::{self, Medium, meaning};
 use super::frame::MOST_DATA;
 use super::header::{self, Header};
-use super::record::{Function, Place};
+use super::record::Record;
 use super::vif::Meaning;
-use crate::amount::Dimension;
-use crate::meter::{Address, Kept, Quantity, SetDay, ValveState};
-use crate::named::{self, columns, quantity, word};
-use crate::scale::{Correction, Scale};
+use crate::meter::{Address, Kept, SetDay, ValveState};
+use crate::named::columns;
+
+pub use super::column::Column;
 
 /// The profile of one M-Bus model.
 #[derive(Debug, Clone, Deserialize)]
@@ -28,9 +30,16 @@ pub struct Profile {
     /// By what an unnamed meter is known as this model; absent: by nothing.
     #[serde(default, deserialize_with = "recognise")]
     pub recognise: Option<Recognise>,
+    /// Whether quantities without a column are read by the rules of the standard.
+    #[serde(default)]
+    pub standard: bool,
     /// Which record is which quantity.
-    #[serde(rename = "column", deserialize_with = "columns")]
-    pub columns: Vec<Column>,
+    #[serde(rename = "column", default, deserialize_with = "listed")]
+    pub columns: Option<Vec<Column>>,
+    /// Whether the model acknowledges SND_NKE; absent: it is tried.
+    pub link_reset: Option<bool>,
+    /// The subcode of an application reset that is sent before each read; absent: none is.
+    pub application_reset: Option<u8>,
     /// Which end of a day the model means by a date without a time of day; absent: nobody knows.
     pub set_day: Option<SetDay>,
     /// How its answer is turned to what it kept, where an ordinary one does not have it; absent: it cannot be.
@@ -40,6 +49,19 @@ pub struct Profile {
 }
 
 impl Profile {
+    /// Why no meter can be read by it.
+    pub fn fault(&self) -> Option<String> {
+        let text = "neither [[column]] nor standard = true: write what is to be read";
+        (self.columns.is_none() && !self.standard).then(|| text.to_owned())
+    }
+
+    /// The columns for a meter of `medium` that sent `records`: its own, and the standard's for other quantities.
+    pub(super) fn columns_for(&self, medium: Medium, records: &[&Record<'_>]) -> Vec<Column> {
+        let own = self.columns.as_deref().unwrap_or_default();
+        let is_free = |column: &Column| self.standard && own.iter().all(|own| own.quantity != column.quantity);
+        own.iter().copied().chain(column::standard(medium, records).filter(is_free)).collect()
+    }
+
     /// Whether it knows the meter with this header as its model.
     pub fn knows(&self, header: &Header) -> bool {
         let Header { manufacturer, version, medium, .. } = *header;
@@ -101,73 +123,6 @@ impl fmt::Display for Recognise {
     }
 }
 
-/// One quantity of an M-Bus model.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Column {
-    /// The quantity.
-    #[serde(deserialize_with = "quantity")]
-    pub quantity: Quantity,
-    /// The record that holds it, ...
-    #[serde(deserialize_with = "meaning")]
-    pub record: Meaning,
-    /// ... under this storage number, ...
-    #[serde(default)]
-    pub storage: u64,
-    /// ... tariff, ...
-    #[serde(default)]
-    pub tariff: u32,
-    /// ... subunit ...
-    #[serde(default)]
-    pub subunit: u16,
-    /// ... and function.
-    #[serde(default = "instantaneous", deserialize_with = "function")]
-    pub function: Function,
-    /// What is multiplied where the maker errs.
-    #[serde(default)]
-    pub scale: Scale,
-    /// What is added where the maker errs, in the quantity's fixed unit.
-    #[serde(default)]
-    pub offset: i64,
-}
-
-impl Column {
-    /// Where the record belongs.
-    pub const fn place(&self) -> Place {
-        Place { storage: self.storage, tariff: self.tariff, subunit: self.subunit, function: self.function }
-    }
-
-    /// What is put right.
-    pub const fn correction(&self) -> Correction {
-        Correction { scale: self.scale, offset: self.offset }
-    }
-}
-
-impl named::Column for Column {
-    fn quantity(&self) -> Quantity {
-        self.quantity
-    }
-
-    fn measures(&self) -> (Option<Dimension>, String) {
-        (dimension(self.record), format!("record \"{}\"", self.record.name()))
-    }
-}
-
-/// What a record measures; nothing where it holds no amount.
-const fn dimension(record: Meaning) -> Option<Dimension> {
-    Some(match record {
-        Meaning::Energy => Dimension::Energy,
-        Meaning::Volume => Dimension::Volume,
-        Meaning::Power => Dimension::Power,
-        Meaning::Flow => Dimension::Flow,
-        Meaning::FlowTemp | Meaning::ReturnTemp => Dimension::Temperature,
-        Meaning::TempDifference => Dimension::Difference,
-        Meaning::OnTime | Meaning::OperatingTime => Dimension::Duration,
-        Meaning::ErrorFlags => Dimension::Plain,
-        _ => return None,
-    })
-}
-
 /// How the valve of an M-Bus model is moved and read.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -216,26 +171,8 @@ pub struct Turning {
     pub back: Vec<u8>,
 }
 
-const fn instantaneous() -> Function {
-    Function::Instantaneous
-}
-
-const fn function_name(function: Function) -> &'static str {
-    match function {
-        Function::Instantaneous => "instantaneous",
-        Function::Maximum => "maximum",
-        Function::Minimum => "minimum",
-        Function::DuringError => "error",
-    }
-}
-
-fn function<'de, D: Deserializer<'de>>(from: D) -> Result<Function, D::Error> {
-    let all = [Function::Instantaneous, Function::Maximum, Function::Minimum, Function::DuringError];
-    word(from, "function", &all, function_name)
-}
-
-fn meaning<'de, D: Deserializer<'de>>(from: D) -> Result<Meaning, D::Error> {
-    word(from, "record", &Meaning::NAMED, Meaning::name)
+fn listed<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Vec<Column>>, D::Error> {
+    columns(from).map(Some)
 }
 
 fn command<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<u8>, D::Error> {

@@ -4,8 +4,9 @@
 //!   Payload, Payload ..  +  Profile  -->  measurements, clock, valve, doubts
 //! ```
 //!
-//! Only plain records at the place the profile names become values; dated earlier ones become history.
+//! Only the records of the columns become values; dated earlier ones become history.
 
+use super::column::Medium;
 use super::history;
 use super::payload::Payload;
 use super::profile::{Profile, Valve};
@@ -13,7 +14,8 @@ use super::record::{Place, Record};
 use super::value::Value;
 use super::vif::Meaning;
 use crate::gather::Gathering;
-use crate::meter::{CivilTime, Quality, Reading, ValveState};
+use crate::main_register;
+use crate::meter::{CivilTime, Quality, Quantity, Reading, ValveState};
 
 /// The reading in the telegrams of one answer; `asked` stands for the identity where the meter gave none.
 pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile, asked: String, raw: Vec<u8>) -> Reading {
@@ -22,26 +24,50 @@ pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile, asked: Stri
     records.extend(telegrams.iter().flat_map(|telegram| &telegram.records));
     let mut gathering = Gathering::default();
     telegrams.iter().for_each(|telegram| gathering.doubt(telegram.status.quality()));
-    for column in &profile.columns {
-        let held = records.iter().filter(|record| record.is(column.record, column.place()));
-        for record in held {
-            match &record.value {
-                Value::Number(amount) => {
-                    gathering.put_corrected(column.quantity, Some(*amount), &column.correction());
-                }
-                Value::Invalid => gathering.put(column.quantity, None),
-                Value::Time(_) | Value::Text(_) | Value::Bytes(_) | Value::Nothing => {}
-            }
-        }
+    let medium =
+        telegrams.iter().find_map(|telegram| telegram.header).map_or(Medium::Other, |header| Medium::of(header.medium));
+    let columns = profile.columns_for(medium, &records);
+    for (column, telegram) in columns.iter().flat_map(|column| telegrams.iter().map(move |telegram| (column, telegram)))
+    {
+        let held = telegram.records.iter().filter(|record| column.holds(record, column.storage));
+        let is_meant = |nth: usize| column.occurrence.is_none_or(|wanted| usize::from(wanted.get()) == nth);
+        (1..).zip(held).filter(|(nth, _)| is_meant(*nth)).for_each(|(_, record)| column.gather(record, &mut gathering));
     }
     let meter_time = clock(&records, &mut gathering);
     let valve = profile.valve.as_ref().and_then(|valve| valve_state(&records, valve));
     let identity = telegrams.iter().find_map(Payload::identity).unwrap_or(asked);
-    let history = history::frozen(&records, profile);
+    let history = history::frozen(&records, &columns, profile.set_day);
     let shape = gathering.shape(&profile.name);
     let (measurements, quality) = gathering.finish();
+    let is_valve =
+        medium == Medium::Other && profile.valve.as_ref().is_some_and(|valve| valve_record(&records, valve).is_some());
+    let reads = |quantity| columns.iter().any(|column| column.quantity == quantity);
+    let lacks_main_register = !is_valve && main_register::is_missing(expected(medium), reads, &measurements);
     let profile = profile.name.clone();
-    Reading { identity, profile, measurements, meter_time, valve, valve_percent: None, quality, shape, history, raw }
+    Reading {
+        identity,
+        profile,
+        measurements,
+        meter_time,
+        valve,
+        valve_percent: None,
+        quality,
+        shape,
+        history,
+        raw,
+        lacks_main_register,
+    }
+}
+
+/// One of these is the main register. A device of another medium may be a sensor.
+const fn expected(medium: Medium) -> &'static [Quantity] {
+    use Quantity::{CoolingEnergy, Energy, Flow, Power, ReturnTemp, SupplyTemp, Volume};
+    match medium {
+        Medium::Heat | Medium::Electricity => &[Energy],
+        Medium::Cooling | Medium::Combined => main_register::ENERGIES,
+        Medium::Fluid => &[Volume],
+        Medium::Other => &[Energy, CoolingEnergy, Volume, Power, Flow, SupplyTemp, ReturnTemp],
+    }
 }
 
 /// The meter's clock is its current date with time; one that is invalid is a doubt, a time of day alone is none.
@@ -58,9 +84,12 @@ fn clock(records: &[&Record<'_>], gathering: &mut Gathering) -> Option<CivilTime
     time
 }
 
+fn valve_record<'r, 'a>(records: &[&'r Record<'a>], valve: &Valve) -> Option<&'r Record<'a>> {
+    records.iter().copied().find(|record| record.is(valve.record, Place::CURRENT))
+}
+
 fn valve_state(records: &[&Record<'_>], valve: &Valve) -> Option<ValveState> {
-    let record = records.iter().find(|record| record.is(valve.record, Place::CURRENT))?;
-    match &record.value {
+    match &valve_record(records, valve)?.value {
         Value::Number(amount) => valve.state(amount.fixed()?.value),
         _ => None,
     }

@@ -11,7 +11,7 @@
 
 use super::fault::{MOST_EXTENSIONS, RecordFault};
 use super::value::{self, Value};
-use super::vif::{Meaning, Name, Notes, TextPlace, Vif};
+use super::vif::{Meaning, Name, Note, Notes, TextPlace, Vif};
 use crate::bytes::Cursor;
 
 /// The VIF whose text stands before or behind its extensions.
@@ -105,6 +105,12 @@ impl<'a> Record<'a> {
     /// Whether it is the plain quantity `meaning` at `place`.
     pub fn is(&self, meaning: Meaning, place: Place) -> bool {
         self.meaning == meaning && self.place == place && !self.is_altered
+    }
+
+    /// Whether it is the sum of the negative contributions to `meaning` at `place`, and altered in no other way.
+    pub fn is_backward(&self, meaning: Meaning, place: Place) -> bool {
+        let mut notes = self.notes.iter().filter(|note| !note.is_error());
+        self.meaning == meaning && self.place == place && notes.next() == Some(Note::BACKWARD) && notes.next().is_none()
     }
 }
 

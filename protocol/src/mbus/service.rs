@@ -150,6 +150,14 @@ impl ServiceDialogue {
         dialogue
     }
 
+    /// The same of a slave at a primary address that ignores SND_NKE.
+    pub(crate) fn without_link_reset(mut self) -> Self {
+        if let Some(request) = self.next.take() {
+            self.current = Transaction::new(request, self.timing);
+        }
+        self
+    }
+
     /// Whether the service itself was sent, and not only what goes before it.
     pub(crate) const fn was_sent(&self) -> bool {
         self.next.is_none()

@@ -120,11 +120,10 @@ fn percent(text: &str) -> Result<u8, WordError> {
 
 /// An M-Bus meter is given a primary address: its secondary address was given by its maker.
 fn new_address(dialect: Dialect, text: &str) -> Result<Address, WordError> {
-    match Address::parse(dialect, text)? {
-        Address::MbusSecondary { .. } | Address::MbusEnhanced { .. } => {
-            Err(WordError::new("new M-Bus address", text, "a primary address, 1 to 250"))
-        }
-        address => Ok(address),
+    match Address::parse(dialect, text) {
+        Ok(address @ Address::MbusPrimary(1..=250)) => Ok(address),
+        _ if dialect == Dialect::Mbus => Err(WordError::new("new M-Bus address", text, "a primary address, 1 to 250")),
+        other => other,
     }
 }
 

@@ -1,12 +1,13 @@
 //! Where on its line a meter is reached.
 //!
 //! ```text
-//!   mbus    1 .. 250 | IIIIIIIIMMMMVVTT      identification, manufacturer, version, medium
-//!                    | IIIIIIIIMMMMVVTT-FFFFFFFF      and fabrication number, where others share the rest
-//!   cjt188  A6 .. A0, 14 digits             modbus  1 .. 247
+//!   mbus    0 .. 250 | 254 | IIIIIIIIMMMMVVTT      identification, manufacturer, version, medium; FFFF, FF: any
+//!                          | IIIIIIII              the identification alone
+//!                          | IIIIIIIIMMMMVVTT-FFFFFFFF      and fabrication number, where others share the rest
+//!   cjt188  A6 .. A0, 14 digits             modbus  0 .. 247 | 255
 //! ```
 //!
-//! An address shows itself so that it is read back as the same. Wildcards are refused: they name no meter.
+//! An address shows itself so that it is read back as the same. Wildcards in the identification are refused: they name no meter.
 
 use std::fmt;
 
@@ -20,7 +21,7 @@ const NUMBER: u64 = 0xFF_FFFF_FFFF;
 /// Where on its line a meter is reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Address {
-    /// M-Bus primary address, 1..=250.
+    /// M-Bus primary address, 0..=250, or 254 for the only meter of a line.
     MbusPrimary(u8),
     /// M-Bus secondary address: identification (8 hex digits as shown), manufacturer code, version, medium.
     MbusSecondary {
@@ -35,7 +36,7 @@ pub enum Address {
     },
     /// CJ/T 188 address: 14 BCD digits, most significant first (A6 .. A0).
     Cjt188([u8; 7]),
-    /// Modbus unit, 1..=247.
+    /// Modbus unit, 1..=247; over Modbus TCP also 0 and 255.
     ModbusUnit(u8),
     /// M-Bus secondary address that another meter of the line has too, and the fabrication number that tells them apart.
     MbusEnhanced {
@@ -62,22 +63,42 @@ impl Address {
         }
     }
 
-    /// Reads an address as people write it in import files.
-    ///
-    /// M-Bus: `1`..`250`, or a secondary address of 16 hex digits `IIIIIIIIMMMMVVTT`, with `-` and 8 digits of the
-    /// fabrication number where it takes one; CJ/T 188: up to 14 digits; Modbus: `1`..`247`.
+    /// Whether it is a secondary address that leaves manufacturer, version or medium open.
+    pub const fn has_wildcards(&self) -> bool {
+        match *self {
+            Self::MbusSecondary { manufacturer, version, medium, .. }
+            | Self::MbusEnhanced { manufacturer, version, medium, .. } => {
+                manufacturer == 0xFFFF || version == 0xFF || medium == 0xFF
+            }
+            Self::MbusPrimary(_) | Self::Cjt188(_) | Self::ModbusUnit(_) => false,
+        }
+    }
+
+    /// Whether only Modbus TCP has it. On a serial line unit 0 is the broadcast, and 255 is reserved.
+    pub const fn needs_modbus_tcp(&self) -> bool {
+        matches!(self, Self::ModbusUnit(0 | 255))
+    }
+
+    /// Reads an address as people write it in import files; the forms are in the module's picture. Eight digits up to
+    /// `00000250` are a primary address.
     pub fn parse(dialect: Dialect, text: &str) -> Result<Self, WordError> {
         match dialect {
             Dialect::Mbus if text.len() == 16 => Self::parse_secondary(text),
             Dialect::Mbus if text.len() == 25 => Self::parse_enhanced(text),
             Dialect::Mbus => match number(text) {
                 Some(primary @ 1..=250) => Ok(Self::MbusPrimary(primary)),
-                _ => Err(WordError::new("M-Bus address", text, "1 to 250, or 16 hex digits of a secondary address")),
+                _ if text.len() == 8 && hex(text).is_some() => Self::parse_secondary(&format!("{text}FFFFFFFF")),
+                Some(primary @ (0 | 254)) => Ok(Self::MbusPrimary(primary)),
+                _ => {
+                    let remedy =
+                        "0 to 250, 254, all 8 digits of the printed number, or 16 hex digits of a secondary address";
+                    Err(WordError::new("M-Bus address", text, remedy))
+                }
             },
             Dialect::Cjt188 => Self::parse_cjt188(text),
             Dialect::Modbus => match number(text) {
-                Some(unit @ 1..=247) => Ok(Self::ModbusUnit(unit)),
-                _ => Err(WordError::new("Modbus address", text, "a unit from 1 to 247")),
+                Some(unit @ (0..=247 | 255)) => Ok(Self::ModbusUnit(unit)),
+                _ => Err(WordError::new("Modbus address", text, "a unit from 1 to 247; over Modbus TCP also 0 or 255")),
             },
         }
     }
@@ -86,11 +107,10 @@ impl Address {
         let wrong = |remedy| WordError::new("M-Bus secondary address", text, remedy);
         let bits = hex(text).ok_or_else(|| wrong("16 hex digits IIIIIIIIMMMMVVTT"))?;
         let (id, manufacturer) = ((bits >> 32) as u32, (bits >> 16) as u16);
-        let (version, medium) = ((bits >> 8) as u8, bits as u8);
-        if has_wildcard(id) || manufacturer == 0xFFFF || version == 0xFF || medium == 0xFF {
-            return Err(wrong("one meter, without wildcards (F in the identification, FFFF, FF): these are for scans"));
+        if has_wildcard(id) {
+            return Err(wrong("one meter, without the wildcard F in its first 8 digits: that is for scans"));
         }
-        Ok(Self::MbusSecondary { id, manufacturer, version, medium })
+        Ok(Self::MbusSecondary { id, manufacturer, version: (bits >> 8) as u8, medium: bits as u8 })
     }
 
     fn parse_enhanced(text: &str) -> Result<Self, WordError> {
@@ -158,14 +178,27 @@ mod tests {
     #[test]
     fn an_address_reads_back_as_it_shows_itself() {
         for (dialect, text) in [
+            (Dialect::Mbus, "0"),
             (Dialect::Mbus, "250"),
+            (Dialect::Mbus, "254"),
+            (Dialect::Mbus, "12345678FFFF01FF"),
             (Dialect::Mbus, "123A5678B4090704"),
             (Dialect::Mbus, "123A5678B4090704-0012345A"),
             (Dialect::Cjt188, "00112233445566"),
+            (Dialect::Modbus, "0"),
             (Dialect::Modbus, "247"),
+            (Dialect::Modbus, "255"),
         ] {
             assert_eq!(Address::parse(dialect, text).map(|address| address.to_string()).as_deref(), Ok(text));
         }
+    }
+
+    #[test]
+    fn the_printed_number_alone_selects_any_manufacturer_version_and_medium() {
+        let shown = |text| Address::parse(Dialect::Mbus, text).map(|address| address.to_string());
+        assert_eq!(shown("04990254").as_deref(), Ok("04990254FFFFFFFF"));
+        assert_eq!(shown("00000254").as_deref(), Ok("00000254FFFFFFFF"));
+        assert_eq!(shown("00000005").as_deref(), Ok("5"), "a primary address with leading zeros, as in every release");
     }
 
     #[test]
@@ -182,7 +215,7 @@ mod tests {
 
     #[test]
     fn wildcards_are_no_meters_address_and_the_words_say_what_they_are_for() {
-        for text in ["1234567F2C2D0104", "12345678FFFF0104", "123456782C2DFF04", "123456782C2D01FF"] {
+        for text in ["1234567F2C2D0104", "F2345678"] {
             assert!(remedy(Dialect::Mbus, text).contains("scans"), "{text}");
         }
         for text in ["AAAAAAAAAAAAAA", "1111AAAAAAAAAA", "aaaaaaaaaaaaaa"] {
@@ -194,9 +227,10 @@ mod tests {
     fn nothing_and_too_much_are_no_address() {
         for text in [
             "",
-            "0",
             "251",
-            "12345678",
+            "253",
+            "255",
+            "1234567",
             "123A5678B4090704-001234",
             "123A5678B4090704-0012345F",
             "-123A5678B4090704-00123450",

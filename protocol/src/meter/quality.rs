@@ -51,6 +51,8 @@ impl Quality {
 
     /// What says how a value came, and puts it in no doubt.
     pub const HARMLESS: Self = Self::ROUNDED.with(Self::BACKFILLED);
+    /// The marks that compare a reading with the one before.
+    pub const CHANGES: Self = Self::INDEX_BACK.with(Self::JUMP).with(Self::UNIT_CHANGED).with(Self::METER_CHANGED);
 
     /// The mark of this word.
     pub fn named(word: &str) -> Option<Self> {

@@ -99,6 +99,33 @@ pub struct Measurement {
     pub value: i64,
 }
 
+impl Measurement {
+    /// Whether such a meter can show it.
+    pub fn is_plausible(&self) -> bool {
+        plausible(self.quantity).contains(&self.value)
+    }
+}
+
+/// What a heat, cold or water meter can show, in the quantity's fixed unit.
+const fn plausible(quantity: Quantity) -> std::ops::RangeInclusive<i64> {
+    match quantity {
+        // 10^10 kWh, or 10^10 m3, is more than a city uses in a lifetime.
+        Quantity::Energy | Quantity::CoolingEnergy => 0..=36_000_000_000_000_000,
+        Quantity::Volume => 0..=10_000_000_000_000_000,
+        // 1 GW is more than the main of a power station carries. It is negative where a meter counts heat and cold.
+        Quantity::Power => -1_000_000_000_000..=1_000_000_000_000,
+        // 20,000 m3/h fills a main of 1.4 m at 3.6 m/s. Water runs backwards through a leaking check valve, or through
+        // a meter that is built in the wrong way round: in a house, not in a city's main.
+        Quantity::Flow => -1_000_000_000..=20_000_000_000,
+        // Sensors of EN 1434 end at 180 °C, those for superheated water at 200 °C. A broken one shows 327 or 999.
+        Quantity::SupplyTemp | Quantity::ReturnTemp => -50_000..=250_000,
+        Quantity::TempDifference => -250_000..=250_000,
+        // A century.
+        Quantity::OperatingTime | Quantity::OnTime => 0..=3_155_760_000,
+        Quantity::ErrorFlags => i64::MIN..=i64::MAX,
+    }
+}
+
 /// Where a valve says it stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ValveState {
@@ -144,12 +171,29 @@ pub struct Reading {
     pub history: Vec<Frozen>,
     /// The frame or frames as they came, for disputes.
     pub raw: Vec<u8>,
+    /// Whether the register that such a meter is read for is absent or invalid.
+    pub lacks_main_register: bool,
 }
 
 impl Reading {
     /// The value of `quantity` in its fixed unit, if the meter gave one.
     pub fn value(&self, quantity: Quantity) -> Option<i64> {
         self.measurements.iter().find(|m| m.quantity == quantity).map(|m| m.value)
+    }
+
+    /// The reading of an earlier moment: the values that were `kept`, and everything else from this answer, which has them.
+    #[must_use]
+    pub fn backfilled(&self, kept: &Frozen) -> Self {
+        Self {
+            measurements: kept.measurements.clone(),
+            meter_time: Some(kept.at),
+            valve: None,
+            valve_percent: None,
+            quality: kept.quality.with(Quality::BACKFILLED),
+            shape: Shape::default(),
+            history: Vec::new(),
+            ..self.clone()
+        }
     }
 }
 

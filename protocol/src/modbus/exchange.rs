@@ -7,14 +7,16 @@
 //!     +------ silence, Timing::repeats times -----+--> Lost
 //! ```
 //!
-//! A reply counts only from the unit asked, with the function and the length asked. After a reply to a repeat the line is left
-//! to fall silent, so that the other reply is not taken for that of the next read. An accepted write says nothing of the valve's
-//! travel, and on a line that echoes it may be the request itself: a later read tells the state.
+//! A reply counts only from the unit asked, with the function and the length asked. Over TCP its transaction identifier names
+//! its request; for RTU see [`super::attribution`]. An RTU reply that equals an earlier one may be a duplicate, so its read is
+//! sent again behind a barrier. An accepted write says nothing of the valve's travel, and on a line that echoes it may be the
+//! request itself: a later read tells the state.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::frame::{self, Frame, FrameFault};
+use super::attribution::PendingReplies;
+use super::frame::{self, Frame};
 use super::link::{Framing, Link};
 use super::payload::{Fit, Reply, Request, exception};
 use super::plan;
@@ -35,6 +37,10 @@ const LEAST_PAUSE: Duration = Duration::from_micros(1750);
 const ASK_TO_WAIT: [u8; 2] = [5, 6];
 /// Exceptions by which a gateway says that the slave behind it was not heard.
 const UNHEARD: [u8; 2] = [10, 11];
+/// The most barriers before one read.
+const MOST_BARRIERS: u8 = 8;
+/// The units by which a Modbus TCP device itself is asked. It may answer with its own.
+const DEVICE_UNITS: [u8; 2] = [0, 255];
 
 /// One dialogue.
 #[derive(Debug, Clone)]
@@ -53,6 +59,16 @@ pub struct Dialogue {
     worst: LineFault,
     registers: Registers,
     raw: Vec<u8>,
+    pub(crate) pending: PendingReplies,
+    pub(crate) suspects_duplicates: bool,
+    /// What is being sent in place of the next request.
+    barrier: Option<Request>,
+    /// Barriers before the next request, and how many of its replies were put aside as possible duplicates.
+    barriers: u8,
+    put_aside: u8,
+    /// The replies that were taken, and how many requests timed out and may cause further copies.
+    taken: Vec<Reply>,
+    timeouts: u8,
 }
 
 /// Whose turn it is.
@@ -86,6 +102,13 @@ impl Dialogue {
             worst: LineFault::Silent,
             registers: Registers::new(),
             raw: vec![],
+            pending: PendingReplies::default(),
+            suspects_duplicates: true,
+            barrier: None,
+            barriers: 0,
+            put_aside: 0,
+            taken: Vec::new(),
+            timeouts: 0,
         };
         if let Some(text) = dialogue.impossible() {
             dialogue.finish(Answer::Refused(Refusal { code: 0, text }));
@@ -99,15 +122,23 @@ impl Dialogue {
     pub fn over_tcp(mut self, transaction: u16) -> Self {
         self.framing = Framing::Tcp;
         self.transaction = transaction;
+        self.link = Link::new(Framing::Tcp, transaction);
         self
     }
 
     /// What to do next.
     pub fn poll(&mut self) -> Step {
-        match (&self.phase, self.requests.last()) {
+        let is_ambiguous = |read| self.pending.is_ambiguous(self.unit(), read);
+        if self.phase == Phase::Speak && self.barrier.is_none() && self.requests.last().is_some_and(is_ambiguous) {
+            self.raise_barrier();
+        }
+        match (&self.phase, self.barrier.as_ref().or(self.requests.last())) {
             (Phase::Quiet { wait, .. }, _) => Step::Await(*wait),
             (Phase::Over(answer), _) => Step::Done(answer.clone()),
             (Phase::Speak, Some(request)) => {
+                if self.framing == Framing::Rtu {
+                    self.pending.sent(self.unit(), request);
+                }
                 self.sent = self.sent.saturating_add(1);
                 self.transaction = self.transaction.wrapping_add(1);
                 self.link = Link::new(self.framing, self.transaction);
@@ -135,6 +166,8 @@ impl Dialogue {
                         self.phase = Phase::Speak;
                         return;
                     }
+                    self.link.push(chunk);
+                    self.handle_frames();
                 }
                 Phase::Listen { heard } => {
                     *heard = heard.saturating_add(chunk.len());
@@ -167,6 +200,7 @@ impl Dialogue {
                 self.link.close_gap();
                 self.handle_frames();
                 if matches!(self.phase, Phase::Listen { .. }) {
+                    self.timeouts = self.timeouts.saturating_add(1);
                     self.try_again(Answer::Lost(self.worst));
                 }
             }
@@ -175,33 +209,68 @@ impl Dialogue {
     }
 
     fn handle_frames(&mut self) {
-        while matches!(self.phase, Phase::Listen { .. }) {
+        while matches!(self.phase, Phase::Listen { .. } | Phase::Quiet { .. }) {
             match self.link.next() {
                 None => return,
                 Some(Ok((frame, raw))) => self.handle_frame(&frame, raw),
-                Some(Err(FrameFault::BadChecksum)) => self.note(LineFault::BadChecksum),
-                Some(Err(FrameFault::Garbage(_))) => self.note(LineFault::Garbled),
+                Some(Err(fault)) if self.is_listening() => self.note(fault),
+                Some(Err(_)) => {}
             }
         }
     }
 
     fn handle_frame(&mut self, frame: &Frame, raw: Vec<u8>) {
-        if frame.unit != self.unit() {
-            return self.note(LineFault::WrongMeter);
+        let Some(reply) = Reply::decode(&frame.pdu) else { return self.note(LineFault::Undecodable) };
+        let is_from_asked =
+            frame.unit == self.unit() || self.framing == Framing::Tcp && DEVICE_UNITS.contains(&self.unit());
+        let awaited = self.barrier.as_ref().or(self.requests.last()).filter(|_| self.is_listening() && is_from_asked);
+        let fit = awaited.map_or(Fit::Other, |request| request.fit(&reply));
+        let is_copy =
+            self.framing == Framing::Rtu && self.pending.repeats_last(frame) && !matches!(reply, Reply::Exception(..));
+        let has_values = self.barrier.is_none() && matches!(fit, Fit::Values(_));
+        if has_values && self.may_be_duplicate(&reply, is_copy) {
+            self.put_aside += 1;
+            self.wait_for_quiet();
+            return self.raise_barrier();
         }
-        let Some(request) = self.requests.last() else { return };
-        let fit = Reply::decode(&frame.pdu).map_or(Fit::Other, |reply| request.fit(&reply));
+        if is_copy && !has_values {
+            return;
+        }
+        // A gateway that gave up may still pass the slave's reply on.
+        let is_final =
+            !matches!(reply, Reply::Exception(_, code) if UNHEARD.contains(&code) || ASK_TO_WAIT.contains(&code));
+        let was_pending = is_final && self.pending.settle(frame.unit, &reply);
         match fit {
-            Fit::Other => self.note(LineFault::Undecodable),
+            Fit::Other if was_pending => self.note(LineFault::Late),
+            Fit::Other if !self.is_listening() => {}
+            Fit::Other => self.note(if is_from_asked { LineFault::Undecodable } else { LineFault::WrongMeter }),
+            _ if is_final && self.barrier.take().is_some() => self.wait_for_quiet(),
             Fit::Exception(code) => self.handle_exception(code),
             Fit::Values(values) => {
-                if let Request::Read { table, start, .. } = request {
-                    let places = (*start..=u16::MAX).map(|address| (*table, address));
-                    self.registers.extend(places.zip(values));
+                if let Some(request) = self.requests.pop() {
+                    reading::put(&mut self.registers, &request, values);
                 }
                 self.raw.extend(raw);
+                self.taken.push(reply);
                 self.go_on();
             }
+        }
+    }
+
+    /// Whether `reply` may be another read's. It is believed once it has come more often than copies can be on their way.
+    fn may_be_duplicate(&self, reply: &Reply, repeats_last: bool) -> bool {
+        let has_other_reads = self.requests.len() + self.taken.len() > 1;
+        let is_suspect = repeats_last || self.taken.contains(reply) && self.put_aside <= self.timeouts;
+        self.suspects_duplicates && self.framing == Framing::Rtu && has_other_reads && is_suspect
+    }
+
+    fn raise_barrier(&mut self) {
+        let reads = plan::reads(&self.profile);
+        self.barrier = self.requests.last().and_then(|read| self.pending.barrier(self.unit(), read, &reads));
+        self.barriers += 1;
+        if self.barrier.is_none() || self.barriers > MOST_BARRIERS {
+            self.note(LineFault::Late);
+            self.finish(Answer::Lost(self.worst));
         }
     }
 
@@ -214,14 +283,18 @@ impl Dialogue {
         }
     }
 
+    /// What was sent is answered. After a retry the other reply is given time, so that nothing is sent into it.
+    fn wait_for_quiet(&mut self) {
+        let wait = if self.sent > 1 { self.silence() } else { pause(&self.target) };
+        self.sent = 0;
+        self.phase = Phase::Quiet { wait, heard: 0 };
+    }
+
     /// The request of now is answered.
     fn go_on(&mut self) {
-        self.requests.pop();
+        (self.barriers, self.put_aside) = (0, 0);
         if !self.requests.is_empty() {
-            let wait = if self.sent > 1 { self.silence() } else { pause(&self.target) };
-            self.sent = 0;
-            self.phase = Phase::Quiet { wait, heard: 0 };
-            return;
+            return self.wait_for_quiet();
         }
         if !self.is_read {
             return self.finish(Answer::Accepted { valve: None });

@@ -2,6 +2,10 @@
 
 use super::frame::{self, Direction, FrameFault};
 use super::mbap;
+use crate::dialogue::LineFault;
+
+/// An identifier this far before the awaited one is of an earlier request.
+const RECENT_TRANSACTIONS: u16 = 16_384;
 
 /// What carries function and data.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,26 +46,19 @@ impl Link {
         }
     }
 
-    /// The next frame of this transaction, with its bytes as they came.
-    pub(super) fn next(&mut self) -> Option<Result<(frame::Frame, Vec<u8>), FrameFault>> {
-        match self {
-            Self::Rtu(scanner) => scanner.next().map(|item| {
-                item.map(|frame| {
-                    let raw = frame.encode();
-                    (frame, raw)
-                })
+    /// The next frame of this transaction, with its bytes as they came; or what came instead.
+    pub(super) fn next(&mut self) -> Option<Result<(frame::Frame, Vec<u8>), LineFault>> {
+        Some(match self {
+            Self::Rtu(scanner) => scanner.next()?.map_err(line_fault).map(|frame| {
+                let raw = frame.encode();
+                (frame, raw)
             }),
-            Self::Tcp(scanner, ours) => loop {
-                match scanner.next()? {
-                    Ok(frame) if frame.transaction != *ours => {}
-                    Ok(frame) => {
-                        let raw = frame.encode();
-                        return Some(Ok((frame::Frame { unit: frame.unit, pdu: frame.pdu }, raw)));
-                    }
-                    Err(fault) => return Some(Err(fault)),
-                }
-            },
-        }
+            Self::Tcp(scanner, ours) => scanner.next()?.map_err(line_fault).and_then(|frame| {
+                check_transaction(frame.transaction, *ours)?;
+                let raw = frame.encode();
+                Ok((frame::Frame { unit: frame.unit, pdu: frame.pdu }, raw))
+            }),
+        })
     }
 
     pub(super) fn close_gap(&mut self) {
@@ -76,5 +73,21 @@ impl Link {
             Self::Rtu(scanner) => scanner.is_unfinished(),
             Self::Tcp(scanner, _) => scanner.is_unfinished(),
         }
+    }
+}
+
+const fn line_fault(fault: FrameFault) -> LineFault {
+    match fault {
+        FrameFault::BadChecksum => LineFault::BadChecksum,
+        FrameFault::Garbage(_) => LineFault::Garbled,
+    }
+}
+
+/// Some servers return the identifier with its bytes swapped, or always 0.
+const fn check_transaction(said: u16, ours: u16) -> Result<(), LineFault> {
+    match ours.wrapping_sub(said) {
+        0 => Ok(()),
+        1..=RECENT_TRANSACTIONS if said != 0 && said != ours.swap_bytes() => Err(LineFault::Late),
+        _ => Err(LineFault::WrongTransaction),
     }
 }

@@ -6,14 +6,16 @@
 //!                                        profile: which register is which quantity, what moves the valve
 //! ```
 
+pub(crate) mod attribution;
 pub mod exchange;
 pub mod frame;
+pub mod indirect;
 mod link;
 pub mod mbap;
 pub mod payload;
 mod plan;
 pub mod profile;
-mod reading;
+pub(crate) mod reading;
 pub mod register;
 pub mod slave;
 pub(crate) mod unit_scan;

@@ -34,7 +34,10 @@ pub(super) fn reads(profile: &Profile) -> Vec<Request> {
 /// Table, first address and the one after the last, in order.
 fn wanted(profile: &Profile) -> Vec<(Table, u32, u32)> {
     let span = |table, address, width| (table, u32::from(address), u32::from(address) + u32::from(width));
-    let columns = profile.columns.iter().map(|column| span(column.table, column.address, column.kind.width()));
+    let columns = profile
+        .columns
+        .iter()
+        .flat_map(|column| column.spans().map(move |(address, width)| span(column.table, address, width)));
     let signs = profile.valve.iter().flat_map(|valve| &valve.signs).map(|sign| span(sign.table, sign.address, 1));
     let position = profile.valve.iter().filter_map(|valve| valve.position);
     let position = position.map(|position| span(position.table, position.address, 1));

@@ -8,9 +8,11 @@
 
 use serde::{Deserialize, Deserializer, de};
 
+use super::indirect::{CodeRegister, ScaledUnit};
 use super::payload::{Request, Table};
 use super::register::{Kind, Named, Order, Scale};
-use crate::amount::Dimension;
+use crate::amount::{Dimension, Unit};
+use crate::gather::dimension;
 use crate::meter::{Action, Quantity, ValveState};
 use crate::named::{self, columns, quantity, valve};
 
@@ -61,9 +63,29 @@ pub struct Column {
     #[serde(default)]
     pub scale: Scale,
     /// The unit of a step; the quantity's dimension must be the unit's.
-    pub unit: Named,
+    pub unit: Option<Named>,
+    /// The register that names the unit, in place of `unit`.
+    pub unit_register: Option<CodeRegister<ScaledUnit>>,
+    /// The register that names a further factor.
+    pub scale_register: Option<CodeRegister<Scale>>,
+    /// The address of an `f32` in the same order of bytes that is added to the whole number.
+    pub fraction: Option<u16>,
     /// The raw number that says there is no value.
     pub absent: Option<u64>,
+}
+
+impl Column {
+    /// First address and width of everything that it reads.
+    pub(super) fn spans(&self) -> impl Iterator<Item = (u16, u16)> {
+        let codes = [
+            self.unit_register.as_ref().map(|unit| unit.address),
+            self.scale_register.as_ref().map(|scale| scale.address),
+        ];
+        let fraction = self.fraction.map(|address| (address, Kind::F32.width()));
+        std::iter::once((self.address, self.kind.width()))
+            .chain(fraction)
+            .chain(codes.into_iter().flatten().map(|address| (address, 1)))
+    }
 }
 
 impl named::Column for Column {
@@ -72,7 +94,16 @@ impl named::Column for Column {
     }
 
     fn measures(&self) -> (Option<Dimension>, String) {
-        let Named(_, unit) = self.unit;
+        let units: Vec<Unit> = match (self.unit, &self.unit_register) {
+            (Some(Named(_, unit)), None) => vec![unit],
+            (None, Some(register)) => register.codes.values().map(|ScaledUnit(_, Named(_, unit))| *unit).collect(),
+            _ => return (None, "a number without exactly one of unit and unit_register".to_owned()),
+        };
+        if self.fraction.is_some() && self.kind == Kind::F32 {
+            return (None, "an f32 with a fraction".to_owned());
+        }
+        let unfit = units.iter().find(|unit| unit.dimension() != dimension(self.quantity));
+        let unit = unfit.or(units.first()).copied().unwrap_or(Unit::Plain);
         // A bit is no amount of anything.
         let dimension = (!self.table.is_bits() || self.kind == Kind::U16).then(|| unit.dimension());
         (dimension, format!("a number in \"{}\"", unit.base().0))
@@ -159,11 +190,12 @@ const fn all_bits() -> u16 {
 impl Profile {
     /// What no model can have, with the remedy.
     pub fn fault(&self) -> Option<String> {
-        let ends = self.columns.iter().map(|column| u32::from(column.address) + u32::from(column.kind.width()));
+        let spans = || self.columns.iter().flat_map(Column::spans);
+        let ends = spans().map(|(address, width)| u32::from(address) + u32::from(width));
         if self.columns.is_empty() && self.valve.is_none() {
             return Some("neither [[column]] nor [valve]: write what is to be read".to_owned());
         }
-        let widest = self.columns.iter().map(|column| column.kind.width()).max().unwrap_or(1);
+        let widest = spans().map(|(_, width)| width).max().unwrap_or(1);
         if self.most < widest {
             let most = self.most;
             return Some(format!("most = {most}: write how many registers the model gives at once, at least {widest}"));

@@ -79,7 +79,8 @@ impl Order {
 }
 
 /// The units there are.
-const UNITS: &str = "Wh, kWh, MWh, J, kJ, MJ, GJ, L, m3, W, kW, MW, GJ/h, L/h, m3/h, L/min, L/s, °C, K, s, min, h, d";
+const UNITS: &str =
+    "Wh, kWh, MWh, J, kJ, MJ, GJ, kcal, Mcal, Gcal, L, m3, W, kW, MW, GJ/h, L/h, m3/h, L/min, L/s, °C, K, s, min, h, d";
 
 /// A unit as manuals write it: ten to a power of a unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -97,6 +98,9 @@ impl Named {
             "kJ" => Self(3, Unit::Joule),
             "MJ" => Self(6, Unit::Joule),
             "GJ" => Self(9, Unit::Joule),
+            "kcal" => Self(3, Unit::Calorie),
+            "Mcal" => Self(6, Unit::Calorie),
+            "Gcal" => Self(9, Unit::Calorie),
             "L" => Self(-3, Unit::CubicMetre),
             "m3" => Self(0, Unit::CubicMetre),
             "W" => Self(0, Unit::Watt),

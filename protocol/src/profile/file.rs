@@ -1,8 +1,8 @@
 //! One profile file: what every dialect's has, and what only its own has.
 //!
 //! ```text
-//!   name, dialect, source, maker, model, [[golden]]  --> About
-//!   everything else, and the name                    --> the dialect's own Profile
+//!   name, dialect, source, maker, model, [wake_up], [[golden]]  --> About
+//!   everything else, and the name                               --> the dialect's own Profile
 //! ```
 //!
 //! What is wrong is told with file, line, key and remedy.
@@ -16,6 +16,7 @@ use toml::de::DeTable;
 
 use crate::golden::Golden;
 use crate::meter::Dialect;
+use crate::wake_up::WakeUp;
 use crate::{cjt188, mbus, modbus};
 
 /// The longest profile, bytes.
@@ -25,7 +26,7 @@ const MOST_NAME: usize = 64;
 /// The most golden dialogues of one profile, and the most telegrams of one of them.
 const MOST_GOLDEN: usize = 64;
 /// What every profile has, beside the name that its dialect knows as well.
-const COMMON: [&str; 5] = ["dialect", "source", "maker", "model", "golden"];
+const COMMON: [&str; 6] = ["dialect", "source", "maker", "model", "wake_up", "golden"];
 
 /// Why a profile is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -63,6 +64,8 @@ pub struct About {
     /// The model, as its maker calls it.
     #[serde(default)]
     pub model: String,
+    /// What is sent before each dialogue to a model whose interface sleeps.
+    pub wake_up: Option<WakeUp>,
     /// What meters of the model were heard to say.
     #[serde(default, deserialize_with = "golden")]
     pub golden: Vec<Golden>,
@@ -90,7 +93,11 @@ impl Model {
 
     fn read(dialect: Dialect, own: Spanned<DeTable<'_>>) -> Result<Self, toml::de::Error> {
         Ok(match dialect {
-            Dialect::Mbus => Self::Mbus(Arc::new(parse(own)?)),
+            Dialect::Mbus => {
+                let profile: mbus::profile::Profile = parse(own)?;
+                profile.fault().map_or(Ok(()), |fault| Err(de::Error::custom(fault)))?;
+                Self::Mbus(Arc::new(profile))
+            }
             Dialect::Cjt188 => {
                 let profile: cjt188::profile::Profile = parse(own)?;
                 profile.fault().map_or(Ok(()), |fault| Err(de::Error::custom(fault)))?;

@@ -18,6 +18,7 @@ use std::sync::{Arc, LazyLock};
 use crate::choice::{Choice, Shelf};
 use crate::meter::{Address, Dialect, Kept};
 use crate::probe::Sighting;
+use crate::wake_up::WakeUp;
 use crate::{cjt188, mbus, modbus};
 
 pub use file::{About, MOST_TEXT, Model, ProfileFault};
@@ -209,6 +210,19 @@ impl Catalogue {
             }
             Dialect::Modbus => None,
         }
+    }
+
+    /// The wake-up sequence of the meter at `address` with the profile of this name.
+    pub fn wake_up(&self, address: &Address, name: Option<&str>) -> Option<WakeUp> {
+        let entry = match (name, address) {
+            (Some(name), _) => self.named(name),
+            (None, Address::ModbusUnit(_)) => None,
+            (None, Address::Cjt188(digits)) => {
+                self.named(&self.cjt188(None)?.pick(|profile| profile.knows(*digits, None)).name)
+            }
+            (None, _) => self.named(&self.mbus(None)?.pick(|profile| profile.knows_address(address)).name),
+        };
+        entry?.about.wake_up
     }
 
     /// The Modbus profile of this name.

@@ -120,7 +120,7 @@ fn what_is_wrong_is_told_with_file_line_key_and_remedy() {
     let missing = refused(&USERS.replace("dialect = 'mbus'\n", ""));
     assert!(missing.contains("a.toml") && missing.contains("missing field `dialect`"), "{missing}");
     let missing = refused(&USERS.replace("column = []\n", ""));
-    assert!(missing.contains("a.toml") && missing.contains("missing field `column`"), "{missing}");
+    assert!(missing.contains("a.toml") && missing.contains("neither [[column]] nor standard"), "{missing}");
 }
 
 #[test]

@@ -114,6 +114,19 @@ impl Client {
         wire
     }
 
+    /// Asks for the parity of the settings, or for none. Returns whether the server takes settings.
+    pub fn use_parity(&mut self, is_used: bool) -> bool {
+        let is_on = |wanted: &WantedOption| {
+            (wanted.verb, wanted.option, wanted.state) == (Verb::Will, COM_PORT, OptionState::On)
+        };
+        let takes_settings = self.options.iter().any(is_on);
+        if takes_settings {
+            let parity = if is_used { self.settings.parity } else { Parity::None };
+            self.queue(&Item::Subnegotiation(vec![COM_PORT, SET_PARITY, parity as u8]));
+        }
+        takes_settings
+    }
+
     /// Takes what the server sent, and returns the bytes of the serial line in it.
     pub fn receive(&mut self, wire: &[u8]) -> Vec<u8> {
         let mut data = Vec::new();

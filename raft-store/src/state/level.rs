@@ -73,12 +73,7 @@ impl FeatureLevel {
     pub const fn of_address(address: &Address) -> Self {
         match *address {
             Address::MbusPrimary(1..=250) | Address::ModbusUnit(1..=247) | Address::Cjt188(_) => Self::LOWEST,
-            Address::MbusSecondary { manufacturer, version, medium, .. }
-            | Address::MbusEnhanced { manufacturer, version, medium, .. }
-                if manufacturer != 0xFFFF && version != 0xFF && medium != 0xFF =>
-            {
-                Self::LOWEST
-            }
+            Address::MbusSecondary { .. } | Address::MbusEnhanced { .. } if !address.has_wildcards() => Self::LOWEST,
             Address::MbusPrimary(_)
             | Address::ModbusUnit(_)
             | Address::MbusSecondary { .. }

@@ -24,6 +24,7 @@
 //! sent twice ends that command. Nothing here reads a clock: the time is a field of the entry, set by its proposer.
 
 pub mod access;
+mod address_rules;
 pub mod alarms;
 pub mod assignment;
 pub mod batch;

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use imbl::OrdMap;
 use protocol::meter::{Address, LineId, MeterId};
 
+use super::address_rules::{address_fault, endpoint_fault};
 pub(crate) use super::endpoint::Channels;
 use super::endpoint::{self, Physical};
 pub use super::endpoint::{Endpoint, Parity};
@@ -303,8 +304,8 @@ impl Registry {
                 faults.push(RowFault::new(row, "endpoint", text));
             }
             earlier.push(spec);
-            if let Some(meter) = self.meter_unfit_for(spec) {
-                let text = format!("{} carries Modbus only, and meter {meter} is no Modbus unit", spec.endpoint);
+            let mut meters = self.line_named(&spec.name).into_iter().flat_map(|line| self.meters_of(line.id));
+            if let Some(text) = meters.find_map(|meter| endpoint_fault(&spec.endpoint, meter)) {
                 faults.push(RowFault::new(row, "endpoint", text));
             }
         }
@@ -314,14 +315,6 @@ impl Registry {
     /// The registered lines with this channel, by id.
     fn lines_on<'a>(&'a self, channel: &'a Physical) -> impl Iterator<Item = &'a LineSpec> {
         self.channels.lines_on(channel).filter_map(|line| self.lines.get(&line)).map(|line| &line.spec)
-    }
-
-    /// A meter that is on the line already and could not be reached any more.
-    fn meter_unfit_for(&self, spec: &LineSpec) -> Option<&str> {
-        let Endpoint::ModbusTcp { .. } = spec.endpoint else { return None };
-        let line = self.line_named(&spec.name)?;
-        let unfit = self.meters_of(line.id).find(|meter| !matches!(meter.address, Address::ModbusUnit(_)))?;
-        Some(&unfit.name)
     }
 
     fn create_line(&mut self, spec: &LineSpec) -> LineId {
@@ -376,19 +369,13 @@ impl Registry {
             let text = format!("an offset of {offset_s} s is not less than the interval of {interval_s} s");
             return Err(RowFault::new(row, "schedule", text));
         }
-        let line = self.line_named(&spec.line).map(|line| line.id).ok_or_else(|| {
+        let line = self.line_named(&spec.line).ok_or_else(|| {
             RowFault::new(row, "line", format!("line {} does not exist: import lines first", spec.line))
         })?;
-        let is_modbus = matches!(spec.address, Address::ModbusUnit(_));
-        let endpoint = self.lines.get(&line).map(|line| &line.spec.endpoint);
-        if !is_modbus && matches!(endpoint, Some(Endpoint::ModbusTcp { .. })) {
-            let text = format!("{} is no Modbus unit, and line {} carries nothing else", spec.address, spec.line);
+        if let Some(text) = address_fault(self, line, spec.address) {
             return Err(RowFault::new(row, "address", text));
         }
-        if let Some(other) = self.addresses.get(&(line, spec.address)).and_then(|id| self.meters.get(id)) {
-            let text = format!("{} belongs to meter {} on line {} already", spec.address, other.name, spec.line);
-            return Err(RowFault::new(row, "address", text));
-        }
+        let line = line.id;
         let known = self.meter_names.get(&spec.name).copied();
         let id = known.unwrap_or_else(|| {
             self.next_meter += 1;

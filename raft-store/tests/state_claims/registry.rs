@@ -142,3 +142,31 @@ fn an_update_is_refused_once_a_line_or_a_meter_is_not_as_it_was_found() {
     assert_eq!(run(&mut state, &line(known, line_spec("l1", 6))), stale);
     assert_eq!(state.check(), Ok(()));
 }
+
+#[test]
+fn unit_255_needs_modbus_tcp_and_address_254_a_line_of_its_own() {
+    use protocol::meter::Address;
+    let mut state = small_cluster();
+    state.level = raft_store::state::level::FeatureLevel::FIELD_DEVICES;
+    let at = |name: &str, line: &str, address| meters(vec![MeterSpec { address, ..meter_spec(name, line, 7) }]);
+    let endpoint = Endpoint::ModbusTcp { host: "plc.example".to_owned(), port: 502 };
+    all(&mut state, [lines(vec![LineSpec { endpoint, ..line_spec("l3", 3) }, line_spec("l4", 4)])]);
+    faulty(
+        &mut state,
+        &at("m9", "l1", Address::ModbusUnit(255)),
+        1,
+        "address",
+        "unit 255 exists only in Modbus TCP, and line l1 is RTU: use a unit from 1 to 247",
+    );
+    all(&mut state, [at("m9", "l3", Address::ModbusUnit(255)), at("m10", "l4", Address::MbusPrimary(254))]);
+    let rtu = line_spec("l3", 3);
+    let words =
+        format!("{} is not Modbus TCP, and meter m9 has unit 255: give it a unit from 1 to 247 first", rtu.endpoint);
+    faulty(&mut state, &lines(vec![rtu]), 1, "endpoint", &words);
+    let shared = |line: &str, meter: &str| {
+        format!("every M-Bus meter answers at 254, and line {line} has meter {meter} too: give each its own address")
+    };
+    faulty(&mut state, &at("m11", "l1", Address::MbusPrimary(254)), 1, "address", &shared("l1", "m1"));
+    faulty(&mut state, &at("m11", "l4", Address::MbusPrimary(5)), 1, "address", &shared("l4", "m10"));
+    all(&mut state, [at("m11", "l4", Address::ModbusUnit(5)), at("m10", "l4", Address::MbusPrimary(5))]);
+}

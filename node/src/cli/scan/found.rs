@@ -114,7 +114,7 @@ impl FoundMeter {
     /// Identification, manufacturer, version and medium of an M-Bus meter.
     pub(super) fn identity(&self) -> Option<(String, String, u8, String)> {
         let text = self.secondary.as_deref().filter(|_| self.fault.is_empty())?;
-        match Address::parse(Dialect::Mbus, text).ok()? {
+        match Address::parse(Dialect::Mbus, text).ok().filter(|address| !address.has_wildcards())? {
             Address::MbusSecondary { id, manufacturer, version, medium }
             | Address::MbusEnhanced { id, manufacturer, version, medium, .. } => {
                 Some((format!("{id:08X}"), words::manufacturer(manufacturer), version, words::medium(medium)))
@@ -137,7 +137,9 @@ impl FoundMeter {
     }
 
     fn has_full_secondary_address(&self) -> bool {
-        self.secondary.as_deref().is_some_and(|text| Address::parse(Dialect::Mbus, text).is_ok())
+        self.secondary
+            .as_deref()
+            .is_some_and(|text| Address::parse(Dialect::Mbus, text).is_ok_and(|address| !address.has_wildcards()))
     }
 
     fn remark(&self) -> String {

@@ -10,6 +10,7 @@
 //! freezes that the database lacks, if there is time for them before the next poll. Without a lease the line is silent. A running
 //! exchange is finished before the task ends.
 
+mod read;
 mod scan;
 mod tasks;
 
@@ -18,7 +19,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
-use protocol::exchange::{LineFault, Timing};
+use protocol::exchange::{LineFault, PendingRequests, Timing};
 use protocol::meter::{Epoch, LineId, MeterId};
 use protocol::modbus::Framing;
 use raft_store::state::UnixMillis;
@@ -104,6 +105,13 @@ pub(super) struct LineTask {
     polls_until: Instant,
     /// The Modbus TCP transaction before that of the last dialogue's first request.
     transaction: u16,
+    /// Requests whose replies may still come, dated from `started_at`.
+    pending: PendingRequests,
+    started_at: Instant,
+    /// Meters that last acknowledged and sent no data.
+    without_data: BTreeSet<MeterId>,
+    /// Whether the line's unit has pushed a reading since a slot was last missed. It need not stay connected.
+    is_pushed_to: bool,
 }
 
 impl LineTask {
@@ -142,6 +150,10 @@ impl LineTask {
             polls_are_next: false,
             polls_until: Instant::now(),
             transaction: 0,
+            pending: PendingRequests::default(),
+            started_at: Instant::now(),
+            without_data: BTreeSet::new(),
+            is_pushed_to: false,
             context,
         }
     }
@@ -240,6 +252,7 @@ impl LineTask {
         }
         let here: BTreeSet<MeterId> = meters.iter().map(|scheduled| scheduled.meter.id).collect();
         self.history.keep(|meter| here.contains(&meter));
+        self.without_data.retain(|meter| here.contains(meter));
         let misses = self.schedule.set_meters(&meters, cluster_now());
         self.condition.set_meters(meters.iter().map(|scheduled| &scheduled.meter));
         self.meters = meters;
@@ -274,8 +287,24 @@ impl LineTask {
     }
 
     async fn close_slots(&mut self) {
+        self.take_pushed_slots();
         let misses = self.schedule.close_slots(cluster_now());
+        self.is_pushed_to &= misses.is_empty();
         self.store_misses(misses).await;
+    }
+
+    /// A slot that a pushed reading has filled is read.
+    fn take_pushed_slots(&mut self) {
+        if !self.link.is_of_unit() {
+            return;
+        }
+        for (meter, slot) in self.context.pushed.of(self.held.line) {
+            if self.schedule.filled(meter, slot) {
+                self.condition.up();
+                self.condition.read(meter);
+                self.is_pushed_to = true;
+            }
+        }
     }
 
     async fn store_misses(&mut self, misses: Vec<MissedSlot>) {
@@ -357,7 +386,7 @@ impl LineTask {
                 } else {
                     self.scan.fail(|| format!("line-down: {}", down.why));
                 }
-                if self.link.is_down() {
+                if self.link.is_down() && !self.is_pushed_to {
                     self.condition.down(down.code, &down.why);
                 }
                 self.schedule.block(LineFault::LineDown.name(), down.why);

@@ -16,15 +16,14 @@ use std::io;
 use std::time::Duration;
 
 use futures::future::join_all;
-use protocol::exchange::{Answer, Exchange, LineFault, Target, Timing};
-use protocol::meter::{Action, Address, CivilTime, MeterId, Reading};
-use protocol::modbus::Framing;
+use protocol::exchange::{Answer, Exchange, LineFault, Timing};
+use protocol::meter::{Action, CivilTime, MeterId, Reading};
 use raft_store::state::UnixMillis;
 use raft_store::state::command::Outcome;
-use raft_store::state::registry::Meter;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
+use super::read::MeterRequest;
 use super::{LineTask, NextTask, update_commands};
 use crate::capacity::ReadMethod;
 use crate::clock::cluster_now;
@@ -32,33 +31,20 @@ use crate::cluster::MissingFreeze;
 use crate::polling::command_queue::CommandQueue;
 use crate::polling::dialogue::{Denied, DialogueRules, Interrupted, LineDialogue};
 use crate::polling::line_update::LineUpdate;
-use crate::polling::miss_evidence::HeardInstead;
 use crate::polling::missing_freezes::BackfillResult;
 use crate::polling::running_command::{CommandTask, TaskFailure, reading_in_words};
 use crate::polling::schedule::{DueRead, ReadOutcome};
 use crate::polling::spool_writer::{OnDemandRead, StoreResult};
 use crate::polling::transport::longest_answer;
-use crate::polling::validate::{check, meant, shown};
+use crate::polling::validate::{meant, shown};
 use crate::polling::{LineContext, millis};
 use crate::spool::SpoolLevel;
 use crate::trace::Purpose;
 
 /// How long one exchange may take, whatever the meter does.
 const EXCHANGE_LIMIT: Duration = Duration::from_secs(60);
-/// The most requests of one dialogue over Modbus TCP: so far apart are the numbers of two dialogues' first requests.
-const MAX_TRANSACTIONS: u16 = 1_024;
 /// The questions of the longest dialogue about a freeze: what the meter shows now, when it settles, what it kept.
 const FREEZE_QUESTIONS: u32 = 3;
-
-/// What is asked of one meter.
-struct MeterRequest {
-    meter: MeterId,
-    exchange: Exchange,
-    address: Address,
-    /// The identity that the answer must have; `None`: any.
-    expected: Option<String>,
-    purpose: Purpose,
-}
 
 /// A freeze to ask a meter for.
 #[derive(Debug, Clone, Copy)]
@@ -117,26 +103,6 @@ impl LineTask {
         }
     }
 
-    fn target(&self, meter: MeterId) -> Option<Target> {
-        let Meter { address, profile, .. } = &self.scheduled(meter)?.meter;
-        let catalogue = self.context.catalogue.clone();
-        Some(Target { address: *address, timing: self.timing, profile: profile.clone(), catalogue })
-    }
-
-    fn request(&self, meter: MeterId, target: &Target, exchange: Exchange, purpose: Purpose) -> MeterRequest {
-        let expected = self.scheduled(meter).and_then(|scheduled| scheduled.meter.identity.clone());
-        MeterRequest { meter, exchange, address: target.address, expected, purpose }
-    }
-
-    /// The exchange in the frames that the line's channel carries.
-    fn framed(&mut self, exchange: Exchange) -> Exchange {
-        if self.framing == Framing::Rtu {
-            return exchange;
-        }
-        self.transaction = self.transaction.wrapping_add(MAX_TRANSACTIONS);
-        exchange.over_modbus_tcp(self.transaction)
-    }
-
     /// Opens the channel for one dialogue, beside which the commands can go on.
     pub(super) async fn begin_dialogue(
         &mut self,
@@ -168,62 +134,13 @@ impl LineTask {
         }
     }
 
-    /// Reads a meter, or performs an action at it. With a lost answer comes what was heard instead.
-    async fn exchange(
-        &mut self,
-        request: MeterRequest,
-        deadline: Option<UnixMillis>,
-    ) -> Result<(Answer, HeardInstead), Interrupted> {
-        let MeterRequest { meter, exchange, address, expected, purpose } = request;
-        let exchange = self.framed(exchange);
-        let begun = Instant::now();
-        let result = match self.begin_dialogue(deadline, purpose).await {
-            Ok((mut dialogue, commands)) => {
-                let exchange = async {
-                    let answer = dialogue.exchange(exchange).await?;
-                    Ok((answer, dialogue.take_last_answer()))
-                };
-                commands.go_on_beside(exchange).await
-            }
-            Err(interrupted) => Err(interrupted),
-        };
-        if !matches!(result, Err(Interrupted::Denied { asked: false, .. })) {
-            self.context.metrics.exchange_ended(begun.elapsed());
-        }
-        let (answer, last_answer) = match result {
-            Ok(answered) => answered,
-            Err(interrupted) => {
-                self.dialogue_interrupted(&interrupted).await;
-                return Err(interrupted);
-            }
-        };
-        if !matches!(answer, Answer::Lost(_)) {
-            self.link.worked();
-            self.schedule.answered(meter, cluster_now());
-        }
-        Ok(match answer {
-            Answer::Reading(reading) => {
-                self.validation.set_plant_zone(&self.context.applied.borrow().state.plant.calendar.zone);
-                let now = cluster_now();
-                let most = reading.meter_time.and_then(|shown| self.context.meter_clocks.note(meter, shown, now));
-                self.validation.most_clocks_ahead_ms = most;
-                match check(expected.as_deref(), &address, reading, now, &self.validation) {
-                    Ok(reading) => (Answer::Reading(reading), HeardInstead::default()),
-                    Err(heard) => (Answer::Lost(LineFault::WrongMeter), heard),
-                }
-            }
-            Answer::Lost(fault) => (answer, HeardInstead::new(fault, address.dialect(), last_answer)),
-            answer => (answer, HeardInstead::default()),
-        })
-    }
-
     async fn poll(&mut self, due: DueRead) {
         let Some(target) = self.target(due.meter) else { return };
         let begun = Instant::now();
         let purpose = Purpose::Poll { meter: due.meter, slot: due.slot };
-        let request = self.request(due.meter, &target, Exchange::read(&target), purpose);
         // Nothing is asked after the slot's end: the answer would be the value of another moment.
-        let result = self.exchange(request, Some(due.until)).await;
+        let request = MeterRequest { meter: due.meter, target, purpose, deadline: Some(due.until) };
+        let result = self.read(&request).await;
         let spent = begun.elapsed();
         let outcome = match result {
             Ok((Answer::Lost(fault), heard)) if fault != LineFault::LineDown => {
@@ -241,7 +158,7 @@ impl LineTask {
         if outcome == ReadOutcome::Read {
             self.condition.read(due.meter);
             self.evidence.clear(due.meter);
-            self.context.measured.add(self.held.line, ReadMethod::of(&target.address), spent);
+            self.context.measured.add(self.held.line, ReadMethod::of(&request.target.address), spent);
         }
         self.schedule.read_ended(due, outcome, spent, cluster_now());
     }
@@ -286,15 +203,20 @@ impl LineTask {
         };
         let purpose = Purpose::Command { command, meter };
         let is_read = action == Action::ReadNow;
-        let exchange = match action {
+        let request = MeterRequest { meter, target, purpose, deadline: Some(deadline) };
+        let result = match action {
+            Action::ReadNow => self.read(&request).await,
             Action::SetClock => match self.time_of_meters() {
-                Some(time) => Exchange::set_clock(&target, time),
+                Some(time) => self.exchange(&request, Exchange::set_clock(&request.target, time)).await,
                 None => return self.commands.end(command, Outcome::Failed("the time is no date".to_owned())),
             },
-            action => Exchange::perform(&target, action),
+            action => self.exchange(&request, Exchange::perform(&request.target, action)).await,
         };
-        let request = self.request(meter, &target, exchange, purpose);
-        match self.exchange(request, Some(deadline)).await {
+        match result {
+            Ok((Answer::Lost(LineFault::NoMainRegister), heard)) => {
+                let text = format!("{}: {}", LineFault::NoMainRegister.name(), heard.detail);
+                self.commands.end(command, Outcome::Failed(text));
+            }
             Ok((Answer::Reading(reading), _)) if is_read => {
                 let asked = OnDemandRead { meter, command, requested_at, attempts: attempt };
                 match self.spool.store_on_demand(asked, &reading, cluster_now()).await {
@@ -320,8 +242,12 @@ impl LineTask {
         };
         target.address = read_back_at.unwrap_or(target.address);
         let purpose = Purpose::ReadBack { command, meter };
-        let request = self.request(meter, &target, Exchange::read(&target), purpose);
-        let answer = self.exchange(request, None).await.ok().map(|(answer, _)| answer);
+        let exchange = Exchange::read(&target);
+        let answer = self
+            .exchange(&MeterRequest { meter, target, purpose, deadline: None }, exchange)
+            .await
+            .ok()
+            .map(|(answer, _)| answer);
         let clock_off = match &answer {
             Some(Answer::Reading(reading)) => reading.meter_time.and_then(|shown| self.clock_off(shown)),
             _ => None,
@@ -384,8 +310,9 @@ impl LineTask {
         let Some(target) = self.target(meter) else { return };
         let begun = Instant::now();
         let purpose = Purpose::Backfill { meter, slot };
-        let request = self.request(meter, &target, Exchange::history(&target, clock_time), purpose);
-        let result = match self.exchange(request, Some(over_by)).await {
+        let exchange = Exchange::history(&target, clock_time);
+        let request = MeterRequest { meter, target, purpose, deadline: Some(over_by) };
+        let result = match self.exchange(&request, exchange).await {
             Ok((Answer::Reading(reading), _)) => {
                 self.store_history(meter, &reading, usize::MAX).await;
                 if self.history.is_stored(meter, slot) { BackfillResult::Stored } else { BackfillResult::Nothing }

@@ -207,6 +207,11 @@ impl MeterPlan {
             ReadOutcome::Lost(fault) => {
                 self.tried((fault.name(), String::new()), now, limits);
                 (self.has_failed_to_answer, self.unanswered_at) = (true, now);
+                self.has_answered |= fault == LineFault::NoMainRegister;
+                // The line works, so another attempt would only cost the meter's battery or its read-outs.
+                if matches!(fault, LineFault::NoData | LineFault::NoMainRegister) {
+                    self.not_before = self.end();
+                }
             }
             ReadOutcome::ChannelFailed(detail) => {
                 self.channel_failures += 1;

@@ -258,6 +258,12 @@ impl Schedule {
         self.plans.values_mut().for_each(|plan| plan.end_back_off(&self.limits));
     }
 
+    /// A reading for `slot` has come unasked. Returns whether that slot was still to be read.
+    pub(super) fn filled(&mut self, meter: MeterId, slot: UnixMillis) -> bool {
+        let plan = self.plans.get_mut(&meter).filter(|plan| plan.begin() == slot.0 && plan.read_slot().is_none());
+        plan.map(|plan| plan.record(ReadOutcome::Read, slot.0, &self.limits)).is_some()
+    }
+
     /// A read is over. It took `spent` of the line's time.
     pub(super) fn read_ended(&mut self, due: DueRead, outcome: ReadOutcome, spent: Duration, now: UnixMillis) {
         let Some(plan) = self.plans.get_mut(&due.meter).filter(|plan| plan.begin() == due.slot.0) else { return };

@@ -32,6 +32,7 @@ use crate::polling::line_supervisor::LineSupervisor;
 use crate::polling::meter_clocks::MeterClocks;
 use crate::polling::missing_freezes::WantedFreezes;
 use crate::polling::proposer::{Proposal, Proposer};
+use crate::polling::pushed::PushedSlots;
 use crate::polling::watchdog::OpenChannels;
 use crate::scan::ScanRequests;
 use crate::spool::Spool;
@@ -323,6 +324,7 @@ impl TestNode {
             measured: self.measured.clone(),
             meter_clocks: MeterClocks::new(self.metrics.clone()),
             wanted_freezes: self.wanted_freezes.clone(),
+            pushed: PushedSlots::default(),
             handovers: self.cluster.handovers.clone(),
         };
         tokio::spawn(LineSupervisor::new(context).run(self.stop.clone()))

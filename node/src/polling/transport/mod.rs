@@ -5,6 +5,7 @@
 
 mod link;
 mod open;
+mod parity;
 mod telnet;
 mod udp;
 

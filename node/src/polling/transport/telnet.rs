@@ -72,6 +72,12 @@ impl TelnetStream {
         self.stream.write_all(&self.client.send(bytes)).await
     }
 
+    /// Sets the port to the line's parity, or to none. Returns whether the server takes settings.
+    pub(super) async fn use_parity(&mut self, is_used: bool) -> io::Result<bool> {
+        let takes_settings = self.client.use_parity(is_used);
+        self.write(&[]).await.map(|()| takes_settings)
+    }
+
     /// What comes from the serial line within `wait`. Commands of the server do not end the wait.
     pub(super) async fn read(&mut self, wait: Duration, buffer: &mut [u8]) -> io::Result<&[u8]> {
         let until = Instant::now() + wait;

@@ -115,6 +115,19 @@ fn meters_text(state: &State, group: &SilentGroup, reason: String) -> CauseText 
         "no-answer" => "check its wiring, its battery and its address: others on its line answer".to_owned(),
         "wrong-meter" => "another meter has this address: see `hearth reading list --flagged`".to_owned(),
         "refused" => format!("see what it says: `hearth ledger --from 24h --unread --meter {first}`"),
+        "no-main-register" => format!(
+            "give its telegram from `hearth reading list {first} -o json` to `hearth decode`, and correct its profile; \
+             `hearth reading redecode` then fills the missed slots"
+        ),
+        "no-data" => {
+            "it may limit its read-outs to save its battery: see its manual, and read it less often".to_owned()
+        }
+        "late-answer" => {
+            "raise extra_answer_ms of its line; `hearth line trace` shows how late the answers are".to_owned()
+        }
+        "wrong-transaction" => {
+            "update the server's firmware, or put it into transparent mode and use tcp://".to_owned()
+        }
         _ => "check whether two meters have one address, and the wiring: others on its line answer".to_owned(),
     };
     CauseText { subject, code: "meters-silent", parameters: vec![("meter", first)], reason, remedy }

@@ -61,6 +61,13 @@ fn data(frame: &Frame, lead: Lead, rest: &[u8], rules: Rules<'_>, cutter: &mut C
             parts::<Heat>(&HEAT, layout, cutter);
         }
         (Some(Current { data: Data::Water(_), layout, .. }), _) => parts::<Water>(&WATER, layout, cutter),
+        (Some(Current { data: Data::Volume(..), layout, .. }), _) => {
+            match rest.len() {
+                7 => parts::<Total>(&WATER, layout, cutter),
+                _ => cutter.cut(4, format!("{}, {}", WATER[0], byte_order(layout))),
+            }
+            cutter.cut(2, STATUS);
+        }
         (_, Some(past)) => {
             parts::<Total>(&[&format!("total {} month(s) back", past.month)], past.layout, cutter);
         }
@@ -106,14 +113,18 @@ const fn kind_word(kind: u8) -> &'static str {
     }
 }
 
-/// The parts of data in a layout; `names` are those of the values and numbers in their order.
-fn parts<B: Body>(names: &[&str], layout: Layout, cutter: &mut Cutter<'_>) {
-    let order = match layout {
+const fn byte_order(layout: Layout) -> &'static str {
+    match layout {
         Layout::C => "BCD high byte first",
         Layout::E => "BCD low byte first, 33h added",
         Layout::A | Layout::B => "BCD low byte first",
         Layout::D => "coded as the profile says",
-    };
+    }
+}
+
+/// The parts of data in a layout; `names` are those of the values and numbers in their order.
+fn parts<B: Body>(names: &[&str], layout: Layout, cutter: &mut Cutter<'_>) {
+    let order = byte_order(layout);
     let mut names = names.iter();
     for part in B::SHAPE {
         match part {

@@ -1,6 +1,6 @@
 //! The alternate extended VIF codes, behind FB (EN 13757-3 table 12): large and non-metric units.
 //!
-//! Units that are not metric keep their own symbol and fill no column.
+//! Units that are not metric, except the calorie, keep their own symbol and fill no column.
 
 use super::{Meaning, Vif};
 use crate::amount::Unit;
@@ -12,7 +12,7 @@ pub(super) fn entry(code: u8) -> Vif<'static> {
         0x02 | 0x03 => Vif::other("Reactive energy", "varh", n + 3),
         0x04 | 0x05 => Vif::other("Apparent energy", "VAh", n + 3),
         0x08 | 0x09 => Vif::new(Meaning::Energy, "Energy", Unit::Joule, n + 8),
-        0x0C..=0x0F => Vif::other("Energy", "cal", low(code) + 5),
+        0x0C..=0x0F => Vif::new(Meaning::Energy, "Energy", Unit::Calorie, low(code) + 5),
         0x10 | 0x11 => Vif::new(Meaning::Volume, "Volume", Unit::CubicMetre, n + 2),
         0x14..=0x17 => Vif::other("Reactive power", "var", low(code)),
         0x18 | 0x19 => Vif::other("Mass", "kg", n + 5),

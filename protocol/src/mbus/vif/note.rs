@@ -48,6 +48,9 @@ impl Notes {
 }
 
 impl Note {
+    /// The absolute value of the negative contributions only.
+    pub const BACKWARD: Self = Self(0x3C);
+
     /// Whether it says that the record has no valid value.
     pub const fn is_error(self) -> bool {
         is_error(self.0)
