@@ -282,3 +282,27 @@ fn the_explanation_of_every_real_telegram_holds_every_byte_once() {
         }
     }
 }
+
+#[test]
+fn a_reply_is_told_with_its_profile_and_with_what_would_be_stored() {
+    let last = |args: &[&str]| {
+        let (code, told) = decode(args);
+        assert_eq!(code, Some(0), "{told}");
+        let told: Value = serde_json::from_str(told.lines().last().expect("a line")).expect("JSON");
+        let values = told.pointer("/stored/values").and_then(Value::as_array).expect("values").iter();
+        let values: Vec<_> =
+            values.map(|value| format!("{}={}", value["quantity"], value["value"]).replace('"', "")).collect();
+        (told["profile"].clone(), values.join(" "), told.pointer("/stored/missed").cloned().unwrap_or_default())
+    };
+    let frame = |records: &[u8]| {
+        let data = [&[1, 0, 0x42, 0x26, 0xA5, 0x11, 0x41, 0x0D, 1, 0, 0, 0], records].concat();
+        let frame = protocol::mbus::frame::Frame::Long { control: 8, address: 1, ci: 0x72, data }.encode();
+        frame.iter().map(|byte| format!("{byte:02X}")).collect::<String>()
+    };
+    let (heat, cooling, volume) = (frame(&[1, 6, 2, 0x1F]), frame(&[0x81, 0x10, 6, 1]), frame(&[1, 0x13, 5]));
+    let both = ("mbus-diehl-sharky-combined".into(), "energy=7200000 cooling_energy=3600000".to_owned(), Value::Null);
+    assert_eq!(last(&[&heat, &cooling]), both);
+    assert_eq!(last(&["--profile", "mbus-generic", &heat, &cooling]).1, "energy=7200000");
+    assert_eq!(last(&[&volume]).2, "no-main-register");
+    assert_eq!(decode(&["--profile", "theirs", &heat]), (Some(1), String::new()));
+}

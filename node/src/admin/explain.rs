@@ -1,14 +1,14 @@
 //! What the bytes of a telegram mean, for the web console.
 
 use protocol::api::admin as api;
-use protocol::cjt188::payload::Rules;
 use protocol::meter::{Dialect, WordError};
-use protocol::profile::{Catalogue, Entry, Model};
+use protocol::profile::{Catalogue, Entry};
 use tonic::Status;
 
 use crate::sentences::{self, TELEGRAM};
 use crate::telegram::broken::{Explained, explained};
 use crate::telegram::explain::Part;
+use crate::telegram::rules;
 
 /// The longest telegram that is explained. The database keeps no more of a reading.
 const TELEGRAM_BYTES_MAX: usize = 8_192;
@@ -51,14 +51,6 @@ fn profile<'a>(name: &str, dialect: Option<Dialect>, catalogue: &'a Catalogue) -
         None => format!("profile \"{name}\" is not known: `hearth profile list` names all"),
     };
     found.map(Some).ok_or_else(|| Status::invalid_argument(unknown()))
-}
-
-/// How the profile says that CJ/T 188 data are to be read.
-fn rules(profile: &Entry) -> Rules<'_> {
-    match &profile.model {
-        Model::Cjt188(profile) => Rules { layout: profile.layout, slots: &profile.slots },
-        Model::Mbus(_) | Model::Modbus(_) => Rules::default(),
-    }
 }
 
 fn part_message(part: Part) -> api::TelegramPart {

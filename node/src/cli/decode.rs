@@ -9,6 +9,7 @@
 
 pub(super) mod brief;
 mod capture;
+mod stored;
 
 use std::io::Read as _;
 use std::path::PathBuf;
@@ -19,10 +20,13 @@ use protocol::detect;
 use protocol::mbus::compact::Formats;
 use protocol::meter::Dialect;
 
+use self::stored::StoredPreview;
 use super::failure::Failure;
 use super::output::{Format, Out};
+use super::profile::named;
+use crate::profiles;
 use crate::telegram::json::Json;
-use crate::telegram::{Fault, Told, explain, front, next_telegram, reply};
+use crate::telegram::{Fault, Told, explain, front, next_telegram, reply, rules};
 
 /// The longest text taken, bytes.
 const LONGEST: u64 = 16 * 1024 * 1024;
@@ -41,6 +45,12 @@ pub struct Args {
     /// Layout of CJ/T 188 data, if the bytes do not tell it
     #[arg(long, value_enum)]
     layout: Option<Layout>,
+    /// Read the replies by this profile; without it the model is recognised, which a Modbus meter cannot be
+    #[arg(long, value_name = "NAME")]
+    profile: Option<String>,
+    /// Folder with profiles of your own
+    #[arg(long, value_name = "DIR")]
+    profiles: Option<PathBuf>,
     /// Also show what each byte means
     #[arg(long)]
     explain: bool,
@@ -104,11 +114,28 @@ pub fn run(args: &Args, format: Format) -> Result<(), Failure> {
     if lines.is_empty() {
         lines.push("");
     }
-    let (mut is_sound, mut formats) = (true, Formats::new());
+    let catalogue = profiles::load(args.profiles.as_deref()).map_err(|error| Failure::Refused(error.to_string()))?;
+    let profile = args.profile.as_deref().map(|name| named(&catalogue, name)).transpose()?;
+    let by_profile = profile.map(rules).unwrap_or_default();
+    let mut decoder = Decoder {
+        dialect: args.protocol.dialect().or(profile.map(|profile| profile.about.dialect)),
+        rules: Rules { layout: args.layout.map(Layout::named).or(by_profile.layout), ..by_profile },
+        formats: Formats::new(),
+        stored: StoredPreview::new(&catalogue, args.profile.as_deref()),
+    };
+    let mut is_sound = true;
     for line in lines {
-        is_sound &= tell_line(line, args, format, &mut formats)?;
+        is_sound &= tell_line(line, args, format, &mut decoder)?;
     }
     if is_sound { Ok(()) } else { Err(Failure::Reported) }
+}
+
+/// How frames are read, and what earlier ones have told.
+struct Decoder<'a> {
+    dialect: Option<Dialect>,
+    rules: Rules<'a>,
+    formats: Formats,
+    stored: StoredPreview<'a>,
 }
 
 fn input(args: &Args) -> Result<String, Failure> {
@@ -130,20 +157,20 @@ fn text_of(source: impl std::io::Read) -> std::io::Result<String> {
 }
 
 /// Tells the telegrams of a line; whether all were sound.
-fn tell_line(line: &str, args: &Args, format: Format, formats: &mut Formats) -> Result<bool, Failure> {
-    let dialect = args.protocol.dialect();
+fn tell_line(line: &str, args: &Args, format: Format, decoder: &mut Decoder<'_>) -> Result<bool, Failure> {
+    let (dialect, rules) = (decoder.dialect, decoder.rules);
     let bytes = match bytes_of(line, dialect) {
         Ok(bytes) => bytes,
         Err(fault) => return tell(Err(fault), None, format).map(|()| false),
     };
-    let rules = Rules { layout: args.layout.map(Layout::named), slots: &[] };
     let (mut at, mut is_sound) = (0, true);
     while let Some(rest) = bytes.get(at..).filter(|rest| !rest.is_empty()) {
         let (told, length) = match front(rest, dialect) {
-            Ok((frame, length)) => (
-                reply(&frame, rules, formats).map_err(|fault| with_remedy(fault).behind(detect::preamble(rest))),
-                length,
-            ),
+            Ok((frame, length)) => {
+                let mut told = reply(&frame, rules, &mut decoder.formats);
+                told.iter_mut().for_each(|told| decoder.stored.add(&frame, told));
+                (told.map_err(|fault| with_remedy(fault).behind(detect::preamble(rest))), length)
+            }
             Err(fault) => {
                 let next = next_telegram(rest, dialect);
                 let length = next.unwrap_or(rest.len());

@@ -54,11 +54,16 @@ pub fn run(command: &Command, format: Format) -> Result<(), Failure> {
         }
         Command::Show { name, folder } => {
             let catalogue = load(folder)?;
-            let unknown = || Failure::Refused(format!("profile {name} does not exist: see `hearth profile list`"));
-            let entry = catalogue.named(name).ok_or_else(unknown)?;
+            let entry = named(&catalogue, name)?;
             out.show(|| json!({"name": name, "origin": origin(entry), "text": entry.text}), || entry.text.clone())
         }
     }
+}
+
+pub(super) fn named<'a>(catalogue: &'a Catalogue, name: &str) -> Result<&'a Entry, Failure> {
+    catalogue
+        .named(name)
+        .ok_or_else(|| Failure::Refused(format!("profile {name} does not exist: see `hearth profile list`")))
 }
 
 fn origin(entry: &Entry) -> &str {

@@ -19,6 +19,7 @@ use protocol::cjt188::payload::Rules;
 use protocol::detect::{self, Frame};
 use protocol::mbus::compact::Formats;
 use protocol::meter::Dialect;
+use protocol::profile::{Entry, Model};
 
 pub use fault::Fault;
 use json::Json;
@@ -48,6 +49,14 @@ pub fn next_telegram(bytes: &[u8], dialect: Option<Dialect>) -> Option<usize> {
             others.or_else(|| first(Dialect::Modbus))
         }
         Some(named) => first(named),
+    }
+}
+
+/// How the profile says that CJ/T 188 data are to be read.
+pub fn rules(profile: &Entry) -> Rules<'_> {
+    match &profile.model {
+        Model::Cjt188(profile) => Rules { layout: profile.layout, slots: &profile.slots },
+        Model::Mbus(_) | Model::Modbus(_) => Rules::default(),
     }
 }
 
