@@ -15,11 +15,13 @@ use protocol::api::admin as api;
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::State;
 use raft_store::state::registry::PLACES;
+use tokio::sync::OwnedSemaphorePermit;
 use tonic::Status;
 
 use super::Admin;
 use super::client_stream::{ClientStream, StreamSender};
 use super::errors::database_error;
+use super::readings::span;
 use super::readings::{kind, valve};
 use super::selection::AskedMeters;
 use crate::config;
@@ -35,10 +37,7 @@ impl Admin {
         request: api::ExportReadingsRequest,
     ) -> Result<ClientStream<api::ExportPart>, Status> {
         let settings = &self.config.admin;
-        let permit = Arc::clone(&self.export_permits).try_acquire_owned().map_err(|_| {
-            let most = settings.exports;
-            Status::resource_exhausted(format!("{most} exports are under way (admin.exports): try another node"))
-        })?;
+        let permit = self.export_permit()?;
         let state = self.read().await?.state;
         self.refuse_during_replay()?;
         let meters = self.asked_meters(&state, &AskedMeters::from(&request)).await?;
@@ -51,6 +50,14 @@ impl Admin {
             admin.stream_export(sender, export, state).await
         };
         Ok(self.stream(None, EXPORT_QUEUE, settings.export_patience, task))
+    }
+
+    /// The right to a database connection of one's own.
+    pub(super) fn export_permit(&self) -> Result<OwnedSemaphorePermit, Status> {
+        Arc::clone(&self.export_permits).try_acquire_owned().map_err(|_| {
+            let most = self.config.admin.exports;
+            Status::resource_exhausted(format!("{most} exports are under way (admin.exports): try another node"))
+        })
     }
 
     async fn stream_export(
@@ -84,13 +91,9 @@ impl Admin {
 }
 
 fn query(state: &State, request: &api::ExportReadingsRequest, meters: Option<Vec<u64>>) -> Result<ExportQuery, Status> {
-    let (from, to) = (request.from, request.to);
-    if to > 0 && from > to {
-        return Err(Status::invalid_argument(format!("from {from} is after to {to}: swap them")));
-    }
-    let given = |moment: u64| Some(moment).filter(|moment| *moment > 0);
+    let (from, to) = span(request.from, request.to)?;
     let registered = state.registry.meters.len() as u64;
-    Ok(ExportQuery { meters, registered, from: given(from), to: given(to), missed: request.missed })
+    Ok(ExportQuery { meters, registered, from, to, missed: request.missed })
 }
 
 /// The rows as messages, in parts that keep the limits. A row that is over them by itself is a part of its own.

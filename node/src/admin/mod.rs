@@ -40,6 +40,7 @@ mod plant;
 mod readings;
 mod recent_slots;
 mod record;
+mod redecode;
 mod reports;
 mod search;
 mod selection;

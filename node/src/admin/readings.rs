@@ -37,6 +37,11 @@ const LISTED_METERS_MAX: usize = 10_000;
 impl Readings for Admin {
     type WatchStream = ClientStream<api::Reading>;
     type ExportStream = ClientStream<api::ExportPart>;
+    type RedecodeStream = ClientStream<api::RedecodedMeter>;
+
+    async fn redecode(&self, request: Request<api::RedecodeRequest>) -> Result<Response<Self::RedecodeStream>, Status> {
+        self.with_timeout(self.start_redecode(request.into_inner())).await
+    }
 
     async fn export(
         &self,
@@ -93,13 +98,18 @@ impl Readings for Admin {
 }
 
 fn query(request: &api::ListReadingsRequest, meters: Option<Vec<u64>>, limit: u32) -> Result<ReadingQuery, Status> {
-    let (from, to, flagged) = (request.from, request.to, request.flagged);
+    let ((from, to), flagged) = (span(request.from, request.to)?, request.flagged);
+    let marks = searched_marks(flagged, &request.flags)?;
+    Ok(ReadingQuery { meters, from, to, limit, marks, missed_with_frame: flagged })
+}
+
+/// The ends of a span of slots; 0 is an open one.
+pub(super) fn span(from: u64, to: u64) -> Result<(Option<u64>, Option<u64>), Status> {
     if to > 0 && from > to {
         return Err(Status::invalid_argument(format!("from {from} is after to {to}: swap them")));
     }
     let given = |moment: u64| Some(moment).filter(|moment| *moment > 0);
-    let marks = searched_marks(flagged, &request.flags)?;
-    Ok(ReadingQuery { meters, from: given(from), to: given(to), limit, marks, missed_with_frame: flagged })
+    Ok((given(from), given(to)))
 }
 
 /// Readings with any of these marks are searched for; `None`: marks do not matter. `flagged` stands for all marks of doubt.
@@ -200,7 +210,7 @@ fn stored_reading(row: ReadingRow) -> api::Reading {
 }
 
 /// A spool record that was just committed to the database.
-fn committed_reading(state: &State, record: &SpoolRecord) -> api::Reading {
+pub(super) fn committed_reading(state: &State, record: &SpoolRecord) -> api::Reading {
     let common = api::Reading {
         meter_id: record.meter,
         meter: meter_name(state, MeterId(record.meter)),

@@ -66,6 +66,11 @@ pub struct AskedMeters {
 }
 
 impl AskedMeters {
+    pub fn new(meter: &str, selector: &str) -> Self {
+        let names = Some(meter.to_owned()).filter(|name| !name.is_empty()).into_iter().collect();
+        Self { names, line: String::new(), selector: selector.to_owned() }
+    }
+
     pub fn named(name: &str) -> Self {
         Self { names: vec![name.to_owned()], ..Self::default() }
     }
@@ -73,8 +78,7 @@ impl AskedMeters {
 
 impl From<&api::ListReadingsRequest> for AskedMeters {
     fn from(request: &api::ListReadingsRequest) -> Self {
-        let names = Some(request.meter.clone()).filter(|name| !name.is_empty()).into_iter().collect();
-        Self { names, line: String::new(), selector: request.selector.clone() }
+        Self::new(&request.meter, &request.selector)
     }
 }
 

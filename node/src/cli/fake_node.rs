@@ -139,6 +139,10 @@ impl Readings for FakeNode {
     async fn series(&self, _: Request<api::SeriesRequest>) -> Result<Response<api::SeriesReply>, Status> {
         no_answer()
     }
+    type RedecodeStream = stream::Empty<Result<api::RedecodedMeter, Status>>;
+    async fn redecode(&self, _: Request<api::RedecodeRequest>) -> Result<Response<Self::RedecodeStream>, Status> {
+        no_answer()
+    }
     async fn explain(&self, _: Request<api::ExplainRequest>) -> Result<Response<api::ExplainReply>, Status> {
         no_answer()
     }

@@ -44,6 +44,7 @@ mod profile;
 mod progress;
 mod reading;
 mod recover;
+mod redecode;
 mod report;
 mod saved_state;
 mod scan;

@@ -11,6 +11,7 @@ use super::failure::Failure;
 use super::format::{utc_time, value_text};
 use super::json;
 use super::output::{Out, table};
+use super::redecode;
 use super::series;
 use super::time::parse_utc_ms;
 
@@ -56,6 +57,8 @@ pub enum Command {
     /// Write readings from the database to a CSV, XLSX or Parquet file
     #[command(after_long_help = export::AFTER_HELP)]
     Export(export::Args),
+    /// Decode stored telegrams again after a profile was corrected; shows what changes, and asks first
+    Redecode(redecode::Args),
 }
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
@@ -78,6 +81,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         }
         Command::Series(args) => series::run(args, session, out).await,
         Command::Export(args) => export::run(args, session).await,
+        Command::Redecode(args) => redecode::run(args, session, out).await,
     }
 }
 
@@ -100,7 +104,7 @@ fn row(reading: &api::Reading) -> [String; 5] {
     [utc_time(reading.slot), reading.meter.clone(), reading.kind.clone(), reading.node.to_string(), content(reading)]
 }
 
-fn content(reading: &api::Reading) -> String {
+pub(super) fn content(reading: &api::Reading) -> String {
     if !reading.missed.is_empty() {
         return format!("missed: {}", reading.missed);
     }

@@ -3,6 +3,7 @@
 //! ```text
 //!   examine      what a server is like, for people who set it up
 //!   recovery     what a restored cluster learns from its database
+//!   redecode     stored telegrams, and the rows that change when they are decoded again
 //!   retention    which deletions are too large to be made without a person
 //!   clocks       the database's clock beside the cluster's time; repairs after a clock that was ahead
 //!   read         lists of readings for the console, exports, freezes that nobody read
@@ -23,6 +24,7 @@ mod examine;
 mod ledger;
 mod read;
 pub mod recovery;
+mod redecode;
 mod retention;
 mod rollup;
 mod schema;
@@ -48,6 +50,7 @@ pub use read::{
     ActQuery, CommandQuery, Counter, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters, MeterDay, MeterPlace,
     MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, Register, Registers, StoredCommand,
 };
+pub use redecode::{Correction, SlotSpan, StoredRecord, TelegramStore};
 pub use retention::Retention;
 pub use rollup::{PlantZone, roll_up};
 pub use schema::{

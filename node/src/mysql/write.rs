@@ -32,14 +32,13 @@ use protocol::api::peer::spool_record::Content;
 
 pub use audit::{ActRow, drop_old_acts};
 pub use checkpoint::{CheckpointRows, first_checkpoint};
-pub use last_readings::{LastReading, last_readings};
+pub use last_readings::{LastReading, last_readings, update_last_readings};
 pub use registry_tables::{CommandRow, LineRow, MeterRow, RegistryChanges, update_registry};
 pub use rows::{QUANTITIES, SlotKey};
 pub use transaction::MISSED_BUT_READ;
 #[cfg(test)]
 pub use {
     audit::write_acts,
-    last_readings::update_last_readings,
     registry_tables::{PlantLabels, write_commands},
 };
 

@@ -2,9 +2,12 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing)]
 
 use proptest::prelude::*;
-use protocol::api::peer::SpooledValue;
+use protocol::api::peer::{SpooledReading, SpooledValue};
+use protocol::meter::{Quality, Quantity, Shape};
 
 use super::*;
+use crate::change_marks::changes;
+use crate::config;
 use crate::leader::writer::tests::reading;
 
 const KWH: i64 = 3_600_000;
@@ -48,7 +51,7 @@ fn marks_of_each(records: &[SpoolRecord]) -> Vec<Quality> {
     let marks = records.iter().cloned().map(|mut record| {
         last_readings.mark_changes(&mut [&mut record], &limits());
         last_readings.written(&record);
-        Quality(LastReading::of(&record).unwrap().quality & CHANGE_MARKS.0)
+        Quality(LastReading::of(&record).unwrap().quality & Quality::CHANGES.0)
     });
     marks.collect()
 }
@@ -204,12 +207,12 @@ proptest! {
         first in any_reading(), second in any_reading(),
     ) {
         let marks = changes(LastReading::of(&first).as_ref(), &second, &limits());
-        prop_assert!(CHANGE_MARKS.has(marks));
+        prop_assert!(Quality::CHANGES.has(marks));
     }
 
     #[test]
     fn a_record_that_comes_again_gets_the_marks_it_was_stored_with(first in any_reading(), second in any_reading()) {
-        let second = changed(second, |reading| reading.quality &= !CHANGE_MARKS.0);
+        let second = changed(second, |reading| reading.quality &= !Quality::CHANGES.0);
         let marks = changes(LastReading::of(&first).as_ref(), &second, &limits());
         let stored = changed(second.clone(), |reading| reading.quality |= marks.0);
         prop_assert_eq!(changes(LastReading::of(&stored).as_ref(), &second, &limits()), marks);

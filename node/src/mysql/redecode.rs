@@ -1,0 +1,258 @@
+//! Stored telegrams, a page of one meter at a time, and the rows that change when they are decoded again.
+//!
+//! A corrected row keeps what it first had in `extra`, as `decoded_before`. Its day is requested for a rollup in the same
+//! transaction.
+
+use mysql_async::{Row, Value};
+use protocol::api::peer::spool_record::Content;
+use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
+use protocol::exchange::LineFault;
+use protocol::meter::Quality;
+use serde_json::{Map, Value as Json};
+
+use super::connection::checkpoint::require_checkpoint;
+use super::connection::{DatabaseError, cell, millis};
+use super::rollup::{PlantZone, RollupSpan, days_over, request};
+use super::write::{QUANTITIES, RecordWriter, update_last_readings};
+use crate::clock::cluster_now;
+use crate::config;
+
+/// Rows of a page, and so of a transaction.
+const PAGE_ROWS: usize = 1_000;
+/// The columns that both tables have come first.
+const COMMON_COLUMNS: usize = 9;
+const BACKFILLED: u32 = Quality::BACKFILLED.0;
+
+/// Slots from one moment on and before another, Unix ms. `None`: open.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct SlotSpan {
+    pub from: Option<u64>,
+    pub to: Option<u64>,
+}
+
+/// A row of `reading` or `missed`.
+#[derive(Debug, Clone, PartialEq)]
+pub struct StoredRecord {
+    pub record: SpoolRecord,
+    extra: Map<String, Json>,
+}
+
+/// A row, and the reading that takes its place.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Correction {
+    pub before: StoredRecord,
+    pub after: SpoolRecord,
+}
+
+/// One connection to the server that takes writes.
+#[derive(Debug)]
+pub struct TelegramStore {
+    writer: RecordWriter,
+    zone: PlantZone,
+}
+
+impl TelegramStore {
+    /// Refuses a server that lacks the cluster's last `checkpoint`.
+    pub async fn connect(config: &config::Mysql, checkpoint: u64, zone: &str) -> Result<Self, DatabaseError> {
+        let mut writer = RecordWriter::connect(&config::Mysql { connections: 1, ..config.clone() }).await?;
+        require_checkpoint(&mut writer.session, checkpoint).await?;
+        writer.set_zone(zone);
+        Ok(Self { writer, zone: PlantZone::new(zone) })
+    }
+
+    /// The next rows of `span` behind the row `after`: readings, and slots that were missed for lack of the main register.
+    pub async fn page(
+        &mut self,
+        meter: u64,
+        span: SlotSpan,
+        after: Option<&SpoolRecord>,
+    ) -> Result<Vec<StoredRecord>, DatabaseError> {
+        let (mut condition, mut values) = self.within(meter, span)?;
+        if let Some(after) = after {
+            let slot = self.writer.session.moment(after.slot)?;
+            condition.push_str(" AND slot >= ? AND (slot > ? OR kind > ?)");
+            values.extend([slot.clone(), slot, after.kind.into()]);
+        }
+        let order = format!("ORDER BY slot, kind LIMIT {PAGE_ROWS}");
+        let mut rows = self.readings(&format!("{condition} {order}"), values.clone()).await?;
+        let (common, reason) = (common_columns("at"), LineFault::NoMainRegister.name());
+        let sql =
+            format!("SELECT {common}, reason, detail FROM missed WHERE {condition} AND reason = '{reason}' {order}");
+        rows.extend(self.records(&sql, values, missed_record).await?);
+        rows.sort_by_key(|row| (row.record.slot, row.record.kind));
+        rows.truncate(PAGE_ROWS);
+        Ok(rows)
+    }
+
+    /// The last polled reading before `slot`.
+    pub async fn reading_before(&mut self, meter: u64, slot: u64) -> Result<Option<StoredRecord>, DatabaseError> {
+        let (condition, values) = self.within(meter, SlotSpan { from: None, to: Some(slot) })?;
+        Ok(self
+            .readings(
+                &format!("{condition} AND quality & {BACKFILLED} = 0 ORDER BY slot DESC, kind DESC LIMIT 1"),
+                values,
+            )
+            .await?
+            .pop())
+    }
+
+    /// The first polled reading from `slot` on.
+    pub async fn reading_from(&mut self, meter: u64, slot: u64) -> Result<Option<StoredRecord>, DatabaseError> {
+        let (condition, values) = self.within(meter, SlotSpan { from: Some(slot), to: None })?;
+        Ok(self
+            .readings(&format!("{condition} AND quality & {BACKFILLED} = 0 ORDER BY slot, kind LIMIT 1"), values)
+            .await?
+            .pop())
+    }
+
+    /// The identities in the readings of `span`, each with its number of readings.
+    pub async fn identities(&mut self, meter: u64, span: SlotSpan) -> Result<Vec<(String, u64)>, DatabaseError> {
+        let (condition, values) = self.within(meter, span)?;
+        let sql = format!(
+            "SELECT identity, COUNT(*) FROM reading WHERE {condition} AND identity <> '' GROUP BY identity ORDER BY MIN(slot)"
+        );
+        let rows = self.writer.session.query(&sql, values).await?;
+        Ok(rows.iter().filter_map(|row| Some((cell(row, 0)?, cell(row, 1)?))).collect())
+    }
+
+    /// Writes corrections of one meter, which are in key order.
+    pub async fn write(&mut self, corrections: &[Correction]) -> Result<(), DatabaseError> {
+        let (read, missed): (Vec<_>, Vec<_>) =
+            corrections.iter().partition(|correction| reading_of(&correction.before.record).is_some());
+        if !read.is_empty() {
+            self.writer.session.execute("START TRANSACTION").await?;
+            let updated = self.update(&read).await;
+            self.writer.session.end_transaction(updated).await?;
+        }
+        let recovered: Vec<_> = missed.iter().map(|correction| &correction.after).collect();
+        let Some(last) = recovered.last() else { return Ok(()) };
+        self.writer.write(&recovered, |_| false).await?;
+        let kind = u8::try_from(last.kind).unwrap_or_default();
+        update_last_readings(&mut self.writer.session, &[(last.meter, last.slot, kind)]).await
+    }
+
+    async fn update(&mut self, corrections: &[&Correction]) -> Result<(), DatabaseError> {
+        let session = &mut self.writer.session;
+        let mut rows = Vec::with_capacity(corrections.len());
+        for Correction { before, after } in corrections {
+            let (Some(old), Some(new)) = (reading_of(&before.record), reading_of(after)) else { continue };
+            let mut row: Vec<Value> = columns(new).map(|(_, value)| value.into()).collect();
+            let valve = Some(new.valve).filter(|valve| *valve > 0);
+            row.extend([valve.into(), new.quality.into(), new.shape.into(), extra(before, old, new).into()]);
+            row.extend([after.meter.into(), session.moment(after.slot)?, after.kind.into(), session.moment(after.at)?]);
+            rows.push(row);
+        }
+        let quantities = QUANTITIES.map(|column| format!("{column} = ?")).join(", ");
+        // `read_at` differs where a polled reading has replaced a backfilled one meanwhile.
+        let sql = format!(
+            "UPDATE reading SET {quantities}, valve = ?, quality = ?, shape = ?, extra = ? \
+             WHERE meter_id = ? AND slot = ? AND kind = ? AND read_at = ?"
+        );
+        session.execute_for_each(&sql, rows).await?;
+        let slots = corrections.iter().map(|correction| (correction.after.meter, correction.after.slot));
+        let now = cluster_now();
+        request(session, RollupSpan::Day, days_over(&self.zone, now, slots), now).await
+    }
+
+    fn within(&self, meter: u64, span: SlotSpan) -> Result<(String, Vec<Value>), DatabaseError> {
+        let (mut condition, mut values) = ("meter_id = ?".to_owned(), vec![meter.into()]);
+        for (comparison, bound) in [(" AND slot >= ?", span.from), (" AND slot < ?", span.to)] {
+            if let Some(bound) = bound {
+                condition.push_str(comparison);
+                values.push(self.writer.session.moment(bound)?);
+            }
+        }
+        Ok((condition, values))
+    }
+
+    async fn readings(&mut self, condition: &str, values: Vec<Value>) -> Result<Vec<StoredRecord>, DatabaseError> {
+        let sql = format!(
+            "SELECT {}, identity, DATE_FORMAT(meter_time, '%Y-%m-%dT%H:%i:%s'), valve, quality, shape, CAST(extra AS CHAR), {} \
+             FROM reading WHERE {condition}",
+            common_columns("read_at"),
+            QUANTITIES.join(", ")
+        );
+        self.records(&sql, values, reading_record).await
+    }
+
+    async fn records(
+        &mut self,
+        sql: &str,
+        values: Vec<Value>,
+        record: fn(&Row) -> Option<StoredRecord>,
+    ) -> Result<Vec<StoredRecord>, DatabaseError> {
+        let rows = self.writer.session.query(sql, values).await?;
+        rows.iter().map(record).collect::<Option<_>>().ok_or_else(|| self.writer.session.unexpected("table", "reading"))
+    }
+}
+
+fn common_columns(at: &str) -> String {
+    format!("meter_id, {}, kind, {}, node_id, line_id, epoch, attempts, raw", millis("slot"), millis(at))
+}
+
+/// The record with the `content` that is made of its telegram.
+fn record(row: &Row, content: impl FnOnce(Vec<u8>) -> Option<Content>) -> Option<SpoolRecord> {
+    Some(SpoolRecord {
+        meter: cell(row, 0)?,
+        slot: cell(row, 1)?,
+        kind: cell(row, 2)?,
+        at: cell(row, 3)?,
+        node: cell(row, 4)?,
+        line: cell(row, 5)?,
+        epoch: cell(row, 6)?,
+        attempts: cell(row, 7)?,
+        content: Some(content(cell::<Option<Vec<u8>>>(row, 8)?.unwrap_or_default())?),
+        ..SpoolRecord::default()
+    })
+}
+
+fn missed_record(row: &Row) -> Option<StoredRecord> {
+    let (reason, detail) = (cell(row, COMMON_COLUMNS)?, cell(row, COMMON_COLUMNS + 1)?);
+    let record = record(row, |raw| Some(Content::Miss(SpooledMiss { reason, detail, raw, identity: String::new() })))?;
+    Some(StoredRecord { record, extra: Map::new() })
+}
+
+fn reading_record(row: &Row) -> Option<StoredRecord> {
+    let [identity, meter_time, valve, quality, shape, extra, quantities] =
+        std::array::from_fn(|nth| COMMON_COLUMNS + nth);
+    let mut values = Vec::new();
+    for (column, quantity) in (quantities..quantities + QUANTITIES.len()).zip(1..) {
+        values.extend(cell::<Option<i64>>(row, column)?.map(|value| SpooledValue { quantity, value }));
+    }
+    let record = record(row, |raw| {
+        Some(Content::Reading(SpooledReading {
+            values,
+            meter_time: cell::<Option<String>>(row, meter_time)?.unwrap_or_default(),
+            valve: cell::<Option<u32>>(row, valve)?.unwrap_or_default(),
+            quality: cell(row, quality)?,
+            raw,
+            identity: cell(row, identity)?,
+            shape: cell(row, shape)?,
+        }))
+    })?;
+    let extra =
+        cell::<Option<String>>(row, extra)?.map_or(Some(Map::new()), |text| serde_json::from_str(&text).ok())?;
+    Some(StoredRecord { record, extra })
+}
+
+const fn reading_of(record: &SpoolRecord) -> Option<&SpooledReading> {
+    match &record.content {
+        Some(Content::Reading(reading)) => Some(reading),
+        _ => None,
+    }
+}
+
+/// Each column of a quantity, with its value.
+fn columns(reading: &SpooledReading) -> impl Iterator<Item = (&'static str, Option<i64>)> {
+    let value = |quantity| reading.values.iter().find(|value| value.quantity == quantity).map(|value| value.value);
+    QUANTITIES.into_iter().zip(1..).map(move |(column, quantity)| (column, value(quantity)))
+}
+
+fn extra(stored: &StoredRecord, old: &SpooledReading, new: &SpooledReading) -> Option<String> {
+    let mut extra = stored.extra.clone();
+    if !columns(old).eq(columns(new)) {
+        let values = columns(old).filter_map(|(column, value)| Some((column.to_owned(), value?.into())));
+        extra.entry("decoded_before").or_insert_with(|| Json::Object(values.collect()));
+    }
+    (!extra.is_empty()).then(|| Json::Object(extra).to_string())
+}
