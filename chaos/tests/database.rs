@@ -54,8 +54,17 @@ async fn rows_and_marks_are_read_exactly_whatever_the_zone() {
     let tables = read(&server.url()).await.unwrap();
     let values = Values { energy_joule: Some(9_000_000_000_000_000_000), ..Values::default() };
     let (slot_ms, read_at_ms) = (1_767_225_610_000, 1_767_225_610_250);
-    let row =
-        Row { meter: "north-m007".into(), slot_ms, kind: 1, read_at_ms, node: 3, epoch: 2, values, valve: Some(2) };
+    let row = Row {
+        meter: "north-m007".into(),
+        slot_ms,
+        kind: 1,
+        read_at_ms,
+        node: 3,
+        epoch: 2,
+        values,
+        valve: Some(2),
+        is_incomplete: false,
+    };
     assert_eq!(tables.rows, [row]);
     let mark = |meter: &str, reason: &str| Missed {
         meter: meter.into(),

@@ -95,7 +95,17 @@ fn row(meter: &str, reading: &Reading) -> Row {
         valve: None,
     };
     let slot_ms = now / 1000 * 1000;
-    Row { meter: meter.into(), slot_ms, kind: 1, read_at_ms: now, node: 2, epoch: 1, values, valve }
+    Row {
+        meter: meter.into(),
+        slot_ms,
+        kind: 1,
+        read_at_ms: now,
+        node: 2,
+        epoch: 1,
+        values,
+        valve,
+        is_incomplete: false,
+    }
 }
 
 async fn end(field: Field) -> Vec<Event> {

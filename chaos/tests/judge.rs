@@ -117,7 +117,17 @@ impl Run {
 
     fn row(&mut self, slot: i64, meter: &str, values: Values) -> &mut Self {
         let (slot_ms, read_at_ms) = (slot_ms(slot), slot_ms(slot) + 200);
-        let row = Row { meter: meter.into(), slot_ms, kind: 1, read_at_ms, node: 2, epoch: 1, values, valve: None };
+        let row = Row {
+            meter: meter.into(),
+            slot_ms,
+            kind: 1,
+            read_at_ms,
+            node: 2,
+            epoch: 1,
+            values,
+            valve: None,
+            is_incomplete: false,
+        };
         self.tables.rows.push(row);
         self
     }

@@ -16,6 +16,7 @@ mod faults;
 mod field;
 mod gateways;
 mod history;
+mod installations;
 mod interop;
 mod judge;
 mod lines;

@@ -63,7 +63,25 @@ async fn connection(line: Arc<Line>, unit: &UnitConfig, stream: TcpStream, peer:
     let input = CallInput { bytes, held: Vec::new(), ready: Vec::new(), framing, call };
     tokio::select! {
         () = Arc::clone(&line).serve(input, output.clone()) => {}
-        () = send_heartbeats(&line, unit, output) => {}
+        () = send_heartbeats(&line, unit, output.clone()) => {}
+        () = push_readings(&line, unit, output) => {}
+    }
+}
+
+/// Sends the meters' current data unasked, until they are not taken.
+async fn push_readings(line: &Line, unit: &UnitConfig, output: CallOutput) {
+    if unit.push_every_s == 0 {
+        return std::future::pending().await;
+    }
+    loop {
+        let replies = line.meters().unasked(Stamp::now());
+        for reply in replies {
+            line.responder().note_sent("push", &reply.bytes);
+            if !output.write(&output.framing.wrap(&reply.bytes, true)).await {
+                return;
+            }
+        }
+        sleep(Duration::from_secs(unit.push_every_s.into())).await;
     }
 }
 

@@ -25,16 +25,20 @@ const MOST_NOISE: u64 = 6;
 /// The acknowledgement of M-Bus: among noise it would be an answer.
 const ACK: u8 = 0xE5;
 
+/// Whether a fault of `every` so many answers shows in the `count`th.
+pub const fn is_due(every: u64, count: u64) -> bool {
+    every > 0 && count.is_multiple_of(every)
+}
+
 /// Which fault shows in the `count`th answer with values.
 pub fn fault_of(fault: &Fault, count: u64) -> Option<AnswerFault> {
-    let is_due = |every: u64| every > 0 && count.is_multiple_of(every);
     let faults = [
         (fault.damaged_every, AnswerFault::Damaged),
         (fault.garbled_every, AnswerFault::Garbled),
         (fault.truncated_every, AnswerFault::Truncated),
         (fault.heartbeat_inside_every, AnswerFault::HeartbeatInside),
     ];
-    faults.into_iter().find(|(every, _)| is_due(*every)).map(|(_, fault)| fault)
+    faults.into_iter().find(|(every, _)| is_due(*every, count)).map(|(_, fault)| fault)
 }
 
 /// Makes the bytes of an answer what the fault leaves of them.

@@ -95,6 +95,7 @@ fn unit(numbers: &Numbers, index: u32) -> UnitConfig {
         heartbeat_s: HEARTBEAT_S,
         reconnect_ms: RECONNECT_MS,
         drop_every_s: 0,
+        push_every_s: 0,
     }
 }
 

@@ -114,6 +114,7 @@ impl Line {
                 Err(_) => self.note_noise(scanner.take_noise()),
                 Ok(Ok(count)) if count > 0 => {
                     let (bytes, now) = (buffer.get(..count).unwrap_or_default(), Stamp::now());
+                    self.meters().hear(bytes, now);
                     if self.echoes {
                         // A full queue drops the echo, as it drops answers.
                         let _ = queue.try_send(Transmission::Echo { bytes: bytes.to_vec(), begins: now });
@@ -188,7 +189,7 @@ impl Line {
         self.shared.ledger.write(Event::Valve { at, meter, line, state, cause });
     }
 
-    fn meters(&self) -> MutexGuard<'_, LineMeters> {
+    pub(super) fn meters(&self) -> MutexGuard<'_, LineMeters> {
         self.meters.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

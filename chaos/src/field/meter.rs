@@ -7,6 +7,7 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 use protocol::mbus;
 use protocol::meter::{Address, Dialect};
+use protocol::modbus::mbap;
 
 use super::cjt188::Cjt188Slave;
 use super::config::{Config, Fault, MeterConfig};
@@ -22,6 +23,10 @@ use crate::clock::Stamp;
 use crate::ledger::AnswerKind;
 use crate::random::mix;
 
+/// A sleeping meter wakes after so many bytes 55h in a row, and listens for so long.
+const WAKE_UP_BYTES: usize = 100;
+const AWAKE_FOR: Duration = Duration::from_secs(3);
+
 /// One meter.
 #[derive(Debug)]
 pub struct Meter {
@@ -31,6 +36,7 @@ pub struct Meter {
     slave: Slave,
     /// Answers with values so far.
     answers: u64,
+    sleeps: bool,
 }
 
 #[derive(Debug)]
@@ -52,11 +58,11 @@ impl Meter {
                     Map::named(&meter.profile).with_context(|| format!("meter {name}: profile {}", meter.profile))?;
                 Slave::Modbus(Box::new(ModbusSlave::new(unit, map)))
             }
-            address => Slave::Mbus(Box::new(MbusSlave::new(address, &meter.mbus, fault.repeats_last, seed))),
+            address => Slave::Mbus(Box::new(MbusSlave::new(address, &meter.mbus, *fault, seed))),
         };
         let instrument = Instrument::new(seed, slave.resolution(), valve(config, meter));
         let instrument = instrument.with_faults(fault.clock_off_s, fault.steps_back_every);
-        Ok(Self { name: name.clone(), fault: *fault, instrument, slave, answers: 0 })
+        Ok(Self { name: name.clone(), fault: *fault, instrument, slave, answers: 0, sleeps: meter.mbus.sleeps })
     }
 
     fn handle(&mut self, frame: &Frame, now: Stamp) -> Option<Outcome> {
@@ -64,7 +70,11 @@ impl Meter {
             (Slave::Mbus(slave), Frame::Mbus(frame)) => slave.handle(frame, &mut self.instrument, now),
             (Slave::Cjt188(slave), Frame::Cjt188(frame)) => slave.handle(frame, &mut self.instrument, now),
             (Slave::Modbus(slave), Frame::ModbusRtu(frame)) => slave.handle_rtu(frame, &mut self.instrument, now),
-            (Slave::Modbus(slave), Frame::ModbusTcp(frame)) => slave.handle_tcp(frame, &mut self.instrument, now),
+            (Slave::Modbus(slave), Frame::ModbusTcp(frame)) => {
+                let transaction =
+                    if self.fault.swaps_transaction { frame.transaction.swap_bytes() } else { frame.transaction };
+                slave.handle_tcp(&mbap::Frame { transaction, ..frame.clone() }, &mut self.instrument, now)
+            }
             _ => None,
         }?;
         let reply = outcome.reply.and_then(|reply| self.with_faults(reply));
@@ -73,7 +83,7 @@ impl Meter {
 
     /// The reply with the faults this meter has; none where it is silent.
     fn with_faults(&mut self, reply: Reply) -> Option<Reply> {
-        let Fault { silent, late_ms, noise, stuck_ack, .. } = self.fault;
+        let Fault { silent, late_ms, late_every, duplicate_every, noise, stuck_ack, .. } = self.fault;
         let mut reply =
             if stuck_ack { Reply::acknowledge(Dialect::Mbus, mbus::frame::Frame::Ack.encode()) } else { reply };
         if reply.kind != AnswerKind::Acknowledge {
@@ -81,8 +91,13 @@ impl Meter {
             if let Some(fault) = faults::fault_of(&self.fault, self.answers) {
                 faults::apply(fault, &mut reply);
             }
+            if faults::is_due(duplicate_every, self.answers) {
+                reply.bytes = reply.bytes.repeat(2);
+            }
         }
-        (reply.delay, reply.noise) = (Duration::from_millis(late_ms), noise);
+        let is_late =
+            late_every == 0 || reply.kind != AnswerKind::Acknowledge && faults::is_due(late_every, self.answers);
+        (reply.delay, reply.noise) = (Duration::from_millis(if is_late { late_ms } else { 0 }), noise);
         (!silent).then_some(reply)
     }
 }
@@ -111,12 +126,15 @@ impl Slave {
 pub struct LineMeters {
     meters: Vec<Meter>,
     modbus_tcp: bool,
+    /// The bytes 55h that came last in a row.
+    wake_up_bytes: usize,
+    woken_at: Option<Stamp>,
 }
 
 impl LineMeters {
     /// These meters; those of Modbus are asked in frames of TCP, or of the serial line.
     pub fn new(meters: Vec<Meter>, modbus_tcp: bool) -> Self {
-        Self { meters, modbus_tcp }
+        Self { meters, modbus_tcp, wake_up_bytes: 0, woken_at: None }
     }
 
     /// The dialects they speak.
@@ -133,7 +151,28 @@ impl LineMeters {
 
     /// Has all meters handle a request; what those do whom it concerns.
     pub fn handle(&mut self, frame: &Frame, now: Stamp) -> Vec<Outcome> {
-        self.meters.iter_mut().filter_map(|meter| meter.handle(frame, now)).collect()
+        let are_awake = self.woken_at.is_some_and(|woken| now <= woken.after(AWAKE_FOR));
+        let listening = self.meters.iter_mut().filter(|meter| are_awake || !meter.sleeps);
+        listening.filter_map(|meter| meter.handle(frame, now)).collect()
+    }
+
+    /// Looks for a wake-up sequence in what is on the line.
+    pub fn hear(&mut self, bytes: &[u8], now: Stamp) {
+        for byte in bytes {
+            self.wake_up_bytes = if *byte == 0x55 { self.wake_up_bytes + 1 } else { 0 };
+            if self.wake_up_bytes >= WAKE_UP_BYTES {
+                self.woken_at = Some(now);
+            }
+        }
+    }
+
+    /// The current data of all CJ/T 188 meters, whatever faults they have toward a master.
+    pub fn unasked(&mut self, now: Stamp) -> Vec<Reply> {
+        let data = |meter: &mut Meter| match &meter.slave {
+            Slave::Cjt188(slave) => slave.unasked(&mut meter.instrument, now),
+            Slave::Mbus(_) | Slave::Modbus(_) => None,
+        };
+        self.meters.iter_mut().filter_map(data).collect()
     }
 
     /// The valve of a meter.

@@ -8,7 +8,8 @@
 //! was; but a speaker that at once asks for it again has not accepted what it got before. A reading that came *late*,
 //! after the line's answer time, is nobody's debt. One whose every sending was damaged (a wrong checksum, garbled, cut short, another meter's bytes in it) or disturbed (a heartbeat inside),
 //! or reached nobody, is *spoiled*: a row that holds a damaged one is wrong, one that holds a disturbed one is not.
-//! Telegrams that announce more are no readings: the last one carries the values of all.
+//! Telegrams that announce more are no readings: the last one carries the values of all. Only a row that is flagged
+//! incomplete may hold the values of such a *part*.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -52,14 +53,16 @@ pub struct Given {
     pub sound: bool,
     /// The last request that asked for it.
     pub request: u64,
+    /// Whether it announced another telegram.
+    pub is_part: bool,
 }
 
-/// All readings of the ledger.
-pub fn collect(events: &[Event], facts: &Facts) -> Vec<Given> {
+/// All answers of a `kind` in the ledger.
+pub fn collect(events: &[Event], facts: &Facts, kind: AnswerKind) -> Vec<Given> {
     let talk = Talk::of(events);
     let mut all: Vec<Given> = Vec::new();
     let mut known: HashMap<(String, Values), usize> = HashMap::new();
-    for answer in events.iter().filter_map(reading) {
+    for answer in events.iter().filter_map(|event| of_kind(event, kind)) {
         let Some(values) = answer.values.clone() else { continue };
         let (fate, asked) = (talk.fate(answer, facts), talk.asked_ms(answer));
         let place = *known.entry((answer.meter.clone(), values)).or_insert(all.len());
@@ -74,9 +77,9 @@ pub fn collect(events: &[Event], facts: &Facts) -> Vec<Given> {
     all
 }
 
-fn reading(event: &Event) -> Option<&Answer> {
+fn of_kind(event: &Event, kind: AnswerKind) -> Option<&Answer> {
     match event {
-        Event::Answer(answer) if answer.kind == AnswerKind::Reading => Some(answer),
+        Event::Answer(answer) if answer.kind == kind => Some(answer),
         _ => None,
     }
 }
@@ -92,6 +95,7 @@ impl Given {
             earlier: Fate::Spoiled,
             sound: !answer.damaged,
             request: answer.request,
+            is_part: answer.kind == AnswerKind::Part,
         }
     }
 

@@ -13,6 +13,7 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 use mysql_async::prelude::Queryable;
 use mysql_async::{Conn, Opts};
+use protocol::meter::Quality;
 use tokio::time::timeout;
 
 use super::schedules::{Duty, Schedules};
@@ -28,7 +29,8 @@ const READINGS: &str = "SELECT COALESCE(m.name, CONCAT('#', r.meter_id)) AS mete
      TIMESTAMPDIFF(MICROSECOND, '1970-01-01', r.read_at) DIV 1000 AS read_at_ms, r.node_id AS node, r.epoch AS epoch, \
      r.energy_joule, r.cooling_energy_joule, r.volume_millilitre, r.power_milliwatt, r.flow_millilitre_per_hour, \
      r.supply_milli_celsius, r.return_milli_celsius, r.difference_millikelvin, r.operating_seconds, r.on_seconds, \
-     r.valve AS valve FROM reading r LEFT JOIN meter m ON m.meter_id = r.meter_id ORDER BY r.meter_id, r.slot, r.kind";
+     r.valve AS valve, r.quality \
+     FROM reading r LEFT JOIN meter m ON m.meter_id = r.meter_id ORDER BY r.meter_id, r.slot, r.kind";
 const MISSED: &str = "SELECT COALESCE(m.name, CONCAT('#', x.meter_id)) AS meter, \
      TIMESTAMPDIFF(MICROSECOND, '1970-01-01', x.slot) DIV 1000 AS slot_ms, x.kind AS kind, x.reason AS reason \
      FROM missed x LEFT JOIN meter m ON m.meter_id = x.meter_id";
@@ -59,6 +61,8 @@ pub struct Row {
     pub values: Values,
     /// 1 open, 2 closed, 3 fault.
     pub valve: Option<u8>,
+    /// Whether it is flagged as lacking a later telegram.
+    pub is_incomplete: bool,
 }
 
 /// One row of `missed`.
@@ -123,6 +127,7 @@ fn row(row: &mysql_async::Row) -> Result<Row> {
         node: number("node")?.unwrap_or(0),
         epoch: number("epoch")?.unwrap_or(0),
         valve: column(row, "valve")?,
+        is_incomplete: Quality(column(row, "quality")?).has(Quality::INCOMPLETE),
         values: Values {
             energy_joule: number("energy_joule")?,
             cooling_energy_joule: number("cooling_energy_joule")?,

@@ -12,7 +12,7 @@
 
 use serde::Serialize;
 
-use crate::ledger::Event;
+use crate::ledger::{AnswerKind, Event};
 
 pub mod answers;
 pub mod database;
@@ -91,8 +91,9 @@ pub struct Report {
 /// Judges a run.
 pub fn judge(events: &[Event], tables: &Tables, options: Options) -> Report {
     let facts = Facts { schedules: tables.schedules.clone(), ..Facts::of(events) };
-    let answers = answers::collect(events, &facts);
-    let matched = rows::Matched::of(tables, &answers, &facts, options);
+    let answers = answers::collect(events, &facts, AnswerKind::Reading);
+    let with_parts = [answers.clone(), answers::collect(events, &facts, AnswerKind::Part)].concat();
+    let matched = rows::Matched::of(tables, &with_parts, &facts, options);
     let unstored = rows::unstored(&answers, &matched, tables, &facts);
     let slots = rows::count_slots(tables, &facts);
     let overlaps = overlap::check(events, &facts);

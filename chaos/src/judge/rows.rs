@@ -46,7 +46,7 @@ pub struct Matched {
 }
 
 impl Matched {
-    /// Puts every row to a reading.
+    /// Puts every row to a reading. In `given` the parts come behind the readings.
     pub fn of(tables: &Tables, given: &[Given], facts: &Facts, options: Options) -> Self {
         let index = Index::of(given);
         let mut matched = Self::default();
@@ -129,7 +129,11 @@ impl<'a> Index<'a> {
     fn matching(&self, row: &Row, given: &[Given]) -> Vec<usize> {
         let places = self.places.get(&(row.meter.as_str(), row.values.volume_millilitre));
         let places = places.map(Vec::as_slice).unwrap_or_default().iter().copied();
-        places.filter(|place| given.get(*place).is_some_and(|one| matches(&one.values, row))).collect()
+        places
+            .filter(|place| {
+                given.get(*place).is_some_and(|one| (!one.is_part || row.is_incomplete) && matches(&one.values, row))
+            })
+            .collect()
     }
 }
 
@@ -163,8 +167,19 @@ fn valve_column(valve: ValveIs) -> Option<u8> {
 }
 
 /// Marks by which a node says that it heard nothing it could use.
-pub const LINE_FAULTS: [&str; 7] =
-    ["no-answer", "bad-checksum", "garbled", "collision", "wrong-meter", "undecodable", "line-down"];
+pub const LINE_FAULTS: [&str; 11] = [
+    "no-answer",
+    "bad-checksum",
+    "garbled",
+    "collision",
+    "wrong-meter",
+    "undecodable",
+    "line-down",
+    "late-answer",
+    "wrong-transaction",
+    "no-data",
+    "no-main-register",
+];
 
 /// A request that is repeated within one dialogue is repeated within this time, ms.
 pub const REPEATED_WITHIN: i64 = 3000;

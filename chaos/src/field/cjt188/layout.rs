@@ -47,6 +47,13 @@ pub fn current(layout: Layout, measures: Measures, values: &Values, clock: Civil
     page.data
 }
 
+/// The current data of a water meter that sends no unit and no clock.
+pub fn short(layout: Layout, values: &Values) -> Vec<u8> {
+    let [_, _, _, volume, ..] = STEPS;
+    let digits = Page { layout, data: Vec::new() }.digits(values.volume_millilitre, volume, 4);
+    [digits, status(values.valve).to_vec()].concat()
+}
+
 /// The total of a month: what follows DI and SER, before any veil. J or mL, by what is measured.
 pub fn total(layout: Layout, measures: Measures, energy: i64, volume: i64) -> Vec<u8> {
     let mut page = Page { layout, data: Vec::new() };

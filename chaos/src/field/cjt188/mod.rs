@@ -32,6 +32,7 @@ const LAST_MONTH: u16 = 0xD12B;
 const VALVE: u16 = 0xA017;
 const CLOCK: u16 = 0xA015;
 const ADDRESS: u16 = 0xA018;
+const UNSET_CLOCK: Civil = Civil { year: 0, month: 0, day: 0, hour: 0, minute: 0, second: 0 };
 
 /// One meter's end of the dialogue.
 #[derive(Debug)]
@@ -101,10 +102,20 @@ impl Cjt188Slave {
                 Values { volume_millilitre: sample.volume_millilitre, valve: sample.valve, ..Values::default() }
             }
         };
-        let clock = instrument.clock(now);
-        let data = layout::current(self.options.layout, self.options.measures, &values, clock);
+        let CjtOptions { layout, measures, clock_unset, short_reply, .. } = self.options;
+        let clock = (!clock_unset && !short_reply).then(|| instrument.clock(now));
+        let data = match short_reply {
+            true => layout::short(layout, &values),
+            false => layout::current(layout, measures, &values, clock.unwrap_or(UNSET_CLOCK)),
+        };
         let reply = Reply::reading(Dialect::Cjt188, self.reply(frame, lead, &data), values);
-        Outcome::with("read", Reply { meter_time: Some(clock.to_string()), ..reply })
+        Outcome::with("read", Reply { meter_time: clock.map(|clock| clock.to_string()), ..reply })
+    }
+
+    /// Its current data, as its unit gets them when it asks by itself.
+    pub fn unasked(&self, instrument: &mut Instrument, now: Stamp) -> Option<Reply> {
+        let asked = Frame { meter_type: 0, address: self.address, control: control::READ, data: Vec::new() };
+        self.current(&asked, Lead { di: CURRENT.to_be_bytes(), ser: 0 }, instrument, now).reply
     }
 
     fn month(&self, frame: &Frame, lead: Lead, di: u16, instrument: &mut Instrument, now: Stamp) -> Outcome {

@@ -8,6 +8,9 @@
 //!   shares_address    another meter has its address too     repeats_last       its last telegram again, for ever (M-Bus)
 //!   clock_off_s       its clock goes so far ahead           steps_back_every   its indexes fall back
 //!   slow_valve_ms     the valve's own travel                jammed_valve       the valve travels, and reports a fault
+//!   duplicate_every   the answer is sent twice              late_every         only these answers are late
+//!   later_telegrams   "silent" or "undecodable" (M-Bus)     no_main_register   the energy is left out (M-Bus)
+//!   swaps_transaction the bytes of the transaction identifier change places (Modbus TCP)
 //! ```
 //!
 //! `.._every = N` means each Nth answer with values: 1 all of them, so that no repeat helps; 0, the default, none.
@@ -66,6 +69,48 @@ pub struct MbusOptions {
     pub telegrams: u8,
     /// Fixed data structure: two counters, no more.
     pub fixed: bool,
+    /// Where its cooling energy stands.
+    pub cooling: Cooling,
+    /// Its energy is in Mcal.
+    pub calories: bool,
+    /// SND_NKE gets no answer.
+    pub ignores_reset: bool,
+    /// It stays at its last telegram until an application reset.
+    pub needs_application_reset: bool,
+    /// After so many read-outs it only acknowledges; 0 is no limit.
+    pub read_credit: u32,
+    /// It listens only for a while after a run of 55h, as an optical port does.
+    pub sleeps: bool,
+}
+
+/// How an M-Bus meter shows cooling energy.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Cooling {
+    /// It has none.
+    #[default]
+    None,
+    /// A cooling meter: medium 0A, and one energy.
+    Medium,
+    /// A combined meter, with VIFE 3B for heat and 3C for cooling.
+    Backward,
+    /// A combined meter, with cooling in tariff 1.
+    Tariff,
+    /// A combined meter, with cooling in subunit 1.
+    Subunit,
+}
+
+/// What an M-Bus meter does when it is asked for another telegram than its first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum LaterTelegrams {
+    /// It sends it.
+    #[default]
+    Sound,
+    /// Nothing.
+    Silent,
+    /// It sends a frame of its maker's own.
+    Undecodable,
 }
 
 /// What is special about a CJ/T 188 meter.
@@ -82,6 +127,10 @@ pub struct CjtOptions {
     pub ser: Ser,
     /// On which day of a month, at the midnight that begins it, it puts down its index; 0, the default, is the first.
     pub settlement_day: u8,
+    /// Its clock is all zeros.
+    pub clock_unset: bool,
+    /// A water meter that sends only its volume, without a unit, and its status.
+    pub short_reply: bool,
 }
 
 /// The five orders of bytes that live under one header.
@@ -176,6 +225,8 @@ impl MeterConfig {
         match parsed {
             Dialect::Mbus => self.check_mbus(),
             Dialect::Cjt188 => {
+                let is_water = self.cjt188.measures == Measures::Water;
+                ensure!(is_water || !self.cjt188.short_reply, "meter {name}: short_reply is for water: leave it out");
                 let day = self.cjt188.settlement_day;
                 ensure!(
                     day <= MOST_SETTLED,
@@ -197,7 +248,7 @@ impl MeterConfig {
     }
 
     fn check_mbus(&self) -> Result<()> {
-        let (name, MbusOptions { primary, secondary, fabrication, telegrams, fixed }) = (&self.name, &self.mbus);
+        let (name, MbusOptions { primary, secondary, fabrication, telegrams, fixed, .. }) = (&self.name, &self.mbus);
         ensure!(*primary <= 250, "meter {name}: mbus primary {primary} is no address: use 0 to 250");
         let is_told = matches!(self.parsed_address()?, Address::MbusSecondary { .. });
         ensure!(
@@ -269,6 +320,16 @@ pub struct Fault {
     pub slow_valve_ms: u64,
     /// Its valve never arrives: it travels, then reports a fault.
     pub jammed_valve: bool,
+    /// Only every so many answers come `late_ms` later; 0 all.
+    pub late_every: u64,
+    /// Every so many answers are sent twice; 0 none.
+    pub duplicate_every: u64,
+    /// What becomes of the telegrams behind its first.
+    pub later_telegrams: LaterTelegrams,
+    /// Its telegrams lack the energy.
+    pub no_main_register: bool,
+    /// It swaps the two bytes of the transaction identifier.
+    pub swaps_transaction: bool,
 }
 
 /// Refuses a fault that cannot show itself in this meter on this kind of line.
@@ -286,6 +347,14 @@ pub(super) fn check_fault(meter: &MeterConfig, kind: LineKind) -> Result<()> {
         fault.damaged_every == 0 || kind != LineKind::ModbusTcp,
         "meter {name}: damaged_every {} on a modbus-tcp line, which has no checksums: use garbled_every",
         fault.damaged_every
+    );
+    ensure!(
+        is_mbus && !meter.mbus.fixed || !fault.no_main_register && fault.later_telegrams == LaterTelegrams::Sound,
+        "meter {name}: no_main_register and later_telegrams are for mbus telegrams of variable structure: leave them out"
+    );
+    ensure!(
+        !fault.swaps_transaction || kind == LineKind::ModbusTcp,
+        "meter {name}: swaps_transaction is for a modbus-tcp line: leave it out"
     );
     let wants_valve = fault.jammed_valve || fault.slow_valve_ms > 0;
     ensure!(!wants_valve || meter.valve, "meter {name}: a valve fault without a valve: add valve = true");

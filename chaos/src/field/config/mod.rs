@@ -20,7 +20,7 @@ use serde::Deserialize;
 
 pub use line::{LineConfig, MAX_BAUD, MIN_BAUD, Mix};
 pub use line_kind::LineKind;
-pub use meter::{CjtOptions, DiOrder, Fault, Layout, MbusOptions, Measures, MeterConfig, Ser};
+pub use meter::{CjtOptions, Cooling, DiOrder, Fault, LaterTelegrams, Layout, MbusOptions, Measures, MeterConfig, Ser};
 pub use unit::{Registration, UnitConfig};
 
 /// A field with every word there is.
@@ -118,7 +118,7 @@ mod tests {
     fn the_example_of_this_module_is_a_field() {
         let config = parse(EXAMPLE).expect("a field");
         let [north, south] = config.lines.as_slice() else { unreachable!("{config:?}") };
-        assert_eq!((north.named.len(), south.named.len(), config.interval_s), (24, 2, 10));
+        assert_eq!((north.named.len(), south.named.len(), config.interval_s), (27, 2, 10));
         assert!(north.named.iter().any(|meter| meter.fault.damaged_every == 5));
         assert!(
             north.named.iter().filter(|meter| meter.fault.noise).count() == 20,

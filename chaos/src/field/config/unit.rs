@@ -35,6 +35,9 @@ pub struct UnitConfig {
     /// It hangs up after so many seconds; 0 never.
     #[serde(default)]
     pub drop_every_s: u32,
+    /// It sends the current data of its CJ/T 188 meters unasked: after it has registered, and again after so many seconds; 0 never.
+    #[serde(default)]
+    pub push_every_s: u32,
 }
 
 /// Ways to register.

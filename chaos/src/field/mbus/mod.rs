@@ -18,12 +18,12 @@ use std::collections::VecDeque;
 use protocol::mbus::frame::{ANYONE, Frame, SELECTED, ci, control};
 use protocol::meter::{Address, Dialect};
 
-use super::config::MbusOptions;
+use super::config::{Fault, LaterTelegrams, MbusOptions};
 use super::instrument::Instrument;
 use super::physics::Resolution;
 use super::reply::{Outcome, Reply};
 use crate::clock::Stamp;
-use crate::ledger::ValveIs;
+use crate::ledger::{AnswerKind, ValveIs};
 use telegram::{Content, Identity, Shape, VALVE_RECORD, from_type_f};
 
 const FCV: u8 = 0x10;
@@ -38,13 +38,20 @@ const REQ_UD1: u8 = control::REQ_UD1 & control::KIND;
 const REQ_UD2: u8 = control::REQ_UD2 & control::KIND;
 const SND_UD: u8 = control::SND_UD & control::KIND;
 
+/// Control information of a maker's own.
+const MAKERS_OWN: u8 = 0xB7;
+
 /// One slave.
 #[derive(Debug)]
 pub struct MbusSlave {
     primary: u8,
     identity: Identity,
     shape: Shape,
-    repeats_last: bool,
+    options: MbusOptions,
+    fault: Fault,
+    read_outs: u32,
+    /// Whether it has sent its last telegram since the last application reset.
+    is_at_end: bool,
     is_selected: bool,
     access: u8,
     own: Link,
@@ -64,14 +71,17 @@ struct Link {
 
 impl MbusSlave {
     /// A slave at a primary or secondary address; the seed makes up what the options leave open.
-    pub fn new(address: Address, options: &MbusOptions, repeats_last: bool, seed: u64) -> Self {
-        let primary = if let Address::MbusPrimary(primary) = address { primary } else { options.primary };
+    pub fn new(address: Address, options: &MbusOptions, fault: Fault, seed: u64) -> Self {
+        let primary = if let Address::MbusPrimary(primary @ 0..=250) = address { primary } else { options.primary };
         let kind = if primary > 0 { primary } else { (seed >> 32) as u8 };
         Self {
             primary,
             identity: Identity::new(address, options, seed),
-            shape: if options.fixed { Shape::fixed() } else { Shape::variable(options.telegrams, kind, repeats_last) },
-            repeats_last,
+            shape: Shape::new(options, &fault, kind),
+            options: options.clone(),
+            fault,
+            read_outs: 0,
+            is_at_end: false,
             is_selected: false,
             access: 0,
             own: Link::default(),
@@ -118,14 +128,20 @@ impl MbusSlave {
     ) -> Outcome {
         let fcb = (control & FCV != 0).then_some(control & control::FCB != 0);
         match (frame, control & control::KIND) {
+            (Frame::Short { .. }, control::SND_NKE) if self.options.ignores_reset => Outcome::silence("reset"),
             (Frame::Short { .. }, control::SND_NKE) => self.reset(by_selection),
             (Frame::Short { .. }, REQ_UD1) => Outcome::with("other", ack()),
-            (Frame::Short { .. }, REQ_UD2) => Outcome::with("read", self.read(fcb, by_selection, instrument, now)),
+            (Frame::Short { .. }, REQ_UD2) => {
+                let reply = self.read(fcb, by_selection, instrument, now);
+                let is_silent = self.fault.later_telegrams == LaterTelegrams::Silent && !self.said_first();
+                if is_silent { Outcome::silence("read") } else { Outcome::with("read", reply) }
+            }
             (Frame::Long { ci: ci::SEND, data, .. }, SND_UD) => {
                 self.take_data(fcb, by_selection, data, instrument, now)
             }
             (Frame::Long { ci: ci::RESET, .. }, SND_UD) => {
                 self.start_over();
+                self.is_at_end = false;
                 Outcome::with("other", ack())
             }
             _ => Outcome::silence("other"),
@@ -154,7 +170,7 @@ impl MbusSlave {
         self.link(by_selection).read = fcb;
         match &self.said {
             Some(said) if is_repeat => return Reply { repeat: true, ..said.clone() },
-            Some(said) if self.repeats_last && self.left.is_empty() && !is_first => {
+            Some(said) if self.fault.repeats_last && self.left.is_empty() && !is_first => {
                 return Reply { repeat: true, ..said.clone() };
             }
             _ => {}
@@ -162,16 +178,34 @@ impl MbusSlave {
         if self.left.is_empty() || is_first {
             self.left = self.answer(instrument, now);
         }
-        let reply = self.left.pop_front().unwrap_or_else(ack);
+        let mut reply = self.left.pop_front().unwrap_or_else(ack);
+        self.is_at_end |= self.left.is_empty();
+        if self.fault.later_telegrams == LaterTelegrams::Undecodable && !self.said_first() {
+            let frame =
+                Frame::Long { control: control::RSP_UD, address: self.primary, ci: MAKERS_OWN, data: vec![1; 8] };
+            reply = Reply::acknowledge(Dialect::Mbus, frame.encode());
+        }
         self.said = Some(reply.clone());
         reply
     }
 
+    fn said_first(&self) -> bool {
+        self.left.len() + 1 >= usize::from(self.options.telegrams)
+    }
+
     fn answer(&mut self, instrument: &mut Instrument, now: Stamp) -> VecDeque<Reply> {
-        let values = instrument.sample(now);
+        self.read_outs = self.read_outs.saturating_add(1);
+        if (1..self.read_outs).contains(&self.options.read_credit) {
+            return VecDeque::new();
+        }
+        let values = self.shape.shown(&instrument.sample(now));
         let (from, access, clock) = (self.primary, self.access.wrapping_add(1), instrument.clock(now));
         let content = Content { from, identity: &self.identity, access, values: &values, clock };
-        let telegrams = self.shape.telegrams(&content);
+        let mut telegrams = self.shape.telegrams(&content);
+        if self.options.needs_application_reset && self.is_at_end {
+            let last = telegrams.pop().map(|last| Reply { kind: AnswerKind::Part, values: None, ..last });
+            telegrams = last.into_iter().collect();
+        }
         self.access = self.access.wrapping_add(telegrams.len() as u8);
         telegrams.into()
     }

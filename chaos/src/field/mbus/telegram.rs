@@ -16,7 +16,7 @@ use protocol::mbus::frame::{Frame, ci, control};
 use protocol::meter::{Address, Dialect};
 
 use crate::field::calendar::Civil;
-use crate::field::config::MbusOptions;
+use crate::field::config::{Cooling, Fault, MbusOptions};
 use crate::field::physics::Resolution;
 use crate::field::reply::Reply;
 use crate::ledger::{AnswerKind, Values, ValveIs};
@@ -37,6 +37,8 @@ const ENERGY_UNITS: [(&[u8], i64); 4] = [
     (&[0x0E], 1_000_000),         // MJ
     (&[0xFB, 0x08], 100_000_000), // 0.1 GJ
 ];
+/// Mcal, at 4.1868 J a calorie.
+const MEGACALORIES: (&[u8], i64) = (&[0xFB, 0x0D], 4_186_800);
 /// The one of the fixed structure: kWh.
 const FIXED_ENERGY: usize = 1;
 
@@ -48,6 +50,8 @@ pub struct Shape {
     telegrams: u8,
     is_fixed: bool,
     announces_for_ever: bool,
+    cooling: Cooling,
+    has_energy: bool,
 }
 
 /// What goes into the telegrams of one answer.
@@ -66,16 +70,33 @@ pub struct Content<'a> {
 }
 
 impl Shape {
-    /// So many telegrams of variable structure; `kind` chooses the unit of energy.
-    pub fn variable(telegrams: u8, kind: u8, announces_for_ever: bool) -> Self {
-        let (energy_vif, energy_joule) = energy(usize::from(kind) % ENERGY_UNITS.len());
-        Self { energy_vif, energy_joule, telegrams: telegrams.max(1), is_fixed: false, announces_for_ever }
+    /// Where the options leave the unit of energy open, `kind` chooses it.
+    pub fn new(options: &MbusOptions, fault: &Fault, kind: u8) -> Self {
+        let (energy_vif, energy_joule) = match options {
+            MbusOptions { fixed: true, .. } => energy(FIXED_ENERGY),
+            MbusOptions { calories: true, .. } => MEGACALORIES,
+            _ => energy(usize::from(kind) % ENERGY_UNITS.len()),
+        };
+        Self {
+            energy_vif,
+            energy_joule,
+            telegrams: options.telegrams.max(1),
+            is_fixed: options.fixed,
+            announces_for_ever: fault.repeats_last,
+            cooling: options.cooling,
+            has_energy: !fault.no_main_register,
+        }
     }
 
-    /// One telegram of fixed structure.
-    pub fn fixed() -> Self {
-        let (energy_vif, energy_joule) = energy(FIXED_ENERGY);
-        Self { energy_vif, energy_joule, telegrams: 1, is_fixed: true, announces_for_ever: false }
+    /// What such a meter shows of a `sample`. A combined meter has cooled a third of what it has heated.
+    pub fn shown(&self, sample: &Values) -> Values {
+        let energy = sample.energy_joule.filter(|_| self.has_energy);
+        let (energy_joule, cooling_energy_joule) = match self.cooling {
+            Cooling::None => (energy, None),
+            Cooling::Medium => (None, energy),
+            _ => (energy, energy.map(|joule| joule / self.energy_joule / 3 * self.energy_joule)),
+        };
+        Values { energy_joule, cooling_energy_joule, ..sample.clone() }
     }
 
     /// Steps of 1 L, 1 W, 1 L/h, 0.01 °C, 1 h.
@@ -118,10 +139,23 @@ impl Shape {
 
     fn put_indexes(&self, data: &mut Vec<u8>, values: &Values, said: &mut Values) {
         let step = self.resolution();
-        put32(data, &[0x04], self.energy_vif, values.energy_joule, step.energy);
+        let extended = |vife: u8| self.energy_vif.iter().map(|byte| byte | 0x80).chain([vife]).collect::<Vec<_>>();
+        let plain = || self.energy_vif.to_vec();
+        let (heat_vif, cooling_dif, cooling_vif): (_, &[u8], _) = match self.cooling {
+            Cooling::None | Cooling::Medium => (plain(), &[0x04], plain()),
+            Cooling::Backward => (extended(0x3B), &[0x04], extended(0x3C)),
+            Cooling::Tariff => (plain(), &[0x84, 0x10], plain()),
+            Cooling::Subunit => (plain(), &[0x84, 0x40], plain()),
+        };
+        if values.energy_joule.is_some() {
+            put32(data, &[0x04], &heat_vif, values.energy_joule, step.energy);
+        }
+        if values.cooling_energy_joule.is_some() {
+            put32(data, cooling_dif, &cooling_vif, values.cooling_energy_joule, step.energy);
+        }
         put32(data, &[0x04], &[0x13], values.volume_millilitre, step.volume);
         put32(data, &[0x04], &[0x2B], values.power_milliwatt, step.power);
-        said.energy_joule = values.energy_joule;
+        (said.energy_joule, said.cooling_energy_joule) = (values.energy_joule, values.cooling_energy_joule);
         said.volume_millilitre = values.volume_millilitre;
         said.power_milliwatt = values.power_milliwatt;
     }
@@ -134,7 +168,13 @@ impl Shape {
             let earlier = |value: Option<i64>, step: i64| {
                 value.map(|value| (value - i64::from(storage) * MONTH_STEPS * step).max(0))
             };
-            put32(data, &dif, self.energy_vif, earlier(values.energy_joule, step.energy), step.energy);
+            put32(
+                data,
+                &dif,
+                self.energy_vif,
+                earlier(values.energy_joule.or(values.cooling_energy_joule), step.energy),
+                step.energy,
+            );
             put32(data, &dif, &[0x13], earlier(values.volume_millilitre, step.volume), step.volume);
         }
     }
@@ -161,6 +201,7 @@ fn put_moment(data: &mut Vec<u8>, content: &Content<'_>, said: &mut Values) {
     }
     *said = Values {
         energy_joule: said.energy_joule,
+        cooling_energy_joule: said.cooling_energy_joule,
         volume_millilitre: said.volume_millilitre,
         power_milliwatt: said.power_milliwatt,
         ..values.clone()
@@ -227,6 +268,9 @@ const MANUFACTURER: u16 = 0x0D13;
 const VERSION: u8 = 1;
 /// Heat, sensor in the return pipe.
 const MEDIUM: u8 = 0x04;
+/// Cooling, sensor in the return pipe.
+const COOLING_MEDIUM: u8 = 0x0A;
+const COMBINED_MEDIUM: u8 = 0x0D;
 /// DIF and VIF of a fabrication number.
 const FABRICATION: [u8; 2] = [0x0C, 0x78];
 
@@ -246,9 +290,17 @@ impl Identity {
         let digits = |text: &str| u32::from_str_radix(text, 16).ok();
         let made_up = digits(&format!("{:08}", seed % 100_000_000)).unwrap_or_default();
         let configured = Address::parse(protocol::meter::Dialect::Mbus, &options.secondary).ok();
+        let own_medium = match options.cooling {
+            Cooling::None => MEDIUM,
+            Cooling::Medium => COOLING_MEDIUM,
+            Cooling::Backward | Cooling::Tariff | Cooling::Subunit => COMBINED_MEDIUM,
+        };
         let (id, manufacturer, version, medium) = match configured.unwrap_or(address) {
+            address @ Address::MbusSecondary { id, .. } if address.has_wildcards() => {
+                (id, MANUFACTURER, VERSION, own_medium)
+            }
             Address::MbusSecondary { id, manufacturer, version, medium } => (id, manufacturer, version, medium),
-            _ => (made_up, MANUFACTURER, VERSION, MEDIUM),
+            _ => (made_up, MANUFACTURER, VERSION, own_medium),
         };
         Self { id, manufacturer, version, medium, fabrication: digits(&options.fabrication).unwrap_or(id) }
     }

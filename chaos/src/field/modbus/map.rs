@@ -8,6 +8,7 @@
 //!
 //! Numbers are put into registers here and not by the code under test.
 
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use protocol::modbus::payload::Table;
@@ -101,12 +102,16 @@ impl Map {
         let columns = self.columns.iter().map(|column| (column.table, column.address, column.width()));
         let signs = self.valve.iter().flat_map(|valve| &valve.signs).map(|sign| (sign.table, sign.address, 1));
         let moved = self.valve.iter().map(|valve| (valve.table, valve.address, 1));
-        let places: Vec<_> = columns.chain(signs).chain(moved).collect();
+        let menu = self.columns.iter().flat_map(Column::menu).map(|(table, address, _)| (table, address, 1));
+        let places: Vec<_> = columns.chain(signs).chain(moved).chain(menu).collect();
         for table in places.iter().map(|(table, _, _)| *table) {
             let of_table = || places.iter().filter(|place| place.0 == table);
             let first = of_table().map(|(_, address, _)| *address).min().unwrap_or(0);
             let end = of_table().map(|(_, address, width)| address.saturating_add(*width)).max().unwrap_or(0);
             bank.put(table, first, &vec![0; usize::from(end.saturating_sub(first))]);
+        }
+        for (table, address, code) in self.columns.iter().flat_map(Column::menu) {
+            bank.put(table, address, &[code]);
         }
         if let Some(valve) = &self.valve {
             bank.put(valve.table, valve.address, &[valve.open]);
@@ -194,7 +199,28 @@ pub(super) struct Column {
     order: Order,
     #[serde(default = "one")]
     scale: String,
+    #[serde(default)]
     unit: String,
+    unit_register: Option<MenuRegister>,
+    scale_register: Option<MenuRegister>,
+}
+
+/// A register that says what the meter's menu is set to.
+#[derive(Debug, Clone, Deserialize)]
+struct MenuRegister {
+    address: u16,
+    codes: BTreeMap<String, String>,
+}
+
+/// What simulated meters are set to: not the first entry of any menu.
+const MENU_CHOICES: [&str; 3] = ["kWh", "L", "10"];
+
+impl MenuRegister {
+    /// Its code, and what that stands for.
+    fn chosen(&self) -> Option<(u16, &str)> {
+        let (code, meaning) = self.codes.iter().find(|(_, meaning)| MENU_CHOICES.contains(&meaning.as_str()))?;
+        Some((code.parse().ok()?, meaning))
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
@@ -232,7 +258,11 @@ impl Column {
     /// What one step is in the fixed unit of the quantity, if that is a whole number. A float counts in whole units,
     /// a temperature and a flow in quarters: what it holds exactly.
     pub(super) fn step(&self) -> Option<i64> {
-        let unit: i64 = match self.unit.as_str() {
+        let [unit, scale] =
+            [(&self.unit_register, &self.unit), (&self.scale_register, &self.scale)].map(|(menu, fixed)| {
+                menu.as_ref().and_then(MenuRegister::chosen).map_or(fixed.as_str(), |(_, chosen)| chosen)
+            });
+        let unit: i64 = match unit {
             "Wh" => 3_600,
             "kWh" => 3_600_000,
             "MWh" => 3_600_000_000,
@@ -250,11 +280,17 @@ impl Column {
         if self.kind == "f32" {
             return Some(if self.is_index() { unit } else { unit / QUARTERS });
         }
-        let (whole, fraction) = self.scale.split_once('.').unwrap_or((&self.scale, ""));
+        let (whole, fraction) = scale.split_once('.').unwrap_or((scale, ""));
         let factor: i64 = format!("{whole}{fraction}").parse().ok()?;
         let parts = 10_i64.checked_pow(u32::try_from(fraction.len()).ok()?)?;
         let step = unit.checked_mul(factor)?;
         (step > 0 && step % parts == 0).then_some(step / parts)
+    }
+
+    /// The registers that hold its unit and multiplier, each with its code.
+    fn menu(&self) -> impl Iterator<Item = (Table, u16, u16)> {
+        let registers = self.unit_register.iter().chain(&self.scale_register);
+        registers.filter_map(|register| Some((self.table, register.address, register.chosen()?.0)))
     }
 
     fn is_index(&self) -> bool {
