@@ -34,6 +34,10 @@ const LOOK: Both<string> = ["Listen to the line", "查看线路报文"];
 const METER_STEPS: Readonly<Record<string, Both<string>>> = {
   "no-answer": ["Export the list for the field service", "导出清单，交给现场人员"],
   "wrong-meter": ["Exchanged? Import the new identity", "是否换表？请导入新的表号"],
+  "no-main-register": ["Correct its profile, then decode its telegrams again", "请更正型号配置，然后重新解析已存报文"],
+  "no-data": ["It may limit its read-outs: read it less often", "该表可能限制抄读次数：请降低抄读频率"],
+  "late-answer": ["Raise extra_answer_ms of its line", "请增大线路的 extra_answer_ms"],
+  "wrong-transaction": ["Update the server's firmware, or use its transparent mode", "请升级网关固件，或改用透传模式"],
   refused: ["Look at what it says", "查看热表的应答"],
 };
 const BYTES: Both<string> = ["Look at the bytes: mostly a disturbed cable", "查看报文：多为电缆受干扰"];
@@ -79,7 +83,9 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
           ? ["Other meters answer", "应答的是另一块表"]
           : p.reason === "no-answer"
             ? ["Single meters are silent", "个别热表无应答"]
-            : ["Answers of single meters arrive broken", "个别热表的应答有误"],
+            : METER_STEPS[p.reason ?? ""]
+              ? says("Each of these meters", "这些热表", p)
+              : ["Answers of single meters arrive broken", "个别热表的应答有误"],
     step: (p) => METER_STEPS[p.reason ?? ""] ?? BYTES,
   },
   "model-undecodable": {

@@ -109,7 +109,7 @@ export const columnsOf = words({
   line: ["the line it is on", "所在线路"],
   endpoint: ["tcp://HOST:PORT, rfc2217://HOST:PORT, udp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT", "tcp://HOST:PORT、rfc2217://HOST:PORT、udp://HOST:PORT、modbus-tcp://HOST:PORT、serial:///dev/NAME 或 dialin://UNIT"],
   dialect: ["mbus, cjt188 or modbus", "mbus、cjt188 或 modbus"],
-  address: ["1 to 250 or 16 digits, up to 14 digits for CJ/T 188, 1 to 247 for Modbus", "M-Bus 为 1–250 或 16 位，CJ/T 188 至多 14 位，Modbus 为 1–247"],
+  address: ["0 to 250, 8 or 16 digits, up to 14 digits for CJ/T 188, 1 to 247 for Modbus", "M-Bus 为 0–250、8 位或 16 位，CJ/T 188 至多 14 位，Modbus 为 1–247"],
   profile: ["the model, only for Modbus", "型号，仅 Modbus 需要"],
   schedule: ["when it is read: every 15m in season; daily 00:00", "抄读时间：every 15m in season; daily 00:00"],
   disabled: ["true: it is not read", "true 表示不抄读"],

@@ -18,7 +18,7 @@ const KIND_OF: Readonly<Record<string, Kind>> = {
 export const codeOf = (reason: string): string => reason.split(":")[0] ?? "";
 
 /** Reasons of which the cluster keeps what was heard. */
-const HEARD = ["wrong-meter", "undecodable", "bad-checksum", "garbled", "collision"];
+const HEARD = ["wrong-meter", "undecodable", "no-main-register", "bad-checksum", "garbled", "collision"];
 export const isHeard = (reason: string): boolean => HEARD.includes(codeOf(reason));
 
 export function kindOf({ code, parameters }: Silence): Kind {
@@ -54,7 +54,7 @@ export function explanation({ code, parameters }: Silence): string {
     case "single":
       return reason === "refused" ? w.refusedText : w.singleText;
     case "decoding":
-      return reason === "wrong-meter" ? w.otherText : reason === "undecodable" ? w.unknownText : w.brokenText;
+      return reason === "wrong-meter" ? w.otherText : reason === "undecodable" || reason === "no-main-register" ? w.unknownText : w.brokenText;
     default:
       return w.restText;
   }
