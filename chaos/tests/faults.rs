@@ -228,7 +228,7 @@ async fn a_meter_that_only_acknowledges_gives_no_reading() {
     let dir = tempfile::tempdir().unwrap();
     let field = field(dir.path(), &line("north", Dialect::Mbus, "", "fault = { stuck_ack = true }")).await;
     let answer = Master::on(&field.endpoints()[0]).await.read(&meter_target(Dialect::Mbus)).await;
-    assert_eq!(answer, Answer::Lost(LineFault::Garbled));
+    assert_eq!(answer, Answer::Lost(LineFault::NoData));
     assert!(said(&end(field).await, "north-m").is_empty());
 }
 

@@ -188,7 +188,8 @@ impl Line {
                 Step::Send(request) => self.send(&request),
                 Step::Await(wait) => {
                     let until = self.now_ms + wait.as_millis() as u64;
-                    if let Some((at, bytes)) = self.under_way.pop_front_if(|(at, _)| *at <= until) {
+                    if self.under_way.front().is_some_and(|(at, _)| *at <= until) {
+                        let (at, bytes) = self.under_way.pop_front().unwrap();
                         self.now_ms = self.now_ms.max(at);
                         exchange.handle_bytes(&bytes);
                         self.trace.push((self.now_ms, self.read, '<', bytes));

@@ -52,14 +52,23 @@ fn every_entry_with_a_new_address_waits_for_level_4_and_names_it() {
     let wildcards = [secondary(0xFFFF, 1, 4), secondary(0x2C2D, 0xFF, 4), secondary(0x2C2D, 1, 0xFF), enhanced];
     for address in primaries.into_iter().chain(units).chain(wildcards) {
         let words = too_low(&format!("address {address}"));
-        let meter = MeterSpec { address, ..meter_spec("new", "l1", 9) };
+        let meter = MeterSpec { address, ..meter_spec("new", "own", 9) };
+        let mut line = line_spec("own", 9);
+        if address.needs_modbus_tcp() {
+            line.endpoint = Endpoint::ModbusTcp { host: "plc.example".to_owned(), port: 502 };
+        }
+        let with_line = |level| {
+            let mut state = at_level(level);
+            all(&mut state, [lines(vec![line.clone()])]);
+            state
+        };
         for entry in [
             meters(vec![meter.clone()]),
             Entry::UpdateMeters { at: AT, meters: vec![MeterUpdate { before: None, after: meter.clone() }] },
             Entry::AdoptMeters { at: AT, meters: vec![(MeterId(50), meter.clone())] },
         ] {
-            faulty(&mut at_level(FeatureLevel::RECOVERY), &entry, 1, "address", &words);
-            all(&mut at_level(FeatureLevel::FIELD_DEVICES), [entry]);
+            faulty(&mut with_line(FeatureLevel::RECOVERY), &entry, 1, "address", &words);
+            all(&mut with_line(FeatureLevel::FIELD_DEVICES), [entry]);
         }
         let batch = NewBatch {
             meters: vec![MeterId(1)],

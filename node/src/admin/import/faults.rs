@@ -94,14 +94,17 @@ pub(super) mod tests {
         text.to_owned()
     }
 
-    /// l1 with m1 and m2, l2 with 0012, which is in household 0401, and the Modbus gateway plc.
+    /// l1 with m1 and m2, l2 with 0012, which is in household 0401, and the Modbus gateway plc with unit 255.
     fn plant() -> State {
         let mut state = testing::cluster_of_three();
         let at = UnixMillis(9);
         let endpoint = Endpoint::ModbusTcp { host: text("plc"), port: 502 };
         let lines = vec![KnownLine { endpoint, ..testing::line("plc", [].into()) }];
         let labels = [(text("household"), text("0401"))].into();
-        let meters = vec![KnownMeter { labels, ..testing::meter("0012", "l2", 9) }];
+        let device =
+            KnownMeter { address: protocol::meter::Address::ModbusUnit(255), ..testing::meter("device", "plc", 1) };
+        let meters = vec![KnownMeter { labels, ..testing::meter("0012", "l2", 9) }, device];
+        state.level = raft_store::state::level::FeatureLevel::FIELD_DEVICES;
         testing::applied(&mut state, vec![Entry::ImportLines { at, lines }, Entry::ImportMeters { at, meters }]);
         state
     }
@@ -172,6 +175,7 @@ pub(super) mod tests {
             ("dial-in-with-labels", LineSpec { endpoint: text("dialin://1"), ..requires("site", "n") }),
             ("channel-taken", LineSpec { endpoint: text("tcp://gw-l2:4001"), ..line("l") }),
             ("channel-of-modbus", LineSpec { endpoint: text("modbus-tcp://gw:502"), ..line("l1") }),
+            ("channel-not-modbus-tcp", line("plc")),
         ]
     }
 
@@ -217,6 +221,8 @@ pub(super) mod tests {
             ("zeros-lost", MeterSpec { line: text("l2"), ..meter("12", "mbus", "8") }),
             ("line-missing", MeterSpec { line: text("l9"), ..meter("m", "mbus", "7") }),
             ("meter-not-modbus", MeterSpec { line: text("plc"), ..meter("m", "mbus", "7") }),
+            ("unit-of-modbus-tcp", meter("m", "modbus", "0")),
+            ("point-to-point-shared", meter("m", "mbus", "254")),
             ("address-taken", meter("m", "mbus", "2")),
         ]
     }

@@ -232,7 +232,7 @@ mod tests {
         for (dialect, good) in [("mbus", "250"), ("mbus", "123456782D2C0104"), ("cjt188", "1"), ("modbus", "247")] {
             assert!(spec(row(dialect, good)).is_ok(), "{dialect} {good} was refused");
         }
-        for (dialect, bad) in [("mbus", "251"), ("mbus", "0"), ("cjt188", "x"), ("modbus", "248"), ("mbus", "")] {
+        for (dialect, bad) in [("mbus", "251"), ("mbus", "255"), ("cjt188", "x"), ("modbus", "248"), ("mbus", "")] {
             assert_eq!(columns(row(dialect, bad)), ["address"], "{dialect} {bad}");
         }
         assert_eq!(columns(row("knx", "1")), ["dialect"]);

@@ -224,7 +224,11 @@ async fn bytes_that_came_before_the_question_are_no_answer_even_if_the_runtime_h
     said.recv().unwrap().write_all(b"\xE5").unwrap();
     let ending = line.read(None).await;
     assert!(matches!(ending, Ok(Answer::Lost(LineFault::Silent))), "{ending:?}");
-    assert_eq!(heard.controls(3), [0x40; 3], "the meter was never reset, and was not asked more");
+    assert_eq!(
+        heard.controls(3),
+        [0x40, 0x40, 0x7B],
+        "the reset counts as unanswered, and its last retry asks for data"
+    );
 }
 
 /// Bytes that come after the runtime has looked for new ones, but before it sees that a wait is over.
