@@ -85,8 +85,11 @@ async fn a_mail_reaches_every_recipient_once_who_exists_and_the_other_is_named()
     silence_a_line(dir.path(), &nodes[0]);
     let what = problem(&nodes[0], "alarm-recipients-refused").await;
     assert!(what.contains("gone@example.com") && !what.contains("grey@"), "{what}");
+    // The id is CLUSTER-FIRST-LAST. The alarm may become critical meanwhile, which is another event.
+    let has_first_event =
+        |message: &str| message.split_once("Message-ID: <").and_then(|(_, id)| id.split('-').nth(1)) == Some("1");
     for name in ["grey", "duty"] {
-        let is_his = |message: &&String| message.contains(&format!("RCPT TO:<{name}@")) && message.contains("line L1");
+        let is_his = |message: &&String| message.contains(&format!("RCPT TO:<{name}@")) && has_first_event(message);
         assert_eq!(mail.messages().iter().filter(is_his).count(), 1, "{name}: {:#?}", mail.messages());
     }
 }
