@@ -25,10 +25,11 @@ const ERRORS: [&str; 17] = [
     "#NV", "#BEZUG!", "#WERT!", "#ZAHL!", "#ÜBERLAUF!", "#KALK!",
 ];
 #[rustfmt::skip]
-const TOTALS: [&str; 11] = [
+const TOTALS: [&str; 13] = [
     "total", "totals", "subtotal", "grand total", "sum", "count", "summe", "gesamt", "gesamtsumme", "zwischensumme", "anzahl",
+    "insgesamt", "gesamtanzahl",
 ];
-const CHINESE_TOTALS: [&str; 6] = ["合计", "总计", "小计", "共计", "总数", "汇总"];
+const CHINESE_TOTALS: [&str; 7] = ["总共", "合计", "总计", "小计", "共计", "总数", "汇总"];
 
 pub fn shortened(text: &str) -> String {
     let begin = text.chars().take(SHOWN_CHARACTERS).map(|c| if c.is_control() { ' ' } else { c });

@@ -14,7 +14,7 @@ use crate::table::{self, Choices, Column, Table};
 /// A larger file takes long enough to say that it is being read.
 const QUIET_BYTES_MAX: usize = 2 << 20;
 
-#[derive(Debug, Default, clap::Args)]
+#[derive(Debug, Clone, Default, clap::Args)]
 pub struct FileArgs {
     /// Read the cells below HEADING as COLUMN, such as 'Serial no.=address'; without COLUMN they are ignored. May be repeated
     #[arg(long = "column", value_name = "HEADING=COLUMN", value_parser = mapping)]

@@ -11,9 +11,13 @@ mod show;
 #[cfg(test)]
 mod tests;
 
-use std::path::PathBuf;
+use std::collections::HashMap;
+use std::path::{Path, PathBuf};
 
-use protocol::api::admin::{ImportLinesRequest, ImportMetersRequest, ImportOptions, ImportReply, LineSpec, MeterSpec};
+use protocol::api::admin::{
+    ImportLinesRequest, ImportMetersRequest, ImportOptions, ImportReply, LineSpec, MeterSpec, RowError,
+};
+use protocol::meter::Address;
 use tonic::{Response, Status};
 
 use super::client::Session;
@@ -38,7 +42,12 @@ const PROGRESS_ROWS: u64 = 50_000;
 const SCHEDULE_COLUMNS: [&str; 3] = ["schedule", "interval_s", "offset_s"];
 
 /// What the cluster imports.
-pub trait Imported: Listed {
+pub trait Imported: Listed + Send + 'static {
+    /// Rows that contradict earlier ones. The cluster checks each part by itself, and would find them only while it imports.
+    fn conflicts(_rows: &[ListRow<Self>]) -> Vec<RowError> {
+        Vec::new()
+    }
+
     async fn send(session: &Session, rows: Vec<Self>, options: ImportOptions) -> Result<ImportReply, Status>;
 }
 
@@ -50,6 +59,18 @@ impl Imported for LineSpec {
 }
 
 impl Imported for MeterSpec {
+    fn conflicts(rows: &[ListRow<Self>]) -> Vec<RowError> {
+        let mut owners = HashMap::new();
+        let conflicts = rows.iter().filter_map(|row| {
+            let Self { name, line, dialect, address, .. } = &row.item;
+            let address = Address::parse(dialect.parse().ok()?, address).ok().filter(|_| !line.is_empty())?;
+            let owner = owners.insert((line, address), name)?;
+            let error = lists::coded(format!("{address} belongs to meter {owner} on line {line} already"));
+            Some(RowError { sheet: row.sheet.to_string(), row: row.number, column: "address".to_owned(), ..error })
+        });
+        conflicts.collect()
+    }
+
     async fn send(session: &Session, meters: Vec<Self>, options: ImportOptions) -> Result<ImportReply, Status> {
         let request = ImportMetersRequest { meters, key: String::new(), options: Some(options) };
         session.meters().import(request).await.map(Response::into_inner)
@@ -100,8 +121,10 @@ pub struct SetArgs {
 
 /// `hearth line import`, `hearth meter import`
 pub async fn import<T: Imported>(args: &ImportArgs, session: &Session, out: Out) -> Result<(), Failure> {
-    let list = read_list::<T>(&args.file, &args.reading)?;
-    let errors: Vec<_> = list.rows.iter().flat_map(|row| row.faults.clone()).collect();
+    let (file, reading) = (args.file.clone(), args.reading.clone());
+    // Meanwhile this thread has to answer the node's pings, or the node closes the connection.
+    let read = tokio::task::spawn_blocking(move || read_checked::<T>(&file, &reading));
+    let (list, errors) = read.await.map_err(anyhow::Error::from)??;
     if !errors.is_empty() {
         return show_import(&ImportReply { errors, ..ImportReply::default() }, out);
     }
@@ -127,6 +150,16 @@ pub async fn import<T: Imported>(args: &ImportArgs, session: &Session, out: Out)
         }
     };
     show_import(&import.carry_out(&plans).await?, out)
+}
+
+/// The list with the faults that show without the cluster.
+fn read_checked<T: Imported>(file: &Path, reading: &FileArgs) -> Result<(List<T>, Vec<RowError>), Failure> {
+    let list = read_list::<T>(file, reading)?;
+    let mut errors: Vec<_> = list.rows.iter().flat_map(|row| row.faults.clone()).collect();
+    if list.rows.len() > PART_ROWS {
+        errors.extend(T::conflicts(&list.rows));
+    }
+    Ok((list, errors))
 }
 
 /// `hearth line export`, `hearth meter export`

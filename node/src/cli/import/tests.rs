@@ -1,6 +1,6 @@
 //! Exports that are read back, and what an import says.
 
-use protocol::api::admin::{FieldChange, RowChange, RowError};
+use protocol::api::admin::{FieldChange, RowChange};
 use serde_json::Value;
 
 use super::show::{import_text, plan_json, plan_text};
@@ -125,4 +125,17 @@ fn a_list_of_meters_may_have_any_other_columns() {
     assert_eq!(names("name\nm1\n"), Ok(vec!["m1".to_owned()]));
     assert!(names("m1\nm2\n").is_err_and(|text| text.contains("no column name or meter")));
     assert!(names("name\n").is_err_and(|text| text.contains("names no meter")));
+}
+
+#[test]
+fn two_meters_with_one_address_are_found_without_the_cluster() {
+    let row = |number, line: &str, address: &str| {
+        let (name, dialect) = (format!("m{number}"), "cjt188".to_owned());
+        let item =
+            MeterSpec { name, line: line.to_owned(), dialect, address: address.to_owned(), ..Default::default() };
+        ListRow { sheet: "".into(), number, item, faults: Vec::new() }
+    };
+    let conflicts = MeterSpec::conflicts(&[row(2, "a", "7"), row(3, "b", "7"), row(9_000, "a", "007")]);
+    let conflicts: Vec<_> = conflicts.iter().map(|error| (error.row, error.code.as_str())).collect();
+    assert_eq!(conflicts, [(9_000, "address-taken")]);
 }
