@@ -26,11 +26,13 @@ export function Reading({ draft, list }: Props) {
           </span>
         </p>
       )}
-      {notes.map((note) => (
-        <p key={note.message} class="note late import-note">
-          {w.about(draft.name, rowText(note))}
-        </p>
-      ))}
+      {notes.length > 0 && (
+        <ul class="note late import-note import-notes">
+          {notes.map((note) => (
+            <li key={note.message}>{w.about(draft.name, rowText(note))}</li>
+          ))}
+        </ul>
+      )}
       {isEncoding && <Encoding draft={draft} list={list} />}
       {(sheets.length > 1 || sheets.some((sheet) => !sheet.read)) && <Sheets draft={draft} list={list} />}
       {headings.length > 0 && <Headings draft={draft} list={list} />}
@@ -42,7 +44,7 @@ function Encoding({ draft, list }: Props) {
   return (
     <label class="row import-note">
       {w.readAs}
-      <select class="in" value={draft.encoding || list.encoding} onChange={(event) => show({ ...draft, encoding: event.currentTarget.value })}>
+      <select class="in" value={draft.encoding || list.encoding} onChange={(event) => show({ ...draft, columns: {}, encoding: event.currentTarget.value })}>
         {ENCODINGS.map((name) => (
           <option key={name}>{name}</option>
         ))}
@@ -53,7 +55,7 @@ function Encoding({ draft, list }: Props) {
 
 function Sheets({ draft, list }: Props) {
   const read = list.sheets.filter((sheet) => sheet.read).map((sheet) => sheet.name);
-  const toggle = (name: string) => show({ ...draft, sheets: read.includes(name) ? read.filter((other) => other !== name) : [...read, name] });
+  const toggle = (name: string) => show({ ...draft, columns: {}, sheets: read.includes(name) ? read.filter((other) => other !== name) : [...read, name] });
   return (
     <div class="row wrap import-note" role="group" aria-label={w.sheets}>
       {w.sheets}
@@ -73,7 +75,8 @@ function Headings({ draft, list }: Props) {
     const others = Object.entries(draft.columns).filter(([, chosen]) => !column || chosen !== column);
     show({ ...draft, columns: { ...Object.fromEntries(others), [heading]: column } });
   };
-  const isOpen = list.headings.some((heading) => !heading.column) || Object.keys(draft.columns).length > 0;
+  const lacksNeeded = KINDS[draft.what].needed.some((name) => !list.columns.includes(name));
+  const isOpen = (lacksNeeded && list.headings.some((heading) => !heading.column)) || list.refusal !== undefined || Object.keys(draft.columns).length > 0;
   return (
     <details class="import-note" open={isOpen}>
       <summary>{w.headings}</summary>
