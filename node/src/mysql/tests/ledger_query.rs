@@ -182,7 +182,7 @@ async fn compare_with_view(db: &TestDatabase, spans: &[(u64, u64)], zone: &Plant
         let of_place = by.iter().map(|group| (group, group, "m.region = 'north' AND l.name = 'l3'", place.clone()));
         for (first, second, condition, only) in of_all.chain(of_place) {
             let sql = format!(
-                "SELECT {}, {}, {VIEW} WHERE v.slot >= FROM_UNIXTIME({from} / 1000) AND v.slot < FROM_UNIXTIME({to} / 1000) \
+                "SELECT {}, {}, {VIEW} WHERE TIMESTAMPDIFF(MICROSECOND, '1970-01-01', v.slot) DIV 1000 BETWEEN {from} AND {to} - 1 \
                  AND {condition} GROUP BY 1, 2 ORDER BY 1, 2",
                 first.1, second.1
             );
