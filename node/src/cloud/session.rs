@@ -254,3 +254,36 @@ fn refusal(service: Service, answer: &Answer) -> CloudError {
         _ => CloudError::Refused(text),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicU32, Ordering};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_service_that_limits_the_rate_gets_no_request_during_its_pause() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let url = format!("http://{}", listener.local_addr().expect("it is bound"));
+        let requests = Arc::new(AtomicU32::new(0));
+        let counter = Arc::clone(&requests);
+        let limited = async move || {
+            counter.fetch_add(1, Ordering::SeqCst);
+            (StatusCode::TOO_MANY_REQUESTS, [("Retry-After", "600")])
+        };
+        let login = async || (StatusCode::CREATED, [("X-Subject-Token", "t")], r#"{"token": {}}"#);
+        let routes = axum::Router::new().route("/v3/auth/tokens", axum::routing::post(login)).fallback(limited);
+        tokio::spawn(async move { axum::serve(listener, routes).await });
+        let dir = tempfile::tempdir().expect("a folder");
+        let file = dir.path().join("clouds.yaml");
+        let cloud =
+            format!("auth_url: '{url}', user_id: u, password: p, project_id: n, compute_endpoint_override: '{url}'");
+        std::fs::write(&file, format!("clouds: {{a: {{{cloud}}}}}")).expect("written");
+        let session = Session::new(&file, "");
+        for _ in 0..3 {
+            let error = session.get::<Value>(Service::Compute, "/limits").await.expect_err("limited");
+            assert!(error.to_string().contains("asks for a pause of 600 s (HTTP 429)"), "{error}");
+        }
+        assert_eq!(requests.load(Ordering::SeqCst), 1);
+    }
+}
