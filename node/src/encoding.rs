@@ -1,7 +1,7 @@
 //! Reads text files as editors and spreadsheets save them: UTF-8, UTF-16, GB18030 (which contains GBK) or Windows-1252.
 
 use std::borrow::Cow;
-use std::io::{Error, ErrorKind};
+use std::io::{Error, ErrorKind, Read};
 use std::path::Path;
 
 use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
@@ -22,7 +22,13 @@ pub struct Decoded<'a> {
 
 /// In place of [`std::fs::read_to_string`], for files that people write.
 pub fn read_file(path: impl AsRef<Path>) -> std::io::Result<String> {
-    let bytes = std::fs::read(path)?;
+    read(std::fs::File::open(path)?)
+}
+
+/// The same of any source.
+pub fn read(mut source: impl Read) -> std::io::Result<String> {
+    let mut bytes = Vec::new();
+    source.read_to_end(&mut bytes)?;
     let decoded = decode(&bytes, None).map_err(|text| Error::new(ErrorKind::InvalidData, text))?;
     Ok(decoded.text.into_owned())
 }

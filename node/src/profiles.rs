@@ -34,10 +34,10 @@ pub fn load(folder: Option<&Path>) -> Result<Catalogue, ProfilesError> {
 
 /// The text of a profile file. Of a file that is too long only so much is read that it is refused.
 pub fn read(path: &Path) -> Result<String, ProfilesError> {
-    let mut text = String::new();
-    let most = MOST_TEXT as u64 + 1;
-    let read = std::fs::File::open(path).and_then(|file| file.take(most).read_to_string(&mut text));
-    read.map(|_| text).map_err(|source| ProfilesError::Unreadable { path: path.to_owned(), source })
+    // No encoding takes more than four bytes for a byte of UTF-8.
+    let most = 4 * (MOST_TEXT as u64 + 1);
+    let text = std::fs::File::open(path).and_then(|file| crate::encoding::read(file.take(most)));
+    text.map_err(|source| ProfilesError::Unreadable { path: path.to_owned(), source })
 }
 
 fn files(folder: &Path) -> Result<Vec<PathBuf>, ProfilesError> {
@@ -72,6 +72,18 @@ mod tests {
         let path = dir.path().join("users.toml").display().to_string();
         assert_eq!(catalogue.named("users").and_then(|entry| entry.path.as_deref()), Some(path.as_str()));
         assert_eq!(catalogue.entries().count(), Catalogue::builtin().entries().count() + 1);
+    }
+
+    #[test]
+    fn a_profile_may_be_saved_as_utf_16_or_gbk() {
+        let dir = tempfile::tempdir().expect("a scratch directory");
+        let text = format!("{TEXT}maker = '汇中仪表'\n");
+        let utf_16: Vec<u8> = format!("\u{FEFF}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for bytes in [utf_16, encoding_rs::GBK.encode(&text).0.into_owned()] {
+            std::fs::write(dir.path().join("users.toml"), bytes).expect("written");
+            let catalogue = load(Some(dir.path())).expect("sound");
+            assert_eq!(catalogue.named("users").map(|entry| entry.about.maker.as_str()), Some("汇中仪表"));
+        }
     }
 
     #[test]

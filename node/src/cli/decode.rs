@@ -152,8 +152,7 @@ fn input(args: &Args) -> Result<String, Failure> {
 }
 
 fn text_of(source: impl std::io::Read) -> std::io::Result<String> {
-    let mut text = String::new();
-    source.take(LONGEST).read_to_string(&mut text).map(|_| text)
+    crate::encoding::read(source.take(LONGEST))
 }
 
 /// Tells the telegrams of a line; whether all were sound.

@@ -109,7 +109,7 @@ impl CloudOptions {
 
 impl File {
     fn read(path: &Path) -> Result<Self, String> {
-        let text = std::fs::read_to_string(path).map_err(|error| error.to_string())?;
+        let text = crate::encoding::read_file(path).map_err(|error| error.to_string())?;
         // A region may be called `NO`.
         let options = serde_saphyr::options! { strict_booleans: true };
         let file = serde_saphyr::from_str_with_options::<Option<Self>>(text.trim_start_matches('\u{feff}'), options);
