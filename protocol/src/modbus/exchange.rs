@@ -8,7 +8,7 @@
 //! ```
 //!
 //! A reply counts only from the unit asked, with the function and the length asked. Over TCP its transaction identifier names
-//! its request; for RTU see [`super::attribution`]. An RTU reply that equals an earlier one may be a duplicate, so its read is
+//! its request; for RTU see `attribution`. An RTU reply that equals an earlier one may be a duplicate, so its read is
 //! sent again behind a barrier. An accepted write says nothing of the valve's travel, and on a line that echoes it may be the
 //! request itself: a later read tells the state.
 
