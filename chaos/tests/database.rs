@@ -63,7 +63,7 @@ async fn rows_and_marks_are_read_exactly_whatever_the_zone() {
         epoch: 2,
         values,
         valve: Some(2),
-        is_incomplete: false,
+        is_incomplete: true,
     };
     assert_eq!(tables.rows, [row]);
     let mark = |meter: &str, reason: &str| Missed {
