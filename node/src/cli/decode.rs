@@ -11,7 +11,6 @@ pub(super) mod brief;
 mod capture;
 mod stored;
 
-use std::io::Read as _;
 use std::path::PathBuf;
 
 use protocol::cjt188::layout;
