@@ -170,8 +170,8 @@ fuzz: needs-compiler needs-fuzz ## what must hold of any bytes, 10 minutes for e
 	@bash .ci/fuzz $(FUZZ_SECONDS)
 
 .PHONY: fuzz-short
-fuzz-short: needs-compiler needs-fuzz ## the same, 8 seconds for each target
-	@bash .ci/fuzz 8
+fuzz-short: needs-compiler needs-fuzz ## the same, 5 seconds for each target
+	@bash .ci/fuzz 5
 
 .PHONY: bench-decode
 bench-decode: needs-compiler ## ns a telegram, from its bytes to scaled values, over the telegrams of real meters
