@@ -92,8 +92,8 @@ fn silence_is_told_as_silence_after_the_repeats_and_no_more() {
 
 #[test]
 fn a_meter_that_only_acknowledges_is_reset_once_and_then_given_up() {
-    // Reset, three requests, the recovering reset, one request.
-    assert_eq!(read(2, |request| slave(request, Vec::new)), (Answer::Lost(LineFault::NoData), 6));
+    // Reset, three requests, the recovering reset and a barrier, one request.
+    assert_eq!(read(2, |request| slave(request, Vec::new)), (Answer::Lost(LineFault::NoData), 7));
 }
 
 #[test]
@@ -230,13 +230,17 @@ fn a_selected_meter_that_falls_silent_is_deselected_selected_again_and_asked_onc
         kinds.push(kind(request));
         match kinds.as_slice() {
             // Nobody acknowledges being deselected.
-            [0x43] | [0x43, 0x4B, 0x40, 0x43] => ACK.to_vec(),
-            [0x43, 0x4B, 0x40, 0x43, 0x4B] => reply(),
+            [.., 0x43] => ACK.to_vec(),
+            [.., 0x40, 0x43, 0x43, 0x4B] => reply(),
             _ => Vec::new(),
         }
     });
     assert!(matches!(answer, Answer::Reading(_)));
-    assert_eq!(kinds, [0x43, 0x4B, 0x40, 0x43, 0x4B]);
+    assert_eq!(
+        kinds,
+        [0x43, 0x4B, 0x40, 0x43, 0x43, 0x4B],
+        "the second acknowledgement may be a duplicate of the first"
+    );
 }
 
 #[test]

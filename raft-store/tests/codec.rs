@@ -609,7 +609,11 @@ fn entries_of_level_3_and_states_of_version_6_stay_readable_and_are_written_the_
 
 fn entries_of_level_4() -> Vec<(&'static str, Entry)> {
     let (host, port) = (|| "gw4.example".to_owned(), 4001);
-    let endpoints = [Endpoint::Rfc2217 { host: host(), port }, Endpoint::Udp { host: host(), port: port + 1 }];
+    let endpoints = [
+        Endpoint::Rfc2217 { host: host(), port },
+        Endpoint::Udp { host: host(), port: port + 1 },
+        Endpoint::ModbusTcp { host: host(), port: 502 },
+    ];
     let line = |(name, endpoint): (&str, _)| LineSpec { name: name.to_owned(), endpoint, ..lines().remove(0) };
     let addresses = [
         Address::MbusPrimary(0),
@@ -620,7 +624,12 @@ fn entries_of_level_4() -> Vec<(&'static str, Entry)> {
     ];
     let meter = |(number, address)| MeterSpec {
         name: format!("new-{number}"),
-        line: "udp".to_owned(),
+        line: match address {
+            Address::MbusPrimary(254) => "telnet",
+            Address::ModbusUnit(_) => "plc",
+            _ => "udp",
+        }
+        .to_owned(),
         address,
         ..meters().remove(0)
     };
@@ -634,7 +643,10 @@ fn entries_of_level_4() -> Vec<(&'static str, Entry)> {
         ),
         (
             "import-lines 4",
-            Entry::ImportLines { at: AT, lines: ["telnet", "udp"].into_iter().zip(endpoints).map(line).collect() },
+            Entry::ImportLines {
+                at: AT,
+                lines: ["telnet", "udp", "plc"].into_iter().zip(endpoints).map(line).collect(),
+            },
         ),
         ("import-meters 4", Entry::ImportMeters { at: AT, meters: (1..).zip(addresses).map(meter).collect() }),
         ("change-access set-openid-user", Entry::ChangeAccess { at: AT, change }),
