@@ -137,7 +137,10 @@ async fn each_installation_gives_its_right_values_or_says_why_not() {
         match wanted {
             Ok(values) => {
                 plant.until(2, "reading", meter, values).await;
-                assert_eq!(plant.count("reading", meter, &format!("NOT COALESCE({values}, 0)")).await, 0, "{meter}");
+                // The end of a slot may cut any read of several telegrams short.
+                let others = format!("quality & 64 = 0 AND NOT COALESCE({values}, 0)");
+                let count = plant.count("reading", meter, &others).await;
+                assert_eq!(count, 0, "{}", plant.json(&["reading", "list", meter]));
             }
             Err(reason) => plant.until(1, "missed", meter, &format!("reason = '{reason}'")).await,
         }
