@@ -16,7 +16,8 @@ use serde_json::Value;
 use crate::common::{config, end, field};
 use crate::support::{beside_others, hearth, mariadb};
 
-const ROWS_WITHIN: Duration = Duration::from_secs(90);
+/// Longer than a line remembers an unanswered request.
+const ROWS_WITHIN: Duration = Duration::from_secs(180);
 
 struct Plant {
     hearth: PathBuf,

@@ -66,32 +66,6 @@ pub trait MeterDialogue {
     fn handle_timeout(&mut self);
 }
 
-impl<D: MeterDialogue> MeterDialogue for &mut D {
-    fn poll(&mut self) -> Step {
-        D::poll(self)
-    }
-
-    fn is_listening(&self) -> bool {
-        D::is_listening(self)
-    }
-
-    fn handle_wait(&mut self, waited: Duration) {
-        D::handle_wait(self, waited);
-    }
-
-    fn handle_bytes(&mut self, bytes: &[u8]) {
-        D::handle_bytes(self, bytes);
-    }
-
-    fn handle_gap(&mut self) {
-        D::handle_gap(self);
-    }
-
-    fn handle_timeout(&mut self) {
-        D::handle_timeout(self);
-    }
-}
-
 /// What the driver of a dialogue does next.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Step {

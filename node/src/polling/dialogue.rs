@@ -164,10 +164,10 @@ impl<'a> LineDialogue<'a> {
     pub(super) async fn exchange(&mut self, exchange: &mut Exchange) -> Result<Answer, Interrupted> {
         let unit_messages = self.channel.unit_messages();
         if unit_messages.is_empty() {
-            return self.carry_through(exchange).await;
+            return self.drive(exchange).await.or_else(|stop| self.stopped(stop, exchange.clone()));
         }
         let mut filter = HeartbeatFilter::new(exchange.clone(), unit_messages);
-        let answer = self.carry_through(&mut filter).await;
+        let answer = self.drive(&mut filter).await.or_else(|stop| self.stopped(stop, filter.clone()));
         *exchange = filter.into_exchange();
         answer
     }
@@ -213,14 +213,19 @@ impl<'a> LineDialogue<'a> {
         std::mem::take(&mut self.last_answer).into_bytes()
     }
 
+    #[cfg(test)]
     pub(super) async fn carry_through(&mut self, mut dialogue: impl MeterDialogue) -> Result<Answer, Interrupted> {
-        match self.drive(&mut dialogue).await {
-            Ok(answer) => Ok(answer),
-            Err(Stop::OutOfTime) => Ok(match end_unheard(&mut dialogue, true) {
+        self.drive(&mut dialogue).await.or_else(|stop| self.stopped(stop, dialogue))
+    }
+
+    /// How a stopped dialogue ends. It takes a copy: the requests that this makes up are not sent, and must not be pending.
+    fn stopped(&self, stop: Stop, mut dialogue: impl MeterDialogue) -> Result<Answer, Interrupted> {
+        match stop {
+            Stop::OutOfTime => Ok(match end_unheard(&mut dialogue, true) {
                 Some(incomplete @ Answer::Reading(_)) => incomplete,
                 _ => Answer::Lost(if self.has_heard { LineFault::Garbled } else { LineFault::Silent }),
             }),
-            Err(Stop::Interrupted(Interrupted::Denied { why, asked: true })) => {
+            Stop::Interrupted(Interrupted::Denied { why, asked: true }) => {
                 let is_silent = why == Denied::TooLate && self.is_unanswered;
                 // Without a lease the slot is still open, and the line's next owner reads all telegrams.
                 let is_best = |answer: &Answer| match answer {
@@ -229,7 +234,7 @@ impl<'a> LineDialogue<'a> {
                 };
                 end_unheard(&mut dialogue, is_silent).filter(is_best).ok_or(Interrupted::Denied { why, asked: true })
             }
-            Err(Stop::Interrupted(interrupted)) => Err(interrupted),
+            Stop::Interrupted(interrupted) => Err(interrupted),
         }
     }
 
