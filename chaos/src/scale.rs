@@ -7,7 +7,7 @@
 //!
 //! Every meter is read at midnight only, so that polling is not what is measured: do not let it come while this runs.
 //!
-//! The aims are in `docs/scale.md`.
+//! The aims are in `docs/develop/benchmarks.md`.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};

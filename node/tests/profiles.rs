@@ -23,7 +23,7 @@ const WATERSTAR: &str = "68515168080B7254029904C51400060C27000004782E254C00046D0
 
 /// The profile that the manual explains: it reads the set day's volume, so that nobody takes it for the generic one.
 fn waterstar() -> String {
-    let manual = include_str!("../../docs/profiles.md");
+    let manual = include_str!("../../docs/guide/profiles.md");
     let text = manual.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next());
     text.expect("the manual shows a profile").to_owned()
 }

@@ -93,7 +93,7 @@ groups:
         annotations:
           summary: "{{ $value }} due readings of cluster {{ $labels.cluster }} are neither stored nor marked as missed"
           description: "Something took rows out of the database."
-          action: "List them as docs/ledger.md shows, and find out who deleted rows, or which backup was restored."
+          action: "List them as docs/reference/ledger.md shows, and find out who deleted rows, or which backup was restored."
 
       - alert: HearthDatabaseRolledBack
         expr: sum by (cluster) (increase(hearth_database_rollbacks_total[6h])) > 0
@@ -102,7 +102,7 @@ groups:
         annotations:
           summary: "The database of cluster {{ $labels.cluster }} went back to an earlier state"
           description: "A dump was loaded, or a replica that lagged was promoted. The spools are replayed."
-          action: "`hearth status` says what was replayed and what is lost (docs/database-recovery.md)."
+          action: "`hearth status` says what was replayed and what is lost (docs/operate/database-recovery.md)."
 
       - alert: HearthRowsRejected
         expr: sum by (cluster) (increase(hearth_database_rows_rejected_total[6h])) > 0

@@ -1,4 +1,4 @@
-//! A database that goes back under a running cluster, as docs/database-recovery.md describes it.
+//! A database that goes back under a running cluster, as docs/operate/database-recovery.md describes it.
 
 mod plant;
 mod retention;

@@ -125,7 +125,7 @@ impl Plant {
     }
 }
 
-/// From the file as docs/formats.md describes it.
+/// From the file as docs/develop/formats.md describes it.
 fn confirmed_readings(node: &Node) -> Vec<String> {
     let read = || -> anyhow::Result<_> {
         let file = redb::Database::open(node.data_dir.join("spool.redb"))?;

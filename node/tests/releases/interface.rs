@@ -81,7 +81,7 @@ fn every_verb_and_flag_is_still_accepted() {
                 fixture.release
             );
         }
-        // docs/upgrading.md names the first two. The third was empty, and the demo never used the global options.
+        // docs/operate/upgrade.md names the first two. The third was empty, and the demo never used the global options.
         then.retain(|fact| {
             fixture.release != FORMAT_1
                 || ![

@@ -39,7 +39,7 @@ pub enum Severity {
 /// What is wrong.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Trouble {
-    /// See docs/codes.md.
+    /// See docs/reference/codes.md.
     pub code: String,
     /// The parameters that say which thing it is about. Together with the code they tell one alarm from another.
     pub thing: BTreeMap<String, String>,

@@ -60,7 +60,7 @@ pub struct Machine {
 /// What is wrong with a machine.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MachineFault {
-    /// See docs/codes.md.
+    /// See docs/reference/codes.md.
     pub code: String,
     /// What the cloud said.
     pub detail: String,
