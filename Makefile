@@ -1,5 +1,5 @@
 # hearth: everything a person or a machine does with this tree, by name. `make` alone lists it.
-# Only `make console` edits files that are kept in version control, and no service of the system is started or enabled.
+# Only `make console` and `make lint-fix` edit files that are kept in version control, and no service of the system is started or enabled.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -32,7 +32,7 @@ demo: needs-mariadb programs ## a cluster with 800 simulated meters on this mach
 test: tools check interop console-browser smoke fuzz-short test-mysql ## installs what is missing and runs everything CI runs
 
 .PHONY: check
-check: fmt clippy deny doc console-check tests ## format, lints, licences, documentation and all tests; edits nothing
+check: fmt links clippy deny doc console-check tests ## format, lints, licences, documentation and all tests; edits nothing
 
 .PHONY: fmt
 fmt:
@@ -41,6 +41,12 @@ fmt:
 .PHONY: clippy
 clippy:
 	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings
+
+LINT_PYTHON = "$(CURDIR)/.tools/lint/bin/python" -B
+
+.PHONY: links
+links: needs-lint ## files and anchors that Markdown links to, and the pages that sources and messages name
+	@$(LINT_PYTHON) .ci/lint/links.py
 
 .PHONY: deny
 deny:
@@ -226,8 +232,7 @@ audit: needs-deny ## known vulnerabilities of what we depend on; needs the netwo
 	$(DENY) check advisories
 
 .PHONY: tools
-tools: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-openid needs-mosquitto needs-ser2net needs-deny needs-fuzz ## installs what check and demo need: by apt, and into .tools
+tools: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-openid needs-mosquitto needs-ser2net needs-deny needs-fuzz needs-lint ## installs what check and demo need: by apt, and into .tools
 
-.PHONY: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-ser2net needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-libreoffice needs-openid needs-prometheus needs-openstack needs-image needs-emulator
-needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-mosquitto needs-ser2net needs-deny needs-fuzz needs-packaging needs-etcd needs-node needs-console needs-chromium needs-libreoffice needs-openid needs-prometheus needs-openstack needs-image needs-emulator: needs-%:
+needs-%:
 	@bash .ci/need $*
