@@ -1,5 +1,5 @@
 # hearth: everything a person or a machine does with this tree, by name. `make` alone lists it.
-# Only `make console` and `make lint-fix` edit files that are kept in version control, and no service of the system is started or enabled.
+# Only `make console`, `make codes` and `make lint-fix` edit files that are kept in version control, and no service of the system is started or enabled.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -59,8 +59,12 @@ doc:
 # Of the whole workspace, so that it shares its dependencies with the tests.
 MESSAGES = $(CARGO) run --quiet --locked --example descriptors
 
+.PHONY: codes
+codes: ## writes the console's table of codes and docs/reference/codes.md from protocol/codes
+	$(CARGO) run --quiet --locked --example codes
+
 .PHONY: console
-console: console-modules ## builds node/console/dist, the web console: after each change of its sources or of the API
+console: console-modules codes ## builds node/console/dist, the web console: after each change of its sources or of the API
 	$(MESSAGES) | ($(IN_CONSOLE) && npm run --silent generate)
 	$(IN_CONSOLE) && npm run --silent build
 

@@ -28,7 +28,7 @@ pub fn caller_of(path: &str) -> Option<Caller> {
 /// The encoded descriptor set of both, for reflection.
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"));
 
-/// For fields whose own JSON would not do; `build.rs` says which.
+/// For fields whose own JSON would not do; `build/main.rs` says which.
 mod json {
     use serde::{Serialize, Serializer};
 

@@ -9,6 +9,7 @@ pub mod bytes;
 pub mod check;
 pub mod choice;
 pub mod cjt188;
+pub mod codes;
 pub mod detect;
 pub mod dialin;
 mod dialogue;

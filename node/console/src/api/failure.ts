@@ -1,7 +1,6 @@
 // What went wrong with a call, as far as people have to tell it apart.
 import { Code, ConnectError, decodeBinaryHeader } from "@connectrpc/connect";
-import { inChinese } from "../codes/say";
-import { ERRORS } from "../codes/sentences";
+import { errorText } from "../codes/rows";
 import { words } from "../language/words";
 
 export type FailureKind = "away" | "no-leader" | "login" | "right" | "not-found" | "refused" | "older" | "database";
@@ -49,7 +48,7 @@ export function failure(error: unknown): Failure {
   // The status is the same as without a leader; the sentence begins with what is away.
   const isDatabase = rawMessage.startsWith("database ");
   const kind = isDatabase ? "database" : (KINDS[code] ?? (isUnanswered ? "away" : "no-leader"));
-  const text = inChinese(ERRORS, metadata.get("hearth-code") ?? "", parametersOf(metadata)) ?? rawMessage;
+  const text = errorText({ code: metadata.get("hearth-code") ?? "", parameters: parametersOf(metadata) }) ?? rawMessage;
   return { kind, text, code: Code[code].toLowerCase() };
 }
 

@@ -1,8 +1,8 @@
 // Why a line is with its node.
 import type { Line } from "../api/generated/admin_pb";
+import { OWNERSHIPS } from "./generated/catalogue";
 import { capital } from "./problems";
-import { inChinese } from "./say";
-import { OWNERSHIP } from "./sentences";
+import { say } from "./say";
 
 export const ownershipText = ({ why, whyCode, whyParameters }: Pick<Line, "why" | "whyCode" | "whyParameters">): string =>
-  inChinese(OWNERSHIP, whyCode, whyParameters) ?? capital(why);
+  say(OWNERSHIPS, { code: whyCode, parameters: whyParameters }) ?? capital(why);

@@ -7,6 +7,9 @@ export const TERMS: Readonly<Record<string, string>> = {
   command: "指令",
   batch: "批量指令",
   user: "用户",
+  token: "令牌",
+  machine: "云主机",
+  "schedule policy": "抄表计划",
   alarm: "报警",
   silence: "静音",
   new: "新建",
@@ -86,6 +89,21 @@ export const TERMS: Readonly<Record<string, string>> = {
   "read input registers": "读输入寄存器",
   "write a register": "写寄存器",
   "write registers": "写多个寄存器",
+};
+
+/** What a quality flag says of its meter. */
+export const FLAGS: Readonly<Record<string, string>> = {
+  "meter-error": "热表报告故障",
+  "low-battery": "电池电量低",
+  "clock-off": "时钟不准",
+  "invalid-value": "热表标记某个值无效",
+  "out-of-range": "某个值大得不合理",
+  incomplete: "应答的内容没有全部读取",
+  implausible: "数值超出此类热表的量程",
+  "index-back": "累计值比以前小",
+  jump: "累计值增长过快",
+  "unit-changed": "累计值的单位变了",
+  "meter-changed": "应答的是另一块表",
 };
 
 /** What a user may do: "viewer for everything", "operator for station=S1". */

@@ -1,9 +1,9 @@
 // A telegram and what its parts mean. Pointing at one side shows the same part on the other.
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { TelegramPart } from "../api/generated/admin_pb";
+import { TELEGRAMS } from "../codes/generated/catalogue";
 import { capital } from "../codes/problems";
-import { inChinese } from "../codes/say";
-import { TELEGRAM } from "../codes/sentences";
+import { say } from "../codes/say";
 import { hex } from "../format/hex";
 import { words } from "../language/words";
 
@@ -45,7 +45,7 @@ export function Bytes({ data, parts }: { data: Uint8Array; parts: readonly Teleg
             {parts.map((part, index) => (
               <tr key={part.begin} onMouseEnter={() => point(index)}>
                 <td class="mono faint nowrap">{shortened(bytesOf(part))}</td>
-                <td class={part.wrong ? "bad b" : ""}>{inChinese(TELEGRAM, part.code, part.parameters) ?? capital(part.meaning)}</td>
+                <td class={part.wrong ? "bad b" : ""}>{say(TELEGRAMS, part) ?? capital(part.meaning)}</td>
               </tr>
             ))}
           </tbody>

@@ -1,6 +1,6 @@
 import type { Act } from "../../api/generated/admin_pb";
-import { inChinese } from "../../codes/say";
-import { ACTS, ERRORS, RESULTS } from "../../codes/sentences";
+import { ACTS, ERRORS, RESULTS } from "../../codes/generated/catalogue";
+import { say } from "../../codes/say";
 import { at, when } from "../../format/time";
 import { Say } from "../../parts/Mark";
 import { Sentence } from "../../parts/Sentence";
@@ -35,7 +35,7 @@ export function ActTable({ acts }: { acts: readonly Act[] }) {
 }
 
 function ActRow({ act }: { act: Act }) {
-  const result = inChinese(OUTCOMES, act.resultCode, act.resultParameters) ?? act.result;
+  const result = say(OUTCOMES, { code: act.resultCode, parameters: act.resultParameters }) ?? act.result;
   return (
     <tr>
       <td class="nowrap">
@@ -47,7 +47,7 @@ function ActRow({ act }: { act: Act }) {
         <span class="tiny faint">{act.address}</span>
       </td>
       <td>
-        <Text text={inChinese(ACTS, act.code, act.parameters) ?? act.what} />
+        <Text text={say(ACTS, act) ?? act.what} />
       </td>
       <td>{act.reason}</td>
       <td>

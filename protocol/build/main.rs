@@ -1,18 +1,46 @@
-//! Generates the gRPC modules from `proto/` without an external compiler; nothing without the feature `api`.
+//! Generates the codes from `codes/`, and with the feature `api` the gRPC modules from `proto/`, without an external compiler.
 #![allow(clippy::disallowed_methods, reason = "a build script works on files")]
+
+mod catalogue;
+mod generate;
+#[path = "../src/codes/template.rs"]
+mod template;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo::rerun-if-changed=proto");
+    println!("cargo::rerun-if-changed=codes");
+    let out = std::path::PathBuf::from(std::env::var("OUT_DIR")?);
+    codes(&out)?;
     #[cfg(feature = "api")]
-    generate()?;
+    grpc(&out)?;
+    Ok(())
+}
+
+fn codes(out: &std::path::Path) -> std::io::Result<()> {
+    let mut files = Vec::new();
+    for file in std::fs::read_dir("codes")? {
+        let name = file?.file_name().to_string_lossy().into_owned();
+        if name.ends_with(".toml") && name != "subjects.toml" && !name.starts_with('.') {
+            files.push((name.clone(), std::fs::read_to_string(format!("codes/{name}"))?));
+        }
+    }
+    // The order of the entries decides which one a stored text gets: SUBJECT.toml, with the general texts, comes last.
+    files.sort_by_key(|(name, _)| (name.matches('.').count() == 1, name.clone()));
+    match catalogue::read(&std::fs::read_to_string("codes/subjects.toml")?, &files) {
+        Ok(subjects) => {
+            std::fs::write(out.join("codes.rs"), generate::rust(&subjects))?;
+            std::fs::write(out.join("catalogue.ts"), generate::typescript(&subjects))?;
+            std::fs::write(out.join("codes.md"), generate::markdown(&subjects))?;
+        }
+        Err(fault) => format!("protocol/codes/{fault}").lines().for_each(|line| println!("cargo::error={line}")),
+    }
     Ok(())
 }
 
 #[cfg(feature = "api")]
-fn generate() -> Result<(), Box<dyn std::error::Error>> {
+fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
     let mut compiler = protox::Compiler::new(["proto"])?;
     compiler.include_imports(true).open_files(["proto/admin.proto", "proto/peer.proto"])?;
-    let out = std::path::PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(out.join("descriptors.bin"), compiler.encode_file_descriptor_set())?;
     std::fs::write(out.join("callers.rs"), callers(&compiler.descriptor_pool())?)?;
     let mut files = compiler.file_descriptor_set();

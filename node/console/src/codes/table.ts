@@ -1,0 +1,21 @@
+// The shape of the tables that are generated from protocol/codes.
+
+export type Parameters = Readonly<Record<string, string>>;
+
+export interface Coded {
+  code: string;
+  parameters: Parameters;
+}
+
+/** Without `en` the English is the cluster's own sentence. */
+export interface Wording {
+  /** It counts only if each of these parameters has one of these values. */
+  when?: Readonly<Record<string, readonly string[]>>;
+  en?: string;
+  zh?: string;
+  remedyEn?: string;
+  remedyZh?: string;
+}
+
+/** By code. The first wording that counts and has the text is used. */
+export type Table = Readonly<Record<string, readonly Wording[]>>;

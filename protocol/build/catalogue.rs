@@ -1,0 +1,166 @@
+//! Reads the catalogue of codes and checks it. `codes/README.md` describes the files.
+
+use std::collections::BTreeMap;
+
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use toml::Spanned;
+
+use super::template::{Step, first_step, render};
+
+/// The console has a function for each.
+pub const FILTERS: [&str; 10] =
+    ["changes", "distance", "flag", "flags", "number", "percent", "reason", "seconds", "term", "time"];
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Subject {
+    #[serde(skip)]
+    pub name: String,
+    pub title: String,
+    pub about: String,
+    field: String,
+    #[serde(skip)]
+    pub codes: Vec<Entry>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Entry {
+    #[serde(skip)]
+    pub code: String,
+    /// Present where the node composes the English text itself.
+    pub means: Option<String>,
+    pub parameters: Vec<String>,
+    pub en: Option<String>,
+    pub zh: Option<String>,
+    zh_omits: Vec<String>,
+    pub remedy_en: Option<String>,
+    pub remedy_zh: Option<String>,
+    pub case: Vec<Case>,
+    /// `code`, and a template for each parameter of that code.
+    pub refines: BTreeMap<String, String>,
+    pub formerly: Vec<String>,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Case {
+    pub when: BTreeMap<String, Vec<String>>,
+    pub en: Option<String>,
+    pub zh: Option<String>,
+    pub remedy_en: Option<String>,
+    pub remedy_zh: Option<String>,
+}
+
+/// `files` are names with their content. The error names the file, the code and the remedy.
+pub fn read(subjects: &str, files: &[(String, String)]) -> Result<Vec<Subject>, String> {
+    let subjects = tables::<Subject>("subjects.toml", subjects)?;
+    let subject_of = |file: &str| file.split('.').next().unwrap_or_default().to_owned();
+    if let Some((file, _)) = files.iter().find(|(file, _)| !subjects.iter().any(|(name, _)| *name == subject_of(file)))
+    {
+        return Err(format!("{file}: its name does not begin with a subject of subjects.toml"));
+    }
+    let (mut done, mut files_of_codes) = (Vec::<Subject>::new(), BTreeMap::new());
+    for (name, mut subject) in subjects {
+        for (file, text) in files.iter().filter(|(file, _)| subject_of(file) == name) {
+            for (code, mut entry) in tables::<Entry>(file, text)? {
+                let at = |fault: String| format!("{file}: {code}: {fault}");
+                if let Some(other) = files_of_codes.insert((subject.field.clone(), code.clone()), file) {
+                    return Err(at(format!("is in {other} already: choose another code")));
+                }
+                entry.code.clone_from(&code);
+                let errors = done.iter().find(|subject| subject.name == "error").unwrap_or(&subject);
+                entry.complete(&errors.codes).and_then(|()| entry.check()).map_err(at)?;
+                subject.codes.push(entry);
+            }
+        }
+        done.push(Subject { name, ..subject });
+    }
+    Ok(done)
+}
+
+/// In the order of the file.
+fn tables<T: DeserializeOwned>(file: &str, text: &str) -> Result<Vec<(String, T)>, String> {
+    let tables: BTreeMap<Spanned<String>, T> = toml::from_str(text).map_err(|error| format!("{file}: {error}"))?;
+    let mut tables = Vec::from_iter(tables);
+    tables.sort_by_key(|(name, _)| name.span().start);
+    Ok(tables.into_iter().map(|(name, table)| (name.into_inner(), table)).collect())
+}
+
+fn steps(template: &str) -> impl Iterator<Item = Step<'_>> {
+    std::iter::successors(first_step(template), |step| first_step(step.rest))
+}
+
+fn is_name(name: &str, separator: char) -> bool {
+    let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == separator;
+    name.starts_with(|c: char| c.is_ascii_lowercase()) && name.chars().all(is_allowed)
+}
+
+impl Entry {
+    /// Works out the English of a refined error, and the parameters of an English text.
+    fn complete(&mut self, errors: &[Self]) -> Result<(), String> {
+        if let Some(code) = self.refines.get("code") {
+            let general = errors.iter().find(|error| error.code == *code);
+            let general = general.ok_or_else(|| format!("refines {code}, which is no earlier error"))?;
+            for name in &general.parameters {
+                self.refines.entry(name.clone()).or_insert_with(|| format!("{{{name}}}"));
+            }
+            let value = |name: &str| self.refines.get(name).cloned().unwrap_or_default();
+            self.en = general.en.as_deref().map(|text| render(text, value));
+        }
+        if self.means.is_none() {
+            for step in steps(self.en.as_deref().ok_or("has no English text: write en")?) {
+                if step.filter.is_some() {
+                    return Err("the node applies no filter: remove it from en".to_owned());
+                }
+                if !self.parameters.iter().any(|name| name == step.name) {
+                    self.parameters.push(step.name.to_owned());
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn check(&self) -> Result<(), String> {
+        if !is_name(&self.code, '-') || !self.parameters.iter().all(|name| is_name(name, '_')) {
+            return Err("write small letters and digits, with - in a code and _ in a parameter".to_owned());
+        }
+        // Some names of the standards, such as SER, are the same in both languages.
+        let is_chinese = |text: &String| !text.is_ascii() || text.contains('{') || text.contains(char::is_uppercase);
+        let zh = self.zh.as_ref().filter(|text| is_chinese(text)).ok_or("has no Chinese text: write zh")?;
+        let cases = self.case.iter().map(|case| [&case.en, &case.zh, &case.remedy_en, &case.remedy_zh]);
+        for texts in cases.chain([[&self.en, &self.zh, &self.remedy_en, &self.remedy_zh]]) {
+            match texts {
+                [Some(_), None, ..] => return Err("has no Chinese text: write zh in each case with en".to_owned()),
+                [.., Some(_), None] => return Err("has no Chinese text: write remedy_zh".to_owned()),
+                _ => texts.into_iter().flatten().try_for_each(|text| self.check_text(text))?,
+            }
+        }
+        self.formerly.iter().try_for_each(|text| self.check_text(text))?;
+        let conditions = self.case.iter().flat_map(|case| case.when.keys());
+        conditions.chain(&self.zh_omits).try_for_each(|name| self.check_parameter(name))?;
+        let is_missing = |name: &&String| !self.zh_omits.contains(name) && steps(zh).all(|step| step.name != *name);
+        match self.parameters.iter().find(is_missing).filter(|_| self.means.is_none()) {
+            Some(name) => Err(format!("zh lacks {{{name}}}: add it, or list it in zh_omits")),
+            None => Ok(()),
+        }
+    }
+
+    fn check_text(&self, text: &str) -> Result<(), String> {
+        if render(text, |_| String::new()).contains(['{', '}']) {
+            return Err(format!("a brace is not closed, or not opened: {text}"));
+        }
+        steps(text).try_for_each(|step| match step.filter.filter(|filter| !FILTERS.contains(filter)) {
+            Some(filter) => Err(format!("{filter} is no filter: use one of {}", FILTERS.join(", "))),
+            None => self.check_parameter(step.name),
+        })
+    }
+
+    fn check_parameter(&self, name: &str) -> Result<(), String> {
+        if self.parameters.iter().any(|known| known == name) {
+            return Ok(());
+        }
+        Err(format!("{{{name}}} is no parameter: it has [{}]", self.parameters.join(", ")))
+    }
+}

@@ -1,0 +1,106 @@
+//! Writes the catalogue of codes as Rust, as TypeScript for the console, and as a page of the manual.
+
+use super::catalogue::{Entry, FILTERS, Subject};
+
+const NOTICE: &str = "Generated from protocol/codes by `make codes`. Do not edit.";
+
+const PAGE_HEAD: &str = "\
+# Codes
+
+Problems, events, errors and other messages have an English text for people, and a code with parameters for programs. The text may
+change; a code and the names of its parameters stay. Parameters are text; times are Unix milliseconds unless their name says
+otherwise. A later release may add codes, so show the text of one that you do not know.
+
+| where | code | parameters |
+|---|---|---|
+| The error of a call | metadata `hearth-code` | metadata `hearth-parameters-bin`: a JSON object, each value cut at 1,024 bytes |
+| Messages of the API, and `-o json` | field `code` | field `parameters` |
+| The result of an audit log entry | `result_code` | `result_parameters` |
+| Why a line is with its node | `why_code` | `why_parameters` |
+
+Internal errors, and errors passed on from a library or another system, have no code. In the texts below a parameter stands in
+braces; `{meters:meter}` is a number with its noun, as in `2 meters`.
+";
+
+fn each<T>(items: impl IntoIterator<Item = T>, text: impl FnMut(T) -> String) -> String {
+    items.into_iter().map(text).collect()
+}
+
+/// A module for each subject, with a struct for each code.
+pub fn rust(subjects: &[Subject]) -> String {
+    let modules = each(subjects, |Subject { name, title, codes, .. }| {
+        let (all, types) = (each(codes, |entry| definition(entry) + ",\n"), each(codes.iter().enumerate(), rust_type));
+        format!(
+            "/// {title}.\n#[allow(missing_docs, clippy::indexing_slicing)]\npub mod {name} {{\nuse super::Definition;\n\
+             pub static ALL: &[Definition] = &[\n{all}];\n{types}}}\n"
+        )
+    });
+    let list = each(subjects, |Subject { name, .. }| format!("({name:?}, {name}::ALL),"));
+    format!("{modules}#[cfg(test)]\nstatic SUBJECTS: &[(&str, &[Definition])] = &[{list}];\n")
+}
+
+fn definition(entry: &Entry) -> String {
+    let Entry { code, parameters, .. } = entry;
+    let texts: Vec<_> = entry.en.iter().filter(|_| entry.means.is_none()).chain(&entry.formerly).collect();
+    let templates: Vec<_> = entry.refines.iter().filter(|(name, _)| *name != "code").collect();
+    let refines =
+        entry.refines.get("code").map_or("None".to_owned(), |code| format!("Some(({code:?}, &{templates:?}))"));
+    let means = entry.means.as_deref().unwrap_or_default();
+    let fields = format!("code: {code:?}, parameters: &{parameters:?}, means: {means:?}, texts: &{texts:?}");
+    format!("Definition {{ {fields}, refines: {refines} }}")
+}
+
+fn rust_type((index, entry): (usize, &Entry)) -> String {
+    let capital =
+        |word: &str| each(word.chars().take(1), |c| c.to_uppercase().to_string()) + word.get(1..).unwrap_or("");
+    let (code, name) = (&entry.code, each(entry.code.split('-'), capital));
+    let doc = format!("```text\n{}\n```", description(entry));
+    let fields = each(&entry.parameters, |name| format!("pub r#{name}: String,"));
+    let values = each(&entry.parameters, |name| format!("self.r#{name},"));
+    let (made, by) = if entry.means.is_some() { ("Coded", "coded") } else { ("Message", "message") };
+    format!(
+        "#[doc = {doc:?}]\npub struct {name} {{ {fields} }}\nimpl {name} {{\npub const CODE: &str = {code:?};\n\
+         pub fn build(self) -> super::{made} {{ ALL[{index}].{by}([{values}]) }}\n}}\n"
+    )
+}
+
+fn description(entry: &Entry) -> &str {
+    entry.means.as_deref().or(entry.en.as_deref()).unwrap_or_default()
+}
+
+/// A table for each subject. The English text that a node sends is left out.
+pub fn typescript(subjects: &[Subject]) -> String {
+    let tables = each(subjects, |Subject { name, codes, .. }| {
+        format!("\nexport const {}S: Table = {{\n{}}};\n", name.to_uppercase(), each(codes, typescript_entry))
+    });
+    let filters = FILTERS.map(|filter| format!("{filter:?}")).join(" | ");
+    format!("// {NOTICE}\nimport type {{ Table }} from \"../table\";\n\nexport type Filter = {filters};\n{tables}")
+}
+
+fn typescript_entry(entry: &Entry) -> String {
+    let wording = |when: String, texts: [Option<&String>; 4]| {
+        let texts = ["en", "zh", "remedyEn", "remedyZh"].into_iter().zip(texts);
+        let texts: Vec<_> = texts.filter_map(|(key, text)| Some(format!("{key}: {:?}", text?))).collect();
+        format!("{{ {when}{} }}", texts.join(", "))
+    };
+    let cases = each(&entry.case, |case| {
+        let texts = [&case.en, &case.zh, &case.remedy_en, &case.remedy_zh].map(Option::as_ref);
+        wording(format!("when: {:?}, ", case.when), texts) + ", "
+    });
+    let en = entry.en.as_ref().filter(|_| entry.means.is_some());
+    let usual = wording(String::new(), [en, entry.zh.as_ref(), entry.remedy_en.as_ref(), entry.remedy_zh.as_ref()]);
+    format!("  {:?}: [{cases}{usual}],\n", entry.code)
+}
+
+pub fn markdown(subjects: &[Subject]) -> String {
+    let sections = each(subjects, |Subject { title, about, codes, .. }| {
+        let lists_parameters = codes.iter().any(|entry| entry.means.is_some());
+        let head = if lists_parameters { "| parameters | it says |\n|---" } else { "| it says |\n" };
+        let rows = each(codes, |entry| {
+            let parameters = if lists_parameters { entry.parameters.join(", ") + " | " } else { String::new() };
+            format!("| `{}` | {parameters}{} |\n", entry.code, description(entry).replace('|', "\\|"))
+        });
+        format!("\n## {title}\n{about}\n\n| code {head}|---|---|\n{rows}")
+    });
+    format!("<!-- {NOTICE} -->\n{PAGE_HEAD}{sections}")
+}

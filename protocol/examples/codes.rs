@@ -1,0 +1,6 @@
+//! Writes the files that are generated from the catalogue of codes. Run it in the root of the repository.
+#![allow(clippy::disallowed_methods, reason = "this program writes files")]
+
+fn main() -> std::io::Result<()> {
+    protocol::codes::GENERATED.into_iter().try_for_each(|(path, text)| std::fs::write(path, text))
+}

@@ -1,0 +1,36 @@
+//! The texts of the catalogue: `import {meters:meter}: {changes|changes}`. The build script uses this file, too.
+
+/// Words, and the parameter that follows them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Step<'a> {
+    pub before: &'a str,
+    pub name: &'a str,
+    /// Follows a number, in the singular or plural.
+    pub noun: Option<&'a str>,
+    /// How the console formats the value.
+    pub filter: Option<&'a str>,
+    pub rest: &'a str,
+}
+
+/// `None`: the template has no parameter.
+pub fn first_step(template: &str) -> Option<Step<'_>> {
+    let (before, rest) = template.split_once('{')?;
+    let (name, rest) = rest.split_once('}')?;
+    let (name, filter) = name.split_once('|').map_or((name, None), |(name, filter)| (name, Some(filter)));
+    let (name, noun) = name.split_once(':').map_or((name, None), |(name, noun)| (name, Some(noun)));
+    Some(Step { before, name, noun, filter, rest })
+}
+
+/// Replaces each parameter by its `value`. Braces within a value stay as they are.
+pub fn render(template: &str, value: impl Fn(&str) -> String) -> String {
+    let (mut text, mut rest) = (String::new(), template);
+    while let Some(step) = first_step(rest) {
+        let value = value(step.name);
+        text.extend([step.before, &value]);
+        if let Some(noun) = step.noun {
+            text.extend([" ", noun, if value == "1" { "" } else { "s" }]);
+        }
+        rest = step.rest;
+    }
+    text + rest
+}

@@ -1,0 +1,160 @@
+use super::*;
+use crate::coded;
+
+#[allow(dead_code, reason = "the build script uses all of it")]
+#[path = "../../build/catalogue.rs"]
+mod catalogue;
+
+fn shown(message: &Message) -> String {
+    let mut parameters: Vec<_> = message.parameters.iter().map(|(name, value)| format!(" {name}={value}")).collect();
+    parameters.sort();
+    message.code.clone() + &parameters.concat()
+}
+
+fn recovered(text: &str, subject: &[Definition]) -> String {
+    shown(&Message::recovered(text.to_owned(), &[subject]))
+}
+
+#[test]
+fn a_message_has_its_code_its_parameters_and_the_text_made_of_them() {
+    let message = coded!(act::LinesImported { lines: 1, changes: "{lines}: new" });
+    assert_eq!(message, "import 1 line: {lines}: new");
+    assert_eq!(shown(&message), "lines-imported changes={lines}: new lines=1");
+    assert_eq!(coded!(act::LinesImported { lines: 11, changes: "x" }), "import 11 lines: x");
+}
+
+#[test]
+fn a_refined_error_becomes_the_general_one_with_the_same_text() {
+    let message = coded!(row::DialectWrong { text: "knx", dialects: "a, b" });
+    assert_eq!(message, "dialect \"knx\" is not understood: expected one of a, b");
+    let general = message.clone().general();
+    assert_eq!(shown(&general), "text-wrong expected=one of a, b kind=dialect text=knx");
+    assert_eq!(general.text, message.text);
+}
+
+#[cfg(feature = "api")]
+#[test]
+fn a_status_carries_code_and_parameters_through_its_headers() {
+    let through = |message: Message| {
+        let response = message.not_found().into_http::<()>();
+        Message::from(&tonic::Status::from_header_map(response.headers()).expect("a status"))
+    };
+    let message = coded!(error::NotFound { kind: "meter", name: "表 1 does not exist" });
+    assert_eq!(through(message.clone()), message);
+    assert_eq!(through(Message::uncoded("meter m does not exist")).code, "");
+    let long = through(coded!(error::NotFound { kind: "meter", name: "表".repeat(1_000) }));
+    assert_eq!(long.parameter("name"), Some("表".repeat(341).as_str()));
+}
+
+#[test]
+fn stored_text_is_recovered_with_its_parameters() {
+    assert_eq!(recovered("remove meter m 1", act::ALL), "meter-removed meter=m 1");
+    assert_eq!(recovered("import 1 line: l1: baud", act::ALL), "lines-imported changes=l1: baud lines=1");
+    assert_eq!(
+        recovered("valve-close on 12 meters, which are station=S1", act::ALL),
+        "commands-submitted action=valve-close meters=12 selector=station=S1"
+    );
+    assert_eq!(
+        recovered("set user li: new -> viewer for everything, with another password", act::ALL),
+        "user-set-with-password after=viewer for everything before=new user=li"
+    );
+    assert_eq!(recovered("acknowledge alarm 3 (x)", act::ALL), "alarm-acknowledged more= number=3 what=x");
+    assert_eq!(recovered("whatever", act::ALL), "");
+    assert_eq!(recovered("remove meter ", act::ALL), "");
+    assert_eq!(
+        recovered("schedule \"\" is not understood: expected daily", error::ALL),
+        "text-wrong expected=daily kind=schedule text="
+    );
+}
+
+#[test]
+fn a_long_stored_text_is_cut_between_two_characters() {
+    let message = Message::recovered(format!("remove meter {}", "表".repeat(stored::TEXT_MAX)), &[act::ALL]);
+    assert_eq!(message.parameter("meter"), Some("表".repeat(1_361).as_str()));
+}
+
+/// The subjects in which stored text of `subject` is looked for.
+fn searched(subject: &str) -> Vec<&'static [Definition]> {
+    match subject {
+        "act" => vec![act::ALL],
+        "ownership" => vec![ownership::ALL],
+        "result" | "error" => vec![result::ALL, error::ALL],
+        _ => Vec::new(),
+    }
+}
+
+fn code_of_example(subject: &str, text: &str) -> String {
+    Message::recovered(template::render(text, |_| "2".to_owned()), &searched(subject)).code
+}
+
+#[test]
+fn no_entry_hides_the_stored_text_of_a_later_one() {
+    for (subject, definitions) in SUBJECTS.iter().filter(|(subject, _)| !searched(subject).is_empty()) {
+        for (code, text) in definitions.iter().flat_map(|entry| entry.texts.iter().map(|text| (entry.code, text))) {
+            assert_eq!(code_of_example(subject, text), code, "move {subject} {code} before the entry that hides it");
+        }
+    }
+}
+
+#[test]
+fn released_codes_keep_their_parameters_and_their_stored_text_is_still_recovered() {
+    let lines: Vec<_> =
+        include_str!("../../codes/released.tsv").lines().filter(|line| !line.starts_with('#')).collect();
+    assert!(lines.len() >= 401);
+    for line in lines {
+        let mut cells = line.split('\t');
+        let [subject, code, parameters, text] = [(); 4].map(|()| cells.next().unwrap_or_default());
+        let definitions = SUBJECTS.iter().filter(|(name, _)| *name == subject).flat_map(|(_, all)| *all);
+        let present: Vec<_> = definitions.filter(|known| known.code == code).collect();
+        assert_eq!(present.len(), 1, "{subject} {code} was released");
+        for name in parameters.split_whitespace() {
+            assert!(
+                present.iter().all(|known| known.parameters.contains(&name)),
+                "{subject} {code} was released with the parameter {name}"
+            );
+        }
+        if !text.is_empty() {
+            assert_eq!(code_of_example(subject, text), code, "this may be stored, so add it to `formerly`: {text}");
+        }
+    }
+}
+
+#[test]
+#[expect(clippy::disallowed_methods, reason = "the test compares files of the repository")]
+fn the_table_of_the_console_and_the_page_of_the_manual_are_of_this_catalogue() {
+    for (path, generated) in GENERATED {
+        let written = std::fs::read_to_string(format!("{}/../{path}", env!("CARGO_MANIFEST_DIR")));
+        assert!(written.is_ok_and(|written| written == generated), "{path} is stale: run `make console`");
+    }
+}
+
+#[test]
+fn a_faulty_entry_stops_the_build_with_its_file_its_code_and_the_remedy() {
+    let subjects = "[error]\ntitle = 'E'\nabout = ''\nfield = 'e'\n[row]\ntitle = 'R'\nabout = ''\nfield = 'e'";
+    let sound = "[gone]\nen = '{name} is gone'\nzh = '{name} 不存在'";
+    let read = |name: &str, text: &str| {
+        let files = [("error.toml", sound), (name, text)].map(|(name, text)| (name.to_owned(), text.to_owned()));
+        catalogue::read(subjects, &files).map(|subjects| subjects.iter().map(|one| one.codes.len()).sum::<usize>())
+    };
+    assert_eq!(read("row.toml", "[a]\nen = '{b:meter} {c}'\nzh = '{b|number} 块'\nzh_omits = ['c']"), Ok(2));
+    for (text, fault) in [
+        ("[a]\nen = 'x'", "a: has no Chinese text: write zh"),
+        ("[a]\nen = 'x'\nzh = 'x'", "a: has no Chinese text: write zh"),
+        ("[a]\nzh = '中'", "a: has no English text"),
+        ("[a]\nen = '{b}'\nzh = '中'", "a: zh lacks {b}: add it, or list it in zh_omits"),
+        ("[a]\nen = 'x'\nzh = '中 {b}'", "a: {b} is no parameter"),
+        ("[a]\nen = '{b}'\nzh = '中 {b|loud}'", "a: loud is no filter"),
+        ("[a]\nen = '{b|time}'\nzh = '中 {b}'", "a: the node applies no filter"),
+        ("[a]\nen = '{b'\nzh = '中'", "a: a brace is not closed"),
+        ("[a]\nen = 'x'\nzh = '中'\n[[a.case]]\nwhen.b = ['1']\nzh = '中'", "a: {b} is no parameter"),
+        ("[a]\nmeans = 'x'\nzh = '中'\nremedy_en = 'x'", "a: has no Chinese text: write remedy_zh"),
+        ("[a]\nen = 'x'\nhz = '中'", "unknown field `hz`"),
+        ("[A_b]\nen = 'x'\nzh = '中'", "A_b: write small letters"),
+        ("[a]\nrefines.code = 'b'\nzh = '中'", "a: refines b, which is no earlier error"),
+        (sound, "gone: is in error.toml already"),
+    ] {
+        let said = read("row.toml", text).expect_err(text);
+        assert!(said.starts_with("row.toml: ") && said.contains(fault), "{said}");
+    }
+    assert!(read("rows.toml", "").is_err_and(|said| said.contains("subjects.toml")));
+}
