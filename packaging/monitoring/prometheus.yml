@@ -1,4 +1,4 @@
-# An example for Prometheus: how it reads a hearth cluster. docs/reference/metrics.md explains each step.
+# An example for Prometheus: how it reads a hearth cluster. docs/operate/monitoring.md explains each step.
 global:
   scrape_interval: 30s
   evaluation_interval: 30s
