@@ -20,9 +20,9 @@ test("a list is compared, mended and imported, and the audit knows why", async (
   writeFileSync(file, "name;household\nline-001-m001;7A\nline-001-m002;7B\nno-such-meter;7C\n");
   const page = await visitor.logIn("/import");
   await choose(page, file);
-  await shows(page, "Mend this row here");
+  await shows(page, "Fix this row here");
   rmSync(file);
-  await click(page, "Leave out");
+  await click(page, "Skip row");
   await click(page, "Apply 2 changes");
   await page.locator("dialog input").fill("new numbers on the doors");
   await page.locator("dialog .btn.main").click();
@@ -57,7 +57,7 @@ test("a workbook of the command line is the same as what is there", async () => 
   visitor.demo.hearth("meter", "export", file);
   const page = await visitor.logIn("/import");
   await choose(page, file);
-  await shows(page, "Everything in the file is as it is now");
+  await shows(page, "The file matches the current data");
   rmSync(file);
   expect(await page.$eval(".tally > :last-child b", (count) => count.textContent)).toBe("12");
 });
@@ -71,7 +71,7 @@ test("a token is shown once, works, and is refused after it was removed", async 
   const status = () =>
     page.evaluate(async (token) => (await fetch("/metrics", { credentials: "omit", headers: { authorization: `Bearer ${token}` } })).status, token);
   expect(await status()).toBe(200);
-  await click(page, "I have kept it");
+  await click(page, "I have saved it");
   await page.waitForSelector(".made-token", { hidden: true });
   await page.locator("tr ::-p-text(Remove…)").click();
   await page.locator("dialog .btn.risk").click();

@@ -38,9 +38,9 @@ test("messages about a place are silenced for some hours, until somebody ends th
   await page.locator("::-p-text(Silence)").click();
   await page.locator("dialog input.mono").fill("station=S9");
   await page.locator("dialog .btn.main").click();
-  await shows(page, "Silenced now");
+  await shows(page, "Active silences");
   await shows(page, "silenced until");
   await isUsable(page);
-  await page.locator("::-p-text(End it)").click();
-  await page.waitForFunction(() => !document.body.innerText.includes("Silenced now"));
+  await page.locator("::-p-text(End silence)").click();
+  await page.waitForFunction(() => !document.body.innerText.includes("Active silences"));
 });

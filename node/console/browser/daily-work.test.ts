@@ -28,13 +28,13 @@ test("a meter for which another one answers is missing, with the bytes that were
   const page = await visitor.logIn("/missing");
   await shows(page, "is answered for by another meter");
   await shows(page, "wrong-meter");
-  await shows(page, "The answer is from");
+  await shows(page, "The response is from");
   await page.waitForSelector(".bytes .expl tr:nth-child(3)");
   await isUsable(page);
   await page.locator("::-p-text(Read it again now)").click();
   await shows(page, "Read 1 meter again?");
   await page.locator("dialog .btn.main").click();
-  await shows(page, "1 meter asked");
+  await shows(page, "1 read requested");
   writeFileSync(list, "name,identity\nline-001-m001,\n");
   visitor.demo.hearth("meter", "import", list);
   rmSync(list);
@@ -43,7 +43,7 @@ test("a meter for which another one answers is missing, with the bytes that were
 
 test("a bill names every meter, and those that need a look", async () => {
   const page = await visitor.logIn("/reports");
-  await shows(page, "Make the bill");
+  await shows(page, "Calculate bill");
   await page.locator("form .btn.main").click();
   await shows(page, "12 rows, 12 to check");
   await shows(page, "never read");

@@ -46,7 +46,7 @@ export const MENU: readonly Page[] = [
   { path: at.reports(), title: ["Reports", "报表"], key: "r", View: Reports },
   { path: at.schedules(), title: ["Schedules", "抄表计划"], key: "s", View: Schedules },
   { path: at.users(), title: ["Users and tokens", "用户与令牌"], key: "u", View: Users },
-  { path: at.audit(), title: ["Audit", "审计日志"], key: "a", View: Audit },
+  { path: at.audit(), title: ["Audit log", "审计日志"], key: "a", View: Audit },
   { path: at.settings(), title: ["Settings", "设置"], View: Settings },
 ];
 

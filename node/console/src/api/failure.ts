@@ -25,14 +25,14 @@ const KINDS: Partial<Record<Code, FailureKind>> = {
 };
 
 const w = words({
-  away: ["This node does not answer", "该节点没有响应"],
-  "no-leader": ["The cluster cannot answer now", "集群暂时无法响应"],
-  login: ["You are not logged in any more", "登录已失效"],
-  right: ["You may not do this", "没有权限"],
-  "not-found": ["There is no such thing", "未找到"],
-  older: ["This node has an older release, which cannot do this yet", "该节点版本较旧，尚不支持此功能"],
-  database: ["This needs the database", "此内容需要数据库"],
-  refused: ["This was not accepted", "请求未被接受"],
+  away: ["This node is not responding", "该节点没有响应"],
+  "no-leader": ["The cluster is unavailable", "集群暂时无法响应"],
+  login: ["Your session has expired", "登录已失效"],
+  right: ["Permission denied", "没有权限"],
+  "not-found": ["Not found", "未找到"],
+  older: ["This node's version does not support this yet", "该节点版本较旧，尚不支持此功能"],
+  database: ["The database is unavailable", "此内容需要数据库"],
+  refused: ["Request refused", "请求未被接受"],
 });
 
 /** The parameters of the error's sentence, as the cluster sends them beside it. */

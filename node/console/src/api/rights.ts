@@ -19,7 +19,7 @@ const w = words({
   engineer: ["engineer", "工程师"],
   admin: ["admin", "管理员"],
   needs: (role: string) => [`Needs the role ${role}`, `需要${role}权限`],
-  stale: ["Not without a connection", "连接恢复后可用"],
+  stale: ["Unavailable while disconnected", "连接恢复后可用"],
 });
 
 export const roleName = (role: string): string => (role in ROLES ? w[role as "viewer"] : role);

@@ -1,4 +1,4 @@
-// Marks of readings that may be wrong; docs/semantics.md says what they mean.
+// Marks of readings that may be wrong; docs/reference/quality-flags.md says what they mean.
 import { type Both, said } from "../language/words";
 
 const DOUBTS: Readonly<Record<string, Both<string>>> = {

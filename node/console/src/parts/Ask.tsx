@@ -10,7 +10,7 @@ import { Dialog } from "./Dialog";
 import { type Fact, Facts } from "./Facts";
 
 const w = words({
-  reason: ["Reason, kept in the audit", "原因（记入审计日志）"],
+  reason: ["Reason (for the audit log)", "原因（记入审计日志）"],
 });
 
 interface Props {

@@ -26,28 +26,28 @@ export function Blank({ title, children, next, small }: Props) {
 }
 
 const w = words({
-  again: ["Try again now", "立即重试"],
+  again: ["Retry now", "立即重试"],
   away: [
-    "Readings go on without it. Every other node shows the same console, at its own address.",
-    "抄表不受影响。其他节点的地址上也有同样的控制台。",
+    "Polling continues if the other nodes have a quorum. Each of them serves the same console at its own address.",
+    "只要其余节点仍构成多数，抄表就不受影响。其他节点的地址上也有同样的控制台。",
   ],
   "no-leader": [
-    "Readings go on, and none that was accepted is lost. This page comes back as soon as the cluster answers.",
-    "抄表仍在继续，已接收的读数不会丢失。集群恢复响应后，页面会自动恢复。",
+    "Without a leader, polling stops. Accepted readings are safe. This page recovers as soon as the cluster responds.",
+    "没有主节点时抄表会暂停，已接收的读数不会丢失。集群恢复响应后，页面会自动恢复。",
   ],
   database: [
-    "It cannot be reached now, or there is none. Meters are read all the same, and their readings wait on the nodes.",
+    "It is unreachable or not configured. Polling continues, and readings wait on the nodes.",
     "目前无法连接数据库，或尚未配置。抄表不受影响，读数暂存在各节点。",
   ],
-  login: ["Log in again, and you come back to this page.", "请重新登录，登录后会回到此页面。"],
+  login: ["Log in again to return to this page.", "请重新登录，登录后会回到此页面。"],
   right: [
-    "Whoever administers the cluster can give you the role or the area that it needs.",
+    "Ask an administrator for the required role or area.",
     "如需相应的角色或区域权限，请联系集群管理员。",
   ],
   "not-found": ["It may have been renamed or removed.", "它可能已被改名或删除。"],
   "refused-title": ["This cannot be shown", "无法显示"],
-  refused: ["The cluster says why, in its own words below.", "原因见下方集群的说明。"],
-  older: ["Open the console of a node that has the new one, or come back after the upgrade.", "请打开已升级节点的控制台，或等待升级完成。"],
+  refused: ["The reason is given below.", "原因见下方集群的说明。"],
+  older: ["Open the console of an upgraded node, or come back after the upgrade.", "请打开已升级节点的控制台，或等待升级完成。"],
 });
 
 /** A page that could not be filled. */

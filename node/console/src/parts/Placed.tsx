@@ -6,7 +6,7 @@ import { words } from "../language/words";
 import { type Step, placeName } from "./placeNames";
 
 const w = words({
-  place: ["Place", "位置"],
+  place: ["Location", "位置"],
 });
 
 export function Placed({ around, children }: { around: readonly Step[]; children: ComponentChildren }) {

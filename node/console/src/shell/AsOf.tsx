@@ -3,7 +3,7 @@ import { atSecond } from "../format/time";
 import { words } from "../language/words";
 
 const w = words({
-  follows: ["The page follows the cluster by itself", "页面自动跟随集群"],
+  follows: ["This page updates automatically", "页面自动跟随集群"],
   asOf: (time: string) => [`as of ${time}`, `截至 ${time}`],
   noLeader: ["no leader", "无主节点"],
 });

@@ -7,7 +7,7 @@ import { Dialog } from "../parts/Dialog";
 import { areKeysShown, isSearching } from "./open";
 
 const w = words({
-  title: ["Keys", "快捷键"],
+  title: ["Keyboard shortcuts", "快捷键"],
   search: ["Search", "搜索"],
   move: ["Move in a list", "在列表中移动"],
   open: ["Open", "打开"],

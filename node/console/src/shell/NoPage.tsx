@@ -3,8 +3,8 @@ import { words } from "../language/words";
 import { Blank } from "../parts/Blank";
 
 const w = words({
-  title: ["There is no such page", "没有这个页面"],
-  text: ["The address may be of another release, or mistyped.", "地址可能来自其他版本，或输入有误。"],
+  title: ["Page not found", "没有这个页面"],
+  text: ["The address may be mistyped, or from another version.", "地址可能来自其他版本，或输入有误。"],
   today: ["Go to Today", "前往今日"],
 });
 

@@ -5,10 +5,10 @@ import { Mark } from "../parts/Mark";
 
 const w = words({
   lost: (since: string) => [`No connection for ${since}.`, `连接已中断 ${since}。`],
-  shown: (at: string) => [`What you see is as of ${at}.`, `当前显示的是 ${at} 的数据。`],
-  next: (after: string) => [`Trying again in ${after}.`, `${after}后重试。`],
-  trying: ["Trying again.", "正在重试。"],
-  now: ["Try now", "立即重试"],
+  shown: (at: string) => [`Showing data from ${at}.`, `当前显示的是 ${at} 的数据。`],
+  next: (after: string) => [`Retrying in ${after}.`, `${after}后重试。`],
+  trying: ["Retrying.", "正在重试。"],
+  now: ["Retry now", "立即重试"],
 });
 
 export function StaleNote() {

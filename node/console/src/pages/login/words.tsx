@@ -2,19 +2,19 @@ import { words } from "../../language/words";
 
 export const w = words({
   title: ["Log in", "登录"],
-  user: ["Name", "用户名"],
+  user: ["User name", "用户名"],
   password: ["Password", "密码"],
   logIn: ["Log in", "登录"],
-  company: ["Log in with your company account", "使用公司账户登录"],
+  company: ["Log in with single sign-on", "使用公司账户登录"],
   in: ["", ""],
-  wrong: ["Name or password is wrong.", "用户名或密码错误。"],
+  wrong: ["Wrong user name or password.", "用户名或密码错误。"],
   wait: ["Too many wrong passwords. Wait a minute, then try again.", "密码错误次数过多，请一分钟后再试。"],
   away: [
     "This node cannot check a password now. Try again, or open the console of another node.",
     "该节点暂时无法验证密码。请重试，或打开其他节点的控制台。",
   ],
   forgotten: [
-    "Forgotten? Whoever administers the cluster can set a new one.",
+    "Forgot your password? Ask an administrator to reset it.",
     "忘记密码？请联系集群管理员重新设置。",
   ],
 });

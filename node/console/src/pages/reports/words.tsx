@@ -6,23 +6,23 @@ export const w = words({
   what: ["Report", "报表类型"],
   bill: ["Bill", "用量结算"],
   readings: ["Readings", "抄读明细"],
-  billText: ["What each meter counted from the first midnight to the last one", "每块热表从起始日零点到截止日结束的用量"],
+  billText: ["Consumption per meter, from the start of the first day to the end of the last", "每块热表从起始日零点到截止日结束的用量"],
   billHas: [
-    "The bill lists every meter with its counter at the beginning and at the end, and marks what needs a check.",
+    "The bill lists every meter with its register at the start and the end, and marks the rows to check.",
     "结算表列出每块热表的期初读数、期末读数和用量，并标出需要核对的行。",
   ],
-  readingsText: ["Every reading of a span, as a file for spreadsheets and other programs", "一段时间内的全部读数，可用于电子表格和其他程序"],
+  readingsText: ["All readings of a period, as a file for spreadsheets and other programs", "一段时间内的全部读数，可用于电子表格和其他程序"],
 
   // what is asked for
   first: ["First day", "起始日"],
   last: ["Last day", "截止日"],
-  which: ["Which meters; empty: all", "选择热表；留空为全部"],
-  counter: ["What", "项目"],
+  which: ["Meters; empty: all", "选择热表；留空为全部"],
+  counter: ["Quantity", "项目"],
   energy: ["Heat", "热量"],
   cooling_energy: ["Cooling", "冷量"],
   volume: ["Water", "水量"],
   unit: ["Unit", "单位"],
-  make: ["Make the bill", "生成结算"],
+  make: ["Calculate bill", "生成结算"],
   lastMonth: ["Last month", "上月"],
   thisMonth: ["This month, until yesterday", "本月至昨日"],
   wrongDays: ["The first day is after the last one.", "起始日晚于截止日。"],
@@ -30,11 +30,11 @@ export const w = words({
 
   // while it is made
   making: (done: number, total: number) => [
-    total ? `${number(done)} of ${number(total)} meters` : "Beginning…",
+    total ? `${number(done)} of ${number(total)} meters` : "Starting…",
     total ? `已完成 ${number(done)} / ${number(total)} 块` : "正在开始…",
   ],
   progress: ["Progress", "进度"],
-  cut: ["The node stopped before the end. Make it again.", "节点在完成前停止，请重新生成。"],
+  cut: ["The node stopped before the end. Try again.", "节点在完成前停止，请重新生成。"],
 
   // the bill
   sum: (used: string) => [`${used} used`, `合计 ${used}`],
@@ -49,16 +49,16 @@ export const w = words({
   byStation: ["By station", "按换热站"],
   download: ["Download CSV", "下载 CSV"],
   meter: ["Meter", "热表"],
-  place: ["Place", "位置"],
-  begin: ["Begin", "期初读数"],
+  place: ["Location", "位置"],
+  begin: ["Start", "期初读数"],
   end: ["End", "期末读数"],
   used: ["Used", "用量"],
   remark: ["Remark", "备注"],
   meters: ["Rows", "行数"],
   checkColumn: ["To check", "需核对"],
-  none: ["no place", "无位置"],
-  more: (n: number) => [`Show more of the other ${number(n)}`, `继续显示其余 ${number(n)} 行`],
-  nothing: ["No meter was selected, or none existed in this span.", "没有选中热表，或该时间段内没有热表。"],
+  none: ["no location", "无位置"],
+  more: (n: number) => [`Show more (${number(n)} remaining)`, `继续显示其余 ${number(n)} 行`],
+  nothing: ["No meter was selected, or none existed in this period.", "没有选中热表，或该时间段内没有热表。"],
 
   // remarks
   estimated: (days: string) => [`estimated between the readings of ${days}`, `由 ${days} 的读数估算`],
@@ -71,7 +71,7 @@ export const w = words({
   and: [" and ", " 和 "],
 
   // readings as a file
-  missed: ["Also those that were missed, with the reason", "包括缺抄记录及原因"],
+  missed: ["Include missed slots, with the reason", "包括缺抄记录及原因"],
   save: ["Download CSV", "下载 CSV"],
   stop: ["Stop", "停止"],
   rows: (n: number, about: number) => [

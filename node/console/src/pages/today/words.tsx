@@ -18,28 +18,28 @@ export const w = words({
   readings: ["Readings", "抄表次数"],
   today: ["Today", "今日"],
   yesterday: ["Yesterday, until now", "昨日同期"],
-  inTime: ["In time", "按时"],
+  inTime: ["On time", "按时"],
   late: ["Late", "延迟"],
   backfilled: ["Backfilled", "补抄"],
   missing: ["Missing", "缺抄"],
-  rate: ["Read", "抄见率"],
+  rate: ["Read rate", "抄见率"],
 
   // the chart
-  chart: ["Meters not read, by quarters of an hour", "每 15 分钟未抄到的热表数"],
+  chart: ["Meters not read, per 15 minutes", "每 15 分钟未抄到的热表数"],
   chartLabel: (now: number, most: number) => [
-    `Meters not read in the last 24 hours: ${number(now)} in the last quarter of an hour, ${number(most)} at most`,
+    `Meters not read in the last 24 hours: ${number(now)} in the last 15 minutes, ${number(most)} at most`,
     `最近 24 小时未抄到的热表：最近 15 分钟 ${number(now)} 块，最多 ${number(most)} 块`,
   ],
-  noneUnread: ["None in this time", "该时段内没有"],
+  noneUnread: ["None in this period", "该时段内没有"],
   dayEarlier: ["a day earlier", "前一天"],
   noHistory: [
-    "The last hours are known once the database has answered. What is silent now is known without it.",
+    "History appears once the database responds. The current state does not depend on it.",
     "最近几小时的情况需等数据库响应后才能显示。当前缺抄情况不受影响。",
   ],
 
   // the causes
-  whyMany: ["Why: the largest causes", "原因：影响最大的几项"],
-  why: (n: number) => [n === 1 ? "Why: one cause" : `Why: ${n} causes, the largest first`, n === 1 ? "原因" : `原因：共 ${n} 个，影响大的在前`],
+  whyMany: ["Main causes", "原因：影响最大的几项"],
+  why: (n: number) => [n === 1 ? "Cause" : `${n} causes, largest first`, n === 1 ? "原因" : `原因：共 ${n} 个，影响大的在前`],
   since: (n: number, at: string) => [`${lines(n)[0]}, since ${at}`, `${lines(n)[1]}，自 ${at} 起`],
   on: (n: number) => [lines(n)[0], lines(n)[1]],
   such: (where: string, meter: ComponentChildren) => [
@@ -52,37 +52,37 @@ export const w = words({
   ],
 
   // the cluster in one line
-  well: ["Cluster well", "集群正常"],
-  unwell: (n: number) => [`Cluster: ${counted(n, "thing")} to look at`, `集群：${n} 项需要关注`],
+  well: ["Cluster healthy", "集群正常"],
+  unwell: (n: number) => [`Cluster: ${counted(n, "problem")}`, `集群：${n} 项需要关注`],
   nodes: (alive: number, all: number, leader: string) => [
-    `${alive} of ${all} nodes alive, ${leader} leads`,
+    `${alive} of ${all} nodes alive, leader ${leader}`,
     `${alive}/${all} 个节点在线，主节点 ${leader}`,
   ],
   owned: (held: number, all: number) => [
     `${number(held)} of ${number(all)} lines have an owner`,
     `${number(held)}/${number(all)} 条线路有归属节点`,
   ],
-  database: (ago: string) => [`Database took the last rows ${ago}`, `数据库最近写入：${ago}`],
-  noDatabase: ["Database takes no rows", "数据库没有写入"],
+  database: (ago: string) => [`Last database write ${ago}`, `数据库最近写入：${ago}`],
+  noDatabase: ["Database is not accepting writes", "数据库没有写入"],
   spools: (n: number) => [
-    n ? `${counted(n, "reading")} on the way to the database` : "Nothing waits in the spools",
+    n ? `${counted(n, "reading")} waiting for the database` : "No spool backlog",
     n ? `${number(n)} 条读数等待写入` : "缓存没有积压",
   ],
 
   // below
-  doubts: ["Readings in doubt since midnight", "今日存疑读数"],
+  doubts: ["Readings with quality flags today", "今日存疑读数"],
   noDoubts: ["None", "无"],
   commands: ["Commands", "指令"],
   noCommands: ["None in the last day", "最近一天没有指令"],
   ended: (done: number, all: number) => [`${number(done)} of ${number(all)} done`, `已完成 ${number(done)}/${number(all)}`],
-  happened: ["What happened", "最近事件"],
+  happened: ["Recent events", "最近事件"],
   sinceLook: (at: string) => [`Since you last looked, ${at}`, `自上次查看（${at}）`],
   nothing: ["Nothing", "无"],
 
   // no meters yet
   emptyTitle: ["No meter is due yet", "还没有需要抄读的热表"],
   emptyText: [
-    "A plant begins with its lines, then its meters. Both come from a file, or a scan of a line finds them.",
+    "Import lines first. Then import their meters, or scan a line to find them.",
     "先导入线路，再导入热表；也可以扫描线路自动发现。",
   ],
   emptyNext: ["Import lines", "导入线路"],

@@ -4,9 +4,9 @@ import { type Both, said } from "../../../language/words";
 
 type Fault = readonly [what: Both<string>, step: Both<string>];
 
-const RETRIED: Both<string> = ["It is tried again; retire the machine to give it up", "会自动重试；如不再需要，可将其下线"];
+const RETRIED: Both<string> = ["Retrying; retire the machine to give up", "会自动重试；如不再需要，可将其下线"];
 /** Of a machine that is given up already. */
-const RETRIED_ALONE: Both<string> = ["It is tried again", "会自动重试"];
+const RETRIED_ALONE: Both<string> = ["Retrying", "会自动重试"];
 const CHECK: Both<string> = ["`hearth cloud check` says what to correct", "`hearth cloud check` 会指出需要更正之处"];
 
 export const FAULTS: Readonly<Record<string, Fault>> = {
@@ -18,7 +18,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
       "创建新的应用凭据，并写入每个节点的 cloud.clouds_file",
     ],
   ],
-  "cloud-away": [["The cloud does not answer", "云平台没有响应"], CHECK],
+  "cloud-away": [["The cloud is unreachable", "云平台没有响应"], CHECK],
   "cloud-quota": [
     ["The cloud's quota is used up", "云平台配额已用完"],
     [
@@ -32,7 +32,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   "cloud-server-failed": [["The cloud could not build its server", "云平台未能建成主机"], RETRIED],
   "cloud-no-room": [
     ["The cloud has no room for its server", "云平台没有足够的资源"],
-    ["Choose a smaller flavor in cloud.flavor; it is tried again", "在 cloud.flavor 中选择更小的规格；会自动重试"],
+    ["Choose a smaller flavor in cloud.flavor; the launch is retried", "在 cloud.flavor 中选择更小的规格；会自动重试"],
   ],
   "cloud-server-missing": [
     ["The cloud does not show its server", "云平台查不到该主机"],
@@ -59,21 +59,21 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   "cloud-readings-left": [
     ["It stays until its readings are in the database", "读数全部入库后才会下线"],
     [
-      "See to it that the database and the node run; removing the node gives up its readings",
+      "Make sure that the database and the node are running; removing the node loses its readings",
       "请确认数据库和该节点运行正常；移除节点将丢弃其未入库的读数",
     ],
   ],
   "cloud-node-dead": [
     ["Its node stays dead", "节点长时间没有响应"],
     [
-      "The server is restarted from time to time; removing the node gives up the readings on its disk",
+      "The server is restarted from time to time; removing the node loses the readings on its disk",
       "主机会定期自动重启；移除节点将丢弃其磁盘上未入库的读数",
     ],
   ],
   "cloud-not-joined": [
     ["Its server started, but no node joined", "主机已启动，但节点没有加入"],
     [
-      "See what it wrote with `openstack console log show`: mostly it cannot reach the other nodes, or has no hearth",
+      "Check `openstack console log show`: usually it cannot reach the other nodes, or hearth is not installed",
       "用 `openstack console log show` 查看其输出：通常是连接不到其他节点，或没有安装 hearth",
     ],
   ],
