@@ -36,7 +36,6 @@ mod sentences;
 mod spool;
 mod status;
 mod table;
-mod telegram;
 mod timetable;
 mod tls;
 mod token;

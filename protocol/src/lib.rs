@@ -30,5 +30,8 @@ pub mod scan;
 mod scanner;
 mod setting;
 pub mod stored;
+#[cfg(feature = "api")]
+#[allow(missing_docs, reason = "its constructors and fields say what they are by name")]
+pub mod telegram;
 pub mod telnet;
 pub mod wake_up;

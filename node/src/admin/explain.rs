@@ -3,12 +3,12 @@
 use protocol::api::admin as api;
 use protocol::meter::{Dialect, WordError};
 use protocol::profile::{Catalogue, Entry};
+use protocol::telegram::broken::{Explained, explained};
+use protocol::telegram::explain::Part;
+use protocol::telegram::rules;
 use tonic::Status;
 
 use crate::sentences::{self, TELEGRAM};
-use crate::telegram::broken::{Explained, explained};
-use crate::telegram::explain::Part;
-use crate::telegram::rules;
 
 /// The longest telegram that is explained. The database keeps no more of a reading.
 const TELEGRAM_BYTES_MAX: usize = 8_192;

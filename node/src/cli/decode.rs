@@ -18,14 +18,14 @@ use protocol::cjt188::payload::Rules;
 use protocol::detect;
 use protocol::mbus::compact::Formats;
 use protocol::meter::Dialect;
+use protocol::telegram::json::Json;
+use protocol::telegram::{Fault, Told, explain, front, next_telegram, reply, rules};
 
 use self::stored::StoredPreview;
 use super::failure::Failure;
 use super::output::{Format, Out};
 use super::profile::named;
 use crate::profiles;
-use crate::telegram::json::Json;
-use crate::telegram::{Fault, Told, explain, front, next_telegram, reply, rules};
 
 /// The longest text taken, bytes.
 const LONGEST: u64 = 16 * 1024 * 1024;

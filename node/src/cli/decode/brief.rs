@@ -20,9 +20,8 @@ use protocol::mbus::value::Value;
 use protocol::meter::{Address, ValveState};
 use protocol::modbus::frame::Frame as Modbus;
 use protocol::modbus::payload::{Reply, Request, exception};
-
-use crate::telegram::json::Json;
-use crate::telegram::{cjt188::quantities, hex, words};
+use protocol::telegram::json::Json;
+use protocol::telegram::{cjt188::quantities, hex, words};
 
 /// Values told, at most.
 const VALUES: usize = 4;
@@ -155,7 +154,7 @@ fn current(frame: &Cjt188, of: u16) -> String {
             let Json::Object(quantities) = quantities(&current.data) else { return String::new() };
             let told = quantities.iter().skip(1).take(VALUES);
             let valve = current.data.status().valve().map(ValveState::name).map(|valve| format!("valve {valve}"));
-            let values = told.map(|(name, shown)| format!("{name} {}", crate::telegram::cjt188::amount_text(shown)));
+            let values = told.map(|(name, shown)| format!("{name} {}", protocol::telegram::cjt188::amount_text(shown)));
             values.chain(valve).collect::<Vec<_>>().join(", ")
         }
         Err(fault) if of == di::CURRENT => fault.to_string(),

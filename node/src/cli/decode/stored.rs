@@ -11,10 +11,10 @@ use protocol::meter::{Dialect, Measurement, Quality, Reading, ValveState};
 use protocol::modbus::frame::Direction;
 use protocol::profile::Catalogue;
 use protocol::stored;
+use protocol::telegram::Told;
+use protocol::telegram::json::Json;
 
 use crate::cli::format::value_text;
-use crate::telegram::Told;
-use crate::telegram::json::Json;
 
 /// The most replies that make one reading.
 const REPLIES_MAX: usize = 64;

@@ -9,12 +9,12 @@ use protocol::api::admin as api;
 use protocol::api::admin::{Meter, MeterSpec};
 use protocol::exchange::LineFault;
 use protocol::meter::{Address, Dialect};
+use protocol::telegram::words;
 use serde_json::{Value, json};
 
 use crate::cli::bom;
 use crate::cli::output;
 use crate::csv_writer::CsvWriter;
-use crate::telegram::words;
 
 /// Columns of the import file. It says no schedule, so that the meters follow the plant's policies.
 const IMPORT_COLUMNS: [&str; 6] = ["name", "line", "dialect", "address", "profile", "disabled"];

@@ -1,8 +1,7 @@
 //! What each byte of a Modbus frame is. What a register means is not said here: the profile of the meter knows.
 
-use protocol::modbus::frame::{Direction, Frame};
-
 use super::Cutter;
+use crate::modbus::frame::{Direction, Frame};
 
 /// Cuts the frame at the front of `cutter`.
 pub(super) fn explain(frame: &Frame, direction: Direction, cutter: &mut Cutter<'_>) {

@@ -2,21 +2,20 @@
 //!
 //! Values are shown as the meter shows them, in its units. Data whose layout is not clear is an error.
 
-use protocol::amount::{Amount, Unit};
-use protocol::bytes::bcd_byte;
-use protocol::cjt188::body::{DECIMALS, FLOW_DECIMALS, Heat, Prices, Total, Water};
-use protocol::cjt188::control;
-use protocol::cjt188::digits::Shown;
-use protocol::cjt188::frame::Frame;
-use protocol::cjt188::identifier::{self, Lead, di};
-use protocol::cjt188::payload::{self, Current, Data, Past, PayloadFault, Rules};
-use protocol::cjt188::reply::{CLOSE, OPEN};
-use protocol::cjt188::status::Status;
-use protocol::meter::{Address, ValveState};
-
 use super::fault::Fault;
 use super::hex;
 use super::json::Json;
+use crate::amount::{Amount, Unit};
+use crate::bytes::bcd_byte;
+use crate::cjt188::body::{DECIMALS, FLOW_DECIMALS, Heat, Prices, Total, Water};
+use crate::cjt188::control;
+use crate::cjt188::digits::Shown;
+use crate::cjt188::frame::Frame;
+use crate::cjt188::identifier::{self, Lead, di};
+use crate::cjt188::payload::{self, Current, Data, Past, PayloadFault, Rules};
+use crate::cjt188::reply::{CLOSE, OPEN};
+use crate::cjt188::status::Status;
+use crate::meter::{Address, ValveState};
 
 /// Bytes of a frame before its data.
 const BEFORE: usize = 11;

@@ -15,14 +15,14 @@ mod mbus;
 mod modbus;
 pub mod words;
 
-use protocol::cjt188::payload::Rules;
-use protocol::detect::{self, Frame};
-use protocol::mbus::compact::Formats;
-use protocol::meter::Dialect;
-use protocol::profile::{Entry, Model};
-
 pub use fault::Fault;
 use json::Json;
+
+use crate::cjt188::payload::Rules;
+use crate::detect::{self, Frame};
+use crate::mbus::compact::Formats;
+use crate::meter::Dialect;
+use crate::profile::{Entry, Model};
 
 /// An acknowledgement is one byte that also noise may have.
 const TELEGRAM_BYTES_MIN: usize = 5;

@@ -11,19 +11,18 @@
 mod cjt188;
 mod modbus;
 
-use protocol::bytes::Cursor;
-use protocol::cjt188::payload::Rules;
-use protocol::detect::{self, Frame};
-use protocol::mbus::frame::{self as mbus, ci};
-use protocol::mbus::kind;
-use protocol::mbus::payload::Payload;
-use protocol::mbus::record::{self, Record};
-use protocol::mbus::vif::{TextPlace, Vif};
-use protocol::meter::Dialect;
-
 use super::json::Json;
 use super::mbus::is_fixed;
 use super::{front, hex, words};
+use crate::bytes::Cursor;
+use crate::cjt188::payload::Rules;
+use crate::detect::{self, Frame};
+use crate::mbus::frame::{self as mbus, ci};
+use crate::mbus::kind;
+use crate::mbus::payload::Payload;
+use crate::mbus::record::{self, Record};
+use crate::mbus::vif::{TextPlace, Vif};
+use crate::meter::Dialect;
 
 /// Bytes with one meaning.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -154,7 +153,7 @@ fn explain_data(kind: u8, data: &[u8], cutter: &mut Cutter<'_>) {
 }
 
 fn long_header(kind: u8, data: &[u8], cutter: &mut Cutter<'_>) {
-    let header = protocol::mbus::header::Header::decode(&mut Cursor::new(data));
+    let header = crate::mbus::header::Header::decode(&mut Cursor::new(data));
     let Some(header) = header.map(|h| if kind == ci::LONG_HEADER_MSB { h.swapped() } else { h }) else { return };
     cutter.cut(4, format!("identification {:08X}", header.id));
     cutter.cut(2, format!("manufacturer {}", words::manufacturer(header.manufacturer)));
@@ -288,9 +287,9 @@ fn prefix(block: &[u8]) -> Option<Vif<'_>> {
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
-    use protocol::cjt188::layout::Layout;
 
     use super::*;
+    use crate::cjt188::layout::Layout;
 
     proptest! {
         #[test]
@@ -307,7 +306,7 @@ mod tests {
             rest in proptest::collection::vec(any::<u8>(), 0..60),
         ) {
             let data = [&di[..], &[1], &rest].concat();
-            let frame = protocol::cjt188::frame::Frame { meter_type: 0x20, address: [0x11; 7], control, data };
+            let frame = crate::cjt188::frame::Frame { meter_type: 0x20, address: [0x11; 7], control, data };
             let bytes = frame.encode();
             for layout in [None, Some(Layout::A), Some(Layout::C)] {
                 let parts = parts(&bytes, Some(Dialect::Cjt188), Rules { layout, slots: &[] }, 0);
@@ -324,7 +323,7 @@ mod tests {
                 Just(vec![16, 0, 1, 0, 1, 2, 0xA, 0xB]), Just(vec![16, 0, 1, 0, 1]), Just(vec![5, 0, 1, 0xFF, 0]),
             ],
         ) {
-            let bytes = protocol::modbus::frame::Frame { unit, pdu }.encode();
+            let bytes = crate::modbus::frame::Frame { unit, pdu }.encode();
             let parts = parts(&bytes, Some(Dialect::Modbus), Rules::default(), 0);
             let again: Vec<u8> = parts.iter().flat_map(|part| part.bytes.clone()).collect();
             prop_assert_eq!(again, bytes);

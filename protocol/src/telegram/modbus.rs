@@ -2,12 +2,11 @@
 //!
 //! The request is needed too, because a reply does not say which registers it holds.
 
-use protocol::modbus::frame::{Direction, Frame};
-use protocol::modbus::payload::{Reply, Request, Table, exception};
-
 use super::fault::Fault;
 use super::hex;
 use super::json::Json;
+use crate::modbus::frame::{Direction, Frame};
+use crate::modbus::payload::{Reply, Request, Table, exception};
 
 type Fields = Vec<(&'static str, Json)>;
 

@@ -2,16 +2,15 @@
 //!
 //! Every record stands with its bytes; a value that is marked invalid is null with its error.
 
-use protocol::mbus::compact::Formats;
-use protocol::mbus::frame::{Frame, ci};
-use protocol::mbus::kind::{error_code, is_compact};
-use protocol::mbus::payload::{Payload, PayloadFault, application_error};
-use protocol::mbus::record::{Function, Part, Record, dif, parts};
-use protocol::mbus::value::Value;
-
 use super::fault::Fault;
 use super::json::Json;
 use super::{hex, words};
+use crate::mbus::compact::Formats;
+use crate::mbus::frame::{Frame, ci};
+use crate::mbus::kind::{error_code, is_compact};
+use crate::mbus::payload::{Payload, PayloadFault, application_error};
+use crate::mbus::record::{Function, Part, Record, dif, parts};
+use crate::mbus::value::Value;
 
 /// Bytes of a long frame before its data.
 const BEFORE: usize = 7;

@@ -1,7 +1,7 @@
 //! The names of M-Bus headers and records in JSON, in snake_case. Programs depend on them: a name stays as it is.
 
-use protocol::mbus::record::Function;
-use protocol::mbus::vif::Name;
+use crate::mbus::record::Function;
+use crate::mbus::vif::Name;
 
 /// The name of a record's quantity.
 pub fn quantity(name: &Name<'_>) -> String {
@@ -68,10 +68,9 @@ pub fn medium(code: u8) -> String {
 
 #[cfg(test)]
 mod tests {
-    use protocol::bytes::Cursor;
-    use protocol::mbus::vif::{TextPlace, Vif};
-
     use super::*;
+    use crate::bytes::Cursor;
+    use crate::mbus::vif::{TextPlace, Vif};
 
     #[test]
     fn names_are_snake_case_and_texts_stay() {

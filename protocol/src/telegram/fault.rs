@@ -1,8 +1,7 @@
 //! Why a telegram says nothing.
 
-use protocol::detect::FrontFault;
-
 use super::json::Json;
+use crate::detect::FrontFault;
 
 /// Why a telegram says nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

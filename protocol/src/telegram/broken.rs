@@ -7,14 +7,13 @@
 //!
 //! A broken telegram is explained as the sound one that it seems to be.
 
-use protocol::cjt188::payload::Rules;
-use protocol::detect::{self, Frame, FrontFault};
-use protocol::mbus::compact::Formats;
-use protocol::meter::Dialect;
-use protocol::modbus::frame::Frame as Modbus;
-
 use super::explain::{self, Part};
 use super::{Fault, TELEGRAM_BYTES_MIN, next_telegram, reply};
+use crate::cjt188::payload::Rules;
+use crate::detect::{self, Frame, FrontFault};
+use crate::mbus::compact::Formats;
+use crate::meter::Dialect;
+use crate::modbus::frame::Frame as Modbus;
 
 /// Stands in for a byte that is missing. Between M-Bus records it means nothing.
 const MISSING: u8 = 0x2F;
@@ -173,9 +172,9 @@ fn repair(whole: &mut Vec<u8>, preamble: usize, fault: FrontFault) -> Option<()>
 #[allow(clippy::indexing_slicing, reason = "a test fails by panicking")]
 mod tests {
     use proptest::prelude::*;
-    use protocol::mbus::frame::Frame as Mbus;
 
     use super::*;
+    use crate::mbus::frame::Frame as Mbus;
 
     /// Itron BM plus m, a cold water meter; recorded by the authors of libmbus.
     const WATER: &str = "683C3C680808727803491177040E160A0000000C7878034911041331D40000426C0000441300000000046D0B0BCD13\
@@ -264,7 +263,7 @@ mod tests {
 
     #[test]
     fn the_numbers_of_a_maker_s_binary_layout_are_named_where_a_profile_tells_it() {
-        use protocol::cjt188::layout::Layout;
+        use crate::cjt188::layout::Layout;
         let energy = |layout| {
             let explained = explained(&bytes(HEAT), None, Rules { layout, slots: &[] });
             explained.parts.into_iter().find(|part| part.offset == 19).map(|part| part.what)

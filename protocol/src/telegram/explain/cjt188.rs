@@ -1,15 +1,14 @@
 //! What each byte of a CJ/T 188 telegram is: every byte is in exactly one part, in order.
 
-use protocol::cjt188::body::{Body, Heat, Prices, Total, Water};
-use protocol::cjt188::control;
-use protocol::cjt188::frame::Frame;
-use protocol::cjt188::identifier::{self, Lead, di};
-use protocol::cjt188::layout::{Layout, Part};
-use protocol::cjt188::payload::{Current, Data, Past, Rules};
-use protocol::meter::Address;
-
 use super::super::cjt188::valve_order;
 use super::{Cutter, end};
+use crate::cjt188::body::{Body, Heat, Prices, Total, Water};
+use crate::cjt188::control;
+use crate::cjt188::frame::Frame;
+use crate::cjt188::identifier::{self, Lead, di};
+use crate::cjt188::layout::{Layout, Part};
+use crate::cjt188::payload::{Current, Data, Past, Rules};
+use crate::meter::Address;
 
 const HEAT: [&str; 8] = [
     "settlement or cooling energy",
