@@ -15,11 +15,11 @@
 //! history. An earlier one than the last is compared the other way round, and never counts as changed. Nothing is
 //! dropped or corrected.
 
+use base::config;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledReading};
 use protocol::meter::{Quality, Quantity, Shape};
 
-use crate::config;
 use crate::mysql::LastReading;
 
 const MILLIS_PER_HOUR: i128 = 3_600_000;

@@ -1,46 +1,30 @@
-//! The hearth daemon and its command line.
+//! The program `hearth`. `dispatch` runs a command, `daemon` starts the parts of a node, `local` has the commands that work on a node's
+//! own files, and `format1` reads those of the first release. The parts themselves are the crates in `node/crates`.
 
 mod admin;
 mod backup;
-mod caller;
 mod capacity;
 mod change_marks;
-mod cli;
-mod clock;
 mod cloud;
 mod cluster;
-mod codes;
 mod condition;
-mod config;
-mod csv_writer;
 mod daemon;
 mod dialin;
-mod disk;
-mod encoding;
+mod dispatch;
 mod format1;
 mod handover;
-mod http_client;
-mod import_columns;
 mod leader;
-mod lists;
-mod metrics;
+mod local;
 mod mysql;
 mod notify;
-mod open_files;
-mod openid;
 mod polling;
-mod profiles;
 mod redecode;
 mod scan;
-mod sentences;
 mod spool;
 mod status;
-mod table;
-mod timetable;
-mod tls;
-mod token;
 mod trace;
+mod watch;
 
 fn main() -> std::process::ExitCode {
-    cli::run()
+    dispatch::run()
 }

@@ -9,6 +9,8 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use base::clock::cluster_now;
+use base::config;
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
 use protocol::api::admin::{TracePiece, trace_piece};
@@ -18,9 +20,6 @@ use protocol::meter::{CommandId, LineId, MeterId, NodeId};
 use raft_store::state::UnixMillis;
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
-
-use crate::clock::cluster_now;
-use crate::config;
 
 /// Why bytes are exchanged on a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

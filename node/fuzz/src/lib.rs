@@ -18,13 +18,12 @@ mod table;
 #[allow(dead_code, reason = "the fuzzers use a part of it")]
 mod tls;
 #[allow(dead_code, reason = "the fuzzers use a part of it")]
-#[path = "../../src/token.rs"]
+#[path = "../../crates/security/src/token.rs"]
 mod token;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use sha2::{Digest as _, Sha256};
-
 use tls::certificate_request::CertificateRequest;
 use token::{JoinToken, Token};
 

@@ -4,23 +4,23 @@ mod logins;
 mod openid;
 mod passwords;
 
+use base::clock::{cluster_now, wall_now};
+pub use logins::Logins;
 use protocol::api::admin as api;
 use protocol::api::admin::access_server::Access;
 use protocol::meter::NodeId;
 use raft_store::state::access::{AccessChange, JoinToken, Role, Secret, Token};
 use raft_store::state::plant::Selector;
 use raft_store::state::{Entry, State, UnixMillis};
+use security::caller::Caller;
+use security::openid::is_from_provider;
+use security::tls::{authority, certificate, company_authority};
+use security::token;
 use tonic::{Request, Response, Status};
 
 use super::Admin;
 use super::errors::not_found;
-use crate::caller::Caller;
-use crate::clock::{cluster_now, wall_now};
 use crate::cluster::join::new_join_token;
-use crate::openid::is_from_provider;
-use crate::tls::{authority, certificate, company_authority};
-use crate::token;
-pub use logins::Logins;
 
 /// The longest name of a user, or of what a token is for.
 const NAME_MAX: usize = 100;

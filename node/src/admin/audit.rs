@@ -1,5 +1,6 @@
 //! Who changed what, for administrators: from the database, and what is not there yet from the replicated state.
 
+use base::sentences::{self, ACTS, ERRORS, RESULTS};
 use protocol::api::admin as api;
 use protocol::api::admin::audit_server::Audit;
 use tonic::{Request, Response, Status};
@@ -7,7 +8,6 @@ use tonic::{Request, Response, Status};
 use super::Admin;
 use super::page::rows;
 use crate::mysql::{ActQuery, ActRow};
-use crate::sentences::{self, ACTS, ERRORS, RESULTS};
 
 #[tonic::async_trait]
 impl Audit for Admin {

@@ -1,5 +1,6 @@
 //! Backups that an administrator takes while the cluster runs.
 
+use base::clock::cluster_now;
 use protocol::api::admin as api;
 use protocol::api::admin::backups_server::Backups;
 use tonic::{Request, Response, Status};
@@ -7,7 +8,6 @@ use tonic::{Request, Response, Status};
 use super::client_stream::ClientStream;
 use super::{Admin, run_blocking};
 use crate::backup::file::Backup;
-use crate::clock::cluster_now;
 
 const PART_BYTES: usize = 1 << 20;
 const PARTS_QUEUED: usize = 4;

@@ -1,5 +1,6 @@
 //! Decisions about the database that hearth leaves to a person (docs/database-recovery.md).
 
+use base::clock::cluster_now;
 use protocol::api::admin as api;
 use protocol::api::admin::database_server::Database;
 use raft_store::state::database::DatabaseChange;
@@ -7,7 +8,6 @@ use raft_store::state::{Entry, UnixMillis};
 use tonic::{Request, Response, Status};
 
 use super::Admin;
-use crate::clock::cluster_now;
 use crate::mysql::Retention;
 use crate::status::names::utc_text;
 

@@ -1,5 +1,6 @@
 //! What the bytes of a telegram mean, for the web console.
 
+use base::sentences::{self, TELEGRAM};
 use protocol::api::admin as api;
 use protocol::meter::{Dialect, WordError};
 use protocol::profile::{Catalogue, Entry};
@@ -7,8 +8,6 @@ use protocol::telegram::broken::{Explained, explained};
 use protocol::telegram::explain::Part;
 use protocol::telegram::rules;
 use tonic::Status;
-
-use crate::sentences::{self, TELEGRAM};
 
 /// The longest telegram that is explained. The database keeps no more of a reading.
 const TELEGRAM_BYTES_MAX: usize = 8_192;

@@ -10,6 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use base::config;
 use prost::Message as _;
 use protocol::api::admin as api;
 use protocol::meter::{LineId, MeterId};
@@ -24,7 +25,6 @@ use super::errors::database_error;
 use super::readings::span;
 use super::readings::{kind, valve};
 use super::selection::AskedMeters;
-use crate::config;
 use crate::mysql::{Export, ExportQuery, ExportedRow, MeterPlace};
 use crate::status::names::line_name;
 

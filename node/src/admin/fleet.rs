@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use protocol::api::admin as api;
 use protocol::api::admin::fleet_server::Fleet;
 use raft_store::state::fleet::{FleetChange, FleetRules, Machine};
@@ -10,7 +11,6 @@ use tonic::{Request, Response, Status};
 
 use super::Admin;
 use super::errors::cluster_error;
-use crate::clock::cluster_now;
 use crate::cloud::names::launches;
 use crate::cloud::{Finding, OpenStack};
 

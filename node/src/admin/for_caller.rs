@@ -6,9 +6,11 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use axum::http::{HeaderMap, HeaderValue, Request, Response};
+use base::sentences::{self, ERRORS};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use protocol::api::{Caller as Needed, caller_of};
+use security::caller::Caller;
 use tonic::body::Body;
 use tonic::codegen::Service;
 use tonic::server::NamedService;
@@ -16,8 +18,6 @@ use tonic::{Code, Status};
 
 use super::Admin;
 use super::names::{find_line, find_meter};
-use crate::caller::Caller;
-use crate::sentences::{self, ERRORS};
 
 /// These calls write their own audit entry, which has the action.
 const SUBMITS: &str = "/hearth.admin.v1.Commands/Submit";

@@ -2,6 +2,8 @@
 //!
 //! An answer with more groups than the limit is refused, not cut: its totals would be wrong.
 
+use base::clock::cluster_now;
+use base::timetable::Zone;
 use protocol::api::admin as api;
 use protocol::api::admin::ledger_server::Ledger;
 use tonic::{Request, Response, Status};
@@ -11,9 +13,7 @@ use super::errors::database_error;
 use super::names::id_of;
 use super::page::rows;
 use super::selection::selector;
-use crate::clock::cluster_now;
 use crate::mysql::{GROUPS, Group, MeterCondition, PlantZone, SlotCounts, SlotFilter, UnreadRow};
-use crate::timetable::Zone;
 
 /// The most groups in one answer.
 const GROUPS_MAX: u32 = 10_000;

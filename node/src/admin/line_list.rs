@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use base::config;
 use protocol::api::admin as api;
 use protocol::api::admin::list_lines_request::Order;
 use protocol::meter::{LineId, NodeId};
@@ -18,7 +19,6 @@ use super::search::line_filter;
 use super::selection::line_selector;
 use super::{Admin, run_blocking};
 use crate::capacity::LineLoads;
-use crate::config;
 
 impl Admin {
     pub(super) async fn list_lines(&self, request: api::ListLinesRequest) -> Result<api::ListLinesReply, Status> {

@@ -9,6 +9,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use protocol::api::admin as api;
 use protocol::api::peer::survey_client::SurveyClient;
 use protocol::api::peer::trace_client::TraceClient;
@@ -24,7 +25,6 @@ use super::Admin;
 use super::client_stream::StreamSender;
 use super::errors::cluster_error;
 use super::line_owner::LineOwner;
-use crate::clock::cluster_now;
 use crate::cluster::peers::owner_error;
 
 /// A trace ends when its line has had no owner for this long.

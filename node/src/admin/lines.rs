@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use base::clock::cluster_now;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use protocol::api::admin as api;
@@ -23,7 +24,6 @@ use super::line_list::with_load;
 use super::line_owner::LineOwner;
 use super::line_streams::scan_methods;
 use super::names::find_line;
-use crate::clock::cluster_now;
 use crate::cluster::Applied;
 
 #[tonic::async_trait]

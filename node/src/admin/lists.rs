@@ -3,6 +3,9 @@
 use std::sync::Arc;
 
 use encoding_rs::Encoding;
+use lists::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
+use lists::table::{self, Choices, Outline, Refusal, Table};
+use lists::{Edits, Listed, UPLOAD_LIMITS};
 use protocol::api::admin as api;
 use protocol::api::admin::lists_server::Lists;
 use raft_store::state::State;
@@ -11,9 +14,6 @@ use tonic::{Request, Response, Status};
 
 use super::client_stream::{ClientStream, StreamSender};
 use super::{Admin, import, run_blocking};
-use crate::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
-use crate::lists::{self, Edits, Listed, UPLOAD_LIMITS};
-use crate::table::{self, Choices, Outline, Refusal, Table};
 
 /// A file, and what is said about it.
 pub(super) const UPLOAD_BYTES_MAX: usize = (UPLOAD_LIMITS.file_mib as usize + 4) << 20;

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use base::clock::cluster_now;
 use imbl::OrdMap;
 use protocol::api::admin as api;
 use protocol::api::admin::meters_server::Meters;
@@ -18,7 +19,6 @@ use super::place_index::PlaceIndex;
 use super::search::{MeterSearch, Search};
 use super::selection::selector;
 use super::{Admin, places, run_blocking};
-use crate::clock::cluster_now;
 
 /// So many meters are sorted for one page of a list. Of more, a page is found sooner among all names, which are sorted already.
 const SORTED_METERS_MAX: u32 = 20_000;
@@ -212,9 +212,10 @@ fn list(
 
 #[cfg(test)]
 mod tests {
+    use base::config;
+
     use super::*;
     use crate::admin::place_index::PlaceIndexes;
-    use crate::config;
     use crate::status::testing;
 
     fn listed(request: &api::ListMetersRequest) -> Result<(Vec<String>, String), Status> {

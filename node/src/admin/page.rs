@@ -9,10 +9,9 @@
 
 use std::ops::Bound;
 
+use base::config;
 use imbl::OrdMap;
 use tonic::Status;
-
-use crate::config;
 
 #[derive(Debug, Clone, Copy)]
 pub struct Page<'a> {

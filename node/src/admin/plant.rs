@@ -4,6 +4,8 @@
 
 use std::sync::Arc;
 
+use base::clock::cluster_now;
+use base::timetable::{self, Zone};
 use protocol::api::admin as api;
 use protocol::api::admin::plant_server::Plant;
 use raft_store::state::plant::calendar::{Calendar, Date};
@@ -19,8 +21,6 @@ use super::names::find_meter;
 use super::page::rows;
 use super::selection::check_names;
 use super::{Admin, run_blocking};
-use crate::clock::cluster_now;
-use crate::timetable::{self, Zone};
 
 /// Meters with a schedule of their own that an answer names, at most.
 const OWN_SCHEDULES_SHOWN: usize = 3;

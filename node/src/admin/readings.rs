@@ -16,6 +16,7 @@ use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use protocol::meter::{MeterId, NodeId, Quality, Quantity, ValveState};
 use raft_store::state::State;
+use security::caller::Caller;
 use tonic::{Request, Response, Status};
 
 use super::Admin;
@@ -25,7 +26,6 @@ use super::explain::explain;
 use super::names::find_meter;
 use super::page::rows;
 use super::selection::AskedMeters;
-use crate::caller::Caller;
 use crate::cluster::WatchEnd;
 use crate::mysql::{ReadingQuery, ReadingRow};
 use crate::status::names::meter_name;

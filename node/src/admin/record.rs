@@ -4,6 +4,7 @@
 //!   propose: entry --> what? --> Entry::Recorded { who, what, entry }     done and recorded, or neither
 //! ```
 
+use base::codes::counted;
 use protocol::api::admin as api;
 use protocol::meter::{CommandId, NodeId};
 use raft_store::state::access::{AccessChange, Role};
@@ -11,11 +12,10 @@ use raft_store::state::batch::NewBatch;
 use raft_store::state::plant::{Policy, Selector};
 use raft_store::state::record::Act;
 use raft_store::state::{Entry, State};
+use security::caller::Caller;
+use security::openid::is_from_provider;
 
 use super::import::changes_text;
-use crate::caller::Caller;
-use crate::codes::counted;
-use crate::openid::is_from_provider;
 use crate::status::names::meter_name;
 
 /// The longest text of one act, characters. An import of many rows is cut off.

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use base::codes::counted;
 use protocol::api::admin as api;
 use protocol::meter::MeterId;
 use raft_store::state::State;
@@ -16,7 +17,6 @@ use super::errors::database_error;
 use super::readings::{committed_reading, span};
 use super::selection::AskedMeters;
 use crate::change_marks::ChangeLimits;
-use crate::codes::counted;
 use crate::mysql::{SlotSpan, TelegramStore};
 use crate::redecode::{Outcome, Redecode};
 

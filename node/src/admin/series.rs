@@ -6,6 +6,7 @@
 //!   used         2       2                       7     since day 2: it is not known how much of it was on which day
 //! ```
 
+use base::clock::cluster_now;
 use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::meter::Quantity;
@@ -15,7 +16,6 @@ use tonic::Status;
 use super::Admin;
 use super::errors::database_error;
 use super::selection::AskedMeters;
-use crate::clock::cluster_now;
 use crate::mysql::{MeterDay, PlantZone};
 
 const COUNTERS: [Quantity; 3] = [Quantity::Energy, Quantity::CoolingEnergy, Quantity::Volume];

@@ -4,18 +4,18 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use base::clock::wall_now;
+use base::config::Config;
 use futures::future::join_all;
 use protocol::meter::NodeId;
 use raft_store::offline::{self, OfflineError};
 use raft_store::state::membership::NewNode;
 use raft_store::state::record::Act;
 use raft_store::state::{LogPosition, State};
+use security::tls::connector::probe;
 
 use super::file::Backup;
-use crate::clock::wall_now;
 use crate::cluster::consensus::FOLDER;
-use crate::config::Config;
-use crate::tls::connector::probe;
 
 #[derive(Debug, thiserror::Error)]
 pub enum RestoreError {

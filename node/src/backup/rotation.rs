@@ -9,6 +9,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config::{self, Config};
+use base::metrics::Metrics;
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
@@ -16,10 +19,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
 use super::file::{self, Backup, BackupError};
-use crate::clock::cluster_now;
 use crate::cluster::Cluster;
-use crate::config::{self, Config};
-use crate::metrics::Metrics;
 
 const CHECK_EVERY: Duration = Duration::from_secs(60);
 /// While the node is out of touch: its state may be stale, and must not displace better backups.

@@ -7,10 +7,10 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use base::timetable::{Slot, Timetable};
 use raft_store::state::registry::LineSpec;
 
 use super::{MeterGroup, ReadMethod, Shares};
-use crate::timetable::{Slot, Timetable};
 
 /// Irregular timetables of one line that are compared slot by slot. Further ones count as if they were always due.
 const COMPARED: usize = 4;

@@ -16,14 +16,13 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use base::config;
+use base::timetable::{Timetable, Timetables, replanned_lines};
 use imbl::ordmap::DiffItem;
+pub use load::{Load, SpanCache, load};
 use protocol::meter::LineId;
 use raft_store::state::State;
 use raft_store::state::registry::Line;
-
-use crate::config;
-use crate::timetable::{Timetable, Timetables, replanned_lines};
-pub use load::{Load, SpanCache, load};
 pub use read_times::{MeasuredReadTimes, ReadMethod};
 
 /// Meters of one line with the same timetable and read method.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
+use base::timetable::Zone;
 use protocol::meter::{Address, LineId, MeterId};
 use raft_store::state::State;
 use raft_store::state::membership::Labels;
@@ -11,7 +12,6 @@ use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule
 
 use super::load::SpanKind;
 use super::*;
-use crate::timetable::Zone;
 
 /// 2023-11-14T23:58:00Z.
 const NOW: u64 = 1_700_006_280_000;

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use base::config::CloudOptions;
+
 use super::CloudError;
 use super::messages::TokenDetails;
-use crate::config::CloudOptions;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Service {

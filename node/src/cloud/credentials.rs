@@ -1,8 +1,7 @@
 //! The login request for the options of a cloud, as keystoneauth makes it.
 
+use base::config::CloudOptions;
 use serde_json::{Value, json};
-
-use crate::config::CloudOptions;
 
 const PASSWORD_TYPES: [&str; 2] = ["password", "v3password"];
 const CREDENTIAL_TYPE: &str = "v3applicationcredential";

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use base::config;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use futures::future::join_all;
@@ -18,7 +19,6 @@ use super::messages::{
 };
 use super::session::Session;
 use super::{Cloud, CloudError, NewServer, Port, Seen, Server, ServerStatus, user_data};
-use crate::config;
 
 /// Servers of one group are spread over the physical machines as far as there are enough.
 const SPREAD: &str = "soft-anti-affinity";

@@ -4,14 +4,14 @@ use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use base::clock::Moment;
 use jiff::fmt::rfc2822::DateTimeParser;
 use reqwest::StatusCode;
 use reqwest::header::{DATE, RETRY_AFTER};
+use security::http_client::Answer;
 
 use super::CloudError;
 use super::catalog::Service;
-use crate::clock::Moment;
-use crate::http_client::Answer;
 
 /// After a 429 that does not say for how long.
 const DEFAULT_PAUSE: Duration = Duration::from_secs(30);

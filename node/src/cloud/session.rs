@@ -5,7 +5,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::Moment;
+use base::config::CloudOptions;
 use reqwest::{Method, StatusCode};
+use security::http_client::{Answer, HttpClient, HttpError};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -16,9 +19,6 @@ use super::catalog::{self, Service};
 use super::credentials::Credentials;
 use super::messages::{LoginAnswer, Page, TokenDetails};
 use super::rate_limit::RateLimits;
-use crate::clock::Moment;
-use crate::config::CloudOptions;
-use crate::http_client::{Answer, HttpClient, HttpError};
 
 /// For the whole answer. Making a server takes some clouds long.
 const ANSWER_LIMIT: Duration = Duration::from_secs(30);

@@ -1,7 +1,8 @@
 //! The script that makes a new machine a node. The cloud gives it to the machine, which carries it out when it starts.
 
+use base::config;
+
 use super::CloudError;
-use crate::config;
 
 /// What the machine needs to know.
 #[derive(Debug)]

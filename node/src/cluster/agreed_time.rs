@@ -9,16 +9,15 @@
 //! ```
 //!
 //! The cluster's time never jumps: if a majority of clocks is set, it is led there by running faster or slower. It
-//! names slots ([`crate::clock::cluster_now`]) and guards nothing.
+//! names slots ([`base::clock::cluster_now`]) and guards nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use base::clock::{Moment, SteeredClock, cluster_clock, set_cluster_clock};
 use protocol::meter::NodeId;
 use raft_store::state::UnixMillis;
-
-use crate::clock::{Moment, SteeredClock, cluster_clock, set_cluster_clock};
 
 /// The leader's table of the nodes' clocks; clones share it.
 #[derive(Debug, Clone, Default)]

@@ -3,16 +3,16 @@
 
 use std::time::Duration;
 
+use base::clock::wall_now;
 use raft_store::state::UnixMillis;
 use raft_store::state::access::Authority;
+use security::tls::authority::{self, Subject};
+use security::tls::certificate::NodeName;
+use security::tls::credentials::{Credentials, Present};
+use security::tls::{TlsError, certificate, read_certificates};
 use tokio_util::sync::CancellationToken;
 
 use super::Cluster;
-use crate::clock::wall_now;
-use crate::tls::authority::{self, Subject};
-use crate::tls::certificate::NodeName;
-use crate::tls::credentials::{Credentials, Present};
-use crate::tls::{TlsError, certificate, read_certificates};
 
 /// From look to look, at most; a change of the authorities is seen at once.
 const LOOK_EVERY: Duration = Duration::from_secs(3600);
@@ -81,8 +81,9 @@ fn reason(
 
 #[cfg(test)]
 mod tests {
+    use security::tls::testing;
+
     use super::*;
-    use crate::tls::testing;
 
     #[test]
     fn a_certificate_is_renewed_when_a_part_of_its_life_is_over_or_when_it_was_made_with_a_wrong_clock() {

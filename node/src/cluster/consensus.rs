@@ -8,6 +8,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config;
 use openraft::async_runtime::WatchReceiver as _;
 use openraft::errors::{ClientWriteError, RaftError};
 use openraft::raft::ClientWriteResponse;
@@ -25,8 +27,6 @@ use super::cold_start::{ColdStart, refuse_held};
 use super::proposal_queue::ProposalQueue;
 use super::raft_transport::{RaftService, RaftTransport};
 use super::{Leadership, ProposeError};
-use crate::clock::cluster_now;
-use crate::config;
 
 /// The most entries in one append.
 const APPEND_ENTRIES: u64 = 300;

@@ -9,18 +9,18 @@
 
 use std::time::Duration;
 
+use base::clock::Moment;
 use futures::future::join_all;
 use protocol::api::peer::cluster_client::ClusterClient;
 use protocol::api::peer::{HelloReply, HelloRequest};
 use protocol::meter::NodeId;
 use raft_store::state::Entry;
+use security::tls::connector::probe;
 use tokio::time::{sleep, timeout};
 use tonic::{Code, Status};
 
 use super::peers::Peer;
 use super::{Cluster, FencingReason};
-use crate::clock::Moment;
-use crate::tls::connector::probe;
 
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 const HELLO_TIMEOUT: Duration = Duration::from_secs(1);

@@ -4,18 +4,18 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use base::clock::{cluster_now, wall_now};
+use base::identity::Identity;
 use raft_store::state::access::{AccessChange, Authority, Secret, Token};
 use raft_store::state::membership::NewNode;
 use raft_store::state::{Entry, UnixMillis};
+use security::tls::credentials::write_secret;
+use security::tls::{TlsError, certificate};
+use security::token;
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
-use super::identity::Identity;
 use super::{Cluster, ProposeError};
-use crate::clock::{cluster_now, wall_now};
-use crate::tls::credentials::write_secret;
-use crate::tls::{TlsError, certificate};
-use crate::token;
 
 const FILE: &str = "founding.toml";
 /// After an entry that was not committed.

@@ -6,21 +6,21 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::{Moment, SteeredClock, cluster_clock, set_cluster_clock, wall_now};
+use base::config::Config;
+use base::metrics::Metrics;
 use protocol::api::admin::NodeReport;
 use protocol::api::peer::HeartbeatRequest;
 use protocol::api::peer::cluster_client::ClusterClient;
 use raft_store::state::UnixMillis;
+use security::tls::certificate;
+use security::tls::credentials::Credentials;
 use tokio::sync::watch;
 use tokio::time::{MissedTickBehavior, interval, timeout};
 use tokio_util::sync::CancellationToken;
 use tonic::{Code, Status};
 
 use super::Cluster;
-use crate::clock::{Moment, SteeredClock, cluster_clock, set_cluster_clock, wall_now};
-use crate::config::Config;
-use crate::metrics::Metrics;
-use crate::tls::certificate;
-use crate::tls::credentials::Credentials;
 
 /// After a heartbeat that was not answered.
 const RETRY_PAUSE: Duration = Duration::from_millis(100);

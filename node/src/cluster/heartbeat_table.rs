@@ -12,13 +12,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use base::clock::Moment;
 use protocol::api::admin::NodeReport;
 use protocol::meter::NodeId;
 use tokio::time::{MissedTickBehavior, interval, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::Cluster;
-use crate::clock::Moment;
 
 /// How often the leader asks a majority whether it still leads.
 pub(super) const QUORUM_EVERY: Duration = Duration::from_millis(200);

@@ -4,10 +4,9 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use base::clock::Moment;
+use base::config::Lease;
 use protocol::api::peer::HeartbeatRequest;
-
-use crate::clock::Moment;
-use crate::config::Lease;
 
 /// The process that was last heard for each node. Clones share the table.
 #[derive(Debug, Clone, Default)]

@@ -7,23 +7,23 @@
 //!     certificate, authorities            <------------  signs the key for this number
 //! ```
 
+use base::clock::{cluster_now, wall_now};
+use base::config::CommonSettings;
 use protocol::api::peer as messages;
 use raft_store::state::access::{self, AccessChange};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::membership::NewNode;
 use raft_store::state::{Entry, Reply, State};
+use security::tls::TlsError;
+use security::tls::authority::{self, Subject};
+use security::tls::certificate::{self, NodeName};
+use security::tls::certificate_request::CertificateRequest;
+use security::token::{self, JoinToken, Token};
 use tonic::Status;
 
 use super::Cluster;
 use super::join_marks::JoinMarks;
 use super::leader_calls::status;
-use crate::clock::{cluster_now, wall_now};
-use crate::config::CommonSettings;
-use crate::tls::TlsError;
-use crate::tls::authority::{self, Subject};
-use crate::tls::certificate::{self, NodeName};
-use crate::tls::certificate_request::CertificateRequest;
-use crate::token::{self, JoinToken, Token};
 
 /// Longer values are refused before anything is done with them, bytes.
 const TEXT_MAX: usize = 8_192;

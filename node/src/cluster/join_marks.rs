@@ -4,13 +4,13 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use base::clock::cluster_now;
+use base::config;
 use raft_store::state::State;
 use raft_store::state::level::FeatureLevel;
 use tonic::Status;
 
-use crate::clock::cluster_now;
 use crate::cloud::OpenStack;
-use crate::config;
 
 /// The join tokens whose servers have lost the tag. A slow cloud may answer after the newcomer has stopped waiting, and asked again.
 #[derive(Debug, Clone, Default)]

@@ -13,6 +13,8 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use base::clock::cluster_now;
+use base::codes::Coded;
 use protocol::api::admin::{AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, RetentionStatus};
 use protocol::api::peer::SpoolRecord;
 use protocol::meter::MeterId;
@@ -20,8 +22,6 @@ use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 
 use super::recent_slots::RecentSlots;
-use crate::clock::cluster_now;
-use crate::codes::Coded;
 
 /// Clones share it.
 #[derive(Debug, Clone)]

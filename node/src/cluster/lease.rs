@@ -39,7 +39,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use crate::clock::Moment;
+use base::clock::Moment;
 
 /// This node's lease; clones share it.
 #[derive(Debug, Clone, Default)]

@@ -17,7 +17,6 @@ mod discovery;
 pub mod founding;
 pub mod heartbeat_sender;
 pub mod heartbeat_table;
-pub mod identity;
 mod incarnations;
 pub mod join;
 mod join_marks;
@@ -38,19 +37,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use protocol::meter::NodeId;
-pub use raft_store::Applied;
-use raft_store::StateReader;
-use raft_store::codec::encode_entry;
-use raft_store::state::{Entry, Refused, Reply};
-use tokio::sync::watch;
-use tokio::time::timeout;
-use tokio_util::sync::CancellationToken;
-
-use crate::clock::Moment;
-use crate::config::{self, Config};
-use crate::metrics::Metrics;
 use agreed_time::AgreedTime;
+use base::clock::Moment;
+use base::config::{self, Config};
+use base::metrics::Metrics;
 use cold_start::ColdStart;
 use consensus::Consensus;
 use heartbeat_sender::ShutdownNotice;
@@ -60,7 +50,15 @@ use leader_status::LeaderStatus;
 pub use leader_status::WatchEnd;
 use lease::NodeLease;
 use peers::{Peer, Peers};
+use protocol::meter::NodeId;
+pub use raft_store::Applied;
+use raft_store::StateReader;
+use raft_store::codec::encode_entry;
+use raft_store::state::{Entry, Refused, Reply};
 use refusals::Refusals;
+use tokio::sync::watch;
+use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
 
 /// Events kept for the status.
 const EVENTS_KEPT: usize = 100;

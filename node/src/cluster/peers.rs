@@ -7,13 +7,12 @@ use std::time::Duration;
 
 use hyper_util::client::legacy::connect::HttpConnector;
 use protocol::meter::NodeId;
+use security::tls::certificate::NodeName;
+use security::tls::connector::{Connector, Trust};
+use security::tls::credentials::Credentials;
 use tokio::runtime::Handle;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status};
-
-use crate::tls::certificate::NodeName;
-use crate::tls::connector::{Connector, Trust};
-use crate::tls::credentials::Credentials;
 
 /// A connection to another node.
 pub type Peer = Channel;

@@ -22,13 +22,13 @@ use protocol::api::peer::raft_server;
 use protocol::meter::NodeId;
 use raft_store::types::{Node, TypeConfig, Vote};
 use raft_store::{Raft, Snapshot, SnapshotBytes};
+use security::caller::Caller;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::peers::{Peer, Peers};
 use super::raft_messages::{self, MessageError};
-use crate::caller::Caller;
 
 /// Bytes of a snapshot in one message.
 const SNAPSHOT_PART: usize = 1 << 20;

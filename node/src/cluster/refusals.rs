@@ -5,13 +5,13 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use raft_store::state::Entry;
 use raft_store::state::record::{Act, RecordedAct};
+use security::caller::Caller;
 use tokio_util::sync::CancellationToken;
 
 use super::{Cluster, ProposeError};
-use crate::caller::Caller;
-use crate::clock::cluster_now;
 
 const WRITTEN_EVERY: Duration = Duration::from_secs(2);
 /// Different refusals that wait to be written; further ones are counted together.

@@ -2,6 +2,8 @@
 //!
 //! All but `Join` and `Hello` work only on the leader.
 
+use base::clock::{Moment, cluster_clock, cluster_now};
+use base::metrics::Metrics;
 use protocol::api::admin::{NodeHealth, NodeReport, NodeRole};
 use protocol::api::peer as messages;
 use protocol::api::peer::cluster_server;
@@ -9,6 +11,7 @@ use protocol::meter::NodeId;
 use raft_store::codec::{decode_entry, encode_reply};
 use raft_store::state::{Entry, UnixMillis};
 use roaring::RoaringTreemap;
+use security::caller::Caller;
 use tonic::{Code, Request, Response, Status};
 
 use super::agreed_time::{ClockReading, ClockRules};
@@ -17,9 +20,6 @@ use super::incarnations::Incarnations;
 use super::join_marks::JoinMarks;
 use super::leader_calls::status;
 use super::{Cluster, join};
-use crate::caller::Caller;
-use crate::clock::{Moment, cluster_clock, cluster_now};
-use crate::metrics::Metrics;
 
 #[derive(Debug, Clone)]
 pub struct ClusterService {

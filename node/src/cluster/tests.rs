@@ -3,10 +3,12 @@
 use std::path::Path;
 use std::time::Duration;
 
+use base::metrics::Metrics;
 use protocol::api::peer::cluster_server::ClusterServer;
 use protocol::api::peer::raft_server::RaftServer;
 use raft_store::state::membership::{Labels, NewNode};
 use raft_store::state::{Entry, Reply, UnixMillis};
+use security::tls::testing;
 use tokio::runtime::Handle;
 use tonic::service::Routes;
 
@@ -14,8 +16,6 @@ use super::heartbeat_table::{QUORUM_EVERY, QUORUM_FRESH};
 use super::raft_transport::RaftTransport;
 use super::service::ClusterService;
 use super::*;
-use crate::metrics::Metrics;
-use crate::tls::testing;
 
 const CLUSTER: &str = testing::CLUSTER;
 const AT: UnixMillis = UnixMillis(1);

@@ -3,10 +3,9 @@
 
 use std::collections::BTreeMap;
 
+use base::timetable::Zone;
 use jiff::ToSpan;
 use protocol::meter::MeterId;
-
-use crate::timetable::Zone;
 
 /// Slots with these reasons were skipped: they say nothing about the meter.
 const SKIPPED: [&str; 2] = ["no-time", "spool-pressure"];

@@ -14,6 +14,10 @@ use std::io;
 use std::ops::Bound;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use base::clock::cluster_now;
+use base::metrics::Metrics;
+pub use line::{Condition, SilentMeter};
+use line::{LineState, MeterTotals, SlotsToday};
 use protocol::api::admin::line_condition::State;
 use protocol::api::admin::{LineCondition, MeterCounts};
 use protocol::api::peer::conditions_server;
@@ -22,11 +26,6 @@ use protocol::meter::{LineId, MeterId};
 use raft_store::state::UnixMillis;
 use raft_store::state::registry::Meter;
 use tonic::{Request, Response, Status};
-
-use crate::clock::cluster_now;
-use crate::metrics::Metrics;
-pub use line::{Condition, SilentMeter};
-use line::{LineState, MeterTotals, SlotsToday};
 
 /// The conditions of this node's lines; clones share them.
 #[derive(Debug, Clone)]

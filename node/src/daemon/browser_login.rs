@@ -14,10 +14,10 @@ use axum::response::{IntoResponse as _, Response};
 use axum::{Extension, Json};
 use protocol::api::admin as api;
 use protocol::api::admin::access_server::Access as _;
+use security::caller::Caller;
 use serde::Deserialize;
 
 use crate::admin::Admin;
-use crate::caller::Caller;
 
 /// Browsers take a cookie with this prefix only over TLS, for this host alone.
 const COOKIE: &str = "__Host-hearth";

@@ -15,6 +15,9 @@ use axum::http::header::{AUTHORIZATION, CONTENT_TYPE};
 use axum::http::{HeaderMap, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Response};
+use base::clock::cluster_now;
+use base::identity::Identity;
+use base::metrics::Metrics;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use futures::stream;
@@ -22,18 +25,15 @@ use http_body_util::{BodyExt as _, Limited, StreamBody};
 use hyper::body::Frame;
 use protocol::api::{Caller as Needed, caller_of};
 use raft_store::state::State as ReplicatedState;
+use security::caller::{Caller, KnownUser, Who};
+use security::tls::port::Connection;
+use security::token::Token;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, sleep_until};
 use tonic::Status;
 
 use super::{Shared, browser_login};
-use crate::caller::{Caller, KnownUser, Who};
-use crate::clock::cluster_now;
 use crate::cluster::Cluster;
-use crate::cluster::identity::Identity;
-use crate::metrics::Metrics;
-use crate::tls::port::Connection;
-use crate::token::Token;
 
 /// How often it is checked whether a caller whose answer still goes on is still let in.
 const CHECK_EVERY: Duration = Duration::from_millis(500);

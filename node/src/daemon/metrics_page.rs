@@ -4,13 +4,13 @@ use std::sync::{Mutex, PoisonError};
 
 use axum::http::header;
 use axum::response::IntoResponse;
+use base::clock::{Moment, cluster_now, wall_now};
+use base::metrics::page::{ClusterFacts, NodeFacts};
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::meter::NodeId;
 use raft_store::state::assignment::{Assignment, Phase};
 
 use super::Shared;
-use crate::clock::{Moment, cluster_now, wall_now};
-use crate::metrics::page::{ClusterFacts, NodeFacts};
 use crate::status::database_at;
 
 /// The media type of Prometheus' text format.

@@ -4,6 +4,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config::Config;
+use base::metrics::Metrics;
 use futures::future::join_all;
 use protocol::api::admin::Problem;
 use raft_store::state::UnixMillis;
@@ -11,10 +14,7 @@ use raft_store::state::alarms::{Alarm, End, Event, EventKind, Severity, Trouble}
 use tokio::sync::broadcast::{self, error::RecvError};
 use tokio::time::{Instant, sleep};
 
-use crate::clock::cluster_now;
 use crate::cluster::Cluster;
-use crate::config::Config;
-use crate::metrics::Metrics;
 use crate::notify::{Channel, Notice};
 use crate::status::{log_stalled, no_leader};
 

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::config::Config;
+use base::disk::free_bytes;
+use base::metrics::Metrics;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
 
 use crate::cluster::Cluster;
-use crate::config::Config;
-use crate::disk::free_bytes;
-use crate::metrics::Metrics;
 
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 

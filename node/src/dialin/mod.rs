@@ -19,6 +19,11 @@ use std::collections::{BTreeMap, VecDeque};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use base::clock::cluster_now;
+use base::config;
+use base::metrics::Metrics;
+pub(crate) use port::DialInPort;
+pub(crate) use presence_reporter::PresenceReporter;
 use protocol::api::admin::UnknownUnit;
 use protocol::cjt188::push::PushedFrame;
 use protocol::dialin::UnitDecoder;
@@ -26,12 +31,6 @@ use protocol::meter::LineId;
 use raft_store::state::UnixMillis;
 use tokio::net::TcpStream;
 use tokio::sync::{Notify, watch};
-
-use crate::clock::cluster_now;
-use crate::config;
-use crate::metrics::Metrics;
-pub(crate) use port::DialInPort;
-pub(crate) use presence_reporter::PresenceReporter;
 pub(crate) use unit::AttachedUnit;
 use unit::Unit;
 

@@ -15,6 +15,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::config::DialIn;
 use protocol::dialin::{UnitDecoder, UnitEvent, UnitFormat};
 use rustix::net::sockopt::set_tcp_user_timeout;
 use tokio::net::{TcpListener, TcpStream};
@@ -25,7 +26,6 @@ use tokio_util::sync::CancellationToken;
 
 use super::unit::Unit;
 use super::{ConnectedUnits, LinesByUnit};
-use crate::config::DialIn;
 
 /// How long an exchange under way may take to finish before the node closes the unit's connection.
 const LEAVE_LIMIT: Duration = Duration::from_secs(5);

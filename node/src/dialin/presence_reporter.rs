@@ -12,6 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config::{self, Config};
 use imbl::ordmap::DiffItem;
 use protocol::meter::{LineId, NodeId};
 use raft_store::state::presence::ConnectedUnit;
@@ -22,10 +24,8 @@ use tokio_util::sync::CancellationToken;
 
 use super::ConnectedUnits;
 use super::unit::Unit;
-use crate::clock::cluster_now;
 use crate::cluster::Cluster;
 use crate::cluster::lease::NodeLease;
-use crate::config::{self, Config};
 
 /// What units do is gathered for this long before it is proposed in one entry.
 const REPORT_EVERY: Duration = Duration::from_millis(100);

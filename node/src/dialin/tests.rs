@@ -7,6 +7,8 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::config::{self, DialIn};
+use base::metrics::Metrics;
 use protocol::dialin::packet::{Layout, Packet, kind};
 use protocol::meter::LineId;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -15,8 +17,6 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use super::{AttachedUnit, ConnectedUnits, DialInPort, RecentUnits};
-use crate::config::{self, DialIn};
-use crate::metrics::Metrics;
 
 /// For anything that is waited for.
 const LIMIT: Duration = Duration::from_secs(20);

@@ -15,6 +15,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use protocol::cjt188::push::PushDetector;
 use protocol::dialin::{Pattern, UnitDecoder};
 use rustix::net::connect_unspec;
@@ -22,8 +23,6 @@ use tokio::net::TcpStream;
 use tokio::sync::{Notify, mpsc};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
-
-use crate::clock::cluster_now;
 
 #[derive(Debug)]
 pub(super) struct Unit {

@@ -4,8 +4,8 @@
 //! is missing, so it is recorded as begun: the next leader completes it and applies the later ones, as after any upgrade.
 
 use anyhow::{Result, ensure};
+use base::config;
 
-use crate::config;
 use crate::mysql::{self, DatabaseError, Session, SessionPurpose};
 
 const NO_SUCH_TABLE: u16 = 1146;

@@ -11,8 +11,7 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
-
-use crate::cluster::identity::{CONVERTING, FILE as IDENTITY};
+use base::identity::{CONVERTING, FILE as IDENTITY};
 
 /// Where the files of format 1 are kept, within the data directory.
 pub const ORIGINAL: &str = "format1";

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use base::identity::{Identity, IdentityError};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::RngSeed;
@@ -16,7 +17,6 @@ use tempfile::TempDir;
 
 use super::raft::OldStore;
 use super::{folder, spool, transcode};
-use crate::cluster::identity::{Identity, IdentityError};
 
 /// The golden examples of the release, by name.
 fn examples() -> BTreeMap<&'static str, Vec<u8>> {

@@ -10,6 +10,7 @@
 
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use protocol::meter::CommandId;
 use raft_store::state::command::{Command, Phase};
 use raft_store::state::{Entry, State, UnixMillis};
@@ -17,7 +18,6 @@ use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
 use super::history::{History, HistoryError, HistoryRows};
-use crate::clock::cluster_now;
 use crate::cluster::Cluster;
 use crate::mysql::CommandRow;
 

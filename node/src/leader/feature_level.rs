@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
+use base::clock::Moment;
+use base::codes::coded;
 use raft_store::state::Entry;
 use raft_store::state::level::FeatureLevel;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
-use crate::clock::Moment;
 use crate::cluster::Cluster;
 use crate::cluster::heartbeat_table::NodeSilence;
-use crate::codes::coded;
 
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 /// An older report says nothing: the node may be restarting with an earlier release.

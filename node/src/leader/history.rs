@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use base::config;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
-use crate::config;
 use crate::mysql::{ActRow, CommandRow};
 
 /// Jobs that wait for the write loop, at most.

@@ -5,16 +5,16 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::Moment;
+use base::codes::coded;
+use base::config::{self, Config};
 use protocol::meter::NodeId;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
-use crate::clock::Moment;
 use crate::cluster::Cluster;
 use crate::cluster::consensus::Votes;
 use crate::cluster::heartbeat_table::NodeSilence;
-use crate::codes::coded;
-use crate::config::{self, Config};
 
 /// How often the leader checks its clock. A voter that does not take the leadership is asked again after as long.
 const CHECK_EVERY: Duration = Duration::from_secs(5);

@@ -16,18 +16,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::Moment;
+use base::codes::coded;
+use base::config::Config;
 use protocol::meter::NodeId;
 use raft_store::state::State;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
-use crate::clock::Moment;
 use crate::cluster::consensus::Votes;
 use crate::cluster::heartbeat_table::HeartbeatTable;
 use crate::cluster::leader_status::LeaderStatus;
 use crate::cluster::{Applied, Cluster};
-use crate::codes::coded;
-use crate::config::Config;
 
 /// How often the leader looks at who votes.
 const LOOK_EVERY: Duration = Duration::from_millis(500);

@@ -1,13 +1,13 @@
 //! Tells the nodes over gRPC which freezes the database lacks, so that they can ask their meters for them. Only the leader
 //! answers, and only while the database is there.
 
+use base::config::Config;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::api::peer::history_server::History;
 use protocol::api::peer::{MissingFreeze, MissingReply, MissingRequest};
 use tonic::{Request, Response, Status};
 
 use crate::cluster::Cluster;
-use crate::config::Config;
 use crate::mysql::{MissedFreeze, MissingFreezes};
 
 #[derive(Debug, Clone)]

@@ -40,18 +40,18 @@ mod writer;
 use std::sync::Arc;
 use std::time::Duration;
 
+use alarms::AlarmUpdater;
+use alarms::meter_marks::MeterMarks;
+use base::clock::{cluster_now, cluster_time_known};
+use base::codes::coded;
+use base::config::Config;
+use base::metrics::Metrics;
 use tokio::task::JoinSet;
 use tokio::time::{Interval, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
-use crate::clock::{cluster_now, cluster_time_known};
 use crate::cluster::{Cluster, Leadership};
-use crate::codes::coded;
-use crate::config::Config;
-use crate::metrics::Metrics;
 use crate::status::source::StatusSource;
-use alarms::AlarmUpdater;
-use alarms::meter_marks::MeterMarks;
 
 /// Before the leader's tasks are started again.
 const RESTART_PAUSE: Duration = Duration::from_millis(200);

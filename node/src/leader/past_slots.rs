@@ -6,14 +6,14 @@
 
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config::Config;
 use protocol::api::admin::database_status::State as DatabaseState;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
-use crate::clock::cluster_now;
 use crate::cluster::Cluster;
 use crate::cluster::recent_slots::{EndedSlot, Outcome, QUARTER_MS, QUARTERS};
-use crate::config::Config;
 use crate::mysql::{DatabaseError, LedgerQuery, LedgerSlot};
 
 const HOUR_MS: u64 = 3_600_000;

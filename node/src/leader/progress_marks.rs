@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::config::Config;
 use protocol::api::admin::database_status::State as DatabaseState;
 use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
@@ -11,7 +12,6 @@ use tokio_util::sync::CancellationToken;
 use super::{Ticks, reconcile};
 use crate::cluster::Cluster;
 use crate::cluster::cold_start::DATABASE_WAIT;
-use crate::config::Config;
 use crate::mysql::recovery::{MARKS_EVERY, raise_marks};
 use crate::mysql::{self, DatabaseError, Session, SessionPurpose};
 

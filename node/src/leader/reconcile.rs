@@ -9,6 +9,8 @@
 
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::codes::{coded, counted};
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::record::{Act, RecordedAct};
@@ -16,9 +18,7 @@ use raft_store::state::recovery::{LastIds, RecoveryChange};
 use raft_store::state::{Entry, State, UnixMillis};
 use tokio::time::timeout;
 
-use crate::clock::cluster_now;
 use crate::cluster::{Applied, Cluster, ProposeError};
-use crate::codes::{coded, counted};
 use crate::mysql::recovery::{self, HighWaterMarks, StoredRow};
 use crate::mysql::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, fence_former_members, repair_duties};
 

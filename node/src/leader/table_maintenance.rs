@@ -7,16 +7,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::Moment;
+use base::codes::coded;
+use base::config::Config;
 use protocol::api::admin::RetentionStatus;
 use protocol::api::admin::database_status::State as DatabaseState;
 use raft_store::state::UnixMillis;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
-use crate::clock::Moment;
 use crate::cluster::Cluster;
-use crate::codes::coded;
-use crate::config::Config;
 use crate::mysql::{self, Clocks, DatabaseError, PlantZone, Retention, Session, SessionPurpose};
 
 /// The most steps of table maintenance at one look.

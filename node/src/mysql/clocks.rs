@@ -1,11 +1,11 @@
 //! The database's clock as a second opinion on the cluster's time, and the repair of what a clock that was ahead has left in the
 //! future. No repair deletes a reading or a mark: the clocks that ask for it may be the wrong ones.
 
+use base::clock::cluster_now;
 use mysql_async::Value;
 use raft_store::state::UnixMillis;
 
 use super::connection::{DatabaseError, Session, cell, millis};
-use crate::clock::cluster_now;
 
 /// Clocks that differ by no more than this agree.
 pub const CLOCK_TOLERANCE_MS: u64 = 10 * 60_000;

@@ -22,17 +22,15 @@ mod values;
 
 use std::sync::Arc;
 
-use tokio::sync::Mutex;
-
+use base::config;
 pub use error::{DatabaseError, Fault, OTHER_CLUSTER};
 pub use insert_method::{InsertMethod, ServerKind};
 pub use owner::{Owner, claim, end_other_connections, fence_former_members, owner, refuse_foreign_tables, table_names};
 pub use session::{LoadResult, Session, SessionPurpose};
 pub use statement::{Delete, Insert, OnDuplicate, StatementRow};
 pub use tls::TlsFileError;
+use tokio::sync::Mutex;
 pub use values::{Cell, cell, civil_moment, millis, moment, push_field, push_literal};
-
-use crate::config;
 
 /// Settings by which no database can be reached.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -3,10 +3,10 @@
 
 use std::time::{Duration, Instant};
 
+use base::clock::wall_now;
 use mysql_async::Value;
 
 use super::connection::{DatabaseError, Session, cell};
-use crate::clock::wall_now;
 
 /// The middle one of so many measurements counts.
 const MEASUREMENTS: usize = 15;

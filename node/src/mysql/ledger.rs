@@ -15,15 +15,14 @@ mod query;
 mod summary;
 mod sweep;
 
+use base::config;
 use mysql_async::{Row, Value};
-
 pub use query::{GROUPS, Group, LedgerQuery, LedgerSlot, SlotFilter, UnreadRow};
 pub use summary::SlotCounts;
 pub use sweep::SweepLimits;
 
 use super::clocks::{CLOCK_TOLERANCE_MS, Clocks};
 use super::connection::{self, DatabaseError, Insert, OnDuplicate, Session, SessionPurpose, cell, millis};
-use crate::config;
 
 #[derive(Debug, thiserror::Error)]
 pub enum LedgerError {

@@ -12,11 +12,8 @@ mod registers;
 
 use std::cmp::Reverse;
 
-use mysql_async::prelude::FromValue;
-use mysql_async::{Row, Value};
-use protocol::meter::{Quality, Quantity};
-
 pub use audit::ActQuery;
+use base::config;
 pub use commands::{CommandQuery, StoredCommand};
 pub use days::MeterDay;
 pub use export::Export;
@@ -24,12 +21,14 @@ pub use export_page::ExportedRow;
 pub use export_spans::ExportQuery;
 pub use marked::{MarkedMeter, MarkedMeters};
 pub use missing_freezes::{MissedFreeze, MissingFreezes};
+use mysql_async::prelude::FromValue;
+use mysql_async::{Row, Value};
+use protocol::meter::{Quality, Quantity};
 pub use registers::{Counter, MeterPlace, Register, Registers};
 
 use super::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, millis, moment};
 use super::selection::{self, MeterCondition};
 use super::write::QUANTITIES;
-use crate::config;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ReadingQuery {

@@ -3,6 +3,8 @@
 //! A corrected row keeps what it first had in `extra`, as `decoded_before`. Its day is requested for a rollup in the same
 //! transaction.
 
+use base::clock::cluster_now;
+use base::config;
 use mysql_async::{Row, Value};
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
@@ -14,8 +16,6 @@ use super::connection::checkpoint::require_checkpoint;
 use super::connection::{DatabaseError, cell, millis};
 use super::rollup::{PlantZone, RollupSpan, days_over, request};
 use super::write::{QUANTITIES, RecordWriter, update_last_readings};
-use crate::clock::cluster_now;
-use crate::config;
 
 /// Rows of a page, and so of a transaction.
 const PAGE_ROWS: usize = 1_000;

@@ -4,6 +4,7 @@
 use std::ops::Range;
 use std::time::Duration;
 
+use base::config;
 use protocol::api::admin::Deletion;
 use raft_store::state::UnixMillis;
 
@@ -11,7 +12,6 @@ use super::connection::{DatabaseError, Session, cell, millis};
 use super::rollup::PlantZone;
 use super::schema::partitions::has_day_before;
 use super::schema::progress;
-use crate::config;
 
 const DAY_MS: u64 = 86_400_000;
 /// The longest span of data that is deleted without approval.

@@ -13,17 +13,16 @@ pub mod partitions;
 mod progress;
 mod take_over;
 
+use base::clock::cluster_now;
+use lock::{SchemaLock, count, create_migration_table, has_migration_table};
 pub use partitions::{drop_old_days, empty_old_frames, make_partitions};
 pub use progress::{progress, set_progress};
-pub use take_over::{TakeOverResult, take_over};
-
 use raft_store::state::UnixMillis;
 use raft_store::state::level::FeatureLevel;
+pub use take_over::{TakeOverResult, take_over};
 
 use super::connection::checkpoint::CHECKPOINT_MIGRATION;
 use super::connection::{DatabaseError, Session, claim, refuse_foreign_tables};
-use crate::clock::cluster_now;
-use lock::{SchemaLock, count, create_migration_table, has_migration_table};
 
 /// The migrations, in order. A name is durable; a text is never changed once it was released.
 pub const MIGRATIONS: &[(u32, &str, &str)] = &[

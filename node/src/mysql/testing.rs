@@ -13,13 +13,13 @@ use std::sync::atomic::{AtomicU16, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
+use base::config;
 use mysql_async::prelude::Queryable;
 use mysql_async::{Conn, Opts, Row};
 use tempfile::TempDir;
 
 use super::connection::{InsertMethod, ServerKind};
 use super::{RecordWriter, Session, SessionPurpose, connect, migrate};
-use crate::config;
 
 mod galera;
 mod kind;

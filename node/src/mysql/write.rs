@@ -22,18 +22,20 @@ mod transaction;
 
 use std::collections::BTreeSet;
 
+pub use audit::{ActRow, drop_old_acts};
+use base::clock::cluster_now;
+use base::config;
 use bytes::Bytes;
+pub use checkpoint::{CheckpointRows, first_checkpoint};
 use futures::future::join_all;
 use jiff::civil::Date;
+pub use last_readings::{LastReading, last_readings, update_last_readings};
 use mysql_async::Value;
 use prost::Message;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
-
-pub use audit::{ActRow, drop_old_acts};
-pub use checkpoint::{CheckpointRows, first_checkpoint};
-pub use last_readings::{LastReading, last_readings, update_last_readings};
 pub use registry_tables::{CommandRow, LineRow, MeterRow, RegistryChanges, update_registry};
+use rows::RecordRow;
 pub use rows::{QUANTITIES, SlotKey};
 pub use transaction::MISSED_BUT_READ;
 #[cfg(test)]
@@ -44,9 +46,6 @@ pub use {
 
 use super::connection::{self, DatabaseError, Session, SessionPurpose, moment};
 use super::rollup::{PlantZone, RollupSpan, days_over, request, slot_tally};
-use crate::clock::cluster_now;
-use crate::config;
-use rows::RecordRow;
 
 /// What became of a batch.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -11,6 +11,7 @@
 
 use std::time::Duration;
 
+use base::config::WebhookFormat as Format;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use raft_store::state::UnixMillis;
@@ -19,7 +20,6 @@ use serde_json::{Value, json};
 use url::Url;
 
 use super::{Notice, text};
-use crate::config::WebhookFormat as Format;
 
 /// The text of one notice as it stands in JSON, bytes.
 const NOTICE_MAX: usize = 2_000;

@@ -6,13 +6,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use base::config::{Email, name_and_address};
 use mail_builder::MessageBuilder;
 use mail_builder::headers::address::Address;
 use tokio::time::Instant;
 
 use super::smtp::{Refusal, Session};
 use super::{Notice, Receipt, text};
-use crate::config::{Email, name_and_address};
 
 /// Notices in one mail.
 pub(super) const AT_ONCE: usize = 50;

@@ -19,11 +19,10 @@ mod webhook;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::config::{Config, LeastSeverity};
 use raft_store::state::alarms::{Event, Severity};
 use tokio::sync::Mutex;
 use tokio::time::timeout;
-
-use crate::config::{Config, LeastSeverity};
 
 /// For one message to be accepted.
 const SEND_LIMIT: Duration = Duration::from_secs(20);

@@ -2,14 +2,13 @@
 
 use std::time::Duration;
 
+use base::config::{Email, MailEncryption};
 use lettre::Address;
 use lettre::transport::smtp::Error;
 use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
 use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, CertificateStore, TlsParameters};
 use lettre::transport::smtp::commands::{Data, Mail, Rcpt, Rset};
 use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter, MailParameter};
-
-use crate::config::{Email, MailEncryption};
 
 const CONNECT_LIMIT: Duration = Duration::from_secs(10);
 

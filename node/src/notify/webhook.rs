@@ -1,13 +1,13 @@
 //! Notices as HTTP requests with JSON.
 
+use base::clock::wall_now;
+use base::config::{Webhook, WebhookFormat as Format};
 use ring::hmac;
+use security::http_client::HttpClient;
 use serde_json::Value;
 use url::Url;
 
 use super::{Notice, Receipt, chat};
-use crate::clock::wall_now;
-use crate::config::{Webhook, WebhookFormat as Format};
-use crate::http_client::HttpClient;
 
 /// The header with the HMAC-SHA256 of the body, in hexadecimal.
 const SIGNATURE: &str = "hearth-signature";

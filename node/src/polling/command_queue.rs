@@ -16,6 +16,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config;
+use base::metrics::Metrics;
 use futures::future::{BoxFuture, FutureExt};
 use futures::stream::{FuturesUnordered, StreamExt};
 use protocol::exchange::Answer;
@@ -28,10 +31,7 @@ use super::open_commands::OpenCommands;
 use super::proposer::{ProposalResult, Proposer};
 use super::running_command::{CommandStage, CommandTask, ProposalKind, RunningCommand, TaskFailure};
 use super::{HeldLine, millis};
-use crate::clock::cluster_now;
 use crate::cluster::ProposeError;
-use crate::config;
-use crate::metrics::Metrics;
 
 /// The most commands of batches under way on one line, and as many others beside them.
 const COMMANDS_PER_LINE: usize = 16;

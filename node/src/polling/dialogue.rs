@@ -14,6 +14,7 @@
 use std::io;
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use protocol::dialin::{HeartbeatFilter, Pattern};
 use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, Step, Timing};
 use protocol::scan::{Scan, Step as ScanStep};
@@ -25,7 +26,6 @@ use tokio::time::Instant;
 use super::miss_evidence::LastAnswer;
 use super::transport::Channel;
 use super::{HeldLine, millis};
-use crate::clock::cluster_now;
 use crate::cluster::Applied;
 use crate::cluster::lease::NodeLease;
 use crate::trace::LineTrace;

@@ -12,14 +12,14 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use base::config::Backfill;
+use base::timetable::Zone;
 use protocol::meter::{CivilTime, MeterId, Quality, Reading};
 use raft_store::state::UnixMillis;
 use raft_store::state::plant::schedule::Freeze;
 
 use super::line_update::ScheduledMeter;
 use super::{millis, validate};
-use crate::config::Backfill;
-use crate::timetable::Zone;
 
 /// Matches what the meters of a line kept with their freezes.
 #[derive(Debug)]
@@ -116,13 +116,13 @@ impl HistoryMatcher {
 mod tests {
     use std::sync::Arc;
 
+    use base::timetable::Timetable;
     use protocol::meter::{Address, LineId, Measurement, Quantity};
     use protocol::meter::{Frozen, Shape};
     use raft_store::state::plant::calendar::Calendar;
     use raft_store::state::registry::{Meter, MeterSchedule};
 
     use super::*;
-    use crate::timetable::Timetable;
 
     const ZONE: &str = "Asia/Shanghai";
 

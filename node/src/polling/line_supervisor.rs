@@ -14,6 +14,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::timetable::Timetables;
 use protocol::meter::{Epoch, LineId};
 use raft_store::state::State;
 use raft_store::state::assignment::Phase;
@@ -30,7 +31,6 @@ use super::load_metrics::LoadMetrics;
 use super::release::Releases;
 use super::schedule::Schedule;
 use super::wake_ups::WakeUps;
-use crate::timetable::Timetables;
 
 /// Pause between the starts of lines that a node gets at once.
 const START_PACE: Duration = Duration::from_millis(1);

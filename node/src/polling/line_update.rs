@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use base::timetable::{Timetable, Timetables, replanned_lines};
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use protocol::meter::LineId;
 use raft_store::state::registry::Meter;
 use raft_store::state::{State, UnixMillis};
-
-use crate::timetable::{Timetable, Timetables, replanned_lines};
 
 /// What a line's task is told. Only the newest update counts; earlier ones may never be seen.
 #[derive(Debug, Clone, Default)]

@@ -5,14 +5,14 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
+use base::clock::cluster_now;
+use base::metrics::Metrics;
 use protocol::meter::LineId;
 use raft_store::state::registry::LineSpec;
 use tokio::sync::watch;
 
 use super::line_update::ScheduledMeter;
 use crate::capacity::{MeasuredReadTimes, MeterGroup, ReadMethod, Shares, SpanCache, load};
-use crate::clock::cluster_now;
-use crate::metrics::Metrics;
 
 #[derive(Debug)]
 struct LineLoad {

@@ -9,12 +9,12 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use base::metrics::Metrics;
+use base::timetable::Zone;
 use protocol::meter::{CivilTime, MeterId};
 use raft_store::state::UnixMillis;
 
 use super::validate::meant;
-use crate::metrics::Metrics;
-use crate::timetable::Zone;
 
 /// All zones are ahead of or behind UTC by a multiple of this: a quarter of an hour.
 const STEP_MS: i64 = 15 * 60 * 1_000;

@@ -14,6 +14,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config::Backfill;
 use protocol::meter::{Kept, LineId, MeterId, NodeId};
 use protocol::profile::Catalogue;
 use raft_store::state::assignment::Phase;
@@ -23,9 +25,7 @@ use raft_store::state::{State, UnixMillis};
 use tokio::time::Instant;
 
 use super::millis;
-use crate::clock::cluster_now;
 use crate::cluster::{Cluster, MissingFreeze, MissingFreezeError};
-use crate::config::Backfill;
 
 /// The missing freezes of one line.
 pub(super) type LineFreezes = Arc<[MissingFreeze]>;

@@ -38,30 +38,29 @@ mod watchdog;
 use std::sync::Arc;
 use std::time::Duration;
 
-use protocol::meter::{Epoch, LineId, NodeId};
-use protocol::profile::Catalogue;
-use tokio::sync::watch;
-use tokio_util::sync::CancellationToken;
-
-use crate::capacity::MeasuredReadTimes;
-use crate::clock::cluster_time_known;
-use crate::cluster::lease::NodeLease;
-use crate::cluster::{Applied, Cluster};
-use crate::condition::Conditions;
-use crate::config::Config;
-use crate::dialin::ConnectedUnits;
-use crate::handover::Handovers;
-use crate::metrics::Metrics;
-use crate::scan::ScanRequests;
-use crate::spool::Spool;
-use crate::trace::Traces;
-
+use base::clock::cluster_time_known;
+use base::config::Config;
+use base::metrics::Metrics;
 use line_supervisor::LineSupervisor;
 use meter_clocks::MeterClocks;
 use missing_freezes::{MissingFreezePoller, WantedFreezes};
 use proposer::Proposer;
+use protocol::meter::{Epoch, LineId, NodeId};
+use protocol::profile::Catalogue;
 use pushed::{PushReceiver, PushedSlots};
+use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
 use watchdog::{OpenChannels, Watchdog};
+
+use crate::capacity::MeasuredReadTimes;
+use crate::cluster::lease::NodeLease;
+use crate::cluster::{Applied, Cluster};
+use crate::condition::Conditions;
+use crate::dialin::ConnectedUnits;
+use crate::handover::Handovers;
+use crate::scan::ScanRequests;
+use crate::spool::Spool;
+use crate::trace::Traces;
 
 /// The most proposals of this node's lines under way at once.
 const PROPOSALS_UNDER_WAY: usize = 64;

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use base::timetable::Timetables;
 use futures::future::join_all;
 use protocol::meter::{Address, Dialect, Epoch, LineId, MeterId, Reading};
 use protocol::stored;
@@ -17,7 +18,6 @@ use super::spool_writer::reading_record;
 use super::validate::{ValidationRules, check};
 use super::{HeldLine, LineContext};
 use crate::dialin::PushedReading;
-use crate::timetable::Timetables;
 
 /// For each meter the last slot that a pushed reading has filled; clones share it.
 #[derive(Debug, Clone, Default)]

@@ -9,13 +9,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use futures::future::{BoxFuture, FutureExt};
 use protocol::meter::{Epoch, LineId, NodeId};
 use raft_store::state::{Entry, State};
 use tokio::time::Instant;
 
 use super::proposer::{ProposalResult, Proposer};
-use crate::clock::cluster_now;
 use crate::handover::{Handover, ReadSlots};
 
 /// The most lines in one entry that releases them.

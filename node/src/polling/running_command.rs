@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use base::config;
 use protocol::exchange::{Answer, LineFault};
 use protocol::meter::{Action, Address, CommandId, MeterId, Quantity, Reading};
 use raft_store::state::command::{Command, Outcome};
@@ -12,7 +13,6 @@ use raft_store::state::{Entry, UnixMillis};
 use tokio::time::Instant;
 
 use super::HeldLine;
-use crate::config;
 
 /// How long it may take until a new clock or address is seen.
 const SETTING_TAKES: Duration = Duration::from_secs(10);

@@ -10,6 +10,7 @@
 
 use std::time::Duration;
 
+use base::config::WhenFull;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss};
 use protocol::meter::{CommandId, MeterId, Reading};
@@ -21,7 +22,6 @@ use super::history::EarlierReading;
 use super::line_update::LineUpdate;
 use super::miss_evidence::HeardInstead;
 use super::schedule::{DueRead, MissedSlot};
-use crate::config::WhenFull;
 use crate::spool::{Spool, SpoolError, spooled};
 
 /// Before a record that the spool refused is tried again.

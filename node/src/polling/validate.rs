@@ -11,12 +11,12 @@
 
 use std::time::Duration;
 
+use base::timetable::Zone;
 use jiff::civil::date;
 use protocol::meter::{Address, CivilTime, Measurement, Quality, Reading};
 use raft_store::state::UnixMillis;
 
 use super::miss_evidence::HeardInstead;
-use crate::timetable::Zone;
 
 /// Digits of an identification: it is printed on the meter, and begins its secondary address.
 const IDENTIFICATION: usize = 8;
@@ -38,7 +38,7 @@ pub(super) struct ValidationRules {
 
 impl ValidationRules {
     /// In the zone of the settings, or in UTC until [`Self::set_plant_zone`].
-    pub(super) fn new(settings: &crate::config::Sanity) -> Self {
+    pub(super) fn new(settings: &base::config::Sanity) -> Self {
         let own = settings.meter_zone.as_deref();
         let zone = Zone::or_utc(own.unwrap_or("UTC"));
         Self {
@@ -194,7 +194,7 @@ mod tests {
     #[test]
     fn the_meters_clocks_follow_the_plants_zone_unless_the_settings_name_another() {
         let zone = |meter_zone: Option<&str>| {
-            let settings = crate::config::Sanity { meter_zone: meter_zone.map(str::to_owned), ..Default::default() };
+            let settings = base::config::Sanity { meter_zone: meter_zone.map(str::to_owned), ..Default::default() };
             let mut rules = ValidationRules::new(&settings);
             rules.set_plant_zone("Asia/Shanghai");
             rules.set_plant_zone("Asia/Shanghai");
@@ -214,14 +214,14 @@ mod tests {
     #[test]
     fn a_clock_in_the_zone_of_most_others_is_right_unless_the_settings_name_a_zone() {
         let shown = reading(Some(clock(1, 15, 18, 5)), &[]);
-        let is_off = |settings: &crate::config::Sanity, most_clocks_ahead_ms| {
+        let is_off = |settings: &base::config::Sanity, most_clocks_ahead_ms| {
             let rules = ValidationRules { most_clocks_ahead_ms, ..ValidationRules::new(settings) };
             doubts(&shown, at("2026-01-15T10:00:00Z"), &rules).has(Quality::CLOCK_OFF)
         };
-        let plant = crate::config::Sanity::default();
+        let plant = base::config::Sanity::default();
         assert!(!is_off(&plant, Some(8 * 3_600_000)));
         assert!(is_off(&plant, None) && is_off(&plant, Some(7 * 3_600_000)));
-        let named = crate::config::Sanity { meter_zone: Some("UTC".to_owned()), ..plant };
+        let named = base::config::Sanity { meter_zone: Some("UTC".to_owned()), ..plant };
         assert!(is_off(&named, Some(8 * 3_600_000)));
     }
 

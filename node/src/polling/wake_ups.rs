@@ -6,10 +6,10 @@
 
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use tokio::time::{Instant, Interval, MissedTickBehavior, interval};
 
 use super::{LineContext, millis};
-use crate::clock::cluster_now;
 use crate::spool::SpoolLevel;
 
 const LOOK_EVERY: Duration = Duration::from_millis(100);

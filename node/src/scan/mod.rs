@@ -14,11 +14,10 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use base::config;
 use protocol::meter::{Epoch, LineId};
 use protocol::scan::{Plan, Progress, Sighting};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
-
-use crate::config;
 
 /// What the task of a line reports about its scan.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

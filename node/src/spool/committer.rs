@@ -6,13 +6,13 @@
 
 use std::sync::Arc;
 
+use base::clock::Moment;
+use base::metrics::Metrics;
 use tokio::sync::{mpsc, oneshot, watch};
 
 use super::error::{catch_panic, is_damage};
 use super::store::{ChangeResult, CursorChange, RecordKind, SpoolContents, Store, StoreChange};
 use super::{SpoolError, recovery};
-use crate::clock::Moment;
-use crate::metrics::Metrics;
 
 #[derive(Debug)]
 pub(super) enum CommitJob {

@@ -29,28 +29,27 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config;
+use base::metrics::Metrics;
 use bytes::Bytes;
-use prost::Message;
-use protocol::api::peer::spool_record::Content;
-use protocol::api::peer::{RewindReply, SpoolRecord};
-use redb::Database;
-use tokio::sync::{mpsc, oneshot, watch};
-use tokio::time::{Instant, timeout, timeout_at};
-
-use crate::clock::cluster_now;
-use crate::config;
-use crate::metrics::Metrics;
 use committer::{CommitJob, Committer};
 pub use error::SpoolError;
 use error::{catch_panic, is_damage};
 pub use file_format::checksum;
 use pressure::PressureGauge;
 pub use pressure::{Pressure, SpoolLevel};
+use prost::Message;
+use protocol::api::peer::spool_record::Content;
+use protocol::api::peer::{RewindReply, SpoolRecord};
 pub use reading::spooled;
+use redb::Database;
 use sorted_chunks::{ChunkCache, SortedChunk};
 pub use sorted_chunks::{ChunkCursor, ChunkProgress, SortKey};
 pub use store::Keep;
 use store::{CursorChange, RECORDS_PER_STEP, ReadRecords, RecordKind, SpoolContents, Store, read_records};
+use tokio::sync::{mpsc, oneshot, watch};
+use tokio::time::{Instant, timeout, timeout_at};
 
 /// Damaged records that are remembered, so that each is counted once.
 const DAMAGED_REMEMBERED: usize = 100_000;

@@ -13,8 +13,9 @@
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use base::config;
+
 use super::store::SpoolContents;
-use crate::config;
 
 /// A level of `SpoolLevel` ends when the spool is this far below where the level began, percent of the limit.
 const RELIEF_PERCENT: u64 = 5;

@@ -15,11 +15,12 @@ use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
+use base::clock::cluster_now;
+use base::config;
+
 use super::SpoolError;
 use super::file_format::{CheckedRecord, Meta, RecordHead, replacement};
 use super::store::{ChangeResult, FILE, RecordKind, Store, StoreChange};
-use crate::clock::cluster_now;
-use crate::config;
 
 const DAMAGED: &str = "spool-damaged-";
 const RECOVERED: &str = "spool-recovered-";

@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use base::config;
 use bytes::Bytes;
 use protocol::api::peer::spool_server::Spool as SpoolApi;
 use protocol::api::peer::{
@@ -13,7 +14,6 @@ use protocol::api::peer::{
 use tonic::{Request, Response, Status};
 
 use super::{ChunkCursor, Keep, Pulled, SortKey, Spool, SpoolError, checksum};
-use crate::config;
 
 /// The longest that a pull waits for the first record.
 const PULL_WAIT_MAX: Duration = Duration::from_secs(10);

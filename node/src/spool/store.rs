@@ -6,6 +6,8 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Weak};
 
+use base::clock::cluster_now;
+use base::config;
 use bytes::{Bytes, BytesMut};
 use redb::{Database, DatabaseError, Error, ReadableDatabase, ReadableTable, ReadableTableMetadata};
 
@@ -15,8 +17,6 @@ use super::file_format::{
     CheckedRecord, HEADER_BYTES, META, Meta, RECORDS, ReplayWindow, VERSION, WINDOW_VERSION, accepted_at, replacement,
     with_checksums,
 };
-use crate::clock::cluster_now;
-use crate::config;
 
 pub(super) const FILE: &str = "spool.redb";
 

@@ -16,6 +16,9 @@ pub mod unowned;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use base::config::Config;
+use base::timetable::Zone;
+pub use problems::continuity::{log_stalled, no_leader};
 use protocol::api::admin as api;
 use protocol::api::admin::database_status::State;
 use protocol::api::peer::{HeardNode, LeaderViewReply};
@@ -25,13 +28,10 @@ use raft_store::state::UnixMillis;
 use raft_store::state::assignment::{Ownership, Phase};
 use raft_store::state::command::Phase as CommandPhase;
 use raft_store::state::membership::Member;
+use silent_meters::{LinesByHost, NodeReply, UnservedLine};
 
 use crate::capacity::LineLoads;
 use crate::cluster::{Applied, Leadership};
-use crate::config::Config;
-use crate::timetable::Zone;
-pub use problems::continuity::{log_stalled, no_leader};
-use silent_meters::{LinesByHost, NodeReply, UnservedLine};
 
 /// Everything that a status is made of, at one moment.
 #[derive(Debug, Clone, Copy)]

@@ -16,6 +16,8 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use base::clock::SteeredClock;
+use base::codes::{Coded, coded, counted};
 use protocol::api::admin::database_status::State as Database;
 use protocol::api::admin::problem::Severity;
 use protocol::api::admin::{Node, NodeHealth, NodeReport, NodeRole, Problem, Silence, StatusReply};
@@ -28,8 +30,6 @@ use super::names::utc_text;
 use super::silent_meters::WAS_DOWN;
 use super::unowned::{labels_text, why_unowned};
 use crate::capacity::Load;
-use crate::clock::SteeredClock;
-use crate::codes::{Coded, coded, counted};
 use crate::mysql::OTHER_CLUSTER;
 
 /// A horizon further back than this is a problem in the status.

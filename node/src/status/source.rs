@@ -3,6 +3,9 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config::Config;
+use base::metrics::Metrics;
 use futures::future::join_all;
 use protocol::api::admin as api;
 use protocol::api::peer::conditions_client::ConditionsClient;
@@ -14,11 +17,8 @@ use tokio::time::timeout;
 use super::silent_meters::{LinesByHost, NodeReply};
 use super::{ClusterView, area};
 use crate::capacity::{LineLoads, MeasuredReadTimes};
-use crate::clock::cluster_now;
 use crate::cluster::peers::owner_error;
 use crate::cluster::{Applied, Cluster, Leadership};
-use crate::config::Config;
-use crate::metrics::Metrics;
 
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// How many lines one answer has at most.

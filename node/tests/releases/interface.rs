@@ -138,7 +138,7 @@ fn every_json_key_keeps_its_place_and_type() {
         json_keys("", &serde_json::from_str(text).expect("JSON"), &mut facts);
         facts
     };
-    let now = keys(include_str!("../../src/cli/golden/answers.json"));
+    let now = keys(include_str!("../../crates/cli/src/golden/answers.json"));
     for fixture in Fixture::all() {
         fixture.assert_kept("JSON keys", &keys(&fixture.text("answers.json")), &now);
     }

@@ -14,11 +14,10 @@ use std::net::IpAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use base::clock::Moment;
+use security::tls::port::source;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
-
-use crate::clock::Moment;
-use crate::tls::port::source;
 
 /// Wrong passwords that cost no time.
 const FREE: u32 = 5;

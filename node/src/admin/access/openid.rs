@@ -5,13 +5,13 @@ use protocol::api::admin as api;
 use raft_store::state::access::{AccessChange, Secret};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{State, UnixMillis};
+use security::openid::{
+    AuthorizationResponse, BrowserLogin, DeviceAnswer, DeviceLogin, OpenId, OpenIdError, Person, is_from_provider,
+};
 use tonic::Status;
 
 use super::user_message;
 use crate::admin::Admin;
-use crate::openid::{
-    AuthorizationResponse, BrowserLogin, DeviceAnswer, DeviceLogin, OpenId, OpenIdError, Person, is_from_provider,
-};
 
 impl Admin {
     /// Whether people can log in with accounts of the company.

@@ -82,10 +82,10 @@ async fn is_password(user: Option<&User>, password: String) -> Result<bool, Stat
 
 #[cfg(test)]
 mod tests {
+    use base::clock::cluster_now;
     use raft_store::state::access::Role;
 
     use super::*;
-    use crate::clock::cluster_now;
 
     #[tokio::test]
     async fn a_user_without_a_password_and_one_who_does_not_exist_cannot_log_in_with_any() {

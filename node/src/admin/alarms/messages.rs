@@ -1,12 +1,11 @@
 //! Alarms and silences as messages, as a user with an area sees them, and as the record tells what was done to them.
 
+use base::clock::cluster_now;
+use base::codes::{CAUSES, PROBLEMS, counted};
 use protocol::api::admin as api;
 use raft_store::state::State;
 use raft_store::state::alarms::{Alarm, AlarmChange, Severity, Silence, Trouble};
 use raft_store::state::plant::Selector;
-
-use crate::clock::cluster_now;
-use crate::codes::{CAUSES, PROBLEMS, counted};
 
 /// Alarms about lines, meters or units whose names they do not tell: only somebody without an area sees them.
 const OF_ANYBODY: [&str; 10] = [

@@ -5,7 +5,11 @@
 
 mod messages;
 
+use base::clock::cluster_now;
+use base::codes::{ALARMS, CAUSES, PROBLEMS};
 use futures::future::join_all;
+pub use messages::act;
+use messages::{message, silence_message, state_name, visible};
 use protocol::api::admin as api;
 use protocol::api::admin::alarms_server::Alarms;
 use raft_store::state::alarms::{Alarm, AlarmChange, Event, EventKind, Severity, Silence, Trouble};
@@ -18,11 +22,7 @@ use super::area::is_narrower;
 use super::errors::not_found;
 use super::page::rows;
 use super::selection::check_names;
-use crate::clock::cluster_now;
-use crate::codes::{ALARMS, CAUSES, PROBLEMS};
 use crate::notify::{Channel, Notice, Receipt};
-pub use messages::act;
-use messages::{message, silence_message, state_name, visible};
 
 /// The longest note or reason, characters.
 const TEXT_MAX: usize = 500;

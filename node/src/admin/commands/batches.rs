@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use protocol::api::admin as api;
 use protocol::exchange::{Exchange, Target, Timing};
 use protocol::meter::{Action, CivilTime, CommandId, Dialect, LineId};
@@ -19,7 +20,6 @@ use tonic::Status;
 use super::{batch_message, chosen, closes_valve, deadline_ms, key_or_random, parse_action};
 use crate::admin::errors::not_found;
 use crate::admin::{Admin, run_blocking};
-use crate::clock::cluster_now;
 
 /// Meters and places that a plan names.
 const EXAMPLES: usize = 5;

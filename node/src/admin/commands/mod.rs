@@ -16,13 +16,17 @@ mod messages;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config;
 use imbl::ordmap::DiffItem;
+use messages::{batch_message, command_message};
 use protocol::api::admin as api;
 use protocol::api::admin::commands_server::Commands;
 use protocol::meter::{Action, CommandId, Dialect};
 use raft_store::state::batch::NewBatch;
 use raft_store::state::command::Command;
 use raft_store::state::{Entry, Reply, State, UnixMillis};
+use security::caller::Caller;
 use tokio::sync::watch;
 use tonic::{Request, Response, Status};
 
@@ -32,11 +36,7 @@ use super::errors::{node_stopping, not_found, unexpected_reply};
 use super::import::idempotency_key;
 use super::names::find_meter;
 use super::page::rows;
-use crate::caller::Caller;
-use crate::clock::cluster_now;
 use crate::cluster::Applied;
-use crate::config;
-use messages::{batch_message, command_message};
 
 /// The longest name of a person.
 const PERSON_CHARS_MAX: usize = 128;
@@ -302,9 +302,9 @@ fn changed_commands<'a>(before: &'a CommandsById, after: &'a CommandsById) -> im
 mod tests {
     use protocol::meter::NodeId;
     use raft_store::state::access::Role;
+    use security::caller::{KnownUser, Who};
 
     use super::*;
-    use crate::caller::{KnownUser, Who};
     use crate::status::testing;
 
     #[test]

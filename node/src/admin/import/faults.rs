@@ -2,12 +2,12 @@
 
 use std::collections::HashMap;
 
+use base::sentences::{self, ROWS};
 use protocol::api::admin::{RowError, RowWarning};
 use raft_store::state::membership::Labels;
 use raft_store::state::registry::PLACES;
 
 use super::fields;
-use crate::sentences::{self, ROWS};
 
 /// What is wrong with one field of a row. The message names the value and the remedy.
 #[derive(Debug, Clone, PartialEq, Eq)]

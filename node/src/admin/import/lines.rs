@@ -2,6 +2,8 @@
 
 use std::collections::HashMap;
 
+use base::sentences::{self, OWNERSHIP};
+use lists::import_columns::{LINE_COLUMNS, line_cells};
 use protocol::api::admin as api;
 use protocol::meter::NodeId;
 use protocol::profile::Catalogue;
@@ -15,8 +17,6 @@ use super::faults::{FieldFault, RowFaults};
 use super::fields;
 use super::merge::{GivenColumns, merge_line};
 use super::plan::{Listed, fold_name};
-use crate::import_columns::{LINE_COLUMNS, line_cells};
-use crate::sentences::{self, OWNERSHIP};
 use crate::status::unowned::why_unowned;
 
 /// Repeats of an unanswered request, where the row names no number.

@@ -1,5 +1,6 @@
 //! A meter as a row of an import, and as the console shows it. What is shown can be imported again unchanged.
 
+use lists::import_columns::{METER_COLUMNS, meter_cells};
 use protocol::api::admin as api;
 use protocol::meter::{Address, Dialect};
 use protocol::profile::Catalogue;
@@ -10,7 +11,6 @@ use super::faults::{FieldFault, RowFaults};
 use super::fields;
 use super::merge::{GivenColumns, merge_meter};
 use super::plan::{Listed, fold_name};
-use crate::import_columns::{METER_COLUMNS, meter_cells};
 
 const DAY_S: u32 = 24 * 60 * 60;
 const INTERVAL_MAX_S: u32 = 31 * DAY_S;

@@ -15,6 +15,15 @@ mod plan;
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use base::clock::cluster_now;
+use base::config;
+use faults::row_warning;
+pub use fields::{METER_FIELDS, idempotency_key, name, schedule, selector};
+pub use lines::line_message;
+pub use meters::{SOURCES, meter_message, schedule_source};
+pub(super) use plan::Listed;
+use plan::Plan;
+pub use plan::changes_text;
 use protocol::api::admin::{ImportOptions, ImportReply, RowError, RowWarning};
 use raft_store::state::{Reply, State};
 use tonic::{Code, Status};
@@ -22,16 +31,6 @@ use tonic::{Code, Status};
 use super::errors::{not_found, unexpected_reply};
 use super::{Admin, run_blocking};
 use crate::capacity::{LineLoads, Load};
-use crate::clock::cluster_now;
-use crate::config;
-use faults::row_warning;
-pub(super) use plan::Listed;
-use plan::Plan;
-pub use plan::changes_text;
-
-pub use fields::{METER_FIELDS, idempotency_key, name, schedule, selector};
-pub use lines::line_message;
-pub use meters::{SOURCES, meter_message, schedule_source};
 
 /// How often an import is worked out anew because somebody changed the same things meanwhile.
 const IMPORT_ATTEMPTS: usize = 5;

@@ -130,7 +130,7 @@ impl<R: Listed> Plan<R> {
 /// A name with full-width letters or digits is kept where it is in use.
 pub(super) fn fold_name<R: Listed>(name: &mut String, state: &State) {
     if !name.is_ascii() && R::find(state, name).is_none() {
-        *name = crate::table::fold(name).into_owned();
+        *name = lists::table::fold(name).into_owned();
     }
 }
 

@@ -11,6 +11,8 @@ mod bill;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use base::clock::cluster_now;
+use bill::{Part, Remark};
 use jiff::ToSpan;
 use jiff::civil::Date;
 use protocol::api::admin as api;
@@ -21,9 +23,7 @@ use tonic::{Request, Response, Status};
 use super::client_stream::{ClientStream, StreamSender};
 use super::errors::database_error;
 use super::{Admin, selection};
-use crate::clock::cluster_now;
 use crate::mysql::{Counter, DatabaseError, MeterCondition, MeterPlace, PlantZone, Register, Registers};
-use bill::{Part, Remark};
 
 /// Meters whose registers are asked for together.
 const PAGE_METERS: u32 = 500;

@@ -14,25 +14,25 @@ mod troubles;
 
 use std::sync::Arc;
 
+use base::clock::cluster_now;
+use base::config::{self, Config};
+use meter_marks::{MeterMarks, WATCHED};
 use protocol::api::admin as api;
 use protocol::api::peer::HeardNode;
 use raft_store::state::Entry;
 use raft_store::state::alarms::{AlarmChange, Alarms};
+use sender::Sender;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
+use tracker::{Rules, Tracker};
+use troubles::FoundTrouble;
 
 use super::Ticks;
-use crate::clock::cluster_now;
 use crate::cluster::{Applied, Cluster};
-use crate::config::{self, Config};
 use crate::mysql::{DatabaseError, MarkedMeters};
 use crate::notify::Channel;
 use crate::status::source::{SilentMeters, StatusSource, Subject};
 use crate::status::{self, ClusterView};
-use meter_marks::{MeterMarks, WATCHED};
-use sender::Sender;
-use tracker::{Rules, Tracker};
-use troubles::FoundTrouble;
 
 /// Meters that the database is asked about at once.
 const METERS_AT_ONCE: u64 = 20_000;

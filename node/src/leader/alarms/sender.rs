@@ -4,14 +4,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config::Config;
 use protocol::api::admin::AlarmChannel;
 use raft_store::state::Entry;
 use raft_store::state::alarms::{AlarmChange, Alarms, Event};
 use tokio::time::{Instant, sleep, sleep_until};
 
-use crate::clock::cluster_now;
 use crate::cluster::{Applied, Cluster};
-use crate::config::Config;
 use crate::notify::{Channel, Notice};
 
 const RETRY_MIN: Duration = Duration::from_secs(1);

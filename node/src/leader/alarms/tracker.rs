@@ -9,11 +9,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use base::codes::{Coded, coded};
 use raft_store::state::UnixMillis;
 use raft_store::state::alarms::{Alarm, AlarmChange, Alarms, OPEN_MAX, Severity, Trouble};
 
 use super::troubles::FoundTrouble;
-use crate::codes::{Coded, coded};
 
 /// Numbers that change are written again after this time, at the earliest.
 const UPDATE_EVERY: Duration = Duration::from_secs(10 * 60);

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use base::codes::{Coded, coded};
 use protocol::api::admin as api;
 use protocol::api::admin::problem::Severity as Urgency;
 use protocol::meter::{LineId, Quality};
@@ -9,7 +10,6 @@ use raft_store::state::alarms::{Severity, Trouble};
 use raft_store::state::{State, UnixMillis};
 
 use super::meter_marks::MarkedGroup;
-use crate::codes::{Coded, coded};
 use crate::status::ClusterView;
 use crate::status::names::{line_name, meter_name};
 
@@ -194,10 +194,10 @@ fn of_marks(state: &State, group: &MarkedGroup) -> FoundTrouble {
 
 #[cfg(test)]
 mod tests {
+    use base::codes::{ALARMS, CAUSES, PROBLEMS};
     use protocol::meter::MeterId;
 
     use super::*;
-    use crate::codes::{ALARMS, CAUSES, PROBLEMS};
     use crate::status::testing;
 
     #[test]

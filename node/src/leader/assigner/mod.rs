@@ -16,6 +16,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::{Moment, cluster_now};
+use base::codes::{Coded, coded, counted};
+use base::config::Config;
+use base::timetable::replanned_lines;
+use plan::{AssignerPlan, AssignerView, PollsPerHour, load, plan};
 use protocol::api::admin::NodeReport;
 use protocol::meter::{LineId, NodeId};
 use raft_store::state::assignment::{Move, Revocation};
@@ -24,14 +29,9 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
-use crate::clock::{Moment, cluster_now};
 use crate::cluster::heartbeat_table::{HeartbeatTable, NodeSilence};
 use crate::cluster::leader_status::LeaderStatus;
 use crate::cluster::{Applied, Cluster};
-use crate::codes::{Coded, coded, counted};
-use crate::config::Config;
-use crate::timetable::replanned_lines;
-use plan::{AssignerPlan, AssignerView, PollsPerHour, load, plan};
 
 /// The most planned moves under way at once.
 const MOVES_UNDER_WAY: usize = 500;

@@ -1,9 +1,9 @@
 //! The tokens with which new machines join. The cluster holds only 200 join tokens, so retries must not pile them up.
 
+use base::clock::cluster_now;
 use raft_store::state::access::{AccessChange, JoinToken};
 use raft_store::state::{Entry, State, UnixMillis};
 
-use crate::clock::cluster_now;
 use crate::cluster::{Cluster, ProposeError};
 
 /// Those with which a server of `machine` could still join, the oldest first.

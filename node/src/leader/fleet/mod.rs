@@ -17,6 +17,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::{Moment, cluster_now, wall_now};
+use base::codes::coded;
+use base::config::Config;
+use inventory::{Inventory, Orphan, Resources, ServerLookup};
 use protocol::api::admin as api;
 use protocol::meter::NodeId;
 use raft_store::state::access::JoinToken;
@@ -24,20 +28,16 @@ use raft_store::state::fleet::{FleetChange, Machine};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::servers::{ServerChange, Servers};
 use raft_store::state::{Entry, State};
+use size::{Advice, Why, advise, load_percent};
+use steps::{NodeFacts, Phase, Step, next_step, next_zone};
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
-use crate::clock::{Moment, cluster_now, wall_now};
 use crate::cloud::names::launches;
 use crate::cloud::user_data::{self, NewMachine};
 use crate::cloud::{Cloud, CloudError, NewServer, OpenStack, Seen};
 use crate::cluster::join::new_join_token;
 use crate::cluster::{Applied, Cluster, ProposeError};
-use crate::codes::coded;
-use crate::config::Config;
-use inventory::{Inventory, Orphan, Resources, ServerLookup};
-use size::{Advice, Why, advise, load_percent};
-use steps::{NodeFacts, Phase, Step, next_step, next_zone};
 
 /// After so many doublings the pause between two servers for a machine does not grow any more.
 const DOUBLINGS_MAX: u32 = 5;
@@ -375,7 +375,7 @@ impl<C: Cloud> FleetKeeper<C> {
         }
     }
 
-    fn event(&self, coded: crate::codes::Coded, text: String) {
+    fn event(&self, coded: base::codes::Coded, text: String) {
         self.cluster.leader_status().event(coded, text);
     }
 

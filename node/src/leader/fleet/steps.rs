@@ -10,6 +10,7 @@
 //! The disk of a node may have readings that exist nowhere else. So its server is deleted only after the node has said that it has
 //! none, or after a person has removed the node. Without proof, a server stays and a person is told.
 
+use base::config;
 use protocol::meter::NodeId;
 use raft_store::state::UnixMillis;
 use raft_store::state::fleet::Machine;
@@ -17,7 +18,6 @@ use raft_store::state::servers::ServerChange;
 
 use super::inventory::{Resources, ServerLookup};
 use crate::cloud::{Seen, Server, ServerStatus};
-use crate::config;
 
 /// What the cluster knows of the node on a machine.
 #[derive(Debug, Clone)]

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::fmt::Write as _;
 use std::sync::Arc;
 
+use base::timetable::Slot;
 use protocol::meter::MeterId;
 use raft_store::state::State;
 use raft_store::state::plant::calendar::Calendar;
@@ -14,7 +15,6 @@ use raft_store::state::plant::duty::ZonedSchedule;
 use raft_store::state::plant::schedule::{Freeze, Priority, Schedule};
 
 use crate::mysql::{DutyRow, ScheduleRow, SlotRow};
-use crate::timetable::Slot;
 
 /// What the database has.
 #[derive(Debug)]

@@ -19,6 +19,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::{Moment, cluster_now};
+use base::config::{self, Config};
+use base::timetable::{NoSuchZone, Timetable, Zone};
+use duties::StoredDuties;
 use protocol::api::admin::LedgerStatus;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::meter::NodeId;
@@ -28,17 +32,13 @@ use raft_store::state::{Entry, State, UnixMillis};
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
-use crate::clock::{Moment, cluster_now};
 use crate::cluster::heartbeat_table::NodeSilence;
 use crate::cluster::recent_slots::{EndedSlot, Outcome};
 use crate::cluster::{Applied, Cluster};
-use crate::config::{self, Config};
 use crate::mysql::{
     self, Clocks, DatabaseError, GeneratedSlots, LedgerError, LedgerState, Retention, SessionPurpose, SlotRow,
     SweepLimits,
 };
-use crate::timetable::{NoSuchZone, Timetable, Zone};
-use duties::StoredDuties;
 
 /// The most such transactions at one look.
 const SWEEPS_PER_LOOK: u32 = 100;

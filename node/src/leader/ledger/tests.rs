@@ -1,5 +1,6 @@
 #![allow(clippy::unwrap_used, clippy::panic)]
 
+use base::config;
 use protocol::api::admin::NodeReport;
 use protocol::meter::{Address, NodeId};
 use raft_store::state::membership::{Labels, NewNode};
@@ -9,7 +10,6 @@ use raft_store::state::{LogPosition, Reply, UnixMillis, apply};
 
 use super::*;
 use crate::cluster::heartbeat_table::NodeSilence;
-use crate::config;
 use crate::mysql::testing::TestDatabase;
 use crate::mysql::{DutyRow, SlotRow};
 

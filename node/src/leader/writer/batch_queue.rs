@@ -13,13 +13,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::config;
 use protocol::api::peer::SpoolRecord;
 use tokio::sync::mpsc::OwnedPermit;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 
 use super::spool_cursors::{PullKind, WriteLoopGone};
-use crate::config;
 use crate::mysql::UnreadableRecord;
 
 /// The most pulls of all nodes that wait for the write loop, of new readings and of backlogs each.

@@ -12,6 +12,8 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::metrics::Metrics;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 use protocol::meter::NodeId;
@@ -23,9 +25,7 @@ use tokio::time::Instant;
 
 use super::database_log::DatabaseLog;
 use super::replay::{Generation, Generations};
-use crate::clock::cluster_now;
 use crate::cluster::ProposeError;
-use crate::metrics::Metrics;
 use crate::mysql::{
     self, CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, SampleRow, Session, StoredCheckpoint,
 };

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use base::clock::cluster_now;
 use raft_store::state::database::DatabaseChange;
 use raft_store::state::{Entry, State};
 
-use crate::clock::cluster_now;
 use crate::cluster::{Cluster, ProposeError};
 
 #[derive(Debug, Clone)]

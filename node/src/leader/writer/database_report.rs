@@ -1,15 +1,15 @@
 //! How the database is, for the console: its state in the status, and an event when it goes away or comes back.
 
+use base::clock::cluster_now;
+use base::codes::{Coded, coded, counted};
 use protocol::api::admin::DatabaseStatus;
 use protocol::api::admin::database_status::State;
 use protocol::api::peer::SpoolRecord;
 use tokio::time::Instant;
 
 use super::spool_puller::WaitingRecords;
-use crate::clock::cluster_now;
 use crate::cluster::leader_status::LeaderStatus;
 use crate::cluster::recent_slots::EndedSlot;
-use crate::codes::{Coded, coded, counted};
 use crate::mysql::{DatabaseError, InsertMethod};
 
 pub(super) struct DatabaseReport {

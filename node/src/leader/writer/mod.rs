@@ -31,22 +31,22 @@ mod write_loop;
 
 use std::sync::Arc;
 
-use protocol::api::admin::DatabaseStatus;
-use protocol::api::admin::database_status::State as DatabaseState;
-use tokio::sync::mpsc;
-use tokio_util::sync::CancellationToken;
-
-use super::alarms::meter_marks::MeterMarks;
-use super::history::StoreHistory;
-use crate::cluster::Cluster;
-use crate::config::Config;
-use crate::metrics::Metrics;
+use base::config::Config;
+use base::metrics::Metrics;
 use batch_queue::batch_queue;
 use checkpoints::Checkpoints;
 use database_log::DatabaseLog;
 use database_report::DatabaseReport;
+use protocol::api::admin::DatabaseStatus;
+use protocol::api::admin::database_status::State as DatabaseState;
 use spool_puller::{SpoolPullers, WaitingRecords};
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
 use write_loop::WriteLoop;
+
+use super::alarms::meter_marks::MeterMarks;
+use super::history::StoreHistory;
+use crate::cluster::Cluster;
 
 /// Writes until `stop`, also the ended `commands`. `marks` is told those of each newest reading.
 pub(super) async fn run(

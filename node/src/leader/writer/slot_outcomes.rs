@@ -3,13 +3,13 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use base::timetable::{Timetable, Timetables};
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::meter::{MeterId, Quality};
 use raft_store::state::State;
 
 use crate::cluster::recent_slots::{EndedSlot, Outcome};
-use crate::timetable::{Timetable, Timetables};
 
 #[derive(Debug, Default)]
 pub(super) struct SlotOutcomes {

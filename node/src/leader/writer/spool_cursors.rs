@@ -17,12 +17,11 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
+use base::config::{self, Config};
 use protocol::api::peer::SortedKey;
 use tokio::sync::oneshot;
 use tokio::sync::oneshot::error::TryRecvError;
 use tokio::time::Instant;
-
-use crate::config::{self, Config};
 
 /// Of a backlog, so many pulls may still wait to be written when it counts as drained.
 const LAST_PULLS: usize = 2;

@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use base::config::Config;
 use bytes::Bytes;
 use imbl::OrdMap;
 use prost::Message as _;
@@ -32,7 +33,6 @@ use super::replay::{Generations, SpoolReplay};
 use super::spool_cursors::{ChunkPosition, CursorLimits, Pull, PullAnswer, PullKind, SpoolCursors, WriteLoopGone};
 use crate::cluster::Applied;
 use crate::cluster::peers::Peer;
-use crate::config::Config;
 use crate::mysql::UnreadableRecord;
 use crate::spool;
 

@@ -15,6 +15,10 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::codes::coded;
+use base::config::{self, Config};
+use base::metrics::Metrics;
 use protocol::api::peer::SpoolRecord;
 use raft_store::state::level::FeatureLevel;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot, watch};
@@ -28,14 +32,10 @@ use super::last_readings::LastReadings;
 use super::registry_sync::RegistrySync;
 use super::slot_outcomes::SlotOutcomes;
 use crate::change_marks::ChangeLimits;
-use crate::clock::cluster_now;
 use crate::cluster::{Applied, Cluster};
-use crate::codes::coded;
-use crate::config::{self, Config};
 use crate::leader::alarms::meter_marks::MeterMarks;
 use crate::leader::history::{HistoryError, HistoryRows, StoreHistory};
 use crate::leader::reconcile;
-use crate::metrics::Metrics;
 use crate::mysql::{
     self, CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, RecordWriter, Session, UnreadableRecord,
     WriteResult,

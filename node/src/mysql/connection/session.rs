@@ -6,6 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::config;
 use bytes::Bytes;
 use futures::future::{BoxFuture, FutureExt};
 use futures::stream::{self, StreamExt};
@@ -16,7 +17,6 @@ use tokio::time::timeout;
 use super::error::{CHECK_TABLES, DatabaseError, Fault};
 use super::insert_method::{InsertMethod, ServerKind};
 use super::{tls, values};
-use crate::config;
 
 /// How long table maintenance waits for a lock before it gives way; others wait behind it meanwhile.
 const MAINTENANCE_LOCK_WAIT: Duration = Duration::from_secs(2);

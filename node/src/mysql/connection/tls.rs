@@ -3,9 +3,8 @@
 
 use std::path::Path;
 
+use base::config;
 use mysql_async::{ClientIdentity, SslOpts};
-
-use crate::config;
 
 /// A file of the settings that cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -1,10 +1,10 @@
 //! Queries of the console about the ledger. They run on a connection of their own that writes nothing, and each
 //! statement ends within `statement_timeout`.
 
+use base::config;
 use mysql_async::{Row, Value};
 
 use super::counted_days::{CountedDays, DayRange};
-use crate::config;
 use crate::mysql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, cell, millis, moment};
 use crate::mysql::selection::{self, MeterCondition};
 

@@ -135,7 +135,7 @@ impl Ledger {
         if unaccounted.is_empty() {
             return Ok(());
         }
-        let now = self.session.moment(crate::clock::cluster_now().0)?;
+        let now = self.session.moment(base::clock::cluster_now().0)?;
         let rows: Option<Vec<_>> = unaccounted.iter().map(|row| missed_row(row, limits, &now)).collect();
         let rows = rows.ok_or_else(|| self.unexpected("schedule_slot"))?;
         let keys = rows.iter().map(|row| row.iter().take(3).cloned().collect()).collect();

@@ -15,10 +15,11 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use base::config;
+
 use super::Reader;
 use super::export_page::{ExportPage, ExportedRow};
 use super::export_spans::{ExportQuery, ExportSpan, spans};
-use crate::config;
 use crate::mysql::connection::{self, DatabaseError, ServerKind, Session, SessionPurpose, SharedConnection};
 use crate::mysql::write::SlotKey;
 

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
+use base::config;
 use mysql_async::Row;
 use protocol::meter::Quality;
 
-use crate::config;
 use crate::mysql::connection::{DatabaseError, Session, SharedConnection, cell, millis};
 
 /// A meter whose last reading has marks.

@@ -3,9 +3,9 @@
 //! Only meters that were read since then count: one that is silent cannot tell of the past either, and has the most
 //! missed slots. Only slots of the duty that goes on count. Months come before days, and newer ones before older ones.
 
+use base::config;
 use mysql_async::Row;
 
-use crate::config;
 use crate::mysql::connection::{DatabaseError, Session, SharedConnection, cell, millis};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

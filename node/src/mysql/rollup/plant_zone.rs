@@ -1,9 +1,8 @@
 //! The time zone of the plant, which says where its days begin and end.
 
+use base::timetable::Zone;
 use jiff::civil::{Date, DateTime};
 use raft_store::state::UnixMillis;
-
-use crate::timetable::Zone;
 
 #[derive(Debug, Clone)]
 pub struct PlantZone {

@@ -2,9 +2,9 @@ use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use base::config;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 
-use crate::config;
 use crate::mysql::testing::{Kind, TestDatabase};
 use crate::mysql::{DatabaseError, Session, SessionPurpose, check, connect, examine};
 

@@ -1,11 +1,12 @@
 use std::time::Duration;
 
-use super::{NINE, QUARTER, miss, reading};
-use crate::config;
-use crate::mysql::testing::TestDatabase;
-use crate::mysql::{DatabaseError, ExportQuery, ExportedRow, Reader, RecordWriter};
+use base::config;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
+
+use super::{NINE, QUARTER, miss, reading};
+use crate::mysql::testing::TestDatabase;
+use crate::mysql::{DatabaseError, ExportQuery, ExportedRow, Reader, RecordWriter};
 
 const WAIT_LIMIT: Duration = Duration::from_secs(20);
 const DAY: u64 = 24 * 3_600_000;

@@ -1,7 +1,8 @@
 use std::time::Duration;
 
+use base::config;
+
 use super::{NINE, QUARTER, reading};
-use crate::config;
 use crate::mysql::schema::lock::SchemaLock;
 use crate::mysql::testing::{Galera, TestDatabase};
 use crate::mysql::{DatabaseError, Session, SessionPurpose, connect, migrate};

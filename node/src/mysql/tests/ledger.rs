@@ -1,11 +1,12 @@
+use base::clock::cluster_now;
+use base::config;
+use protocol::api::peer::spool_record::Content;
+
 use super::{NINE, QUARTER, miss, reading};
-use crate::clock::cluster_now;
-use crate::config;
 use crate::mysql::testing::TestDatabase;
 use crate::mysql::{
     DatabaseError, DutyRow, GeneratedSlots, Ledger, LedgerError, RecordWriter, ScheduleRow, SlotRow, SweepLimits,
 };
-use protocol::api::peer::spool_record::Content;
 
 const LEDGER_PAGE: &str = include_str!("../../../../docs/ledger.md");
 const OUTCOMES: &str = "SELECT outcome, COUNT(*) FROM slot_ledger GROUP BY outcome ORDER BY outcome";

@@ -1,11 +1,11 @@
 use std::time::{Duration, Instant};
 
+use base::clock::cluster_now;
+use base::config;
 use protocol::api::peer::spool_record::Content;
 
 use super::ledger::{duty, plant, settings, slot, sweep, until};
 use super::{NINE, QUARTER, miss, reading};
-use crate::clock::cluster_now;
-use crate::config;
 use crate::mysql::testing::TestDatabase;
 use crate::mysql::{
     DutyRow, GROUPS, Group, LedgerQuery, MeterCondition, PlantZone, Session, SessionPurpose, SlotCounts, SlotFilter,

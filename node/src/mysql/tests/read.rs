@@ -1,10 +1,10 @@
+use base::config;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading};
 use protocol::meter::{Quality, Quantity};
 
 use super::ledger::duty;
 use super::{NINE, QUARTER, miss, reading};
-use crate::config;
 use crate::mysql::testing::TestDatabase;
 use crate::mysql::{
     Ledger, LineRow, MeterRow, MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, RecordWriter,

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use base::clock::cluster_now;
+use base::config;
 use raft_store::state::UnixMillis;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::record::{Act, RecordedAct};
 
 use super::{NINE, reading};
-use crate::clock::cluster_now;
-use crate::config;
 use crate::mysql::connection::SharedConnection;
 use crate::mysql::testing::TestDatabase;
 use crate::mysql::*;

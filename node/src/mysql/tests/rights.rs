@@ -1,9 +1,9 @@
+use base::clock::cluster_now;
+use base::config;
 use raft_store::state::UnixMillis;
 use raft_store::state::record::{Act, RecordedAct};
 
 use super::{NINE, miss, reading};
-use crate::clock::cluster_now;
-use crate::config;
 use crate::mysql::testing::TestDatabase;
 use crate::mysql::{
     ActRow, PlantZone, RecordWriter, SessionPurpose, connect, drop_old_acts, drop_old_days, empty_old_frames,

@@ -1,13 +1,13 @@
 use std::time::{Duration, Instant};
 
+use base::clock::cluster_now;
+use base::config;
 use jiff::civil::date;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::{Content, Kind};
 use raft_store::state::UnixMillis;
 
 use super::{QUARTER, reading};
-use crate::clock::cluster_now;
-use crate::config;
 use crate::mysql::testing::{TestDatabase, numbers};
 use crate::mysql::{PlantZone, Reader, Session, SessionPurpose, connect, roll_up};
 

@@ -1,11 +1,11 @@
 use std::time::Duration;
 
+use base::config::{self, ClusterName};
 use raft_store::state::UnixMillis;
 use raft_store::state::level::FeatureLevel;
 
 use super::ledger::duty;
 use super::{NINE, miss, reading};
-use crate::config::{self, ClusterName};
 use crate::mysql::schema::{MIGRATIONS, migrate_at, migrate_to};
 use crate::mysql::testing::{Kind, TestDatabase};
 use crate::mysql::{

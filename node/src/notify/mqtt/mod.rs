@@ -13,15 +13,15 @@ mod v5;
 use std::fmt::Display;
 use std::sync::Arc;
 
+use base::config::Mqtt;
 use rustls::pki_types::ServerName;
+use security::tls;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tokio_util::either::Either;
 
 use super::{Notice, Receipt, text};
-use crate::config::Mqtt;
-use crate::tls;
 
 const PACKET_BYTES_MAX: u32 = 1 << 20;
 const LOGIN_REFUSED: &str = "the broker refuses the login: correct alarms.mqtt.user and password_file, or client_id";

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use base::config::Mqtt;
 use futures::{SinkExt as _, StreamExt as _};
 use rumqttc::mqttbytes::QoS;
 use rumqttc::mqttbytes::v4::{Codec, Connect, ConnectReturnCode, Packet, Publish, Subscribe};
@@ -12,7 +13,6 @@ use tokio_util::codec::Framed;
 use super::{
     ID_REFUSED, LOGIN_REFUSED, Message, PACKET_BYTES_MAX, Stream, UNAVAILABLE, broken, client_id, unconfirmed,
 };
-use crate::config::Mqtt;
 use crate::notify::Receipt;
 
 /// For a message to come back after its acknowledgement.

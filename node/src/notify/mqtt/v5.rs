@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use base::config::Mqtt;
 use futures::{SinkExt as _, StreamExt as _};
 use rumqttc::v5::mqttbytes::QoS;
 use rumqttc::v5::mqttbytes::v5::{
@@ -13,7 +14,6 @@ use tokio_util::codec::Framed;
 use super::{
     ID_REFUSED, LOGIN_REFUSED, Message, PACKET_BYTES_MAX, Stream, UNAVAILABLE, broken, client_id, unconfirmed,
 };
-use crate::config::Mqtt;
 use crate::notify::Receipt;
 
 /// An older broker may ignore a version that it does not know.

@@ -18,12 +18,16 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::cluster_now;
+use base::config::WhenFull;
 use futures::future::join_all;
 use protocol::exchange::{LineFault, PendingRequests, Timing};
 use protocol::meter::{Epoch, LineId, MeterId};
 use protocol::modbus::Framing;
 use raft_store::state::UnixMillis;
 use raft_store::state::registry::{Endpoint, LineSpec};
+use scan::LineScan;
+use tasks::FreezeRequest;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -39,13 +43,9 @@ use super::spool_writer::{SpoolWriter, StoreResult};
 use super::transport::{LONGEST_FRAME, Link, longest_answer, speak_margin, timing};
 use super::validate::ValidationRules;
 use super::{HeldLine, LineContext};
-use crate::clock::cluster_now;
 use crate::condition::Reporter;
-use crate::config::WhenFull;
 use crate::spool::{Pressure, SpoolLevel};
 use crate::trace::Purpose;
-use scan::LineScan;
-use tasks::FreezeRequest;
 
 /// How often a line looks for commands and scans while it has open ones, or while its unit has not called.
 const LOOK_EVERY: Duration = Duration::from_secs(1);

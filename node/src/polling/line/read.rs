@@ -3,6 +3,7 @@
 //! A reply without the main register is no reading. An M-Bus meter may stand in the middle of its sequence of telegrams, so it
 //! is read once more after an application reset.
 
+use base::clock::cluster_now;
 use protocol::exchange::{Answer, Exchange, LineFault, Target};
 use protocol::meter::{MeterId, Quality};
 use protocol::modbus::Framing;
@@ -11,7 +12,6 @@ use raft_store::state::registry::Meter;
 use tokio::time::Instant;
 
 use super::LineTask;
-use crate::clock::cluster_now;
 use crate::polling::dialogue::Interrupted;
 use crate::polling::millis;
 use crate::polling::miss_evidence::HeardInstead;

@@ -15,6 +15,7 @@
 use std::io;
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use futures::future::join_all;
 use protocol::exchange::{Answer, Exchange, LineFault, Timing};
 use protocol::meter::{Action, CivilTime, MeterId, Reading};
@@ -26,7 +27,6 @@ use tokio::time::Instant;
 use super::read::MeterRequest;
 use super::{LineTask, NextTask, update_commands};
 use crate::capacity::ReadMethod;
-use crate::clock::cluster_now;
 use crate::cluster::MissingFreeze;
 use crate::polling::command_queue::CommandQueue;
 use crate::polling::dialogue::{Denied, DialogueRules, Interrupted, LineDialogue};

@@ -11,6 +11,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use base::timetable::{Slot, Timetable};
 use protocol::exchange::LineFault;
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::UnixMillis;
@@ -18,7 +19,6 @@ use raft_store::state::plant::schedule::Priority;
 
 use super::{DueRead, MissedSlot, ReadOutcome, SPOOL_PRESSURE, ScheduleLimits, Throttle};
 use crate::polling::line_update::ScheduledMeter;
-use crate::timetable::{Slot, Timetable};
 
 /// The longest pause between two attempts in one slot.
 const RETRY_PAUSE_MAX_MS: u64 = 60_000;

@@ -20,15 +20,15 @@ mod tests;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use base::config;
+use meter_plan::{MeterPlan, SlotLookup, Spread};
 use protocol::exchange::LineFault;
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::UnixMillis;
 
 use super::line_update::ScheduledMeter;
 use super::millis;
-use crate::config;
 use crate::handover::ReadSlots;
-use meter_plan::{MeterPlan, SlotLookup, Spread};
 
 /// The most slots that are closed at once; further ones are closed at the next look.
 const CLOSED_AT_ONCE: usize = 1_000;

@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use base::clock::cluster_now;
 use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, Step, Target, Timing};
 use protocol::meter::Address;
 use protocol::profile::Catalogue;
@@ -17,7 +18,6 @@ use raft_store::state::registry::Endpoint;
 use super::channels::{answers, mbus, server};
 use super::field::{Field, PseudoTerminal, SimMeter};
 use super::test_node::{ME, TestNode, reason, soon};
-use crate::clock::cluster_now;
 use crate::polling::HeldLine;
 use crate::polling::dialogue::{Denied, DialogueRules, Interrupted, LineDialogue, Permit};
 use crate::polling::transport::{Link, timing};
@@ -179,7 +179,7 @@ async fn where_the_lease_ends_what_was_heard_is_the_reason_and_silence_is_not() 
         let mut line = TestLine::new(endpoint, ANSWER_MS);
         // Before the first answer time is over.
         line.permit.lease = crate::cluster::lease::NodeLease::default();
-        line.permit.lease.renew(crate::clock::Moment::now(), Duration::from_millis(1_000 + DEADLINE_MS));
+        line.permit.lease.renew(base::clock::Moment::now(), Duration::from_millis(1_000 + DEADLINE_MS));
         match (line.read(None).await, fault) {
             (Ok(Answer::Lost(lost)), Some(fault)) => assert_eq!(lost, fault),
             (Err(Interrupted::Denied { why: Denied::NoLease, asked: true }), None) => {}

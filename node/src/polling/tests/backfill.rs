@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use base::clock::cluster_now;
+use base::timetable::Zone;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 use protocol::meter::{Address, CivilTime, LineId, MeterId, Quality};
@@ -11,9 +13,7 @@ use raft_store::state::plant::schedule::Freeze;
 
 use super::field::{Field, RequestKind, SimMeter};
 use super::test_node::{ME, TestNode, is_reading, reason, soon, value};
-use crate::clock::cluster_now;
 use crate::cluster::MissingFreeze;
-use crate::timetable::Zone;
 
 const ENERGY: u32 = 1;
 const DAY_MS: u64 = 86_400_000;

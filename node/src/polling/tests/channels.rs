@@ -7,6 +7,8 @@ use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
 
+use base::clock::Moment;
+use base::config::DialIn;
 use protocol::mbus::header::{Header, Status};
 use protocol::mbus::reply::{EnergyUnit, ReplyBuilder};
 use protocol::mbus::selection::Selection;
@@ -23,8 +25,6 @@ use tokio_util::sync::CancellationToken;
 use super::field::PseudoTerminal;
 use super::scans_and_traces::{all_updates, start_scan};
 use super::test_node::{ME, OTHER, TestNode, is_reading, reason, soon, until, value};
-use crate::clock::Moment;
-use crate::config::DialIn;
 use crate::dialin::DialInPort;
 use crate::trace::Direction;
 

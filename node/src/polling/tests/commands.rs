@@ -3,6 +3,7 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use protocol::api::peer::spool_record::Kind;
 use protocol::meter::{Action, Address, ValveState};
 use raft_store::state::batch::NewBatch;
@@ -12,7 +13,6 @@ use raft_store::state::{Entry, Reply};
 
 use super::field::{Field, Request, RequestKind, SimMeter};
 use super::test_node::{ME, TestNode, is_reading, reason, soon, until, value};
-use crate::clock::cluster_now;
 
 const LONG: u64 = 600_000;
 

@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 
+use base::clock::Moment;
 use protocol::cjt188;
 use protocol::cjt188::body::{Heat, Shown, Status};
 use protocol::cjt188::unit::UnitCode;
@@ -22,8 +23,6 @@ use raft_store::state::registry::Endpoint;
 use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
 use rustix::termios::{OptionalActions, tcgetattr, tcsetattr};
 use tokio::sync::watch;
-
-use crate::clock::Moment;
 
 /// What a meter is asked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,6 +4,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use base::clock::Moment;
+use base::config::Config;
+use base::metrics::Metrics;
 use protocol::meter::{Address, Epoch};
 use raft_store::state::Entry;
 use raft_store::state::assignment::Phase;
@@ -11,11 +14,8 @@ use raft_store::state::registry::{Endpoint, LineSpec, Parity};
 
 use super::field::{Field, RequestKind, SimMeter};
 use super::test_node::{ME, OTHER, TestNode, is_reading, is_release, reason, soon};
-use crate::clock::Moment;
 use crate::cluster::lease::NodeLease;
-use crate::config::Config;
 use crate::dialin::ConnectedUnits;
-use crate::metrics::Metrics;
 use crate::polling::transport::Link;
 use crate::polling::watchdog::{OpenChannels, Watchdog};
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use base::config::WhenFull;
 use bytesize::ByteSize;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss};
@@ -12,7 +13,6 @@ use raft_store::state::registry::Endpoint;
 use super::field::{Field, RequestKind, SimMeter, mbus_reading};
 use super::test_node::{ME, OTHER, TestNode, is_reading, reason, soon, until, value};
 use crate::capacity::ReadMethod;
-use crate::config::WhenFull;
 use crate::polling::schedule::SPOOL_PRESSURE;
 use crate::spool::SpoolLevel;
 
@@ -186,7 +186,7 @@ async fn silent_meters_do_not_delay_live_ones() {
     node.cluster.assign(line, ME);
     node.start();
     node.record(|r| reason(r) == "silent-backoff" && r.meter == meters[3].0).await;
-    let from = crate::clock::cluster_now().0;
+    let from = base::clock::cluster_now().0;
     let records = node.records(4, |r| r.meter == live.0 && r.slot > from).await;
     for record in &records {
         assert!(is_reading(record), "a live meter was missed: {}", reason(record));
@@ -223,7 +223,7 @@ async fn a_line_whose_channel_changes_is_served_over_the_new_one() {
     node.record(is_reading).await;
     let mut spec = node.cluster.applied.borrow().state.registry.lines[&line].spec.clone();
     spec.endpoint = new.serve_tcp(0);
-    let at = crate::clock::cluster_now();
+    let at = base::clock::cluster_now();
     node.cluster.apply(&raft_store::state::Entry::ImportLines { at, lines: vec![spec] });
     let record = node.record(|r| value(r, ENERGY) == Some(11 * 3_600_000)).await;
     assert_eq!(record.epoch, 1, "a new channel is no new ownership");
@@ -295,7 +295,7 @@ async fn filled(bytes: usize, when_full: WhenFull) -> TestNode {
         config.spool.when_full = when_full;
     });
     let content = Content::Miss(SpooledMiss { detail: "x".repeat(bytes), ..SpooledMiss::default() });
-    let at = crate::clock::cluster_now().0;
+    let at = base::clock::cluster_now().0;
     node.spool.append(&SpoolRecord { at, content: Some(content), ..SpoolRecord::default() }).await.unwrap();
     node.with_lease()
 }

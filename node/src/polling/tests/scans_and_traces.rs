@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use base::clock::{Moment, cluster_now};
 use protocol::mbus::selection::Selection;
 use protocol::meter::{Action, Address, LineId};
 use protocol::scan::{ANYBODY, Method, PRIMARY, Plan, Sighting, UNITS};
@@ -10,7 +11,6 @@ use raft_store::state::command::Outcome;
 
 use super::field::{Field, RequestKind, SimMeter, identity};
 use super::test_node::{ME, OTHER, TestNode, is_reading, reason, soon, until};
-use crate::clock::{Moment, cluster_now};
 use crate::scan::{ScanError, ScanUpdate, ScanUpdates};
 use crate::trace::{Direction, Purpose};
 

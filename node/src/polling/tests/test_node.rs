@@ -4,6 +4,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
+use base::clock::{Moment, cluster_now};
+use base::config::Config;
+use base::metrics::Metrics;
 use prost::Message;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
@@ -19,14 +22,11 @@ use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 use crate::capacity::MeasuredReadTimes;
-use crate::clock::{Moment, cluster_now};
 use crate::cluster::lease::NodeLease;
 use crate::cluster::{Applied, ProposeError};
 use crate::condition::Conditions;
-use crate::config::Config;
 use crate::dialin::ConnectedUnits;
 use crate::handover::Handovers;
-use crate::metrics::Metrics;
 use crate::polling::LineContext;
 use crate::polling::line_supervisor::LineSupervisor;
 use crate::polling::meter_clocks::MeterClocks;

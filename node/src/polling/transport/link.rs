@@ -9,15 +9,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::config::Config;
+use base::metrics::Metrics;
 use futures::future::{BoxFuture, FutureExt};
 use raft_store::state::registry::{Endpoint, LineSpec};
 use tokio::time::{Instant, timeout};
 
 use super::Channel;
 use crate::condition::channel_code;
-use crate::config::Config;
 use crate::dialin::ConnectedUnits;
-use crate::metrics::Metrics;
 use crate::polling::channel_permits::ChannelPermit;
 use crate::polling::watchdog::OpenChannels;
 

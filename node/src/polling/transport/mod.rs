@@ -9,12 +9,12 @@ mod parity;
 mod telnet;
 mod udp;
 
-pub(super) use link::Link;
-
 use std::io;
 use std::os::fd::{AsFd, OwnedFd};
 use std::time::Duration;
 
+use base::config;
+pub(super) use link::Link;
 use protocol::dialin::Pattern;
 use protocol::exchange::Timing;
 use raft_store::state::registry::{Endpoint, LineSpec};
@@ -27,7 +27,6 @@ use tokio_serial::SerialStream;
 use self::telnet::TelnetStream;
 use self::udp::UdpGateway;
 use super::watchdog::{CutHandle, OpenChannels, Registration};
-use crate::config;
 use crate::dialin::{AttachedUnit, ConnectedUnits};
 
 /// The most bytes read at once; any frame of any dialect fits.

@@ -5,6 +5,7 @@ use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::os::fd::AsFd;
 
+use base::config;
 use raft_store::state::registry::Parity;
 use rustix::fs::{Mode, OFlags};
 use rustix::net::sockopt::set_tcp_user_timeout;
@@ -12,7 +13,6 @@ use rustix::termios::{Action, QueueSelector, tcflow, tcflush};
 use tokio::net::{TcpSocket, TcpStream, lookup_host};
 use tokio_serial::{DataBits, FlowControl, SerialPortBuilderExt, SerialStream, StopBits};
 
-use crate::config;
 use crate::polling::millis;
 use crate::polling::watchdog::CutHandle;
 

@@ -189,7 +189,7 @@ const STARTS: usize = 3;
 fn reading(meter: u64) -> SpoolRecord {
     let raw = meter.to_le_bytes().repeat(10);
     let content = Some(Content::Reading(SpooledReading { raw, ..SpooledReading::default() }));
-    let at = crate::clock::cluster_now().0;
+    let at = base::clock::cluster_now().0;
     SpoolRecord { meter, line: 2, node: 1, slot: meter * 1_000, kind: 1, at, content, ..SpoolRecord::default() }
 }
 

@@ -8,6 +8,8 @@ mod sorted_chunks;
 use std::path::Path;
 use std::time::Duration;
 
+use base::config;
+use base::metrics::Metrics;
 use bytes::Bytes;
 use bytesize::ByteSize;
 use proptest::prelude::*;
@@ -22,8 +24,6 @@ use tonic::{Code, Request};
 use super::file_format::{META, Meta};
 use super::service::SpoolService;
 use super::{Pulled, Spool, SpoolError};
-use crate::config;
-use crate::metrics::Metrics;
 
 /// A record that can be told from every other by its meter.
 fn record(meter: u64) -> SpoolRecord {

@@ -1,10 +1,10 @@
 //! Acknowledged records stay for a while, and can be delivered again.
 
+use base::clock::cluster_now;
 use proptest::test_runner::RngSeed;
 use redb::ReadableDatabase as _;
 
 use super::*;
-use crate::clock::cluster_now;
 use crate::spool::{Keep, SpoolLevel};
 
 async fn filled(dir: &Path, config: &config::Spool, count: u64) -> Spool {

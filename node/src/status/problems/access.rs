@@ -1,12 +1,12 @@
 //! Problems of logins and certificates.
 
+use base::codes::coded;
 use protocol::api::admin::{Node, NodeReport, Problem};
 use raft_store::state::UnixMillis;
+use security::tls::authority;
 
 use super::{critical, node_text, report, warning};
-use crate::codes::coded;
 use crate::status::ClusterView;
-use crate::tls::authority;
 
 /// Fewer wrong passwords and tokens are those of people who mistype.
 const REFUSED_NOTED: u64 = 5;

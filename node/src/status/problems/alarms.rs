@@ -1,9 +1,9 @@
 //! Alarms that reach nobody, or would reach others if another node led.
 
+use base::codes::coded;
 use protocol::api::admin::{AlarmChannel, Node, Problem, StatusReply};
 
 use super::{node_text, report, warning};
-use crate::codes::coded;
 use crate::status::ClusterView;
 
 /// Channels that have failed for a while, or that reach only some of their recipients.

@@ -1,5 +1,6 @@
 //! Problems that stop the cluster or endanger its recovery: quorum, the Raft log, disks, backups and unfinished upgrades.
 
+use base::codes::{coded, counted};
 use bytesize::ByteSize;
 use protocol::api::admin::database_status::State as Database;
 use protocol::api::admin::{Node, NodeReport, Problem, StatusReply};
@@ -8,7 +9,6 @@ use raft_store::state::level::FeatureLevel;
 use raft_store::state::membership::Membership;
 
 use super::{critical, node_text, report, warning};
-use crate::codes::{coded, counted};
 use crate::status::ClusterView;
 
 /// Proposals time out after this long.

@@ -1,11 +1,11 @@
 //! A database that went back, and deletions that wait (docs/database-recovery.md).
 
+use base::codes::{coded, counted};
 use protocol::api::admin::{Deletion, Problem, StatusReply};
 use raft_store::state::State;
 use raft_store::state::database::Losses;
 
 use super::{critical, warning};
-use crate::codes::{coded, counted};
 use crate::status::ClusterView;
 use crate::status::names::utc_text;
 

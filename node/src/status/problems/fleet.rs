@@ -1,10 +1,10 @@
 //! Machines of the cloud that do not come or go as they should.
 
+use base::codes::coded;
 use protocol::api::admin::{Problem, UnknownServer};
 use raft_store::state::fleet::{Machine, MachineFault};
 
 use super::warning;
-use crate::codes::coded;
 use crate::status::ClusterView;
 
 pub fn find(view: &ClusterView<'_>) -> Vec<Problem> {

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use base::codes::coded;
+use base::timetable::Zone;
 use protocol::api::admin::{Problem, StatusReply};
 
 use super::{report, warning};
-use crate::codes::coded;
 use crate::status::ClusterView;
-use crate::timetable::Zone;
 
 const MONTH_MS: u64 = 31 * 24 * 3600 * 1000;
 

@@ -1,11 +1,11 @@
 //! Problems of a single node.
 
+use base::codes::{coded, counted};
+use base::open_files;
 use protocol::api::admin::database_status::State as Database;
 use protocol::api::admin::{DatabaseStatus, Node, NodeHealth, NodeReport, Problem, StatusReply, UnknownUnit};
 
 use super::{critical, exceeds, node_text, report, warning};
-use crate::codes::{coded, counted};
-use crate::open_files;
 use crate::status::ClusterView;
 
 pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply, node: &Node) -> impl Iterator<Item = Problem> {

@@ -1,11 +1,11 @@
 //! A cause of silent meters as people read it, and as a code for programs.
 
+use base::codes::{Coded, REASONS};
 use protocol::api::admin::Silence;
 use protocol::meter::NodeId;
 use raft_store::state::State;
 
 use super::{Cause, SilentGroup};
-use crate::codes::{Coded, REASONS};
 use crate::status::names::{line_name, meter_name};
 
 struct CauseText {

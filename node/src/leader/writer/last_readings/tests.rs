@@ -1,13 +1,13 @@
 //! Which readings count as the last ones, and which are marked beside them.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing)]
 
+use base::config;
 use proptest::prelude::*;
 use protocol::api::peer::{SpooledReading, SpooledValue};
 use protocol::meter::{Quality, Quantity, Shape};
 
 use super::*;
 use crate::change_marks::changes;
-use crate::config;
 use crate::leader::writer::tests::reading;
 
 const KWH: i64 = 3_600_000;

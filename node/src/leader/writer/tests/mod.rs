@@ -8,6 +8,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::config::{self, Config};
+use base::metrics::Metrics;
 use bytes::Bytes;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::api::peer::spool_record::{Content, Kind};
@@ -19,6 +21,7 @@ use protocol::api::peer::{
 use protocol::meter::NodeId;
 use raft_store::state::UnixMillis;
 use raft_store::state::membership::Member;
+use security::tls::testing;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
@@ -32,13 +35,10 @@ use super::write_loop::WriteLoop;
 use crate::cluster::Applied;
 use crate::cluster::leader_status::LeaderStatus;
 use crate::cluster::peers::{Peer, Peers};
-use crate::config::{self, Config};
 use crate::leader::history::History;
-use crate::metrics::Metrics;
 use crate::mysql::testing::TestDatabase;
 use crate::spool::Spool;
 use crate::spool::service::SpoolService;
-use crate::tls::testing;
 
 /// 2026-11-23 09:00:00 UTC.
 const NINE: u64 = 1_795_424_400_000;

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use base::config::Mysql;
 use prost::Message as _;
 use protocol::meter::{Address, LineId, MeterId};
 use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity};
 
 use super::*;
-use crate::config::Mysql;
 use crate::leader::history::{HistoryError, HistoryRows};
 use crate::leader::writer::batch_queue::{Batch, BatchReceiver};
 use crate::leader::writer::spool_puller::SpoolPuller;

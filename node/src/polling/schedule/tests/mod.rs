@@ -7,13 +7,13 @@ mod steps;
 
 use std::sync::Arc;
 
+use base::timetable::{Timetable, Zone};
 use protocol::meter::{Address, LineId, MeterId};
 use raft_store::state::UnixMillis;
 use raft_store::state::plant::calendar::Calendar;
 use raft_store::state::registry::{Meter, MeterSchedule};
 
 use super::*;
-use crate::timetable::{Timetable, Zone};
 
 const START: u64 = 1_700_000_000_123;
 

@@ -1,9 +1,9 @@
 //! A line with simulated meters, driven through simulated time.
 
+use base::timetable::Slot;
 use proptest::prelude::*;
 
 use super::*;
-use crate::timetable::Slot;
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Behaviour {

@@ -1,0 +1,75 @@
+//! `docs/settings.md`, made from the settings, their explanations and their defaults.
+
+use std::fmt::Write as _;
+use std::path::Path;
+
+use super::sections::{self, SECTIONS, Section};
+
+const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/settings.md");
+
+const HEAD: &str = "# Settings
+
+A node reads one TOML file, which `--config` names. Only `node.name` and `node.data_dir` are required. A key that is
+unknown, has the wrong unit or contradicts another stops the start with an error that names it. Spans are written as `30s`,
+`15m` or `2h 30m`, sizes as `256 MiB`.
+
+This page is made from the code: after a change, run `UPDATE_DOCS=1 cargo test -p node reference`.
+";
+
+/// `docs/NAME.md` as a link that works inside `docs`.
+fn linked(text: &str) -> String {
+    let mut parts = text.split("docs/");
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |text, part| {
+        let (name, rest) = part.split_once(".md").expect("docs/NAME.md");
+        format!("{text}[{name}.md]({name}.md){rest}")
+    })
+}
+
+fn document() -> String {
+    let defaults = sections::defaults();
+    let mut text = HEAD.to_owned();
+    for Section { header, about, settings } in SECTIONS.iter().filter(|section| !section.settings.is_empty()) {
+        write!(
+            text,
+            "\n## `{header}`\n\n{}\n\n| key | default | what it does |\n|---|---|---|\n",
+            linked(about.trim())
+        )
+        .expect("memory");
+        for (key, about) in *settings {
+            let required = about.ends_with("Required.");
+            let default = sections::default_value(&defaults, header, key).filter(|_| !required);
+            let default = default.map(|value| format!("`{value}`")).unwrap_or_default();
+            writeln!(text, "| `{key}` | {default} | {} |", about.trim()).expect("memory");
+        }
+    }
+    text
+}
+
+#[test]
+fn the_document_lists_every_setting_for_operators_with_its_default() {
+    let document = document();
+    if std::env::var_os("UPDATE_DOCS").is_some() {
+        std::fs::write(DOCUMENT, &document).expect("docs/settings.md can be written");
+    }
+    let written = std::fs::read_to_string(DOCUMENT).expect("docs/settings.md");
+    assert!(written == document, "docs/settings.md is old: run UPDATE_DOCS=1 cargo test -p node reference");
+}
+
+/// The keys that a page names as `section.key`, in backquotes.
+fn named_keys(page: &str) -> impl Iterator<Item = (&str, &str)> {
+    let quoted = page.split('`').skip(1).step_by(2);
+    quoted.filter_map(|text| text.split([' ', '=']).next()?.rsplit_once('.'))
+}
+
+#[test]
+fn the_other_documents_name_only_settings_for_operators() {
+    let folder = Path::new(DOCUMENT).parent().expect("docs");
+    for page in std::fs::read_dir(folder).expect("docs").map(|page| page.expect("a page").path()) {
+        let text = if page.is_file() { std::fs::read_to_string(&page).expect("a page") } else { continue };
+        for (section, key) in named_keys(&text) {
+            let Some(known) = SECTIONS.iter().find(|known| known.name() == section) else { continue };
+            assert!(known.settings.iter().any(|(name, _)| *name == key), "{}: `{section}.{key}`", page.display());
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! `hearth command list` and `hearth command export`: finding commands, and writing them to a file.
+
+use std::path::PathBuf;
+
+use protocol::api::admin as api;
+
+use super::commands_table;
+use crate::client::{PAGE_ROWS, Session};
+use crate::failure::Failure;
+use crate::format::utc_time;
+use crate::json;
+use crate::output::Out;
+use crate::table_file::{self, Cell, FileTable};
+use crate::time::parse_utc_ms;
+
+#[derive(Debug, clap::Args)]
+pub struct Filter {
+    /// Only commands to this meter, also one that was removed
+    #[arg(long, default_value = "", hide_default_value = true)]
+    meter: String,
+    /// Only commands to meters that this names, such as station=S1,building=12*
+    #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
+    selector: String,
+    /// Only commands in this state: queued, running, verified, acknowledged, answered, refused, failed, expired, cancelled, unknown
+    #[arg(long, default_value = "", hide_default_value = true)]
+    state: String,
+    /// Only commands that this person asked for
+    #[arg(long, value_name = "NAME", default_value = "", hide_default_value = true)]
+    by: String,
+    /// Only commands asked for since this moment: 2026-01-31, 2026-01-31T06:00:00Z, or 2h ago
+    #[arg(long, value_parser = parse_utc_ms)]
+    from: Option<u64>,
+    /// Only commands asked for before this moment
+    #[arg(long, value_parser = parse_utc_ms)]
+    to: Option<u64>,
+    /// Only commands of this batch
+    #[arg(long, value_name = "ID")]
+    batch: Option<u64>,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct ListArgs {
+    #[command(flatten)]
+    filter: Filter,
+    /// Only commands that have not ended
+    #[arg(long)]
+    open: bool,
+    /// How many commands at most
+    #[arg(long, default_value_t = 100)]
+    limit: u32,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct ExportArgs {
+    /// File to write, ending with .csv or .xlsx; - for CSV on stdout
+    file: PathBuf,
+    #[command(flatten)]
+    filter: Filter,
+    /// Overwrite the file if it exists
+    #[arg(long)]
+    force: bool,
+}
+
+impl Filter {
+    fn request(&self) -> api::ListCommandsRequest {
+        api::ListCommandsRequest {
+            open_only: false,
+            meter: self.meter.clone(),
+            limit: 0,
+            selector: self.selector.clone(),
+            state: self.state.clone(),
+            from: self.from.unwrap_or(0),
+            to: self.to.unwrap_or(0),
+            asked_by: self.by.clone(),
+            batch: self.batch.unwrap_or(0),
+            before: 0,
+        }
+    }
+}
+
+pub(super) async fn list(args: &ListArgs, session: &Session, out: Out) -> Result<(), Failure> {
+    let request = api::ListCommandsRequest { open_only: args.open, ..args.filter.request() };
+    let found = find(session, request, args.limit as usize).await?;
+    out.show(|| json::list("commands", &found), || commands_table(&found))
+}
+
+pub(super) async fn export(args: &ExportArgs, session: &Session) -> Result<(), Failure> {
+    let found = find(session, args.filter.request(), usize::MAX).await?;
+    table_file::write(&args.file, args.force, &[commands_sheet(&found)])
+}
+
+/// Page by page, the newest first.
+async fn find(session: &Session, request: api::ListCommandsRequest, most: usize) -> Result<Vec<api::Command>, Failure> {
+    let mut found: Vec<api::Command> = Vec::new();
+    while found.len() < most {
+        let limit = u32::try_from(most - found.len()).unwrap_or(u32::MAX).min(PAGE_ROWS);
+        let before = found.last().map_or(0, |command| command.id);
+        let request = api::ListCommandsRequest { limit, before, ..request.clone() };
+        let page = session.commands().list(request).await.map_err(Failure::of_read)?.into_inner();
+        if !page.history_error.is_empty() && before == 0 {
+            eprintln!("hearth: commands that ended more than some minutes ago are missing: {}", page.history_error);
+        }
+        let is_last = page.commands.len() < limit as usize;
+        found.extend(page.commands);
+        if is_last {
+            break;
+        }
+    }
+    Ok(found)
+}
+
+fn commands_sheet(commands: &[api::Command]) -> FileTable {
+    let header = ["id", "batch", "meter", "action", "asked_by", "asked_utc", "ended_utc", "state", "detail"];
+    let row = |command: &api::Command| {
+        let ended = match command.state.as_str() {
+            "queued" | "running" => 0,
+            _ => command.history.last().map_or(0, |step| step.at),
+        };
+        let batch = if command.batch == 0 { String::new() } else { command.batch.to_string() };
+        let api::Command { id, meter, action, asked_by, requested_at, state, detail, .. } = command.clone();
+        let cells =
+            [id.to_string(), batch, meter, action, asked_by, utc_time(requested_at), utc_time(ended), state, detail];
+        cells.into_iter().map(Cell::Text).collect()
+    };
+    FileTable {
+        name: "commands".to_owned(),
+        header: header.map(str::to_owned).to_vec(),
+        rows: commands.iter().map(row).collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_says_when_a_command_ended_and_nothing_where_it_has_not() {
+        let end = api::Transition { at: 1_767_225_600_000, state: "verified".to_owned(), ..Default::default() };
+        let ended = api::Command { id: 7, state: "verified".to_owned(), history: vec![end], ..Default::default() };
+        let running = api::Command { state: "running".to_owned(), ..ended.clone() };
+        let sheet = commands_sheet(&[ended, running]);
+        let cell = |row: usize| sheet.rows.get(row).and_then(|row| row.get(6)).cloned();
+        assert_eq!(cell(0), Some(Cell::Text("2026-01-01 00:00:00".to_owned())));
+        assert_eq!(cell(1), Some(Cell::Text(String::new())));
+    }
+}

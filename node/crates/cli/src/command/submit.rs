@@ -1,0 +1,229 @@
+//! `hearth command submit`: to one meter, or to all that a selector or a list names.
+
+use std::path::PathBuf;
+
+use base::codes::counted;
+use protocol::api::admin as api;
+use protocol::meter::{Action, Dialect};
+use tonic::Status;
+
+use super::{batch, show, wait_for};
+use crate::client::Session;
+use crate::completion;
+use crate::confirm::confirm;
+use crate::contexts::Login;
+use crate::failure::Failure;
+use crate::format::{count, duration};
+use crate::import::read_meter_names;
+use crate::output::Out;
+use crate::random_id;
+use crate::time::parse_duration_ms;
+
+#[derive(Debug, clap::Args)]
+pub struct SubmitArgs {
+    /// Name of the meter; not with --for or --meters-from
+    #[arg(conflicts_with_all = ["selector", "meters_from"], add = completion::meters())]
+    meter: Option<String>,
+    /// What to do: read-now, valve-open, valve-close and others, see below
+    action: String,
+    /// All meters that this names, such as station=S1,building=12*; name=* names all
+    #[arg(long = "for", value_name = "SELECTOR")]
+    selector: Option<String>,
+    /// All meters that this list names in a column name or meter, as CSV or XLSX; - for stdin
+    #[arg(long, value_name = "FILE", conflicts_with = "selector")]
+    meters_from: Option<PathBuf>,
+    /// Start at most so many in a minute
+    #[arg(long, value_name = "N", conflicts_with = "meter", value_parser = clap::value_parser!(u32).range(1..=60_000))]
+    per_minute: Option<u32>,
+    /// Start it within this time or not at all, such as 15m
+    #[arg(long, value_parser = parse_duration_ms)]
+    deadline: Option<u64>,
+    /// A key of your own: a command that is sent again with the same key is done once
+    #[arg(long)]
+    key: Option<String>,
+    /// Wait until it has ended, and show every change; the exit code says whether it succeeded
+    #[arg(long)]
+    wait: bool,
+    /// Move valves and change meters without asking
+    #[arg(long, short)]
+    yes: bool,
+}
+
+pub async fn run(args: SubmitArgs, session: &Session, login: &Login, out: Out) -> Result<(), Failure> {
+    let key = args.key.clone().map_or_else(random_id, Ok)?;
+    let (selector, meters) = match (&args.meter, &args.selector, &args.meters_from) {
+        (Some(meter), ..) => return to_one(meter.clone(), &args, key, session, login, out).await,
+        (None, Some(selector), _) => (selector.clone(), Vec::new()),
+        (None, None, Some(file)) => (String::new(), read_meter_names(file)?),
+        (None, None, None) => {
+            let text = "no meter is named: write hearth command submit METER ACTION, or name several with --for or --meters-from";
+            return Err(Failure::Usage(text.to_owned()));
+        }
+    };
+    to_many(selector, meters, &args, key, session, login, out).await
+}
+
+/// Whether it moves or changes something. What is no action at all is refused by the cluster.
+fn changes_meter(action: &str) -> bool {
+    let parsed = [Dialect::Mbus, Dialect::Cjt188].into_iter().find_map(|dialect| Action::parse(dialect, action).ok());
+    !matches!(parsed, Some(Action::ReadNow | Action::SetClock))
+}
+
+/// So that nobody is asked about what cannot be done.
+fn check_action(dialect: &str, action: &str) -> Result<(), Failure> {
+    let Ok(dialect) = dialect.parse::<Dialect>() else { return Ok(()) };
+    Action::parse(dialect, action).map(drop).map_err(|error| Failure::Usage(error.to_string()))
+}
+
+async fn to_one(
+    meter: String,
+    args: &SubmitArgs,
+    key: String,
+    session: &Session,
+    login: &Login,
+    out: Out,
+) -> Result<(), Failure> {
+    if changes_meter(&args.action) {
+        let found = session.meters().get(api::GetMeterRequest { name: meter.clone() }).await;
+        if found.as_ref().is_err_and(|status| status.code() == tonic::Code::NotFound) {
+            // It may be outside the user's area. A dry run tells the audit log what was asked for, and can move no valve.
+            let (meters, action) = (vec![meter.clone()], args.action.clone());
+            let attempt = api::SubmitBatchRequest { meters, action, dry_run: true, ..Default::default() };
+            let _ = session.commands().submit_batch(attempt).await;
+        }
+        let spec = found.map_err(Failure::of_read)?.into_inner().spec.unwrap_or_default();
+        check_action(&spec.dialect, &args.action)?;
+        let subject = format!("meter {meter} ({} {} on line {})", spec.dialect, spec.address, spec.line);
+        confirm(&subject, &format!("be sent {}", args.action), args.yes)?;
+    }
+    let request = api::SubmitCommandRequest {
+        meter,
+        action: args.action.clone(),
+        deadline_ms: args.deadline.unwrap_or(0),
+        key: key.clone(),
+        asked_by: String::new(),
+    };
+    let reply = session.commands().submit(request).await.map_err(|status| lost_answer(status, &key))?;
+    let command = reply.into_inner();
+    if args.wait { wait_for(session.clone(), command.id, login, out).await } else { show(&command, out) }
+}
+
+fn lost_answer(status: Status, key: &str) -> Failure {
+    match Failure::of_change(status) {
+        Failure::Unknown(text) => {
+            Failure::Unknown(format!("{text}; to send it again without doing it twice, add --key {key}"))
+        }
+        certain => certain,
+    }
+}
+
+async fn to_many(
+    selector: String,
+    meters: Vec<String>,
+    args: &SubmitArgs,
+    key: String,
+    session: &Session,
+    login: &Login,
+    out: Out,
+) -> Result<(), Failure> {
+    let request = api::SubmitBatchRequest {
+        selector,
+        action: args.action.clone(),
+        deadline_ms: args.deadline.unwrap_or(0),
+        key: key.clone(),
+        per_minute: args.per_minute.unwrap_or(0),
+        asked_by: String::new(),
+        dry_run: true,
+        plan: String::new(),
+        meters,
+    };
+    let plan = session.commands().submit_batch(request.clone()).await.map_err(Failure::of_read)?.into_inner();
+    eprintln!("{}", plan_text(&plan));
+    let subject = format!("{} on {}", counted(plan.meters, "meter"), counted(plan.lines, "line"));
+    confirm(&subject, &format!("be sent {}", args.action), args.yes || !changes_meter(&args.action))?;
+    let request = api::SubmitBatchRequest { dry_run: false, plan: plan.plan, ..request };
+    let reply = session.commands().submit_batch(request).await.map_err(|status| lost_answer(status, &key))?;
+    let submitted = reply.into_inner().batch.unwrap_or_default();
+    if args.wait {
+        return batch::wait_for(session.clone(), submitted.id, login, out).await;
+    }
+    batch::show(&submitted, out)
+}
+
+/// Where the meters are, and which of the selected ones are left out.
+fn plan_text(plan: &api::SubmitBatchReply) -> String {
+    let some = |values: &[String], all: u32| {
+        let more = all.saturating_sub(u32::try_from(values.len()).unwrap_or(u32::MAX));
+        let more = if more > 0 { format!(" and {} more", count(more.into())) } else { String::new() };
+        values.join(", ") + &more
+    };
+    let places = plan.places.iter().map(|place| (place.label.clone(), some(&place.values, place.count)));
+    let meters = ("meters".to_owned(), some(&plan.examples, plan.meters));
+    let until = ("starts".to_owned(), format!("within {}, or not at all", duration(plan.deadline_ms)));
+    let rows = places.chain([meters, until]).map(|(name, value)| format!("  {name:<10} {value}"));
+    let unsuited = plan.unsuited.iter().map(|unsuited| {
+        let (meters, why, example) = (counted(unsuited.meters, "meter"), &unsuited.why, &unsuited.example);
+        format!("  left out   {meters}, such as {example}: {why}")
+    });
+    rows.chain(unsuited).collect::<Vec<_>>().join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fake_node::{self, FakeNode};
+    use crate::output::Format;
+
+    #[test]
+    fn what_moves_a_valve_or_changes_a_meter_is_asked_about() {
+        for action in ["valve-close", "valve-percent=5", "set-address=00112233445566", "raw=E5", "application-reset"] {
+            assert!(changes_meter(action), "{action}");
+        }
+        assert!(!changes_meter("read-now") && !changes_meter("set-clock"));
+    }
+
+    #[test]
+    fn a_plan_names_places_meters_and_those_that_are_left_out() {
+        let place = |label: &str, values: &[&str], count| api::BatchPlace {
+            label: label.to_owned(),
+            count,
+            values: values.iter().map(|value| (*value).to_owned()).collect(),
+        };
+        let plan = api::SubmitBatchReply {
+            meters: 48,
+            lines: 6,
+            examples: vec!["m1".to_owned(), "m2".to_owned()],
+            places: vec![place("station", &["S1"], 1), place("building", &["1", "2"], 12)],
+            unsuited: vec![api::UnsuitedMeters { why: "no valve".to_owned(), meters: 1, example: "m9".to_owned() }],
+            deadline_ms: 900_000,
+            ..Default::default()
+        };
+        let wanted = "  station    S1\n  building   1, 2 and 10 more\n  meters     m1, m2 and 46 more\n  starts     \
+                      within 15 min 00 s, or not at all\n  left out   1 meter, such as m9: no valve";
+        assert_eq!(plan_text(&plan), wanted);
+    }
+
+    #[tokio::test]
+    async fn if_the_answer_is_lost_the_key_for_sending_it_again_is_shown() {
+        let at = FakeNode { submit_error: Some(Status::unknown("no answer within 10s")), ..FakeNode::default() }
+            .serve()
+            .await;
+        let session = Session::open(&fake_node::login([at.clone()])).await.expect("it answers");
+        let args = SubmitArgs {
+            meter: Some("m1".to_owned()),
+            action: "read-now".to_owned(),
+            selector: None,
+            meters_from: None,
+            per_minute: None,
+            deadline: None,
+            key: Some("k-1".to_owned()),
+            wait: false,
+            yes: false,
+        };
+        let failure = run(args, &session, &fake_node::login([at]), Out::new(Format::Json))
+            .await
+            .expect_err("the answer was lost");
+        assert_eq!(failure.exit_code(), 4);
+        assert!(failure.to_string().contains("--key k-1"), "{failure}");
+    }
+}

@@ -1,0 +1,68 @@
+//! The subcommands of `hearth database` that ask the running cluster (docs/database-recovery.md).
+
+use protocol::api::admin as api;
+use protocol::api::admin::database_client::DatabaseClient;
+use protocol::api::admin::database_status::State;
+
+use crate::client::Session;
+use crate::confirm::confirm;
+use crate::failure::Failure;
+use crate::format::utc_time;
+use crate::json;
+use crate::output::Out;
+
+#[derive(Debug, clap::Subcommand)]
+pub enum Decision {
+    /// Accept an empty or partly restored database as it is, and replay all that the spools keep into it
+    ///
+    /// A whole dump of mysqldump does not need this: writing resumes when its last table is loaded. Do not run it while a restore
+    /// is under way.
+    Resume {
+        /// Resume without asking
+        #[arg(long, short)]
+        yes: bool,
+    },
+    /// Take the report of a database that went back out of the status, after its replay
+    Acknowledge,
+    /// Let retention make the unusually large deletion that the status reports
+    ApproveDeletion {
+        /// Approve without asking
+        #[arg(long, short)]
+        yes: bool,
+    },
+}
+
+pub async fn run(decision: Decision, session: &Session, out: Out) -> Result<(), Failure> {
+    let mut client = DatabaseClient::new(session.console());
+    let database = session.status(false).await?.database.unwrap_or_default();
+    let (reply, text) = match decision {
+        Decision::Resume { yes } => {
+            if database.state() != State::Ok && !database.is_held && !database.error.is_empty() {
+                return Err(Failure::Refused(format!("{}; repair that first", database.error)));
+            }
+            let subject = format!("database {}", database.endpoint);
+            confirm(&subject, "be accepted as it is, and get all records of the replay window", yes)?;
+            let reply = client.resume(api::ResumeDatabaseRequest {}).await.map_err(Failure::of_change)?;
+            (json::message(reply.get_ref()), "writing resumes within seconds: `hearth status` shows the replay")
+        }
+        Decision::Acknowledge => {
+            let reply =
+                client.acknowledge_rollback(api::AcknowledgeRollbackRequest {}).await.map_err(Failure::of_change)?;
+            (json::message(reply.get_ref()), "the rollback is acknowledged")
+        }
+        Decision::ApproveDeletion { yes } => {
+            let deletions = database.retention.unwrap_or_default().held;
+            if deletions.is_empty() {
+                return Err(Failure::Refused("no deletion waits for approval".to_owned()));
+            }
+            for api::Deletion { setting, from, before } in &deletions {
+                eprintln!("{setting}: from {} to {} UTC", utc_time(*from), utc_time(*before));
+            }
+            confirm("this data", "be deleted for good", yes)?;
+            let reply =
+                client.approve_deletion(api::ApproveDeletionRequest { deletions }).await.map_err(Failure::of_change)?;
+            (json::message(reply.get_ref()), "the deletion is approved")
+        }
+    };
+    out.show(|| reply, || text.to_owned())
+}

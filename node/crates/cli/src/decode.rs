@@ -1,0 +1,265 @@
+//! `hearth decode`: what telegrams say, without a cluster.
+//!
+//! ```text
+//!   hex digits, one or more telegrams a line --> frames --> one JSON object, or one table, each
+//! ```
+//!
+//! Text around the digits, and bytes that belong to no telegram, are skipped. Numbers are exact decimals. A telegram with a fault does not hide those on other lines, and makes the exit code 1. What a line
+//! tells of a format, the compact frames on later lines are read by.
+
+pub(super) mod brief;
+mod capture;
+mod stored;
+
+use std::path::PathBuf;
+
+use base::profiles;
+use protocol::cjt188::layout;
+use protocol::cjt188::payload::Rules;
+use protocol::detect;
+use protocol::mbus::compact::Formats;
+use protocol::meter::Dialect;
+use protocol::telegram::json::Json;
+use protocol::telegram::{Fault, Told, explain, front, next_telegram, reply, rules};
+
+use self::stored::StoredPreview;
+use super::failure::Failure;
+use super::output::{Format, Out};
+use super::profile::named;
+
+/// The longest text taken, bytes.
+const LONGEST: u64 = 16 * 1024 * 1024;
+
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// Telegrams in hexadecimal digits, one or more on each line; text around them is skipped; - reads them from stdin
+    #[arg(required_unless_present = "file", conflicts_with = "file")]
+    hex: Vec<String>,
+    /// File with telegrams, for example a capture
+    #[arg(long)]
+    file: Option<PathBuf>,
+    /// Protocol of the telegrams
+    #[arg(long, value_enum, default_value_t = Protocol::Auto)]
+    protocol: Protocol,
+    /// Layout of CJ/T 188 data, if the bytes do not tell it
+    #[arg(long, value_enum)]
+    layout: Option<Layout>,
+    /// Read the replies by this profile; without it the model is recognised, which a Modbus meter cannot be
+    #[arg(long, value_name = "NAME")]
+    profile: Option<String>,
+    /// Folder with profiles of your own
+    #[arg(long, value_name = "DIR")]
+    profiles: Option<PathBuf>,
+    /// Also show what each byte means
+    #[arg(long)]
+    explain: bool,
+}
+
+/// Which frames are looked for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+pub enum Protocol {
+    /// Found out from the telegram
+    Auto,
+    /// Wired M-Bus, EN 13757.
+    Mbus,
+    /// CJ/T 188.
+    Cjt188,
+    /// Modbus RTU.
+    Modbus,
+}
+
+impl Protocol {
+    const fn dialect(self) -> Option<Dialect> {
+        match self {
+            Self::Auto => None,
+            Self::Mbus => Some(Dialect::Mbus),
+            Self::Cjt188 => Some(Dialect::Cjt188),
+            Self::Modbus => Some(Dialect::Modbus),
+        }
+    }
+}
+
+/// A layout of CJ/T 188 data that can be named.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+pub enum Layout {
+    /// The standard's.
+    A,
+    /// The unit before the value.
+    B,
+    /// The most significant byte first.
+    C,
+    /// B with 33h added to every byte.
+    E,
+}
+
+impl Layout {
+    pub(super) const fn named(self) -> layout::Layout {
+        match self {
+            Self::A => layout::Layout::A,
+            Self::B => layout::Layout::B,
+            Self::C => layout::Layout::C,
+            Self::E => layout::Layout::E,
+        }
+    }
+}
+
+pub fn run(args: &Args, format: Format) -> Result<(), Failure> {
+    format.refuse_csv("a decoded telegram")?;
+    if format == Format::Yaml {
+        return Err(Failure::Usage("a decoded telegram cannot be written as YAML: use -o json".to_owned()));
+    }
+    let text = input(args)?;
+    let mut lines: Vec<&str> = text.lines().filter(|line| !line.trim().is_empty()).collect();
+    if lines.is_empty() {
+        lines.push("");
+    }
+    let catalogue = profiles::load(args.profiles.as_deref()).map_err(|error| Failure::Refused(error.to_string()))?;
+    let profile = args.profile.as_deref().map(|name| named(&catalogue, name)).transpose()?;
+    let by_profile = profile.map(rules).unwrap_or_default();
+    let mut decoder = Decoder {
+        dialect: args.protocol.dialect().or(profile.map(|profile| profile.about.dialect)),
+        rules: Rules { layout: args.layout.map(Layout::named).or(by_profile.layout), ..by_profile },
+        formats: Formats::new(),
+        stored: StoredPreview::new(&catalogue, args.profile.as_deref()),
+    };
+    let mut is_sound = true;
+    for line in lines {
+        is_sound &= tell_line(line, args, format, &mut decoder)?;
+    }
+    if is_sound { Ok(()) } else { Err(Failure::Reported) }
+}
+
+/// How frames are read, and what earlier ones have told.
+struct Decoder<'a> {
+    dialect: Option<Dialect>,
+    rules: Rules<'a>,
+    formats: Formats,
+    stored: StoredPreview<'a>,
+}
+
+fn input(args: &Args) -> Result<String, Failure> {
+    match (&args.file, args.hex.as_slice()) {
+        (Some(path), _) => {
+            let read = std::fs::File::open(path).and_then(text_of);
+            read.map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))
+        }
+        (None, [only]) if only == "-" => {
+            text_of(std::io::stdin()).map_err(|error| Failure::Refused(format!("stdin: {error}")))
+        }
+        (None, words) => Ok(words.join(" ")),
+    }
+}
+
+fn text_of(source: impl std::io::Read) -> std::io::Result<String> {
+    base::encoding::read(source.take(LONGEST))
+}
+
+/// Tells the telegrams of a line; whether all were sound.
+fn tell_line(line: &str, args: &Args, format: Format, decoder: &mut Decoder<'_>) -> Result<bool, Failure> {
+    let (dialect, rules) = (decoder.dialect, decoder.rules);
+    let bytes = match bytes_of(line, dialect) {
+        Ok(bytes) => bytes,
+        Err(fault) => return tell(Err(fault), None, format).map(|()| false),
+    };
+    let (mut at, mut is_sound) = (0, true);
+    while let Some(rest) = bytes.get(at..).filter(|rest| !rest.is_empty()) {
+        let (told, length) = match front(rest, dialect) {
+            Ok((frame, length)) => {
+                let mut told = reply(&frame, rules, &mut decoder.formats);
+                told.iter_mut().for_each(|told| decoder.stored.add(&frame, told));
+                (told.map_err(|fault| with_remedy(fault).behind(detect::preamble(rest))), length)
+            }
+            Err(fault) => {
+                let next = next_telegram(rest, dialect);
+                let length = next.unwrap_or(rest.len());
+                if fault.code == "no-frame" && (next.is_some() || at > 0) {
+                    let noise = capture::shown(rest.get(..length).unwrap_or_default());
+                    eprintln!("hearth: {length} bytes at {at} belong to no telegram: {noise}");
+                    at += length;
+                    continue;
+                }
+                (Err(fault), length)
+            }
+        };
+        is_sound &= told.is_ok();
+        let parts = args.explain.then(|| explain::parts(rest.get(..length).unwrap_or_default(), dialect, rules, at));
+        tell(told.map_err(|fault| fault.behind(at)), parts, format)?;
+        at += length;
+    }
+    Ok(is_sound)
+}
+
+/// The same, with how to name here what the telegram does not tell.
+fn with_remedy(mut fault: Fault) -> Fault {
+    if fault.code == "ambiguous" {
+        fault.message.push_str("; here --layout names it");
+    }
+    fault
+}
+
+/// The bytes of a line of digits, or of a line of text with a telegram in it.
+fn bytes_of(line: &str, dialect: Option<Dialect>) -> Result<Vec<u8>, Fault> {
+    digits(line).or_else(|fault| {
+        let bytes = capture::bytes_in_text(line);
+        let has_telegram = front(&bytes, dialect).is_ok() || next_telegram(&bytes, dialect).is_some();
+        if has_telegram { Ok(bytes) } else { Err(fault) }
+    })
+}
+
+fn tell(told: Result<Told, Fault>, parts: Option<Vec<explain::Part>>, format: Format) -> Result<(), Failure> {
+    if format == Format::Json {
+        let mut fields = told.map_or_else(|fault| vec![("error", fault.json())], |(fields, _)| fields);
+        fields.extend(parts.map(|parts| ("explain", Json::list(parts.iter().map(explain::Part::json)))));
+        return line_out(Json::Object(fields).to_string());
+    }
+    if let Some(parts) = parts {
+        line_out(parts.iter().map(explain::Part::row).collect::<Vec<_>>().join("\n"))?;
+    }
+    match told {
+        Ok((_, text)) => line_out(text),
+        Err(fault) => {
+            eprintln!("hearth: {}: {fault}", fault.code);
+            Ok(())
+        }
+    }
+}
+
+/// Text goes out as it is: a JSON number of [`Json`] has digits that no float holds.
+fn line_out(text: String) -> Result<(), Failure> {
+    Out::new(Format::Table).item(|| serde_json::Value::Null, || text)
+}
+
+/// The bytes of hex digits.
+fn digits(text: &str) -> Result<Vec<u8>, Fault> {
+    let mut bytes = Vec::new();
+    let mut half = None;
+    for (offset, sign) in text.chars().enumerate().filter(|(_, c)| !c.is_whitespace() && *c != ':') {
+        let wrong = || Fault::new("bad-hex", format!("'{sign}' is no hex digit: write 0-9 and a-f"), offset);
+        let digit = sign.to_digit(16).and_then(|digit| u8::try_from(digit).ok()).ok_or_else(wrong)?;
+        half = match half {
+            None => Some(digit),
+            Some(high) => {
+                bytes.push(high << 4 | digit);
+                None
+            }
+        };
+    }
+    match half {
+        None if bytes.is_empty() => Err(Fault::new("empty", "there are no bytes: write hex digits", 0)),
+        None => Ok(bytes),
+        Some(_) => Err(Fault::new("bad-hex", "half a byte at the end: digits come in pairs", text.len())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hex_digits_may_be_set_apart_and_come_in_pairs() {
+        assert_eq!(digits("68 0d:0D\n68"), Ok(vec![0x68, 0x0D, 0x0D, 0x68]));
+        let code = |text: &str| digits(text).expect_err("no bytes").code;
+        assert_eq!([code(""), code("6"), code("6g")], ["empty", "bad-hex", "bad-hex"]);
+        assert_eq!(digits("68 6g").expect_err("no digit").offset, 4);
+    }
+}

@@ -1,0 +1,172 @@
+//! The columns of CSV and XLSX exports.
+//!
+//! Numbers are exact decimals, not floating point. Only kWh are rounded, to seven digits: finer than one joule, so that the
+//! stored joules can be calculated back.
+
+use std::borrow::Cow;
+use std::fmt;
+
+use protocol::api::admin::ExportRow;
+use protocol::meter::Quality;
+
+use crate::time::Zone;
+
+pub(super) struct Column {
+    header: &'static str,
+    pub(super) cell: for<'r> fn(&'r ExportRow) -> Cell<'r>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Cell<'r> {
+    Empty,
+    Text(Cow<'r, str>),
+    /// Unix ms, shown in UTC.
+    Utc(u64),
+    /// Unix ms, shown in the export's time zone.
+    Local(u64),
+    Number(Decimal),
+}
+
+/// 1.25 is 125 units with 2 digits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Decimal {
+    pub(super) units: i128,
+    pub(super) digits: u8,
+}
+
+/// Stands for the export's time zone in the name of a column.
+const ZONE: &str = "[ZONE]";
+
+const COLUMNS: [Column; 30] = [
+    Column { header: "meter", cell: |row| text(&row.meter) },
+    Column { header: "line", cell: |row| text(&row.line) },
+    Column { header: "slot [UTC]", cell: |row| Cell::Utc(row.slot) },
+    Column { header: "slot [ZONE]", cell: |row| Cell::Local(row.slot) },
+    Column { header: "kind", cell: |row| text(&row.kind) },
+    Column { header: "read_at [UTC]", cell: |row| Cell::Utc(row.read_at) },
+    Column { header: "read_at [ZONE]", cell: |row| Cell::Local(row.read_at) },
+    Column { header: "energy [kWh]", cell: |row| kwh(row.energy_joule) },
+    Column { header: "cooling_energy [kWh]", cell: |row| kwh(row.cooling_energy_joule) },
+    Column { header: "volume [m3]", cell: |row| scaled(row.volume_millilitre, 6) },
+    Column { header: "power [kW]", cell: |row| scaled(row.power_milliwatt, 6) },
+    Column { header: "flow [m3/h]", cell: |row| scaled(row.flow_millilitre_per_hour, 6) },
+    Column { header: "supply_temp [degC]", cell: |row| scaled(row.supply_milli_celsius, 3) },
+    Column { header: "return_temp [degC]", cell: |row| scaled(row.return_milli_celsius, 3) },
+    Column { header: "temp_difference [K]", cell: |row| scaled(row.difference_millikelvin, 3) },
+    Column { header: "operating_time [s]", cell: |row| scaled(row.operating_seconds, 0) },
+    Column { header: "on_time [s]", cell: |row| scaled(row.on_seconds, 0) },
+    Column { header: "error_flags", cell: |row| scaled(row.error_flags, 0) },
+    Column { header: "meter_time", cell: |row| text(&row.meter_time) },
+    Column { header: "valve", cell: |row| text(&row.valve) },
+    Column { header: "quality", cell: |row| scaled(row.quality.map(i64::from), 0) },
+    Column {
+        header: "quality_words",
+        cell: |row| quality_words(row.quality).map_or(Cell::Empty, |words| Cell::Text(words.into())),
+    },
+    Column { header: "missed", cell: |row| text(&row.missed) },
+    Column { header: "region", cell: |row| text(&row.region) },
+    Column { header: "station", cell: |row| text(&row.station) },
+    Column { header: "community", cell: |row| text(&row.community) },
+    Column { header: "building", cell: |row| text(&row.building) },
+    Column { header: "unit", cell: |row| text(&row.unit) },
+    Column { header: "household", cell: |row| text(&row.household) },
+    Column { header: "labels", cell: |row| text(&row.labels) },
+];
+
+/// The columns with their names. Those for local times are left out where the zone is UTC.
+pub(super) fn columns(zone: &Zone) -> Vec<(String, &'static Column)> {
+    let zone_name = format!("[{}]", zone.name());
+    let shown = COLUMNS.iter().filter(|column| !zone.is_utc() || !column.header.ends_with(ZONE));
+    shown.map(|column| (column.header.replace(ZONE, &zone_name), column)).collect()
+}
+
+/// `low-battery+jump`; `None` where the reading has no marks.
+pub(super) fn quality_words(quality: Option<u32>) -> Option<String> {
+    quality.filter(|marks| *marks != 0).map(|marks| Quality(marks).words().join("+"))
+}
+
+fn text(text: &str) -> Cell<'_> {
+    if text.is_empty() { Cell::Empty } else { Cell::Text(Cow::Borrowed(text)) }
+}
+
+fn scaled(value: Option<i64>, digits: u8) -> Cell<'static> {
+    value.map_or(Cell::Empty, |value| Cell::Number(Decimal { units: value.into(), digits }.without_trailing_zeros()))
+}
+
+fn kwh(joule: Option<i64>) -> Cell<'static> {
+    // 10^7 / 3,600,000 = 25 / 9. Adding 4 rounds to the nearest ninth: a remainder is never exactly half of 9.
+    let ninths = |joule: i64| i128::from(joule) * 25;
+    let rounded = |ninths: i128| (ninths.abs() + 4) / 9 * ninths.signum();
+    joule.map_or(Cell::Empty, |joule| {
+        Cell::Number(Decimal { units: rounded(ninths(joule)), digits: 7 }.without_trailing_zeros())
+    })
+}
+
+impl Decimal {
+    fn without_trailing_zeros(mut self) -> Self {
+        while self.digits > 0 && self.units % 10 == 0 {
+            (self.units, self.digits) = (self.units / 10, self.digits - 1);
+        }
+        self
+    }
+}
+
+impl fmt::Display for Decimal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let sign = if self.units < 0 { "-" } else { "" };
+        let (units, scale) = (self.units.unsigned_abs(), 10_u128.pow(self.digits.into()));
+        match self.digits {
+            0 => write!(f, "{sign}{units}"),
+            digits => write!(f, "{sign}{}.{:0width$}", units / scale, units % scale, width = usize::from(digits)),
+        }
+    }
+}
+
+/// `2026-01-01T00:00:00.007Z`
+pub(super) fn utc_text(unix_ms: u64) -> String {
+    let stamp = i64::try_from(unix_ms).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
+    stamp.map_or_else(|| unix_ms.to_string(), |stamp| format!("{stamp:.3}"))
+}
+
+#[cfg(test)]
+#[allow(clippy::panic)]
+mod tests {
+    use super::*;
+
+    fn shown(cell: &Cell<'_>) -> String {
+        match cell {
+            Cell::Number(decimal) => decimal.to_string(),
+            other => format!("{other:?}"),
+        }
+    }
+
+    #[test]
+    fn decimals_are_exact_and_have_no_trailing_zeros() {
+        assert_eq!(shown(&scaled(Some(65_120), 3)), "65.12");
+        assert_eq!(shown(&scaled(Some(-5), 3)), "-0.005");
+        assert_eq!(shown(&scaled(Some(7_000_000), 6)), "7");
+        assert_eq!(shown(&scaled(Some(0), 6)), "0");
+        assert_eq!(shown(&scaled(Some(i64::MIN), 6)), "-9223372036854.775808");
+        assert_eq!(shown(&kwh(Some(7_200_000))), "2");
+        assert_eq!(shown(&kwh(Some(-1))), "-0.0000003");
+        assert_eq!(scaled(None, 3), Cell::Empty);
+    }
+
+    #[test]
+    fn the_stored_joules_can_be_calculated_back_from_the_kwh() {
+        let spread = (0..2_000).flat_map(|n| [n, -n, i64::MAX - n, i64::MIN + n, n * 987_654_321_987]);
+        for joule in spread {
+            let Cell::Number(Decimal { units, digits }) = kwh(Some(joule)) else { panic!("{joule} is no number") };
+            let units = units * 10_i128.pow((7 - digits).into());
+            // units * 0.36, rounded
+            let back = (units.abs() * 36 + 50) / 100 * units.signum();
+            assert_eq!(back, i128::from(joule));
+        }
+    }
+
+    #[test]
+    fn times_are_written_in_utc_with_milliseconds() {
+        assert_eq!(utc_text(1_767_225_600_007), "2026-01-01T00:00:00.007Z");
+        assert_eq!(utc_text(0), "1970-01-01T00:00:00.000Z");
+    }
+}

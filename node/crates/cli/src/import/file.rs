@@ -1,0 +1,136 @@
+//! Reads the list that a command names, and says on stderr what of it is ignored.
+
+use std::io::Read as _;
+use std::path::Path;
+
+use encoding_rs::Encoding;
+use lists::table::{self, Choices, Column, Table};
+use lists::{Edits, FILE_LIMITS, ListRow, Listed, METER_NAME};
+
+use super::advance;
+use crate::failure::Failure;
+use crate::progress;
+
+/// A larger file takes long enough to say that it is being read.
+const QUIET_BYTES_MAX: usize = 2 << 20;
+
+#[derive(Debug, Clone, Default, clap::Args)]
+pub struct FileArgs {
+    /// Read the cells below HEADING as COLUMN, such as 'Serial no.=address'; without COLUMN they are ignored. May be repeated
+    #[arg(long = "column", value_name = "HEADING=COLUMN", value_parser = mapping)]
+    columns: Vec<(String, String)>,
+    /// Read only this sheet, even if it is hidden; all visible ones with the headings if absent. May be repeated
+    #[arg(long = "sheet", value_name = "NAME")]
+    sheets: Vec<String>,
+    /// Encoding of a CSV file, such as windows-1252; found out if absent
+    #[arg(long, value_name = "NAME", value_parser = encoding)]
+    encoding: Option<&'static Encoding>,
+}
+
+fn encoding(name: &str) -> Result<&'static Encoding, String> {
+    Encoding::for_label(name.as_bytes())
+        .ok_or_else(|| "is no known encoding: write utf-8, gb18030 or windows-1252".into())
+}
+
+fn mapping(text: &str) -> Result<(String, String), String> {
+    let (heading, column) = text.rsplit_once('=').ok_or("write HEADING=COLUMN, such as Flat=household")?;
+    Ok((heading.trim().to_owned(), column.trim().to_owned()))
+}
+
+impl FileArgs {
+    /// As a shell reads them, each after a space.
+    pub(super) fn words(&self) -> String {
+        let columns = self.columns.iter().map(|(heading, column)| ("column", format!("{heading}={column}")));
+        let sheets = self.sheets.iter().map(|sheet| ("sheet", sheet.clone()));
+        let encoding = self.encoding.map(|encoding| ("encoding", encoding.name().to_owned()));
+        columns
+            .chain(sheets)
+            .chain(encoding)
+            .map(|(option, value)| format!(" --{option} {}", shell_word(&value)))
+            .collect()
+    }
+}
+
+pub(super) fn shell_word(text: &str) -> String {
+    let is_plain = text.chars().all(|c| c.is_alphanumeric() || "-_./=".contains(c));
+    if is_plain { text.to_owned() } else { format!("'{}'", text.replace('\'', "'\\''")) }
+}
+
+/// What an import file lists.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct List<T> {
+    /// Those that the file has.
+    pub columns: Vec<String>,
+    pub rows: Vec<ListRow<T>>,
+}
+
+pub(super) fn read_list<T: Listed>(path: &Path, args: &FileArgs) -> Result<List<T>, Failure> {
+    let choices = Choices { encoding: args.encoding, sheets: args.sheets.clone(), columns: args.columns.clone() };
+    let (name, bytes) = read_bytes(path)?;
+    let table = table::read(&bytes, T::COLUMNS, &choices, FILE_LIMITS);
+    let table = table.map_err(|refusal| Failure::Refused(format!("{name}: {}", with_option(refusal.message))))?;
+    for note in &table.notes {
+        eprintln!("hearth: {name}: {}", with_option(note.clone()));
+    }
+    let (bar, edits) = (progress::rows_bar(table.len(), "rows read"), Edits::new());
+    let rows = lists::rows(&table, &edits).map(|(row, _)| row).inspect(|_| advance(&bar, 1, "read")).collect();
+    Ok(List { columns: table.columns.iter().map(|column| (*column).to_owned()).collect(), rows })
+}
+
+/// The message with the option that helps.
+fn with_option(message: String) -> String {
+    let error = lists::coded(message);
+    let option = match error.code.as_str() {
+        "key-column-missing" | "columns-ignored" | "headings-ambiguous" => {
+            "--column HEADING=COLUMN says what a heading means"
+        }
+        "sheets-differ" | "sheets-all-hidden" | "sheets-hidden" => "--sheet NAME reads one sheet",
+        "encoding-guessed" | "encoding-unknown" | "encoding-wrong" => "--encoding NAME reads another encoding",
+        _ => return error.message,
+    };
+    format!("{} ({option})", error.message)
+}
+
+/// The meters that a list names; it may have other columns.
+pub fn read_meter_names(path: &Path) -> Result<Vec<String>, Failure> {
+    const COLUMNS: [Column; 1] = [METER_NAME];
+    let (name, bytes) = read_bytes(path)?;
+    let refused = |text: String| Failure::Refused(format!("{name}: {text}"));
+    let table: Table = table::read(&bytes, &COLUMNS, &Choices::default(), FILE_LIMITS).map_err(|refusal| {
+        let is_missing = lists::coded(refusal.message.clone()).code == "key-column-missing";
+        refused(if is_missing {
+            "has no column name or meter: write one of them above the names".to_owned()
+        } else {
+            refusal.message
+        })
+    })?;
+    for note in table.notes.iter().filter(|note| lists::coded((*note).clone()).code != "columns-ignored") {
+        eprintln!("hearth: {name}: {note}");
+    }
+    let names = table.rows().map(|row| {
+        let fault = |message| refused(format!("row {}: {message}", lists::place(row.sheet(), row.number())));
+        row.cell(METER_NAME.name).unfolded().map(str::to_owned).map_err(fault)
+    });
+    let mut names = names.collect::<Result<Vec<_>, _>>()?;
+    names.retain(|name| !name.is_empty());
+    if names.is_empty() { Err(Failure::Refused(format!("{name} names no meter"))) } else { Ok(names) }
+}
+
+/// What people call a file, and its bytes; `-` is stdin.
+fn read_bytes(path: &Path) -> Result<(String, Vec<u8>), Failure> {
+    let name = if path == Path::new("-") { "stdin".to_owned() } else { path.display().to_string() };
+    let refused = |error: &dyn std::fmt::Display| Failure::Refused(format!("{name}: {error}"));
+    let source: Box<dyn std::io::Read> = if path == Path::new("-") {
+        Box::new(std::io::stdin().lock())
+    } else {
+        let file = std::fs::File::open(path).map_err(|error| refused(&error))?;
+        FILE_LIMITS.check_file(file.metadata().map_or(0, |file| file.len())).map_err(|text| refused(&text))?;
+        Box::new(file)
+    };
+    let mut bytes = Vec::new();
+    source.take((FILE_LIMITS.file_mib << 20) + 1).read_to_end(&mut bytes).map_err(|error| refused(&error))?;
+    if bytes.len() > QUIET_BYTES_MAX {
+        eprintln!("reading {name}, {} MiB", bytes.len() >> 20);
+    }
+    Ok((name, bytes))
+}

@@ -1,0 +1,188 @@
+//! `hearth profile`: list and show the profiles of meter models, and check one's own.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::Context as _;
+use base::profiles;
+use clap::Subcommand;
+use protocol::check::{Difference, check, is_covered};
+use protocol::profile::{Catalogue, Entry};
+use serde_json::{Value, json};
+
+use super::failure::Failure;
+use super::output::{Format, Out, table};
+
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// Check profiles of your own: decode their recorded telegrams, and compare the values; exit code 1 if any differ
+    Check {
+        /// Files with a profile each
+        #[arg(required = true)]
+        files: Vec<PathBuf>,
+    },
+    /// List the known meter models
+    List {
+        #[command(flatten)]
+        folder: Folder,
+    },
+    /// Show a profile as a file, which you can change into one of your own
+    Show {
+        /// Name of the profile
+        name: String,
+        #[command(flatten)]
+        folder: Folder,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Folder {
+    /// Folder with profiles of your own
+    #[arg(long, value_name = "DIR")]
+    profiles: Option<PathBuf>,
+}
+
+pub fn run(command: &Command, format: Format) -> Result<(), Failure> {
+    let out = Out::new(format);
+    let load = |folder: &Folder| {
+        profiles::load(folder.profiles.as_deref()).map_err(|error| Failure::Refused(error.to_string()))
+    };
+    match command {
+        Command::Check { files } => check_all(files, format),
+        Command::List { folder } => {
+            let catalogue = load(folder)?;
+            out.show(|| profiles_json(&catalogue), || profiles_table(&catalogue))
+        }
+        Command::Show { name, folder } => {
+            let catalogue = load(folder)?;
+            let entry = named(&catalogue, name)?;
+            out.show(|| json!({"name": name, "origin": origin(entry), "text": entry.text}), || entry.text.clone())
+        }
+    }
+}
+
+pub(super) fn named<'a>(catalogue: &'a Catalogue, name: &str) -> Result<&'a Entry, Failure> {
+    catalogue
+        .named(name)
+        .ok_or_else(|| Failure::Refused(format!("profile {name} does not exist: see `hearth profile list`")))
+}
+
+fn origin(entry: &Entry) -> &str {
+    entry.path.as_deref().unwrap_or("built-in")
+}
+
+/// By what in its answers a meter is recognised as this model.
+fn recognised_by(entry: &Entry) -> String {
+    match entry.recognised_by() {
+        Some(words) => words,
+        None if entry.is_generic() => "every other meter".to_owned(),
+        None => "its name only".to_owned(),
+    }
+}
+
+fn profiles_json(catalogue: &Catalogue) -> Value {
+    let profile = |entry: &Entry| {
+        let about = &entry.about;
+        json!({
+            "name": about.name, "dialect": about.dialect.name(), "maker": about.maker, "model": about.model,
+            "source": about.source, "recognised_by": entry.recognised_by(), "golden": about.golden.len(),
+            "origin": origin(entry),
+        })
+    };
+    json!({"profiles": catalogue.entries().map(profile).collect::<Vec<_>>()})
+}
+
+fn profiles_table(catalogue: &Catalogue) -> String {
+    let row = |entry: &Entry| {
+        let about = entry.about.clone();
+        let dialect = about.dialect.to_string();
+        [about.name, dialect, about.maker, about.model, recognised_by(entry), origin(entry).to_owned(), about.source]
+    };
+    let header = ["NAME", "DIALECT", "MAKER", "MODEL", "RECOGNISED BY", "ORIGIN", "SOURCE"];
+    table(header, &[], catalogue.entries().map(row))
+}
+
+struct CheckedProfile {
+    name: String,
+    recognised_by: String,
+    is_covered: bool,
+    /// The action of each recorded dialogue, and which values differ.
+    golden: Vec<(&'static str, Vec<Difference>)>,
+}
+
+impl CheckedProfile {
+    fn is_correct(&self) -> bool {
+        self.is_covered && self.golden.iter().all(|(_, differences)| differences.is_empty())
+    }
+}
+
+fn check_all(files: &[PathBuf], format: Format) -> Result<(), Failure> {
+    format.refuse_csv("the result of a check")?;
+    let (mut results, mut are_correct) = (Vec::new(), true);
+    for path in files {
+        let checked = check_file(path);
+        are_correct &= checked.as_ref().is_ok_and(CheckedProfile::is_correct);
+        match format {
+            Format::Json | Format::Yaml => results.push(checked_json(path, checked)),
+            Format::Table | Format::Wide | Format::Csv => show_checked(path, checked)?,
+        }
+    }
+    if format.is_structured() {
+        Out::new(format).show(|| json!({"profiles": results}), String::new)?;
+    }
+    if are_correct { Ok(()) } else { Err(Failure::Reported) }
+}
+
+fn check_file(path: &Path) -> anyhow::Result<CheckedProfile> {
+    let (text, file) = (profiles::read(path)?, path.display().to_string());
+    let catalogue = Catalogue::with([(file.as_str(), text.as_str())])?;
+    let entry = catalogue.entries().find(|entry| entry.path.is_some()).context("the file holds no profile")?;
+    let actions = entry.about.golden.iter().map(|golden| golden.action.name());
+    let golden = actions.zip(check(&catalogue, entry)).collect();
+    let (name, recognised_by) = (entry.about.name.clone(), recognised_by(entry));
+    Ok(CheckedProfile { name, recognised_by, is_covered: is_covered(entry), golden })
+}
+
+/// A profile without any recorded telegram cannot be checked.
+fn no_telegram(name: &str) -> String {
+    format!("{name} has no [[golden]] telegram: add one that was recorded from a meter of this model")
+}
+
+fn checked_json(path: &Path, checked: anyhow::Result<CheckedProfile>) -> Value {
+    let file = path.display().to_string();
+    let checked = match checked {
+        Ok(checked) => checked,
+        Err(error) => {
+            return json!({"file": file, "ok": false, "error": Failure::from(error).to_string(), "golden": []});
+        }
+    };
+    let difference = |difference: &Difference| json!({"what": difference.what, "expected": difference.expected, "got": difference.got});
+    let golden = checked.golden.iter().map(|(action, differences)| {
+        let differences_json: Vec<_> = differences.iter().map(difference).collect();
+        json!({"action": action, "ok": differences.is_empty(), "differences": differences_json})
+    });
+    let error = (!checked.is_covered).then(|| no_telegram(&checked.name));
+    json!({
+        "file": file, "name": checked.name, "ok": checked.is_correct(), "error": error,
+        "golden": golden.collect::<Vec<_>>(),
+    })
+}
+
+fn show_checked(path: &Path, checked: anyhow::Result<CheckedProfile>) -> Result<(), Failure> {
+    let checked = match checked {
+        Ok(checked) => checked,
+        Err(error) => {
+            eprintln!("hearth: {}", Failure::from(error));
+            return Ok(());
+        }
+    };
+    let mut lines = vec![format!("{}: {}, recognised by: {}", path.display(), checked.name, checked.recognised_by)];
+    for (nth, (action, differences)) in (1..).zip(&checked.golden) {
+        let verdict = if differences.is_empty() { "ok" } else { "differs" };
+        lines.push(format!("  golden {nth}  {action}  {verdict}"));
+        lines.extend(differences.iter().map(|difference| format!("    {difference}")));
+    }
+    if !checked.is_covered {
+        lines.push(format!("  {}", no_telegram(&checked.name)));
+    }
+    Out::new(Format::Table).show(|| Value::Null, || lines.join("\n"))
+}

@@ -1,0 +1,247 @@
+//! `hearth scan`: finds the meters on a line, and writes an import file for those that are not registered.
+
+mod found;
+#[cfg(test)]
+mod tests;
+
+use std::io::{IsTerminal as _, Write as _};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use found::{FoundMeter, RegisteredMeters};
+use protocol::api::admin as api;
+use protocol::scan::Method;
+use tokio::time::Instant;
+
+use super::client::Session;
+use super::completion;
+use super::confirm::confirm;
+use super::failure::Failure;
+use super::format::duration;
+use super::meter;
+use super::output::Out;
+
+/// Between two lines of progress, where stderr is not a terminal.
+const PROGRESS_LINE_INTERVAL: Duration = Duration::from_secs(10);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
+/// After this long without a report the progress says that the scan is waiting.
+const WAITING_AFTER: Duration = Duration::from_secs(3);
+
+pub const AFTER_HELP: &str = "\
+Methods:
+  primary    M-Bus: tries one primary address after the other
+  secondary  M-Bus: searches the secondary addresses digit by digit. The digits A to E are tried only where 0 to 9 find no meter,
+             or with --hex-digits
+  cjt188     CJ/T 188: asks for the address of the only meter on the line. Several meters answer at once, which is reported
+             as a collision
+  modbus     Modbus: tries one unit after the other, by reading one register
+
+Without --method the scan uses those for the meters that are registered on the line. On a line without meters it uses cjt188,
+secondary and primary, and on a Modbus TCP line modbus.
+
+The line's scheduled readings and commands go on during the scan. Ctrl-C ends it, and shows what was found until then.
+The exit code is 0 only if the scan was complete.";
+
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// Name of the line
+    #[arg(add = completion::lines())]
+    line: String,
+    /// How to search: primary, secondary, cjt188 or modbus; may be given several times
+    #[arg(long = "method", value_name = "METHOD")]
+    methods: Vec<Method>,
+    /// First primary address or Modbus unit to try; 0 is the address of M-Bus meters that were never given one
+    #[arg(long)]
+    from: Option<u8>,
+    /// Last primary address or Modbus unit to try
+    #[arg(long)]
+    to: Option<u8>,
+    /// Only secondary addresses that fit: 8 digits, F for any digit; or 16 with manufacturer, version and medium
+    #[arg(long, default_value = "", hide_default_value = true)]
+    mask: String,
+    /// Also try the digits A to E in secondary addresses
+    #[arg(long)]
+    hex_digits: bool,
+    /// How many questions to ask at most; 20,000 if absent
+    #[arg(long, default_value_t = 0, hide_default_value = true)]
+    limit: u32,
+    /// Write the meters that are not registered to this file, for `hearth meter import`
+    #[arg(long, value_name = "FILE")]
+    import_file: Option<PathBuf>,
+    /// Deprecated: seconds between readings, in the import file
+    #[arg(long, hide = true)]
+    interval: Option<u32>,
+    /// Overwrite the import file without asking
+    #[arg(long, short)]
+    yes: bool,
+}
+
+#[derive(Debug, Default)]
+struct ScanResult {
+    found: Vec<api::FoundMeter>,
+    probes: u32,
+    is_complete: bool,
+    /// Why the scan ended early.
+    error: Option<Failure>,
+}
+
+pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure> {
+    if args.interval.is_some() {
+        eprintln!("warning: --interval is deprecated: without it the meters follow the policies of `hearth schedule`");
+    }
+    if let Some(path) = args.import_file.as_ref().filter(|path| path.exists()) {
+        confirm(&path.display().to_string(), "be overwritten", args.yes)?;
+    }
+    let result = scan(args, session).await?;
+    let meters = meter::list(session, args.line.clone(), String::new(), String::new()).await?;
+    let found = found::merge(&result.found, &RegisteredMeters::new(&meters, &args.line));
+    out.show(|| found::json(&args.line, &found, result.probes, result.is_complete), || found::table(&found))?;
+    if let Some(path) = &args.import_file {
+        write_import_file(path, args, session, &found).await?;
+    }
+    let summary = format!("{} found with {} questions", meters_text(found.len()), result.probes);
+    match result.error {
+        Some(failure) => {
+            eprintln!("hearth: {summary} before the scan ended early");
+            Err(failure)
+        }
+        None if !result.is_complete => {
+            Err(Failure::Refused(format!("{summary}, and the scan is not complete: raise --limit, or narrow the scan")))
+        }
+        None => {
+            eprintln!("{summary}");
+            Ok(())
+        }
+    }
+}
+
+fn meters_text(count: usize) -> String {
+    if count == 1 { "1 meter".to_owned() } else { format!("{count} meters") }
+}
+
+async fn scan(args: &Args, session: &Session) -> Result<ScanResult, Failure> {
+    let request = api::ScanLineRequest {
+        name: args.line.clone(),
+        methods: args.methods.iter().map(|method| method.name().to_owned()).collect(),
+        from: args.from.map(u32::from),
+        to: args.to.map(u32::from),
+        mask: args.mask.to_ascii_uppercase(),
+        probes: args.limit,
+        hex_digits: args.hex_digits,
+    };
+    let mut reports = session.lines().scan(request).await.map_err(Failure::of_read)?.into_inner();
+    let (mut result, mut progress) = (ScanResult::default(), Progress::new());
+    loop {
+        let report = tokio::select! {
+            report = reports.message() => report,
+            _ = tokio::signal::ctrl_c() => {
+                result.error = Some(Failure::Refused("ended by Ctrl-C".to_owned()));
+                break;
+            }
+            () = tokio::time::sleep(PROGRESS_INTERVAL) => {
+                progress.show();
+                continue;
+            }
+        };
+        match report {
+            Ok(Some(report)) => {
+                result.probes = report.probes;
+                progress.update(&report, result.found.len() + report.found.len());
+                result.found.extend(report.found);
+                if report.over {
+                    result.is_complete = report.complete;
+                    break;
+                }
+            }
+            Ok(None) => break,
+            Err(status) if result.probes == 0 => return Err(Failure::of_read(status)),
+            Err(status) => {
+                result.error = Some(Failure::of_read(status));
+                break;
+            }
+        }
+    }
+    progress.clear();
+    Ok(result)
+}
+
+async fn write_import_file(path: &Path, args: &Args, session: &Session, found: &[FoundMeter]) -> Result<(), Failure> {
+    // Names for new meters begin with the line's name: only such names can be taken.
+    let named_alike = meter::list(session, String::new(), String::new(), format!("{}-", args.line)).await?;
+    let rows = found::import_rows(found, &args.line, &named_alike);
+    found::write_import_file(path, &rows, args.interval)
+        .map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))?;
+    let file = path.display();
+    eprintln!("{} in {file}: check the file, then run `hearth meter import {file}`", meters_text(rows.len()));
+    if rows.iter().any(|row| row.disabled) {
+        eprintln!("Modbus meters do not say what their registers mean: add their profile to the file, and enable them");
+    }
+    Ok(())
+}
+
+/// One line on stderr. On a terminal it is replaced, elsewhere written again from time to time.
+#[derive(Debug)]
+struct Progress {
+    started: Instant,
+    last_report: Instant,
+    last_written: Instant,
+    is_terminal: bool,
+    text: String,
+    /// Why the scan is waiting, as the node says.
+    waiting_for: String,
+}
+
+impl Progress {
+    fn new() -> Self {
+        let now = Instant::now();
+        Self {
+            started: now,
+            last_report: now,
+            last_written: now,
+            is_terminal: std::io::stderr().is_terminal(),
+            text: "starting".to_owned(),
+            waiting_for: String::new(),
+        }
+    }
+
+    fn update(&mut self, report: &api::ScanReport, found: usize) {
+        self.last_report = Instant::now();
+        self.text = progress_text(report, found, self.started.elapsed());
+        self.waiting_for.clone_from(&report.waiting);
+        self.show();
+    }
+
+    fn clear(&self) {
+        if self.is_terminal {
+            eprint!("\r\x1b[K");
+        }
+    }
+
+    fn show(&mut self) {
+        let silence = self.last_report.elapsed();
+        let waiting = if silence < WAITING_AFTER {
+            String::new()
+        } else {
+            let reason = if self.waiting_for.is_empty() { "no report from the line" } else { &self.waiting_for };
+            format!(", waiting for {}: {reason}", time_text(silence))
+        };
+        if self.is_terminal {
+            eprint!("\r\x1b[K{}{waiting}", self.text);
+            let _ = std::io::stderr().flush();
+        } else if self.last_written.elapsed() >= PROGRESS_LINE_INTERVAL {
+            self.last_written = Instant::now();
+            eprintln!("{}{waiting}", self.text);
+        }
+    }
+}
+
+fn time_text(time: Duration) -> String {
+    duration(u64::try_from(time.as_millis()).unwrap_or(u64::MAX))
+}
+
+fn progress_text(report: &api::ScanReport, found: usize, elapsed: Duration) -> String {
+    let api::ScanReport { probes, left, .. } = report;
+    let time_left = (*probes > 0 && *left > 0).then(|| format!(", {} left", time_text(elapsed / *probes * *left)));
+    let all = probes.saturating_add(*left);
+    format!("{probes} of about {all} questions, {found} found{}", time_left.unwrap_or_default())
+}

@@ -1,0 +1,28 @@
+//! Passwords and tokens that a person types or a file has. On the command line everybody on the machine could see them.
+
+use std::io::{IsTerminal as _, Read as _};
+use std::path::Path;
+
+use super::failure::Failure;
+
+/// Files with a password or a token are not longer.
+const BYTES_MAX: u64 = 4_096;
+
+/// Reads `thing`, such as the password, from `file`; `-` is standard input. Without a file it is asked for, and not shown while it is
+/// typed. `option` names the file to scripts.
+pub fn read(thing: &str, option: &str, file: Option<&Path>, question: &str) -> Result<String, Failure> {
+    let refused = |error: std::io::Error| Failure::Refused(format!("{thing} cannot be read: {error}"));
+    let text = match file {
+        Some(path) if path != Path::new("-") => {
+            base::encoding::read_file(path).map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))?
+        }
+        None if std::io::stdin().is_terminal() => rpassword::prompt_password(question).map_err(refused)?,
+        None => return Err(Failure::Usage(format!("without a terminal {thing} comes from {option} FILE"))),
+        Some(_) => {
+            let mut text = String::new();
+            std::io::stdin().take(BYTES_MAX).read_to_string(&mut text).map_err(refused)?;
+            text
+        }
+    };
+    Ok(text.trim_end_matches(['\r', '\n']).to_owned())
+}

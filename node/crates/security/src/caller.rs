@@ -1,0 +1,187 @@
+//! Who makes a request. The gate finds it out before the request is answered, and puts it among the request's extensions.
+
+use std::fmt;
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use protocol::api::Caller as Needed;
+use protocol::meter::NodeId;
+use raft_store::state::access::Role;
+use raft_store::state::plant::Selector;
+use tonic::{Request, Status};
+
+/// Who makes a request, and from where.
+#[derive(Debug, Clone, Default)]
+pub struct Caller {
+    pub who: Who,
+    pub address: Option<SocketAddr>,
+    /// Why he does it, for the record.
+    pub reason: String,
+}
+
+#[derive(Debug, Clone, Default)]
+pub enum Who {
+    /// Somebody who has not logged in.
+    #[default]
+    Unknown,
+    /// A node of the cluster, by its certificate.
+    Node(NodeId),
+    /// A person or a program, by a token.
+    User(Arc<KnownUser>),
+}
+
+#[derive(Debug)]
+pub struct KnownUser {
+    pub name: String,
+    pub role: Role,
+    /// Only these lines and meters; none: all.
+    pub area: Option<Selector>,
+    /// The number of the token.
+    pub token: u64,
+}
+
+impl Caller {
+    pub fn of<T>(request: &Request<T>) -> Self {
+        request.extensions().get::<Self>().cloned().unwrap_or_default()
+    }
+
+    /// The user, if it is one.
+    pub fn user(&self) -> Option<&KnownUser> {
+        match &self.who {
+            Who::User(user) => Some(user),
+            Who::Node(_) | Who::Unknown => None,
+        }
+    }
+
+    /// Of a user his name; empty: nobody who is known.
+    pub fn name(&self) -> String {
+        match &self.who {
+            Who::Unknown => String::new(),
+            Who::Node(node) => format!("node {node}"),
+            Who::User(user) => user.name.clone(),
+        }
+    }
+
+    pub const fn is_node(&self) -> bool {
+        matches!(self.who, Who::Node(_))
+    }
+
+    /// Whether it may change who may use the cluster.
+    pub fn is_admin(&self) -> bool {
+        self.is_node() || self.user().is_some_and(|user| user.role == Role::Admin)
+    }
+
+    /// Refuses a node that speaks for another one.
+    pub fn refuse_other_node(&self, node: NodeId) -> Result<(), Status> {
+        match self.who {
+            Who::Node(caller) if caller != node => {
+                Err(Status::permission_denied(format!("node {caller} cannot speak for node {node}")))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Refuses a caller who may not do what `needed` may. A node may do everything: it has the whole state, and with it the
+    /// authority's key.
+    pub fn check(&self, needed: Needed) -> Result<(), Status> {
+        let least = match needed {
+            Needed::Unspecified | Needed::Anyone => return Ok(()),
+            Needed::Node => None,
+            Needed::Viewer => Some(Role::Viewer),
+            Needed::Operator => Some(Role::Operator),
+            Needed::Engineer => Some(Role::Engineer),
+            Needed::Admin => Some(Role::Admin),
+        };
+        match (&self.who, least) {
+            (Who::Node(_), _) => Ok(()),
+            (Who::User(user), Some(least)) if user.role >= least => Ok(()),
+            (Who::User(user), Some(least)) => {
+                let (least, role) = (least.name(), user.role.name());
+                let text =
+                    format!("this needs the role {least}, and {} has the role {role}: ask an administrator", user.name);
+                Err(Status::permission_denied(text))
+            }
+            (Who::User(_), None) => Err(Status::permission_denied("only nodes of the cluster may ask this")),
+            (Who::Unknown, _) => Err(Status::unauthenticated("nobody is logged in: use `hearth login`")),
+        }
+    }
+}
+
+/// For logs and for the record.
+impl fmt::Display for Caller {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.who {
+            Who::Unknown => f.write_str("somebody unknown")?,
+            Who::Node(node) => write!(f, "node {node}")?,
+            Who::User(user) => f.write_str(&user.name)?,
+        }
+        self.address.map_or(Ok(()), |address| write!(f, " at {}", address.ip()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn user(role: Role) -> Caller {
+        let user = KnownUser { name: "li".to_owned(), role, area: None, token: 1 };
+        Caller { who: Who::User(Arc::new(user)), address: None, reason: String::new() }
+    }
+
+    #[test]
+    fn each_role_may_do_what_those_before_it_may_and_no_more() {
+        let needed = [Needed::Viewer, Needed::Operator, Needed::Engineer, Needed::Admin];
+        for (role, highest) in Role::ALL.into_iter().zip(0..) {
+            for (rule, rank) in needed.into_iter().zip(0..) {
+                assert_eq!(user(role).check(rule).is_ok(), rank <= highest, "{role:?} {rule:?}");
+            }
+            assert!(user(role).check(Needed::Node).is_err() && user(role).check(Needed::Anyone).is_ok());
+        }
+    }
+
+    #[test]
+    fn somebody_unknown_may_only_do_what_anyone_may() {
+        assert!(Caller::default().check(Needed::Anyone).is_ok());
+        let refused = Caller::default().check(Needed::Viewer).expect_err("not logged in");
+        assert_eq!(refused.code(), tonic::Code::Unauthenticated);
+    }
+
+    #[test]
+    fn a_node_speaks_only_for_itself() {
+        let node = Caller { who: Who::Node(NodeId(2)), address: None, reason: String::new() };
+        assert!(node.refuse_other_node(NodeId(2)).is_ok() && node.refuse_other_node(NodeId(3)).is_err());
+    }
+
+    const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/calls.md");
+    const HEAD: &str = "# Who may make which call
+
+Every call of the gRPC interface has a rule in its proto file: `option (rules.caller) = VIEWER;`. The build fails where one has
+none, and a test makes every call with every role. Of viewer, operator, engineer and admin, each may also do what those before it
+may. [access.md](access.md) tells how users get a role.
+
+This page is made from the proto files: after a change, run `UPDATE_DOCS=1 cargo test -p node calls`.
+";
+
+    #[test]
+    fn the_document_lists_all_calls_with_their_rules() {
+        let word = |needed: Needed| match needed {
+            Needed::Node => "only nodes of the cluster".to_owned(),
+            needed => needed.as_str_name().to_lowercase(),
+        };
+        let mut document = HEAD.to_owned();
+        let mut last = "";
+        for (path, needed) in protocol::api::callers() {
+            let (service, call) = path.trim_start_matches('/').split_once('/').expect("/service/call");
+            if service != last {
+                document += &format!("\n## `{service}`\n\n| call | who |\n|---|---|\n");
+                last = service;
+            }
+            document += &format!("| `{call}` | {} |\n", word(needed));
+        }
+        if std::env::var_os("UPDATE_DOCS").is_some() {
+            std::fs::write(DOCUMENT, &document).expect("docs/calls.md can be written");
+        }
+        let written = std::fs::read_to_string(DOCUMENT).unwrap_or_default();
+        assert!(written == document, "docs/calls.md is old: run UPDATE_DOCS=1 cargo test -p node calls");
+    }
+}

@@ -1,0 +1,7 @@
+//! TLS, certificates, tokens and OpenID Connect.
+
+pub mod caller;
+pub mod http_client;
+pub mod openid;
+pub mod tls;
+pub mod token;

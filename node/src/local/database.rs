@@ -1,0 +1,85 @@
+//! `hearth database`: decisions about the database. Taking over that of a cluster that is gone runs on the machine of a node.
+
+use std::path::PathBuf;
+
+use base::clock::wall_now;
+use base::config::{ClusterName, Config};
+use base::identity::Identity;
+use cli::confirm::confirm;
+use cli::failure::Failure;
+
+use crate::mysql::{self, DatabaseError, Owner, SessionPurpose, TakeOverResult};
+
+#[derive(Debug, clap::Subcommand)]
+pub enum Command {
+    /// Use the database of a cluster that is gone for good; its tables are renamed and kept
+    ///
+    /// A new cluster numbers its meters from 1 again. So that readings of two meters are never mixed, the new cluster begins
+    /// with empty tables, and those of the old cluster get other names. To keep the meters and their history, use
+    /// `hearth recover --from-database` instead.
+    TakeOver(TakeOver),
+    #[command(flatten)]
+    Decide(cli::database::Decision),
+}
+
+#[derive(Debug, clap::Args)]
+pub struct TakeOver {
+    /// Configuration file of a node of the new cluster
+    #[arg(long, value_name = "FILE")]
+    config: PathBuf,
+    /// Take it over without asking
+    #[arg(long)]
+    yes: bool,
+}
+
+pub fn run(command: Command, global: &cli::Global, out: cli::output::Out) -> Result<(), Failure> {
+    match command {
+        Command::TakeOver(args) => cli::with_runtime(take_over(args)),
+        Command::Decide(decision) => {
+            cli::with_session(global, async |session| cli::database::run(decision, session, out).await)
+        }
+    }
+}
+
+async fn take_over(TakeOver { config, yes }: TakeOver) -> Result<(), Failure> {
+    let config = Config::load(&config).map_err(|error| Failure::Refused(format!("{error:#}")))?;
+    let identity = Identity::load(&config.node.data_dir).map_err(|error| Failure::Refused(error.to_string()))?;
+    if config.mysql.endpoints.is_empty() {
+        return Err(Failure::Refused("mysql.endpoints is empty: there is no database to take over".to_owned()));
+    }
+    let ClusterName { id: cluster, name } = identity.cluster();
+    let this = Owner { cluster, name };
+    // Connects without saying which cluster this is: a database that belongs to another one would refuse that.
+    let mut session = mysql::connect(&config.mysql, SessionPurpose::Write).await.map_err(refused)?;
+    let endpoint = session.endpoint().to_owned();
+    match mysql::owner(&mut session).await.map_err(refused)? {
+        Some(owner) if owner.cluster == this.cluster => {
+            println!("database {endpoint} belongs to {this} already");
+            return Ok(());
+        }
+        owner => {
+            let owner = owner.map_or("an unknown cluster".to_owned(), |owner| owner.to_string());
+            let effect = format!(
+                "be renamed and kept, for {this} to begin with empty ones, and all other connections be closed"
+            );
+            confirm(&format!("database {endpoint} belongs to {owner}: its tables"), &effect, yes)?;
+        }
+    }
+    let TakeOverResult { suffix, tables } = mysql::take_over(&mut session, &this, &suffix()).await.map_err(refused)?;
+    println!("database {endpoint} belongs to {this}; {tables} old tables now have names that end with {suffix}");
+    Ok(())
+}
+
+/// `_until_20261217_165233`, in UTC.
+fn suffix() -> String {
+    let now = i64::try_from(wall_now().0).ok().and_then(|now| jiff::Timestamp::from_millisecond(now).ok());
+    now.unwrap_or_default().strftime("_until_%Y%m%d_%H%M%S").to_string()
+}
+
+#[expect(clippy::needless_pass_by_value, reason = "the shape that map_err takes")]
+fn refused(error: DatabaseError) -> Failure {
+    match error {
+        DatabaseError::Lost(_) => Failure::Unreachable(error.to_string()),
+        _ => Failure::Refused(error.to_string()),
+    }
+}

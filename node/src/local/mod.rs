@@ -1,0 +1,13 @@
+//! The commands that run on a node's own machine: they use its configuration file, its data directory or its database.
+
+pub mod backup;
+pub mod bench;
+pub mod config_file;
+pub mod convert;
+pub mod database;
+pub mod doctor;
+pub mod join;
+pub mod recover;
+mod saved_state;
+pub mod serve;
+pub mod setup;

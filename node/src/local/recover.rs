@@ -1,0 +1,132 @@
+//! `hearth recover`: makes this machine a working cluster after the quorum was lost for good.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use anyhow::{Context as _, bail};
+use base::clock::wall_now;
+use base::codes::counted;
+use base::config::Config;
+use base::identity::{Identity, IdentityError};
+use cli::failure::Failure;
+use cli::output::Out;
+use raft_store::state::{Entry, LogPosition, State, apply};
+use serde_json::json;
+
+use super::config_file;
+use super::saved_state::{self, Approval};
+use super::setup::{BootstrapArgs, hand_over, keep_context, make_private, write_keys};
+use crate::backup::file::Backup;
+use crate::backup::restore;
+use crate::mysql::recovery::{self, Inventory, MARKS_EVERY};
+use crate::mysql::{self, Owner, SessionPurpose};
+
+/// Make this node a working cluster after a majority of the voters was lost for good
+///
+/// Stop all nodes first, and run it on one of them only. The others are refused from then on, and join again as new nodes. If no node
+/// is left, use `hearth backup restore`; without a backup, --from-database.
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// Configuration file of the node
+    #[arg(long, value_name = "FILE")]
+    config: PathBuf,
+    /// Only the database is left: adopt its lines and meters with their ids, in an empty data directory. Users and the certificate
+    /// authority are new, as with `hearth init`
+    #[arg(long)]
+    from_database: bool,
+    #[command(flatten)]
+    approval: Approval,
+    #[command(flatten, next_help_heading = "With --from-database")]
+    access: BootstrapArgs,
+}
+
+pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
+    let config = config_file::load(&args.config)?;
+    if args.from_database {
+        return from_database(args, &config, reason, out).await;
+    }
+    let node = match Identity::load(&config.node.data_dir) {
+        Err(IdentityError::Absent { path }) => {
+            let remedy = "use a node that is left, `hearth backup restore`, or --from-database";
+            return Err(Failure::Refused(format!("{} does not exist, so this is no node: {remedy}", path.display())));
+        }
+        loaded => loaded.map_err(anyhow::Error::from)?.node_id(),
+    };
+    let saved = restore::read_own(&config).map_err(anyhow::Error::from)?;
+    if !args.approval.ask(&saved, &config, Some(node), out).await? {
+        return Ok(());
+    }
+    let original = restore::keep_original(&config).map_err(anyhow::Error::from)?;
+    let act = saved_state::act(&config, format!("recover the cluster from node {node}"), reason);
+    restore::install(&config, &saved, Some(node), act).map_err(anyhow::Error::from)?;
+    hand_over(&config.node.data_dir)?;
+    eprintln!("the former Raft log is kept in {}", original.display());
+    saved_state::say_next(node.0, &config);
+    Ok(())
+}
+
+async fn from_database(args: &Args, config: &Config, reason: &str, out: Out) -> Result<(), Failure> {
+    restore::refuse_existing_store(config).context("--from-database needs an empty data directory")?;
+    Identity::refuse_taken(&config.node.data_dir).map_err(anyhow::Error::from)?;
+    let (owner, inventory) = examine(config).await?;
+    let Inventory { lines, meters, plant, .. } = &inventory;
+    let (zone, schedules) = (&plant.calendar.zone, plant.policies.len() as u64);
+    let contents =
+        [(*lines, "line"), (*meters, "meter"), (schedules, "schedule")].map(|(n, noun)| counted(n, noun)).join(", ");
+    out.show(
+        || json!({ "cluster_id": owner.cluster, "cluster_name": owner.name, "lines": lines, "meters": meters, "schedules": schedules, "zone": zone }),
+        || format!("cluster   {} ({})\ncontents  {contents}, time zone {zone}", owner.name, owner.cluster),
+    )?;
+    if inventory.idle.is_none() {
+        eprintln!(
+            "an earlier release wrote this database: set the calendar, and each line's repeats, extra_answer_ms and requires, again"
+        );
+    }
+    eprintln!("{}", saved_state::FORMER_MEMBERS);
+    let effect = "become the only node of this cluster, with new users and a new certificate authority, and refuse all former members";
+    if args.approval.confirm(&format!("{} at {}", config.node.name, config.advertise()), effect)? {
+        create_node(args, config, owner, inventory, reason)?;
+    }
+    Ok(())
+}
+
+async fn examine(config: &Config) -> anyhow::Result<(Owner, Inventory)> {
+    let mut session = mysql::connect(&config.mysql, SessionPurpose::Write).await?;
+    let endpoint = session.endpoint().to_owned();
+    let Some(owner) = mysql::owner(&mut session).await? else {
+        bail!("database {endpoint} belongs to no cluster: correct mysql.endpoints, or begin anew with `hearth init`");
+    };
+    // A leader that lives writes its marks again within this time.
+    let quiet = MARKS_EVERY + Duration::from_secs(2);
+    let idle = recovery::inventory(&mut session).await?.idle.unwrap_or(quiet);
+    tokio::time::sleep(quiet.saturating_sub(idle)).await;
+    let inventory = recovery::inventory(&mut session).await?;
+    if inventory.idle.is_some_and(|idle| idle < MARKS_EVERY + Duration::from_secs(1)) {
+        bail!("{owner} is running and writes to database {endpoint}: join it with `hearth join`, or stop it first");
+    }
+    Ok((owner, inventory))
+}
+
+/// The state is that of the same cluster before its first line. The leader adopts the rest, as after any restore.
+fn create_node(args: &Args, config: &Config, owner: Owner, inventory: Inventory, reason: &str) -> anyhow::Result<()> {
+    let (cluster_id, cluster_name, at, position) = (owner.cluster, owner.name, wall_now(), LogPosition::default());
+    let (founding, token) = args.access.create(&cluster_name)?;
+    let mut state = State { plant: inventory.plant, ..State::default() };
+    let first = restore::this_node(config);
+    apply(
+        &mut state,
+        position,
+        &Entry::CreateCluster { at, cluster_id: cluster_id.clone(), cluster_name: cluster_name.clone(), first },
+    );
+    state.membership.next_node = inventory.last_node + 1;
+    make_private(&config.node.data_dir)?;
+    let act = saved_state::act(config, "rebuild the cluster from its database".to_owned(), reason);
+    let node = restore::install(config, &Backup { created_at: at, position, state }, None, act)?.0;
+    let identity = Identity { cluster_id, cluster_name, node, founder: true };
+    write_keys(&config.node.data_dir, config, &identity, &founding)?;
+    identity.create(&config.node.data_dir)?;
+    hand_over(&config.node.data_dir)?;
+    keep_context(&args.access, config, &identity, &founding.authority(), &token);
+    saved_state::say_next(node, config);
+    Ok(())
+}

@@ -1,0 +1,113 @@
+//! How a saved state is shown, and how an operator approves that a cluster continues from it.
+
+use base::codes::counted;
+use base::config::Config;
+use cli::confirm::confirm;
+use cli::failure::Failure;
+use cli::format::utc_time;
+use cli::output::Out;
+use protocol::meter::NodeId;
+use raft_store::state::record::Act;
+use serde_json::json;
+
+use crate::backup::file::Backup;
+use crate::backup::restore;
+
+pub const FORMER_MEMBERS: &str = "keep former members off until they join again. Those of release d6fe9fb do not stop by themselves: \
+    the database refuses them, but a quorum of them polls meters and sends commands (docs/disaster-recovery.md)";
+
+#[derive(Debug, clap::Args)]
+pub struct Approval {
+    /// Show what would be done, and change nothing
+    #[arg(long, conflicts_with = "yes")]
+    dry_run: bool,
+    /// Do it without asking
+    #[arg(long)]
+    yes: bool,
+}
+
+impl Approval {
+    /// Returns whether to go on.
+    pub fn confirm(&self, subject: &str, effect: &str) -> Result<bool, Failure> {
+        if self.dry_run {
+            eprintln!("{subject} would {effect}; nothing was changed");
+            return Ok(false);
+        }
+        confirm(subject, effect, self.yes).map(|()| true)
+    }
+
+    /// Shows `saved` and what becomes of it. Returns whether to go on.
+    pub async fn ask(
+        &self,
+        saved: &Backup,
+        config: &Config,
+        survivor: Option<NodeId>,
+        out: Out,
+    ) -> Result<bool, Failure> {
+        show(saved, out)?;
+        restore::refuse_running_members(&saved.state, config).await.map_err(anyhow::Error::from)?;
+        let former = saved.state.membership.members.keys().filter(|node| Some(**node) != survivor).count();
+        if former > 0 {
+            eprintln!("{FORMER_MEMBERS}");
+        }
+        let effect = format!(
+            "become the only node of this cluster, refuse {} for good, and end {} as unknown",
+            counted(former as u64, "former member"),
+            counted(open_commands(saved), "open command")
+        );
+        self.confirm(&format!("{} at {}", config.node.name, config.advertise()), &effect)
+    }
+}
+
+fn open_commands(saved: &Backup) -> u64 {
+    saved.state.commands.open.values().map(|open| open.len() as u64).sum()
+}
+
+pub fn show(saved: &Backup, out: Out) -> Result<(), Failure> {
+    let Backup { created_at, position, state } = saved;
+    let (cluster, commands) = (&state.membership, open_commands(saved));
+    let [lines, meters, users] =
+        [state.registry.lines.len(), state.registry.meters.len(), state.access.users.len()].map(|n| n as u64);
+    let json = || {
+        let nodes =
+            cluster.members.iter().map(|(id, node)| json!({ "id": id.0, "name": node.name, "address": node.address }));
+        json!({
+            "cluster_id": cluster.cluster_id, "cluster_name": cluster.cluster_name, "at": created_at.0,
+            "term": position.term, "applied_index": position.index, "feature_level": state.level.0,
+            "nodes": nodes.collect::<Vec<_>>(), "lines": lines, "meters": meters, "users": users, "open_commands": commands,
+        })
+    };
+    let text = || {
+        let contents = [(lines, "line"), (meters, "meter"), (users, "user"), (commands, "open command")];
+        let mut rows = vec![
+            format!("cluster   {} ({}), feature level {}", cluster.cluster_name, cluster.cluster_id, state.level),
+            format!(
+                "state     term {}, entry {}, read at {} UTC",
+                position.term,
+                position.index,
+                utc_time(created_at.0)
+            ),
+            format!("contents  {}", contents.map(|(number, noun)| counted(number, noun)).join(", ")),
+        ];
+        rows.extend(
+            cluster.members.iter().map(|(id, node)| format!("node {:<4} {} at {}", id.0, node.name, node.address)),
+        );
+        rows.join("\n")
+    };
+    out.show(json, text)
+}
+
+/// The audit entry of something that is done on the node's machine, where nobody logs in.
+pub fn act(config: &Config, what: String, reason: &str) -> Act {
+    let account = ["SUDO_USER", "USER"].into_iter().find_map(|variable| std::env::var(variable).ok());
+    let account = account.unwrap_or_else(|| format!("uid {}", rustix::process::getuid().as_raw()));
+    Act { by: format!("{account} on {}", config.node.name), from: String::new(), what, reason: reason.to_owned() }
+}
+
+pub fn say_next(node: u64, config: &Config) {
+    eprintln!("{} is node {node}, the only voter", config.node.name);
+    eprintln!(
+        "next: hearth serve --config {}; then add nodes with `hearth token create --for node`",
+        config.file.display()
+    );
+}

@@ -1,0 +1,96 @@
+//! `hearth serve`: runs a node until SIGTERM or Ctrl-C.
+
+use std::path::PathBuf;
+
+use anyhow::Context as _;
+use base::config::Config;
+use cli::failure::Failure;
+use tokio::runtime::Builder;
+use tokio::signal::unix::{SignalKind, signal};
+use tokio_util::sync::CancellationToken;
+use tracing_subscriber::EnvFilter;
+
+use crate::daemon;
+
+/// These threads serve the port, the consensus and the heartbeats, and nothing else: so no long work can delay an election.
+const CONSENSUS_THREADS: usize = 3;
+
+/// What is logged without `HEARTH_LOG`. `openraft::raft` holds only the calls into the consensus: their callers get every
+/// error, and it would log one for each message that comes while the node stops.
+const LOG_FILTER: &str = "info,openraft=error,openraft::raft=off,raft_log=warn,chunked_wal=warn";
+
+/// Run this node until SIGTERM or Ctrl-C
+///
+/// When it is stopped, it first hands over its lines and its leadership, and drains its spool.
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// Configuration file of the node
+    #[arg(long, value_name = "FILE")]
+    config: PathBuf,
+    /// Folder with meter profiles of your own, in place of `node.profiles`; all nodes need the same
+    #[arg(long, value_name = "DIR")]
+    profiles: Option<PathBuf>,
+    /// Stop when standard input is closed: for programs that start nodes, and end without stopping them
+    #[arg(long, hide = true)]
+    stop_with_stdin: bool,
+    /// Deprecated, and without effect
+    #[arg(long, hide = true)]
+    accept_unauthenticated_access: bool,
+}
+
+pub fn run(args: &Args) -> Result<(), Failure> {
+    let mut config = Config::load(&args.config).map_err(anyhow::Error::from)?;
+    if args.profiles.is_some() {
+        config.node.profiles.clone_from(&args.profiles);
+    }
+    let filter = EnvFilter::try_from_env("HEARTH_LOG").unwrap_or_else(|_| EnvFilter::new(LOG_FILTER));
+    tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).with_ansi(false).init();
+    if args.accept_unauthenticated_access {
+        tracing::warn!("--accept-unauthenticated-access is deprecated and has no effect: every client has to log in");
+    }
+    for warning in &config.deprecated {
+        tracing::warn!("{warning}");
+    }
+    let runtime = Builder::new_multi_thread().enable_all().build().context("the runtime cannot start")?;
+    let urgent =
+        Builder::new_multi_thread().worker_threads(CONSENSUS_THREADS).thread_name("consensus").enable_all().build();
+    let urgent = urgent.context("the runtime cannot start")?;
+    let for_consensus = urgent.handle().clone();
+    let with_stdin = args.stop_with_stdin;
+    let result = runtime.block_on(async move {
+        let stop = CancellationToken::new();
+        stop_on_signals(&stop)?;
+        if with_stdin {
+            stop_with_stdin(&stop);
+        }
+        daemon::run(config, for_consensus, stop).await.map_err(|error| match error {
+            error if error.is_expelled() => Failure::Removed(error.to_string()),
+            error => Failure::from(anyhow::Error::from(error)),
+        })
+    });
+    // A thread that still reads standard input must not keep the process.
+    runtime.shutdown_background();
+    urgent.shutdown_background();
+    result
+}
+
+fn stop_on_signals(stop: &CancellationToken) -> anyhow::Result<()> {
+    for kind in [SignalKind::terminate(), SignalKind::interrupt()] {
+        let mut signals = signal(kind).context("signals cannot be received")?;
+        let stop = stop.clone();
+        tokio::spawn(async move {
+            signals.recv().await;
+            stop.cancel();
+        });
+    }
+    Ok(())
+}
+
+fn stop_with_stdin(stop: &CancellationToken) {
+    let stop = stop.clone();
+    std::thread::spawn(move || {
+        // Only the end of the input matters, not what is read.
+        let _ = std::io::copy(&mut std::io::stdin(), &mut std::io::sink());
+        stop.cancel();
+    });
+}

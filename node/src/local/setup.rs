@@ -1,0 +1,150 @@
+//! `hearth init`: makes the data directory of the first node of a new cluster.
+
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _};
+use std::path::{Path, PathBuf};
+
+use anyhow::Context as _;
+use base::clock::wall_now;
+use base::config::Config;
+use base::identity::Identity;
+use cli::contexts::{Context, Contexts};
+use cli::random_id;
+use raft_store::state::access::{Authority, Secret};
+use security::tls::authority::{self, Subject};
+use security::tls::certificate::NodeName;
+use security::tls::company_authority;
+use security::tls::credentials::Credentials;
+use security::token::Token;
+
+use super::config_file;
+use crate::cluster::founding::Founding;
+
+#[derive(Debug, clap::Args)]
+pub struct Init {
+    /// Configuration file of the node
+    #[arg(long, value_name = "FILE")]
+    config: PathBuf,
+    /// Name of the cluster, for people
+    #[arg(long, default_value = "hearth")]
+    cluster_name: String,
+    #[command(flatten)]
+    access: BootstrapArgs,
+}
+
+// The certificate authority and the administrator with which a cluster begins.
+#[derive(Debug, clap::Args)]
+pub(super) struct BootstrapArgs {
+    /// Name of the first user, who may do everything: you
+    #[arg(long, value_name = "USER", default_value = "admin")]
+    admin: String,
+    /// The certificate of your company's authority, PEM, to sign the nodes' certificates; without it the cluster makes its own
+    #[arg(long, value_name = "FILE", requires = "authority_key")]
+    authority: Option<PathBuf>,
+    /// The key of that authority, PEM. The cluster keeps it, and every node has it
+    #[arg(long, value_name = "FILE", requires = "authority")]
+    authority_key: Option<PathBuf>,
+}
+
+impl BootstrapArgs {
+    /// With the administrator's first token.
+    pub(super) fn create(&self, cluster_name: &str) -> anyhow::Result<(Founding, Token)> {
+        let authority = match self.authority.as_ref().zip(self.authority_key.as_ref()) {
+            Some((certificate, key)) => company_authority::read(&read(certificate)?, &read(key)?)?,
+            None => authority::create(cluster_name, wall_now())?,
+        };
+        let token = Token::random()?;
+        Ok((Founding::new(authority, &self.admin, &token), token))
+    }
+}
+
+/// Writes `founding` into `dir`, and a certificate of the node that its authority has signed.
+pub(super) fn write_keys(dir: &Path, config: &Config, identity: &Identity, founding: &Founding) -> anyhow::Result<()> {
+    let name = NodeName { cluster: identity.cluster_id.clone(), node: identity.node_id() };
+    let (authority, hosts, life) = (founding.authority(), config.hosts(), config.access.certificate_life);
+    let own = authority::issue(&authority, &Subject { name: &name, hosts: &hosts, now: wall_now(), life })?;
+    make_private(dir)?;
+    Credentials::write(dir, &own, &authority.certificate, &authority.certificate)?;
+    Ok(founding.write(dir)?)
+}
+
+pub fn init(args: &Init) -> anyhow::Result<()> {
+    let config = config_file::load(&args.config)?;
+    let data_dir = &config.node.data_dir;
+    Identity::refuse_taken(data_dir)?;
+    let (founding, token) = args.access.create(&args.cluster_name)?;
+    let identity =
+        Identity { cluster_id: random_id()?, cluster_name: args.cluster_name.clone(), node: 1, founder: true };
+    write_keys(data_dir, &config, &identity, &founding)?;
+    // The node exists from here on.
+    identity.create(data_dir)?;
+    hand_over(data_dir)?;
+    println!(
+        "cluster {} ({}) has its first node in {}",
+        identity.cluster_id,
+        identity.cluster_name,
+        data_dir.display()
+    );
+    keep_context(&args.access, &config, &identity, &founding.authority(), &token);
+    eprintln!("next: hearth serve --config {}", args.config.display());
+    Ok(())
+}
+
+fn read(path: &Path) -> anyhow::Result<String> {
+    base::encoding::read_file(path).with_context(|| path.display().to_string())
+}
+
+/// Logs in the person who typed the command. A cluster without that is complete, too.
+pub(super) fn keep_context(
+    args: &BootstrapArgs,
+    config: &Config,
+    identity: &Identity,
+    authority: &Authority,
+    token: &Token,
+) {
+    let listen = config.node.listen;
+    let local = if listen.ip().is_unspecified() { format!("127.0.0.1:{}", listen.port()) } else { listen.to_string() };
+    let context = Context {
+        at: vec![local],
+        cluster: identity.cluster_id.clone(),
+        user: args.admin.clone(),
+        token: Secret(token.reveal()),
+        authority: authority.certificate.clone(),
+    };
+    match Contexts::keep(&identity.cluster_name, context) {
+        Ok(name) => eprintln!("you are logged in to it as {} (context {name})", args.admin),
+        Err(error) => eprintln!(
+            "you are not logged in to it ({error}): once the node runs, use `hearth login --node {}`",
+            config.file.display()
+        ),
+    }
+}
+
+/// The replicated state has the authority's key: only the node's own user reads what is in `dir`.
+pub(super) fn make_private(dir: &Path) -> anyhow::Result<()> {
+    let made = std::fs::DirBuilder::new().recursive(true).mode(0o700).create(dir);
+    let private = made.and_then(|()| std::fs::set_permissions(dir, std::fs::Permissions::from_mode(0o700)));
+    private.with_context(|| dir.display().to_string())
+}
+
+/// Run by root, the node's files go to whoever owns the folder around them: the package's service has a user of its own.
+pub(super) fn hand_over(data_dir: &Path) -> anyhow::Result<()> {
+    if !rustix::process::geteuid().is_root() {
+        return Ok(());
+    }
+    let absolute = data_dir.canonicalize().with_context(|| data_dir.display().to_string())?;
+    let Some(around) = absolute.parent().and_then(|parent| parent.metadata().ok()).filter(|owner| owner.uid() != 0)
+    else {
+        return Ok(());
+    };
+    give(&absolute, around.uid(), around.gid()).with_context(|| absolute.display().to_string())
+}
+
+pub(super) fn give(path: &Path, user: u32, group: u32) -> std::io::Result<()> {
+    std::os::unix::fs::lchown(path, Some(user), Some(group))?;
+    if path.is_dir() {
+        for entry in path.read_dir()? {
+            give(&entry?.path(), user, group)?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,73 @@
+//! `--watch`: asks the same question again and again. On a terminal, each answer takes the place of the one before.
+
+use std::time::Duration;
+
+use clap::Parser as _;
+use cli::failure::Failure;
+use cli::output::Out;
+use cli::{alarm, calendar, command, line, meter, node, reading, schedule};
+
+use crate::dispatch::{Cli, Command, run_once};
+
+const INTERVAL: Duration = Duration::from_secs(2);
+
+/// Until Ctrl-C. A cluster that cannot be reached is asked again.
+pub fn repeat(cli: &Cli) -> Result<(), Failure> {
+    if !only_shows(&cli.command) {
+        let text = "--watch repeats a question: it works with lists, `show`, `ledger` and `status`, and with nothing that \
+                    changes or writes something";
+        return Err(Failure::Usage(text.to_owned()));
+    }
+    loop {
+        match run_once(Cli::parse(), Out::repeated(cli.global.output)) {
+            Ok(()) | Err(Failure::Reported) => {}
+            Err(Failure::Unreachable(text)) => eprintln!("hearth: {text}: trying again"),
+            Err(failure) => return Err(failure),
+        }
+        std::thread::sleep(INTERVAL);
+    }
+}
+
+/// Whether the command asks something, answers once and leaves everything as it is.
+const fn only_shows(command: &Command) -> bool {
+    match command {
+        Command::Status(_) | Command::Ledger(_) | Command::Audit(_) => true,
+        Command::Node(command) => matches!(command, node::Command::List { .. }),
+        Command::Line(command) => {
+            matches!(command, line::Command::List { .. } | line::Command::Show { .. } | line::Command::Unregistered)
+        }
+        Command::Meter(command) => matches!(command, meter::Command::List { .. } | meter::Command::Show { .. }),
+        Command::Alarm(command) => {
+            matches!(command, alarm::Command::List { .. } | alarm::Command::Show { .. } | alarm::Command::Silences)
+        }
+        Command::Schedule(command) => {
+            matches!(command, schedule::Command::List | schedule::Command::Get { .. } | schedule::Command::Show { .. })
+        }
+        Command::Calendar(command) => matches!(command, calendar::Command::Show),
+        Command::Reading(command) => matches!(command, reading::Command::List { .. }),
+        Command::Command(command) => {
+            matches!(command, command::Command::Show { .. } | command::Command::List(_) | command::Command::Batches)
+        }
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn repeats(words: &str) -> bool {
+        let cli = Cli::try_parse_from(["hearth"].into_iter().chain(words.split(' '))).expect("a command");
+        only_shows(&cli.command)
+    }
+
+    #[test]
+    fn only_questions_are_repeated() {
+        for question in ["line list", "meter show m1", "ledger --from 2h", "node list", "command batches"] {
+            assert!(repeats(question), "{question}");
+        }
+        for other in ["meter disable m1", "reading export a.csv", "line watch", "command submit m1 valve-close"] {
+            assert!(!repeats(other), "{other}");
+        }
+    }
+}
