@@ -93,7 +93,7 @@ tests:
 test-mysql: needs-compiler needs-mysql ## the tests of the database, the writer, the ledger and a conversion on MySQL 8.4 (about 2 minutes)
 	@if [ -x .tools/mysql/bin/mysqld ]; then \
 	    .tools/mysql/bin/mysqld --no-defaults --version; \
-	    HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --bin hearth -- mysql:: leader::writer:: leader::ledger:: --skip galera; \
+	    HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --lib -- server_tests:: leader::writer:: leader::ledger:: --skip galera; \
 	    HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --test suite -- releases::data::format_1_is_named; \
 	else \
 	    echo "NOT RUN: all tests on MySQL 8.4, because it is missing."; \
@@ -212,7 +212,7 @@ bench-scale: release ## a thousand to a million silent meters: import, memory, r
 
 .PHONY: test-database
 test-database: release ## the tests of the database and the drain on any server: make test-database URL=mysql://user:password@host:port
-	HEARTH_TEST_DATABASE="$(URL)" $(CARGO) test -p node --locked mysql::
+	HEARTH_TEST_DATABASE="$(URL)" $(CARGO) test -p hearth-mysql --locked server_tests::
 	$(TARGET)/release/chaos drain --mysql "$(URL)"
 
 .PHONY: bench-efficiency

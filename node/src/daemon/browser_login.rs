@@ -12,12 +12,11 @@ use axum::http::header::{CONTENT_TYPE, SET_COOKIE};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use axum::{Extension, Json};
+use control::admin::Admin;
 use protocol::api::admin as api;
 use protocol::api::admin::access_server::Access as _;
 use security::caller::Caller;
 use serde::Deserialize;
-
-use crate::admin::Admin;
 
 /// Browsers take a cookie with this prefix only over TLS, for this host alone.
 const COOKIE: &str = "__Host-hearth";

@@ -20,6 +20,7 @@ use base::identity::Identity;
 use base::metrics::Metrics;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
+use cluster::Cluster;
 use futures::stream;
 use http_body_util::{BodyExt as _, Limited, StreamBody};
 use hyper::body::Frame;
@@ -33,7 +34,6 @@ use tokio::time::{Instant, sleep_until};
 use tonic::Status;
 
 use super::{Shared, browser_login};
-use crate::cluster::Cluster;
 
 /// How often it is checked whether a caller whose answer still goes on is still let in.
 const CHECK_EVERY: Duration = Duration::from_millis(500);

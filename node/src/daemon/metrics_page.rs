@@ -6,12 +6,12 @@ use axum::http::header;
 use axum::response::IntoResponse;
 use base::clock::{Moment, cluster_now, wall_now};
 use base::metrics::page::{ClusterFacts, NodeFacts};
+use control::status::database_at;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::meter::NodeId;
 use raft_store::state::assignment::{Assignment, Phase};
 
 use super::Shared;
-use crate::status::database_at;
 
 /// The media type of Prometheus' text format.
 const KIND: &str = "text/plain; version=0.0.4; charset=utf-8";

@@ -14,13 +14,13 @@ use axum::http::uri::Authority;
 use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{AppendHeaders, IntoResponse as _, Response};
 use axum::{Extension, Json};
+use control::admin::Admin;
 use security::caller::Caller;
 use security::openid::AuthorizationResponse;
 use serde_json::json;
 use url::{Url, form_urlencoded};
 
 use super::browser_login::{cookie, login_cookie, refused};
-use crate::admin::Admin;
 
 /// Unlike the cookie of a login, it comes back with a browser that another site has sent.
 const COOKIE: &str = "__Host-hearth-openid";

@@ -7,16 +7,15 @@ use std::time::Duration;
 use base::clock::cluster_now;
 use base::config::Config;
 use base::metrics::Metrics;
+use cluster::Cluster;
+use control::notify::{Channel, Notice};
+use control::status::{log_stalled, no_leader};
 use futures::future::join_all;
 use protocol::api::admin::Problem;
 use raft_store::state::UnixMillis;
 use raft_store::state::alarms::{Alarm, End, Event, EventKind, Severity, Trouble};
 use tokio::sync::broadcast::{self, error::RecvError};
 use tokio::time::{Instant, sleep};
-
-use crate::cluster::Cluster;
-use crate::notify::{Channel, Notice};
-use crate::status::{log_stalled, no_leader};
 
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// `alarms.open_after` applies within these bounds. The lower one outlasts any election.

@@ -6,10 +6,9 @@ use std::time::Duration;
 use base::config::Config;
 use base::disk::free_bytes;
 use base::metrics::Metrics;
+use cluster::Cluster;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
-
-use crate::cluster::Cluster;
 
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 

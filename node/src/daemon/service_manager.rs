@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::cluster::consensus::Consensus;
+use cluster::consensus::Consensus;
 use sd_notify::NotifyState;
 
 pub fn started() {

@@ -5,8 +5,7 @@
 
 use anyhow::{Result, ensure};
 use base::config;
-
-use crate::mysql::{self, DatabaseError, Session, SessionPurpose};
+use mysql::{DatabaseError, Session, SessionPurpose};
 
 const NO_SUCH_TABLE: u16 = 1146;
 const IS_OLD: &str = "SELECT name FROM hearth_migration WHERE version = 1 AND name = 'readings'";

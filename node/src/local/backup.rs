@@ -11,6 +11,8 @@ use cli::failure::Failure;
 use cli::format::utc_time;
 use cli::output::Out;
 use cli::secret;
+use control::backup::file::{self, Backup};
+use control::backup::restore;
 use protocol::api::admin::CreateBackupRequest;
 use protocol::api::admin::backups_client::BackupsClient;
 use security::tls::authority::{self, Subject};
@@ -20,8 +22,6 @@ use security::tls::credentials::Credentials;
 use super::config_file;
 use super::saved_state::{self, Approval};
 use super::setup::{hand_over, make_private};
-use crate::backup::file::{self, Backup};
-use crate::backup::restore;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Command {

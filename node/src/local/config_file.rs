@@ -13,8 +13,6 @@ use cli::output::{Out, table};
 use security::openid::OpenId;
 use serde_json::json;
 
-use crate::mysql;
-
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Write a configuration file that can be used as it is, with all settings explained

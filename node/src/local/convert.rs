@@ -7,16 +7,15 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, bail, ensure};
 use base::config::{ClusterName, Config, Mysql};
 use base::identity::{Identity, IdentityError};
+use cluster::founding::Founding;
 use security::tls::credentials::write_secret;
 use serde::{Deserialize, Serialize};
 
 use super::config_file;
 use super::setup::{BootstrapArgs, give, keep_context, make_private, write_keys};
-use crate::cluster::founding::Founding;
 use crate::format1::database::{Database, Tables};
 use crate::format1::raft::OldStore;
 use crate::format1::{folder, spool};
-use crate::mysql;
 
 /// Convert the data directory, the spool and the database of release 4dc8e1c
 ///

@@ -7,8 +7,7 @@ use base::config::{ClusterName, Config};
 use base::identity::Identity;
 use cli::confirm::confirm;
 use cli::failure::Failure;
-
-use crate::mysql::{self, DatabaseError, Owner, SessionPurpose, TakeOverResult};
+use mysql::{DatabaseError, Owner, SessionPurpose, TakeOverResult};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Command {

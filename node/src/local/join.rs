@@ -10,6 +10,7 @@ use base::clock::Moment;
 use base::config::{CommonSettings, Config};
 use base::identity::Identity;
 use cli::random_id;
+use cluster::peers::connect_lazily;
 use protocol::api::peer::cluster_client::ClusterClient;
 use protocol::api::peer::{JoinReply, JoinRequest};
 use raft_store::state::level::FeatureLevel;
@@ -21,7 +22,6 @@ use security::token::{self, JoinToken};
 
 use super::config_file::{self, machine_name};
 use super::setup::{hand_over, make_private};
-use crate::cluster::peers::connect_lazily;
 
 const ANSWER_LIMIT: Duration = Duration::from_secs(10);
 /// How long a cluster without a leader is asked again.

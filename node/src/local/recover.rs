@@ -10,16 +10,16 @@ use base::config::Config;
 use base::identity::{Identity, IdentityError};
 use cli::failure::Failure;
 use cli::output::Out;
+use control::backup::file::Backup;
+use control::backup::restore;
+use mysql::recovery::{self, Inventory, MARKS_EVERY};
+use mysql::{Owner, SessionPurpose};
 use raft_store::state::{Entry, LogPosition, State, apply};
 use serde_json::json;
 
 use super::config_file;
 use super::saved_state::{self, Approval};
 use super::setup::{BootstrapArgs, hand_over, keep_context, make_private, write_keys};
-use crate::backup::file::Backup;
-use crate::backup::restore;
-use crate::mysql::recovery::{self, Inventory, MARKS_EVERY};
-use crate::mysql::{self, Owner, SessionPurpose};
 
 /// Make this node a working cluster after a majority of the voters was lost for good
 ///

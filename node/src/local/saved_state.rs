@@ -6,12 +6,11 @@ use cli::confirm::confirm;
 use cli::failure::Failure;
 use cli::format::utc_time;
 use cli::output::Out;
+use control::backup::file::Backup;
+use control::backup::restore;
 use protocol::meter::NodeId;
 use raft_store::state::record::Act;
 use serde_json::json;
-
-use crate::backup::file::Backup;
-use crate::backup::restore;
 
 pub const FORMER_MEMBERS: &str = "keep former members off until they join again. Those of release d6fe9fb do not stop by themselves: \
     the database refuses them, but a quorum of them polls meters and sends commands (docs/disaster-recovery.md)";

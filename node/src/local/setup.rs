@@ -9,6 +9,7 @@ use base::config::Config;
 use base::identity::Identity;
 use cli::contexts::{Context, Contexts};
 use cli::random_id;
+use cluster::founding::Founding;
 use raft_store::state::access::{Authority, Secret};
 use security::tls::authority::{self, Subject};
 use security::tls::certificate::NodeName;
@@ -17,7 +18,6 @@ use security::tls::credentials::Credentials;
 use security::token::Token;
 
 use super::config_file;
-use crate::cluster::founding::Founding;
 
 #[derive(Debug, clap::Args)]
 pub struct Init {

@@ -1,14 +1,15 @@
 //! A MariaDB or MySQL server of a test's own: on loopback, with its files in the test's folder, gone when the test is.
 
-#[path = "../../src/mysql/testing/kind.rs"]
+#[path = "../../crates/mysql/src/testing/kind.rs"]
 mod kind;
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 use std::time::{Duration, Instant};
 
-use crate::harness::free_port;
 pub use kind::Kind;
+
+use crate::harness::free_port;
 
 const START_LIMIT: Duration = Duration::from_secs(60);
 

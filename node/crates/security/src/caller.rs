@@ -159,7 +159,7 @@ Every call of the gRPC interface has a rule in its proto file: `option (rules.ca
 none, and a test makes every call with every role. Of viewer, operator, engineer and admin, each may also do what those before it
 may. [access.md](access.md) tells how users get a role.
 
-This page is made from the proto files: after a change, run `UPDATE_DOCS=1 cargo test -p node calls`.
+This page is made from the proto files: after a change, run `UPDATE_DOCS=1 cargo test -p hearth-security calls`.
 ";
 
     #[test]
@@ -182,6 +182,6 @@ This page is made from the proto files: after a change, run `UPDATE_DOCS=1 cargo
             std::fs::write(DOCUMENT, &document).expect("docs/calls.md can be written");
         }
         let written = std::fs::read_to_string(DOCUMENT).unwrap_or_default();
-        assert!(written == document, "docs/calls.md is old: run UPDATE_DOCS=1 cargo test -p node calls");
+        assert!(written == document, "docs/calls.md is old: run UPDATE_DOCS=1 cargo test -p hearth-security calls");
     }
 }

@@ -5,10 +5,10 @@ use std::time::Duration;
 use base::config::{self, Config};
 use base::identity::Identity;
 use bytesize::ByteSize;
+use mysql::{ServerFacts, SessionPurpose};
 
 use super::Finding;
 use crate::format1::database::{Tables, tables};
-use crate::mysql::{self, ServerFacts, SessionPurpose};
 
 /// Rows of many readings go to the server in statements of this size.
 const PACKET: ByteSize = ByteSize::mib(16);

@@ -13,7 +13,7 @@ A node reads one TOML file, which `--config` names. Only `node.name` and `node.d
 unknown, has the wrong unit or contradicts another stops the start with an error that names it. Spans are written as `30s`,
 `15m` or `2h 30m`, sizes as `256 MiB`.
 
-This page is made from the code: after a change, run `UPDATE_DOCS=1 cargo test -p node reference`.
+This page is made from the code: after a change, run `UPDATE_DOCS=1 cargo test -p hearth-base reference`.
 ";
 
 /// `docs/NAME.md` as a link that works inside `docs`.
@@ -53,7 +53,7 @@ fn the_document_lists_every_setting_for_operators_with_its_default() {
         std::fs::write(DOCUMENT, &document).expect("docs/settings.md can be written");
     }
     let written = std::fs::read_to_string(DOCUMENT).expect("docs/settings.md");
-    assert!(written == document, "docs/settings.md is old: run UPDATE_DOCS=1 cargo test -p node reference");
+    assert!(written == document, "docs/settings.md is old: run UPDATE_DOCS=1 cargo test -p hearth-base reference");
 }
 
 /// The keys that a page names as `section.key`, in backquotes.

@@ -55,7 +55,7 @@ test("the load is the part of the nodes' capacity that is used", () => {
   expect(loadPercent(312_400, 4, 100)).toBe(78);
 });
 
-const source = (name: string) => readFileSync(new URL(`../../../../../src/${name}`, import.meta.url), "utf8");
+const source = (name: string) => readFileSync(new URL(`../../../../../crates/control/src/${name}`, import.meta.url), "utf8");
 
 test("each phase of a machine and each reason for more or fewer nodes has its text", () => {
   const named = (name: string) => [...source(name).matchAll(/Self::\w+ => "([a-z-]+)"/g)].map(([, code]) => code!);

@@ -1,0 +1,69 @@
+//! Who changed what, for administrators: from the database, and what is not there yet from the replicated state.
+
+use base::sentences::{self, ACTS, ERRORS, RESULTS};
+use mysql::{ActQuery, ActRow};
+use protocol::api::admin as api;
+use protocol::api::admin::audit_server::Audit;
+use tonic::{Request, Response, Status};
+
+use super::Admin;
+use super::page::rows;
+
+#[tonic::async_trait]
+impl Audit for Admin {
+    async fn list(&self, request: Request<api::ListActsRequest>) -> Result<Response<api::ListActsReply>, Status> {
+        let request = request.into_inner();
+        self.with_timeout(async {
+            let limit = rows(request.limit, &self.config.admin)?;
+            let (text, number) =
+                (|text: String| Some(text).filter(|t| !t.is_empty()), |n: u64| Some(n).filter(|n| *n > 0));
+            let query = ActQuery {
+                user: text(request.user),
+                contains: text(request.contains),
+                refused: request.refused_only,
+                from: number(request.from),
+                to: number(request.to),
+                before: number(request.before),
+                limit,
+            };
+            let state = self.read().await?.state;
+            let newest = state.record.acts.iter().rev().filter(|(number, act)| query.takes(**number, act));
+            let mut acts: Vec<_> = newest.take(limit as usize).map(|(number, act)| ActRow::of(*number, act)).collect();
+            let mut history_error = String::new();
+            if !self.config.mysql.endpoints.is_empty() {
+                match self.reader.acts(&query).await {
+                    Ok(stored) => acts.extend(stored),
+                    Err(error) => history_error = error.to_string(),
+                }
+            }
+            // Acts are in the database before they leave the state.
+            acts.sort_by_key(|act| std::cmp::Reverse(act.number));
+            acts.dedup_by_key(|act| act.number);
+            acts.truncate(limit as usize);
+            Ok(api::ListActsReply { acts: acts.into_iter().map(message).collect(), history_error })
+        })
+        .await
+    }
+}
+
+fn message(row: ActRow) -> api::Act {
+    let ActRow { number, act: recorded } = row;
+    let (code, parameters) = sentences::find(&recorded.act.what, ACTS);
+    // A refusal says the same as the error that its user got.
+    let (result_code, result_parameters) = sentences::find(&recorded.result, RESULTS.iter().chain(ERRORS));
+    api::Act {
+        number,
+        at: recorded.at.0,
+        user: recorded.act.by,
+        address: recorded.act.from,
+        what: recorded.act.what,
+        reason: recorded.act.reason,
+        done: recorded.is_done,
+        result: recorded.result,
+        times: recorded.times,
+        code,
+        parameters,
+        result_code,
+        result_parameters,
+    }
+}

@@ -1,0 +1,96 @@
+//! Decisions about the database that hearth leaves to a person (docs/database-recovery.md).
+
+use base::clock::cluster_now;
+use mysql::Retention;
+use protocol::api::admin as api;
+use protocol::api::admin::database_server::Database;
+use raft_store::state::database::DatabaseChange;
+use raft_store::state::{Entry, UnixMillis};
+use tonic::{Request, Response, Status};
+
+use super::Admin;
+use crate::status::names::utc_text;
+
+#[tonic::async_trait]
+impl Database for Admin {
+    async fn resume(
+        &self,
+        _: Request<api::ResumeDatabaseRequest>,
+    ) -> Result<Response<api::ResumeDatabaseReply>, Status> {
+        self.change_database(DatabaseChange::Resume).await
+    }
+
+    async fn acknowledge_rollback(
+        &self,
+        _: Request<api::AcknowledgeRollbackRequest>,
+    ) -> Result<Response<api::AcknowledgeRollbackReply>, Status> {
+        let state = self.read().await?.state;
+        let Some(rollback) = state.database.unacknowledged_rollback() else {
+            return Err(Status::failed_precondition(
+                "the status reports no rollback of the database: there is nothing to acknowledge",
+            ));
+        };
+        self.refuse_during_replay()?;
+        self.change_database(DatabaseChange::Acknowledge { rollback: rollback.number }).await
+    }
+
+    async fn approve_deletion(
+        &self,
+        request: Request<api::ApproveDeletionRequest>,
+    ) -> Result<Response<api::ApproveDeletionReply>, Status> {
+        let (deletions, settings) = (request.into_inner().deletions, Retention::ALL.map(Retention::setting));
+        let wrong = |what: String| {
+            Status::invalid_argument(format!("{what}: send what the status lists in database.retention.held"))
+        };
+        if !(1..=settings.len()).contains(&deletions.len()) {
+            return Err(wrong(format!("{} deletions are named", deletions.len())));
+        }
+        let approval = |api::Deletion { setting, before, .. }| {
+            if !settings.contains(&setting.as_str()) {
+                return Err(wrong(format!("\"{setting}\" is not one of {}", settings.join(", "))));
+            }
+            if before > cluster_now().0 {
+                return Err(wrong(format!("before = {before} lies in the future")));
+            }
+            Ok((setting, UnixMillis(before)))
+        };
+        let approvals = deletions.into_iter().map(approval).collect::<Result<_, _>>()?;
+        self.change_database(DatabaseChange::ApproveDeletions(approvals)).await
+    }
+}
+
+impl Admin {
+    /// For what must not be made of a database that still lacks readings.
+    pub(super) fn refuse_during_replay(&self) -> Result<(), Status> {
+        let state = self.cluster.state().state;
+        let awaited = state.database.rollback.as_ref().and_then(|rollback| rollback.awaited(&state.membership).next());
+        awaited.map_or(Ok(()), |node| {
+            Err(Status::failed_precondition(format!(
+                "the database went back, and node {node} has not replayed its spool yet: wait, start the node, or remove it \
+                 if it is gone for good"
+            )))
+        })
+    }
+
+    async fn change_database<T: Default>(&self, change: DatabaseChange) -> Result<Response<T>, Status> {
+        if self.config.mysql.endpoints.is_empty() {
+            return Err(Status::failed_precondition("no database is configured in mysql.endpoints"));
+        }
+        let entry = Entry::ChangeDatabase { at: cluster_now(), term: None, change };
+        self.with_timeout(async { self.propose(entry).await.map(|_| T::default()) }).await
+    }
+}
+
+/// For the audit log; `None` for what the leader does.
+pub(super) fn act(change: &DatabaseChange) -> Option<String> {
+    match change {
+        DatabaseChange::Resume => Some("accept the database as it is, and replay the spools".to_owned()),
+        DatabaseChange::Acknowledge { .. } => Some("acknowledge the rollback of the database".to_owned()),
+        DatabaseChange::ApproveDeletions(approvals) => {
+            let each: Vec<_> =
+                approvals.iter().map(|(setting, before)| format!("{setting} before {}", utc_text(before.0))).collect();
+            Some(format!("approve deletion: {}", each.join(", ")))
+        }
+        _ => None,
+    }
+}

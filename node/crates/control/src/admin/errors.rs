@@ -1,0 +1,72 @@
+//! What went wrong, as the gRPC status of a call: the code is for programs, the text says what to do.
+
+use cluster::ProposeError;
+use mysql::DatabaseError;
+use raft_store::state::{Refused, Reply};
+use tonic::{Code, Status};
+
+/// A change or a read that the cluster did not carry out, or may not have.
+pub fn cluster_error(error: ProposeError) -> Status {
+    let text = error.to_string();
+    match error {
+        ProposeError::Refused(refused) => Status::new(refused_code(&refused), text),
+        ProposeError::NoLeader(_) => Status::unavailable(format!("{text}: nothing was changed, try again")),
+        ProposeError::Unknown(_) => {
+            Status::unknown(format!("{text}: the change may or may not be carried out, look before trying again"))
+        }
+    }
+}
+
+const fn refused_code(refused: &Refused) -> Code {
+    match refused {
+        Refused::Missing { .. } => Code::NotFound,
+        Refused::Conflict(_) => Code::FailedPrecondition,
+        Refused::Stale(_) => Code::Aborted,
+    }
+}
+
+/// `kind` is line, meter, command ..
+pub fn not_found(kind: &str, name: &str) -> Status {
+    Status::not_found(format!("{kind} {name} does not exist"))
+}
+
+/// The cluster answered an entry with a reply that belongs to another kind of entry.
+pub fn unexpected_reply(reply: &Reply) -> Status {
+    tracing::error!(?reply, "an entry has a result that belongs to another kind of entry");
+    Status::internal(
+        "the change was made, but its result cannot be read: this is an error of hearth, see the node's log",
+    )
+}
+
+pub fn node_stopping() -> Status {
+    Status::unavailable("this node is stopping: ask another one")
+}
+
+#[expect(clippy::needless_pass_by_value, reason = "the shape that map_err takes")]
+pub fn database_error(error: DatabaseError) -> Status {
+    match error {
+        DatabaseError::Refused { .. } => Status::failed_precondition(error.to_string()),
+        _ => Status::unavailable(error.to_string()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_reason_has_its_own_code() {
+        let code = |error: ProposeError| cluster_error(error).code();
+        assert_eq!(code(Refused::missing("line", "a").into()), Code::NotFound);
+        assert_eq!(code(Refused::Conflict("x".to_owned()).into()), Code::FailedPrecondition);
+        assert_eq!(code(Refused::Stale("x".to_owned()).into()), Code::Aborted);
+        assert_eq!(code(ProposeError::NoLeader("x".to_owned())), Code::Unavailable);
+        assert_eq!(code(ProposeError::Unknown("x".to_owned())), Code::Unknown);
+    }
+
+    #[test]
+    fn an_unknown_outcome_is_said_to_be_unknown() {
+        let status = cluster_error(ProposeError::Unknown("no answer within 10s".to_owned()));
+        assert!(status.message().contains("may or may not"), "{}", status.message());
+    }
+}

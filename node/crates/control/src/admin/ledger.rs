@@ -1,0 +1,197 @@
+//! The ledger of due slots: how many were read or missed, in groups, and which meters were not read.
+//!
+//! An answer with more groups than the limit is refused, not cut: its totals would be wrong.
+
+use base::clock::cluster_now;
+use base::timetable::Zone;
+use mysql::{GROUPS, Group, MeterCondition, PlantZone, SlotCounts, SlotFilter, UnreadRow};
+use protocol::api::admin as api;
+use protocol::api::admin::ledger_server::Ledger;
+use tonic::{Request, Response, Status};
+
+use super::Admin;
+use super::errors::database_error;
+use super::names::id_of;
+use super::page::rows;
+use super::selection::selector;
+
+/// The most groups in one answer.
+const GROUPS_MAX: u32 = 10_000;
+const DAY_MS: u64 = 24 * 3600 * 1000;
+const GROUP_LEVELS_MAX: usize = 3;
+
+#[tonic::async_trait]
+impl Ledger for Admin {
+    async fn summary(
+        &self,
+        request: Request<api::LedgerSummaryRequest>,
+    ) -> Result<Response<api::LedgerSummaryReply>, Status> {
+        let request = request.into_inner();
+        self.with_timeout(async {
+            let (filter, by) = (self.slot_filter(request.span).await?, groups(&request.by)?);
+            let plant = self.plant_zone(&request.zone)?;
+            let counts = self.ledger.summary(&filter, &by, &plant, GROUPS_MAX + 1).await.map_err(database_error)?;
+            if counts.len() > GROUPS_MAX as usize {
+                let text = format!("more than {GROUPS_MAX} groups: ask for a shorter span or fewer groups");
+                return Err(Status::invalid_argument(text));
+            }
+            let (begins, horizon) = self.ledger.horizon().await.map_err(database_error)?;
+            let groups: Vec<_> = counts.into_iter().map(group_message).collect();
+            let total = groups.iter().fold(api::LedgerGroup::default(), |total, group| sum(&total, group));
+            let zone = plant.name().to_owned();
+            Ok(api::LedgerSummaryReply { groups, total: Some(total), horizon, begins, zone })
+        })
+        .await
+    }
+
+    async fn recent(&self, request: Request<api::RecentRequest>) -> Result<Response<api::RecentReply>, Status> {
+        self.with_timeout(self.recent_slots(request.into_inner())).await
+    }
+
+    async fn unread(&self, request: Request<api::UnreadRequest>) -> Result<Response<api::UnreadReply>, Status> {
+        let request = request.into_inner();
+        self.with_timeout(async {
+            let (filter, limit) = (self.slot_filter(request.span).await?, rows(request.limit, &self.config.admin)?);
+            let after = page_start(&request.page_token)?;
+            let mut found =
+                self.ledger.unread(&filter, after, limit.saturating_add(1)).await.map_err(database_error)?;
+            let is_more = found.len() > limit as usize;
+            found.truncate(limit as usize);
+            let last = found.last().filter(|_| is_more);
+            let next_page_token = last.map(|row| format!("{}:{}", row.meter_id, row.reason)).unwrap_or_default();
+            Ok(api::UnreadReply { rows: found.into_iter().map(unread_message).collect(), next_page_token })
+        })
+        .await
+    }
+}
+
+impl Admin {
+    async fn slot_filter(&self, span: Option<api::LedgerSpan>) -> Result<SlotFilter, Status> {
+        let span = span.unwrap_or_default();
+        let (from, to) = bounds(&span, cluster_now().0)?;
+        let state = self.state();
+        let selector = selector(&state, &span.selector)?;
+        let mut only = self.conditions(selector.as_ref());
+        let api::LedgerSpan { meter, line, region, station, community, building, .. } = span;
+        let named = [
+            ("name", meter),
+            ("line", line),
+            ("region", region),
+            ("station", station),
+            ("community", community),
+            ("building", building),
+        ];
+        for (field, value) in named.into_iter().filter(|(_, value)| !value.is_empty()) {
+            only.push(match (field, id_of(&value)) {
+                ("name", Some(id)) => MeterCondition::of_meter(id),
+                ("line", Some(id)) => MeterCondition::of_line(id),
+                _ => {
+                    self.check_value(&state, field, &value).await?;
+                    MeterCondition::new(field, &value)
+                }
+            });
+        }
+        Ok(SlotFilter { from, to, only })
+    }
+
+    /// The zone of this name; the plant's own where the name is empty.
+    fn plant_zone(&self, zone: &str) -> Result<PlantZone, Status> {
+        if zone.is_empty() {
+            return Ok(PlantZone::new(&self.state().plant.calendar.zone));
+        }
+        Zone::named(zone).map_err(|error| Status::invalid_argument(error.to_string()))?;
+        Ok(PlantZone::new(zone))
+    }
+}
+
+/// From when to when `span` lasts. It ends now if it names no end.
+fn bounds(span: &api::LedgerSpan, now: u64) -> Result<(u64, u64), Status> {
+    // Slots that have not begun are not counted: an end that is far ahead would only cost time.
+    let (from, to) = (span.from, if span.to == 0 { now } else { span.to.min(now.saturating_add(DAY_MS)) });
+    if from == 0 {
+        return Err(Status::invalid_argument("the span has no beginning: name one with from"));
+    }
+    if from >= to {
+        return Err(Status::invalid_argument(format!("from {from} is not before to {to}: swap them")));
+    }
+    Ok((from, to))
+}
+
+fn groups(names: &[String]) -> Result<Vec<Group>, Status> {
+    if names.len() > GROUP_LEVELS_MAX {
+        let text = format!("{} groups within groups, at most {GROUP_LEVELS_MAX}: leave some out", names.len());
+        return Err(Status::invalid_argument(text));
+    }
+    names.iter().map(|name| group_named(name)).collect()
+}
+
+fn group_named(name: &str) -> Result<Group, Status> {
+    let known = || GROUPS.map(|group| group.name).join(", ");
+    let found = GROUPS.into_iter().find(|group| group.name == name);
+    found.ok_or_else(|| Status::invalid_argument(format!("\"{name}\" cannot be grouped by: use {}", known())))
+}
+
+/// The last row of the page before: meter and reason.
+fn page_start(token: &str) -> Result<Option<(u64, String)>, Status> {
+    if token.is_empty() {
+        return Ok(None);
+    }
+    let parsed = token.split_once(':').and_then(|(meter, reason)| Some((meter.parse().ok()?, reason.to_owned())));
+    let wrong = || Status::invalid_argument(format!("page token \"{token}\" is not valid: begin without one"));
+    parsed.map(Some).ok_or_else(wrong)
+}
+
+fn group_message(counts: SlotCounts) -> api::LedgerGroup {
+    let SlotCounts { names, due, on_time, late, backfilled, missed, waiting, open, unaccounted } = counts;
+    api::LedgerGroup { names, due, on_time, late, backfilled, missed, waiting, open, unaccounted }
+}
+
+fn sum(total: &api::LedgerGroup, group: &api::LedgerGroup) -> api::LedgerGroup {
+    api::LedgerGroup {
+        names: Vec::new(),
+        due: total.due + group.due,
+        on_time: total.on_time + group.on_time,
+        late: total.late + group.late,
+        backfilled: total.backfilled + group.backfilled,
+        missed: total.missed + group.missed,
+        waiting: total.waiting + group.waiting,
+        open: total.open + group.open,
+        unaccounted: total.unaccounted + group.unaccounted,
+    }
+}
+
+fn unread_message(row: UnreadRow) -> api::Unread {
+    let UnreadRow { meter_id, meter, line, reason, slots, first, last, last_read } = row;
+    api::Unread { meter_id, meter, line, reason, slots, first, last, last_read }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_span_needs_a_beginning_before_its_end_and_ends_now_by_default() {
+        let filter = |from, to| bounds(&api::LedgerSpan { from, to, ..Default::default() }, 100);
+        assert_eq!(filter(5, 0).ok(), Some((5, 100)));
+        for (from, to, word) in [(0, 9, "no beginning"), (9, 9, "from 9"), (200, 0, "from 200")] {
+            let refused = filter(from, to).expect_err("no span");
+            assert!(refused.message().contains(word), "{}", refused.message());
+        }
+    }
+
+    #[test]
+    fn an_unknown_group_is_refused_and_the_known_ones_are_named() {
+        let refused = groups(&["colour".to_owned()]).expect_err("no group");
+        assert!(refused.message().contains("\"colour\"") && refused.message().contains("region, station"));
+        assert!(groups(&["line", "hour", "reason", "day"].map(str::to_owned)).is_err());
+        let two = groups(&["region", "hour"].map(str::to_owned)).expect("two groups");
+        assert_eq!(two.iter().map(|group| group.name).collect::<Vec<_>>(), ["region", "hour"]);
+    }
+
+    #[test]
+    fn a_page_token_names_the_last_row_of_the_page_before() {
+        assert_eq!(page_start("7:no-answer").expect("a token"), Some((7, "no-answer".to_owned())));
+        assert_eq!(page_start("").expect("the first page"), None);
+        assert!(page_start("seven").expect_err("none").message().contains("\"seven\""));
+    }
+}

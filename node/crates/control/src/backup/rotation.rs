@@ -1,0 +1,137 @@
+//! The automatic backups of one node: `hearth-CLUSTER-nodeN-20261225T031500Z.backup`.
+//!
+//! Old files are deleted by count and never by age, only after a new one is on the disk, and only those with this node's name.
+
+use std::fs::{self, DirBuilder};
+use std::io;
+use std::os::unix::fs::DirBuilderExt as _;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use base::clock::cluster_now;
+use base::config::{self, Config};
+use base::metrics::Metrics;
+use cluster::Cluster;
+use jiff::Timestamp;
+use jiff::civil::DateTime;
+use jiff::tz::Offset;
+use tokio::task::spawn_blocking;
+use tokio::time::sleep;
+
+use super::file::{self, Backup, BackupError};
+
+const CHECK_EVERY: Duration = Duration::from_secs(60);
+/// While the node is out of touch: its state may be stale, and must not displace better backups.
+const RETRY_EVERY: Duration = Duration::from_secs(1);
+const NAME_END: &str = "%Y%m%dT%H%M%SZ.backup";
+
+pub async fn run(cluster: Cluster, config: Arc<Config>, metrics: Metrics) {
+    if config.backup.keep == 0 {
+        return;
+    }
+    let prefix = format!("hearth-{}-node{}-", config.mysql.cluster.id, cluster.node());
+    let folder = Arc::new(Folder {
+        dir: config.node.data_dir.join(&config.backup.dir),
+        prefix,
+        settings: config.backup.clone(),
+    });
+    loop {
+        let is_in_touch = !cluster.lease().remaining().is_zero();
+        let backup = Backup::of(&cluster.state(), cluster_now());
+        let is_current = is_in_touch && !backup.state.access.authorities.is_empty();
+        let (folder, metrics) = (Arc::clone(&folder), metrics.clone());
+        let step = spawn_blocking(move || {
+            let failed = is_current.then(|| folder.add_if_due(&backup).err()).flatten();
+            let error = failed.map(|error| format!("{}: {error}", folder.dir.display()));
+            let error = error.inspect(|error| tracing::warn!(error, "the automatic backup failed"));
+            metrics.backed_up(folder.newest(backup.created_at.0).unwrap_or(0), error.unwrap_or_default());
+        });
+        if step.await.is_err() {
+            return;
+        }
+        sleep(if is_current { CHECK_EVERY.min(config.backup.every) } else { RETRY_EVERY }).await;
+    }
+}
+
+struct Folder {
+    dir: PathBuf,
+    prefix: String,
+    settings: config::Backup,
+}
+
+impl Folder {
+    /// This node's backups with their times in Unix ms, oldest first.
+    fn list(&self) -> io::Result<Vec<(u64, PathBuf)>> {
+        let time = |name: &str| {
+            let civil = DateTime::strptime(NAME_END, name.strip_prefix(&self.prefix)?).ok()?;
+            u64::try_from(Offset::UTC.to_timestamp(civil).ok()?.as_millisecond()).ok()
+        };
+        let entries = fs::read_dir(&self.dir)?.flatten();
+        let mut files: Vec<_> =
+            entries.filter_map(|entry| Some((time(entry.file_name().to_str()?)?, entry.path()))).collect();
+        files.sort();
+        Ok(files)
+    }
+
+    /// A file from the future was written under a wrong clock. It neither counts nor is deleted.
+    fn list_until(&self, now: u64) -> io::Result<Vec<(u64, PathBuf)>> {
+        Ok(self.list()?.into_iter().filter(|(at, _)| *at <= now).collect())
+    }
+
+    fn newest(&self, now: u64) -> Option<u64> {
+        self.list_until(now).ok()?.pop().map(|(at, _)| at)
+    }
+
+    fn add_if_due(&self, backup: &Backup) -> Result<(), BackupError> {
+        let now = backup.created_at.0;
+        if self.newest(now).is_some_and(|newest| Duration::from_millis(now - newest) < self.settings.every) {
+            return Ok(());
+        }
+        DirBuilder::new().recursive(true).mode(0o700).create(&self.dir)?;
+        let time = Timestamp::from_millisecond(now.cast_signed()).map_err(io::Error::other)?;
+        let path = self.dir.join(format!("{}{}", self.prefix, time.strftime(NAME_END)));
+        file::write(&path, &backup.encode()?, self.settings.passphrase.get())?;
+        tracing::info!(path = %path.display(), "backup written");
+        for (_, old) in self.list_until(now)?.into_iter().rev().skip(self.settings.keep) {
+            fs::remove_file(old)?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use raft_store::Applied;
+    use raft_store::state::UnixMillis;
+
+    use super::*;
+
+    const HOUR: u64 = 3_600_000;
+
+    /// The hours of the backups that are left after the node was asked at each of `hours`, and the number of all files.
+    fn left_after(hours: &[u64]) -> (Vec<u64>, usize) {
+        let dir = tempfile::tempdir().expect("a folder");
+        for foreign in ["node11-19700101T000000Z.backup", "node1-before-upgrade.backup"] {
+            fs::write(dir.path().join(foreign), "").expect("a file");
+        }
+        let settings = config::Backup { keep: 3, ..config::Backup::default() };
+        let folder = Folder { dir: dir.path().to_owned(), prefix: "node1-".to_owned(), settings };
+        for hour in hours {
+            folder.add_if_due(&Backup::of(&Applied::default(), UnixMillis(hour * HOUR))).expect("written");
+        }
+        let hours = folder.list().expect("listed").iter().map(|(at, _)| at / HOUR).collect();
+        (hours, fs::read_dir(dir.path()).expect("listed").count())
+    }
+
+    #[test]
+    fn one_backup_a_day_is_written_and_only_the_nodes_own_oldest_are_deleted() {
+        assert_eq!(left_after(&[1, 2, 25, 48, 49, 73]), (vec![25, 49, 73], 5));
+    }
+
+    #[test]
+    fn a_wrong_clock_displaces_one_backup_and_does_not_stop_the_next() {
+        assert_eq!(left_after(&[100, 124, 148, 90_000, 172]).0, [124, 148, 172, 90_000]);
+        assert_eq!(left_after(&[100, 124, 148, 1]).0, [1, 100, 124, 148]);
+    }
+}

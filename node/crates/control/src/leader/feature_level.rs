@@ -1,0 +1,60 @@
+//! Raises the cluster's feature level once every member has reported that it reads the new formats.
+
+use std::time::Duration;
+
+use base::clock::Moment;
+use base::codes::coded;
+use cluster::Cluster;
+use cluster::heartbeat_table::NodeSilence;
+use raft_store::state::Entry;
+use raft_store::state::level::FeatureLevel;
+use tokio_util::sync::CancellationToken;
+
+use super::Ticks;
+
+const CHECK_EVERY: Duration = Duration::from_millis(100);
+/// An older report says nothing: the node may be restarting with an earlier release.
+const REPORT_LIFE: Duration = Duration::from_secs(1);
+
+pub(super) async fn run(cluster: Cluster, stop: CancellationToken) {
+    let mut ticks = Ticks::every(CHECK_EVERY);
+    while cluster.state().state.level < FeatureLevel::NEWEST && ticks.next(&stop).await {
+        stop.run_until_cancelled(raise(&cluster)).await;
+    }
+    stop.cancelled().await;
+}
+
+async fn raise(cluster: &Cluster) {
+    let state = cluster.state().state;
+    let members = state.membership.members.keys().copied();
+    let Some((_, silences)) = cluster.heartbeats().silences(members, Moment::now()) else { return };
+    let Some(level) = silences.values().map(level_of).min().filter(|level| *level > state.level) else { return };
+    match cluster.propose(Entry::RaiseLevel { level, nodes: silences.into_keys().collect() }).await {
+        Ok(_) => {
+            let text = format!("the cluster is at feature level {level}");
+            cluster.leader_status().event(coded!("feature-level-raised", level = level), text);
+        }
+        Err(error) => tracing::debug!(%error, "the feature level was not raised: retrying"),
+    }
+}
+
+fn level_of(node: &NodeSilence) -> FeatureLevel {
+    let report = node.report.as_ref().filter(|report| node.span < REPORT_LIFE && !report.stopping);
+    report.map_or(FeatureLevel::LOWEST, |report| FeatureLevel::reported(report.feature_level))
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::api::admin::NodeReport;
+
+    use super::*;
+
+    #[test]
+    fn a_node_that_reports_nothing_or_is_silent_or_stopping_has_the_lowest_level() {
+        let level = |feature_level, stopping, silent_s| {
+            let report = Some(NodeReport { feature_level, stopping, ..NodeReport::default() });
+            level_of(&NodeSilence { span: Duration::from_secs(silent_s), report }).0
+        };
+        assert_eq!([level(3, false, 0), level(0, false, 0), level(3, true, 0), level(3, false, 2)], [3, 2, 2, 2]);
+    }
+}

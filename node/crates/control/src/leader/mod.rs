@@ -1,0 +1,173 @@
+//! What the leading node does for the cluster. All of it starts when a term of leadership begins here, and is stopped before
+//! another one begins.
+//!
+//! ```text
+//!   readings         spools of all nodes --> writer --> database            writer
+//!   due slots        replicated state --> slot ledger in the database       ledger
+//!   recent slots     database --> memory: how the last two days went        past_slots
+//!   tables           partitions, retention, days and months                 table_maintenance
+//!   ended commands   replicated state --> writer --> database               command_archiver
+//!   what users did   replicated state --> writer --> database               record_archiver
+//!   restores         highest ids --> database --> a state that is behind    progress_marks, reconcile
+//!
+//!   lines            which node gets which line                             assigner
+//!   nodes            who follows the log, who votes                         membership
+//!   alarms           what has been wrong for a while, and who is told   alarms
+//!   machines         nodes on the company's cloud: started, stopped and replaced    fleet
+//!   feature level    raised when all nodes read the new formats             feature_level
+//!   leadership       given away where this node's clock is off              leadership_transfer
+//! ```
+//!
+//! `missing_freezes` answers the other nodes, for as long as this one leads.
+
+mod alarms;
+mod assigner;
+mod command_archiver;
+mod feature_level;
+mod fleet;
+mod history;
+mod leadership_transfer;
+mod ledger;
+mod membership;
+pub mod missing_freezes;
+mod past_slots;
+mod progress_marks;
+mod reconcile;
+mod record_archiver;
+mod table_maintenance;
+mod writer;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use alarms::AlarmUpdater;
+use alarms::meter_marks::MeterMarks;
+use base::clock::{cluster_now, cluster_time_known};
+use base::codes::coded;
+use base::config::Config;
+use base::metrics::Metrics;
+use cluster::{Cluster, Leadership};
+use tokio::task::JoinSet;
+use tokio::time::{Interval, MissedTickBehavior, interval};
+use tokio_util::sync::CancellationToken;
+
+use crate::status::source::StatusSource;
+
+/// Before the leader's tasks are started again.
+const RESTART_PAUSE: Duration = Duration::from_millis(200);
+
+/// Starts and stops the leader's tasks.
+#[derive(Debug)]
+pub struct Leader {
+    cluster: Cluster,
+    config: Arc<Config>,
+    metrics: Metrics,
+    status: StatusSource,
+}
+
+impl Leader {
+    pub const fn new(cluster: Cluster, config: Arc<Config>, metrics: Metrics, status: StatusSource) -> Self {
+        Self { cluster, config, metrics, status }
+    }
+
+    /// Leads whenever this node is elected, until `stop`.
+    pub async fn run(self, stop: CancellationToken) {
+        let mut leadership = self.cluster.leadership();
+        while !stop.is_cancelled() {
+            let now = *leadership.borrow_and_update();
+            if now.mine {
+                self.lead(now, &stop).await;
+            }
+            tokio::select! {
+                () = stop.cancelled() => return,
+                changed = leadership.wait_for(|next| *next != now) => if changed.is_err() { return },
+            }
+        }
+    }
+
+    /// Runs the tasks of one term. When one of them ends by itself all are started again: without it nothing would move.
+    async fn lead(&self, term: Leadership, stop: &CancellationToken) {
+        let mut leadership = self.cluster.leadership();
+        let (node, number) = (self.cluster.node(), term.term);
+        let coded = coded!("leader-elected", node = node, term = number);
+        self.cluster.leader_status().event(coded, format!("node {node} leads in term {number}"));
+        // Without the cluster's time no task can tell what is due or over.
+        tokio::select! {
+            () = stop.cancelled() => return,
+            _ = leadership.wait_for(|next| *next != term) => return,
+            () = cluster_time_known() => {}
+        }
+        loop {
+            let end = stop.child_token();
+            let mut tasks = self.start_tasks(&end);
+            // In this order: tasks that were told to end do not end by themselves.
+            let ended = tokio::select! {
+                biased;
+                () = stop.cancelled() => None,
+                _ = leadership.wait_for(|next| *next != term) => None,
+                ended = tasks.join_next() => ended,
+            };
+            end.cancel();
+            while tasks.join_next().await.is_some() {}
+            let Some(ended) = ended else { return };
+            let reason = ended.err().map_or_else(|| "it returned".to_owned(), |error| error.to_string());
+            tracing::error!(reason, "a task of the leader ended by itself: all are started again");
+            tokio::time::sleep(RESTART_PAUSE).await;
+        }
+    }
+
+    fn start_tasks(&self, stop: &CancellationToken) -> JoinSet<()> {
+        let (cluster, config, metrics) = (&self.cluster, &self.config, &self.metrics);
+        let mut tasks = JoinSet::new();
+        if let Some(query) = past_slots::query(config) {
+            // Before the writer adds the first ones.
+            cluster.leader_status().recent_slots().begin(cluster_now().0);
+            tasks.spawn(past_slots::run(cluster.clone(), query, stop.clone()));
+        }
+        let (history, commands) = history::History::new(&config.mysql);
+        let marks = MeterMarks::begin();
+        let writer =
+            writer::run(cluster.clone(), Arc::clone(config), metrics.clone(), commands, marks.clone(), stop.clone());
+        tasks.spawn(writer);
+        let alarms = AlarmUpdater::new(cluster.clone(), Arc::clone(config), self.status.clone(), marks);
+        tasks.spawn(alarms.run(stop.clone()));
+        let archiver =
+            command_archiver::CommandArchiver::new(cluster.clone(), history.clone(), config.commands.keep_ended);
+        tasks.spawn(archiver.run(stop.clone()));
+        tasks.spawn(record_archiver::RecordArchiver::new(cluster.clone(), history).run(stop.clone()));
+        let ledger = ledger::LedgerUpdater::new(cluster.clone(), Arc::clone(config));
+        tasks.spawn(ledger.run(stop.clone()));
+        let maintenance = table_maintenance::TableMaintenance::new(cluster.clone(), Arc::clone(config));
+        tasks.spawn(maintenance.run(stop.clone()));
+        tasks.spawn(assigner::Assigner::new(cluster.clone(), Arc::clone(config)).run(stop.clone()));
+        tasks.spawn(membership::Membership::new(cluster.clone(), Arc::clone(config)).run(stop.clone()));
+        tasks.spawn(fleet::run(cluster.clone(), Arc::clone(config), stop.clone()));
+        tasks.spawn(progress_marks::run(cluster.clone(), Arc::clone(config), stop.clone()));
+        tasks.spawn(feature_level::run(cluster.clone(), stop.clone()));
+        tasks.spawn(leadership_transfer::run(cluster.clone(), Arc::clone(config), stop.clone()));
+        tasks
+    }
+}
+
+/// Calls a task at regular intervals, the first time at once. A tick that comes late delays the next ones.
+#[derive(Debug)]
+struct Ticks {
+    interval: Interval,
+}
+
+impl Ticks {
+    fn every(period: Duration) -> Self {
+        let mut interval = interval(period);
+        interval.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        Self { interval }
+    }
+
+    /// Waits for the next tick; false where `stop` came first.
+    async fn next(&mut self, stop: &CancellationToken) -> bool {
+        tokio::select! {
+            biased;
+            () = stop.cancelled() => false,
+            _ = self.interval.tick() => true,
+        }
+    }
+}

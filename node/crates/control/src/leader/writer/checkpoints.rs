@@ -1,0 +1,194 @@
+//! Notices a database that went back (docs/database-recovery.md).
+//!
+//! ```text
+//!   connected --> tables of one checkpoint? --no--> held, until they are or a person resumes
+//!                   `--> as new as the last one written? --no--> rollback, recorded in the log
+//!                          `--> new generation: its first checkpoint, then the pullers rewind their spools
+//! ```
+//!
+//! A checkpoint goes to the database first and to the log afterwards, so a sound database is never behind the log.
+
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use base::clock::cluster_now;
+use base::metrics::Metrics;
+use cluster::ProposeError;
+use mysql::{CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, SampleRow, Session, StoredCheckpoint};
+use protocol::api::peer::SpoolRecord;
+use protocol::api::peer::spool_record::Content;
+use protocol::meter::NodeId;
+use raft_store::state::database::{Checkpoint, DatabaseChange};
+use raft_store::state::level::FeatureLevel;
+use raft_store::state::{State, UnixMillis};
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use super::database_log::DatabaseLog;
+use super::replay::{Generation, Generations};
+
+/// A generation begins at the next multiple of this, above every number that a former primary may have reached unseen.
+const GENERATION_STEP: u64 = 1_000_000_000;
+/// While readings are written, one checkpoint in this time goes to the log. An idle cluster logs none.
+const LOG_EVERY: Duration = Duration::from_secs(10);
+
+pub(super) struct Checkpoints {
+    log: DatabaseLog,
+    generation: watch::Sender<Option<Arc<Generation>>>,
+    /// The last one that this leader committed, with the witness for the next.
+    last: StoredCheckpoint,
+    has_unlogged_rows: bool,
+    logged_at: Instant,
+}
+
+/// A database that may be written to.
+pub(super) struct CheckedDatabase {
+    /// The checkpoint that it has; `None`: it is accepted in any state.
+    found: Option<u64>,
+    first: StoredCheckpoint,
+}
+
+impl Checkpoints {
+    pub(super) fn new(log: DatabaseLog) -> (Self, Generations) {
+        let (generation, generations) = watch::channel(None);
+        let last = StoredCheckpoint::default();
+        (Self { log, generation, last, has_unlogged_rows: false, logged_at: Instant::now() }, generations)
+    }
+
+    /// Checks the database of a new connection, and changes nothing in it. Returns the feature level, and how to go on where that
+    /// level has checkpoints.
+    pub(super) async fn check(
+        &self,
+        session: &mut Session,
+        metrics: &Metrics,
+    ) -> Result<(FeatureLevel, Option<CheckedDatabase>), DatabaseError> {
+        let state = self.log.read().await.map_err(|error| not_logged(session, &error))?;
+        if state.level < FeatureLevel::RECOVERY {
+            return Ok((state.level, None));
+        }
+        let written = state.database.checkpoint.number.max(self.last.number);
+        let is_resumed = state.database.is_resumed(cluster_now());
+        let is_accepted = is_resumed || written == 0;
+        let inspection = mysql::inspect(session).await?;
+        let found = if is_accepted {
+            StoredCheckpoint { witness: None, ..inspection.checkpoint }
+        } else {
+            inspection.at_least(0, session)?
+        };
+        if is_resumed || found.number < written {
+            self.log_rollback(&state, &found, is_resumed).await.map_err(|error| not_logged(session, &error))?;
+            metrics.database_rolled_back();
+        }
+        let number = (written.max(found.number) / GENERATION_STEP + 1) * GENERATION_STEP;
+        let mut first = StoredCheckpoint { number, at: cluster_now().0, ..found.clone() };
+        first.spools.retain(|node, _| state.membership.members.contains_key(&NodeId(*node)));
+        Ok((state.level, Some(CheckedDatabase { found: (!is_accepted).then_some(found.number), first })))
+    }
+
+    /// Begins a generation in a database that is checked and migrated.
+    pub(super) async fn begin(
+        &mut self,
+        session: &mut Session,
+        CheckedDatabase { found, first }: CheckedDatabase,
+    ) -> Result<(), DatabaseError> {
+        if found.is_none() {
+            mysql::create_checkpoint_tables(session).await?;
+        }
+        mysql::first_checkpoint(session, found, &first).await?;
+        self.last = first;
+        self.begin_generation().await.map_err(|error| not_logged(session, &error))
+    }
+
+    async fn log_rollback(
+        &self,
+        state: &State,
+        found: &StoredCheckpoint,
+        is_resumed: bool,
+    ) -> Result<(), ProposeError> {
+        let logged = state.database.checkpoint;
+        let unlogged_ms = u64::try_from(LOG_EVERY.as_millis()).unwrap_or(0);
+        let until =
+            if self.last.number >= logged.number { UnixMillis(self.last.at) } else { logged.at.plus(unlogged_ms) };
+        tracing::warn!(
+            found = found.number,
+            logged = logged.number,
+            is_resumed,
+            "the spools are replayed into the database"
+        );
+        let newest = found.spools.keys().next_back().copied().unwrap_or(0);
+        let may_have_delivered = |node: &NodeId| {
+            node.0 > newest || found.spools.contains_key(&node.0) || state.membership.members.contains_key(node)
+        };
+        let nodes = (1..state.membership.next_node).map(NodeId).filter(may_have_delivered).collect();
+        self.log.propose(DatabaseChange::RolledBack { found: summary(found), until, nodes, is_resumed }).await
+    }
+
+    async fn begin_generation(&mut self) -> Result<(), ProposeError> {
+        self.log_last().await?;
+        let generation = Generation {
+            number: self.last.number,
+            rollback: self.log.read().await?.database.rollback.clone(),
+            log: self.log.clone(),
+            positions: Mutex::new(self.last.spools.clone()),
+            agreed_time: 0.into(),
+        };
+        self.generation.send_replace(Some(Arc::new(generation)));
+        Ok(())
+    }
+
+    /// The youngest reading becomes the witness: it is the least likely to be in a dump.
+    pub(super) fn written<'r>(&mut self, records: impl Iterator<Item = &'r SpoolRecord>) {
+        self.has_unlogged_rows = true;
+        let future = cluster_now().0 + CLOCK_TOLERANCE_MS;
+        let readings = records.filter(|record| matches!(record.content, Some(Content::Reading(_))));
+        let witnesses = readings.map(|record| SampleRow { meter: record.meter, slot: record.slot, read_at: record.at });
+        let witnesses = witnesses.chain(self.last.witness).filter(|witness| witness.read_at <= future);
+        self.last.witness = witnesses.max_by_key(|witness| witness.read_at);
+    }
+
+    pub(super) fn set_clocks(&self, clocks: Clocks) {
+        if let Some(generation) = self.generation.borrow().as_ref() {
+            generation.agreed_time.store(clocks.agreed().unwrap_or(0), Ordering::Relaxed);
+        }
+    }
+
+    /// Commits `rows` with the next checkpoint. Success proves that the database still has everything written before.
+    pub(super) async fn commit(
+        &mut self,
+        session: &mut Session,
+        rows: CheckpointRows<'_>,
+    ) -> Result<(), DatabaseError> {
+        let spools = self.generation.borrow().as_ref().map(|generation| generation.positions().clone());
+        let Some(spools) = spools else { return rows.commit(session).await };
+        let next = StoredCheckpoint { number: self.last.number + 1, at: cluster_now().0, spools, ..self.last };
+        self.last = rows.commit_with(session, next).await?;
+        // Audit rows and commands leave the replicated state after this: only their count is left to miss them by.
+        if !matches!(rows, CheckpointRows::Latest(_)) {
+            return self.log_last().await.map_err(|error| not_logged(session, &error));
+        }
+        if self.has_unlogged_rows
+            && self.logged_at.elapsed() >= LOG_EVERY
+            && let Err(error) = self.log_last().await
+        {
+            tracing::debug!(%error, "the checkpoint is not logged: a later one will be");
+        }
+        Ok(())
+    }
+
+    async fn log_last(&mut self) -> Result<(), ProposeError> {
+        let logged = self.log.propose(DatabaseChange::Checkpoint(summary(&self.last))).await;
+        self.logged_at = Instant::now();
+        self.has_unlogged_rows &= logged.is_err();
+        logged
+    }
+}
+
+const fn summary(stored: &StoredCheckpoint) -> Checkpoint {
+    let StoredCheckpoint { number, at, audit_rows, command_rows, .. } = *stored;
+    Checkpoint { number, at: UnixMillis(at), audit_rows, command_rows }
+}
+
+fn not_logged(session: &Session, error: &ProposeError) -> DatabaseError {
+    DatabaseError::Lost(session.fault(format!("its checkpoint cannot be compared with the replicated log: {error}")))
+}

@@ -1,0 +1,74 @@
+//! The way of readings into the database, while this node leads.
+//!
+//! ```text
+//!   spool of node 1 --> puller --+
+//!   spool of node 2 --> puller --+--> batch queue --> write loop --> database
+//!   spool of node 3 --> puller --+                        |
+//!          ^             |   ^                            |
+//!          +- confirm ---+   +------- committed ----------+
+//! ```
+//!
+//! To follow a reading, open `spool_puller`, `batch_queue` and `write_loop` in this order. `spool_cursors` decides what is pulled
+//! next, `last_readings` marks doubtful values, `slot_outcomes` tells the console what became of the slots, and `registry_sync` copies
+//! lines and meters beside the readings. `checkpoints` notices a database that went back, and `replay` refills it.
+//!
+//! A spool keeps its records until they are committed, so whatever is lost on the way is pulled again, also by the next leader.
+//! The keys of the tables make records that come twice one row.
+
+mod batch_queue;
+mod checkpoints;
+mod database_log;
+mod database_report;
+mod last_readings;
+mod registry_sync;
+mod replay;
+mod slot_outcomes;
+mod spool_cursors;
+mod spool_puller;
+#[cfg(test)]
+mod tests;
+mod write_loop;
+
+use std::sync::Arc;
+
+use base::config::Config;
+use base::metrics::Metrics;
+use batch_queue::batch_queue;
+use checkpoints::Checkpoints;
+use cluster::Cluster;
+use database_log::DatabaseLog;
+use database_report::DatabaseReport;
+use protocol::api::admin::DatabaseStatus;
+use protocol::api::admin::database_status::State as DatabaseState;
+use spool_puller::{SpoolPullers, WaitingRecords};
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
+use write_loop::WriteLoop;
+
+use super::alarms::meter_marks::MeterMarks;
+use super::history::StoreHistory;
+
+/// Writes until `stop`, also the ended `commands`. `marks` is told those of each newest reading.
+pub(super) async fn run(
+    cluster: Cluster,
+    config: Arc<Config>,
+    metrics: Metrics,
+    commands: mpsc::Receiver<StoreHistory>,
+    marks: MeterMarks,
+    stop: CancellationToken,
+) {
+    let leader_status = cluster.leader_status();
+    if config.mysql.endpoints.is_empty() {
+        leader_status.set_database(DatabaseStatus { state: DatabaseState::None.into(), ..DatabaseStatus::default() });
+        return stop.cancelled().await;
+    }
+    let waiting = WaitingRecords::default();
+    let (senders, batches) = batch_queue(&config.mysql);
+    let (checkpoints, generations) = Checkpoints::new(DatabaseLog::new(cluster.clone()));
+    let pullers = SpoolPullers::new(Arc::clone(&config), senders, waiting.clone()).with_generations(generations);
+    let report = DatabaseReport::new(leader_status, waiting);
+    let write_loop = WriteLoop::new(&config, report, metrics, batches, commands, cluster.applied());
+    let write_loop = write_loop.with_marks(marks).with_cluster(cluster.clone()).with_checkpoints(checkpoints);
+    let connect = |node| cluster.peer(node).map_err(|error| error.to_string());
+    tokio::join!(pullers.run(cluster.applied(), connect, stop.clone()), write_loop.run(stop));
+}

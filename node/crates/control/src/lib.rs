@@ -1,0 +1,9 @@
+//! The control plane: the admin API, the leader's duties, status and alarms.
+
+pub mod admin;
+pub mod backup;
+pub mod change_marks;
+pub mod leader;
+pub mod notify;
+pub mod redecode;
+pub mod status;

@@ -1,0 +1,67 @@
+//! The database. Nothing outside of this module knows SQL.
+//!
+//! ```text
+//!   examine      what a server is like, for people who set it up
+//!   recovery     what a restored cluster learns from its database
+//!   redecode     stored telegrams, and the rows that change when they are decoded again
+//!   retention    which deletions are too large to be made without a person
+//!   clocks       the database's clock beside the cluster's time; repairs after a clock that was ahead
+//!   read         lists of readings for the console, exports, freezes that nobody read
+//!   ledger       which slots were due, and what became of each
+//!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
+//!   rollup       days and months of each meter; the slots of past days, counted
+//!   schema       migrations, partitions made ahead and dropped, giving the database to another cluster
+//!   selection    which meters a question is about
+//!   connection   sessions, errors, statements of many rows
+//! ```
+//!
+//! Each room uses only rooms below it. Its functions take a [`Session`]: one connection, with the settings it was opened
+//! with. Every statement has a time limit, and writing something again changes nothing.
+
+mod clocks;
+mod connection;
+mod examine;
+mod ledger;
+mod read;
+pub mod recovery;
+mod redecode;
+mod retention;
+mod rollup;
+mod schema;
+mod selection;
+#[cfg(test)]
+mod server_tests;
+#[cfg(any(test, feature = "testing"))]
+pub mod testing;
+mod write;
+
+pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
+pub use connection::checkpoint::{SampleRow, SpoolPosition, StoredCheckpoint, inspect, require_checkpoint};
+pub use connection::{
+    DatabaseError, ExpectedCheckpoint, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError,
+    check, connect, fence_former_members, owner,
+};
+pub use examine::{ServerFacts, examine};
+pub use ledger::{
+    DutyRow, GROUPS, GeneratedSlots, Group, Ledger, LedgerError, LedgerQuery, LedgerSlot, LedgerState, ScheduleRow,
+    SlotCounts, SlotFilter, SlotRow, SweepLimits, UnreadRow,
+};
+pub use read::{
+    ActQuery, CommandQuery, Counter, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters, MeterDay, MeterPlace,
+    MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, Register, Registers, StoredCommand,
+};
+pub use redecode::{Correction, SlotSpan, StoredRecord, TelegramStore};
+pub use retention::Retention;
+pub use rollup::{PlantZone, roll_up};
+pub use schema::{
+    TakeOverResult, create_checkpoint_tables, drop_old_days, empty_old_frames, make_partitions, migrate, migrate_for,
+    take_over,
+};
+pub use selection::MeterCondition;
+pub use write::{
+    ActRow, CheckpointRows, CommandRow, LastReading, LineRow, MeterRow, RecordWriter, RegistryChanges,
+    UnreadableRecord, WriteResult, drop_old_acts, first_checkpoint, in_key_order, last_readings, reject_unreadable,
+    update_registry,
+};
+#[cfg(test)]
+pub use write::{update_last_readings, write_acts, write_commands};

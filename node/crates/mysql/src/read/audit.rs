@@ -1,0 +1,87 @@
+//! The record of who changed what, for the console.
+
+use mysql_async::{Row, Value};
+use raft_store::state::UnixMillis;
+use raft_store::state::record::{Act, RecordedAct};
+
+use super::Reader;
+use crate::ActRow;
+use crate::connection::{DatabaseError, Session, cell, millis, moment};
+
+/// Which acts are asked for. Moments are Unix ms.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct ActQuery {
+    /// Only of this user.
+    pub user: Option<String>,
+    /// Only those whose text contains this.
+    pub contains: Option<String>,
+    /// Only those that were refused.
+    pub refused: bool,
+    pub from: Option<u64>,
+    /// Before this moment.
+    pub to: Option<u64>,
+    /// Only numbers below this one.
+    pub before: Option<u64>,
+    /// Rows, at most.
+    pub limit: u32,
+}
+
+impl ActQuery {
+    /// Whether an act that is not in the table yet is asked for.
+    pub fn takes(&self, number: u64, act: &RecordedAct) -> bool {
+        self.user.as_ref().is_none_or(|user| *user == act.act.by)
+            && self.contains.as_ref().is_none_or(|text| act.act.what.contains(text.as_str()))
+            && (!self.refused || !act.is_done)
+            && self.from.is_none_or(|from| act.at.0 >= from)
+            && self.to.is_none_or(|to| act.at.0 < to)
+            && self.before.is_none_or(|before| number < before)
+    }
+}
+
+impl Reader {
+    /// The newest first.
+    pub async fn acts(&self, query: &ActQuery) -> Result<Vec<ActRow>, DatabaseError> {
+        self.connection.run(async |session| acts(session, query).await).await
+    }
+}
+
+async fn acts(session: &mut Session, query: &ActQuery) -> Result<Vec<ActRow>, DatabaseError> {
+    let ActQuery { user, contains, refused, from, to, before, limit } = query;
+    let (mut conditions, mut values) = ("1 = 1".to_owned(), Vec::<Value>::new());
+    let mut add = |condition: &str, value: Value| {
+        conditions.push_str(&format!(" AND {condition}"));
+        values.push(value);
+    };
+    if let Some(user) = user {
+        add("user = ?", user.as_str().into());
+    }
+    if let Some(text) = contains {
+        add("LOCATE(?, what) > 0", text.as_str().into());
+    }
+    if *refused {
+        add("is_done = ?", Value::UInt(0));
+    }
+    for (condition, bound) in [("at >= ?", from), ("at < ?", to)] {
+        if let Some(bound) = bound {
+            add(condition, moment("at", *bound).map_err(|text| DatabaseError::BadRow(session.fault(text)))?);
+        }
+    }
+    if let Some(before) = before {
+        add("act_id < ?", Value::UInt(*before));
+    }
+    let at = millis("at");
+    let sql = format!(
+        "SELECT act_id, {at}, user, address, what, reason, is_done, result, times FROM audit WHERE {conditions} \
+         ORDER BY act_id DESC LIMIT {limit}"
+    );
+    let rows = session.query(&sql, values).await?;
+    let rows: Option<_> = rows.iter().map(act).collect();
+    rows.ok_or_else(|| session.unexpected("table", "audit"))
+}
+
+fn act(row: &Row) -> Option<ActRow> {
+    let act = Act { by: cell(row, 2)?, from: cell(row, 3)?, what: cell(row, 4)?, reason: cell(row, 5)? };
+    let (at, is_done) = (UnixMillis(cell(row, 1)?), cell::<u8>(row, 6)? == 1);
+    let act = RecordedAct { at, act, is_done, result: cell(row, 7)?, times: cell(row, 8)? };
+    Some(ActRow { number: cell(row, 0)?, act })
+}

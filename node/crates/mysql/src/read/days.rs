@@ -1,0 +1,71 @@
+//! The days of one meter, as the leader has made them from its readings: for years at once.
+
+use std::str::FromStr;
+
+use jiff::civil::Date;
+use mysql_async::Row;
+
+use super::Reader;
+use crate::connection::{DatabaseError, Session, cell, millis};
+
+/// Days that one question may answer: 30 years.
+const DAYS_MAX: u32 = 11_000;
+
+/// A day with at least one reading.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct MeterDay {
+    pub day: Date,
+    pub readings: u64,
+    /// When energy, cooling energy and volume were read last, Unix ms.
+    pub read_at: [u64; 3],
+    /// What they showed then.
+    pub counters: [Option<i64>; 3],
+    /// Least, mean and most of supply, return, difference and flow.
+    pub ranges: [[Option<i64>; 3]; 4],
+    /// Who answered last; empty where the meter did not say.
+    pub identity: String,
+    /// How often a counter was less than before.
+    pub steps_back: u64,
+}
+
+impl Reader {
+    /// The days from `from` up to before `to`, in order, and before them the last one with a reading.
+    pub async fn days_of(&self, meter: u64, from: Date, to: Date) -> Result<Vec<MeterDay>, DatabaseError> {
+        let ranges = ["supply_@_milli_celsius", "return_@_milli_celsius", "difference_@_millikelvin"];
+        let ranges = ranges.into_iter().chain(["flow_@_millilitre_per_hour"]);
+        let ranges: Vec<_> = ranges.flat_map(|name| ["min", "mean", "max"].map(|of| name.replace('@', of))).collect();
+        let sql = format!(
+            "SELECT CAST(day AS CHAR), readings, {}, {}, energy_last_joule, cooling_energy_last_joule, \
+             volume_last_millilitre, identity_last, steps_back, {} FROM reading_day WHERE meter_id = ? AND day < ? \
+             AND day >= COALESCE((SELECT MAX(day) FROM reading_day WHERE meter_id = ? AND day < ?), ?) \
+             ORDER BY day DESC LIMIT {DAYS_MAX}",
+            millis("COALESCE(energy_last_slot, last_slot)"),
+            millis("last_slot"),
+            ranges.join(", ")
+        );
+        let query = async |session: &mut Session| {
+            let [from, to] = [from, to].map(|day| day.to_string());
+            let rows = session.query(&sql, (meter, to, meter, from.clone(), from)).await?;
+            let days: Option<Vec<_>> = rows.iter().rev().map(day).collect();
+            days.ok_or_else(|| session.unexpected("table", "reading_day"))
+        };
+        self.connection.run(query).await
+    }
+}
+
+fn day(row: &Row) -> Option<MeterDay> {
+    let mut ranges = [[None; 3]; 4];
+    for (at, value) in (9..).zip(ranges.as_flattened_mut()) {
+        *value = cell(row, at)?;
+    }
+    let last: u64 = cell(row, 3)?;
+    Some(MeterDay {
+        day: Date::from_str(&cell::<String>(row, 0)?).ok()?,
+        readings: cell(row, 1)?,
+        read_at: [cell(row, 2)?, last, last],
+        counters: [cell(row, 4)?, cell(row, 5)?, cell(row, 6)?],
+        identity: cell(row, 7)?,
+        steps_back: cell(row, 8)?,
+        ranges,
+    })
+}

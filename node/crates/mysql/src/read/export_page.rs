@@ -1,0 +1,143 @@
+//! One page of an export: rows of one table in the order of the primary key.
+
+use mysql_async::prelude::FromValue;
+use mysql_async::{Row, Value};
+use protocol::meter::Quantity;
+
+use super::export_spans::ExportSpan;
+use super::{METER_TIME, reason_and_detail};
+use crate::connection::{DatabaseError, Session, millis, moment};
+use crate::write::{QUANTITIES, SlotKey};
+
+/// A reading, or a missed slot. Moments are Unix ms.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct ExportedRow {
+    pub meter_id: u64,
+    pub slot: u64,
+    /// 1 scheduled, 2 on-demand.
+    pub kind: u8,
+    /// When it was read or given up.
+    pub at: u64,
+    pub line_id: u64,
+    /// The values, in the order of [`Quantity::ALL`].
+    pub values: [Option<i64>; Quantity::ALL.len()],
+    /// The meter's own clock, ISO 8601; empty where it gave none.
+    pub meter_time: String,
+    /// 1 open, 2 closed, 3 fault; 0: no valve.
+    pub valve: u8,
+    /// `None` for a missed slot.
+    pub quality: Option<u32>,
+    /// Why the slot was missed; `None` for a reading.
+    pub missed: Option<String>,
+}
+
+impl ExportedRow {
+    pub const fn key(&self) -> SlotKey {
+        SlotKey { meter: self.meter_id, slot: self.slot, kind: self.kind }
+    }
+}
+
+#[derive(Debug)]
+pub struct ExportPage<'a> {
+    /// `reading` or `missed`.
+    pub table: &'static str,
+    pub span: ExportSpan,
+    /// Of these meters; `None`: of all.
+    pub meters: Option<&'a [u64]>,
+    /// Only rows behind this key.
+    pub after: Option<SlotKey>,
+    /// Only rows up to this key, and that one.
+    pub up_to: Option<SlotKey>,
+    /// Rows, at most.
+    pub rows: usize,
+}
+
+impl ExportPage<'_> {
+    pub async fn select(&self, session: &mut Session) -> Result<Vec<ExportedRow>, DatabaseError> {
+        let is_missed = self.table == "missed";
+        let (conditions, values) = self.conditions().map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
+        let sql = format!(
+            "SELECT {} FROM {} t FORCE INDEX (PRIMARY) WHERE {conditions} \
+             ORDER BY t.meter_id, t.slot, t.kind LIMIT {}",
+            columns(is_missed),
+            self.table,
+            self.rows
+        );
+        let rows = session.query(&sql, values).await?;
+        let rows = rows.into_iter().map(|row| exported_row(row, is_missed));
+        rows.collect::<Result<_, _>>().map_err(|column| session.unexpected("column", &column))
+    }
+
+    fn conditions(&self) -> Result<(String, Vec<Value>), String> {
+        let mut conditions = "t.slot >= ?".to_owned();
+        let mut values = vec![moment("slot", self.span.from)?];
+        if let Some(to) = self.span.to {
+            conditions.push_str(" AND t.slot < ?");
+            values.push(moment("slot", to)?);
+        }
+        if let Some(meters) = self.meters {
+            conditions.push_str(&format!(" AND t.meter_id IN ({})", vec!["?"; meters.len()].join(", ")));
+            values.extend(meters.iter().map(|meter| Value::UInt(*meter)));
+        }
+        // Not as `(meter_id, slot, kind) > (?, ?, ?)`: for that not every server uses the key.
+        for (key, operator, or_equal) in [(self.after, '>', ""), (self.up_to, '<', "=")] {
+            let Some(key) = key else { continue };
+            conditions.push_str(&format!(
+                " AND t.meter_id {operator}= ? AND (t.meter_id {operator} ? OR t.slot {operator} ? \
+                 OR (t.slot = ? AND t.kind {operator}{or_equal} ?))"
+            ));
+            let (meter, slot) = (Value::UInt(key.meter), moment("slot", key.slot)?);
+            values.extend([meter.clone(), meter, slot.clone(), slot, Value::UInt(key.kind.into())]);
+        }
+        Ok((conditions, values))
+    }
+}
+
+fn columns(is_missed: bool) -> String {
+    let at = millis(if is_missed { "t.at" } else { "t.read_at" });
+    let common = format!("t.meter_id, {}, t.kind, {at}, t.line_id", millis("t.slot"));
+    if is_missed {
+        return format!("{common}, t.reason, t.detail");
+    }
+    let quantities = QUANTITIES.map(|column| format!("t.{column}")).join(", ");
+    format!("{common}, {quantities}, {METER_TIME}, t.valve, t.quality")
+}
+
+/// The cells of a row, one after the other. An error is the number of the cell.
+struct RowCells {
+    values: std::vec::IntoIter<Value>,
+    taken: usize,
+}
+
+impl RowCells {
+    fn next<T: FromValue>(&mut self) -> Result<T, String> {
+        self.taken += 1;
+        let value = self.values.next().ok_or_else(|| self.taken.to_string())?;
+        T::from_value_opt(value).map_err(|_| self.taken.to_string())
+    }
+}
+
+fn exported_row(row: Row, is_missed: bool) -> Result<ExportedRow, String> {
+    let mut cells = RowCells { values: row.unwrap().into_iter(), taken: 0 };
+    let mut row = ExportedRow {
+        meter_id: cells.next()?,
+        slot: cells.next()?,
+        kind: cells.next()?,
+        at: cells.next()?,
+        line_id: cells.next()?,
+        ..ExportedRow::default()
+    };
+    if is_missed {
+        row.missed = Some(reason_and_detail(cells.next()?, &cells.next::<String>()?));
+        return Ok(row);
+    }
+    let mut values = [None; Quantity::ALL.len()];
+    for value in &mut values {
+        *value = cells.next()?;
+    }
+    row.values = values;
+    row.meter_time = cells.next::<Option<String>>()?.unwrap_or_default();
+    row.valve = cells.next::<Option<u8>>()?.unwrap_or_default();
+    row.quality = Some(cells.next()?);
+    Ok(row)
+}

@@ -1,0 +1,158 @@
+//! The high-water marks in `cluster_progress`: how far the cluster had come. A restored cluster compares its state with them.
+
+mod registry;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use mysql_async::{Row, Value};
+use protocol::meter::MeterId;
+use raft_store::Applied;
+use raft_store::codec::{decode_state, encode_state};
+use raft_store::state::plant::Plant;
+use raft_store::state::plant::duty::Duties;
+use raft_store::state::recovery::LastIds;
+use raft_store::state::{State, UnixMillis};
+pub use registry::{StoredRow, lines_after, meters_after};
+
+use super::connection::{DatabaseError, Session, cell, millis, table_names};
+
+/// The leader writes the marks at least this often.
+pub const MARKS_EVERY: Duration = Duration::from_secs(3);
+/// Rows in one answer. So many of the largest lines still fit one entry of the log.
+const PAGE_ROWS: usize = 100;
+/// Meters whose duties are read at once.
+const DUTY_PAGE_ROWS: usize = 10_000;
+const ID_COLUMNS: [&str; 7] =
+    ["last_node", "last_line", "last_meter", "last_command", "last_act", "last_alarm", "last_alarm_event"];
+
+/// How far the cluster had come, by everything in the database.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct HighWaterMarks {
+    pub generation: u64,
+    /// The highest index of the log that a leader has recorded.
+    pub applied: u64,
+    /// The same in the ledger, which earlier releases write, too.
+    pub ledger_applied: u64,
+    pub ids: LastIds,
+}
+
+/// Creates the row if there is none.
+pub async fn marks(session: &mut Session) -> Result<HighWaterMarks, DatabaseError> {
+    session.execute("INSERT IGNORE INTO cluster_progress (id) VALUES (1)").await?;
+    let highest = |column: &str, table: &str| format!("COALESCE((SELECT MAX({column}) FROM {table}), 0)");
+    let sql = format!(
+        "SELECT generation, applied, {}, last_node, GREATEST(last_line, {}), GREATEST(last_meter, {}, {}), \
+         GREATEST(last_command, {}), GREATEST(last_act, {}), last_alarm, last_alarm_event FROM cluster_progress",
+        highest("applied", "ledger_horizon"),
+        highest("line_id", "line"),
+        highest("meter_id", "meter"),
+        highest("meter_id", "reading_latest"),
+        highest("command_id", "command"),
+        highest("act_id", "audit"),
+    );
+    let row = session.query_text(sql).await?.pop().and_then(|row| mysql_async::from_row_opt(row).ok());
+    let (generation, applied, ledger_applied, node, line, meter, command, act, alarm, alarm_event) =
+        row.ok_or_else(|| session.unexpected("table", "cluster_progress"))?;
+    Ok(HighWaterMarks {
+        generation,
+        applied,
+        ledger_applied,
+        ids: LastIds { node, line, meter, command, act, alarm, alarm_event },
+    })
+}
+
+/// Raises the marks to `applied`, unless a later generation has the database. Returns the database's generation. It inserts no row:
+/// that would make a dump fail that is being loaded.
+pub async fn raise_marks(session: &mut Session, applied: &Applied) -> Result<u64, DatabaseError> {
+    let state = &applied.state;
+    let LastIds { node, line, meter, command, act, alarm, alarm_event } = state.last_ids();
+    let plant = State { plant: Plant { duties: Duties::default(), ..state.plant.clone() }, ..State::default() };
+    let plant = encode_state(&plant).map_err(|error| DatabaseError::BadRow(session.fault(error.to_string())))?;
+    let ids = ID_COLUMNS.map(|column| format!("{column} = GREATEST({column}, ?)")).join(", ");
+    let sql = format!(
+        "UPDATE cluster_progress SET plant = ?, {ids}, generation = ?, applied = ?, written_at = UTC_TIMESTAMP(3) \
+         WHERE id = 1 AND (generation, applied) <= (?, ?)"
+    );
+    let position = [state.recovery.generation, applied.index];
+    let numbers = [node, line, meter, command, act, alarm, alarm_event].into_iter().chain(position).chain(position);
+    session.execute_with(&sql, [Value::Bytes(plant)].into_iter().chain(numbers.map(Value::UInt)).collect()).await?;
+    let rows = session.query("SELECT generation FROM cluster_progress WHERE id = 1", ()).await?;
+    Ok(rows.first().and_then(|row| cell(row, 0)).unwrap_or(0))
+}
+
+/// Forgets the indexes of a log that is lost, and gives the database to `generation`.
+pub async fn begin_generation(session: &mut Session, generation: u64) -> Result<(), DatabaseError> {
+    session.execute("UPDATE ledger_horizon SET applied = 0 WHERE id = 1").await?;
+    session
+        .execute_with("UPDATE cluster_progress SET generation = ?, applied = 0 WHERE id = 1", vec![generation.into()])
+        .await
+}
+
+/// The times of the audit rows with these numbers.
+pub async fn act_times(
+    session: &mut Session,
+    first: u64,
+    last: u64,
+) -> Result<BTreeMap<u64, UnixMillis>, DatabaseError> {
+    let sql = format!("SELECT act_id, {} FROM audit WHERE act_id BETWEEN ? AND ?", millis("at"));
+    Ok(session.query(&sql, (first, last)).await?.iter().filter_map(id_and_time).collect())
+}
+
+/// When the duties of the next meters after `after` last began or ended.
+pub async fn duty_changes(session: &mut Session, after: MeterId) -> Result<Vec<(MeterId, UnixMillis)>, DatabaseError> {
+    let sql = format!(
+        "SELECT meter_id, {} FROM duty WHERE meter_id > ? GROUP BY meter_id ORDER BY meter_id LIMIT {DUTY_PAGE_ROWS}",
+        millis("MAX(COALESCE(due_until, due_from))")
+    );
+    Ok(session
+        .query(&sql, (after.0,))
+        .await?
+        .iter()
+        .filter_map(id_and_time)
+        .map(|(id, at)| (MeterId(id), at))
+        .collect())
+}
+
+fn id_and_time(row: &Row) -> Option<(u64, UnixMillis)> {
+    Some((cell(row, 0)?, UnixMillis(cell(row, 1)?)))
+}
+
+/// What a cluster can be rebuilt from.
+#[derive(Debug)]
+pub struct Inventory {
+    pub lines: u64,
+    pub meters: u64,
+    pub plant: Plant,
+    pub last_node: u64,
+    /// Since a leader last wrote its marks. `None`: none ever did, and of the plant only the time zone is known.
+    pub idle: Option<Duration>,
+}
+
+/// Changes nothing, and also reads the tables of a release without marks.
+pub async fn inventory(session: &mut Session) -> Result<Inventory, DatabaseError> {
+    let sql = "SELECT (SELECT COUNT(*) FROM line WHERE removed_at IS NULL), (SELECT COUNT(*) FROM meter WHERE removed_at IS NULL), \
+               COALESCE((SELECT MAX(SUBSTRING_INDEX(calendar, ';', 1)) FROM schedule JOIN duty USING (schedule_id) \
+                         WHERE due_until IS NULL AND calendar <> ''), \
+                        (SELECT zone FROM keeper_progress WHERE duty = 'rolled' AND zone <> ''))";
+    let row = session.query_text(sql.to_owned()).await?.pop().and_then(|row| mysql_async::from_row_opt(row).ok());
+    let (lines, meters, zone): (u64, u64, Option<String>) = row.ok_or_else(|| session.unexpected("table", "meter"))?;
+    let mut plant = Plant::default();
+    plant.calendar.zone = zone.unwrap_or(plant.calendar.zone);
+    let unmarked = Inventory { lines, meters, plant, last_node: 0, idle: None };
+    if !table_names(session).await?.iter().any(|table| table == "cluster_progress") {
+        return Ok(unmarked);
+    }
+    let sql = "SELECT plant, last_node, ABS(TIMESTAMPDIFF(MICROSECOND, written_at, UTC_TIMESTAMP(3))) FROM cluster_progress \
+               WHERE plant IS NOT NULL";
+    let Some(row) = session.query(sql, ()).await?.pop() else { return Ok(unmarked) };
+    let marked = mysql_async::from_row_opt::<(Vec<u8>, u64, u64)>(row).ok().and_then(|(plant, last_node, idle)| {
+        Some(Inventory {
+            plant: decode_state(&plant).ok()?.plant,
+            last_node,
+            idle: Some(Duration::from_micros(idle)),
+            ..unmarked
+        })
+    });
+    marked.ok_or_else(|| session.unexpected("table", "cluster_progress"))
+}

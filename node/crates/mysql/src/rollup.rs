@@ -1,0 +1,158 @@
+//! Days and months of each meter, made from its readings, and its slots counted by day. All are made again when
+//! something late arrives.
+//!
+//! ```text
+//!   writer: a record of a day that is over -+
+//!                                           v
+//!   table maintenance: a day has ended -> rollup_due (day) --> reading_day --> rollup_due (month) --> reading_month
+//!                      its slots closed -> rollup_due (slots of the day) --> slot_tally
+//! ```
+//!
+//! Rows are read without a lock. A request in `rollup_due` is removed in the transaction that writes its result, and
+//! only if it did not come again meanwhile: a crash, a late reading or a second leader costs work, never a value.
+
+mod day;
+mod month;
+mod plant_zone;
+mod requests;
+pub mod slot_tally;
+
+use std::collections::BTreeMap;
+
+use day::{DAYS, ReadingSample};
+use jiff::ToSpan;
+use jiff::civil::Date;
+use month::{DayValues, MONTHS};
+use mysql_async::Value;
+pub use plant_zone::PlantZone;
+use raft_store::state::UnixMillis;
+use requests::{Requests, before, lock_unchanged, next_requests, remove_requests, request_next_meters};
+pub use requests::{RollupSpan, days_over, request};
+
+use super::connection::{DatabaseError, Insert, Session, cell, millis};
+use super::schema::progress;
+
+/// Does a part of each kind of work there is at `now`. Returns false where there was none.
+pub async fn roll_up(session: &mut Session, zone: &PlantZone, now: UnixMillis) -> Result<bool, DatabaseError> {
+    let days = roll_up_days(session, zone, now).await?;
+    let months = roll_up_months(session, now).await?;
+    let tallied = slot_tally::tally(session, zone, now).await?;
+    // A day that has ended is requested only when few requests are left: so they stay few even when years are made at
+    // once.
+    let limit = session.settings.rollup_meters;
+    let ended = days < limit && request_ended_day(session, zone, now).await?;
+    let closed = tallied < limit && slot_tally::request_closed_day(session, zone, now).await?;
+    Ok(days > 0 || months > 0 || tallied > 0 || ended || closed)
+}
+
+async fn roll_up_days(session: &mut Session, zone: &PlantZone, now: UnixMillis) -> Result<usize, DatabaseError> {
+    let Some(requests) = next_requests(session, RollupSpan::Day, now).await? else { return Ok(0) };
+    let rows = day_rows(session, zone, &requests).await?;
+    let months = months_of(requests.day, zone.day_of(now));
+    store(session, &requests, DAYS, rows, &months, now).await?;
+    Ok(requests.numbers.len())
+}
+
+/// The rows of `reading_day` by meter; none where the readings of the day were dropped, or begin to be: the rows that
+/// are there stay as they are.
+async fn day_rows(
+    session: &mut Session,
+    zone: &PlantZone,
+    requests: &Requests,
+) -> Result<BTreeMap<u64, Vec<Value>>, DatabaseError> {
+    let kept = progress(session, "kept").await?;
+    let (begin, end) = zone.bounds(requests.day);
+    if kept.is_some_and(|kept| begin < PlantZone::utc().bounds(kept.day).0) {
+        return Ok(BTreeMap::new());
+    }
+    let bounds = vec![session.moment(begin)?, session.moment(end)?];
+    let mut samples = BTreeMap::<u64, Vec<_>>::new();
+    for row in session.query(&ReadingSample::query(&requests.meters()), bounds).await? {
+        let sample = ReadingSample::from_row(&row);
+        let (meter, sample) = sample.ok_or_else(|| session.unexpected("table", "reading"))?;
+        samples.entry(meter).or_default().push(sample);
+    }
+    let row = |(meter, samples): (u64, Vec<_>)| (meter, day::row(meter, requests.day, (begin, end), &samples));
+    Ok(samples.into_iter().map(row).collect())
+}
+
+/// The months that a day is part of: its own, and as "the month before" the next one, once that has begun.
+fn months_of(day: Date, today: Date) -> Vec<Date> {
+    let own = day.first_of_month();
+    let next = own.saturating_add(1.month());
+    [own, next].into_iter().filter(|month| *month == own || *month <= today).collect()
+}
+
+async fn roll_up_months(session: &mut Session, now: UnixMillis) -> Result<usize, DatabaseError> {
+    let Some(requests) = next_requests(session, RollupSpan::Month, now).await? else { return Ok(0) };
+    let month = requests.day;
+    let bounds = [month.saturating_sub(1.month()), month.saturating_add(1.month())].map(|day| day.to_string());
+    let mut days = BTreeMap::<u64, Vec<_>>::new();
+    for row in session.query(&DayValues::query(&requests.meters()), bounds.to_vec()).await? {
+        let (meter, day) = DayValues::from_row(&row).ok_or_else(|| session.unexpected("table", "reading_day"))?;
+        days.entry(meter).or_default().push(day);
+    }
+    let row = |(meter, days): (&u64, &Vec<_>)| Some((*meter, month::row(*meter, month, days)?));
+    let rows = days.iter().filter_map(row).collect();
+    store(session, &requests, MONTHS, rows, &[], now).await?;
+    Ok(requests.numbers.len())
+}
+
+/// Writes the rows that are still requested, requests the months that change with them, and removes the requests.
+async fn store(
+    session: &mut Session,
+    requests: &Requests,
+    table: Insert,
+    rows: BTreeMap<u64, Vec<Value>>,
+    months: &[Date],
+    now: UnixMillis,
+) -> Result<(), DatabaseError> {
+    session.execute("START TRANSACTION").await?;
+    let stored = store_unchanged(session, requests, table, rows, months, now).await;
+    session.end_transaction(stored).await
+}
+
+async fn store_unchanged(
+    session: &mut Session,
+    requests: &Requests,
+    table: Insert,
+    mut rows: BTreeMap<u64, Vec<Value>>,
+    months: &[Date],
+    now: UnixMillis,
+) -> Result<(), DatabaseError> {
+    let meters = lock_unchanged(session, requests).await?;
+    let rows: Vec<_> = meters.iter().filter_map(|meter| rows.remove(meter)).collect();
+    table.insert(session, rows).await?;
+    let months = months.iter().flat_map(|month| meters.iter().map(|meter| (*month, *meter)));
+    request(session, RollupSpan::Month, months.collect(), now).await?;
+    remove_requests(session, requests, &meters).await
+}
+
+/// Requests the next day that has been over for `mysql.rollup_grace`, for all meters that have readings on it. Returns
+/// false where there is none.
+async fn request_ended_day(session: &mut Session, zone: &PlantZone, now: UnixMillis) -> Result<bool, DatabaseError> {
+    let Some((day, after_meter)) = next_day(session, zone).await? else { return Ok(false) };
+    let (begin, end) = zone.bounds(day);
+    if UnixMillis(end) > before(now, session.settings.rollup_grace) {
+        return Ok(false);
+    }
+    let sql = "SELECT DISTINCT meter_id FROM reading WHERE slot >= ? AND slot < ? AND meter_id > ? ORDER BY meter_id";
+    let values = vec![session.moment(begin)?, session.moment(end)?, after_meter.into()];
+    // No transaction with readings of that day is under way any more: these requests need not settle.
+    let at = before(now, session.settings.rollup_settle);
+    request_next_meters(session, RollupSpan::Day, "rolled", (day, zone), (sql, values), at).await?;
+    Ok(true)
+}
+
+/// The first day that was not requested as a whole, and the last of its meters that was.
+async fn next_day(session: &mut Session, zone: &PlantZone) -> Result<Option<(Date, u64)>, DatabaseError> {
+    if let Some(rolled) = progress(session, "rolled").await?.filter(|rolled| rolled.zone == zone.name()) {
+        return Ok(Some((rolled.day, rolled.after_meter)));
+    }
+    let sql = format!("SELECT CAST({} AS SIGNED) FROM reading", millis("MIN(slot)"));
+    let rows = session.query(&sql, ()).await?;
+    let first = rows.first().and_then(|row| cell::<Option<u64>>(row, 0)).flatten();
+    let kept = progress(session, "kept").await?.map(|kept| kept.day);
+    let first = first.map(|first| zone.day_of(UnixMillis(first)));
+    Ok(first.map(|first| (kept.map_or(first, |kept| kept.max(first)), 0)))
+}

@@ -1,0 +1,138 @@
+//! One day of one meter, from its readings: a row of `reading_day`.
+//!
+//! Counters are the first and the last the meter gave, in the order of slots, never a sum. A mean is the exact sum over
+//! the count, rounded half away from zero. What no reading had is NULL.
+
+use jiff::civil::Date;
+use mysql_async::{Row, Value};
+
+use crate::connection::{Insert, OnDuplicate, cell, millis, moment};
+
+pub const DAYS: Insert = Insert {
+    table: "reading_day",
+    columns: &[
+        "meter_id",
+        "day",
+        "readings",
+        "first_slot",
+        "last_slot",
+        "energy_first_joule",
+        "energy_last_joule",
+        "cooling_energy_first_joule",
+        "cooling_energy_last_joule",
+        "volume_first_millilitre",
+        "volume_last_millilitre",
+        "energy_last_slot",
+        "supply_min_milli_celsius",
+        "supply_max_milli_celsius",
+        "supply_mean_milli_celsius",
+        "return_min_milli_celsius",
+        "return_max_milli_celsius",
+        "return_mean_milli_celsius",
+        "difference_min_millikelvin",
+        "difference_max_millikelvin",
+        "difference_mean_millikelvin",
+        "flow_min_millilitre_per_hour",
+        "flow_max_millilitre_per_hour",
+        "flow_mean_millilitre_per_hour",
+        "power_max_milliwatt",
+        "identity_first",
+        "identity_last",
+        "steps_back",
+        "doubts",
+        "worst_gap_s",
+    ],
+    on_duplicate: OnDuplicate::Replace { key_columns: 2 },
+};
+
+/// What a day needs of a reading.
+#[derive(Debug, Clone, Default)]
+pub struct ReadingSample {
+    slot: u64,
+    /// Energy, cooling energy, volume.
+    counters: [Option<i64>; 3],
+    /// Supply, return, difference, flow.
+    averaged: [Option<i64>; 4],
+    power: Option<i64>,
+    quality: u32,
+    identity: String,
+}
+
+impl ReadingSample {
+    /// Selects the samples of `meters` between two moments, in the order of meters and slots.
+    pub fn query(meters: &str) -> String {
+        format!(
+            "SELECT meter_id, CAST({} AS SIGNED), energy_joule, cooling_energy_joule, volume_millilitre, \
+             supply_milli_celsius, return_milli_celsius, difference_millikelvin, flow_millilitre_per_hour, \
+             power_milliwatt, quality, identity \
+             FROM reading WHERE slot >= ? AND slot < ? AND meter_id IN ({meters}) ORDER BY meter_id, slot, kind",
+            millis("slot")
+        )
+    }
+
+    /// The meter and its sample.
+    pub fn from_row(row: &Row) -> Option<(u64, Self)> {
+        let sample = Self {
+            slot: cell(row, 1)?,
+            counters: [cell(row, 2)?, cell(row, 3)?, cell(row, 4)?],
+            averaged: [cell(row, 5)?, cell(row, 6)?, cell(row, 7)?, cell(row, 8)?],
+            power: cell(row, 9)?,
+            quality: cell(row, 10)?,
+            identity: cell(row, 11)?,
+        };
+        Some((cell(row, 0)?, sample))
+    }
+}
+
+/// The row for a day from `begin` to `end`. `samples` are in the order of their slots, and not empty.
+pub fn row(meter: u64, day: Date, (begin, end): (u64, u64), samples: &[ReadingSample]) -> Vec<Value> {
+    let slot = |sample: Option<&ReadingSample>| {
+        sample.and_then(|sample| moment("slot", sample.slot).ok()).unwrap_or(Value::NULL)
+    };
+    let mut values: Vec<Value> = vec![meter.into(), day.to_string().into(), (samples.len() as u64).into()];
+    values.extend([slot(samples.first()), slot(samples.last())]);
+    let counters: [Vec<i64>; 3] =
+        std::array::from_fn(|index| present(samples, |sample| sample.counters.get(index).copied().flatten()));
+    for counter in &counters {
+        values.extend([counter.first().copied().into(), counter.last().copied().into()]);
+    }
+    let has_energy = |sample: &&ReadingSample| matches!(sample.counters, [Some(_), ..]);
+    values.push(slot(samples.iter().rev().find(has_energy)));
+    for index in 0..4 {
+        let present = present(samples, |sample| sample.averaged.get(index).copied().flatten());
+        values.extend([present.iter().min().copied().into(), present.iter().max().copied().into()]);
+        values.push(mean(&present).into());
+    }
+    values.push(samples.iter().filter_map(|sample| sample.power).max().into());
+    let mut identities = samples.iter().map(|sample| sample.identity.as_str()).filter(|identity| !identity.is_empty());
+    let first = identities.next().unwrap_or_default();
+    values.extend([first.into(), identities.next_back().unwrap_or(first).into()]);
+    let steps_back: usize = counters.iter().map(|counter| steps_back(counter)).sum();
+    values.push((steps_back as u64).into());
+    values.push(samples.iter().fold(0, |doubts, sample| doubts | sample.quality).into());
+    values.push((longest_gap(begin, end, samples) / 1000).into());
+    values
+}
+
+fn present(samples: &[ReadingSample], value: impl Fn(&ReadingSample) -> Option<i64>) -> Vec<i64> {
+    samples.iter().filter_map(value).collect()
+}
+
+/// How often a value is less than the one before it.
+fn steps_back(values: &[i64]) -> usize {
+    values.iter().zip(values.iter().skip(1)).filter(|(one, next)| next < one).count()
+}
+
+/// Rounded half away from zero.
+fn mean(values: &[i64]) -> Option<i64> {
+    let count = i128::try_from(values.len()).ok().filter(|count| *count > 0)?;
+    let sum: i128 = values.iter().map(|value| i128::from(*value)).sum();
+    i64::try_from((2 * sum + sum.signum() * count) / (2 * count)).ok()
+}
+
+/// The longest time of the day without a slot that was read, ms.
+fn longest_gap(begin: u64, end: u64, samples: &[ReadingSample]) -> u64 {
+    let slots = samples.iter().map(|sample| sample.slot);
+    let from = std::iter::once(begin).chain(slots.clone());
+    from.zip(slots.chain([end])).map(|(from, to)| to.saturating_sub(from)).max().unwrap_or(0)
+}

@@ -1,0 +1,122 @@
+//! One month of one meter, from its days and those of the month before: a row of `reading_month`.
+//!
+//! What was used in a month is the last counter of the month less the last counter of the month before.
+
+use std::str::FromStr;
+
+use jiff::civil::Date;
+use mysql_async::{Row, Value};
+
+use crate::connection::{Insert, OnDuplicate, cell};
+
+pub const MONTHS: Insert = Insert {
+    table: "reading_month",
+    columns: &[
+        "meter_id",
+        "month",
+        "days",
+        "readings",
+        "energy_before_joule",
+        "energy_last_joule",
+        "cooling_energy_before_joule",
+        "cooling_energy_last_joule",
+        "volume_before_millilitre",
+        "volume_last_millilitre",
+        "energy_before_slot",
+        "energy_last_slot",
+        "power_max_milliwatt",
+        "identity_before",
+        "identity_last",
+        "steps_back",
+        "doubts",
+    ],
+    on_duplicate: OnDuplicate::Replace { key_columns: 2 },
+};
+
+/// What a month needs of a day.
+#[derive(Debug)]
+pub struct DayValues {
+    day: Date,
+    readings: u64,
+    /// Energy, cooling energy, volume.
+    first: [Option<i64>; 3],
+    last: [Option<i64>; 3],
+    energy_last_slot: Option<String>,
+    power_max: Option<i64>,
+    identity: String,
+    steps_back: u64,
+    doubts: u32,
+}
+
+impl DayValues {
+    /// Selects the days of `meters` between two dates, in the order of meters and days.
+    pub fn query(meters: &str) -> String {
+        format!(
+            "SELECT meter_id, DATE_FORMAT(day, '%Y-%m-%d'), readings, \
+             energy_first_joule, cooling_energy_first_joule, volume_first_millilitre, \
+             energy_last_joule, cooling_energy_last_joule, volume_last_millilitre, \
+             DATE_FORMAT(energy_last_slot, '%Y-%m-%d %H:%i:%s.%f'), power_max_milliwatt, identity_last, steps_back, doubts \
+             FROM reading_day WHERE day >= ? AND day < ? AND meter_id IN ({meters}) ORDER BY meter_id, day"
+        )
+    }
+
+    /// The meter and its day.
+    pub fn from_row(row: &Row) -> Option<(u64, Self)> {
+        let day = Self {
+            day: Date::from_str(&cell::<String>(row, 1)?).ok()?,
+            readings: cell(row, 2)?,
+            first: [cell(row, 3)?, cell(row, 4)?, cell(row, 5)?],
+            last: [cell(row, 6)?, cell(row, 7)?, cell(row, 8)?],
+            energy_last_slot: cell(row, 9)?,
+            power_max: cell(row, 10)?,
+            identity: cell(row, 11)?,
+            steps_back: cell(row, 12)?,
+            doubts: cell(row, 13)?,
+        };
+        Some((cell(row, 0)?, day))
+    }
+}
+
+/// The row of a month; `None` where it has no day. `days` are in their order, and begin with those of the month before.
+pub fn row(meter: u64, month: Date, days: &[DayValues]) -> Option<Vec<Value>> {
+    let (before, own) = days.split_at(days.partition_point(|day| day.day < month));
+    own.first()?;
+    let sum = |value: fn(&DayValues) -> u64| own.iter().map(value).sum::<u64>();
+    let mut values: Vec<Value> = vec![meter.into(), month.to_string().into(), (own.len() as u64).into()];
+    values.push(sum(|day| day.readings).into());
+    for index in 0..3 {
+        let last_counter = |days| last(days, |day| counter(day.last, index));
+        values.extend([last_counter(before), last_counter(own)].map(Value::from));
+    }
+    let last_slot = |days| last(days, |day| day.energy_last_slot.clone());
+    values.extend([last_slot(before), last_slot(own)].map(Value::from));
+    values.push(own.iter().filter_map(|day| day.power_max).max().into());
+    let identity = |days| last(days, |day| Some(day.identity.clone()).filter(|identity| !identity.is_empty()));
+    values.extend([identity(before), identity(own)].map(|identity| Value::from(identity.unwrap_or_default())));
+    let between_days: u64 = (0..3).map(|index| steps_back_between(before, own, index)).sum();
+    values.push((sum(|day| day.steps_back) + between_days).into());
+    values.push(own.iter().fold(0, |doubts, day| doubts | day.doubts).into());
+    Some(values)
+}
+
+fn counter(counters: [Option<i64>; 3], index: usize) -> Option<i64> {
+    counters.get(index).copied().flatten()
+}
+
+/// The value of the last day that has one.
+fn last<T>(days: &[DayValues], value: impl Fn(&DayValues) -> Option<T>) -> Option<T> {
+    days.iter().rev().find_map(value)
+}
+
+/// On how many of `own` days a counter begins below the last one before that day.
+fn steps_back_between(before: &[DayValues], own: &[DayValues], index: usize) -> u64 {
+    let mut known = last(before, |day| counter(day.last, index));
+    let mut steps = 0;
+    for day in own {
+        if let (Some(known), Some(first)) = (known, counter(day.first, index)) {
+            steps += u64::from(first < known);
+        }
+        known = counter(day.last, index).or(known);
+    }
+    steps
+}

@@ -1,0 +1,210 @@
+//! The slots of a day, counted by duty, node and reason: rows of `slot_tally`. Summaries of past days add these up,
+//! instead of looking at every slot.
+//!
+//! ```text
+//!   ledger_horizon is behind all slots of a day ----> request for all meters of the day --+
+//!   writer: a record comes for a day that was counted --> request for its meter ----------+--> slot_tally
+//! ```
+//!
+//! The counts are those of the view `slot_ledger` for the closed slots of the day. A request is made before a late
+//! record is written, and counted `rollup_settle` later at the earliest. Days are those of one zone: another zone
+//! begins anew.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::ToSpan;
+use jiff::civil::Date;
+use mysql_async::{Row, Value};
+use raft_store::state::UnixMillis;
+
+use super::plant_zone::PlantZone;
+use super::requests::{
+    Requests, RollupSpan, lock_unchanged, next_requests, remove_requests, request, request_next_meters,
+};
+use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, millis};
+use crate::schema::{progress, set_progress};
+
+/// The key of `keeper_progress` under which stands how far days are counted.
+pub const PROGRESS_KEY: &str = "tallied";
+/// The `span` of requests in `rollup_due` for this table.
+pub const SPAN: u8 = RollupSpan::SlotsOfDay as u8;
+/// Stands for the zone of the days while the table is emptied.
+const NO_ZONE: &str = "-";
+
+const TALLIES: Insert = Insert {
+    table: "slot_tally",
+    columns: &[
+        "meter_id",
+        "due_from",
+        "day",
+        "node_id",
+        "reason",
+        "on_time",
+        "late",
+        "backfilled",
+        "missed",
+        "first_slot",
+        "last_slot",
+    ],
+    on_duplicate: OnDuplicate::Replace { key_columns: 5 },
+};
+
+/// Counts of readings `r` for slots `s`, by outcome. 4096 is `Quality::BACKFILLED`.
+pub const ON_TIME: &str = "SUM((r.quality & 4096) = 0 AND r.read_at <= s.on_time_until)";
+pub const LATE: &str = "SUM((r.quality & 4096) = 0 AND r.read_at > s.on_time_until)";
+pub const BACKFILLED: &str = "SUM((r.quality & 4096) <> 0)";
+
+fn count_readings(meters: &str) -> String {
+    format!(
+        "SELECT STRAIGHT_JOIN d.meter_id, d.due_from, r.node_id, '', CAST({ON_TIME} AS UNSIGNED), \
+         CAST({LATE} AS UNSIGNED), CAST({BACKFILLED} AS UNSIGNED), 0, MIN(r.slot), MAX(r.slot) \
+         FROM duty d JOIN reading r FORCE INDEX (PRIMARY) ON r.meter_id = d.meter_id AND r.kind = 1 \
+         JOIN schedule_slot s ON s.schedule_id = d.schedule_id AND s.slot = r.slot \
+         WHERE d.meter_id IN ({meters}) AND r.slot >= ? AND r.slot < ? \
+         AND d.due_from <= r.slot AND (d.due_until IS NULL OR r.slot < d.due_until) \
+         GROUP BY d.meter_id, d.due_from, r.node_id"
+    )
+}
+
+fn count_missed(meters: &str) -> String {
+    format!(
+        "SELECT STRAIGHT_JOIN d.meter_id, d.due_from, x.node_id, x.reason, 0, 0, 0, COUNT(*), \
+         MIN(x.slot), MAX(x.slot) \
+         FROM duty d JOIN missed x FORCE INDEX (PRIMARY) ON x.meter_id = d.meter_id AND x.kind = 1 \
+         JOIN schedule_slot s ON s.schedule_id = d.schedule_id AND s.slot = x.slot \
+         LEFT JOIN reading r ON r.meter_id = x.meter_id AND r.slot = x.slot AND r.kind = 1 \
+         WHERE d.meter_id IN ({meters}) AND x.slot >= ? AND x.slot < ? AND r.meter_id IS NULL \
+         AND d.due_from <= x.slot AND (d.due_until IS NULL OR x.slot < d.due_until) \
+         GROUP BY d.meter_id, d.due_from, x.node_id, x.reason"
+    )
+}
+
+/// Has a row where no slot that began between two moments ends behind the horizon.
+const IS_CLOSED: &str = "SELECT 1 FROM ledger_horizon h WHERE h.id = 1 AND h.horizon >= ? AND NOT EXISTS \
+    (SELECT 1 FROM schedule_slot s WHERE s.slot >= ? AND s.slot < ? AND s.ends > h.horizon AND EXISTS \
+    (SELECT 1 FROM duty d WHERE d.schedule_id = s.schedule_id AND d.due_from <= s.slot \
+    AND (d.due_until IS NULL OR s.slot < d.due_until)))";
+const METERS_WITH_DUTY: &str = "SELECT DISTINCT d.meter_id FROM duty d \
+    WHERE d.due_from < ? AND (d.due_until IS NULL OR d.due_until > ?) AND d.meter_id > ? ORDER BY d.meter_id";
+
+/// Counts the slots of some meters on one day, as requested. Returns how many meters there were.
+pub async fn tally(session: &mut Session, zone: &PlantZone, now: UnixMillis) -> Result<usize, DatabaseError> {
+    let Some(requests) = next_requests(session, RollupSpan::SlotsOfDay, now).await? else { return Ok(0) };
+    let tallies = count(session, zone, &requests).await?;
+    session.execute("START TRANSACTION").await?;
+    let stored = store(session, zone, &requests, tallies).await;
+    let stored = session.end_transaction(stored).await?;
+    Ok(if stored { requests.numbers.len() } else { 0 })
+}
+
+async fn count(
+    session: &mut Session,
+    zone: &PlantZone,
+    requests: &Requests,
+) -> Result<BTreeMap<u64, Vec<Vec<Value>>>, DatabaseError> {
+    let (begin, end) = zone.bounds(requests.day);
+    let mut tallies = BTreeMap::<u64, Vec<_>>::new();
+    let meters = requests.meters();
+    for sql in [count_readings(&meters), count_missed(&meters)] {
+        let bounds = vec![session.moment(begin)?, session.moment(end)?];
+        for row in session.query(&sql, bounds).await? {
+            let tally = tally_row(&row, requests.day);
+            let (meter, tally) = tally.ok_or_else(|| session.unexpected("table", "slot_ledger"))?;
+            tallies.entry(meter).or_default().push(tally);
+        }
+    }
+    Ok(tallies)
+}
+
+/// Returns false where the days are those of another zone by now.
+async fn store(
+    session: &mut Session,
+    zone: &PlantZone,
+    requests: &Requests,
+    mut tallies: BTreeMap<u64, Vec<Vec<Value>>>,
+) -> Result<bool, DatabaseError> {
+    let meters = lock_unchanged(session, requests).await?;
+    if progress(session, PROGRESS_KEY).await?.is_none_or(|counted| counted.zone != zone.name()) {
+        return Ok(false);
+    }
+    if meters.is_empty() {
+        return Ok(true);
+    }
+    let list = meters.iter().map(u64::to_string).collect::<Vec<_>>().join(",");
+    let delete = format!("DELETE FROM slot_tally WHERE day = ? AND meter_id IN ({list})");
+    session.execute_with(&delete, vec![requests.day.to_string().into()]).await?;
+    let rows: Vec<_> = meters.iter().filter_map(|meter| tallies.remove(meter)).flatten().collect();
+    TALLIES.insert(session, rows).await?;
+    remove_requests(session, requests, &meters).await?;
+    Ok(true)
+}
+
+/// Requests the next day that is closed and not counted, for all meters that were due on it. Returns false where there
+/// is none.
+pub async fn request_closed_day(
+    session: &mut Session,
+    zone: &PlantZone,
+    now: UnixMillis,
+) -> Result<bool, DatabaseError> {
+    let Some((day, after_meter)) = next_day(session, zone).await? else { return Ok(false) };
+    let (begin, end) = zone.bounds(day);
+    let (begin, end) = (session.moment(begin)?, session.moment(end)?);
+    if session.query(IS_CLOSED, vec![end.clone(), begin.clone(), end.clone()]).await?.is_empty() {
+        return Ok(false);
+    }
+    let meters = (METERS_WITH_DUTY, vec![end, begin, after_meter.into()]);
+    // A late record for that day may be on its way: like the request for that, these have to settle.
+    request_next_meters(session, RollupSpan::SlotsOfDay, PROGRESS_KEY, (day, zone), meters, now).await?;
+    Ok(true)
+}
+
+/// The first day that was not requested as a whole, and the last of its meters that was.
+async fn next_day(session: &mut Session, zone: &PlantZone) -> Result<Option<(Date, u64)>, DatabaseError> {
+    let progress = progress(session, PROGRESS_KEY).await?;
+    if let Some(counted) = progress.as_ref().filter(|counted| counted.zone == zone.name()) {
+        return Ok(Some((counted.day, counted.after_meter)));
+    }
+    let sql = format!("SELECT {} FROM ledger_horizon h WHERE h.id = 1", millis("h.begins"));
+    let rows = session.query(&sql, ()).await?;
+    let Some(begins) = rows.first().and_then(|row| cell::<u64>(row, 0)) else { return Ok(None) };
+    let first = zone.day_of(UnixMillis(begins));
+    if progress.is_some() {
+        forget_tallies(session, first).await?;
+    }
+    set_progress(session, PROGRESS_KEY, (first, 0), zone.name()).await?;
+    Ok(Some((first, 0)))
+}
+
+/// The tallies are those of another zone's days, which overlap with the days of this one.
+async fn forget_tallies(session: &mut Session, first: Date) -> Result<(), DatabaseError> {
+    // From here on no summary uses them, until the days of the new zone are counted.
+    set_progress(session, PROGRESS_KEY, (first, 0), NO_ZONE).await?;
+    session.execute("TRUNCATE TABLE slot_tally").await?;
+    session.execute_with("DELETE FROM rollup_due WHERE span = ?", vec![SPAN.into()]).await
+}
+
+/// Of `days` (with their meters), requests those again that were counted or are about to be. `zone` is the one `days`
+/// go by.
+pub async fn request_counted_days(
+    session: &mut Session,
+    zone: &PlantZone,
+    days: &BTreeSet<(Date, u64)>,
+    now: UnixMillis,
+) -> Result<(), DatabaseError> {
+    if days.is_empty() {
+        return Ok(());
+    }
+    let Some(counted) = progress(session, PROGRESS_KEY).await? else { return Ok(()) };
+    // Where days are counted by another zone, a slot may lie in the day before or after.
+    let around = if counted.zone == zone.name() { 0..=0 } else { -1..=1 };
+    let days = days.iter().flat_map(|(day, meter)| around.clone().map(|by| (day.saturating_add(by.days()), *meter)));
+    let days = days.filter(|(day, _)| *day <= counted.day).collect();
+    request(session, RollupSpan::SlotsOfDay, days, now).await
+}
+
+/// The meter and its row of `slot_tally`.
+fn tally_row(row: &Row, day: Date) -> Option<(u64, Vec<Value>)> {
+    let at = |index: usize| row.as_ref(index).cloned();
+    let values = [at(0), at(1), Some(day.to_string().into())].into_iter().chain((2..10).map(at));
+    Some((cell(row, 0)?, values.collect::<Option<_>>()?))
+}

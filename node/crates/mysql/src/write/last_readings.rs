@@ -1,0 +1,107 @@
+//! The last reading of each meter: `reading_latest` says which row of `reading` it is.
+
+use mysql_async::{Row, Value};
+use protocol::api::peer::SpoolRecord;
+use protocol::api::peer::spool_record::Content;
+
+use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, millis, moment};
+
+/// The reading of a meter with the last slot. Moments are Unix ms.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct LastReading {
+    pub slot: u64,
+    /// 1 scheduled, 2 on-demand.
+    pub kind: u8,
+    /// When it was accepted.
+    pub read_at: u64,
+    /// Joule.
+    pub energy: Option<i64>,
+    /// Joule.
+    pub cooling: Option<i64>,
+    /// Millilitre.
+    pub volume: Option<i64>,
+    /// In what form its counters came; 0 where that is not known.
+    pub shape: u32,
+    /// The identity in the meter's answer; empty where there was none.
+    pub identity: String,
+    pub quality: u32,
+}
+
+/// Numbers of quantities, as in peer.proto.
+const ENERGY: u32 = 1;
+const COOLING: u32 = 2;
+const VOLUME: u32 = 3;
+/// Meters in one query, at most.
+const METERS_AT_ONCE: usize = 1_000;
+const LAST_READINGS: Insert = Insert {
+    table: "reading_latest",
+    columns: &["meter_id", "slot", "kind"],
+    // `slot` is compared by the other assignment, so it has to be the last.
+    on_duplicate: OnDuplicate::Assign(
+        "kind = IF({new:slot} > reading_latest.slot, {new:kind}, reading_latest.kind), \
+         slot = GREATEST(reading_latest.slot, {new:slot})",
+    ),
+};
+
+impl LastReading {
+    /// `None` where `record` is a missed slot.
+    pub fn of(record: &SpoolRecord) -> Option<Self> {
+        let Some(Content::Reading(reading)) = &record.content else { return None };
+        let value = |quantity| reading.values.iter().find(|value| value.quantity == quantity).map(|value| value.value);
+        Some(Self {
+            slot: record.slot,
+            kind: u8::try_from(record.kind).ok()?,
+            read_at: record.at,
+            energy: value(ENERGY),
+            cooling: value(COOLING),
+            volume: value(VOLUME),
+            shape: reading.shape,
+            identity: reading.identity.clone(),
+            quality: reading.quality,
+        })
+    }
+
+    /// The meter and its last reading.
+    fn from_row(row: &Row) -> Option<(u64, Self)> {
+        let last = Self {
+            slot: cell(row, 1)?,
+            kind: cell(row, 2)?,
+            read_at: cell(row, 3)?,
+            energy: cell(row, 4)?,
+            cooling: cell(row, 5)?,
+            volume: cell(row, 6)?,
+            identity: cell(row, 7)?,
+            quality: cell(row, 8)?,
+            shape: cell(row, 9)?,
+        };
+        Some((cell(row, 0)?, last))
+    }
+}
+
+/// The last reading of each of `meters` that has one.
+pub async fn last_readings(session: &mut Session, meters: &[u64]) -> Result<Vec<(u64, LastReading)>, DatabaseError> {
+    let mut found = Vec::with_capacity(meters.len());
+    for meters in meters.chunks(METERS_AT_ONCE) {
+        let meters = meters.iter().map(u64::to_string).collect::<Vec<_>>().join(",");
+        let sql = format!(
+            "SELECT l.meter_id, {}, l.kind, {}, r.energy_joule, r.cooling_energy_joule, r.volume_millilitre, r.identity, \
+             r.quality, r.shape FROM reading_latest l \
+             JOIN reading r ON r.meter_id = l.meter_id AND r.slot = l.slot AND r.kind = l.kind \
+             WHERE l.meter_id IN ({meters})",
+            millis("l.slot"),
+            millis("r.read_at"),
+        );
+        found.extend(session.query_text(sql).await?.iter().filter_map(LastReading::from_row));
+    }
+    Ok(found)
+}
+
+/// Writes which readings are the last, as `(meter, slot, kind)`. Where a later one is known, the row
+/// stays.
+pub async fn update_last_readings(session: &mut Session, last: &[(u64, u64, u8)]) -> Result<(), DatabaseError> {
+    // Each slot stands in a row of `reading`, and so is a moment.
+    let row = |(meter, slot, kind): &(u64, u64, u8)| {
+        Some(vec![Value::UInt(*meter), moment("slot", *slot).ok()?, Value::UInt((*kind).into())])
+    };
+    LAST_READINGS.insert(session, last.iter().filter_map(row).collect()).await
+}

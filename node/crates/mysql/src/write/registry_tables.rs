@@ -1,0 +1,343 @@
+//! The tables `line`, `meter` and `command`: copies of the replicated state, for people who query the database, and for the names of
+//! what was removed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mysql_async::Value;
+use protocol::meter::CommandId;
+use raft_store::state::batch::Batch;
+use raft_store::state::command::{Command, Phase, Start};
+use raft_store::state::plant::Plant;
+use raft_store::state::registry::{Line, LineSpec, Meter, PLACES, Registry};
+
+use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, moment};
+
+/// The columns that come from the labels of a line or a meter.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct PlantLabels {
+    /// The values of the labels [`PLACES`]; empty where there is none.
+    pub places: [String; PLACES.len()],
+    /// All other labels as a JSON object; `None` where there are none.
+    pub others: Option<String>,
+}
+
+/// A row of `line`.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct LineRow {
+    pub id: u64,
+    pub name: String,
+    pub endpoint: String,
+    pub baud: u32,
+    pub parity: String,
+    pub extra_answer_ms: u32,
+    pub repeats: u8,
+    /// The labels that a node needs, as a JSON object; `None` where there are none.
+    pub requires: Option<String>,
+    /// The schedule of meters that have no other; empty where there is none.
+    pub schedule: String,
+    pub labels: PlantLabels,
+}
+
+/// A row of `meter`.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct MeterRow {
+    pub id: u64,
+    pub name: String,
+    /// The id of its line.
+    pub line: u64,
+    pub dialect: String,
+    pub address: String,
+    /// Seconds from slot to slot, where the schedule is one interval all year; else 0.
+    pub interval_s: u32,
+    /// Seconds after the interval's boundary.
+    pub offset_s: u32,
+    pub enabled: bool,
+    /// Empty where the meter's answer says which profile it has.
+    pub profile: String,
+    /// The identity it must have in its answers; empty where any will do.
+    pub identity: String,
+    /// The schedule it is read by, wherever that is set.
+    pub schedule: String,
+    /// Its own labels and those of its line.
+    pub labels: PlantLabels,
+}
+
+/// A row of `command`: one that has ended. Moments are Unix ms.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CommandRow {
+    pub id: u64,
+    pub meter: u64,
+    /// The meter's line when the command was requested.
+    pub line: u64,
+    pub action: String,
+    /// What stands behind the name of the action, if anything does.
+    pub argument: String,
+    /// Its idempotency key.
+    pub key: String,
+    pub requested_at: u64,
+    pub deadline: u64,
+    pub ended_at: u64,
+    /// How it ended.
+    pub state: String,
+    pub detail: String,
+    /// Every start, oldest first: moment, node, epoch.
+    pub starts: Vec<(u64, u64, u64)>,
+    /// The first command of those that were asked for together; 0: this one alone.
+    pub batch: u64,
+    pub asked_by: String,
+}
+
+/// Changes of the registry, or all of it.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct RegistryChanges {
+    /// Whether these are all lines and meters there are: then all others are removed.
+    pub complete: bool,
+    /// New and changed lines.
+    pub lines: Vec<LineRow>,
+    /// New and changed meters.
+    pub meters: Vec<MeterRow>,
+    pub lines_gone: BTreeSet<u64>,
+    pub meters_gone: BTreeSet<u64>,
+}
+
+const LINES: Insert = Insert {
+    table: "line",
+    columns: &[
+        "line_id",
+        "name",
+        "endpoint",
+        "baud",
+        "parity",
+        "schedule",
+        "extra_answer_ms",
+        "repeats",
+        "requires",
+        "region",
+        "station",
+        "community",
+        "building",
+        "unit",
+        "household",
+        "labels",
+        "removed_at",
+    ],
+    on_duplicate: OnDuplicate::Replace { key_columns: 1 },
+};
+const METERS: Insert = Insert {
+    table: "meter",
+    columns: &[
+        "meter_id",
+        "name",
+        "line_id",
+        "dialect",
+        "address",
+        "interval_s",
+        "offset_s",
+        "enabled",
+        "profile",
+        "identity",
+        "schedule",
+        "region",
+        "station",
+        "community",
+        "building",
+        "unit",
+        "household",
+        "labels",
+        "removed_at",
+    ],
+    on_duplicate: OnDuplicate::Replace { key_columns: 1 },
+};
+// What ended never ends otherwise.
+const COMMANDS: Insert = Insert {
+    table: "command",
+    columns: &[
+        "command_id",
+        "meter_id",
+        "line_id",
+        "action",
+        "idempotency_key",
+        "requested_at",
+        "deadline",
+        "ended_at",
+        "state",
+        "detail",
+        "starts",
+        "argument",
+        "batch_id",
+        "asked_by",
+    ],
+    on_duplicate: OnDuplicate::Keep,
+};
+/// Rows in one transaction. Group Replication and Galera limit the size of a transaction.
+const TRANSACTION_ROWS: usize = 1_000;
+
+/// Brings the tables `line` and `meter` to what `changes` say, lines before their meters. It commits in parts, and may be repeated.
+pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -> Result<(), DatabaseError> {
+    let (mut lines_gone, mut meters_gone) = (changes.lines_gone.clone(), changes.meters_gone.clone());
+    if changes.complete {
+        let lines = changes.lines.iter().map(|line| line.id).collect();
+        let meters = changes.meters.iter().map(|meter| meter.id).collect();
+        lines_gone.extend(ids(session, "SELECT line_id FROM line WHERE removed_at IS NULL").await?.difference(&lines));
+        meters_gone
+            .extend(ids(session, "SELECT meter_id FROM meter WHERE removed_at IS NULL").await?.difference(&meters));
+    }
+    mark_removed(session, "meter", &meters_gone).await?;
+    mark_removed(session, "line", &lines_gone).await?;
+    for lines in changes.lines.chunks(TRANSACTION_ROWS) {
+        commit_rows(session, &LINES, lines.iter().map(LineRow::values).collect()).await?;
+    }
+    for meters in changes.meters.chunks(TRANSACTION_ROWS) {
+        commit_rows(session, &METERS, meters.iter().map(MeterRow::values).collect()).await?;
+    }
+    Ok(())
+}
+
+async fn commit_rows(session: &mut Session, insert: &Insert, rows: Vec<Vec<Value>>) -> Result<(), DatabaseError> {
+    session.execute("START TRANSACTION").await?;
+    let written = insert.insert(session, rows).await;
+    session.end_transaction(written).await
+}
+
+/// What was removed stays in the tables: its readings keep its name and place.
+async fn mark_removed(session: &mut Session, table: &str, ids: &BTreeSet<u64>) -> Result<(), DatabaseError> {
+    let ids: Vec<_> = ids.iter().map(u64::to_string).collect();
+    for ids in ids.chunks(TRANSACTION_ROWS) {
+        let ids = ids.join(",");
+        let sql = format!(
+            "UPDATE {table} SET removed_at = UTC_TIMESTAMP(3) WHERE {table}_id IN ({ids}) AND removed_at IS NULL"
+        );
+        session.execute(&sql).await?;
+    }
+    Ok(())
+}
+
+async fn ids(session: &mut Session, sql: &str) -> Result<BTreeSet<u64>, DatabaseError> {
+    let rows = session.query(sql, ()).await?;
+    Ok(rows.iter().filter_map(|row| cell(row, 0)).collect())
+}
+
+/// Stores commands that have ended. Storing a command again changes nothing.
+pub async fn write_commands(session: &mut Session, commands: &[CommandRow]) -> Result<(), DatabaseError> {
+    let rows = commands.iter().map(CommandRow::values).collect::<Result<Vec<_>, _>>();
+    let rows = rows.map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
+    COMMANDS.insert(session, rows).await
+}
+
+impl PlantLabels {
+    /// `value_of` gives the value of each label in [`PLACES`]. Where `labels` have a name twice, the last one counts.
+    fn new<'a>(
+        value_of: impl Fn(&str) -> Option<&'a str>,
+        labels: impl Iterator<Item = (&'a String, &'a String)>,
+    ) -> Self {
+        let others: BTreeMap<_, _> = labels.filter(|(name, _)| !PLACES.contains(&name.as_str())).collect();
+        let others = if others.is_empty() { None } else { serde_json::to_string(&others).ok() };
+        Self { places: PLACES.map(|name| value_of(name).unwrap_or_default().to_owned()), others }
+    }
+
+    /// In the order of their columns, which are the last of both tables. Behind them: not removed.
+    fn values(&self) -> impl Iterator<Item = Value> {
+        let places = self.places.iter().map(|place| Value::from(place.as_str()));
+        places.chain([self.others.as_deref().into(), Value::NULL])
+    }
+}
+
+impl LineRow {
+    pub fn of(line: &Line) -> Self {
+        let LineSpec { labels, schedule, .. } = &line.spec;
+        Self {
+            id: line.id.0,
+            name: line.spec.name.clone(),
+            endpoint: line.spec.endpoint.to_string(),
+            baud: line.spec.baud,
+            parity: line.spec.parity.name().to_owned(),
+            extra_answer_ms: line.spec.extra_answer_ms,
+            repeats: line.spec.repeats,
+            requires: serde_json::to_string(&line.spec.requires).ok().filter(|_| !line.spec.requires.is_empty()),
+            schedule: schedule.as_ref().map(ToString::to_string).unwrap_or_default(),
+            labels: PlantLabels::new(|place| labels.get(place).map(String::as_str), labels.iter()),
+        }
+    }
+
+    fn values(&self) -> Vec<Value> {
+        let Self { id, name, endpoint, baud, parity, extra_answer_ms, repeats, requires, schedule, labels } = self;
+        let mut values = vec![Value::UInt(*id), name.as_str().into(), endpoint.as_str().into()];
+        values.extend([Value::UInt(u64::from(*baud)), parity.as_str().into(), schedule.as_str().into()]);
+        values.extend([
+            Value::UInt((*extra_answer_ms).into()),
+            Value::UInt((*repeats).into()),
+            requires.as_deref().into(),
+        ]);
+        values.extend(labels.values());
+        values
+    }
+}
+
+impl MeterRow {
+    pub fn of(plant: &Plant, registry: &Registry, meter: &Meter) -> Self {
+        let (schedule, _) = plant.schedule_of(registry, meter);
+        let (interval_s, offset_s) = schedule.interval().unwrap_or((0, 0));
+        Self {
+            id: meter.id.0,
+            name: meter.name.clone(),
+            line: meter.line.0,
+            dialect: meter.address.dialect().name().to_owned(),
+            address: meter.address.to_string(),
+            interval_s,
+            offset_s,
+            enabled: meter.enabled,
+            profile: meter.profile.clone().unwrap_or_default(),
+            identity: meter.identity.clone().unwrap_or_default(),
+            schedule: schedule.to_string(),
+            labels: PlantLabels::new(|place| registry.label(meter, place), registry.labels(meter)),
+        }
+    }
+
+    fn values(&self) -> Vec<Value> {
+        let Self { id, name, line, dialect, address, interval_s, offset_s, enabled, .. } = self;
+        let numbers = [u64::from(*interval_s), u64::from(*offset_s), u64::from(*enabled)].map(Value::UInt);
+        let mut values = vec![Value::UInt(*id), name.as_str().into(), Value::UInt(*line)];
+        values.extend([dialect.as_str().into(), address.as_str().into()]);
+        values.extend(numbers);
+        values.extend([&self.profile, &self.identity, &self.schedule].map(|text| Value::from(text.as_str())));
+        values.extend(self.labels.values());
+        values
+    }
+}
+
+impl CommandRow {
+    /// `None` while the command is open. `batch`: with which others it was asked for.
+    pub fn of(command: &Command, batch: Option<(CommandId, &Batch)>) -> Option<Self> {
+        let Phase::Ended { at, outcome } = &command.phase else { return None };
+        let start = |start: &Start| (start.at.0, start.node.0, start.epoch.0);
+        Some(Self {
+            id: command.id.0,
+            meter: command.request.meter.0,
+            line: command.line.0,
+            action: command.request.action.name().to_owned(),
+            argument: command.request.action.argument(),
+            key: command.request.key.clone(),
+            requested_at: command.requested_at.0,
+            deadline: command.request.deadline.0,
+            ended_at: at.0,
+            state: outcome.name().to_owned(),
+            detail: outcome.detail(),
+            starts: command.starts.iter().map(start).collect(),
+            batch: batch.filter(|(_, batch)| batch.count > 1).map_or(0, |(first, _)| first.0),
+            asked_by: batch.map(|(_, batch)| batch.asked_by.clone()).unwrap_or_default(),
+        })
+    }
+
+    fn values(&self) -> Result<Vec<Value>, String> {
+        let start = |(at, node, epoch): &(u64, u64, u64)| serde_json::json!({"at": at, "node": node, "epoch": epoch});
+        let starts = serde_json::Value::Array(self.starts.iter().map(start).collect());
+        let mut values = [self.id, self.meter, self.line].map(Value::UInt).to_vec();
+        values.extend([self.action.as_str().into(), self.key.as_str().into()]);
+        values.push(moment("requested_at", self.requested_at)?);
+        values.push(moment("deadline", self.deadline)?);
+        values.push(moment("ended_at", self.ended_at)?);
+        values.extend([self.state.as_str().into(), self.detail.as_str().into(), starts.to_string().into()]);
+        values.extend([self.argument.as_str().into(), Value::UInt(self.batch), self.asked_by.as_str().into()]);
+        Ok(values)
+    }
+}

@@ -1,0 +1,157 @@
+//! Part of a batch in one transaction.
+//!
+//! ```text
+//!   1  readings       as a file where they can meet no other row. Of the others the first one of a slot stays, but
+//!                     a polled reading replaces one from the meter's history
+//!   2  missed rows    of slots that have a reading now: looked up by slot, deleted by key
+//!   3  missed slots   the first row of a slot stays, but a node's own replaces one of the ledger
+//!   4  missed rows    of these slots, where a reading was written meanwhile: deleted
+//! ```
+//!
+//! Readings come before missed slots in every transaction, so that two writers cannot leave both for one slot: an INSERT
+//! into `missed` waits for a reading of its slot that is being written, or makes that one wait and is then found by it.
+//! The SELECT of step 2 is the first one in the transaction, so that it sees all that was committed until then. It takes no
+//! lock.
+
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use mysql_async::Value;
+use protocol::meter::Quality;
+
+use super::load_file::load;
+use super::rows::{MISSED_COLUMNS, READING_COLUMNS, RecordRow, SlotKey};
+use crate::connection::{
+    Cell, DatabaseError, Delete, Insert, OnDuplicate, Session, cell, civil_moment, millis, push_literal,
+};
+
+static ASSIGN_OVER_BACKFILLED: LazyLock<String> = LazyLock::new(assign_over_backfilled);
+static READINGS: LazyLock<Insert> = LazyLock::new(|| Insert {
+    table: "reading",
+    columns: READING_COLUMNS,
+    on_duplicate: OnDuplicate::Assign(&ASSIGN_OVER_BACKFILLED),
+});
+const MISSED: Insert = Insert {
+    table: "missed",
+    columns: MISSED_COLUMNS,
+    // Node 0 is the ledger. `node_id` is compared by all other assignments, so it has to be the last.
+    on_duplicate: OnDuplicate::Assign(
+        "reason = IF(missed.node_id = 0 AND {new:node_id} > 0, {new:reason}, missed.reason), \
+         detail = IF(missed.node_id = 0 AND {new:node_id} > 0, {new:detail}, missed.detail), \
+         attempts = IF(missed.node_id = 0 AND {new:node_id} > 0, {new:attempts}, missed.attempts), \
+         at = IF(missed.node_id = 0 AND {new:node_id} > 0, {new:at}, missed.at), \
+         line_id = IF(missed.node_id = 0 AND {new:node_id} > 0, {new:line_id}, missed.line_id), \
+         epoch = IF(missed.node_id = 0 AND {new:node_id} > 0, {new:epoch}, missed.epoch), \
+         node_id = IF(missed.node_id = 0, {new:node_id}, missed.node_id)",
+    ),
+};
+const MISSED_BY_KEY: Delete = Delete { table: "missed", key: &["meter_id", "slot", "kind"], condition: "" };
+/// Deletes rows of missed slots only where a reading of the slot exists.
+pub const MISSED_BUT_READ: Delete = Delete {
+    condition: " AND EXISTS (SELECT 1 FROM reading r WHERE r.meter_id = missed.meter_id AND r.slot = missed.slot \
+                AND r.kind = missed.kind)",
+    ..MISSED_BY_KEY
+};
+/// The first columns of `reading` are its key.
+const KEY_COLUMNS: usize = 3;
+/// Slots in one query, at most.
+const SLOTS_AT_ONCE: usize = 500;
+
+/// Assignments by which a reading of the slot itself replaces one from the meter's history, while any other row stays.
+/// `quality` is compared by all of them, so it has to be the last.
+fn assign_over_backfilled() -> String {
+    let backfilled = Quality::BACKFILLED.0;
+    let columns = READING_COLUMNS.iter().skip(KEY_COLUMNS).filter(|column| **column != "quality").chain(&["quality"]);
+    let assignments = columns.map(|column| {
+        format!(
+            "{column} = IF(reading.quality & {backfilled} AND NOT {{new:quality}} & {backfilled}, \
+             {{new:{column}}}, reading.{column})"
+        )
+    });
+    assignments.collect::<Vec<_>>().join(", ")
+}
+
+/// Commits all of `rows`, which are in key order, or none.
+pub async fn commit(session: &mut Session, rows: &[RecordRow<'_>]) -> Result<(), DatabaseError> {
+    if rows.is_empty() || (session.insert_method().files && try_commit(session, rows, true).await?) {
+        return Ok(());
+    }
+    try_commit(session, rows, false).await.map(drop)
+}
+
+/// Returns whether the rows were committed. Without `by_file` they always are.
+async fn try_commit(session: &mut Session, rows: &[RecordRow<'_>], by_file: bool) -> Result<bool, DatabaseError> {
+    session.execute("START TRANSACTION").await?;
+    match write_tables(session, rows, by_file).await {
+        Ok(false) => session.execute("ROLLBACK").await.map(|()| false),
+        written => session.end_transaction(written).await,
+    }
+}
+
+/// Returns false where a file did more than add rows: then the transaction has to be rolled back.
+async fn write_tables(session: &mut Session, rows: &[RecordRow<'_>], by_file: bool) -> Result<bool, DatabaseError> {
+    let (missed, readings): (Vec<_>, Vec<_>) = rows.iter().partition(|row| row.is_missed);
+    let (new, others): (Vec<_>, Vec<_>) = readings.iter().partition(|row| by_file && row.is_new);
+    if !load(session, &READINGS, &new).await? {
+        return Ok(false);
+    }
+    READINGS.insert(session, others).await?;
+    let but_read = missed_but_read(session, &readings).await?;
+    MISSED_BY_KEY.delete(session, but_read).await?;
+    let keys = key_values(missed.iter().map(|row| row.key));
+    MISSED.insert(session, missed).await?;
+    MISSED_BUT_READ.delete(session, keys).await?;
+    Ok(true)
+}
+
+/// The keys of missed rows whose slot has a reading now, among the slots and meters of `readings`.
+async fn missed_but_read(session: &mut Session, readings: &[&RecordRow<'_>]) -> Result<Vec<Vec<Value>>, DatabaseError> {
+    let [Some(first), Some(last)] = [readings.first(), readings.last()] else { return Ok(Vec::new()) };
+    let meters = (first.key.meter, last.key.meter);
+    let slots: BTreeSet<_> = readings.iter().map(|row| row.key.slot).collect();
+    let slots: Vec<_> = slots.into_iter().collect();
+    let mut keys = Vec::new();
+    for slots in slots.chunks(SLOTS_AT_ONCE) {
+        let rows = session.query_text(query_missed_but_read(slots, meters)).await?;
+        let key = |row: &_| Some(SlotKey { meter: cell(row, 0)?, slot: cell(row, 1)?, kind: cell(row, 2)? });
+        keys.extend(rows.iter().filter_map(key));
+    }
+    Ok(key_values(keys.into_iter()))
+}
+
+fn query_missed_but_read(slots: &[u64], (first_meter, last_meter): (u64, u64)) -> String {
+    let mut list = Vec::new();
+    for slot in slots.iter().filter_map(|slot| civil_moment("slot", *slot).ok()) {
+        push_literal(&mut list, Cell::Moment(slot));
+        list.push(b',');
+    }
+    list.pop();
+    format!(
+        "SELECT STRAIGHT_JOIN m.meter_id, {}, m.kind \
+         FROM missed m FORCE INDEX (by_slot) \
+         JOIN reading r ON r.meter_id = m.meter_id AND r.slot = m.slot AND r.kind = m.kind \
+         WHERE m.slot IN ({}) AND m.meter_id BETWEEN {first_meter} AND {last_meter}",
+        millis("m.slot"),
+        String::from_utf8_lossy(&list)
+    )
+}
+
+// The slot of a key that is in a row was a moment before, and is one again.
+fn key_values(keys: impl Iterator<Item = SlotKey>) -> Vec<Vec<Value>> {
+    keys.filter_map(|key| key.values().ok()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reading_replaces_every_column_of_a_backfilled_one_but_its_key_and_quality_last() {
+        let assigned = ASSIGN_OVER_BACKFILLED.split(" = IF(").filter_map(|part| part.rsplit(", ").next());
+        let assigned: Vec<_> = assigned.take(READING_COLUMNS.len() - 3).collect();
+        let (last, others) = assigned.split_last().expect("columns");
+        assert_eq!((*last, Quality::BACKFILLED.0), ("quality", 4096));
+        let wanted: Vec<_> = READING_COLUMNS.iter().skip(3).filter(|column| **column != "quality").copied().collect();
+        assert_eq!(others, wanted);
+    }
+}

@@ -1,0 +1,274 @@
+//! Which meters a line's owner has read in the slots that are still open, told before the line gets its next owner: the
+//! next owner does not read them again.
+//!
+//! ```text
+//!   owner of epoch n --tells every node: line, epoch, meters read--> owner of epoch n + 1 takes it, others forget it
+//!      |
+//!      +-- then releases the line
+//! ```
+//!
+//! A node that stops keeps what it knows in the file `handover` for its next start. Whatever is lost here means that a
+//! meter is read twice in a slot.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use cluster::Cluster;
+use futures::future::join_all;
+use prost::Message as _;
+use protocol::api::peer::handover_client::HandoverClient;
+use protocol::api::peer::handover_server::Handover as HandoverApi;
+use protocol::api::peer::{HandedLine, HandedSlot, HandoverReply, HandoverRequest};
+use protocol::meter::{Epoch, LineId, MeterId, NodeId};
+use raft_store::state::UnixMillis;
+use tokio::time::{Instant, timeout};
+use tonic::{Code, Request, Response, Status};
+
+/// Lines remembered, at most. The meters of further lines are read again.
+const LINES_KEPT: usize = 500_000;
+/// For a node to answer: the line is not released before.
+const ANSWER_LIMIT: Duration = Duration::from_secs(1);
+/// A node that did not answer is left out for so long, or every line would wait for it.
+const UNANSWERED_PAUSE: Duration = Duration::from_secs(5);
+
+/// The meters that were read, each with the beginning of its slot.
+pub type ReadSlots = Vec<(MeterId, UnixMillis)>;
+
+/// What an owner tells when it releases a line.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Handover {
+    pub line: LineId,
+    /// Of the ownership that ends.
+    pub epoch: Epoch,
+    pub read: ReadSlots,
+}
+
+/// What this node was told; clones share it.
+#[derive(Debug, Clone, Default)]
+pub struct Handovers {
+    kept: Arc<Mutex<BTreeMap<LineId, (Epoch, ReadSlots)>>>,
+    /// Nodes that did not answer, and when.
+    unanswered: Arc<Mutex<BTreeMap<NodeId, Instant>>>,
+}
+
+impl Handovers {
+    fn kept(&self) -> MutexGuard<'_, BTreeMap<LineId, (Epoch, ReadSlots)>> {
+        self.kept.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Keeps for each line what the latest ownership told.
+    pub fn keep(&self, handovers: Vec<Handover>) {
+        let mut kept = self.kept();
+        for Handover { line, epoch, read } in handovers {
+            let is_newer = kept.get(&line).map_or(kept.len() < LINES_KEPT, |(known, _)| *known <= epoch);
+            if is_newer {
+                kept.insert(line, (epoch, read));
+            }
+        }
+    }
+
+    /// What the owner just before `epoch` has read. Entries of `epoch` and later stay: a node that has just started
+    /// applies old ownerships from the log.
+    pub fn take(&self, line: LineId, epoch: Epoch) -> Option<ReadSlots> {
+        let mut kept = self.kept();
+        kept.get(&line).filter(|(known, _)| *known < epoch)?;
+        let (told_by, read) = kept.remove(&line)?;
+        (told_by.0 + 1 == epoch.0).then_some(read)
+    }
+
+    /// Another node owns `line` under `epoch`: what earlier owners told is of no use here.
+    pub fn forget(&self, line: LineId, epoch: Epoch) {
+        let mut kept = self.kept();
+        if kept.get(&line).is_some_and(|(known, _)| *known < epoch) {
+            kept.remove(&line);
+        }
+    }
+
+    /// Tells every node, since nobody knows yet who owns the lines next. Keeps it here too.
+    pub async fn tell(&self, cluster: &Cluster, handovers: Vec<Handover>) {
+        let request = to_message(&handovers);
+        self.keep(handovers);
+        let state = cluster.state().state;
+        let others =
+            state.membership.members.keys().copied().filter(|node| *node != cluster.node() && !self.is_left_out(*node));
+        join_all(others.map(|node| self.tell_node(cluster, node, request.clone()))).await;
+    }
+
+    fn is_left_out(&self, node: NodeId) -> bool {
+        let unanswered = self.unanswered.lock().unwrap_or_else(PoisonError::into_inner);
+        unanswered.get(&node).is_some_and(|at| at.elapsed() < UNANSWERED_PAUSE)
+    }
+
+    async fn tell_node(&self, cluster: &Cluster, node: NodeId, request: HandoverRequest) {
+        let Ok(peer) = cluster.peer(node) else { return };
+        let mut client = HandoverClient::new(peer);
+        match timeout(ANSWER_LIMIT, client.tell(request)).await {
+            Ok(Ok(_)) => {}
+            // A node of an earlier release.
+            Ok(Err(status)) if status.code() == Code::Unimplemented => {}
+            Ok(Err(status)) => {
+                tracing::debug!(%node, %status, "not told which meters were read");
+            }
+            Err(_) => {
+                tracing::debug!(%node, "did not answer when told which meters were read");
+                self.unanswered.lock().unwrap_or_else(PoisonError::into_inner).insert(node, Instant::now());
+            }
+        }
+    }
+}
+
+/// Takes what other nodes tell.
+#[derive(Debug, Clone)]
+pub struct HandoverService {
+    handovers: Handovers,
+}
+
+impl HandoverService {
+    pub const fn new(handovers: Handovers) -> Self {
+        Self { handovers }
+    }
+}
+
+#[tonic::async_trait]
+impl HandoverApi for HandoverService {
+    async fn tell(&self, request: Request<HandoverRequest>) -> Result<Response<HandoverReply>, Status> {
+        self.handovers.keep(from_message(request.into_inner()));
+        Ok(Response::new(HandoverReply {}))
+    }
+}
+
+fn to_message(handovers: &[Handover]) -> HandoverRequest {
+    HandoverRequest { lines: handovers.iter().map(line).collect() }
+}
+
+/// Most meters of a line share their slot: it is written once for all of them.
+fn line(Handover { line, epoch, read }: &Handover) -> HandedLine {
+    let mut slots: Vec<HandedSlot> = Vec::new();
+    for (meter, slot) in read {
+        match slots.iter_mut().find(|known| known.slot == slot.0) {
+            Some(known) => known.meters.push(meter.0),
+            None => slots.push(HandedSlot { slot: slot.0, meters: vec![meter.0] }),
+        }
+    }
+    HandedLine { line: line.0, epoch: epoch.0, slots }
+}
+
+fn from_message(message: HandoverRequest) -> Vec<Handover> {
+    let meters = |HandedSlot { slot, meters }| meters.into_iter().map(move |meter| (MeterId(meter), UnixMillis(slot)));
+    let line = |HandedLine { line, epoch, slots }| {
+        let read = slots.into_iter().flat_map(meters).collect();
+        Handover { line: LineId(line), epoch: Epoch(epoch), read }
+    };
+    message.lines.into_iter().map(line).collect()
+}
+
+/// The file that a stopping node writes into its data directory:
+/// ```text
+///   `hhov`   version u32   crc32c u32 of the payload   payload: HandoverRequest of peer.proto        little-endian
+/// ```
+/// A file that is damaged or of a later release is ignored.
+const FILE_NAME: &str = "handover";
+const MAGIC: [u8; 4] = *b"hhov";
+const VERSION: u32 = 1;
+
+impl Handovers {
+    /// What this node knew when it stopped.
+    pub fn load(data_dir: &Path) -> Self {
+        let (path, handovers) = (data_dir.join(FILE_NAME), Self::default());
+        match std::fs::read(&path).map(|bytes| decode(&bytes)) {
+            Ok(Some(kept)) => handovers.keep(kept),
+            Ok(None) => {
+                tracing::warn!(path = %path.display(), "a damaged file is ignored: meters may be read again");
+            }
+            // The node starts for the first time, or did not stop in good order.
+            Err(error) => tracing::debug!(path = %path.display(), %error, "no handovers from before the start"),
+        }
+        handovers
+    }
+
+    pub fn save(&self, data_dir: &Path) {
+        let (path, written) = (data_dir.join(FILE_NAME), data_dir.join("handover.tmp"));
+        let handover = |(line, (epoch, read)): (&LineId, &(Epoch, ReadSlots))| Handover {
+            line: *line,
+            epoch: *epoch,
+            read: read.clone(),
+        };
+        let kept: Vec<Handover> = self.kept().iter().map(handover).collect();
+        let saved = std::fs::write(&written, encode(&kept)).and_then(|()| std::fs::rename(&written, &path));
+        if let Err(error) = saved {
+            tracing::warn!(path = %path.display(), %error, "not written: meters may be read again after the next start");
+        }
+    }
+}
+
+fn encode(handovers: &[Handover]) -> Vec<u8> {
+    let payload = to_message(handovers).encode_to_vec();
+    let header = [MAGIC, VERSION.to_le_bytes(), crc32c::crc32c(&payload).to_le_bytes()];
+    header.into_iter().flatten().chain(payload).collect()
+}
+
+fn decode(bytes: &[u8]) -> Option<Vec<Handover>> {
+    let (magic, rest) = bytes.split_first_chunk::<4>()?;
+    let (version, rest) = rest.split_first_chunk::<4>()?;
+    let (checksum, payload) = rest.split_first_chunk::<4>()?;
+    let is_ours = *magic == MAGIC && u32::from_le_bytes(*version) == VERSION;
+    let is_whole = is_ours && u32::from_le_bytes(*checksum) == crc32c::crc32c(payload);
+    is_whole.then(|| HandoverRequest::decode(payload).ok().map(from_message))?
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test fails by panicking")]
+mod tests {
+    use super::*;
+
+    fn handover(line: u64, epoch: u64, meters: &[u64]) -> Handover {
+        let read = meters.iter().map(|meter| (MeterId(*meter), UnixMillis(900_000))).collect();
+        Handover { line: LineId(line), epoch: Epoch(epoch), read }
+    }
+
+    #[test]
+    fn only_the_very_next_owner_gets_what_was_read() {
+        let handovers = Handovers::default();
+        handovers.keep(vec![handover(1, 4, &[7]), handover(2, 4, &[8])]);
+        // What an older ownership told comes late, and changes nothing.
+        handovers.keep(vec![handover(1, 3, &[9])]);
+        assert_eq!(handovers.take(LineId(1), Epoch(4)), None, "the log is applied again after a start");
+        assert_eq!(handovers.take(LineId(1), Epoch(5)), Some(handover(1, 4, &[7]).read));
+        assert_eq!(handovers.take(LineId(1), Epoch(5)), None, "it can be taken once");
+        assert_eq!(handovers.take(LineId(2), Epoch(6)), None, "there was another owner between them");
+    }
+
+    #[test]
+    fn a_line_is_forgotten_only_when_a_later_ownership_begins_elsewhere() {
+        let handovers = Handovers::default();
+        handovers.keep(vec![handover(1, 4, &[7])]);
+        handovers.forget(LineId(1), Epoch(4));
+        assert_eq!(handovers.kept().len(), 1);
+        handovers.forget(LineId(1), Epoch(5));
+        assert_eq!(handovers.kept().len(), 0);
+    }
+
+    /// Version 1: line 1, epoch 4, slot 900,000, meters 7 and 300.
+    const GOLDEN: &str = "68686f760100000013a58afb0a0f080110041a0908a0f736120307ac02";
+
+    #[test]
+    fn what_was_saved_is_loaded_and_a_damaged_file_is_ignored() {
+        let dir = tempfile::tempdir().unwrap();
+        let before = Handovers::default();
+        before.keep(vec![handover(1, 4, &[7, 300])]);
+        before.save(dir.path());
+        let path = dir.path().join("handover");
+        let mut bytes = std::fs::read(&path).unwrap();
+        let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+        assert_eq!(hex, GOLDEN);
+        assert_eq!(Handovers::load(dir.path()).take(LineId(1), Epoch(5)), Some(handover(1, 4, &[7, 300]).read));
+        for at in 0..bytes.len() {
+            bytes[at] ^= 4;
+            assert_eq!(decode(&bytes), None, "byte {at}");
+            bytes[at] ^= 4;
+        }
+        assert_eq!(decode(&encode(&[])), Some(vec![]));
+    }
+}

@@ -1,0 +1,139 @@
+//! One exchange with one meter of a line, with its answer checked.
+//!
+//! A reply without the main register is no reading. An M-Bus meter may stand in the middle of its sequence of telegrams, so it
+//! is read once more after an application reset.
+
+use base::clock::cluster_now;
+use protocol::exchange::{Answer, Exchange, LineFault, Target};
+use protocol::meter::{MeterId, Quality};
+use protocol::modbus::Framing;
+use raft_store::state::UnixMillis;
+use raft_store::state::registry::Meter;
+use tokio::time::Instant;
+
+use super::LineTask;
+use crate::dialogue::Interrupted;
+use crate::millis;
+use crate::miss_evidence::HeardInstead;
+use crate::trace::Purpose;
+use crate::validate::check;
+
+/// The most requests of one dialogue over Modbus TCP: so far apart are the numbers of two dialogues' first requests.
+const MAX_TRANSACTIONS: u16 = 1_024;
+
+/// Who is asked, why, and until when.
+pub(super) struct MeterRequest {
+    pub(super) meter: MeterId,
+    pub(super) target: Target,
+    pub(super) purpose: Purpose,
+    pub(super) deadline: Option<UnixMillis>,
+}
+
+/// With a lost answer comes what was heard instead.
+type Exchanged = Result<(Answer, HeardInstead), Interrupted>;
+
+impl LineTask {
+    pub(super) fn target(&self, meter: MeterId) -> Option<Target> {
+        let Meter { address, profile, .. } = &self.scheduled(meter)?.meter;
+        let catalogue = self.context.catalogue.clone();
+        let mut timing = self.timing;
+        // Each request may cost such a meter one of its few read-outs.
+        if self.without_data.contains(&meter) {
+            timing.repeats = 0;
+        }
+        Some(Target { address: *address, timing, profile: profile.clone(), catalogue })
+    }
+
+    /// Reads the meter's current values. A reading that it returns has the main register.
+    pub(super) async fn read(&mut self, request: &MeterRequest) -> Exchanged {
+        let first = self.exchange(request, Exchange::read(&request.target)).await?;
+        let mut reading = match first {
+            (Answer::Reading(reading), _) if reading.lacks_main_register => reading,
+            other => return Ok(other),
+        };
+        // A meter that marks a value as invalid has sent its current values.
+        let may_be_stuck = !reading.quality.has(Quality::INVALID_VALUE);
+        if let Some(again) = Exchange::read_after_reset(&request.target).filter(|_| may_be_stuck)
+            && let Ok((Answer::Reading(second), heard)) = self.exchange(request, again).await
+        {
+            if !second.lacks_main_register {
+                return Ok((Answer::Reading(second), heard));
+            }
+            reading = second;
+        }
+        Ok((Answer::Lost(LineFault::NoMainRegister), HeardInstead::without_main_register(reading)))
+    }
+
+    /// Carries `exchange` through.
+    pub(super) async fn exchange(&mut self, request: &MeterRequest, exchange: Exchange) -> Exchanged {
+        let MeterRequest { meter, target, .. } = request;
+        let begun = Instant::now();
+        let result = self.converse(request, exchange).await;
+        if !matches!(result, Err(Interrupted::Denied { asked: false, .. })) {
+            self.context.metrics.exchange_ended(begun.elapsed());
+        }
+        let (answer, last_answer) = match result {
+            Ok(answered) => answered,
+            Err(interrupted) => {
+                self.dialogue_interrupted(&interrupted).await;
+                return Err(interrupted);
+            }
+        };
+        if !matches!(answer, Answer::Lost(_)) {
+            self.link.worked();
+            self.schedule.answered(*meter, cluster_now());
+        }
+        if answer == Answer::Lost(LineFault::NoData) {
+            self.without_data.insert(*meter);
+        } else {
+            self.without_data.remove(meter);
+        }
+        Ok(match answer {
+            Answer::Reading(reading) => {
+                self.validation.set_plant_zone(&self.context.applied.borrow().state.plant.calendar.zone);
+                let now = cluster_now();
+                let most = reading.meter_time.and_then(|shown| self.context.meter_clocks.note(*meter, shown, now));
+                self.validation.most_clocks_ahead_ms = most;
+                let expected = self.scheduled(*meter).and_then(|scheduled| scheduled.meter.identity.as_deref());
+                match check(expected, &target.address, reading, now, &self.validation) {
+                    Ok(reading) => (Answer::Reading(reading), HeardInstead::default()),
+                    Err(heard) => (Answer::Lost(LineFault::WrongMeter), heard),
+                }
+            }
+            Answer::Lost(fault) => (answer, HeardInstead::new(fault, target.address.dialect(), last_answer)),
+            answer => (answer, HeardInstead::default()),
+        })
+    }
+
+    /// The answer, and the bytes that were heard last.
+    async fn converse(&mut self, request: &MeterRequest, exchange: Exchange) -> Result<(Answer, Vec<u8>), Interrupted> {
+        let MeterRequest { target, purpose, deadline, .. } = request;
+        let wake_up = target.catalogue.wake_up(&target.address, target.profile.as_deref());
+        let mut exchange = self.framed(exchange);
+        exchange.begin(&mut self.pending, millis(self.started_at.elapsed()));
+        let result = match self.begin_dialogue(*deadline, *purpose).await {
+            Ok((mut dialogue, commands)) => {
+                let exchange = async {
+                    if let Some(wake_up) = wake_up {
+                        dialogue.wake_up(wake_up).await?;
+                    }
+                    let answer = dialogue.exchange(&mut exchange).await?;
+                    Ok((answer, dialogue.take_last_answer()))
+                };
+                commands.go_on_beside(exchange).await
+            }
+            Err(interrupted) => Err(interrupted),
+        };
+        exchange.end(&mut self.pending, millis(self.started_at.elapsed()));
+        result
+    }
+
+    /// The exchange in the frames that the line's channel carries.
+    fn framed(&mut self, exchange: Exchange) -> Exchange {
+        if self.framing == Framing::Rtu {
+            return exchange;
+        }
+        self.transaction = self.transaction.wrapping_add(MAX_TRANSACTIONS);
+        exchange.over_modbus_tcp(self.transaction)
+    }
+}
