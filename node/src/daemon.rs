@@ -45,6 +45,7 @@ use cluster::spool::{Spool, SpoolError};
 use cluster::{Cluster, FencingReason, Leadership};
 use control::backup;
 use control::leader::Leader;
+use control::leader_status::LeaderStatus;
 use control::status::source::StatusSource;
 use mysql::SettingsError;
 use polling::Polling;
@@ -150,6 +151,7 @@ struct Shared {
     credentials: Credentials,
     metrics: Metrics,
     cluster: Cluster,
+    leader_status: LeaderStatus,
     spool: Spool,
     profiles: Catalogue,
     traces: Traces,
@@ -212,6 +214,7 @@ impl Node {
         certificate_renewal::renew(&cluster, &credentials, &cluster.state().state.access.authorities)?;
         let read_times = MeasuredReadTimes::default();
         let shared = Shared {
+            leader_status: LeaderStatus::new(&config),
             spool,
             profiles,
             traces: Traces::new(&config.trace),
@@ -273,7 +276,7 @@ impl Node {
         let (name, address, labels) = (config.node.name.clone(), config.advertise(), config.node.labels.clone());
         let (first, data_dir) = (NewNode { name, address, labels }, config.node.data_dir.clone());
         background.push(tokio::spawn(found(cluster.clone(), identity, first, data_dir, stop.clone())));
-        let leader = Leader::new(cluster, config, metrics, status);
+        let leader = Leader::new(cluster, shared.leader_status.clone(), config, metrics, status);
         Self {
             leader: start_part(|stop| leader.run(stop)),
             polling: start_part(|stop| polling(shared.clone()).run(stop)),

@@ -73,13 +73,13 @@ impl MetricsPage {
             silences.as_ref().and_then(|(_, silences)| silences.get(node)).is_some_and(|heard| heard.span < dead_after)
         };
         let mut unowned = self.unowned.lock().unwrap_or_else(PoisonError::into_inner);
-        let database = database_at(cluster_now(), cluster.leader_status().database());
+        let database = database_at(cluster_now(), self.shared.leader_status.database());
         ClusterFacts {
             voters: voters.len(),
             voters_alive: voters.iter().filter(is_alive).count(),
             lines_unowned: unowned.count(&cluster.state().state.assignment),
             is_database_up: database.state() == DatabaseState::Ok,
-            ledger: cluster.leader_status().ledger(),
+            ledger: self.shared.leader_status.ledger(),
         }
     }
 }

@@ -23,7 +23,6 @@ use control::admin::Admin;
 use control::leader::missing_freezes::MissingFreezeService;
 use futures::stream;
 use http_body_util::{BodyExt as _, StreamBody};
-use mysql::Reader;
 use polling::condition::ConditionsService;
 use polling::handover::HandoverService;
 use polling::scan::service::ScanService;
@@ -118,9 +117,8 @@ fn reflection() -> tonic_reflection::server::Builder<'static> {
 }
 
 fn admin(shared: &Shared, stop: CancellationToken) -> Admin {
-    let Shared { config, metrics, cluster, profiles, status, openid, .. } = shared.clone();
-    let reader = Reader::new(config.mysql.clone());
-    Admin::new(cluster, reader, profiles, config, metrics, status, stop).with_openid(openid)
+    let Shared { config, metrics, cluster, leader_status, profiles, status, openid, .. } = shared.clone();
+    Admin::new(cluster, leader_status, profiles, config, metrics, status, stop).with_openid(openid)
 }
 
 fn message_limit(shared: &Shared) -> usize {
@@ -131,7 +129,8 @@ fn message_limit(shared: &Shared) -> usize {
 fn urgent_services(shared: &Shared) -> Routes {
     let limit = message_limit(shared);
     let raft = RaftServer::new(shared.cluster.consensus().service());
-    let cluster = ClusterServer::new(ClusterService::new(shared.cluster.clone(), shared.metrics.clone()));
+    let leader = Arc::new(shared.leader_status.clone());
+    let cluster = ClusterServer::new(ClusterService::new(shared.cluster.clone(), leader, shared.metrics.clone()));
     Routes::new(raft.max_decoding_message_size(limit).max_encoding_message_size(limit))
         .add_service(cluster.max_decoding_message_size(limit).max_encoding_message_size(limit))
 }
@@ -143,7 +142,7 @@ fn add_node_services(routes: Routes, identity: &Identity, shared: &Shared) -> Ro
     let spool = SpoolServer::new(SpoolService::new(spool, &config.spool));
     let scans = ScanService::new(node, scan_requests, config.survey.probes, profiles);
     let handovers = HandoverServer::new(HandoverService::new(handovers)).max_decoding_message_size(limit);
-    let missing_freezes = MissingFreezeService::new(cluster, &config);
+    let missing_freezes = MissingFreezeService::new(cluster, shared.leader_status.clone(), &config);
     routes
         .add_service(spool.max_decoding_message_size(limit).max_encoding_message_size(limit))
         .add_service(TraceServer::new(TraceService::new(node, traces)))

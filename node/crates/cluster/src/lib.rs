@@ -23,13 +23,11 @@ mod incarnations;
 pub mod join;
 mod join_marks;
 mod leader_calls;
-pub mod leader_status;
 pub mod lease;
 pub mod peers;
 mod proposal_queue;
 mod raft_messages;
 pub mod raft_transport;
-pub mod recent_slots;
 pub mod refusals;
 pub mod service;
 pub mod spool;
@@ -49,8 +47,6 @@ use consensus::Consensus;
 use heartbeat_sender::ShutdownNotice;
 use heartbeat_table::HeartbeatTable;
 pub use leader_calls::{MissingFreeze, MissingFreezeError};
-use leader_status::LeaderStatus;
-pub use leader_status::WatchEnd;
 use lease::NodeLease;
 use peers::{Peer, Peers};
 use protocol::meter::NodeId;
@@ -62,11 +58,6 @@ use refusals::Refusals;
 use tokio::sync::watch;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
-
-/// Events kept for the status.
-const EVENTS_KEPT: usize = 100;
-/// Committed readings that wait for a slow watcher before it is cut off; at least `mysql.gather_rows`.
-const WATCH_RECORDS: usize = 250_000;
 
 /// A new leader answers no heartbeats for some seconds. A node without a lease for this long is cut off.
 const OUT_OF_TOUCH: Duration = Duration::from_secs(10);
@@ -126,7 +117,6 @@ pub struct Cluster {
     heartbeats: HeartbeatTable,
     agreed_time: AgreedTime,
     peers: Peers,
-    leader_status: LeaderStatus,
     shutdown_notice: ShutdownNotice,
     refusals: Refusals,
     metrics: Metrics,
@@ -142,8 +132,6 @@ impl Cluster {
         peers: Peers,
         metrics: Metrics,
     ) -> Self {
-        // The writer commits up to mysql.gather_rows at once: a watcher that reads without a pause must not lose any.
-        let watch_records = WATCH_RECORDS.max(config.mysql.gather_rows);
         let state = machine.state();
         let has_nothing_to_verify = config.mysql.endpoints.is_empty() && !state.recovery.was_verified;
         if state.recovery.unverified.is_none() && (has_nothing_to_verify || state.membership.members.is_empty()) {
@@ -152,7 +140,6 @@ impl Cluster {
         Self {
             incarnation: getrandom::u64().unwrap_or_else(|_| Moment::now().as_nanos()),
             superseded: CancellationToken::new(),
-            leader_status: LeaderStatus::new(EVENTS_KEPT, watch_records),
             lease: NodeLease::default(),
             heartbeats: HeartbeatTable::default(),
             agreed_time: AgreedTime::default(),
@@ -212,11 +199,6 @@ impl Cluster {
     /// Filled only while this node leads.
     pub const fn agreed_time(&self) -> &AgreedTime {
         &self.agreed_time
-    }
-
-    /// Filled only while this node leads.
-    pub fn leader_status(&self) -> LeaderStatus {
-        self.leader_status.clone()
     }
 
     /// Who was refused what on this node.

@@ -2,7 +2,10 @@
 //!
 //! All but `Join` and `Hello` work only on the leader.
 
-use base::clock::{Moment, cluster_clock, cluster_now};
+use std::fmt::Debug;
+use std::sync::Arc;
+
+use base::clock::{Moment, cluster_clock};
 use base::metrics::Metrics;
 use protocol::api::admin::{NodeHealth, NodeReport, NodeRole};
 use protocol::api::peer as messages;
@@ -21,8 +24,17 @@ use super::join_marks::JoinMarks;
 use super::leader_calls::status;
 use super::{Cluster, join};
 
+/// What the leader's duties know, and other nodes ask for through this service.
+pub trait LeaderAnswers: Debug + Send + Sync {
+    /// Without the term, the nodes and the time: those are the cluster's own.
+    fn view(&self) -> messages::LeaderViewReply;
+    /// How the slots of the last two days went, of each set of meters; `None` is all meters. May take long.
+    fn count_slots(&self, sets: &[Option<RoaringTreemap>]) -> messages::RecentSlotsReply;
+}
+
 #[derive(Debug, Clone)]
 pub struct ClusterService {
+    leader: Arc<dyn LeaderAnswers>,
     cluster: Cluster,
     metrics: Metrics,
     incarnations: Incarnations,
@@ -30,8 +42,8 @@ pub struct ClusterService {
 }
 
 impl ClusterService {
-    pub fn new(cluster: Cluster, metrics: Metrics) -> Self {
-        Self { cluster, metrics, incarnations: Incarnations::default(), join_marks: JoinMarks::default() }
+    pub fn new(cluster: Cluster, leader: Arc<dyn LeaderAnswers>, metrics: Metrics) -> Self {
+        Self { leader, cluster, metrics, incarnations: Incarnations::default(), join_marks: JoinMarks::default() }
     }
 
     fn refuse_unless_leading(&self) -> Result<(), Status> {
@@ -186,15 +198,11 @@ impl cluster_server::Cluster for ClusterService {
         Ok(Response::new(messages::LeaderViewReply {
             term,
             nodes: silences.into_iter().map(node).collect(),
-            database: Some(self.cluster.leader_status().database()),
-            events: self.cluster.leader_status().events(),
-            ledger: Some(self.cluster.leader_status().ledger()),
-            alarm_channels: self.cluster.leader_status().alarm_channels(),
-            fleet: self.cluster.leader_status().fleet(),
             time: Some(messages::ClusterTime {
                 is_known: cluster_clock().is_some(),
                 behind_ms: cluster_clock().map_or(0, |clock| clock.behind_ms(Moment::now())),
             }),
+            ..self.leader.view()
         }))
     }
 
@@ -208,11 +216,8 @@ impl cluster_server::Cluster for ClusterService {
             read.map_err(|error| Status::invalid_argument(format!("a set of meters: {error}")))
         };
         let sets = request.into_inner().sets.into_iter().map(set).collect::<Result<Vec<_>, Status>>()?;
-        let recent = self.cluster.leader_status().recent_slots().clone();
-        let reply = tokio::task::spawn_blocking(move || {
-            let (begins, counts) = recent.count(cluster_now().0, &sets);
-            messages::RecentSlotsReply { begins, known_since: recent.known_since(), counts }
-        });
+        let leader = Arc::clone(&self.leader);
+        let reply = tokio::task::spawn_blocking(move || leader.count_slots(&sets));
         reply.await.map(Response::new).map_err(|error| Status::internal(error.to_string()))
     }
 

@@ -6,20 +6,36 @@ use std::time::Duration;
 use base::metrics::Metrics;
 use protocol::api::peer::cluster_server::ClusterServer;
 use protocol::api::peer::raft_server::RaftServer;
+use protocol::api::peer::{LeaderViewReply, RecentSlotsReply};
 use raft_store::state::membership::{Labels, NewNode};
 use raft_store::state::{Entry, Reply, UnixMillis};
+use roaring::RoaringTreemap;
 use security::tls::testing;
 use tokio::runtime::Handle;
 use tonic::service::Routes;
 
 use super::heartbeat_table::{QUORUM_EVERY, QUORUM_FRESH};
 use super::raft_transport::RaftTransport;
-use super::service::ClusterService;
+use super::service::{ClusterService, LeaderAnswers};
 use super::*;
 
 const CLUSTER: &str = testing::CLUSTER;
 const AT: UnixMillis = UnixMillis(1);
 const NAMES: [&str; 2] = ["first", "second"];
+
+/// These nodes run the consensus alone.
+#[derive(Debug)]
+struct NoDuties;
+
+impl LeaderAnswers for NoDuties {
+    fn view(&self) -> LeaderViewReply {
+        LeaderViewReply::default()
+    }
+
+    fn count_slots(&self, _: &[Option<RoaringTreemap>]) -> RecentSlotsReply {
+        RecentSlotsReply::default()
+    }
+}
 
 /// Starts the consensus of a node and serves its calls. Returns also the node's address.
 async fn start(node: u64, data_dir: &Path) -> (Cluster, String) {
@@ -34,7 +50,7 @@ async fn start(node: u64, data_dir: &Path) -> (Cluster, String) {
     tokio::spawn(async move { published.publish_leadership(publisher).await });
     let cluster = Cluster::new(NodeId(node), config, consensus.clone(), machine, leadership, peers, Metrics::default());
     let routes = Routes::new(RaftServer::new(consensus.service()))
-        .add_service(ClusterServer::new(ClusterService::new(cluster.clone(), Metrics::default())));
+        .add_service(ClusterServer::new(ClusterService::new(cluster.clone(), Arc::new(NoDuties), Metrics::default())));
     let address = testing::serve(node, routes.into_axum_router(), CancellationToken::new()).await;
     (cluster, address)
 }

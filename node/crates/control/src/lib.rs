@@ -4,6 +4,7 @@ pub mod admin;
 pub mod backup;
 pub mod change_marks;
 pub mod leader;
+pub mod leader_status;
 pub mod notify;
 pub mod redecode;
 pub mod status;

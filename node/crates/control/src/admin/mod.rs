@@ -92,6 +92,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::service::Routes;
 use tonic::{Response, Status};
 
+use crate::leader_status::LeaderStatus;
 use crate::status::source::StatusSource;
 
 /// The most watchers at once.
@@ -130,6 +131,7 @@ pub struct Admin {
     openid: Option<OpenId>,
     watcher_permits: Arc<Semaphore>,
     export_permits: Arc<Semaphore>,
+    leader_status: LeaderStatus,
     status: StatusSource,
     statuses: KeptAnswers<StatusReply>,
     silent_meters: KeptAnswers<Vec<SilentMeter>>,
@@ -141,7 +143,7 @@ impl Admin {
     /// `stop` ends all streams.
     pub fn new(
         cluster: Cluster,
-        reader: Reader,
+        leader_status: LeaderStatus,
         catalogue: Catalogue,
         config: Arc<Config>,
         metrics: Metrics,
@@ -154,7 +156,8 @@ impl Admin {
             caller: Caller::default(),
             areas: Areas::default(),
             cluster,
-            reader: reader.expecting(expected.clone()),
+            leader_status,
+            reader: Reader::new(config.mysql.clone()).expecting(expected.clone()),
             ledger: LedgerQuery::new(&config.mysql, &config.ledger).expecting(expected),
             catalogue,
             metrics,

@@ -9,7 +9,6 @@
 
 use std::sync::Arc;
 
-use cluster::WatchEnd;
 use mysql::{ReadingQuery, ReadingRow};
 use protocol::api::admin as api;
 use protocol::api::admin::readings_client::ReadingsClient;
@@ -28,6 +27,7 @@ use super::explain::explain;
 use super::names::find_meter;
 use super::page::rows;
 use super::selection::AskedMeters;
+use crate::leader_status::WatchEnd;
 use crate::status::names::meter_name;
 
 /// The most meters whose newest readings the database finds fast.
@@ -142,7 +142,7 @@ impl Admin {
         sender: Arc<StreamSender<api::Reading>>,
         meter: Option<MeterId>,
     ) -> Result<(), Status> {
-        let mut commits = self.cluster.leader_status().watch_commits(meter);
+        let mut commits = self.leader_status.watch_commits(meter);
         let mut leadership = self.cluster.leadership();
         loop {
             let record = tokio::select! {

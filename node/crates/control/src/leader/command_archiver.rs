@@ -1,7 +1,7 @@
-//! Commands that are over: late ones are ended, and ended ones move from the replicated state to the table `command`.
+//! Moves ended commands from the replicated state to the table `command`.
 //!
 //! ```text
-//!   replicated state -- ended long enough --> CommandArchiver -- History --> write loop --> table command
+//!   replicated state -- ended long enough --> CommandArchiver -- Archive --> connection --> table command
 //!          ^                                        |
 //!          +------- removed, after the commit ------+
 //! ```
@@ -19,9 +19,9 @@ use raft_store::state::{Entry, State, UnixMillis};
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
-use super::history::{History, HistoryError, HistoryRows};
+use super::archive::{Archive, ArchiveError, ArchiveRows};
 
-/// How often the leader looks for late and ended commands.
+/// How often the leader looks for ended commands.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 /// Commands removed in one entry, at most.
 const REMOVED_AT_ONCE: usize = 1_000;
@@ -29,13 +29,13 @@ const REMOVED_AT_ONCE: usize = 1_000;
 #[derive(Debug)]
 pub(super) struct CommandArchiver {
     cluster: Cluster,
-    history: History,
+    archive: Archive,
     keep_ended: Duration,
 }
 
 impl CommandArchiver {
-    pub(super) const fn new(cluster: Cluster, history: History, keep_ended: Duration) -> Self {
-        Self { cluster, history, keep_ended }
+    pub(super) const fn new(cluster: Cluster, archive: Archive, keep_ended: Duration) -> Self {
+        Self { cluster, archive, keep_ended }
     }
 
     pub(super) async fn run(self, stop: CancellationToken) {
@@ -44,34 +44,27 @@ impl CommandArchiver {
             let state = self.cluster.state().state;
             tokio::select! {
                 () = stop.cancelled() => return,
-                () = self.archive(&state) => {}
+                () = self.move_ended(&state) => {}
             }
         }
     }
 
-    async fn archive(&self, state: &State) {
+    async fn move_ended(&self, state: &State) {
         let now = cluster_now();
-        if state.commands.has_late(now) {
-            self.propose(Entry::ExpireCommands { at: now }).await;
-        }
         let ended = ended_long_enough(state, now, self.keep_ended.as_millis());
         if ended.is_empty() {
             return;
         }
         let row = |command: &Command| CommandRow::of(command, state.commands.batch_of(command.id));
         let rows = ended.iter().filter_map(row).collect();
-        match self.history.store(HistoryRows::Commands(rows)).await {
-            Ok(()) | Err(HistoryError::NoDatabase) => {
+        match self.archive.store(ArchiveRows::Commands(rows)).await {
+            Ok(()) | Err(ArchiveError::NoDatabase) => {
                 let commands: Vec<CommandId> = ended.iter().map(|command| command.id).collect();
-                self.propose(Entry::ForgetCommands { at: now, commands }).await;
+                if let Err(error) = self.cluster.propose(Entry::ForgetCommands { at: now, commands }).await {
+                    tracing::warn!(%error, "stored commands were not removed from the replicated state: retrying");
+                }
             }
             Err(error) => tracing::debug!(%error, "ended commands stay in the replicated state until they are stored"),
-        }
-    }
-
-    async fn propose(&self, entry: Entry) {
-        if let Err(error) = self.cluster.propose(entry).await {
-            tracing::warn!(%error, "ended commands cannot be updated in the replicated state: it is tried again");
         }
     }
 }

@@ -11,20 +11,21 @@ use raft_store::state::level::FeatureLevel;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
+use crate::leader_status::LeaderStatus;
 
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 /// An older report says nothing: the node may be restarting with an earlier release.
 const REPORT_LIFE: Duration = Duration::from_secs(1);
 
-pub(super) async fn run(cluster: Cluster, stop: CancellationToken) {
+pub(super) async fn run(cluster: Cluster, leader_status: LeaderStatus, stop: CancellationToken) {
     let mut ticks = Ticks::every(CHECK_EVERY);
     while cluster.state().state.level < FeatureLevel::NEWEST && ticks.next(&stop).await {
-        stop.run_until_cancelled(raise(&cluster)).await;
+        stop.run_until_cancelled(raise(&cluster, &leader_status)).await;
     }
     stop.cancelled().await;
 }
 
-async fn raise(cluster: &Cluster) {
+async fn raise(cluster: &Cluster, leader_status: &LeaderStatus) {
     let state = cluster.state().state;
     let members = state.membership.members.keys().copied();
     let Some((_, silences)) = cluster.heartbeats().silences(members, Moment::now()) else { return };
@@ -32,7 +33,7 @@ async fn raise(cluster: &Cluster) {
     match cluster.propose(Entry::RaiseLevel { level, nodes: silences.into_keys().collect() }).await {
         Ok(_) => {
             let text = format!("the cluster is at feature level {level}");
-            cluster.leader_status().event(coded!("feature-level-raised", level = level), text);
+            leader_status.event(coded!("feature-level-raised", level = level), text);
         }
         Err(error) => tracing::debug!(%error, "the feature level was not raised: retrying"),
     }

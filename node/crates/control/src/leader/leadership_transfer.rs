@@ -15,11 +15,12 @@ use protocol::meter::NodeId;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
+use crate::leader_status::LeaderStatus;
 
 /// How often the leader checks its clock. A voter that does not take the leadership is asked again after as long.
 const CHECK_EVERY: Duration = Duration::from_secs(5);
 
-pub(super) async fn run(cluster: Cluster, config: Arc<Config>, stop: CancellationToken) {
+pub(super) async fn run(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>, stop: CancellationToken) {
     let mut ticks = Ticks::every(CHECK_EVERY);
     while ticks.next(&stop).await {
         let votes = cluster.consensus().votes();
@@ -31,7 +32,7 @@ pub(super) async fn run(cluster: Cluster, config: Arc<Config>, stop: Cancellatio
         };
         let coded = coded!("leader-clock-off", node = cluster.node(), to = to);
         let text = format!("node {} hands its leadership to node {to}: its clock is off", cluster.node());
-        cluster.leader_status().event(coded, text);
+        leader_status.event(coded, text);
         // In a task of its own, because this one is stopped as soon as the leadership ends.
         let transfer = tokio::spawn({
             let cluster = cluster.clone();

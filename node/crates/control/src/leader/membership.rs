@@ -21,13 +21,13 @@ use base::codes::coded;
 use base::config::Config;
 use cluster::consensus::Votes;
 use cluster::heartbeat_table::HeartbeatTable;
-use cluster::leader_status::LeaderStatus;
 use cluster::{Applied, Cluster};
 use protocol::meter::NodeId;
 use raft_store::state::State;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
+use crate::leader_status::LeaderStatus;
 
 /// How often the leader looks at who votes.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
@@ -152,8 +152,8 @@ pub(super) struct Membership {
 }
 
 impl Membership {
-    pub(super) fn new(cluster: Cluster, config: Arc<Config>) -> Self {
-        let (heartbeats, leader_status) = (cluster.heartbeats(), cluster.leader_status());
+    pub(super) fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>) -> Self {
+        let heartbeats = cluster.heartbeats();
         Self { cluster, heartbeats, leader_status, config, healthy_since: BTreeMap::new() }
     }
 

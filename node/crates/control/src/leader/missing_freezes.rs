@@ -9,24 +9,27 @@ use protocol::api::peer::history_server::History;
 use protocol::api::peer::{MissingFreeze, MissingReply, MissingRequest};
 use tonic::{Request, Response, Status};
 
+use crate::leader_status::LeaderStatus;
+
 #[derive(Debug, Clone)]
 pub struct MissingFreezeService {
     cluster: Cluster,
+    leader_status: LeaderStatus,
     missing: MissingFreezes,
     max_meters: usize,
 }
 
 impl MissingFreezeService {
-    pub fn new(cluster: Cluster, config: &Config) -> Self {
+    pub fn new(cluster: Cluster, leader_status: LeaderStatus, config: &Config) -> Self {
         let missing = MissingFreezes::new(&config.mysql, &config.backfill);
-        Self { cluster, missing, max_meters: config.backfill.meters_per_ask }
+        Self { cluster, leader_status, missing, max_meters: config.backfill.meters_per_ask }
     }
 
     fn check_able(&self, meters: usize) -> Result<(), Status> {
         if !self.cluster.leadership().borrow().mine {
             return Err(Status::failed_precondition(format!("node {} does not lead", self.cluster.node())));
         }
-        if self.cluster.leader_status().database().state() != DatabaseState::Ok {
+        if self.leader_status.database().state() != DatabaseState::Ok {
             return Err(Status::unavailable("the database is away"));
         }
         if meters > self.max_meters {

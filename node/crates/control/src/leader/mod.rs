@@ -6,10 +6,11 @@
 //!   due slots        replicated state --> slot ledger in the database       ledger
 //!   recent slots     database --> memory: how the last two days went        past_slots
 //!   tables           partitions, retention, days and months                 table_maintenance
-//!   ended commands   replicated state --> writer --> database               command_archiver
-//!   what users did   replicated state --> writer --> database               record_archiver
+//!   ended commands   replicated state --> archive --> database              command_archiver
+//!   audit log        replicated state --> archive --> database              record_archiver
 //!   restores         highest ids --> database --> a state that is behind    progress_marks, reconcile
 //!
+//!   late commands    ended at their deadline                                command_expiry
 //!   lines            which node gets which line                             assigner
 //!   nodes            who follows the log, who votes                         membership
 //!   alarms           what has been wrong for a while, and who is told   alarms
@@ -21,11 +22,12 @@
 //! `missing_freezes` answers the other nodes, for as long as this one leads.
 
 mod alarms;
+mod archive;
 mod assigner;
 mod command_archiver;
+mod command_expiry;
 mod feature_level;
 mod fleet;
-mod history;
 mod leadership_transfer;
 mod ledger;
 mod membership;
@@ -51,6 +53,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Interval, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
+use crate::leader_status::LeaderStatus;
 use crate::status::source::StatusSource;
 
 /// Before the leader's tasks are started again.
@@ -60,14 +63,21 @@ const RESTART_PAUSE: Duration = Duration::from_millis(200);
 #[derive(Debug)]
 pub struct Leader {
     cluster: Cluster,
+    leader_status: LeaderStatus,
     config: Arc<Config>,
     metrics: Metrics,
     status: StatusSource,
 }
 
 impl Leader {
-    pub const fn new(cluster: Cluster, config: Arc<Config>, metrics: Metrics, status: StatusSource) -> Self {
-        Self { cluster, config, metrics, status }
+    pub const fn new(
+        cluster: Cluster,
+        leader_status: LeaderStatus,
+        config: Arc<Config>,
+        metrics: Metrics,
+        status: StatusSource,
+    ) -> Self {
+        Self { cluster, leader_status, config, metrics, status }
     }
 
     /// Leads whenever this node is elected, until `stop`.
@@ -90,7 +100,7 @@ impl Leader {
         let mut leadership = self.cluster.leadership();
         let (node, number) = (self.cluster.node(), term.term);
         let coded = coded!("leader-elected", node = node, term = number);
-        self.cluster.leader_status().event(coded, format!("node {node} leads in term {number}"));
+        self.leader_status.event(coded, format!("node {node} leads in term {number}"));
         // Without the cluster's time no task can tell what is due or over.
         tokio::select! {
             () = stop.cancelled() => return,
@@ -117,34 +127,29 @@ impl Leader {
     }
 
     fn start_tasks(&self, stop: &CancellationToken) -> JoinSet<()> {
-        let (cluster, config, metrics) = (&self.cluster, &self.config, &self.metrics);
+        let (cluster, status) = (|| self.cluster.clone(), || self.leader_status.clone());
+        let (config, stop) = (|| Arc::clone(&self.config), || stop.clone());
         let mut tasks = JoinSet::new();
-        if let Some(query) = past_slots::query(config) {
+        if let Some(query) = past_slots::query(&self.config) {
             // Before the writer adds the first ones.
-            cluster.leader_status().recent_slots().begin(cluster_now().0);
-            tasks.spawn(past_slots::run(cluster.clone(), query, stop.clone()));
+            self.leader_status.recent_slots().begin(cluster_now().0);
+            tasks.spawn(past_slots::run(cluster(), status(), query, stop()));
         }
-        let (history, commands) = history::History::new(&config.mysql);
-        let marks = MeterMarks::begin();
-        let writer =
-            writer::run(cluster.clone(), Arc::clone(config), metrics.clone(), commands, marks.clone(), stop.clone());
-        tasks.spawn(writer);
-        let alarms = AlarmUpdater::new(cluster.clone(), Arc::clone(config), self.status.clone(), marks);
-        tasks.spawn(alarms.run(stop.clone()));
-        let archiver =
-            command_archiver::CommandArchiver::new(cluster.clone(), history.clone(), config.commands.keep_ended);
-        tasks.spawn(archiver.run(stop.clone()));
-        tasks.spawn(record_archiver::RecordArchiver::new(cluster.clone(), history).run(stop.clone()));
-        let ledger = ledger::LedgerUpdater::new(cluster.clone(), Arc::clone(config));
-        tasks.spawn(ledger.run(stop.clone()));
-        let maintenance = table_maintenance::TableMaintenance::new(cluster.clone(), Arc::clone(config));
-        tasks.spawn(maintenance.run(stop.clone()));
-        tasks.spawn(assigner::Assigner::new(cluster.clone(), Arc::clone(config)).run(stop.clone()));
-        tasks.spawn(membership::Membership::new(cluster.clone(), Arc::clone(config)).run(stop.clone()));
-        tasks.spawn(fleet::run(cluster.clone(), Arc::clone(config), stop.clone()));
-        tasks.spawn(progress_marks::run(cluster.clone(), Arc::clone(config), stop.clone()));
-        tasks.spawn(feature_level::run(cluster.clone(), stop.clone()));
-        tasks.spawn(leadership_transfer::run(cluster.clone(), Arc::clone(config), stop.clone()));
+        let (archive, jobs) = archive::Archive::new(&self.config.mysql);
+        let (marks, keep_ended) = (MeterMarks::begin(), self.config.commands.keep_ended);
+        tasks.spawn(writer::run(cluster(), status(), config(), self.metrics.clone(), jobs, marks.clone(), stop()));
+        tasks.spawn(AlarmUpdater::new(cluster(), status(), config(), self.status.clone(), marks).run(stop()));
+        tasks.spawn(command_archiver::CommandArchiver::new(cluster(), archive.clone(), keep_ended).run(stop()));
+        tasks.spawn(command_expiry::run(cluster(), stop()));
+        tasks.spawn(record_archiver::RecordArchiver::new(cluster(), archive).run(stop()));
+        tasks.spawn(ledger::LedgerUpdater::new(cluster(), status(), config()).run(stop()));
+        tasks.spawn(table_maintenance::TableMaintenance::new(cluster(), status(), config()).run(stop()));
+        tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));
+        tasks.spawn(membership::Membership::new(cluster(), status(), config()).run(stop()));
+        tasks.spawn(fleet::run(cluster(), status(), config(), stop()));
+        tasks.spawn(progress_marks::run(cluster(), status(), config(), stop()));
+        tasks.spawn(feature_level::run(cluster(), status(), stop()));
+        tasks.spawn(leadership_transfer::run(cluster(), status(), config(), stop()));
         tasks
     }
 }

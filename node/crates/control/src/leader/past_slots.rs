@@ -9,11 +9,13 @@ use std::time::Duration;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::Cluster;
-use cluster::recent_slots::{EndedSlot, Outcome, QUARTER_MS, QUARTERS};
 use mysql::{DatabaseError, LedgerQuery, LedgerSlot};
 use protocol::api::admin::database_status::State as DatabaseState;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
+
+use crate::leader_status::LeaderStatus;
+use crate::leader_status::recent_slots::{EndedSlot, Outcome, QUARTER_MS, QUARTERS};
 
 const HOUR_MS: u64 = 3_600_000;
 /// Meters whose slots of one hour are read at once.
@@ -23,8 +25,8 @@ const REST: u32 = 4;
 /// Before the database is asked again after an error, and before it is looked at again while it is away.
 const RETRY: Duration = Duration::from_secs(2);
 
-pub(super) async fn run(cluster: Cluster, ledger: LedgerQuery, stop: CancellationToken) {
-    stop.run_until_cancelled(read_past(&cluster, &ledger)).await;
+pub(super) async fn run(cluster: Cluster, leader_status: LeaderStatus, ledger: LedgerQuery, stop: CancellationToken) {
+    stop.run_until_cancelled(read_past(&cluster, &leader_status, &ledger)).await;
     stop.cancelled().await;
 }
 
@@ -33,8 +35,7 @@ pub(super) fn query(config: &Config) -> Option<LedgerQuery> {
     (!config.mysql.endpoints.is_empty()).then(|| LedgerQuery::new(&config.mysql, &config.ledger))
 }
 
-async fn read_past(cluster: &Cluster, ledger: &LedgerQuery) {
-    let leader_status = cluster.leader_status();
+async fn read_past(cluster: &Cluster, leader_status: &LeaderStatus, ledger: &LedgerQuery) {
     let recent = leader_status.recent_slots();
     let first = cluster_now().0.saturating_sub(QUARTERS * QUARTER_MS);
     while recent.known_since() > first {
@@ -46,7 +47,7 @@ async fn read_past(cluster: &Cluster, ledger: &LedgerQuery) {
             if leader_status.database().state() != DatabaseState::Ok {
                 return Ok(false);
             }
-            read_hour(cluster, ledger, (from, known_since)).await.map(|()| true)
+            read_hour(cluster, leader_status, ledger, (from, known_since)).await.map(|()| true)
         };
         match read.await {
             Ok(true) => recent.set_known_since(from),
@@ -59,8 +60,12 @@ async fn read_past(cluster: &Cluster, ledger: &LedgerQuery) {
     }
 }
 
-async fn read_hour(cluster: &Cluster, ledger: &LedgerQuery, (from, to): (u64, u64)) -> Result<(), DatabaseError> {
-    let leader_status = cluster.leader_status();
+async fn read_hour(
+    cluster: &Cluster,
+    leader_status: &LeaderStatus,
+    ledger: &LedgerQuery,
+    (from, to): (u64, u64),
+) -> Result<(), DatabaseError> {
     let last = cluster.state().state.registry.meters.keys().next_back().map_or(0, |meter| meter.0);
     let mut meter = 0;
     while meter <= last {

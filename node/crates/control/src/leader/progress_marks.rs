@@ -14,12 +14,13 @@ use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::{Ticks, reconcile};
+use crate::leader_status::LeaderStatus;
 
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 /// For the last write of a leadership.
 const LAST_WRITE_LIMIT: Duration = Duration::from_millis(200);
 
-pub(super) async fn run(cluster: Cluster, config: Arc<Config>, stop: CancellationToken) {
+pub(super) async fn run(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>, stop: CancellationToken) {
     let mut ticks = Ticks::every(CHECK_EVERY);
     if config.mysql.endpoints.is_empty() {
         while ticks.next(&stop).await && reconcile::without_database(&cluster).await.is_err() {}
@@ -27,12 +28,17 @@ pub(super) async fn run(cluster: Cluster, config: Arc<Config>, stop: Cancellatio
         return stop.cancelled().await;
     }
     let began = Instant::now();
-    let mut writer = MarkWriter { cluster: cluster.clone(), config, session: None, index: 0, due: began };
+    let mut writer = MarkWriter {
+        cluster: cluster.clone(),
+        leader_status: leader_status.clone(),
+        config,
+        session: None,
+        index: 0,
+        due: began,
+    };
     while ticks.next(&stop).await {
-        let is_tried = !matches!(
-            cluster.leader_status().database().state(),
-            DatabaseState::Unspecified | DatabaseState::Connecting
-        );
+        let is_tried =
+            !matches!(leader_status.database().state(), DatabaseState::Unspecified | DatabaseState::Connecting);
         // Marked first: nodes that get a lease take the cluster for warm.
         if (is_tried || began.elapsed() >= DATABASE_WAIT) && cluster.consensus().mark_cold_start().await.is_ok() {
             cluster.cold_start().end();
@@ -45,6 +51,7 @@ pub(super) async fn run(cluster: Cluster, config: Arc<Config>, stop: Cancellatio
 
 struct MarkWriter {
     cluster: Cluster,
+    leader_status: LeaderStatus,
     config: Arc<Config>,
     session: Option<Session>,
     /// The log index of the last attempt.
@@ -54,9 +61,9 @@ struct MarkWriter {
 
 impl MarkWriter {
     async fn update(&mut self) {
-        // The write loop creates the tables, and compares first.
+        // The writer creates the tables, and compares first.
         let is_unverified = self.cluster.state().state.recovery.unverified.is_some();
-        if is_unverified || self.cluster.leader_status().database().state() != DatabaseState::Ok {
+        if is_unverified || self.leader_status.database().state() != DatabaseState::Ok {
             self.session = None;
             return;
         }

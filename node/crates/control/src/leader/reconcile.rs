@@ -21,6 +21,8 @@ use raft_store::state::recovery::{LastIds, RecoveryChange};
 use raft_store::state::{Entry, State, UnixMillis};
 use tokio::time::timeout;
 
+use crate::leader_status::LeaderStatus;
+
 /// Ids that a restore leaves out. Some may have been given while the database was away, and still be in the spool of a former member.
 const SKIPPED_IDS: u64 = 1_000_000;
 /// For the feature level to rise after the first start of a new release.
@@ -42,8 +44,12 @@ fn is_due(state: &State) -> bool {
 }
 
 /// Returns once the state is not behind the database. If the cluster was recovered without this node, the node stops instead.
-pub(super) async fn with_database(cluster: &Cluster, session: &mut Session) -> Result<(), DatabaseError> {
-    reconcile(cluster, session).await.map_err(|error| match error {
+pub(super) async fn with_database(
+    cluster: &Cluster,
+    status: &LeaderStatus,
+    session: &mut Session,
+) -> Result<(), DatabaseError> {
+    reconcile(cluster, status, session).await.map_err(|error| match error {
         ReconcileError::Database(error) => error,
         ReconcileError::Cluster(error) => {
             DatabaseError::Retry(session.fault(format!("it is not compared with the cluster yet: {error}")))
@@ -66,7 +72,7 @@ pub(super) async fn without_database(cluster: &Cluster) -> Result<(), ProposeErr
     change(cluster, &applied, RecoveryChange::Verified { generation: next_generation(state, 0) }).await
 }
 
-async fn reconcile(cluster: &Cluster, session: &mut Session) -> Result<(), ReconcileError> {
+async fn reconcile(cluster: &Cluster, status: &LeaderStatus, session: &mut Session) -> Result<(), ReconcileError> {
     cluster.consensus().mark_cold_start().await?;
     // In this order: whatever a leader of this log has written to the database is then in the state, too.
     let marks = recovery::marks(session).await?;
@@ -78,7 +84,7 @@ async fn reconcile(cluster: &Cluster, session: &mut Session) -> Result<(), Recon
     }
     if is_behind(&applied, &marks) {
         await_level(cluster, session, FeatureLevel::RECOVERY).await?;
-        catch_up(cluster, session, &applied, marks.ids).await?;
+        catch_up(cluster, status, session, &applied, marks.ids).await?;
         recovery::begin_generation(session, generation).await?;
     }
     // A node that reads only level 3 would be locked out, too.
@@ -146,6 +152,7 @@ async fn change(cluster: &Cluster, found_in: &Applied, change: RecoveryChange) -
 
 async fn catch_up(
     cluster: &Cluster,
+    status: &LeaderStatus,
     session: &mut Session,
     applied: &Applied,
     stored: LastIds,
@@ -156,7 +163,7 @@ async fn catch_up(
     let state = cluster.state().state;
     let renumber_acts_from = first_unstored_act(&state, session).await?;
     change(cluster, applied, RecoveryChange::Advance { ids: next_ids(&state, stored), renumber_acts_from }).await?;
-    Ok(report(cluster, &applied.state, &state, &skipped).await?)
+    Ok(report(cluster, status, &applied.state, &state, &skipped).await?)
 }
 
 /// Returns the rows that were not adopted.
@@ -219,7 +226,13 @@ async fn first_unstored_act(state: &State, session: &mut Session) -> Result<u64,
     Ok(acts.iter().find(|(number, act)| stored.get(number) != Some(&act.at)).map_or(next, |(number, _)| *number))
 }
 
-async fn report(cluster: &Cluster, before: &State, after: &State, skipped: &[String]) -> Result<(), ProposeError> {
+async fn report(
+    cluster: &Cluster,
+    status: &LeaderStatus,
+    before: &State,
+    after: &State,
+    skipped: &[String],
+) -> Result<(), ProposeError> {
     let lines = after.registry.lines.len().saturating_sub(before.registry.lines.len()) as u64;
     let meters = after.registry.meters.len().saturating_sub(before.registry.meters.len()) as u64;
     let mut result = format!("{} and {} adopted", counted(lines, "line"), counted(meters, "meter"));
@@ -228,9 +241,7 @@ async fn report(cluster: &Cluster, before: &State, after: &State, skipped: &[Str
         result += &format!("; {} skipped as unreadable or in conflict: {}", skipped.len(), named.join(", "));
     }
     let coded = coded!("state-restored", lines = lines, meters = meters, skipped = skipped.len());
-    cluster
-        .leader_status()
-        .event(coded, format!("the cluster was restored, and continues above the ids of its database: {result}"));
+    status.event(coded, format!("the cluster was restored, and continues above the ids of its database: {result}"));
     let what = "continue above the ids of the database".to_owned();
     let act = Act { by: format!("node {}", cluster.node()), what, ..Act::default() };
     let acts = vec![RecordedAct { at: cluster_now(), act, is_done: true, result, times: 1 }];

@@ -10,7 +10,7 @@ use raft_store::state::{Entry, State};
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
-use super::history::{History, HistoryError, HistoryRows};
+use super::archive::{Archive, ArchiveError, ArchiveRows};
 
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 /// Acts copied at once.
@@ -20,12 +20,12 @@ const KEPT: u64 = 10_000;
 
 pub(super) struct RecordArchiver {
     cluster: Cluster,
-    history: History,
+    archive: Archive,
 }
 
 impl RecordArchiver {
-    pub(super) const fn new(cluster: Cluster, history: History) -> Self {
-        Self { cluster, history }
+    pub(super) const fn new(cluster: Cluster, archive: Archive) -> Self {
+        Self { cluster, archive }
     }
 
     pub(super) async fn run(self, stop: CancellationToken) {
@@ -34,12 +34,12 @@ impl RecordArchiver {
             let state = self.cluster.state().state;
             tokio::select! {
                 () = stop.cancelled() => return,
-                () = self.archive(&state) => {}
+                () = self.move_acts(&state) => {}
             }
         }
     }
 
-    async fn archive(&self, state: &State) {
+    async fn move_acts(&self, state: &State) {
         // A restored state may have given numbers that the database has already: they are corrected first.
         if !self.cluster.cold_start().is_over() || state.recovery.unverified.is_some() {
             return;
@@ -48,9 +48,9 @@ impl RecordArchiver {
         let rows: Vec<ActRow> =
             record.acts.iter().take(COPIED_AT_ONCE).map(|(number, act)| ActRow::of(*number, act)).collect();
         let Some(last) = rows.last().map(|row| row.number) else { return };
-        let upto = match self.history.store(HistoryRows::Acts(rows)).await {
+        let upto = match self.archive.store(ArchiveRows::Acts(rows)).await {
             Ok(()) => last,
-            Err(HistoryError::NoDatabase) => record.next.saturating_sub(KEPT),
+            Err(ArchiveError::NoDatabase) => record.next.saturating_sub(KEPT),
             Err(error) => return tracing::debug!(%error, "the record stays in the replicated state until it is stored"),
         };
         let is_kept = record.acts.keys().next().is_none_or(|first| *first > upto);

@@ -18,6 +18,7 @@ use raft_store::state::UnixMillis;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
+use crate::leader_status::LeaderStatus;
 
 /// The most steps of table maintenance at one look.
 const MAINTENANCE_STEPS: usize = 2_000;
@@ -31,6 +32,7 @@ const TICKS_BETWEEN_TRIES: u32 = 6;
 #[derive(Debug)]
 pub(super) struct TableMaintenance {
     cluster: Cluster,
+    leader_status: LeaderStatus,
     config: Arc<Config>,
     partitioned_at: Option<Moment>,
     /// Before partitions are changed again.
@@ -41,8 +43,16 @@ pub(super) struct TableMaintenance {
 }
 
 impl TableMaintenance {
-    pub(super) const fn new(cluster: Cluster, config: Arc<Config>) -> Self {
-        Self { cluster, config, partitioned_at: None, ticks_left: 0, is_failing: false, held: Vec::new() }
+    pub(super) const fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>) -> Self {
+        Self {
+            cluster,
+            leader_status,
+            config,
+            partitioned_at: None,
+            ticks_left: 0,
+            is_failing: false,
+            held: Vec::new(),
+        }
     }
 
     pub(super) async fn run(mut self, stop: CancellationToken) {
@@ -54,7 +64,7 @@ impl TableMaintenance {
         while ticks.next(&stop).await {
             // The writer creates the tables.
             while matches!(
-                self.cluster.leader_status().database().state(),
+                self.leader_status.database().state(),
                 DatabaseState::Unspecified | DatabaseState::Connecting
             ) && !stop.is_cancelled()
             {
@@ -105,7 +115,7 @@ impl TableMaintenance {
         if clocks.agreed().is_none() {
             status.clock_ahead_ms = clocks.database.cast_signed() - clocks.cluster.cast_signed();
         }
-        self.cluster.leader_status().set_retention(status);
+        self.leader_status.set_retention(status);
         Ok(())
     }
 
@@ -145,7 +155,7 @@ impl TableMaintenance {
             && !matches!(error, DatabaseError::Incomplete(_))
         {
             let text = format!("the tables cannot be kept, will try again: {error}");
-            self.cluster.leader_status().event(coded!("tables-not-kept", error = error), text);
+            self.leader_status.event(coded!("tables-not-kept", error = error), text);
         }
         self.is_failing = result.is_err();
     }

@@ -30,6 +30,7 @@ use tracker::{Rules, Tracker};
 use troubles::FoundTrouble;
 
 use super::Ticks;
+use crate::leader_status::LeaderStatus;
 use crate::notify::Channel;
 use crate::status::source::{SilentMeters, StatusSource, Subject};
 use crate::status::{self, ClusterView};
@@ -39,6 +40,7 @@ const METERS_AT_ONCE: u64 = 20_000;
 
 pub(super) struct AlarmUpdater {
     cluster: Cluster,
+    leader_status: LeaderStatus,
     config: Arc<Config>,
     status: StatusSource,
     marks: MeterMarks,
@@ -52,15 +54,23 @@ struct LookResult {
 }
 
 impl AlarmUpdater {
-    pub(super) const fn new(cluster: Cluster, config: Arc<Config>, status: StatusSource, marks: MeterMarks) -> Self {
-        Self { cluster, config, status, marks }
+    pub(super) const fn new(
+        cluster: Cluster,
+        leader_status: LeaderStatus,
+        config: Arc<Config>,
+        status: StatusSource,
+        marks: MeterMarks,
+    ) -> Self {
+        Self { cluster, leader_status, config, status, marks }
     }
 
     pub(super) async fn run(self, stop: CancellationToken) {
-        self.cluster.leader_status().forget_alarm_channels();
+        self.leader_status.forget_alarm_channels();
         let mut senders = JoinSet::new();
         for channel in Channel::all(&self.config) {
-            senders.spawn(Sender::new(self.cluster.clone(), Arc::clone(&self.config), channel).run());
+            senders.spawn(
+                Sender::new(self.cluster.clone(), self.leader_status.clone(), Arc::clone(&self.config), channel).run(),
+            );
         }
         let loading = async {
             self.load_marks().await;

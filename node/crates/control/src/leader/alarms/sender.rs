@@ -12,12 +12,14 @@ use raft_store::state::Entry;
 use raft_store::state::alarms::{AlarmChange, Alarms, Event};
 use tokio::time::{Instant, sleep, sleep_until};
 
+use crate::leader_status::LeaderStatus;
 use crate::notify::{Channel, Notice};
 
 const RETRY_MIN: Duration = Duration::from_secs(1);
 
 pub(super) struct Sender {
     cluster: Cluster,
+    leader_status: LeaderStatus,
     config: Arc<Config>,
     channel: Channel,
     /// The last event that the receiver accepted; the replicated state may not say so yet.
@@ -38,8 +40,13 @@ struct NextMessage {
 }
 
 impl Sender {
-    pub(super) const fn new(cluster: Cluster, config: Arc<Config>, channel: Channel) -> Self {
-        Self { cluster, config, channel, accepted: 0, failing_since: 0, refused: String::new() }
+    pub(super) const fn new(
+        cluster: Cluster,
+        leader_status: LeaderStatus,
+        config: Arc<Config>,
+        channel: Channel,
+    ) -> Self {
+        Self { cluster, leader_status, config, channel, accepted: 0, failing_since: 0, refused: String::new() }
     }
 
     /// Until it is dropped.
@@ -118,7 +125,7 @@ impl Sender {
             self.failing_since = cluster_now().0;
         }
         let waiting = applied.state.alarms.events.range(self.accepted + 1..).count() as u64;
-        self.cluster.leader_status().set_alarm_channel(AlarmChannel {
+        self.leader_status.set_alarm_channel(AlarmChannel {
             name: self.channel.name().to_owned(),
             receiver: self.channel.receiver(),
             error: error.to_owned(),

@@ -21,7 +21,6 @@ use base::codes::{Coded, coded, counted};
 use base::config::Config;
 use base::timetable::replanned_lines;
 use cluster::heartbeat_table::{HeartbeatTable, NodeSilence};
-use cluster::leader_status::LeaderStatus;
 use cluster::{Applied, Cluster};
 use plan::{AssignerPlan, AssignerView, PollsPerHour, load, plan};
 use protocol::api::admin::NodeReport;
@@ -32,6 +31,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
+use crate::leader_status::LeaderStatus;
 
 /// The most planned moves under way at once.
 const MOVES_UNDER_WAY: usize = 500;
@@ -89,10 +89,10 @@ pub(super) struct Assigner {
 }
 
 impl Assigner {
-    pub(super) fn new(cluster: Cluster, config: Arc<Config>) -> Self {
+    pub(super) fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>) -> Self {
         Self {
             heartbeats: cluster.heartbeats(),
-            leader_status: cluster.leader_status(),
+            leader_status,
             cluster,
             config,
             loads: BTreeMap::new(),

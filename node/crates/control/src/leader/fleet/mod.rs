@@ -38,12 +38,14 @@ use steps::{NodeFacts, Phase, Step, next_step, next_zone};
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
+use crate::leader_status::LeaderStatus;
 
 /// After so many doublings the pause between two servers for a machine does not grow any more.
 const DOUBLINGS_MAX: u32 = 5;
 
 pub(super) struct FleetKeeper<C> {
     cluster: Cluster,
+    leader_status: LeaderStatus,
     config: Arc<Config>,
     cloud: C,
     /// Machines that have to wait before the next server is made for them.
@@ -72,7 +74,7 @@ enum StepError {
 }
 
 /// Runs until `stop`. Without a cloud in the settings there is nothing to do.
-pub(super) async fn run(cluster: Cluster, config: Arc<Config>, stop: CancellationToken) {
+pub(super) async fn run(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>, stop: CancellationToken) {
     // A new cluster has no id at first, and what belongs to it in the cloud is known by that.
     let mut applied = cluster.applied();
     let cluster_id = tokio::select! {
@@ -83,15 +85,26 @@ pub(super) async fn run(cluster: Cluster, config: Arc<Config>, stop: Cancellatio
         },
     };
     match OpenStack::new(&config.cloud, &cluster_id) {
-        Some(cloud) => FleetKeeper::new(cluster, config, cloud).run(stop).await,
+        Some(cloud) => FleetKeeper::new(cluster, leader_status, config, cloud).run(stop).await,
         None => stop.cancelled().await,
     }
 }
 
 impl<C: Cloud> FleetKeeper<C> {
-    fn new(cluster: Cluster, config: Arc<Config>, cloud: C) -> Self {
+    fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>, cloud: C) -> Self {
         let (not_before, refusals, local_records, orphans, unknown) = Default::default();
-        Self { cluster, config, cloud, not_before, refusals, local_records, orphans, unknown, advice: None }
+        Self {
+            cluster,
+            leader_status,
+            config,
+            cloud,
+            not_before,
+            refusals,
+            local_records,
+            orphans,
+            unknown,
+            advice: None,
+        }
     }
 
     async fn run(mut self, stop: CancellationToken) {
@@ -116,7 +129,7 @@ impl<C: Cloud> FleetKeeper<C> {
                 self.advice = None;
                 let status =
                     api::FleetStatus { error: error.to_string(), ..self.status(&applied.state, &nodes, Vec::new()) };
-                return self.cluster.leader_status().set_fleet(Some(status));
+                return self.leader_status.set_fleet(Some(status));
             }
         };
         let Inventory { machines, orphans, unknown } = Inventory::new(&applied.state.fleet, &records, &seen);
@@ -130,7 +143,7 @@ impl<C: Cloud> FleetKeeper<C> {
         self.delete_orphans(orphans).await;
         self.follow_rules(&applied, &nodes).await;
         let status = self.status(&applied.state, &nodes, phases);
-        self.cluster.leader_status().set_fleet(Some(status));
+        self.leader_status.set_fleet(Some(status));
     }
 
     /// The nodes by name; `None` while the state may be older than this leadership.
@@ -376,7 +389,7 @@ impl<C: Cloud> FleetKeeper<C> {
     }
 
     fn event(&self, coded: base::codes::Coded, text: String) {
-        self.cluster.leader_status().event(coded, text);
+        self.leader_status.event(coded, text);
     }
 
     fn status(

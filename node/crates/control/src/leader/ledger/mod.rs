@@ -23,7 +23,6 @@ use base::clock::{Moment, cluster_now};
 use base::config::{self, Config};
 use base::timetable::{NoSuchZone, Timetable, Zone};
 use cluster::heartbeat_table::NodeSilence;
-use cluster::recent_slots::{EndedSlot, Outcome};
 use cluster::{Applied, Cluster};
 use duties::StoredDuties;
 use mysql::{
@@ -38,6 +37,8 @@ use raft_store::state::{Entry, State, UnixMillis};
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
+use crate::leader_status::LeaderStatus;
+use crate::leader_status::recent_slots::{EndedSlot, Outcome};
 
 /// The most such transactions at one look.
 const SWEEPS_PER_LOOK: u32 = 100;
@@ -65,6 +66,7 @@ impl From<DatabaseError> for UpdateError {
 #[derive(Debug)]
 pub(super) struct LedgerUpdater {
     cluster: Cluster,
+    leader_status: LeaderStatus,
     config: Arc<Config>,
     open: Option<OpenLedger>,
     status: LedgerStatus,
@@ -86,12 +88,12 @@ struct OpenLedger {
 }
 
 impl LedgerUpdater {
-    pub(super) fn new(cluster: Cluster, config: Arc<Config>) -> Self {
-        Self { cluster, config, open: None, status: LedgerStatus::default() }
+    pub(super) fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>) -> Self {
+        Self { cluster, leader_status, config, open: None, status: LedgerStatus::default() }
     }
 
     pub(super) async fn run(mut self, stop: CancellationToken) {
-        let leader_status = self.cluster.leader_status();
+        let leader_status = self.leader_status.clone();
         leader_status.set_ledger(self.status.clone());
         if self.config.mysql.endpoints.is_empty() {
             return stop.cancelled().await;
@@ -199,7 +201,7 @@ impl LedgerUpdater {
             self.status.horizon = swept.horizon;
             self.status.marked += swept.missed.len() as u64;
             let missed = swept.missed.iter().map(|&(meter, slot)| EndedSlot { meter, slot, outcome: Outcome::Missed });
-            self.cluster.leader_status().recent_slots().add(missed, now);
+            self.leader_status.recent_slots().add(missed, now);
             self.count_lost(swept.missed.iter().filter(|(_, slot)| *slot < rolled_back).count() as u64).await;
             if swept.horizon >= limits.limit {
                 break;

@@ -184,6 +184,18 @@ impl Checkpoints {
     }
 }
 
+/// Commits `rows`, with the next checkpoint if there is a replicated log.
+pub(super) async fn commit(
+    checkpoints: &mut Option<Checkpoints>,
+    session: &mut Session,
+    rows: CheckpointRows<'_>,
+) -> Result<(), DatabaseError> {
+    match checkpoints {
+        Some(checkpoints) => checkpoints.commit(session, rows).await,
+        None => rows.commit(session).await,
+    }
+}
+
 const fn summary(stored: &StoredCheckpoint) -> Checkpoint {
     let StoredCheckpoint { number, at, audit_rows, command_rows, .. } = *stored;
     Checkpoint { number, at: UnixMillis(at), audit_rows, command_rows }

@@ -2,15 +2,13 @@
 
 use base::clock::cluster_now;
 use base::codes::{Coded, coded, counted};
-use cluster::leader_status::LeaderStatus;
-use cluster::recent_slots::EndedSlot;
 use mysql::{DatabaseError, InsertMethod};
 use protocol::api::admin::DatabaseStatus;
 use protocol::api::admin::database_status::State;
-use protocol::api::peer::SpoolRecord;
 use tokio::time::Instant;
 
 use super::spool_puller::WaitingRecords;
+use crate::leader_status::LeaderStatus;
 
 pub(super) struct DatabaseReport {
     leader_status: LeaderStatus,
@@ -78,14 +76,8 @@ impl DatabaseReport {
         self.set(DatabaseStatus { state, endpoint, writer, error, other_cluster, is_held, ..self.status.clone() });
     }
 
-    /// `stored` are in the tables, in so many `rows`, and say what became of slots; so many others are in the table `rejected`.
-    pub(super) fn committed<'r>(
-        &mut self,
-        stored: impl Iterator<Item = &'r SpoolRecord>,
-        slots: &[EndedSlot],
-        rows: u64,
-        rejected: u64,
-    ) {
+    /// So many `rows` are in the tables, and so many records in the table `rejected`.
+    pub(super) fn committed(&mut self, rows: u64, rejected: u64) {
         if rejected > 0 {
             let text = format!("{rejected} records were set aside: see table rejected");
             self.event(coded!("records-set-aside", records = rejected), text);
@@ -96,8 +88,10 @@ impl DatabaseReport {
             last_commit_at: cluster_now().0,
             ..self.status.clone()
         });
-        self.leader_status.recent_slots().add(slots.iter().copied(), cluster_now().0);
-        self.leader_status.committed(stored);
+    }
+
+    pub(super) const fn leader_status(&self) -> &LeaderStatus {
+        &self.leader_status
     }
 
     pub(super) fn event(&self, coded: Coded, text: String) {

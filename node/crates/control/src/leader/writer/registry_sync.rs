@@ -1,16 +1,20 @@
-//! Which rows of the tables `line` and `meter` are out of date. A change costs what changed; a change of a policy costs one look
-//! at every meter.
+//! Copies lines and meters to the tables `line` and `meter`. A change costs what changed; a change of a policy costs one look at
+//! every meter.
 
 use std::collections::BTreeSet;
 
+use base::codes::coded;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
-use mysql::{LineRow, MeterRow, RegistryChanges};
+use mysql::{DatabaseError, LineRow, MeterRow, RegistryChanges, Session};
 use protocol::meter::MeterId;
 use raft_store::state::State;
 use raft_store::state::plant::Plant;
 use raft_store::state::plant::duty::Duties;
 use raft_store::state::registry::{Meter, Registry};
+
+use super::database_report::DatabaseReport;
+use super::retries::tolerate_refused_rows;
 
 #[derive(Debug, Default)]
 pub(super) struct RegistrySync {
@@ -20,7 +24,7 @@ pub(super) struct RegistrySync {
 
 /// The part of the replicated state that rows are made from.
 #[derive(Debug)]
-pub(super) struct CopiedRegistry {
+struct CopiedRegistry {
     registry: Registry,
     plant: Plant,
 }
@@ -52,8 +56,25 @@ impl CopiedRegistry {
 }
 
 impl RegistrySync {
+    /// Copies what changed. Where the tables refuse it, readings are written all the same.
+    pub(super) async fn copy(
+        &mut self,
+        session: &mut Session,
+        state: &State,
+        report: &mut DatabaseReport,
+    ) -> Result<(), DatabaseError> {
+        let Some((changes, copied)) = self.changes(state) else { return Ok(()) };
+        report.write_begins();
+        if let Some(error) = tolerate_refused_rows(mysql::update_registry(session, &changes).await)? {
+            let text = format!("lines and meters cannot be copied to the database: {error}");
+            report.event(coded!("registry-not-copied", error = error), text);
+        }
+        self.copied(copied);
+        Ok(())
+    }
+
     /// What has to be copied of `state`, to be passed to `copied` afterwards; `None` if nothing changed.
-    pub(super) fn changes(&self, state: &State) -> Option<(RegistryChanges, CopiedRegistry)> {
+    fn changes(&self, state: &State) -> Option<(RegistryChanges, CopiedRegistry)> {
         let next = CopiedRegistry::of(state);
         match &self.copied {
             None => Some((complete(&next), next)),
@@ -62,7 +83,7 @@ impl RegistrySync {
         }
     }
 
-    pub(super) fn copied(&mut self, copied: CopiedRegistry) {
+    fn copied(&mut self, copied: CopiedRegistry) {
         self.copied = Some(copied);
     }
 

@@ -1,4 +1,4 @@
-//! Brings each spool in line with the database whenever the write loop has connected.
+//! Brings each spool in line with the database whenever the writer has connected.
 //!
 //! ```text
 //!   write loop: new generation --> puller: rewind the spool to the position in the checkpoint --> pull --> acknowledge

@@ -12,7 +12,6 @@ use base::config::{self, Config};
 use base::metrics::Metrics;
 use bytes::Bytes;
 use cluster::Applied;
-use cluster::leader_status::LeaderStatus;
 use cluster::peers::{Peer, Peers};
 use cluster::spool::Spool;
 use cluster::spool::service::SpoolService;
@@ -35,10 +34,12 @@ use tonic::service::Routes;
 use tonic::{Request, Response, Status};
 
 use super::batch_queue::batch_queue;
+use super::connection::Connection;
 use super::database_report::DatabaseReport;
 use super::spool_puller::{SpoolPullers, WaitingRecords};
 use super::write_loop::WriteLoop;
-use crate::leader::history::History;
+use crate::leader::archive::Archive;
+use crate::leader_status::LeaderStatus;
 
 /// 2026-11-23 09:00:00 UTC.
 const NINE: u64 = 1_795_424_400_000;
@@ -145,7 +146,7 @@ impl spool_server::Spool for FakeSpoolService {
 struct TestWriter {
     status: LeaderStatus,
     metrics: Metrics,
-    history: History,
+    archive: Archive,
     applied: watch::Sender<Applied>,
     stop: CancellationToken,
     running: JoinHandle<()>,
@@ -154,19 +155,20 @@ struct TestWriter {
 impl TestWriter {
     fn start(config: &Arc<Config>, nodes: &[&TestNode]) -> Self {
         let (applied, follow) = watch::channel(Applied::default());
-        let (status, metrics, stop) = (LeaderStatus::new(100, 1000), Metrics::default(), CancellationToken::new());
-        let (history, commands) = History::new(&config.mysql);
+        let (status, metrics, stop) = (LeaderStatus::new(config), Metrics::default(), CancellationToken::new());
+        let (archive, jobs) = Archive::new(&config.mysql);
         let (senders, batches) = batch_queue(&config.mysql);
         let waiting = WaitingRecords::default();
         let pullers = SpoolPullers::new(Arc::clone(config), senders, waiting.clone());
         let report = DatabaseReport::new(status.clone(), waiting);
-        let write_loop = WriteLoop::new(config, report, metrics.clone(), batches, commands, follow.clone());
+        let readings = WriteLoop::new(config, metrics.clone(), batches, follow.clone());
+        let connection = Connection::new(&config.mysql, report, metrics.clone(), readings, jobs, follow.clone());
         let connect = connect(follow.clone());
         let until = stop.clone();
         let running = tokio::spawn(async move {
-            tokio::join!(pullers.run(follow, connect, until.clone()), write_loop.run(until));
+            tokio::join!(pullers.run(follow, connect, until.clone()), connection.run(until));
         });
-        let writer = Self { status, metrics, history, applied, stop, running };
+        let writer = Self { status, metrics, archive, applied, stop, running };
         writer.set_members(nodes);
         writer
     }

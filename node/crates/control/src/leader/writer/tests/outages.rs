@@ -6,7 +6,7 @@ use mysql::testing::Galera;
 use mysql::{DatabaseError, Reader, ReadingQuery, RecordWriter};
 
 use super::*;
-use crate::leader::history::HistoryRows;
+use crate::leader::archive::ArchiveRows;
 
 #[tokio::test]
 async fn every_record_is_stored_once_though_the_database_is_killed_and_returns() {
@@ -58,7 +58,7 @@ async fn with_a_wrong_password_the_status_says_so_and_the_records_wait() {
     writer.until_state(DatabaseState::Refused).await;
     let status = writer.status.database();
     assert!(status.error.contains("user and password") && !status.error.contains("s3cret"), "{}", status.error);
-    let refused = writer.history.store(HistoryRows::Commands(Vec::new()));
+    let refused = writer.archive.store(ArchiveRows::Commands(Vec::new()));
     assert!(tokio::time::timeout(Duration::from_millis(100), refused).await.is_err(), "commands wait as well");
     assert_eq!(node.spool.pressure().records, 1);
     place.sql(created).await;

@@ -10,7 +10,7 @@ use protocol::meter::{Address, LineId, MeterId};
 use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity};
 
 use super::*;
-use crate::leader::history::{HistoryError, HistoryRows};
+use crate::leader::archive::{ArchiveError, ArchiveRows};
 use crate::leader::writer::batch_queue::{Batch, BatchReceiver};
 use crate::leader::writer::spool_puller::SpoolPuller;
 
@@ -273,12 +273,12 @@ async fn ended_commands_are_stored_once_when_the_answer_comes() {
         asked_by: "li".to_owned(),
     };
     for _ in 0..2 {
-        writer.history.store(HistoryRows::Commands(vec![row.clone()])).await.unwrap();
+        writer.archive.store(ArchiveRows::Commands(vec![row.clone()])).await.unwrap();
         assert_eq!(place.sql("SELECT command_id, state FROM command").await, ["4|verified"]);
     }
-    let history = writer.history.clone();
+    let archive = writer.archive.clone();
     writer.stop().await;
-    let error = history.store(HistoryRows::Commands(vec![row])).await.unwrap_err().to_string();
+    let error = archive.store(ArchiveRows::Commands(vec![row])).await.unwrap_err().to_string();
     assert!(error.contains("does not lead any more"), "{error}");
 }
 
@@ -354,14 +354,14 @@ async fn a_puller_whose_batches_nobody_takes_uses_no_processor() {
 
 #[tokio::test]
 async fn without_a_database_storing_commands_fails_at_once() {
-    let (history, _commands) = History::new(&Mysql::default());
-    assert_eq!(history.store(HistoryRows::Commands(Vec::new())).await, Err(HistoryError::NoDatabase));
+    let (archive, _commands) = Archive::new(&Mysql::default());
+    assert_eq!(archive.store(ArchiveRows::Commands(Vec::new())).await, Err(ArchiveError::NoDatabase));
 }
 
 #[tokio::test]
 async fn storing_commands_takes_no_longer_than_a_statement_may() {
     let endpoints = vec!["mysql://nobody@127.0.0.1:1/none".to_owned()];
     let config = Mysql { endpoints, statement_timeout: Duration::from_millis(20), ..Mysql::default() };
-    let (history, _commands) = History::new(&config);
-    assert!(matches!(history.store(HistoryRows::Commands(Vec::new())).await, Err(HistoryError::Unavailable(_))));
+    let (archive, _commands) = Archive::new(&config);
+    assert!(matches!(archive.store(ArchiveRows::Commands(Vec::new())).await, Err(ArchiveError::Unavailable(_))));
 }

@@ -1,14 +1,15 @@
-//! What became of the slots in a batch that was committed, as [`cluster::recent_slots`] keeps it.
+//! What became of the slots in a batch that was committed, as [`super::recent_slots`] keeps it.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
 use base::timetable::{Timetable, Timetables};
-use cluster::recent_slots::{EndedSlot, Outcome};
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::meter::{MeterId, Quality};
 use raft_store::state::State;
+
+use super::recent_slots::{EndedSlot, Outcome};
 
 #[derive(Debug, Default)]
 pub(super) struct SlotOutcomes {

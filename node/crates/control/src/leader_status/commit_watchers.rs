@@ -1,138 +1,20 @@
-//! What the leader shows to consoles: the state of its database and ledger, the newest events, readings as they are
-//! committed, and how the slots of the last two days went.
+//! Readings as they are committed, for `hearth reading watch` and the console.
 //!
 //! ```text
 //!   committed readings --> [ queue of a watcher, WATCH_RECORDS ] --> CommitWatcher::next
 //!                             full: this watcher gets what is in its queue, then the error WatchEnd::Behind
 //! ```
-//!
-//! Nothing here waits for a console. Nothing is kept beyond this leadership: what has to last is in the replicated
-//! state or in the database.
 
-use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use base::clock::cluster_now;
-use base::codes::Coded;
-use protocol::api::admin::{AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, RetentionStatus};
 use protocol::api::peer::SpoolRecord;
 use protocol::meter::MeterId;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 
-use super::recent_slots::RecentSlots;
-
-/// Clones share it.
-#[derive(Debug, Clone)]
-pub struct LeaderStatus {
-    status: Arc<Mutex<StatusValues>>,
-    watchers: Arc<CommitWatchers>,
-    recent_slots: RecentSlots,
-}
-
 #[derive(Debug)]
-struct StatusValues {
-    database: DatabaseStatus,
-    ledger: LedgerStatus,
-    /// The machines of the cloud.
-    fleet: Option<FleetStatus>,
-    /// By name.
-    alarm_channels: BTreeMap<String, AlarmChannel>,
-    /// The newest first.
-    events: VecDeque<Event>,
-    events_kept: usize,
-}
-
-impl LeaderStatus {
-    /// Keeps so many events; a watcher may be behind by so many committed records.
-    pub fn new(events_kept: usize, watch_records: usize) -> Self {
-        let (database, ledger, fleet, alarm_channels) = Default::default();
-        let status = StatusValues { database, ledger, fleet, alarm_channels, events: VecDeque::new(), events_kept };
-        let watchers = Arc::new(CommitWatchers::new(watch_records));
-        Self { status: Arc::new(Mutex::new(status)), watchers, recent_slots: RecentSlots::default() }
-    }
-
-    fn with<T>(&self, act: impl FnOnce(&mut StatusValues) -> T) -> T {
-        act(&mut self.status.lock().unwrap_or_else(PoisonError::into_inner))
-    }
-
-    /// Something happened that an operator wants to know: as a sentence for people, and as a code for programs.
-    pub fn event(&self, Coded { code, parameters }: Coded, text: impl Into<String>) {
-        let event = Event { at: cluster_now().0, text: text.into(), code, parameters };
-        tracing::info!(event = %event.text);
-        self.with(|status| {
-            status.events.push_front(event);
-            status.events.truncate(status.events_kept);
-        });
-    }
-
-    /// The newest first.
-    pub fn events(&self) -> Vec<Event> {
-        self.with(|status| status.events.iter().cloned().collect())
-    }
-
-    /// All but its `retention`.
-    pub fn set_database(&self, database: DatabaseStatus) {
-        self.with(|status| {
-            status.database = DatabaseStatus { retention: status.database.retention.take(), ..database }
-        });
-    }
-
-    pub fn set_retention(&self, retention: RetentionStatus) {
-        self.with(|status| status.database.retention = Some(retention));
-    }
-
-    pub fn database(&self) -> DatabaseStatus {
-        self.with(|status| status.database.clone())
-    }
-
-    pub fn set_ledger(&self, ledger: LedgerStatus) {
-        self.with(|status| status.ledger = ledger);
-    }
-
-    pub fn ledger(&self) -> LedgerStatus {
-        self.with(|status| status.ledger.clone())
-    }
-
-    pub fn set_fleet(&self, fleet: Option<FleetStatus>) {
-        self.with(|status| status.fleet = fleet);
-    }
-
-    pub fn fleet(&self) -> Option<FleetStatus> {
-        self.with(|status| status.fleet.clone())
-    }
-
-    pub const fn recent_slots(&self) -> &RecentSlots {
-        &self.recent_slots
-    }
-
-    /// How a channel is by which alarms are told.
-    pub fn set_alarm_channel(&self, channel: AlarmChannel) {
-        self.with(|status| status.alarm_channels.insert(channel.name.clone(), channel));
-    }
-
-    pub fn forget_alarm_channels(&self) {
-        self.with(|status| status.alarm_channels.clear());
-    }
-
-    pub fn alarm_channels(&self) -> Vec<AlarmChannel> {
-        self.with(|status| status.alarm_channels.values().cloned().collect())
-    }
-
-    /// The database has committed these records.
-    pub fn committed<'r>(&self, records: impl Iterator<Item = &'r SpoolRecord>) {
-        self.watchers.committed(records);
-    }
-
-    /// Watches what is committed from now on, of one meter or of all.
-    pub fn watch_commits(&self, meter: Option<MeterId>) -> CommitWatcher {
-        self.watchers.watch(meter)
-    }
-}
-
-#[derive(Debug)]
-struct CommitWatchers {
+pub(super) struct CommitWatchers {
     queues: Mutex<Vec<WatcherQueue>>,
     queue_size: usize,
 }
@@ -162,11 +44,11 @@ pub enum WatchEnd {
 }
 
 impl CommitWatchers {
-    fn new(queue_size: usize) -> Self {
+    pub(super) fn new(queue_size: usize) -> Self {
         Self { queues: Mutex::default(), queue_size: queue_size.max(1) }
     }
 
-    fn watch(&self, meter: Option<MeterId>) -> CommitWatcher {
+    pub(super) fn watch(&self, meter: Option<MeterId>) -> CommitWatcher {
         let (sender, records) = mpsc::channel(self.queue_size);
         let lost = Arc::<AtomicU64>::default();
         self.with(|queues| {
@@ -176,7 +58,7 @@ impl CommitWatchers {
         CommitWatcher { records, lost }
     }
 
-    fn committed<'r>(&self, records: impl Iterator<Item = &'r SpoolRecord>) {
+    pub(super) fn committed<'r>(&self, records: impl Iterator<Item = &'r SpoolRecord>) {
         self.with(|queues| {
             if queues.is_empty() {
                 return;

@@ -1,0 +1,81 @@
+//! What leaves the replicated state for the database: ended commands, and what users did.
+
+use std::time::Duration;
+
+use base::config;
+use mysql::{ActRow, CheckpointRows, CommandRow, DatabaseError};
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::timeout;
+
+/// Jobs that wait for the leader's connection, at most.
+const QUEUE: usize = 16;
+
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(super) enum ArchiveError {
+    #[error("no database is configured in mysql.endpoints")]
+    NoDatabase,
+    /// The database did not take them now.
+    #[error("archive: {0}")]
+    Unavailable(String),
+}
+
+/// What is copied.
+#[derive(Debug)]
+pub(super) enum ArchiveRows {
+    /// Ended commands, for the table `command`.
+    Commands(Vec<CommandRow>),
+    /// What users did, for the table `audit`.
+    Acts(Vec<ActRow>),
+}
+
+/// Rows for the leader's connection.
+#[derive(Debug)]
+pub(super) struct ArchiveJob {
+    rows: ArchiveRows,
+    done: oneshot::Sender<Result<(), ArchiveError>>,
+}
+
+impl ArchiveJob {
+    /// `None` if nobody waits for them any more: they will be sent again.
+    pub(super) fn rows(&self) -> Option<CheckpointRows<'_>> {
+        (!self.done.is_closed()).then(|| match &self.rows {
+            ArchiveRows::Commands(commands) => CheckpointRows::Commands(commands),
+            ArchiveRows::Acts(acts) => CheckpointRows::Acts(acts),
+        })
+    }
+
+    pub(super) fn answer(self, stored: Result<(), &DatabaseError>) {
+        // Who asked may have stopped waiting, and will ask again.
+        let _ = self.done.send(stored.map_err(|error| ArchiveError::Unavailable(error.to_string())));
+    }
+}
+
+/// Hands rows to the leader's connection; clones share the queue.
+#[derive(Debug, Clone)]
+pub(super) struct Archive {
+    queue: mpsc::Sender<ArchiveJob>,
+    has_database: bool,
+    limit: Duration,
+}
+
+impl Archive {
+    pub(super) fn new(config: &config::Mysql) -> (Self, mpsc::Receiver<ArchiveJob>) {
+        let (queue, jobs) = mpsc::channel(QUEUE);
+        (Self { queue, has_database: !config.endpoints.is_empty(), limit: config.statement_timeout }, jobs)
+    }
+
+    /// Returns after the commit, and within `mysql.statement_timeout`. Storing a row again changes nothing.
+    pub(super) async fn store(&self, rows: ArchiveRows) -> Result<(), ArchiveError> {
+        if !self.has_database {
+            return Err(ArchiveError::NoDatabase);
+        }
+        let gone = || ArchiveError::Unavailable("this node does not lead any more".to_owned());
+        let (done, answer) = oneshot::channel();
+        let stored = async {
+            self.queue.send(ArchiveJob { rows, done }).await.map_err(|_| gone())?;
+            answer.await.map_err(|_| gone())?
+        };
+        let late = || ArchiveError::Unavailable(format!("the database took longer than {:?}", self.limit));
+        timeout(self.limit, stored).await.unwrap_or_else(|_| Err(late()))
+    }
+}

@@ -1,0 +1,43 @@
+//! Which errors of the database are retried on the same connection, and which do not end it.
+
+use std::time::Duration;
+
+use base::config;
+use base::metrics::Metrics;
+use mysql::DatabaseError;
+use tokio::time::sleep;
+
+/// Counts how often the same is asked again on one connection, with longer and longer pauses.
+pub(super) struct Retries<'p> {
+    metrics: &'p Metrics,
+    left: u32,
+    pause: Duration,
+    pause_max: Duration,
+}
+
+impl<'p> Retries<'p> {
+    pub(super) const fn new(config: &config::Mysql, metrics: &'p Metrics) -> Self {
+        Self { metrics, left: config.retries, pause: config.retry_min, pause_max: config.retry_max }
+    }
+
+    /// Returns `error` where asking again cannot help.
+    pub(super) async fn pause_after(&mut self, error: DatabaseError) -> Result<(), DatabaseError> {
+        if !matches!(error, DatabaseError::Retry(_)) || self.left == 0 {
+            return Err(error);
+        }
+        self.metrics.write_failed();
+        sleep(self.pause).await;
+        self.left -= 1;
+        self.pause = (self.pause * 2).min(self.pause_max);
+        Ok(())
+    }
+}
+
+/// A refused row is no reason to reconnect: every connection would refuse it.
+pub(super) fn tolerate_refused_rows(done: Result<(), DatabaseError>) -> Result<Option<DatabaseError>, DatabaseError> {
+    match done {
+        Ok(()) => Ok(None),
+        Err(error @ (DatabaseError::BadRow(_) | DatabaseError::TooLarge(_))) => Ok(Some(error)),
+        Err(error) => Err(error),
+    }
+}

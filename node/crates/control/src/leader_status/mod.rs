@@ -1,0 +1,165 @@
+//! What the leader keeps in memory for clients: the state of its database and ledger, the newest events, readings as they are
+//! committed, and how the slots of the last two days went.
+//!
+//! Nothing here waits for a client. Nothing is kept beyond this leadership: what has to last is in the replicated
+//! state or in the database.
+
+mod commit_watchers;
+pub mod recent_slots;
+mod slot_outcomes;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use base::clock::cluster_now;
+use base::codes::Coded;
+use base::config::Config;
+use cluster::service::LeaderAnswers;
+pub use commit_watchers::WatchEnd;
+use commit_watchers::{CommitWatcher, CommitWatchers};
+use protocol::api::admin::{AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, RetentionStatus};
+use protocol::api::peer::{LeaderViewReply, RecentSlotsReply, SpoolRecord};
+use protocol::meter::MeterId;
+use raft_store::state::State;
+use recent_slots::RecentSlots;
+use roaring::RoaringTreemap;
+use slot_outcomes::SlotOutcomes;
+
+/// Events kept for the status.
+const EVENTS_KEPT: usize = 100;
+/// Committed readings that wait for a slow watcher before it is cut off; at least `mysql.gather_rows`.
+const WATCH_RECORDS: usize = 250_000;
+
+/// Clones share it.
+#[derive(Debug, Clone)]
+pub struct LeaderStatus {
+    status: Arc<Mutex<StatusValues>>,
+    watchers: Arc<CommitWatchers>,
+    recent_slots: RecentSlots,
+    slot_outcomes: Arc<Mutex<SlotOutcomes>>,
+}
+
+#[derive(Debug)]
+struct StatusValues {
+    database: DatabaseStatus,
+    ledger: LedgerStatus,
+    /// The machines of the cloud.
+    fleet: Option<FleetStatus>,
+    /// By name.
+    alarm_channels: BTreeMap<String, AlarmChannel>,
+    /// The newest first.
+    events: VecDeque<Event>,
+}
+
+impl LeaderStatus {
+    pub fn new(config: &Config) -> Self {
+        // The writer commits up to mysql.gather_rows at once: a watcher that reads without a pause must not lose any.
+        let watch_records = WATCH_RECORDS.max(config.mysql.gather_rows);
+        let (database, ledger, fleet, alarm_channels) = Default::default();
+        let status = StatusValues { database, ledger, fleet, alarm_channels, events: VecDeque::new() };
+        let watchers = Arc::new(CommitWatchers::new(watch_records));
+        Self {
+            status: Arc::new(Mutex::new(status)),
+            watchers,
+            recent_slots: RecentSlots::default(),
+            slot_outcomes: Arc::default(),
+        }
+    }
+
+    fn with<T>(&self, act: impl FnOnce(&mut StatusValues) -> T) -> T {
+        act(&mut self.status.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Something happened that an operator wants to know: as a sentence for people, and as a code for programs.
+    pub fn event(&self, Coded { code, parameters }: Coded, text: impl Into<String>) {
+        let event = Event { at: cluster_now().0, text: text.into(), code, parameters };
+        tracing::info!(event = %event.text);
+        self.with(|status| {
+            status.events.push_front(event);
+            status.events.truncate(EVENTS_KEPT);
+        });
+    }
+
+    /// The newest first.
+    pub fn events(&self) -> Vec<Event> {
+        self.with(|status| status.events.iter().cloned().collect())
+    }
+
+    /// All but its `retention`.
+    pub fn set_database(&self, database: DatabaseStatus) {
+        self.with(|status| {
+            status.database = DatabaseStatus { retention: status.database.retention.take(), ..database }
+        });
+    }
+
+    pub fn set_retention(&self, retention: RetentionStatus) {
+        self.with(|status| status.database.retention = Some(retention));
+    }
+
+    pub fn database(&self) -> DatabaseStatus {
+        self.with(|status| status.database.clone())
+    }
+
+    pub fn set_ledger(&self, ledger: LedgerStatus) {
+        self.with(|status| status.ledger = ledger);
+    }
+
+    pub fn ledger(&self) -> LedgerStatus {
+        self.with(|status| status.ledger.clone())
+    }
+
+    pub fn set_fleet(&self, fleet: Option<FleetStatus>) {
+        self.with(|status| status.fleet = fleet);
+    }
+
+    pub fn fleet(&self) -> Option<FleetStatus> {
+        self.with(|status| status.fleet.clone())
+    }
+
+    pub const fn recent_slots(&self) -> &RecentSlots {
+        &self.recent_slots
+    }
+
+    /// How a channel is by which alarms are told.
+    pub fn set_alarm_channel(&self, channel: AlarmChannel) {
+        self.with(|status| status.alarm_channels.insert(channel.name.clone(), channel));
+    }
+
+    pub fn forget_alarm_channels(&self) {
+        self.with(|status| status.alarm_channels.clear());
+    }
+
+    pub fn alarm_channels(&self) -> Vec<AlarmChannel> {
+        self.with(|status| status.alarm_channels.values().cloned().collect())
+    }
+
+    /// The database has committed these records.
+    pub fn committed<'r>(&self, records: impl Iterator<Item = &'r SpoolRecord> + Clone, state: &State) {
+        let ended = self.slot_outcomes.lock().unwrap_or_else(PoisonError::into_inner).of(records.clone(), state);
+        self.recent_slots.add(ended.into_iter(), cluster_now().0);
+        self.watchers.committed(records);
+    }
+
+    /// Watches what is committed from now on, of one meter or of all.
+    pub fn watch_commits(&self, meter: Option<MeterId>) -> CommitWatcher {
+        self.watchers.watch(meter)
+    }
+}
+
+impl LeaderAnswers for LeaderStatus {
+    fn view(&self) -> LeaderViewReply {
+        LeaderViewReply {
+            database: Some(self.database()),
+            events: self.events(),
+            ledger: Some(self.ledger()),
+            alarm_channels: self.alarm_channels(),
+            fleet: self.fleet(),
+            ..LeaderViewReply::default()
+        }
+    }
+
+    fn count_slots(&self, sets: &[Option<RoaringTreemap>]) -> RecentSlotsReply {
+        let (begins, counts) = self.recent_slots.count(cluster_now().0, sets);
+        RecentSlotsReply { begins, known_since: self.recent_slots.known_since(), counts }
+    }
+}
