@@ -5,6 +5,7 @@ mod daemon;
 mod dispatch;
 mod format1;
 mod local;
+mod log_filter;
 mod watch;
 
 fn main() -> std::process::ExitCode {

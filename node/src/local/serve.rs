@@ -8,16 +8,11 @@ use cli::failure::Failure;
 use tokio::runtime::Builder;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
-use tracing_subscriber::EnvFilter;
 
-use crate::daemon;
+use crate::{daemon, log_filter};
 
 /// These threads serve the port, the consensus and the heartbeats, and nothing else: so no long work can delay an election.
 const CONSENSUS_THREADS: usize = 3;
-
-/// What is logged without `HEARTH_LOG`. `openraft::raft` holds only the calls into the consensus: their callers get every
-/// error, and it would log one for each message that comes while the node stops.
-const LOG_FILTER: &str = "info,openraft=error,openraft::raft=off,raft_log=warn,chunked_wal=warn";
 
 /// Run this node until SIGTERM or Ctrl-C
 ///
@@ -43,7 +38,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     if args.profiles.is_some() {
         config.node.profiles.clone_from(&args.profiles);
     }
-    let filter = EnvFilter::try_from_env("HEARTH_LOG").unwrap_or_else(|_| EnvFilter::new(LOG_FILTER));
+    let filter = log_filter::from_environment();
     tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).with_ansi(false).init();
     if args.accept_unauthenticated_access {
         tracing::warn!("--accept-unauthenticated-access is deprecated and has no effect: every client has to log in");
