@@ -104,7 +104,7 @@ pub enum DaemonError {
     Duplicate { node: NodeId, name: String, address: String, data_dir: String },
     #[error(
         "node {node} is a former member: its database says that the cluster was recovered without this data directory. To come \
-         back as a new node, move {data_dir} away and run `hearth join` (docs/disaster-recovery.md)"
+         back as a new node, move {data_dir} away and run `hearth join` (docs/operate/disaster-recovery.md)"
     )]
     Superseded { node: NodeId, data_dir: String },
     #[error("{part} failed: {reason}")]

@@ -13,7 +13,7 @@ use raft_store::state::record::Act;
 use serde_json::json;
 
 pub const FORMER_MEMBERS: &str = "keep former members off until they join again. Those of release d6fe9fb do not stop by themselves: \
-    the database refuses them, but a quorum of them polls meters and sends commands (docs/disaster-recovery.md)";
+    the database refuses them, but a quorum of them polls meters and sends commands (docs/operate/disaster-recovery.md)";
 
 #[derive(Debug, clap::Args)]
 pub struct Approval {

@@ -1,7 +1,7 @@
 //! The codes by which programs tell problems, causes of silence, reasons and events apart. Each has named parameters.
 //!
 //! The sentences are for people and may change. A code that was released keeps its name and its parameters.
-//! docs/codes.md contains these lists; a test compares them.
+//! docs/reference/codes.md contains these lists; a test compares them.
 
 use std::collections::HashMap;
 
@@ -174,7 +174,7 @@ pub const PROBLEMS: &[Code] = &[
     code(
         "machine-stuck",
         &["machine", "fault", "detail"],
-        "a machine of the cloud cannot go on: docs/openstack.md lists the faults",
+        "a machine of the cloud cannot go on: docs/operate/openstack.md lists the faults",
     ),
     code("alarm-settings-differ", &["nodes"], "these nodes have other settings of alarms than the leader"),
     code("versions-differ", &["versions"], "nodes run different versions"),
@@ -307,7 +307,7 @@ mod tests {
 
     use super::*;
 
-    const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/codes.md");
+    const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reference/codes.md");
 
     fn table(codes: &[Code]) -> String {
         let row = |code: &Code| format!("| `{}` | {} | {} |\n", code.name, code.parameters.join(", "), code.means);
@@ -316,10 +316,10 @@ mod tests {
 
     #[test]
     fn the_document_lists_every_code_with_its_parameters() {
-        let written = std::fs::read_to_string(DOCUMENT).expect("docs/codes.md");
+        let written = std::fs::read_to_string(DOCUMENT).expect("docs/reference/codes.md");
         for codes in [PROBLEMS, CAUSES, REASONS, ALARMS, EVENTS] {
             let table = table(codes);
-            assert!(written.contains(&table), "docs/codes.md has to contain this table:\n\n{table}");
+            assert!(written.contains(&table), "docs/reference/codes.md has to contain this table:\n\n{table}");
         }
     }
 

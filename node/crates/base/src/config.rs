@@ -1,13 +1,13 @@
-//! The settings of a node, read from one TOML file. `docs/settings.md` lists them; a test keeps that list complete.
+//! The settings of a node, read from one TOML file. `docs/reference/settings.md` lists them; a test keeps that list complete.
 //!
 //! ```text
 //!   settings of a section, with explanations and defaults --> sections --> template: the file of `hearth config init`
-//!                                                                    +--> reference: docs/settings.md
+//!                                                                    +--> reference: docs/reference/settings.md
 //!   file --> Config --> check
 //! ```
 
 /// A section of the file. Three kinds of fields:
-/// - settings for operators, which `docs/settings.md` lists;
+/// - settings for operators, which `docs/reference/settings.md` lists;
 /// - `unlisted` settings, which the file may have, too: tests shorten waits with them, and any release may change them;
 /// - `fixed` limits, which only the code and its unit tests can change.
 macro_rules! settings {

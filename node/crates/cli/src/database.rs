@@ -1,4 +1,4 @@
-//! The subcommands of `hearth database` that ask the running cluster (docs/database-recovery.md).
+//! The subcommands of `hearth database` that ask the running cluster (docs/operate/database-recovery.md).
 
 use protocol::api::admin as api;
 use protocol::api::admin::database_client::DatabaseClient;

@@ -1,4 +1,4 @@
-//! The headings by which the columns of lists are known, in English, Chinese and German. `docs/lists.md` has them, too.
+//! The headings by which the columns of lists are known, in English, Chinese and German. `docs/reference/lists.md` has them, too.
 
 use crate::table::Column;
 

@@ -23,14 +23,14 @@ fn faults<T: Listed>(text: &str) -> Vec<String> {
 fn the_columns_are_those_of_the_cluster_and_the_manual_has_all_their_headings() {
     assert_eq!(header::<LineSpec>(), LINE_COLUMNS);
     assert_eq!(header::<MeterSpec>(), METER_COLUMNS);
-    let manual =
-        std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/lists.md")).expect("docs/lists.md");
+    let manual = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reference/lists.md"))
+        .expect("docs/reference/lists.md");
     for columns in [LineSpec::COLUMNS, MeterSpec::COLUMNS] {
         let mut meanings = HashMap::new();
         for Column { name, headings, fallbacks, .. } in columns {
             let row =
                 format!("| `{name}` | {} | {} |", headings.join(", "), fallbacks.join(", ")).replace("|  |", "| |");
-            assert!(manual.contains(&row), "docs/lists.md has to contain: {row}");
+            assert!(manual.contains(&row), "docs/reference/lists.md has to contain: {row}");
             for heading in headings.iter().chain(*fallbacks).chain([name]) {
                 assert_eq!(*meanings.entry(table::key(heading)).or_insert(name), name, "{heading}");
             }

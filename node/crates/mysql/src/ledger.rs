@@ -1,4 +1,4 @@
-//! The ledger of slots: which were due, and what became of each (docs/ledger.md). The leader carries it on.
+//! The ledger of slots: which were due, and what became of each (docs/reference/ledger.md). The leader carries it on.
 //!
 //! ```text
 //!   write_duties   which meter was due by which schedule, from when until when

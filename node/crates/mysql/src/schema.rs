@@ -136,7 +136,7 @@ async fn apply(
     session.execute_with(begin, row).await?;
     let (applied, done) = applied(session, version).await?;
     if applied == FORMAT_1_CHECKSUM {
-        let remedy = "run `hearth convert --config FILE` on a node: see docs/upgrading.md";
+        let remedy = "run `hearth convert --config FILE` on a node: see docs/operate/upgrade.md";
         return Err(refused(session, "its tables are of release 4dc8e1c".to_owned(), remedy));
     }
     if applied != checksum {
@@ -166,7 +166,7 @@ async fn execute(session: &mut Session, statement: &str, may_be_done: bool) -> R
 /// A MariaDB server that was killed while it created a table with partitions leaves their files behind. It then says
 /// that the table exists, though it does not know it. Removes those files and creates the table again. (Of a table that
 /// the server knows a creation "if not exists" never fails.) Some releases of MariaDB cannot start any more after such
-/// a kill: see docs/decisions/migrations.md.
+/// a kill: see docs/develop/decisions/migrations.md.
 async fn create_over_leftovers(
     session: &mut Session,
     statement: &str,

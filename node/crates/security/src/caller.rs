@@ -152,14 +152,13 @@ mod tests {
         assert!(node.refuse_other_node(NodeId(2)).is_ok() && node.refuse_other_node(NodeId(3)).is_err());
     }
 
-    const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/calls.md");
-    const HEAD: &str = "# Who may make which call
+    const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reference/calls.md");
+    const HEAD: &str = "# RPCs and roles
 
-Every call of the gRPC interface has a rule in its proto file: `option (rules.caller) = VIEWER;`. The build fails where one has
-none, and a test makes every call with every role. Of viewer, operator, engineer and admin, each may also do what those before it
-may. [access.md](access.md) tells how users get a role.
+This is the lowest [role](../operate/access.md#users-and-roles) that may make each call of the [API](../guide/api.md). The roles are
+viewer, operator, engineer and admin, and each includes those before it.
 
-This page is made from the proto files: after a change, run `UPDATE_DOCS=1 cargo test -p hearth-security calls`.
+This page is [generated](../develop/contributing.md#generated-files) from the proto files.
 ";
 
     #[test]
@@ -173,15 +172,18 @@ This page is made from the proto files: after a change, run `UPDATE_DOCS=1 cargo
         for (path, needed) in protocol::api::callers() {
             let (service, call) = path.trim_start_matches('/').split_once('/').expect("/service/call");
             if service != last {
-                document += &format!("\n## `{service}`\n\n| call | who |\n|---|---|\n");
+                document += &format!("\n## `{service}`\n\n| Call | Role |\n|---|---|\n");
                 last = service;
             }
             document += &format!("| `{call}` | {} |\n", word(needed));
         }
         if std::env::var_os("UPDATE_DOCS").is_some() {
-            std::fs::write(DOCUMENT, &document).expect("docs/calls.md can be written");
+            std::fs::write(DOCUMENT, &document).expect("docs/reference/calls.md can be written");
         }
         let written = std::fs::read_to_string(DOCUMENT).unwrap_or_default();
-        assert!(written == document, "docs/calls.md is old: run UPDATE_DOCS=1 cargo test -p hearth-security calls");
+        assert!(
+            written == document,
+            "docs/reference/calls.md is old: run UPDATE_DOCS=1 cargo test -p hearth-security calls"
+        );
     }
 }

@@ -66,7 +66,11 @@ async fn examine_server(settings: &config::Mysql, config: &Config) -> Result<Vec
     }
     if tables(&mut session).await? == Tables::Format1 {
         let text = format!("{endpoint} has the tables of release 4dc8e1c");
-        findings.push(Finding::problem("database", text, "run `hearth convert --config FILE`: see docs/upgrading.md"));
+        findings.push(Finding::problem(
+            "database",
+            text,
+            "run `hearth convert --config FILE`: see docs/operate/upgrade.md",
+        ));
     }
     findings.extend(judge(&endpoint, &mysql::examine(&mut session).await?));
     Ok(findings)

@@ -48,7 +48,7 @@ pub enum WebhookFormat {
 }
 
 settings! {
-    /// Alarms: problems that last (docs/alarms.md). This section and those of the channels have to be the same on every node.
+    /// Alarms: problems that last (docs/operate/alarms.md). This section and those of the channels have to be the same on every node.
     pub struct Alarms {
         /// How long something has to be wrong before it is an alarm.
         #[serde(with = "humantime_serde")]

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::check::WrongSetting;
 
 settings! {
-    /// An OpenStack cloud on which hearth starts nodes (docs/openstack.md). Has to be the same on every node.
+    /// An OpenStack cloud on which hearth starts nodes (docs/operate/openstack.md). Has to be the same on every node.
     pub struct Cloud {
         /// A file `clouds.yaml` of OpenStack, with the address of the cloud and an application credential. Without it there is no cloud.
         clouds_file: Option<PathBuf> = None,

@@ -35,7 +35,7 @@ settings! {
 }
 
 settings! {
-    /// The right to use lines (docs/semantics.md, "Owning a line").
+    /// The right to use lines (docs/reference/guarantees.md, "Owning a line").
     pub struct Lease {}
     unlisted {
         /// A node whose wall clock is off by more than this is a problem in the status.

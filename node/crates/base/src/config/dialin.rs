@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::check::{WrongSetting, at_least_one};
 
 settings! {
-    /// A port on which units call in, and how they speak (docs/operations.md). One section for each port.
+    /// A port on which units call in, and how they speak (docs/guide/dial-in.md). One section for each port.
     pub struct DialIn {
         /// The address and port. Required.
         listen: SocketAddr = SocketAddr::from(([0, 0, 0, 0], 0)),

@@ -14,7 +14,7 @@ use super::storage::Password;
 const ROLES: [&str; 4] = ["viewer", "operator", "engineer", "admin"];
 
 settings! {
-    /// Login with accounts of the company, by OpenID Connect (docs/access.md). Has to be the same on every node.
+    /// Login with accounts of the company, by OpenID Connect (docs/operate/sso.md). Has to be the same on every node.
     pub struct OpenId {
         /// The address of the provider, as the provider itself writes it. Without one there is no such login.
         issuer: String = String::new(),

@@ -1,28 +1,28 @@
-//! `docs/settings.md`, made from the settings, their explanations and their defaults.
+//! `docs/reference/settings.md`, made from the settings, their explanations and their defaults.
 
 use std::fmt::Write as _;
 use std::path::Path;
 
 use super::sections::{self, SECTIONS, Section};
 
-const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/settings.md");
+const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reference/settings.md");
 
 const HEAD: &str = "# Settings
 
 A node reads one TOML file, which `--config` names. Only `node.name` and `node.data_dir` are required. A key that is
-unknown, has the wrong unit or contradicts another stops the start with an error that names it. Spans are written as `30s`,
+unknown, has the wrong unit or contradicts another stops the start with an error that names it. Durations are written as `30s`,
 `15m` or `2h 30m`, sizes as `256 MiB`.
 
-This page is made from the code: after a change, run `UPDATE_DOCS=1 cargo test -p hearth-base reference`.
+This page is [generated](../develop/contributing.md#generated-files) from the code.
 ";
 
-/// `docs/NAME.md` as a link that works inside `docs`.
+/// `docs/FOLDER/NAME.md` as a link that works in `docs/reference`.
 fn linked(text: &str) -> String {
     let mut parts = text.split("docs/");
     let first = parts.next().unwrap_or_default().to_owned();
     parts.fold(first, |text, part| {
-        let (name, rest) = part.split_once(".md").expect("docs/NAME.md");
-        format!("{text}[{name}.md]({name}.md){rest}")
+        let (path, rest) = part.split_once(".md").expect("docs/FOLDER/NAME.md");
+        format!("{text}[{path}.md](../{path}.md){rest}")
     })
 }
 
@@ -30,12 +30,8 @@ fn document() -> String {
     let defaults = sections::defaults();
     let mut text = HEAD.to_owned();
     for Section { header, about, settings } in SECTIONS.iter().filter(|section| !section.settings.is_empty()) {
-        write!(
-            text,
-            "\n## `{header}`\n\n{}\n\n| key | default | what it does |\n|---|---|---|\n",
-            linked(about.trim())
-        )
-        .expect("memory");
+        write!(text, "\n## `{header}`\n\n{}\n\n| Key | Default | Description |\n|---|---|---|\n", linked(about.trim()))
+            .expect("memory");
         for (key, about) in *settings {
             let required = about.ends_with("Required.");
             let default = sections::default_value(&defaults, header, key).filter(|_| !required);
@@ -50,10 +46,13 @@ fn document() -> String {
 fn the_document_lists_every_setting_for_operators_with_its_default() {
     let document = document();
     if std::env::var_os("UPDATE_DOCS").is_some() {
-        std::fs::write(DOCUMENT, &document).expect("docs/settings.md can be written");
+        std::fs::write(DOCUMENT, &document).expect("docs/reference/settings.md can be written");
     }
-    let written = std::fs::read_to_string(DOCUMENT).expect("docs/settings.md");
-    assert!(written == document, "docs/settings.md is old: run UPDATE_DOCS=1 cargo test -p hearth-base reference");
+    let written = std::fs::read_to_string(DOCUMENT).expect("docs/reference/settings.md");
+    assert!(
+        written == document,
+        "docs/reference/settings.md is old: run UPDATE_DOCS=1 cargo test -p hearth-base reference"
+    );
 }
 
 /// The keys that a page names as `section.key`, in backquotes.
@@ -64,8 +63,10 @@ fn named_keys(page: &str) -> impl Iterator<Item = (&str, &str)> {
 
 #[test]
 fn the_other_documents_name_only_settings_for_operators() {
-    let folder = Path::new(DOCUMENT).parent().expect("docs");
-    for page in std::fs::read_dir(folder).expect("docs").map(|page| page.expect("a page").path()) {
+    let docs = Path::new(DOCUMENT).ancestors().nth(2).expect("docs");
+    let pages = |folder| std::fs::read_dir(docs.join(folder)).expect("a folder of the manual");
+    for page in [".", "guide", "operate", "reference", "develop"].into_iter().flat_map(pages) {
+        let page = page.expect("a page").path();
         let text = if page.is_file() { std::fs::read_to_string(&page).expect("a page") } else { continue };
         for (section, key) in named_keys(&text) {
             let Some(known) = SECTIONS.iter().find(|known| known.name() == section) else { continue };

@@ -190,7 +190,7 @@ settings! {
 }
 
 settings! {
-    /// The account of due slots (docs/ledger.md).
+    /// The account of due slots (docs/reference/ledger.md).
     pub struct Ledger {
         /// How long slots of a silent node stay open, because its spool may still hold their readings.
         #[serde(with = "humantime_serde")]

@@ -1,4 +1,4 @@
-//! The page `/metrics`, in the text format of Prometheus. docs/metrics.md explains every metric; a test compares them.
+//! The page `/metrics`, in the text format of Prometheus. docs/reference/metrics.md explains every metric; a test compares them.
 
 #[cfg(test)]
 mod tests;

@@ -66,7 +66,7 @@ fn fits(text: &str, template: &str, parameters: &mut HashMap<String, String>) ->
 mod tests {
     use super::*;
 
-    const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/codes.md");
+    const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reference/codes.md");
 
     fn found(text: &str, sentences: &[Sentence]) -> String {
         let (code, parameters) = find(text, sentences);
@@ -114,11 +114,11 @@ mod tests {
 
     #[test]
     fn the_document_lists_every_sentence() {
-        let written = std::fs::read_to_string(DOCUMENT).expect("docs/codes.md");
+        let written = std::fs::read_to_string(DOCUMENT).expect("docs/reference/codes.md");
         for sentences in [ACTS, RESULTS, OWNERSHIP, ERRORS, FILES, ROWS, TELEGRAM] {
             let row = |sentence: &Sentence| format!("| `{}` | {} |\n", sentence.code, sentence.template);
             let table = format!("| code | it says |\n|---|---|\n{}", sentences.iter().map(row).collect::<String>());
-            assert!(written.contains(&table), "docs/codes.md has to contain this table:\n\n{table}");
+            assert!(written.contains(&table), "docs/reference/codes.md has to contain this table:\n\n{table}");
         }
     }
 }

@@ -112,7 +112,7 @@ pub struct Port {
     pub server: String,
 }
 
-/// Why the cloud did not do something. `code` stands in docs/codes.md.
+/// Why the cloud did not do something. `code` stands in docs/reference/codes.md.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CloudError {
     #[error("{0}")]

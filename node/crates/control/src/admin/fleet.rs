@@ -19,8 +19,7 @@ const LAUNCHED_MAX: u32 = 50;
 /// How often, and with which pause, a launch asks a new leader for its first look at the cloud.
 const FIRST_LOOK_ATTEMPTS: u32 = 50;
 const FIRST_LOOK_PAUSE: Duration = Duration::from_millis(200);
-const NO_CLOUD: &str =
-    "no cloud is configured: set cloud.clouds_file, image, flavor and network on every node (docs/openstack.md)";
+const NO_CLOUD: &str = "no cloud is configured: set cloud.clouds_file, image, flavor and network on every node (docs/operate/openstack.md)";
 
 #[tonic::async_trait]
 impl Fleet for Admin {

@@ -91,7 +91,7 @@ fn link(notice: &Notice) -> Option<String> {
     notice.console.as_ref().map(|console| format!("{}/alarms", console.trim_end_matches('/')))
 }
 
-/// For programs: docs/alarms.md explains the fields.
+/// For programs: docs/operate/alarms.md explains the fields.
 pub fn message(notice: &Notice) -> Value {
     let Notice { cluster_id, cluster_name, number, event, .. } = notice;
     let trouble = &event.alarm.trouble;

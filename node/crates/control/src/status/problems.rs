@@ -179,8 +179,7 @@ fn rejected_rows(reply: &StatusReply) -> Option<Problem> {
 
 fn unaccounted_slots(reply: &StatusReply) -> Option<Problem> {
     let slots = reply.ledger.as_ref().map_or(0, |ledger| ledger.unaccounted);
-    let remedy =
-        "find out who deleted rows of the tables reading or missed: docs/ledger.md has the query that lists the slots";
+    let remedy = "find out who deleted rows of the tables reading or missed: docs/reference/ledger.md has the query that lists the slots";
     let what = format!("{slots} closed slots have neither a reading nor a mark");
     (slots > 0).then(|| critical(coded!("slots-unaccounted", slots = slots), what, remedy))
 }

@@ -1,4 +1,4 @@
-//! The checkpoint in the database, which says how far the cluster has written (docs/database-recovery.md).
+//! The checkpoint in the database, which says how far the cluster has written (docs/operate/database-recovery.md).
 //!
 //! It is stored twice, in the tables that a dump restores first and last. It also names one recent reading, the witness, for
 //! restores that go in another order or cover only some tables.
@@ -16,7 +16,7 @@ pub const CHECKPOINT_TABLES: [&str; 2] = ["aa_checkpoint", "zz_checkpoint"];
 /// The migration that creates them.
 pub const CHECKPOINT_MIGRATION: u32 = 5;
 
-/// Durable as JSON (docs/formats.md): fields are only added.
+/// Durable as JSON (docs/develop/formats.md): fields are only added.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct StoredCheckpoint {

@@ -8,12 +8,12 @@ use crate::{
     DatabaseError, DutyRow, GeneratedSlots, Ledger, LedgerError, RecordWriter, ScheduleRow, SlotRow, SweepLimits,
 };
 
-const LEDGER_PAGE: &str = include_str!("../../../../../docs/ledger.md");
+const LEDGER_PAGE: &str = include_str!("../../../../../docs/reference/ledger.md");
 const OUTCOMES: &str = "SELECT outcome, COUNT(*) FROM slot_ledger GROUP BY outcome ORDER BY outcome";
 const MISSED: &str = "SELECT meter_id, (TIMESTAMPDIFF(SECOND, '2026-11-23 09:00:00', slot)) DIV 900, reason FROM missed \
                      ORDER BY meter_id, slot";
 
-/// The query of that name in docs/ledger.md.
+/// The query of that name in docs/reference/ledger.md.
 fn documented_query(name: &str) -> &'static str {
     let behind = LEDGER_PAGE.split_once(&format!("<!-- query: {name} -->\n```sql\n")).unwrap().1;
     behind.split_once("\n```").unwrap().0

@@ -215,7 +215,7 @@ async fn missed_freezes_of_meters_that_were_read_since_are_found_months_first() 
 }
 
 /// Its queries are tried on a small plant.
-const SQL_PAGE: &str = include_str!("../../../../../docs/sql.md");
+const SQL_PAGE: &str = include_str!("../../../../../docs/reference/sql.md");
 
 fn documented_query(title: &str) -> String {
     let part = SQL_PAGE.split(&format!("### {title}\n")).nth(1).unwrap_or_else(|| panic!("no query {title}"));
@@ -238,6 +238,7 @@ async fn small_plant() -> Option<TestDatabase> {
             "INSERT INTO reading_day (meter_id, day, readings, first_slot, last_slot, energy_first_joule, \
              energy_last_joule, energy_last_slot, difference_mean_millikelvin, flow_max_millilitre_per_hour, \
              identity_first, identity_last, steps_back, doubts, worst_gap_s) VALUES \
+             (1, '2025-12-31', 1, '2025-12-31', '2025-12-31', 0, 0, '2025-12-31', 20000, 500, '', '', 0, 0, 0), \
              (1, '2026-01-01', 1, '2026-01-01', '2026-01-01', 3600000, 3600000, '2026-01-01', 20000, 500, '', '', 0, 0, 0), \
              (1, '2026-01-09', 1, '2026-01-09', '2026-01-09', 3600000, 3600000, '2026-01-09', 30000, 500, '', '', 0, 4, 0), \
              (1, '2026-03-31', 1, '2026-03-31', '2026-03-31', 9000000, 10800000, '2026-03-31', 10000, 0, '', '', 0, 0, 0)",
@@ -270,7 +271,7 @@ async fn the_documented_queries_give_right_answers() {
         (
             "Bill a season per household",
             vec![
-                "C1|B1|101|a|2026-01-01 00:00:00.000|2026-03-31 00:00:00.000|2.000000|ok",
+                "C1|B1|101|a|2025-12-31 00:00:00.000|2026-03-31 00:00:00.000|3.000000|ok",
                 "C2|B2|102|b|NULL|NULL|NULL|no register",
             ],
         ),
@@ -280,7 +281,7 @@ async fn the_documented_queries_give_right_answers() {
         ("Meters that did not read, and why", vec!["b|no-answer|1"]),
         ("Peak load of a station by hour", vec!["S|2026-01-09 07:00|2.000000"]),
         ("Consumption by month and building", vec!["2026-03|C1|B1|2.000000|0", "2026-03|C2|B2|NULL|1"]),
-        ("Meters with doubts", vec!["a|4|1"]),
+        ("Meters with quality flags", vec!["a|4|1"]),
     ] {
         assert_eq!(db.sql(&documented_query(title)).await, expected, "{title}");
     }

@@ -10,9 +10,10 @@ use crate::{
     make_partitions, migrate, roll_up, write_acts,
 };
 
-/// The statement that docs/operations.md names, for this database and user.
+/// The statement that docs/operate/database.md names, for this database and user.
 fn documented_grant(database: &str, user: &str) -> String {
-    let page = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/operations.md")).unwrap();
+    let page =
+        std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/operate/database.md")).unwrap();
     let grant = page.lines().find(|line| line.trim_start().starts_with("GRANT SELECT")).expect("the page has a GRANT");
     grant
         .trim()

@@ -30,7 +30,7 @@ pub struct Condition {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DownReason {
-    /// See docs/codes.md.
+    /// See docs/reference/codes.md.
     pub code: &'static str,
     pub why: String,
 }

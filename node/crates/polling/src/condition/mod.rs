@@ -189,7 +189,7 @@ impl Reporter {
         }
     }
 
-    /// The line cannot be used. `code`: see docs/codes.md.
+    /// The line cannot be used. `code`: see docs/reference/codes.md.
     pub fn down(&mut self, code: &'static str, why: &str) {
         self.is_up = false;
         self.conditions.change(self.line, |line, now| line.down(code, why, now));

@@ -1,6 +1,6 @@
 use super::*;
 
-const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/metrics.md");
+const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reference/metrics.md");
 
 /// The page of a node that leads, with everything that it can have.
 fn page() -> String {
@@ -29,20 +29,20 @@ fn rows(page: &str) -> Vec<String> {
 
 #[test]
 fn the_document_explains_every_metric_and_no_other() {
-    let written = std::fs::read_to_string(DOCUMENT).expect("docs/metrics.md");
+    let written = std::fs::read_to_string(DOCUMENT).expect("docs/reference/metrics.md");
     let (page, is_row) = (page(), |line: &&str| line.starts_with("| `hearth_") || line.starts_with("| `process_"));
     let rows = rows(&page);
     for row in &rows {
         let remedy = written.lines().find_map(|line| line.strip_prefix(row.as_str()));
         assert!(
             remedy.is_some_and(|text| text.len() > " |".len()),
-            "docs/metrics.md needs this row, and what to do:\n\n{row}"
+            "docs/reference/metrics.md needs this row, and what to do:\n\n{row}"
         );
     }
     assert_eq!(
         written.lines().filter(is_row).count(),
         rows.len(),
-        "docs/metrics.md explains metrics that do not exist"
+        "docs/reference/metrics.md explains metrics that do not exist"
     );
 }
 

@@ -255,8 +255,9 @@ fn check_code(code: &str) -> Result<(), Status> {
     if code.is_empty() || is_known {
         return Ok(());
     }
-    let text =
-        format!("there is no alarm with the code {code}: docs/codes.md has them all, and so has `hearth alarm list`");
+    let text = format!(
+        "there is no alarm with the code {code}: docs/reference/codes.md has them all, and so has `hearth alarm list`"
+    );
     Err(Status::invalid_argument(text))
 }
 

@@ -36,7 +36,7 @@ pub struct NodeFacts {
     pub busy_permille: u64,
 }
 
-/// Where a machine is on its way; docs/openstack.md lists them.
+/// Where a machine is on its way; docs/operate/openstack.md lists them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Phase {
     Wanted,

@@ -1,5 +1,5 @@
 //! Keeps the slot ledger: the database learns which slots were due, and every slot that nobody read or marked is marked as
-//! missed (docs/ledger.md).
+//! missed (docs/reference/ledger.md).
 //!
 //! ```text
 //!   replicated state --> duties --> slots of their schedules --> close: missed, where there is neither reading nor mark

@@ -1,4 +1,4 @@
-//! A database that went back, and deletions that wait (docs/database-recovery.md).
+//! A database that went back, and deletions that wait (docs/operate/database-recovery.md).
 
 use base::codes::{coded, counted};
 use protocol::api::admin::{Deletion, Problem, StatusReply};
