@@ -1,5 +1,6 @@
 //! Alarms of real clusters, told to real receivers.
 
+mod chat;
 mod receivers;
 mod refusals;
 

@@ -1,21 +1,9 @@
-//! Receivers that refuse: chat bots, mail servers and brokers.
-
-use std::collections::HashMap;
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicBool, Ordering};
-
-use axum::http::Uri;
-use axum::routing::post;
-use axum::{Json, Router};
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
-use ring::hmac;
-use serde_json::json;
+//! Receivers that refuse: mail servers and brokers.
 
 use super::*;
 
 /// The error and the answer of the only channel.
-fn tried(node: &Node) -> (String, String) {
+pub fn tried(node: &Node) -> (String, String) {
     let output = run(&["alarm", "test", "--at", &node.address(), "-o", "json"]);
     let test: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     let [error, answer] = ["error", "answer"].map(|key| test["channels"][0][key].as_str().expect("text").to_owned());
@@ -23,48 +11,14 @@ fn tried(node: &Node) -> (String, String) {
     (error, answer)
 }
 
-fn silence_a_line(dir: &Path, node: &Node) {
+pub fn silence_a_line(dir: &Path, node: &Node) {
     import("line", dir, &format!("name,endpoint\nL1,tcp://127.0.0.1:{}\n", free_port()), &node.address());
     import("meter", dir, "name,line,dialect,address,interval_s\nM1,L1,mbus,1,1\n", &node.address());
 }
 
-async fn problem(node: &Node, code: &str) -> String {
+pub async fn problem(node: &Node, code: &str) -> String {
     let found = || async { node.status(false).await?.problems.into_iter().find(|problem| problem.code == code) };
     eventually(code, found).await.what
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn an_alarm_that_a_chat_bot_refuses_with_status_200_waits_until_it_is_taken() {
-    let (is_open, texts) = (Arc::<AtomicBool>::default(), Arc::<Mutex<Vec<String>>>::default());
-    let (open, received) = (Arc::clone(&is_open), Arc::clone(&texts));
-    let bot = move |uri: Uri, Json(body): Json<Value>| async move {
-        let query: HashMap<_, _> = url::form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes()).collect();
-        let signed = format!("{}\nSECret", query["timestamp"]);
-        let sign = STANDARD.encode(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, b"SECret"), signed.as_bytes()));
-        if !open.load(Ordering::SeqCst) || query["sign"] != sign || body["msgtype"] != "text" {
-            return Json(json!({ "errcode": 310_000, "errmsg": "sign not match" }));
-        }
-        received.lock().expect("no bot panics").push(body["text"]["content"].to_string());
-        Json(json!({ "errcode": 0, "errmsg": "ok" }))
-    };
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
-    let address = listener.local_addr().expect("its address");
-    tokio::spawn(async { axum::serve(listener, Router::new().route("/send", post(bot))).await });
-    let dir = tempfile::tempdir().expect("a scratch directory");
-    let secret = dir.path().join("secret");
-    std::fs::write(&secret, "SECret\n").expect("written");
-    let settings = format!(
-        "{FAST}[alarms.webhook]\nurl = \"http://{address}/send?access_token=t\"\nformat = \"dingtalk\"\nsecret_file = {secret:?}\n"
-    );
-    let nodes = cluster(dir.path(), 1, &settings).await;
-    let (error, _) = tried(&nodes[0]);
-    assert!(error.contains("sign not match") && error.contains("secret_file"), "{error}");
-    silence_a_line(dir.path(), &nodes[0]);
-    assert!(problem(&nodes[0], "alarms-not-sent").await.contains("310000"));
-    is_open.store(true, Ordering::SeqCst);
-    let told = || async { texts.lock().expect("no bot panics").iter().find(|text| text.contains("line L1")).cloned() };
-    assert!(eventually("the alarm is delivered", told).await.contains("what to do"));
-    assert_eq!(tried(&nodes[0]), (String::new(), r#"200 OK {"errcode":0,"errmsg":"ok"}"#.to_owned()));
 }
 
 #[tokio::test(flavor = "multi_thread")]
