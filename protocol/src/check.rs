@@ -121,7 +121,7 @@ fn judge_reading(reading: &Reading, golden: &Golden) -> Vec<Difference> {
     differences.extend(judge_valve(reading.valve, golden));
     if let Some(expected) = &golden.meter_time {
         let got = reading.meter_time.map_or_else(|| "nothing".to_owned(), |time| time.to_string());
-        differences.extend(differs("meter_time", expected, &got));
+        differences.extend(differs("meter_time", &expected.replace(' ', "T"), &got));
     }
     differences
 }

@@ -27,6 +27,16 @@ fn every_builtin_profile_makes_of_its_golden_telegrams_what_it_says() {
 }
 
 #[test]
+fn the_clock_of_a_golden_telegram_may_be_written_with_a_space() {
+    let catalogue = Catalogue::builtin();
+    let mut entry = catalogue.entries().find(|entry| entry.about.name == "cjt188-generic").expect("built in").clone();
+    for (time, differences) in [("2011-07-18 11:27:23", 0), ("2011-07-18 11:27:24", 1)] {
+        entry.about.golden.first_mut().expect("one").meter_time = Some(time.to_owned());
+        assert_eq!(check(&catalogue, &entry).first().map(Vec::len), Some(differences), "{time}");
+    }
+}
+
+#[test]
 fn every_builtin_profile_names_where_its_facts_are_from_and_one_of_a_model_its_maker() {
     for entry in Catalogue::builtin().entries() {
         let about = &entry.about;
