@@ -12,13 +12,18 @@ DENY = PATH="$(CURDIR)/.tools/bin:$$PATH" cargo-deny --locked
 # Where cargo puts programs.
 TARGET = $(or $(CARGO_TARGET_DIR),target)
 # Where the web console is built, with the Node.js that `.ci/need console` has found or fetched.
-IN_CONSOLE = export PATH="$(CURDIR)/.tools/node/node_modules/.bin:$$PATH" && cd node/console
+WITH_NODE = export PATH="$(CURDIR)/.tools/node/node_modules/.bin:$$PATH"
+IN_CONSOLE = $(WITH_NODE) && cd node/console
 # Arguments for the demo: make demo ARGS="--exit-after 60s"
 ARGS ?=
 FUZZ_SECONDS ?= 600
+# The corpus: telegrams of real meters, which are not part of the project.
+HEARTH_FRAMES ?= ../shared/frames
+# Fails for a program that cannot be installed, unless HEARTH_TEST_SKIP allows to skip its tests.
+SKIP = bash .ci/skip
 BUILD_PROGRAMS = build --locked -p node -p chaos
 # Building the tests builds the programs, too. Their dependencies have other features, so both ways would compile hearth twice.
-test test-upgrade: BUILD_PROGRAMS = test --workspace --locked --test suite --no-run
+test-upgrade console-browser smoke: BUILD_PROGRAMS = test --workspace --locked --test suite --no-run
 
 .PHONY: help
 help: ## this list
@@ -29,10 +34,11 @@ demo: needs-mariadb programs ## a cluster with 800 simulated meters on this mach
 	$(TARGET)/debug/hearth demo $(ARGS)
 
 .PHONY: test
-test: tools check interop console-browser smoke fuzz-short test-mysql ## installs what is missing and runs everything CI runs
+test: ## installs what is missing and runs everything CI runs; HEARTH_TEST_SKIP=mysql,chromium or all: go on without these
+	@bash .ci/test
 
 .PHONY: check
-check: fmt links clippy deny doc console-check tests ## format, lints, licences, documentation and all tests; edits nothing
+check: tools fmt links lint clippy deny doc console-check tests conformance ## format, lints, licences, documentation and all tests; edits nothing
 
 .PHONY: fmt
 fmt:
@@ -48,8 +54,17 @@ LINT_PYTHON = "$(CURDIR)/.tools/lint/bin/python" -B
 links: needs-lint ## files and anchors that Markdown links to, and the pages that sources and messages name
 	@$(LINT_PYTHON) .ci/lint/links.py
 
+.PHONY: lint
+lint: needs-lint needs-shellcheck console-modules ## Biome, Ruff, mypy and ShellCheck on all files but those in .ci/lint/exempt.txt
+	@$(LINT_PYTHON) -m unittest discover --quiet --start-directory .ci/lint
+	@$(WITH_NODE) && $(LINT_PYTHON) .ci/lint/lint.py
+
+.PHONY: lint-fix
+lint-fix: needs-lint needs-shellcheck console-modules ## formats those files, and applies the safe corrections
+	@$(WITH_NODE) && $(LINT_PYTHON) .ci/lint/lint.py --fix
+
 .PHONY: deny
-deny:
+deny: needs-deny
 	$(DENY) check licenses bans sources
 
 .PHONY: doc
@@ -77,28 +92,34 @@ console-check: console-modules ## the tests of the web console, and whether node
 	    { echo "node/console/dist is of older sources: run make console, and commit what it writes"; exit 1; }
 
 .PHONY: console-browser
-console-browser: needs-mariadb needs-chromium console-modules programs ## the web console in a real browser, on a real cluster (about 3 minutes)
-	$(IN_CONSOLE) && npm run --silent test:browser
+console-browser: console-modules programs ## the web console in a real browser, on a real cluster (about 3 minutes)
+	$(WITH_NODE) && $(SKIP) run "all browser tests" mariadb chromium -- npm --prefix node/console run --silent test:browser
 
 .PHONY: console-modules
 console-modules: needs-console
-	$(IN_CONSOLE) && npm ci --silent
+	@$(IN_CONSOLE) && { cmp -s package-lock.json node_modules/.installed || { npm ci --silent && cp package-lock.json node_modules/.installed; }; }
+
+.PHONY: build-tests
+build-tests: needs-compiler
+	$(CARGO) test --workspace --locked --no-run
 
 .PHONY: tests
 tests:
 	$(CARGO) test --workspace --locked
 
-# The last part of `make test`, so that its last lines say if MySQL is missing.
-.PHONY: test-mysql
-test-mysql: needs-compiler needs-mysql ## the tests of the database, the writer, the ledger and a conversion on MySQL 8.4 (about 2 minutes)
-	@if [ -x .tools/mysql/bin/mysqld ]; then \
-	    .tools/mysql/bin/mysqld --no-defaults --version; \
-	    HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --lib -- server_tests:: leader::writer:: leader::ledger:: --skip galera; \
-	    HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --test suite -- releases::data::format_1_is_named; \
+.PHONY: conformance
+conformance: needs-compiler ## the tests on telegrams of real meters, if their folder is there: HEARTH_FRAMES names it
+	@if [ -d "$(HEARTH_FRAMES)" ]; then \
+	    HEARTH_FRAMES="$$(realpath "$(HEARTH_FRAMES)")" $(CARGO) test --workspace --locked --test suite conformance -- --ignored; \
 	else \
-	    echo "NOT RUN: all tests on MySQL 8.4, because it is missing."; \
-	    echo "Put mysqld, mysql and mysqldump of MySQL 8.4 on the PATH, or install micromamba, mamba or conda. Then run make test again."; \
+	    $(SKIP) record "not run" "no corpus in $(HEARTH_FRAMES) (HEARTH_FRAMES)" "the conformance tests"; \
 	fi
+
+.PHONY: test-mysql
+test-mysql: needs-compiler ## the tests of the database, the writer, the ledger and a conversion on MySQL 8.4 (about 2 minutes)
+	@$(SKIP) install mysql
+	HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --lib -- server_tests:: leader::writer:: leader::ledger:: --skip galera
+	HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --test suite -- releases::data::format_1_is_named
 
 .PHONY: test-libreoffice
 test-libreoffice: needs-compiler needs-mariadb needs-libreoffice ## every kind of XLSX and CSV export, opened by LibreOffice (about 1 minute)
@@ -108,12 +129,10 @@ test-libreoffice: needs-compiler needs-mariadb needs-libreoffice ## every kind o
 test-upgrade: needs-mariadb programs ## builds the last release from the git history, and upgrades three of its nodes under load
 	bash .ci/test-upgrade
 
-# The tests say aloud what is not to be had, and so does the end: nobody should have to look for it.
 .PHONY: interop
 interop: needs-compiler ## simulated meters read by foreign masters, and a foreign slave read by us; fetches both into .tools
-	bash chaos/interop/install
+	@$(SKIP) install interop
 	$(CARGO) test --workspace --test suite --locked interop:: -- --ignored --nocapture
-	@for reason in .tools/interop/missing/*; do [ ! -e "$$reason" ] || echo "not to be had: $${reason##*/}: $$(cat "$$reason")"; done
 
 .PHONY: release
 release: needs-compiler ## target/release/hearth, and the simulated meters beside it
@@ -130,6 +149,10 @@ deb: needs-packaging release ## Debian packages in target/deb: the node with its
 .PHONY: deb-test
 deb-test: needs-packaging programs ## the package in a fresh Debian: install, run, upgrade, remove (about 2 minutes; needs root)
 	bash packaging/test
+
+.PHONY: install-test
+install-test: needs-mariadb needs-packaging programs ## the demo and a meter, after `cargo install --git` and from the packages (about 10 minutes; needs root)
+	bash packaging/install-test
 
 .PHONY: image
 image: needs-image deb ## target/image/hearth.qcow2: Debian 12 with hearth for OpenStack (about 3 minutes after the packages; needs root)
@@ -161,7 +184,7 @@ programs: needs-compiler ## target/debug/hearth, and the simulated meters beside
 
 .PHONY: smoke
 smoke: programs ## a short demo
-	$(TARGET)/debug/hearth demo --exit-after 20s
+	$(SKIP) run "the short demo" mariadb -- $(TARGET)/debug/hearth demo --exit-after 20s
 
 .PHONY: scenarios
 scenarios: needs-mariadb needs-faketime needs-iproute programs ## every named fault on real processes, with what has to hold (about 7 minutes)
@@ -178,6 +201,10 @@ openstack-faults: needs-mariadb needs-openstack programs ## what can go wrong wi
 .PHONY: fuzz
 fuzz: needs-compiler needs-fuzz ## what must hold of any bytes, 10 minutes for each target (FUZZ_SECONDS says otherwise)
 	@bash .ci/fuzz $(FUZZ_SECONDS)
+
+.PHONY: fuzz-build
+fuzz-build: needs-compiler needs-fuzz
+	@bash .ci/fuzz 0
 
 .PHONY: fuzz-short
 fuzz-short: needs-compiler needs-fuzz ## the same, 5 seconds for each target
@@ -236,7 +263,8 @@ audit: needs-deny ## known vulnerabilities of what we depend on; needs the netwo
 	$(DENY) check advisories
 
 .PHONY: tools
-tools: needs-compiler needs-mariadb needs-mysql needs-galera needs-faketime needs-iproute needs-openid needs-mosquitto needs-ser2net needs-deny needs-fuzz needs-lint ## installs what check and demo need: by apt, and into .tools
+tools: needs-compiler needs-deny needs-fuzz needs-lint needs-shellcheck needs-console ## installs what the tests and the demo need: by apt, and into .tools
+	@$(SKIP) install mariadb mysql galera faketime iproute openid mosquitto ser2net chromium interop
 
 needs-%:
 	@bash .ci/need $*

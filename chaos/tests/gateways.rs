@@ -71,7 +71,7 @@ async fn energies(hearth: &Path, cluster: &Cluster, meters: usize) -> BTreeMap<S
 async fn a_meter_with_ff_in_its_telegrams_is_read_through_ser2net_and_simulated_telnet_and_udp_gateways() {
     let _beside_others = beside_others();
     let Some(hearth) = hearth() else { return };
-    assert!(Path::new(SER2NET).exists(), "ser2net is not installed: run `bash .ci/need ser2net`");
+    let Some(()) = crate::skip::require("ser2net", Path::new(SER2NET).exists()) else { return };
     let dir = tempfile::tempdir().unwrap();
     let lines = [
         ("ser2net", "serial"),

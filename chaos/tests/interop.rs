@@ -1,6 +1,5 @@
 //! Foreign masters read the simulated field, and get what the ledger says it told them; hearth's dialogues read a
-//! foreign slave. `make interop` installs the foreigners and runs this; one that is not to be had is named aloud, and
-//! what it would have read is left out.
+//! foreign slave. `make interop` installs the foreigners and runs this.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -29,15 +28,9 @@ fn tools() -> PathBuf {
     root().join(".tools/interop")
 }
 
-/// Whether a foreigner is there; if not, why, aloud.
+/// `false`: the test is skipped.
 fn is_here(name: &str) -> bool {
-    if tools().join("have").join(name).exists() {
-        return true;
-    }
-    let reason = std::fs::read_to_string(tools().join("missing").join(name));
-    let reason = reason.unwrap_or_else(|_| panic!("{name} is not installed: run `make interop`"));
-    eprintln!("not to be had: {name}: {reason}");
-    false
+    crate::skip::require("interop", tools().join("have").join(name).exists()).is_some()
 }
 
 fn script(name: &str) -> String {

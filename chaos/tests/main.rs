@@ -5,6 +5,8 @@
 #![allow(clippy::await_holding_lock, reason = "a test holds its turn on the machine, and has a runtime of its own")]
 
 mod common;
+#[path = "../../.ci/skip.rs"]
+mod skip;
 mod support;
 
 mod commands;
@@ -21,6 +23,7 @@ mod interop;
 mod judge;
 mod lines;
 mod measurements;
+mod private_mariadb;
 mod rolling_upgrade;
 mod sanity;
 mod scan;

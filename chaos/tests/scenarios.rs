@@ -2,13 +2,25 @@
 
 use std::process::Command;
 
+use chaos::programs::find;
+use chaos::scenario::has_faketime;
+
+use crate::skip::require;
 use crate::support::{CHAOS, alone, beside_others, hearth};
+
+fn has_programs(scenario: &str) -> Option<()> {
+    match scenario {
+        "short-cuts" => require("iproute", find("ip").is_some()),
+        "clock-ahead" | "leader-clock-off" => require("faketime", has_faketime()),
+        _ => Some(()),
+    }
+}
 
 fn play(name: &str) {
     // This one measures fractions of a second.
     let is_timed = name == "short-cuts";
     let _turn = (is_timed.then(alone), (!is_timed).then(beside_others));
-    let Some(hearth) = hearth() else { return };
+    let Some(hearth) = has_programs(name).and_then(|()| hearth()) else { return };
     let output = Command::new(CHAOS).args(["scenario", "run", name, "--hearth"]).arg(hearth).output().unwrap();
     let (report, said) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     println!("{report}");

@@ -118,17 +118,12 @@ fn text<'a>(value: &'a Value, pointer: &str) -> &'a str {
     value.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
 }
 
-/// The telegrams of real meters in a file, or `None` where there is none; a machine that checks everything has it.
-fn telegrams(name: &str) -> Option<Vec<Value>> {
-    let beside = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../shared/frames");
-    let path = std::env::var_os("HEARTH_FRAMES").map_or(beside, PathBuf::from).join(name);
-    let Ok(text) = std::fs::read_to_string(&path) else {
-        assert!(std::env::var("CI").is_err(), "{}: the telegrams of real meters are missing", path.display());
-        println!("skipped: {} is missing", path.display());
-        return None;
-    };
+/// The telegrams in a file of the corpus.
+fn telegrams(name: &str) -> Vec<Value> {
+    let folder = std::env::var_os("HEARTH_FRAMES").expect("HEARTH_FRAMES names the corpus: run `make conformance`");
+    let text = std::fs::read_to_string(PathBuf::from(folder).join(name)).expect(name);
     let held: Value = serde_json::from_str(&text).expect("JSON");
-    held.get("telegrams").and_then(Value::as_array).cloned()
+    held.get("telegrams").and_then(Value::as_array).filter(|list| !list.is_empty()).expect("telegrams").clone()
 }
 
 /// What the makers give for a telegram stands in what was told.
@@ -152,65 +147,6 @@ fn agrees(told: &Value, telegram: &Value) {
 /// Digits in the form of `format!("{:.6}")`, as the established decoder prints them.
 fn six_places(value: &Value) -> Option<String> {
     value.as_f64().map(|number| format!("{number:.6}"))
-}
-
-#[test]
-fn every_record_of_every_real_mbus_telegram_is_told_and_its_maker_s_data_as_hex() {
-    let Some(telegrams) = telegrams("mbus.json") else { return };
-    let (mut numbers, mut blocks) = (0, 0);
-    for telegram in &telegrams {
-        let (code, told) = decode(&["--protocol", "mbus", text(telegram, "/hex")]);
-        let told: Value = serde_json::from_str(&told).expect("JSON");
-        assert_eq!(code, Some(0), "{told}");
-        let list = |held: &Value| held.get("records").and_then(Value::as_array).cloned().unwrap_or_default();
-        let (ours, theirs) = (list(&told), list(telegram));
-        assert_eq!(ours.len(), theirs.len(), "{}", text(telegram, "/name"));
-        for (ours, theirs) in ours.iter().zip(&theirs) {
-            let value = text(theirs, "/value");
-            if matches!(text(theirs, "/function"), "Manufacturer specific" | "More records follow") {
-                assert_eq!(text(ours, "/quantity"), "manufacturer_specific");
-                assert_eq!(text(ours, "/value"), value.replace(' ', ""));
-                blocks += 1;
-            } else if six_places(ours.get("value").unwrap_or(&Value::Null)).as_deref() == Some(value) {
-                numbers += 1;
-            }
-            let is_null = ours.get("value") == Some(&Value::Null);
-            assert!(!is_null || ours.get("error") != Some(&Value::Null), "{ours}");
-        }
-    }
-    // The others are times, texts and where the standard decides otherwise: compared one by one below the command line.
-    assert_eq!((numbers, blocks), (350, 24));
-}
-
-#[test]
-fn every_real_cjt188_telegram_is_told_as_its_maker_tells_it() {
-    let Some(telegrams) = telegrams("cjt188.json") else { return };
-    let file = tempfile::NamedTempFile::new().expect("a scratch file");
-    let lines: Vec<&str> = telegrams.iter().map(|telegram| text(telegram, "/hex")).collect();
-    std::fs::write(file.path(), lines.join("\n")).expect("written");
-    for protocol in ["cjt188", "auto"] {
-        let path = file.path().to_str().expect("text");
-        let (code, told) = decode(&["--protocol", protocol, "--file", path]);
-        assert_eq!(code, Some(1), "some of them are bad");
-        let told: Vec<Value> = told.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
-        assert_eq!(told.len(), telegrams.len());
-        for (told, telegram) in told.iter().zip(&telegrams) {
-            if telegram.get("checksum_ok") == Some(&Value::Bool(false)) {
-                assert_eq!(text(told, "/error/code"), "bad-checksum", "{told}");
-            } else if text(telegram, "/layout") == "D" {
-                assert_eq!(text(told, "/error/code"), "undecodable");
-                assert!(text(told, "/error/message").contains("(D)"), "{told}");
-            } else {
-                for key in ["type", "control"] {
-                    assert_eq!(told.get(key), telegram.get(key));
-                }
-                assert_eq!(text(told, "/protocol"), "cjt188");
-                assert_eq!(text(told, "/layout"), text(telegram, "/layout"));
-                assert!(!text(told, "/what").is_empty(), "{told}");
-                agrees(told, telegram);
-            }
-        }
-    }
 }
 
 #[test]
@@ -268,22 +204,6 @@ fn what_cjt188_data_do_not_say_clearly_is_refused_with_the_reason() {
 }
 
 #[test]
-fn the_explanation_of_every_real_telegram_holds_every_byte_once() {
-    for name in ["mbus.json", "cjt188.json"] {
-        for telegram in telegrams(name).into_iter().flatten() {
-            let hex = telegram.get("hex").and_then(Value::as_str).expect("hex");
-            let (_, told) = decode(&["--explain", hex]);
-            let parts = told.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
-            let again: String = parts
-                .flat_map(|line| line.get("explain").and_then(Value::as_array).cloned().unwrap_or_default())
-                .filter_map(|part| Some(part.get("hex")?.as_str()?.to_owned()))
-                .collect();
-            assert_eq!(again, hex.to_ascii_uppercase());
-        }
-    }
-}
-
-#[test]
 fn a_reply_is_told_with_its_profile_and_with_what_would_be_stored() {
     let last = |args: &[&str]| {
         let (code, told) = decode(args);
@@ -305,4 +225,86 @@ fn a_reply_is_told_with_its_profile_and_with_what_would_be_stored() {
     assert_eq!(last(&["--profile", "mbus-generic", &heat, &cooling]).1, "energy=7200000");
     assert_eq!(last(&[&volume]).2, "no-main-register");
     assert_eq!(decode(&["--profile", "theirs", &heat]), (Some(1), String::new()));
+}
+
+mod conformance {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs the corpus: make conformance"]
+    fn every_record_of_every_real_mbus_telegram_is_told_and_its_maker_s_data_as_hex() {
+        let telegrams = telegrams("mbus.json");
+        let (mut numbers, mut blocks) = (0, 0);
+        for telegram in &telegrams {
+            let (code, told) = decode(&["--protocol", "mbus", text(telegram, "/hex")]);
+            let told: Value = serde_json::from_str(&told).expect("JSON");
+            assert_eq!(code, Some(0), "{told}");
+            let list = |held: &Value| held.get("records").and_then(Value::as_array).cloned().unwrap_or_default();
+            let (ours, theirs) = (list(&told), list(telegram));
+            assert_eq!(ours.len(), theirs.len(), "{}", text(telegram, "/name"));
+            for (ours, theirs) in ours.iter().zip(&theirs) {
+                let value = text(theirs, "/value");
+                if matches!(text(theirs, "/function"), "Manufacturer specific" | "More records follow") {
+                    assert_eq!(text(ours, "/quantity"), "manufacturer_specific");
+                    assert_eq!(text(ours, "/value"), value.replace(' ', ""));
+                    blocks += 1;
+                } else if six_places(ours.get("value").unwrap_or(&Value::Null)).as_deref() == Some(value) {
+                    numbers += 1;
+                }
+                let is_null = ours.get("value") == Some(&Value::Null);
+                assert!(!is_null || ours.get("error") != Some(&Value::Null), "{ours}");
+            }
+        }
+        // The others are times, texts and where the standard decides otherwise: compared one by one below the command line.
+        assert_eq!((numbers, blocks), (350, 24));
+    }
+
+    #[test]
+    #[ignore = "needs the corpus: make conformance"]
+    fn every_real_cjt188_telegram_is_told_as_its_maker_tells_it() {
+        let telegrams = telegrams("cjt188.json");
+        let file = tempfile::NamedTempFile::new().expect("a scratch file");
+        let lines: Vec<&str> = telegrams.iter().map(|telegram| text(telegram, "/hex")).collect();
+        std::fs::write(file.path(), lines.join("\n")).expect("written");
+        for protocol in ["cjt188", "auto"] {
+            let path = file.path().to_str().expect("text");
+            let (code, told) = decode(&["--protocol", protocol, "--file", path]);
+            assert_eq!(code, Some(1), "some of them are bad");
+            let told: Vec<Value> = told.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
+            assert_eq!(told.len(), telegrams.len());
+            for (told, telegram) in told.iter().zip(&telegrams) {
+                if telegram.get("checksum_ok") == Some(&Value::Bool(false)) {
+                    assert_eq!(text(told, "/error/code"), "bad-checksum", "{told}");
+                } else if text(telegram, "/layout") == "D" {
+                    assert_eq!(text(told, "/error/code"), "undecodable");
+                    assert!(text(told, "/error/message").contains("(D)"), "{told}");
+                } else {
+                    for key in ["type", "control"] {
+                        assert_eq!(told.get(key), telegram.get(key));
+                    }
+                    assert_eq!(text(told, "/protocol"), "cjt188");
+                    assert_eq!(text(told, "/layout"), text(telegram, "/layout"));
+                    assert!(!text(told, "/what").is_empty(), "{told}");
+                    agrees(told, telegram);
+                }
+            }
+        }
+    }
+
+    #[test]
+    #[ignore = "needs the corpus: make conformance"]
+    fn the_explanation_of_every_real_telegram_holds_every_byte_once() {
+        for name in ["mbus.json", "cjt188.json"] {
+            for telegram in telegrams(name) {
+                let hex = telegram.get("hex").and_then(Value::as_str).expect("hex");
+                let (_, told) = decode(&["--explain", hex]);
+                let parts = told.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
+                let again: String = parts
+                    .flat_map(|line| line.get("explain").and_then(Value::as_array).cloned().unwrap_or_default())
+                    .filter_map(|part| Some(part.get("hex")?.as_str()?.to_owned()))
+                    .collect();
+                assert_eq!(again, hex.to_ascii_uppercase());
+            }
+        }
+    }
 }

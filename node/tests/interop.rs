@@ -13,10 +13,7 @@ use crate::harness::{access, cluster, complaint};
 async fn a_python_client_finds_the_services_by_reflection_and_asks_for_the_status() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the tree");
     let tools = root.join(".tools/interop");
-    if !tools.join("have/grpc").exists() {
-        let reason = std::fs::read_to_string(tools.join("missing/grpc")).expect("run `make interop`");
-        return eprintln!("not to be had: grpc: {reason}");
-    }
+    let Some(()) = crate::skip::require("interop", tools.join("have/grpc").exists()) else { return };
     let dir = tempfile::tempdir().expect("a scratch directory");
     let nodes = cluster(dir.path(), 1, "").await;
     let mut client = Command::new(tools.join("grpc/bin/python"));

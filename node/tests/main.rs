@@ -31,4 +31,6 @@ mod profiles;
 mod releases;
 mod reports;
 mod server;
+#[path = "../../.ci/skip.rs"]
+mod skip;
 mod strangers;

@@ -5,8 +5,7 @@
 //!                                             and each number as an integer of its fixed unit
 //! ```
 //!
-//! `cargo bench -p protocol` measures; `cargo test` runs one round, to see that it works. Without the telegrams it says
-//! "skipped" and succeeds.
+//! `cargo bench -p protocol` measures; `cargo test` runs one round on a telegram of its own, to see that it works.
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, reason = "a measurement needs a clock and its files")]
 
 use std::hint::black_box;
@@ -17,6 +16,9 @@ use protocol::mbus::frame::{Frame, Scanner};
 use protocol::mbus::payload::{Payload, Reader};
 use protocol::mbus::value::Value;
 
+/// A golden telegram of the profile `mbus-generic`.
+const SAMPLE: &str =
+    "6831316808017245585703B40534049E0027B60306F934150315C6004D052E00000000053D00000000055B22F32642055FC7DA0D42FA16";
 /// What a telegram may take, all records scaled, in ns.
 const AIM: u32 = 1000;
 /// Rounds over all telegrams that are measured.
@@ -37,10 +39,8 @@ struct Telegram {
 
 fn main() {
     let is_bench = std::env::args().any(|argument| argument == "--bench");
-    let Some(wires) = telegrams() else {
-        println!("skipped: no telegrams of real meters beside the project (HEARTH_FRAMES names another folder)");
-        return;
-    };
+    let wires = if is_bench { telegrams() } else { bytes(SAMPLE).map(|wire| vec![wire]) };
+    let wires = wires.expect("no telegrams of real meters beside the project: name their folder in HEARTH_FRAMES");
     let records: usize = wires.iter().map(|wire| decode(wire)).sum();
     assert!(records > wires.len(), "telegrams that hold no records measure nothing");
     println!("{} telegrams, {records} records; aim: {AIM} ns a telegram", wires.len());

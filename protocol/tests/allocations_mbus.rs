@@ -34,18 +34,6 @@ fn read(ci: u8, data: &[u8]) -> usize {
     std::hint::black_box(records.count())
 }
 
-#[test]
-fn the_records_of_real_telegrams_are_read_without_an_allocation() {
-    let Some(telegrams) = telegrams("mbus.json") else { return };
-    let mut records = 0;
-    for telegram in &telegrams {
-        let (ci, data) = frame(&bytes(text(telegram, "hex")));
-        let took = measure(|| records += read(ci, &data));
-        assert_eq!(took.count_total, 0, "{}", text(telegram, "name"));
-    }
-    assert!(records > 400, "{records} records");
-}
-
 proptest! {
     #[test]
     fn no_data_whatever_make_their_reading_allocate(data in vec(any::<u8>(), 0..253), texts in any::<bool>()) {
@@ -92,4 +80,21 @@ fn a_reading_of_many_records_allocates_no_more_often_than_one_of_few() {
     allocations(&reply(1));
     let (few, many) = (allocations(&reply(1)), allocations(&reply(50)));
     assert!(few > 0 && many == few, "{few} and {many} allocations");
+}
+
+mod conformance {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs the corpus: make conformance"]
+    fn the_records_of_real_telegrams_are_read_without_an_allocation() {
+        let telegrams = telegrams("mbus.json");
+        let mut records = 0;
+        for telegram in &telegrams {
+            let (ci, data) = frame(&bytes(text(telegram, "hex")));
+            let took = measure(|| records += read(ci, &data));
+            assert_eq!(took.count_total, 0, "{}", text(telegram, "name"));
+        }
+        assert!(records > 400, "{records} records");
+    }
 }

@@ -85,8 +85,9 @@ fn sound(telegrams: &[Value]) -> impl Iterator<Item = (&Value, Frame)> {
 }
 
 #[test]
+#[ignore = "needs the corpus: make conformance"]
 fn current_data_read_as_their_makers_read_them_and_nothing_else_is_read() {
-    let Some(telegrams) = telegrams("cjt188.json") else { return };
+    let telegrams = telegrams("cjt188.json");
     let (mut standard, mut others, mut refused, mut values) = (0, 0, 0, 0);
     for (telegram, frame) in sound(&telegrams) {
         let published = text(telegram, "layout");
@@ -123,8 +124,9 @@ fn current_data_read_as_their_makers_read_them_and_nothing_else_is_read() {
 }
 
 #[test]
+#[ignore = "needs the corpus: make conformance"]
 fn type_address_control_identifier_and_serial_number_are_where_their_makers_see_them() {
-    let Some(telegrams) = telegrams("cjt188.json") else { return };
+    let telegrams = telegrams("cjt188.json");
     for (telegram, frame) in sound(&telegrams) {
         let hex = |bytes: &[u8]| bytes.iter().map(|byte| format!("{byte:02X}")).collect::<String>();
         let address: Vec<u8> = frame.address.iter().rev().copied().collect();
@@ -139,8 +141,9 @@ fn type_address_control_identifier_and_serial_number_are_where_their_makers_see_
 }
 
 #[test]
+#[ignore = "needs the corpus: make conformance"]
 fn every_published_telegram_is_named_as_the_standards_or_a_makers_own() {
-    let Some(telegrams) = telegrams("cjt188.json") else { return };
+    let telegrams = telegrams("cjt188.json");
     for (telegram, frame) in sound(&telegrams) {
         let word = control::word(frame.control);
         let is_makers = frame.control & control::FUNCTION >= control::MAKERS;
@@ -156,8 +159,9 @@ fn every_published_telegram_is_named_as_the_standards_or_a_makers_own() {
 }
 
 #[test]
+#[ignore = "needs the corpus: make conformance"]
 fn a_published_telegram_with_a_wrong_checksum_is_refused_whole() {
-    let Some(telegrams) = telegrams("cjt188.json") else { return };
+    let telegrams = telegrams("cjt188.json");
     let wrong = telegrams.iter().filter(|t| t.get("checksum_ok").and_then(Value::as_bool) == Some(false));
     for telegram in wrong {
         let frames = scan(&bytes(text(telegram, "hex")));
@@ -166,8 +170,9 @@ fn a_published_telegram_with_a_wrong_checksum_is_refused_whole() {
 }
 
 #[test]
+#[ignore = "needs the corpus: make conformance"]
 fn requests_of_other_masters_encode_to_the_bytes_they_came_as() {
-    let Some(telegrams) = telegrams("cjt188.json") else { return };
+    let telegrams = telegrams("cjt188.json");
     for (telegram, frame) in sound(&telegrams) {
         let wire = bytes(text(telegram, "hex"));
         let bare: Vec<u8> = wire.iter().copied().skip_while(|byte| *byte == 0xFE).collect();

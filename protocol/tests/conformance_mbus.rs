@@ -105,8 +105,9 @@ fn compare(name: &str, reading: &Reading, records: &[Value]) -> usize {
 }
 
 #[test]
+#[ignore = "needs the corpus: make conformance"]
 fn real_meters_read_as_an_established_decoder_reads_them() {
-    let Some(telegrams) = telegrams("mbus.json") else { return };
+    let telegrams = telegrams("mbus.json");
     let (mut readings, mut values, mut clocks, mut records_seen) = (0, 0, 0, 0);
     for telegram in &telegrams {
         let name = text(telegram, "name");

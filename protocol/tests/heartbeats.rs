@@ -1,18 +1,18 @@
-//! Units that say heartbeats into the answers of their meters: never a wrong reading, and in the end the right one. The
-//! telegrams are those of real meters.
+//! Units that say heartbeats into the answers of their meters: never a wrong reading, and in the end the right one.
 
 #![allow(clippy::indexing_slicing, reason = "a test may stop")]
 
 use std::time::Duration;
 
-use crate::common::{bytes, target, telegrams, text};
+use crate::common::source::{Source, on_both_sources};
+use crate::common::{bytes, target, text};
 use proptest::prelude::*;
 use proptest::sample::Index;
 use protocol::cjt188;
 use protocol::dialin::{HeartbeatFilter, Pattern};
 use protocol::exchange::{Answer, Exchange, MeterDialogue, Step};
 use protocol::mbus::frame::{Frame, Scanner};
-use protocol::meter::Address;
+use protocol::meter::{Address, Dialect};
 use protocol::modbus::frame::Frame as ModbusFrame;
 
 /// A meter's true answer, and what reading it gives on a line where nobody else speaks.
@@ -80,10 +80,17 @@ fn cjt188_case(telegram: &serde_json::Value) -> Option<Case> {
 }
 
 /// A telegram of each dialect that has a heartbeat's byte in it.
-fn cases() -> Vec<Case> {
-    let mbus = telegrams("mbus.json").unwrap_or_default();
-    let cjt188 = telegrams("cjt188.json").unwrap_or_default();
-    mbus.iter().filter_map(mbus_case).chain(cjt188.iter().filter_map(cjt188_case)).collect()
+fn cases(source: Source) -> Vec<Case> {
+    let mbus = source.telegrams(Dialect::Mbus);
+    let cjt188 = source.telegrams(Dialect::Cjt188);
+    let mbus: Vec<_> = mbus.iter().filter_map(mbus_case).collect();
+    let cjt188: Vec<_> = cjt188.iter().filter_map(cjt188_case).collect();
+    let least = match source {
+        Source::Profiles => (10, 3),
+        Source::Corpus => (30, 10),
+    };
+    assert!(mbus.len() >= least.0 && cjt188.len() >= least.1, "{} and {} readings", mbus.len(), cjt188.len());
+    mbus.into_iter().chain(cjt188).collect()
 }
 
 fn messages(texts: &[&str]) -> Vec<Pattern> {
@@ -98,20 +105,10 @@ fn is_right_or_lost(case: &Case, answer: &Answer) -> bool {
     *answer == case.truth || matches!(answer, Answer::Lost(_))
 }
 
-#[test]
-fn the_telegrams_are_there() {
-    let cases = cases();
-    if telegrams("mbus.json").is_some() {
-        let mbus = cases.iter().filter(|case| matches!(case.address, Address::MbusPrimary(_))).count();
-        assert!(mbus >= 30 && cases.len() - mbus >= 10, "{mbus} of {}", cases.len());
-    }
-}
-
-#[test]
-fn a_heartbeat_at_any_place_of_any_answer_gives_the_true_reading_or_none() {
+fn a_heartbeat_at_any_place_of_any_answer_gives_the_true_reading_or_none(source: Source) {
     let heartbeat = messages(&["FE"]);
     let (mut right, mut lost) = (0, 0);
-    for case in &cases() {
+    for case in &cases(source) {
         for at in 0..=case.wire.len() {
             let said = with(&case.wire, at, &[0xFE]);
             let answer = converse(case, &heartbeat, 0, || vec![said.clone()]);
@@ -123,10 +120,9 @@ fn a_heartbeat_at_any_place_of_any_answer_gives_the_true_reading_or_none() {
     assert!(right > 9 * lost, "right at once {right}, asked again {lost}");
 }
 
-#[test]
-fn what_is_asked_again_is_read_when_the_next_heartbeat_is_a_minute_away() {
+fn what_is_asked_again_is_read_when_the_next_heartbeat_is_a_minute_away(source: Source) {
     let heartbeat = messages(&["FE"]);
-    for case in &cases() {
+    for case in &cases(source) {
         for at in (0..=case.wire.len()).step_by(3) {
             let mut asked = 0;
             let answer = converse(case, &heartbeat, 2, || {
@@ -145,17 +141,16 @@ fn what_is_asked_again_is_read_when_the_next_heartbeat_is_a_minute_away() {
     }
 }
 
-#[test]
-fn an_answer_that_holds_the_heartbeats_byte_is_read_when_nothing_was_said_into_it() {
+fn an_answer_that_holds_the_heartbeats_byte_is_read_when_nothing_was_said_into_it(source: Source) {
     let mut held = 0;
-    for case in &cases() {
+    for case in &cases(source) {
         for message in [0xFE, 0x00, 0x01, 0x16, 0x68] {
             held += usize::from(case.wire.contains(&message));
             let answer = converse(case, &[Pattern::literal(&[message])], 0, || vec![case.wire.clone()]);
             assert_eq!(answer, case.truth, "{} with heartbeat {message:02X}", case.name);
         }
     }
-    assert!(cases().is_empty() || held > 50, "{held}");
+    assert!(held > 50, "{held}");
 }
 
 #[test]
@@ -235,9 +230,8 @@ fn an_acknowledgement_inside_a_message_of_the_unit_is_not_the_meters() {
     assert!(matches!(close(&[0x23, 0xE5, 0x42]), Answer::Lost(_)), "{:?}", close(&[0x23, 0xE5, 0x42]));
 }
 
-#[test]
-fn a_prefix_glued_to_every_piece_of_an_answer_is_left_out() {
-    for case in &cases() {
+fn a_prefix_glued_to_every_piece_of_an_answer_is_left_out(source: Source) {
+    for case in &cases(source) {
         let middle = case.wire.len() / 2;
         let glued = |piece: &[u8]| [b"UNIT07", piece].concat();
         let pieces = vec![glued(&case.wire[..middle]), glued(&case.wire[middle..])];
@@ -291,18 +285,14 @@ fn a_modbus_answer_with_a_heartbeat_inside_is_read() {
     assert!(right >= 20, "{right}");
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 600, ..ProptestConfig::default() })]
-
-    #[test]
-    fn messages_said_anywhere_and_pieces_cut_anywhere_never_give_a_wrong_reading(
+fn messages_said_anywhere_and_pieces_cut_anywhere_never_give_a_wrong_reading(source: Source) {
+    let (cases, texts) = (cases(source), ["FE", "'ping'", "00", "7E {3d} 16"]);
+    let said: [&[u8]; 4] = [b"\xFE", b"ping", b"\x00", b"\x7E123\x16"];
+    proptest!(ProptestConfig::with_cases(600), |(
         which in any::<Index>(),
         spoken in proptest::collection::vec((any::<Index>(), 0..4_usize), 0..3),
         cuts in proptest::collection::vec(any::<Index>(), 0..6),
-    ) {
-        let (cases, texts) = (cases(), ["FE", "'ping'", "00", "7E {3d} 16"]);
-        let said: [&[u8]; 4] = [b"\xFE", b"ping", b"\x00", b"\x7E123\x16"];
-        prop_assume!(!cases.is_empty());
+    )| {
         let case = which.get(&cases);
         let mut wire = case.wire.clone();
         for (at, message) in &spoken {
@@ -318,7 +308,7 @@ proptest! {
         if spoken.is_empty() {
             prop_assert_eq!(&answer, &case.truth);
         }
-    }
+    });
 }
 
 #[test]
@@ -353,4 +343,12 @@ fn heartbeats_that_come_more_often_than_a_meter_may_think_do_not_keep_it_awaited
         // It was asked three times, and waited for each time for at most twice its time and a heartbeat.
         assert!(now > Duration::from_secs(6) && now < Duration::from_secs(25), "{now:?}");
     }
+}
+
+on_both_sources! {
+    a_heartbeat_at_any_place_of_any_answer_gives_the_true_reading_or_none,
+    what_is_asked_again_is_read_when_the_next_heartbeat_is_a_minute_away,
+    an_answer_that_holds_the_heartbeats_byte_is_read_when_nothing_was_said_into_it,
+    a_prefix_glued_to_every_piece_of_an_answer_is_left_out,
+    messages_said_anywhere_and_pieces_cut_anywhere_never_give_a_wrong_reading,
 }

@@ -4,21 +4,24 @@
 use std::path::PathBuf;
 
 use crate::common::inject::{Ends, injected, lost, never_wrong};
-use crate::common::{bytes, converse, target, telegrams, text};
+use crate::common::source::{Source, on_both_sources};
+use crate::common::{bytes, converse, target, text};
 use protocol::bytes::checksum;
 use protocol::exchange::{Answer, Exchange, LineFault, Target};
 use protocol::mbus::frame::{Frame, Scanner};
 use protocol::mbus::header::{Header, Status, manufacturer};
 use protocol::mbus::reply::ReplyBuilder;
-use protocol::meter::{Address, Quantity, Reading};
+use protocol::meter::{Address, Dialect, Quantity, Reading};
 
-/// The known M-Bus answers that are readings: name, primary address, bytes, the reading.
-fn mbus() -> Vec<(String, Address, Vec<u8>, Reading)> {
-    let known = telegrams("mbus.json").unwrap_or_default().into_iter().filter_map(|telegram| {
-        let wire = bytes(text(&telegram, "hex"));
-        let address = Address::MbusPrimary(*wire.get(5)?);
-        let Answer::Reading(truth) = read_mbus(address, 0, |_| wire.clone()) else { return None };
-        Some((text(&telegram, "name").to_owned(), address, wire, truth))
+/// The known M-Bus answers, each of which has to be a reading: name, primary address, bytes, the reading.
+fn mbus(source: Source) -> Vec<(String, Address, Vec<u8>, Reading)> {
+    let known = source.telegrams(Dialect::Mbus).into_iter().map(|telegram| {
+        let (name, wire) = (text(&telegram, "name").to_owned(), bytes(text(&telegram, "hex")));
+        let address = Address::MbusPrimary(*wire.get(5).expect("a long frame"));
+        match read_mbus(address, 0, |_| wire.clone()) {
+            Answer::Reading(truth) => (name, address, wire, truth),
+            other => panic!("{name}: {other:?}"),
+        }
     });
     known.collect()
 }
@@ -39,10 +42,9 @@ fn read_mbus(address: Address, repeats: u8, answer: impl FnMut(usize) -> Vec<u8>
     converse(&mut Exchange::read(&target(address, repeats)), slave(answer)).0
 }
 
-#[test]
-fn bytes_injected_into_an_mbus_answer_never_make_a_wrong_reading() {
+fn bytes_injected_into_an_mbus_answer_never_make_a_wrong_reading(source: Source) {
     let mut ends = Ends::new();
-    for (name, address, wire, truth) in mbus() {
+    for (name, address, wire, truth) in mbus(source) {
         let begin = || Exchange::read(&target(address, 0));
         for (at, noise, disturbed) in injected(&wire) {
             never_wrong(&(&name, at, noise), &truth, &mut ends, &begin, slave(|_| disturbed.clone()));
@@ -51,9 +53,8 @@ fn bytes_injected_into_an_mbus_answer_never_make_a_wrong_reading() {
     println!("{ends:?}");
 }
 
-#[test]
-fn an_mbus_answer_disturbed_once_is_read_right_when_it_is_repeated() {
-    for (name, address, wire, truth) in mbus() {
+fn an_mbus_answer_disturbed_once_is_read_right_when_it_is_repeated(source: Source) {
+    for (name, address, wire, truth) in mbus(source) {
         let begin = || Exchange::read(&target(address, 1));
         let mut ends = Ends::new();
         for (at, noise, disturbed) in injected(&wire).step_by(7) {
@@ -64,9 +65,8 @@ fn an_mbus_answer_disturbed_once_is_read_right_when_it_is_repeated() {
     }
 }
 
-#[test]
-fn bytes_injected_around_an_mbus_answer_do_not_lose_it() {
-    for (name, address, wire, truth) in mbus() {
+fn bytes_injected_around_an_mbus_answer_do_not_lose_it(source: Source) {
+    for (name, address, wire, truth) in mbus(source) {
         for (at, noise, disturbed) in injected(&wire).filter(|(at, ..)| *at == 0 || *at == wire.len()) {
             let mut ends = Ends::new();
             let begin = || Exchange::read(&target(address, 0));
@@ -76,10 +76,9 @@ fn bytes_injected_around_an_mbus_answer_do_not_lose_it() {
     }
 }
 
-#[test]
-fn a_byte_lost_from_an_mbus_answer_never_makes_a_wrong_reading() {
+fn a_byte_lost_from_an_mbus_answer_never_makes_a_wrong_reading(source: Source) {
     let mut ends = Ends::new();
-    for (name, address, wire, truth) in mbus() {
+    for (name, address, wire, truth) in mbus(source) {
         let begin = || Exchange::read(&target(address, 0));
         for (at, disturbed) in lost(&wire).enumerate() {
             never_wrong(&(&name, at), &truth, &mut ends, &begin, slave(|_| disturbed.clone()));
@@ -88,9 +87,8 @@ fn a_byte_lost_from_an_mbus_answer_never_makes_a_wrong_reading() {
     println!("{ends:?}");
 }
 
-#[test]
-fn a_wrong_checksum_never_makes_an_mbus_reading() {
-    for (name, address, wire, _) in mbus() {
+fn a_wrong_checksum_never_makes_an_mbus_reading(source: Source) {
+    for (name, address, wire, _) in mbus(source) {
         let place = wire.len() - 2;
         for wrong in 1..=255_u8 {
             let mut bad = wire.clone();
@@ -101,10 +99,9 @@ fn a_wrong_checksum_never_makes_an_mbus_reading() {
     }
 }
 
-#[test]
-fn one_changed_byte_never_makes_an_mbus_reading_of_other_values() {
+fn one_changed_byte_never_makes_an_mbus_reading_of_other_values(source: Source) {
     let mut ends = Ends::new();
-    for (name, address, wire, truth) in mbus() {
+    for (name, address, wire, truth) in mbus(source) {
         let begin = || Exchange::read(&target(address, 0));
         for at in 0..wire.len() {
             for flip in [0x01, 0x10, 0x7E, 0x80, 0xFF] {
@@ -233,9 +230,8 @@ fn a_byte_lost_or_changed_never_makes_a_wrong_modbus_reading() {
     assert_eq!(changed.get("true"), None, "a changed byte is told by its checksum");
 }
 
-#[test]
-fn an_acknowledgement_injected_behind_the_start_of_an_answer_is_no_frame_of_its_own() {
-    for (name, _, wire, _) in mbus() {
+fn an_acknowledgement_injected_behind_the_start_of_an_answer_is_no_frame_of_its_own(source: Source) {
+    for (name, _, wire, _) in mbus(source) {
         for at in 4..wire.len() {
             let (front, back) = wire.split_at(at);
             let mut scanner = Scanner::new();
@@ -245,4 +241,14 @@ fn an_acknowledgement_injected_behind_the_start_of_an_answer_is_no_frame_of_its_
             assert!(found.iter().all(|item| !matches!(item, Ok(Frame::Ack))), "{name} at {at}: {found:?}");
         }
     }
+}
+
+on_both_sources! {
+    bytes_injected_into_an_mbus_answer_never_make_a_wrong_reading,
+    an_mbus_answer_disturbed_once_is_read_right_when_it_is_repeated,
+    bytes_injected_around_an_mbus_answer_do_not_lose_it,
+    a_byte_lost_from_an_mbus_answer_never_makes_a_wrong_reading,
+    a_wrong_checksum_never_makes_an_mbus_reading,
+    one_changed_byte_never_makes_an_mbus_reading_of_other_values,
+    an_acknowledgement_injected_behind_the_start_of_an_answer_is_no_frame_of_its_own,
 }

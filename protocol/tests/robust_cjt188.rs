@@ -1,6 +1,7 @@
 //! Noise, heartbeats and cuts at every position of every known CJ/T 188 telegram: the true reading or none.
 
-use crate::common::{bytes, converse, target, telegrams, text};
+use crate::common::source::{Source, on_both_sources};
+use crate::common::{bytes, converse, target, text};
 use protocol::cjt188::body::{Body, Water};
 use protocol::cjt188::control;
 use protocol::cjt188::digits::Shown;
@@ -11,7 +12,7 @@ use protocol::cjt188::reply;
 use protocol::cjt188::status::Status;
 use protocol::cjt188::unit::UnitCode;
 use protocol::exchange::{Answer, Exchange};
-use protocol::meter::{Address, CivilTime, Reading};
+use protocol::meter::{Address, CivilTime, Dialect, Reading};
 use serde_json::Value;
 
 /// What units send between and inside replies: preamble bytes, zeros, marks, acknowledgements, starts and stops, text,
@@ -56,8 +57,8 @@ fn frames(wire: &[u8]) -> Vec<Frame> {
 }
 
 /// Every published telegram with a right checksum.
-fn known() -> Vec<Vec<u8>> {
-    let telegrams = telegrams("cjt188.json").unwrap_or_default();
+fn known(source: Source) -> Vec<Vec<u8>> {
+    let telegrams = source.telegrams(Dialect::Cjt188);
     let sound = telegrams.iter().filter(|t| t.get("checksum_ok").and_then(Value::as_bool) == Some(true));
     sound.map(|telegram| bytes(text(telegram, "hex"))).collect()
 }
@@ -75,8 +76,8 @@ fn water() -> Vec<Frame> {
 
 /// Answers that give a reading to a first request, with their readings. Where a published one answers a later request,
 /// its SER is made that of the first.
-fn readable() -> Vec<([u8; 7], Vec<u8>, Reading)> {
-    let published = known().iter().flat_map(|wire| frames(wire)).collect::<Vec<_>>();
+fn readable(source: Source) -> Vec<([u8; 7], Vec<u8>, Reading)> {
+    let published = known(source).iter().flat_map(|wire| frames(wire)).collect::<Vec<_>>();
     let answers = published.into_iter().chain(water()).filter(|frame| Current::read(frame).is_ok());
     let first = answers.map(|mut frame| {
         if !matches!(frame.data.get(2), Some(0x00 | 0x12 | 0x34)) {
@@ -98,10 +99,9 @@ fn with_noise(wire: &[u8], place: usize, noise: &[u8]) -> Vec<u8> {
     [front, noise, back].concat()
 }
 
-#[test]
-fn noise_at_every_position_of_every_answer_gives_the_true_reading_or_none() {
+fn noise_at_every_position_of_every_answer_gives_the_true_reading_or_none(source: Source) {
     let (mut same, mut none) = (0, 0);
-    for (address, wire, true_reading) in readable() {
+    for (address, wire, true_reading) in readable(source) {
         for place in 0..=wire.len() {
             for noise in NOISE {
                 match reading(address, &with_noise(&wire, place, noise)) {
@@ -118,9 +118,8 @@ fn noise_at_every_position_of_every_answer_gives_the_true_reading_or_none() {
     assert!(same > 0 && none > 0);
 }
 
-#[test]
-fn noise_before_or_after_an_answer_costs_nothing() {
-    for (address, wire, true_reading) in readable() {
+fn noise_before_or_after_an_answer_costs_nothing(source: Source) {
+    for (address, wire, true_reading) in readable(source) {
         // A lone start byte in front may be the frame's own as well: that is what a repeat is for.
         for noise in NOISE.into_iter().filter(|noise| !noise.contains(&0x68)) {
             assert_eq!(reading(address, &with_noise(&wire, 0, noise)).as_ref(), Some(&true_reading), "{noise:02X?}");
@@ -132,9 +131,8 @@ fn noise_before_or_after_an_answer_costs_nothing() {
     }
 }
 
-#[test]
-fn every_cut_of_every_answer_gives_the_true_reading_or_none() {
-    for (address, wire, true_reading) in readable() {
+fn every_cut_of_every_answer_gives_the_true_reading_or_none(source: Source) {
+    for (address, wire, true_reading) in readable(source) {
         for place in 0..=wire.len() {
             let (front, back) = wire.split_at(place);
             for piece in [front.to_vec(), back.to_vec(), [front, &wire].concat(), [&wire, front].concat()] {
@@ -151,9 +149,8 @@ fn every_cut_of_every_answer_gives_the_true_reading_or_none() {
     }
 }
 
-#[test]
-fn a_wrong_checksum_never_gives_a_reading() {
-    for (address, wire, _) in readable() {
+fn a_wrong_checksum_never_gives_a_reading(source: Source) {
+    for (address, wire, _) in readable(source) {
         let start = wire.iter().take_while(|byte| **byte == 0xFE).count();
         for place in start..wire.len() {
             for bit in 0..8 {
@@ -165,10 +162,9 @@ fn a_wrong_checksum_never_gives_a_reading() {
     }
 }
 
-#[test]
-fn noise_in_any_known_telegram_never_becomes_an_answer_of_its_meter() {
+fn noise_in_any_known_telegram_never_becomes_an_answer_of_its_meter(source: Source) {
     // A zero in the address shifts a frame and leaves its sum right: it is then another meter's, or no answer.
-    for wire in known() {
+    for wire in known(source) {
         let sent = frames(&wire);
         let address = sent.first().expect("a frame").address;
         for place in 0..=wire.len() {
@@ -181,9 +177,8 @@ fn noise_in_any_known_telegram_never_becomes_an_answer_of_its_meter() {
     }
 }
 
-#[test]
-fn two_answers_glued_together_give_the_one_that_was_asked_for() {
-    let all = readable();
+fn two_answers_glued_together_give_the_one_that_was_asked_for(source: Source) {
+    let all = readable(source);
     for (address, wire, true_reading) in &all {
         for (other, before, _) in all.iter().filter(|(other, ..)| other != address) {
             assert_eq!(
@@ -195,15 +190,17 @@ fn two_answers_glued_together_give_the_one_that_was_asked_for() {
     }
 }
 
-#[test]
-fn the_data_of_every_known_answer_lay_themselves_out_again_as_they_came() {
-    for frame in known().iter().flat_map(|wire| frames(wire)) {
+fn the_data_of_every_known_answer_lay_themselves_out_again_as_they_came(source: Source) {
+    let mut laid_out = 0;
+    for frame in known(source).iter().flat_map(|wire| frames(wire)) {
         let Ok(current) = Current::read(&frame) else { continue };
-        let heat = current.heat().expect("the published ones are heat meters");
+        let Some(heat) = current.heat() else { continue };
+        laid_out += 1;
         let data = reply::laid_out(&request_of(&frame, &current), frame.address, heat, current.layout);
         assert_eq!(data.map(|answer| answer.data), Some(frame.data), "{:?}", current.layout);
         assert_eq!(Body::clock(heat), heat.clock);
     }
+    assert!(laid_out >= 3, "{laid_out} answers of heat meters");
 }
 
 /// The request that this answers.
@@ -213,4 +210,14 @@ fn request_of(frame: &Frame, current: &Current) -> Frame {
         _ => frame.data.iter().take(3).copied().collect(),
     };
     Frame { control: control::READ, data: lead, ..frame.clone() }
+}
+
+on_both_sources! {
+    noise_at_every_position_of_every_answer_gives_the_true_reading_or_none,
+    noise_before_or_after_an_answer_costs_nothing,
+    every_cut_of_every_answer_gives_the_true_reading_or_none,
+    a_wrong_checksum_never_gives_a_reading,
+    noise_in_any_known_telegram_never_becomes_an_answer_of_its_meter,
+    two_answers_glued_together_give_the_one_that_was_asked_for,
+    the_data_of_every_known_answer_lay_themselves_out_again_as_they_came,
 }

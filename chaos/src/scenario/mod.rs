@@ -38,6 +38,7 @@ use futures::future::BoxFuture;
 
 pub use checks::{Check, Checks};
 pub use site::{Site, SitePlan};
+pub use wrong_clocks::has_faketime;
 
 /// All scenarios, in the order in which they are listed.
 pub const ALL: &[Scenario] = &[

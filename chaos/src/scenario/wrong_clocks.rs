@@ -141,6 +141,11 @@ impl WallClock {
     }
 }
 
+/// Whether libfaketime is installed.
+pub fn has_faketime() -> bool {
+    library().is_some()
+}
+
 fn library() -> Option<PathBuf> {
     let folders = std::fs::read_dir("/usr/lib").ok()?.flatten();
     folders.map(|folder| folder.path().join(LIBRARY)).find(|path| path.is_file())

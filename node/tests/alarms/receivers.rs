@@ -214,7 +214,7 @@ pub struct Broker {
 }
 
 impl Broker {
-    /// `None` where Mosquitto is not installed: the test is skipped, and says so; under `CI=true` it fails.
+    /// `None`: Mosquitto is not installed, and the test is skipped.
     pub fn start(dir: &Path, certificate: Option<&Certificate>) -> Option<Self> {
         let encrypted = certificate.map_or_else(String::new, |certificate| {
             format!("certfile {}\nkeyfile {}\n", certificate.file.display(), certificate.key_file.display())
@@ -225,11 +225,8 @@ impl Broker {
     /// Returns once it listens.
     pub fn with_settings(dir: &Path, settings: &str) -> Option<Self> {
         let places = ["/usr/sbin/mosquitto", "/usr/bin/mosquitto", "/usr/local/sbin/mosquitto"];
-        let Some(program) = places.into_iter().find(|path| Path::new(path).exists()) else {
-            assert!(std::env::var("CI").as_deref() != Ok("true"), "mosquitto is not installed");
-            eprintln!("skipped: mosquitto is not installed");
-            return None;
-        };
+        let program = places.into_iter().find(|path| Path::new(path).exists());
+        let program = crate::skip::require("mosquitto", program.is_some()).and(program)?;
         let (port, config) = (free_port(), dir.join("mosquitto.conf"));
         // As root it would change to a user who cannot read the test's files.
         let text = format!("user root\nlistener {port} 127.0.0.1\n{settings}allow_anonymous true\npersistence false\n");

@@ -26,15 +26,10 @@ pub struct Provider {
 }
 
 impl Provider {
-    /// `None` where it is not installed: the test is skipped, and says so; under `CI=true` it fails.
+    /// `None`: it is not installed, and the test is skipped.
     pub fn start(dir: &Path) -> Option<Self> {
         let tools = Path::new(env!("CARGO_MANIFEST_DIR")).join("../.tools/openid");
-        if !tools.join("installed").exists() {
-            let reason = "the OpenID provider is not installed: run `bash .ci/need openid`";
-            assert!(std::env::var("CI").as_deref() != Ok("true"), "{reason}");
-            eprintln!("skipped: {reason}");
-            return None;
-        }
+        crate::skip::require("openid", tools.join("installed").exists())?;
         let dir = dir.join("provider");
         std::fs::create_dir_all(&dir).expect("a directory can be made");
         let key = rcgen::KeyPair::generate().expect("a key");

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 pub use kind::Kind;
 
 use crate::harness::free_port;
+use crate::skip;
 
 const START_LIMIT: Duration = Duration::from_secs(60);
 
@@ -22,7 +23,7 @@ pub struct Server {
 }
 
 impl Server {
-    /// MariaDB, or what `HEARTH_TEST_SERVER` names. `None` where it is not installed: the test is skipped, and says so.
+    /// MariaDB, or what `HEARTH_TEST_SERVER` names. `None`: it is not installed, and the test is skipped.
     pub fn start(dir: &Path) -> Option<Self> {
         Self::start_with(dir, Kind::chosen(), &[])
     }

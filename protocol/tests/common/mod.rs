@@ -1,11 +1,10 @@
-//! What the conformance tests share: the telegrams of real meters, found beside the project or named by the
-//! environment; and a line in memory.
+//! What the tests share: telegrams, and a line in memory.
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::panic, reason = "tests read files")]
 
 pub(crate) mod heat;
 pub(crate) mod inject;
+pub(crate) mod source;
 
-use std::path::PathBuf;
 use std::time::Duration;
 
 use protocol::exchange::{Answer, Exchange, MeterDialogue, Step, Target, Timing};
@@ -13,19 +12,7 @@ use protocol::meter::Address;
 use protocol::profile::Catalogue;
 use serde_json::Value;
 
-/// The telegrams of `name`, or `None` (said aloud) where the folder is missing outside continuous integration.
-pub(crate) fn telegrams(name: &str) -> Option<Vec<Value>> {
-    let beside = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../shared/frames");
-    let folder = std::env::var_os("HEARTH_FRAMES").map_or(beside, PathBuf::from);
-    let path = folder.join(name);
-    let Ok(text) = std::fs::read_to_string(&path) else {
-        assert!(std::env::var("CI").as_deref() != Ok("true"), "{} is missing", path.display());
-        println!("skipped: {} is missing", path.display());
-        return None;
-    };
-    let parsed: Value = serde_json::from_str(&text).expect("the telegrams are JSON");
-    Some(parsed.get("telegrams").and_then(Value::as_array).expect("a list of telegrams").clone())
-}
+pub(crate) use source::telegrams;
 
 /// The text under `key`, or nothing.
 pub(crate) fn text<'a>(value: &'a Value, key: &str) -> &'a str {

@@ -2,8 +2,8 @@
 //! (`mysql://user:password@host:port`).
 //!
 //! Our own server listens on the loopback only, keeps its files in a temporary folder, and ends with the last test that
-//! uses it. Every test has a database to itself. Where MariaDB is not installed a test says that it was skipped; under
-//! `CI=true` it fails instead. On a named server, tests that have to stop it or change its settings are skipped.
+//! uses it. Every test has a database to itself. Where the server is not installed, [`skip`] decides. On a named
+//! server, tests that have to stop it or change its settings are not applicable.
 #![allow(clippy::unwrap_used, clippy::panic)]
 
 use std::net::TcpListener;
@@ -23,6 +23,8 @@ use super::{RecordWriter, Session, SessionPurpose, connect, migrate};
 
 mod galera;
 mod kind;
+#[path = "../../../../.ci/skip.rs"]
+pub mod skip;
 
 pub use galera::Galera;
 pub use kind::Kind;
@@ -78,7 +80,7 @@ impl TestDatabase {
     /// On a server of its own that is started with these arguments.
     pub async fn alone_with(args: Vec<String>) -> Option<Self> {
         if std::env::var_os(NAMED_SERVER).is_some() {
-            eprintln!("skipped: the server of {NAMED_SERVER} is not to be stopped or changed");
+            skip::not_applicable("the named server is not to be stopped or changed");
             return None;
         }
         Some(Self::on(Arc::new(Server::start(args).await?)).await)

@@ -92,8 +92,11 @@ mod tests {
         let Ok(answer) = answers.get(String::new(), |_| true, make).await;
         let kept = Arc::downgrade(&answer);
         drop(answer);
-        while kept.strong_count() > 0 {
-            tokio::time::sleep(Duration::from_millis(1)).await;
-        }
+        let freed = async {
+            while kept.strong_count() > 0 {
+                tokio::time::sleep(Duration::from_millis(1)).await;
+            }
+        };
+        assert!(tokio::time::timeout(Duration::from_secs(30), freed).await.is_ok(), "the answer is still in memory");
     }
 }

@@ -185,7 +185,7 @@ async fn an_export_goes_on_where_it_was_when_its_connection_is_lost() {
 async fn a_query_is_ended_on_the_server_as_soon_as_nobody_waits_for_it() {
     let Some(db) = TestDatabase::shared().await else { return };
     if !db.is_mariadb().await {
-        return eprintln!("skipped: tables are filled by a sequence of MariaDB's");
+        return crate::testing::skip::not_applicable("tables are filled by a sequence of MariaDB's");
     }
     db.migrated().await;
     // A query that takes minutes, because each cell is computed. A server that computes does not notice that its client

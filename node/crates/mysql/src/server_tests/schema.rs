@@ -57,7 +57,7 @@ async fn a_migration_that_was_interrupted_goes_on_where_it_stopped() {
 #[tokio::test]
 async fn a_table_is_created_though_a_killed_server_left_files_of_its_partitions() {
     if Kind::chosen() == Kind::MySql {
-        return eprintln!("skipped: MySQL creates tables atomically");
+        return crate::testing::skip::not_applicable("MySQL creates tables atomically");
     }
     let Some(db) = TestDatabase::alone().await else { return };
     let mut session = db.session().await;

@@ -214,7 +214,7 @@ async fn a_file_is_taken_as_it_is_whatever_bytes_are_in_it() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await;
     let Some(files) = db.insert_methods().await.into_iter().find(|method| method.files) else {
-        return eprintln!("skipped: this server takes no files");
+        return crate::testing::skip::not_applicable("this server takes no files");
     };
     use_method(&mut writer, files);
     // Also one with all columns, one without most of them, and moments with and without thousandths.

@@ -95,18 +95,15 @@ async fn start() -> Option<Vec<Server>> {
 
 fn provider() -> Option<&'static str> {
     if std::env::var_os(NAMED_SERVER).is_some() {
-        eprintln!("skipped: the server of {NAMED_SERVER} is no Galera cluster to be broken");
+        super::skip::not_applicable("the named server is no Galera cluster to be broken");
         return None;
     }
     if Kind::chosen() == Kind::MySql {
-        eprintln!("skipped: Galera is tested with MariaDB");
+        super::skip::not_applicable("Galera is tested with MariaDB");
         return None;
     }
     let provider = PROVIDERS.into_iter().find(|path| Path::new(path).exists());
-    if provider.is_none() {
-        assert!(std::env::var("CI").as_deref() != Ok("true"), "galera-4 is not installed");
-        eprintln!("skipped: galera-4 is not installed");
-    }
+    super::skip::require("galera", provider.is_some())?;
     provider
 }
 

@@ -41,19 +41,11 @@ impl Kind {
         }
     }
 
-    /// Makes the files of an empty server in `dir`. `None` where it is not installed: the test is skipped, and says so. It
-    /// fails instead if MySQL was chosen, or if MariaDB is missing under `CI=true`.
+    /// Makes the files of an empty server in `dir`. `None`: it is not installed, and the test is skipped.
     pub fn initialize(self, dir: &Path) -> Option<()> {
         let installer = self.program("mariadbd", "mysqld").and(self.program("mariadb-install-db", "mysqld"));
-        let Some(installer) = installer else {
-            let (name, is_required) = match self {
-                Self::MariaDb => ("mariadb", std::env::var("CI").as_deref() == Ok("true")),
-                Self::MySql => ("mysql", Self::chosen() == self),
-            };
-            assert!(!is_required, "{name} is not installed: run make needs-{name}");
-            eprintln!("skipped: {name} is not installed: run make needs-{name}");
-            return None;
-        };
+        super::skip::require(if self == Self::MySql { "mysql" } else { "mariadb" }, installer.is_some())?;
+        let installer = installer?;
         std::fs::create_dir_all(dir).expect("a directory can be made");
         match self {
             Self::MariaDb => {

@@ -152,8 +152,9 @@ fn compare(name: &str, payload: &Payload<'_>, records: &[Json]) -> (usize, Vec<S
 }
 
 #[test]
+#[ignore = "needs the corpus: make conformance"]
 fn every_record_of_every_telegram_reads_as_an_established_decoder_reads_it() {
-    let Some(telegrams) = telegrams("mbus.json") else { return };
+    let telegrams = telegrams("mbus.json");
     let (mut agreed, mut blocks, mut faults) = (0, 0, Vec::new());
     for telegram in &telegrams {
         let name = text(telegram, "name");
