@@ -1,6 +1,14 @@
 #!/usr/bin/python3
-"""Writes customers.xlsx, .xls and .ods beside this file, each saved by LibreOffice. Needs python3-openpyxl and libreoffice-calc."""
-import datetime, pathlib, subprocess, tempfile
+"""Writes customers.xlsx, .xls and .ods beside this file, each saved by LibreOffice.
+
+Needs python3-openpyxl and libreoffice-calc.
+"""
+
+import datetime
+import pathlib
+import subprocess
+import tempfile
+
 import openpyxl
 
 book = openpyxl.Workbook()
@@ -10,10 +18,19 @@ old = book.create_sheet("Old")
 old.sheet_state = "hidden"
 for row in [["Customer", "House", "Flat"], ["Nobody", 9, 901]]:
     old.append(row)
-for name, rows in {
-    "一期": [["Ada & Co", 3, 401, "x" * 9000], ["李雷", None, 402, "热" * 9000], ['=CONCATENATE("B","en")', None, "=400+3"]],
-    "Two": [["Eve", 1234, 4.1], ["Error", 11110059200991, "=NA()"], ["Date", 1234567812340104, datetime.date(2026, 4, 1)]],
-}.items():
+sheets: dict[str, list[list[object]]] = {
+    "一期": [
+        ["Ada & Co", 3, 401, "x" * 9000],
+        ["李雷", None, 402, "热" * 9000],
+        ['=CONCATENATE("B","en")', None, "=400+3"],
+    ],
+    "Two": [
+        ["Eve", 1234, 4.1],
+        ["Error", 11110059200991, "=NA()"],
+        ["Date", 1234567812340104, datetime.date(2026, 4, 1)],
+    ],
+}
+for name, rows in sheets.items():
     sheet = book.create_sheet(name)
     for row in [["Flats"], [], ["Customer", "House", "Flat", "Remark"], *rows, ["Total", None, 3]]:
         sheet.append(row)
