@@ -123,6 +123,20 @@ fn the_demo_explains_itself_refuses_other_flags_and_names_the_program_it_needs()
     assert!(printed(&missing).contains("/nowhere/chaos does not start"), "{}", printed(&missing));
 }
 
+#[test]
+fn a_hearth_that_is_installed_alone_finds_the_demo_on_the_path_or_says_how_to_install_it() {
+    let Some(hearth) = hearth() else { return };
+    let dir = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
+    let (alone, elsewhere) = (dir.path().join("hearth"), dir.path().join("elsewhere"));
+    std::fs::hard_link(hearth, &alone).unwrap();
+    std::fs::create_dir(&elsewhere).unwrap();
+    let run = || Command::new(&alone).args(["demo", "--help"]).env_clear().env("PATH", &elsewhere).output().unwrap();
+    let missing = run();
+    assert!(!missing.status.success() && printed(&missing).contains("cargo install"), "{}", printed(&missing));
+    std::os::unix::fs::symlink(CHAOS, elsewhere.join("hearth-field")).unwrap();
+    assert!(printed(&run()).contains("Usage: hearth demo"), "{}", printed(&run()));
+}
+
 /// Starts a small demo and reads what it says until a line contains `word`.
 fn started(hearth: &Path, dir: &Path, word: &str) -> (std::process::Child, BufReader<std::process::ChildStdout>) {
     let mut child = demo(hearth, dir, &SMALL).stdout(Stdio::piped()).spawn().expect("the demo starts");
