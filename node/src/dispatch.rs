@@ -166,7 +166,7 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
     match cli.command {
         Command::Config(command) => config_file::run(command, out),
         Command::Doctor(args) => with_runtime(doctor::run(args, out)),
-        Command::Init(args) => Ok(setup::init(&args)?),
+        Command::Init(args) => with_runtime(async { Ok(setup::init(&args).await?) }),
         Command::Serve(args) => serve::run(&args),
         Command::Join(args) => Ok(join::join(&args)?),
         Command::Convert(args) => with_runtime(async { Ok(convert::run(&args).await?) }),

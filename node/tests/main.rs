@@ -34,3 +34,4 @@ mod server;
 #[path = "../../.ci/skip.rs"]
 mod skip;
 mod strangers;
+mod tutorial;

@@ -50,10 +50,9 @@ pub fn run(command: Command, out: Out) -> Result<(), Failure> {
 
 fn init(args: &Init, out: Out) -> Result<(), Failure> {
     let file = std::path::absolute(&args.file).map_err(|error| refused(&args.file, &error))?;
-    let beside = || file.parent().unwrap_or_else(|| Path::new("/")).join("hearth-data");
     let data_dir = match &args.data_dir {
         Some(dir) => std::path::absolute(dir).map_err(|error| refused(dir, &error))?,
-        None => beside(),
+        None => data_dir_beside(&file),
     };
     let name = args.name.clone().unwrap_or_else(machine_name);
     let text = template(&name, &data_dir);
@@ -68,6 +67,10 @@ fn init(args: &Init, out: Out) -> Result<(), Failure> {
          prints on a machine of the cluster"
     );
     Ok(())
+}
+
+pub(super) fn data_dir_beside(file: &Path) -> PathBuf {
+    file.parent().unwrap_or_else(|| Path::new("/")).join("hearth-data")
 }
 
 fn refused(path: &Path, error: &std::io::Error) -> Failure {

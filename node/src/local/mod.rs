@@ -6,6 +6,7 @@ pub mod config_file;
 pub mod convert;
 pub mod database;
 pub mod doctor;
+mod first_config;
 pub mod join;
 pub mod recover;
 mod saved_state;

@@ -20,7 +20,7 @@ const CONSENSUS_THREADS: usize = 3;
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// Configuration file of the node
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", default_value = "hearth.toml")]
     config: PathBuf,
     /// Folder with meter profiles of your own, in place of `node.profiles`; all nodes need the same
     #[arg(long, value_name = "DIR")]

@@ -1,9 +1,10 @@
 //! `hearth init`: makes the data directory of the first node of a new cluster.
 
+use std::net::SocketAddr;
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, bail};
 use base::clock::wall_now;
 use base::config::Config;
 use base::identity::Identity;
@@ -17,13 +18,20 @@ use security::tls::company_authority;
 use security::tls::credentials::Credentials;
 use security::token::Token;
 
-use super::config_file;
+use super::{config_file, first_config};
 
 #[derive(Debug, clap::Args)]
 pub struct Init {
     /// Configuration file of the node
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", default_value = "hearth.toml")]
     config: PathBuf,
+    /// The database, as mysql://USER:PASSWORD@HOST:PORT/DATABASE. It is created if necessary, checked, and written to the configuration
+    /// file, which need not exist. Other users of this machine can see an argument, but not the variable
+    #[arg(long, value_name = "URL", env = "HEARTH_INIT_DATABASE", hide_env_values = true)]
+    database: Option<String>,
+    /// The address on which other nodes and clients reach this node, for the configuration file; by default only this machine does
+    #[arg(long, value_name = "IP:PORT")]
+    listen: Option<SocketAddr>,
     /// Name of the cluster, for people
     #[arg(long, default_value = "hearth")]
     cluster_name: String,
@@ -67,7 +75,15 @@ pub(super) fn write_keys(dir: &Path, config: &Config, identity: &Identity, found
     Ok(founding.write(dir)?)
 }
 
-pub fn init(args: &Init) -> anyhow::Result<()> {
+pub async fn init(args: &Init) -> anyhow::Result<()> {
+    if args.database.is_some() || args.listen.is_some() {
+        first_config::write(&args.config, args.database.as_deref(), args.listen).await?;
+    } else if !args.config.exists() {
+        bail!(
+            "{} does not exist: have it written with --database URL, or name another file with --config",
+            args.config.display()
+        );
+    }
     let config = config_file::load(&args.config)?;
     let data_dir = &config.node.data_dir;
     Identity::refuse_taken(data_dir)?;

@@ -23,6 +23,7 @@ mod export;
 pub mod failure;
 #[cfg(test)]
 mod fake_node;
+mod first_reading;
 pub mod fleet;
 pub mod format;
 mod import;

@@ -1,4 +1,4 @@
-//! `hearth line`: import, export, set, list, show, remove, watch and trace lines.
+//! `hearth line`: add, import, export, set, list, show, remove, watch and trace lines.
 
 use clap::{Subcommand, ValueEnum};
 use protocol::api::admin as api;
@@ -12,7 +12,7 @@ use super::completion;
 use super::confirm::confirm;
 use super::failure::Failure;
 use super::format::{enum_word, labels_text, utc_time};
-use super::import::{self, ExportArgs, ImportArgs, SetArgs};
+use super::import::{self, AddLine, ExportArgs, ImportArgs, SetArgs};
 use super::output::{Out, table};
 use super::{json, node, trace};
 
@@ -41,6 +41,8 @@ to their defaults with --replace.
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
+    /// Add one line: hearth line add cellar 10.0.0.7:4001
+    Add(AddLine),
     /// Create or change lines by a list, as CSV or XLSX
     #[command(after_help = IMPORT_HELP)]
     Import(ImportArgs),
@@ -128,6 +130,7 @@ impl From<LineOrder> for Order {
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
+        Command::Add(args) => import::add_line(args, session, out).await,
         Command::Import(args) => import::import::<api::LineSpec>(&args, session, out).await,
         Command::Export(args) => import::export(&args, &specs(session, &args.selector).await?),
         Command::Set(args) => {

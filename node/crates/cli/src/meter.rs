@@ -1,4 +1,4 @@
-//! `hearth meter`: import, export, set, list, show, remove, enable and disable meters.
+//! `hearth meter`: add, import, export, set, list, show, remove, enable and disable meters.
 
 use clap::Subcommand;
 use protocol::api::admin as api;
@@ -9,7 +9,7 @@ use super::completion;
 use super::confirm::confirm;
 use super::failure::Failure;
 use super::format::labels_text;
-use super::import::{self, ExportArgs, ImportArgs, SetArgs};
+use super::import::{self, AddMeter, ExportArgs, ImportArgs, SetArgs};
 use super::json;
 use super::output::{Out, table};
 
@@ -46,6 +46,8 @@ read every 15 minutes.
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
+    /// Add one meter: hearth meter add flat-1 cellar 12345678 --read
+    Add(AddMeter),
     /// Create or change meters by a list, as CSV or XLSX
     #[command(after_help = IMPORT_HELP)]
     Import(ImportArgs),
@@ -101,6 +103,7 @@ pub enum Command {
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
+        Command::Add(args) => import::add_meter(args, session, out).await,
         Command::Import(args) => import::import::<api::MeterSpec>(&args, session, out).await,
         Command::Export(args) => {
             let meters = list(session, String::new(), args.selector.clone(), String::new()).await?;

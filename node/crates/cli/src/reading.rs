@@ -96,7 +96,7 @@ fn parse_mark(text: &str) -> Result<String, String> {
     Quality::named(text).map(|_| text.to_owned()).ok_or_else(names)
 }
 
-fn readings_table(readings: &[api::Reading]) -> String {
+pub(super) fn readings_table(readings: &[api::Reading]) -> String {
     table(["SLOT (UTC)", "METER", "KIND", "NODE", "VALUES"], &["NODE"], readings.iter().map(row))
 }
 

@@ -60,6 +60,22 @@ pub async fn connect(config: &config::Mysql, purpose: SessionPurpose) -> Result<
     Err(most_urgent(errors))
 }
 
+/// Creates the database of the first endpoint if it does not exist. Returns whether it did.
+pub async fn create_database(config: &config::Mysql) -> Result<bool, DatabaseError> {
+    const UNKNOWN_DATABASE: u16 = 1049;
+    let url = config.endpoints.first().ok_or_else(|| most_urgent(Vec::new()))?;
+    match Session::open(url, config, SessionPurpose::Write).await {
+        Err(error) if error.fault().code == UNKNOWN_DATABASE => {}
+        opened => return opened.map(|_| false),
+    }
+    let opts = session::parse_url(url)?;
+    let name = opts.db_name().unwrap_or_default().replace('`', "``");
+    let server = mysql_async::OptsBuilder::from_opts(opts).db_name(None::<String>);
+    let mut session = Session::open_with(server.into(), config, SessionPurpose::Write).await?;
+    session.execute(&format!("CREATE DATABASE IF NOT EXISTS `{name}` CHARACTER SET utf8mb4")).await?;
+    Ok(true)
+}
+
 /// Connects to one server: `endpoint` is what [`Session::endpoint`] says of it.
 pub async fn connect_to(
     endpoint: &str,

@@ -39,7 +39,7 @@ pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repai
 pub use connection::checkpoint::{SampleRow, SpoolPosition, StoredCheckpoint, inspect, require_checkpoint};
 pub use connection::{
     DatabaseError, ExpectedCheckpoint, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError,
-    check, connect, fence_former_members, owner,
+    check, connect, create_database, fence_former_members, owner,
 };
 pub use examine::{ServerFacts, examine};
 pub use ledger::{

@@ -180,7 +180,7 @@ async fn watch_all(session: &Session, out: Out) -> Result<(), Failure> {
     Ok(())
 }
 
-fn has_ended(command: &api::Command) -> bool {
+pub(super) fn has_ended(command: &api::Command) -> bool {
     !matches!(command.state.as_str(), "queued" | "running")
 }
 

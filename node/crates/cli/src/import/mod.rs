@@ -6,6 +6,7 @@
 //!
 //! A list of one part is imported at once, all rows or none. A longer one is checked whole before its first part is imported.
 
+mod add;
 mod file;
 mod show;
 #[cfg(test)]
@@ -14,6 +15,7 @@ mod tests;
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
+pub use add::{AddLine, AddMeter, add_line, add_meter, register};
 use base::codes::counted;
 pub use file::read_meter_names;
 use file::{FileArgs, List, read_list, shell_word};

@@ -1,4 +1,4 @@
-//! `hearth scan`: finds the meters on a line, and writes an import file for those that are not registered.
+//! `hearth scan`: finds the meters on a line, and registers the new ones or writes them to an import file.
 
 mod found;
 #[cfg(test)]
@@ -18,8 +18,8 @@ use super::completion;
 use super::confirm::confirm;
 use super::failure::Failure;
 use super::format::duration;
-use super::meter;
 use super::output::Out;
+use super::{first_reading, import, meter};
 
 /// Between two lines of progress, where stderr is not a terminal.
 const PROGRESS_LINE_INTERVAL: Duration = Duration::from_secs(10);
@@ -68,6 +68,12 @@ pub struct Args {
     /// Write the meters that are not registered to this file, for `hearth meter import`
     #[arg(long, value_name = "FILE")]
     import_file: Option<PathBuf>,
+    /// Register the meters that are not registered yet, each named after its line and its address or serial number
+    #[arg(long, conflicts_with = "import_file")]
+    register: bool,
+    /// Read the newly registered meters now, and show what the database has stored
+    #[arg(long, requires = "register")]
+    read: bool,
     /// Deprecated: seconds between readings, in the import file
     #[arg(long, hide = true)]
     interval: Option<u32>,
@@ -95,9 +101,16 @@ pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure
     let result = scan(args, session).await?;
     let meters = meter::list(session, args.line.clone(), String::new(), String::new()).await?;
     let found = found::merge(&result.found, &RegisteredMeters::new(&meters, &args.line));
-    out.show(|| found::json(&args.line, &found, result.probes, result.is_complete), || found::table(&found))?;
+    if args.read {
+        eprintln!("{}", found::table(&found));
+    } else {
+        out.show(|| found::json(&args.line, &found, result.probes, result.is_complete), || found::table(&found))?;
+    }
     if let Some(path) = &args.import_file {
-        write_import_file(path, args, session, &found).await?;
+        write_import_file(path, args, &new_meters(args, session, &found).await?)?;
+    }
+    if args.register {
+        register(new_meters(args, session, &found).await?, args, session, out).await?;
     }
     let summary = format!("{} found with {} questions", meters_text(found.len()), result.probes);
     match result.error {
@@ -146,8 +159,8 @@ async fn scan(args: &Args, session: &Session) -> Result<ScanResult, Failure> {
         match report {
             Ok(Some(report)) => {
                 result.probes = report.probes;
-                progress.update(&report, result.found.len() + report.found.len());
-                result.found.extend(report.found);
+                result.found.extend(report.found.iter().cloned());
+                progress.update(&report, found::merge(&result.found, &RegisteredMeters::default()).len());
                 if report.over {
                     result.is_complete = report.complete;
                     break;
@@ -165,11 +178,33 @@ async fn scan(args: &Args, session: &Session) -> Result<ScanResult, Failure> {
     Ok(result)
 }
 
-async fn write_import_file(path: &Path, args: &Args, session: &Session, found: &[FoundMeter]) -> Result<(), Failure> {
+async fn new_meters(args: &Args, session: &Session, found: &[FoundMeter]) -> Result<Vec<api::MeterSpec>, Failure> {
     // Names for new meters begin with the line's name: only such names can be taken.
     let named_alike = meter::list(session, String::new(), String::new(), format!("{}-", args.line)).await?;
-    let rows = found::import_rows(found, &args.line, &named_alike);
-    found::write_import_file(path, &rows, args.interval)
+    Ok(found::import_rows(found, &args.line, &named_alike))
+}
+
+async fn register(meters: Vec<api::MeterSpec>, args: &Args, session: &Session, out: Out) -> Result<(), Failure> {
+    // A Modbus meter cannot be registered without its profile.
+    let (without_profile, meters): (Vec<_>, Vec<_>) = meters.into_iter().partition(|meter| meter.disabled);
+    for api::MeterSpec { name, line, address, .. } in without_profile {
+        let command = format!("hearth meter add {name} {line} {address} dialect=modbus profile=PROFILE");
+        eprintln!(
+            "Modbus unit {address} does not say what its registers mean: see `hearth profile list`, then run `{command}`"
+        );
+    }
+    let names: Vec<String> = meters.iter().map(|meter| meter.name.clone()).collect();
+    if names.is_empty() {
+        eprintln!("no meter is registered by this scan");
+        return Ok(());
+    }
+    import::register(meters, session, out).await?;
+    eprintln!("{} registered: {}", meters_text(names.len()), names.join(", "));
+    if args.read { first_reading::show(names, session, out).await } else { Ok(()) }
+}
+
+fn write_import_file(path: &Path, args: &Args, rows: &[api::MeterSpec]) -> Result<(), Failure> {
+    found::write_import_file(path, rows, args.interval)
         .map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))?;
     let file = path.display();
     eprintln!("{} in {file}: check the file, then run `hearth meter import {file}`", meters_text(rows.len()));

@@ -98,7 +98,14 @@ pub fn endpoint_of(opts: &Opts) -> String {
 
 impl Session {
     pub async fn open(url: &str, config: &config::Mysql, purpose: SessionPurpose) -> Result<Self, DatabaseError> {
-        let opts = parse_url(url)?;
+        Self::open_with(parse_url(url)?, config, purpose).await
+    }
+
+    pub(super) async fn open_with(
+        opts: Opts,
+        config: &config::Mysql,
+        purpose: SessionPurpose,
+    ) -> Result<Self, DatabaseError> {
         let endpoint: Arc<str> = Arc::from(endpoint_of(&opts));
         let limit = config.connect_timeout;
         let own_password = opts.pass().map(str::to_owned);

@@ -1,0 +1,79 @@
+//! `hearth line add`, `hearth meter add` and `hearth scan --register`: imports without a file, which never change what exists.
+
+use lists::ListRow;
+use protocol::api::admin::{ImportReply, LineSpec, MeterSpec};
+
+use super::file::List;
+use super::show::show_import;
+use super::{Import, Imported, changed_rows};
+use crate::client::Session;
+use crate::failure::Failure;
+use crate::output::Out;
+use crate::{completion, first_reading};
+
+#[derive(Debug, clap::Args)]
+pub struct AddLine {
+    /// Name of the new line
+    name: String,
+    /// HOST:PORT of a transparent TCP gateway, or any endpoint of `hearth line import`, such as serial:///dev/ttyUSB0
+    endpoint: String,
+    /// More columns of `hearth line import`, such as baud=9600 station=S1
+    #[arg(value_name = "COLUMN=VALUE")]
+    columns: Vec<String>,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct AddMeter {
+    /// Name of the new meter
+    name: String,
+    /// Name of its line
+    #[arg(add = completion::lines())]
+    line: String,
+    /// Its address on the line; of an M-Bus meter, the primary address or the 8 digits of its serial number
+    address: String,
+    /// More columns of `hearth meter import`, such as dialect=cjt188 building=12; the dialect is mbus by default
+    #[arg(value_name = "COLUMN=VALUE")]
+    columns: Vec<String>,
+    /// Read it now, and show what the database has stored
+    #[arg(long)]
+    read: bool,
+}
+
+pub async fn add_line(args: AddLine, session: &Session, out: Out) -> Result<(), Failure> {
+    let scheme = if args.endpoint.contains("://") || args.endpoint.starts_with('/') { "" } else { "tcp://" };
+    let columns = [vec![format!("endpoint={scheme}{}", args.endpoint)], args.columns].concat();
+    let reply = create(changed_rows::<LineSpec>(&[args.name], &columns)?, session, out).await?;
+    show_import(&reply, out)
+}
+
+pub async fn add_meter(args: AddMeter, session: &Session, out: Out) -> Result<(), Failure> {
+    let mut columns = [vec![format!("line={}", args.line), format!("address={}", args.address)], args.columns].concat();
+    if !columns.iter().any(|column| column.starts_with("dialect=")) {
+        columns.push("dialect=mbus".to_owned());
+    }
+    let names = vec![args.name];
+    let reply = create(changed_rows::<MeterSpec>(&names, &columns)?, session, out).await?;
+    if args.read { first_reading::show(names, session, out).await } else { show_import(&reply, out) }
+}
+
+/// Creates the meters that a scan has found.
+pub async fn register(meters: Vec<MeterSpec>, session: &Session, out: Out) -> Result<(), Failure> {
+    let row = |(number, item)| ListRow { sheet: "".into(), number, item, faults: Vec::new() };
+    create(List { columns: Vec::new(), rows: (1..).zip(meters).map(row).collect() }, session, out).await.map(drop)
+}
+
+/// Shows the errors if there are any. Adding the same again is no error.
+async fn create<T: Imported>(list: List<T>, session: &Session, out: Out) -> Result<ImportReply, Failure> {
+    let import = Import { session, rows: &list.rows, columns: list.columns, is_from_file: false, shows_changes: true };
+    let planned = import.plan().await?;
+    if let Some(change) = planned.reply.changes.iter().find(|change| !change.created) {
+        let (noun, name) = (T::NOUN, &change.name);
+        let remedy = format!("choose another name, or change it with `hearth {noun} set`");
+        return Err(Failure::Refused(format!("{noun} {name} exists with other values: {remedy}")));
+    }
+    let reply = if planned.reply.errors.is_empty() { import.carry_out(&planned.parts).await? } else { planned.reply };
+    if !reply.errors.is_empty() {
+        show_import(&reply, out)?;
+    }
+    Ok(reply)
+}

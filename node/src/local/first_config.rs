@@ -1,0 +1,110 @@
+//! `hearth init --database`: writes the configuration of a first node, once its database has been tried.
+
+use std::io::{ErrorKind, Write as _};
+use std::net::SocketAddr;
+use std::path::Path;
+
+use anyhow::{Context as _, bail};
+use base::config::{Config, template, without_passwords};
+use base::identity::Identity;
+use mysql::SessionPurpose;
+
+use super::config_file::{data_dir_beside, machine_name};
+use super::setup::hand_over;
+
+/// Puts `database` and `listen` into `file`, which is created if it does not exist. Nothing is written unless the database can be used.
+pub(super) async fn write(file: &Path, database: Option<&str>, listen: Option<SocketAddr>) -> anyhow::Result<()> {
+    let name = || file.display().to_string();
+    let absolute = std::path::absolute(file).with_context(name)?;
+    let mut text = match base::encoding::read_file(file) {
+        Ok(text) => text,
+        Err(error) if error.kind() == ErrorKind::NotFound => template(&machine_name(), &data_dir_beside(&absolute)),
+        Err(error) => return Err(error).with_context(name),
+    };
+    if let Some(url) = database {
+        if !url.starts_with("mysql://") {
+            bail!("--database {}: write mysql://USER:PASSWORD@HOST:PORT/DATABASE", without_passwords(url));
+        }
+        text = with_setting(&text, "mysql", "endpoints", &vec![url].into()).with_context(name)?;
+    }
+    if let Some(listen) = listen {
+        text = with_setting(&text, "node", "listen", &listen.to_string().into()).with_context(name)?;
+    }
+    // Beside the file, so that relative paths in it mean the same. Only its owner can read it: it has a password.
+    let mut draft = tempfile::NamedTempFile::new_in(absolute.parent().unwrap_or(&absolute)).with_context(name)?;
+    draft.write_all(text.as_bytes()).and_then(|()| draft.as_file().sync_all()).with_context(name)?;
+    let config = Config::load(draft.path())?;
+    Identity::refuse_taken(&config.node.data_dir)?;
+    if database.is_some() {
+        try_database(&config).await?;
+    }
+    draft.persist(file).with_context(name)?;
+    hand_over(file)?;
+    eprintln!("{} is written", name());
+    Ok(())
+}
+
+async fn try_database(config: &Config) -> anyhow::Result<()> {
+    let is_created = mysql::create_database(&config.mysql).await?;
+    let mut session = mysql::connect(&config.mysql, SessionPurpose::Write).await?;
+    let endpoint = session.endpoint().to_owned();
+    if let Some(owner) = mysql::owner(&mut session).await? {
+        bail!(
+            "database {endpoint} belongs to {owner}: name another database, add this machine to that cluster with `hearth join`, or \
+             see `hearth recover --help` if the cluster is lost"
+        );
+    }
+    let version = mysql::examine(&mut session).await?.version;
+    eprintln!("database {endpoint} {} ({version})", if is_created { "is created" } else { "can be used" });
+    Ok(())
+}
+
+/// `text` with one more setting. Its comments stay, and a setting that it has already is never changed.
+fn with_setting(text: &str, section: &str, key: &str, value: &toml::Value) -> anyhow::Result<String> {
+    let settings: toml::Table = text.parse()?;
+    match settings.get(section).and_then(|section| section.get(key)) {
+        Some(present) if present == value => return Ok(text.to_owned()),
+        Some(_) => bail!("it has another {section}.{key} already: change it there, or leave the option out"),
+        None => {}
+    }
+    let (header, example, setting) = (format!("[{section}]"), format!("#{key} = "), format!("{key} = {value}"));
+    let mut lines: Vec<&str> = text.lines().collect();
+    let Some(begin) = lines.iter().position(|line| line.trim_start().starts_with(&header)) else {
+        return Ok(format!("{text}\n{header}\n{setting}\n"));
+    };
+    let mut own = lines.iter().skip(begin + 1).take_while(|line| !line.starts_with('['));
+    let place = match own.position(|line| line.starts_with(&example)) {
+        Some(nth) => begin + 1 + nth..begin + 2 + nth,
+        None => begin + 1..begin + 1,
+    };
+    lines.splice(place, [setting.as_str()]);
+    Ok(lines.join("\n") + "\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn with_database(text: &str, url: &str) -> anyhow::Result<String> {
+        with_setting(text, "mysql", "endpoints", &vec![url].into())
+    }
+
+    #[test]
+    fn a_setting_is_added_to_any_file_and_nothing_else_changes() {
+        let url = "mysql://me:a\"b\\c'#@db/heat";
+        let own = "[mysql] # ours\ntls = true\n\n[node]\nname = \"a\"";
+        for text in ["", "[node]\nname = \"a\"", own, &template("a", Path::new("/srv/hearth"))] {
+            let written = with_database(text, url).expect("it has no database");
+            assert_eq!(toml::from_str::<Config>(&written).expect("valid").mysql.endpoints, [url]);
+            let mut kept = text.lines().filter(|line| !line.starts_with("#endpoints"));
+            assert!(kept.all(|line| written.contains(line)), "{written}");
+            assert_eq!(with_database(&written, url).expect("the same again"), written);
+        }
+    }
+
+    #[test]
+    fn a_setting_that_is_there_is_not_overwritten() {
+        let error = with_database("[mysql]\nendpoints = [\"mysql://a/b\"]", "mysql://c/d").expect_err("another one");
+        assert!(error.to_string().contains("mysql.endpoints already"), "{error}");
+    }
+}
