@@ -16,6 +16,8 @@ use serde_json::{Value, json};
 use crate::bom;
 use crate::output;
 
+/// The M-Bus primary address at which every meter answers.
+const ANY_METER: u8 = 254;
 /// Columns of the import file. It says no schedule, so that the meters follow the plant's policies.
 const IMPORT_COLUMNS: [&str; 6] = ["name", "line", "dialect", "address", "profile", "disabled"];
 
@@ -48,11 +50,32 @@ impl RegisteredMeters {
 
     fn name_of(&self, meter: &FoundMeter) -> Option<String> {
         let is_it = |dialect: &str, address: &String| {
-            dialect == meter.dialect
-                && [&meter.primary, &meter.secondary, &meter.other].into_iter().flatten().any(|a| a == address)
+            let is_equal = [&meter.primary, &meter.secondary, &meter.other].into_iter().flatten().any(|a| a == address);
+            let is_selected = meter.secondary.as_ref().is_some_and(|found| selects(address, found));
+            dialect == meter.dialect && (is_equal || is_selected)
         };
         self.0.iter().find(|(dialect, address, _)| is_it(dialect, address)).map(|(_, _, name)| name.clone())
     }
+
+    /// A registered meter that `meter` may be, under a primary address that the scan has not `tried`.
+    pub(super) fn possibly(&self, meter: &FoundMeter, tried: impl Fn(u8) -> bool) -> Option<&str> {
+        let may_be = |address: &str| match Address::parse(Dialect::Mbus, address) {
+            Ok(Address::MbusPrimary(ANY_METER)) => true,
+            Ok(Address::MbusPrimary(primary)) => meter.primary.is_none() && !tried(primary),
+            _ => false,
+        };
+        let is_mbus = |dialect: &str| dialect == Dialect::Mbus.name() && dialect == meter.dialect;
+        self.0.iter().find(|(dialect, address, _)| is_mbus(dialect) && may_be(address)).map(|(.., name)| name.as_str())
+    }
+}
+
+/// Whether the secondary address `registered` selects the meter `found`. It may have wildcards, or a fabrication number more.
+fn selects(registered: &str, found: &str) -> bool {
+    let field = |range: std::ops::Range<usize>| {
+        let (wanted, has) = (registered.get(range.clone()), found.get(range));
+        wanted.is_some_and(|wanted| has == Some(wanted) || wanted.bytes().all(|digit| digit == b'F'))
+    };
+    [0..8, 8..12, 12..14, 14..16].into_iter().all(field) && (found.len() == 16 || registered.len() == 16)
 }
 
 impl FoundMeter {

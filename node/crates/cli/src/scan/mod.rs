@@ -100,7 +100,8 @@ pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure
     }
     let result = scan(args, session).await?;
     let meters = meter::list(session, args.line.clone(), String::new(), String::new()).await?;
-    let found = found::merge(&result.found, &RegisteredMeters::new(&meters, &args.line));
+    let registered = RegisteredMeters::new(&meters, &args.line);
+    let found = found::merge(&result.found, &registered);
     if args.read {
         eprintln!("{}", found::table(&found));
     } else {
@@ -110,7 +111,8 @@ pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure
         write_import_file(path, args, &new_meters(args, session, &found).await?)?;
     }
     if args.register {
-        register(new_meters(args, session, &found).await?, args, session, out).await?;
+        let certain = certainly_new(&found, &registered, args, result.is_complete);
+        register(new_meters(args, session, &certain).await?, args, session, out).await?;
     }
     let summary = format!("{} found with {} questions", meters_text(found.len()), result.probes);
     match result.error {
@@ -182,6 +184,25 @@ async fn new_meters(args: &Args, session: &Session, found: &[FoundMeter]) -> Res
     // Names for new meters begin with the line's name: only such names can be taken.
     let named_alike = meter::list(session, String::new(), String::new(), format!("{}-", args.line)).await?;
     Ok(found::import_rows(found, &args.line, &named_alike))
+}
+
+/// A meter that is registered twice is billed twice.
+fn certainly_new(
+    found: &[FoundMeter],
+    registered: &RegisteredMeters,
+    args: &Args,
+    is_complete: bool,
+) -> Vec<FoundMeter> {
+    let by_primary = is_complete && (args.methods.is_empty() || args.methods.contains(&Method::Primary));
+    let tried = |primary| by_primary && (args.from.unwrap_or(1)..=args.to.unwrap_or(u8::MAX)).contains(&primary);
+    let is_certain = |meter: &&FoundMeter| {
+        let Some((address, name)) = meter.import_address().zip(registered.possibly(meter, tried)) else { return true };
+        eprintln!(
+            "{address} is left out, because it may be meter {name}: scan all primary addresses, or use `hearth meter add`"
+        );
+        false
+    };
+    found.iter().filter(|meter| meter.registered.is_none()).filter(is_certain).cloned().collect()
 }
 
 async fn register(meters: Vec<api::MeterSpec>, args: &Args, session: &Session, out: Out) -> Result<(), Failure> {

@@ -140,3 +140,18 @@ fn progress_shows_questions_meters_and_the_time_left() {
     let shown = progress_text(&report, 4, std::time::Duration::from_secs(30));
     assert_eq!(shown, "100 of about 250 questions, 4 found, 45 s left");
 }
+
+#[test]
+fn a_meter_that_is_registered_under_another_form_of_its_address_is_not_new() {
+    let is_known = |address| {
+        found::merge(&all(), &RegisteredMeters::new(&[registered("old", address)], "L1"))[1].registered.is_some()
+    };
+    assert!(is_known("12345678FFFFFFFF") && is_known("123456782C2DFF04") && is_known("123456782C2D0104-00000007"));
+    assert!(!is_known("12345679FFFFFFFF") && !is_known("123456782C2EFFFF") && !is_known("12"));
+
+    let by_secondary = &found::merge(&[found("secondary", ONE, ONE, "")], &RegisteredMeters::default())[0];
+    let at = |address| RegisteredMeters::new(&[registered("old", address)], "L1");
+    assert_eq!(at("17").possibly(by_secondary, |primary| primary < 10), Some("old"));
+    assert_eq!(at("17").possibly(by_secondary, |_| true), None);
+    assert_eq!(at("254").possibly(by_secondary, |_| true), Some("old"));
+}
