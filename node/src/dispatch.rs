@@ -17,21 +17,21 @@ const AFTER_HELP: &str = "\
 Exit codes:
   0  done
   1  refused or failed; with `hearth status`: there is a critical problem; with --wait: the command did not succeed
-  2  the command line is wrong
+  2  usage error
   3  the cluster cannot be reached or has no leader, or its database cannot be read; nothing was changed
-  4  it is not known whether the change was made: look before you try again
+  4  the outcome of the change is unknown: check before you retry
   78 `hearth serve`: this node was removed from its cluster, was left out by a recovery, or is a clone
 
 Output:
-  Answers go to stdout, everything else to stderr.
+  Results go to stdout, everything else to stderr.
   -o table  is for people, and may change with any release; -o wide has more columns.
-  -o json   is for programs, and stays as it is. Fields have their names in admin.proto (snake_case), enums are words in lower
+  -o json   is for programs, and is stable. Fields have their names in admin.proto (snake_case), enums are words in lower
             case, times are Unix milliseconds in UTC, bytes are hex digits. A list is an object with one array; a stream has one
             object per line. -o yaml has the same fields.
   -o csv    has the same fields as JSON in columns, and one row for each item (RFC 4180). Values of meters have a column for
             each quantity with its unit, such as energy [J]; labels are one column.";
 
-/// Reads heat meters with a cluster of nodes
+/// Clustered head-end system for heat meters
 #[derive(Debug, Parser)]
 #[command(name = "hearth", version = env!("HEARTH_VERSION"), after_long_help = AFTER_HELP, propagate_version = true)]
 pub struct Cli {
@@ -50,20 +50,20 @@ pub enum Command {
     /// Create a new cluster, with this machine as its first node
     Init(setup::Init),
     Serve(serve::Args),
-    /// Make this machine a node of a cluster that exists
+    /// Join this machine to an existing cluster
     Join(join::Join),
     Convert(convert::Args),
-    /// Log in to a cluster: commands use it from then on
+    /// Log in to a cluster, and make it the current context
     Login(login::Args),
-    /// End a login, and forget the cluster
+    /// Log out, and remove the context
     Logout,
-    /// List the clusters that you use, add one, and choose one
+    /// List, add and switch between clusters
     #[command(subcommand)]
     Context(context::Command),
-    /// Say who may use the cluster, what, and where; change your password
+    /// Manage users, roles and areas; change your password
     #[command(subcommand)]
     User(user::Command),
-    /// Make, list and remove tokens: for programs, and for new nodes
+    /// Create, list and revoke API tokens and join tokens
     #[command(subcommand)]
     Token(token::Command),
     Audit(audit::Args),
@@ -71,35 +71,35 @@ pub enum Command {
     #[command(subcommand)]
     Backup(backup::Command),
     Recover(recover::Args),
-    /// Show or replace the authority that signs the nodes' certificates
+    /// Show or rotate the certificate authority (CA)
     #[command(subcommand)]
     Authority(authority::Command),
-    /// Decide about the database: after a restore, before a large deletion, or to take it over
+    /// Resume after a database restore, approve a large deletion, or take over a database
     #[command(subcommand)]
     Database(database::Command),
-    /// Try everything: run a whole cluster with simulated meters on this machine
+    /// Run a demo cluster with simulated meters on this machine
     Demo(demo::Args),
-    /// Show the cluster on one screen: what is wrong, and what to do about it
+    /// Show the cluster's health, with problems and remedies
     Status(status::Args),
     Top(top::Args),
     #[command(hide = true)]
     Picture(top::PictureArgs),
-    /// List, drain, resume and remove nodes, hand leadership over; start nodes on the cloud, and stop them
+    /// List, drain, resume and remove nodes; transfer leadership; launch and retire cloud nodes
     #[command(subcommand)]
     Node(node::Command),
-    /// Let nodes on the cloud come and go by themselves, and show why they do
+    /// Configure and inspect the autoscaling of cloud nodes
     #[command(subcommand)]
     Fleet(fleet::Command),
-    /// Check the cloud on which nodes are started
+    /// Check the OpenStack configuration
     #[command(subcommand)]
     Cloud(fleet::CloudCommand),
-    /// Import, export, change, list, show, remove, watch and trace lines (the channels to meters)
+    /// Import, export, change, list, show, remove, watch and trace lines (serial ports, gateways and DTUs)
     #[command(subcommand)]
     Line(line::Command),
     /// Import, export, change, list, show, remove, enable and disable meters
     #[command(subcommand)]
     Meter(meter::Command),
-    /// List what has been wrong for a while, look after it, silence it, and try who is told
+    /// List, acknowledge and silence alarms; test notifications
     #[command(subcommand, after_long_help = alarm::AFTER_HELP)]
     Alarm(alarm::Command),
     /// Set when meters are read, and show when they are read next
@@ -111,19 +111,19 @@ pub enum Command {
     /// List, watch and export readings
     #[command(subcommand)]
     Reading(reading::Command),
-    /// Show how many due readings came, in groups, and which meters were not read
+    /// Show read rates by group, and the meters that were not read
     #[command(after_long_help = ledger::AFTER_HELP)]
     Ledger(ledger::Args),
-    /// Write reports: a bill, or which meters were read and which were not
+    /// Write a bill or a daily reading report
     #[command(subcommand)]
     Report(report::Command),
     /// Read meters now, move their valves, set their clocks
     #[command(subcommand)]
     Command(command::Command),
-    /// Find the meters on a line, and which of them are not registered
+    /// Discover the meters on a line
     #[command(after_long_help = scan::AFTER_HELP)]
     Scan(scan::Args),
-    /// Explain the bytes of a telegram; needs no cluster
+    /// Decode a telegram; needs no cluster
     Decode(decode::Args),
     Completions(completion::Completions),
     #[command(hide = true)]
@@ -131,7 +131,7 @@ pub enum Command {
     /// Prepare a node for a measurement
     #[command(hide = true)]
     Bench(bench::Args),
-    /// List and show the known meter models, and check profiles of your own; needs no cluster
+    /// List, show and check meter profiles; needs no cluster
     #[command(subcommand)]
     Profile(profile::Command),
 }

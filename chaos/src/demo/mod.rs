@@ -64,7 +64,7 @@ pub struct Args {
     /// How many of the lines are serial ports (pseudo-terminals); the others are TCP gateways
     #[arg(long, default_value_t = 10)]
     serial: u32,
-    /// How many of the others, at most, are behind units that call the nodes instead
+    /// How many of the others, at most, are behind DTUs that connect to the nodes
     #[arg(long, default_value_t = 4)]
     dialin: u32,
     /// Seconds from reading to reading of one meter
@@ -73,7 +73,7 @@ pub struct Args {
     /// More settings for every node, as in its configuration
     #[arg(long, value_name = "FILE")]
     settings: Option<PathBuf>,
-    /// Of the simulated heating physics
+    /// Random seed of the simulation
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// The `hearth` program; else the one beside this program

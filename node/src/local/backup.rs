@@ -31,7 +31,7 @@ pub enum Command {
     Create(Create),
     /// Check a backup and show what is in it; needs no cluster
     Verify(BackupFile),
-    /// Make this machine the first node of the cluster in a backup, after all its nodes were lost
+    /// Restore a cluster from a backup, with this machine as its first node
     Restore(Restore),
 }
 

@@ -15,9 +15,9 @@ use serde_json::json;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Write a configuration file that can be used as it is, with all settings explained
+    /// Write a working configuration file, with every setting explained
     Init(Init),
-    /// Say what is wrong or unusual in a configuration file, and which settings are not as by default
+    /// Report errors, warnings and non-default settings in a configuration file
     Check {
         /// The configuration file
         #[arg(default_value = "hearth.toml")]
@@ -33,7 +33,7 @@ pub struct Init {
     /// Name of the node, unique in the cluster; the name of this machine if absent
     #[arg(long)]
     name: Option<String>,
-    /// Folder for everything that the node keeps; hearth-data beside the file if absent
+    /// Data directory; by default hearth-data next to the file
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
     /// Overwrite the file if it exists

@@ -36,19 +36,19 @@ pub struct Join {
     /// Configuration file of the node
     #[arg(long, value_name = "FILE")]
     config: PathBuf,
-    /// Write the configuration file: the settings of the cluster, and the name and addresses that stand in the file already
+    /// Copy the cluster's settings into the configuration file, keeping this node's name and addresses
     #[arg(long)]
     take_settings: bool,
-    /// Name of the node, unique in the cluster, in place of the one in the file; if neither is there, the name of this machine
+    /// Name of the node, unique in the cluster, instead of the one in the file; by default the host name
     #[arg(long, requires = "take_settings")]
     name: Option<String>,
-    /// A label beside those in the file, such as `zone=north`; with `votes=no` the node only reads meters
+    /// An additional label, such as `zone=north`; with `votes=no` the node only reads meters
     #[arg(long, value_name = "NAME=VALUE", value_parser = parse_label, requires = "take_settings")]
     label: Vec<(String, String)>,
-    /// Addresses of nodes of the cluster; the first that answers is asked
+    /// Addresses of nodes of the cluster; the first that responds is used
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', required = true)]
     peer: Vec<String>,
-    /// From `hearth token create --for node`, which prints this whole command. In the variable nobody else on this machine sees it
+    /// Join token from `hearth token create --for node`. Pass it in the variable to hide it from other users
     #[arg(long, env = "HEARTH_JOIN_TOKEN", hide_env_values = true)]
     token: String,
     /// Deprecated: refuse any cluster but this one

@@ -21,7 +21,7 @@ use super::config_file;
 use super::saved_state::{self, Approval};
 use super::setup::{BootstrapArgs, hand_over, keep_context, make_private, write_keys};
 
-/// Make this node a working cluster after a majority of the voters was lost for good
+/// Recover a cluster from this node after a permanent loss of quorum
 ///
 /// Stop all nodes first, and run it on one of them only. The others are refused from then on, and join again as new nodes. If no node
 /// is left, use `hearth backup restore`; without a backup, --from-database.

@@ -16,13 +16,13 @@ const CONSENSUS_THREADS: usize = 3;
 
 /// Run this node until SIGTERM or Ctrl-C
 ///
-/// When it is stopped, it first hands over its lines and its leadership, and drains its spool.
+/// Before it exits, it hands over its lines and its leadership, and drains its spool. HEARTH_LOG sets the log filter.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// Configuration file of the node
     #[arg(long, value_name = "FILE", default_value = "hearth.toml")]
     config: PathBuf,
-    /// Folder with meter profiles of your own, in place of `node.profiles`; all nodes need the same
+    /// Directory of custom meter profiles, instead of `node.profiles`; must be the same on all nodes
     #[arg(long, value_name = "DIR")]
     profiles: Option<PathBuf>,
     /// Stop when standard input is closed: for programs that start nodes, and end without stopping them

@@ -32,7 +32,7 @@ pub struct Init {
     /// The address on which other nodes and clients reach this node, for the configuration file; by default only this machine does
     #[arg(long, value_name = "IP:PORT")]
     listen: Option<SocketAddr>,
-    /// Name of the cluster, for people
+    /// Display name of the cluster
     #[arg(long, default_value = "hearth")]
     cluster_name: String,
     #[command(flatten)]
@@ -42,13 +42,13 @@ pub struct Init {
 // The certificate authority and the administrator with which a cluster begins.
 #[derive(Debug, clap::Args)]
 pub(super) struct BootstrapArgs {
-    /// Name of the first user, who may do everything: you
+    /// Name of the first administrator, as whom you are logged in
     #[arg(long, value_name = "USER", default_value = "admin")]
     admin: String,
-    /// The certificate of your company's authority, PEM, to sign the nodes' certificates; without it the cluster makes its own
+    /// PEM certificate of your own certificate authority (CA); by default the cluster creates one
     #[arg(long, value_name = "FILE", requires = "authority_key")]
     authority: Option<PathBuf>,
-    /// The key of that authority, PEM. The cluster keeps it, and every node has it
+    /// PEM private key of that CA. Every node stores a copy
     #[arg(long, value_name = "FILE", requires = "authority")]
     authority_key: Option<PathBuf>,
 }

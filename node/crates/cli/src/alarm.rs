@@ -12,13 +12,13 @@ use super::output::{self, Out};
 use super::time::parse_duration_ms;
 
 pub const AFTER_HELP: &str = "\
-A problem that lasts longer than alarms.open_after (2 minutes) is an alarm, until it is good again for a minute. Ended alarms are kept
-for 7 days. Alarms are told by webhook, e-mail and MQTT, as the sections [alarms..] of the nodes' settings say.
+A problem that lasts longer than alarms.open_after (2 minutes) is an alarm, until it has cleared for a minute. Ended alarms are kept
+for 7 days. Notifications go by webhook, e-mail and MQTT, as configured in the [alarms] sections.
 
 Examples:
   hearth alarm list                                          # what is wrong now
-  hearth alarm acknowledge 17 --note \"Li drives there\"
-  hearth alarm silence --for station=S1 --time 4h --reason \"pipes are exchanged\"
+  hearth alarm acknowledge 17 --note \"Li is on site\"
+  hearth alarm silence --for station=S1 --time 4h --reason \"pipe replacement\"
   hearth alarm test                                          # do messages arrive?";
 
 #[derive(Debug, Subcommand)]
@@ -34,7 +34,7 @@ pub enum Command {
         /// Only this code, as -o wide shows it, for example line-silent
         #[arg(long, default_value = "", hide_default_value = true)]
         code: String,
-        /// Only at this place, such as station=S1,building=12* or line=L7
+        /// Only at this location, such as station=S1,building=12* or line=L7
         #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
         selector: String,
     },
@@ -43,37 +43,37 @@ pub enum Command {
         /// As `hearth alarm list` shows it
         number: u64,
     },
-    /// Tell everybody that you look after alarms
+    /// Acknowledge alarms, to show that you are handling them
     Acknowledge {
         /// As `hearth alarm list` shows them
         #[arg(required = true)]
         numbers: Vec<u64>,
-        /// For the others, such as "Li drives there"
+        /// Note for other users, such as "Li is on site"
         #[arg(long, default_value = "", hide_default_value = true)]
         note: String,
     },
-    /// Send no messages about some alarms for a while; they are listed all the same
+    /// Suppress notifications for some alarms for a time; they stay listed
     ///
-    /// An alarm that is still open when the silence ends is told then. Say why with --reason.
+    /// An alarm that is still open when the silence ends is sent then. Give a reason with --reason.
     Silence {
-        /// Only at this place, such as station=S1,building=12* or line=L7; without it everywhere
+        /// Only at this location, such as station=S1,building=12* or line=L7; without it everywhere
         #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
         selector: String,
         /// Only this code, for example line-silent; without it all
         #[arg(long, default_value = "", hide_default_value = true)]
         code: String,
-        /// For how long, such as 30m, 4h or 7d
+        /// Duration, such as 30m, 4h or 7d
         #[arg(long, value_name = "TIME", value_parser = parse_duration_ms)]
         time: u64,
     },
     /// List the silences
     Silences,
-    /// End a silence before its time
+    /// End a silence early
     Unsilence {
         /// As `hearth alarm silences` shows it
         number: u64,
     },
-    /// Send a message over each channel of a node, and say whether it arrived
+    /// Send a test notification on each channel, and show the result
     Test,
 }
 

@@ -10,25 +10,25 @@ use super::json;
 use super::output::{self, Out};
 use super::time::parse_utc_ms;
 
-/// Show who changed what, when, from where and why, and who was refused; the newest last
+/// Show the audit log of changes and refused requests, oldest first
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Only what this user did
+    /// Only entries of this user
     #[arg(long, default_value = "", hide_default_value = true)]
     user: String,
-    /// Only what contains this text, such as the name of a meter
+    /// Only entries that contain this text, such as the name of a meter
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     contains: String,
-    /// Only what was refused
+    /// Only refused requests
     #[arg(long)]
     refused: bool,
-    /// Only since this moment: 2026-01-31, 2026-01-31T06:00:00Z, or 2h ago
+    /// Only since this time: 2026-01-31, 2026-01-31T06:00:00Z, or 2h ago
     #[arg(long, value_parser = parse_utc_ms)]
     from: Option<u64>,
-    /// Only before this moment
+    /// Only before this time
     #[arg(long, value_parser = parse_utc_ms)]
     to: Option<u64>,
-    /// How many rows at most
+    /// Maximum number of rows
     #[arg(long, default_value_t = 100)]
     limit: u32,
 }

@@ -14,23 +14,23 @@ use super::output::{self, Out};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// List the trusted authorities with their fingerprints, and the nodes that have a certificate of each
+    /// List the trusted certificate authorities, their fingerprints and the nodes that use them
     List,
-    /// Make a new authority, or use your company's; within seconds all nodes have a certificate of it
+    /// Rotate to a new certificate authority (CA), or to your own; running nodes get new certificates within seconds
     ///
-    /// The old one stays trusted until `hearth authority remove-old`, so that nodes which are off now can come back.
+    /// The old one stays trusted until `hearth authority remove-old`, so that nodes that are down can return.
     Replace {
-        /// The certificate of your company's authority, PEM, in place of one that the cluster makes
+        /// PEM certificate of your own CA, instead of a generated one
         #[arg(long, value_name = "FILE", requires = "authority_key")]
         authority: Option<PathBuf>,
-        /// The key of that authority, PEM. The cluster keeps it, and every node has it
+        /// PEM private key of that CA. Every node stores a copy
         #[arg(long, value_name = "FILE", requires = "authority")]
         authority_key: Option<PathBuf>,
         /// Replace without asking
         #[arg(long, short)]
         yes: bool,
     },
-    /// Stop trusting the authorities before the present one, once no node needs them
+    /// Stop trusting earlier certificate authorities, once no node uses them
     RemoveOld {
         /// Remove without asking
         #[arg(long, short)]

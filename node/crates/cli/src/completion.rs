@@ -30,7 +30,7 @@ pub enum Shell {
     Fish,
 }
 
-/// Write the completions for a shell
+/// Print a shell completion script
 ///
 /// They complete commands, options, and the names of nodes, lines and meters of the cluster that HEARTH_AT names. For bash add this line to
 /// ~/.bashrc: source <(hearth completions bash)

@@ -9,16 +9,16 @@ use super::output::{self, Out};
 pub enum Command {
     /// List the clusters that you are logged in to
     List,
-    /// Use a cluster with a token that somebody made for you with `hearth token create --for USER`, without a password
+    /// Add a cluster with a token from `hearth token create --for USER`
     ///
     /// For example: hearth context add north --at 10.0.0.1:7400
     Add(context_add::Args),
-    /// Use another cluster from now on
+    /// Switch to another cluster
     Use {
         /// The name of the context
         name: String,
     },
-    /// Forget a cluster; the token stays valid until it ends: `hearth logout` ends it, too
+    /// Remove a context; its token stays valid, unlike with `hearth logout`
     Remove {
         /// The name of the context
         name: String,

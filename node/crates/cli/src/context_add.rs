@@ -23,11 +23,11 @@ pub struct Args {
     /// Read the token from this file; `-` is standard input. Without it you are asked for the token
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
-    /// The fingerprint of the cluster's authority, as `hearth authority list` shows it; without it you are asked whether it is
-    /// right
+    /// Fingerprint of the cluster's certificate authority, from `hearth authority list`; without it you are asked to
+    /// confirm
     #[arg(long, value_name = "HEX")]
     fingerprint: Option<String>,
-    /// A file with the cluster's authorities in place of the fingerprint: `certificates/authorities.pem` of any node
+    /// The cluster's CA certificates, instead of the fingerprint: `certificates/authorities.pem` of any node
     #[arg(long, value_name = "FILE", conflicts_with = "fingerprint")]
     authority: Option<PathBuf>,
 }

@@ -13,7 +13,7 @@ use crate::output::Out;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Decision {
-    /// Accept an empty or partly restored database as it is, and replay all that the spools keep into it
+    /// Accept an empty or partly restored database, and replay the spools into it
     ///
     /// A whole dump of mysqldump does not need this: writing resumes when its last table is loaded. Do not run it while a restore
     /// is under way.
@@ -22,9 +22,9 @@ pub enum Decision {
         #[arg(long, short)]
         yes: bool,
     },
-    /// Take the report of a database that went back out of the status, after its replay
+    /// Clear a database rollback from the status, after its replay
     Acknowledge,
-    /// Let retention make the unusually large deletion that the status reports
+    /// Approve the large retention deletion that the status reports
     ApproveDeletion {
         /// Approve without asking
         #[arg(long, short)]

@@ -41,13 +41,13 @@ pub struct Args {
     /// Protocol of the telegrams
     #[arg(long, value_enum, default_value_t = Protocol::Auto)]
     protocol: Protocol,
-    /// Layout of CJ/T 188 data, if the bytes do not tell it
+    /// Layout of CJ/T 188 data, if it cannot be detected
     #[arg(long, value_enum)]
     layout: Option<Layout>,
-    /// Read the replies by this profile; without it the model is recognised, which a Modbus meter cannot be
+    /// Decode with this profile instead of the detected one; required for Modbus
     #[arg(long, value_name = "NAME")]
     profile: Option<String>,
-    /// Folder with profiles of your own
+    /// Directory of custom profiles
     #[arg(long, value_name = "DIR")]
     profiles: Option<PathBuf>,
     /// Also show what each byte means
@@ -58,7 +58,7 @@ pub struct Args {
 /// Which frames are looked for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub enum Protocol {
-    /// Found out from the telegram
+    /// Detected from the telegram
     Auto,
     /// Wired M-Bus, EN 13757.
     Mbus,

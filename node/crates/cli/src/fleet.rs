@@ -12,33 +12,33 @@ use super::output::{self, Out};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Show the machines, how busy the nodes are, and whether there would be more or fewer of them now, and why
+    /// Show the cloud servers, the load and the current autoscaling decision
     Show,
-    /// Let machines come and go by themselves
+    /// Turn autoscaling on, or change its rules
     ///
-    /// Nodes are added while they need more than the target, and when one is dead; one that is not needed gives away its lines and
-    /// readings before it goes.
+    /// Nodes are added while the load is above the target, or when one is dead. A surplus node is drained and then
+    /// retired.
     Set {
-        /// Nodes, at least
+        /// Minimum number of nodes
         #[arg(long)]
         min: u32,
-        /// Nodes, at most
+        /// Maximum number of nodes
         #[arg(long)]
         max: u32,
-        /// The part of their capacity that the nodes shall use, such as 70%
+        /// Target load as a share of capacity, such as 70%
         #[arg(long, default_value = "70%", value_parser = percent)]
         target_load: u32,
-        /// The capacity of a node: on how many lines it speaks at the same time
+        /// Capacity of a node, in concurrently busy lines
         #[arg(long, default_value_t = 1_000)]
         lines_at_once: u32,
     },
-    /// Let machines come and go only when somebody wants it
+    /// Turn autoscaling off
     Unset,
 }
 
 #[derive(Debug, Subcommand)]
 pub enum CloudCommand {
-    /// Say whether the cloud has everything that new machines need
+    /// Check the credentials, image, flavor, network and quotas for new servers
     Check,
 }
 

@@ -48,10 +48,10 @@ pub struct Args {
     /// List the meters that were not read, and why
     #[arg(long)]
     unread: bool,
-    /// Count the last 24 hours by quarters of an hour, without asking the database: this is fast on every plant
+    /// Count the last 24 hours in 15-minute steps, from memory; fast at any scale
     #[arg(long, conflicts_with_all = ["from", "to", "by", "unread"])]
     recent: bool,
-    /// Only meters that this names: station=S1,building=12* selects those that have both labels
+    /// Only meters that match this selector, such as station=S1,building=12*
     #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
     selector: String,
     /// Only this meter

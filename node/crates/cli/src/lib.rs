@@ -65,20 +65,20 @@ use output::Format;
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = "Options of all commands")]
 pub struct Global {
-    /// Addresses of nodes, HOST:PORT, separated by commas, in place of those that the context knows; the first that answers and
-    /// knows a leader is used
+    /// Node addresses (HOST:PORT, comma-separated) instead of the context's; the first that responds and knows a leader
+    /// is used
     #[arg(long, global = true, env = "HEARTH_AT", value_delimiter = ',')]
     pub at: Vec<String>,
-    /// The cluster, as `hearth context list` names it, in place of the one in use
+    /// Use this context from `hearth context list` instead of the current one
     #[arg(long, global = true, env = "HEARTH_CONTEXT")]
     pub context: Option<String>,
-    /// Why you do it: it is recorded with every change (`hearth audit`)
+    /// Reason for the change, recorded in the audit log
     #[arg(long, global = true, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub reason: String,
-    /// Format of the output
+    /// Output format
     #[arg(short, long, global = true, value_enum, default_value_t = Format::Table)]
     pub output: Format,
-    /// Show the answer again every two seconds, until Ctrl-C
+    /// Refresh every two seconds, until Ctrl-C
     #[arg(long, global = true)]
     pub watch: bool,
     /// Begin CSV with a byte order mark, so that Excel reads it as UTF-8

@@ -20,16 +20,16 @@ const IMPORT_HELP: &str = "\
 The list is CSV, XLSX, XLS or ODS. A row of headings names the columns, in any order and case, also in Chinese or German; --column
 says what other headings mean. Titles, totals and unknown columns are ignored.
 
-  name             needed; a name that exists changes that line, another one creates a line
-  endpoint         needed to create a line: tcp://HOST:PORT, rfc2217://HOST:PORT (telnet), udp://HOST:PORT,
-                   modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT
+  name             required; a name that exists changes that line, another one creates a line
+  endpoint         required for a new line: tcp://HOST:PORT, rfc2217://HOST:PORT (telnet), udp://HOST:PORT,
+                   modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://ID (a DTU)
 
 Optional:
   baud, parity     2400 and even by default
-  extra_answer_ms  how much longer than the standard says its meters may take to answer
-  repeats          of a request that nobody answers: 0 to 5, 2 by default
+  extra_answer_ms  milliseconds added to the protocol's response timeout
+  repeats          retries of a request without a response: 0 to 5, 2 by default
   requires         labels that a node must have to hold the line: name=value;name=value
-  schedule         when its meters are read that have no schedule of their own: every 15m in season; daily 00:00
+  schedule         default schedule of its meters: every 15m in season; daily 00:00
   region, station, community, building, unit, household
                    where the line is; its meters inherit this
   labels           any other labels, which its meters inherit too: name=value;name=value
@@ -43,10 +43,10 @@ to their defaults with --replace.
 pub enum Command {
     /// Add one line: hearth line add cellar 10.0.0.7:4001
     Add(AddLine),
-    /// Create or change lines by a list, as CSV or XLSX
+    /// Create or update lines from a CSV file or spreadsheet
     #[command(after_help = IMPORT_HELP)]
     Import(ImportArgs),
-    /// Write the list of lines, to be changed and imported again
+    /// Export lines, for editing and importing again
     Export(ExportArgs),
     /// Change one line, or many: hearth line set --for station=S1 baud=9600
     ///
@@ -62,10 +62,10 @@ pub enum Command {
         /// Only lines that are down, with the time and the reason; also those that no node holds
         #[arg(long)]
         down: bool,
-        /// Only lines that this names: station=S1,building=12* selects those that have both labels
+        /// Only lines that match this selector, such as station=S1,building=12*
         #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
         selector: String,
-        /// Only lines that have all these words in their name, endpoint or places: "garden 12"
+        /// Only lines that have all these words in their name, endpoint or labels: "garden 12"
         #[arg(long, value_name = "WORDS", default_value = "", hide_default_value = true)]
         search: String,
         /// The order of the lines
@@ -81,7 +81,7 @@ pub enum Command {
         #[arg(add = completion::lines())]
         name: String,
     },
-    /// List dial-in units that have called but belong to no line
+    /// List DTUs (dial-in gateways) that have connected but have no line
     Unregistered,
     /// Remove a line that has no meters
     Remove {
@@ -92,13 +92,13 @@ pub enum Command {
         #[arg(long, short)]
         yes: bool,
     },
-    /// Show, as it happens, when lines move to another node
+    /// Watch lines move between nodes
     Watch {
         /// First show where every line is now
         #[arg(long)]
         present: bool,
     },
-    /// Show what is sent and received on a line, as it happens, as bytes and in words
+    /// Show a line's live traffic, as bytes and decoded
     #[command(
         after_help = "Each row shows: the time (UTC), -> sent or <- received, the reason (poll, read-back, command, \
                             scan or history) with the meter, the frame in words, and its bytes. Bytes that are no frame are shown as \

@@ -29,19 +29,20 @@ use super::verified_node::{VerifiedNode, check_fingerprint};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Who you are; with --node: the user to be, who becomes an admin if there is no such user
+    /// User name; with --node, a user that does not exist is created as an admin
     user: Option<String>,
-    /// Log in with your account of the company: you enter a code at its login page, on any device
+    /// Log in by single sign-on: enter a code at your identity provider, on any device
     #[arg(long, conflicts_with_all = ["user", "password_file", "node"])]
     openid: bool,
     /// Read the password from this file; `-` is standard input
     #[arg(long, value_name = "FILE")]
     password_file: Option<PathBuf>,
-    /// The fingerprint of the cluster's authority, as `hearth authority list` shows it; without it you are asked whether it is
-    /// right
+    /// Fingerprint of the cluster's certificate authority, from `hearth authority list`; without it you are asked to
+    /// confirm
     #[arg(long, value_name = "HEX")]
     fingerprint: Option<String>,
-    /// Log in by the certificate of the node with this configuration file, without a password. Its user or root can do this
+    /// Log in without a password, by the certificate of the node with this configuration file. Requires root or the
+    /// node's user
     #[arg(long, value_name = "FILE", conflicts_with_all = ["password_file", "fingerprint"])]
     node: Option<PathBuf>,
     /// Name of the context; by default that of the cluster

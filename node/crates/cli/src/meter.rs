@@ -17,23 +17,23 @@ const IMPORT_HELP: &str = "\
 The list is CSV, XLSX, XLS or ODS. A row of headings names the columns, in any order and case, also in Chinese or German; --column
 says what other headings mean. Titles, totals and unknown columns are ignored.
 
-  name             needed; a name that exists changes that meter, another one creates a meter
+  name             required; a name that exists changes that meter, another one creates a meter
 
-Needed to create a meter:
+Required for a new meter:
   line             the line has to be imported first
-  dialect          mbus, cjt188 or modbus
+  dialect          the protocol: mbus, cjt188 or modbus
   address          mbus: 0 to 250; 254 for the only meter of a line; the 8 digits of the printed number; or the 16 hex digits
                    of a secondary address; where two meters share that, add - and the 8 digits of the fabrication number
                    cjt188: up to 14 digits
                    modbus: 1 to 247; on a modbus-tcp line also 0 or 255
-  profile          only for modbus; other meters are recognised by their answers
+  profile          required for modbus; other meter models are detected
 
 Optional:
   schedule         when the meter is read: every 15m in season; daily 00:00
   interval_s, offset_s
-                   the older way to write a schedule: seconds between readings, and by how many they are shifted
+                   deprecated, use schedule: seconds between readings, and their offset
   disabled         true: the meter is not read
-  identity         the identity that the meter has to report; answers of other meters are refused
+  identity         the serial number that the meter must report; other responses are rejected
   region, station, community, building, unit, household
                    where the meter is, if that differs from its line
   labels           any other labels: name=value;name=value
@@ -48,10 +48,10 @@ read every 15 minutes.
 pub enum Command {
     /// Add one meter: hearth meter add flat-1 cellar 12345678 --read
     Add(AddMeter),
-    /// Create or change meters by a list, as CSV or XLSX
+    /// Create or update meters from a CSV file or spreadsheet
     #[command(after_help = IMPORT_HELP)]
     Import(ImportArgs),
-    /// Write the list of meters, to be changed and imported again
+    /// Export meters, for editing and importing again
     Export(ExportArgs),
     /// Change one meter, or many: hearth meter set --for station=S1 building=12
     ///
@@ -62,13 +62,14 @@ pub enum Command {
         /// Only meters on this line
         #[arg(long, default_value = "", hide_default_value = true)]
         line: String,
-        /// Only meters that this names: station=S1,building=12* selects those that have both labels
+        /// Only meters that match this selector, such as station=S1,building=12*
         #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
         selector: String,
         /// Deprecated: --for
         #[arg(long = "label", hide = true, conflicts_with = "selector")]
         labels: Vec<String>,
-        /// Only meters that have all these words in their name, address, identity, line or labels, such as garden 12 301
+        /// Only meters that have all these words in their name, address, serial number, line or labels, such as garden
+        /// 12 301
         #[arg(value_name = "WORD")]
         words: Vec<String>,
     },
@@ -87,13 +88,13 @@ pub enum Command {
         #[arg(long, short)]
         yes: bool,
     },
-    /// Read a meter by its schedule again
+    /// Resume polling a meter
     Enable {
         /// Name of the meter, or #ID
         #[arg(add = completion::meters())]
         name: String,
     },
-    /// Stop reading a meter by its schedule
+    /// Stop polling a meter
     Disable {
         /// Name of the meter, or #ID
         #[arg(add = completion::meters())]

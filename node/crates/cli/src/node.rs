@@ -14,13 +14,13 @@ use super::{json, machines, output, status};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// List the nodes; with -o wide their addresses, versions, labels, and when their certificates end
+    /// List the nodes; with -o wide their addresses, versions, labels, and certificate expiry
     List {
         /// Deprecated: -o wide
         #[arg(long, hide = true)]
         wide: bool,
     },
-    /// Move all lines of a node to others, and its leadership, for example before an upgrade; it stays in the cluster
+    /// Move a node's lines and leadership to other nodes; it stays in the cluster
     Drain {
         /// Id or name of the node
         #[arg(add = completion::nodes())]
@@ -41,18 +41,18 @@ pub enum Command {
         #[arg(long, short)]
         yes: bool,
     },
-    /// Start nodes on new machines of the cloud, and show their way until they read meters
+    /// Launch nodes on new cloud servers, and show their progress
     Launch {
-        /// How many
+        /// Number of nodes
         #[arg(long, default_value_t = 1)]
         count: u32,
         /// Do not wait until they run
         #[arg(long)]
         no_wait: bool,
     },
-    /// Let a node on a machine of the cloud give away its lines and readings; then delete the machine
+    /// Drain a cloud node's lines and spool, then delete its server
     Retire {
-        /// Name of the node, or of its machine, which is the same
+        /// Name of the node
         node: String,
         /// Do not wait until the machine is gone
         #[arg(long)]
@@ -61,7 +61,7 @@ pub enum Command {
         #[arg(long, short)]
         yes: bool,
     },
-    /// Hand leadership to another node; to the best voter if none is named
+    /// Transfer leadership to a node; by default to the best voter
     TransferLeader {
         /// Id or name of the node
         #[arg(add = completion::nodes())]

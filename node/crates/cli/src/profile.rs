@@ -14,9 +14,9 @@ use super::output::{Format, Out, table};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Check profiles of your own: decode their recorded telegrams, and compare the values; exit code 1 if any differ
+    /// Check custom profiles against their test telegrams; exit code 1 if any differ
     Check {
-        /// Files with a profile each
+        /// Profile files
         #[arg(required = true)]
         files: Vec<PathBuf>,
     },
@@ -25,7 +25,7 @@ pub enum Command {
         #[command(flatten)]
         folder: Folder,
     },
-    /// Show a profile as a file, which you can change into one of your own
+    /// Print a profile, as a starting point for your own
     Show {
         /// Name of the profile
         name: String,
@@ -36,7 +36,7 @@ pub enum Command {
 
 #[derive(Debug, clap::Args)]
 pub struct Folder {
-    /// Folder with profiles of your own
+    /// Directory of custom profiles
     #[arg(long, value_name = "DIR")]
     profiles: Option<PathBuf>,
 }

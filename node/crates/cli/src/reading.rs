@@ -25,8 +25,8 @@ pub enum Command {
         /// Only readings of this meter, also of one that was removed: its name, or #ID
         #[arg(default_value = "", hide_default_value = true)]
         meter: String,
-        /// Only readings of meters that this names: station=S1,building=12* selects those that have both labels; of the last 7
-        /// days without --from
+        /// Only readings of meters that match this selector, such as station=S1,building=12*; of the last 7 days
+        /// without --from
         #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
         selector: String,
         /// Only readings since this time: 2026-01-31, 2026-01-31T06:00:00Z, or a time ago such as 2h; in UTC
@@ -35,14 +35,15 @@ pub enum Command {
         /// Only readings up to this time
         #[arg(long, value_parser = parse_utc_ms)]
         to: Option<u64>,
-        /// How many readings at most
+        /// Maximum number of readings
         #[arg(long, default_value_t = 100)]
         limit: u32,
-        /// Only doubtful readings, and missed ones of which the wrong answer was kept; of the last 7 days without --from
+        /// Only readings with quality flags, and missed slots with a rejected response; of the last 7 days without
+        /// --from
         #[arg(long)]
         flagged: bool,
-        /// Only readings with this mark, such as jump, index-back, meter-changed or clock-off; may be given several times; of
-        /// the last 7 days without --from
+        /// Only readings with this quality flag, such as jump, index-back, meter-changed or clock-off; may be given
+        /// several times; of the last 7 days without --from
         #[arg(long = "flag", value_name = "MARK", value_parser = parse_mark)]
         flags: Vec<String>,
     },
@@ -52,7 +53,7 @@ pub enum Command {
         #[arg(default_value = "", hide_default_value = true)]
         meter: String,
     },
-    /// Show the days or months of a meter, also those of years: what its counters showed, and what was used
+    /// Show a meter's register values and consumption by day or month
     Series(series::Args),
     /// Write readings from the database to a CSV, XLSX or Parquet file
     #[command(after_long_help = export::AFTER_HELP)]

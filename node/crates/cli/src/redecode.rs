@@ -21,7 +21,7 @@ pub struct Args {
     /// Only readings of this meter
     #[arg(default_value = "", hide_default_value = true)]
     meter: String,
-    /// Only readings of meters that this names: station=S1,building=12* selects those that have both labels
+    /// Only readings of meters that match this selector, such as station=S1,building=12*
     #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
     selector: String,
     /// Only readings since this time: 2026-01-31, 2026-01-31T06:00:00Z, or a time ago such as 2h; in UTC

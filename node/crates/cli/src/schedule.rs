@@ -29,18 +29,18 @@ A schedule is one rule or several, separated by semicolons:
   monthly 1 00:00        every month on this day; last is the last day
   cron 0 6 * * 1         minute, hour, day, month, weekday
 
-Behind each rule there may be, in any order:
+Each rule can be followed by, in any order:
   in season, off season  only in, or outside, the heating season
   within 2h              the reading is on time if it comes within this
   priority high          read before other meters; low: after them
 
 Example: every 15m in season; daily 00:00
 
-Times are in the plant's time zone, which `hearth calendar show` tells.";
+Times are in the plant's time zone, see `hearth calendar show`.";
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// List the policies; where several select a meter, the first in the list counts
+    /// List the policies; where several select a meter, the first in the list applies
     List,
     /// Show a policy
     Get {
@@ -81,7 +81,7 @@ pub struct Set {
     /// Which meters: station=S1,building=12* selects those that have both; by label, name, line, profile or dialect
     #[arg(long = "for", value_name = "SELECTOR")]
     selector: String,
-    /// Where several policies select a meter, the one with the lowest rank counts
+    /// Where several policies select a meter, the lowest rank applies
     #[arg(long, default_value_t = 100)]
     rank: u32,
     /// Change it without asking

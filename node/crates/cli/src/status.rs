@@ -20,7 +20,7 @@ const EVENTS_MAX: usize = 5;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Show what the asked node knows by itself, without asking the leader
+    /// Show the node's own view, without contacting the leader
     #[arg(long)]
     pub local: bool,
 }

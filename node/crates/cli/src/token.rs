@@ -18,17 +18,17 @@ const NODE: &str = "node";
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Make a token; it is shown only once
+    /// Create a token; it is shown only once
     ///
-    /// With `--for node` the answer is the whole command to type on the new machine.
+    /// With `--for node` it prints the complete command to run on the new machine.
     Create {
-        /// `node`, or the user that the token stands for; by default you
+        /// `node` for a join token, or a user name; by default your own
         #[arg(long = "for", value_name = "node|USER")]
         whom: Option<String>,
-        /// What it is for, for example the name of the program
+        /// Purpose, such as the name of the program
         #[arg(long, default_value = "")]
         name: String,
-        /// How long it is valid, such as 1h or 90d; a user's token without this has no end, one for nodes is valid for an hour
+        /// Lifetime, such as 1h or 90d; by default a user's token never expires and a join token lasts an hour
         #[arg(long, value_name = "TIME", value_parser = super::time::span)]
         expires: Option<Duration>,
         /// How many nodes may join with it
@@ -37,12 +37,12 @@ pub enum Command {
     },
     /// List tokens: yours, or as an admin all
     List,
-    /// Make a token invalid, on all nodes within a second
+    /// Revoke a token, on all nodes within a second
     Remove {
         /// As `hearth token list` shows it, or the token itself
         #[arg(required_unless_present = "of")]
         id: Option<String>,
-        /// All tokens of this user, also the logins: for a stolen laptop
+        /// Revoke all tokens and logins of this user
         #[arg(long, value_name = "USER", conflicts_with = "id")]
         of: Option<String>,
     },

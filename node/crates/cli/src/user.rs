@@ -18,11 +18,11 @@ use super::output::{self, Out};
 pub enum Role {
     /// Reads everything and changes nothing
     Viewer,
-    /// Sends commands to meters, and listens to lines
+    /// Also sends commands and traces lines
     Operator,
-    /// Changes lines, meters and schedules
+    /// Also changes lines, meters and schedules
     Engineer,
-    /// Changes the cluster, and who may use it
+    /// Also manages the cluster and its users
     Admin,
 }
 
@@ -41,9 +41,9 @@ impl Role {
 pub enum Command {
     /// List the users, their roles and areas
     List,
-    /// Show who you are, and what you may do
+    /// Show your user, role and area
     Me,
-    /// Add a user, or change one: what you do not say stays as it is
+    /// Create or update a user; omitted options keep their values
     Set {
         name: String,
         #[arg(long)]
@@ -51,7 +51,7 @@ pub enum Command {
         /// Only these lines and meters, for example station=S1,building=12*; "" is all
         #[arg(long, value_name = "SELECTOR")]
         area: Option<String>,
-        /// Ask for a password, with which the user logs in; a program needs none, but a token
+        /// Prompt for a password; programs use a token instead
         #[arg(long)]
         password: bool,
         /// Read this password from a file; `-` is standard input
@@ -65,7 +65,7 @@ pub enum Command {
         #[arg(long, short)]
         yes: bool,
     },
-    /// Change your own password; all your logins end, also this one
+    /// Change your own password; this logs you out everywhere
     Password,
 }
 

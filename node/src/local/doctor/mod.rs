@@ -20,10 +20,10 @@ use serde_json::json;
 
 use super::config_file;
 
-/// Check whether this machine and the database have what a node needs
+/// Check that this machine and the database meet a node's requirements
 ///
-/// It looks at the clock, the ports, the limit of open files, the disk, the database (its rights, its settings and its speed), and the
-/// OpenID provider, if there is one. The exit code is 1 if something has to be repaired.
+/// Checks the clock, ports, open-file limit, disk, database (privileges, settings and speed) and identity provider.
+/// Exits with 1 if anything needs fixing.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// Configuration file of the node

@@ -18,19 +18,19 @@ pub struct Filter {
     /// Only commands to this meter, also one that was removed
     #[arg(long, default_value = "", hide_default_value = true)]
     meter: String,
-    /// Only commands to meters that this names, such as station=S1,building=12*
+    /// Only commands to meters that match this selector, such as station=S1,building=12*
     #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
     selector: String,
     /// Only commands in this state: queued, running, verified, acknowledged, answered, refused, failed, expired, cancelled, unknown
     #[arg(long, default_value = "", hide_default_value = true)]
     state: String,
-    /// Only commands that this person asked for
+    /// Only commands submitted by this user
     #[arg(long, value_name = "NAME", default_value = "", hide_default_value = true)]
     by: String,
-    /// Only commands asked for since this moment: 2026-01-31, 2026-01-31T06:00:00Z, or 2h ago
+    /// Only commands submitted since this time: 2026-01-31, 2026-01-31T06:00:00Z, or 2h ago
     #[arg(long, value_parser = parse_utc_ms)]
     from: Option<u64>,
-    /// Only commands asked for before this moment
+    /// Only commands submitted before this time
     #[arg(long, value_parser = parse_utc_ms)]
     to: Option<u64>,
     /// Only commands of this batch
@@ -45,7 +45,7 @@ pub struct ListArgs {
     /// Only commands that have not ended
     #[arg(long)]
     open: bool,
-    /// How many commands at most
+    /// Maximum number of commands
     #[arg(long, default_value_t = 100)]
     limit: u32,
 }

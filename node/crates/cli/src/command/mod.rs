@@ -39,13 +39,13 @@ const SUBMIT_HELP: &str = "\
 Actions:
   read-now               read the meter outside its schedule
   valve-open, valve-close, valve-percent=40
-                         move the valve; the command is verified when the valve was seen in its new place
+                         move the valve; the command is verified when its new state is read back
   set-clock              set the meter's clock to the present time of the plant
   set-address=17         give one meter another address on its line; hearth then asks it there
-  application-reset      reset what an M-Bus meter answers with
+  application-reset      send an M-Bus application reset
   raw=1040054516         send these bytes as they are, and show what comes back
 
-The last three are sent once. If their answer is lost, hearth looks whether the meter has its new address; of the others it says that
+The last three are never retried. If the response is lost, hearth checks whether the meter has its new address; of the others it says that
 the outcome is unknown.
 
 Many meters:
@@ -68,9 +68,9 @@ pub enum Command {
     },
     /// Find commands, newest first; as far back as the database keeps them
     List(ListArgs),
-    /// Write commands and what became of them to a file
+    /// Export commands and their outcomes to a file
     Export(ExportArgs),
-    /// Cancel a command that has not started, or what has not started of a batch
+    /// Cancel a command that has not started, or the queued commands of a batch
     Cancel {
         /// Id of the command; with --batch, of the batch
         id: u64,
@@ -80,12 +80,12 @@ pub enum Command {
     },
     /// List the commands that were submitted for many meters in the last day, with their progress
     Batches,
-    /// Let no more commands of a batch start; their deadlines wait, too
+    /// Pause a batch, and suspend its deadlines
     Pause {
         /// Id of the batch
         batch: u64,
     },
-    /// Let the commands of a paused batch start again
+    /// Resume a paused batch, or approve one that needs a second person
     Resume {
         /// Id of the batch
         batch: u64,

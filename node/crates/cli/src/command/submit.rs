@@ -26,19 +26,19 @@ pub struct SubmitArgs {
     meter: Option<String>,
     /// What to do: read-now, valve-open, valve-close and others, see below
     action: String,
-    /// All meters that this names, such as station=S1,building=12*; name=* names all
+    /// All meters that match this selector, such as station=S1,building=12*; name=* matches all
     #[arg(long = "for", value_name = "SELECTOR")]
     selector: Option<String>,
-    /// All meters that this list names in a column name or meter, as CSV or XLSX; - for stdin
+    /// All meters in the column `name` or `meter` of this CSV or XLSX file; - for stdin
     #[arg(long, value_name = "FILE", conflicts_with = "selector")]
     meters_from: Option<PathBuf>,
-    /// Start at most so many in a minute
+    /// Maximum number of commands started per minute
     #[arg(long, value_name = "N", conflicts_with = "meter", value_parser = clap::value_parser!(u32).range(1..=60_000))]
     per_minute: Option<u32>,
-    /// Start it within this time or not at all, such as 15m
+    /// Expire the command unless it starts within this time, such as 15m
     #[arg(long, value_parser = parse_duration_ms)]
     deadline: Option<u64>,
-    /// A key of your own: a command that is sent again with the same key is done once
+    /// Idempotency key: a retry with the same key does not queue the command again
     #[arg(long)]
     key: Option<String>,
     /// Wait until it has ended, and show every change; the exit code says whether it succeeded

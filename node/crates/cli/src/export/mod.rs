@@ -36,7 +36,7 @@ Examples:
 
 Columns:
   meter, line, slot (when the reading was due), kind, read_at, a column for each quantity, meter_time (the meter's own clock),
-  valve, quality (a number), quality_words (the same in words, such as low-battery+jump), missed (the reason, if it was not
+  valve, quality (the quality flags as a number), quality_words (by name, such as low-battery+jump), missed (the reason, if it was not
   read), and where the meter is: region, station, community, building, unit, household, and all other labels. What a meter did
   not say is empty. A removed meter keeps its name and place.
 
@@ -70,13 +70,13 @@ pub struct Args {
     /// Time zone of local times, and of --from and --to, such as Europe/Helsinki or UTC; the plant's if absent
     #[arg(long, value_name = "NAME", value_parser = Zone::named)]
     zone: Option<Zone>,
-    /// Format of the file; by its ending if absent
+    /// Format of the file; by default from its extension
     #[arg(long, value_enum)]
     format: Option<Format>,
     /// Only these meters, also removed ones: their names, or #ID
     #[arg(long = "meter", value_name = "NAME", num_args = 1..)]
     meters: Vec<String>,
-    /// Only meters that this names: station=S1,building=12* selects those that have both labels
+    /// Only meters that match this selector, such as station=S1,building=12*
     #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
     selector: String,
     /// Only the meters on this line

@@ -22,7 +22,7 @@ pub struct FileArgs {
     /// Read only this sheet, even if it is hidden; all visible ones with the headings if absent. May be repeated
     #[arg(long = "sheet", value_name = "NAME")]
     sheets: Vec<String>,
-    /// Encoding of a CSV file, such as windows-1252; found out if absent
+    /// Encoding of a CSV file, such as windows-1252; detected by default
     #[arg(long, value_name = "NAME", value_parser = encoding)]
     encoding: Option<&'static Encoding>,
 }

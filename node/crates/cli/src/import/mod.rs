@@ -86,10 +86,10 @@ pub struct ImportArgs {
     /// Only show what would change, column by column
     #[arg(long)]
     dry_run: bool,
-    /// Import only if that changes exactly what a dry run has shown; it tells the name of its plan
+    /// Import only if the changes are exactly those of the dry run that printed this plan id
     #[arg(long, value_name = "PLAN", conflicts_with = "dry_run")]
     plan: Option<String>,
-    /// What the file does not say goes back to its default, instead of staying as it is
+    /// Reset columns that the file lacks to their defaults, instead of keeping them
     #[arg(long)]
     replace: bool,
     #[command(flatten)]
@@ -100,7 +100,7 @@ pub struct ImportArgs {
 pub struct ExportArgs {
     /// File to write, ending with .csv or .xlsx; - for CSV on stdout
     file: PathBuf,
-    /// Only those that this names, such as station=S1,building=12*
+    /// Only those that match this selector, such as station=S1,building=12*
     #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
     pub selector: String,
     /// Overwrite the file if it exists
@@ -113,7 +113,7 @@ pub struct SetArgs {
     /// The name, unless --for selects several; then what to change, such as building=12 household=; an empty value removes it
     #[arg(value_name = "NAME COLUMN=VALUE", required = true)]
     words: Vec<String>,
-    /// All that this names, such as station=S1,building=12*
+    /// All that match this selector, such as station=S1,building=12*
     #[arg(long = "for", value_name = "SELECTOR")]
     pub selector: Option<String>,
     /// Change it without asking

@@ -22,16 +22,16 @@ use crate::table_file::{self, Cell, FileTable};
 use crate::time::{Moment, Zone, parse_moment};
 
 pub const AFTER_HELP: &str = "\
-The span begins at midnight of --from and ends at midnight of --to, in the plant's time zone: --from 2025-11-15 --to 2026-03-16 is
-from 15 November to 15 March. Each row has what the counter showed at both ends, when that was read, and the difference.
+The period begins at midnight of --from and ends at midnight of --to, in the plant's time zone: --from 2025-11-15 --to 2026-03-16 is
+from 15 November to 15 March. Each row has the register at both ends, when that was read, and the difference.
 
-A row with a remark needs a look:
-  estimated     there was no reading within a day; the value lies on a line between the readings before and after
-  first read    the meter was read for the first time after the span had begun
+A row with a remark needs review:
+  estimated     there was no reading within a day; the value is interpolated between the readings before and after
+  first read    the meter was read for the first time after the period began
   last read     the meter was not read any more
-  exchanged     another device was there for a part of the span: each has a row of its own
-  went back     the counter went back without another device
-  doubtful      the reading at one end was marked as jump, implausible or in another unit
+  exchanged     another device was there for a part of the period: each has a row of its own
+  went back     the register decreased on the same device
+  doubtful      the reading at one end has the quality flag jump, implausible or unit-changed
   never read    there is nothing to bill
 
 Examples:
@@ -51,13 +51,13 @@ pub struct Args {
     /// The day after the last one
     #[arg(long, value_name = "DATE", value_parser = parse_moment)]
     to: Moment,
-    /// Only meters that this names, such as station=S1,building=12*
+    /// Only meters that match this selector, such as station=S1,building=12*
     #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
     selector: String,
-    /// Add up by this label, such as household, building or station
+    /// Add subtotals by this label, such as household, building or station
     #[arg(long, value_name = "LABEL")]
     by: Option<String>,
-    /// What is billed
+    /// Register to bill
     #[arg(long, value_enum, default_value_t = Counter::Energy)]
     of: Counter,
     /// Unit of energy

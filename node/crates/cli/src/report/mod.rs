@@ -13,10 +13,10 @@ use super::output::Out;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Show or write what each household used in a span
+    /// Show or write each meter's consumption over a period
     #[command(after_long_help = bill::AFTER_HELP)]
     Bill(bill::Args),
-    /// Show or write how many readings came, by region, model and line, and which meters were not read
+    /// Show or write a day's read rate by region, model and line, and the unread meters
     #[command(after_long_help = readings::AFTER_HELP)]
     Readings(readings::Args),
 }

@@ -34,7 +34,7 @@ Methods:
              or with --hex-digits
   cjt188     CJ/T 188: asks for the address of the only meter on the line. Several meters answer at once, which is reported
              as a collision
-  modbus     Modbus: tries one unit after the other, by reading one register
+  modbus     Modbus: tries each unit id, by reading one register
 
 Without --method the scan uses those for the meters that are registered on the line. On a line without meters it uses cjt188,
 secondary and primary, and on a Modbus TCP line modbus.
@@ -50,10 +50,10 @@ pub struct Args {
     /// How to search: primary, secondary, cjt188 or modbus; may be given several times
     #[arg(long = "method", value_name = "METHOD")]
     methods: Vec<Method>,
-    /// First primary address or Modbus unit to try; 0 is the address of M-Bus meters that were never given one
+    /// First primary address or Modbus unit id to try; 0 is the address of M-Bus meters that were never given one
     #[arg(long)]
     from: Option<u8>,
-    /// Last primary address or Modbus unit to try
+    /// Last primary address or Modbus unit id to try
     #[arg(long)]
     to: Option<u8>,
     /// Only secondary addresses that fit: 8 digits, F for any digit; or 16 with manufacturer, version and medium
@@ -62,7 +62,7 @@ pub struct Args {
     /// Also try the digits A to E in secondary addresses
     #[arg(long)]
     hex_digits: bool,
-    /// How many questions to ask at most; 20,000 if absent
+    /// Maximum number of probes; 20,000 by default
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     limit: u32,
     /// Write the meters that are not registered to this file, for `hearth meter import`

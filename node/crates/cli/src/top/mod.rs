@@ -29,7 +29,7 @@ const FRAME: Duration = Duration::from_millis(500);
 /// Statuses and keys that wait to be shown.
 const QUEUE: usize = 32;
 
-/// Show the cluster as a live screen: nodes, rates, problems and events
+/// Show a live view of nodes, rates, problems and events
 #[derive(Debug, clap::Args)]
 pub struct Args {}
 
