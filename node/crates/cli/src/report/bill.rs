@@ -183,10 +183,18 @@ struct Group {
     missing: u64,
 }
 
+/// A place is named by its whole path: other communities have a building with the same number.
+fn group_name(row: &api::BillRow, by: &str) -> String {
+    match PLACES.iter().position(|place| *place == by) {
+        Some(level) => path(row, level + 1),
+        None => label(row, by).to_owned(),
+    }
+}
+
 fn groups(rows: &[api::BillRow], by: &str) -> BTreeMap<String, Group> {
     let mut groups = BTreeMap::<String, Group>::new();
     for row in rows {
-        let group = groups.entry(label(row, by).to_owned()).or_default();
+        let group = groups.entry(group_name(row, by)).or_default();
         group.rows += 1;
         group.used += row.used.map_or(0, i128::from);
         group.to_check += u64::from(!row.remarks.is_empty());
@@ -210,7 +218,12 @@ fn summary(rows: &[api::BillRow], shown: CounterFormat) -> String {
 }
 
 fn place(row: &api::BillRow) -> String {
-    PLACES.map(|place| label(row, place)).into_iter().filter(|value| !value.is_empty()).collect::<Vec<_>>().join(" / ")
+    path(row, PLACES.len())
+}
+
+fn path(row: &api::BillRow, levels: usize) -> String {
+    let values = PLACES.iter().take(levels).map(|place| label(row, place));
+    values.filter(|value| !value.is_empty()).collect::<Vec<_>>().join(" / ")
 }
 
 fn bill_text(
@@ -344,6 +357,19 @@ mod tests {
                 && text.ends_with("3 rows: 3 kWh used; 2 to check, 1 without a value"),
             "{text}"
         );
+    }
+
+    #[test]
+    fn places_with_the_same_number_are_added_up_apart_and_other_labels_together() {
+        let rows = [("Elm", 1), ("Oak", 2), ("Oak", 4)].map(|(community, used)| {
+            let mut row = row("3", "401", Some(used), "");
+            row.labels.extend([("community".into(), community.into()), ("riser".into(), "east".into())]);
+            row
+        });
+        let sums = |by| groups(&rows, by).iter().map(|(name, sum)| format!("{name}: {}", sum.used)).collect::<Vec<_>>();
+        assert_eq!(sums("building"), ["Elm / 3: 1", "Oak / 3: 6"]);
+        assert_eq!(sums("household"), ["Elm / 3 / 401: 1", "Oak / 3 / 401: 6"]);
+        assert_eq!(sums("riser"), ["east: 7"]);
     }
 
     #[test]
