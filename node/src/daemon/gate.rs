@@ -9,7 +9,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::body::{Body, Bytes};
+use axum::body::{Body, Bytes, HttpBody as _};
 use axum::extract::{Request, State};
 use axum::http::header::{AUTHORIZATION, CONTENT_TYPE};
 use axum::http::{HeaderMap, StatusCode};
@@ -205,6 +205,10 @@ impl Gate {
 
     /// Ends an answer that lasts when its caller is not let in any more.
     fn while_let_in(self, caller: Caller, response: Response) -> Response {
+        // A gRPC error is a single HEADERS frame that ends the stream. With a body after it, gRPC's C core reports UNKNOWN.
+        if response.body().is_end_stream() {
+            return response;
+        }
         let (parts, body) = response.into_parts();
         let answer = LastingAnswer { gate: self, caller, body, next_check: Instant::now() + CHECK_EVERY };
         let frames = stream::unfold(answer, |mut answer| async move { Some((answer.next().await?, answer)) });

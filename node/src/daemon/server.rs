@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
-use axum::body::Body;
+use axum::body::{Body, HttpBody as _};
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, Method, StatusCode, header};
 use axum::middleware::{Next, from_fn, from_fn_with_state};
@@ -176,7 +176,7 @@ async fn answer_on(State(runtime): State<Handle>, request: Request, next: Next) 
     let (frames, body) = mpsc::channel(ANSWER_FRAMES);
     let task = runtime.spawn(async move {
         let (parts, mut body) = next.run(request).await.into_parts();
-        if head.send(parts).is_err() {
+        if head.send((parts, body.is_end_stream())).is_err() {
             return;
         }
         while let Some(frame) = body.frame().await {
@@ -186,10 +186,14 @@ async fn answer_on(State(runtime): State<Handle>, request: Request, next: Next) 
         }
     });
     let task = AbortOnDropHandle::new(task);
-    let Ok(parts) = answered.await else {
+    let Ok((parts, is_empty)) = answered.await else {
         let text = "the request failed: see this node's log\n";
         return (StatusCode::INTERNAL_SERVER_ERROR, text).into_response();
     };
+    // The headers of a gRPC error have to end the stream.
+    if is_empty {
+        return Response::from_parts(parts, Body::empty());
+    }
     // `task` is kept beside the body: dropped with it, it aborts the work.
     let frames = stream::unfold((body, task), |(mut body, task)| async move {
         let frame = body.recv().await?;
