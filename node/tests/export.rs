@@ -28,7 +28,7 @@ pub(crate) async fn plant(dir: &Path, settings: &str) -> Option<(Server, Vec<Nod
 }
 
 /// Readings of meters 1, 2 and 77 at 2020-01-01, `slots` each, a minute apart; meter 2 missed its first.
-fn fill(server: &Server, slots: u32) {
+pub(crate) fn fill(server: &Server, slots: u32) {
     let fill = format!(
         "SET time_zone = '+00:00'; \
          INSERT INTO reading (meter_id, slot, kind, read_at, node_id, line_id, epoch, energy_joule, supply_milli_celsius, \

@@ -25,3 +25,34 @@ async fn a_python_client_finds_the_services_by_reflection_and_asks_for_the_statu
     assert_eq!(answer["nodes"], serde_json::json!(["n1"]));
     assert!(answer["services"].to_string().contains("hearth.admin.v1.Meters"), "{answer}");
 }
+
+#[tokio::test]
+#[ignore = "needs foreign programs: make interop"]
+async fn the_python_example_of_the_manual_prints_readings_and_gets_the_status_of_an_error() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the tree");
+    let tools = root.join(".tools/interop");
+    assert!(tools.join("have/grpc").exists(), "run `make interop`");
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some((server, nodes)) = crate::export::plant(dir.path(), "").await else { return };
+    crate::export::fill(&server, 2);
+    let (token, ca) = (dir.path().join("token"), nodes[0].data_dir.join("certificates/authorities.pem"));
+    std::fs::write(&token, access::token(&nodes[0].data_dir)).expect("written");
+    let example = |selector: &str| {
+        let mut python = Command::new(tools.join("grpc/bin/python"));
+        python.arg(root.join("docs/examples/readings.py")).arg(nodes[0].address()).args([&ca, &token]);
+        python.args(["2020-01-01", "2020-01-02", "--selector", selector]).output().expect("it runs")
+    };
+
+    let output = example("");
+    assert!(output.status.success(), "{}", complaint(&output));
+    let expected = "meter,address,slot,kwh\n\
+                    M0,1,2020-01-01T00:00:00+00:00,1.000\n\
+                    M0,1,2020-01-01T00:01:00+00:00,2.000\n\
+                    M1,1,2020-01-01T00:01:00+00:00,2.000\n\
+                    #77,,2020-01-01T00:00:00+00:00,1.000\n\
+                    #77,,2020-01-01T00:01:00+00:00,2.000\n";
+    assert_eq!(String::from_utf8_lossy(&output.stdout), expected);
+
+    let refusal = complaint(&example("statoin=S1"));
+    assert!(refusal.starts_with("INVALID_ARGUMENT: ") && refusal.contains("statoin"), "{refusal}");
+}
