@@ -121,13 +121,13 @@ pub struct Config {
 }
 
 settings! {
-    /// Who this node is and where others reach it.
+    /// The node's identity and addresses.
     pub struct Node {
         /// The node's name, unique in the cluster. Required.
         name: String = String::new(),
-        /// The folder for everything that this node keeps. Required.
+        /// The data directory. Required.
         data_dir: PathBuf = PathBuf::new(),
-        /// The address and port on which the node serves other nodes and consoles.
+        /// The address and port on which the node serves other nodes, the web console and the API.
         listen: SocketAddr = SocketAddr::from(([127, 0, 0, 1], 7400)),
         /// The `host:port` by which others reach this node, where it differs from `listen`.
         advertise: Option<String> = None,

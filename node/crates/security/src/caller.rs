@@ -181,9 +181,6 @@ This page is [generated](../develop/contributing.md#generated-files) from the pr
             std::fs::write(DOCUMENT, &document).expect("docs/reference/calls.md can be written");
         }
         let written = std::fs::read_to_string(DOCUMENT).unwrap_or_default();
-        assert!(
-            written == document,
-            "docs/reference/calls.md is old: run UPDATE_DOCS=1 cargo test -p hearth-security calls"
-        );
+        assert!(written == document, "docs/reference/calls.md is old: run this test with UPDATE_DOCS=1");
     }
 }

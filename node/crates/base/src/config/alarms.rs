@@ -93,7 +93,8 @@ settings! {
         token_file: Option<PathBuf> = None,
         /// A file with a secret by which each request is signed: the receiver can tell that it comes from hearth. For DingTalk and Feishu, the secret of the bot.
         secret_file: Option<PathBuf> = None,
-        /// A PEM file with the authorities that may have signed the receiver's certificate; absent: the public ones.
+        /// A PEM file with the certificate authorities that may have signed the receiver's certificate; absent: the public
+        /// ones.
         authority_file: Option<PathBuf> = None,
         /// `warning` for all alarms, `critical` for the critical ones only.
         severity: LeastSeverity = LeastSeverity::Warning,
@@ -117,14 +118,15 @@ settings! {
         user: Option<String> = None,
         /// A file with the user's password.
         password_file: Option<PathBuf> = None,
-        /// Who the mails come from.
+        /// The sender address.
         from: String = String::new(),
-        /// Who gets them.
+        /// The recipient addresses.
         to: Vec<String> = Vec::new(),
         /// The name by which a node greets the server (EHLO); absent: the full name of its host.
         #[serde(skip_serializing_if = "Option::is_none")]
         hello_name: Option<String> = None,
-        /// A PEM file with the authorities that may have signed the server's certificate; absent: the public ones.
+        /// A PEM file with the certificate authorities that may have signed the server's certificate; absent: the public
+        /// ones.
         authority_file: Option<PathBuf> = None,
         /// `warning` for all alarms, `critical` for the critical ones only.
         severity: LeastSeverity = LeastSeverity::Warning,
@@ -149,7 +151,8 @@ settings! {
         client_id: Option<String> = None,
         /// What the topics begin with.
         topic: String = "hearth".to_owned(),
-        /// A PEM file with the authorities that may have signed the broker's certificate; absent: the public ones.
+        /// A PEM file with the certificate authorities that may have signed the broker's certificate; absent: the public
+        /// ones.
         authority_file: Option<PathBuf> = None,
         /// `warning` for all alarms, `critical` for the critical ones only.
         severity: LeastSeverity = LeastSeverity::Warning,

@@ -16,7 +16,7 @@ settings! {
         name: String = String::new(),
         /// The image of new machines: its name or id. Debian 12 or Ubuntu, or one that has hearth already.
         image: String = String::new(),
-        /// Their flavor, which says how many processors and how much memory they have: its name or id.
+        /// Their flavor, which sets their CPU cores and memory: its name or id.
         flavor: String = String::new(),
         /// Machines boot from a new volume of so many GiB, which is deleted with them; 0: from the disk of their flavor.
         volume_gib: u32 = 0,

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 settings! {
     /// The replicated log (Raft). The defaults suit one site; nodes in several cities need longer times.
     pub struct Raft {
-        /// How often the leader tells its followers that it lives.
+        /// The interval of the leader's heartbeats.
         #[serde(with = "humantime_serde")]
         heartbeat: Duration = Duration::from_millis(100),
         /// A follower that has not heard the leader for `election_max` waits for a random time of at least this long, and
@@ -67,7 +67,7 @@ impl Lease {
 settings! {
     /// Which nodes vote.
     pub struct Membership {
-        /// The most nodes that vote; an odd number. The others follow the log without a vote.
+        /// The most voters; an odd number. A majority of them is a quorum. Further nodes are learners.
         voters: usize = 5,
     }
     unlisted {

@@ -39,9 +39,9 @@ settings! {
 }
 
 settings! {
-    /// The console's service and what its status warns of.
+    /// The API's limits, and the thresholds of the status.
     pub struct Admin {
-        /// The most rows in one import.
+        /// The most rows in one import request. Clients split longer files.
         import_rows: usize = 20_000,
         /// The most schedule policies. Each is compared with every meter that has no schedule of its own.
         policies: usize = 256,
@@ -102,7 +102,7 @@ settings! {
 }
 
 settings! {
-    /// Who may use the cluster.
+    /// Logins and passwords.
     pub struct Access {
         /// How long a login is valid.
         #[serde(with = "humantime_serde")]

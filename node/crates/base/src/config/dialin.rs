@@ -11,29 +11,29 @@ use serde::{Deserialize, Serialize};
 use super::check::{WrongSetting, at_least_one};
 
 settings! {
-    /// A port on which units call in, and how they speak (docs/guide/dial-in.md). One section for each port.
+    /// A listener for DTUs (dial-in gateways), and their framing (docs/guide/dial-in.md). One section for each port.
     pub struct DialIn {
         /// The address and port. Required.
         listen: SocketAddr = SocketAddr::from(([0, 0, 0, 0], 0)),
-        /// What units register with; the first pattern that fits counts: `{id:8d}{phone:11d}`, `AA 01 {id:11a} 0D`.
+        /// Patterns of the registration message; the first match wins: `{id:8d}{phone:11d}`, `AA 01 {id:11a} 0D`.
         register: Vec<String> = Vec::new(),
-        /// What units send from time to time to show that they live.
+        /// Patterns of heartbeats.
         heartbeat: Vec<String> = Vec::new(),
-        /// The same, for units that expect it back.
+        /// Patterns of heartbeats that the DTU expects to be echoed.
         heartbeat_echo: Vec<String> = Vec::new(),
-        /// What units put before their meters' frames.
+        /// The prefix that DTUs put before their meters' frames.
         prefix: Option<String> = None,
-        /// The packets around everything that units send: `none`, `7b` or `7b-head`.
+        /// The packet format around everything that DTUs send: `none`, `7b` or `7b-head`.
         wrapper: WrapperName = WrapperName::Nothing,
-        /// A unit that sends nothing for this long is gone.
+        /// A DTU that sends nothing for this long is disconnected.
         #[serde(with = "humantime_serde")]
         idle_limit: Duration = Duration::from_secs(5 * 60),
-        /// How long a unit may take to register, and then to get a line.
+        /// How long a DTU may take to register, and then to get a line.
         #[serde(with = "humantime_serde")]
         register_limit: Duration = Duration::from_secs(30),
         /// The most connections on this port.
         units_max: usize = 10_000,
-        /// The most connections from one address. A mobile carrier may hide many units behind one.
+        /// The most connections from one address. A mobile carrier may hide many DTUs behind one.
         per_address_max: usize = 1_000,
     }
 }

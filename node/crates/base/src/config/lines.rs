@@ -17,9 +17,9 @@ settings! {
         /// How long connecting to a gateway may take.
         #[serde(with = "humantime_serde")]
         connect_timeout: Duration = Duration::from_secs(3),
-        /// How often a meter is asked in one slot before the slot is missed.
+        /// Attempts to read a meter in one slot, including retries, before the slot is missed.
         attempts_per_slot: u32 = 3,
-        /// A meter that did not answer in this many slots in a row is silent: it is asked less and less often.
+        /// A meter that did not answer in this many slots in a row is silent, and is polled with backoff.
         silent_after: u32 = 3,
         /// A silent meter is still asked in one of this many slots.
         silent_probe_slots: u32 = 16,
@@ -59,9 +59,9 @@ settings! {
 }
 
 settings! {
-    /// Units that call in, on all ports.
+    /// DTUs (dial-in gateways), on all ports.
     pub struct Units {
-        /// A unit that acknowledges no packet for this long is gone. Must stay well below the lease of 4 s.
+        /// A DTU that acknowledges no packet for this long is disconnected. Must stay well below the lease of 4 s.
         #[serde(with = "humantime_serde")]
         unacked_limit: Duration = Duration::from_millis(2_500),
     }
@@ -99,7 +99,7 @@ settings! {
 }
 
 settings! {
-    /// When a reading is marked as doubtful. Doubts are stored with the reading; no reading is dropped for them.
+    /// Thresholds of the quality flags (docs/reference/quality-flags.md). A flagged reading is still stored.
     pub struct Sanity {
         /// A meter's clock may be off by this much.
         #[serde(with = "humantime_serde")]
@@ -107,11 +107,11 @@ settings! {
         /// The time zone of the meters' clocks, for example `Asia/Shanghai`; absent: the plant's. Meters that keep winter time
         /// all year need a fixed one: `Etc/GMT-1` is an hour ahead of UTC.
         meter_zone: Option<String> = None,
-        /// The most heat or cold that any connection takes, kW. A counter that grew faster has jumped.
+        /// The most heat or cold that any connection takes, kW. A register that grew faster has jumped.
         power_max_kw: u32 = 100_000,
         /// The most water that any connection takes, m3/h.
         flow_max_m3h: u32 = 5_000,
-        /// A counter has also jumped if it grew this many times faster than the meter's own power or flow within a day.
+        /// A register has also jumped if it grew this many times faster than the meter's own power or flow within a day.
         own_factor: u32 = 20,
         /// That comparison is made only above this power, kW.
         own_power_floor_kw: u32 = 1_000,

@@ -14,9 +14,9 @@ use super::storage::Password;
 const ROLES: [&str; 4] = ["viewer", "operator", "engineer", "admin"];
 
 settings! {
-    /// Login with accounts of the company, by OpenID Connect (docs/operate/sso.md). Has to be the same on every node.
+    /// Single sign-on by OpenID Connect (docs/operate/sso.md). Has to be the same on every node.
     pub struct OpenId {
-        /// The address of the provider, as the provider itself writes it. Without one there is no such login.
+        /// The identity provider's issuer URL, exactly as it publishes it. Without one, single sign-on is off.
         issuer: String = String::new(),
         /// The name under which hearth is registered at the provider.
         client_id: String = String::new(),
@@ -32,7 +32,8 @@ settings! {
         roles: BTreeMap<String, String> = BTreeMap::new(),
         /// The claim with the user's area, a selector such as `station=S1`; absent: everybody may see everything.
         area_claim: Option<String> = None,
-        /// A PEM file with the authorities that may have signed the provider's certificate; absent: the public ones.
+        /// A PEM file with the certificate authorities that may have signed the provider's certificate; absent: the public
+        /// ones.
         authority_file: Option<PathBuf> = None,
     }
     fixed {

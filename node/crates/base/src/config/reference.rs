@@ -49,10 +49,7 @@ fn the_document_lists_every_setting_for_operators_with_its_default() {
         std::fs::write(DOCUMENT, &document).expect("docs/reference/settings.md can be written");
     }
     let written = std::fs::read_to_string(DOCUMENT).expect("docs/reference/settings.md");
-    assert!(
-        written == document,
-        "docs/reference/settings.md is old: run UPDATE_DOCS=1 cargo test -p hearth-base reference"
-    );
+    assert!(written == document, "docs/reference/settings.md is old: run this test with UPDATE_DOCS=1");
 }
 
 /// The keys that a page names as `section.key`, in backquotes.

@@ -105,7 +105,7 @@ settings! {
         password_file: Option<PathBuf> = None,
         /// Encrypt connections, and check that the server's certificate is for the host in its endpoint.
         tls: bool = false,
-        /// A PEM file with the authorities that may have signed it; absent: the public ones.
+        /// A PEM file with the certificate authorities that may have signed it; absent: the public ones.
         tls_ca: Option<PathBuf> = None,
         /// `false`: take any certificate that `tls_ca` has signed, like `VERIFY_CA` of MySQL's client. The certificates that MySQL
         /// generates name no host.
@@ -120,7 +120,7 @@ settings! {
         /// How long one statement may take.
         #[serde(with = "humantime_serde")]
         statement_timeout: Duration = Duration::from_secs(30),
-        /// How long one change of the tables may take, and how long a node waits for another that changes them.
+        /// How long one schema migration may take, and how long a node waits for another node's.
         #[serde(with = "humantime_serde")]
         migrate_timeout: Duration = Duration::from_secs(10 * 60),
         /// Connections that write at once.
@@ -131,16 +131,16 @@ settings! {
         /// How long readings are kept, in whole days; 0: for ever.
         #[serde(with = "humantime_serde")]
         retention: Duration = days(1096),
-        /// How long marks of missed slots are kept, in whole days; 0: for ever.
+        /// How long records of missed slots are kept, in whole days; 0: for ever.
         #[serde(with = "humantime_serde")]
         missed_retention: Duration = days(400),
-        /// How long the record of who changed what is kept, in whole days; 0: for ever.
+        /// How long the audit log is kept, in whole days; 0: for ever.
         #[serde(with = "humantime_serde")]
         audit_retention: Duration = days(400),
         /// How long the raw telegrams of readings are kept, in whole days; 0: as long as their readings.
         #[serde(with = "humantime_serde")]
         raw_retention: Duration = Duration::ZERO,
-        /// How long after its end a day is summed up for all meters. Readings that come later are added then.
+        /// How long after its end a day is rolled up for all meters. Readings that come later are added then.
         #[serde(with = "humantime_serde")]
         rollup_grace: Duration = Duration::from_secs(15 * 60),
     }
@@ -190,7 +190,7 @@ settings! {
 }
 
 settings! {
-    /// The account of due slots (docs/reference/ledger.md).
+    /// The slot ledger (docs/reference/ledger.md).
     pub struct Ledger {
         /// How long slots of a silent node stay open, because its spool may still hold their readings.
         #[serde(with = "humantime_serde")]

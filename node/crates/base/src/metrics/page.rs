@@ -155,11 +155,11 @@ impl Metrics {
         hearth.gauge("line_load_max_ratio", load, n.line_load_highest.get() as f64 / 1_000.0);
         let busy = "Lines on which the node speaks at the same time, where its schedules need the most";
         hearth.gauge("lines_busy", busy, n.line_load_sum.get() as f64 / 1_000.0);
-        hearth.gauge("units_connected", "Dial-in units that are connected and known", n.units_connected.get());
-        hearth.gauge("units_unknown", "Dial-in units that have called and have no line", n.units_unknown.get());
-        let refused = "Connections of dial-in units closed before the unit said who it is";
+        hearth.gauge("units_connected", "DTUs that are connected and known", n.units_connected.get());
+        hearth.gauge("units_unknown", "DTUs that have connected and have no line", n.units_unknown.get());
+        let refused = "DTU connections closed before registration";
         hearth.counter("units_refused", refused, n.units_refused.get());
-        let replaced = "Connections of dial-in units closed because the same unit connected again";
+        let replaced = "DTU connections closed because the same DTU connected again";
         hearth.counter("units_replaced", replaced, n.units_replaced.get());
     }
 
@@ -227,7 +227,7 @@ impl Metrics {
         hearth.durations("proposal_duration_seconds", proposal, &n.proposal_durations);
         let offset = "How far the machine's clock is ahead of the cluster's time; negative: behind it";
         hearth.gauge("clock_offset_seconds", offset, facts.clock_ahead_ms as f64 / 1_000.0);
-        let ends = "When the node's certificate ends, Unix time";
+        let ends = "When the node's certificate expires, Unix time";
         hearth.gauge("certificate_expiry_timestamp_seconds", ends, facts.certificate_ends_at / 1_000);
         hearth.counter("logins_refused", "Wrong passwords and tokens", n.logins_refused.get());
         let refused = "Connections closed because of what the other side did, by reason";
@@ -260,11 +260,7 @@ impl ClusterFacts {
 /// These names are the same for all programs, so that dashboards for processes show nodes, too.
 fn process(process: &mut Group<'_>, facts: &NodeFacts) {
     let cpu = clock_gettime(ClockId::ProcessCPUTime);
-    process.counter(
-        "cpu_seconds",
-        "Processor time that the node has used",
-        cpu.tv_sec as f64 + cpu.tv_nsec as f64 / 1e9,
-    );
+    process.counter("cpu_seconds", "CPU time that the node has used", cpu.tv_sec as f64 + cpu.tv_nsec as f64 / 1e9);
     process.gauge("resident_memory_bytes", "Memory that the node uses", resident_bytes());
     // One of them lists the others.
     let open = std::fs::read_dir("/proc/self/fd").map_or(0, |files| files.count().saturating_sub(1));
