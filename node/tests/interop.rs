@@ -31,7 +31,7 @@ async fn a_python_client_finds_the_services_by_reflection_and_asks_for_the_statu
 async fn the_python_example_of_the_manual_prints_readings_and_gets_the_status_of_an_error() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the tree");
     let tools = root.join(".tools/interop");
-    assert!(tools.join("have/grpc").exists(), "run `make interop`");
+    let Some(()) = crate::skip::require("interop", tools.join("have/grpc").exists()) else { return };
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some((server, nodes)) = crate::export::plant(dir.path(), "").await else { return };
     crate::export::fill(&server, 2);
