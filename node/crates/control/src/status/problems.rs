@@ -357,7 +357,7 @@ fn node_versions(reply: &StatusReply) -> Option<Problem> {
     Some(warning(
         coded!("versions-differ", versions = list),
         format!("nodes run different versions: {list}"),
-        "finish the upgrade: drain, upgrade and resume the older nodes one by one",
+        "finish the upgrade: restart the older nodes with the new release, one by one",
     ))
 }
 
