@@ -56,7 +56,13 @@ fn differences(catalogue: &Catalogue, entry: &Entry, golden: &Golden) -> Vec<Dif
     let about = &entry.about;
     let address = match Address::parse(about.dialect, &golden.address) {
         Ok(address) => address,
-        Err(error) => return vec![Difference::new("address", error.remedy, golden.address.as_str())],
+        Err(error) => {
+            return vec![Difference::new(
+                "address",
+                error.general().parameter("expected").unwrap_or_default(),
+                golden.address.as_str(),
+            )];
+        }
     };
     let timing = Timing { baud: 2400, extra: Duration::ZERO, repeats: 0 };
     let target = Target { address, timing, profile: Some(about.name.clone()), catalogue: catalogue.clone() };

@@ -203,7 +203,7 @@ impl DialectDialogue {
         let Target { address, timing, profile, catalogue } = target;
         let (name, reach) = (profile.as_deref(), Reach { address: *address, timing: *timing });
         let dialect = address.dialect();
-        let unknown = || catalogue.unknown(name.unwrap_or_default(), dialect);
+        let unknown = || catalogue.unknown(name.unwrap_or_default(), dialect).text;
         match dialect {
             Dialect::Mbus => {
                 let profiles = catalogue.mbus(name).ok_or_else(unknown)?;
@@ -222,7 +222,7 @@ impl DialectDialogue {
         let Target { address, timing, profile, catalogue } = target;
         let (name, reach) = (profile.as_deref(), Reach { address: *address, timing: *timing });
         let dialect = address.dialect();
-        let unknown = || catalogue.unknown(name.unwrap_or_default(), dialect);
+        let unknown = || catalogue.unknown(name.unwrap_or_default(), dialect).text;
         match action {
             Action::ReadNow | Action::ValveOpen | Action::ValveClose | Action::ValvePercent(_) => {}
             Action::SetClock => return Err("a clock is set with a time".to_owned()),
@@ -251,7 +251,7 @@ impl DialectDialogue {
         let Target { address, timing, profile, catalogue } = target;
         let (name, reach) = (profile.as_deref(), Reach { address: *address, timing: *timing });
         let dialect = address.dialect();
-        let unknown = || catalogue.unknown(name.unwrap_or_default(), dialect);
+        let unknown = || catalogue.unknown(name.unwrap_or_default(), dialect).text;
         let dialogue = match dialect {
             Dialect::Mbus => SettingDialogue::mbus(&reach, &catalogue.mbus(name).ok_or_else(unknown)?, setting)?,
             Dialect::Cjt188 => SettingDialogue::cjt188(&reach, &catalogue.cjt188(name).ok_or_else(unknown)?, setting)?,

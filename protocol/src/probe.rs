@@ -10,8 +10,10 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
+use crate::coded;
+use crate::codes::Message;
 use crate::dialogue::LineFault;
-use crate::meter::{Address, WordError};
+use crate::meter::Address;
 
 /// A line's extra time is cut to this many times the longest that a meter took.
 const HEADROOM: u32 = 3;
@@ -53,10 +55,12 @@ impl fmt::Display for Method {
 }
 
 impl FromStr for Method {
-    type Err = WordError;
-    fn from_str(text: &str) -> Result<Self, WordError> {
+    type Err = Message;
+    fn from_str(text: &str) -> Result<Self, Message> {
         let found = Self::ALL.into_iter().find(|method| method.name() == text);
-        found.ok_or_else(|| WordError::new("method", text, "one of primary, secondary, cjt188, modbus"))
+        found.ok_or_else(|| {
+            coded!(error::TextWrong { kind: "method", text, expected: "one of primary, secondary, cjt188, modbus" })
+        })
     }
 }
 

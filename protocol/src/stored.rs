@@ -7,7 +7,7 @@ use crate::{cjt188, mbus, modbus};
 /// Decodes `raw`, the replies of one dialogue, as a read of a meter with the profile `name` would; or says why it cannot.
 /// Without a name the model is recognised. The identity is empty where the replies give none.
 pub fn decode(dialect: Dialect, raw: &[u8], name: Option<&str>, catalogue: &Catalogue) -> Result<Reading, String> {
-    let unknown = || catalogue.unknown(name.unwrap_or_default(), dialect);
+    let unknown = || catalogue.unknown(name.unwrap_or_default(), dialect).text;
     match dialect {
         Dialect::Mbus => mbus::readout::of_stored(raw, &catalogue.mbus(name).ok_or_else(unknown)?),
         Dialect::Cjt188 => cjt188::reading::of_stored(raw, &catalogue.cjt188(name).ok_or_else(unknown)?),

@@ -7,6 +7,7 @@ use std::sync::{Mutex, PoisonError};
 
 use crate::common::{entry, run_all, steps};
 use proptest::prelude::*;
+use protocol::codes::Message;
 use protocol::meter::{Action, Address, CommandId, Epoch, LineId, MeterId, NodeId};
 use raft_store::codec::{self, CodecError, Kind};
 use raft_store::state::access::{AccessChange, Authority, JoinToken, Role, Secret, Token};
@@ -350,7 +351,7 @@ fn report_units(node: NodeId) -> Entry {
 }
 
 fn replies() -> Vec<(&'static str, Reply)> {
-    let fault = RowFault { row: 3, column: "address".to_owned(), message: "5 belongs to meter m2".to_owned() };
+    let fault = RowFault { row: 3, column: "address".to_owned(), message: Message::uncoded("5 belongs to meter m2") };
     vec![
         ("done", Reply::Done),
         ("node-added", Reply::NodeAdded(NodeId(4))),
@@ -359,7 +360,7 @@ fn replies() -> Vec<(&'static str, Reply)> {
         ("queued", Reply::Queued(CommandId(9))),
         ("applied", Reply::Applied(5)),
         ("missing", Reply::Refused(Refused::missing("line", "l9"))),
-        ("conflict", Reply::Refused(Refused::Conflict("in the way".to_owned()))),
+        ("conflict", Reply::Refused(Refused::Conflict(Message::uncoded("in the way")))),
         ("stale", Reply::Refused(Refused::Stale("epoch 3".to_owned()))),
     ]
 }

@@ -25,6 +25,7 @@ use futures::stream;
 use http_body_util::{BodyExt as _, Limited, StreamBody};
 use hyper::body::Frame;
 use protocol::api::{Caller as Needed, caller_of};
+use protocol::coded;
 use raft_store::state::State as ReplicatedState;
 use security::caller::{Caller, KnownUser, Who};
 use security::tls::port::Connection;
@@ -79,7 +80,7 @@ pub(super) async fn check(State(gate): State<Gate>, mut request: Request, next: 
     request.extensions_mut().insert(caller.clone());
     if matches!(caller.who, Who::Unknown) {
         let Some(place) = connection.place_for_unknown() else {
-            return refuse(Status::resource_exhausted("too many requests at once: log in first"));
+            return refuse(coded!(error::RequestsTooMany).resource_exhausted());
         };
         let request = request.map(|body| Body::new(Limited::new(body, UNKNOWN_BYTES_MAX)));
         return next.run(request).await.map(|body| keep_place(body, place));
@@ -174,7 +175,7 @@ impl Gate {
     async fn user(&self, token: &str) -> Result<Who, Status> {
         let refused = || {
             self.metrics.login_refused();
-            Status::unauthenticated("the token is not valid, or not any more: log in again with `hearth login`")
+            coded!(error::TokenInvalid).unauthenticated()
         };
         let token = Token::parse(token).map_err(|_| refused())?;
         if let Some(user) = known_user(&self.cluster.state().state, &token) {
@@ -183,10 +184,9 @@ impl Gate {
         // It may have been made a moment ago, on another node.
         let _turn = self.unknown_tokens.try_acquire().map_err(|_| refused())?;
         let newest = self.cluster.read().await;
-        let newest =
-            newest.map_err(|error| Status::unavailable(format!("this node cannot tell who you are: {error}")))?;
+        let newest = newest.map_err(|error| coded!(error::CallerUnverified { error }).unavailable())?;
         if newest.state.access.authorities.is_empty() {
-            return Err(Status::unavailable("the cluster is just being created: ask again"));
+            return Err(coded!(error::ClusterBeingCreated).unavailable());
         }
         known_user(&newest.state, &token).map(|user| Who::User(user.into())).ok_or_else(refused)
     }
@@ -234,7 +234,7 @@ impl LastingAnswer {
             if !self.gate.is_let_in(&self.caller) {
                 tracing::info!(caller = %self.caller, "an answer was cut off: the caller is not let in any more");
                 self.body = Body::empty();
-                let status = Status::unauthenticated("the answer ends: the caller is not let in any more");
+                let status = coded!(error::AccessEnded).unauthenticated();
                 return Some(Ok(ending(&status)));
             }
             self.next_check = Instant::now() + CHECK_EVERY;

@@ -15,6 +15,7 @@ use control::backup::file::{self, Backup};
 use control::backup::restore;
 use protocol::api::admin::CreateBackupRequest;
 use protocol::api::admin::backups_client::BackupsClient;
+use protocol::coded;
 use security::tls::authority::{self, Subject};
 use security::tls::certificate::NodeName;
 use security::tls::credentials::Credentials;
@@ -138,7 +139,11 @@ fn create_node(config: &Config, backup: &Backup, reason: &str) -> anyhow::Result
     let signing =
         state.access.signing_authority().context("the backup has no certificate authority: use a later one")?;
     make_private(data_dir)?;
-    let act = saved_state::act(config, format!("restore the backup of {} UTC", utc_time(backup.created_at.0)), reason);
+    let act = saved_state::act(
+        config,
+        coded!(act::BackupRestored { time: format!("{} UTC", utc_time(backup.created_at.0)) }).text,
+        reason,
+    );
     let name =
         NodeName { cluster: state.membership.cluster_id.clone(), node: restore::install(config, backup, None, act)? };
     let subject =

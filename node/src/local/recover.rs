@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 use base::clock::wall_now;
-use base::codes::counted;
 use base::config::Config;
 use base::identity::{Identity, IdentityError};
 use cli::failure::Failure;
@@ -14,6 +13,8 @@ use control::backup::file::Backup;
 use control::backup::restore;
 use mysql::recovery::{self, Inventory, MARKS_EVERY};
 use mysql::{Owner, SessionPurpose};
+use protocol::coded;
+use protocol::codes::counted;
 use raft_store::state::{Entry, LogPosition, State, apply};
 use serde_json::json;
 
@@ -57,7 +58,7 @@ pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
         return Ok(());
     }
     let original = restore::keep_original(&config).map_err(anyhow::Error::from)?;
-    let act = saved_state::act(&config, format!("recover the cluster from node {node}"), reason);
+    let act = saved_state::act(&config, coded!(act::ClusterRecovered { node }).text, reason);
     restore::install(&config, &saved, Some(node), act).map_err(anyhow::Error::from)?;
     hand_over(&config.node.data_dir)?;
     eprintln!("the former Raft log is kept in {}", original.display());
@@ -120,7 +121,7 @@ fn create_node(args: &Args, config: &Config, owner: Owner, inventory: Inventory,
     );
     state.membership.next_node = inventory.last_node + 1;
     make_private(&config.node.data_dir)?;
-    let act = saved_state::act(config, "rebuild the cluster from its database".to_owned(), reason);
+    let act = saved_state::act(config, coded!(act::ClusterRebuilt).text, reason);
     let node = restore::install(config, &Backup { created_at: at, position, state }, None, act)?.0;
     let identity = Identity { cluster_id, cluster_name, node, founder: true };
     write_keys(&config.node.data_dir, config, &identity, &founding)?;

@@ -1,6 +1,5 @@
 //! How a saved state is shown, and how an operator approves that a cluster continues from it.
 
-use base::codes::counted;
 use base::config::Config;
 use cli::confirm::confirm;
 use cli::failure::Failure;
@@ -8,6 +7,7 @@ use cli::format::utc_time;
 use cli::output::Out;
 use control::backup::file::Backup;
 use control::backup::restore;
+use protocol::codes::counted;
 use protocol::meter::NodeId;
 use raft_store::state::record::Act;
 use serde_json::json;

@@ -75,6 +75,20 @@ fn render(text: &str, parameters: &Parameters) -> String {
     template::render(text, |name| parameters.get(name).cloned().unwrap_or_default())
 }
 
+/// `1 line`, `2 lines`, for texts outside the catalogue.
+pub fn counted(number: impl Into<u64>, singular: &str) -> String {
+    match number.into() {
+        1 => format!("1 {singular}"),
+        number => format!("{number} {singular}s"),
+    }
+}
+
+/// For a parameter that stands in quotes and may have characters that cannot be seen.
+pub fn escaped(text: &str) -> String {
+    let quoted = format!("{text:?}");
+    quoted.get(1..quoted.len() - 1).unwrap_or_default().to_owned()
+}
+
 /// A code with the values of its parameters.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Coded {

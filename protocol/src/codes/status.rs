@@ -1,4 +1,4 @@
-//! A message as the error of a gRPC call: its text in the status, its code and parameters in the metadata.
+//! A message in the API. The error of a call has the text in its status, and the code and parameters in its metadata.
 
 use std::collections::BTreeMap;
 
@@ -7,6 +7,7 @@ use tonic::{Code, Status};
 
 use super::Message;
 use super::stored::shortened;
+use crate::api::admin::RowError;
 
 const CODE: &str = "hearth-code";
 const PARAMETERS: &str = "hearth-parameters-bin";
@@ -55,5 +56,12 @@ impl From<&Status> for Message {
         let parameters = json.and_then(|json| serde_json::from_slice(&json).ok());
         let (code, text) = (code.unwrap_or_default().to_owned(), status.message().to_owned());
         Self { code, parameters: parameters.unwrap_or_default(), text }
+    }
+}
+
+/// About a file as a whole, until row and column are filled in.
+impl From<Message> for RowError {
+    fn from(Message { code, parameters, text }: Message) -> Self {
+        Self { message: text, code, parameters, ..Self::default() }
     }
 }

@@ -2,7 +2,7 @@
 //! node of an earlier release. Everything else has its code from where it arises.
 
 use super::template::{Step, first_step};
-use super::{Definition, Message, Parameters};
+use super::{Definition, Message, Parameters, error, result};
 
 /// Bytes of a text that are looked at. A longer one is cut, and so is its last parameter.
 pub(super) const TEXT_MAX: usize = 4_096;
@@ -13,11 +13,31 @@ impl Message {
         let begin = shortened(&text, TEXT_MAX);
         let found = subjects.iter().copied().flatten().find_map(|definition| {
             let mut parameters = Parameters::new();
-            let is_it = definition.texts.iter().any(|template| fits(begin, template, &mut parameters));
+            let is_it = definition.stored_texts().any(|template| fits(begin, template, &mut parameters));
             is_it.then(|| (definition.code.to_owned(), parameters))
         });
         let (code, parameters) = found.unwrap_or_default();
         Self { code, parameters, text }
+    }
+
+    /// The result of an entry of the audit log. A refusal is an error, although it may begin like a result: `node 3 ..`.
+    pub fn recovered_result(text: String, is_done: bool) -> Self {
+        let found = Self::recovered(text, &[result::ALL]);
+        if is_done || found.code == result::RowsWrong::CODE {
+            found
+        } else {
+            Self::recovered(found.text, &[error::ALL])
+        }
+    }
+}
+
+impl Definition {
+    /// A text without words of its own would fit everything.
+    pub(super) fn stored_texts(&self) -> impl Iterator<Item = &'static str> {
+        self.texts
+            .iter()
+            .copied()
+            .filter(|text| first_step(text).is_none_or(|step| !step.before.is_empty() || !step.rest.is_empty()))
     }
 }
 

@@ -60,6 +60,9 @@ fn stored_text_is_recovered_with_its_parameters() {
     );
     assert_eq!(recovered("acknowledge alarm 3 (x)", act::ALL), "alarm-acknowledged more= number=3 what=x");
     assert_eq!(recovered("whatever", act::ALL), "");
+    let refusal = |text: &str| Message::recovered_result(text.to_owned(), false).code;
+    assert_eq!(refusal("node 5 does not exist"), "not-found");
+    assert_eq!(refusal("2 rows are wrong; the first: x does not exist"), "rows-wrong");
     assert_eq!(recovered("remove meter ", act::ALL), "");
     assert_eq!(
         recovered("schedule \"\" is not understood: expected daily", error::ALL),
@@ -73,26 +76,24 @@ fn a_long_stored_text_is_cut_between_two_characters() {
     assert_eq!(message.parameter("meter"), Some("表".repeat(1_361).as_str()));
 }
 
-/// The subjects in which stored text of `subject` is looked for.
-fn searched(subject: &str) -> Vec<&'static [Definition]> {
-    match subject {
-        "act" => vec![act::ALL],
-        "ownership" => vec![ownership::ALL],
-        "result" | "error" => vec![result::ALL, error::ALL],
-        _ => Vec::new(),
-    }
-}
+const STORED: [&str; 4] = ["act", "ownership", "result", "error"];
 
 fn code_of_example(subject: &str, text: &str) -> String {
-    Message::recovered(template::render(text, |_| "2".to_owned()), &searched(subject)).code
+    let text = template::render(text, |_| "2".to_owned());
+    match subject {
+        "act" => Message::recovered(text, &[act::ALL]).code,
+        "ownership" => Message::recovered(text, &[ownership::ALL]).code,
+        _ => Message::recovered_result(text, subject == "result").code,
+    }
 }
 
 #[test]
 fn no_entry_hides_the_stored_text_of_a_later_one() {
-    for (subject, definitions) in SUBJECTS.iter().filter(|(subject, _)| !searched(subject).is_empty()) {
-        for (code, text) in definitions.iter().flat_map(|entry| entry.texts.iter().map(|text| (entry.code, text))) {
-            assert_eq!(code_of_example(subject, text), code, "move {subject} {code} before the entry that hides it");
-        }
+    for (subject, definitions) in SUBJECTS.iter().filter(|(subject, _)| STORED.contains(subject)) {
+        let texts = definitions.iter().flat_map(|entry| entry.stored_texts().map(|text| (entry.code, text)));
+        let found = texts.map(|(code, text)| (code, code_of_example(subject, text)));
+        let hidden: Vec<_> = found.filter(|(code, found)| code != found).collect();
+        assert!(hidden.is_empty(), "{subject}: move the first of each pair before the second: {hidden:?}");
     }
 }
 

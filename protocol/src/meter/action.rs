@@ -8,7 +8,9 @@
 
 use std::fmt;
 
-use super::{Address, Dialect, ValveState, WordError};
+use super::{Address, Dialect, ValveState};
+use crate::coded;
+use crate::codes::Message;
 
 /// The longest telegram that a command may carry, bytes: the longest frame of any dialect.
 pub const RAW_MAX: usize = 512;
@@ -65,7 +67,7 @@ impl Action {
     }
 
     /// Reads an action for a meter of this dialect, which decides what an address looks like.
-    pub fn parse(dialect: Dialect, text: &str) -> Result<Self, WordError> {
+    pub fn parse(dialect: Dialect, text: &str) -> Result<Self, Message> {
         let (name, argument) = text.split_once('=').map_or((text, None), |(name, argument)| (name, Some(argument)));
         Ok(match (name, argument) {
             ("read-now", None) => Self::ReadNow,
@@ -76,7 +78,7 @@ impl Action {
             ("valve-percent", argument) => Self::ValvePercent(percent(argument.unwrap_or_default())?),
             ("set-address", argument) => Self::SetAddress(new_address(dialect, argument.unwrap_or_default())?),
             ("raw", argument) => Self::Raw(telegram(argument.unwrap_or_default())?),
-            _ => return Err(WordError::new("action", text, ACTIONS)),
+            _ => return Err(coded!(error::TextWrong { kind: "action", text, expected: ACTIONS })),
         })
     }
 
@@ -112,23 +114,33 @@ impl Action {
     }
 }
 
-fn percent(text: &str) -> Result<u8, WordError> {
+fn percent(text: &str) -> Result<u8, Message> {
     let digits = text.bytes().all(|byte| byte.is_ascii_digit());
     let percent = text.parse().ok().filter(|percent| digits && *percent <= 100);
-    percent.ok_or_else(|| WordError::new("opening of a valve", text, "valve-percent= and a whole number from 0 to 100"))
+    percent.ok_or_else(|| {
+        coded!(error::TextWrong {
+            kind: "opening of a valve",
+            text,
+            expected: "valve-percent= and a whole number from 0 to 100"
+        })
+    })
 }
 
 /// An M-Bus meter is given a primary address: its secondary address was given by its maker.
-fn new_address(dialect: Dialect, text: &str) -> Result<Address, WordError> {
+fn new_address(dialect: Dialect, text: &str) -> Result<Address, Message> {
     match Address::parse(dialect, text) {
         Ok(address @ Address::MbusPrimary(1..=250)) => Ok(address),
-        _ if dialect == Dialect::Mbus => Err(WordError::new("new M-Bus address", text, "a primary address, 1 to 250")),
+        _ if dialect == Dialect::Mbus => {
+            Err(coded!(error::TextWrong { kind: "new M-Bus address", text, expected: "a primary address, 1 to 250" }))
+        }
         other => other,
     }
 }
 
-fn telegram(text: &str) -> Result<Vec<u8>, WordError> {
-    let wrong = || WordError::new("telegram", text, "raw= and up to 512 bytes as pairs of hex digits");
+fn telegram(text: &str) -> Result<Vec<u8>, Message> {
+    let wrong = || {
+        coded!(error::TextWrong { kind: "telegram", text, expected: "raw= and up to 512 bytes as pairs of hex digits" })
+    };
     let digits: Option<Vec<u8>> =
         text.chars().filter(|c| !c.is_whitespace()).map(|c| c.to_digit(16).map(|digit| digit as u8)).collect();
     let digits = digits.filter(|digits| !digits.is_empty() && digits.len() % 2 == 0).ok_or_else(wrong)?;

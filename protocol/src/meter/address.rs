@@ -11,7 +11,9 @@
 
 use std::fmt;
 
-use super::{Dialect, WordError};
+use super::Dialect;
+use crate::coded;
+use crate::codes::Message;
 
 /// The CJ/T 188 address whoever is alone on a line answers to.
 const EVERYONE: u64 = 0xAA_AAAA_AAAA_AAAA;
@@ -81,7 +83,7 @@ impl Address {
 
     /// Reads an address as people write it in import files; the forms are in the module's picture. Eight digits up to
     /// `00000250` are a primary address.
-    pub fn parse(dialect: Dialect, text: &str) -> Result<Self, WordError> {
+    pub fn parse(dialect: Dialect, text: &str) -> Result<Self, Message> {
         match dialect {
             Dialect::Mbus if text.len() == 16 => Self::parse_secondary(text),
             Dialect::Mbus if text.len() == 25 => Self::parse_enhanced(text),
@@ -89,33 +91,27 @@ impl Address {
                 Some(primary @ 1..=250) => Ok(Self::MbusPrimary(primary)),
                 _ if text.len() == 8 && hex(text).is_some() => Self::parse_secondary(&format!("{text}FFFFFFFF")),
                 Some(primary @ (0 | 254)) => Ok(Self::MbusPrimary(primary)),
-                _ => {
-                    let remedy =
-                        "0 to 250, 254, all 8 digits of the printed number, or 16 hex digits of a secondary address";
-                    Err(WordError::new("M-Bus address", text, remedy))
-                }
+                _ => Err(coded!(row::MbusAddressWrong { text })),
             },
             Dialect::Cjt188 => Self::parse_cjt188(text),
             Dialect::Modbus => match number(text) {
                 Some(unit @ (0..=247 | 255)) => Ok(Self::ModbusUnit(unit)),
-                _ => Err(WordError::new("Modbus address", text, "a unit from 1 to 247; over Modbus TCP also 0 or 255")),
+                _ => Err(coded!(row::ModbusAddressWrong { text })),
             },
         }
     }
 
-    fn parse_secondary(text: &str) -> Result<Self, WordError> {
-        let wrong = |remedy| WordError::new("M-Bus secondary address", text, remedy);
-        let bits = hex(text).ok_or_else(|| wrong("16 hex digits IIIIIIIIMMMMVVTT"))?;
+    fn parse_secondary(text: &str) -> Result<Self, Message> {
+        let bits = hex(text).ok_or_else(|| coded!(row::MbusSecondaryWrong { text }))?;
         let (id, manufacturer) = ((bits >> 32) as u32, (bits >> 16) as u16);
         if has_wildcard(id) {
-            return Err(wrong("one meter, without the wildcard F in its first 8 digits: that is for scans"));
+            return Err(coded!(row::MbusSecondaryOfMany { text }));
         }
         Ok(Self::MbusSecondary { id, manufacturer, version: (bits >> 8) as u8, medium: bits as u8 })
     }
 
-    fn parse_enhanced(text: &str) -> Result<Self, WordError> {
-        let remedy = "16 hex digits IIIIIIIIMMMMVVTT, - and 8 digits of the fabrication number, without F";
-        let wrong = || WordError::new("M-Bus secondary address", text, remedy);
+    fn parse_enhanced(text: &str) -> Result<Self, Message> {
+        let wrong = || coded!(row::MbusFabricationWrong { text });
         let (address, number) = text.split_once('-').filter(|(_, number)| number.len() == 8).ok_or_else(wrong)?;
         let fabrication = hex(number).map(|number| number as u32).filter(|number| !has_wildcard(*number));
         match (Self::parse_secondary(address)?, fabrication) {
@@ -126,11 +122,10 @@ impl Address {
         }
     }
 
-    fn parse_cjt188(text: &str) -> Result<Self, WordError> {
-        let wrong = |remedy| WordError::new("CJ/T 188 address", text, remedy);
-        let digits = hex(text).filter(|_| text.len() <= 14).ok_or_else(|| wrong("1 to 14 decimal or hex digits"))?;
+    fn parse_cjt188(text: &str) -> Result<Self, Message> {
+        let digits = hex(text).filter(|_| text.len() <= 14).ok_or_else(|| coded!(row::Cjt188AddressWrong { text }))?;
         if digits & NUMBER == EVERYONE & NUMBER {
-            return Err(wrong("one meter, not the address of whoever is alone on the line (AA..): that is for scans"));
+            return Err(coded!(row::Cjt188AddressOfAll { text }));
         }
         let [_, address @ ..] = digits.to_be_bytes();
         Ok(Self::Cjt188(address))
@@ -171,8 +166,8 @@ impl fmt::Display for Address {
 mod tests {
     use super::*;
 
-    fn remedy(dialect: Dialect, text: &str) -> &'static str {
-        Address::parse(dialect, text).expect_err("refused").remedy
+    fn remedy(dialect: Dialect, text: &str) -> Message {
+        Address::parse(dialect, text).expect_err("refused")
     }
 
     #[test]

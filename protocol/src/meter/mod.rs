@@ -18,6 +18,9 @@ pub use quality::Quality;
 pub use reading::{Frozen, Kept, Measurement, Quantity, Reading, SetDay, ValveState};
 pub use shape::Shape;
 
+use crate::coded;
+use crate::codes::Message;
+
 /// A node of the cluster. Given by the replicated log, never used twice.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId(pub u64);
@@ -76,32 +79,13 @@ impl fmt::Display for Dialect {
 }
 
 impl FromStr for Dialect {
-    type Err = WordError;
-    fn from_str(text: &str) -> Result<Self, WordError> {
+    type Err = Message;
+    fn from_str(text: &str) -> Result<Self, Message> {
         match text {
             "mbus" => Ok(Self::Mbus),
             "cjt188" => Ok(Self::Cjt188),
             "modbus" => Ok(Self::Modbus),
-            _ => Err(WordError::new("dialect", text, "one of mbus, cjt188, modbus")),
+            _ => Err(coded!(row::DialectWrong { text, dialects: "mbus, cjt188, modbus" })),
         }
-    }
-}
-
-/// A word that is not in the vocabulary: names the thing, the value and the remedy.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{thing} \"{value}\" is not understood: expected {remedy}")]
-pub struct WordError {
-    /// What was being read.
-    pub thing: &'static str,
-    /// What stood there.
-    pub value: String,
-    /// What may stand there.
-    pub remedy: &'static str,
-}
-
-impl WordError {
-    /// An error about `thing`, which had `value` and should have been `remedy`.
-    pub fn new(thing: &'static str, value: &str, remedy: &'static str) -> Self {
-        Self { thing, value: value.to_owned(), remedy }
     }
 }

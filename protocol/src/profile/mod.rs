@@ -16,6 +16,8 @@ use std::fmt;
 use std::sync::{Arc, LazyLock};
 
 use crate::choice::{Choice, Shelf};
+use crate::coded;
+use crate::codes::Message;
 use crate::meter::{Address, Dialect, Kept};
 use crate::probe::Sighting;
 use crate::wake_up::WakeUp;
@@ -146,16 +148,16 @@ impl Catalogue {
     }
 
     /// Why a meter of `dialect` cannot be read by the profile `name`, with those it could be read by.
-    pub fn unknown(&self, name: &str, dialect: Dialect) -> String {
+    pub fn unknown(&self, name: &str, dialect: Dialect) -> Message {
         let names: Vec<_> = self.entries().map(|entry| &entry.about).filter(|about| about.dialect == dialect).collect();
         let names: Vec<_> = names.into_iter().map(|about| about.name.as_str()).collect();
-        let names = names.join(", ");
+        let profiles = names.join(", ");
         match self.named(name) {
-            None if name.is_empty() => format!("{dialect} does not say what a model is: name one of {names}"),
+            None if name.is_empty() => coded!(row::ProfileMissing { dialect, profiles }),
             Some(Entry { about: About { dialect: other, .. }, .. }) if *other != dialect => {
-                format!("profile \"{name}\" is one of {other}, not of {dialect}: name one of {names}")
+                coded!(row::ProfileOfOtherDialect { profile: name, other, dialect, profiles })
             }
-            _ => format!("profile \"{name}\" is not known: name one of {names}"),
+            _ => coded!(row::ProfileUnknown { profile: name, profiles }),
         }
     }
 

@@ -10,6 +10,7 @@
 use super::explain::{self, Part};
 use super::{Fault, TELEGRAM_BYTES_MIN, next_telegram, reply};
 use crate::cjt188::payload::Rules;
+use crate::coded;
 use crate::detect::{self, Frame, FrontFault};
 use crate::mbus::compact::Formats;
 use crate::meter::Dialect;
@@ -89,7 +90,7 @@ impl<'a> Explainer<'a> {
             _ => {
                 self.noise.get_or_insert(begin);
                 let noise = bytes.get(..self.noise_length(bytes)).unwrap_or(bytes);
-                self.add(vec![Part::new(begin, noise, "belongs to no telegram")]);
+                self.add(vec![Part::new(begin, noise, coded!(telegram::NoTelegram))]);
             }
         }
     }
@@ -131,8 +132,8 @@ fn broken(bytes: &[u8], dialect: Option<Dialect>, fault: FrontFault, rules: Rule
 /// The part with the bytes that came; `None` if none did.
 fn as_received(part: &Part, rest: &[u8]) -> Option<Part> {
     match rest.get(..part.bytes.len()) {
-        Some(bytes) => Some(Part::new(part.offset, bytes, part.what.as_str())),
-        None => (!rest.is_empty()).then(|| Part::new(part.offset, rest, "cut off")),
+        Some(bytes) => Some(Part::new(part.offset, bytes, part.what.clone())),
+        None => (!rest.is_empty()).then(|| Part::new(part.offset, rest, coded!(telegram::CutOff))),
     }
 }
 
@@ -194,7 +195,7 @@ mod tests {
 
     fn wrong(explained: &Explained) -> Vec<(usize, &str)> {
         let wrong = explained.parts.iter().filter(|part| part.is_wrong);
-        wrong.map(|part| (part.offset, part.what.as_str())).collect()
+        wrong.map(|part| (part.offset, part.what.text.as_str())).collect()
     }
 
     fn code(explained: &Explained) -> &str {

@@ -16,6 +16,8 @@ use super::mbus::is_fixed;
 use super::{front, hex, words};
 use crate::bytes::Cursor;
 use crate::cjt188::payload::Rules;
+use crate::coded;
+use crate::codes::Message;
 use crate::detect::{self, Frame};
 use crate::mbus::frame::{self as mbus, ci};
 use crate::mbus::kind;
@@ -29,21 +31,21 @@ use crate::meter::Dialect;
 pub struct Part {
     pub offset: usize,
     pub bytes: Vec<u8>,
-    pub what: String,
+    pub what: Message,
     /// Whether a fault shows here; only [`super::broken`] says so.
     pub is_wrong: bool,
 }
 
 impl Part {
-    pub fn new(offset: usize, bytes: &[u8], what: impl Into<String>) -> Self {
-        Self { offset, bytes: bytes.to_vec(), what: what.into(), is_wrong: false }
+    pub fn new(offset: usize, bytes: &[u8], what: Message) -> Self {
+        Self { offset, bytes: bytes.to_vec(), what, is_wrong: false }
     }
 
     pub fn json(&self) -> Json {
         Json::Object(vec![
             ("offset", Json::number(self.offset)),
             ("hex", Json::text(hex(&self.bytes))),
-            ("what", Json::text(self.what.as_str())),
+            ("what", Json::text(self.what.text.as_str())),
         ])
     }
 
@@ -60,7 +62,7 @@ struct Cutter<'a> {
 }
 
 impl Cutter<'_> {
-    fn cut(&mut self, count: usize, what: impl Into<String>) {
+    fn cut(&mut self, count: usize, what: Message) {
         let count = count.min(self.rest.rest().len());
         let bytes = self.rest.take(count).unwrap_or_default();
         if !bytes.is_empty() {
@@ -77,49 +79,48 @@ impl Cutter<'_> {
 /// The parts of one telegram that begins at `offset` of its line.
 pub fn parts(bytes: &[u8], dialect: Option<Dialect>, rules: Rules<'_>, offset: usize) -> Vec<Part> {
     let mut cutter = Cutter { rest: Cursor::new(bytes), at: offset, parts: Vec::new() };
-    cutter.cut(detect::preamble(bytes), "preamble");
+    cutter.cut(detect::preamble(bytes), coded!(telegram::Preamble));
     match front(bytes, dialect) {
         Ok((Frame::Mbus(frame), _)) => explain_mbus(&frame, &mut cutter),
         Ok((Frame::Cjt188(frame), _)) => cjt188::explain(&frame, rules, &mut cutter),
         Ok((Frame::Modbus(frame, direction), _)) => modbus::explain(&frame, direction, &mut cutter),
         Err(fault) => {
             let before = fault.offset.saturating_sub(cutter.at - offset);
-            cutter.cut(before, "not read");
-            cutter.cut(1, format!("{}: {}", fault.code, fault.message));
+            cutter.cut(before, coded!(telegram::PartNotRead));
+            cutter.cut(1, coded!(telegram::Fault { code: fault.code, message: fault.message }));
         }
     }
-    cutter.cut(bytes.len(), "not read");
+    cutter.cut(bytes.len(), coded!(telegram::PartNotRead));
     cutter.parts
 }
 
 fn explain_mbus(frame: &mbus::Frame, cutter: &mut Cutter<'_>) {
     match frame {
-        mbus::Frame::Ack => cutter.cut(1, "acknowledgement"),
+        mbus::Frame::Ack => cutter.cut(1, coded!(telegram::Acknowledgement)),
         mbus::Frame::Short { control, address } => {
-            cutter.cut(1, "start of a short frame");
-            cutter.cut(1, format!("C, {}", control_word(*control)));
-            cutter.cut(1, format!("A, primary address {address}"));
+            cutter.cut(1, coded!(telegram::ShortStart));
+            cutter.cut(1, coded!(telegram::Control { word: control_word(*control) }));
+            cutter.cut(1, coded!(telegram::PrimaryAddress { address }));
             end(cutter);
         }
         mbus::Frame::Long { control, address, ci, data } => {
-            let length = data.len() + 3;
-            for what in ["start".to_owned(), format!("length {length}"), "length again".to_owned()] {
-                cutter.cut(1, what);
-            }
-            cutter.cut(1, "start again");
-            cutter.cut(1, format!("C, {}", control_word(*control)));
-            cutter.cut(1, format!("A, primary address {address}"));
-            cutter.cut(1, format!("CI, {}", kind::name(*ci)));
+            cutter.cut(1, coded!(telegram::Start));
+            cutter.cut(1, coded!(telegram::Length { length: data.len() + 3 }));
+            cutter.cut(1, coded!(telegram::LengthAgain));
+            cutter.cut(1, coded!(telegram::StartAgain));
+            cutter.cut(1, coded!(telegram::Control { word: control_word(*control) }));
+            cutter.cut(1, coded!(telegram::PrimaryAddress { address }));
+            cutter.cut(1, coded!(telegram::Kind { kind: kind::name(*ci) }));
             explain_data(*ci, data, cutter);
-            cutter.cut(cutter.left().saturating_sub(2), "data, not read");
+            cutter.cut(cutter.left().saturating_sub(2), coded!(telegram::DataNotRead));
             end(cutter);
         }
     }
 }
 
 fn end(cutter: &mut Cutter<'_>) {
-    cutter.cut(1, "checksum");
-    cutter.cut(1, "stop");
+    cutter.cut(1, coded!(telegram::Checksum));
+    cutter.cut(1, coded!(telegram::Stop));
 }
 
 const fn control_word(control: u8) -> &'static str {
@@ -140,9 +141,9 @@ fn explain_data(kind: u8, data: &[u8], cutter: &mut Cutter<'_>) {
             long_header(kind, data, cutter);
         }
         ci::SHORT_HEADER if data.len() >= 4 => {
-            for (length, what) in [(1, "access number"), (1, "status"), (2, "configuration")] {
-                cutter.cut(length, what);
-            }
+            cutter.cut(1, coded!(telegram::AccessNumber));
+            cutter.cut(1, coded!(telegram::Status));
+            cutter.cut(2, coded!(telegram::Configuration));
         }
         ci::NO_HEADER => {}
         _ if is_fixed(kind) && payload.is_some() => return explain_fixed(payload.as_ref(), cutter),
@@ -155,23 +156,23 @@ fn explain_data(kind: u8, data: &[u8], cutter: &mut Cutter<'_>) {
 fn long_header(kind: u8, data: &[u8], cutter: &mut Cutter<'_>) {
     let header = crate::mbus::header::Header::decode(&mut Cursor::new(data));
     let Some(header) = header.map(|h| if kind == ci::LONG_HEADER_MSB { h.swapped() } else { h }) else { return };
-    cutter.cut(4, format!("identification {:08X}", header.id));
-    cutter.cut(2, format!("manufacturer {}", words::manufacturer(header.manufacturer)));
-    cutter.cut(1, format!("version {}", header.version));
-    cutter.cut(1, format!("medium {}", words::medium(header.medium)));
-    cutter.cut(1, format!("access number {}", header.access));
-    cutter.cut(1, format!("status {:02X}", header.status.0));
-    cutter.cut(2, "signature");
+    cutter.cut(4, coded!(telegram::IdentificationIs { number: format!("{:08X}", header.id) }));
+    cutter.cut(2, coded!(telegram::Manufacturer { maker: words::manufacturer(header.manufacturer) }));
+    cutter.cut(1, coded!(telegram::Version { version: header.version }));
+    cutter.cut(1, coded!(telegram::Medium { medium: words::medium(header.medium) }));
+    cutter.cut(1, coded!(telegram::AccessNumberIs { number: header.access }));
+    cutter.cut(1, coded!(telegram::StatusIs { status: format!("{:02X}", header.status.0) }));
+    cutter.cut(2, coded!(telegram::Signature));
 }
 
 fn explain_fixed(payload: Option<&Payload<'_>>, cutter: &mut Cutter<'_>) {
-    for (length, what) in [(4, "identification"), (1, "access number"), (1, "status")] {
-        cutter.cut(length, what);
-    }
-    cutter.cut(1, "unit of counter 1, with bits of the medium");
-    cutter.cut(1, "unit of counter 2, with bits of the medium");
+    cutter.cut(4, coded!(telegram::Identification));
+    cutter.cut(1, coded!(telegram::AccessNumber));
+    cutter.cut(1, coded!(telegram::Status));
+    cutter.cut(1, coded!(telegram::CounterUnit { number: 1 }));
+    cutter.cut(1, coded!(telegram::CounterUnit { number: 2 }));
     for record in payload.map(|payload| payload.records.as_slice()).unwrap_or_default() {
-        cutter.cut(4, format!("counter: {}", shown(record)));
+        cutter.cut(4, coded!(telegram::Counter { value: shown(record) }));
     }
 }
 
@@ -180,18 +181,22 @@ fn explain_records(data: &[u8], records: &[Record<'_>], cutter: &mut Cutter<'_>)
     for part in record::parts(data) {
         let bytes = data.get(at..at + part.length()).unwrap_or_default();
         match part {
-            record::Part::Filler => cutter.cut(1, "filler"),
+            record::Part::Filler => cutter.cut(1, coded!(telegram::Filler)),
             record::Part::Makers(length) => {
-                let more = if bytes.first() == Some(&0x1F) { ", more telegrams follow" } else { "" };
-                cutter.cut(1, format!("DIF, manufacturer data to the end{more}"));
-                cutter.cut(length, "manufacturer data");
+                let begin = match bytes.first() {
+                    Some(0x1F) => coded!(telegram::MakersDataMore),
+                    _ => coded!(telegram::MakersDataBegin),
+                };
+                cutter.cut(1, begin);
+                cutter.cut(length, coded!(telegram::MakersData));
             }
             record::Part::Record { dif, vif, value } => {
                 explain_dif(dif, bytes, cutter);
                 explain_vif(bytes.get(dif..dif + vif).unwrap_or_default(), cutter);
                 let length_byte = usize::from(bytes.first().is_some_and(|dif| dif & 0x0F == 0x0D));
-                cutter.cut(length_byte, "LVAR, length of the value");
-                let what = records.next().map_or_else(|| "value".to_owned(), |r| format!("value: {}", shown(r)));
+                cutter.cut(length_byte, coded!(telegram::ValueLength));
+                let what = records.next().map(|record| coded!(telegram::ValueIs { value: shown(record) }));
+                let what = what.unwrap_or_else(|| coded!(telegram::Value));
                 cutter.cut(value - length_byte, what);
             }
         }
@@ -207,10 +212,10 @@ fn shown(record: &Record<'_>) -> String {
 fn explain_dif(count: usize, bytes: &[u8], cutter: &mut Cutter<'_>) {
     let first = bytes.first().copied().unwrap_or_default();
     let function = ["instantaneous", "maximum", "minimum", "error"].get(usize::from(first >> 4 & 3)).unwrap_or(&"");
-    cutter.cut(1, format!("DIF, {function}, {}, storage bit {}", coding(first), first >> 6 & 1));
+    cutter.cut(1, coded!(telegram::Dif { function, coding: coding(first), storage: first >> 6 & 1 }));
     for byte in bytes.get(1..count).unwrap_or_default() {
         let (subunit, tariff, storage) = (byte >> 6 & 1, byte >> 4 & 3, byte & 0xF);
-        cutter.cut(1, format!("DIFE, storage bits {storage}, tariff bits {tariff}, subunit bit {subunit}"));
+        cutter.cut(1, coded!(telegram::Dife { storage, tariff, subunit }));
     }
 }
 
@@ -237,15 +242,15 @@ const fn coding(dif: u8) -> &'static str {
 
 fn explain_vif(block: &[u8], cutter: &mut Cutter<'_>) {
     match block {
-        [0x7C | 0xFC, ..] => cutter.cut(block.len(), "VIF, plain text with its extensions"),
+        [0x7C | 0xFC, ..] => cutter.cut(block.len(), coded!(telegram::VifText)),
         [table @ (0xFB | 0xFD), _, ..] => {
             let name = if *table == 0xFB { "alternate" } else { "main" };
-            cutter.cut(1, format!("VIF, {name} extension table"));
-            cutter.cut(1, format!("VIFE, {}", quantity(block.get(..2).unwrap_or_default())));
+            cutter.cut(1, coded!(telegram::VifTable { table: name }));
+            cutter.cut(1, coded!(telegram::Vife { meaning: quantity(block.get(..2).unwrap_or_default()) }));
             extensions(block, 2, cutter);
         }
         _ => {
-            cutter.cut(1, format!("VIF, {}", quantity(block.get(..1).unwrap_or_default())));
+            cutter.cut(1, coded!(telegram::Vif { quantity: quantity(block.get(..1).unwrap_or_default()) }));
             extensions(block, 1, cutter);
         }
     }
@@ -262,7 +267,7 @@ fn extensions(block: &[u8], first: usize, cutter: &mut Cutter<'_>) {
             (Some(before), Some(with)) if with.exp10 != before.exp10 => format!("x 10^{}", with.exp10 - before.exp10),
             _ => "extension".to_owned(),
         };
-        cutter.cut(1, format!("VIFE, {what}"));
+        cutter.cut(1, coded!(telegram::Vife { meaning: what }));
     }
 }
 

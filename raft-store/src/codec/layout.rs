@@ -14,6 +14,7 @@ use bincode::de::read::Reader as _;
 use bincode::enc::Encoder;
 use bincode::error::{DecodeError, EncodeError};
 use bincode::{Decode, Encode};
+use protocol::codes::Message;
 use protocol::meter::{CommandId, Epoch, LineId, MeterId, NodeId};
 
 use super::CodecError;
@@ -83,6 +84,19 @@ macro_rules! number {
     )+};
 }
 number!(NodeId, LineId, MeterId, CommandId, Epoch, UnixMillis);
+
+/// Only the text has bytes.
+impl HasLayout for Message {
+    type Layout = String;
+
+    fn to_layout(&self) -> String {
+        self.text.clone()
+    }
+
+    fn from_layout(text: String) -> Result<Self, CodecError> {
+        Ok(Self::uncoded(text))
+    }
+}
 
 impl<T: HasLayout> HasLayout for Vec<T> {
     type Layout = List<T::Layout>;

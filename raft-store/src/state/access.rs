@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use imbl::OrdMap;
+use protocol::coded;
 
 use super::identity::{Identities, Identity};
 use super::plant::Selector;
@@ -224,7 +225,7 @@ impl Access {
     pub(super) fn change(&mut self, at: UnixMillis, change: &AccessChange) -> Result<Reply, Refused> {
         match change {
             AccessChange::Create { .. } if !self.authorities.is_empty() => {
-                return Err(Refused::Conflict("the cluster has its first administrator already".to_owned()));
+                return Err(Refused::Conflict(coded!(error::FirstAdminExists)));
             }
             AccessChange::Create { authority, id, token } => {
                 self.authorities.push(authority.clone());
@@ -235,7 +236,7 @@ impl Access {
             AccessChange::AddAuthority(authority) => self.add_authority(authority)?,
             AccessChange::RemoveAuthorities(certificates) => self.remove_authorities(certificates)?,
             AccessChange::SetUser { name, .. } if self.identities.of_user(name).is_some() => {
-                return Err(Refused::Conflict(format!("only a login at the OpenID provider changes user {name}")));
+                return Err(Refused::Conflict(coded!(error::UserOfProvider { user: name })));
             }
             AccessChange::SetOpenIdUser { name, identity, role, area } => {
                 self.set_openid_user(at, name, identity, *role, area.as_ref())?;
@@ -256,7 +257,7 @@ impl Access {
             AccessChange::AddJoinToken { id, token } => {
                 keep(&mut self.join_tokens, |token| at < token.expires_at.plus(LISTED_AFTER_EXPIRY));
                 if self.join_tokens.len() >= TOKENS_MAX {
-                    let text = format!("there are {TOKENS_MAX} tokens for new nodes already: remove some of them");
+                    let text = coded!(error::JoinTokensTooMany { most: TOKENS_MAX });
                     return Err(Refused::Conflict(text));
                 }
                 self.join_tokens.insert(*id, token.clone());
@@ -267,10 +268,10 @@ impl Access {
 
     fn add_authority(&mut self, authority: &Authority) -> Result<(), Refused> {
         if self.authorities.iter().any(|known| known.certificate == authority.certificate) {
-            return Err(Refused::Conflict("this authority is trusted already".to_owned()));
+            return Err(Refused::Conflict(coded!(error::AuthorityTrusted)));
         }
         if self.authorities.len() >= AUTHORITIES_MAX {
-            let text = format!("{AUTHORITIES_MAX} authorities are trusted already: remove the old ones first");
+            let text = coded!(error::AuthoritiesTooMany { most: AUTHORITIES_MAX });
             return Err(Refused::Conflict(text));
         }
         self.authorities.push(authority.clone());
@@ -280,8 +281,7 @@ impl Access {
     fn remove_authorities(&mut self, certificates: &[String]) -> Result<(), Refused> {
         let is_removed = |authority: &Authority| certificates.contains(&authority.certificate);
         if self.signing_authority().is_some_and(is_removed) {
-            let text = "the newest authority signs all certificates: add another one before you remove it";
-            return Err(Refused::Conflict(text.to_owned()));
+            return Err(Refused::Conflict(coded!(error::AuthorityInUse)));
         }
         self.authorities.retain(|authority| !is_removed(authority));
         Ok(())
@@ -296,7 +296,7 @@ impl Access {
         password: Option<&Secret>,
     ) -> Result<(), Refused> {
         if role == Role::Admin && area.is_some() {
-            let text = format!("an admin has no area, because an admin can change it: give user {name} the area \"\"");
+            let text = coded!(error::AdminWithArea { user: name });
             return Err(Refused::Conflict(text));
         }
         if role != Role::Admin {
@@ -350,7 +350,7 @@ impl Access {
     fn refuse_last_admin(&self, name: &str) -> Result<(), Refused> {
         let mut admins = self.users.iter().filter(|(_, user)| user.role == Role::Admin).map(|(name, _)| name);
         if admins.next().is_some_and(|admin| admin == name) && admins.next().is_none() {
-            let text = format!("{name} is the only admin: make another user an admin first");
+            let text = coded!(error::OnlyAdmin { user: name });
             return Err(Refused::Conflict(text));
         }
         Ok(())
@@ -365,7 +365,7 @@ impl Access {
         if of_user().count() >= TOKENS_MAX {
             let logins = of_user().filter(|(_, token)| token.is_login);
             let oldest = logins.min_by_key(|(id, token)| (token.created_at, **id)).map(|(id, _)| *id);
-            let text = || format!("user {} has {TOKENS_MAX} tokens already: remove some of them", token.user);
+            let text = || coded!(error::TokensTooMany { user: token.user, most: TOKENS_MAX });
             self.tokens.remove(&oldest.ok_or_else(|| Refused::Conflict(text()))?);
         }
         self.tokens.insert(id, token.clone());
@@ -378,17 +378,14 @@ impl Access {
         let is_admin = |user: &User| user.role == Role::Admin;
         let by_user = !token.made_by.is_empty() && token.machine().is_none();
         if by_user && !self.users.get(&token.made_by).is_some_and(is_admin) {
-            let text = format!("{}, who made the token, is no admin any more: make a new one", token.made_by);
+            let text = coded!(error::JoinTokenOfNoAdmin { user: token.made_by });
             return Err(Refused::Conflict(text));
         }
         if at >= token.expires_at {
-            return Err(Refused::Conflict(
-                "the token has expired: make a new one with `hearth token create`".to_owned(),
-            ));
+            return Err(Refused::Conflict(coded!(error::JoinTokenExpired)));
         }
         if token.uses_left == 0 {
-            let text = "the token was used as often as it may be: make a new one with `hearth token create`";
-            return Err(Refused::Conflict(text.to_owned()));
+            return Err(Refused::Conflict(coded!(error::JoinTokenUsed)));
         }
         token.uses_left -= 1;
         Ok(())

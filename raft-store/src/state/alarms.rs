@@ -11,6 +11,7 @@
 use std::collections::BTreeMap;
 
 use imbl::OrdMap;
+use protocol::coded;
 use protocol::meter::LineId;
 
 use super::plant::Selector;
@@ -317,7 +318,7 @@ impl Alarms {
         match self.alarms.get(&number) {
             None => return Err(Refused::missing("alarm", number)),
             Some(Alarm { end: Some(_), .. }) => {
-                return Err(Refused::Conflict(format!("alarm {number} has ended: it needs nobody any more")));
+                return Err(Refused::Conflict(coded!(error::AlarmEnded { number })));
             }
             Some(_) => {}
         }
@@ -330,7 +331,7 @@ impl Alarms {
 
     fn add_silence(&mut self, silence: &Silence) -> Result<bool, Refused> {
         if self.silences.len() >= SILENCES_MAX {
-            let text = format!("there are {SILENCES_MAX} silences, the most there can be: remove one first");
+            let text = coded!(error::SilencesTooMany { most: SILENCES_MAX });
             return Err(Refused::Conflict(text));
         }
         self.last_number += 1;

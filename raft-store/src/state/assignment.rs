@@ -14,6 +14,7 @@
 //! An epoch has one owner, epochs only grow, and a change that was decided on an old epoch changes nothing.
 
 use imbl::OrdMap;
+use protocol::coded;
 use protocol::meter::{Epoch, LineId, NodeId};
 
 use super::UnixMillis;
@@ -93,7 +94,7 @@ pub struct Revocation {
 
 impl Assignment {
     pub(super) fn add_line(&mut self, at: UnixMillis, line: LineId) {
-        let cause = "new line".to_owned();
+        let cause = coded!(ownership::LineNew).text;
         let fresh = Ownership { epoch: Epoch(0), phase: Phase::Orphan, was_released: true, since: at, cause };
         self.lines.insert(line, fresh);
     }
@@ -176,7 +177,7 @@ impl Assignment {
         line.was_released = true;
         match next {
             Some(to) => line.give(at, to, line.cause.clone()),
-            None => line.orphan(at, format!("released by node {node}")),
+            None => line.orphan(at, coded!(ownership::Released { node }).text),
         }
         true
     }

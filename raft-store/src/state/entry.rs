@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::{CommandId, Epoch, LineId, MeterId, NodeId};
 
 use super::UnixMillis;
@@ -391,10 +393,9 @@ pub enum Reply {
 }
 
 /// Why an entry was not carried out.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Refused {
     /// Something named does not exist.
-    #[error("{thing} {value} does not exist")]
     Missing {
         /// The noun.
         thing: String,
@@ -402,10 +403,8 @@ pub enum Refused {
         value: String,
     },
     /// Something is in the way.
-    #[error("{0}")]
-    Conflict(String),
+    Conflict(Message),
     /// Decided under an ownership or term that has ended.
-    #[error("{0} is out of date")]
     Stale(String),
 }
 
@@ -413,6 +412,39 @@ impl Refused {
     /// `thing` called `value` does not exist.
     pub fn missing(thing: &str, value: impl fmt::Display) -> Self {
         Self::Missing { thing: thing.to_owned(), value: value.to_string() }
+    }
+
+    /// With its code.
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Missing { thing, value } => coded!(error::NotFound { kind: thing, name: value }),
+            Self::Conflict(message) => message.clone(),
+            Self::Stale(what) => coded!(error::OutOfDate { what }),
+        }
+    }
+}
+
+impl fmt::Display for Refused {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.message().fmt(f)
+    }
+}
+
+impl std::error::Error for Refused {}
+
+impl Reply {
+    /// The messages whose codes its bytes do not keep.
+    pub fn messages_mut(&mut self) -> Vec<&mut Message> {
+        match self {
+            Self::Rows(faults) => faults.iter_mut().map(|fault| &mut fault.message).collect(),
+            Self::Refused(Refused::Conflict(message)) => vec![message],
+            Self::Refused(Refused::Missing { .. } | Refused::Stale(_))
+            | Self::Done
+            | Self::NodeAdded(_)
+            | Self::Imported { .. }
+            | Self::Queued(_)
+            | Self::Applied(_) => Vec::new(),
+        }
     }
 }
 

@@ -10,6 +10,7 @@
 //! has is not here: the leader looks. A machine and its node have the same name.
 
 use imbl::OrdMap;
+use protocol::coded;
 
 use super::{Refused, Reply, UnixMillis};
 
@@ -150,7 +151,7 @@ impl Fleet {
             }
             FleetChange::Forget(name) => {
                 if self.machine_mut(name)?.retiring_since.is_none() {
-                    return Err(Refused::Conflict(format!("machine {name} is to stay: retire it first")));
+                    return Err(Refused::Conflict(coded!(error::MachineNotRetired { machine: name })));
                 }
                 self.machines.remove(name);
             }
@@ -168,7 +169,7 @@ impl Fleet {
             return Err(Refused::Stale(format!("number {number} for a new machine")));
         }
         if self.machines.len() >= MACHINES_MAX {
-            return Err(Refused::Conflict(format!("there are {MACHINES_MAX} machines already: retire one first")));
+            return Err(Refused::Conflict(coded!(error::MachinesTooMany { most: MACHINES_MAX })));
         }
         self.last_number = number;
         if by.is_empty() {
@@ -190,12 +191,12 @@ impl FleetRules {
         let Self { min, max, target_percent, lines_at_once } = self;
         let wrong = match () {
             () if *min == 0 || min > max => {
-                format!("{min} to {max} nodes: the least has to be 1 or more, and not above the most")
+                coded!(error::FleetSizeWrong { min, max })
             }
             () if !(10..=100).contains(target_percent) => {
-                format!("a target load of {target_percent} %: it has to be 10 to 100")
+                coded!(error::FleetLoadWrong { percent: target_percent })
             }
-            () if *lines_at_once == 0 => "0 lines at once for a node: it has to be at least 1".to_owned(),
+            () if *lines_at_once == 0 => coded!(error::FleetLinesWrong),
             () => return Ok(()),
         };
         Err(Refused::Conflict(wrong))

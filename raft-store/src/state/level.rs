@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+use protocol::coded;
 use protocol::meter::{Action, Address, NodeId};
 
 use super::access::AccessChange;
@@ -33,10 +34,7 @@ impl FeatureLevel {
         if self >= needed {
             return Ok(());
         }
-        Err(Refused::Conflict(format!(
-            "{what} needs feature level {needed}, and the cluster is at level {self}: upgrade or remove the older nodes, \
-             and unset node.max_feature_level"
-        )))
+        Err(Refused::Conflict(coded!(error::FeatureLevelTooLow { what, needed, level: self })))
     }
 
     /// Refuses `entry` if it needs more than this level, and names the first endpoint or address that does.
@@ -53,7 +51,7 @@ impl FeatureLevel {
         let refused = self.admit(entry).err()?;
         let fault = |value: GatedValue| {
             let ((row, column), why) = (value.cell?, self.require(value.level, &value.text).err()?);
-            Some(RowFault::new(row, column, why.to_string()))
+            Some(RowFault::new(row, column, why.message()))
         };
         let faults: Vec<RowFault> = entry.gated_values().into_iter().filter_map(fault).collect();
         Some(if faults.is_empty() { Reply::Refused(refused) } else { Reply::Rows(faults) })

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use imbl::OrdMap;
+use protocol::coded;
 use protocol::meter::NodeId;
 
 use super::{Refused, Reply, UnixMillis};
@@ -66,7 +67,7 @@ impl Membership {
         first: &NewNode,
     ) -> Result<Reply, Refused> {
         if self.is_created() {
-            return Err(Refused::Conflict(format!("cluster {} exists already", self.cluster_id)));
+            return Err(Refused::Conflict(coded!(error::ClusterExists { cluster: self.cluster_id })));
         }
         self.cluster_id = cluster_id.to_owned();
         self.cluster_name = cluster_name.to_owned();
@@ -105,7 +106,7 @@ impl Membership {
             } else {
                 continue;
             };
-            let text = format!("{thing} {value} belongs to node {id}: choose another, or remove that node first");
+            let text = coded!(error::NodeTaken { kind: thing, value, node: id });
             return Err(Refused::Conflict(text));
         }
         Ok(())
@@ -130,7 +131,7 @@ impl Membership {
     pub(super) fn set_address(&mut self, node: NodeId, address: &str, may_share: bool) -> Result<Reply, Refused> {
         let other = self.members.iter().find(|(id, m)| **id != node && m.address == address);
         if let Some((other, _)) = other.filter(|_| !may_share) {
-            return Err(Refused::Conflict(format!("address {address} belongs to node {other}: choose another")));
+            return Err(Refused::Conflict(coded!(error::NodeAddressTaken { address, node: other })));
         }
         self.member_mut(node)?.address = address.to_owned();
         Ok(Reply::Done)

@@ -58,6 +58,7 @@ use level::FeatureLevel;
 use membership::{Membership, NewNode};
 use plant::Plant;
 use presence::{Presence, UnitReport};
+use protocol::coded;
 use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 use record::{Act, Record, RecordedAct};
 use recovery::Recovery;
@@ -242,9 +243,7 @@ impl State {
             if let Some(machine) = self.access.join_tokens.get(&token).and_then(JoinToken::machine)
                 && !(machine == newcomer.name && self.fleet.is_wanted(machine))
             {
-                return Err(Refused::Conflict(format!(
-                    "the token is for machine {machine}, which has to be wanted still"
-                )));
+                return Err(Refused::Conflict(coded!(error::JoinTokenOfMachine { machine })));
             }
         }
         let reply = self.membership.add_node(at, newcomer, key)?;
@@ -255,7 +254,7 @@ impl State {
     fn remove_node(&mut self, node: NodeId) -> Result<Reply, Refused> {
         let held = self.assignment.held_by(node);
         if held > 0 {
-            return Err(Refused::Conflict(format!("node {node} still holds {held} lines: drain it first")));
+            return Err(Refused::Conflict(coded!(error::NodeHoldsLines { node, lines: held })));
         }
         self.presence.forget_node(node);
         self.membership.remove(node)
@@ -306,11 +305,11 @@ impl State {
     fn remove_line(&mut self, name: &str) -> Result<Reply, Refused> {
         let line = self.registry.line_named(name).ok_or_else(|| Refused::missing("line", name))?.id;
         if let Some(node) = self.assignment.owner(line) {
-            let text = format!("line {name} is held by node {node}: it has to be released first");
+            let text = coded!(error::LineHeld { line: name, node });
             return Err(Refused::Conflict(text));
         }
         if let Some(command) = self.commands.first_open_on(line) {
-            let text = format!("line {name} has an open command {command}: cancel it or let it end first");
+            let text = coded!(error::HasOpenCommand { kind: "line", name, command });
             return Err(Refused::Conflict(text));
         }
         self.registry.remove_line(line)?;
@@ -322,7 +321,7 @@ impl State {
     fn remove_meter(&mut self, at: UnixMillis, name: &str) -> Result<Reply, Refused> {
         let meter = self.registry.meter_named(name).ok_or_else(|| Refused::missing("meter", name))?.id;
         if let Some(command) = self.commands.open_on_meter(meter) {
-            let text = format!("meter {name} has an open command {command}: cancel it or let it end first");
+            let text = coded!(error::HasOpenCommand { kind: "meter", name, command });
             return Err(Refused::Conflict(text));
         }
         let before = self.clone();
@@ -383,14 +382,14 @@ impl State {
             known.map(|meter| meter.line).ok_or_else(|| Refused::missing("meter", meter))
         };
         let lines = batch.meters.iter().map(line_of).collect::<Result<Vec<LineId>, Refused>>()?;
-        let first = lines.first().ok_or_else(|| Refused::Conflict("no meter is selected".to_owned()))?;
+        let first = lines.first().ok_or_else(|| Refused::Conflict(coded!(error::BatchEmpty)))?;
         if let Action::SetAddress(address) = &batch.action {
             let other = self.registry.addresses.get(&(*first, *address)).filter(|other| !batch.meters.contains(other));
             if let Some(other) = other.and_then(|other| self.registry.meters.get(other)) {
-                return Err(Refused::Conflict(format!("address {address} belongs to meter {} already", other.name)));
+                return Err(Refused::Conflict(coded!(error::NewAddressTaken { address, meter: other.name })));
             }
             if lines.len() > 1 {
-                return Err(Refused::Conflict(format!("address {address} is for one meter, not for {}", lines.len())));
+                return Err(Refused::Conflict(coded!(error::NewAddressOfMany { address, meters: lines.len() })));
             }
         }
         self.skip_unverified_command_ids(at);

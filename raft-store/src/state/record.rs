@@ -2,6 +2,7 @@
 //! can be without the other. The leader copies the record to the database, and then it leaves the state.
 
 use imbl::OrdMap;
+use protocol::coded;
 
 use super::{Refused, Reply, UnixMillis};
 
@@ -50,7 +51,7 @@ impl Record {
         if self.acts.len() < WAITING_MAX {
             return Ok(());
         }
-        let text = format!("{WAITING_MAX} changes wait to be recorded in the database: bring it back first");
+        let text = coded!(error::AuditLogFull { most: WAITING_MAX });
         Err(Refused::Conflict(text))
     }
 
@@ -87,15 +88,15 @@ pub(super) fn result(reply: &Reply) -> (bool, String) {
     match reply {
         Reply::Refused(refused) => (false, refused.to_string()),
         Reply::Rows(faults) => {
-            let first = faults.first().map(|fault| fault.message.clone()).unwrap_or_default();
-            (false, format!("{} rows are wrong; the first: {first}", faults.len()))
+            let first = faults.first().map(|fault| fault.message.text.clone()).unwrap_or_default();
+            (false, coded!(result::RowsWrong { rows: faults.len(), error: first }).text)
         }
         Reply::Done => (true, String::new()),
-        Reply::NodeAdded(node) => (true, format!("node {node}")),
+        Reply::NodeAdded(node) => (true, coded!(result::NodeAdded { node }).text),
         Reply::Imported { created, updated, unchanged } => {
-            (true, format!("{created} created, {updated} updated, {unchanged} unchanged"))
+            (true, coded!(result::RowsImported { created, updated, unchanged }).text)
         }
-        Reply::Queued(command) => (true, format!("command {command}")),
+        Reply::Queued(command) => (true, coded!(result::CommandQueued { command }).text),
         Reply::Applied(count) => (true, count.to_string()),
     }
 }

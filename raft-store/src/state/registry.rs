@@ -5,6 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use imbl::OrdMap;
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::{Address, LineId, MeterId};
 
 use super::address_rules::{address_fault, endpoint_fault};
@@ -158,11 +160,11 @@ pub struct RowFault {
     /// The column at fault.
     pub column: String,
     /// A fragment naming the value and the remedy.
-    pub message: String,
+    pub message: Message,
 }
 
 impl RowFault {
-    pub(super) fn new(row: usize, column: &str, message: String) -> Self {
+    pub(super) fn new(row: usize, column: &str, message: Message) -> Self {
         Self { row: u32::try_from(row + 1).unwrap_or(u32::MAX), column: column.to_owned(), message }
     }
 }
@@ -212,10 +214,7 @@ fn refuse_repeated<'a>(names: impl Iterator<Item = &'a str>) -> Vec<RowFault> {
     let mut faults = Vec::new();
     for (row, name) in names.enumerate() {
         match first.get(name) {
-            Some(earlier) => {
-                let text = format!("{name} stands in row {earlier} already: keep one of them");
-                faults.push(RowFault::new(row, "name", text));
-            }
+            Some(earlier) => faults.push(RowFault::new(row, "name", coded!(row::NameTwice { name, row: earlier }))),
             None => drop(first.insert(name, row + 1)),
         }
     }
@@ -299,8 +298,7 @@ impl Registry {
             let mut others = registered.chain(earlier.iter().copied());
             let is_shared = |other: &LineSpec| endpoint::is_shared(&spec.endpoint, &spec.requires, &other.requires);
             if let Some(other) = others.find(|other| other.name != spec.name && is_shared(other)) {
-                let text =
-                    format!("{} is the channel of line {} already: a channel is one line", spec.endpoint, other.name);
+                let text = coded!(row::ChannelTaken { endpoint: spec.endpoint, line: other.name });
                 faults.push(RowFault::new(row, "endpoint", text));
             }
             earlier.push(spec);
@@ -341,8 +339,8 @@ impl Registry {
         let mut done = Imported::new();
         next.vacate(rows);
         for (row, spec) in rows.iter().enumerate() {
-            if let Err(fault) = next.import_meter(row, spec, &mut done) {
-                faults.push(fault);
+            if let Err((column, message)) = next.import_meter(spec, &mut done) {
+                faults.push(RowFault::new(row, column, message));
             }
         }
         if !faults.is_empty() {
@@ -362,18 +360,17 @@ impl Registry {
         }
     }
 
-    fn import_meter(&mut self, row: usize, spec: &MeterSpec, done: &mut Imported<MeterId>) -> Result<(), RowFault> {
+    /// The error has the column at fault.
+    fn import_meter(&mut self, spec: &MeterSpec, done: &mut Imported<MeterId>) -> Result<(), (&'static str, Message)> {
         if let MeterSchedule::Interval { interval_s, offset_s } = spec.schedule
             && offset_s >= interval_s
         {
-            let text = format!("an offset of {offset_s} s is not less than the interval of {interval_s} s");
-            return Err(RowFault::new(row, "schedule", text));
+            let text = coded!(row::OffsetNotLess { offset: offset_s, interval: interval_s });
+            return Err(("schedule", text));
         }
-        let line = self.line_named(&spec.line).ok_or_else(|| {
-            RowFault::new(row, "line", format!("line {} does not exist: import lines first", spec.line))
-        })?;
+        let line = self.line_named(&spec.line).ok_or_else(|| ("line", coded!(row::LineMissing { line: spec.line })))?;
         if let Some(text) = address_fault(self, line, spec.address) {
-            return Err(RowFault::new(row, "address", text));
+            return Err(("address", text));
         }
         let line = line.id;
         let known = self.meter_names.get(&spec.name).copied();
@@ -401,7 +398,11 @@ impl Registry {
         let count = self.meters_of(id).count();
         let name = self.lines.get(&id).map(|line| line.spec.name.clone()).unwrap_or_default();
         if count > 0 {
-            return Err(Refused::Conflict(format!("line {name} has {count} meters: remove or move them first")));
+            return Err(Refused::Conflict(coded!(error::LineHasMeters {
+                line: name,
+                meters: count,
+                remedy: "remove or move them first"
+            })));
         }
         if let Some(line) = self.lines.remove(&id) {
             self.channels.remove(&line.spec.endpoint, id);

@@ -36,7 +36,10 @@ fn every_entry_with_a_new_endpoint_waits_for_level_4_and_names_it() {
             Entry::AdoptLines { at: AT, lines: vec![(LineId(50), line.clone())] },
         ] {
             let recorded = Entry::Recorded { at: AT, act: Act::default(), entry: Box::new(entry.clone()) };
-            assert_eq!(FeatureLevel::RECOVERY.admit(&recorded), Err(Refused::Conflict(words.clone())));
+            let refused = FeatureLevel::RECOVERY.admit(&recorded);
+            assert!(
+                matches!(refused, Err(Refused::Conflict(why)) if why.text == words && why.code == "feature-level-too-low")
+            );
             assert_eq!(recorded.level(), FeatureLevel::FIELD_DEVICES);
             faulty(&mut at_level(FeatureLevel::RECOVERY), &entry, 1, "endpoint", &words);
             all(&mut at_level(FeatureLevel::FIELD_DEVICES), [entry]);

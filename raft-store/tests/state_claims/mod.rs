@@ -16,11 +16,12 @@ mod recovery;
 mod registry;
 
 use crate::common::{create_cluster, dial_in_spec, is_refused, line_spec, meter_spec, newcomer, run, small_cluster};
+use protocol::codes::Message;
 use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 use raft_store::state::assignment::{Move, Ownership, Phase, Revocation};
 use raft_store::state::command::{self, KEY_WINDOW_MS, Outcome, Request};
 use raft_store::state::level::FeatureLevel;
-use raft_store::state::registry::{Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate, RowFault};
+use raft_store::state::registry::{Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate};
 use raft_store::state::{Entry, LogPosition, Refused, Reply, State, UnixMillis, apply};
 
 const AT: UnixMillis = UnixMillis(10);
@@ -85,7 +86,11 @@ fn all(state: &mut State, entries: impl IntoIterator<Item = Entry>) {
 fn refused(state: &mut State, entry: &Entry, words: &str) {
     let before = state.clone();
     match run(state, entry) {
-        Reply::Refused(why) => assert_eq!(why.to_string(), words),
+        Reply::Refused(why) => {
+            assert_eq!(why.to_string(), words);
+            // The audit log keeps only the text, and shows it under the same code.
+            assert_eq!(Message::recovered_result(words.to_owned(), false).code, why.message().code);
+        }
         other => panic!("{entry:?} gave {other:?}"),
     }
     assert_eq!(*state, before);
@@ -94,8 +99,10 @@ fn refused(state: &mut State, entry: &Entry, words: &str) {
 /// The import must be refused with exactly this fault, and change nothing.
 fn faulty(state: &mut State, entry: &Entry, row: u32, column: &str, message: &str) {
     let before = state.clone();
-    let fault = RowFault { row, column: column.to_owned(), message: message.to_owned() };
-    assert_eq!(run(state, entry), Reply::Rows(vec![fault]));
+    let Reply::Rows(faults) = run(state, entry) else { panic!("{entry:?} has no faulty row") };
+    let found =
+        faults.iter().map(|fault| (fault.row, fault.column.as_str(), &*fault.message, fault.message.code.is_empty()));
+    assert_eq!(Vec::from_iter(found), [(row, column, message, false)]);
     assert_eq!(*state, before);
 }
 

@@ -45,10 +45,11 @@ export function failure(error: unknown): Failure {
   const { code, rawMessage, metadata } = ConnectError.from(error);
   // The browser itself says "Failed to fetch" and the like where nobody answers.
   const isUnanswered = code === Code.Unknown || code === Code.Aborted || code === Code.Canceled;
-  // The status is the same as without a leader; the sentence begins with what is away.
-  const isDatabase = rawMessage.startsWith("database ");
+  // The status is the same as without a leader.
+  const coded = { code: metadata.get("hearth-code") ?? "", parameters: parametersOf(metadata) };
+  const isDatabase = coded.code === "database-failed";
   const kind = isDatabase ? "database" : (KINDS[code] ?? (isUnanswered ? "away" : "no-leader"));
-  const text = errorText({ code: metadata.get("hearth-code") ?? "", parameters: parametersOf(metadata) }) ?? rawMessage;
+  const text = errorText(coded) ?? rawMessage;
   return { kind, text, code: Code[code].toLowerCase() };
 }
 

@@ -5,6 +5,8 @@ use std::io::{Error, ErrorKind, Read};
 use std::path::Path;
 
 use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use protocol::coded;
+use protocol::codes::Message;
 
 /// Bytes that are looked at for the zeros of UTF-16.
 const SAMPLE_BYTES: usize = 1_024;
@@ -34,18 +36,15 @@ pub fn read(mut source: impl Read) -> std::io::Result<String> {
 }
 
 /// A byte order mark counts before the encoding that somebody has `named`. The error follows the name of the file.
-pub fn decode<'a>(bytes: &'a [u8], named: Option<&'static Encoding>) -> Result<Decoded<'a>, String> {
+pub fn decode<'a>(bytes: &'a [u8], named: Option<&'static Encoding>) -> Result<Decoded<'a>, Message> {
     let stated = Encoding::for_bom(bytes).map(|(encoding, _)| encoding).or(named);
     let sure = stated.or_else(|| utf_16(bytes)).or_else(|| is_mostly_utf_8(bytes).then_some(UTF_8));
     let encoding = sure.or_else(|| legacy(bytes));
-    let encoding = encoding.ok_or("is not UTF-8, UTF-16, GB18030 or Windows-1252: save it as UTF-8")?;
+    let encoding = encoding.ok_or_else(|| coded!(file::EncodingUnknown))?;
     let (text, has_errors) = encoding.decode_with_bom_removal(bytes);
     if has_errors {
         let line = text.lines().position(|line| line.contains(char::REPLACEMENT_CHARACTER)).unwrap_or_default() + 1;
-        return Err(format!(
-            "has bytes in line {line} that are not {}: correct them, and save it as UTF-8",
-            encoding.name()
-        ));
+        return Err(coded!(file::EncodingWrong { line, encoding: encoding.name() }));
     }
     Ok(Decoded { text, encoding, is_guessed: sure.is_none() })
 }
@@ -119,7 +118,7 @@ mod tests {
     use super::*;
 
     fn text(bytes: &[u8]) -> Result<String, String> {
-        decode(bytes, None).map(|decoded| decoded.text.into_owned())
+        decode(bytes, None).map(|decoded| decoded.text.into_owned()).map_err(|error| error.text)
     }
 
     #[test]

@@ -1,7 +1,6 @@
 //! What every part of a node uses: settings, identity, clocks, schedules and metrics.
 
 pub mod clock;
-pub mod codes;
 pub mod config;
 pub mod disk;
 pub mod encoding;
@@ -9,5 +8,4 @@ pub mod identity;
 pub mod metrics;
 pub mod open_files;
 pub mod profiles;
-pub mod sentences;
 pub mod timetable;

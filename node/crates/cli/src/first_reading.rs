@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use base::codes::counted;
 use protocol::api::admin as api;
+use protocol::codes::counted;
 use tokio::time::{Instant, sleep};
 
 use crate::client::Session;

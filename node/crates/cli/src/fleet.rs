@@ -1,8 +1,8 @@
 //! `hearth fleet` and `hearth cloud`: how many nodes there are on machines of the cloud, and why.
 
-use base::codes::counted;
 use clap::Subcommand;
 use protocol::api::admin as api;
+use protocol::codes::counted;
 
 use super::client::Session;
 use super::failure::Failure;

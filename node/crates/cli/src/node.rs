@@ -1,8 +1,8 @@
 //! `hearth node`: list, drain, resume and remove nodes, and hand leadership over.
 
-use base::codes::counted;
 use clap::Subcommand;
 use protocol::api::admin as api;
+use protocol::codes::counted;
 
 use super::client::Session;
 use super::completion;

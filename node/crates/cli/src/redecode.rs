@@ -1,7 +1,7 @@
 //! `hearth reading redecode`: decode stored telegrams again, after a preview.
 
-use base::codes::counted;
 use protocol::api::admin as api;
+use protocol::codes::counted;
 use serde_json::json;
 
 use super::client::Session;

@@ -193,7 +193,8 @@ pub fn check(args: &Check, out: Out) -> Result<(), Failure> {
 
 fn upcoming(args: &Check, now: u64) -> Result<api::UpcomingReply, Failure> {
     let schedule: Schedule = args.schedule.parse().map_err(|error| Failure::Refused(format!("{error}")))?;
-    let (calendar, zone) = timetable::parse_calendar(&args.zone, &args.season, []).map_err(Failure::Refused)?;
+    let (calendar, zone) =
+        timetable::parse_calendar(&args.zone, &args.season, []).map_err(|error| Failure::Refused(error.text))?;
     Ok(api::UpcomingReply {
         schedule: schedule.to_string(),
         schedule_by: String::new(),

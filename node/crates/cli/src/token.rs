@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use base::codes::counted;
 use clap::Subcommand;
 use protocol::api::admin as api;
+use protocol::codes::counted;
 use security::token::{JoinToken, Token};
 
 use super::client::Session;

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use protocol::coded;
 use raft_store::state::recovery::Held;
 use raft_store::state::{Entry, Refused, State};
 use tokio::sync::OnceCell;
@@ -59,10 +60,6 @@ pub(super) fn refuse_held(state: &State, entry: &Entry) -> Result<(), ProposeErr
         None => Ok(()),
         // After this error the line's owner retries.
         Some(Held::OldCommand) => Err(ProposeError::NoLeader("the command waits for the database".to_owned())),
-        Some(Held::NewId) => {
-            let text = "the cluster has not reached its database since it started, so it cannot tell which ids are free: \
-                        bring the database back, then add lines and meters";
-            Err(Refused::Conflict(text.to_owned()).into())
-        }
+        Some(Held::NewId) => Err(Refused::Conflict(coded!(error::IdsUnverified)).into()),
     }
 }

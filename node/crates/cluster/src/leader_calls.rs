@@ -3,6 +3,8 @@
 use protocol::api::peer as messages;
 use protocol::api::peer::cluster_client::ClusterClient;
 use protocol::api::peer::history_client::HistoryClient;
+use protocol::codes::Message;
+use protocol::codes::{error, row};
 use protocol::meter::{MeterId, NodeId};
 use raft_store::codec::decode_reply;
 use raft_store::state::plant::schedule::Freeze;
@@ -54,9 +56,10 @@ impl Cluster {
         let answer = timeout(limit, client.propose(request)).await;
         let answer =
             answer.map_err(|_| ProposeError::Unknown(format!("the leader did not answer within {limit:?}")))?;
-        let messages::ProposeReply { reply_record, index } =
+        let messages::ProposeReply { reply_record, index, codes } =
             answer.map_err(|status| propose_error(&status))?.into_inner();
-        let reply = decode_reply(&reply_record).map_err(|error| ProposeError::Unknown(error.to_string()))?;
+        let mut reply = decode_reply(&reply_record).map_err(|error| ProposeError::Unknown(error.to_string()))?;
+        restore_codes(&mut reply, codes);
         Ok((reply, index))
     }
 
@@ -141,10 +144,32 @@ fn missing_freeze(freeze: &messages::MissingFreeze) -> Option<MissingFreeze> {
     Some(MissingFreeze { meter: MeterId(meter), slot: UnixMillis(slot), freeze })
 }
 
+/// The codes that the record of a reply does not keep.
+pub(super) fn codes_of(mut reply: Reply) -> Vec<messages::Coded> {
+    let coded = |message: &mut Message| {
+        let Message { code, parameters, .. } = std::mem::take(message);
+        messages::Coded { code, parameters }
+    };
+    reply.messages_mut().into_iter().map(coded).collect()
+}
+
+/// Undoes [`codes_of`]. A leader of an earlier release sends only the texts.
+fn restore_codes(reply: &mut Reply, codes: Vec<messages::Coded>) {
+    let subjects = if matches!(reply, Reply::Rows(_)) { [row::ALL, error::ALL] } else { [error::ALL, row::ALL] };
+    let mut codes = codes.into_iter();
+    for message in reply.messages_mut() {
+        let text = std::mem::take(&mut message.text);
+        *message = match codes.next() {
+            Some(messages::Coded { code, parameters }) => Message { code, parameters, text },
+            None => Message::recovered(text, &subjects),
+        };
+    }
+}
+
 /// What the leader answers to a proposal that failed.
 pub(super) fn status(error: ProposeError) -> tonic::Status {
     match error {
-        ProposeError::Refused(refused) => tonic::Status::failed_precondition(refused.to_string()),
+        ProposeError::Refused(refused) => refused.message().failed_precondition(),
         ProposeError::NoLeader(text) => tonic::Status::aborted(text),
         ProposeError::Unknown(text) => tonic::Status::unknown(text),
     }
@@ -154,7 +179,10 @@ pub(super) fn status(error: ProposeError) -> tonic::Status {
 fn propose_error(status: &tonic::Status) -> ProposeError {
     let text = status.message().to_owned();
     match status.code() {
-        tonic::Code::FailedPrecondition | tonic::Code::InvalidArgument => Refused::Conflict(text).into(),
+        tonic::Code::FailedPrecondition | tonic::Code::InvalidArgument => {
+            let sent = Message::from(status);
+            Refused::Conflict(if sent.code.is_empty() { Message::recovered(text, &[error::ALL]) } else { sent }).into()
+        }
         tonic::Code::Aborted | tonic::Code::PermissionDenied => ProposeError::NoLeader(text),
         _ if was_never_sent(status) => ProposeError::NoLeader(text),
         _ => ProposeError::Unknown(text),
@@ -171,4 +199,52 @@ fn was_never_sent(status: &tonic::Status) -> bool {
         cause = error.source();
     }
     false
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::coded;
+    use raft_store::codec::encode_reply;
+    use raft_store::state::registry::RowFault;
+
+    use super::*;
+
+    fn forwarded(reply: &Reply, codes: Vec<messages::Coded>) -> Reply {
+        let mut received = decode_reply(&encode_reply(reply).expect("it is encoded")).expect("it is decoded");
+        restore_codes(&mut received, codes);
+        received
+    }
+
+    fn replies(meter: &str) -> [Reply; 2] {
+        let fault = |row, message| RowFault { row, column: "address".to_owned(), message };
+        let faults = vec![
+            fault(1, coded!(row::LineMissing { line: "l9" })),
+            fault(2, coded!(row::AddressTaken { address: 5, meter, line: "l1" })),
+        ];
+        let refusal = coded!(error::HasOpenCommand { kind: "meter", name: meter, command: 7 });
+        [Reply::Rows(faults), Reply::Refused(Refused::Conflict(refusal))]
+    }
+
+    #[test]
+    fn a_forwarded_reply_keeps_its_parameters_although_a_name_reads_like_the_sentence() {
+        for reply in replies("m on line 2 has an open command 1") {
+            assert_eq!(forwarded(&reply, codes_of(reply.clone())), reply);
+        }
+    }
+
+    #[test]
+    fn the_codes_are_recovered_from_the_reply_of_an_older_leader() {
+        for reply in replies("m1") {
+            assert_eq!(forwarded(&reply, Vec::new()), reply);
+        }
+    }
+
+    #[test]
+    fn a_refusal_before_the_log_keeps_its_code_from_a_new_leader_and_an_older_one() {
+        let message = coded!(error::IdsUnverified);
+        let new = status(Refused::Conflict(message.clone()).into());
+        for status in [new, tonic::Status::failed_precondition(&message.text)] {
+            assert!(matches!(propose_error(&status), ProposeError::Refused(refused) if refused.message() == message));
+        }
+    }
 }

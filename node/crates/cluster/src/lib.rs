@@ -49,6 +49,7 @@ use heartbeat_table::HeartbeatTable;
 pub use leader_calls::{MissingFreeze, MissingFreezeError};
 use lease::NodeLease;
 use peers::{Peer, Peers};
+use protocol::coded;
 use protocol::meter::NodeId;
 pub use raft_store::Applied;
 use raft_store::StateReader;
@@ -99,7 +100,7 @@ pub enum FencingReason {
 
 /// The bytes of an entry. One that is too large is refused before it reaches the log, which would stop at it for good.
 fn encoded(entry: &Entry) -> Result<Vec<u8>, Refused> {
-    encode_entry(entry).map_err(|error| Refused::Conflict(format!("{error}: make the change in smaller parts")))
+    encode_entry(entry).map_err(|error| Refused::Conflict(coded!(error::ChangeTooLarge { error })))
 }
 
 /// This node's way into the cluster; clones share it.
@@ -332,11 +333,11 @@ impl Cluster {
         let others = || votes.voters.iter().filter(|node| **node != self.node);
         match to {
             Some(to) if votes.voters.contains(&to) => Ok(to),
-            Some(to) => Err(Refused::Conflict(format!("node {to} does not vote: only a voter can lead")).into()),
+            Some(to) => Err(Refused::Conflict(coded!(error::NodeNotVoter { node: to })).into()),
             None => others()
                 .min_by_key(|node| votes.lag(**node).unwrap_or(u64::MAX))
                 .copied()
-                .ok_or_else(|| Refused::Conflict("there is no other voter".to_owned()).into()),
+                .ok_or_else(|| Refused::Conflict(coded!(error::NoOtherVoter)).into()),
         }
     }
 }

@@ -10,6 +10,7 @@ use base::metrics::Metrics;
 use protocol::api::admin::{NodeHealth, NodeReport, NodeRole};
 use protocol::api::peer as messages;
 use protocol::api::peer::cluster_server;
+use protocol::coded;
 use protocol::meter::NodeId;
 use raft_store::codec::{decode_entry, encode_reply};
 use raft_store::state::{Entry, UnixMillis};
@@ -113,7 +114,7 @@ impl cluster_server::Cluster for ClusterService {
             && !matches!(refused.code(), Code::Unavailable | Code::Aborted | Code::Unknown)
         {
             self.metrics.login_refused();
-            self.cluster.refusals().note(&caller, "join the cluster as a new node", refused.message());
+            self.cluster.refusals().note(&caller, &coded!(act::NodeJoining), refused.message());
         }
         admitted.map(Response::new)
     }
@@ -169,7 +170,7 @@ impl cluster_server::Cluster for ClusterService {
         speaks_for(&entry).map_or(Ok(()), |node| caller.refuse_other_node(node))?;
         let (reply, index) = self.cluster.consensus().propose(entry).await.map_err(status)?;
         let reply_record = encode_reply(&reply).map_err(|error| Status::internal(error.to_string()))?;
-        Ok(Response::new(messages::ProposeReply { reply_record, index }))
+        Ok(Response::new(messages::ProposeReply { reply_record, index, codes: super::leader_calls::codes_of(reply) }))
     }
 
     async fn read_index(

@@ -13,9 +13,10 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::Arc;
 
-use base::sentences::{self, FILES, ROWS};
 pub use columns::METER_NAME;
 use protocol::api::admin::{LineSpec, MeterSpec, RowError};
+use protocol::coded;
+use protocol::codes::Message;
 use rows::Row;
 
 use crate::import_columns::{line_cells, meter_cells};
@@ -113,10 +114,7 @@ pub fn rows<'a, T: Listed>(
             Entry::Vacant(first) => drop(first.insert(row)),
             Entry::Occupied(first) if !item.name().is_empty() => {
                 let first = place(first.get().sheet(), first.get().number());
-                faults.push((
-                    "name".to_owned(),
-                    format!("{} stands in row {first} already: keep one of them", item.name()),
-                ));
+                faults.push(("name".to_owned(), coded!(row::NameTwice { name: item.name(), row: first })));
             }
             Entry::Occupied(_) => {}
         }
@@ -125,14 +123,14 @@ pub fn rows<'a, T: Listed>(
             row: row.number(),
             sheet: row.sheet().to_owned(),
             column,
-            ..coded(message)
+            ..message.into()
         });
         Some((ListRow { sheet: Arc::clone(&sheet), number: row.number(), item, faults: faults.collect() }, cell))
     })
 }
 
 /// With the column and the message of each fault.
-pub fn read_row<'a, T: Listed>(cell: &'a dyn Fn(&str) -> Cell<'a>) -> (T, Vec<(String, String)>) {
+pub fn read_row<'a, T: Listed>(cell: &'a dyn Fn(&str) -> Cell<'a>) -> (T, Vec<(String, Message)>) {
     let mut row = Row { cell, faults: Vec::new() };
     (T::read(&mut row), row.faults)
 }
@@ -140,12 +138,6 @@ pub fn read_row<'a, T: Listed>(cell: &'a dyn Fn(&str) -> Cell<'a>) -> (T, Vec<(S
 /// A row as spreadsheets name it: `5`, or `Building 3!5`.
 pub fn place(sheet: &str, row: u32) -> String {
     if sheet.is_empty() { row.to_string() } else { format!("{sheet}!{row}") }
-}
-
-/// A message about a file or a cell, with its code.
-pub fn coded(message: String) -> RowError {
-    let (code, parameters) = sentences::find(&message, FILES.iter().chain(ROWS));
-    RowError { message, code, parameters, ..RowError::default() }
 }
 
 pub fn header<T: Listed>() -> Vec<String> {

@@ -3,6 +3,8 @@
 use std::collections::HashMap;
 
 use protocol::api::admin::{LineSpec, MeterSpec};
+use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::registry::PLACES;
 
 use crate::table::{Cell, fold, key, shortened};
@@ -72,11 +74,11 @@ fn address(text: String) -> String {
 pub struct Row<'a> {
     pub(super) cell: &'a dyn Fn(&str) -> Cell<'a>,
     /// Column and message.
-    pub(super) faults: Vec<(String, String)>,
+    pub(super) faults: Vec<(String, Message)>,
 }
 
 impl<'a> Row<'a> {
-    fn take<T: Default>(&mut self, column: &str, read: impl Fn(Cell<'a>) -> Result<T, String>) -> T {
+    fn take<T: Default>(&mut self, column: &str, read: impl Fn(Cell<'a>) -> Result<T, Message>) -> T {
         read((self.cell)(column)).unwrap_or_else(|message| {
             self.faults.push((column.to_owned(), message));
             T::default()
@@ -106,8 +108,7 @@ impl<'a> Row<'a> {
             }
             if let Some(other) = labels.insert(name.to_owned(), cell.clone()) {
                 let [cell, other] = [cell, other].map(|text| shortened(&text));
-                self.faults
-                    .push((name.to_owned(), format!("\"{cell}\" here and \"{other}\" in the column labels: keep one")));
+                self.faults.push((name.to_owned(), coded!(file::PlaceTwice { text: cell, other })));
             }
         }
         labels
@@ -115,7 +116,7 @@ impl<'a> Row<'a> {
 }
 
 /// `name=value;name=value`
-fn pairs(cell: Cell<'_>) -> Result<HashMap<String, String>, String> {
+fn pairs(cell: Cell<'_>) -> Result<HashMap<String, String>, Message> {
     let text = match cell.verbatim() {
         Some(text) => text.to_owned(),
         None => with_ascii_separators(&fold(cell.unfolded()?)),
@@ -123,10 +124,9 @@ fn pairs(cell: Cell<'_>) -> Result<HashMap<String, String>, String> {
     let mut pairs = HashMap::new();
     for word in text.split(';').map(str::trim).filter(|word| !word.is_empty()) {
         let pair = word.split_once('=');
-        let (name, value) =
-            pair.ok_or_else(|| format!("\"{}\" is not a label: write name=value;name=value", shortened(word)))?;
+        let (name, value) = pair.ok_or_else(|| coded!(file::LabelWrong { text: shortened(word) }))?;
         if pairs.insert(name.trim().to_owned(), value.trim().to_owned()).is_some_and(|other| other != value.trim()) {
-            return Err(format!("label {} has two values: keep one", shortened(name.trim())));
+            return Err(coded!(file::LabelTwice { label: shortened(name.trim()) }));
         }
     }
     Ok(pairs)

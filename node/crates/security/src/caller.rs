@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use protocol::api::Caller as Needed;
+use protocol::coded;
 use protocol::meter::NodeId;
 use raft_store::state::access::Role;
 use raft_store::state::plant::Selector;
@@ -97,12 +98,10 @@ impl Caller {
             (Who::User(user), Some(least)) if user.role >= least => Ok(()),
             (Who::User(user), Some(least)) => {
                 let (least, role) = (least.name(), user.role.name());
-                let text =
-                    format!("this needs the role {least}, and {} has the role {role}: ask an administrator", user.name);
-                Err(Status::permission_denied(text))
+                Err(coded!(error::RoleTooLow { needed: least, user: user.name, role }).permission_denied())
             }
-            (Who::User(_), None) => Err(Status::permission_denied("only nodes of the cluster may ask this")),
-            (Who::Unknown, _) => Err(Status::unauthenticated("nobody is logged in: use `hearth login`")),
+            (Who::User(_), None) => Err(coded!(error::OnlyForNodes).permission_denied()),
+            (Who::Unknown, _) => Err(coded!(error::NotLoggedIn).unauthenticated()),
         }
     }
 }

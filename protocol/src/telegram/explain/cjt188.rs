@@ -8,6 +8,8 @@ use crate::cjt188::frame::Frame;
 use crate::cjt188::identifier::{self, Lead, di};
 use crate::cjt188::layout::{Layout, Part};
 use crate::cjt188::payload::{Current, Data, Past, Rules};
+use crate::coded;
+use crate::codes::Message;
 use crate::meter::Address;
 
 const HEAT: [&str; 8] = [
@@ -22,27 +24,31 @@ const HEAT: [&str; 8] = [
 ];
 const WATER: [&str; 2] = ["volume", "volume at the settlement day"];
 const PRICES: [&str; 5] = ["price 1", "up to which price 1 holds", "price 2", "up to which price 2 holds", "price 3"];
-const STATUS: &str = "status: valve in bits 0 and 1, low battery in bit 2 of the first byte";
 
 pub(super) fn explain(frame: &Frame, rules: Rules<'_>, cutter: &mut Cutter<'_>) {
-    cutter.cut(1, "start");
-    cutter.cut(1, format!("T, {}", kind_word(frame.meter_type)));
-    cutter.cut(7, format!("address {}, least significant byte first", Address::Cjt188(frame.address)));
-    let side = if frame.is_from_meter() { "from the meter" } else { "request" };
-    cutter.cut(1, format!("C, {side}, {}", control::word(frame.control)));
-    cutter.cut(1, format!("length {}", frame.data.len()));
+    cutter.cut(1, coded!(telegram::Start));
+    cutter.cut(1, coded!(telegram::MeterType { r#type: kind_word(frame.meter_type) }));
+    cutter.cut(7, coded!(telegram::AddressIs { address: Address::Cjt188(frame.address) }));
+    let word = control::word(frame.control);
+    let control = if frame.is_from_meter() {
+        coded!(telegram::ControlAnswer { word })
+    } else {
+        coded!(telegram::ControlRequest { word })
+    };
+    cutter.cut(1, control);
+    cutter.cut(1, coded!(telegram::Length { length: frame.data.len() }));
     match Lead::of(frame) {
         _ if frame.is_refusal() => refusal(frame.data.len(), cutter),
         Some((lead, rest)) => data(frame, lead, rest, rules, cutter),
         None => {}
     }
-    cutter.cut(cutter.left().saturating_sub(2), "data");
+    cutter.cut(cutter.left().saturating_sub(2), coded!(telegram::Data));
     end(cutter);
 }
 
 fn refusal(length: usize, cutter: &mut Cutter<'_>) {
-    cutter.cut(length.min(1), "SER");
-    cutter.cut(length.saturating_sub(1), "status with which the meter refuses");
+    cutter.cut(length.min(1), coded!(telegram::Serial));
+    cutter.cut(length.saturating_sub(1), coded!(telegram::RefusalStatus));
 }
 
 fn data(frame: &Frame, lead: Lead, rest: &[u8], rules: Rules<'_>, cutter: &mut Cutter<'_>) {
@@ -52,9 +58,12 @@ fn data(frame: &Frame, lead: Lead, rest: &[u8], rules: Rules<'_>, cutter: &mut C
     let past = Past::read_as(frame, rules).ok().filter(|_| is_read);
     let meant = if current.is_some() { di::CURRENT } else { code };
     let name = identifier::name(meant).unwrap_or("a maker's own data");
-    let veiled = if current.as_ref().is_some_and(|current| current.layout == Layout::E) { ", 33h added" } else { "" };
-    cutter.cut(2, format!("DI, data identifier {meant:04X}, {name}{veiled}"));
-    cutter.cut(1, format!("SER, serial number of the dialogue{veiled}"));
+    let (meaning, serial) = match current.as_ref().map(|current| current.layout) {
+        Some(Layout::E) => (format!("{name}, 33h added"), coded!(telegram::SerialNumberVeiled)),
+        _ => (name.to_owned(), coded!(telegram::SerialNumber)),
+    };
+    cutter.cut(2, coded!(telegram::DataIdentifier { number: format!("{meant:04X}"), meaning }));
+    cutter.cut(1, serial);
     match (current, past) {
         (Some(Current { data: Data::Heat(_) | Data::Binary(_), layout, .. }), _) => {
             parts::<Heat>(&HEAT, layout, cutter);
@@ -63,9 +72,9 @@ fn data(frame: &Frame, lead: Lead, rest: &[u8], rules: Rules<'_>, cutter: &mut C
         (Some(Current { data: Data::Volume(..), layout, .. }), _) => {
             match rest.len() {
                 7 => parts::<Total>(&WATER, layout, cutter),
-                _ => cutter.cut(4, format!("{}, {}", WATER[0], byte_order(layout))),
+                _ => cutter.cut(4, digits(WATER[0], layout)),
             }
-            cutter.cut(2, STATUS);
+            cutter.cut(2, coded!(telegram::ValveStatus));
         }
         (_, Some(past)) => {
             parts::<Total>(&[&format!("total {} month(s) back", past.month)], past.layout, cutter);
@@ -77,20 +86,22 @@ fn data(frame: &Frame, lead: Lead, rest: &[u8], rules: Rules<'_>, cutter: &mut C
 /// Data whose parts have no layout of their own to be recognised by.
 fn setting(code: u16, is_answer: bool, rest: &[u8], layout: Option<Layout>, cutter: &mut Cutter<'_>) {
     match (code, rest) {
-        (di::VALVE, [order]) if !is_answer => cutter.cut(1, format!("order: {}", valve_order(*order))),
-        (di::VALVE | di::SET_BASE, [_, _]) if is_answer => cutter.cut(2, STATUS),
+        (di::VALVE, [order]) if !is_answer => {
+            cutter.cut(1, coded!(telegram::ValveOrder { order: valve_order(*order) }));
+        }
+        (di::VALVE | di::SET_BASE, [_, _]) if is_answer => cutter.cut(2, coded!(telegram::ValveStatus)),
         (di::SETTLEMENT_DAY | di::READING_DAY | di::SET_SETTLEMENT_DAY | di::SET_READING_DAY, [_]) => {
-            cutter.cut(1, "day of the month, BCD");
+            cutter.cut(1, coded!(telegram::DayOfMonth));
         }
-        (di::KEY_VERSION, [_]) => cutter.cut(1, "version of the key"),
+        (di::KEY_VERSION, [_]) => cutter.cut(1, coded!(telegram::KeyVersion)),
         (di::ADDRESS | di::SET_ADDRESS, [_, _, _, _, _, _, _]) => {
-            cutter.cut(7, "address, least significant byte first");
+            cutter.cut(7, coded!(telegram::AddressBytes));
         }
-        (di::SET_CLOCK, [_, _, _, _, _, _, _]) => cutter.cut(7, "clock, BCD"),
+        (di::SET_CLOCK, [_, _, _, _, _, _, _]) => cutter.cut(7, coded!(telegram::Clock { coding: "BCD" })),
         (di::PRICES, _) if is_answer && layout.is_some() => {
             parts::<Prices>(&PRICES, layout.unwrap_or(Layout::A), cutter);
         }
-        _ if identifier::name(code).is_none() => cutter.cut(rest.len(), "a maker's own data"),
+        _ if identifier::name(code).is_none() => cutter.cut(rest.len(), coded!(telegram::OwnData)),
         _ => {}
     }
 }
@@ -121,20 +132,28 @@ const fn byte_order(layout: Layout) -> &'static str {
     }
 }
 
+fn digits(quantity: &str, layout: Layout) -> Message {
+    match layout {
+        Layout::C => coded!(telegram::BcdHighFirst { quantity }),
+        Layout::E => coded!(telegram::BcdVeiled { quantity }),
+        Layout::A | Layout::B => coded!(telegram::BcdLowFirst { quantity }),
+        Layout::D => coded!(telegram::CodedByProfile { quantity }),
+    }
+}
+
 /// The parts of data in a layout; `names` are those of the values and numbers in their order.
 fn parts<B: Body>(names: &[&str], layout: Layout, cutter: &mut Cutter<'_>) {
-    let order = byte_order(layout);
+    let clock = if layout == Layout::D { Layout::A } else { layout };
     let mut names = names.iter();
     for part in B::SHAPE {
         match part {
-            Part::Clock if layout == Layout::D => cutter.cut(7, "clock, BCD low byte first"),
-            Part::Clock => cutter.cut(7, format!("clock, {order}")),
-            Part::Status => cutter.cut(2, STATUS),
-            Part::Short => cutter.cut(3, format!("{}, {order}", names.next().unwrap_or(&"number"))),
+            Part::Clock => cutter.cut(7, coded!(telegram::Clock { coding: byte_order(clock) })),
+            Part::Status => cutter.cut(2, coded!(telegram::ValveStatus)),
+            Part::Short => cutter.cut(3, digits(names.next().unwrap_or(&"number"), layout)),
             Part::Value => {
                 let name = names.next().unwrap_or(&"value");
-                let digits = (4, format!("{name}, {order}"));
-                let unit = (1, format!("unit of {name}"));
+                let digits = (4, digits(name, layout));
+                let unit = (1, coded!(telegram::UnitOf { quantity: name }));
                 let is_unit_first = matches!(layout, Layout::B | Layout::E);
                 let both = if is_unit_first { [unit, digits] } else { [digits, unit] };
                 both.into_iter().for_each(|(length, what)| cutter.cut(length, what));

@@ -1,38 +1,43 @@
 //! What each byte of a Modbus frame is. What a register means is not said here: the profile of the meter knows.
 
 use super::Cutter;
+use crate::coded;
 use crate::modbus::frame::{Direction, Frame};
 
 /// Cuts the frame at the front of `cutter`.
 pub(super) fn explain(frame: &Frame, direction: Direction, cutter: &mut Cutter<'_>) {
     let function = frame.pdu.first().copied().unwrap_or_default();
-    cutter.cut(1, format!("unit {}", frame.unit));
-    cutter.cut(1, format!("function {:02X}, {}", function & 0x7F, word(function)));
+    cutter.cut(1, coded!(telegram::Unit { unit: frame.unit }));
+    cutter.cut(1, coded!(telegram::Function { number: format!("{:02X}", function & 0x7F), word: word(function) }));
     match (direction, function) {
-        (Direction::Requests, 0x01..=0x04) => words(cutter, &["first address", "count"]),
-        (_, 0x05 | 0x06) => words(cutter, &["address", "value"]),
-        (Direction::Requests, 0x0F | 0x10) => {
-            words(cutter, &["first address", "count"]);
-            cutter.cut(1, "number of data bytes");
+        (Direction::Requests, 0x01..=0x04) => range(cutter),
+        (_, 0x05 | 0x06) => {
+            cutter.cut(2, coded!(telegram::ModbusAddress));
+            cutter.cut(2, coded!(telegram::Value));
         }
-        (Direction::Replies, 0x0F | 0x10) => words(cutter, &["first address", "count"]),
-        (Direction::Replies, 0x01..=0x04) => cutter.cut(1, "number of data bytes"),
-        (Direction::Replies, 0x80..) => cutter.cut(1, "exception code"),
+        (Direction::Requests, 0x0F | 0x10) => {
+            range(cutter);
+            cutter.cut(1, coded!(telegram::DataBytes));
+        }
+        (Direction::Replies, 0x0F | 0x10) => range(cutter),
+        (Direction::Replies, 0x01..=0x04) => cutter.cut(1, coded!(telegram::DataBytes)),
+        (Direction::Replies, 0x80..) => cutter.cut(1, coded!(telegram::Exception)),
         _ => {}
     }
     let is_registers = matches!(function, 0x03 | 0x04 | 0x10);
     // What is left before the checksum.
     let mut nth = 0;
     while is_registers && cutter.left() >= 4 {
-        cutter.cut(2, format!("register {nth} of these"));
+        cutter.cut(2, coded!(telegram::Register { number: nth }));
         nth += 1;
     }
-    cutter.cut(cutter.left().saturating_sub(2), "bits, the first the least significant");
-    cutter.cut(2, "CRC-16, low byte first");
+    cutter.cut(cutter.left().saturating_sub(2), coded!(telegram::Bits));
+    cutter.cut(2, coded!(telegram::Crc));
 }
 
-fn words(cutter: &mut Cutter<'_>, names: &[&str]) {
-    names.iter().for_each(|name| cutter.cut(2, *name));
+fn range(cutter: &mut Cutter<'_>) {
+    cutter.cut(2, coded!(telegram::FirstAddress));
+    cutter.cut(2, coded!(telegram::Count));
 }
 
 const fn word(function: u8) -> &'static str {

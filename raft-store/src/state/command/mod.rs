@@ -15,6 +15,7 @@
 mod batches;
 
 use imbl::{OrdMap, OrdSet};
+use protocol::coded;
 use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 
 use super::batch::Batch;
@@ -53,7 +54,7 @@ pub struct KeyUse {
 
 impl KeyUse {
     pub(super) fn conflict(&self, key: &str) -> Refused {
-        Refused::Conflict(format!("key {key} was used for command {} already: use a new key", self.command))
+        Refused::Conflict(coded!(error::KeyUsed { key, command: self.command }))
     }
 }
 
@@ -182,7 +183,11 @@ impl Commands {
 
     fn open_mut(&mut self, id: CommandId) -> Result<&mut Command, Refused> {
         let command = self.commands.get_mut(&id).ok_or_else(|| Refused::missing("command", id))?;
-        if command.is_open() { Ok(command) } else { Err(Refused::Conflict(format!("command {id} has ended already"))) }
+        if command.is_open() {
+            Ok(command)
+        } else {
+            Err(Refused::Conflict(coded!(error::CommandEnded { command: id })))
+        }
     }
 
     pub(super) fn start(
@@ -200,7 +205,7 @@ impl Commands {
         let action = &command.request.action;
         if started && !action.is_safe_to_repeat() && !action.can_be_read_back() {
             self.end(at, id, Outcome::Unknown("its owner was lost while it ran".to_owned()));
-            return Err(Refused::Conflict(format!("command {id} is not safe to repeat")));
+            return Err(Refused::Conflict(coded!(error::CommandNotRepeatable { command: id })));
         }
         command.phase = Phase::Running;
         command.starts.push(Start { at, node, epoch });
@@ -226,7 +231,7 @@ impl Commands {
 
     pub(super) fn cancel(&mut self, at: UnixMillis, id: CommandId) -> Result<Reply, Refused> {
         if self.open_mut(id)?.phase != Phase::Queued {
-            return Err(Refused::Conflict(format!("command {id} is running: only a queued command can be cancelled")));
+            return Err(Refused::Conflict(coded!(error::CommandRunning { command: id })));
         }
         self.end(at, id, Outcome::Cancelled);
         Ok(Reply::Done)

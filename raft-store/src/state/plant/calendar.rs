@@ -11,7 +11,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
-use protocol::meter::WordError;
+use protocol::coded;
+use protocol::codes::Message;
 
 /// A day of every year.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -88,24 +89,28 @@ fn digits<const N: usize>(text: &str) -> Option<u16> {
 }
 
 impl FromStr for MonthDay {
-    type Err = WordError;
+    type Err = Message;
 
-    fn from_str(text: &str) -> Result<Self, WordError> {
+    fn from_str(text: &str) -> Result<Self, Message> {
         let parsed = text.split_once('-').and_then(|(month, day)| {
             let (month, day) = (u8::try_from(digits::<2>(month)?).ok()?, u8::try_from(digits::<2>(day)?).ok()?);
             Some(Self { month, day }).filter(|day| day.is_possible())
         });
-        parsed.ok_or_else(|| WordError::new("day of the year", text, "month and day such as 11-15"))
+        parsed.ok_or_else(|| {
+            coded!(error::TextWrong { kind: "day of the year", text, expected: "month and day such as 11-15" })
+        })
     }
 }
 
 impl FromStr for Date {
-    type Err = WordError;
+    type Err = Message;
 
-    fn from_str(text: &str) -> Result<Self, WordError> {
+    fn from_str(text: &str) -> Result<Self, Message> {
         let parsed = text.split_once('-').and_then(|(year, day)| Some((digits::<4>(year)?, day.parse().ok()?)));
         let parsed = parsed.map(|(year, day)| Self { year, day });
-        parsed.ok_or_else(|| WordError::new("date", text, "year, month and day such as 2026-11-15"))
+        parsed.ok_or_else(|| {
+            coded!(error::TextWrong { kind: "date", text, expected: "year, month and day such as 2026-11-15" })
+        })
     }
 }
 

@@ -9,6 +9,9 @@
 
 use std::fmt;
 
+use protocol::coded;
+use protocol::codes::Message;
+
 /// Which minutes, hours and days, as sets of bits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Cron {
@@ -35,10 +38,11 @@ const ALL_WEEKDAYS: u8 = 0x7F;
 const MONTH_DAYS: [u32; 12] = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 impl Cron {
-    /// Five fields; else what the one at fault has to be.
-    pub(super) fn parse(fields: [&str; 5]) -> Result<Self, String> {
+    /// `rule` has these five fields.
+    pub(super) fn parse(rule: &str, fields: [&str; 5]) -> Result<Self, Message> {
         let [minutes, hours, days, months, weekdays] = fields;
         let [minute, hour, day, month, weekday] = FIELDS;
+        let set = |field, text| set(rule, field, text);
         let weekdays = set(weekday, weekdays)?;
         let cron = Self {
             minutes: set(minute, minutes)?,
@@ -47,7 +51,7 @@ impl Cron {
             months: set(month, months)? as u16,
             weekdays: (weekdays | weekdays >> 7) as u8 & ALL_WEEKDAYS,
         };
-        cron.is_possible().then_some(cron).ok_or_else(|| "a day that exists".to_owned())
+        cron.is_possible().then_some(cron).ok_or_else(|| coded!(row::ScheduleCronDay { text: rule }))
     }
 
     /// Whether it names any moment of any year.
@@ -84,17 +88,16 @@ impl Cron {
     }
 }
 
-fn set(field: Field, text: &str) -> Result<u64, String> {
+fn set(rule: &str, field: Field, text: &str) -> Result<u64, Message> {
     let mut bits = 0;
     for part in text.split(',') {
-        bits |= range(field, part)?;
+        bits |= range(rule, field, part)?;
     }
     Ok(bits)
 }
 
-fn range((name, first, last): Field, text: &str) -> Result<u64, String> {
-    let form = format!("*, a number, a range or a step between {first} and {last}");
-    let wrong = || format!("the {name} as {form}, not \"{text}\"");
+fn range(rule: &str, (name, first, last): Field, text: &str) -> Result<u64, Message> {
+    let wrong = || coded!(row::ScheduleCron { text: rule, field: name, first, last, found: text });
     let (span, step) = match text.split_once('/') {
         Some((span, step)) => (span, number(step).filter(|step| *step > 0).ok_or_else(wrong)?),
         None => (text, 1),

@@ -17,6 +17,9 @@
 use std::fmt;
 use std::str::{FromStr, SplitWhitespace};
 
+use protocol::coded;
+use protocol::codes::Message;
+
 pub use super::cron::Cron;
 
 /// Rules of one schedule, at most.
@@ -28,7 +31,6 @@ const DAY_S: u32 = 86_400;
 /// Where a rule does not say: answered this long after its slot began is late.
 const WITHIN_S: u32 = 3_600;
 
-const FORM: &str = "every 15m, daily 00:00, monthly 1 00:00 or cron 0 6 * * 1-5, several joined by ;";
 const SPANS: [(char, u32); 4] = [('d', 86_400), ('h', 3_600), ('m', 60), ('s', 1)];
 
 /// When a meter is read: at every moment that one of the rules names, once.
@@ -190,32 +192,17 @@ impl Rule {
     }
 }
 
-/// Words that are no schedule.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("schedule \"{value}\" is not understood: expected {remedy}")]
-pub struct ScheduleError {
-    /// The words at fault.
-    pub value: String,
-    /// What may stand there.
-    pub remedy: String,
-}
-
 impl FromStr for Schedule {
-    type Err = ScheduleError;
+    type Err = Message;
 
-    fn from_str(text: &str) -> Result<Self, ScheduleError> {
+    fn from_str(text: &str) -> Result<Self, Message> {
         let rules = text.split(';').map(rule).collect::<Result<Vec<_>, _>>()?;
         let count = rules.len();
-        Self::new(rules)
-            .ok_or_else(|| wrong(text, format!("at most {RULES} rules, not {count}, each of moments there are")))
+        Self::new(rules).ok_or_else(|| coded!(row::ScheduleRules { text, most: RULES, rules: count }))
     }
 }
 
-fn wrong(value: &str, remedy: impl Into<String>) -> ScheduleError {
-    ScheduleError { value: value.to_owned(), remedy: remedy.into() }
-}
-
-fn rule(text: &str) -> Result<Rule, ScheduleError> {
+fn rule(text: &str) -> Result<Rule, Message> {
     let mut words = text.split_whitespace();
     let mut rule = Rule::of(times(text.trim(), &mut words)?);
     while let Some(word) = words.next() {
@@ -227,16 +214,13 @@ fn rule(text: &str) -> Result<Rule, ScheduleError> {
             ("priority", Some("low")) => rule.priority = Priority::Low,
             ("priority", Some("normal")) => rule.priority = Priority::Normal,
             ("priority", Some("high")) => rule.priority = Priority::High,
-            _ => {
-                let remedy = "in season, off season, within 2h, offset 5m (of every), priority low or priority high";
-                return Err(wrong(text.trim(), format!("after the times only {remedy}, not {word}")));
-            }
+            _ => return Err(coded!(row::ScheduleAddition { text: text.trim(), word })),
         }
     }
     Ok(rule)
 }
 
-fn times(rule: &str, words: &mut SplitWhitespace<'_>) -> Result<Times, ScheduleError> {
+fn times(rule: &str, words: &mut SplitWhitespace<'_>) -> Result<Times, Message> {
     let mut next = || words.next().unwrap_or_default();
     match next() {
         "every" => {
@@ -250,34 +234,30 @@ fn times(rule: &str, words: &mut SplitWhitespace<'_>) -> Result<Times, ScheduleE
                 "last" => None,
                 text => match text.parse() {
                     Ok(day @ 1..=28) => Some(day),
-                    _ => return Err(wrong(text, "a day from 1 to 28, which every month has, or last")),
+                    _ => return Err(coded!(row::ScheduleDay { text })),
                 },
             };
             Ok(Times::Monthly { day, minute: minute(next())? })
         }
-        "cron" => {
-            let cron = Cron::parse([next(), next(), next(), next(), next()]);
-            cron.map(Times::Cron).map_err(|text| wrong(rule, text))
-        }
-        _ => Err(wrong(rule, FORM)),
+        "cron" => Cron::parse(rule, [next(), next(), next(), next(), next()]).map(Times::Cron),
+        _ => Err(coded!(row::ScheduleWrong { text: rule })),
     }
 }
 
-fn shifted(times: &Times, text: &str) -> Result<Times, ScheduleError> {
+fn shifted(times: &Times, text: &str) -> Result<Times, Message> {
     match (times, span(text)) {
         (Times::Every { interval_s, .. }, Some(offset_s)) if offset_s < *interval_s => {
             Ok(Times::Every { interval_s: *interval_s, offset_s })
         }
-        (Times::Every { interval_s, .. }, _) => Err(wrong(
-            &format!("offset {text}"),
-            format!("a span less than the interval of {interval_s} s, such as 5m"),
-        )),
-        _ => Err(wrong(&format!("offset {text}"), "only every has an offset")),
+        (Times::Every { interval_s, .. }, _) => {
+            Err(coded!(row::ScheduleOffset { text: format!("offset {text}"), interval: interval_s }))
+        }
+        _ => Err(coded!(row::ScheduleOffsetAlone { text: format!("offset {text}") })),
     }
 }
 
-fn no_span(text: &str) -> ScheduleError {
-    wrong(text, "a span such as 90s, 15m, 1h30m or 1d")
+fn no_span(text: &str) -> Message {
+    coded!(row::ScheduleSpan { text })
 }
 
 /// Seconds.
@@ -294,13 +274,13 @@ fn span(text: &str) -> Option<u32> {
 }
 
 /// Minutes after midnight.
-fn minute(text: &str) -> Result<u16, ScheduleError> {
+fn minute(text: &str) -> Result<u16, Message> {
     let part = |text: &str, limit: u16| {
         let digits = text.len() == 2 && text.bytes().all(|c| c.is_ascii_digit());
         digits.then(|| text.parse().ok()).flatten().filter(|value: &u16| *value < limit)
     };
     let parsed = text.split_once(':').and_then(|(hour, minute)| Some(part(hour, 24)? * 60 + part(minute, 60)?));
-    parsed.ok_or_else(|| wrong(text, "a time of the day from 00:00 to 23:59"))
+    parsed.ok_or_else(|| coded!(row::ScheduleTime { text }))
 }
 
 struct Span(u32);

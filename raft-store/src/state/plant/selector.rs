@@ -3,7 +3,9 @@
 use std::fmt;
 use std::str::FromStr;
 
-use protocol::meter::{MeterId, WordError};
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::meter::MeterId;
 
 use crate::state::registry::{Line, Meter, MeterSpec, Registry};
 
@@ -68,10 +70,16 @@ fn matches(wanted: &str, value: &str) -> bool {
 }
 
 impl FromStr for Selector {
-    type Err = WordError;
+    type Err = Message;
 
-    fn from_str(text: &str) -> Result<Self, WordError> {
-        let wrong = || WordError::new("selector", text, "terms such as station=S1,building=12*, at most 16, or name=*");
+    fn from_str(text: &str) -> Result<Self, Message> {
+        let wrong = || {
+            coded!(error::TextWrong {
+                kind: "selector",
+                text,
+                expected: "terms such as station=S1,building=12*, at most 16, or name=*"
+            })
+        };
         let term = |term: &str| {
             let (name, value) = term.split_once('=').ok_or_else(wrong)?;
             let (name, value) = (name.trim(), value.trim());

@@ -1,9 +1,9 @@
 // What is calculated from the rows of a bill, and how they are written.
 import type { BillRemark, BillRow } from "../../api/generated/admin_pb";
-import { doubtName } from "../../codes/doubts";
+import { REMARKS } from "../../codes/generated/catalogue";
+import { say } from "../../codes/say";
 import { number } from "../../format/number";
 import { civil, clockWithSeconds } from "../../format/zoned";
-import { w } from "./words";
 
 export const PLACES = ["region", "station", "community", "building", "unit", "household"] as const;
 
@@ -37,25 +37,7 @@ export function sorted(rows: readonly BillRow[]): BillRow[] {
   return [...rows].sort((a, b) => order.compare(keys.get(a)!, keys.get(b)!) || a.part - b.part);
 }
 
-/** The cluster says it in English; its days and marks are the same in every language. */
-export function remarkText({ code, text }: BillRemark): string {
-  const days = text.match(/\d{4}-\d\d-\d\d/g) ?? [];
-  switch (code) {
-    case "estimated":
-      return w.estimated(days.join(w.and));
-    case "first-read":
-    case "last-read":
-      return w[code](days[0] ?? "");
-    case "doubtful":
-      return w.doubtful((text.split(": ")[1] ?? "").split(", ").map((doubt) => doubtName(doubt).toLowerCase()).join(w.comma));
-    case "exchanged":
-    case "register-back":
-    case "never-read":
-      return w[code];
-    default:
-      return text;
-  }
-}
+export const remarkText = (remark: BillRemark): string => say(REMARKS, remark) ?? remark.text;
 
 export interface Sum {
   name: string;

@@ -61,14 +61,6 @@ export const w = words({
   nothing: ["No meter was selected, or none existed in this period.", "没有选中热表，或该时间段内没有热表。"],
 
   // remarks
-  estimated: (days: string) => [`estimated between the readings of ${days}`, `由 ${days} 的读数估算`],
-  "first-read": (day: string) => [`first read on ${day}`, `${day} 首次抄到`],
-  "last-read": (day: string) => [`last read on ${day}`, `${day} 最后抄到`],
-  exchanged: ["the device was exchanged", "已换表"],
-  "register-back": ["the counter went back", "读数倒退"],
-  doubtful: (doubts: string) => [`doubtful reading: ${doubts}`, `读数存疑：${doubts}`],
-  "never-read": ["never read", "从未抄到"],
-  and: [" and ", " 和 "],
 
   // readings as a file
   missed: ["Include missed slots, with the reason", "包括缺抄记录及原因"],

@@ -6,7 +6,9 @@ use std::str::FromStr;
 use jiff::civil::{self, DateTime};
 use jiff::tz::{AmbiguousOffset, TimeZone, TimeZoneDatabase};
 use jiff::{Timestamp, ToSpan};
-use protocol::meter::WordError;
+use protocol::coded;
+use protocol::codes::Message;
+
 use raft_store::state::plant::calendar::{Calendar, Date, MonthDay};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -112,36 +114,34 @@ pub fn parse_calendar<'a>(
     zone: &str,
     season: &str,
     seasons: impl IntoIterator<Item = (u32, &'a str)>,
-) -> Result<(Calendar, Zone), String> {
-    let parsed = Zone::named(zone).map_err(|error| error.to_string())?;
+) -> Result<(Calendar, Zone), Message> {
+    let parsed = Zone::named(zone).map_err(|error| Message::uncoded(error.to_string()))?;
     let yearly = if season.is_empty() { None } else { Some(days::<MonthDay>(season, "11-15..03-15")?) };
     let mut own = BTreeMap::new();
     for (year, text) in seasons {
         let (year, days) = season_of(year, text)?;
         if own.insert(year, days).is_some() {
-            return Err(format!("season of {year} is given twice: keep one"));
+            return Err(coded!(error::SeasonTwice { year }));
         }
     }
     if own.len() > SEASONS_MAX {
-        return Err(format!("{} seasons of their own: keep at most {SEASONS_MAX}", own.len()));
+        return Err(coded!(error::SeasonsTooMany { seasons: own.len(), most: SEASONS_MAX }));
     }
     Ok((Calendar { zone: zone.to_owned(), yearly, seasons: own }, parsed))
 }
 
-fn season_of(year: u32, text: &str) -> Result<(u16, (Date, Date)), String> {
+fn season_of(year: u32, text: &str) -> Result<(u16, (Date, Date)), Message> {
     let known = u16::try_from(year).ok().filter(|year| YEARS.contains(year));
-    let year = known.ok_or_else(|| format!("season of {year}: write a year such as 2026"))?;
+    let year = known.ok_or_else(|| coded!(error::SeasonYearWrong { year }))?;
     let days @ (first, last) = days::<Date>(text, "2026-11-01..2027-04-05")?;
     let begins = year - 1..=year + 1;
     if first > last || !begins.contains(&first.year) || last.year > first.year + 1 {
-        let remedy = format!("it begins in {year}, give or take a year, and ends in the year after at the latest");
-        return Err(format!("season of {year}: \"{text}\" is no season: {remedy}"));
+        return Err(coded!(error::SeasonDaysWrong { year, text }));
     }
     Ok((year, days))
 }
 
-fn days<T: FromStr<Err = WordError>>(text: &str, form: &str) -> Result<(T, T), String> {
-    let (first, last) = text.split_once("..").ok_or_else(|| format!("season \"{text}\": write {form}"))?;
-    let day = |text: &str| text.parse::<T>().map_err(|error| error.to_string());
-    Ok((day(first)?, day(last)?))
+fn days<T: FromStr<Err = Message>>(text: &str, form: &str) -> Result<(T, T), Message> {
+    let (first, last) = text.split_once("..").ok_or_else(|| coded!(error::SeasonWrong { text, form }))?;
+    Ok((first.parse()?, last.parse()?))
 }

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use base::codes::counted;
 use protocol::api::admin as api;
+use protocol::codes::counted;
 use tonic::Response;
 
 use super::{RETRIES_MAX, RETRY_INTERVAL};

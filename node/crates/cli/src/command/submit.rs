@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use base::codes::counted;
 use protocol::api::admin as api;
+use protocol::codes::counted;
 use protocol::meter::{Action, Dialect};
 use tonic::Status;
 

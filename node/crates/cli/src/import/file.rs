@@ -6,6 +6,7 @@ use std::path::Path;
 use encoding_rs::Encoding;
 use lists::table::{self, Choices, Column, Table};
 use lists::{Edits, FILE_LIMITS, ListRow, Listed, METER_NAME};
+use protocol::codes::Message;
 
 use super::advance;
 use crate::failure::Failure;
@@ -68,9 +69,9 @@ pub(super) fn read_list<T: Listed>(path: &Path, args: &FileArgs) -> Result<List<
     let choices = Choices { encoding: args.encoding, sheets: args.sheets.clone(), columns: args.columns.clone() };
     let (name, bytes) = read_bytes(path)?;
     let table = table::read(&bytes, T::COLUMNS, &choices, FILE_LIMITS);
-    let table = table.map_err(|refusal| Failure::Refused(format!("{name}: {}", with_option(refusal.message))))?;
+    let table = table.map_err(|refusal| Failure::Refused(format!("{name}: {}", with_option(&refusal.message))))?;
     for note in &table.notes {
-        eprintln!("hearth: {name}: {}", with_option(note.clone()));
+        eprintln!("hearth: {name}: {}", with_option(note));
     }
     let (bar, edits) = (progress::rows_bar(table.len(), "rows read"), Edits::new());
     let rows = lists::rows(&table, &edits).map(|(row, _)| row).inspect(|_| advance(&bar, 1, "read")).collect();
@@ -78,17 +79,16 @@ pub(super) fn read_list<T: Listed>(path: &Path, args: &FileArgs) -> Result<List<
 }
 
 /// The message with the option that helps.
-fn with_option(message: String) -> String {
-    let error = lists::coded(message);
-    let option = match error.code.as_str() {
+fn with_option(message: &Message) -> String {
+    let option = match message.code.as_str() {
         "key-column-missing" | "columns-ignored" | "headings-ambiguous" => {
             "--column HEADING=COLUMN says what a heading means"
         }
         "sheets-differ" | "sheets-all-hidden" | "sheets-hidden" => "--sheet NAME reads one sheet",
         "encoding-guessed" | "encoding-unknown" | "encoding-wrong" => "--encoding NAME reads another encoding",
-        _ => return error.message,
+        _ => return message.text.clone(),
     };
-    format!("{} ({option})", error.message)
+    format!("{message} ({option})")
 }
 
 /// The meters that a list names; it may have other columns.
@@ -97,14 +97,14 @@ pub fn read_meter_names(path: &Path) -> Result<Vec<String>, Failure> {
     let (name, bytes) = read_bytes(path)?;
     let refused = |text: String| Failure::Refused(format!("{name}: {text}"));
     let table: Table = table::read(&bytes, &COLUMNS, &Choices::default(), FILE_LIMITS).map_err(|refusal| {
-        let is_missing = lists::coded(refusal.message.clone()).code == "key-column-missing";
+        let is_missing = refusal.message.code == "key-column-missing";
         refused(if is_missing {
             "has no column name or meter: write one of them above the names".to_owned()
         } else {
-            refusal.message
+            refusal.message.text
         })
     })?;
-    for note in table.notes.iter().filter(|note| lists::coded((*note).clone()).code != "columns-ignored") {
+    for note in table.notes.iter().filter(|note| note.code != "columns-ignored") {
         eprintln!("hearth: {name}: {note}");
     }
     let names = table.rows().map(|row| {

@@ -16,7 +16,6 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 pub use add::{AddLine, AddMeter, add_line, add_meter, register};
-use base::codes::counted;
 pub use file::read_meter_names;
 use file::{FileArgs, List, read_list, shell_word};
 use lists::table;
@@ -24,6 +23,8 @@ use lists::{ListRow, Listed};
 use protocol::api::admin::{
     ImportLinesRequest, ImportMetersRequest, ImportOptions, ImportReply, LineSpec, MeterSpec, RowError,
 };
+use protocol::coded;
+use protocol::codes::counted;
 use protocol::meter::Address;
 use show::{changes_table, show_import, show_plan};
 use tonic::{Response, Status};
@@ -67,7 +68,7 @@ impl Imported for MeterSpec {
             let Self { name, line, dialect, address, .. } = &row.item;
             let address = Address::parse(dialect.parse().ok()?, address).ok().filter(|_| !line.is_empty())?;
             let owner = owners.insert((line, address), name)?;
-            let error = lists::coded(format!("{address} belongs to meter {owner} on line {line} already"));
+            let error = RowError::from(coded!(row::AddressTaken { address, meter: owner, line }));
             Some(RowError { sheet: row.sheet.to_string(), row: row.number, column: "address".to_owned(), ..error })
         });
         conflicts.collect()

@@ -1,8 +1,8 @@
 //! What an import did or would do, for people and for programs.
 
-use base::codes::counted;
 use lists::{Listed, place};
 use protocol::api::admin::{ImportReply, RowChange, RowError, RowWarning};
+use protocol::codes::counted;
 use serde_json::{Value, json};
 
 use crate::failure::Failure;

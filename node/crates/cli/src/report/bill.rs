@@ -8,9 +8,9 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use base::codes::counted;
 use clap::ValueEnum as _;
 use protocol::api::admin as api;
+use protocol::codes::counted;
 
 use crate::client::Session;
 use crate::failure::Failure;
@@ -324,7 +324,7 @@ mod tests {
             used,
             end_at: 1_767_225_600_000,
             remarks: remarks
-                .map(|text| api::BillRemark { code: "x".to_owned(), text: text.to_owned() })
+                .map(|text| api::BillRemark { code: "x".to_owned(), text: text.to_owned(), ..Default::default() })
                 .into_iter()
                 .collect(),
             ..Default::default()

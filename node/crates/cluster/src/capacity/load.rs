@@ -8,6 +8,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use base::timetable::{Slot, Timetable};
+use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::registry::LineSpec;
 
 use super::{MeterGroup, ReadMethod, Shares};
@@ -251,19 +253,39 @@ const USUAL_BAUD: u32 = 9_600;
 impl Load {
     /// `line L needs 19 min 12 s of a slot of 15 min 00 s: 96 reads of 12.0 s`
     pub fn describe(&self, line: &str) -> String {
-        let Self { need_ms, span_ms, left_ms, reads, .. } = *self;
+        let Self { need_ms, reads, .. } = *self;
+        format!("line {line} needs {} of {}: {reads} reads of {}", time(need_ms), self.available(), self.each_read())
+    }
+
+    /// The same with the remedy, for an import.
+    pub fn warning(&self, line: &str) -> Message {
+        let (need, reads, each, remedy) = (time(self.need_ms), self.reads, self.each_read(), self.remedy());
+        match self.kind {
+            SpanKind::Interval | SpanKind::Slot(_) if self.need_ms > self.span_ms => {
+                coded!(row::SlotTooShort { line, need, slot: time(self.span_ms), reads, each, remedy })
+            }
+            _ => coded!(row::LineTooSlow { line, need, span: self.available(), reads, each, remedy }),
+        }
+    }
+
+    fn each_read(&self) -> String {
+        time(self.need_ms / self.reads.max(1))
+    }
+
+    /// The time that the reads have to fit into.
+    fn available(&self) -> String {
+        let Self { need_ms, span_ms, left_ms, .. } = *self;
         let span = match self.kind {
             SpanKind::Interval | SpanKind::Slot(_) => format!("a slot of {}", time(span_ms)),
             SpanKind::Together(begin) => {
                 format!("the {} from {} on, when slots fall together", time(span_ms), moment(begin))
             }
         };
-        let left = if need_ms > span_ms {
+        if need_ms > span_ms {
             span
         } else {
             format!("the {} that {span} leaves beside silent meters and commands", time(left_ms))
-        };
-        format!("line {line} needs {} of {left}: {reads} reads of {}", time(need_ms), time(need_ms / reads.max(1)))
+        }
     }
 
     pub fn remedy(&self) -> String {

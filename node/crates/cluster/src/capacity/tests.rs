@@ -73,11 +73,19 @@ fn a_read_at_2400_baud_takes_as_long_as_its_bytes_and_answer_delays() {
     );
 }
 
+/// The warning of an import says the same as the problem in the status.
+fn warning_code(load: &Load) -> String {
+    let warning = load.warning("L");
+    assert_eq!(warning.text, format!("{}: {}", load.describe("L"), load.remedy()));
+    warning.code
+}
+
 #[test]
 fn the_load_of_an_interval_is_its_reads_in_one_slot() {
     let load = load_of(&[("every 15m", 1_152)], ALL);
     assert_eq!((load.permille, load.need_ms, load.span_ms, load.kind), (1_280, 1_152_000, 900_000, SpanKind::Interval));
     assert_eq!(load.describe("L"), "line L needs 19 min 12 s of a slot of 15 min 00 s: 1152 reads of 1.0 s");
+    assert_eq!(warning_code(&load), "slot-too-short");
     assert_eq!(load.remedy(), "lengthen the interval to 20m, raise the baud rate, or move meters to another line");
     assert!(!load_of(&[("every 15m", 900)], ALL).is_overload());
     assert!(load_of(&[("every 15m", 901)], ALL).is_overload());
@@ -90,6 +98,7 @@ fn the_shares_that_are_kept_free_are_named_where_they_matter() {
     let said = "line L needs 11 min 40 s of the 11 min 15 s that a slot of 15 min 00 s leaves beside silent meters and \
                 commands: 700 reads of 1.0 s";
     assert_eq!(load.describe("L"), said);
+    assert_eq!(warning_code(&load), "line-too-slow");
 }
 
 #[test]
@@ -106,6 +115,7 @@ fn a_monthly_read_beside_an_interval_can_be_too_much_though_each_alone_fits() {
     assert_eq!((month.permille, month.span_ms), (500, 3_600_000));
     let both = load_of(&[quarters, months], ALL);
     assert_eq!((both.permille, both.span_ms, both.need_ms), (1_034, 3_600_000, (4 * 480 + 1_800) * 1_000));
+    assert_eq!(warning_code(&both), "line-too-slow");
     let what = both.describe("L");
     assert!(what.contains("the 1 h 00 min from 2023-12-01 00:00 UTC on, when slots fall together"), "{what}");
     assert!(both.remedy().contains("other times"), "{}", both.remedy());

@@ -9,6 +9,9 @@ use cluster::join::new_join_token;
 pub use logins::Logins;
 use protocol::api::admin as api;
 use protocol::api::admin::access_server::Access;
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::codes::escaped;
 use protocol::meter::NodeId;
 use raft_store::state::access::{AccessChange, JoinToken, Role, Secret, Token};
 use raft_store::state::plant::Selector;
@@ -34,7 +37,7 @@ impl Access for Admin {
     async fn login(&self, request: Request<api::LoginRequest>) -> Result<Response<api::LoginReply>, Status> {
         let address = Caller::of(&request).address.map(|address| address.ip());
         let api::LoginRequest { user: name, password } = request.into_inner();
-        let refused = || Status::unauthenticated("the user or the password is wrong");
+        let refused = || coded!(error::PasswordWrong).unauthenticated();
         if name.len() > NAME_MAX {
             return Err(refused());
         }
@@ -124,7 +127,7 @@ impl Access for Admin {
         let api::ChangePasswordRequest { present, new } = request.into_inner();
         self.with_timeout(async {
             if !self.check_password(&name, present, address).await? {
-                return Err(Status::unauthenticated("the present password is wrong"));
+                return Err(coded!(error::PresentPasswordWrong).unauthenticated());
             }
             let password = self.hash(new).await?;
             self.change_access(AccessChange::SetPassword { name, password }).await?;
@@ -142,9 +145,9 @@ impl Access for Admin {
         let own = caller.user().map(|user| user.name.as_str()).unwrap_or_default();
         let user = if user.is_empty() { own.to_owned() } else { user };
         if user != own && !caller.is_admin() {
-            let why = format!("only an admin makes tokens for others, such as {user}");
-            self.cluster.refusals().note(&caller, &format!("make a token for {user}"), &why);
-            return Err(Status::permission_denied(why));
+            let why = coded!(error::TokenForOther { user });
+            self.cluster.refusals().note(&caller, &coded!(act::TokenAsked { user }), &why);
+            return Err(why.permission_denied());
         }
         check_name("token", &name)?;
         self.with_timeout(async {
@@ -259,11 +262,7 @@ impl Access for Admin {
             let known = self.authorities().await?.authorities;
             let left: Vec<_> = known.iter().rev().skip(1).flat_map(|old| &old.nodes).map(u64::to_string).collect();
             if !left.is_empty() {
-                let text = format!(
-                    "node {} has no certificate of the new authority yet: wait, start it, or remove it",
-                    left.join(", ")
-                );
-                return Err(Status::failed_precondition(text));
+                return Err(coded!(error::CertificateNotRenewed { nodes: left.join(", ") }).failed_precondition());
             }
             let state = self.read().await?.state;
             let old = state.access.authorities.iter().rev().skip(1).map(|old| old.certificate.clone()).collect();
@@ -359,26 +358,21 @@ fn new_token() -> Result<token::Token, Status> {
 fn user_of<T>(request: &Request<T>) -> Result<String, Status> {
     let caller = Caller::of(request);
     let name = caller.user().map(|user| user.name.clone());
-    name.ok_or_else(|| Status::failed_precondition(format!("the caller, {caller}, is not a user")))
+    name.ok_or_else(|| coded!(error::CallerNotUser { caller }).failed_precondition())
 }
 
 fn check_name(thing: &str, name: &str) -> Result<(), Status> {
     let is_printable = name.chars().all(|letter| !letter.is_control() && !letter.is_whitespace());
     if (thing, name) == ("user", "node") {
-        let text =
-            "user name \"node\": `hearth token create --for node` makes tokens for new nodes. Choose another name";
-        return Err(Status::invalid_argument(text));
+        return Err(coded!(error::UserNameReserved).invalid_argument());
     }
     if thing == "user" && is_from_provider(name) {
-        let text = format!(
-            "user name {name}: people whose names begin so log in with an account of the company, and the OpenID provider says what \
-             they may do"
-        );
-        return Err(Status::invalid_argument(text));
+        return Err(coded!(error::UserNameOfProvider { name }).invalid_argument());
     }
     if thing == "user" && (name.is_empty() || !is_printable) || name.len() > NAME_MAX {
-        let text = format!("{thing} name {name:?}: write 1 to {NAME_MAX} characters without spaces");
-        return Err(Status::invalid_argument(text));
+        return Err(
+            coded!(error::AccountNameWrong { kind: thing, name: escaped(name), most: NAME_MAX }).invalid_argument()
+        );
     }
     Ok(())
 }
@@ -386,7 +380,7 @@ fn check_name(thing: &str, name: &str) -> Result<(), Status> {
 fn role_named(name: &str) -> Result<Role, Status> {
     Role::ALL.into_iter().find(|role| role.name() == name).ok_or_else(|| {
         let names = Role::ALL.map(Role::name).join(", ");
-        Status::invalid_argument(format!("role {name:?} is not known: use one of {names}"))
+        coded!(error::ChoiceUnknown { kind: "role", text: escaped(name), choices: names }).invalid_argument()
     })
 }
 
@@ -394,7 +388,9 @@ fn area_of(text: &str) -> Result<Option<Selector>, Status> {
     if text.is_empty() {
         return Ok(None);
     }
-    text.parse().map(Some).map_err(|error| Status::invalid_argument(format!("area {text:?}: {error}")))
+    text.parse()
+        .map(Some)
+        .map_err(|error: Message| Message { text: format!("area {text:?}: {error}"), ..error }.invalid_argument())
 }
 
 fn user_message(state: &State, name: &str) -> Option<api::User> {

@@ -1,9 +1,10 @@
 //! Who changed what, for administrators: from the database, and what is not there yet from the replicated state.
 
-use base::sentences::{self, ACTS, ERRORS, RESULTS};
 use mysql::{ActQuery, ActRow};
 use protocol::api::admin as api;
 use protocol::api::admin::audit_server::Audit;
+use protocol::codes::Message;
+use protocol::codes::act;
 use tonic::{Request, Response, Status};
 
 use super::Admin;
@@ -48,22 +49,22 @@ impl Audit for Admin {
 
 fn message(row: ActRow) -> api::Act {
     let ActRow { number, act: recorded } = row;
-    let (code, parameters) = sentences::find(&recorded.act.what, ACTS);
+    let what = Message::recovered(recorded.act.what, &[act::ALL]);
     // A refusal says the same as the error that its user got.
-    let (result_code, result_parameters) = sentences::find(&recorded.result, RESULTS.iter().chain(ERRORS));
+    let result = Message::recovered_result(recorded.result, recorded.is_done);
     api::Act {
         number,
         at: recorded.at.0,
         user: recorded.act.by,
         address: recorded.act.from,
-        what: recorded.act.what,
+        what: what.text,
         reason: recorded.act.reason,
         done: recorded.is_done,
-        result: recorded.result,
+        result: result.text,
         times: recorded.times,
-        code,
-        parameters,
-        result_code,
-        result_parameters,
+        code: what.code,
+        parameters: what.parameters,
+        result_code: result.code,
+        result_parameters: result.parameters,
     }
 }

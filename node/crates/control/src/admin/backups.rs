@@ -3,6 +3,7 @@
 use base::clock::cluster_now;
 use protocol::api::admin as api;
 use protocol::api::admin::backups_server::Backups;
+use protocol::coded;
 use tonic::{Request, Response, Status};
 
 use super::client_stream::ClientStream;
@@ -18,10 +19,10 @@ impl Backups for Admin {
 
     async fn create(&self, _: Request<api::CreateBackupRequest>) -> Result<Response<Self::CreateStream>, Status> {
         if let Some(area) = self.area() {
-            return Err(Status::permission_denied(format!("a backup has the whole plant, and your area is {area}")));
+            return Err(coded!(error::BackupOutsideArea { area }).permission_denied());
         }
         // No key leaves the cluster without an entry in the audit log.
-        self.record("create a backup", "").await?;
+        self.record(coded!(act::BackupCreated), None).await?;
         let backup = Backup::of(&self.read().await?, cluster_now());
         let bytes = run_blocking(move || backup.encode().map_err(|error| Status::internal(error.to_string()))).await?;
         Ok(Response::new(self.stream(None, PARTS_QUEUED, self.config.admin.export_patience, async move |sender| {

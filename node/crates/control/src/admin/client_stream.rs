@@ -14,6 +14,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use futures::Stream;
+use protocol::coded;
 use tokio::sync::{OwnedSemaphorePermit, mpsc};
 use tonic::Status;
 
@@ -56,8 +57,9 @@ impl<T> StreamSender<T> {
             Ok(()) => Ok(()),
             Err(mpsc::error::SendTimeoutError::Closed(_)) => Err(ClientGone),
             Err(mpsc::error::SendTimeoutError::Timeout(_)) => {
-                let text = format!("the client took nothing for {:?}: ask again", self.timeout);
-                self.end_with(Status::resource_exhausted(text));
+                self.end_with(
+                    coded!(error::ClientTooSlow { time: format!("{:?}", self.timeout) }).resource_exhausted(),
+                );
                 Err(ClientGone)
             }
         }

@@ -7,6 +7,8 @@ use cluster::{Applied, Leadership};
 use protocol::api::admin as api;
 use protocol::api::admin::cluster_server::Cluster;
 use protocol::api::peer::{HeardNode, LeaderViewReply};
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::NodeId;
 use raft_store::state::{Entry, State};
 use tonic::{Request, Response, Status};
@@ -72,7 +74,7 @@ impl Cluster for Admin {
             let leader_view = self.leader_view().await?;
             let leader = self.leadership().leader;
             if let Some(text) = why_not_removable(&applied.state, &leader_view, leader, node) {
-                return Err(Status::failed_precondition(text));
+                return Err(text.failed_precondition());
             }
             self.propose(Entry::RemoveNode { node }).await.map(|_| api::RemoveReply {})
         })
@@ -86,7 +88,7 @@ impl Cluster for Admin {
         let to = Some(request.into_inner().to).filter(|to| *to > 0).map(NodeId);
         self.with_timeout(async {
             let leader = self.cluster.ask_to_transfer_leadership(to).await.map_err(cluster_error)?;
-            self.record("hand over the leadership", &format!("node {leader} leads")).await?;
+            self.record(coded!(act::LeadershipMoved), Some(coded!(result::NodeLeads { node: leader }))).await?;
             Ok(api::TransferLeaderReply { leader: leader.0 })
         })
         .await
@@ -229,17 +231,14 @@ fn why_not_removable(
     leader_view: &LeaderViewReply,
     leader: Option<NodeId>,
     node: NodeId,
-) -> Option<String> {
+) -> Option<Message> {
     let member = state.membership.members.get(&node)?;
     if leader == Some(node) {
-        let text =
-            format!("node {node} ({}) leads: hand leadership over with `hearth node transfer-leader`", member.name);
-        return Some(text);
+        return Some(coded!(error::NodeIsLeader { node, name: member.name }));
     }
     let health = leader_view.nodes.iter().find(|heard| heard.node == node.0).map(HeardNode::health);
     let is_alive = matches!(health, Some(api::NodeHealth::Alive | api::NodeHealth::Suspect));
-    (is_alive && !member.draining)
-        .then(|| format!("node {node} ({}) is alive: drain it first with `hearth node drain {node}`", member.name))
+    (is_alive && !member.draining).then(|| coded!(error::NodeIsAlive { node, name: member.name }))
 }
 
 /// In hexadecimal. The state is encoded for it, which would hold up other calls for too long.

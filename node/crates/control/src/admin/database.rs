@@ -4,6 +4,8 @@ use base::clock::cluster_now;
 use mysql::Retention;
 use protocol::api::admin as api;
 use protocol::api::admin::database_server::Database;
+use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::database::DatabaseChange;
 use raft_store::state::{Entry, UnixMillis};
 use tonic::{Request, Response, Status};
@@ -26,9 +28,7 @@ impl Database for Admin {
     ) -> Result<Response<api::AcknowledgeRollbackReply>, Status> {
         let state = self.read().await?.state;
         let Some(rollback) = state.database.unacknowledged_rollback() else {
-            return Err(Status::failed_precondition(
-                "the status reports no rollback of the database: there is nothing to acknowledge",
-            ));
+            return Err(coded!(error::NoRollback).failed_precondition());
         };
         self.refuse_during_replay()?;
         self.change_database(DatabaseChange::Acknowledge { rollback: rollback.number }).await
@@ -39,18 +39,18 @@ impl Database for Admin {
         request: Request<api::ApproveDeletionRequest>,
     ) -> Result<Response<api::ApproveDeletionReply>, Status> {
         let (deletions, settings) = (request.into_inner().deletions, Retention::ALL.map(Retention::setting));
-        let wrong = |what: String| {
-            Status::invalid_argument(format!("{what}: send what the status lists in database.retention.held"))
-        };
+
         if !(1..=settings.len()).contains(&deletions.len()) {
-            return Err(wrong(format!("{} deletions are named", deletions.len())));
+            return Err(coded!(error::DeletionCountWrong { count: deletions.len() }).invalid_argument());
         }
         let approval = |api::Deletion { setting, before, .. }| {
             if !settings.contains(&setting.as_str()) {
-                return Err(wrong(format!("\"{setting}\" is not one of {}", settings.join(", "))));
+                return Err(
+                    coded!(error::DeletionSettingWrong { setting, settings: settings.join(", ") }).invalid_argument()
+                );
             }
             if before > cluster_now().0 {
-                return Err(wrong(format!("before = {before} lies in the future")));
+                return Err(coded!(error::DeletionInFuture { before }).invalid_argument());
             }
             Ok((setting, UnixMillis(before)))
         };
@@ -64,17 +64,12 @@ impl Admin {
     pub(super) fn refuse_during_replay(&self) -> Result<(), Status> {
         let state = self.cluster.state().state;
         let awaited = state.database.rollback.as_ref().and_then(|rollback| rollback.awaited(&state.membership).next());
-        awaited.map_or(Ok(()), |node| {
-            Err(Status::failed_precondition(format!(
-                "the database went back, and node {node} has not replayed its spool yet: wait, start the node, or remove it \
-                 if it is gone for good"
-            )))
-        })
+        awaited.map_or(Ok(()), |node| Err(coded!(error::SpoolNotReplayed { node }).failed_precondition()))
     }
 
     async fn change_database<T: Default>(&self, change: DatabaseChange) -> Result<Response<T>, Status> {
         if self.config.mysql.endpoints.is_empty() {
-            return Err(Status::failed_precondition("no database is configured in mysql.endpoints"));
+            return Err(coded!(error::NoDatabase).failed_precondition());
         }
         let entry = Entry::ChangeDatabase { at: cluster_now(), term: None, change };
         self.with_timeout(async { self.propose(entry).await.map(|_| T::default()) }).await
@@ -82,15 +77,20 @@ impl Admin {
 }
 
 /// For the audit log; `None` for what the leader does.
-pub(super) fn act(change: &DatabaseChange) -> Option<String> {
+#[deny(clippy::wildcard_enum_match_arm, reason = "a new change must not be left out by default")]
+pub(super) fn act(change: &DatabaseChange) -> Option<Message> {
     match change {
-        DatabaseChange::Resume => Some("accept the database as it is, and replay the spools".to_owned()),
-        DatabaseChange::Acknowledge { .. } => Some("acknowledge the rollback of the database".to_owned()),
+        DatabaseChange::Resume => Some(coded!(act::DatabaseResumed)),
+        DatabaseChange::Acknowledge { .. } => Some(coded!(act::RollbackAcknowledged)),
         DatabaseChange::ApproveDeletions(approvals) => {
             let each: Vec<_> =
                 approvals.iter().map(|(setting, before)| format!("{setting} before {}", utc_text(before.0))).collect();
-            Some(format!("approve deletion: {}", each.join(", ")))
+            Some(coded!(act::DeletionApproved { deletions: each.join(", ") }))
         }
-        _ => None,
+        DatabaseChange::Checkpoint(_)
+        | DatabaseChange::RolledBack { .. }
+        | DatabaseChange::Rewound { .. }
+        | DatabaseChange::Replayed { .. }
+        | DatabaseChange::SlotsLost(_) => None,
     }
 }

@@ -2,18 +2,16 @@
 
 use cluster::ProposeError;
 use mysql::DatabaseError;
+use protocol::coded;
 use raft_store::state::{Refused, Reply};
 use tonic::{Code, Status};
 
 /// A change or a read that the cluster did not carry out, or may not have.
 pub fn cluster_error(error: ProposeError) -> Status {
-    let text = error.to_string();
     match error {
-        ProposeError::Refused(refused) => Status::new(refused_code(&refused), text),
-        ProposeError::NoLeader(_) => Status::unavailable(format!("{text}: nothing was changed, try again")),
-        ProposeError::Unknown(_) => {
-            Status::unknown(format!("{text}: the change may or may not be carried out, look before trying again"))
-        }
+        ProposeError::Refused(refused) => refused.message().status(refused_code(&refused)),
+        ProposeError::NoLeader(error) => coded!(error::NoLeader { error }).unavailable(),
+        ProposeError::Unknown(error) => coded!(error::OutcomeUnknown { error }).status(Code::Unknown),
     }
 }
 
@@ -27,7 +25,7 @@ const fn refused_code(refused: &Refused) -> Code {
 
 /// `kind` is line, meter, command ..
 pub fn not_found(kind: &str, name: &str) -> Status {
-    Status::not_found(format!("{kind} {name} does not exist"))
+    coded!(error::NotFound { kind, name }).not_found()
 }
 
 /// The cluster answered an entry with a reply that belongs to another kind of entry.
@@ -39,26 +37,29 @@ pub fn unexpected_reply(reply: &Reply) -> Status {
 }
 
 pub fn node_stopping() -> Status {
-    Status::unavailable("this node is stopping: ask another one")
+    coded!(error::NodeStopping).unavailable()
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "the shape that map_err takes")]
 pub fn database_error(error: DatabaseError) -> Status {
+    let message = coded!(error::DatabaseFailed { error });
     match error {
-        DatabaseError::Refused { .. } => Status::failed_precondition(error.to_string()),
-        _ => Status::unavailable(error.to_string()),
+        DatabaseError::Refused { .. } => message.failed_precondition(),
+        _ => message.unavailable(),
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use protocol::codes::Message;
+
     use super::*;
 
     #[test]
     fn every_reason_has_its_own_code() {
         let code = |error: ProposeError| cluster_error(error).code();
         assert_eq!(code(Refused::missing("line", "a").into()), Code::NotFound);
-        assert_eq!(code(Refused::Conflict("x".to_owned()).into()), Code::FailedPrecondition);
+        assert_eq!(code(Refused::Conflict(Message::uncoded("x")).into()), Code::FailedPrecondition);
         assert_eq!(code(Refused::Stale("x".to_owned()).into()), Code::Aborted);
         assert_eq!(code(ProposeError::NoLeader("x".to_owned())), Code::Unavailable);
         assert_eq!(code(ProposeError::Unknown("x".to_owned())), Code::Unknown);

@@ -1,8 +1,9 @@
 //! What the bytes of a telegram mean, for the web console.
 
-use base::sentences::{self, TELEGRAM};
 use protocol::api::admin as api;
-use protocol::meter::{Dialect, WordError};
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::meter::Dialect;
 use protocol::profile::{Catalogue, Entry};
 use protocol::telegram::broken::{Explained, explained};
 use protocol::telegram::explain::Part;
@@ -25,19 +26,16 @@ pub(super) fn explain(request: &api::ExplainRequest, catalogue: &Catalogue) -> R
 
 fn check_length(length: usize) -> Result<(), Status> {
     match length {
-        0 => Err(Status::invalid_argument("the telegram is empty: give its bytes")),
+        0 => Err(coded!(error::TelegramEmpty).invalid_argument()),
         1..=TELEGRAM_BYTES_MAX => Ok(()),
-        _ => {
-            let text = format!("the telegram has {length} bytes: give at most {TELEGRAM_BYTES_MAX} at once");
-            Err(Status::invalid_argument(text))
-        }
+        _ => Err(coded!(error::TelegramTooLong { bytes: length, most: TELEGRAM_BYTES_MAX }).invalid_argument()),
     }
 }
 
 /// `None`: as the bytes look.
 fn dialect(name: &str) -> Result<Option<Dialect>, Status> {
     let named = (!name.is_empty()).then(|| name.parse());
-    named.transpose().map_err(|error: WordError| Status::invalid_argument(error.to_string()))
+    named.transpose().map_err(Message::invalid_argument)
 }
 
 fn profile<'a>(name: &str, dialect: Option<Dialect>, catalogue: &'a Catalogue) -> Result<Option<&'a Entry>, Status> {
@@ -47,17 +45,17 @@ fn profile<'a>(name: &str, dialect: Option<Dialect>, catalogue: &'a Catalogue) -
     let found = catalogue.named(name).filter(|entry| dialect.is_none_or(|dialect| entry.about.dialect == dialect));
     let unknown = || match dialect {
         Some(dialect) => catalogue.unknown(name, dialect),
-        None => format!("profile \"{name}\" is not known: `hearth profile list` names all"),
+        None => coded!(error::ProfileNotFound { profile: name }),
     };
-    found.map(Some).ok_or_else(|| Status::invalid_argument(unknown()))
+    found.map(Some).ok_or_else(|| unknown().invalid_argument())
 }
 
 fn part_message(part: Part) -> api::TelegramPart {
-    let (code, parameters) = sentences::find(&part.what, TELEGRAM);
+    let Message { code, parameters, text } = part.what;
     api::TelegramPart {
         begin: part.offset as u32,
         length: part.bytes.len() as u32,
-        meaning: part.what,
+        meaning: text,
         wrong: part.is_wrong,
         code,
         parameters,

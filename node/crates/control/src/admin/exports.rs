@@ -14,6 +14,7 @@ use base::config;
 use mysql::{Export, ExportQuery, ExportedRow, MeterPlace};
 use prost::Message as _;
 use protocol::api::admin as api;
+use protocol::coded;
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::State;
 use raft_store::state::registry::PLACES;
@@ -56,7 +57,7 @@ impl Admin {
     pub(super) fn export_permit(&self) -> Result<OwnedSemaphorePermit, Status> {
         Arc::clone(&self.export_permits).try_acquire_owned().map_err(|_| {
             let most = self.config.admin.exports;
-            Status::resource_exhausted(format!("{most} exports are under way (admin.exports): try another node"))
+            coded!(error::ExportsTooMany { most }).resource_exhausted()
         })
     }
 

@@ -7,6 +7,8 @@ use cluster::cloud::names::launches;
 use cluster::cloud::{Finding, OpenStack};
 use protocol::api::admin as api;
 use protocol::api::admin::fleet_server::Fleet;
+use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::fleet::{FleetChange, FleetRules, Machine};
 use raft_store::state::{Entry, State};
 use tonic::{Request, Response, Status};
@@ -19,7 +21,6 @@ const LAUNCHED_MAX: u32 = 50;
 /// How often, and with which pause, a launch asks a new leader for its first look at the cloud.
 const FIRST_LOOK_ATTEMPTS: u32 = 50;
 const FIRST_LOOK_PAUSE: Duration = Duration::from_millis(200);
-const NO_CLOUD: &str = "no cloud is configured: set cloud.clouds_file, image, flavor and network on every node (docs/operate/openstack.md)";
 
 #[tonic::async_trait]
 impl Fleet for Admin {
@@ -30,7 +31,7 @@ impl Fleet for Admin {
     async fn check_cloud(&self, _: Request<api::CheckCloudRequest>) -> Result<Response<api::CheckCloudReply>, Status> {
         let cluster = self.read().await?.state.membership.cluster_id.clone();
         let cloud =
-            OpenStack::new(&self.config.cloud, &cluster).ok_or_else(|| Status::failed_precondition(NO_CLOUD))?;
+            OpenStack::new(&self.config.cloud, &cluster).ok_or_else(|| coded!(error::NoCloud).failed_precondition())?;
         // Each question to the cloud has a time limit of its own.
         let check = cloud.check().await;
         let findings = check.findings.into_iter().map(finding_message).collect();
@@ -61,7 +62,7 @@ impl Fleet for Admin {
     ) -> Result<Response<api::LaunchMachinesReply>, Status> {
         let count = request.into_inner().count;
         if !(1..=LAUNCHED_MAX).contains(&count) {
-            return Err(Status::invalid_argument(format!("launch 1 to {LAUNCHED_MAX} machines, not {count}")));
+            return Err(coded!(error::LaunchCountWrong { most: LAUNCHED_MAX, count }).invalid_argument());
         }
         self.require_cloud()?;
         self.with_timeout(async {
@@ -82,7 +83,7 @@ impl Fleet for Admin {
         self.with_timeout(async {
             let state = self.read().await?.state;
             if !state.fleet.machines.contains_key(&name) {
-                return Err(Status::failed_precondition(not_retirable(&state, &name)));
+                return Err(not_retirable(&state, &name).failed_precondition());
             }
             self.change_fleet(vec![FleetChange::Retire { name, by: self.caller.name() }]).await?;
             Ok(api::RetireMachineReply {})
@@ -93,7 +94,7 @@ impl Fleet for Admin {
 
 impl Admin {
     fn require_cloud(&self) -> Result<(), Status> {
-        if self.config.cloud.is_on() { Ok(()) } else { Err(Status::failed_precondition(NO_CLOUD)) }
+        if self.config.cloud.is_on() { Ok(()) } else { Err(coded!(error::NoCloud).failed_precondition()) }
     }
 
     /// Empty if the cloud has not answered this leader yet. A machine that gets such a server's name then reports that.
@@ -137,14 +138,11 @@ fn finding_message(Finding { kind, name, result }: Finding) -> api::CloudFinding
     api::CloudFinding { thing, found, error, kind: kind.to_owned(), name, code }
 }
 
-fn not_retirable(state: &State, name: &str) -> String {
+fn not_retirable(state: &State, name: &str) -> Message {
     let node = state.membership.members.iter().find(|(_, member)| member.name == name);
     match node {
-        Some((id, _)) => format!(
-            "node {id} ({name}) is on no machine that hearth launched: drain it with `hearth node drain {id}`, stop it, and remove \
-             it with `hearth node remove {id}`"
-        ),
-        None => format!("machine {name} does not exist: `hearth fleet show` lists them"),
+        Some((id, _)) => coded!(error::NodeNotOnCloud { node: id, name }),
+        None => coded!(error::MachineNotFound { machine: name }),
     }
 }
 
@@ -178,7 +176,7 @@ fn message(state: &State, name: &str, machine: &Machine, phase: Option<&api::Mac
 }
 
 /// What the record says of a change.
-pub fn act(state: &State, changes: &[FleetChange]) -> String {
+pub fn act(state: &State, changes: &[FleetChange]) -> Message {
     let rules_text = |rules: &Option<FleetRules>| match rules {
         Some(FleetRules { min, max, target_percent, lines_at_once }) => {
             format!("{min} to {max} nodes, {target_percent} % of {lines_at_once} lines at once")
@@ -193,10 +191,10 @@ pub fn act(state: &State, changes: &[FleetChange]) -> String {
     let names = names.filter(|name| !is_skipped(name)).collect::<Vec<_>>().join(", ");
     match changes.first() {
         Some(FleetChange::SetRules(rules)) => {
-            format!("set the rules of the fleet: {} -> {}", rules_text(&state.fleet.rules), rules_text(rules))
+            coded!(act::FleetRulesSet { before: rules_text(&state.fleet.rules), after: rules_text(rules) })
         }
-        Some(FleetChange::Launch { .. }) => format!("launch on the cloud: {names}"),
-        Some(FleetChange::Retire { .. }) => format!("retire from the cloud: {names}"),
-        _ => "change the fleet".to_owned(),
+        Some(FleetChange::Launch { .. }) => coded!(act::MachinesLaunched { machines: names }),
+        Some(FleetChange::Retire { .. }) => coded!(act::MachinesRetired { machines: names }),
+        _ => coded!(act::FleetChanged),
     }
 }

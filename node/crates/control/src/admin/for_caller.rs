@@ -5,11 +5,10 @@ use std::convert::Infallible;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
-use axum::http::{HeaderMap, HeaderValue, Request, Response};
-use base::sentences::{self, ERRORS};
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD_NO_PAD;
+use axum::http::{Request, Response};
+
 use protocol::api::{Caller as Needed, caller_of};
+use protocol::codes::Message;
 use security::caller::Caller;
 use tonic::body::Body;
 use tonic::codegen::Service;
@@ -54,7 +53,7 @@ where
         let restricted = admin.area().map(|_| (admin.clone(), request.uri().path().to_owned()));
         let answer = (self.service)(admin).call(request);
         Box::pin(async move {
-            let mut answer = answer.await?;
+            let answer = answer.await?;
             if let Some((admin, path)) = restricted
                 && let Some(status) = Status::from_header_map(answer.headers())
                 && !path.starts_with(SUBMITS)
@@ -62,7 +61,6 @@ where
             {
                 admin.audit_not_found(path.trim_start_matches('/'), &status);
             }
-            add_code(answer.headers_mut());
             Ok(answer)
         })
     }
@@ -78,8 +76,8 @@ impl Admin {
 
     /// Whether an error is about a line or meter that exists. Clients look one up before they change it, and stop there.
     fn names_hidden(&self, status: &Status) -> bool {
-        let (state, (_, parameters)) = (self.cluster.state().state, sentences::find(status.message(), ERRORS));
-        match (parameters.get("kind").map(String::as_str), parameters.get("name")) {
+        let (state, message) = (self.cluster.state().state, Message::from(status));
+        match (message.parameter("kind"), message.parameter("name")) {
             (Some("meter"), Some(name)) => find_meter(&state, name).is_ok(),
             (Some("line"), Some(name)) => find_line(&state, name).is_ok(),
             _ => false,
@@ -87,40 +85,6 @@ impl Admin {
     }
 }
 
-/// Adds the code of an error and its parameters, so that a program need not understand its text.
-fn add_code(headers: &mut HeaderMap) {
-    let Some(status) = Status::from_header_map(headers) else { return };
-    let (code, parameters) = sentences::find(status.message(), ERRORS);
-    let parameters = serde_json::to_vec(&parameters).map(|json| STANDARD_NO_PAD.encode(json));
-    if let (false, Ok(code), Ok(Ok(parameters))) =
-        (code.is_empty(), HeaderValue::from_str(&code), parameters.map(|text| HeaderValue::from_str(&text)))
-    {
-        headers.insert("hearth-code", code);
-        headers.insert("hearth-parameters-bin", parameters);
-    }
-}
-
 impl<S: NamedService> NamedService for ForCaller<S> {
     const NAME: &'static str = S::NAME;
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_error_has_its_code_and_parameters_beside_its_text() {
-        let mut headers = HeaderMap::new();
-        Status::not_found("meter 表1 does not exist").add_header(&mut headers).expect("a status");
-        add_code(&mut headers);
-        assert_eq!(headers.get("hearth-code").map(HeaderValue::as_bytes), Some(b"not-found".as_slice()));
-        let parameters = headers.get("hearth-parameters-bin").expect("parameters");
-        let json = STANDARD_NO_PAD.decode(parameters).expect("base64");
-        let json: serde_json::Value = serde_json::from_slice(&json).expect("JSON");
-        assert_eq!(json, serde_json::json!({ "kind": "meter", "name": "表1" }));
-        let mut other = HeaderMap::new();
-        Status::internal("something else").add_header(&mut other).expect("a status");
-        add_code(&mut other);
-        assert!(!other.contains_key("hearth-code"));
-    }
 }

@@ -7,6 +7,7 @@ use base::timetable::Zone;
 use mysql::{GROUPS, Group, MeterCondition, PlantZone, SlotCounts, SlotFilter, UnreadRow};
 use protocol::api::admin as api;
 use protocol::api::admin::ledger_server::Ledger;
+use protocol::coded;
 use tonic::{Request, Response, Status};
 
 use super::Admin;
@@ -32,8 +33,7 @@ impl Ledger for Admin {
             let plant = self.plant_zone(&request.zone)?;
             let counts = self.ledger.summary(&filter, &by, &plant, GROUPS_MAX + 1).await.map_err(database_error)?;
             if counts.len() > GROUPS_MAX as usize {
-                let text = format!("more than {GROUPS_MAX} groups: ask for a shorter span or fewer groups");
-                return Err(Status::invalid_argument(text));
+                return Err(coded!(error::GroupsTooMany { most: GROUPS_MAX }).invalid_argument());
             }
             let (begins, horizon) = self.ledger.horizon().await.map_err(database_error)?;
             let groups: Vec<_> = counts.into_iter().map(group_message).collect();
@@ -109,18 +109,19 @@ fn bounds(span: &api::LedgerSpan, now: u64) -> Result<(u64, u64), Status> {
     // Slots that have not begun are not counted: an end that is far ahead would only cost time.
     let (from, to) = (span.from, if span.to == 0 { now } else { span.to.min(now.saturating_add(DAY_MS)) });
     if from == 0 {
-        return Err(Status::invalid_argument("the span has no beginning: name one with from"));
+        return Err(coded!(error::SpanWithoutBegin).invalid_argument());
     }
     if from >= to {
-        return Err(Status::invalid_argument(format!("from {from} is not before to {to}: swap them")));
+        return Err(coded!(error::SpanEmpty { from, to }).invalid_argument());
     }
     Ok((from, to))
 }
 
 fn groups(names: &[String]) -> Result<Vec<Group>, Status> {
     if names.len() > GROUP_LEVELS_MAX {
-        let text = format!("{} groups within groups, at most {GROUP_LEVELS_MAX}: leave some out", names.len());
-        return Err(Status::invalid_argument(text));
+        return Err(
+            coded!(error::GroupLevelsTooMany { levels: names.len(), most: GROUP_LEVELS_MAX }).invalid_argument()
+        );
     }
     names.iter().map(|name| group_named(name)).collect()
 }
@@ -128,7 +129,7 @@ fn groups(names: &[String]) -> Result<Vec<Group>, Status> {
 fn group_named(name: &str) -> Result<Group, Status> {
     let known = || GROUPS.map(|group| group.name).join(", ");
     let found = GROUPS.into_iter().find(|group| group.name == name);
-    found.ok_or_else(|| Status::invalid_argument(format!("\"{name}\" cannot be grouped by: use {}", known())))
+    found.ok_or_else(|| coded!(error::GroupUnknown { name, choices: known() }).invalid_argument())
 }
 
 /// The last row of the page before: meter and reason.
@@ -137,7 +138,7 @@ fn page_start(token: &str) -> Result<Option<(u64, String)>, Status> {
         return Ok(None);
     }
     let parsed = token.split_once(':').and_then(|(meter, reason)| Some((meter.parse().ok()?, reason.to_owned())));
-    let wrong = || Status::invalid_argument(format!("page token \"{token}\" is not valid: begin without one"));
+    let wrong = || coded!(error::PageTokenWrong { token }).invalid_argument();
     parsed.map(Some).ok_or_else(wrong)
 }
 

@@ -7,6 +7,7 @@ use base::config;
 use cluster::capacity::LineLoads;
 use protocol::api::admin as api;
 use protocol::api::admin::list_lines_request::Order;
+use protocol::coded;
 use protocol::meter::{LineId, NodeId};
 use raft_store::state::State;
 use raft_store::state::registry::Line;
@@ -138,11 +139,7 @@ impl<'a> LineList<'a> {
 }
 
 fn lines_before(token: &str) -> Result<usize, Status> {
-    let wrong = |_| {
-        let text =
-            format!("page_token \"{token}\" is no number: with an order, send how many lines are before the page");
-        Status::invalid_argument(text)
-    };
+    let wrong = |_| coded!(error::PageTokenNoNumber { token }).invalid_argument();
     if token.is_empty() { Ok(0) } else { token.parse().map_err(wrong) }
 }
 

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use protocol::coded;
 use protocol::meter::{Epoch, LineId, NodeId};
 use raft_store::Applied;
 use raft_store::state::State;
@@ -34,10 +35,7 @@ impl LineOwner {
 
     fn of_line_named(state: &State, name: &str) -> Result<Self, Status> {
         let line = find_line(state, name)?;
-        Self::of(state, line.id).ok_or_else(|| {
-            let text = format!("line {name} has no owner now: `hearth line show {name}` says why, try again then");
-            Status::unavailable(text)
-        })
+        Self::of(state, line.id).ok_or_else(|| coded!(error::LineWithoutOwner { line: name }).unavailable())
     }
 
     /// The owner of the line called `name`, waited for where it has none yet.

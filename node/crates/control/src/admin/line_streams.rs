@@ -15,6 +15,8 @@ use protocol::api::admin as api;
 use protocol::api::peer::survey_client::SurveyClient;
 use protocol::api::peer::trace_client::TraceClient;
 use protocol::api::peer::{ListenRequest, SurveyRequest};
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::{Dialect, LineId, MeterId};
 use protocol::scan::Method;
 use raft_store::state::State;
@@ -67,13 +69,12 @@ impl Admin {
                 announced = owner;
             }
             if last_heard.elapsed() > FOLLOW_LIMIT {
-                let text = format!("line {line} has had no owner to listen to for {FOLLOW_LIMIT:?}");
-                return Err(Status::unavailable(text));
+                return Err(coded!(error::TraceWithoutOwner { line, time: format!("{FOLLOW_LIMIT:?}") }).unavailable());
             }
             tokio::time::sleep(FOLLOW_PAUSE).await;
             let state = &self.state();
             if !state.registry.lines.contains_key(&line) {
-                return Err(Status::not_found(format!("line {line} was removed")));
+                return Err(coded!(error::LineGone { line }).not_found());
             }
             owner = LineOwner::of(state, line);
         }
@@ -168,14 +169,11 @@ impl Admin {
             let report = tokio::select! {
                 report = reports.message() => report.map_err(|status| owner_error(status, node))?,
                 () = owner.ended(&mut applied) => {
-                    let text = format!("line {name} is not held by node {node} any more: scan it again");
-                    return Err(Status::aborted(text));
+                    return Err(coded!(error::ScanMoved { line: name, node }).aborted());
                 }
             };
             let Some(report) = report else {
-                return Err(Status::aborted(format!(
-                    "node {node} ended the scan without saying why: scan the line again"
-                )));
+                return Err(coded!(error::ScanEnded { node }).aborted());
             };
             *has_begun |= report.probes > 0;
             let is_over = report.over;
@@ -197,12 +195,12 @@ fn owner_note(LineOwner { node, epoch, .. }: LineOwner) -> api::TracePiece {
 }
 
 /// The methods of a scan: those `asked` for, if the line can carry them, else those for what its meters speak.
-pub fn scan_methods(state: &State, line: LineId, asked: &[String]) -> Result<Vec<String>, String> {
+pub fn scan_methods(state: &State, line: LineId, asked: &[String]) -> Result<Vec<String>, Message> {
     let endpoint = state.registry.lines.get(&line).map(|line| &line.spec.endpoint);
     let modbus = Method::Modbus.name();
     match endpoint {
         Some(endpoint @ Endpoint::ModbusTcp { .. }) => match asked.iter().find(|method| *method != modbus) {
-            Some(other) => Err(format!("method {other}: {endpoint} carries Modbus only: scan it by {modbus}")),
+            Some(other) => Err(coded!(error::ScanMethodNotModbus { method: other, endpoint })),
             None => Ok(vec![modbus.to_owned()]),
         },
         _ if asked.is_empty() => Ok(default_scan_methods(state, line)),

@@ -12,6 +12,8 @@ use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use protocol::api::admin as api;
 use protocol::api::admin::lines_server::Lines;
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::LineId;
 use raft_store::state::assignment::{Ownership, Phase, Revocation};
 use raft_store::state::{Entry, State};
@@ -58,7 +60,7 @@ impl Lines for Admin {
         self.with_timeout(async {
             let state = self.read().await?.state;
             let line = find_line(&state, &name)?;
-            self.check_whole_line(line.id, &format!("remove line {name}"))?;
+            self.check_whole_line(line.id, &coded!(act::LineRemoved { line: name }))?;
             self.remove_line(line.spec.name.clone()).await
         })
         .await
@@ -74,9 +76,10 @@ impl Lines for Admin {
     async fn trace(&self, request: Request<api::TraceLineRequest>) -> Result<Response<Self::TraceStream>, Status> {
         let name = request.into_inner().name;
         let line = find_line(&self.read().await?.state, &name)?.id;
-        self.check_whole_line(line, &format!("trace line {name}"))?;
+        let act = coded!(act::LineTraced { line: name });
+        self.check_whole_line(line, &act)?;
         let owner = LineOwner::wait_for(&mut self.cluster.applied(), &name).await?;
-        self.record(&format!("trace line {name}"), "").await?;
+        self.record(act, None).await?;
         let admin = self.clone();
         self.watch_stream(move |sender| admin.stream_trace(sender, owner)).map(Response::new)
     }
@@ -84,9 +87,11 @@ impl Lines for Admin {
     async fn scan(&self, request: Request<api::ScanLineRequest>) -> Result<Response<Self::ScanStream>, Status> {
         let (caller, mut request) = (self.caller.to_string(), request.into_inner());
         let state = self.read().await?.state;
-        self.check_whole_line(find_line(&state, &request.name)?.id, &format!("scan line {}", request.name))?;
+        let act = coded!(act::LineScanned { line: request.name });
+        self.check_whole_line(find_line(&state, &request.name)?.id, &act)?;
         let owner = LineOwner::wait_for(&mut self.cluster.applied(), &request.name).await?;
-        request.methods = scan_methods(&state, owner.line, &request.methods).map_err(Status::invalid_argument)?;
+        request.methods = scan_methods(&state, owner.line, &request.methods).map_err(Message::invalid_argument)?;
+        self.record(act, None).await?;
         let admin = self.clone();
         self.watch_stream(move |sender| admin.stream_scan(sender, owner, request, caller)).map(Response::new)
     }
@@ -107,8 +112,8 @@ fn removal_step(state: &State, name: &str) -> Result<RemovalStep, Status> {
     let line = find_line(state, name)?;
     let meters = state.registry.meters_of(line.id).count();
     if meters > 0 {
-        let text = format!("line {name} has {meters} meters: remove them or move them to another line first");
-        return Err(Status::failed_precondition(text));
+        let remedy = "remove them or move them to another line first";
+        return Err(coded!(error::LineHasMeters { line: name, meters, remedy }).failed_precondition());
     }
     Ok(match state.assignment.lines.get(&line.id) {
         None | Some(Ownership { phase: Phase::Orphan, .. }) => RemovalStep::Remove,
@@ -126,7 +131,7 @@ impl Admin {
         loop {
             match removal_step(&state, &name)? {
                 RemovalStep::Revoke(revocation) => {
-                    let cause = "is to be removed".to_owned();
+                    let cause = coded!(ownership::ToBeRemoved).text;
                     self.propose(Entry::RevokeLines { at: cluster_now(), lines: vec![revocation], cause }).await?;
                 }
                 RemovalStep::Remove => match self.propose(Entry::RemoveLine { name: name.clone() }).await {
@@ -205,7 +210,8 @@ mod tests {
         testing::applied(&mut state, vec![Entry::RemoveMeter { at: UnixMillis(9), name: "m3".to_owned() }]);
         let asked = Revocation { line: LineId(2), epoch: Epoch(1), to: None };
         assert_eq!(removal_step(&state, "l2").expect("it has no meters"), RemovalStep::Revoke(asked));
-        let revoke = Entry::RevokeLines { at: UnixMillis(9), lines: vec![asked], cause: "is to be removed".to_owned() };
+        let revoke =
+            Entry::RevokeLines { at: UnixMillis(9), lines: vec![asked], cause: coded!(ownership::ToBeRemoved).text };
         testing::applied(&mut state, vec![revoke]);
         assert_eq!(removal_step(&state, "l2").expect("it has no meters"), RemovalStep::Wait);
     }

@@ -8,6 +8,7 @@ use lists::table::{self, Choices, Outline, Refusal, Table};
 use lists::{Edits, Listed, UPLOAD_LIMITS};
 use protocol::api::admin as api;
 use protocol::api::admin::lists_server::Lists;
+use protocol::coded;
 use raft_store::state::State;
 use tokio::sync::Semaphore;
 use tonic::{Request, Response, Status};
@@ -56,7 +57,7 @@ impl Lists for Admin {
 fn is_lines(kind: &str) -> Result<bool, Status> {
     match kind {
         "lines" | "meters" => Ok(kind == "lines"),
-        _ => Err(Status::invalid_argument(format!("kind \"{kind}\" is not understood: expected lines or meters"))),
+        _ => Err(coded!(error::TextWrong { kind: "kind", text: kind, expected: "lines or meters" }).invalid_argument()),
     }
 }
 
@@ -81,9 +82,8 @@ async fn send_list<T: Listed + import::Listed>(
 fn read(request: &api::ReadListRequest) -> Result<api::ReadListReply, Status> {
     let encoding = Encoding::for_label(request.encoding.as_bytes());
     if encoding.is_none() && !request.encoding.is_empty() {
-        let text =
-            format!("encoding \"{}\" is not understood: expected utf-8, gb18030 or windows-1252", request.encoding);
-        return Err(Status::invalid_argument(text));
+        let expected = "utf-8, gb18030 or windows-1252";
+        return Err(coded!(error::TextWrong { kind: "encoding", text: request.encoding, expected }).invalid_argument());
     }
     let choices =
         Choices { encoding, sheets: request.sheets.clone(), columns: request.columns.clone().into_iter().collect() };
@@ -118,7 +118,7 @@ fn reply<T: Listed>(
     let table = match read {
         Ok(table) => table,
         Err(Refusal { message, outline }) => {
-            return api::ReadListReply { refusal: Some(lists::coded(message)), ..outline_reply::<T>(&outline) };
+            return api::ReadListReply { refusal: Some(message.into()), ..outline_reply::<T>(&outline) };
         }
     };
     let rows = lists::rows::<T>(&table, edits).map(|(row, cell)| api::ListRow {
@@ -131,7 +131,7 @@ fn reply<T: Listed>(
     api::ReadListReply {
         columns: table.columns.iter().map(|column| (*column).to_owned()).collect(),
         rows: rows.collect(),
-        notes: table.notes.iter().cloned().map(lists::coded).collect(),
+        notes: table.notes.iter().cloned().map(Into::into).collect(),
         ..outline_reply::<T>(&table.outline)
     }
 }

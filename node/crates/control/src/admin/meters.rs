@@ -6,6 +6,7 @@ use base::clock::cluster_now;
 use imbl::OrdMap;
 use protocol::api::admin as api;
 use protocol::api::admin::meters_server::Meters;
+use protocol::coded;
 use protocol::meter::MeterId;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::Meter;
@@ -135,9 +136,7 @@ fn search(
 }
 
 fn wrong_token(token: &str) -> Status {
-    Status::invalid_argument(format!(
-        "page_token \"{token}\" is of no search: send the one of the page before, or none"
-    ))
+    coded!(error::PageTokenOfNoSearch { token }).invalid_argument()
 }
 
 fn silent_page(

@@ -79,11 +79,14 @@ use protocol::api::admin::plant_server::PlantServer;
 use protocol::api::admin::readings_server::ReadingsServer;
 use protocol::api::admin::reports_server::ReportsServer;
 use protocol::api::admin::{SilentMeter, StatusReply};
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::LineId;
 use protocol::profile::Catalogue;
 use raft_store::state::plant::Selector;
 use raft_store::state::record::{Act, RecordedAct};
 use raft_store::state::{Entry, Reply, State};
+use record::Audited;
 use search::MeterSearch;
 use security::caller::Caller;
 use security::openid::OpenId;
@@ -239,12 +242,15 @@ impl Admin {
         if let Some(area) = self.area() {
             let state = self.cluster.state().state;
             let visible = self.areas.visible(&state, area);
-            refuse_outside(&visible, &state, area, &entry).map_err(|why| self.refused(&entry, &why))?;
+            refuse_outside(&visible, &state, area, &entry).map_err(|why| self.refused(&entry, why))?;
         }
         let act = record::act(&self.caller, &self.cluster.state().state, &entry);
         let entry = match act {
-            Some(act) => Entry::Recorded { at: cluster_now(), act, entry: Box::new(entry) },
-            None => entry,
+            Audited::As(act) => Entry::Recorded { at: cluster_now(), act, entry: Box::new(entry) },
+            Audited::Elsewhere => entry,
+            Audited::NotForUsers => {
+                return Err(Status::internal("the audit log cannot describe this change: it was not made"));
+            }
         };
         let deadline = Instant::now() + LEADER_TIMEOUT;
         loop {
@@ -259,10 +265,13 @@ impl Admin {
     }
 
     /// Records that the caller may not do what `entry` would, and says so.
-    fn refused(&self, entry: &Entry, why: &str) -> Status {
-        let act = record::act(&self.caller, &self.cluster.state().state, entry);
-        self.cluster.refusals().note(&self.caller, &act.map(|act| act.what).unwrap_or_default(), why);
-        Status::permission_denied(why)
+    fn refused(&self, entry: &Entry, why: Message) -> Status {
+        let what = match record::act(&self.caller, &self.cluster.state().state, entry) {
+            Audited::As(act) => act.what,
+            Audited::Elsewhere | Audited::NotForUsers => String::new(),
+        };
+        self.cluster.refusals().note(&self.caller, &what, &why);
+        why.permission_denied()
     }
 
     /// Whether the caller may do what concerns a whole line, such as `what`.
@@ -270,19 +279,20 @@ impl Admin {
         let state = self.cluster.state().state;
         match self.area() {
             Some(area) if !sees_whole_line(&self.areas.visible(&state, area), &state, line) => {
-                let why = format!("the line has meters that are not in your area, which is {area}");
+                let why = coded!(error::LineOutsideArea { area });
                 self.cluster.refusals().note(&self.caller, what, &why);
-                Err(Status::permission_denied(why))
+                Err(why.permission_denied())
             }
             _ => Ok(()),
         }
     }
 
     /// Records something that was done without an entry.
-    async fn record(&self, what: &str, result: &str) -> Result<(), Status> {
+    async fn record(&self, what: Message, result: Option<Message>) -> Result<(), Status> {
         let (by, from) = (self.caller.name(), self.caller.address.map(|address| address.ip().to_string()));
-        let act = Act { by, from: from.unwrap_or_default(), what: what.to_owned(), reason: self.caller.reason.clone() };
-        let act = RecordedAct { at: cluster_now(), act, is_done: true, result: result.to_owned(), times: 1 };
+        let act = Act { by, from: from.unwrap_or_default(), what: what.text, reason: self.caller.reason.clone() };
+        let act =
+            RecordedAct { at: cluster_now(), act, is_done: true, result: result.unwrap_or_default().text, times: 1 };
         self.propose(Entry::RecordActs { acts: vec![act] }).await.map(|_| ())
     }
 
@@ -301,8 +311,8 @@ impl Admin {
         match tokio::time::timeout(CALL_TIMEOUT, work).await {
             Ok(answer) => answer.map(Response::new),
             Err(_) => {
-                let text = format!("no answer within {CALL_TIMEOUT:?}: the outcome is unknown");
-                Err(Status::deadline_exceeded(text))
+                Err(coded!(error::CallTimedOut { time: format!("{CALL_TIMEOUT:?}") })
+                    .status(tonic::Code::DeadlineExceeded))
             }
         }
     }
@@ -313,9 +323,9 @@ impl Admin {
         T: Send + 'static,
         F: Future<Output = Result<(), Status>> + Send + 'static,
     {
-        let permit = Arc::clone(&self.watcher_permits).try_acquire_owned().map_err(|_| {
-            Status::resource_exhausted(format!("{WATCHERS_MAX} watchers are served already: try another node"))
-        })?;
+        let permit = Arc::clone(&self.watcher_permits)
+            .try_acquire_owned()
+            .map_err(|_| coded!(error::WatchersTooMany { most: WATCHERS_MAX }).resource_exhausted())?;
         Ok(self.stream(Some(permit), WATCH_QUEUE, WATCH_PATIENCE, task))
     }
 

@@ -11,6 +11,7 @@ use std::ops::Bound;
 
 use base::config;
 use imbl::OrdMap;
+use protocol::coded;
 use tonic::Status;
 
 #[derive(Debug, Clone, Copy)]
@@ -25,8 +26,7 @@ pub fn rows(asked: u32, settings: &config::Admin) -> Result<u32, Status> {
         0 => Ok(settings.page_rows),
         _ if asked > settings.page_rows_max => {
             let most = settings.page_rows_max;
-            let text = format!("limit {asked} is over {most}: ask for less, and for the next page after it");
-            Err(Status::invalid_argument(text))
+            Err(coded!(error::PageTooLong { limit: asked, most }).invalid_argument())
         }
         _ => Ok(asked),
     }

@@ -9,6 +9,7 @@
 use std::collections::BTreeMap;
 
 use protocol::api::admin as api;
+use protocol::coded;
 use protocol::meter::LineId;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
@@ -69,9 +70,7 @@ pub fn within(
     let (meters, silent) = level.values().fold((0, 0), |(meters, silent), at| (meters + at.meters, silent + at.silent));
     let places: Vec<_> = level.into_iter().filter_map(|(name, counts)| Some((name?, counts))).collect();
     if places.len() > PLACES_MAX {
-        let text =
-            format!("more than {PLACES_MAX} places of the kind {label}: give them a place above, or select some");
-        return Err(Status::invalid_argument(text));
+        return Err(coded!(error::PlacesTooMany { most: PLACES_MAX, label }).invalid_argument());
     }
     let mut places: Vec<_> = places.into_iter().map(|(name, at)| place(selector.as_ref(), label, name, &at)).collect();
     places.sort_by(|a, b| NaturalOrder(&a.name).cmp(&NaturalOrder(&b.name)));

@@ -8,6 +8,8 @@ use base::clock::cluster_now;
 use base::timetable::{self, Zone};
 use protocol::api::admin as api;
 use protocol::api::admin::plant_server::Plant;
+use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::plant::calendar::{Calendar, Date};
 use raft_store::state::plant::{Policy, Selector};
 use raft_store::state::registry::{Meter, MeterSchedule};
@@ -36,7 +38,7 @@ impl Plant for Admin {
         request: Request<api::SetCalendarRequest>,
     ) -> Result<Response<api::ScheduleEffect>, Status> {
         let api::SetCalendarRequest { calendar, dry_run, .. } = request.into_inner();
-        let calendar = calendar_from(&calendar.unwrap_or_default()).map_err(Status::invalid_argument)?;
+        let calendar = calendar_from(&calendar.unwrap_or_default()).map_err(Message::invalid_argument)?;
         self.with_timeout(async {
             let state = self.read().await?.state;
             self.change_schedules(state, dry_run, |at| Entry::SetCalendar { at, calendar: calendar.clone() }).await
@@ -61,7 +63,7 @@ impl Plant for Admin {
         request: Request<api::SetPolicyRequest>,
     ) -> Result<Response<api::ScheduleEffect>, Status> {
         let api::SetPolicyRequest { policy, dry_run, .. } = request.into_inner();
-        let policy = policy_from(policy.unwrap_or_default()).map_err(Status::invalid_argument)?;
+        let policy = policy_from(policy.unwrap_or_default()).map_err(Message::invalid_argument)?;
         self.with_timeout(async {
             let state = self.read().await?.state;
             check_policy_limit(&state, &policy.name, self.config.admin.policies)?;
@@ -117,8 +119,7 @@ fn check_policy_limit(state: &State, name: &str, most: usize) -> Result<(), Stat
     if state.plant.policies.contains_key(name) || state.plant.policies.len() < most {
         return Ok(());
     }
-    let text = format!("there are {most} policies (admin.policies): remove one, or select more meters by one of them");
-    Err(Status::failed_precondition(text))
+    Err(coded!(error::PoliciesTooMany { most }).failed_precondition())
 }
 
 /// How many meters would get other slots by `entry`, found by applying it to a copy of the state.
@@ -182,9 +183,8 @@ fn upcoming(state: &State, name: &str, after: u64, rows: u32) -> Result<api::Upc
     let meter = find_meter(state, name)?;
     let (schedule, source) = state.plant.schedule_of(&state.registry, meter);
     let calendar = &state.plant.calendar;
-    let zone = Zone::named(&calendar.zone).map_err(|error| {
-        Status::failed_precondition(format!("{error}: it was set by a node of another release, which knows more zones"))
-    })?;
+    let zone = Zone::named(&calendar.zone)
+        .map_err(|error| coded!(error::ZoneOfOtherRelease { error }).failed_precondition())?;
     Ok(api::UpcomingReply {
         schedule: schedule.to_string(),
         schedule_by: schedule_source(source),
@@ -194,7 +194,7 @@ fn upcoming(state: &State, name: &str, after: u64, rows: u32) -> Result<api::Upc
     })
 }
 
-fn calendar_from(message: &api::Calendar) -> Result<Calendar, String> {
+fn calendar_from(message: &api::Calendar) -> Result<Calendar, Message> {
     let zone = if message.zone.is_empty() { "UTC" } else { message.zone.as_str() };
     let seasons = message.seasons.iter().map(|season| (season.year, season.days.as_str()));
     timetable::parse_calendar(zone, &message.season, seasons).map(|(calendar, _)| calendar)
@@ -211,12 +211,12 @@ fn calendar_message(calendar: &Calendar) -> api::Calendar {
     api::Calendar { zone: calendar.zone.clone(), season, seasons }
 }
 
-fn policy_from(message: api::SchedulePolicy) -> Result<Policy, String> {
-    let name = import::name(message.name).map_err(|fault| format!("policy name {fault}"))?;
+fn policy_from(message: api::SchedulePolicy) -> Result<Policy, Message> {
+    let name = import::name(message.name).map_err(|fault| Message { text: format!("policy name {fault}"), ..fault })?;
     if SOURCES.contains(&name.as_str()) {
-        return Err(format!("policy name {name} means where other schedules come from: choose another name"));
+        return Err(coded!(error::PolicyNameReserved { name }));
     }
-    let selector = import::selector(&message.selector)?.ok_or("selector is empty: write name=* for all meters")?;
+    let selector = import::selector(&message.selector)?.ok_or_else(|| coded!(error::SelectorEmpty))?;
     Ok(Policy { name, rank: message.rank, selector, schedule: import::schedule(&message.schedule)? })
 }
 

@@ -15,6 +15,7 @@ use protocol::api::admin::readings_client::ReadingsClient;
 use protocol::api::admin::readings_server::Readings;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
+use protocol::coded;
 use protocol::meter::{MeterId, NodeId, Quality, Quantity, ValveState};
 use raft_store::state::State;
 use security::caller::Caller;
@@ -60,8 +61,7 @@ impl Readings for Admin {
             let state = self.state();
             let meters = self.asked_meters(&state, &AskedMeters::from(&request)).await?;
             if let Some(many) = meters.as_ref().map(Vec::len).filter(|many| *many > LISTED_METERS_MAX) {
-                let text = format!("{many} meters are selected, and a list is of at most {LISTED_METERS_MAX}: use `hearth reading export`");
-                return Err(Status::invalid_argument(text));
+                return Err(coded!(error::TooManyMeters { meters: many, most: LISTED_METERS_MAX }).invalid_argument());
             }
             let query = query(&request, meters, limit)?;
             let found = self.reader.list(&query).await.map_err(database_error)?;
@@ -92,7 +92,7 @@ impl Readings for Admin {
             Some(leader) if !is_from_node => {
                 self.watch_stream(move |sender| admin.stream_from_leader(sender, leader, request)).map(Response::new)
             }
-            _ => Err(Status::unavailable("no leader is known here: watch again in a second")),
+            _ => Err(coded!(error::WatchWithoutLeader).unavailable()),
         }
     }
 }
@@ -106,7 +106,7 @@ fn query(request: &api::ListReadingsRequest, meters: Option<Vec<u64>>, limit: u3
 /// The ends of a span of slots; 0 is an open one.
 pub(super) fn span(from: u64, to: u64) -> Result<(Option<u64>, Option<u64>), Status> {
     if to > 0 && from > to {
-        return Err(Status::invalid_argument(format!("from {from} is after to {to}: swap them")));
+        return Err(coded!(error::SpanReversed { from, to }).invalid_argument());
     }
     let given = |moment: u64| Some(moment).filter(|moment| *moment > 0);
     Ok((given(from), given(to)))
@@ -118,7 +118,8 @@ fn searched_marks(flagged: bool, flags: &[String]) -> Result<Option<Quality>, St
     let named = flags.iter().map(|flag| {
         Quality::named(flag).ok_or_else(|| {
             let names = Quality::NAMED.map(|(_, name)| name).join(", ");
-            Status::invalid_argument(format!("flag {flag:?} is not known: use one of {names}"))
+            coded!(error::ChoiceUnknown { kind: "flag", text: protocol::codes::escaped(flag), choices: names })
+                .invalid_argument()
         })
     });
     let marks = named.into_iter().try_fold(doubts, |marks, mark| Ok::<_, Status>(marks.with(mark?)))?;
@@ -133,7 +134,7 @@ fn meter_id(state: &State, name: &str) -> Result<Option<MeterId>, Status> {
 }
 
 fn leader_changed() -> Status {
-    Status::unavailable("the leader changed: watch again; what was committed meanwhile can be listed")
+    coded!(error::WatchLeaderChanged).unavailable()
 }
 
 impl Admin {
@@ -182,9 +183,7 @@ impl Admin {
 
 fn watch_error(end: WatchEnd) -> Status {
     match end {
-        WatchEnd::Behind(missed) => Status::resource_exhausted(format!(
-            "the watcher fell behind by {missed} readings: watch again; what it missed can be listed"
-        )),
+        WatchEnd::Behind(missed) => coded!(error::WatchBehind { readings: missed }).resource_exhausted(),
         WatchEnd::Over => node_stopping(),
     }
 }

@@ -1,6 +1,7 @@
 //! How the slots of the last two days went: this node works out which meters are asked about, and the leader counts.
 
 use protocol::api::admin as api;
+use protocol::coded;
 use raft_store::state::State;
 use roaring::RoaringTreemap;
 use tonic::Status;
@@ -17,8 +18,7 @@ impl Admin {
     pub(super) async fn recent_slots(&self, request: api::RecentRequest) -> Result<api::RecentReply, Status> {
         let asked = request.lines.len() + request.meters.len();
         if asked > ASKED_MAX {
-            let text = format!("{asked} lines and meters, at most {ASKED_MAX}: ask for them in several requests");
-            return Err(Status::invalid_argument(text));
+            return Err(coded!(error::RecentTooMany { count: asked, most: ASKED_MAX }).invalid_argument());
         }
         let (state, has_area, lines) = (self.state(), self.area().is_some(), request.lines.len());
         let sets = run_blocking(move || meter_sets(&state, has_area, &request)).await?;

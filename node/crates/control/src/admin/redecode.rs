@@ -4,9 +4,11 @@
 
 use std::sync::Arc;
 
-use base::codes::counted;
 use mysql::{SlotSpan, TelegramStore};
 use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+
 use protocol::meter::MeterId;
 use raft_store::state::State;
 use raft_store::state::registry::Meter;
@@ -44,7 +46,7 @@ impl Admin {
         let store = TelegramStore::connect(&self.config.mysql, checkpoint, zone).await.map_err(database_error)?;
         let act = request.apply.then(|| act(&request));
         if let Some(act) = &act {
-            self.record(act, &format!("started for {}", counted(meters.len() as u64, "meter"))).await?;
+            self.record(act.clone(), Some(coded!(result::RedecodingStarted { meters: meters.len() }))).await?;
         }
         let admin = self.clone();
         let task = move |sender| async move {
@@ -63,13 +65,11 @@ impl Admin {
                 None => registered.values().cloned().collect(),
             };
         if meters.is_empty() {
-            return Err(Status::not_found("no registered meter is selected: see `hearth meter list`"));
+            return Err(coded!(error::NoRegisteredMeter).not_found());
         }
         let dialect = self.catalogue.named(&request.profile).map(|entry| entry.about.dialect);
         match meters.iter().find(|meter| !request.profile.is_empty() && Some(meter.address.dialect()) != dialect) {
-            Some(unfit) => {
-                Err(Status::invalid_argument(self.catalogue.unknown(&request.profile, unfit.address.dialect())))
-            }
+            Some(unfit) => Err(self.catalogue.unknown(&request.profile, unfit.address.dialect()).invalid_argument()),
             None => Ok(meters),
         }
     }
@@ -80,7 +80,7 @@ impl Admin {
         (redecode, mut store): (Redecode, TelegramStore),
         state: &State,
         meters: Vec<Meter>,
-        act: Option<String>,
+        act: Option<Message>,
     ) -> Result<(), Status> {
         let (mut changed, mut recovered, mut skipped) = (0, 0, 0);
         for (meters_left, meter) in (0..meters.len() as u64).rev().zip(&meters) {
@@ -88,7 +88,8 @@ impl Admin {
             (changed, recovered, skipped) =
                 (changed + outcome.changed, recovered + outcome.recovered, skipped + outcome.skipped);
             if let Some(act) = act.as_ref().filter(|_| meters_left == 0) {
-                self.record(act, &format!("{changed} changed, {recovered} recovered, {skipped} skipped")).await?;
+                self.record(act.clone(), Some(coded!(result::ReadingsRedecoded { changed, recovered, skipped })))
+                    .await?;
             }
             if sender.send(api::RedecodedMeter { meters_left, ..message(state, meter, outcome) }).await.is_err() {
                 break;
@@ -98,7 +99,7 @@ impl Admin {
     }
 }
 
-fn act(request: &api::RedecodeRequest) -> String {
+fn act(request: &api::RedecodeRequest) -> Message {
     let time = |ms: u64| {
         let moment =
             i64::try_from(ms).ok().filter(|ms| *ms > 0).and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
@@ -112,7 +113,8 @@ fn act(request: &api::RedecodeRequest) -> String {
         ("by profile", request.profile.clone()),
     ];
     let given = terms.into_iter().filter(|(_, value)| !value.is_empty());
-    given.fold("redecode readings".to_owned(), |text, (word, value)| format!("{text} {word} {value}"))
+    let selection: String = given.map(|(word, value)| format!(" {word} {value}")).collect();
+    coded!(act::ReadingsRedecoded { selection })
 }
 
 fn message(state: &State, meter: &Meter, outcome: Outcome) -> api::RedecodedMeter {

@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 
 use mysql::MeterCondition;
 use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
@@ -21,7 +23,7 @@ const LABELS_SHOWN: usize = 20;
 
 /// For meters; `None` where `text` is empty.
 pub fn selector(state: &State, text: &str) -> Result<Option<Selector>, Status> {
-    let selector = import::selector(text).map_err(Status::invalid_argument)?;
+    let selector = import::selector(text).map_err(Message::invalid_argument)?;
     selector.as_ref().map_or(Ok(()), |selector| check_names(state, selector))?;
     Ok(selector)
 }
@@ -31,7 +33,7 @@ pub fn line_selector(state: &State, text: &str) -> Result<Option<Selector>, Stat
     let selector = selector(state, text)?;
     let is_of_meters = |name: &&str| matches!(*name, "profile" | "dialect");
     if let Some(name) = selector.iter().flat_map(Selector::names).find(is_of_meters) {
-        return Err(Status::invalid_argument(format!("a line has no {name}: select lines by name or label")));
+        return Err(coded!(error::SelectorNotForLines { field: name }).invalid_argument());
     }
     Ok(selector)
 }
@@ -41,8 +43,7 @@ pub fn check_names(state: &State, selector: &Selector) -> Result<(), Status> {
     let is_known = |name: &&str| METER_FIELDS.contains(name) || PLACES.contains(name) || has_label(state, name);
     let Some(unknown) = selector.names().find(|name| !is_known(name)) else { return Ok(()) };
     let known: Vec<_> = METER_FIELDS.into_iter().chain(PLACES).map(str::to_owned).chain(other_labels(state)).collect();
-    let text = format!("no line and no meter has a label \"{unknown}\": select by {}", known.join(", "));
-    Err(Status::invalid_argument(text))
+    Err(coded!(error::LabelUnknown { label: unknown, labels: known.join(", ") }).invalid_argument())
 }
 
 fn has_label(state: &State, name: &str) -> bool {
@@ -158,7 +159,7 @@ impl Admin {
         Err(match field {
             "name" => not_found("meter", value),
             "line" => not_found("line", value),
-            label => Status::not_found(format!("no meter has the {label} \"{value}\", and none had it")),
+            label => coded!(error::LabelValueUnknown { label, value }).not_found(),
         })
     }
 }

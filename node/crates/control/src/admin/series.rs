@@ -10,6 +10,7 @@ use base::clock::cluster_now;
 use jiff::civil::Date;
 use mysql::{MeterDay, PlantZone};
 use protocol::api::admin as api;
+use protocol::coded;
 use protocol::meter::Quantity;
 use raft_store::state::UnixMillis;
 use tonic::Status;
@@ -26,10 +27,10 @@ impl Admin {
         let is_monthly = match request.step.as_str() {
             "" | "day" => false,
             "month" => true,
-            other => return Err(Status::invalid_argument(format!("step \"{other}\" is not known: use day or month"))),
+            other => return Err(coded!(error::StepUnknown { step: other }).invalid_argument()),
         };
         if request.meter.is_empty() {
-            return Err(Status::invalid_argument("no meter is named: a series is of one meter"));
+            return Err(coded!(error::SeriesWithoutMeter).invalid_argument());
         }
         let state = self.state();
         // Of several that had the name the newest one counts.

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use base::clock::Moment;
-use base::codes::coded;
 use cluster::Cluster;
 use cluster::heartbeat_table::NodeSilence;
+use protocol::coded;
 use raft_store::state::Entry;
 use raft_store::state::level::FeatureLevel;
 use tokio_util::sync::CancellationToken;
@@ -33,7 +33,7 @@ async fn raise(cluster: &Cluster, leader_status: &LeaderStatus) {
     match cluster.propose(Entry::RaiseLevel { level, nodes: silences.into_keys().collect() }).await {
         Ok(_) => {
             let text = format!("the cluster is at feature level {level}");
-            leader_status.event(coded!("feature-level-raised", level = level), text);
+            leader_status.event(coded!(event::FeatureLevelRaised { level }), text);
         }
         Err(error) => tracing::debug!(%error, "the feature level was not raised: retrying"),
     }

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use base::clock::Moment;
-use base::codes::coded;
 use base::config::{self, Config};
 use cluster::Cluster;
 use cluster::consensus::Votes;
 use cluster::heartbeat_table::NodeSilence;
+use protocol::coded;
 use protocol::meter::NodeId;
 use tokio_util::sync::CancellationToken;
 
@@ -30,7 +30,7 @@ pub(super) async fn run(cluster: Cluster, leader_status: LeaderStatus, config: A
         let Some(to) = successor(cluster.node(), &votes, &silences, (&config.lease, &config.membership)) else {
             continue;
         };
-        let coded = coded!("leader-clock-off", node = cluster.node(), to = to);
+        let coded = coded!(event::LeaderClockOff { node: cluster.node(), to });
         let text = format!("node {} hands its leadership to node {to}: its clock is off", cluster.node());
         leader_status.event(coded, text);
         // In a task of its own, because this one is stopped as soon as the leadership ends.

@@ -17,11 +17,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use base::clock::Moment;
-use base::codes::coded;
 use base::config::Config;
 use cluster::consensus::Votes;
 use cluster::heartbeat_table::HeartbeatTable;
 use cluster::{Applied, Cluster};
+use protocol::coded;
 use protocol::meter::NodeId;
 use raft_store::state::State;
 use tokio_util::sync::CancellationToken;
@@ -217,20 +217,20 @@ impl Membership {
             MembershipChange::AddLearner(node) => {
                 let address = state.membership.members.get(&node).map(|m| m.address.clone()).unwrap_or_default();
                 let text = format!("node {node} follows the log");
-                (coded!("node-follows", node = node), text, self.cluster.consensus().add_learner(node, &address).await)
+                (coded!(event::NodeFollows { node }), text, self.cluster.consensus().add_learner(node, &address).await)
             }
             MembershipChange::SetVoters(voters) => {
                 let names: Vec<String> = voters.iter().map(ToString::to_string).collect();
                 let names = names.join(", ");
                 (
-                    coded!("nodes-vote", nodes = names),
+                    coded!(event::NodesVote { nodes: names }),
                     format!("nodes {names} vote"),
                     self.cluster.consensus().set_voters(voters).await,
                 )
             }
             MembershipChange::RemoveLearner(node) => {
                 let text = format!("node {node} is forgotten");
-                (coded!("node-forgotten", node = node), text, self.cluster.consensus().remove_learner(node).await)
+                (coded!(event::NodeForgotten { node }), text, self.cluster.consensus().remove_learner(node).await)
             }
         };
         match result {

@@ -45,10 +45,10 @@ use std::time::Duration;
 use alarms::AlarmUpdater;
 use alarms::meter_marks::MeterMarks;
 use base::clock::{cluster_now, cluster_time_known};
-use base::codes::coded;
 use base::config::Config;
 use base::metrics::Metrics;
 use cluster::{Cluster, Leadership};
+use protocol::coded;
 use tokio::task::JoinSet;
 use tokio::time::{Interval, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
@@ -99,7 +99,7 @@ impl Leader {
     async fn lead(&self, term: Leadership, stop: &CancellationToken) {
         let mut leadership = self.cluster.leadership();
         let (node, number) = (self.cluster.node(), term.term);
-        let coded = coded!("leader-elected", node = node, term = number);
+        let coded = coded!(event::LeaderElected { node, term: number });
         self.leader_status.event(coded, format!("node {node} leads in term {number}"));
         // Without the cluster's time no task can tell what is due or over.
         tokio::select! {

@@ -10,10 +10,11 @@
 use std::time::Duration;
 
 use base::clock::cluster_now;
-use base::codes::{coded, counted};
 use cluster::{Applied, Cluster, ProposeError};
 use mysql::recovery::{self, HighWaterMarks, StoredRow};
 use mysql::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, fence_former_members, repair_duties};
+use protocol::coded;
+use protocol::codes::counted;
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::record::{Act, RecordedAct};
@@ -240,9 +241,9 @@ async fn report(
         tracing::warn!(rows = skipped.join(", "), "not adopted from the database");
         result += &format!("; {} skipped as unreadable or in conflict: {}", skipped.len(), named.join(", "));
     }
-    let coded = coded!("state-restored", lines = lines, meters = meters, skipped = skipped.len());
+    let coded = coded!(event::StateRestored { lines, meters, skipped: skipped.len() });
     status.event(coded, format!("the cluster was restored, and continues above the ids of its database: {result}"));
-    let what = "continue above the ids of the database".to_owned();
+    let what = coded!(act::StateRestored).text;
     let act = Act { by: format!("node {}", cluster.node()), what, ..Act::default() };
     let acts = vec![RecordedAct { at: cluster_now(), act, is_done: true, result, times: 1 }];
     cluster.propose(Entry::RecordActs { acts }).await.map(drop)

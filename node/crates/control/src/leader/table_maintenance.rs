@@ -8,12 +8,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use base::clock::Moment;
-use base::codes::coded;
 use base::config::Config;
 use cluster::Cluster;
 use mysql::{Clocks, DatabaseError, PlantZone, Retention, Session, SessionPurpose};
 use protocol::api::admin::RetentionStatus;
 use protocol::api::admin::database_status::State as DatabaseState;
+use protocol::coded;
 use raft_store::state::UnixMillis;
 use tokio_util::sync::CancellationToken;
 
@@ -155,7 +155,7 @@ impl TableMaintenance {
             && !matches!(error, DatabaseError::Incomplete(_))
         {
             let text = format!("the tables cannot be kept, will try again: {error}");
-            self.leader_status.event(coded!("tables-not-kept", error = error), text);
+            self.leader_status.event(coded!(event::TablesNotKept { error }), text);
         }
         self.is_failing = result.is_err();
     }

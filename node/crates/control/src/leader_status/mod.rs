@@ -12,13 +12,13 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use base::clock::cluster_now;
-use base::codes::Coded;
 use base::config::Config;
 use cluster::service::LeaderAnswers;
 pub use commit_watchers::WatchEnd;
 use commit_watchers::{CommitWatcher, CommitWatchers};
 use protocol::api::admin::{AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, RetentionStatus};
 use protocol::api::peer::{LeaderViewReply, RecentSlotsReply, SpoolRecord};
+use protocol::codes::Coded;
 use protocol::meter::MeterId;
 use raft_store::state::State;
 use recent_slots::RecentSlots;

@@ -17,12 +17,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use base::clock::SteeredClock;
-use base::codes::{Coded, coded, counted};
 use cluster::capacity::Load;
 use mysql::OTHER_CLUSTER;
 use protocol::api::admin::database_status::State as Database;
 use protocol::api::admin::problem::Severity;
 use protocol::api::admin::{Node, NodeHealth, NodeReport, NodeRole, Problem, Silence, StatusReply};
+use protocol::coded;
+use protocol::codes::Coded;
+use protocol::codes::counted;
 use protocol::meter::NodeId;
 use raft_store::state::assignment::Phase;
 use raft_store::state::membership::Labels;
@@ -99,18 +101,18 @@ fn voters_alive(reply: &StatusReply) -> Option<Problem> {
     if all == 1 {
         let remedy = "add two nodes with `hearth join`: three voters survive the loss of one";
         return (alive == 1)
-            .then(|| warning(coded!("one-voter"), "there is one voter: the cluster stops when it does", remedy));
+            .then(|| warning(coded!(problem::OneVoter), "there is one voter: the cluster stops when it does", remedy));
     }
     let what = format!("{alive} of {all} voters are alive, {needed} are needed: ");
     match alive.cmp(&needed) {
         std::cmp::Ordering::Greater => None,
         std::cmp::Ordering::Equal => Some(warning(
-            coded!("voters-none-to-spare", alive = alive, voters = all, needed = needed),
+            coded!(problem::VotersNoneToSpare { alive, voters: all, needed }),
             what + "none may fail any more",
             "start the voters that are down, or add nodes",
         )),
         std::cmp::Ordering::Less => Some(critical(
-            coded!("voters-too-few", alive = alive, voters = all, needed = needed),
+            coded!(problem::VotersTooFew { alive, voters: all, needed }),
             what + "the cluster is about to stop",
             "start the voters that are down now",
         )),
@@ -125,17 +127,17 @@ fn database(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem> {
     let kept = "readings stay in the spools until then";
     match status.state() {
         Database::None => Some(warning(
-            coded!("database-none"),
+            coded!(problem::DatabaseNone),
             "no database is configured: readings stay in the spools",
             "set mysql.endpoints in the configuration of every node and restart them one by one",
         )),
         Database::Unreachable => Some(critical(
-            coded!("database-unreachable", endpoint = status.endpoint, error = status.error),
+            coded!(problem::DatabaseUnreachable { endpoint: status.endpoint, error: status.error }),
             format!("the database {} cannot be reached{why}", status.endpoint),
             format!("start it or repair the network to it; {kept}"),
         )),
         Database::Refused if !status.other_cluster.is_empty() => Some(critical(
-            coded!("database-of-another-cluster", endpoint = status.endpoint, owner = status.other_cluster),
+            coded!(problem::DatabaseOfAnotherCluster { endpoint: status.endpoint, owner: status.other_cluster }),
             format!(
                 "the database {} belongs to {}: this cluster writes nothing to it, and its readings wait in the spools",
                 status.endpoint, status.other_cluster
@@ -143,14 +145,14 @@ fn database(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem> {
             OTHER_CLUSTER,
         )),
         Database::Refused if status.is_held => Some(critical(
-            coded!("database-held", endpoint = status.endpoint, error = status.error),
+            coded!(problem::DatabaseHeld { endpoint: status.endpoint, error: status.error }),
             format!("nothing is written to the database {}{why}", status.endpoint),
             format!(
                 "load a whole dump, and writing resumes by itself; or accept the database as it is with `hearth database resume`; {kept}"
             ),
         )),
         Database::Refused => Some(critical(
-            coded!("database-refuses", endpoint = status.endpoint, error = status.error),
+            coded!(problem::DatabaseRefuses { endpoint: status.endpoint, error: status.error }),
             format!("the database {} refuses{why}", status.endpoint),
             format!("correct its password, schema or disk as the error says; {kept}"),
         )),
@@ -158,7 +160,7 @@ fn database(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem> {
             let seconds = view.now.0.saturating_sub(status.writing_since) / 1000;
             let records: u64 = reply.nodes.iter().map(|node| report(node).spool_records).sum();
             Some(critical(
-                coded!("database-stalled", endpoint = status.endpoint, seconds = seconds, records = records),
+                coded!(problem::DatabaseStalled { endpoint: status.endpoint, seconds, records }),
                 format!(
                     "the database {} has not ended a write for {seconds} s, {records} records wait{why}",
                     status.endpoint
@@ -174,14 +176,14 @@ fn rejected_rows(reply: &StatusReply) -> Option<Problem> {
     let rows = reply.database.as_ref().map_or(0, |database| database.rows_rejected);
     let remedy = "look at the table rejected: each row has its error";
     let what = format!("the database did not accept {rows} rows: they are set aside");
-    (rows > 0).then(|| warning(coded!("rows-set-aside", rows = rows), what, remedy))
+    (rows > 0).then(|| warning(coded!(problem::RowsSetAside { rows }), what, remedy))
 }
 
 fn unaccounted_slots(reply: &StatusReply) -> Option<Problem> {
     let slots = reply.ledger.as_ref().map_or(0, |ledger| ledger.unaccounted);
     let remedy = "find out who deleted rows of the tables reading or missed: docs/reference/ledger.md has the query that lists the slots";
     let what = format!("{slots} closed slots have neither a reading nor a mark");
-    (slots > 0).then(|| critical(coded!("slots-unaccounted", slots = slots), what, remedy))
+    (slots > 0).then(|| critical(coded!(problem::SlotsUnaccounted { slots }), what, remedy))
 }
 
 /// Not reported while the database has a problem, which explains it.
@@ -194,7 +196,7 @@ fn ledger_behind(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem>
     if !ledger.error.is_empty() {
         let remedy = "do as the error says; the slots are accounted for then";
         let what = format!("due slots are not accounted for: {}", ledger.error);
-        return Some(warning(coded!("accounts-stopped", error = ledger.error), what, remedy));
+        return Some(warning(coded!(problem::AccountsStopped { error: ledger.error }), what, remedy));
     }
     let lag_ms = view.now.0.saturating_sub(ledger.horizon);
     let behind = ledger.horizon > 0 && u128::from(lag_ms) > LAG_WARNING.as_millis();
@@ -214,7 +216,7 @@ fn ledger_behind(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem>
     };
     let seconds = lag_ms / 1000;
     let what = format!("due slots are accounted for only up to {seconds} s ago{why}");
-    behind.then(|| warning(coded!("accounts-behind", seconds = seconds, node = ledger.held_by), what, remedy))
+    behind.then(|| warning(coded!(problem::AccountsBehind { seconds, node: ledger.held_by }), what, remedy))
 }
 
 /// One problem for all lines that require the same labels.
@@ -232,12 +234,12 @@ fn unowned_lines(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
         let (line, lines) = (names.first().copied().unwrap_or_default(), names.len());
         match why_unowned(&state.membership, requires, fault) {
             Some(why) => critical(
-                coded!("lines-without-node", line = line, lines = lines, requires = labels_text(requires)),
+                coded!(problem::LinesWithoutNode { line, lines, requires: labels_text(requires) }),
                 format!("{what}: {why}"),
                 "give a node the labels that the line requires, resume or start a node that has them, or import the line with other labels",
             ),
             None => warning(
-                coded!("lines-unassigned", line = line, lines = lines),
+                coded!(problem::LinesUnassigned { line, lines }),
                 format!("{what}, and a node could hold it"),
                 "wait: the leader gives it to a node within seconds; if this stays, look at the events",
             ),
@@ -253,11 +255,11 @@ fn overloaded_lines(view: &ClusterView<'_>) -> Vec<Problem> {
     let shown = view.config.admin.overloaded_shown;
     let more = over.len().saturating_sub(shown);
     let rest = warning(
-        coded!("lines-overloaded", lines = more),
+        coded!(problem::LinesOverloaded { lines: more }),
         format!("{} more cannot meet their schedules", counted(u32::try_from(more).unwrap_or(u32::MAX), "line")),
         "look at the column LOAD of `hearth line list`",
     );
-    let coded = |line: &str, load: &Load| coded!("line-overloaded", line = line, permille = load.permille);
+    let coded = |line: &str, load: &Load| coded!(problem::LineOverloaded { line, permille: load.permille });
     let named =
         over.into_iter().take(shown).map(|(line, load)| warning(coded(line, load), load.describe(line), load.remedy()));
     named.chain((more > 0).then_some(rest)).collect()
@@ -289,7 +291,7 @@ fn cluster_time(view: &ClusterView<'_>) -> Option<Problem> {
     let time = view.leader_view?.time?;
     if !time.is_known {
         return Some(critical(
-            coded!("time-unknown"),
+            coded!(problem::TimeUnknown),
             "the clocks of the nodes do not agree on the time: no meter is read",
             "set the clocks of a majority of the voters right (`timedatectl`, `chronyc tracking`); a machine's clock counts \
              from a minute after its start",
@@ -304,7 +306,7 @@ fn cluster_time(view: &ClusterView<'_>) -> Option<Problem> {
     );
     let remedy = "wait if these clocks are right, else set them right; if it has to agree at once, stop all nodes and start \
                   them again";
-    let coded = || coded!("time-behind", behind_ms = time.behind_ms, minutes = minutes);
+    let coded = || coded!(problem::TimeBehind { behind_ms: time.behind_ms, minutes });
     exceeds(time.behind_ms, view.config.lease.clock_warning).then(|| warning(coded(), what, remedy))
 }
 
@@ -355,7 +357,7 @@ fn node_versions(reply: &StatusReply) -> Option<Problem> {
     let list: Vec<_> = nodes.iter().map(text).collect();
     let list = list.join("; ");
     Some(warning(
-        coded!("versions-differ", versions = list),
+        coded!(problem::VersionsDiffer { versions: list }),
         format!("nodes run different versions: {list}"),
         "finish the upgrade: restart the older nodes with the new release, one by one",
     ))
@@ -367,9 +369,9 @@ fn open_commands(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem>
     let what = format!("{open} commands are open, at most {most} may be");
     let remedy = "cancel those that are not needed any more: `hearth command list --open`";
     if open >= most {
-        Some(critical(coded!("commands-at-limit", open = open, most = most), what + ": new ones are refused", remedy))
+        Some(critical(coded!(problem::CommandsAtLimit { open, most }), what + ": new ones are refused", remedy))
     } else {
-        let coded = || coded!("commands-near-limit", open = open, most = most);
+        let coded = || coded!(problem::CommandsNearLimit { open, most });
         (open * 100 >= most * COMMANDS_NEAR_PERCENT).then(|| warning(coded(), what, remedy))
     }
 }

@@ -1,5 +1,7 @@
 //! Why no node can hold a line.
 
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::NodeId;
 use raft_store::state::membership::{Labels, Member, Membership};
 
@@ -9,7 +11,7 @@ pub fn why_unowned(
     membership: &Membership,
     requires: &Labels,
     node_fault: impl Fn(NodeId) -> Option<String>,
-) -> Option<String> {
+) -> Option<Message> {
     let has_labels = |member: &Member| requires.iter().all(|(key, value)| member.labels.get(key) == Some(value));
     let candidates: Vec<_> = membership.members.iter().filter(|(_, member)| has_labels(member)).collect();
     if candidates.is_empty() {
@@ -20,15 +22,18 @@ pub fn why_unowned(
         let fault = if member.draining { Some("is draining".to_owned()) } else { node_fault(*id) };
         faults.push(format!("node {id} ({}) {}", member.name, fault?));
     }
-    let with_labels = if requires.is_empty() { String::new() } else { format!("with {} ", labels_text(requires)) };
-    Some(format!("no node {with_labels}can hold it now: {}", faults.join(", ")))
+    let faults = faults.join(", ");
+    Some(match requires.len() {
+        0 => coded!(ownership::NoNodeCan { faults }),
+        _ => coded!(ownership::NoNodeWithLabels { labels: labels_text(requires), faults }),
+    })
 }
 
-fn no_candidate(requires: &Labels) -> String {
+fn no_candidate(requires: &Labels) -> Message {
     match requires.len() {
-        0 => "there is no node".to_owned(),
-        1 => format!("no node carries the label {}", labels_text(requires)),
-        _ => format!("no node carries the labels {} together", labels_text(requires)),
+        0 => coded!(ownership::NoNode),
+        1 => coded!(ownership::LabelMissing { label: labels_text(requires) }),
+        _ => coded!(ownership::LabelsMissing { labels: labels_text(requires) }),
     }
 }
 

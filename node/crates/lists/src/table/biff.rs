@@ -9,7 +9,10 @@
 
 use std::collections::HashMap;
 
-use super::grid::{Area, Budget, Content, ENCRYPTED, Kind, Sheet, damaged};
+use protocol::coded;
+use protocol::codes::Message;
+
+use super::grid::{Area, Budget, Content, Kind, Sheet, damaged};
 use super::number_format::NumberFormat;
 
 const FORMULA: u16 = 0x0006;
@@ -33,10 +36,8 @@ const FORMAT: u16 = 0x041E;
 const BOF: u16 = 0x0809;
 const BIFF8: u16 = 0x0600;
 
-pub const TOO_OLD: &str = "is a workbook of Excel 95 or earlier: save it as XLSX";
-
 /// The sheets in the stream `Workbook`.
-pub fn read(stream: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, String> {
+pub fn read(stream: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, Message> {
     let mut globals = Globals::read(stream, budget)?;
     let (mut sheets, mut unread) = (Vec::new(), stream.len());
     for (start, sheet) in std::mem::take(&mut globals.sheets) {
@@ -48,7 +49,7 @@ pub fn read(stream: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, String> {
     Ok(sheets)
 }
 
-fn cut_off() -> String {
+fn cut_off() -> Message {
     damaged("a record is cut off")
 }
 
@@ -62,7 +63,7 @@ impl<'a> Records<'a> {
         Some((u16::from_le_bytes([a, b]), data))
     }
 
-    fn next(&mut self) -> Result<(u16, Data<'a>), String> {
+    fn next(&mut self) -> Result<(u16, Data<'a>), Message> {
         let (kind, bytes) = self.part().ok_or_else(cut_off)?;
         let mut continued = Vec::new();
         while self.0.starts_with(&CONTINUE.to_le_bytes()) {
@@ -83,7 +84,7 @@ impl Data<'_> {
         self.bytes.is_empty() && self.continued.len() == 0
     }
 
-    fn u8(&mut self) -> Result<u8, String> {
+    fn u8(&mut self) -> Result<u8, Message> {
         loop {
             if let Some((first, rest)) = self.bytes.split_first() {
                 self.bytes = rest;
@@ -93,7 +94,7 @@ impl Data<'_> {
         }
     }
 
-    fn array<const N: usize>(&mut self) -> Result<[u8; N], String> {
+    fn array<const N: usize>(&mut self) -> Result<[u8; N], Message> {
         let mut bytes = [0; N];
         for byte in &mut bytes {
             *byte = self.u8()?;
@@ -101,22 +102,22 @@ impl Data<'_> {
         Ok(bytes)
     }
 
-    fn u16(&mut self) -> Result<u16, String> {
+    fn u16(&mut self) -> Result<u16, Message> {
         self.array().map(u16::from_le_bytes)
     }
 
-    fn u32(&mut self) -> Result<u32, String> {
+    fn u32(&mut self) -> Result<u32, Message> {
         self.array().map(u32::from_le_bytes)
     }
 
     /// 2.5.293, 2.5.294
-    fn string(&mut self) -> Result<String, String> {
+    fn string(&mut self) -> Result<String, Message> {
         let count = self.u16()?;
         self.characters(count)
     }
 
     /// Each Continue record within the characters says anew whether they have one byte or two.
-    fn characters(&mut self, count: u16) -> Result<String, String> {
+    fn characters(&mut self, count: u16) -> Result<String, Message> {
         let flags = self.u8()?;
         let runs = if flags & 0x08 == 0 { 0 } else { self.u16()? };
         let phonetic = if flags & 0x04 == 0 { 0 } else { self.u32()? };
@@ -144,13 +145,13 @@ struct Globals {
 }
 
 impl Globals {
-    fn read(stream: &[u8], budget: &mut Budget) -> Result<Self, String> {
+    fn read(stream: &[u8], budget: &mut Budget) -> Result<Self, Message> {
         let (mut globals, mut records) = (Self::default(), Records(stream));
         loop {
             let (kind, mut data) = records.next()?;
             match kind {
-                BOF if data.u16()? != BIFF8 => return Err(TOO_OLD.to_owned()),
-                FILE_PASS => return Err(ENCRYPTED.to_owned()),
+                BOF if data.u16()? != BIFF8 => return Err(coded!(file::FileTooOld)),
+                FILE_PASS => return Err(coded!(file::FileEncrypted)),
                 DATE_1904 => globals.is_1904 = data.u16()? == 1,
                 FORMAT => drop(globals.formats.insert(data.u16()?, NumberFormat::parse(&data.string()?))),
                 XF => globals.styles.push((data.u32()? >> 16) as u16),
@@ -173,7 +174,7 @@ impl Globals {
         }
     }
 
-    fn read_sheet(&self, records: &mut Records<'_>, mut sheet: Sheet, budget: &mut Budget) -> Result<Sheet, String> {
+    fn read_sheet(&self, records: &mut Records<'_>, mut sheet: Sheet, budget: &mut Budget) -> Result<Sheet, Message> {
         let (mut merged, mut depth, mut last_cell) = (Vec::new(), 0_u32, (0, 0));
         loop {
             let (kind, mut data) = records.next()?;
@@ -185,7 +186,7 @@ impl Globals {
                 _ if depth > 1 => {}
                 MERGE_CELLS => {
                     for _ in 0..data.u16()? {
-                        let mut span = || Ok::<_, String>((u32::from(data.u16()?), u32::from(data.u16()?)));
+                        let mut span = || Ok::<_, Message>((u32::from(data.u16()?), u32::from(data.u16()?)));
                         merged.push(Area { rows: span()?, columns: span()? });
                     }
                 }
@@ -209,7 +210,7 @@ impl Globals {
     }
 
     /// `data` begins with the style of the cell.
-    fn content(&self, kind: u16, data: &mut Data<'_>) -> Result<Content<'_>, String> {
+    fn content(&self, kind: u16, data: &mut Data<'_>) -> Result<Content<'_>, Message> {
         let format = self.styles.get(usize::from(data.u16()?)).copied().unwrap_or_default();
         let number = |value| match self.formats.get(&format) {
             Some(format) => format.content(value, self.is_1904),

@@ -2,6 +2,9 @@
 
 use std::borrow::Cow;
 
+use protocol::coded;
+use protocol::codes::Message;
+
 use super::grid::Kind;
 use super::text::{Damage, fold, fold_all, formula_text, is_digits, shortened, unescape};
 
@@ -43,24 +46,16 @@ impl<'a> Cell<'a> {
     }
 
     /// As it is displayed, unless a spreadsheet has damaged it.
-    pub fn unfolded(self) -> Result<&'a str, String> {
+    pub fn unfolded(self) -> Result<&'a str, Message> {
         if let Some(text) = self.verbatim() {
             return Ok(text);
         }
         let damage = match self.kind {
             Kind::Date => Some(Damage::Date),
             Kind::Error => Some(Damage::Error),
-            Kind::Uncalculated => {
-                return Err(
-                    "has a formula without its result: open the file in a spreadsheet and save it again".to_owned()
-                );
-            }
+            Kind::Uncalculated => return Err(coded!(file::CellUncalculated)),
             Kind::Number if self.value.parse().is_ok_and(|value: f64| value.abs() >= EXACT_BELOW) => {
-                let remedy = "write all its digits, in a column formatted as text";
-                return Err(format!(
-                    "{} is a number, of which spreadsheets keep only 15 digits: {remedy}",
-                    shortened(self.value)
-                ));
+                return Err(coded!(file::CellRounded { text: shortened(self.value) }));
             }
             Kind::Number | Kind::Literal => None,
             // A workbook would have stored a date or a number as such.
@@ -71,12 +66,12 @@ impl<'a> Cell<'a> {
     }
 
     /// A place or another free text: full-width letters and digits are read as ASCII.
-    pub fn text(self) -> Result<String, String> {
+    pub fn text(self) -> Result<String, Message> {
         self.verbatim().map_or_else(|| Ok(fold(self.unfolded()?).into_owned()), |text| Ok(text.to_owned()))
     }
 
     /// An address or a keyword: all full-width characters are read as ASCII, and `17.0` is `17`.
-    pub fn code(self) -> Result<String, String> {
+    pub fn code(self) -> Result<String, Message> {
         let text = match Damage::of(self.displayed).filter(|_| self.kind == Kind::Untyped) {
             Some(Damage::Point) => self.displayed.to_owned(),
             Some(Damage::Exponent) => without_exponent(self.displayed).map_or_else(|| self.text(), Ok)?,
@@ -89,7 +84,7 @@ impl<'a> Cell<'a> {
 
     /// `None` where the cell is empty. One of its `units` may follow the number.
     /// Thousands may be separated, but `1.000` could be one or a thousand.
-    pub fn whole_number(self, units: &[&str]) -> Result<Option<u32>, String> {
+    pub fn whole_number(self, units: &[&str]) -> Result<Option<u32>, Message> {
         let text = if self.kind == Kind::Number { self.value.to_owned() } else { self.code()? };
         if text.is_empty() {
             return Ok(None);
@@ -109,16 +104,14 @@ impl<'a> Cell<'a> {
             [] => false,
         };
         let number = groups.concat().parse().ok().filter(|_| is_whole);
-        number.map(Some).ok_or_else(|| {
-            format!("\"{}\" is not a valid number: write a whole number in digits only", shortened(&text))
-        })
+        number.map(Some).ok_or_else(|| coded!(file::NumberWrong { text: shortened(&text) }))
     }
 
     /// In English, Chinese or German. An empty cell is false.
-    pub fn flag(self) -> Result<bool, String> {
+    pub fn flag(self) -> Result<bool, Message> {
         let word = self.code()?.to_lowercase();
         if !YES.contains(&word.as_str()) && !NO.contains(&word.as_str()) {
-            return Err(format!("\"{}\" is neither true nor false: write one of them", shortened(self.displayed)));
+            return Err(coded!(file::FlagWrong { text: shortened(self.displayed) }));
         }
         Ok(YES.contains(&word.as_str()))
     }

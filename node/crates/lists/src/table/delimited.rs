@@ -5,6 +5,9 @@
 
 use std::borrow::Cow;
 
+use protocol::coded;
+use protocol::codes::Message;
+
 use super::grid::{Budget, Content, Kind, Sheet};
 
 const SEPARATORS: [char; 6] = [',', ';', '\t', '|', '，', '；'];
@@ -12,7 +15,7 @@ const SEPARATORS: [char; 6] = [',', ';', '\t', '|', '，', '；'];
 const SAMPLE_CELLS: usize = 2_000;
 
 /// The separator is the one that a first line `sep=;` names, or else the one that gives a row the most headings.
-pub fn read(text: &str, is_heading: &dyn Fn(&str) -> bool, budget: &mut Budget) -> Result<Sheet, String> {
+pub fn read(text: &str, is_heading: &dyn Fn(&str) -> bool, budget: &mut Budget) -> Result<Sheet, Message> {
     // Ctrl-Z ends the files of old programs.
     let text = text.trim_end_matches('\u{1A}');
     let (separator, text) = declared_separator(text).unwrap_or_else(|| (likely_separator(text, is_heading), text));
@@ -71,7 +74,7 @@ impl<'a> Fields<'a> {
     }
 
     /// The next cell, and the text from its end on.
-    fn split(&self) -> Result<(Cow<'a, str>, &'a str), String> {
+    fn split(&self) -> Result<(Cow<'a, str>, &'a str), Message> {
         if let Some(quoted) = self.skip_spaces(self.rest).strip_prefix('"') {
             let closed = closing_quote(quoted).map(|(inner, after)| (inner, self.skip_spaces(after)));
             match closed {
@@ -82,7 +85,7 @@ impl<'a> Fields<'a> {
                 Some((inner, _)) if !inner.contains(|c| self.ends_field(c)) => {}
                 _ => {
                     let row = u64::from(self.row) + 1;
-                    return Err(format!("has a quote in row {row} that is not closed: close it, or remove it"));
+                    return Err(coded!(file::QuoteOpen { row }));
                 }
             }
         }
@@ -104,7 +107,7 @@ fn closing_quote(text: &str) -> Option<(&str, &str)> {
 }
 
 impl<'a> Iterator for Fields<'a> {
-    type Item = Result<Field<'a>, String>;
+    type Item = Result<Field<'a>, Message>;
 
     fn next(&mut self) -> Option<Self::Item> {
         if self.rest.is_empty() {

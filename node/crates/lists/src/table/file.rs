@@ -4,10 +4,12 @@ use std::io::{BufReader, Cursor, Read};
 
 use base::encoding;
 use encoding_rs::Encoding;
+use protocol::coded;
+use protocol::codes::Message;
 use quick_xml::events::Event;
 use zip::ZipArchive;
 
-use super::grid::{Budget, ENCRYPTED, Limits, Sheet, damaged};
+use super::grid::{Budget, Limits, Sheet, damaged};
 use super::{biff, delimited, ods, xlsx};
 
 const ZIP: &[u8] = b"PK\x03\x04";
@@ -17,7 +19,6 @@ const COMPOUND_FILE: &[u8] = b"\xD0\xCF\x11\xE0\xA1\xB1\x1A\xE1";
 const SNIFFED_BYTES: usize = 4_096;
 /// Styles may take this part of the unpacked limit: in memory they are many times as large as their XML.
 const STYLES_SHARE: u64 = 32;
-const NO_TABLE: &str = "is no CSV, XLSX, XLS or ODS file: save it as one of them";
 
 type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
 
@@ -27,14 +28,14 @@ pub struct File {
     /// Of a CSV file.
     pub encoding: Option<&'static Encoding>,
     /// What may not have been read as it is meant.
-    pub note: Option<String>,
+    pub note: Option<Message>,
 }
 
 impl Limits {
-    pub fn check_file(&self, bytes: u64) -> Result<(), String> {
+    pub fn check_file(&self, bytes: u64) -> Result<(), Message> {
         match self.file_mib {
             most if bytes <= most << 20 => Ok(()),
-            most => Err(format!("is larger than {most} MiB: split it into several files")),
+            most => Err(coded!(file::LimitFile { most })),
         }
     }
 }
@@ -45,7 +46,7 @@ pub fn open(
     encoding: Option<&'static Encoding>,
     is_heading: &dyn Fn(&str) -> bool,
     limits: Limits,
-) -> Result<File, String> {
+) -> Result<File, Message> {
     limits.check_file(bytes.len() as u64)?;
     if bytes.starts_with(ZIP) || bytes.starts_with(COMPOUND_FILE) {
         // The libraries panic on some damaged files.
@@ -56,19 +57,17 @@ pub fn open(
         return read.unwrap_or_else(|_| Err(damaged("its parts do not fit together")));
     }
     if bytes.starts_with(b"%PDF") || encoding::is_binary(bytes) {
-        return Err(NO_TABLE.to_owned());
+        return Err(coded!(file::FileFormatUnknown));
     }
     let decoded = encoding::decode(bytes, encoding)?;
     if is_markup(&decoded.text) {
-        return Err(
-            "is a web page or XML, whatever its name says: open it in a spreadsheet and save it as XLSX".to_owned()
-        );
+        return Err(coded!(file::FileMarkup));
     }
     let sheet = delimited::read(&decoded.text, is_heading, &mut Budget::new(limits))?;
     let note = decoded.is_guessed.then(|| {
         let mut texts = sheet.entries().iter().map(|entry| sheet.displayed(entry));
         let example = super::text::shortened(texts.rfind(|text| !text.is_ascii()).unwrap_or_default());
-        format!("is not UTF-8 and was read as {}: check that \"{example}\" is right", decoded.encoding.name())
+        coded!(file::EncodingGuessed { encoding: decoded.encoding.name(), example })
     });
     Ok(File { sheets: vec![sheet], encoding: Some(decoded.encoding), note })
 }
@@ -80,34 +79,34 @@ fn is_markup(text: &str) -> bool {
         || begin.starts_with('<') && ["<?xml", "<html", "<table", "<!doctype"].iter().any(|tag| begin.contains(tag))
 }
 
-fn xls(bytes: &[u8], limits: Limits) -> Result<File, String> {
+fn xls(bytes: &[u8], limits: Limits) -> Result<File, Message> {
     let mut container = cfb::CompoundFile::open(Cursor::new(bytes)).map_err(damaged)?;
-    let refusals = [("EncryptedPackage", ENCRYPTED), ("Book", biff::TOO_OLD)];
     if !container.is_stream("Workbook") {
-        let refusal = refusals.iter().find(|(stream, _)| container.is_stream(stream));
-        return Err(refusal.map_or(NO_TABLE, |(_, refusal)| refusal).to_owned());
+        return Err(match () {
+            () if container.is_stream("EncryptedPackage") => coded!(file::FileEncrypted),
+            () if container.is_stream("Book") => coded!(file::FileTooOld),
+            () => coded!(file::FileFormatUnknown),
+        });
     }
     let (stream, mut records) = (container.open_stream("Workbook").map_err(damaged)?, Vec::new());
     stream.take(bytes.len() as u64).read_to_end(&mut records).map_err(damaged)?;
     Ok(File { sheets: biff::read(&records, &mut Budget::new(limits))?, ..File::default() })
 }
 
-fn zipped(bytes: &[u8], limits: Limits) -> Result<File, String> {
+fn zipped(bytes: &[u8], limits: Limits) -> Result<File, Message> {
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
     let names = check_archive(&mut archive, limits)?;
     let has = |ending: &str| names.iter().any(|name| name.ends_with(ending));
     let (budget, mut note) = (&mut Budget::new(limits), None);
     let sheets = if has("workbook.bin") {
-        let text =
-            "is an XLSB workbook, whose number formats and merged cells are not read: save it as XLSX if it has any";
-        note = Some(text.to_owned());
+        note = Some(coded!(file::FileXlsb));
         xlsx::read_xlsb(bytes, budget)?
     } else if has("[content_types].xml") && !has("word/document.xml") || has("workbook.xml") {
         xlsx::read_xlsx(bytes, budget)?
     } else if has("encrypted-package") || is_encrypted_ods(&mut archive) {
-        return Err(ENCRYPTED.to_owned());
+        return Err(coded!(file::FileEncrypted));
     } else {
-        ods::read(BufReader::new(archive.by_name("content.xml").map_err(|_| NO_TABLE)?), budget)?
+        ods::read(BufReader::new(archive.by_name("content.xml").map_err(|_| coded!(file::FileFormatUnknown))?), budget)?
     };
     Ok(File { sheets, encoding: None, note })
 }
@@ -119,10 +118,9 @@ fn is_encrypted_ods(archive: &mut Archive<'_>) -> bool {
 
 /// Unpacks every part once without keeping it: the sizes that an archive states need not be true. Returns their names, in lower
 /// case.
-fn check_archive(archive: &mut Archive<'_>, limits: Limits) -> Result<Vec<String>, String> {
+fn check_archive(archive: &mut Archive<'_>, limits: Limits) -> Result<Vec<String>, Message> {
     let (mut left, mut names) = (limits.unpacked_mib << 20, Vec::new());
-    let too_large =
-        || format!("is larger than {} MiB when it is unpacked: split it into several files", limits.unpacked_mib);
+    let too_large = || coded!(file::LimitUnpacked { most: limits.unpacked_mib });
     for index in 0..archive.len() {
         let part = archive.by_index(index).map_err(damaged)?;
         let name = String::from_utf8_lossy(part.name_raw()).to_ascii_lowercase();
@@ -143,7 +141,7 @@ fn check_archive(archive: &mut Archive<'_>, limits: Limits) -> Result<Vec<String
 }
 
 /// calamine allocates room for as many strings as the file announces.
-fn check_string_count(part: impl Read, limits: Limits) -> Result<(), String> {
+fn check_string_count(part: impl Read, limits: Limits) -> Result<(), Message> {
     let (mut xml, mut buffer) = (quick_xml::Reader::from_reader(BufReader::new(part)), Vec::new());
     loop {
         buffer.clear();

@@ -3,6 +3,9 @@
 //! Only filled cells take memory, and each is counted against the [`Limits`] before it is stored: a cell at XFD1048576 costs as
 //! much as one at A1.
 
+use protocol::coded;
+use protocol::codes::Message;
+
 /// Columns of a sheet, as in Excel and LibreOffice.
 pub const COLUMNS_MAX: u32 = 16_384;
 const SHEETS_MAX: usize = 1_000;
@@ -36,37 +39,35 @@ impl Budget {
     }
 
     /// Whether so many more cells would fit.
-    pub fn check(&self, cells: u64) -> Result<(), String> {
+    pub fn check(&self, cells: u64) -> Result<(), Message> {
         match self.limits.cells {
             most if self.cells.saturating_add(cells) <= most => Ok(()),
-            most => Err(format!("has more than {most} filled cells: split it into several files")),
+            most => Err(coded!(file::LimitCells { most })),
         }
     }
 
-    fn spend(&mut self, cells: u64, bytes_each: usize) -> Result<(), String> {
+    fn spend(&mut self, cells: u64, bytes_each: usize) -> Result<(), Message> {
         self.check(cells)?;
         self.cells += cells;
         self.bytes = self.bytes.saturating_add(cells.saturating_mul(bytes_each as u64));
         match self.limits.text_mib {
             most if self.bytes <= most << 20 => Ok(()),
-            most => Err(format!("has more than {most} MiB of text: split it into several files")),
+            most => Err(coded!(file::LimitText { most })),
         }
     }
 
-    pub fn sheet(&mut self, name: &str, is_hidden: bool) -> Result<Sheet, String> {
+    pub fn sheet(&mut self, name: &str, is_hidden: bool) -> Result<Sheet, Message> {
         self.sheets += 1;
         if self.sheets > SHEETS_MAX {
-            return Err(format!("has more than {SHEETS_MAX} sheets: split it into several files"));
+            return Err(coded!(file::LimitSheets { most: SHEETS_MAX }));
         }
         Ok(Sheet { name: name.to_owned(), is_hidden, ..Sheet::default() })
     }
 }
 
-pub fn damaged(cause: impl std::fmt::Display) -> String {
-    format!("is damaged or incomplete ({cause}): open it in a spreadsheet and save it again")
+pub fn damaged(cause: impl std::fmt::Display) -> Message {
+    coded!(file::FileDamaged { cause })
 }
-
-pub const ENCRYPTED: &str = "is protected by a password: save a copy without one";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
@@ -144,15 +145,13 @@ pub struct Sheet {
 }
 
 impl Sheet {
-    pub fn add(&mut self, budget: &mut Budget, row: u32, column: u32, content: &Content<'_>) -> Result<(), String> {
+    pub fn add(&mut self, budget: &mut Budget, row: u32, column: u32, content: &Content<'_>) -> Result<(), Message> {
         if content.is_empty() {
             return Ok(());
         }
         if column >= COLUMNS_MAX {
             let row = u64::from(row) + 1;
-            return Err(format!(
-                "has more than {COLUMNS_MAX} columns in row {row}: remove the columns that are not needed"
-            ));
+            return Err(coded!(file::ColumnsTooMany { most: COLUMNS_MAX, row }));
         }
         let (displayed, value) = (trim(&content.displayed), content.value.map(|value| value.to_string()));
         let value = value.unwrap_or_default();
@@ -165,7 +164,7 @@ impl Sheet {
     }
 
     /// Sorts the cells, and gives every cell of a merged area the content of its first one.
-    pub fn finish(mut self, budget: &mut Budget, merged: &[Area]) -> Result<Self, String> {
+    pub fn finish(mut self, budget: &mut Budget, merged: &[Area]) -> Result<Self, Message> {
         let place = |entry: &Entry| (entry.row, entry.column);
         self.entries.sort_by_key(place);
         let last_row = self.entries.last().map_or(0, |entry| entry.row);

@@ -2,6 +2,9 @@
 
 use std::collections::HashMap;
 
+use protocol::coded;
+use protocol::codes::Message;
+
 use super::text::{fold_all, shortened};
 use super::{Choices, Column};
 
@@ -46,7 +49,7 @@ pub fn key(text: &str) -> String {
 }
 
 impl<'a> Headings<'a> {
-    pub fn new(columns: &'a [Column], choices: &Choices) -> Result<Self, String> {
+    pub fn new(columns: &'a [Column], choices: &Choices) -> Result<Self, Message> {
         let mut known = HashMap::new();
         for (at, column) in columns.iter().enumerate() {
             known.extend(column.fallbacks.iter().map(|word| (key(word), (at, Rank::Fallback))));
@@ -56,7 +59,7 @@ impl<'a> Headings<'a> {
             let at = columns.iter().position(|column| key(column.name) == key(name));
             if at.is_none() && !name.is_empty() {
                 let names: Vec<_> = columns.iter().map(|column| column.name).collect();
-                return Err(format!("column \"{}\" is not known: use {}", shortened(name), names.join(", ")));
+                return Err(coded!(file::ColumnUnknown { column: shortened(name), columns: names.join(", ") }));
             }
             Ok((key(heading), at))
         });

@@ -12,6 +12,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use protocol::coded;
+use protocol::codes::Message;
+
 use super::Column;
 use super::grid::{Entry, Merged, Sheet, column_letters};
 use super::headings::{Headings, Meaning, Rank};
@@ -130,15 +133,15 @@ impl Layout {
         self.headings.iter().filter_map(|(column, (_, meaning))| Some((*column, (*meaning)?)))
     }
 
-    pub fn check_unambiguous(&self, columns: &[Column]) -> Result<(), String> {
+    pub fn check_unambiguous(&self, columns: &[Column]) -> Result<(), Message> {
         for (at, position) in self.positions() {
             let Some((first, meaning)) = self.headings.get(&position) else { continue };
             let mut others =
                 self.headings.iter().filter(|(column, (_, other))| **column != position && other == meaning);
             if let (Some((column, (second, _))), Some(Column { name, .. })) = (others.next(), columns.get(at)) {
-                let [first, second] = [(first, position), (second, *column)]
-                    .map(|(text, column)| format!("\"{}\" in column {}", shortened(text), column_letters(column)));
-                return Err(format!("has two headings for {name}, {first} and {second}: keep one, or choose one"));
+                let [one, other] = [position, *column].map(column_letters);
+                let (first, second) = (shortened(first), shortened(second));
+                return Err(coded!(file::HeadingsAmbiguous { column: name, first, one, second, other }));
             }
         }
         Ok(())

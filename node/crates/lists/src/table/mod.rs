@@ -30,6 +30,8 @@ use grid::{Entry, Merged, Sheet, column_letters};
 use headings::Headings;
 pub use headings::key;
 use layout::Layout;
+use protocol::coded;
+use protocol::codes::Message;
 pub use text::{escape_for_import, escape_formula, fold, shortened};
 
 /// Names that one note lists.
@@ -71,7 +73,7 @@ pub struct Outline {
 /// Why a file cannot be read as a table.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Refusal {
-    pub message: String,
+    pub message: Message,
     pub outline: Outline,
 }
 
@@ -79,7 +81,7 @@ pub struct Refusal {
 pub struct Table {
     pub outline: Outline,
     /// What was ignored or guessed.
-    pub notes: Vec<String>,
+    pub notes: Vec<Message>,
     /// Those that the file has.
     pub columns: Vec<&'static str>,
     parts: Vec<Part>,
@@ -97,6 +99,7 @@ struct Part {
     records: Vec<Range<usize>>,
 }
 
+#[expect(clippy::result_large_err, reason = "called once for a file")]
 pub fn read(bytes: &[u8], columns: &[Column], choices: &Choices, limits: Limits) -> Result<Table, Refusal> {
     let mut table = Table { outline: Outline::default(), notes: Vec::new(), columns: Vec::new(), parts: Vec::new() };
     match table.fill(bytes, columns, choices, limits) {
@@ -120,7 +123,7 @@ fn quoted(text: &str) -> String {
 }
 
 impl Table {
-    fn fill(&mut self, bytes: &[u8], columns: &[Column], choices: &Choices, limits: Limits) -> Result<(), String> {
+    fn fill(&mut self, bytes: &[u8], columns: &[Column], choices: &Choices, limits: Limits) -> Result<(), Message> {
         let headings = Headings::new(columns, choices)?;
         let file = file::open(bytes, choices.encoding, &|text| headings.meaning(text).is_some(), limits)?;
         self.outline.encoding = file.encoding;
@@ -143,36 +146,33 @@ impl Table {
         }
         self.note_ignored_columns();
         if !left_out.is_empty() {
-            self.notes.push(format!("rows with totals or notes are ignored: {}", listed(left_out)));
+            self.notes.push(coded!(file::RowsIgnored { rows: listed(left_out) }));
         }
         match (self.len(), limits.rows) {
             (rows, most) if rows <= most => Ok(()),
-            (rows, most) => Err(format!("has {rows} rows, and a list may have {most}: split it into several files")),
+            (rows, most) => Err(coded!(file::LimitRows { rows, most })),
         }
     }
 
-    fn chosen_sheets(&mut self, mut sheets: Vec<Sheet>, chosen: &[String]) -> Result<Vec<Sheet>, String> {
+    fn chosen_sheets(&mut self, mut sheets: Vec<Sheet>, chosen: &[String]) -> Result<Vec<Sheet>, Message> {
         sheets.retain(|sheet| !sheet.entries().is_empty());
         let names = sheets.iter().map(|sheet| sheet.name.clone()).filter(|name| !name.is_empty());
         self.outline.sheets = names.map(|name| (name, false)).collect();
         let is_named = |sheet: &Sheet, name: &str| sheet.name.trim().to_lowercase() == name.trim().to_lowercase();
         if let Some(name) = chosen.iter().find(|name| !sheets.iter().any(|sheet| is_named(sheet, name))) {
             let known = listed(self.outline.sheets.iter().map(|(name, _)| quoted(name)));
-            return Err(format!(
-                "has no sheet {} with cells: it has {}",
-                quoted(name),
-                if known.is_empty() { "none" } else { &known }
-            ));
+            let sheets = if known.is_empty() { "none" } else { &known };
+            return Err(coded!(file::SheetMissing { sheet: quoted(name), sheets }));
         }
         let is_chosen = |sheet: &Sheet| chosen.iter().any(|name| is_named(sheet, name));
         let (taken, others): (Vec<_>, _) =
             sheets.into_iter().partition(|sheet| if chosen.is_empty() { !sheet.is_hidden } else { is_chosen(sheet) });
         if chosen.is_empty() && !others.is_empty() {
             if taken.is_empty() {
-                return Err("has only hidden sheets: choose the one to read".to_owned());
+                return Err(coded!(file::SheetsAllHidden));
             }
-            self.notes
-                .push(format!("hidden sheets are ignored: {}", listed(others.iter().map(|sheet| quoted(&sheet.name)))));
+            let sheets = listed(others.iter().map(|sheet| quoted(&sheet.name)));
+            self.notes.push(coded!(file::SheetsHidden { sheets }));
         }
         Ok(taken)
     }
@@ -183,7 +183,7 @@ impl Table {
         sheets: Vec<(Layout, Sheet)>,
         columns: &[Column],
         choices: &Choices,
-    ) -> Result<Vec<(Layout, Sheet)>, String> {
+    ) -> Result<Vec<(Layout, Sheet)>, Message> {
         let found =
             |layout: &Layout| layout.positions().into_keys().filter_map(|at| columns.get(at)).collect::<Vec<_>>();
         let names = |layout: &Layout| found(layout).iter().map(|column| column.name).collect::<Vec<_>>();
@@ -197,7 +197,8 @@ impl Table {
         };
         let score =
             |layout: &Layout| (layout.has(0), needed(layout), sure(layout), found(layout).len(), layout.headings.len());
-        let best = sheets.iter().rev().max_by_key(|(layout, _)| score(layout)).ok_or("is empty")?;
+        let best =
+            sheets.iter().rev().max_by_key(|(layout, _)| score(layout)).ok_or_else(|| coded!(file::FileEmpty))?;
         let (best, best_name) = (best.0.clone(), best.1.name.clone());
         self.columns = names(&best);
         let is_complete = needed(&best) == columns.iter().filter(|column| column.is_needed).count();
@@ -214,22 +215,22 @@ impl Table {
             .iter()
             .find(|(chosen, _)| !self.outline.headings.iter().any(|(heading, _)| key(heading) == key(chosen)))
         {
-            return Err(format!("has no heading {}: its headings are {}", quoted(heading), self.all_headings()));
+            return Err(coded!(file::HeadingMissing { heading: quoted(heading), headings: self.all_headings() }));
         }
         if let Some(first) = columns.first().filter(|_| !best.has(0)) {
-            return Err(format!("has no column {}: its headings are {}", first.name, self.all_headings()));
+            return Err(coded!(file::KeyColumnMissing { column: first.name, headings: self.all_headings() }));
         }
         for (layout, sheet) in &sheets {
             layout.check_unambiguous(columns)?;
             if names(layout) != self.columns {
-                let (one, other, name) = (self.columns.join(", "), names(layout).join(", "), &sheet.name);
-                let sheets = format!("\"{best_name}\" ({one}) and \"{name}\" ({other})");
-                return Err(format!("has different columns in the sheets {sheets}: import them one by one"));
+                let one = format!("\"{best_name}\" ({})", self.columns.join(", "));
+                let other = format!("\"{}\" ({})", sheet.name, names(layout).join(", "));
+                return Err(coded!(file::SheetsDiffer { one, other }));
             }
         }
         if !others.is_empty() {
             let names = listed(others.iter().map(|(_, sheet)| quoted(&sheet.name)));
-            self.notes.push(format!("sheets without the headings of this list are ignored: {names}"));
+            self.notes.push(coded!(file::SheetsIgnored { sheets: names }));
         }
         Ok(sheets)
     }
@@ -260,7 +261,7 @@ impl Table {
         let names =
             listed(ignored.map(|(heading, _)| quoted(heading)).chain(unnamed.into_iter().copied().map(column_letters)));
         if !names.is_empty() {
-            self.notes.push(format!("columns are ignored: {names}"));
+            self.notes.push(coded!(file::ColumnsIgnored { columns: names }));
         }
     }
 
@@ -309,35 +310,24 @@ impl<'a> Row<'a> {
     }
 
     /// Cells that do not belong to exactly one column: the column or its letters, and the message.
-    pub fn misplaced(self) -> Vec<(String, String)> {
+    pub fn misplaced(self) -> Vec<(String, Message)> {
         let place = |entry: &Entry| format!("{}{}", column_letters(entry.column), self.number());
         let shown = |entry: &Entry| shortened(&self.cell_of(entry).displayed());
         let read = self.columns.iter().zip(&self.part.positions);
         let merged = read.filter_map(|(column, position)| {
             let entry =
                 self.entries.iter().find(|entry| entry.column == *position && entry.merged == Merged::Beside)?;
-            let remedy = "split it, and write the value of each column";
-            Some((
-                (*column).to_owned(),
-                format!(
-                    "cell {} is merged with the one to its left, which has \"{}\": {remedy}",
-                    place(entry),
-                    shown(entry)
-                ),
-            ))
+            Some(((*column).to_owned(), coded!(file::CellMerged { cell: place(entry), text: shown(entry) })))
         });
         let stray =
             self.entries.iter().find(|entry| entry.column > self.part.last_column && entry.merged == Merged::No);
         let stray = stray.map(|entry| {
-            let remedy = if self.sheet().is_empty() {
-                "put cells that contain the separator into quotes, or give the column a heading"
-            } else {
-                "clear the cell, or give the column a heading"
+            let (cell, text) = (place(entry), shown(entry));
+            let message = match self.sheet() {
+                "" => coded!(file::CellSurplus { cell, text }),
+                _ => coded!(file::CellStray { cell, text }),
             };
-            (
-                column_letters(entry.column),
-                format!("cell {} has \"{}\", but its column has no name: {remedy}", place(entry), shown(entry)),
-            )
+            (column_letters(entry.column), message)
         });
         merged.chain(stray).collect()
     }

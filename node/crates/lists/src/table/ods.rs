@@ -5,6 +5,7 @@
 use std::collections::HashSet;
 use std::io::BufRead;
 
+use protocol::codes::Message;
 use quick_xml::XmlVersion;
 use quick_xml::escape::resolve_predefined_entity;
 use quick_xml::events::{BytesStart, Event};
@@ -15,7 +16,7 @@ use super::number_format::significant;
 /// Spaces that one `<text:s>` stands for, at most.
 const SPACES_MAX: u32 = 16;
 
-pub fn read(content: impl BufRead, budget: &mut Budget) -> Result<Vec<Sheet>, String> {
+pub fn read(content: impl BufRead, budget: &mut Budget) -> Result<Vec<Sheet>, Message> {
     let mut xml = quick_xml::Reader::from_reader(content);
     xml.config_mut().expand_empty_elements = true;
     let (mut reader, mut buffer) = (Reader::default(), Vec::new());
@@ -77,7 +78,7 @@ struct Cell {
 }
 
 impl Reader {
-    fn start(&mut self, tag: &BytesStart<'_>, budget: &mut Budget) -> Result<(), String> {
+    fn start(&mut self, tag: &BytesStart<'_>, budget: &mut Budget) -> Result<(), Message> {
         let text = |name| attribute(tag, name).unwrap_or_default();
         match tag.local_name().as_ref() {
             "style" => self.style = text("name"),
@@ -127,7 +128,7 @@ impl Reader {
         }
     }
 
-    fn end(&mut self, name: &str, budget: &mut Budget) -> Result<(), String> {
+    fn end(&mut self, name: &str, budget: &mut Budget) -> Result<(), Message> {
         match name {
             "p" => self.is_in_paragraph = false,
             "table-cell" | "covered-table-cell" => self.end_cell(budget)?,
@@ -141,7 +142,7 @@ impl Reader {
         Ok(())
     }
 
-    fn end_cell(&mut self, budget: &mut Budget) -> Result<(), String> {
+    fn end_cell(&mut self, budget: &mut Budget) -> Result<(), Message> {
         let (content, first) = (self.cell.content(), self.column);
         self.column = first.saturating_add(self.cell.repeated).min(COLUMNS_MAX + 1);
         let Some(sheet) = self.sheet.as_mut().filter(|_| !content.is_empty() && first < self.column) else {

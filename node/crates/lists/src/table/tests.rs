@@ -22,10 +22,9 @@ const SAMPLES: [&[u8]; 3] = [
 ];
 
 /// Every message has a code; here it stands for the message.
-fn code(message: &str) -> String {
-    let code = crate::coded(message.to_owned()).code;
-    assert!(!code.is_empty(), "no template of FILES fits: {message}");
-    code
+fn code(message: &Message) -> String {
+    assert!(!message.code.is_empty(), "{message}");
+    message.code.clone()
 }
 
 /// A line for each row: its place, its cells, and the codes of its faults.
@@ -160,7 +159,7 @@ fn a_mapping_says_what_other_headings_mean() {
         table_with(file, &mapped(&[("mieter", "customer"), ("Objekt", "house"), ("flat", "")])).expect("a table");
     assert_eq!(
         (lines(&table), table.notes),
-        (vec!["2 Ada|3".to_owned()], vec!["columns are ignored: \"flat\"".to_owned()])
+        (vec!["2 Ada|3".to_owned()], vec![coded!(file::ColumnsIgnored { columns: "\"flat\"" })])
     );
     assert_eq!(table_with(file, &mapped(&[("Mieterin", "customer")])).err().as_deref(), Some("heading-missing"));
     assert_eq!(table_with(file, &mapped(&[("Mieter", "tenant")])).err().as_deref(), Some("column-unknown"));

@@ -11,6 +11,8 @@ use std::borrow::Cow;
 
 use encoding_rs::WINDOWS_1252;
 use icu_normalizer::ComposingNormalizerBorrowed;
+use protocol::coded;
+use protocol::codes::Message;
 
 /// Characters of a cell that a message shows.
 const SHOWN_CHARACTERS: usize = 48;
@@ -105,22 +107,14 @@ impl Damage {
         }
     }
 
-    pub fn message(self, text: &str) -> String {
+    pub fn message(self, text: &str) -> Message {
         let text = shortened(text);
         match self {
-            Self::Exponent => format!(
-                "\"{text}\" is a long number that a spreadsheet has shortened: write all its digits, in a column formatted as text"
-            ),
-            Self::Error => format!("\"{text}\" is an error of a spreadsheet: write the value"),
-            Self::Garbled => format!(
-                "\"{text}\" has lost characters in a wrong encoding: write it again, and save the file as XLSX or CSV UTF-8"
-            ),
-            Self::Date => format!(
-                "\"{text}\" is a date that a spreadsheet has made: write the value again in a column formatted as text, or put ' before it if it is meant"
-            ),
-            Self::Point => format!(
-                "\"{text}\" may be a whole number that a program has changed: remove .0, or put ' before it if it is meant"
-            ),
+            Self::Exponent => coded!(file::CellExponent { text }),
+            Self::Error => coded!(file::CellError { text }),
+            Self::Garbled => coded!(file::CellGarbled { text }),
+            Self::Date => coded!(file::CellDate { text }),
+            Self::Point => coded!(file::CellPoint { text }),
         }
     }
 }

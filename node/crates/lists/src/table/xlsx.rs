@@ -3,18 +3,19 @@
 use std::io::Cursor;
 
 use calamine::{DataRef, Reader as _, SheetType, SheetVisible, Xlsb, Xlsx, XlsxError};
+use protocol::codes::Message;
 
 use super::grid::{Area, Budget, Content, Kind, Sheet, damaged};
 use super::number_format::NumberFormat;
 
-pub fn read_xlsx(bytes: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, String> {
+pub fn read_xlsx(bytes: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, Message> {
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
     let sheets = worksheets(workbook.sheets_metadata(), budget)?;
     sheets.into_iter().map(|sheet| fill(&mut workbook, sheet, budget)).collect()
 }
 
 /// Without number formats and merged areas: the library does not tell them.
-pub fn read_xlsb(bytes: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, String> {
+pub fn read_xlsb(bytes: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, Message> {
     let mut workbook = Xlsb::new(Cursor::new(bytes)).map_err(damaged)?;
     let sheets = worksheets(workbook.sheets_metadata(), budget)?;
     let fill = |mut sheet: Sheet| {
@@ -28,12 +29,12 @@ pub fn read_xlsb(bytes: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, String
     sheets.into_iter().map(fill).collect()
 }
 
-fn worksheets(all: &[calamine::Sheet], budget: &mut Budget) -> Result<Vec<Sheet>, String> {
+fn worksheets(all: &[calamine::Sheet], budget: &mut Budget) -> Result<Vec<Sheet>, Message> {
     let worksheets = all.iter().filter(|sheet| sheet.typ == SheetType::WorkSheet);
     worksheets.map(|sheet| budget.sheet(&sheet.name, sheet.visible != SheetVisible::Visible)).collect()
 }
 
-fn fill(workbook: &mut Xlsx<Cursor<&[u8]>>, mut sheet: Sheet, budget: &mut Budget) -> Result<Sheet, String> {
+fn fill(workbook: &mut Xlsx<Cursor<&[u8]>>, mut sheet: Sheet, budget: &mut Budget) -> Result<Sheet, Message> {
     let (is_1904, general) = (workbook.has_1904_epoch(), NumberFormat::default());
     let mut cells = match workbook.worksheet_cells_reader(&sheet.name) {
         Err(XlsxError::NotAWorksheet(_)) => return Ok(sheet),
@@ -59,7 +60,7 @@ fn fill(workbook: &mut Xlsx<Cursor<&[u8]>>, mut sheet: Sheet, budget: &mut Budge
 }
 
 /// Programs other than spreadsheets write formulas without their results, which look like empty cells.
-fn add_uncalculated(workbook: &mut Xlsx<Cursor<&[u8]>>, sheet: &mut Sheet, budget: &mut Budget) -> Result<(), String> {
+fn add_uncalculated(workbook: &mut Xlsx<Cursor<&[u8]>>, sheet: &mut Sheet, budget: &mut Budget) -> Result<(), Message> {
     let mut cells = workbook.worksheet_cells_reader(&sheet.name).map_err(damaged)?;
     while let Some(cell) = cells.next_cell_with_formula_metadata().map_err(damaged)? {
         if cell.value == DataRef::Empty && cell.formula.is_some() {

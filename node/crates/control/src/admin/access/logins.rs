@@ -15,6 +15,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use base::clock::Moment;
+use protocol::coded;
 use security::tls::port::source;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
@@ -66,7 +67,7 @@ impl Logins {
     pub async fn begin(&self, user: &str, address: Option<IpAddr>) -> Result<OwnedSemaphorePermit, Status> {
         self.refuse_early(&of_password(user, address), Moment::now())?;
         let turn = Arc::clone(&self.turns).acquire_owned().await;
-        let turn = turn.map_err(|_| Status::unavailable("this node is stopping"))?;
+        let turn = turn.map_err(|_| coded!(error::NodeStopping).unavailable())?;
         // Wrong ones may have come from the same address meanwhile.
         self.refuse_early(&of_password(user, address), Moment::now())?;
         Ok(turn)
@@ -87,10 +88,7 @@ impl Logins {
         });
         match waits.max().filter(|wait| !wait.is_zero()) {
             None => Ok(()),
-            Some(wait) => {
-                let text = format!("too many failed logins: try again in {} s", wait.as_secs() + 1);
-                Err(Status::resource_exhausted(text))
-            }
+            Some(wait) => Err(coded!(error::LoginsTooMany { seconds: wait.as_secs() + 1 }).resource_exhausted()),
         }
     }
 

@@ -2,6 +2,7 @@
 //! they have no password.
 
 use protocol::api::admin as api;
+use protocol::coded;
 use raft_store::state::access::{AccessChange, Secret};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{State, UnixMillis};
@@ -22,11 +23,7 @@ impl Admin {
     /// The provider, for a caller who does not have to wait because of logins that came to nothing.
     fn provider(&self) -> Result<&OpenId, Status> {
         self.logins.begin_at_provider(self.caller.address.map(|address| address.ip()))?;
-        self.openid.as_ref().ok_or_else(|| {
-            let text = "this cluster takes no accounts of a company: log in with a password. An administrator can change that \
-                        in the section [access.openid] of the nodes' settings";
-            Status::unimplemented(text)
-        })
+        self.openid.as_ref().ok_or_else(|| coded!(error::NoProvider).status(tonic::Code::Unimplemented))
     }
 
     pub(super) async fn begin_at_provider(&self) -> Result<api::BeginDeviceLoginReply, Status> {
@@ -97,7 +94,7 @@ impl Admin {
         if !is_up_to_date(&state, &name, &person) {
             // Nobody has seen the token: it does no harm if it stays.
             let _ = self.change_access(AccessChange::RemoveToken(token.id)).await;
-            return Err(Status::aborted(format!("user {name} was changed during this login: log in again")));
+            return Err(coded!(error::UserChangedMeanwhile { user: name }).aborted());
         }
         self.logins.succeeded_at_provider(self.caller.address.map(|address| address.ip()));
         Ok(api::LoginReply { token: token.reveal(), expires_at: details.expires_at, user: user_message(&state, &name) })
@@ -126,12 +123,12 @@ impl Admin {
                 // Also somebody who has made up what the provider refuses.
                 self.logins.failed_at_provider(self.caller.address.map(|address| address.ip()));
                 tracing::warn!("a login with an account of the company failed: {text}");
-                Status::unavailable(format!("{text}: try again later, or log in with a password"))
+                coded!(error::ProviderUnavailable { error: text }).unavailable()
             }
             OpenIdError::Refused(_) => {
                 self.logins.failed_at_provider(self.caller.address.map(|address| address.ip()));
                 self.metrics.login_refused();
-                self.cluster.refusals().note(&self.caller, "log in with an account of the company", &text);
+                self.cluster.refusals().note(&self.caller, &coded!(act::ProviderLoginTried), &text);
                 Status::permission_denied(text)
             }
         }

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 
 use argon2::password_hash::SaltString;
 use argon2::{Argon2, PasswordHash, PasswordHasher as _, PasswordVerifier as _};
+use protocol::coded;
 use raft_store::state::access::{Secret, User};
 use tonic::Status;
 
@@ -40,16 +41,17 @@ impl Admin {
         self.logins.failed(name, address);
         self.metrics.login_refused();
         tracing::warn!(user = name, ?address, "a login was refused: user or password is wrong");
-        self.cluster.refusals().note(&self.caller, &format!("log in as {name}"), "the user or the password is wrong");
+        self.cluster.refusals().note(
+            &self.caller,
+            &coded!(act::LoginTried { user: name }),
+            &coded!(error::PasswordWrong),
+        );
     }
 
     pub(super) async fn hash(&self, password: String) -> Result<Secret, Status> {
         let (least, length) = (self.config.access.password_length, password.chars().count());
         if length < least || password.len() > PASSWORD_MAX {
-            let text = format!(
-                "a password of {length} characters: it has to have at least {least}, and {PASSWORD_MAX} at most"
-            );
-            return Err(Status::invalid_argument(text));
+            return Err(coded!(error::PasswordLengthWrong { length, least, most: PASSWORD_MAX }).invalid_argument());
         }
         run_blocking(move || {
             let mut salt = [0; 16];

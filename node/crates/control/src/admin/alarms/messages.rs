@@ -1,8 +1,11 @@
 //! Alarms and silences as messages, as a user with an area sees them, and as the record tells what was done to them.
 
 use base::clock::cluster_now;
-use base::codes::{CAUSES, PROBLEMS, counted};
 use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::codes::counted;
+use protocol::codes::{cause, problem};
 use raft_store::state::State;
 use raft_store::state::alarms::{Alarm, AlarmChange, Severity, Silence, Trouble};
 use raft_store::state::plant::Selector;
@@ -33,7 +36,7 @@ pub(super) fn visible(visible: &State, area: Option<&Selector>, alarm: &Alarm) -
         return None;
     }
     // Its numbers and names are also about others.
-    let known = PROBLEMS.iter().chain(CAUSES).find(|known| known.name == trouble.code);
+    let known = problem::ALL.iter().chain(cause::ALL).find(|known| known.code == trouble.code);
     let thing: Vec<_> = trouble.thing.iter().map(|(name, value)| format!("{name} {value}")).collect();
     let what = format!("{}: {}", thing.join(", "), known.map_or("", |known| known.means));
     let (parameters, place) = (trouble.thing.clone(), Default::default());
@@ -77,7 +80,7 @@ pub(super) fn silence_message(number: u64, silence: &Silence) -> api::AlarmSilen
 }
 
 /// For the record.
-pub fn act(state: &State, changes: &[AlarmChange]) -> String {
+pub fn act(state: &State, changes: &[AlarmChange]) -> Message {
     let alarms: Vec<_> = changes
         .iter()
         .filter_map(|change| match change {
@@ -91,14 +94,14 @@ pub fn act(state: &State, changes: &[AlarmChange]) -> String {
             let more = alarms.len() - 1;
             let more = if more > 0 { format!(" and {}", counted(more as u64, "other")) } else { String::new() };
             let note = if note.is_empty() { String::new() } else { format!(", note: {note}") };
-            format!("acknowledge alarm {number} ({what}){more}{note}")
+            coded!(act::AlarmAcknowledged { number, what, more: more + &note })
         }
-        Some(AlarmChange::AddSilence(silence)) => format!("silence {}", silence_text(silence)),
+        Some(AlarmChange::AddSilence(silence)) => coded!(act::AlarmsSilenced { silence: silence_text(silence) }),
         Some(AlarmChange::RemoveSilence(number)) => {
             let silence = state.alarms.silences.get(number).map(silence_text).unwrap_or_default();
-            format!("remove silence {number}: {silence}")
+            coded!(act::SilenceRemoved { number, silence })
         }
-        _ => "change alarms".to_owned(),
+        _ => coded!(act::AlarmsChanged),
     }
 }
 

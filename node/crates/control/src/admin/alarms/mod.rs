@@ -6,12 +6,14 @@
 mod messages;
 
 use base::clock::cluster_now;
-use base::codes::{ALARMS, CAUSES, PROBLEMS};
 use futures::future::join_all;
 pub use messages::act;
 use messages::{message, silence_message, state_name, visible};
 use protocol::api::admin as api;
 use protocol::api::admin::alarms_server::Alarms;
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::codes::{alarm, cause, problem};
 use raft_store::state::alarms::{Alarm, AlarmChange, Event, EventKind, Severity, Silence, Trouble};
 use raft_store::state::plant::Selector;
 use raft_store::state::{Entry, State, UnixMillis};
@@ -63,7 +65,7 @@ impl Alarms for Admin {
     ) -> Result<Response<api::AcknowledgeAlarmsReply>, Status> {
         let api::AcknowledgeAlarmsRequest { numbers, note } = request.into_inner();
         if numbers.is_empty() || numbers.len() > NUMBERS_MAX {
-            return Err(Status::invalid_argument(format!("name 1 to {NUMBERS_MAX} alarms, not {}", numbers.len())));
+            return Err(coded!(error::AlarmCountWrong { most: NUMBERS_MAX, count: numbers.len() }).invalid_argument());
         }
         let note = short_text("note", note)?;
         let by = self.caller.name();
@@ -89,7 +91,7 @@ impl Alarms for Admin {
         let (made_at, by, reason) = (cluster_now(), self.caller.name(), short_text("reason", reason)?);
         check_code(&code)?;
         if until <= made_at.0 {
-            return Err(Status::invalid_argument("a silence has to end in the future"));
+            return Err(coded!(error::SilenceInPast).invalid_argument());
         }
         self.with_timeout(async {
             let state = self.read().await?.state;
@@ -102,7 +104,7 @@ impl Alarms for Admin {
             self.change_alarms(vec![AlarmChange::AddSilence(silence.clone())]).await?;
             let state = self.read().await?.state;
             let mut made = state.alarms.silences.iter().rev().filter(|(_, made)| **made == silence);
-            let (number, silence) = made.next().ok_or_else(|| Status::aborted("somebody has removed it already"))?;
+            let (number, silence) = made.next().ok_or_else(|| coded!(error::SilenceGone).aborted())?;
             Ok(silence_message(*number, silence))
         })
         .await
@@ -140,8 +142,7 @@ impl Alarms for Admin {
         let channels = Channel::all(&self.config);
         if channels.is_empty() {
             let node = self.cluster.node();
-            let text = format!("node {node} has no channel: set up [alarms.webhook], [alarms.email] or [alarms.mqtt]");
-            return Err(Status::failed_precondition(text));
+            return Err(coded!(error::NoAlarmChannel { node }).failed_precondition());
         }
         self.with_timeout(async {
             let notice = self.test_notice();
@@ -157,7 +158,11 @@ impl Alarms for Admin {
             };
             let channels = join_all(channels.iter().map(test)).await;
             let failed = channels.iter().filter(|channel| !channel.error.is_empty()).count();
-            self.record("test the channels of alarms", &format!("{failed} of {} failed", channels.len())).await?;
+            self.record(
+                coded!(act::AlarmsTested),
+                Some(coded!(result::ChannelsFailed { failed, channels: channels.len() })),
+            )
+            .await?;
             Ok(api::TestAlarmsReply { node: self.cluster.node().0, channels })
         })
         .await
@@ -236,7 +241,7 @@ impl Admin {
 fn short_text(name: &str, text: String) -> Result<String, Status> {
     let length = text.chars().count();
     if length > TEXT_MAX {
-        return Err(Status::invalid_argument(format!("the {name} has {length} characters: at most {TEXT_MAX} fit")));
+        return Err(coded!(error::FieldTooLong { field: name, characters: length, most: TEXT_MAX }).invalid_argument());
     }
     Ok(text)
 }
@@ -246,19 +251,16 @@ fn one_of(name: &str, value: &str, known: &[&str]) -> Result<(), Status> {
         return Ok(());
     }
     let known: Vec<_> = known.iter().filter(|known| !known.is_empty()).copied().collect();
-    Err(Status::invalid_argument(format!("{name} {value} does not exist: write {}", known.join(" or "))))
+    Err(coded!(error::AlarmFilterWrong { field: name, value, choices: known.join(" or ") }).invalid_argument())
 }
 
 /// Empty: any.
 fn check_code(code: &str) -> Result<(), Status> {
-    let is_known = PROBLEMS.iter().chain(CAUSES).chain(ALARMS).any(|known| known.name == code);
+    let is_known = problem::ALL.iter().chain(cause::ALL).chain(alarm::ALL).any(|known| known.code == code);
     if code.is_empty() || is_known {
         return Ok(());
     }
-    let text = format!(
-        "there is no alarm with the code {code}: docs/reference/codes.md has them all, and so has `hearth alarm list`"
-    );
-    Err(Status::invalid_argument(text))
+    Err(coded!(error::AlarmCodeUnknown { code }).invalid_argument())
 }
 
 /// `None` where `text` is empty. It may name labels, and what alarms are about.
@@ -266,7 +268,7 @@ fn selector_of(state: &State, text: &str) -> Result<Option<Selector>, Status> {
     if text.is_empty() {
         return Ok(None);
     }
-    let selector: Selector = text.parse().map_err(|error| Status::invalid_argument(format!("{error}")))?;
+    let selector: Selector = text.parse().map_err(Message::invalid_argument)?;
     let labels = selector.terms().filter(|(name, _)| !THINGS.contains(name));
     let labels: Vec<_> = labels.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
     if !labels.is_empty() {

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use protocol::api::admin as api;
+use protocol::coded;
 use protocol::exchange::{Exchange, Target, Timing};
 use protocol::meter::{Action, CivilTime, CommandId, Dialect, LineId};
 use protocol::profile::Catalogue;
@@ -53,8 +54,7 @@ impl Admin {
             return Ok(reply);
         }
         if !asked.plan.is_empty() && asked.plan != reply.plan {
-            let text = format!("by now this would touch other meters than plan {}: look again", asked.plan);
-            return Err(Status::failed_precondition(text));
+            return Err(coded!(error::PlanChanged { plan: asked.plan }).failed_precondition());
         }
         let at = cluster_now();
         let (meters, deadline) = (plan.batch_meters, at.plus(deadline_ms));
@@ -73,8 +73,7 @@ impl Admin {
             "resume" => Entry::PauseBatch { at, batch, paused: false },
             "cancel" => Entry::CancelBatch { at, batch },
             other => {
-                let text = format!("order \"{other}\" is not known: use pause, resume or cancel");
-                return Err(Status::invalid_argument(text));
+                return Err(coded!(error::OrderUnknown { order: other }).invalid_argument());
             }
         };
         if request.order == "resume" {
@@ -89,7 +88,7 @@ impl Admin {
         let known = state.commands.batches.get(&batch).filter(|batch| closes_valve(&batch.action));
         let is_same = known.is_some_and(|batch| self.caller.user().is_none_or(|user| user.name == batch.asked_by));
         if is_same && self.config.commands.second_person_to_close {
-            return Err(self.refused(entry, "closing a valve needs a second person: somebody else has to resume it"));
+            return Err(self.refused(entry, coded!(error::SecondPersonNeeded)));
         }
         Ok(())
     }
@@ -99,10 +98,9 @@ impl Admin {
 pub(super) fn find(state: &State, id: u64) -> Result<api::Batch, Status> {
     let batch = state.commands.batch_of(CommandId(id));
     let (first, batch) = batch.ok_or_else(|| match id {
-        id if (1..=state.commands.next_command).contains(&id) => Status::not_found(format!(
-            "batch {id} is not in the cluster's memory: it ended more than a day ago (see `hearth command list --batch {id}`), or is \
-             not in your area"
-        )),
+        id if (1..=state.commands.next_command).contains(&id) => {
+            coded!(error::BatchForgotten { batch: id }).not_found()
+        }
         id => not_found("batch", &id.to_string()),
     })?;
     Ok(batch_message(state, first, batch))
@@ -138,7 +136,7 @@ impl Plan {
         }
         if suited.is_empty() {
             let why = unsuited.keys().next().cloned().unwrap_or_default();
-            return Err(Status::failed_precondition(format!("none of the selected meters can {action}: {why}")));
+            return Err(coded!(error::ActionImpossible { action, why }).failed_precondition());
         }
         suited.sort_by(|a, b| a.name.cmp(&b.name));
         let examples = suited.iter().take(EXAMPLES).map(|meter| meter.name.clone()).collect();

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use protocol::api::admin as api;
+use protocol::coded;
 use protocol::meter::MeterId;
 use raft_store::state::State;
 use raft_store::state::registry::Meter;
@@ -19,14 +20,8 @@ const UNKNOWN_SHOWN: usize = 5;
 /// By id; at least one.
 pub fn meters<'a>(state: &'a State, asked: &api::SubmitBatchRequest) -> Result<Vec<&'a Meter>, Status> {
     match (asked.selector.trim().is_empty(), asked.meters.is_empty()) {
-        (true, true) => {
-            let text = "no meters are named: write station=S1,building=12*, or name=* for all";
-            Err(Status::invalid_argument(text))
-        }
-        (false, false) => {
-            let text = format!("{} and a list of meters are named: send one of them", asked.selector);
-            Err(Status::invalid_argument(text))
-        }
+        (true, true) => Err(coded!(error::NoMetersNamed).invalid_argument()),
+        (false, false) => Err(coded!(error::SelectorAndList { selector: asked.selector }).invalid_argument()),
         (false, true) => selected(state, &asked.selector),
         (true, false) => listed(state, &asked.meters),
     }
@@ -37,7 +32,7 @@ fn selected<'a>(state: &'a State, selector: &str) -> Result<Vec<&'a Meter>, Stat
     let is_wanted = |meter: &&Meter| wanted.as_ref().is_some_and(|wanted| wanted.selects(&state.registry, meter));
     let selected: Vec<&Meter> = state.registry.meters.values().filter(is_wanted).collect();
     if selected.is_empty() {
-        return Err(Status::not_found(format!("{selector} selects no meter: see `hearth meter list --for`")));
+        return Err(coded!(error::SelectsNothing { selector }).not_found());
     }
     Ok(selected)
 }
@@ -45,8 +40,7 @@ fn selected<'a>(state: &'a State, selector: &str) -> Result<Vec<&'a Meter>, Stat
 /// A name that is unknown is refused, so that nobody believes that its meter was asked.
 fn listed<'a>(state: &'a State, names: &[String]) -> Result<Vec<&'a Meter>, Status> {
     if names.len() > LISTED_MAX {
-        let text = format!("{} meters are listed, and at most {LISTED_MAX} may be: send several lists", names.len());
-        return Err(Status::invalid_argument(text));
+        return Err(coded!(error::ListTooLong { listed: names.len(), most: LISTED_MAX }).invalid_argument());
     }
     let (mut meters, mut unknown) = (BTreeMap::<MeterId, &Meter>::new(), Vec::new());
     for name in names {
@@ -60,8 +54,7 @@ fn listed<'a>(state: &'a State, names: &[String]) -> Result<Vec<&'a Meter>, Stat
     }
     let more = if unknown.len() > UNKNOWN_SHOWN { " .." } else { "" };
     let shown = unknown.iter().take(UNKNOWN_SHOWN).copied().collect::<Vec<_>>().join(", ");
-    let text = format!("{} of {} listed meters do not exist: {shown}{more}", unknown.len(), names.len());
-    Err(Status::not_found(text))
+    Err(coded!(error::MetersUnknown { unknown: unknown.len(), listed: names.len(), names: shown + more }).not_found())
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use mysql::CommandQuery;
 use protocol::api::admin as api;
+use protocol::coded;
 use protocol::meter::CommandId;
 use raft_store::state::State;
 use raft_store::state::command::Command;
@@ -32,9 +33,10 @@ impl Admin {
         if found.is_ok() || !(1..=state.commands.next_command).contains(&id) {
             return found;
         }
-        let or_hidden =
-            self.area().map(|area| format!(", or is not in your area, which is {area}")).unwrap_or_default();
-        let missing = Status::not_found(format!("command {id} is no longer kept{or_hidden}"));
+        let missing = match self.area() {
+            Some(area) => coded!(error::CommandNotKeptOrHidden { command: id, area }).not_found(),
+            None => coded!(error::CommandNotKept { command: id }).not_found(),
+        };
         if !self.has_database() {
             return Err(missing);
         }
@@ -108,11 +110,10 @@ impl Filter {
         let word = request.state.as_str();
         if !word.is_empty() && !OPEN_STATES.contains(&word) && !ENDED_STATES.contains(&word) {
             let known = [&OPEN_STATES[..], &ENDED_STATES].concat().join(", ");
-            return Err(Status::invalid_argument(format!("state \"{word}\" is not known: use one of {known}")));
+            return Err(coded!(error::ChoiceUnknown { kind: "state", text: word, choices: known }).invalid_argument());
         }
         if request.to > 0 && request.from > request.to {
-            let text = format!("from {} is after to {}: swap them", request.from, request.to);
-            return Err(Status::invalid_argument(text));
+            return Err(coded!(error::SpanReversed { from: request.from, to: request.to }).invalid_argument());
         }
         let selected = selection::selector(state, &request.selector)?.map(|selector| {
             let is_selected = |meter: &&Meter| selector.selects(&state.registry, meter);

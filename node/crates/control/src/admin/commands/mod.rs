@@ -23,6 +23,8 @@ use imbl::ordmap::DiffItem;
 use messages::{batch_message, command_message};
 use protocol::api::admin as api;
 use protocol::api::admin::commands_server::Commands;
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::{Action, CommandId, Dialect};
 use raft_store::state::batch::NewBatch;
 use raft_store::state::command::Command;
@@ -123,8 +125,7 @@ impl Commands for Admin {
 fn person<T>(request: &Request<T>, said: &str) -> Result<String, Status> {
     let said = said.trim();
     if said.chars().count() > PERSON_CHARS_MAX || said.chars().any(char::is_control) {
-        let text = format!("the name of who asks has control characters or is over {PERSON_CHARS_MAX} characters");
-        return Err(Status::invalid_argument(text));
+        return Err(coded!(error::RequesterWrong { most: PERSON_CHARS_MAX }).invalid_argument());
     }
     let caller = Caller::of(request);
     Ok(match caller.user() {
@@ -147,16 +148,13 @@ fn find(state: &State, id: u64) -> Result<api::Command, Status> {
 /// A command that is not in the cluster's memory either never existed, or ended long ago.
 fn no_command(state: &State, id: u64) -> Status {
     if (1..=state.commands.next_command).contains(&id) {
-        let text = format!(
-            "command {id} is not in the cluster's memory: it has ended (see `hearth command show {id}`), or is not in your area"
-        );
-        return Status::not_found(text);
+        return coded!(error::CommandForgotten { command: id }).not_found();
     }
     not_found("command", &id.to_string())
 }
 
 fn parse_action(dialect: Dialect, text: &str) -> Result<Action, Status> {
-    Action::parse(dialect, text).map_err(|error| Status::invalid_argument(error.to_string()))
+    Action::parse(dialect, text).map_err(Message::invalid_argument)
 }
 
 /// Applies the default deadline, with `extra` to it, and its limit.
@@ -164,8 +162,7 @@ fn deadline_ms(asked: u64, extra: Duration, limits: &config::Commands) -> Result
     let millis = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
     let most = millis(limits.deadline_max);
     if asked > most {
-        let text = format!("deadline of {asked} ms is over {most} ms (commands.deadline_max): ask for less");
-        return Err(Status::invalid_argument(text));
+        return Err(coded!(error::DeadlineTooLong { ms: asked, most }).invalid_argument());
     }
     Ok(if asked == 0 { millis(limits.deadline + extra).min(most) } else { asked })
 }
@@ -189,8 +186,9 @@ impl Admin {
         if find_meter(&state, &asked.meter).is_err() {
             state = self.read().await?.state;
         }
-        let audit =
-            |status: &Status| self.audit_not_found(&format!("{} on meter {}", asked.action, asked.meter), status);
+        let audit = |status: &Status| {
+            self.audit_not_found(&coded!(act::CommandSubmitted { action: asked.action, meter: asked.meter }), status);
+        };
         let meter = find_meter(&state, &asked.meter).inspect_err(audit)?;
         let action = parse_action(meter.address.dialect(), &asked.action)?;
         let at = cluster_now();
@@ -208,7 +206,7 @@ impl Admin {
         let waits = closes && settings.second_person_to_close;
         let entry = if waits { Entry::SubmitPausedBatch { at, batch } } else { Entry::SubmitBatch { at, batch } };
         if closes && settings.reason_to_close && self.caller.reason.trim().is_empty() {
-            return Err(self.refused(&entry, "closing a valve needs a reason: say it with --reason"));
+            return Err(self.refused(&entry, coded!(error::ReasonNeeded)));
         }
         match self.propose(entry).await? {
             Reply::Queued(id) => Ok(id),
@@ -223,13 +221,11 @@ impl Admin {
         if open + batch.meters.len() <= most || state.commands.keys.contains_key(&batch.key) {
             return Ok(());
         }
-        let text = match batch.meters.len() {
-            1 => format!("{open} commands are open, at most {most} may be: try again later"),
-            new => {
-                format!("{open} commands are open, and {new} more are over the limit of {most}: select fewer meters")
-            }
+        let message = match batch.meters.len() {
+            1 => coded!(error::QueueFull { open, most }),
+            new => coded!(error::QueueTooShort { open, new, most }),
         };
-        Err(Status::resource_exhausted(text))
+        Err(message.resource_exhausted())
     }
 
     /// Sends every change of one command until it has ended.

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use base::sentences::{self, ROWS};
 use protocol::api::admin::{RowError, RowWarning};
+use protocol::codes::Message;
 use raft_store::state::membership::Labels;
 use raft_store::state::registry::PLACES;
 
@@ -13,7 +13,7 @@ use super::fields;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FieldFault {
     pub(super) column: &'static str,
-    pub(super) message: String,
+    pub(super) message: Message,
 }
 
 /// Collects the faults of one row, so that all of them are told at once.
@@ -22,12 +22,12 @@ pub(super) struct RowFaults(Vec<FieldFault>);
 
 impl RowFaults {
     /// The value; its type's default where it has a fault, which is kept.
-    pub(super) fn take<T: Default>(&mut self, column: &'static str, value: Result<T, String>) -> T {
+    pub(super) fn take<T: Default>(&mut self, column: &'static str, value: Result<T, Message>) -> T {
         self.take_or(column, value, T::default())
     }
 
     /// The value; `instead` where it has a fault, which is kept.
-    pub(super) fn take_or<T>(&mut self, column: &'static str, value: Result<T, String>, instead: T) -> T {
+    pub(super) fn take_or<T>(&mut self, column: &'static str, value: Result<T, Message>, instead: T) -> T {
         value.unwrap_or_else(|message| {
             self.0.push(FieldFault { column, message });
             instead
@@ -53,15 +53,13 @@ impl RowFaults {
 }
 
 /// The fault as callers get it. `row` is counted in the request.
-pub(super) fn row_error(row: u32, column: &str, message: String) -> RowError {
-    let (code, parameters) = sentences::find(&message, ROWS);
-    RowError { row, column: column.to_owned(), message, code, parameters, sheet: String::new() }
+pub(super) fn row_error(row: u32, column: &str, message: Message) -> RowError {
+    RowError { row, column: column.to_owned(), ..message.into() }
 }
 
 /// What was imported and will not work as asked. `row` is counted in the request; 0 is about no single row.
-pub(super) fn row_warning(row: u32, message: String) -> RowWarning {
-    let (code, parameters) = sentences::find(&message, ROWS);
-    RowWarning { row, message, code, parameters, sheet: String::new() }
+pub(super) fn row_warning(row: u32, Message { code, parameters, text }: Message) -> RowWarning {
+    RowWarning { row, message: text, code, parameters, sheet: String::new() }
 }
 
 #[cfg(test)]
@@ -77,17 +75,9 @@ pub(super) mod tests {
     use super::*;
     use crate::status::testing;
 
-    /// What is wrong, if each fault has a code: whoever adds a sentence about rows adds it to `ROWS`, too.
-    pub fn coded(faults: Vec<FieldFault>) -> Vec<FieldFault> {
-        for FieldFault { column, message } in &faults {
-            assert!(!row_error(1, column, message.clone()).code.is_empty(), "no template of ROWS fits: {message}");
-        }
-        faults
-    }
-
     /// Whether a field is refused, with a sentence that has a code.
-    pub fn is_refused<T>(value: Result<T, String>) -> bool {
-        value.err().is_some_and(|message| !coded(vec![FieldFault { column: "", message }]).is_empty())
+    pub fn is_refused<T>(value: Result<T, Message>) -> bool {
+        value.is_err_and(|message| !message.code.is_empty())
     }
 
     fn text(text: &str) -> String {
@@ -251,23 +241,14 @@ pub(super) mod tests {
             "more-lines-too-slow",
         ];
         caused.extend(others);
-        assert_eq!(ROWS.iter().map(|sentence| sentence.code).collect::<BTreeSet<_>>(), caused);
-    }
-
-    #[test]
-    fn a_line_whose_slots_fall_together_is_warned_of_with_a_code() {
-        let load = "line l1 needs 1 h 10 min of the 1 h 00 min from 2023-12-01 00:00 UTC on, when slots fall together: 70 reads \
-                    of 1 min 00 s: or move meters to another line";
-        let warning = row_warning(1, text(load));
-        assert_eq!((warning.code.as_str(), warning.parameters.get("reads")), ("line-too-slow", Some(&text("70"))));
+        assert_eq!(protocol::codes::row::ALL.iter().map(|entry| entry.code).collect::<BTreeSet<_>>(), caused);
     }
 
     #[test]
     fn a_fault_has_the_parameters_that_its_sentence_names() {
-        let message = "schedule \"cron 0\" is not understood: expected the day of week as *, a number, a range or a step \
-                       between 0 and 7, not \"\"";
-        let found: BTreeMap<_, _> = row_error(1, "schedule", text(message)).parameters.into_iter().collect();
-        let wanted = [("text", "cron 0"), ("field", "day of week"), ("first", "0"), ("last", "7"), ("found", "")];
+        let message = fields::schedule("cron 0 0 * *").expect_err("a field is missing");
+        let found: BTreeMap<_, _> = row_error(1, "schedule", message).parameters.into_iter().collect();
+        let wanted = [("text", "cron 0 0 * *"), ("field", "day of week"), ("first", "0"), ("last", "7"), ("found", "")];
         assert_eq!(found, wanted.map(|(name, value)| (text(name), text(value))).into());
     }
 }

@@ -5,7 +5,10 @@
 
 use std::collections::HashMap;
 
-use protocol::meter::WordError;
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::codes::escaped;
+
 use raft_store::state::membership::Labels;
 use raft_store::state::plant::Selector;
 use raft_store::state::plant::schedule::Schedule;
@@ -25,25 +28,64 @@ const DEFAULT_BAUD: u32 = 2400;
 /// What a selector can name beside labels: no label may be called so.
 pub const METER_FIELDS: [&str; 4] = ["name", "line", "profile", "dialect"];
 
+/// Why a text is no name. Each kind of name has its own codes for these.
+enum NameFault {
+    Empty,
+    TooLong {
+        begin: String,
+        characters: usize,
+    },
+    /// With escapes for what cannot be seen.
+    Unprintable(String),
+    Spaces(String),
+}
+
 /// 1 to 128 printable characters of any script, without white space at either end.
-pub fn name(text: String) -> Result<String, String> {
-    let count = text.chars().count();
-    if count == 0 {
-        return Err(format!("is empty: write 1 to {NAME_CHARACTERS_MAX} characters"));
+fn checked_name(text: String) -> Result<String, NameFault> {
+    let characters = text.chars().count();
+    if characters == 0 {
+        return Err(NameFault::Empty);
     }
-    if count > NAME_CHARACTERS_MAX {
-        return Err(format!(
-            "\"{}..\" has {count} characters: write at most {NAME_CHARACTERS_MAX}",
-            text.chars().take(16).collect::<String>()
-        ));
+    if characters > NAME_CHARACTERS_MAX {
+        return Err(NameFault::TooLong { begin: text.chars().take(16).collect(), characters });
     }
     if text.chars().any(|c| c.is_control() || is_invisible(c)) {
-        return Err(format!("{text:?} has a character that cannot be printed: remove it"));
+        return Err(NameFault::Unprintable(escaped(&text)));
     }
     if text.trim() != text {
-        return Err(format!("\"{text}\" begins or ends with white space: remove it"));
+        return Err(NameFault::Spaces(text));
     }
     Ok(text)
+}
+
+pub fn name(text: String) -> Result<String, Message> {
+    let most = NAME_CHARACTERS_MAX;
+    checked_name(text).map_err(|fault| match fault {
+        NameFault::Empty => coded!(row::Empty { most }),
+        NameFault::TooLong { begin, characters } => coded!(row::TextTooLong { begin, characters, most }),
+        NameFault::Unprintable(text) => coded!(row::TextUnprintable { text }),
+        NameFault::Spaces(text) => coded!(row::TextSpaces { text }),
+    })
+}
+
+fn label_name(text: String) -> Result<String, Message> {
+    let most = NAME_CHARACTERS_MAX;
+    checked_name(text).map_err(|fault| match fault {
+        NameFault::Empty => coded!(row::LabelNameEmpty { most }),
+        NameFault::TooLong { begin, characters } => coded!(row::LabelNameTooLong { begin, characters, most }),
+        NameFault::Unprintable(text) => coded!(row::LabelNameUnprintable { text }),
+        NameFault::Spaces(text) => coded!(row::LabelNameSpaces { text }),
+    })
+}
+
+fn label_value(label: &str, text: String) -> Result<String, Message> {
+    let most = NAME_CHARACTERS_MAX;
+    checked_name(text).map_err(|fault| match fault {
+        NameFault::Empty => coded!(row::LabelEmpty { label, most }),
+        NameFault::TooLong { begin, characters } => coded!(row::LabelTooLong { label, begin, characters, most }),
+        NameFault::Unprintable(text) => coded!(row::LabelUnprintable { label, text }),
+        NameFault::Spaces(text) => coded!(row::LabelSpaces { label, text }),
+    })
 }
 
 /// Direction marks, joiners and byte order marks: they show nothing and make equal-looking names differ.
@@ -56,11 +98,11 @@ pub fn idempotency_key(key: String) -> Result<String, Status> {
     if key.is_empty() {
         return Ok(key);
     }
-    name(key).map_err(|fault| Status::invalid_argument(format!("key {fault}")))
+    name(key).map_err(|fault| Message { text: format!("key {fault}"), ..fault }.invalid_argument())
 }
 
 /// `tcp://HOST:PORT` and the same with `rfc2217`, `udp` or `modbus-tcp`; `serial:///dev/NAME` or `dialin://UNIT`
-pub fn endpoint(text: &str) -> Result<Endpoint, String> {
+pub fn endpoint(text: &str) -> Result<Endpoint, Message> {
     let endpoint = match text.split_once("://") {
         Some(("tcp", rest)) => host_and_port(rest).map(|(host, port)| Endpoint::Tcp { host, port }),
         Some(("modbus-tcp", rest)) => host_and_port(rest).map(|(host, port)| Endpoint::ModbusTcp { host, port }),
@@ -70,11 +112,7 @@ pub fn endpoint(text: &str) -> Result<Endpoint, String> {
         Some(("dialin", rest)) => dial_in_unit(rest),
         _ => None,
     };
-    endpoint.ok_or_else(|| {
-        format!(
-            "\"{text}\" is no endpoint: write tcp://HOST:PORT, rfc2217://HOST:PORT, udp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT"
-        )
-    })
+    endpoint.ok_or_else(|| coded!(row::EndpointWrong { text }))
 }
 
 /// The id that the unit registers with. Units write it in capital or small letters: it is kept in capitals.
@@ -112,92 +150,90 @@ pub fn endpoint_text(endpoint: &Endpoint) -> String {
 }
 
 /// Bit/s; 0 is the default.
-pub fn baud(asked: u32) -> Result<u32, String> {
+pub fn baud(asked: u32) -> Result<u32, Message> {
     match asked {
         0 => Ok(DEFAULT_BAUD),
         _ if BAUDS.contains(&asked) => Ok(asked),
-        _ => Err(format!("{asked} bit/s is no usual speed: write one of {BAUDS:?}")),
+        _ => Err(coded!(row::BaudUnusual { baud: asked, bauds: BAUDS.map(|baud| baud.to_string()).join(", ") })),
     }
 }
 
 /// none, even or odd; empty is the default.
-pub fn parity(word: &str) -> Result<Parity, String> {
+pub fn parity(word: &str) -> Result<Parity, Message> {
     match word {
         "" | "even" => Ok(Parity::Even),
         "none" => Ok(Parity::None),
         "odd" => Ok(Parity::Odd),
-        _ => Err(format!("\"{word}\" is no parity: write none, even or odd")),
+        _ => Err(coded!(row::ParityWrong { text: word })),
     }
 }
 
 /// Labels that a node has to carry to hold a line.
-pub fn required_labels(pairs: impl IntoIterator<Item = (String, String)>) -> Result<Labels, String> {
+pub fn required_labels(pairs: impl IntoIterator<Item = (String, String)>) -> Result<Labels, Message> {
     let labels = pairs.into_iter().map(|(key, value)| {
-        let key = name(key).map_err(|fault| format!("label name {fault}"))?;
-        let value = name(value).map_err(|fault| format!("label {key}: {fault}"))?;
+        let key = label_name(key)?;
+        let value = label_value(&key, value)?;
         Ok((key, value))
     });
-    let labels: Labels = labels.collect::<Result<_, String>>()?;
+    let labels: Labels = labels.collect::<Result<_, Message>>()?;
     if labels.len() > LABELS_MAX {
-        return Err(format!("{} labels: write at most {LABELS_MAX}", labels.len()));
+        return Err(coded!(row::LabelsTooMany { labels: labels.len(), most: LABELS_MAX }));
     }
     Ok(labels)
 }
 
 /// Labels of a line or a meter, which a selector can name. Those without a value are left out.
-pub fn labels(pairs: HashMap<String, String>) -> Result<Labels, String> {
+pub fn labels(pairs: HashMap<String, String>) -> Result<Labels, Message> {
     let given = pairs.into_iter().filter(|(_, value)| !value.is_empty());
-    let labels = given.map(selectable_label).collect::<Result<Labels, String>>()?;
+    let labels = given.map(selectable_label).collect::<Result<Labels, Message>>()?;
     if labels.len() > LABELS_MAX {
-        return Err(format!("{} labels: write at most {LABELS_MAX}", labels.len()));
+        return Err(coded!(row::LabelsTooMany { labels: labels.len(), most: LABELS_MAX }));
     }
     Ok(labels)
 }
 
-fn selectable_label((key, value): (String, String)) -> Result<(String, String), String> {
-    let key = name(key).map_err(|fault| format!("label name {fault}"))?;
+fn selectable_label((key, value): (String, String)) -> Result<(String, String), Message> {
+    let key = label_name(key)?;
     if METER_FIELDS.contains(&key.as_str()) {
-        return Err(format!("label {key} means the meter's own {key} in a selector: give the label another name"));
+        return Err(coded!(row::LabelNameTaken { label: key, field: key }));
     }
     if key.contains(['=', ',', ';']) {
-        return Err(format!("label name \"{key}\" has a character that selectors use: leave out = , and ;"));
+        return Err(coded!(row::LabelNameSigns { label: key }));
     }
-    let value = name(value).map_err(|fault| format!("label {key}: {fault}"))?;
+    let value = label_value(&key, value)?;
     if value.contains([',', ';']) || value.ends_with('*') {
-        let remedy = "leave out , and ; and a * at the end";
-        return Err(format!("label {key}: \"{value}\" has a character that selectors use: {remedy}"));
+        return Err(coded!(row::LabelSigns { label: key, text: value }));
     }
     Ok((key, value))
 }
 
 /// What a meter has to say it is; `None` where the field is empty. It is kept in capitals.
-pub fn identity(text: &str) -> Result<Option<String>, String> {
+pub fn identity(text: &str) -> Result<Option<String>, Message> {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '-';
     if text.len() > IDENTITY_CHARACTERS_MAX || !text.chars().all(is_allowed) {
-        let remedy = format!("write up to {IDENTITY_CHARACTERS_MAX} letters, digits and -, as the meter gives it");
-        return Err(format!("\"{text}\" is no identity: {remedy}"));
+        return Err(coded!(row::IdentityWrong { text, most: IDENTITY_CHARACTERS_MAX }));
     }
     Ok(Some(text.to_ascii_uppercase()).filter(|text| !text.is_empty()))
 }
 
 /// Which meters; `None` where the field is empty.
-pub fn selector(text: &str) -> Result<Option<Selector>, String> {
+pub fn selector(text: &str) -> Result<Option<Selector>, Message> {
     if text.is_empty() {
         return Ok(None);
     }
     if text.chars().count() > SELECTOR_CHARACTERS_MAX {
-        return Err(format!("selector has more than {SELECTOR_CHARACTERS_MAX} characters: name fewer values"));
+        return Err(coded!(error::SelectorTooLong { most: SELECTOR_CHARACTERS_MAX }));
     }
-    text.parse().map(Some).map_err(|error: WordError| error.to_string())
+    text.parse().map(Some)
 }
 
 /// When meters are read, in words.
-pub fn schedule(words: &str) -> Result<Schedule, String> {
+pub fn schedule(words: &str) -> Result<Schedule, Message> {
     let count = words.chars().count();
     if count > SCHEDULE_CHARACTERS_MAX {
-        return Err(format!("schedule has {count} characters: write at most {SCHEDULE_CHARACTERS_MAX}"));
+        return Err(coded!(row::ScheduleTooLong { characters: count, most: SCHEDULE_CHARACTERS_MAX }));
     }
-    words.parse::<Schedule>().map_err(|error| error.to_string())
+    words.parse()
 }
 
 #[cfg(test)]

@@ -2,9 +2,11 @@
 
 use std::collections::HashMap;
 
-use base::sentences::{self, OWNERSHIP};
 use lists::import_columns::{LINE_COLUMNS, line_cells};
 use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::codes::ownership;
 use protocol::meter::NodeId;
 use protocol::profile::Catalogue;
 use raft_store::state::assignment::{Ownership, Phase};
@@ -88,29 +90,29 @@ fn line_row(row: api::LineSpec) -> Result<LineSpec, Vec<FieldFault>> {
     faults.finish(spec)
 }
 
-fn schedule(text: &str) -> Result<Option<Schedule>, String> {
+fn schedule(text: &str) -> Result<Option<Schedule>, Message> {
     if text.is_empty() { Ok(None) } else { fields::schedule(text).map(Some) }
 }
 
-fn requires(labels: HashMap<String, String>, endpoint: &Endpoint) -> Result<Labels, String> {
+fn requires(labels: HashMap<String, String>, endpoint: &Endpoint) -> Result<Labels, Message> {
     let labels = fields::required_labels(labels)?;
     if labels.is_empty() || endpoint.unit().is_none() {
         return Ok(labels);
     }
-    Err("a dial-in line lives where its unit is connected: leave the labels out".to_owned())
+    Err(coded!(row::DialInWithLabels))
 }
 
-fn extra_answer(ms: u32) -> Result<u32, String> {
+fn extra_answer(ms: u32) -> Result<u32, Message> {
     match ms {
         ..=EXTRA_ANSWER_MS_MAX => Ok(ms),
-        _ => Err(format!("{ms} ms is too long: write at most {EXTRA_ANSWER_MS_MAX}")),
+        _ => Err(coded!(row::AnswerTimeTooLong { ms, most: EXTRA_ANSWER_MS_MAX })),
     }
 }
 
-fn repeats(asked: Option<u32>) -> Result<u8, String> {
+fn repeats(asked: Option<u32>) -> Result<u8, Message> {
     let asked = asked.unwrap_or(REPEATS_DEFAULT);
     let repeats = u8::try_from(asked).ok().filter(|repeats| *repeats <= REPEATS_MAX);
-    repeats.ok_or_else(|| format!("{asked} repeats are too many: write at most {REPEATS_MAX}"))
+    repeats.ok_or_else(|| coded!(row::RepeatsTooMany { repeats: asked, most: REPEATS_MAX }))
 }
 
 /// The line with its owner and why that is the owner, without its load and condition.
@@ -121,8 +123,7 @@ pub fn line_message(state: &State, line: &Line) -> api::Line {
         Phase::Revoking { to, .. } => to,
         Phase::Orphan | Phase::Held { .. } => None,
     };
-    let why = why_there(state, line, ownership);
-    let (why_code, why_parameters) = sentences::find(&why, OWNERSHIP);
+    let Message { code: why_code, parameters: why_parameters, text: why } = why_there(state, line, ownership);
     api::Line {
         id: line.id.0,
         spec: Some(spec_message(&line.spec)),
@@ -144,23 +145,24 @@ fn node_number(node: Option<NodeId>) -> u64 {
     node.map_or(0, |node| node.0)
 }
 
-fn why_there(state: &State, line: &Line, ownership: Option<&Ownership>) -> String {
+fn why_there(state: &State, line: &Line, ownership: Option<&Ownership>) -> Message {
     let cause = ownership.map(|o| o.cause.clone()).unwrap_or_default();
     match ownership {
         Some(Ownership { phase: Phase::Orphan, .. }) => {
             let why = why_unowned(&state.membership, &line.spec.requires, |_| None);
-            format!("{cause}: {}", why.unwrap_or_else(|| "waits to be given to a node".to_owned()))
+            let why = why.unwrap_or_else(|| coded!(ownership::WaitsForNode));
+            Message { text: format!("{cause}: {why}"), ..why }
         }
         _ => why_owned(state, line, cause),
     }
 }
 
 /// A dial-in line is held by the node its unit is connected to.
-fn why_owned(state: &State, line: &Line, cause: String) -> String {
-    let Some(unit) = line.spec.endpoint.unit() else { return cause };
+fn why_owned(state: &State, line: &Line, cause: String) -> Message {
+    let Some(unit) = line.spec.endpoint.unit() else { return Message::recovered(cause, &[ownership::ALL]) };
     match state.presence.of(line.id) {
-        None => format!("unit {unit} is not connected to any node; given here: {cause}"),
-        Some(present) => format!("its unit is connected to node {}", present.node),
+        None => coded!(ownership::UnitNotConnected { unit, cause }),
+        Some(present) => coded!(ownership::UnitConnected { node: present.node }),
     }
 }
 
@@ -192,12 +194,11 @@ mod tests {
     use raft_store::state::assignment::Move;
     use raft_store::state::{Entry, UnixMillis};
 
-    use super::super::faults::tests::coded;
     use super::*;
     use crate::status::testing;
 
     fn spec(row: api::LineSpec) -> Result<LineSpec, Vec<FieldFault>> {
-        line_row(row).map_err(coded)
+        line_row(row)
     }
 
     fn row() -> api::LineSpec {

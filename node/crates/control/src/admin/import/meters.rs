@@ -2,6 +2,8 @@
 
 use lists::import_columns::{METER_COLUMNS, meter_cells};
 use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::{Address, Dialect};
 use protocol::profile::Catalogue;
 use raft_store::state::registry::{Meter, MeterSchedule, MeterSpec, MeterUpdate};
@@ -95,53 +97,48 @@ fn schedule(faults: &mut RowFaults, row: &api::MeterSpec) -> MeterSchedule {
 }
 
 /// A row has a schedule in words or an interval, never both.
-fn no_interval(row: &api::MeterSpec) -> Result<(), String> {
+fn no_interval(row: &api::MeterSpec) -> Result<(), Message> {
     let api::MeterSpec { schedule, interval_s, offset_s, .. } = row;
     if (*interval_s, *offset_s) == (0, 0) {
         return Ok(());
     }
-    let both = format!("\"{schedule}\" stands beside an interval of {interval_s} s with offset {offset_s} s");
-    Err(format!("{both}: write one of them; the interval in words is: every {interval_s}s offset {offset_s}s"))
+    let words = format!("every {interval_s}s offset {offset_s}s");
+    Err(coded!(row::ScheduleAndInterval { schedule, interval: interval_s, offset: offset_s, words }))
 }
 
 /// An offset needs an interval.
-fn no_offset(asked: u32) -> Result<(), String> {
+fn no_offset(asked: u32) -> Result<(), Message> {
     match asked {
         0 => Ok(()),
-        _ => Err(format!(
-            "{asked} s without an interval: add interval_s, or write a schedule such as every 15m offset 5m"
-        )),
+        _ => Err(coded!(row::OffsetWithoutInterval { offset: asked })),
     }
 }
 
 fn address(faults: &mut RowFaults, dialect: &str, text: &str) -> Address {
     let no_address = Address::MbusPrimary(0);
     match dialect.parse::<Dialect>() {
-        Ok(dialect) => {
-            let address = Address::parse(dialect, text).map_err(|error| error.to_string());
-            faults.take_or("address", address, no_address)
-        }
-        Err(error) => faults.take_or("dialect", Err(error.to_string()), no_address),
+        Ok(dialect) => faults.take_or("address", Address::parse(dialect, text), no_address),
+        Err(error) => faults.take_or("dialect", Err(error), no_address),
     }
 }
 
-fn interval(asked: u32) -> Result<u32, String> {
+fn interval(asked: u32) -> Result<u32, Message> {
     match asked {
         ..=INTERVAL_MAX_S => Ok(asked),
-        _ => Err(format!("{asked} s is too long: write at most {INTERVAL_MAX_S} (31 days)")),
+        _ => Err(coded!(row::IntervalTooLong { interval: asked, most: INTERVAL_MAX_S })),
     }
 }
 
-fn offset(asked: u32, interval_s: u32) -> Result<u32, String> {
+fn offset(asked: u32, interval_s: u32) -> Result<u32, Message> {
     if asked < interval_s {
         Ok(asked)
     } else {
-        Err(format!("{asked} s is not less than the interval of {interval_s} s: write at most {}", interval_s - 1))
+        Err(coded!(row::OffsetTooLong { offset: asked, interval: interval_s, most: interval_s - 1 }))
     }
 }
 
 /// The profile's name; `None` for a meter that is recognised by its answer. Modbus meters need a profile.
-fn profile(name: String, dialect: &str, catalogue: &Catalogue) -> Result<Option<String>, String> {
+fn profile(name: String, dialect: &str, catalogue: &Catalogue) -> Result<Option<String>, Message> {
     // An unknown dialect is a fault of its own column.
     let Ok(dialect) = dialect.parse::<Dialect>() else { return Ok(None) };
     match catalogue.named(&name) {
@@ -198,12 +195,12 @@ fn spec_message(spec: MeterSpec) -> api::MeterSpec {
 
 #[cfg(test)]
 mod tests {
-    use super::super::faults::tests::coded;
+
     use super::*;
     use crate::status::testing;
 
     fn spec(row: api::MeterSpec) -> Result<MeterSpec, Vec<FieldFault>> {
-        meter_row(row, &Catalogue::builtin()).map_err(coded)
+        meter_row(row, &Catalogue::builtin())
     }
 
     fn row(dialect: &str, address: &str) -> api::MeterSpec {

@@ -26,6 +26,7 @@ pub(super) use plan::Listed;
 use plan::Plan;
 pub use plan::changes_text;
 use protocol::api::admin::{ImportOptions, ImportReply, RowError, RowWarning};
+use protocol::coded;
 use raft_store::state::{Reply, State};
 use tonic::{Code, Status};
 
@@ -71,8 +72,7 @@ impl Admin {
                 reply => return self.import_reply(&plan, reply?),
             }
         }
-        let text = format!("others change the same {}s at this moment: nothing was imported, try again", R::KIND);
-        Err(Status::aborted(text))
+        Err(coded!(error::ImportContended { kind: R::KIND }).aborted())
     }
 
     /// A row for something outside the caller's area fails as if that did not exist, often before anything is proposed.
@@ -113,14 +113,10 @@ impl Admin {
 fn check_request<R: Listed>(rows: &[R], options: &ImportOptions, settings: &config::Admin) -> Result<(), Status> {
     let (count, most) = (rows.len(), settings.import_rows);
     if count > most {
-        let text = format!("{count} rows in one import, at most {most} (admin.import_rows): send them in parts");
-        return Err(Status::invalid_argument(text));
+        return Err(coded!(error::ImportTooLong { rows: count, most }).invalid_argument());
     }
     match options.columns.iter().find(|column| !R::COLUMNS.contains(&column.as_str())) {
-        Some(column) => {
-            let text = format!("column \"{column}\" is not known: use {}", R::COLUMNS.join(", "));
-            Err(Status::invalid_argument(text))
-        }
+        Some(column) => Err(coded!(file::ColumnUnknown { column, columns: R::COLUMNS.join(", ") }).invalid_argument()),
         None => Ok(()),
     }
 }
@@ -129,8 +125,7 @@ fn check_plan(wanted: &str, found: &str) -> Result<(), Status> {
     if wanted == found {
         return Ok(());
     }
-    let text = format!("the import would not do what plan {wanted} says any more: make the plan again with --dry-run");
-    Err(Status::failed_precondition(text))
+    Err(coded!(error::ImportPlanChanged { plan: wanted }).failed_precondition())
 }
 
 fn dry_run_reply<R: Listed>(state: &State, plan: &Plan<R>) -> ImportReply {
@@ -152,9 +147,8 @@ fn overload_warnings<'a>(
     let mut overloaded: Vec<_> = overloaded.collect();
     let more = overloaded.len().saturating_sub(shown);
     overloaded.truncate(shown);
-    let warning =
-        |(row, line, load): (u32, &str, &Load)| row_warning(row, format!("{}: {}", load.describe(line), load.remedy()));
-    let rest = (more > 0).then(|| row_warning(0, format!("{more} more lines of these rows: see `hearth line list`")));
+    let warning = |(row, line, load): (u32, &str, &Load)| row_warning(row, load.warning(line));
+    let rest = (more > 0).then(|| row_warning(0, coded!(row::MoreLinesTooSlow { lines: more })));
     overloaded.into_iter().map(warning).chain(rest).collect()
 }
 

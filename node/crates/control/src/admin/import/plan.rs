@@ -9,6 +9,7 @@ use std::collections::HashMap;
 
 use prost::Message as _;
 use protocol::api::admin::{FieldChange, ImportOptions, ImportReply, RowChange, RowError};
+use protocol::coded;
 use protocol::profile::Catalogue;
 use raft_store::state::registry::RowFault;
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
@@ -141,10 +142,7 @@ fn repeated_names<R: Listed>(rows: &[R]) -> Vec<RowError> {
     let named = (1..).zip(rows.iter().map(Listed::name)).filter(|(_, name)| !name.is_empty());
     for (row, name) in named {
         match first.get(name) {
-            Some(earlier) => {
-                let message = format!("{name} stands in row {earlier} already: keep one of them");
-                errors.push(row_error(row, "name", message));
-            }
+            Some(earlier) => errors.push(row_error(row, "name", coded!(row::NameTwice { name, row: earlier }))),
             None => drop(first.insert(name, row)),
         }
     }
@@ -163,7 +161,7 @@ fn merged<R: Listed>(row: &R, known: Option<&R::Spec>, given: Option<&GivenColum
     }
     // Nothing can have a name that is wrong.
     let message = fields::name(row.name().to_owned()).err().unwrap_or_else(|| {
-        format!("{} {} does not exist: to create it, add columns: {}", R::KIND, row.name(), missing.join(", "))
+        coded!(row::ColumnsMissing { kind: R::KIND, name: row.name(), columns: missing.join(", ") })
     });
     Err(vec![FieldFault { column: "name", message }])
 }
@@ -177,21 +175,17 @@ fn lost_zeros<R: Listed>(state: &State, before: Option<&R::Spec>, after: &R::Spe
         let is_number = !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_digit());
         let longer = (1..=ZEROS_MAX).map(|zeros| format!("{}{name}", "0".repeat(zeros)));
         let known = longer.filter(|_| is_number).find(|longer| R::find(state, longer).is_some())?;
-        return Some(FieldFault { column: "name", message: zeros_text(name, &known) });
+        return Some(FieldFault { column: "name", message: coded!(row::ZerosLost { text: name, known }) });
     };
     let cells = R::show(before).cells().into_iter().zip(row.cells());
     let mut lost = R::COLUMNS.iter().zip(cells).filter(|(_, (before, after))| has_lost_zeros(before, after));
-    lost.next().map(|(column, (before, after))| FieldFault { column, message: zeros_text(&after, &before) })
+    let (column, (known, text)) = lost.next()?;
+    Some(FieldFault { column, message: coded!(row::ZerosLost { text, known }) })
 }
 
 fn has_lost_zeros(before: &str, after: &str) -> bool {
     let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     before != after && is_number(before) && is_number(after) && before.trim_start_matches('0') == after
-}
-
-fn zeros_text(found: &str, known: &str) -> String {
-    let remedy = "write it as before, in a column formatted as text; `set` changes it if that is meant";
-    format!("{found} was {known}: spreadsheets remove zeros in front. {remedy}")
 }
 
 fn row_change<R: Listed>(change: &Change<R::Spec>) -> RowChange {

@@ -18,6 +18,8 @@ use jiff::civil::Date;
 use mysql::{Counter, DatabaseError, MeterCondition, MeterPlace, PlantZone, Register, Registers};
 use protocol::api::admin as api;
 use protocol::api::admin::reports_server::Reports;
+use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::UnixMillis;
 use tonic::{Request, Response, Status};
 
@@ -57,25 +59,21 @@ fn counter(name: &str) -> Result<Counter, Status> {
     let name = if name.is_empty() { Counter::Energy.name() } else { name };
     let known = || Counter::ALL.map(Counter::name).join(", ");
     let found = Counter::ALL.into_iter().find(|counter| counter.name() == name);
-    found
-        .ok_or_else(|| Status::invalid_argument(format!("counter \"{name}\" cannot be billed: use one of {}", known())))
+    found.ok_or_else(|| coded!(error::CounterNotBillable { counter: name, choices: known() }).invalid_argument())
 }
 
 /// A bill begins and ends at midnight in the plant's zone, and is over.
 fn span(request: &api::BillRequest, plant: &PlantZone, now: UnixMillis) -> Result<(u64, u64), Status> {
     let api::BillRequest { from, to, .. } = *request;
     if from == 0 || from >= to {
-        return Err(Status::invalid_argument(format!(
-            "from {from} is not before to {to}: name the first day, and the one after the last"
-        )));
+        return Err(coded!(error::BillSpanEmpty { from, to }).invalid_argument());
     }
     if to > now.0 {
-        return Err(Status::invalid_argument("the span is not over: end it with today's date at the latest"));
+        return Err(coded!(error::SpanNotOver).invalid_argument());
     }
     for moment in [from, to] {
         if plant.bounds(plant.day_of(UnixMillis(moment))).0 != moment {
-            let text = format!("a bill begins and ends at midnight in {}: give dates", plant.name());
-            return Err(Status::invalid_argument(text));
+            return Err(coded!(error::BillNotAtMidnight { zone: plant.name() }).invalid_argument());
         }
     }
     Ok((from, to))
@@ -173,18 +171,16 @@ impl Billing {
 
     fn remark(&self, remark: &Remark) -> api::BillRemark {
         let day = |at: &u64| self.plant.day_of(UnixMillis(*at));
-        let (code, text) = match remark {
-            Remark::Estimated { before, after } => {
-                ("estimated", format!("estimated between the readings of {} and {}", day(before), day(after)))
-            }
-            Remark::FirstRead(at) => ("first-read", format!("first read on {}", day(at))),
-            Remark::LastRead(at) => ("last-read", format!("last read on {}", day(at))),
-            Remark::Exchanged => ("exchanged", "the device was exchanged".to_owned()),
-            Remark::WentBack => ("register-back", "the counter went back".to_owned()),
-            Remark::Doubtful(marks) => ("doubtful", format!("doubtful reading: {}", marks.join(", "))),
-            Remark::NeverRead => ("never-read", "never read".to_owned()),
+        let Message { code, parameters, text } = match remark {
+            Remark::Estimated { before, after } => coded!(remark::Estimated { before: day(before), after: day(after) }),
+            Remark::FirstRead(at) => coded!(remark::FirstRead { day: day(at) }),
+            Remark::LastRead(at) => coded!(remark::LastRead { day: day(at) }),
+            Remark::Exchanged => coded!(remark::Exchanged),
+            Remark::WentBack => coded!(remark::RegisterBack),
+            Remark::Doubtful(flags) => coded!(remark::Doubtful { flags: flags.join(", ") }),
+            Remark::NeverRead => coded!(remark::NeverRead),
         };
-        api::BillRemark { code: code.to_owned(), text }
+        api::BillRemark { code, text, parameters }
     }
 }
 

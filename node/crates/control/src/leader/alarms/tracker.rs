@@ -9,7 +9,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use base::codes::{Coded, coded};
+use protocol::coded;
+use protocol::codes::Coded;
 use raft_store::state::UnixMillis;
 use raft_store::state::alarms::{Alarm, AlarmChange, Alarms, OPEN_MAX, Severity, Trouble};
 
@@ -142,7 +143,7 @@ fn limited(found: &[FoundTrouble], open: &[(u64, &Alarm)]) -> Vec<Trouble> {
     let open: BTreeSet<_> = open.iter().map(|(_, alarm)| thing(&alarm.trouble)).collect();
     troubles.sort_by_cached_key(|trouble| (!open.contains(&thing(trouble)), std::cmp::Reverse(trouble.severity)));
     let rest = troubles.split_off(OPEN_MAX - 1).len();
-    let Coded { code, parameters } = coded!("alarms-not-listed", alarms = rest);
+    let Coded { code, parameters } = coded!(alarm::AlarmsNotListed { alarms: rest });
     troubles.push(Trouble {
         code,
         parameters: parameters.into_iter().collect(),

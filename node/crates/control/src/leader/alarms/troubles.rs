@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use base::codes::{Coded, coded};
 use protocol::api::admin as api;
 use protocol::api::admin::problem::Severity as Urgency;
+use protocol::coded;
+use protocol::codes::Coded;
 use protocol::meter::{LineId, Quality};
 use raft_store::state::alarms::{Severity, Trouble};
 use raft_store::state::{State, UnixMillis};
@@ -184,9 +185,9 @@ fn of_marks(state: &State, group: &MarkedGroup) -> FoundTrouble {
     let remedy = format!("{remedy}; `hearth reading list --flag {mark}` shows the readings");
     let is_error = [Quality::METER_ERROR, Quality::LOW_BATTERY].contains(&group.mark);
     let coded = if is_error {
-        coded!("meters-report-error", error = mark, line = line, lines = lines, meters = meters, meter = meter)
+        coded!(alarm::MetersReportError { error: mark, line, lines, meters, meter })
     } else {
-        coded!("readings-doubtful", mark = mark, line = line, lines = lines, meters = meters, meter = meter)
+        coded!(alarm::ReadingsDoubtful { mark, line, lines, meters, meter })
     };
     let place = common_labels(state, &group.lines);
     found(coded, Severity::Warning, [what, remedy], group.since, group.lines.clone(), place)
@@ -194,7 +195,7 @@ fn of_marks(state: &State, group: &MarkedGroup) -> FoundTrouble {
 
 #[cfg(test)]
 mod tests {
-    use base::codes::{ALARMS, CAUSES, PROBLEMS};
+    use protocol::codes::{alarm, cause, problem};
     use protocol::meter::MeterId;
 
     use super::*;
@@ -231,8 +232,8 @@ mod tests {
 
     #[test]
     fn what_tells_alarms_apart_is_among_the_parameters_of_their_code() {
-        for code in [PROBLEMS, CAUSES, ALARMS].into_iter().flatten() {
-            assert!(identifying(code.name).iter().all(|name| code.parameters.contains(name)), "{}", code.name);
+        for code in [problem::ALL, cause::ALL, alarm::ALL].into_iter().flatten() {
+            assert!(identifying(code.code).iter().all(|name| code.parameters.contains(name)), "{}", code.code);
         }
     }
 }

@@ -17,13 +17,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use base::clock::{Moment, cluster_now};
-use base::codes::{Coded, coded, counted};
 use base::config::Config;
 use base::timetable::replanned_lines;
 use cluster::heartbeat_table::{HeartbeatTable, NodeSilence};
 use cluster::{Applied, Cluster};
 use plan::{AssignerPlan, AssignerView, PollsPerHour, load, plan};
 use protocol::api::admin::NodeReport;
+use protocol::coded;
+use protocol::codes::Coded;
+use protocol::codes::counted;
 use protocol::meter::{LineId, NodeId};
 use raft_store::state::assignment::{Move, Revocation};
 use raft_store::state::{Entry, State};
@@ -214,11 +216,11 @@ impl Assigner {
             let span = silences.get(node).map(|silence| silence.span).unwrap_or_default();
             let seconds = format!("{:.1}", span.as_secs_f64());
             let text = format!("node {node} is dead: not heard from for {seconds} s");
-            self.leader_status.event(coded!("node-dead", node = node, seconds = seconds), text);
+            self.leader_status.event(coded!(event::NodeDead { node, seconds }), text);
         }
         // One that was removed from the cluster is not dead any more, but not alive either.
         for node in self.dead.difference(&dead).filter(|node| silences.contains_key(*node)) {
-            self.leader_status.event(coded!("node-alive", node = node), format!("node {node} is alive again"));
+            self.leader_status.event(coded!(event::NodeAlive { node }), format!("node {node} is alive again"));
         }
         self.dead = dead;
     }
@@ -235,7 +237,7 @@ impl Assigner {
                     _ => "accepts no readings",
                 };
                 let (percent, level) = (report.spool_percent, report.spool_level);
-                let coded = coded!("spool-level", node = node, percent = percent, level = level);
+                let coded = coded!(event::SpoolLevel { node, percent, level });
                 self.leader_status.event(coded, format!("spool of node {node} at {percent} %: it {accepts}"));
             }
         }
@@ -249,7 +251,7 @@ impl Assigner {
         let count = plan.without_node.len();
         if count != self.lines_without_node && count > 0 {
             let text = format!("{count} lines have no node that may hold them");
-            self.leader_status.event(coded!("lines-without-node", lines = count), text);
+            self.leader_status.event(coded!(event::LinesWithoutNode { lines: count }), text);
         }
         self.lines_without_node = count;
     }
@@ -270,7 +272,7 @@ impl Assigner {
     async fn assign(&self, term: u64, moves: Vec<Move>, cause: &str) {
         let (lines, to): (_, BTreeSet<_>) = (moves.len(), moves.iter().map(|m| m.to).collect());
         let text = format!("{} assigned to {}: {cause}", counted(lines as u64, "line"), names(&to));
-        let coded = coded!("lines-assigned", lines = lines, nodes = ids(&to), cause = cause);
+        let coded = coded!(event::LinesAssigned { lines, nodes: ids(&to), cause });
         let entry = Entry::AssignLines { at: cluster_now(), term, moves, cause: cause.to_owned() };
         self.propose(entry, coded, text).await;
     }
@@ -278,7 +280,7 @@ impl Assigner {
     async fn revoke(&self, lines: Vec<Revocation>, cause: &str) {
         let to: BTreeSet<_> = lines.iter().filter_map(|r| r.to).collect();
         let text = format!("{} asked to move to {}: {cause}", counted(lines.len() as u64, "line"), names(&to));
-        let coded = coded!("lines-revoked", lines = lines.len(), nodes = ids(&to), cause = cause);
+        let coded = coded!(event::LinesRevoked { lines: lines.len(), nodes: ids(&to), cause });
         let entry = Entry::RevokeLines { at: cluster_now(), lines, cause: cause.to_owned() };
         self.propose(entry, coded, text).await;
     }

@@ -6,6 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::{LineId, NodeId};
 use raft_store::state::State;
 use raft_store::state::assignment::{Move, Ownership, Phase, Revocation};
@@ -124,9 +126,9 @@ impl<'a> Planner<'a> {
     fn cause_of_missing_owner(&self, ownership: &Ownership) -> Option<String> {
         match ownership.phase.owner() {
             None => Some(ownership.cause.clone()),
-            Some(node) if self.view.dead.contains(&node) => Some(format!("node {node} is dead")),
+            Some(node) if self.view.dead.contains(&node) => Some(coded!(ownership::OwnerDead { node }).text),
             Some(node) if !self.view.state.membership.members.contains_key(&node) => {
-                Some(format!("node {node} was removed"))
+                Some(coded!(ownership::OwnerRemoved { node }).text)
             }
             Some(_) => None,
         }
@@ -163,7 +165,8 @@ impl<'a> Planner<'a> {
             };
             if has_to_move {
                 self.add_load(connected, load_of(self.view, *line));
-                self.revoke(*line, ownership, Some(connected), format!("its unit is connected to node {connected}"));
+                let cause = coded!(ownership::UnitConnected { node: connected });
+                self.revoke(*line, ownership, Some(connected), cause.text);
             }
         }
     }
@@ -174,10 +177,11 @@ impl<'a> Planner<'a> {
 
     /// Why the lines of a living node have to go, and whether they go also where no other node may hold them. Those of a node
     /// whose clock is off stay then: their slots go by the cluster's time.
-    fn cause_to_revoke(&self, node: NodeId) -> Option<(&'static str, bool)> {
+    fn cause_to_revoke(&self, node: NodeId) -> Option<(Message, bool)> {
         let draining = self.view.state.membership.members.get(&node).is_some_and(|member| member.draining);
-        let clock_off = self.view.clock_off.contains(&node).then_some(("has its clock off", false));
-        draining.then_some(("is draining", true)).or(clock_off)
+        let clock_off = self.view.clock_off.contains(&node);
+        let drained = draining.then(|| (coded!(ownership::OwnerDraining { node }), true));
+        drained.or_else(|| clock_off.then(|| (coded!(ownership::OwnerClockOff { node }), false)))
     }
 
     fn revoke_lines_of_leaving_nodes(&mut self) {
@@ -196,7 +200,7 @@ impl<'a> Planner<'a> {
                 self.add_load(to, load_of(self.view, *line));
             }
             if to.is_some() || is_unconditional {
-                self.revoke(*line, ownership, to, format!("node {node} {cause}"));
+                self.revoke(*line, ownership, to, cause.text);
             }
         }
     }
@@ -272,7 +276,7 @@ impl<'a> Planner<'a> {
             *from = from.saturating_sub(load);
         }
         self.add_load(to, load);
-        self.revoke(line, ownership, Some(to), "balance".to_owned());
+        self.revoke(line, ownership, Some(to), coded!(ownership::Balanced).text);
     }
 }
 

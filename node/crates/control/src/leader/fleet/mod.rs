@@ -18,7 +18,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use base::clock::{Moment, cluster_now, wall_now};
-use base::codes::coded;
 use base::config::Config;
 use cluster::cloud::names::launches;
 use cluster::cloud::user_data::{self, NewMachine};
@@ -27,6 +26,7 @@ use cluster::join::new_join_token;
 use cluster::{Applied, Cluster, ProposeError};
 use inventory::{Inventory, Orphan, Resources, ServerLookup};
 use protocol::api::admin as api;
+use protocol::coded;
 use protocol::meter::NodeId;
 use raft_store::state::access::JoinToken;
 use raft_store::state::fleet::{FleetChange, Machine};
@@ -258,7 +258,10 @@ impl<C: Cloud> FleetKeeper<C> {
                     self.cloud.tidy().await?;
                 }
                 self.change(vec![FleetChange::Forget(name.to_owned())]).await?;
-                self.event(coded!("machine-gone", machine = name), format!("machine {name} of the cloud is gone"));
+                self.event(
+                    coded!(event::MachineGone { machine: name }),
+                    format!("machine {name} of the cloud is gone"),
+                );
             }
         }
         Ok(())
@@ -332,7 +335,7 @@ impl<C: Cloud> FleetKeeper<C> {
             };
             if deleted.is_ok() {
                 let text = format!("{id} of the cloud, called {machine}, belongs to no machine: deleted");
-                self.event(coded!("machine-orphan", machine = machine, server = id), text);
+                self.event(coded!(event::MachineOrphan { machine, server: id }), text);
             }
         }
     }
@@ -359,11 +362,15 @@ impl<C: Cloud> FleetKeeper<C> {
             Advice::Grow(_) => {
                 let (names, changes) = launches(&applied.state, &self.unknown, 1, "");
                 let name = names.concat();
-                (changes, coded!("machine-wanted", machine = name), format!("machine {name} of the cloud is wanted"))
+                (
+                    changes,
+                    coded!(event::MachineWanted { machine: name }),
+                    format!("machine {name} of the cloud is wanted"),
+                )
             }
             Advice::Shrink(name, _) => (
                 vec![FleetChange::Retire { name: name.clone(), by: String::new() }],
-                coded!("machine-retired", machine = name),
+                coded!(event::MachineRetired { machine: name }),
                 format!("machine {name} of the cloud is not needed any more"),
             ),
         };
@@ -388,7 +395,7 @@ impl<C: Cloud> FleetKeeper<C> {
         }
     }
 
-    fn event(&self, coded: base::codes::Coded, text: String) {
+    fn event(&self, coded: protocol::codes::Coded, text: String) {
         self.leader_status.event(coded, text);
     }
 

@@ -1,10 +1,12 @@
 //! How the database is, for the console: its state in the status, and an event when it goes away or comes back.
 
 use base::clock::cluster_now;
-use base::codes::{Coded, coded, counted};
 use mysql::{DatabaseError, InsertMethod};
 use protocol::api::admin::DatabaseStatus;
 use protocol::api::admin::database_status::State;
+use protocol::coded;
+use protocol::codes::Coded;
+use protocol::codes::counted;
 use tokio::time::Instant;
 
 use super::spool_puller::WaitingRecords;
@@ -51,7 +53,7 @@ impl DatabaseReport {
         if self.away_since.is_none() {
             self.away_since = Some(Instant::now());
             let records = self.waiting.total();
-            let coded = coded!("database-away", error = text, records = records);
+            let coded = coded!(event::DatabaseAway { error: text, records });
             self.event(coded, format!("database away: {text}; {} waiting", counted(records, "record")));
         } else if self.status.error != text {
             tracing::warn!(error = %text, "database still away");
@@ -68,7 +70,7 @@ impl DatabaseReport {
         tracing::info!(endpoint, writer = writer.name(), "database takes rows");
         if let Some(since) = self.away_since.take() {
             let (seconds, records) = (since.elapsed().as_secs(), self.waiting.total());
-            let coded = coded!("database-back", seconds = seconds, records = records);
+            let coded = coded!(event::DatabaseBack { seconds, records });
             self.event(coded, format!("database back after {seconds} s; {} waiting", counted(records, "record")));
         }
         let (state, endpoint, writer) = (State::Ok.into(), endpoint.to_owned(), writer.name().to_owned());
@@ -80,7 +82,7 @@ impl DatabaseReport {
     pub(super) fn committed(&mut self, rows: u64, rejected: u64) {
         if rejected > 0 {
             let text = format!("{rejected} records were set aside: see table rejected");
-            self.event(coded!("records-set-aside", records = rejected), text);
+            self.event(coded!(event::RecordsSetAside { records: rejected }), text);
         }
         self.set(DatabaseStatus {
             rows_written: self.status.rows_written.saturating_add(rows),

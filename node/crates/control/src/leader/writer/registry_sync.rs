@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use base::codes::coded;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use mysql::{DatabaseError, LineRow, MeterRow, RegistryChanges, Session};
+use protocol::coded;
 use protocol::meter::MeterId;
 use raft_store::state::State;
 use raft_store::state::plant::Plant;
@@ -67,7 +67,7 @@ impl RegistrySync {
         report.write_begins();
         if let Some(error) = tolerate_refused_rows(mysql::update_registry(session, &changes).await)? {
             let text = format!("lines and meters cannot be copied to the database: {error}");
-            report.event(coded!("registry-not-copied", error = error), text);
+            report.event(coded!(event::RegistryNotCopied { error }), text);
         }
         self.copied(copied);
         Ok(())

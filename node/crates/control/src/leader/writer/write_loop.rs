@@ -11,7 +11,6 @@ use std::collections::HashSet;
 use std::time::Duration;
 
 use base::clock::cluster_now;
-use base::codes::coded;
 use base::config::{self, Config};
 use base::metrics::Metrics;
 use cluster::Applied;
@@ -19,6 +18,7 @@ use mysql::{
     CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, RecordWriter, Session, UnreadableRecord, WriteResult,
 };
 use protocol::api::peer::SpoolRecord;
+use protocol::coded;
 use tokio::sync::{OwnedSemaphorePermit, oneshot, watch};
 use tokio::time::Instant;
 
@@ -155,7 +155,7 @@ impl WriteLoop {
                     tolerate_refused_rows(mysql::reject_unreadable(&mut writer.session, unreadable).await)?
                 {
                     let text = format!("not even set aside: {}: {error}", unreadable.why);
-                    report.event(coded!("record-lost", error = error), text);
+                    report.event(coded!(event::RecordLost { error }), text);
                 }
             }
             let rejected: HashSet<_> = result.rejected.iter().collect();

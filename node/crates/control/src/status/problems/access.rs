@@ -1,7 +1,7 @@
 //! Problems of logins and certificates.
 
-use base::codes::coded;
 use protocol::api::admin::{Node, NodeReport, Problem};
+use protocol::coded;
 use raft_store::state::UnixMillis;
 use security::tls::authority;
 
@@ -23,7 +23,7 @@ fn logins(node: &Node) -> Option<Problem> {
     let refused = report(node).logins_refused;
     let what = format!("{} refused {refused} wrong passwords and tokens within 15 minutes", node_text(node));
     let remedy = "if nobody mistyped, somebody guesses: its log names the addresses, keep them from the port";
-    let coded = || coded!("logins-refused", node = node.id, name = node.name, refused = refused);
+    let coded = || coded!(problem::LoginsRefused { node: node.id, name: node.name, refused });
     (refused >= REFUSED_NOTED).then(|| warning(coded(), what, remedy))
 }
 
@@ -33,7 +33,7 @@ fn certificate(view: &ClusterView<'_>, node: &Node) -> Option<Problem> {
     // Tests have shorter ones.
     let is_long = view.config.access.certificate_life.as_millis() > u128::from(ENDS_SOON_MS);
     let what = format!("the certificate of {} ends on {}, and was not renewed", node_text(node), day_of(ends_at));
-    let coded = || coded!("certificate-ends", node = node.id, name = node.name, ends_at = ends_at);
+    let coded = || coded!(problem::CertificateEnds { node: node.id, name: node.name, ends_at });
     let remedy = "its log says why; restart the node, which renews it, too";
     (is_ending && is_long).then(|| critical(coded(), what, remedy))
 }
@@ -44,7 +44,7 @@ pub(super) fn authority(view: &ClusterView<'_>) -> Option<Problem> {
     let what = format!("the cluster's authority ends on {}: no certificate is valid after that", day_of(ends_at));
     let ends_soon = ends_at < view.now.plus(AUTHORITY_ENDS_SOON_MS).0;
     ends_soon
-        .then(|| warning(coded!("authority-ends", ends_at = ends_at), what, "replace it: `hearth authority replace`"))
+        .then(|| warning(coded!(problem::AuthorityEnds { ends_at }), what, "replace it: `hearth authority replace`"))
 }
 
 /// The day of this moment, UTC.

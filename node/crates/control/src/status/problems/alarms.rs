@@ -1,7 +1,7 @@
 //! Alarms that reach nobody, or would reach others if another node led.
 
-use base::codes::coded;
 use protocol::api::admin::{AlarmChannel, Node, Problem, StatusReply};
+use protocol::coded;
 
 use super::{node_text, report, warning};
 use crate::status::ClusterView;
@@ -14,14 +14,7 @@ pub fn find(view: &ClusterView<'_>) -> Vec<Problem> {
     let problem = |channel: &AlarmChannel| {
         let AlarmChannel { name, receiver, error, waiting, .. } = channel;
         let seconds = failing_for(channel);
-        let coded = coded!(
-            "alarms-not-sent",
-            channel = name,
-            receiver = receiver,
-            error = error,
-            seconds = seconds,
-            events = waiting
-        );
+        let coded = coded!(problem::AlarmsNotSent { channel: name, receiver, error, seconds, events: waiting });
         let what = format!("alarms do not reach {receiver} by {name}, for {} min: {error}", seconds / 60);
         warning(coded, what, "repair it, then try it with `hearth alarm test`; what was not sent waits")
     };
@@ -32,7 +25,7 @@ pub fn find(view: &ClusterView<'_>) -> Vec<Problem> {
 fn partly_refused(AlarmChannel { name, refused, .. }: &AlarmChannel) -> Option<Problem> {
     (!refused.is_empty()).then(|| {
         warning(
-            coded!("alarm-recipients-refused", channel = name, refused = refused),
+            coded!(problem::AlarmRecipientsRefused { channel: name, refused }),
             format!("alarms by {name} reach the other recipients, but not {refused}"),
             "correct the recipient or its rights; this ends with the next message that reaches all",
         )
@@ -49,7 +42,7 @@ pub fn other_settings(reply: &StatusReply) -> Option<Problem> {
     let others = others.join(", ");
     (!others.is_empty()).then(|| {
         warning(
-            coded!("alarm-settings-differ", nodes = others),
+            coded!(problem::AlarmSettingsDiffer { nodes: others }),
             format!("{others}: the settings of alarms are not those of the leader"),
             "give the section [alarms] and those of its channels the same settings on every node, and restart those that had others",
         )

@@ -1,9 +1,10 @@
 //! Problems that stop the cluster or endanger its recovery: quorum, the Raft log, disks, backups and unfinished upgrades.
 
-use base::codes::{coded, counted};
 use bytesize::ByteSize;
 use protocol::api::admin::database_status::State as Database;
 use protocol::api::admin::{Node, NodeReport, Problem, StatusReply};
+use protocol::coded;
+use protocol::codes::counted;
 use protocol::meter::NodeId;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::membership::Membership;
@@ -40,7 +41,7 @@ pub fn no_leader(node: NodeId, membership: &Membership) -> Problem {
          node.peers; if they are lost for good, run `hearth recover`"
     );
     let what = format!("node {node} knows no leader: without one no meter is being read, and nothing can be changed");
-    critical(coded!("no-leader", node = node, peers = peers), what, remedy)
+    critical(coded!(problem::NoLeader { node, peers }), what, remedy)
 }
 
 pub fn log_stalled(leader: NodeId, report: &NodeReport) -> Option<Problem> {
@@ -49,7 +50,7 @@ pub fn log_stalled(leader: NodeId, report: &NodeReport) -> Option<Problem> {
     let remedy =
         "see the logs of the voters: a quorum of them cannot store entries, because of its disks or an older release";
     (report.log_stalled_ms >= LOG_STALLED_MS)
-        .then(|| critical(coded!("log-stalled", node = leader, seconds = seconds), what, remedy))
+        .then(|| critical(coded!(problem::LogStalled { node: leader, seconds }), what, remedy))
 }
 
 fn commands_held(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem> {
@@ -60,12 +61,12 @@ fn commands_held(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem>
         counted(commands, "command")
     );
     let remedy = "bring the database back; or cancel them (`hearth command list --open`) and submit them again";
-    (is_away && commands > 0).then(|| warning(coded!("commands-held", commands = commands), what, remedy))
+    (is_away && commands > 0).then(|| warning(coded!(problem::CommandsHeld { commands }), what, remedy))
 }
 
 fn disk_low(node: &Node) -> Option<Problem> {
     let free = node.report.as_ref()?.disk_free_bytes.map(ByteSize).filter(|free| *free < DISK_WARNING)?;
-    let coded = coded!("disk-low", node = node.id, name = node.name, bytes = free.as_u64());
+    let coded = coded!(problem::DiskLow { node: node.id, name: node.name, bytes: free.as_u64() });
     let what = format!("{} has {free} of disk space left: it stops when the disk is full", node_text(node));
     let remedy = "free some space in the file system of node.data_dir, or enlarge it";
     Some(if free < DISK_CRITICAL { critical(coded, what, remedy) } else { warning(coded, what, remedy) })
@@ -74,7 +75,7 @@ fn disk_low(node: &Node) -> Option<Problem> {
 fn backup_failed(node: &Node) -> Option<Problem> {
     let error = Some(&node.report.as_ref()?.backup_error).filter(|error| !error.is_empty())?;
     Some(warning(
-        coded!("backup-failed", node = node.id, name = node.name, error = error),
+        coded!(problem::BackupFailed { node: node.id, name: node.name, error }),
         format!("{} cannot write its backup: {error}", node_text(node)),
         "make backup.dir writable for the node and see that it has space; the node retries every minute",
     ))
@@ -85,7 +86,7 @@ fn level_held(reply: &StatusReply, node: &Node) -> Option<Problem> {
     let level = node.report.as_ref()?.feature_level;
     let what = format!("{} holds the cluster at feature level {level}: newer features are off", node_text(node));
     let remedy = "once no rollback is needed, unset node.max_feature_level there and restart the node";
-    let coded = || coded!("feature-level-held", node = node.id, name = node.name, level = level);
+    let coded = || coded!(problem::FeatureLevelHeld { node: node.id, name: node.name, level });
     (level == reply.feature_level && level < FeatureLevel::NEWEST.0).then(|| warning(coded(), what, remedy))
 }
 

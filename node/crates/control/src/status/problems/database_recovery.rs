@@ -1,7 +1,8 @@
 //! A database that went back, and deletions that wait (docs/operate/database-recovery.md).
 
-use base::codes::{coded, counted};
 use protocol::api::admin::{Deletion, Problem, StatusReply};
+use protocol::coded;
+use protocol::codes::counted;
 use raft_store::state::State;
 use raft_store::state::database::Losses;
 
@@ -25,21 +26,13 @@ fn rollback(state: &State) -> Option<Problem> {
     let nodes = rollback.awaited(&state.membership).map(|node| node.to_string()).collect::<Vec<_>>().join(", ");
     if !nodes.is_empty() {
         return Some(critical(
-            coded!("database-replaying", to = to, nodes = nodes),
+            coded!(problem::DatabaseReplaying { to, nodes }),
             format!("{happened}: readings are missing until the spool of node {nodes} is replayed"),
             "wait; start the nodes that are down, or remove those that are gone for good",
         ));
     }
     let Losses { records, slots, audit_rows, commands } = rollback.lost;
-    let coded = coded!(
-        "database-rolled-back",
-        to = to,
-        replayed = replayed,
-        records = records,
-        slots = slots,
-        audit_rows = audit_rows,
-        commands = commands
-    );
+    let coded = coded!(problem::DatabaseRolledBack { to, replayed, records, slots, audit_rows, commands });
     let what = format!("{happened}: {} replayed", counted(replayed, "record"));
     if rollback.lost == Losses::default() {
         return Some(warning(coded, what + ", no loss found", "find out why, then run `hearth database acknowledge`"));
@@ -62,7 +55,7 @@ fn clock(ahead_ms: i64) -> Option<Problem> {
         "the database's clock is {seconds} s {side} the cluster's time: retention, rollups and the ledger go by the earlier one"
     );
     let remedy = "set the clock that is wrong; if it is that of the nodes, stop all of them and start them again";
-    (ahead_ms != 0).then(|| critical(coded!("database-clock-differs", ahead_ms = ahead_ms), what, remedy))
+    (ahead_ms != 0).then(|| critical(coded!(problem::DatabaseClockDiffers { ahead_ms }), what, remedy))
 }
 
 fn held(deletions: &[Deletion]) -> Option<Problem> {
@@ -70,7 +63,7 @@ fn held(deletions: &[Deletion]) -> Option<Problem> {
     let before = deletions.iter().map(|deletion| deletion.before).max()?;
     let settings = deletions.iter().map(|deletion| deletion.setting.as_str()).collect::<Vec<_>>().join(", ");
     Some(warning(
-        coded!("deletion-held", settings = settings, from = from, before = before),
+        coded!(problem::DeletionHeld { settings, from, before }),
         format!(
             "an unusually large deletion waits: {settings} would delete data from {} to {}",
             utc_text(from),

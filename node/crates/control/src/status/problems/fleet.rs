@@ -1,7 +1,7 @@
 //! Machines of the cloud that do not come or go as they should.
 
-use base::codes::coded;
 use protocol::api::admin::{Problem, UnknownServer};
+use protocol::coded;
 use raft_store::state::fleet::{Machine, MachineFault};
 
 use super::warning;
@@ -11,14 +11,14 @@ pub fn find(view: &ClusterView<'_>) -> Vec<Problem> {
     let machines = &view.applied.state.fleet.machines;
     let stuck = |(name, machine): (&String, &Machine)| {
         let MachineFault { code, detail, .. } = machine.fault.as_ref()?;
-        let coded = coded!("machine-stuck", machine = name, fault = code, detail = detail);
+        let coded = coded!(problem::MachineStuck { machine: name, fault: code, detail });
         let what = format!("machine {name} of the cloud cannot go on ({code}): {detail}");
         Some(warning(coded, what, remedy(code)))
     };
     let status = view.leader_view.and_then(|leader_view| leader_view.fleet.as_ref());
     let away = status.filter(|status| !status.error.is_empty()).map(|status| {
         let remedy = "nodes go on reading meters, and no machine comes or goes meanwhile: `hearth cloud check` says what is wrong";
-        warning(coded!("cloud-away", error = status.error), format!("the cloud cannot be asked: {}", status.error), remedy)
+        warning(coded!(problem::CloudAway { error: status.error }), format!("the cloud cannot be asked: {}", status.error), remedy)
     });
     let unknown = status.iter().flat_map(|status| &status.unknown_servers).map(unknown_server);
     away.into_iter().chain(machines.iter().filter_map(stuck)).chain(unknown).collect()
@@ -31,7 +31,7 @@ fn unknown_server(UnknownServer { server, machine }: &UnknownServer) -> Problem 
     let remedy = format!(
         "hearth does not delete it: save /var/lib/hearth from it if you need its spool, then run `openstack server delete {server}`"
     );
-    warning(coded!("server-unknown", machine = machine, server = server), what, remedy)
+    warning(coded!(problem::ServerUnknown { machine, server }), what, remedy)
 }
 
 /// What to do about a machine's fault.

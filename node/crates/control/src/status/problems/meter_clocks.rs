@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use base::codes::coded;
 use base::timetable::Zone;
 use protocol::api::admin::{Problem, StatusReply};
+use protocol::coded;
 
 use super::{report, warning};
 use crate::status::ClusterView;
@@ -31,11 +31,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem> {
          sanity.meter_zone {} on every node",
         fixed_zone(ahead)
     );
-    Some(warning(
-        coded!("meter-clocks-in-other-zone", meters = meters, offset = offset, expected = expected),
-        what,
-        remedy,
-    ))
+    Some(warning(coded!(problem::MeterClocksInOtherZone { meters, offset, expected }), what, remedy))
 }
 
 /// `UTC+08:00`

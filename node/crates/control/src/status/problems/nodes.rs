@@ -1,9 +1,10 @@
 //! Problems of a single node.
 
-use base::codes::{coded, counted};
 use base::open_files;
 use protocol::api::admin::database_status::State as Database;
 use protocol::api::admin::{DatabaseStatus, Node, NodeHealth, NodeReport, Problem, StatusReply, UnknownUnit};
+use protocol::coded;
+use protocol::codes::counted;
 
 use super::{critical, exceeds, node_text, report, warning};
 use crate::status::ClusterView;
@@ -25,7 +26,7 @@ pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply, node: &Node) -> 
 
 fn health(node: &Node) -> Option<Problem> {
     let name = node_text(node);
-    let dead = || coded!("node-dead", node = node.id, name = node.name, lines = node.lines_held);
+    let dead = || coded!(problem::NodeDead { node: node.id, name: node.name, lines: node.lines_held });
     let since = node.heard_ms_ago.map(|ms| format!(" (last heard of {})", ago(ms))).unwrap_or_default();
     match (node.health(), node.lines_held) {
         (NodeHealth::Dead, 0) => Some(warning(
@@ -39,7 +40,7 @@ fn health(node: &Node) -> Option<Problem> {
             "start it again; lines that other nodes may hold move within seconds by themselves",
         )),
         (NodeHealth::Suspect, _) => Some(warning(
-            coded!("node-suspect", node = node.id, name = node.name),
+            coded!(problem::NodeSuspect { node: node.id, name: node.name }),
             format!("{name} does not answer{since}"),
             "wait for its lease to end; if it stays silent, start it again",
         )),
@@ -56,10 +57,10 @@ fn clock(view: &ClusterView<'_>, node: &Node) -> Option<Problem> {
     let what = format!("the clock of {} is off by {offset:+} ms", node_text(node));
     let remedy = "set it right there: `timedatectl set-ntp true`, or see `chronyc tracking`";
     if exceeds(offset, view.config.lease.clock_limit) {
-        let coded = coded!("clock-too-far-off", node = node.id, name = node.name, offset_ms = offset);
+        let coded = coded!(problem::ClockTooFarOff { node: node.id, name: node.name, offset_ms: offset });
         Some(critical(coded, what + ": its lines go to other nodes", remedy))
     } else {
-        let coded = || coded!("clock-off", node = node.id, name = node.name, offset_ms = offset);
+        let coded = || coded!(problem::ClockOff { node: node.id, name: node.name, offset_ms: offset });
         exceeds(offset, view.config.lease.clock_warning).then(|| warning(coded(), what, remedy))
     }
 }
@@ -71,7 +72,7 @@ fn open_files(reply: &StatusReply, node: &Node) -> Option<Problem> {
     let needed = open_files::lines_to_hold(lines, reply.nodes.len() as u64).max(node.lines_held.into());
     let what = format!("{} can have {most} lines open at once and may have to hold {needed}", node_text(node));
     let effect = ": they take turns, and slots may be missed";
-    let code = coded!("open-files-low", node = node.id, name = node.name, files = files, most = most, lines = needed);
+    let code = coded!(problem::OpenFilesLow { node: node.id, name: node.name, files, most, lines: needed });
     (files > 0 && needed > most).then(|| warning(code, what + effect, open_files::remedy(needed, files)))
 }
 
@@ -85,7 +86,7 @@ fn unknown_units(node: &Node) -> Option<Problem> {
     let what = format!("unit {}{more} called {} and has no line", newest.unit, node_text(node));
     let remedy = format!("import a line with endpoint dialin://{}; `hearth line unregistered` lists all", newest.unit);
     let (unit, units) = (&newest.unit, units.len());
-    Some(warning(coded!("unit-unknown", unit = unit, units = units, node = node.id, name = node.name), what, remedy))
+    Some(warning(coded!(problem::UnitUnknown { unit, units, node: node.id, name: node.name }), what, remedy))
 }
 
 fn contested_units(node: &Node) -> Option<Problem> {
@@ -98,11 +99,7 @@ fn contested_units(node: &Node) -> Option<Problem> {
     let remedy =
         "find the other device with this number, and give it another one: its answers are taken for those of the unit";
     let (units, id, name) = (units.len(), node.id, &node.name);
-    Some(warning(
-        coded!("unit-contested", unit = unit, units = units, peer = peer, node = id, name = name),
-        what,
-        remedy,
-    ))
+    Some(warning(coded!(problem::UnitContested { unit, units, peer, node: id, name }), what, remedy))
 }
 
 fn spool_filling(view: &ClusterView<'_>, reply: &StatusReply, node: &Node) -> Option<Problem> {
@@ -116,7 +113,7 @@ fn spool_filling(view: &ClusterView<'_>, reply: &StatusReply, node: &Node) -> Op
     };
     let remedy = format!("{first}; or raise spool.max_bytes and spool.max_age where the disk has room");
     let (id, name) = (node.id, &node.name);
-    let coded = || coded!("spool-fills", node = id, name = name, percent = percent, bytes = bytes, level = level);
+    let coded = || coded!(problem::SpoolFills { node: id, name, percent, bytes, level });
     match level {
         0 => None,
         1 => Some(warning(coded(), what + ": reads that people ask for are not done", remedy)),
@@ -136,7 +133,7 @@ fn spool_damaged(node: &Node) -> Option<Problem> {
     );
     let remedy =
         "see the node's log, and check its disk (smartctl, dmesg); this message stays until the node is restarted";
-    let coded = || coded!("spool-damaged", node = node.id, name = node.name, records = records);
+    let coded = || coded!(problem::SpoolDamaged { node: node.id, name: node.name, records });
     (records > 0).then(|| warning(coded(), what, remedy))
 }
 
@@ -155,7 +152,7 @@ fn spool_backlog(view: &ClusterView<'_>, reply: &StatusReply, node: &Node) -> Op
         _ => "wait while the number falls; if it grows, the database is too slow: see its load",
     };
     let (id, name, seconds) = (node.id, &node.name, age_ms / 1000);
-    let coded = || coded!("spool-backlog", node = id, name = name, records = records, seconds = seconds);
+    let coded = || coded!(problem::SpoolBacklog { node: id, name, records, seconds });
     (old && state != Database::None).then(|| warning(coded(), what, remedy))
 }
 
@@ -165,7 +162,7 @@ fn draining(node: &Node) -> Option<Problem> {
         0 => format!("stop it, or let it hold lines again: `hearth node resume {}`", node.id),
         _ => format!("wait for its lines to move, or stop draining it: `hearth node resume {}`", node.id),
     };
-    let coded = || coded!("node-draining", node = node.id, name = node.name, lines = node.lines_held);
+    let coded = || coded!(problem::NodeDraining { node: node.id, name: node.name, lines: node.lines_held });
     node.draining
         .then(|| warning(coded(), format!("{name} is draining: {} left", counted(node.lines_held, "line")), remedy))
 }

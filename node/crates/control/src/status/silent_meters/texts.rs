@@ -1,7 +1,9 @@
 //! A cause of silent meters as people read it, and as a code for programs.
 
-use base::codes::{Coded, REASONS};
 use protocol::api::admin::Silence;
+use protocol::coded;
+use protocol::codes::Coded;
+use protocol::codes::reason;
 use protocol::meter::NodeId;
 use raft_store::state::State;
 
@@ -11,59 +13,56 @@ use crate::status::names::{line_name, meter_name};
 struct CauseText {
     /// Which node, gateway, line .. is silent.
     subject: String,
-    code: &'static str,
-    /// Those that only this code has.
-    parameters: Vec<(&'static str, String)>,
-    reason: String,
+    coded: Coded,
     remedy: String,
 }
 
 pub(super) fn message(state: &State, cause: &Cause, group: &SilentGroup) -> Silence {
-    let CauseText { subject, code, parameters, reason, remedy } = cause_text(state, cause, group);
-    let (meters, lines, since) = (group.meters, group.lines.len() as u64, group.since);
-    let common = [
-        ("reason", reason.clone()),
-        ("meters", meters.to_string()),
-        ("lines", lines.to_string()),
-        ("since", since.to_string()),
-    ];
-    let Coded { code, parameters } = Coded::new(code, parameters.into_iter().chain(common));
+    let CauseText { subject, coded: Coded { code, parameters }, remedy } = cause_text(state, cause, group);
+    let (meters, lines, since) = group.extent();
     let examples = group.examples.iter().map(|meter| meter_name(state, *meter)).collect();
-    let why = REASONS.iter().find(|known| known.name == reason).map_or("", |known| known.means).to_owned();
+    let reason = reason::ALL.iter().find(|known| parameters.get("reason").is_some_and(|reason| reason == known.code));
+    let why = reason.map_or("", |known| known.means).to_owned();
     Silence { code, parameters, meters, lines, since, subject, why, remedy, examples }
 }
 
+impl SilentGroup {
+    /// The parameters `meters`, `lines` and `since`, which every cause has.
+    fn extent(&self) -> (u64, u64, u64) {
+        (self.meters, self.lines.len() as u64, self.since)
+    }
+}
+
 fn cause_text(state: &State, cause: &Cause, group: &SilentGroup) -> CauseText {
-    let reason = group.main_reason().to_owned();
+    let (reason, (meters, lines, since)) = (group.main_reason(), group.extent());
     match cause {
-        Cause::Node(node, reason) => node_text(state, *node, reason),
+        Cause::Node(node, reason) => node_text(state, group, *node, reason),
         Cause::NoOwner => {
             let line = group.lines.first().map(|line| line_name(state, *line)).unwrap_or_default();
             let more =
                 if group.lines.len() > 1 { format!(" and {} more", group.lines.len() - 1) } else { String::new() };
             let remedy = format!("see why no node holds it: `hearth line show {line}`");
-            let (subject, parameters) = (format!("line {line}{more}"), vec![("line", line)]);
-            CauseText { subject, code: "lines-without-owner", parameters, reason, remedy }
+            let coded = coded!(cause::LinesWithoutOwner { line, reason, meters, lines, since });
+            CauseText { subject: format!("line {line}{more}"), coded, remedy }
         }
         Cause::Gateway(host) => {
             let remedy =
                 "check that it has power and that its network is up; `hearth line list --down` names its lines";
-            let (subject, parameters) = (format!("gateway {host}"), vec![("gateway", host.clone())]);
-            CauseText { subject, code: "gateway-silent", parameters, reason, remedy: remedy.to_owned() }
+            let coded = coded!(cause::GatewaySilent { gateway: host, reason, meters, lines, since });
+            CauseText { subject: format!("gateway {host}"), coded, remedy: remedy.to_owned() }
         }
         Cause::Line(line) => {
             let line = line_name(state, *line);
-            let remedy = line_remedy(&reason, &line);
-            let (subject, parameters) = (format!("line {line}"), vec![("line", line)]);
-            CauseText { subject, code: "line-silent", parameters, reason, remedy }
+            let remedy = line_remedy(reason, &line);
+            let coded = coded!(cause::LineSilent { line, reason, meters, lines, since });
+            CauseText { subject: format!("line {line}"), coded, remedy }
         }
         Cause::Building([station, community, building]) => {
             let place: Vec<_> = [station, community].into_iter().filter(|name| !name.is_empty()).cloned().collect();
             let subject = format!("building {building} {}", place.join(" ")).trim_end().to_owned();
-            let parameters =
-                vec![("station", station.clone()), ("community", community.clone()), ("building", building.clone())];
+            let coded = coded!(cause::BuildingSilent { station, community, building, reason, meters, lines, since });
             let remedy = "check whether its riser or its branch of the bus has power: other meters of the line answer";
-            CauseText { subject, code: "building-silent", parameters, reason, remedy: remedy.to_owned() }
+            CauseText { subject, coded, remedy: remedy.to_owned() }
         }
         Cause::Meters(_) => meters_text(state, group, reason),
         Cause::Model(profile) => {
@@ -72,26 +71,26 @@ fn cause_text(state: &State, cause: &Cause, group: &SilentGroup) -> CauseText {
                 profile => format!("meters with the profile {profile}"),
             };
             let remedy = "see what they say: `hearth reading list --flagged -o json`, and `hearth decode`".to_owned();
-            let parameters = vec![("profile", profile.clone())];
-            CauseText { subject, code: "model-undecodable", parameters, reason, remedy }
+            let coded = coded!(cause::ModelUndecodable { profile, reason, meters, lines, since });
+            CauseText { subject, coded, remedy }
         }
         Cause::NotListed(node) => {
             let name = node_name(state, *node);
-            let parameters = vec![("node", node.to_string()), ("name", name.clone())];
+            let reason = reason::NotListed::CODE;
+            let coded = coded!(cause::MetersNotListed { node, name, reason, meters, lines, since });
             let remedy = "ask again; where very many meters are silent, only their number is shown".to_owned();
-            let (subject, reason) = (format!("other meters of node {node} ({name})"), "not-listed".to_owned());
-            CauseText { subject, code: "meters-not-listed", parameters, reason, remedy }
+            CauseText { subject: format!("other meters of node {node} ({name})"), coded, remedy }
         }
         Cause::Others => {
             let remedy = "fix what is named first; `hearth line list --down` names all lines".to_owned();
-            let (subject, reason) = ("other causes".to_owned(), "not-listed".to_owned());
-            CauseText { subject, code: "causes-not-listed", parameters: Vec::new(), reason, remedy }
+            let coded = coded!(cause::CausesNotListed { reason: reason::NotListed::CODE, meters, lines, since });
+            CauseText { subject: "other causes".to_owned(), coded, remedy }
         }
     }
 }
 
-fn node_text(state: &State, node: NodeId, reason: &str) -> CauseText {
-    let name = node_name(state, node);
+fn node_text(state: &State, group: &SilentGroup, node: NodeId, reason: &str) -> CauseText {
+    let (name, (meters, lines, since)) = (node_name(state, node), group.extent());
     let remedy = match reason {
         "node-dead" => "start it again: no other node may hold these lines",
         "node-without-lease" => "check its network to the leader, and its clock",
@@ -99,19 +98,17 @@ fn node_text(state: &State, node: NodeId, reason: &str) -> CauseText {
     };
     CauseText {
         subject: format!("node {node} ({name})"),
-        code: "node-silent",
-        parameters: vec![("node", node.to_string()), ("name", name)],
-        reason: reason.to_owned(),
+        coded: coded!(cause::NodeSilent { node, name, reason, meters, lines, since }),
         remedy: remedy.to_owned(),
     }
 }
 
-fn meters_text(state: &State, group: &SilentGroup, reason: String) -> CauseText {
+fn meters_text(state: &State, group: &SilentGroup, reason: &str) -> CauseText {
     let names: Vec<_> = group.examples.iter().map(|meter| meter_name(state, *meter)).collect();
     let first = names.first().cloned().unwrap_or_default();
     let more = if group.meters > names.len() as u64 { " .." } else { "" };
     let subject = format!("{} {}{more}", if group.meters == 1 { "meter" } else { "meters" }, names.join(", "));
-    let remedy = match reason.as_str() {
+    let remedy = match reason {
         "no-answer" => "check its wiring, its battery and its address: others on its line answer".to_owned(),
         "wrong-meter" => "another meter has this address: see `hearth reading list --flagged`".to_owned(),
         "refused" => format!("see what it says: `hearth ledger --from 24h --unread --meter {first}`"),
@@ -130,7 +127,8 @@ fn meters_text(state: &State, group: &SilentGroup, reason: String) -> CauseText 
         }
         _ => "check whether two meters have one address, and the wiring: others on its line answer".to_owned(),
     };
-    CauseText { subject, code: "meters-silent", parameters: vec![("meter", first)], reason, remedy }
+    let (meters, lines, since) = group.extent();
+    CauseText { subject, coded: coded!(cause::MetersSilent { meter: first, reason, meters, lines, since }), remedy }
 }
 
 fn line_remedy(reason: &str, line: &str) -> String {
