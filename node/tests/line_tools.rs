@@ -81,6 +81,9 @@ async fn an_empty_line_is_scanned_through_any_node_and_what_was_found_is_importe
     let args = ["scan", "L1", "--method", "primary", "--to", "45", "-o", "json", "--at", &nodes[1].address()];
     let scan = json(&run(&args)).expect("JSON");
     assert_eq!(addresses(&scan, "known"), ["L1-3", "L1-5", "L1-41"]);
+    let audit = run(&["audit", "--at", &nodes[0].address()]);
+    let audit = String::from_utf8_lossy(&audit.stdout);
+    assert_eq!(audit.matches("scan line L1").count(), 3, "every accepted scan is in the audit log: {audit}");
 }
 
 #[tokio::test]

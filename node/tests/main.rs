@@ -12,6 +12,7 @@ mod bad_input;
 mod certificates;
 mod cloud;
 mod cluster;
+mod codes;
 mod database_recovery;
 mod decode;
 mod dialin;

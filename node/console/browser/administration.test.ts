@@ -78,3 +78,20 @@ test("a token is shown once, works, and is refused after it was removed", async 
   await page.waitForSelector("dialog", { hidden: true });
   await expect.poll(status, { timeout: 5_000 }).toBe(401);
 });
+
+test("what the cluster says of a file, of a row, of a missing meter and in the audit log is shown in Chinese", async () => {
+  const file = join(tmpdir(), `hearth-chinese-${process.pid}.csv`);
+  writeFileSync(file, "name,address,colour\nline-001-m001,no address,red\n");
+  const page = await visitor.logIn("/import");
+  await page.locator(".who > button").click();
+  await page.locator("[role=menuitem][lang=zh]").click();
+  await page.waitForSelector("html[lang=zh-CN]");
+  await choose(page, file);
+  await shows(page, "已忽略的列");
+  await shows(page, "“no address”无效");
+  rmSync(file);
+  await page.goto(`${visitor.demo.address}/meters/nobody`);
+  await shows(page, "热表 nobody 不存在");
+  await page.goto(`${visitor.demo.address}/audit`);
+  await shows(page, "设置用户 dispatcher");
+});
