@@ -26,7 +26,7 @@ export const w = words({
   missing: ["Silent", "缺抄"],
   load: ["Load", "占用率"],
   day: ["Last 24 hours", "最近 24 小时"],
-  filter: ["Name, location or endpoint", "名称、位置或地址"],
+  filter: ["Name, label or endpoint", "名称、位置或地址"],
   pages: ["Pages of the list", "分页"],
   previous: ["Previous", "上一页"],
   next: ["Next", "下一页"],
