@@ -65,7 +65,7 @@ test("each phase of a machine and each reason for more or fewer nodes has its te
 });
 
 test("each fault that the cluster knows has its text, and no text is left over", () => {
-  const code = ["cloud/mod.rs", "leader/fleet/mod.rs", "leader/fleet/steps.rs"].map(source).join("\n");
+  const code = ["../../cluster/src/cloud/mod.rs", "leader/fleet/mod.rs", "leader/fleet/steps.rs"].map(source).join("\n");
   const known = new Set([...code.matchAll(/"(cloud-[a-z-]+)"/g)].map(([, name]) => name!));
   expect(Object.keys(FAULTS).sort()).toEqual([...known].sort());
 });
