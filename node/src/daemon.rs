@@ -266,6 +266,7 @@ impl Node {
             urgent.spawn(heartbeats),
             tokio::spawn(cluster.clone().follow_members(stop.clone())),
             spawn_until(&stop, backup::rotation::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
+            spawn_until(&stop, control::valve_rules::replicate(cluster.clone(), Arc::clone(&config))),
             spawn_until(&stop, self_check::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             spawn_until(&stop, quorum_alarm::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             tokio::spawn(cluster.refusals().clone().record(cluster.clone(), stop.clone())),

@@ -36,3 +36,4 @@ mod server;
 mod skip;
 mod strangers;
 mod tutorial;
+mod valve_rules;

@@ -1,11 +1,9 @@
 //! Durable bytes: round trips, frozen examples, and bytes from anywhere.
 
-use crate::common;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
-use crate::common::{entry, run_all, steps};
 use proptest::prelude::*;
 use protocol::codes::Message;
 use protocol::meter::{Action, Address, CommandId, Epoch, LineId, MeterId, NodeId};
@@ -28,8 +26,12 @@ use raft_store::state::registry::{
     Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate, Parity, RowFault,
 };
 use raft_store::state::servers::ServerChange;
+use raft_store::state::valve_rules::Demands;
 use raft_store::state::{Entry, LogPosition, Refused, Reply, State, UnixMillis};
 use raft_store::types::{Membership, Node, Payload, RaftEntry, SnapshotContent, StoredMembership, Vote, log_id};
+
+use crate::common;
+use crate::common::{entry, run_all, steps};
 
 const AT: UnixMillis = UnixMillis(1_700_000_000_000);
 
@@ -668,6 +670,24 @@ fn entries_of_level_4_and_states_of_version_7_stay_readable_and_are_written_the_
 }
 
 #[test]
+fn entries_of_level_5_and_states_of_version_8_stay_readable_and_are_written_the_same() {
+    let set = |node, reason| Entry::SetValveRules { node, demands: Demands { reason, second_person: !reason } };
+    let entries = [
+        ("raise-level 5", Entry::RaiseLevel { level: FeatureLevel::VALVE_RULES, nodes: (1..9).map(NodeId).collect() }),
+        ("set-valve-rules", set(None, true)),
+        ("set-valve-rules of a node", set(Some(NodeId(2)), false)),
+    ];
+    let mut state = state_with_fleet();
+    for (name, entry) in entries {
+        assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
+        assert_eq!(common::run(&mut state, &entry), Reply::Done, "{name}");
+    }
+    assert_eq!(codec::encode_state(&state).unwrap()[6], 8);
+    assert_frozen("state of level 5", &state, codec::encode_state, codec::decode_state);
+    assert_frozen("snapshot of level 5", &image(state), codec::encode_snapshot, codec::decode_snapshot);
+}
+
+#[test]
 fn a_flipped_bit_anywhere_is_refused() {
     let bytes = codec::encode_snapshot(&image(full_state())).unwrap();
     for at in 0..bytes.len() {
@@ -711,8 +731,8 @@ fn sealed(kind: Kind, version: u16, payload: &[u8]) -> Vec<u8> {
 fn a_newer_version_is_named_with_the_remedy() {
     let error = codec::decode_entry(&sealed(Kind::Entry, 2, &[])).unwrap_err();
     assert_eq!(error.to_string(), "entry version 2 is newer than 1, the newest known: upgrade this node");
-    let error = codec::decode_state(&sealed(Kind::State, 8, &[])).unwrap_err();
-    assert_eq!(error.to_string(), "state version 8 is newer than 7, the newest known: upgrade this node");
+    let error = codec::decode_state(&sealed(Kind::State, 9, &[])).unwrap_err();
+    assert_eq!(error.to_string(), "state version 9 is newer than 8, the newest known: upgrade this node");
 }
 
 #[test]

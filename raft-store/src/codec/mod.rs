@@ -21,15 +21,15 @@ mod v6_database;
 mod v6_recovery;
 mod v6_servers;
 mod v7_identities;
+mod v8_valve_rules;
 
 use bincode::config;
+pub use envelope::{CodecError, HEADER_LEN, Header, Kind, MAGIC, open, seal};
+use layout::HasLayout;
 use sha2::{Digest as _, Sha256};
 
 use crate::state::{Entry, Reply, State};
 use crate::types::{LogId, Membership, Payload, RaftEntry, SnapshotContent, Vote};
-
-pub use envelope::{CodecError, HEADER_LEN, Header, Kind, MAGIC, open, seal};
-use layout::HasLayout;
 
 /// An encoded entry is at most this long, bytes. Larger imports are split by whoever proposes them.
 pub const ENTRY_LIMIT: usize = 8 << 20;

@@ -8,6 +8,7 @@
 //!   version 5   the same, and the machines of the cloud
 //!   version 6   the same, the feature level, recovery, database checkpoints and cloud servers
 //!   version 7   the same, and the OpenID identities of users
+//!   version 8   the same, and the rules for closing valves
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -25,6 +26,7 @@ use super::v6_database::Database;
 use super::v6_recovery::Recovery;
 use super::v6_servers::Servers;
 use super::v7_identities::Identities;
+use super::v8_valve_rules::ValveRules;
 use super::{CodecError, Kind, Versioned, from_bytes, to_bytes, v1_raft, v1_state};
 use crate::state::level::FeatureLevel;
 use crate::state::{State, access, alarms, batch, fleet, record};
@@ -52,6 +54,7 @@ fn version_6(state: &State) -> Version6 {
 
 fn version(state: &State) -> u16 {
     match () {
+        () if state.level >= FeatureLevel::VALVE_RULES => 8,
         () if state.level >= FeatureLevel::FIELD_DEVICES => 7,
         () if state.level >= FeatureLevel::RECOVERY => 6,
         () if state.fleet != fleet::Fleet::default() => 5,
@@ -70,7 +73,7 @@ fn complete(
     access: Option<(Access, Record)>,
     alarms: Option<Alarms>,
     fleet: Option<Fleet>,
-    added: Option<(Version6, Option<Identities>)>,
+    added: Option<(Version6, Option<Identities>, Option<ValveRules>)>,
 ) -> Result<(), CodecError> {
     let batches: OrdMap<CommandId, batch::Batch> = HasLayout::from_layout(batches)?;
     state.commands.batches = batches;
@@ -83,10 +86,11 @@ fn complete(
     if let Some(fleet) = fleet {
         state.fleet = HasLayout::from_layout(fleet)?;
     }
-    if let Some(((level, recovery, database, servers), identities)) = added {
+    if let Some(((level, recovery, database, servers), identities, valve_rules)) = added {
         (state.level, state.recovery) = HasLayout::from_layout((level, recovery))?;
         (state.database, state.servers) = HasLayout::from_layout((database, servers))?;
         state.access.identities = identities.map(HasLayout::from_layout).transpose()?.unwrap_or_default();
+        state.valve_rules = valve_rules.map(HasLayout::from_layout).transpose()?.unwrap_or_default();
     }
     if version(state) == written {
         return Ok(());
@@ -98,7 +102,7 @@ macro_rules! versions {
     ($($kind:ident: $type:ty = $layout:ty, $value:ident => $state:expr;)+) => {$(
         impl Versioned for $type {
             const KIND: Kind = Kind::$kind;
-            const NEWEST: u16 = 7;
+            const NEWEST: u16 = 8;
 
             fn version(&self) -> u16 {
                 let $value = self;
@@ -119,9 +123,12 @@ macro_rules! versions {
                         match version {
                             5 => to_bytes(Self::KIND, version_5),
                             6 => to_bytes(Self::KIND, (version_5, version_6(&$state))),
-                            _ => {
-                                let identities = $state.access.identities.to_layout();
-                                to_bytes(Self::KIND, (version_5, version_6(&$state), identities))
+                            version => {
+                                let version_7 = (version_5, version_6(&$state), $state.access.identities.to_layout());
+                                match version {
+                                    7 => to_bytes(Self::KIND, version_7),
+                                    _ => to_bytes(Self::KIND, (version_7, $state.valve_rules.to_layout())),
+                                }
                             }
                         }
                     }
@@ -130,6 +137,7 @@ macro_rules! versions {
 
             fn from_payload(version: u16, payload: &[u8]) -> Result<Self, CodecError> {
                 type Version5 = ($layout, Batches, (Access, Record), Alarms, Fleet);
+                type Version7 = (Version5, Version6, Identities);
                 let (first, batches, access, alarms, fleet, added) = match version {
                     1 => return HasLayout::from_layout(from_bytes::<$layout>(Self::KIND, payload)?),
                     2 => {
@@ -150,11 +158,16 @@ macro_rules! versions {
                     }
                     6 => {
                         let (read, added) = from_bytes::<(Version5, Version6)>(Self::KIND, payload)?;
-                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some((added, None)))
+                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some((added, None, None)))
+                    }
+                    7 => {
+                        let (read, added, last) = from_bytes::<Version7>(Self::KIND, payload)?;
+                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some((added, Some(last), None)))
                     }
                     _ => {
-                        let (read, added, last) = from_bytes::<(Version5, Version6, Identities)>(Self::KIND, payload)?;
-                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some((added, Some(last))))
+                        let ((read, added, users), rules) = from_bytes::<(Version7, ValveRules)>(Self::KIND, payload)?;
+                        let added = (added, Some(users), Some(rules));
+                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some(added))
                     }
                 };
                 let mut $value = Self::from_layout(first)?;

@@ -11,6 +11,7 @@ use super::v5_fleet::FleetChange;
 use super::v6_database::DatabaseChange;
 use super::v6_recovery::RecoveryChange;
 use super::v6_servers::ServerChange;
+use super::v8_valve_rules::Demands;
 use super::{CodecError, Kind, from_bytes};
 use crate::state::plant::schedule::Schedule;
 use crate::state::plant::{self, Selector, calendar};
@@ -60,6 +61,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     AdoptMeters { at: u64, meters: List<(u64, MeterSpec)> },
     ChangeDatabase { at: u64, term: Option<u64>, change: DatabaseChange },
     ChangeServers { at: u64, term: Option<u64>, change: ServerChange },
+    SetValveRules { node: Option<u64>, demands: Demands },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {

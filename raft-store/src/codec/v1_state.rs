@@ -45,6 +45,7 @@ impl HasLayout for state::State {
             recovery: _,
             database: _,
             servers: _,
+            valve_rules: _,
         } = self;
         State {
             membership: membership.to_layout(),

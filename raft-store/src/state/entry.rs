@@ -22,6 +22,7 @@ use super::record::{Act, RecordedAct};
 use super::recovery::RecoveryChange;
 use super::registry::{LineSpec, LineUpdate, MeterSpec, MeterUpdate, RowFault};
 use super::servers::ServerChange;
+use super::valve_rules::Demands;
 
 /// A change, as proposed. Durable and replicated: see the codec for its bytes.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -363,6 +364,13 @@ pub enum Entry {
         term: Option<u64>,
         /// The change.
         change: ServerChange,
+    },
+    /// Sets what closing a valve needs.
+    SetValveRules {
+        /// The node whose configuration demands this. `None`: an administrator does.
+        node: Option<NodeId>,
+        /// In place of what the same source demanded before.
+        demands: Demands,
     },
 }
 

@@ -21,8 +21,10 @@ impl FeatureLevel {
     pub const RECOVERY: Self = Self(3);
     /// State version 7: `rfc2217://` and `udp://` lines, reserved and wildcard meter addresses, OpenID identities.
     pub const FIELD_DEVICES: Self = Self(4);
+    /// State version 8: the rules for closing valves.
+    pub const VALVE_RULES: Self = Self(5);
     /// The highest level that this release reads.
-    pub const NEWEST: Self = Self::FIELD_DEVICES;
+    pub const NEWEST: Self = Self::VALVE_RULES;
 
     /// The level of a node that reports `number`, which is 0 if it reports none.
     pub fn reported(number: u32) -> Self {
@@ -154,6 +156,7 @@ impl Entry {
     fn level_of_kind(&self) -> FeatureLevel {
         match self {
             Self::Recorded { entry, .. } => entry.level_of_kind(),
+            Self::SetValveRules { .. } => FeatureLevel::VALVE_RULES,
             Self::ChangeAccess { change: AccessChange::SetOpenIdUser { .. }, .. } => FeatureLevel::FIELD_DEVICES,
             Self::ChangeRecovery { .. }
             | Self::AdoptLines { .. }

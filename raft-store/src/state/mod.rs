@@ -14,6 +14,7 @@
 //!                  +-- alarms       what is wrong, and who was told
 //!                  +-- fleet        the machines of the cloud, and how many nodes there are to be
 //!                  +-- servers      the cloud server of each machine
+//!                  +-- valve_rules  what closing a valve needs
 //!                  +-- level        the newest formats that all nodes read
 //!                  +-- database     what the cluster has written to its database
 //!                  +-- recovery     whether this state may be older than the database
@@ -42,10 +43,9 @@ pub mod record;
 pub mod recovery;
 pub mod registry;
 pub mod servers;
+pub mod valve_rules;
 
 use std::fmt;
-
-pub use entry::{Entry, Refused, Reply};
 
 use access::{Access, JoinToken};
 use alarms::Alarms;
@@ -53,6 +53,7 @@ use assignment::Assignment;
 use batch::NewBatch;
 use command::{Commands, Outcome, Request};
 use database::Database;
+pub use entry::{Entry, Refused, Reply};
 use fleet::Fleet;
 use level::FeatureLevel;
 use membership::{Membership, NewNode};
@@ -64,6 +65,7 @@ use record::{Act, Record, RecordedAct};
 use recovery::Recovery;
 use registry::{LineSpec, LineUpdate, MeterSpec, MeterUpdate, Registry};
 use servers::Servers;
+use valve_rules::ValveRules;
 
 /// A moment of the cluster's time, Unix milliseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
@@ -123,6 +125,8 @@ pub struct State {
     pub database: Database,
     /// The cloud server of each machine.
     pub servers: Servers,
+    /// What closing a valve needs.
+    pub valve_rules: ValveRules,
 }
 
 /// Carries out one entry.
@@ -218,6 +222,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::AdoptMeters { at, meters } => state.adopt_meters(*at, meters),
         Entry::ChangeDatabase { at, change, .. } => state.database.change(*at, change).into(),
         Entry::ChangeServers { at, change, .. } => state.change_servers(*at, change).into(),
+        Entry::SetValveRules { node, demands } => state.set_valve_rules(*node, *demands),
     }
 }
 

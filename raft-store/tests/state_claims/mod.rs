@@ -14,8 +14,8 @@ mod presence;
 mod record;
 mod recovery;
 mod registry;
+mod valve_rules;
 
-use crate::common::{create_cluster, dial_in_spec, is_refused, line_spec, meter_spec, newcomer, run, small_cluster};
 use protocol::codes::Message;
 use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 use raft_store::state::assignment::{Move, Ownership, Phase, Revocation};
@@ -23,6 +23,8 @@ use raft_store::state::command::{self, KEY_WINDOW_MS, Outcome, Request};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::registry::{Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate};
 use raft_store::state::{Entry, LogPosition, Refused, Reply, State, UnixMillis, apply};
+
+use crate::common::{create_cluster, dial_in_spec, is_refused, line_spec, meter_spec, newcomer, run, small_cluster};
 
 const AT: UnixMillis = UnixMillis(10);
 const L1: LineId = LineId(1);

@@ -21,6 +21,8 @@ export const TERMS: Readonly<Record<string, string>> = {
   alarm: "报警",
   silence: "静音",
   new: "新建",
+  on: "开启",
+  off: "关闭",
   // fields of a schedule as cron writes them
   minute: "分钟",
   hour: "小时",

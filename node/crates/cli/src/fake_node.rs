@@ -120,6 +120,18 @@ impl Commands for FakeNode {
     ) -> Result<Response<api::ListBatchesReply>, Status> {
         no_answer()
     }
+    async fn get_valve_rules(
+        &self,
+        _: Request<api::GetValveRulesRequest>,
+    ) -> Result<Response<api::ValveRules>, Status> {
+        no_answer()
+    }
+    async fn set_valve_rules(
+        &self,
+        _: Request<api::SetValveRulesRequest>,
+    ) -> Result<Response<api::ValveRules>, Status> {
+        no_answer()
+    }
     async fn control_batch(&self, _: Request<api::ControlBatchRequest>) -> Result<Response<api::Batch>, Status> {
         no_answer()
     }

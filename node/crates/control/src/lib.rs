@@ -8,3 +8,4 @@ pub mod leader_status;
 pub mod notify;
 pub mod redecode;
 pub mod status;
+pub mod valve_rules;

@@ -19,9 +19,9 @@ settings! {
         /// How long a valve may take to open or close before the command has failed.
         #[serde(with = "humantime_serde")]
         valve_travel: Duration = Duration::from_secs(90),
-        /// Whether closing a valve needs a reason (`--reason`), which is recorded.
+        /// Closing a valve needs a reason (`--reason`). Set on any one node, it binds all; see `hearth command rules`.
         reason_to_close: bool = false,
-        /// Whether closing a valve needs a second person, who confirms it. Has to be the same on every node.
+        /// Closing a valve needs approval by a second person. Set on any one node, it binds all; see `hearth command rules`.
         second_person_to_close: bool = false,
     }
     fixed {

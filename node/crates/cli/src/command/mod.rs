@@ -10,6 +10,7 @@
 
 mod batch;
 mod find;
+mod rules;
 mod submit;
 
 use std::time::Duration;
@@ -98,6 +99,8 @@ pub enum Command {
         #[arg(long, requires = "id")]
         batch: bool,
     },
+    /// Show or set what closing a valve needs, in the whole cluster: a reason, a second person
+    Rules(rules::RulesArgs),
 }
 
 pub async fn run(command: Command, login: &Login, out: Out) -> Result<(), Failure> {
@@ -116,6 +119,7 @@ pub async fn run(command: Command, login: &Login, out: Out) -> Result<(), Failur
             let reply = commands.cancel(api::CancelCommandRequest { id }).await;
             show(&reply.map(Response::into_inner).map_err(Failure::of_change)?, out)
         }
+        Command::Rules(args) => rules::run(&args, &session, out).await,
         Command::Batches => batch::list(&session, out).await,
         Command::Pause { batch } => batch::control(&session, batch, "pause", out).await,
         Command::Resume { batch } => batch::control(&session, batch, "resume", out).await,

@@ -153,6 +153,7 @@ pub fn refuse_outside(visible: &State, state: &State, area: &Selector, entry: &E
         | Entry::ForgetCommands { .. }
         | Entry::ForgetActs { .. }
         | Entry::RaiseLevel { .. }
+        | Entry::SetValveRules { .. }
         | Entry::ChangeRecovery { .. }
         | Entry::ChangeServers { .. } => Err(coded!(error::PlantOutsideArea { area })),
     }

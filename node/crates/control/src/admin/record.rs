@@ -113,6 +113,7 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
             None => return Audited::NotForUsers,
         },
         Entry::ChangeFleet { changes, .. } => super::fleet::act(state, changes),
+        Entry::SetValveRules { demands, .. } => crate::valve_rules::act(*demands),
         // The first step of removing a line, and the audit log itself.
         Entry::RevokeLines { .. } | Entry::RecordActs { .. } | Entry::Recorded { .. } => return Audited::Elsewhere,
         Entry::CreateCluster { .. }

@@ -87,7 +87,7 @@ impl Admin {
     fn refuse_same_person(&self, state: &State, batch: CommandId, entry: &Entry) -> Result<(), Status> {
         let known = state.commands.batches.get(&batch).filter(|batch| closes_valve(&batch.action));
         let is_same = known.is_some_and(|batch| self.caller.user().is_none_or(|user| user.name == batch.asked_by));
-        if is_same && self.config.commands.second_person_to_close {
+        if is_same && self.valve_demands(state).second_person {
             return Err(self.refused(entry, coded!(error::SecondPersonNeeded)));
         }
         Ok(())

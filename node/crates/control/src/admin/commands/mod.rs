@@ -12,6 +12,7 @@ mod batches;
 mod chosen;
 mod history;
 mod messages;
+mod rules;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,6 +29,7 @@ use protocol::codes::Message;
 use protocol::meter::{Action, CommandId, Dialect};
 use raft_store::state::batch::NewBatch;
 use raft_store::state::command::Command;
+use raft_store::state::valve_rules::Demands;
 use raft_store::state::{Entry, Reply, State, UnixMillis};
 use security::caller::Caller;
 use tokio::sync::watch;
@@ -50,6 +52,20 @@ impl Commands for Admin {
     async fn submit(&self, request: Request<api::SubmitCommandRequest>) -> Result<Response<api::Command>, Status> {
         let asked_by = person(&request, &request.get_ref().asked_by)?;
         self.with_timeout(self.submit_command(request.into_inner(), asked_by)).await
+    }
+
+    async fn get_valve_rules(
+        &self,
+        _: Request<api::GetValveRulesRequest>,
+    ) -> Result<Response<api::ValveRules>, Status> {
+        self.with_timeout(self.valve_rules()).await
+    }
+
+    async fn set_valve_rules(
+        &self,
+        request: Request<api::SetValveRulesRequest>,
+    ) -> Result<Response<api::ValveRules>, Status> {
+        self.with_timeout(self.set_rules(request.into_inner())).await
     }
 
     async fn get(&self, request: Request<api::GetCommandRequest>) -> Result<Response<api::Command>, Status> {
@@ -202,10 +218,18 @@ impl Admin {
     /// Puts the commands of a batch into the queue; the first of them.
     async fn queue(&self, state: &State, at: UnixMillis, batch: NewBatch) -> Result<CommandId, Status> {
         self.check_queue_limit(state, &batch)?;
-        let (settings, closes) = (&self.config.commands, closes_valve(&batch.action));
-        let waits = closes && settings.second_person_to_close;
-        let entry = if waits { Entry::SubmitPausedBatch { at, batch } } else { Entry::SubmitBatch { at, batch } };
-        if closes && settings.reason_to_close && self.caller.reason.trim().is_empty() {
+        // Not by this node's copy of the state: the rules may have been set a moment ago.
+        let demands = if closes_valve(&batch.action) {
+            self.valve_demands(&self.read().await?.state)
+        } else {
+            Demands::default()
+        };
+        let entry = if demands.second_person {
+            Entry::SubmitPausedBatch { at, batch }
+        } else {
+            Entry::SubmitBatch { at, batch }
+        };
+        if demands.reason && self.caller.reason.trim().is_empty() {
             return Err(self.refused(&entry, coded!(error::ReasonNeeded)));
         }
         match self.propose(entry).await? {

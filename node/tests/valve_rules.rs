@@ -1,0 +1,54 @@
+//! The rules for closing valves bind every node, whichever one was told.
+
+use protocol::api::admin::{ControlBatchRequest, GetBatchRequest, SubmitCommandRequest};
+use serde_json::Value;
+
+use crate::harness::{Node, cluster_of, complaint, eventually, import_lines, run};
+
+fn rules(node: &Node, options: &[&str]) -> Result<Value, String> {
+    let output = run(&[&["--at", &node.address(), "-o", "json", "command", "rules"], options].concat());
+    serde_json::from_slice(&output.stdout).map_err(|_| complaint(&output))
+}
+
+async fn until_second_person(node: &Node, is_on: bool) -> Value {
+    let is_so = |rules: &Value| rules["second_person_to_close"] == is_on;
+    eventually("the rule changes", || async { rules(node, &[]).ok().filter(is_so) }).await
+}
+
+/// The id of the command, and whether it waits for approval.
+async fn close(node: &Node) -> Result<(u64, bool), String> {
+    let request =
+        SubmitCommandRequest { meter: "M0".to_owned(), action: "valve-close".to_owned(), ..Default::default() };
+    let id = node.commands().submit(request).await.map_err(|status| status.message().to_owned())?.into_inner().id;
+    let batch = node.commands().get_batch(GetBatchRequest { id }).await.expect("it is new").into_inner();
+    Ok((id, batch.paused_at != 0))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_one_node_or_an_administrator_demands_holds_on_the_other_nodes() {
+    const SETTING: &str = "[commands]\nsecond_person_to_close = true\n";
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let mut nodes = cluster_of(dir.path(), &[String::new(), SETTING.to_owned()]).await;
+    import_lines(&nodes[0], 1).await;
+    assert_eq!(until_second_person(&nodes[0], true).await["second_person_configured_on"][0], "n2");
+
+    nodes[1].kill();
+    let (id, waits) = close(&nodes[0]).await.expect("queued");
+    assert!(waits, "the only node with the setting is dead");
+    let same = nodes[0].commands().control_batch(ControlBatchRequest { id, order: "resume".to_owned() }).await;
+    assert!(same.expect_err("the same person").message().contains("second person"));
+    let refused = rules(&nodes[0], &["--second-person-to-close", "off"]).expect_err("n2 demands it");
+    assert!(refused.contains("configuration of n2"), "{refused}");
+
+    let settings = std::fs::read_to_string(&nodes[1].config).expect("its settings");
+    std::fs::write(&nodes[1].config, settings.replace(SETTING, "")).expect("written");
+    nodes[1].start();
+    until_second_person(&nodes[0], false).await;
+    assert!(!close(&nodes[0]).await.expect("queued").1);
+
+    nodes[1].ready().await;
+    rules(&nodes[0], &["--reason-to-close", "on"]).expect("an administrator may");
+    assert!(close(&nodes[1]).await.expect_err("no reason").contains("needs a reason"));
+    let audit = String::from_utf8(run(&["--at", &nodes[0].address(), "audit", "-o", "csv"]).stdout).expect("text");
+    assert_eq!(audit.matches("valve-rules-set").count(), 3, "{audit}");
+}
