@@ -246,6 +246,10 @@ test-database: release ## the tests of the database and the drain on any server:
 bench-efficiency: release ## 60 meters on lines of 300, 2400 and 9600 bit/s: how much of the lines' time is used (about 11 minutes)
 	$(TARGET)/release/chaos efficiency
 
+.PHONY: bench-estimation
+bench-estimation: needs-compiler ## errors of estimates on real substations: make bench-estimation DATA=FOLDER (docs/develop/benchmarks.md)
+	$(CARGO) run --quiet --release --locked -p hearth-vee --example gaps -- $(DATA)
+
 .PHONY: bench-search
 bench-search: release ## a line of 2400 bit/s searched for 250 secondary addresses: probes, time, all found (about 10 minutes)
 	$(TARGET)/release/chaos search

@@ -85,6 +85,35 @@ async fn a_bill_has_every_household_also_where_a_meter_was_exchanged_or_removed(
 }
 
 #[tokio::test]
+async fn a_false_zero_is_not_billed_and_a_lasting_jump_is_held() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some((server, nodes)) = plant(dir.path(), "").await else { return };
+    let are_copied = || async { (server.sql("SELECT COUNT(*) FROM meter")?.trim() == "2").then_some(()) };
+    eventually("the meters are in the database", are_copied).await;
+    // 40 kWh a day, from 22 December to 10 February.
+    let day = |meter: i64, day: i64| {
+        let (date, kwh) = (format!("'2025-01-01' + INTERVAL {day} DAY"), 7_000 + 40 * day);
+        let shown = if meter == 1 { kwh * i64::from(day != 12) } else { kwh + 5_000_000 * i64::from(day > 19) };
+        let joules = shown * 3_600_000;
+        format!("({meter}, {date}, 1, {date}, {date}, {joules}, {joules}, 'a', 'a', 0, 0, 86400)")
+    };
+    let days: Vec<_> = (-10..=40).flat_map(|number| [day(1, number), day(2, number)]).collect();
+    let columns = "meter_id, day, readings, first_slot, last_slot, energy_first_joule, energy_last_joule, identity_first, \
+                   identity_last, steps_back, doubts, worst_gap_s";
+    let fill = format!("SET time_zone = '+00:00'; INSERT INTO reading_day ({columns}) VALUES {}", days.join(", "));
+    server.sql(&fill).expect("the table is filled");
+
+    let bill = json(&nodes[0], &[&["report", "bill"][..], &JANUARY].concat()).await;
+    let summary = |row: &Value| {
+        let codes = row["remarks"].as_array().expect("a list").iter().filter_map(|remark| remark["code"].as_str());
+        let kwh = row["used"].as_i64().expect("an amount") / 3_600_000;
+        format!("{kwh} {}: {}", row["status"].as_str().expect("text"), codes.collect::<Vec<_>>().join(" "))
+    };
+    let rows: Vec<_> = bill["rows"].as_array().expect("rows").iter().map(summary).collect();
+    assert_eq!(rows, ["1240 measured: outliers-ignored", "1240 held: held unmeasured register-jumped linear"]);
+}
+
+#[tokio::test]
 async fn questions_about_the_past_find_removed_meters_and_refuse_names_that_nobody_had() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some((server, nodes)) = plant(dir.path(), "").await else { return };

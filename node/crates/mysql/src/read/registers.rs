@@ -1,9 +1,8 @@
-//! The counters of meters at the ends of a span, for bills.
+//! The counters of meters in a span, for bills.
 //!
 //! ```text
 //!   reading         the value of one slot, as long as single readings are kept
 //!   reading_day     the first and last value of each day, for ever
-//!   reading_month   whether a counter went back, or another device answered
 //! ```
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -152,21 +151,6 @@ impl Reader {
             let found: Option<Vec<_>> = rows.iter().map(both).collect();
             let found = found.ok_or_else(|| session.unexpected("table", "reading_day"))?;
             Ok(found.into_iter().flatten().collect())
-        };
-        self.connection.run(query).await
-    }
-
-    /// Of these meters those for which a counter went back, or another device answered, in one of the months.
-    pub async fn changed_meters(&self, meters: &[u64], from: Date, to: Date) -> Result<Vec<u64>, DatabaseError> {
-        let sql = format!(
-            "SELECT DISTINCT meter_id FROM reading_month WHERE meter_id IN ({}) AND month >= ? AND month <= ? \
-             AND (steps_back > 0 OR identity_before <> '' AND identity_last <> '' AND identity_before <> identity_last)",
-            list(meters.iter())
-        );
-        let bounds = [from, to].map(|day| day.first_of_month().to_string()).to_vec();
-        let query = async |session: &mut Session| {
-            let rows = session.query(&sql, bounds.clone()).await?;
-            Ok(rows.iter().filter_map(|row| cell(row, 0)).collect())
         };
         self.connection.run(query).await
     }

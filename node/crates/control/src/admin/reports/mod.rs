@@ -1,9 +1,10 @@
 //! Reports: what each meter counted in a span, for bills.
 //!
 //! ```text
-//!   meters of the database, also removed ones --> values at both ends --> where one is missing: further away
-//!                                                                     --> where a device was exchanged: all days
-//!                                             --> parts --> the console
+//!   meters of the database, also removed ones --> every day of the span, and some around it
+//!                                                     --> where an end is missing: days further away
+//!                                                     --> where a register fell or the device changed: that day's readings
+//!                                             --> validation and estimation --> rows
 //! ```
 
 mod bill;
@@ -12,14 +13,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use base::clock::cluster_now;
-use bill::{Part, Remark};
+use bill::Bill;
 use jiff::ToSpan;
 use jiff::civil::Date;
 use mysql::{Counter, DatabaseError, MeterCondition, MeterPlace, PlantZone, Register, Registers};
 use protocol::api::admin as api;
 use protocol::api::admin::reports_server::Reports;
 use protocol::coded;
-use protocol::codes::Message;
+use protocol::meter::MeterId;
 use raft_store::state::UnixMillis;
 use tonic::{Request, Response, Status};
 
@@ -31,6 +32,8 @@ use super::{Admin, selection};
 const PAGE_METERS: u32 = 500;
 /// Parts of a bill that wait for whoever asked for it.
 const QUEUE: usize = 4;
+/// Days on both sides of the span that show what is usual for a meter, and whether a change lasts.
+const NEAR_DAYS: i64 = 14;
 /// How far from an end of the span a register is looked for, days.
 const FAR_DAYS: i64 = 400;
 
@@ -47,7 +50,9 @@ impl Reports for Admin {
             let selected = self.conditions(selector.as_ref());
             let plant = PlantZone::new(&state.plant.calendar.zone);
             let span = span(&request, &plant, cluster_now())?;
-            let billing = Billing { admin: self.clone(), counter: counter(&request.counter)?, selected, plant, span };
+            let counter = counter(&request.counter)?;
+            let bill = Bill { span, plant, limits: bill::limits(counter, &self.config.sanity) };
+            let billing = Billing { admin: self.clone(), counter, selected, bill };
             let total = state.registry.meters.len() as u64;
             Ok(self.stream(None, QUEUE, self.config.admin.export_patience, move |sender| billing.run(sender, total)))
         })
@@ -83,8 +88,7 @@ struct Billing {
     admin: Admin,
     counter: Counter,
     selected: Vec<MeterCondition>,
-    plant: PlantZone,
-    span: (u64, u64),
+    bill: Bill,
 }
 
 impl Billing {
@@ -93,8 +97,10 @@ impl Billing {
         let (mut after, mut done) = (0, 0);
         loop {
             let reader = &self.admin.reader;
-            let meters =
-                reader.meter_places(&self.selected, after, self.span.0, PAGE_METERS).await.map_err(database_error)?;
+            let meters = reader
+                .meter_places(&self.selected, after, self.bill.span.0, PAGE_METERS)
+                .await
+                .map_err(database_error)?;
             let Some(last) = meters.last().map(|meter| meter.id) else { break };
             done += meters.len() as u64;
             after = last;
@@ -111,76 +117,33 @@ impl Billing {
     async fn rows(&self, meters: Vec<MeterPlace>) -> Result<Vec<api::BillRow>, DatabaseError> {
         let ids: Vec<u64> = meters.iter().map(|meter| meter.id).collect();
         let mut registers = self.registers(&ids).await?;
-        let rows = meters.into_iter().flat_map(|meter| {
-            let found = registers.remove(&meter.id).unwrap_or_default();
-            // A meter that was removed and never counted in the span is no part of it.
-            let parts = bill::parts(&found, self.span);
-            let parts =
-                if meter.is_removed && parts.iter().all(|part| part.end.is_none()) { Vec::new() } else { parts };
-            (1..).zip(parts).map(|(number, part)| self.row(&meter, number, &part)).collect::<Vec<_>>()
+        let state = self.admin.cluster.state().state;
+        let rows = meters.iter().flat_map(|meter| {
+            let in_service = state.registry.meters.get(&MeterId(meter.id)).is_some_and(|meter| meter.enabled);
+            self.bill.rows(meter, in_service, &registers.remove(&meter.id).unwrap_or_default())
         });
         Ok(rows.collect())
     }
 
     /// Of each meter as many registers as its bill needs, in the order of time.
     async fn registers(&self, meters: &[u64]) -> Result<BTreeMap<u64, Vec<Register>>, DatabaseError> {
-        let (reader, counter, (from, to)) = (&self.admin.reader, self.counter, self.span);
-        let [first, last] = [from, to].map(|moment| self.plant.day_of(UnixMillis(moment)));
+        let (reader, counter, Bill { span, plant, .. }) = (&self.admin.reader, self.counter, &self.bill);
+        let [first, last] = [span.0, span.1].map(|moment| plant.day_of(UnixMillis(moment)));
         let mut all = RegistersByMeter::default();
-        for (midnight, day) in [(from, first), (to, last)] {
+        for midnight in [span.0, span.1] {
             all.add(reader.registers_at(counter, meters, midnight).await?);
-            all.add(reader.day_registers(counter, meters, days(day, -1), day).await?);
         }
-        let far: Vec<u64> = meters.iter().copied().filter(|meter| !all.has_ends(*meter, self.span)).collect();
+        all.add(reader.day_registers(counter, meters, days(first, -NEAR_DAYS), days(last, NEAR_DAYS)).await?);
+        let far: Vec<u64> = meters.iter().copied().filter(|meter| !all.covers(*meter, *span)).collect();
         if !far.is_empty() {
             all.add(reader.day_registers(counter, &far, days(first, -FAR_DAYS), days(last, FAR_DAYS)).await?);
         }
-        let changed = reader.changed_meters(meters, first, last).await?;
-        if !changed.is_empty() {
-            all.add(reader.day_registers(counter, &changed, days(first, -1), last).await?);
-            for (meter, day) in all.days_of_changes(&changed, &self.plant) {
-                let (begin, end) = self.plant.bounds(day);
-                all.add(reader.readings_between(counter, &[meter], begin, end).await?);
-            }
+        let near = days(first, -NEAR_DAYS)..=days(last, NEAR_DAYS);
+        for (meter, day) in all.days_of_changes(plant).into_iter().filter(|(_, day)| near.contains(day)) {
+            let (begin, end) = plant.bounds(day);
+            all.add(reader.readings_between(counter, &[meter], begin, end).await?);
         }
         Ok(all.sorted())
-    }
-
-    fn row(&self, meter: &MeterPlace, part: u32, found: &Part) -> api::BillRow {
-        let used = found.used();
-        let identity = found.end.as_ref().or(found.begin.as_ref()).map(|register| register.identity.clone());
-        let [begin, end] = [&found.begin, &found.end].map(|register| register.as_ref().map(|register| register.value));
-        let [begin_at, end_at] =
-            [&found.begin, &found.end].map(|register| register.as_ref().map_or(0, |register| register.at));
-        api::BillRow {
-            meter_id: meter.id,
-            meter: meter.name.clone(),
-            line: meter.line.clone(),
-            labels: meter.labels.clone().into_iter().collect(),
-            removed: meter.is_removed,
-            part,
-            identity: identity.unwrap_or_default(),
-            begin,
-            begin_at,
-            end,
-            end_at,
-            used,
-            remarks: found.remarks.iter().map(|remark| self.remark(remark)).collect(),
-        }
-    }
-
-    fn remark(&self, remark: &Remark) -> api::BillRemark {
-        let day = |at: &u64| self.plant.day_of(UnixMillis(*at));
-        let Message { code, parameters, text } = match remark {
-            Remark::Estimated { before, after } => coded!(remark::Estimated { before: day(before), after: day(after) }),
-            Remark::FirstRead(at) => coded!(remark::FirstRead { day: day(at) }),
-            Remark::LastRead(at) => coded!(remark::LastRead { day: day(at) }),
-            Remark::Exchanged => coded!(remark::Exchanged),
-            Remark::WentBack => coded!(remark::RegisterBack),
-            Remark::Doubtful(flags) => coded!(remark::Doubtful { flags: flags.join(", ") }),
-            Remark::NeverRead => coded!(remark::NeverRead),
-        };
-        api::BillRemark { code, text, parameters }
     }
 }
 
@@ -199,16 +162,16 @@ impl RegistersByMeter {
         }
     }
 
-    /// Whether there is a register within a day before each end.
-    fn has_ends(&self, meter: u64, (from, to): (u64, u64)) -> bool {
-        let parts = self.0.get(&meter).map(|registers| registers.values().cloned().collect::<Vec<_>>());
-        parts.is_some_and(|registers| bill::parts(&registers, (from, to)).iter().all(|part| part.remarks.is_empty()))
+    /// Whether there are registers at or beyond both ends.
+    fn covers(&self, meter: u64, (from, to): (u64, u64)) -> bool {
+        let times = || self.0.get(&meter).into_iter().flat_map(BTreeMap::keys).map(|(at, _)| *at);
+        times().next().is_some_and(|first| first <= from) && times().next_back().is_some_and(|last| last >= to)
     }
 
     /// The days on which a counter went back or another device answered: only single readings tell when.
-    fn days_of_changes(&self, meters: &[u64], plant: &PlantZone) -> BTreeSet<(u64, Date)> {
+    fn days_of_changes(&self, plant: &PlantZone) -> BTreeSet<(u64, Date)> {
         let mut days = BTreeSet::new();
-        for (meter, registers) in meters.iter().filter_map(|meter| self.0.get_key_value(meter)) {
+        for (meter, registers) in &self.0 {
             for (one, next) in registers.values().zip(registers.values().skip(1)) {
                 if next.value < one.value || next.identity != one.identity {
                     days.extend([one.at, next.at].map(|at| (*meter, plant.day_of(UnixMillis(at)))));

@@ -1,0 +1,232 @@
+//! What a meter consumed in a period, device by device, and how far that can be trusted.
+
+use crate::estimation::{Estimator, Method};
+use crate::history::{Event, History, Point, Tail};
+use crate::{DAY, HOUR};
+
+/// A reading at most this far from a boundary is the value at the boundary.
+const AT_BOUNDARY: u64 = HOUR;
+/// A meter that has been silent for longer is held for review.
+const SILENT_MAX: u64 = 31 * DAY;
+
+/// The worse ones last.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Status {
+    Measured,
+    Estimated,
+    /// A person has to look at it. The amount leaves out what is implausible.
+    Held,
+}
+
+/// What there is to know about an amount.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Remark {
+    /// A boundary lies between the readings of these times.
+    Interpolated { before: u64, after: u64, method: Method },
+    /// The consumption between the readings of these times was not measured. `method` is `None` if nothing could be estimated.
+    Unmeasured { before: u64, after: u64, method: Option<Method> },
+    /// The last good reading is of this time. `method` is `None` if nothing could be estimated.
+    Silent { since: u64, is_long: bool, method: Option<Method> },
+    /// The meter was taken out of service after its last reading, of this time.
+    Ended { at: u64 },
+    /// The first reading is of this time.
+    FirstRead { at: u64 },
+    /// It happened before the reading of this time.
+    Event { event: Event, at: u64 },
+    /// So many false zeros and spikes are ignored, the first of this time.
+    Outliers { count: usize, first: u64 },
+    /// The register fell back a little before the reading of this time.
+    WentBack { at: u64 },
+    /// The readings after this time do not fit the earlier ones, and no later one says whether that lasts.
+    Unconfirmed { since: u64 },
+    /// There is no good reading before the period's end.
+    NeverRead,
+}
+
+impl Remark {
+    pub const fn status(self) -> Status {
+        match self {
+            Self::Event { event: Event::UnitChange | Event::Jump | Event::Frozen | Event::OtherRegister, .. }
+            | Self::Unmeasured { method: None, .. }
+            | Self::Silent { is_long: true, .. }
+            | Self::Silent { method: None, .. }
+            | Self::Unconfirmed { .. }
+            | Self::NeverRead => Status::Held,
+            Self::Interpolated { .. } | Self::Unmeasured { .. } | Self::Silent { .. } => Status::Estimated,
+            Self::Event { event: Event::Rollover | Event::Exchange | Event::Reset, .. }
+            | Self::Ended { .. }
+            | Self::FirstRead { .. }
+            | Self::Outliers { .. }
+            | Self::WentBack { .. } => Status::Measured,
+        }
+    }
+}
+
+/// What the register showed, or would have shown.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Boundary {
+    pub at: u64,
+    pub value: i64,
+}
+
+/// The consumption of one device, or of one register between two resets.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Part {
+    pub device: String,
+    pub begin: Option<Boundary>,
+    pub end: Option<Boundary>,
+    /// Differs from `end - begin` where a remark names an event.
+    pub used: Option<i64>,
+    pub remarks: Vec<Remark>,
+}
+
+impl Part {
+    pub fn status(&self) -> Status {
+        self.remarks.iter().map(|remark| remark.status()).max().unwrap_or(Status::Measured)
+    }
+
+    fn note(&mut self, remark: Remark) {
+        if !self.remarks.contains(&remark) {
+            self.remarks.push(remark);
+        }
+    }
+
+    /// Adds a stretch from `begin` to `end`.
+    fn extend(&mut self, begin: Boundary, end: Boundary, used: i64) {
+        self.begin.get_or_insert(begin);
+        (self.end, self.used) = (Some(end), Some(self.used.unwrap_or(0).saturating_add(used)));
+    }
+}
+
+const fn boundary(point: &Point) -> Boundary {
+    Boundary { at: point.reading.at, value: point.reading.value }
+}
+
+/// At least one part. A meter that is not `in_service` any more has used nothing since its last reading.
+pub fn consumption(history: &History, period: (u64, u64), in_service: bool, estimator: Estimator<'_>) -> Vec<Part> {
+    let (from, to) = (nearest_reading(history, period.0), nearest_reading(history, period.1));
+    let Some(first) = history.points.first().filter(|first| first.reading.at <= to) else {
+        return vec![Part { remarks: vec![Remark::NeverRead], ..Part::default() }];
+    };
+    let mut walk = Walk { history, estimator, period: (from, to.max(from)), done: Vec::new(), part: Part::default() };
+    if first.reading.at > from {
+        walk.part.note(Remark::FirstRead { at: first.reading.at });
+    }
+    let begin = history.after(from).saturating_sub(1);
+    for (place, point) in history.points.iter().enumerate().skip(begin).take_while(|(_, point)| point.reading.at <= to)
+    {
+        if point.reading.at >= from {
+            walk.part.extend(boundary(point), boundary(point), 0);
+        }
+        if !point.reading.device.is_empty() {
+            walk.part.device.clone_from(&point.reading.device);
+        }
+        match history.points.get(place + 1) {
+            _ if point.reading.at == to => {}
+            Some(next) => walk.step(place, point, next),
+            None => walk.beyond_last(place, point, in_service),
+        }
+    }
+    walk.finish(period)
+}
+
+fn nearest_reading(history: &History, at: u64) -> u64 {
+    let next = history.after(at);
+    let around = [next.checked_sub(1), Some(next)].into_iter().flatten().filter_map(|place| history.points.get(place));
+    let close = around.map(|point| point.reading.at).filter(|read| read.abs_diff(at) <= AT_BOUNDARY);
+    close.min_by_key(|read| read.abs_diff(at)).unwrap_or(at)
+}
+
+/// Goes through the steps that overlap a period.
+struct Walk<'a> {
+    history: &'a History,
+    estimator: Estimator<'a>,
+    period: (u64, u64),
+    done: Vec<Part>,
+    part: Part,
+}
+
+impl Walk<'_> {
+    fn step(&mut self, place: usize, point: &Point, next: &Point) {
+        let (span, (from, to)) = ((point.reading.at, next.reading.at), self.period);
+        let (before, after) = span;
+        let mut amount = next.step;
+        if !next.is_known {
+            let estimate = self.estimator.carry_on(self.history, place, span);
+            amount = amount.max(estimate.map_or(0, |(amount, _)| amount));
+            self.part.note(Remark::Unmeasured { before, after, method: estimate.map(|(_, method)| method) });
+        }
+        if self.history.unconfirmed.contains(&before) {
+            self.part.note(Remark::Unconfirmed { since: before });
+        }
+        let [begin, end] = [from.max(before), to.min(after)].map(|at| {
+            if at == before || at == after {
+                return (at, if at == before { 0 } else { amount });
+            }
+            let (share, method) = self.estimator.scale(amount, span, (before, at));
+            if next.is_known {
+                self.part.note(Remark::Interpolated { before, after, method });
+            }
+            (at, share.clamp(amount.min(0), amount.max(0)))
+        });
+        let shown = |(at, share): (u64, i64)| Boundary { at, value: point.reading.value.saturating_add(share) };
+        self.part.extend(shown(begin), shown(end), end.1 - begin.1);
+        match next.event {
+            Some(event) => self.event(event, after),
+            None if amount < 0 => self.part.note(Remark::WentBack { at: after }),
+            None => {}
+        }
+    }
+
+    fn event(&mut self, event: Event, at: u64) {
+        self.part.note(Remark::Event { event, at });
+        if matches!(event, Event::Exchange | Event::Reset) && at < self.period.1 {
+            let next = Part { remarks: vec![Remark::Event { event, at }], ..Part::default() };
+            self.done.push(std::mem::replace(&mut self.part, next));
+        }
+    }
+
+    fn beyond_last(&mut self, place: usize, last: &Point, in_service: bool) {
+        let (since, (from, to)) = (last.reading.at, self.period);
+        match self.history.tail {
+            Some(Tail::Frozen) => self.part.note(Remark::Event { event: Event::Frozen, at: since }),
+            Some(Tail::Unconfirmed) => self.part.note(Remark::Unconfirmed { since }),
+            None => {}
+        }
+        if !in_service {
+            return self.part.note(Remark::Ended { at: since });
+        }
+        let [begin, end] = [from.max(since), to].map(|at| {
+            let (used, method) = self.estimator.carry_on(self.history, place, (since, at))?;
+            Some((Boundary { at, value: last.reading.value.saturating_add(used) }, method))
+        });
+        if let Some(((begin, _), (end, _))) = begin.zip(end) {
+            self.part.extend(begin, end, end.value - begin.value);
+        }
+        self.part.note(Remark::Silent {
+            since,
+            is_long: to - since > SILENT_MAX,
+            method: end.map(|(_, method)| method),
+        });
+    }
+
+    fn finish(mut self, (from, to): (u64, u64)) -> Vec<Part> {
+        self.done.push(self.part);
+        for part in &mut self.done {
+            let (begin, end) = (part.begin.map_or(from, |begin| begin.at), part.end.map_or(to, |end| end.at));
+            let mut earlier = self.history.points.iter().take(self.history.after(begin)).rev();
+            let installed =
+                earlier.find(|point| point.event == Some(Event::Exchange)).map_or(0, |point| point.reading.at);
+            if let Some(at) =
+                self.history.unit_changes.iter().copied().filter(|at| (installed..=end).contains(at)).max()
+            {
+                part.note(Remark::Event { event: Event::UnitChange, at });
+            }
+            let mut outliers = self.history.outliers.iter().filter(|at| (begin..=end).contains(at));
+            if let Some(first) = outliers.next() {
+                part.remarks.push(Remark::Outliers { count: 1 + outliers.count(), first: *first });
+            }
+        }
+        self.done
+    }
+}

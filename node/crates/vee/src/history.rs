@@ -1,0 +1,94 @@
+//! A meter's validated history.
+
+use crate::{DAY, HOUR};
+
+/// What a register showed.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Reading {
+    pub at: u64,
+    pub value: i64,
+    /// The serial number of the device; empty if it sent none.
+    pub device: String,
+    /// The meter reported an error of its own.
+    pub has_error: bool,
+    /// The meter sent another unit than before.
+    pub unit_changed: bool,
+}
+
+/// Why the register's difference between two readings is not the consumption.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Event {
+    /// The register passed its largest value, and went on from zero.
+    Rollover,
+    /// Another serial number answered.
+    Exchange,
+    /// The register began again from zero, without another serial number.
+    Reset,
+    /// The register went on in another unit. Nothing says which of the two is right.
+    UnitChange,
+    /// The register rose or fell by an implausible amount, and went on from there.
+    Jump,
+    /// The register stood still while the meter reported an error.
+    Frozen,
+    /// For a while another register counted, under the same serial number or none.
+    OtherRegister,
+}
+
+/// A good reading.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Point {
+    pub reading: Reading,
+    /// What happened since the point before.
+    pub event: Option<Event>,
+    /// The consumption since the point before; at least this much if `is_known` is false.
+    pub step: i64,
+    pub is_known: bool,
+    /// The sum of all steps up to here.
+    pub counted: i64,
+    /// How many steps up to here are not known.
+    pub unknown_steps: u32,
+}
+
+/// Made by [`History::validate`].
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct History {
+    pub(crate) points: Vec<Point>,
+    /// When the false zeros and spikes were read.
+    pub(crate) outliers: Vec<u64>,
+    /// From these times on, the device may count in a wrong unit.
+    pub(crate) unit_changes: Vec<u64>,
+    /// After the readings of these times, a device sent values that did not fit, until it was exchanged.
+    pub(crate) unconfirmed: Vec<u64>,
+    /// Why the newest readings are no points.
+    pub(crate) tail: Option<Tail>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Tail {
+    /// They do not fit the earlier ones, and no later one says whether they last.
+    Unconfirmed,
+    Frozen,
+}
+
+/// Between two readings that are at most this far apart, consumption counts as steady. The longest day has 25 hours.
+pub(crate) const STEADY: u64 = DAY + 2 * HOUR;
+
+impl History {
+    /// The place of the first point after `at`.
+    pub(crate) fn after(&self, at: u64) -> usize {
+        self.points.partition_point(|point| point.reading.at <= at)
+    }
+
+    /// The running total at `at` if there are readings close around it, with the number of unknown steps before it.
+    pub(crate) fn measured_at(&self, at: u64) -> Option<(f64, u32)> {
+        let next = self.after(at);
+        let before = self.points.get(next.checked_sub(1)?)?;
+        if before.reading.at == at {
+            return Some((before.counted as f64, before.unknown_steps));
+        }
+        let after = self.points.get(next).filter(|after| after.is_known)?;
+        let span = after.reading.at - before.reading.at;
+        let share = (at - before.reading.at) as f64 / span as f64;
+        (span <= STEADY).then_some((before.counted as f64 + after.step as f64 * share, before.unknown_steps))
+    }
+}

@@ -1,0 +1,27 @@
+//! Validation and estimation of meter readings (VEE): from what a register showed to what was consumed. No I/O and no clock.
+//!
+//! ```text
+//!   readings --> validation --> History: good readings, and what lies between each two --+--> consumption in any period
+//!   neighbours' histories, outdoor temperatures --> Estimator ---------------------------+
+//! ```
+//!
+//! Values are integers in the register's fixed unit, and times are Unix milliseconds. Consumption is the difference of one running
+//! total, so adjacent periods add up exactly.
+
+mod consumption;
+mod degree_days;
+mod estimation;
+mod history;
+mod plausibility;
+#[cfg(test)]
+mod tests;
+mod validation;
+
+pub use consumption::{Boundary, Part, Remark, Status, consumption};
+pub use degree_days::DegreeDays;
+pub use estimation::{Estimator, Method};
+pub use history::{Event, History, Reading};
+pub use plausibility::Limits;
+
+const HOUR: u64 = 3_600_000;
+const DAY: u64 = 24 * HOUR;
