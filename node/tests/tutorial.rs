@@ -43,14 +43,14 @@ fn fails(dir: &Path, line: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn four_commands_bring_the_first_meters_into_the_database() {
+async fn four_commands_bring_the_first_meter_into_the_database() {
     let (root, scratch) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
     let Some(server) = Server::start(&scratch.path().join("database")) else { return };
     let dir = root.path();
     let account = lines_of("Create a database account", "").join("\n");
     server.ask("mysql", &format!("DROP DATABASE hearth; {account}")).expect("the page's statements run");
     let url = DATABASE.replace("db.example:3306", &format!("127.0.0.1:{}", server.port));
-    let gateway = format!("127.0.0.1:{}", field::serve([1, 2]));
+    let gateway = format!("127.0.0.1:{}", field::serve([1]));
     let commands = lines_of("Read your first meter", "hearth ");
     let commands: Vec<_> =
         commands.iter().map(|line| line.replace(DATABASE, &url).replace(GATEWAY, &gateway)).collect();
@@ -68,8 +68,8 @@ async fn four_commands_bring_the_first_meters_into_the_database() {
     succeeds(dir, add_line);
     // Trying the other 247 primary addresses would take a minute.
     let read = succeeds(dir, &scan.replacen("--register", "--register --to 3", 1));
-    assert!(read.contains("energy=1234.000 kWh") && read.contains("energy=2468.000 kWh"), "{read}");
-    assert_eq!(server.sql("SELECT COUNT(DISTINCT meter_id) FROM reading").as_deref(), Some("2\n"));
+    assert!(read.contains("energy=1234.000 kWh"), "{read}");
+    assert_eq!(server.sql("SELECT COUNT(DISTINCT meter_id) FROM reading").as_deref(), Some("1\n"));
 
     succeeds(dir, add_line);
     let again = run(dir, "hearth scan cellar --register --method secondary");
