@@ -6,8 +6,8 @@ use std::sync::OnceLock;
 
 /// `mariadb`, the default, or `mysql`.
 const CHOICE: &str = "HEARTH_TEST_SERVER";
-/// Where `.ci/need mysql` puts the programs.
-const MYSQL_PROGRAMS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../.tools/mysql/bin");
+/// Where `.ci/need mysql` puts the programs, in the workspace. The two packages that have this file lie at different depths.
+const MYSQL_PROGRAMS: &str = ".tools/mysql/bin";
 const MARIADB_PROGRAMS: [&str; 4] = ["/usr/sbin", "/usr/bin", "/usr/local/sbin", "/usr/local/bin"];
 /// Smaller files and fewer flushes. Commits still survive a killed server, and SQL behaves as by default.
 const MYSQL_OPTIONS: [&str; 5] = [
@@ -37,7 +37,11 @@ impl Kind {
     pub fn program(self, mariadb: &str, mysql: &str) -> Option<PathBuf> {
         match self {
             Self::MariaDb => MARIADB_PROGRAMS.iter().map(|dir| Path::new(dir).join(mariadb)).find(|path| path.exists()),
-            Self::MySql => Path::new(MYSQL_PROGRAMS).join(mysql).canonicalize().ok(),
+            Self::MySql => {
+                let mut above = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
+                let workspace = above.find(|dir| dir.join("Cargo.lock").exists())?;
+                workspace.join(MYSQL_PROGRAMS).join(mysql).canonicalize().ok()
+            }
         }
     }
 
