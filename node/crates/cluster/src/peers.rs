@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use hyper_util::client::legacy::connect::HttpConnector;
+use protocol::coded;
 use protocol::meter::NodeId;
 use security::tls::certificate::NodeName;
 use security::tls::connector::{Connector, Trust};
@@ -114,7 +115,7 @@ impl Peers {
 pub fn owner_error(status: Status, node: NodeId) -> Status {
     match status.code() {
         Code::Unavailable | Code::Unknown | Code::Cancelled | Code::Internal => {
-            Status::unavailable(format!("node {node}, which owns the line, does not answer: {}", status.message()))
+            coded!(error::OwnerUnreachable { node, error: status.message() }).unavailable()
         }
         _ => status,
     }

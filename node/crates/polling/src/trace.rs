@@ -16,6 +16,8 @@ use futures::stream::{self, BoxStream};
 use protocol::api::admin::{TracePiece, trace_piece};
 use protocol::api::peer::ListenRequest;
 use protocol::api::peer::trace_server::Trace;
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::{CommandId, LineId, MeterId, NodeId};
 use raft_store::state::UnixMillis;
 use tokio::sync::mpsc;
@@ -87,8 +89,14 @@ struct Subscription {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("{0} listeners are served by the line's node already (trace.listeners): try again later")]
+#[error("{}", self.message())]
 pub struct TooManySubscribers(usize);
+
+impl TooManySubscribers {
+    fn message(&self) -> Message {
+        coded!(error::ListenersTooMany { most: self.0 })
+    }
+}
 
 impl Traces {
     pub fn new(config: &config::Trace) -> Self {
@@ -212,7 +220,7 @@ impl Trace for TraceService {
 
     async fn listen(&self, request: Request<ListenRequest>) -> Result<Response<Self::ListenStream>, Status> {
         let line = LineId(request.into_inner().line);
-        let subscriber = self.traces.subscribe(line).map_err(|error| Status::resource_exhausted(error.to_string()))?;
+        let subscriber = self.traces.subscribe(line).map_err(|error| error.message().resource_exhausted())?;
         let node = self.node;
         let pieces = stream::unfold(Some(subscriber), move |subscriber| next_message(subscriber, node));
         Ok(Response::new(pieces.boxed()))
@@ -227,10 +235,7 @@ async fn next_message(
     let mut subscriber = subscriber?;
     Some(match subscriber.next().await {
         Some(piece) => (Ok(message(piece, node)), Some(subscriber)),
-        None => {
-            let text = format!("node {node} does not serve the line any more: it released it, or its lease ended");
-            (Err(Status::aborted(text)), None)
-        }
+        None => (Err(coded!(error::TraceLineGone { node }).aborted()), None),
     })
 }
 

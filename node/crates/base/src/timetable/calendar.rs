@@ -8,12 +8,17 @@ use jiff::tz::{AmbiguousOffset, TimeZone, TimeZoneDatabase};
 use jiff::{Timestamp, ToSpan};
 use protocol::coded;
 use protocol::codes::Message;
-
 use raft_store::state::plant::calendar::{Calendar, Date, MonthDay};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("zone \"{0}\" is not known: write an IANA name such as Asia/Shanghai, Europe/Helsinki or UTC")]
+#[error("{}", self.message())]
 pub struct NoSuchZone(pub String);
+
+impl NoSuchZone {
+    pub fn message(&self) -> Message {
+        coded!(error::ZoneUnknown { zone: self.0 })
+    }
+}
 
 /// A time zone. Its rules come with this release, not from the machine: nodes of one release agree on them.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -115,7 +120,7 @@ pub fn parse_calendar<'a>(
     season: &str,
     seasons: impl IntoIterator<Item = (u32, &'a str)>,
 ) -> Result<(Calendar, Zone), Message> {
-    let parsed = Zone::named(zone).map_err(|error| Message::uncoded(error.to_string()))?;
+    let parsed = Zone::named(zone).map_err(|error| error.message())?;
     let yearly = if season.is_empty() { None } else { Some(days::<MonthDay>(season, "11-15..03-15")?) };
     let mut own = BTreeMap::new();
     for (year, text) in seasons {

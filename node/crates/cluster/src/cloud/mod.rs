@@ -21,6 +21,7 @@ pub mod user_data;
 use std::collections::BTreeSet;
 
 pub use openstack::{Finding, OpenStack};
+use protocol::codes::fault;
 use raft_store::state::UnixMillis;
 
 /// What a cloud can do. Every call may fail although it was carried out: the caller looks before it repeats one.
@@ -131,11 +132,11 @@ pub enum CloudError {
 impl CloudError {
     pub const fn code(&self) -> &'static str {
         match self {
-            Self::Settings(_) => "cloud-settings",
-            Self::Login(_) => "cloud-login",
-            Self::Away(_) => "cloud-away",
-            Self::Quota(_) => "cloud-quota",
-            Self::Refused(_) => "cloud-refused",
+            Self::Settings(_) => fault::CloudSettings::CODE,
+            Self::Login(_) => fault::CloudLogin::CODE,
+            Self::Away(_) => fault::CloudAway::CODE,
+            Self::Quota(_) => fault::CloudQuota::CODE,
+            Self::Refused(_) => fault::CloudRefused::CODE,
         }
     }
 }

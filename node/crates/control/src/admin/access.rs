@@ -201,9 +201,7 @@ impl Access for Admin {
         let made_by = Caller::of(&request).user().map(|user| user.name.clone()).unwrap_or_default();
         let api::CreateJoinTokenRequest { uses, valid_ms } = request.into_inner();
         if uses > JOIN_USES_MAX {
-            return Err(Status::invalid_argument(format!(
-                "{uses} uses: a token lets in {JOIN_USES_MAX} nodes at most"
-            )));
+            return Err(coded!(error::JoinUsesTooMany { uses, most: JOIN_USES_MAX }).invalid_argument());
         }
         self.with_timeout(async {
             let state = self.read().await?.state;
@@ -241,7 +239,7 @@ impl Access for Admin {
         self.with_timeout(async {
             let state = self.read().await?.state;
             let before = state.access.signing_authority();
-            let before = before.ok_or_else(|| Status::unavailable("the cluster is just being created"))?;
+            let before = before.ok_or_else(|| coded!(error::ClusterBeingCreated).unavailable())?;
             let new = if certificate.is_empty() {
                 authority::create_after(Some(before), &state.membership.cluster_name, wall_now())
             } else {

@@ -99,7 +99,7 @@ impl Admin {
         if zone.is_empty() {
             return Ok(PlantZone::new(&self.state().plant.calendar.zone));
         }
-        Zone::named(zone).map_err(|error| Status::invalid_argument(error.to_string()))?;
+        Zone::named(zone).map_err(|error| error.message().invalid_argument())?;
         Ok(PlantZone::new(zone))
     }
 }

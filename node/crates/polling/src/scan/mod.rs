@@ -15,6 +15,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use base::config;
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::{Epoch, LineId};
 use protocol::scan::{Plan, Progress, Sighting};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
@@ -32,17 +34,25 @@ pub struct ScanUpdate {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum ScanError {
-    #[error("this node does not serve the line under epoch {0}: ask again")]
     NotHere(Epoch),
-    #[error("the line is being scanned already: wait for the end of that scan, or end it")]
     Busy,
-    #[error("{0} lines of this node are being scanned already (survey.at_once): try again later")]
     TooMany(usize),
-    #[error("the line goes to another node: scan it again there")]
     Released,
-    #[error("{0}")]
     Failed(String),
+}
+
+impl ScanError {
+    pub fn message(&self) -> Message {
+        match self {
+            Self::NotHere(epoch) => coded!(error::ScanEpochOver { epoch }),
+            Self::Busy => coded!(error::ScanUnderWay),
+            Self::TooMany(most) => coded!(error::ScansTooMany { most }),
+            Self::Released => coded!(error::ScanLineMoves),
+            Self::Failed(why) => Message::uncoded(why),
+        }
+    }
 }
 
 /// The scans that are requested of this node; clones share them.

@@ -5,6 +5,8 @@ use futures::stream::{self, BoxStream};
 use protocol::api::admin::{FoundMeter, ScanLineRequest, ScanReport};
 use protocol::api::peer::SurveyRequest;
 use protocol::api::peer::survey_server::Survey;
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::mbus::selection::Selection;
 use protocol::meter::{Epoch, LineId, NodeId};
 use protocol::profile::Catalogue;
@@ -35,7 +37,7 @@ impl Survey for ScanService {
     async fn scan(&self, request: Request<SurveyRequest>) -> Result<Response<Self::ScanStream>, Status> {
         let SurveyRequest { line, epoch, caller, wanted } = request.into_inner();
         let wanted = wanted.unwrap_or_default();
-        let plan = plan(&wanted, self.most_probes).map_err(Status::invalid_argument)?;
+        let plan = plan(&wanted, self.most_probes).map_err(Message::invalid_argument)?;
         let methods = wanted.methods.join(" ");
         let reports = self.requests.ask(LineId(line), Epoch(epoch), plan)?;
         tracing::info!(line = %wanted.name, %caller, %methods, "a scan begins");
@@ -58,38 +60,34 @@ async fn next_message(
             (Ok(report_message(report, node, &profiles)), goes_on)
         }
         Some(Err(error)) => (Err(error.into()), None),
-        None => {
-            let text = format!("node {node} does not serve the line any more: scan again at its next owner");
-            (Err(Status::aborted(text)), None)
-        }
+        None => (Err(coded!(error::ScanLineGone { node }).aborted()), None),
     })
 }
 
 impl From<ScanError> for Status {
     fn from(error: ScanError) -> Self {
-        let text = error.to_string();
+        let message = error.message();
         match error {
-            ScanError::NotHere(_) | ScanError::Released => Self::aborted(text),
-            ScanError::Busy | ScanError::Failed(_) => Self::failed_precondition(text),
-            ScanError::TooMany(_) => Self::resource_exhausted(text),
+            ScanError::NotHere(_) | ScanError::Released => message.aborted(),
+            ScanError::Busy | ScanError::Failed(_) => message.failed_precondition(),
+            ScanError::TooMany(_) => message.resource_exhausted(),
         }
     }
 }
 
 /// The plan of a scan that makes at most `most` probes.
-fn plan(asked: &ScanLineRequest, most: u32) -> Result<Plan, String> {
-    let methods = asked.methods.iter().map(|word| word.parse::<Method>().map_err(|error| error.to_string()));
-    let methods: Vec<Method> = methods.collect::<Result<_, _>>()?;
+fn plan(asked: &ScanLineRequest, most: u32) -> Result<Plan, Message> {
+    let methods: Vec<Method> = asked.methods.iter().map(|word| word.parse()).collect::<Result<_, _>>()?;
     if methods.is_empty() {
-        return Err("methods \"\": name at least one of primary, secondary, cjt188, modbus".to_owned());
+        return Err(coded!(error::ScanMethodsEmpty));
     }
     let bound = |field: &str, value: Option<u32>, otherwise: u8| match value.map_or(Ok(otherwise), u8::try_from) {
         Ok(bound) if bound <= *PRIMARY.end() => Ok(bound),
-        _ => Err(format!("{field} {}: write an address from 0 to 250", value.unwrap_or_default())),
+        _ => Err(coded!(error::ScanBoundWrong { bound: field, address: value.unwrap_or_default() })),
     };
     let (from, to) = (bound("from", asked.from, *PRIMARY.start())?, bound("to", asked.to, *PRIMARY.end())?);
     if from > to {
-        return Err(format!("from {from} to {to}: begin with the lower address"));
+        return Err(coded!(error::ScanRangeReversed { from, to }));
     }
     let within = if asked.mask.is_empty() { ANYBODY } else { selection(&asked.mask)? };
     let most_probes = if asked.probes == 0 { most } else { asked.probes.min(most) };
@@ -98,12 +96,8 @@ fn plan(asked: &ScanLineRequest, most: u32) -> Result<Plan, String> {
     Ok(Plan { methods, primary: from..=to, units, within, hex_digits, most_probes })
 }
 
-fn selection(mask: &str) -> Result<Selection, String> {
-    let wrong = || {
-        format!(
-            "mask \"{mask}\": write 8 digits of the identification, F for any, or 16 with maker, version and medium"
-        )
-    };
+fn selection(mask: &str) -> Result<Selection, Message> {
+    let wrong = || coded!(error::ScanMaskWrong { mask });
     let is_hex = mask.bytes().all(|c| c.is_ascii_hexdigit());
     let whole = match mask.len() {
         8 => format!("{mask}FFFFFFFF"),
@@ -150,7 +144,7 @@ mod tests {
     fn asked(change: impl FnOnce(&mut ScanLineRequest)) -> Result<Plan, String> {
         let mut request = ScanLineRequest { methods: vec!["secondary".to_owned()], ..ScanLineRequest::default() };
         change(&mut request);
-        plan(&request, 500)
+        plan(&request, 500).map_err(|message| message.text)
     }
 
     #[test]

@@ -22,6 +22,8 @@ use base::config;
 pub use code_flow::{AuthorizationResponse, BrowserLogin};
 pub use device::{DeviceAnswer, DeviceLogin};
 pub use person::{Person, is_from_provider};
+use protocol::coded;
+use protocol::codes::Message;
 use provider::{Provider, Tokens};
 use tokio::sync::{Semaphore, SemaphorePermit};
 
@@ -46,8 +48,12 @@ pub enum OpenIdError {
     /// This person, or this login, is not let in.
     #[error("{0}")]
     Refused(String),
-    #[error("{AT_ONCE} logins with the OpenID provider are under way on this node: try again, or use another node")]
+    #[error("{}", busy())]
     Busy,
+}
+
+pub fn busy() -> Message {
+    coded!(error::ProviderLoginsTooMany { most: AT_ONCE })
 }
 
 impl OpenId {

@@ -3,7 +3,7 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
 import { FleetReplySchema, type MachineSchema, NodeHealth, NodeSchema } from "../../../api/generated/admin_pb";
 import { message } from "../../../api/numbers";
-import { FAULTS } from "./faults";
+import { faultText } from "./faults";
 import { expectedNodes, inOrder, isChanging, loadPercent, phaseOf } from "./machines";
 import { w } from "./words";
 
@@ -64,8 +64,8 @@ test("each phase of a machine and each reason for more or fewer nodes has its te
   expect(Object.keys(w)).toEqual(expect.arrayContaining([...phases, ...phases.map((phase) => `${phase}Text`), ...reasons]));
 });
 
-test("each fault that the cluster knows has its text, and no text is left over", () => {
-  const code = ["../../cluster/src/cloud/mod.rs", "leader/fleet/mod.rs", "leader/fleet/steps.rs"].map(source).join("\n");
-  const known = new Set([...code.matchAll(/"(cloud-[a-z-]+)"/g)].map(([, name]) => name!));
-  expect(Object.keys(FAULTS).sort()).toEqual([...known].sort());
+test("a fault has its own remedy or is retried, and an unknown one stands for itself", () => {
+  const text = (fault: string) => faultText(fleet([{ fault }]).machines[0]!);
+  expect(text("cloud-quota")).toEqual(["The cloud's quota is used up", expect.stringContaining("larger quota")]);
+  expect(text("cloud-later")).toEqual(["cloud-later", "Retrying; retire the machine to give up"]);
 });

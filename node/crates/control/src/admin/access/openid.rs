@@ -118,7 +118,7 @@ impl Admin {
     fn refused_login(&self, error: &OpenIdError) -> Status {
         let text = error.to_string();
         match error {
-            OpenIdError::Busy => Status::resource_exhausted(text),
+            OpenIdError::Busy => security::openid::busy().resource_exhausted(),
             OpenIdError::Provider(_) => {
                 // Also somebody who has made up what the provider refuses.
                 self.logins.failed_at_provider(self.caller.address.map(|address| address.ip()));

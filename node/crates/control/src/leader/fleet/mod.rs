@@ -27,6 +27,7 @@ use cluster::{Applied, Cluster, ProposeError};
 use inventory::{Inventory, Orphan, Resources, ServerLookup};
 use protocol::api::admin as api;
 use protocol::coded;
+use protocol::codes::fault;
 use protocol::meter::NodeId;
 use raft_store::state::access::JoinToken;
 use raft_store::state::fleet::{FleetChange, Machine};
@@ -191,7 +192,7 @@ impl<C: Cloud> FleetKeeper<C> {
             Ok(()) if ends_fault => self.set_fault(name, machine, None).await,
             Ok(()) => {}
             Err(error) => {
-                let code = if let StepError::Cloud(error) = &error { error.code() } else { "cloud-step" };
+                let code = if let StepError::Cloud(error) = &error { error.code() } else { fault::CloudStep::CODE };
                 let refusals = self.refusals.get(name).copied().unwrap_or(0);
                 self.refusals.insert(name.to_owned(), refusals + u32::from(makes_server));
                 self.pause(name, refusals);
@@ -230,7 +231,7 @@ impl<C: Cloud> FleetKeeper<C> {
             Step::StopServer(id) => self.cloud.stop_server(&id).await?,
             Step::RestartServer(id) => {
                 self.cloud.stop_server(&id).await?;
-                self.set_fault(name, machine, Some(("cloud-node-dead", "its server is restarted"))).await;
+                self.set_fault(name, machine, Some((fault::CloudNodeDead::CODE, "its server is restarted"))).await;
             }
             Step::DeleteServer(id) => {
                 if self.shut_out(name).await? {

@@ -12,6 +12,7 @@
 
 use base::config;
 use cluster::cloud::{Seen, Server, ServerStatus};
+use protocol::codes::fault;
 use protocol::meter::NodeId;
 use raft_store::state::UnixMillis;
 use raft_store::state::fleet::Machine;
@@ -93,12 +94,13 @@ pub enum Step {
 }
 
 const MISSING: Step = Step::Report {
-    code: "cloud-server-missing",
+    code: fault::CloudServerMissing::CODE,
     detail: "the cloud does not show its server, and has not confirmed that it was deleted",
 };
-const UNTAGGED: Step = Step::Report { code: "cloud-server-untagged", detail: "its server lacks the cluster's tag" };
+const UNTAGGED: Step =
+    Step::Report { code: fault::CloudServerUntagged::CODE, detail: "its server lacks the cluster's tag" };
 const KEPT: Step = Step::Report {
-    code: "cloud-server-kept",
+    code: fault::CloudServerKept::CODE,
     detail: "its server may have had a node that the cluster does not know, and may have readings",
 };
 
@@ -149,9 +151,11 @@ fn launch(has: &Resources<'_>, now: UnixMillis, settings: &config::Cloud) -> (Ph
         ServerStatus::Active if !is_late => (Phase::Booting, Step::Wait),
         _ if !has.never_joined(server) => (Phase::Booting, KEPT),
         ServerStatus::Failed => (Phase::Building, give_up(failure_code(&server.fault), &server.fault)),
-        ServerStatus::Off => (Phase::Booting, give_up("cloud-not-joined", "it switched itself off")),
-        ServerStatus::Building if is_late => (Phase::Building, give_up("cloud-stuck", "the cloud still builds it")),
-        ServerStatus::Active => (Phase::Booting, give_up("cloud-not-joined", "it runs")),
+        ServerStatus::Off => (Phase::Booting, give_up(fault::CloudNotJoined::CODE, "it switched itself off")),
+        ServerStatus::Building if is_late => {
+            (Phase::Building, give_up(fault::CloudStuck::CODE, "the cloud still builds it"))
+        }
+        ServerStatus::Active => (Phase::Booting, give_up(fault::CloudNotJoined::CODE, "it runs")),
         _ => (Phase::Building, Step::Wait),
     }
 }
@@ -174,7 +178,7 @@ fn keep_node(node: &NodeFacts, has: &Resources<'_>, now: UnixMillis, settings: &
 }
 
 fn failure_code(fault: &str) -> &'static str {
-    if fault.contains("No valid host") { "cloud-no-room" } else { "cloud-server-failed" }
+    if fault.contains("No valid host") { fault::CloudNoRoom::CODE } else { fault::CloudServerFailed::CODE }
 }
 
 /// For a node that stays dead.
@@ -186,7 +190,7 @@ fn restart(server: &Server, now: UnixMillis, settings: &config::Cloud) -> Step {
         ServerStatus::Failed => "its node does not answer, and the cloud reports an error of its server",
         _ => "its node does not answer",
     };
-    Step::Report { code: "cloud-node-dead", detail }
+    Step::Report { code: fault::CloudNodeDead::CODE, detail }
 }
 
 fn retire_node(node: &NodeFacts, has: &Resources<'_>, now: UnixMillis, settings: &config::Cloud) -> (Phase, Step) {
@@ -226,7 +230,7 @@ fn wait_for_readings(node: &NodeFacts, server: &Server, now: UnixMillis, setting
         _ if node.is_alive => "not all its readings are in the database yet",
         _ => "its node does not answer, and may have readings that are not in the database",
     };
-    Step::Report { code: "cloud-readings-left", detail }
+    Step::Report { code: fault::CloudReadingsLeft::CODE, detail }
 }
 
 /// While the cloud switches a server off or deletes it.
@@ -236,7 +240,7 @@ fn wait_for_cloud(server: &Server, now: UnixMillis, settings: &config::Cloud) ->
         ServerStatus::Deleting => "the cloud is still deleting its server",
         _ => "the cloud is still switching its server off",
     };
-    Step::Report { code: "cloud-slow", detail }
+    Step::Report { code: fault::CloudSlow::CODE, detail }
 }
 
 fn is_long_unchanged(server: &Server, now: UnixMillis, settings: &config::Cloud) -> bool {

@@ -2,6 +2,7 @@
 
 use protocol::api::admin::{Problem, UnknownServer};
 use protocol::coded;
+use protocol::codes::fault;
 use raft_store::state::fleet::{Machine, MachineFault};
 
 use super::warning;
@@ -37,35 +38,39 @@ fn unknown_server(UnknownServer { server, machine }: &UnknownServer) -> Problem 
 /// What to do about a machine's fault.
 fn remedy(code: &str) -> &'static str {
     match code {
-        "cloud-quota" => "ask the cloud's administrators for a larger quota, or retire the machine: it is tried again",
-        "cloud-no-room" => {
+        fault::CloudQuota::CODE => {
+            "ask the cloud's administrators for a larger quota, or retire the machine: it is tried again"
+        }
+        fault::CloudNoRoom::CODE => {
             "no physical machine has room for the flavor: choose a smaller one in cloud.flavor; it is tried again"
         }
-        "cloud-not-joined" => {
+        fault::CloudNotJoined::CODE => {
             "look at what the server wrote while it started (`openstack console log show`): mostly it cannot reach port 7400 of the \
              nodes, or has no hearth; another server is tried"
         }
-        "cloud-readings-left" => {
+        fault::CloudReadingsLeft::CODE => {
             "see to it that the database and the node run, and it goes on by itself; `hearth node remove` gives up the node with \
              its readings"
         }
-        "cloud-node-dead" => {
+        fault::CloudNodeDead::CODE => {
             "hearth restarts the server from time to time; if that does not help, `hearth node remove` gives up the node with the \
              readings on its disk"
         }
-        "cloud-server-missing" => {
+        fault::CloudServerMissing::CODE => {
             "ask the cloud's administrators about the server (`hearth fleet show -o wide` has its id); if it is gone for good, \
              `hearth node remove` gives up the node"
         }
-        "cloud-server-untagged" => {
+        fault::CloudServerUntagged::CODE => {
             "hearth leaves the server alone until it has the tag hearth-CLUSTER_ID again: `hearth status -o json` has the id"
         }
-        "cloud-server-kept" => {
+        fault::CloudServerKept::CODE => {
             "`hearth node retire` ends the machine and leaves the server to you; if you delete the server, the machine gets a new one"
         }
-        "cloud-slow" => "ask the cloud's administrators about the server: `hearth fleet show -o wide` has its id",
-        "cloud-settings" => "`hearth cloud check` says which setting to correct",
-        "cloud-login" => "make a new application credential, and put it into cloud.clouds_file on every node",
+        fault::CloudSlow::CODE => {
+            "ask the cloud's administrators about the server: `hearth fleet show -o wide` has its id"
+        }
+        fault::CloudSettings::CODE => "`hearth cloud check` says which setting to correct",
+        fault::CloudLogin::CODE => "make a new application credential, and put it into cloud.clouds_file on every node",
         _ => "it is tried again; `hearth node retire` gives it up",
     }
 }
