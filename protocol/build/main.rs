@@ -40,7 +40,7 @@ fn codes(out: &std::path::Path) -> std::io::Result<()> {
 #[cfg(feature = "api")]
 fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
     let mut compiler = protox::Compiler::new(["proto"])?;
-    compiler.include_imports(true).open_files(["proto/admin.proto", "proto/peer.proto"])?;
+    compiler.include_imports(true).open_files(["proto/admin.proto", "proto/billing.proto", "proto/peer.proto"])?;
     std::fs::write(out.join("descriptors.bin"), compiler.encode_file_descriptor_set())?;
     std::fs::write(out.join("callers.rs"), callers(&compiler.descriptor_pool())?)?;
     let mut files = compiler.file_descriptor_set();
@@ -85,9 +85,10 @@ fn json(builder: tonic_prost_build::Builder) -> tonic_prost_build::Builder {
         ("LineCondition.state", "line_condition::State"),
         ("TracePiece.direction", "trace_piece::Direction"),
     ];
-    const BYTES: [&str; 2] = ["Reading.raw", "TracePiece.data"];
+    const BYTES: [&str; 3] = ["Reading.raw", "BillReading.raw", "TracePiece.data"];
     /// Written as an empty message where absent, so that programs always find its fields.
-    const NEVER_NULL: [&str; 6] = [
+    const NEVER_NULL: [&str; 7] = [
+        "Run.totals",
         "StatusReply.lines",
         "StatusReply.database",
         "StatusReply.commands",

@@ -29,7 +29,7 @@ pub struct Args {
 
 pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure> {
     let Args { meter, by: step, from, to } = args;
-    let request = api::SeriesRequest { meter, step, from: from.unwrap_or(0), to: to.unwrap_or(0) };
+    let request = api::SeriesRequest { meter, step, from: from.unwrap_or(0), to: to.unwrap_or(0), fill_gaps: false };
     let reply = session.readings().series(request).await.map_err(Failure::of_read)?.into_inner();
     out.show(|| json::message(&reply), || series_table(&reply))
 }
@@ -70,6 +70,7 @@ mod tests {
                 at: number * DAY_MS + 1,
                 used: Some(3_600_000),
                 used_since,
+                ..Default::default()
             };
             let (begin, end) = (number * DAY_MS, (number + 1) * DAY_MS);
             api::SeriesStep { begin, end, readings: 96, counters: vec![counter], ..Default::default() }

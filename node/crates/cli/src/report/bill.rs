@@ -133,6 +133,7 @@ pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure
         to: zone.unix_ms("--to", Some(args.to))?,
         selector: args.selector.clone(),
         counter: args.of.name(),
+        ..Default::default()
     };
     let mut rows = fetch(session, request).await?;
     rows.sort_by_cached_key(|row| (PLACES.map(|place| label(row, place).to_owned()), row.meter.clone(), row.part));

@@ -88,6 +88,7 @@ fn counter(quantity: Quantity, value: i64, at: u64, before: Option<(i64, u64)>) 
         at,
         used: before.map(|(before, _)| value - before),
         used_since: before.map_or(0, |(_, at)| at),
+        ..Default::default()
     }
 }
 

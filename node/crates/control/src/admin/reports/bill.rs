@@ -81,6 +81,7 @@ impl Bill {
             used: part.used,
             remarks: messages.into_iter().map(remark).collect(),
             status: status.to_owned(),
+            ..Default::default()
         }
     }
 

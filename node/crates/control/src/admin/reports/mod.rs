@@ -105,12 +105,12 @@ impl Billing {
             done += meters.len() as u64;
             after = last;
             let rows = self.rows(meters).await.map_err(database_error)?;
-            let part = api::BillPart { rows, done, total: total.max(done), is_last: false };
+            let part = api::BillPart { rows, done, total: total.max(done), ..Default::default() };
             if sender.send(part).await.is_err() {
                 return Ok(());
             }
         }
-        let _ = sender.send(api::BillPart { rows: Vec::new(), done, total: done, is_last: true }).await;
+        let _ = sender.send(api::BillPart { done, total: done, is_last: true, ..Default::default() }).await;
         Ok(())
     }
 

@@ -1,0 +1,66 @@
+//! Checks what people type into billing: days, decimals, names and keywords. Each error names the field, the value and the remedy.
+
+use jiff::civil::Date;
+use protocol::coded;
+use protocol::codes::{Message, escaped};
+use rust_decimal::Decimal;
+
+/// Of an account, a name or a label.
+const TEXT_CHARACTERS_MAX: usize = 128;
+
+pub fn day(field: &str, text: &str) -> Result<Date, Message> {
+    let day = text.parse::<Date>().ok().filter(|day| text.len() == 10 && (1970..=2200).contains(&day.year()));
+    day.ok_or_else(|| coded!(error::BillingDayWrong { field, text }))
+}
+
+/// `None` for an empty text.
+pub fn optional_day(field: &str, text: &str) -> Result<Option<Date>, Message> {
+    (!text.is_empty()).then(|| day(field, text)).transpose()
+}
+
+/// From 0 to `most`, with a point and no separators.
+pub fn decimal(field: &str, text: &str, most: u64, decimals: u32) -> Result<Decimal, Message> {
+    let is_plain = text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
+    let number = Decimal::from_str_exact(text).ok().filter(|_| is_plain).map(|number| number.normalize());
+    let number = number.filter(|number| *number <= most.into() && number.scale() <= decimals);
+    number.ok_or_else(|| coded!(error::DecimalWrong { field, text, most, decimals }))
+}
+
+/// Without the spaces around it.
+pub fn text(field: &str, text: &str) -> Result<String, Message> {
+    let text = text.trim();
+    if text.chars().count() > TEXT_CHARACTERS_MAX || text.chars().any(char::is_control) {
+        return Err(coded!(error::BillingTextWrong { field, text: escaped(text), most: TEXT_CHARACTERS_MAX }));
+    }
+    Ok(text.to_owned())
+}
+
+/// The value whose name is `text`, in any case; the first one for an empty text.
+pub fn choice<T: Copy>(field: &str, text: &str, choices: &[(&str, T)]) -> Result<T, Message> {
+    let found = choices.iter().find(|(name, _)| text.is_empty() || name.eq_ignore_ascii_case(text));
+    found.map(|(_, value)| *value).ok_or_else(|| {
+        let names: Vec<_> = choices.iter().map(|(name, _)| *name).filter(|name| !name.is_empty()).collect();
+        coded!(error::BillingValueWrong { field, text, choices: names.join(", ") })
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_decimal_is_plain_and_within_its_limits() {
+        assert_eq!(decimal("price", "0.160", 10, 2).map(|price| price.to_string()), Ok("0.16".to_owned()));
+        for wrong in ["", "0,16", "1_0", "1e1", "-1", "+1", "10.01", "0.161", "1.2.3", "."] {
+            assert!(decimal("price", wrong, 10, 2).is_err(), "{wrong:?} was accepted");
+        }
+    }
+
+    #[test]
+    fn a_day_has_one_spelling() {
+        assert_eq!(day("from", "2026-11-01"), Ok(jiff::civil::date(2026, 11, 1)));
+        for wrong in ["", "20261101", "2026-11-31", "2026-11-01T10:00", "0026-11-01"] {
+            assert!(day("from", wrong).is_err(), "{wrong:?} was accepted");
+        }
+    }
+}
