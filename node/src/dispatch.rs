@@ -6,8 +6,9 @@ use clap::{CommandFactory as _, Parser, Subcommand};
 use cli::failure::Failure;
 use cli::output::Out;
 use cli::{
-    Global, alarm, audit, authority, bom, calendar, command, completion, context, decode, demo, fleet, ledger, line,
-    login, meter, node, profile, reading, report, scan, schedule, status, token, top, user, with_runtime, with_session,
+    Global, alarm, audit, authority, billing, bom, calendar, command, completion, context, decode, demo, fleet,
+    household, ledger, line, login, meter, node, profile, reading, report, scan, schedule, status, tariff, token, top,
+    user, with_runtime, with_session,
 };
 
 use crate::local::{backup, bench, config_file, convert, database, doctor, join, recover, serve, setup};
@@ -25,7 +26,7 @@ Exit codes:
 Output:
   Results go to stdout, everything else to stderr.
   -o table  is for people, and may change with any release; -o wide has more columns.
-  -o json   is for programs, and is stable. Fields have their names in admin.proto (snake_case), enums are words in lower
+  -o json   is for programs, and is stable. Fields have their names in the proto files (snake_case), enums are words in lower
             case, times are Unix milliseconds in UTC, bytes are hex digits. A list is an object with one array; a stream has one
             object per line. -o yaml has the same fields.
   -o csv    has the same fields as JSON in columns, and one row for each item (RFC 4180). Values of meters have a column for
@@ -96,7 +97,7 @@ pub enum Command {
     /// Import, export, change, list, show, remove, watch and trace lines (serial ports, gateways and DTUs)
     #[command(subcommand)]
     Line(line::Command),
-    /// Import, export, change, list, show, remove, enable and disable meters
+    /// Import, export, change, list, show, remove, enable, disable, exchange and assign meters
     #[command(subcommand)]
     Meter(meter::Command),
     /// List, acknowledge and silence alarms; test notifications
@@ -108,7 +109,7 @@ pub enum Command {
     /// Show or set the plant's time zone and heating seasons
     #[command(subcommand)]
     Calendar(calendar::Command),
-    /// List, watch and export readings
+    /// List, watch and export readings; enter, correct and void them
     #[command(subcommand)]
     Reading(reading::Command),
     /// Show read rates by group, and the meters that were not read
@@ -117,6 +118,15 @@ pub enum Command {
     /// Write a bill or a daily reading report
     #[command(subcommand)]
     Report(report::Command),
+    /// Draft, review, issue, correct, explain and export billing runs; import histories
+    #[command(subcommand, after_long_help = billing::AFTER_HELP)]
+    Billing(billing::Command),
+    /// Set and list the accounts and floor areas of households
+    #[command(subcommand)]
+    Household(household::Command),
+    /// Set, list and remove tariffs
+    #[command(subcommand)]
+    Tariff(tariff::Command),
     /// Read meters now, move their valves, set their clocks
     #[command(subcommand)]
     Command(command::Command),
@@ -202,6 +212,11 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::Reading(command) => with_session(global, async |session| reading::run(command, session, out).await),
         Command::Ledger(args) => with_session(global, async |session| ledger::run(args, session, out).await),
         Command::Report(command) => with_session(global, async |session| report::run(command, session, out).await),
+        Command::Billing(command) => with_session(global, async |session| billing::run(command, session, out).await),
+        Command::Household(command) => {
+            with_session(global, async |session| household::run(command, session, out).await)
+        }
+        Command::Tariff(command) => with_session(global, async |session| tariff::run(command, session, out).await),
         Command::Command(command) => with_runtime(command::run(command, &global.login()?, out)),
         Command::Scan(args) => with_session(global, async |session| scan::run(&args, session, out).await),
         Command::Completions(args) => completion::write_completions(&args),

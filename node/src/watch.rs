@@ -5,7 +5,7 @@ use std::time::Duration;
 use clap::Parser as _;
 use cli::failure::Failure;
 use cli::output::Out;
-use cli::{alarm, calendar, command, line, meter, node, reading, schedule};
+use cli::{alarm, billing, calendar, command, household, line, meter, node, reading, schedule, tariff};
 
 use crate::dispatch::{Cli, Command, run_once};
 
@@ -48,6 +48,12 @@ const fn only_shows(command: &Command) -> bool {
         Command::Command(command) => {
             matches!(command, command::Command::Show { .. } | command::Command::List(_) | command::Command::Batches)
         }
+        Command::Billing(command) => {
+            use billing::Command::{Edits, List, Rows, Show, Statements};
+            matches!(command, List | Show(_) | Rows(_) | Statements(_) | Edits(_))
+        }
+        Command::Household(command) => matches!(command, household::Command::List { .. }),
+        Command::Tariff(command) => matches!(command, tariff::Command::List),
         _ => false,
     }
 }
@@ -63,10 +69,18 @@ mod tests {
 
     #[test]
     fn only_questions_are_repeated() {
-        for question in ["line list", "meter show m1", "ledger --from 2h", "node list", "command batches"] {
+        for question in
+            ["line list", "meter show m1", "ledger --from 2h", "node list", "command batches", "billing show 1"]
+        {
             assert!(repeats(question), "{question}");
         }
-        for other in ["meter disable m1", "reading export a.csv", "line watch", "command submit m1 valve-close"] {
+        for other in [
+            "meter disable m1",
+            "reading export a.csv",
+            "line watch",
+            "billing draft 1",
+            "command submit m1 valve-close",
+        ] {
             assert!(!repeats(other), "{other}");
         }
     }

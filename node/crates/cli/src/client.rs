@@ -6,6 +6,7 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use protocol::api::admin as api;
 use protocol::api::admin::access_client::AccessClient;
 use protocol::api::admin::alarms_client::AlarmsClient;
+use protocol::api::admin::billing_client::BillingClient;
 use protocol::api::admin::cluster_client::ClusterClient;
 use protocol::api::admin::commands_client::CommandsClient;
 use protocol::api::admin::fleet_client::FleetClient;
@@ -39,6 +40,8 @@ pub const PAGE_ROWS: u32 = 1_000;
 #[derive(Debug, Clone)]
 pub struct Session {
     channel: Console,
+    /// To the same node, without a time limit for calls. It connects when it is first used.
+    unlimited: Console,
 }
 
 /// A connection on which every request shows the person's token, and why he does it.
@@ -90,10 +93,8 @@ impl Session {
 
     /// For what a node answers before anybody has logged in, or to another node. `trust` says who may answer.
     pub async fn connect(at: &str, trust: Trust, server: String) -> Result<Self, Failure> {
-        let channel = channel(&endpoint(at)?, trust, server).await;
-        let channel =
-            channel.map_err(|why| Failure::Unreachable(format!("{at}: {why}: name a running node with --at")))?;
-        Ok(Self { channel: InterceptedService::new(channel, ShowToken { token: None, reason: String::new() }) })
+        let session = session(&endpoint(at)?, trust, server, ShowToken { token: None, reason: String::new() }).await;
+        session.map_err(|why| Failure::Unreachable(format!("{at}: {why}: name a running node with --at")))
     }
 
     pub fn console(&self) -> Console {
@@ -106,6 +107,11 @@ impl Session {
 
     pub fn alarms(&self) -> AlarmsClient<Console> {
         AlarmsClient::new(self.channel.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
+    }
+
+    /// Its calls take as long as the file or the run needs. A node that is gone is noticed by the keep-alive.
+    pub fn billing(&self) -> BillingClient<Console> {
+        BillingClient::new(self.unlimited.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
     pub fn fleet(&self) -> FleetClient<Console> {
@@ -155,15 +161,17 @@ fn endpoint(at: &str) -> Result<Endpoint, Failure> {
     let wrong = || Failure::Usage(format!("\"{at}\" is not the address of a node: write HOST:PORT"));
     let endpoint = Endpoint::from_shared(format!("http://{at}")).map_err(|_| wrong())?;
     endpoint.uri().port_u16().ok_or_else(wrong)?;
-    Ok(endpoint.timeout(CALL_TIMEOUT).http2_keep_alive_interval(KEEP_ALIVE).keep_alive_timeout(KEEP_ALIVE))
+    Ok(endpoint.http2_keep_alive_interval(KEEP_ALIVE).keep_alive_timeout(KEEP_ALIVE))
 }
 
-async fn channel(endpoint: &Endpoint, trust: Trust, server: String) -> Result<Channel, String> {
+async fn session(endpoint: &Endpoint, trust: Trust, server: String, token: ShowToken) -> Result<Session, String> {
     let mut tcp = HttpConnector::new();
     tcp.set_nodelay(true);
     tcp.set_connect_timeout(Some(CONNECT_TIMEOUT));
     let connector = Connector::new(tcp, trust, server);
-    endpoint.connect_with_connector(connector).await.map_err(|error| innermost(&error))
+    let unlimited = InterceptedService::new(endpoint.connect_with_connector_lazy(connector.clone()), token.clone());
+    let channel = endpoint.clone().timeout(CALL_TIMEOUT).connect_with_connector(connector).await;
+    Ok(Session { channel: InterceptedService::new(channel.map_err(|error| innermost(&error))?, token), unlimited })
 }
 
 /// Also asks the node whether it knows a leader: a process that is stopped still accepts connections.
@@ -172,12 +180,9 @@ async fn connect(at: &str, endpoint: &Endpoint, login: &Login) -> Result<(Sessio
     let Context { cluster, token, authority, .. } = context;
     let config = credentials::client(authority, None).map_err(|error| NoSession::Refused(error.to_string()))?;
     let token = format!("Bearer {}", token.0).parse().ok().filter(|_| !token.0.is_empty());
-    let channel = channel(endpoint, Trust::Console(config), certificate::cluster_name(cluster)).await;
-    let channel = InterceptedService::new(
-        channel.map_err(NoSession::Unreachable)?,
-        ShowToken { token, reason: login.reason.clone() },
-    );
-    let session = Session { channel };
+    let token = ShowToken { token, reason: login.reason.clone() };
+    let session = session(endpoint, Trust::Console(config), certificate::cluster_name(cluster), token).await;
+    let session = session.map_err(NoSession::Unreachable)?;
     match session.cluster().status(api::StatusRequest { local: true, digest: false }).await {
         Ok(status) => {
             let status = status.into_inner();
@@ -211,6 +216,27 @@ pub async fn all_pages<T>(
             return Ok(all);
         }
         token = next;
+    }
+}
+
+/// The rows of all pages, or the first `most`. `page` gets an offset, and returns the rows from there on and the number of all.
+pub async fn all_offsets<T>(
+    most: Option<usize>,
+    what: &str,
+    mut page: impl AsyncFnMut(u32) -> Result<(Vec<T>, u64), Failure>,
+) -> Result<Vec<T>, Failure> {
+    let (mut all, most) = (Vec::new(), most.unwrap_or(usize::MAX));
+    loop {
+        let (rows, total) = page(u32::try_from(all.len()).unwrap_or(u32::MAX)).await?;
+        let is_empty = rows.is_empty();
+        all.extend(rows);
+        if is_empty || all.len() as u64 >= total || all.len() >= most {
+            if (most as u64) < total {
+                eprintln!("hearth: the first {most} of {total} {what} are shown");
+            }
+            all.truncate(most);
+            return Ok(all);
+        }
     }
 }
 
@@ -263,6 +289,19 @@ mod tests {
         let failure = Session::open(&fake_node::login(addresses.clone())).await.expect_err("nobody listens");
         assert_eq!(failure.exit_code(), 3);
         assert!(addresses.iter().all(|at| failure.to_string().contains(at)), "{failure}");
+    }
+
+    #[tokio::test]
+    async fn offsets_are_asked_for_until_the_total_or_the_limit() {
+        for (most, rows, offsets) in [(None, 5, &[0, 2, 4][..]), (Some(3), 3, &[0, 2]), (Some(9), 5, &[0, 2, 4])] {
+            let mut asked = Vec::new();
+            let found = all_offsets(most, "rows", async |offset| {
+                asked.push(offset);
+                Ok(((offset..5).take(2).collect(), 5))
+            });
+            assert_eq!(found.await.expect("rows"), (0..rows).collect::<Vec<u32>>());
+            assert_eq!(asked, offsets);
+        }
     }
 
     #[tokio::test]

@@ -4,6 +4,7 @@
 //!   hearth meter show fla<TAB> --> the shell runs hearth --> a node of HEARTH_AT is asked for meters with "fla" in their name
 //! ```
 
+use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::path::PathBuf;
 use std::process::Command;
@@ -32,8 +33,8 @@ pub enum Shell {
 
 /// Print a shell completion script
 ///
-/// They complete commands, options, and the names of nodes, lines and meters of the cluster that HEARTH_AT names. For bash add this line to
-/// ~/.bashrc: source <(hearth completions bash)
+/// They complete commands, options, and the nodes, lines, meters, tariffs and billing runs of the cluster that HEARTH_AT names. For bash
+/// add this line to ~/.bashrc: source <(hearth completions bash)
 #[derive(Debug, clap::Args)]
 pub struct Completions {
     shell: Shell,
@@ -91,6 +92,20 @@ pub fn meters() -> ArgValueCompleter {
         let request = api::ListMetersRequest { name_contains: start, limit: NAMES_MAX, ..Default::default() };
         let reply = session.meters().list(request).await.map_err(Failure::of_read)?.into_inner();
         Ok(reply.meters.into_iter().filter_map(|meter| meter.spec).map(|spec| spec.name).collect())
+    })
+}
+
+pub fn runs() -> ArgValueCompleter {
+    completer(async |session, _| {
+        let reply = session.billing().list_runs(api::ListRunsRequest {}).await.map_err(Failure::of_read)?.into_inner();
+        Ok(reply.runs.iter().filter(|run| run.state != "discarded").map(|run| run.id.to_string()).collect())
+    })
+}
+
+pub fn tariffs() -> ArgValueCompleter {
+    completer(async |session, _| {
+        let names: BTreeSet<_> = super::tariff::list(&session).await?.into_iter().map(|tariff| tariff.name).collect();
+        Ok(names.into_iter().collect())
     })
 }
 

@@ -16,7 +16,7 @@ use protocol::api::admin as api;
 use protocol::meter::Quantity;
 use serde_json::{Map, Value};
 
-use super::{bom, json};
+use super::{bom, household, json};
 
 /// These columns come first, in this order; the others follow by name.
 const FIRST_COLUMNS: [&str; 14] = [
@@ -75,6 +75,13 @@ fn example(list: &str) -> Option<Value> {
         "rows" => json::message(&api::Unread::default()),
         "alarms" => json::message(&api::Alarm::default()),
         "silences" => json::message(&api::AlarmSilence::default()),
+        "edits" => json::message(&api::Edit { what: Some(api::BillRemark::default()), ..Default::default() }),
+        "runs" => json::message(&api::Run::default()),
+        "statements" => json::message(&api::Statement::default()),
+        "tariffs" => json::message(&api::Tariff::default()),
+        "tenancies" => household::tenancy_json(&api::Household::default(), &api::Tenancy::default()),
+        "run_rows" => json::message(&api::RunRow { row: Some(api::BillRow::default()), ..Default::default() }),
+        "bill_rows" => json::message(&api::BillRow::default()),
         _ => return None,
     })
 }

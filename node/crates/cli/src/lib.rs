@@ -5,6 +5,7 @@
 pub mod alarm;
 pub mod audit;
 pub mod authority;
+pub mod billing;
 pub mod bom;
 pub mod calendar;
 pub mod client;
@@ -26,6 +27,7 @@ mod fake_node;
 mod first_reading;
 pub mod fleet;
 pub mod format;
+pub mod household;
 mod import;
 mod json;
 pub mod ledger;
@@ -47,6 +49,7 @@ mod series;
 pub mod status;
 mod table_file;
 mod target;
+pub mod tariff;
 #[cfg(test)]
 mod testing;
 mod time;

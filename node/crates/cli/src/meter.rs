@@ -1,9 +1,10 @@
-//! `hearth meter`: add, import, export, set, list, show, remove, enable and disable meters.
+//! `hearth meter`: add, import, export, set, list, show, remove, enable, disable, exchange and assign meters.
 
 use clap::Subcommand;
 use protocol::api::admin as api;
 use tonic::Response;
 
+use super::billing::edits;
 use super::client::{PAGE_ROWS, Session, all_pages};
 use super::completion;
 use super::confirm::confirm;
@@ -100,6 +101,12 @@ pub enum Command {
         #[arg(add = completion::meters())]
         name: String,
     },
+    /// Record that a meter's device was exchanged, with its final and first values; needs --reason
+    #[command(after_long_help = edits::EXCHANGE_HELP)]
+    Exchange(edits::Exchange),
+    /// Say where a meter was in the past, for bills; needs --reason
+    #[command(after_long_help = edits::ASSIGN_HELP)]
+    Assign(edits::Assign),
 }
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
@@ -142,6 +149,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         }
         Command::Enable { name } => set_enabled(session, name, true, out).await,
         Command::Disable { name } => set_enabled(session, name, false, out).await,
+        Command::Exchange(args) => edits::exchange(args, session, out).await,
+        Command::Assign(args) => edits::assign(args, session, out).await,
     }
 }
 

@@ -63,6 +63,15 @@ impl Out {
         matches!(self.format, Format::Wide)
     }
 
+    /// Whether the answer's fields are shown, not its text.
+    pub const fn is_for_programs(self) -> bool {
+        self.format.is_structured() || self.is_csv()
+    }
+
+    pub const fn is_csv(self) -> bool {
+        matches!(self.format, Format::Csv)
+    }
+
     pub fn refuse_csv(self, what: &str) -> Result<(), Failure> {
         self.format.refuse_csv(what)
     }

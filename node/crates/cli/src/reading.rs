@@ -1,10 +1,11 @@
-//! `hearth reading`: list, watch and export readings, and the long series of a meter.
+//! `hearth reading`: list, watch, export and edit readings, and the long series of a meter.
 
 use clap::Subcommand;
 use jiff::{SignedDuration, Timestamp};
 use protocol::api::admin as api;
 use protocol::meter::Quality;
 
+use super::billing::edits;
 use super::client::Session;
 use super::export;
 use super::failure::Failure;
@@ -60,6 +61,15 @@ pub enum Command {
     Export(export::Args),
     /// Decode stored telegrams again after a profile was corrected; shows what changes, and asks first
     Redecode(redecode::Args),
+    /// Enter a reading that was taken by hand; needs --reason
+    #[command(after_long_help = edits::READING_HELP)]
+    Enter(edits::Reading),
+    /// Replace the value of a reading in bills; needs --reason
+    #[command(after_long_help = edits::READING_HELP)]
+    Correct(edits::Reading),
+    /// Leave a reading, or all of a span, out of bills; needs --reason
+    #[command(after_long_help = edits::READING_HELP)]
+    Void(edits::Void),
 }
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
@@ -83,6 +93,9 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         Command::Series(args) => series::run(args, session, out).await,
         Command::Export(args) => export::run(args, session).await,
         Command::Redecode(args) => redecode::run(args, session, out).await,
+        Command::Enter(args) => edits::reading("reading", args, session, out).await,
+        Command::Correct(args) => edits::reading("correction", args, session, out).await,
+        Command::Void(args) => edits::void(args, session, out).await,
     }
 }
 

@@ -3,14 +3,13 @@
 use base::timetable::Zone;
 use protocol::api::admin as api;
 
+use super::billing::text::remarks;
 use super::client::Session;
 use super::failure::Failure;
 use super::format::value_text;
 use super::json;
 use super::output::{Out, table};
 use super::time::parse_utc_ms;
-
-const DAY_MS: u64 = 86_400_000;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -29,7 +28,7 @@ pub struct Args {
 
 pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure> {
     let Args { meter, by: step, from, to } = args;
-    let request = api::SeriesRequest { meter, step, from: from.unwrap_or(0), to: to.unwrap_or(0), fill_gaps: false };
+    let request = api::SeriesRequest { meter, step, from: from.unwrap_or(0), to: to.unwrap_or(0), fill_gaps: true };
     let reply = session.readings().series(request).await.map_err(Failure::of_read)?.into_inner();
     out.show(|| json::message(&reply), || series_table(&reply))
 }
@@ -42,18 +41,29 @@ fn series_table(reply: &api::SeriesReply) -> String {
     };
     let row = |step: &api::SeriesStep| {
         let counters = step.counters.iter().map(|c| value(&c.quantity, c.value, &c.unit));
-        let used = step.counters.iter().filter_map(|c| {
-            // Usually it is since the day before.
-            let is_long = step.begin.saturating_sub(c.used_since) > DAY_MS;
-            let since = if is_long { format!(" since {}", day(c.used_since)) } else { String::new() };
-            Some(value(&c.quantity, c.used?, &c.unit) + &since)
-        });
+        let used = step.counters.iter().filter_map(|c| Some(value(&c.quantity, c.used?, &c.unit)));
         let means = step.ranges.iter().map(|range| value(&range.quantity, range.mean, &range.unit));
         let texts = [used.collect::<Vec<_>>(), counters.collect(), means.collect()].map(|texts| texts.join(", "));
         let [used, counters, means] = texts;
-        [day(step.begin), step.readings.to_string(), used, counters, means]
+        [day(step.begin), step.readings.to_string(), used, status(step), counters, means]
     };
-    table(["FROM", "READINGS", "USED", "COUNTERS", "MEAN"], &["READINGS"], reply.steps.iter().map(row))
+    table(["FROM", "READINGS", "USED", "STATUS", "COUNTERS", "MEAN"], &["READINGS"], reply.steps.iter().map(row))
+}
+
+/// One text where all counters agree; otherwise those that are not simply measured.
+fn status(step: &api::SeriesStep) -> String {
+    let text = |counter: &api::SeriesCounter| match counter.remarks.as_slice() {
+        [] => counter.status.clone(),
+        all => format!("{} ({})", counter.status, remarks(all)),
+    };
+    let texts: Vec<_> = step.counters.iter().map(|counter| (&counter.quantity, text(counter))).collect();
+    match texts.first() {
+        Some((_, first)) if texts.iter().all(|(_, text)| text == first) => first.clone(),
+        _ => {
+            let notable = texts.iter().filter(|(_, text)| !text.is_empty() && text != "measured");
+            notable.map(|(quantity, text)| format!("{quantity}: {text}")).collect::<Vec<_>>().join(", ")
+        }
+    }
 }
 
 #[cfg(test)]
@@ -61,25 +71,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_used_over_several_days_says_since_when() {
-        let step = |number: u64, used_since| {
-            let counter = api::SeriesCounter {
-                quantity: "energy".to_owned(),
-                value: 7_200_000,
-                unit: "J".to_owned(),
-                at: number * DAY_MS + 1,
-                used: Some(3_600_000),
-                used_since,
+    fn a_step_says_which_of_its_counters_is_not_measured() {
+        let of = |statuses: [&str; 2]| {
+            let counter = |(quantity, status): (&str, &str)| api::SeriesCounter {
+                quantity: quantity.to_owned(),
+                status: status.to_owned(),
                 ..Default::default()
             };
-            let (begin, end) = (number * DAY_MS, (number + 1) * DAY_MS);
-            api::SeriesStep { begin, end, readings: 96, counters: vec![counter], ..Default::default() }
+            let counters = ["energy", "volume"].into_iter().zip(statuses).map(counter).collect();
+            status(&api::SeriesStep { counters, ..Default::default() })
         };
-        let reply =
-            api::SeriesReply { steps: vec![step(9, 8 * DAY_MS + 1), step(12, 9 * DAY_MS + 1)], zone: String::new() };
-        let text = series_table(&reply);
-        let rows: Vec<&str> = text.lines().collect();
-        assert!(rows.get(1).is_some_and(|row| row.contains("energy=1.000 kWh  ")), "{text}");
-        assert!(rows.get(2).is_some_and(|row| row.contains("energy=1.000 kWh since 1970-01-10")), "{text}");
+        assert_eq!(of(["estimated", "estimated"]), "estimated");
+        assert_eq!(of(["held", "measured"]), "energy: held");
     }
 }

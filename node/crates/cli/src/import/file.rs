@@ -39,6 +39,10 @@ fn mapping(text: &str) -> Result<(String, String), String> {
 }
 
 impl FileArgs {
+    pub fn choices(&self) -> Choices {
+        Choices { encoding: self.encoding, sheets: self.sheets.clone(), columns: self.columns.clone() }
+    }
+
     /// As a shell reads them, each after a space.
     pub(super) fn words(&self) -> String {
         let columns = self.columns.iter().map(|(heading, column)| ("column", format!("{heading}={column}")));
@@ -66,12 +70,12 @@ pub(super) struct List<T> {
 }
 
 pub(super) fn read_list<T: Listed>(path: &Path, args: &FileArgs) -> Result<List<T>, Failure> {
-    let choices = Choices { encoding: args.encoding, sheets: args.sheets.clone(), columns: args.columns.clone() };
     let (name, bytes) = read_bytes(path)?;
-    let table = table::read(&bytes, T::COLUMNS, &choices, FILE_LIMITS);
-    let table = table.map_err(|refusal| Failure::Refused(format!("{name}: {}", with_option(&refusal.message))))?;
+    let table = table::read(&bytes, T::COLUMNS, &args.choices(), FILE_LIMITS);
+    let located = |message: &Message| format!("{name}: {}", with_option(&message.code, &message.text));
+    let table = table.map_err(|refusal| Failure::Refused(located(&refusal.message)))?;
     for note in &table.notes {
-        eprintln!("hearth: {name}: {}", with_option(note));
+        eprintln!("hearth: {}", located(note));
     }
     let (bar, edits) = (progress::rows_bar(table.len(), "rows read"), Edits::new());
     let rows = lists::rows(&table, &edits).map(|(row, _)| row).inspect(|_| advance(&bar, 1, "read")).collect();
@@ -79,14 +83,14 @@ pub(super) fn read_list<T: Listed>(path: &Path, args: &FileArgs) -> Result<List<
 }
 
 /// The message with the option that helps.
-fn with_option(message: &Message) -> String {
-    let option = match message.code.as_str() {
+pub fn with_option(code: &str, message: &str) -> String {
+    let option = match code {
         "key-column-missing" | "columns-ignored" | "headings-ambiguous" => {
             "--column HEADING=COLUMN says what a heading means"
         }
         "sheets-differ" | "sheets-all-hidden" | "sheets-hidden" => "--sheet NAME reads one sheet",
         "encoding-guessed" | "encoding-unknown" | "encoding-wrong" => "--encoding NAME reads another encoding",
-        _ => return message.text.clone(),
+        _ => return message.to_owned(),
     };
     format!("{message} ({option})")
 }
@@ -117,7 +121,7 @@ pub fn read_meter_names(path: &Path) -> Result<Vec<String>, Failure> {
 }
 
 /// What people call a file, and its bytes; `-` is stdin.
-fn read_bytes(path: &Path) -> Result<(String, Vec<u8>), Failure> {
+pub fn read_bytes(path: &Path) -> Result<(String, Vec<u8>), Failure> {
     let name = if path == Path::new("-") { "stdin".to_owned() } else { path.display().to_string() };
     let refused = |error: &dyn std::fmt::Display| Failure::Refused(format!("{name}: {error}"));
     let source: Box<dyn std::io::Read> = if path == Path::new("-") {

@@ -17,7 +17,8 @@ use std::path::{Path, PathBuf};
 
 pub use add::{AddLine, AddMeter, add_line, add_meter, register};
 pub use file::read_meter_names;
-use file::{FileArgs, List, read_list, shell_word};
+pub(crate) use file::{FileArgs, read_bytes, with_option};
+use file::{List, read_list, shell_word};
 use lists::table;
 use lists::{ListRow, Listed};
 use protocol::api::admin::{

@@ -1,6 +1,6 @@
 //! `hearth report`: what every heating company has to hand on: bills, and the page one wants in the morning.
 
-mod bill;
+pub(crate) mod bill;
 mod day;
 mod html;
 mod readings;

@@ -1,0 +1,85 @@
+//! `hearth billing export`: stores the file that the node makes of a run.
+
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+
+use protocol::api::admin as api;
+
+use super::args;
+use crate::client::Session;
+use crate::failure::Failure;
+use crate::target::Target;
+use crate::{bom, progress};
+
+pub const AFTER_HELP: &str = "\
+An XLSX file has sheets of statements, charges and rows; a CSV file has one of these. An HTML file has a page for each statement, to be
+printed from a browser.
+
+Examples:
+  hearth billing export 7 november.xlsx
+  hearth billing export 7 charges.csv --table charges
+  hearth billing export 7 statements.html --language zh
+  hearth billing export 7 ada.html --account A-1001";
+
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    #[command(flatten)]
+    run: args::Run,
+    /// File to write, ending with .xlsx, .csv or .html; - for CSV on stdout
+    file: PathBuf,
+    /// What a CSV file has; statements if absent
+    #[arg(long, value_parser = ["statements", "charges", "rows"])]
+    table: Option<String>,
+    /// Language of an HTML file; en if absent
+    #[arg(long, value_parser = ["en", "zh"])]
+    language: Option<String>,
+    /// Only the statements of this account
+    #[arg(long, conflicts_with = "statement")]
+    account: Option<String>,
+    /// Only the statement with this key, from `hearth billing statements RUN -o wide`
+    #[arg(long, value_name = "KEY")]
+    statement: Option<String>,
+    /// Overwrite the file if it exists
+    #[arg(long)]
+    force: bool,
+}
+
+pub async fn run(args: Args, session: &Session) -> Result<(), Failure> {
+    let format = format_of(&args.file)?;
+    for (option, is_given, only) in
+        [("table", args.table.is_some(), "csv"), ("language", args.language.is_some(), "html")]
+    {
+        if is_given && format != only {
+            return Err(Failure::Usage(format!("--{option} is for a .{only} file: leave it out, or name such a file")));
+        }
+    }
+    let target = Target::open(&args.file, args.force)?;
+    let request = api::ExportRunRequest {
+        run: args.run.run,
+        format,
+        table: args.table.unwrap_or_default(),
+        language: args.language.unwrap_or_default(),
+        statement: args.statement.or(args.account).unwrap_or_default(),
+        byte_order_mark: !bom::text().is_empty(),
+    };
+    let bar = progress::bar(0, "{spinner} {bytes} written, {elapsed}");
+    let mut parts = session.billing().export_run(request).await.map_err(Failure::of_read)?.into_inner();
+    let mut file = target.file()?;
+    while let Some(part) = parts.message().await.map_err(Failure::of_read)? {
+        file.write_all(&part.data).map_err(|error| target.write_error(&error.into()))?;
+        bar.inc(part.data.len() as u64);
+    }
+    drop(bar);
+    let name = target.name();
+    target.finish()?;
+    eprintln!("run {} is written to {name}", args.run.run);
+    Ok(())
+}
+
+fn format_of(path: &Path) -> Result<String, Failure> {
+    match path.extension().and_then(|ending| ending.to_str()).map(str::to_ascii_lowercase) {
+        Some(ending) if ["xlsx", "csv", "html"].contains(&ending.as_str()) => Ok(ending),
+        None if path == Path::new("-") => Ok("csv".to_owned()),
+        _ => Err(Failure::Usage(format!("{} does not end with .xlsx, .csv or .html", path.display()))),
+    }
+}

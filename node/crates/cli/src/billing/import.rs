@@ -1,0 +1,146 @@
+//! `hearth billing import`: sends a file of past readings, households or outdoor temperatures to the node, which reads it.
+
+use std::path::PathBuf;
+
+use clap::Subcommand;
+use lists::place;
+use protocol::api::admin as api;
+use protocol::codes::counted;
+
+use super::edits::NEXT;
+use crate::client::Session;
+use crate::failure::Failure;
+use crate::format::count;
+use crate::import::{FileArgs, read_bytes, with_option};
+use crate::output::{Out, table, table_of};
+use crate::{completion, json, progress};
+
+pub const AFTER_HELP: &str = "\
+The file is CSV, XLSX, XLS or ODS, of at most 32 MiB. All of it is stored, or nothing. --dry-run shows the first rows as they were
+understood; --column says what a heading means. docs/reference/billing-files.md lists the columns.
+
+Examples:
+  hearth billing import readings history.xlsx --dry-run
+  hearth billing import readings history.csv --energy-unit GJ --column 'Device=meter' --reason 'from the old system'
+  hearth billing import households households.xlsx
+  hearth billing import weather temperatures.csv";
+
+/// What a node accepts.
+const FILE_MIB_MAX: usize = 32;
+
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// Import register values from a previous system; needs --reason
+    #[command(after_long_help = AFTER_HELP)]
+    Readings {
+        #[command(flatten)]
+        file: File,
+        /// Unit of energy where the heading names none: Wh, kWh, MWh, MJ or GJ
+        #[arg(long, value_name = "UNIT", default_value = "", hide_default_value = true)]
+        energy_unit: String,
+        /// Unit of volume where the heading names none: L or m3
+        #[arg(long, value_name = "UNIT", default_value = "", hide_default_value = true)]
+        volume_unit: String,
+        /// Time zone of times without an offset, such as UTC; the plant's if absent
+        #[arg(long, default_value = "", hide_default_value = true)]
+        zone: String,
+        /// The meter of all rows, for a file without a column of meters
+        #[arg(long, default_value = "", hide_default_value = true, add = completion::meters())]
+        meter: String,
+    },
+    /// Import accounts, names, floor areas and move-in dates
+    #[command(after_long_help = AFTER_HELP)]
+    Households(File),
+    /// Import outdoor temperatures, for estimates from degree days
+    #[command(after_long_help = AFTER_HELP)]
+    Weather {
+        #[command(flatten)]
+        file: File,
+        /// Time zone of times without an offset, such as UTC; the plant's if absent
+        #[arg(long, default_value = "", hide_default_value = true)]
+        zone: String,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+pub struct File {
+    /// The file, as CSV, XLSX, XLS or ODS; - for stdin
+    file: PathBuf,
+    /// Only show how the file is understood, and what would be stored
+    #[arg(long)]
+    dry_run: bool,
+    #[command(flatten)]
+    reading: FileArgs,
+}
+
+pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
+    let base = api::ImportFileRequest::default();
+    let (kind, item, file, request) = match command {
+        Command::Readings { file, energy_unit, volume_unit, zone, meter } => {
+            let request = api::ImportFileRequest { energy_unit, volume_unit, zone, meter, ..base };
+            ("readings", "register value", file, request)
+        }
+        Command::Households(file) => ("households", "household", file, base),
+        Command::Weather { file, zone } => ("weather", "day", file, api::ImportFileRequest { zone, ..base }),
+    };
+    let File { file: path, dry_run, reading } = file;
+    // Meanwhile this thread has to answer the node's pings, or the node closes the connection.
+    let (name, file) = tokio::task::spawn_blocking(move || read_bytes(&path)).await.map_err(anyhow::Error::from)??;
+    if file.len() > FILE_MIB_MAX << 20 {
+        return Err(Failure::Refused(format!("{name} is larger than {FILE_MIB_MAX} MiB: split it into several files")));
+    }
+    let choices = reading.choices();
+    let request = api::ImportFileRequest {
+        kind: kind.to_owned(),
+        file,
+        file_name: name.rsplit('/').next().unwrap_or_default().to_owned(),
+        encoding: choices.encoding.map(|encoding| encoding.name().to_owned()).unwrap_or_default(),
+        sheets: choices.sheets,
+        columns: choices.columns.into_iter().collect(),
+        dry_run,
+        ..request
+    };
+    let bar = progress::bar(0, "{spinner} the node reads the file, {elapsed}");
+    let reply = session.billing().import_file(request).await;
+    drop(bar);
+    let reply = reply.map_err(if dry_run { Failure::of_read } else { Failure::of_change })?.into_inner();
+    for note in &reply.notes {
+        let row = if note.row == 0 { String::new() } else { format!("row {}: ", place(&note.sheet, note.row)) };
+        eprintln!("hearth: {name}: {row}{}", with_option(&note.code, &note.message));
+    }
+    out.show(|| json::message(&reply), || text(&reply, item, dry_run))?;
+    match (reply.error_count.max(reply.errors.len() as u64), dry_run) {
+        (0, true) => eprintln!("next: to store this, run the same command without --dry-run"),
+        (0, false) => eprintln!("{NEXT}"),
+        (faults, _) => return Err(Failure::Refused(format!("nothing was imported: {}", counted(faults, "fault")))),
+    }
+    Ok(())
+}
+
+fn text(reply: &api::ImportFileReply, item: &str, dry_run: bool) -> String {
+    if !reply.errors.is_empty() {
+        return faults_table(reply);
+    }
+    let (rows, stored) = (counted(reply.rows, "row"), counted(reply.stored, item));
+    if dry_run {
+        let header: Vec<_> = reply.preview_columns.clone();
+        let preview = table_of(&header, &[], reply.preview.iter().map(|row| row.cells.clone()));
+        return format!("{preview}\n\n{rows} read: {stored} would be stored");
+    }
+    match reply.edit {
+        0 => format!("{rows} read: {stored} stored"),
+        edit => format!("{rows} read: {stored} stored as edit {edit}"),
+    }
+}
+
+fn faults_table(reply: &api::ImportFileReply) -> String {
+    let cells = |error: &api::RowError| {
+        let row = if error.row == 0 { String::new() } else { place(&error.sheet, error.row) };
+        [row, error.column.clone(), with_option(&error.code, &error.message)]
+    };
+    let text = table(["ROW", "COLUMN", "FAULT"], &["ROW"], reply.errors.iter().map(cells));
+    match reply.error_count.saturating_sub(reply.errors.len() as u64) {
+        0 => text,
+        more => format!("{text}\n.. and {} more", count(more)),
+    }
+}

@@ -1,0 +1,238 @@
+//! The life of a billing run: `hearth billing draft|correct|list|show|issue|discard`.
+
+use std::collections::HashMap;
+
+use protocol::api::admin as api;
+use protocol::codes::counted;
+
+use super::args::{self, Period};
+use super::text::{minute, signed, sparse_table, with_unit};
+use crate::client::Session;
+use crate::confirm::confirm;
+use crate::failure::Failure;
+use crate::format::count;
+use crate::output::Out;
+use crate::time::Zone;
+use crate::{completion, json, progress};
+
+pub const DRAFT_HELP: &str = "\
+The period begins at midnight of --from and ends at midnight of --to, in the plant's time zone. A draft can be calculated again until it
+is issued; its settlements stay.
+
+Examples:
+  hearth billing draft --month 2026-11
+  hearth billing draft --from 2026-11-15 --to 2027-03-16 --for community=Elm
+  hearth billing draft 7";
+
+#[derive(Debug, clap::Args)]
+#[command(group = clap::ArgGroup::new("what").required(true).args(["run", "month", "from"]))]
+pub struct Draft {
+    /// Number of a draft to calculate again
+    #[arg(value_parser = args::number(), conflicts_with = "selector", add = completion::runs())]
+    run: Option<u64>,
+    #[command(flatten)]
+    period: Period,
+    /// Only meters that match this selector, such as station=S1,building=12*
+    #[arg(long = "for", value_name = "SELECTOR")]
+    selector: Option<String>,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Issue {
+    #[command(flatten)]
+    run: args::Run,
+    /// Issue it only if it still has the version that was reviewed, as `hearth billing show` printed it
+    #[arg(long, value_name = "VERSION", value_parser = args::number())]
+    if_version: Option<u64>,
+    /// Issue it without asking
+    #[arg(long, short)]
+    yes: bool,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Discard {
+    #[command(flatten)]
+    run: args::Run,
+    /// Discard it without asking
+    #[arg(long, short)]
+    yes: bool,
+}
+
+pub async fn draft(args: Draft, session: &Session, out: Out) -> Result<(), Failure> {
+    let ((from, to), selector) = (args.period.days(), args.selector.unwrap_or_default());
+    let request = api::DraftRunRequest { from, to, selector, run: args.run.unwrap_or(0), corrects: 0 };
+    show(&calculate(request, session).await?, session, out).await
+}
+
+pub async fn correct(run: u64, session: &Session, out: Out) -> Result<(), Failure> {
+    show(&calculate(api::DraftRunRequest { corrects: run, ..Default::default() }, session).await?, session, out).await
+}
+
+async fn calculate(request: api::DraftRunRequest, session: &Session) -> Result<api::Run, Failure> {
+    let mut id = request.run;
+    let mut steps = session.billing().draft_run(request).await.map_err(Failure::of_change)?.into_inner();
+    let bar = progress::bar(0, "{bar:30} {percent:>3} %  {human_pos} of {human_len} {msg}, {eta} left");
+    let failure = loop {
+        match steps.message().await {
+            Ok(Some(api::DraftProgress { run: Some(run), .. })) => return Ok(run),
+            Ok(Some(step)) => {
+                id = step.id;
+                bar.set_length(step.total);
+                bar.set_position(step.done);
+                bar.set_message(step.phase);
+            }
+            Ok(None) => break Failure::Unknown("the node stopped before the end of the run".to_owned()),
+            Err(status) => break Failure::of_change(status),
+        }
+    };
+    drop(bar);
+    match id {
+        0 => eprintln!("hearth: the run is not complete: `hearth billing list` shows whether it was begun"),
+        id => eprintln!("hearth: run {id} is not complete: `hearth billing draft {id}` calculates it again"),
+    }
+    Err(failure)
+}
+
+pub async fn get(run: u64, session: &Session) -> Result<api::Run, Failure> {
+    let reply = session.billing().get_run(api::RunRequest { run, version: 0 }).await;
+    reply.map(tonic::Response::into_inner).map_err(Failure::of_read)
+}
+
+pub async fn list(session: &Session, out: Out) -> Result<(), Failure> {
+    let runs = session.billing().list_runs(api::ListRunsRequest {}).await.map_err(Failure::of_read)?.into_inner().runs;
+    out.show(|| json::list("runs", &runs), || runs_table(&runs))
+}
+
+pub async fn issue(args: Issue, session: &Session, out: Out) -> Result<(), Failure> {
+    let run = get(args.run.run, session).await?;
+    confirm(&run_in_words(&run), "be issued, after which it cannot change", args.yes)?;
+    let request = api::RunRequest { run: run.id, version: args.if_version.unwrap_or(run.version) };
+    show(&session.billing().issue_run(request).await.map_err(Failure::of_change)?.into_inner(), session, out).await
+}
+
+pub async fn discard(args: Discard, session: &Session, out: Out) -> Result<(), Failure> {
+    let run = get(args.run.run, session).await?;
+    confirm(&run_in_words(&run), "be discarded", args.yes)?;
+    let request = api::RunRequest { run: run.id, version: 0 };
+    show(&session.billing().discard_run(request).await.map_err(Failure::of_change)?.into_inner(), session, out).await
+}
+
+/// The run on stdout, and what to do with it on stderr.
+pub async fn show(run: &api::Run, session: &Session, out: Out) -> Result<(), Failure> {
+    let zone = Zone::of_plant(session).await?;
+    out.show(|| json::message(run), || run_text(run, &zone))?;
+    for step in next_steps(run) {
+        eprintln!("next: {step}");
+    }
+    Ok(())
+}
+
+fn next_steps(run: &api::Run) -> Vec<String> {
+    let (id, totals) = (run.id, run.totals.clone().unwrap_or_default());
+    let (is_draft, is_issued) = (run.state == "draft", run.state == "issued");
+    let is_ready = totals.held == 0 && totals.problems == 0;
+    let steps = [
+        (run.state == "drafting", format!("wait for it; if it was interrupted: hearth billing draft {id}")),
+        (is_draft && totals.held > 0, format!("review the held rows: hearth billing rows {id} --status held")),
+        (
+            is_draft && totals.problems > 0,
+            format!("resolve the problems: hearth billing statements {id} --only problems"),
+        ),
+        (is_draft && totals.changed > 0, format!("see the differences: hearth billing statements {id} --only changed")),
+        (is_draft && is_ready && totals.rows > 0, format!("make it final: hearth billing issue {id}")),
+        (is_draft && totals.rows == 0, format!("check period and selector; to drop it: hearth billing discard {id}")),
+        (is_issued && run.corrected_by == 0, format!("write it to a file: hearth billing export {id} run-{id}.xlsx")),
+    ];
+    steps.into_iter().filter_map(|(applies, step)| applies.then_some(step)).collect()
+}
+
+/// `12.50 CNY, 3.00 EUR`
+fn money(by_currency: &HashMap<String, String>, number: fn(&str) -> String) -> String {
+    let mut amounts: Vec<_> = by_currency.iter().collect();
+    amounts.sort();
+    amounts.into_iter().map(|(currency, amount)| with_unit(&number(amount), currency)).collect::<Vec<_>>().join(", ")
+}
+
+fn joined(parts: &[String]) -> String {
+    parts.iter().filter(|part| !part.is_empty()).cloned().collect::<Vec<_>>().join(", ")
+}
+
+fn state(run: &api::Run) -> String {
+    let other = |relation: &str, id: u64| if id == 0 { String::new() } else { format!("{relation} run {id}") };
+    joined(&[run.state.clone(), other("corrects", run.corrects), other("corrected by", run.corrected_by)])
+}
+
+fn run_in_words(run: &api::Run) -> String {
+    let totals = run.totals.clone().unwrap_or_default();
+    let (period, statements) = (format!("{} to {}", run.from, run.to), counted(totals.statements, "statement"));
+    format!("run {} ({})", run.id, joined(&[period, statements, money(&totals.amounts, str::to_owned)]))
+}
+
+fn run_text(run: &api::Run, zone: &Zone) -> String {
+    let totals = run.totals.clone().unwrap_or_default();
+    let by = |user: &str, at: u64| {
+        if at == 0 { String::new() } else { format!("{} by {user}", minute(at, zone)) }
+    };
+    let [rows, measured, manual, estimated, held, statements, problems, changed] = [
+        totals.rows,
+        totals.measured,
+        totals.manual,
+        totals.estimated,
+        totals.held,
+        totals.statements,
+        totals.problems,
+        totals.changed,
+    ]
+    .map(count);
+    let changed = if run.corrects == 0 { String::new() } else { format!(", {changed} changed") };
+    let difference = [with_unit(&signed(&totals.heat_difference_kwh), "kWh"), money(&totals.differences, signed)];
+    let lines = [
+        ("run", format!("{} (version {})", run.id, run.version)),
+        ("state", state(run)),
+        ("period", format!("{} to {}", run.from, run.to)),
+        ("for", run.selector.clone()),
+        ("drafted", by(&run.drafted_by, run.drafted_at)),
+        ("issued", by(&run.issued_by, run.issued_at)),
+        ("rows", format!("{rows}: {measured} measured, {manual} manual, {estimated} estimated, {held} held")),
+        ("statements", format!("{statements}: {problems} with a problem{changed}")),
+        ("heat", with_unit(&totals.heat_kwh, "kWh")),
+        ("cooling", if totals.cooling_kwh == "0" { String::new() } else { with_unit(&totals.cooling_kwh, "kWh") }),
+        ("amount", money(&totals.amounts, str::to_owned)),
+        ("difference", joined(&difference)),
+    ];
+    let lines = lines.iter().filter(|(_, text)| !text.is_empty()).map(|(name, text)| format!("{name:<11}{text}"));
+    lines.collect::<Vec<_>>().join("\n")
+}
+
+fn runs_table(runs: &[api::Run]) -> String {
+    let header = ["RUN", "FROM", "TO", "FOR", "STATE", "ROWS", "HELD", "PROBLEMS", "HEAT (kWh)", "AMOUNT"];
+    let cells = |run: &api::Run| {
+        let api::Run { id, from, to, selector, totals, .. } = run.clone();
+        let totals = totals.unwrap_or_default();
+        let [rows, held, problems] = [totals.rows, totals.held, totals.problems].map(count);
+        let amount = money(&totals.amounts, str::to_owned);
+        [id.to_string(), from, to, selector, state(run), rows, held, problems, totals.heat_kwh, amount]
+    };
+    let right = ["RUN", "ROWS", "HELD", "PROBLEMS", "HEAT (kWh)", "AMOUNT"];
+    sparse_table(header, &right, &["FOR", "AMOUNT"], runs.iter().map(cells))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn issuing_is_suggested_only_for_a_draft_with_nothing_left_to_review() {
+        let steps = |state: &str, held, problems| {
+            let totals = api::RunTotals { rows: 5, held, problems, ..Default::default() };
+            let run = api::Run { id: 7, state: state.to_owned(), totals: Some(totals), ..Default::default() };
+            let commands = next_steps(&run).into_iter().map(|step| step.split("hearth billing ").skip(1).collect());
+            commands.collect::<Vec<String>>()
+        };
+        assert_eq!(steps("draft", 1, 1), ["rows 7 --status held", "statements 7 --only problems"]);
+        assert_eq!(steps("draft", 0, 0), ["issue 7"]);
+        assert_eq!(steps("drafting", 0, 0), ["draft 7"]);
+        assert_eq!(steps("issued", 0, 0), ["export 7 run-7.xlsx"]);
+        assert!(steps("discarded", 0, 0).is_empty());
+    }
+}

@@ -1,0 +1,120 @@
+//! `hearth household`: the accounts and floor areas of homes, with their dates.
+
+use clap::Subcommand;
+use protocol::api::admin as api;
+use serde_json::{Value, json};
+
+use super::billing::{args, edits};
+use super::client::{PAGE_ROWS, Session, all_offsets};
+use super::failure::Failure;
+use super::json;
+use super::output::{Out, table};
+
+const SET_HELP: &str = "\
+A household is named by its whole place, as its meters have it. Without household=, it is a customer who has a whole building. What is not
+given stays as it was. Bills split on the day of --from. For many households, use `hearth billing import households`.
+
+Examples:
+  hearth household set community=Elm building=3 household=401 --account A-1001 --name Ada --area 90
+  hearth household set community=Elm building=3 household=401 --from 2026-11-16 --account A-1002 --name Ben
+  hearth household set community=Elm building=3 household=401 --from 2026-11-16 --cancel";
+
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// Set a household's account, name or floor area, from a day on
+    #[command(after_long_help = SET_HELP)]
+    Set(Set),
+    /// List households with their accounts and floor areas
+    List {
+        /// Only households with this text in an account, a name or their place
+        #[arg(value_name = "TEXT", default_value = "", hide_default_value = true)]
+        search: String,
+        /// Only households whose place matches this selector, such as community=Elm,building=12*
+        #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
+        selector: String,
+        /// Maximum number of households; all if absent
+        #[arg(long)]
+        limit: Option<usize>,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+#[group(required = true, multiple = true, id = "changes", args = ["account", "name", "area", "cancel"])]
+pub struct Set {
+    /// Its whole place, such as community=Elm building=3 household=401
+    #[arg(value_name = "LABEL=VALUE", required = true)]
+    place: Vec<String>,
+    /// The move-in day, such as 2026-11-16; from the beginning if absent
+    #[arg(long, value_name = "DATE", default_value = "", hide_default_value = true)]
+    from: String,
+    /// The account in your billing system; '' for a vacant home
+    #[arg(long)]
+    account: Option<String>,
+    /// The name on its statements
+    #[arg(long)]
+    name: Option<String>,
+    /// Floor area in square metres
+    #[arg(long, value_name = "M2")]
+    area: Option<String>,
+    /// Take back what was set for the day of --from
+    #[arg(long, conflicts_with_all = ["account", "name", "area"])]
+    cancel: bool,
+}
+
+pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
+    match command {
+        Command::Set(Set { place, from, account, name, area, cancel }) => {
+            let request = api::SetHouseholdRequest { place: args::labels(&place)?, from, account, name, area, cancel };
+            let household = session.billing().set_household(request).await.map_err(Failure::of_change)?.into_inner();
+            out.show(|| json::message(&household), || households_table(std::slice::from_ref(&household)))?;
+            eprintln!("{}", edits::NEXT);
+            Ok(())
+        }
+        Command::List { search, selector, limit } => {
+            let households = list(selector, search, limit, session).await?;
+            let json = || if out.is_csv() { tenancies(&households) } else { json::list("households", &households) };
+            out.show(json, || households_table(&households))
+        }
+    }
+}
+
+pub(super) async fn list(
+    selector: String,
+    search: String,
+    most: Option<usize>,
+    session: &Session,
+) -> Result<Vec<api::Household>, Failure> {
+    let request = api::ListHouseholdsRequest { selector, search, offset: 0, limit: PAGE_ROWS };
+    let households = all_offsets(most, "households", async |offset| {
+        let request = api::ListHouseholdsRequest { offset, ..request.clone() };
+        let page = session.billing().list_households(request).await.map_err(Failure::of_read)?.into_inner();
+        Ok((page.households, page.total))
+    });
+    households.await
+}
+
+/// Each tenancy with its household; an empty one for a household that has none.
+fn rows(households: &[api::Household]) -> impl Iterator<Item = (&api::Household, api::Tenancy)> {
+    households.iter().flat_map(|household| {
+        let none = household.tenancies.is_empty().then(api::Tenancy::default);
+        household.tenancies.iter().cloned().chain(none).map(move |tenancy| (household, tenancy))
+    })
+}
+
+/// For CSV, which has no lists within a row.
+fn tenancies(households: &[api::Household]) -> Value {
+    let items: Vec<_> = rows(households).map(|(household, tenancy)| tenancy_json(household, &tenancy)).collect();
+    json!({ "tenancies": items })
+}
+
+pub(super) fn tenancy_json(household: &api::Household, tenancy: &api::Tenancy) -> Value {
+    let (api::Household { place, path, .. }, api::Tenancy { from, to, account, name, area }) = (household, tenancy);
+    json!({ "place": place, "path": path, "from": from, "to": to, "account": account, "name": name, "area": area })
+}
+
+fn households_table(households: &[api::Household]) -> String {
+    let cells = |(household, tenancy): (&api::Household, api::Tenancy)| {
+        [household.path.clone(), tenancy.from, tenancy.to, tenancy.account, tenancy.name, tenancy.area]
+    };
+    table(["PLACE", "FROM", "TO", "ACCOUNT", "NAME", "AREA (m2)"], &["AREA (m2)"], rows(households).map(cells))
+}

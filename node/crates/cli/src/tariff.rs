@@ -1,0 +1,145 @@
+//! `hearth tariff`: the prices of billing runs, with their dates.
+
+use clap::Subcommand;
+use protocol::api::admin as api;
+
+use super::billing::args::UNITS;
+use super::billing::edits;
+use super::billing::text::{sparse_table, with_unit};
+use super::client::Session;
+use super::confirm::confirm;
+use super::failure::Failure;
+use super::output::Out;
+use super::{completion, json};
+
+const SET_HELP: &str = "\
+A tariff with the same name and first day is replaced as a whole. Prices that are not given are not charged. Of the tariffs that cover a
+day and select a home, the one with the most terms in its selector applies; then the one that began last.
+
+Examples:
+  hearth tariff set standard --from 2026-01-01 --currency EUR --fixed 8.50 --heat-price 0.12
+  hearth tariff set winter --from 2026-11-15 --to 2027-03-16 --currency CNY --per term --area-price 12 --heat-price 0.16 --cap 24
+  hearth tariff set shared --from 2026-01-01 --for community=Elm --currency EUR --heat-price 0.12 --allocation area";
+
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// Add a tariff, or replace the one with the same name and first day
+    #[command(after_long_help = SET_HELP)]
+    Set(Box<Set>),
+    /// List tariffs
+    List,
+    /// Remove a tariff; issued runs keep their charges
+    Remove {
+        /// Name of the tariff
+        #[arg(add = completion::tariffs())]
+        name: String,
+        /// Its first day
+        #[arg(long, value_name = "DATE")]
+        from: String,
+        /// Remove it without asking
+        #[arg(long, short)]
+        yes: bool,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Set {
+    /// Name of the tariff
+    #[arg(add = completion::tariffs())]
+    name: String,
+    /// First day, such as 2026-01-01
+    #[arg(long, value_name = "DATE")]
+    from: String,
+    /// The day after the last one; open if absent
+    #[arg(long, value_name = "DATE")]
+    to: Option<String>,
+    /// Only homes whose place matches this selector, such as community=Elm
+    #[arg(long = "for", value_name = "SELECTOR")]
+    selector: Option<String>,
+    /// Currency, such as EUR or CNY
+    #[arg(long, value_name = "CODE")]
+    currency: String,
+    /// What --fixed, --area-price and --cap are for; term: from --from to --to
+    #[arg(long, default_value = "month", value_parser = ["month", "year", "term"])]
+    per: String,
+    /// Price per home
+    #[arg(long, value_name = "PRICE")]
+    fixed: Option<String>,
+    /// Price per square metre of floor area
+    #[arg(long, value_name = "PRICE")]
+    area_price: Option<String>,
+    /// Price per --unit of heat
+    #[arg(long, value_name = "PRICE")]
+    heat_price: Option<String>,
+    /// Price per --unit of cooling
+    #[arg(long, value_name = "PRICE")]
+    cooling_price: Option<String>,
+    /// Unit of --heat-price and --cooling-price
+    #[arg(long, default_value = "kWh", value_parser = UNITS)]
+    unit: String,
+    /// The most that a home pays, per square metre
+    #[arg(long, value_name = "PRICE")]
+    cap: Option<String>,
+    /// Share the building's meter among its homes, by their meters or their areas; each pays for its own meters if absent
+    #[arg(long, value_parser = ["meters", "area"])]
+    allocation: Option<String>,
+}
+
+impl From<Set> for api::Tariff {
+    fn from(set: Set) -> Self {
+        Self {
+            name: set.name,
+            from: set.from,
+            to: set.to.unwrap_or_default(),
+            selector: set.selector.unwrap_or_default(),
+            currency: set.currency,
+            per: set.per,
+            fixed: set.fixed.unwrap_or_default(),
+            area_price: set.area_price.unwrap_or_default(),
+            heat_price: set.heat_price.unwrap_or_default(),
+            cooling_price: set.cooling_price.unwrap_or_default(),
+            unit: set.unit,
+            cap: set.cap.unwrap_or_default(),
+            allocation: set.allocation.unwrap_or_default(),
+        }
+    }
+}
+
+pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
+    match command {
+        Command::Set(set) => {
+            let tariff = session.billing().set_tariff(api::Tariff::from(*set)).await;
+            let tariff = tariff.map_err(Failure::of_change)?.into_inner();
+            out.show(|| json::message(&tariff), || tariffs_table(std::slice::from_ref(&tariff)))?;
+        }
+        Command::List => {
+            let tariffs = list(session).await?;
+            return out.show(|| json::list("tariffs", &tariffs), || tariffs_table(&tariffs));
+        }
+        Command::Remove { name, from, yes } => {
+            confirm(&format!("tariff {name} from {from}"), "be removed; issued runs keep their charges", yes)?;
+            let tariff = session.billing().remove_tariff(api::RemoveTariffRequest { name, from }).await;
+            let tariff = tariff.map_err(Failure::of_change)?.into_inner();
+            out.show(|| json::message(&tariff), || format!("tariff {} from {} is removed", tariff.name, tariff.from))?;
+        }
+    }
+    eprintln!("{}", edits::NEXT);
+    Ok(())
+}
+
+pub(super) async fn list(session: &Session) -> Result<Vec<api::Tariff>, Failure> {
+    let reply = session.billing().list_tariffs(api::ListTariffsRequest {}).await;
+    Ok(reply.map_err(Failure::of_read)?.into_inner().tariffs)
+}
+
+fn tariffs_table(tariffs: &[api::Tariff]) -> String {
+    let cells = |tariff: &api::Tariff| {
+        let api::Tariff { name, from, to, selector, currency, per, unit, allocation, .. } = tariff.clone();
+        let price = |price: &str, per: &str| with_unit(price, &format!("{currency}/{per}"));
+        let [area, cap] = [&tariff.area_price, &tariff.cap].map(|value| price(value, &format!("m2/{per}")));
+        let [heat, cooling] = [&tariff.heat_price, &tariff.cooling_price].map(|value| price(value, &unit));
+        [name, from, to, selector, price(&tariff.fixed, &per), area, heat, cooling, cap, allocation]
+    };
+    let header = ["NAME", "FROM", "TO", "FOR", "FIXED", "AREA", "HEAT", "COOLING", "CAP", "ALLOCATION"];
+    sparse_table(header, &[], &["FOR", "FIXED", "AREA", "COOLING", "CAP", "ALLOCATION"], tariffs.iter().map(cells))
+}
