@@ -5,6 +5,7 @@ mod columns;
 pub mod csv_writer;
 pub mod import_columns;
 mod rows;
+pub mod sheet;
 pub mod table;
 #[cfg(test)]
 mod tests;
