@@ -4,6 +4,8 @@ import { at } from "./browser/places";
 import type { Both } from "./language/words";
 import { Alarms } from "./pages/alarms/Alarms";
 import { Audit } from "./pages/audit/Audit";
+import { Billing } from "./pages/billing/Billing";
+import { Explain } from "./pages/billing/explain/Explain";
 import { Commands } from "./pages/commands/Commands";
 import { Import } from "./pages/import/Import";
 import { Lines } from "./pages/lines/Lines";
@@ -35,6 +37,7 @@ export const TABS: readonly Page[] = [
   { path: at.missing(), title: ["Missing", "缺抄"], key: "m", View: Missing },
   { path: at.plant(), title: ["Plant", "热网"], key: "p", View: Plant },
   { path: at.lines(), title: ["Lines", "线路"], key: "l", View: Lines },
+  { path: at.billing(), title: ["Billing", "计费"], key: "b", View: Billing },
   { path: at.alarms(), title: ["Alarms", "报警"], key: "w", View: Alarms },
   { path: at.nodes(), title: ["Nodes", "节点"], key: "n", View: Nodes },
   { path: at.commands(), title: ["Commands", "指令"], key: "c", View: Commands },
@@ -53,6 +56,7 @@ export const MENU: readonly Page[] = [
 /** Reached from other pages. */
 const INNER: readonly Page[] = [
   { path: "/meters", title: ["Meter", "热表"], View: Meter, under: at.plant() },
+  { path: at.explain({}), title: ["Explanation", "计费依据"], View: Explain, under: at.billing() },
 ];
 
 export const isMarked = (tab: Page, page?: Page): boolean => tab === page || tab.path === page?.under;

@@ -53,3 +53,6 @@ export function useAnswer<T>(call: Call<T>, about: unknown[], everyMs?: number):
   }, [everyMs]);
   return { ...answer, again };
 }
+
+/** Without the last value once a question has failed: for lists in which it would pass for the answer to another question. */
+export const current = <T>(answer: Answer<T>): Answer<T> => (answer.failure ? { ...answer, value: undefined } : answer);

@@ -1,7 +1,8 @@
-// The calls of the cluster: await api.lines.get({ name: "S1" }). What they mean is said in protocol/proto/admin.proto.
+// The calls of the cluster: await api.lines.get({ name: "S1" }). What they mean is said in protocol/proto/admin.proto and billing.proto.
 import { createClient, type Interceptor } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import * as messages from "./generated/admin_pb";
+import { Billing } from "./generated/billing_pb";
 import { toNumbers } from "./numbers";
 
 const numbers: Interceptor = (next) => async (request) => {
@@ -24,6 +25,7 @@ export const api = {
   access: createClient(messages.Access, transport),
   alarms: createClient(messages.Alarms, transport),
   audit: createClient(messages.Audit, transport),
+  billing: createClient(Billing, transport),
   cluster: createClient(messages.Cluster, transport),
   commands: createClient(messages.Commands, transport),
   fleet: createClient(messages.Fleet, transport),

@@ -1,4 +1,4 @@
-// Who may do what. The rule of each call stands in admin.proto, and nowhere else: the server and this page read the same.
+// Who may do what. The rule of each call stands in its proto file, and nowhere else: the server and this page read the same.
 import { getOption } from "@bufbuild/protobuf";
 import type { DescMethod } from "@bufbuild/protobuf";
 import { words } from "../language/words";

@@ -29,6 +29,11 @@ export const TERMS: Readonly<Record<string, string>> = {
   "day of month": "日期",
   month: "月份",
   "day of week": "星期",
+  // billing
+  cooling_energy: "冷量",
+  readings: "历史读数",
+  households: "住户",
+  weather: "室外气温",
   // actions
   "read-now": "抄读",
   "valve-open": "开阀",

@@ -2,7 +2,7 @@
 import { now } from "../api/status";
 import { plantZone } from "../api/plant";
 import { type Both, said } from "../language/words";
-import { civil, clock, clockWithSeconds, dayNumber } from "./zoned";
+import { civil, civilText, clock, clockWithSeconds, dayNumber } from "./zoned";
 
 const DAYS: Both<string>[] = [
   ["Sun", "周日"],
@@ -22,6 +22,9 @@ const weekday = (day: number): number => (day + 4) % 7;
 
 export const at = (ms: number): string => clock(civil(ms, plantZone.value));
 export const atSecond = (ms: number): string => clockWithSeconds(civil(ms, plantZone.value));
+
+/** 2026-11-01 00:00; empty for 0. */
+export const dayAndTime = (ms: number): string => civilText(ms, plantZone.value).slice(0, -3);
 
 /** 05:12, Wed 22:15, 9 Dec, 9 Dec 2025 */
 export function when(ms: number): string {

@@ -55,3 +55,17 @@ const two = (value: number): string => String(value).padStart(2, "0");
 
 export const clock = (time: Civil): string => `${two(time.hour)}:${two(time.minute)}`;
 export const clockWithSeconds = (time: Civil): string => `${clock(time)}:${two(time.second)}`;
+
+/** `2026-11-01 00:00:12`; empty for 0. */
+export function civilText(ms: number, zone: string): string {
+  if (!ms) return "";
+  const time = civil(ms, zone);
+  return `${time.year}-${two(time.month)}-${two(time.day)} ${clockWithSeconds(time)}`;
+}
+
+/** When the zone's clocks show `2026-11-01T08:30`: the first time, if they do so twice; undefined if they never do. */
+export function momentOf(text: string, zone: string): number | undefined {
+  const shown = Date.parse(`${text}Z`);
+  if (Number.isNaN(shown)) return undefined;
+  return [shown - DAY, shown + DAY].map((near) => shown - offset(near, zone)).find((ms) => ms + offset(ms, zone) === shown);
+}

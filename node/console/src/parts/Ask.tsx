@@ -24,12 +24,14 @@ interface Props {
   act: string;
   /** It does harm if it is wrong. */
   isRisky?: boolean;
+  /** The cluster refuses it without a reason. */
+  needsReason?: boolean;
   onAct: (reason: string) => Promise<unknown>;
   onClose: () => void;
   children?: ComponentChildren;
 }
 
-export function Ask({ title, sub, facts, leave, act, isRisky, onAct, onClose, children }: Props) {
+export function Ask({ title, sub, facts, leave, act, isRisky, needsReason, onAct, onClose, children }: Props) {
   const [reason, setReason] = useState("");
   const [isBusy, setBusy] = useState(false);
   const [failure, setFailure] = useState<Failure>();
@@ -50,7 +52,7 @@ export function Ask({ title, sub, facts, leave, act, isRisky, onAct, onClose, ch
         {children}
         <label class="field ask">
           <span>{w.reason}</span>
-          <input class="in" value={reason} onInput={(event) => setReason(event.currentTarget.value)} />
+          <input class="in" name="reason" required={needsReason} pattern={needsReason ? ".*\\S.*" : undefined} value={reason} onInput={(event) => setReason(event.currentTarget.value)} />
         </label>
         {failure && (
           <p class="note miss ask" role="alert">

@@ -25,10 +25,10 @@ export function saveText(name: string, parts: readonly BlobPart[]): void {
   saveFile(name, ["\uFEFF", ...parts]);
 }
 
-/** A CSV file exactly as it is. */
-export function saveFile(name: string, parts: BlobPart[]): void {
+/** A file exactly as it is. */
+export function saveFile(name: string, parts: BlobPart[], type = "text/csv;charset=utf-8"): void {
   const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob(parts, { type: "text/csv;charset=utf-8" }));
+  link.href = URL.createObjectURL(new Blob(parts, { type }));
   link.download = name;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), KEPT_MS);

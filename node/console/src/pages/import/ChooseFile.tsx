@@ -1,6 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useRef } from "preact/hooks";
 import { Act } from "../../parts/Act";
+import { TABLE_FILES } from "../../parts/tableFiles";
 import { openFile } from "./draft";
 import { KINDS, type What } from "./kinds";
 
@@ -14,7 +15,7 @@ export function ChooseFile({ what, look, children }: { what: What; look?: "main"
   };
   return (
     <>
-      <input ref={input} type="file" accept=".csv,.txt,.tsv,.xlsx,.xlsm,.xlsb,.xls,.ods" hidden onChange={chosen} />
+      <input ref={input} type="file" accept={TABLE_FILES} hidden onChange={chosen} />
       <Act call={KINDS[what].call} look={look} onClick={() => input.current?.click()}>
         {children}
       </Act>

@@ -1,11 +1,11 @@
 // How a node has read the file: what it ignored or guessed, and the choices that correct it.
 import type { ReadListReply } from "../../api/generated/admin_pb";
 import { rowText } from "../../codes/rows";
+import { ENCODINGS } from "../../parts/tableFiles";
 import { type Draft, show } from "./draft";
 import { KINDS } from "./kinds";
 import { w } from "./words";
 
-const ENCODINGS = ["utf-8", "utf-16le", "gb18030", "big5", "windows-1252", "windows-1250", "windows-1251"];
 /** A sheet may have thousands. */
 const HEADINGS_SHOWN = 100;
 

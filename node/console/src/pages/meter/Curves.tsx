@@ -9,7 +9,8 @@ import { now } from "../../api/status";
 import { at, when } from "../../format/time";
 import { Choice } from "../../parts/Choice";
 import type { ChartsProps } from "./charts/Charts";
-import { ofSeries } from "./long";
+import { Consumption } from "./Consumption";
+import { dailyMeans, dailyUse } from "./long";
 import { MOST } from "./readings";
 import { type Span, lengthOf } from "./spans";
 import { w } from "./words";
@@ -26,18 +27,17 @@ interface Props {
   span: Span;
 }
 
-/** The days of a long span; also of a shorter one with more readings than can be listed. */
-function useLong({ meter, readings, span }: Props, from: number) {
-  const isLong = span === "year" || (span === "month" && (readings?.length ?? 0) >= MOST);
-  const ask = async (options: { signal: AbortSignal }) => (isLong ? (await api.readings.series({ meter, from }, options)).steps : undefined);
-  const { value: steps, failure } = useAnswer(ask, [meter, span, isLong], SERIES_EVERY_MS);
-  const newest = readings?.findLast((reading) => !reading.missed);
-  const long = useMemo(() => steps && ofSeries(steps, now(), newest), [steps, newest]);
-  return { isLong, long, failure };
+/** The days of a span, or its months. None where `step` is undefined. */
+function useSeries(meter: string, span: Span, from: number, step?: "day" | "month") {
+  const ask = async (options: { signal: AbortSignal }) => ({
+    span,
+    steps: step && (await api.readings.series({ meter, step, from, fillGaps: true }, options)).steps,
+  });
+  const { value, failure } = useAnswer(ask, [meter, span], SERIES_EVERY_MS);
+  return { steps: value?.span === span ? value.steps : undefined, failure };
 }
 
-export function Curves(props: Props) {
-  const { readings, span } = props;
+export function Curves({ meter, readings, span }: Props) {
   const [loaded, setLoaded] = useState<{ Charts?: ComponentType<ChartsProps>; isLost?: boolean }>({});
   useEffect(() => {
     import("./charts/Charts").then(
@@ -48,8 +48,14 @@ export function Curves(props: Props) {
   // The charts move on once a minute, and whenever something was read.
   const to = Math.ceil(now() / MINUTE) * MINUTE;
   const from = to - lengthOf(span, readings?.[0] && to - readings[0].slot);
-  const { isLong, long, failure } = useLong(props, from);
-  const shown = isLong ? long?.readings : readings;
+  const { steps, failure } = useSeries(meter, span, from, span === "day" ? undefined : "day");
+  const months = useSeries(meter, span, from, span === "year" ? "month" : undefined).steps;
+  // Days stand for the readings of a long span; also of a shorter one with more readings than can be listed.
+  const isLong = span === "year" || (span === "month" && (readings?.length ?? 0) >= MOST);
+  const newest = readings?.findLast((reading) => !reading.missed)?.slot;
+  const means = useMemo(() => steps && dailyMeans(steps, now(), newest), [steps, newest]);
+  const used = useMemo(() => (span === "day" ? undefined : dailyUse(steps ?? [])), [steps, span]);
+  const shown = isLong ? means : readings;
   const { Charts, isLost } = loaded;
   return (
     <>
@@ -68,8 +74,9 @@ export function Curves(props: Props) {
         <span class="small faint wide">{w.fromTo(moment(from), moment(to), plantZone.value)}</span>
       </div>
       {isLost && <p class="sub">{w.noCurves}</p>}
-      {isLong && !long && failure && <p class="sub">{failure.text}</p>}
-      {Charts && shown ? <Charts readings={shown} used={isLong ? long?.used : undefined} from={from} to={to} /> : <div class="curves" />}
+      {!steps && failure && <p class="sub">{failure.text}</p>}
+      {Charts && shown ? <Charts readings={shown} isOfDays={isLong} used={used} from={from} to={to} /> : <div class="curves" />}
+      <Consumption meter={meter} steps={(span === "year" ? months : steps) ?? []} isOfMonths={span === "year"} />
     </>
   );
 }

@@ -1,12 +1,8 @@
 // The last telegram, byte by byte; of a missed slot, what was heard instead.
-import { useAnswer } from "../../api/answer";
-import { type Meter, type Reading, TelegramPartSchema } from "../../api/generated/admin_pb";
-import { message } from "../../api/numbers";
+import type { Meter, Reading } from "../../api/generated/admin_pb";
 import { status } from "../../api/status";
-import { hex } from "../../format/hex";
 import { atSecond } from "../../format/time";
-import { Bytes } from "../../parts/Bytes";
-import { explained } from "./calls";
+import { Telegram } from "../../parts/Telegram";
 import { w } from "./words";
 
 export function LastAnswer({ meter, readings }: { meter: Meter; readings: readonly Reading[] }) {
@@ -19,14 +15,7 @@ export function LastAnswer({ meter, readings }: { meter: Meter; readings: readon
         <h2 class="h2">{w.lastAnswer}</h2>
         <span class="small dim wide">{w.about(atSecond(last.readAt), node, meter.spec?.line ?? "", last.raw.length)}</span>
       </div>
-      <Explained meter={meter} telegram={last.raw} />
+      <Telegram data={last.raw} dialect={meter.spec?.dialect} profile={meter.spec?.profile} />
     </div>
   );
-}
-
-function Explained({ meter, telegram }: { meter: Meter; telegram: Uint8Array }) {
-  const { dialect = "", profile = "" } = meter.spec ?? {};
-  const parts = useAnswer((options) => explained(telegram, dialect, profile, options), [hex(telegram), dialect, profile]).value;
-  const whole = message(TelegramPartSchema, { length: telegram.length });
-  return <Bytes data={telegram} parts={parts?.length ? parts : [whole]} />;
 }

@@ -1,7 +1,6 @@
 // What this page asks the cluster for, beside the readings.
 import { api } from "../../api/client";
-import type { TelegramPart, UpcomingReply } from "../../api/generated/admin_pb";
-import { failure } from "../../api/failure";
+import type { UpcomingReply } from "../../api/generated/admin_pb";
 
 type Options = { signal: AbortSignal };
 
@@ -22,19 +21,4 @@ export async function dueSince(meter: string, from: number, options: Options): P
   const lasts = slot ? Math.max(60_000, slot.end - slot.begin) : DAY;
   const limit = Math.min(MOST_SLOTS, Math.ceil((8 * DAY) / lasts));
   return { next, since: await api.plant.upcoming({ meter, after: from - 1, limit }, options) };
-}
-
-/** What the bytes mean; undefined where the cluster is too old to say it. */
-export async function explained(
-  telegram: Uint8Array,
-  dialect: string,
-  profile: string,
-  options: Options,
-): Promise<TelegramPart[] | undefined> {
-  try {
-    return (await api.readings.explain({ telegram, dialect, profile }, options)).parts;
-  } catch (error) {
-    if (failure(error).code === "unimplemented") return undefined;
-    throw error;
-  }
 }

@@ -1,27 +1,30 @@
 import { expect, test } from "vitest";
-import { ReadingSchema, SeriesStepSchema } from "../../api/generated/admin_pb";
+import { SeriesStepSchema } from "../../api/generated/admin_pb";
 import { message } from "../../api/numbers";
-import { ofSeries } from "./long";
+import { dailyMeans, dailyUse } from "./long";
 
 const DAY = 86_400_000;
 const KWH = 3_600_000;
 
-const step = (day: number, value: number, used?: number, since = day) =>
+const step = (day: number, readings: number, status: string, used?: number) =>
   message(SeriesStepSchema, {
     begin: day * DAY,
     end: (day + 1) * DAY,
-    counters: [{ quantity: "energy", value: value * KWH, unit: "J", at: (day + 1) * DAY - 1, used: used && used * KWH, usedSince: since * DAY - 1 }],
+    readings,
+    counters: [{ quantity: "energy", value: 999 * KWH, unit: "J", used: used && used * KWH, status }],
     ranges: [{ quantity: "supply_temp", least: 1, mean: 50_000, most: 2 }],
   });
 
-test("days without a reading are a gap, and what was used over them is one sum", () => {
-  const { readings, used } = ofSeries([step(1, 10), step(2, 12, 2), step(5, 19, 7, 3)], 6 * DAY);
-  expect(readings.map(({ slot, missed }) => [slot / DAY, missed !== ""])).toEqual([[1, false], [2, false], [3, true], [4, true], [5, false]]);
-  expect(used.map(({ amount, isOne }) => [amount, isOne])).toEqual([[2, true], [7, false]]);
+const STEPS = [step(1, 0, "measured", 2), step(2, 0, "estimated", 3), step(3, 24, "held"), step(4, 24, "measured", 7), step(5, 1, "")];
+
+test("a day has the amount and the status that the cluster gives it, whatever its register shows", () => {
+  const found = dailyUse(STEPS).map(({ from, amount, status }) => [from / DAY, amount, status]);
+  expect(found).toEqual([[1, 2, "measured"], [2, 3, "estimated"], [3, 0, "held"], [4, 7, "measured"]]);
 });
 
-test("the newest reading counts for the day that is not over, and silence since then is a gap", () => {
-  const newest = message(ReadingSchema, { slot: 2.5 * DAY, values: [{ quantity: "energy", value: 13 * KWH }] });
-  expect(ofSeries([step(1, 10)], 2.5 * DAY, newest).used).toEqual([{ from: 2 * DAY - 1, to: 2.5 * DAY, amount: 3, isOne: true }]);
-  expect(ofSeries([step(1, 10)], 6 * DAY).readings.filter(({ missed }) => missed)).toHaveLength(4);
+test("an estimated day is a gap in the readings, an imported one is not, and silence since the last day is", () => {
+  const missed = (now: number, newest?: number) => dailyMeans(STEPS, now, newest).filter(({ missed }) => missed).map(({ slot }) => slot / DAY);
+  expect(missed(6 * DAY)).toEqual([2]);
+  expect(missed(9 * DAY)).toEqual([2, 6, 7, 8]);
+  expect(missed(9 * DAY, 8.5 * DAY)).toEqual([2]);
 });

@@ -1,54 +1,38 @@
-// A long span of a meter: the cluster gives one step for each day, and the charts show them like readings.
-import { type Reading, ReadingSchema, type SeriesStep } from "../../api/generated/admin_pb";
+// The days of a meter as the charts show them. The cluster gives one step for each day, with its validated consumption.
+import { type Reading, ReadingSchema, type SeriesCounter, type SeriesStep } from "../../api/generated/admin_pb";
 import { message } from "../../api/numbers";
-import { measured } from "../../parts/measured";
 import type { Used } from "./charts/used";
 
 const DAY = 86_400_000;
-const JOULE_OF_KWH = 3_600_000;
-/** Days are 23 to 25 hours long, and a reading may be late. */
-const ONE_DAY = 1.25 * DAY;
+export const JOULE_OF_KWH = 3_600_000;
 /** The cluster works a day out some hours after its end. */
 const SETTLES = 2 * DAY;
 
-export interface Long {
-  /** The means of each day, and a missed one for each day without a reading. */
-  readings: Reading[];
-  /** What was used, in kWh: over several days where those between were not read. */
-  used: Used[];
+const missedDay = (slot: number): Reading => message(ReadingSchema, { slot, kind: "scheduled", missed: "not-read" });
+
+/** Heat, or the cooling of a meter that counts no heat. */
+export const energyOf = ({ counters }: SeriesStep): SeriesCounter | undefined =>
+  counters.find(({ quantity }) => quantity === "energy") ?? counters.find(({ quantity }) => quantity === "cooling_energy");
+
+function means(step: SeriesStep): Reading {
+  // A day of an imported history was not polled, and is no gap.
+  if (step.readings === 0 && !["measured", "manual"].includes(energyOf(step)?.status ?? "")) return missedDay(step.begin);
+  const values = step.ranges.map(({ quantity, mean, unit }) => ({ quantity, value: mean, unit }));
+  return message(ReadingSchema, { slot: step.begin, kind: "scheduled", values });
 }
 
-const NOT_READ = "not-read";
-
-function missedDays(from: number, to: number): Reading[] {
-  const days = Math.max(0, Math.round((to - from) / DAY));
-  return Array.from({ length: days }, (_, day) => message(ReadingSchema, { slot: from + day * DAY, kind: "scheduled", missed: NOT_READ }));
+/** The means of each day, and a missed reading for each day without one. `newest` is the slot that was read last. */
+export function dailyMeans(steps: readonly SeriesStep[], now: number, newest = 0): Reading[] {
+  const known = Math.max(steps.at(-1)?.end ?? now, newest);
+  const silent = now - known > SETTLES ? Math.round((now - known) / DAY) : 0;
+  return [...steps.map(means), ...Array.from({ length: silent }, (_, day) => missedDay(known + day * DAY))];
 }
 
-function means({ begin, ranges }: SeriesStep): Reading {
-  const values = ranges.map(({ quantity, mean, unit }) => ({ quantity, value: mean, unit }));
-  return message(ReadingSchema, { slot: begin, kind: "scheduled", values });
-}
-
-const stretch = (from: number, to: number, amount: number): Used => ({ from, to, amount, isOne: to - from < ONE_DAY });
-
-/** `newest` is what was read since the last step. */
-export function ofSeries(steps: readonly SeriesStep[], now: number, newest?: Reading): Long {
-  const found: Long = { readings: [], used: [] };
-  steps.forEach((step, index) => {
-    const before = steps[index - 1];
-    if (before) found.readings.push(...missedDays(before.end, step.begin));
-    found.readings.push(means(step));
-    const energy = step.counters.find(({ quantity }) => quantity === "energy" || quantity === "cooling_energy");
-    if (energy?.used !== undefined) found.used.push(stretch(energy.usedSince, energy.at, energy.used / JOULE_OF_KWH));
+/** In kWh. A held day is there even without an amount. */
+export function dailyUse(steps: readonly SeriesStep[]): Used[] {
+  return steps.flatMap((step) => {
+    const { used, status } = energyOf(step) ?? {};
+    if (used === undefined && status !== "held") return [];
+    return [{ from: step.begin, to: step.end, amount: (used ?? 0) / JOULE_OF_KWH, isOne: true, status }];
   });
-  const last = steps.at(-1);
-  const known = Math.max(last?.end ?? now, newest?.slot ?? 0);
-  if (now - known > SETTLES) found.readings.push(...missedDays(known, now));
-  const counter = last?.counters.find(({ quantity }) => quantity === "energy");
-  const present = newest && measured(newest, "energy");
-  const since = counter && present !== undefined ? present - counter.value / JOULE_OF_KWH : -1;
-  const isOther = Boolean(last?.identity && newest?.identity && last.identity !== newest.identity);
-  if (newest && counter && newest.slot > counter.at && since >= 0 && !isOther) found.used.push(stretch(counter.at, newest.slot, since));
-  return found;
 }

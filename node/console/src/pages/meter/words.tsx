@@ -29,12 +29,9 @@ export const w = words({
   month: ["30 days", "30 天"],
   year: ["1 year", "1 年"],
   fromTo: (from: string, to: string, zone: string) => [`${from} to ${to}, ${zone}`, `${from} 至 ${to}，${zone}`],
-  anHour: ["kWh per hour", "kWh/小时"],
+  anHour: ["kWh per hour, not validated", "kWh/小时，未经校验"],
   aDay: ["kWh per day", "kWh/天"],
-  together: (amount: string, steps: number, isHourly: boolean) => [
-    `${amount} in ${steps} ${isHourly ? "h" : "days"}`,
-    `${steps} ${isHourly ? "小时" : "天"}共 ${amount}`,
-  ],
+  together: (amount: string, hours: number) => [`${amount} in ${hours} h`, `${hours} 小时共 ${amount}`],
   gap: (slots: number, reason: string) => [`${counted(slots, "slot")} missed, ${reason}`, `缺抄 ${number(slots)} 次，${reason}`],
   gapDays: (days: number) => [`${counted(days, "day")} not read`, `${number(days)} 天没有读数`],
   gapShort: (slots: number) => [`${number(slots)} missed`, `缺 ${number(slots)} 次`],
@@ -45,6 +42,14 @@ export const w = words({
   ],
   noCurves: ["The charts could not be loaded. Reload the page.", "图表加载失败，请刷新页面。"],
   nothing: ["No readings in this period.", "该时段没有读数。"],
+
+  // consumption
+  byDay: ["Consumption by day", "每日用量"],
+  byMonth: ["Consumption by month", "每月用量"],
+  dayColumn: ["Day", "日期"],
+  monthColumn: ["Month", "月份"],
+  used: ["Used", "用量"],
+  status: ["Status", "状态"],
 
   // slots
   slots: ["Slots", "抄读记录"],

@@ -1,28 +1,28 @@
 // A bill: its sum in a sentence, then its rows or the sums of places, and all of it as a file.
-import type { BillRow } from "../../api/generated/admin_pb";
+import { useMemo } from "preact/hooks";
+import type { BillGroup, BillRow } from "../../api/generated/admin_pb";
 import { plantZone } from "../../api/plant";
 import { now } from "../../api/status";
 import { asked } from "../../browser/address";
+import { unitName } from "../../codes/bills";
+import { decimal } from "../../format/number";
 import { Choice } from "../../parts/Choice";
 import { saveCsv } from "../../parts/csvFile";
-import { type Unit, shown, sorted, sums, table, total } from "./bill";
+import { rowsFile, sorted, sumsFile } from "./bill";
 import { BillTable, SumTable } from "./BillTable";
-import { useBill } from "./useBill";
+import { type BillRequest, useBill } from "./useBill";
 import { w } from "./words";
 
 interface Props {
-  span: { from: number; to: number };
-  selector: string;
-  counter: string;
-  unit: Unit;
+  request: BillRequest;
   /** Moves on when it is to be made again. */
   turn: number;
 }
 
-export function BillView({ span, selector, counter, unit, turn }: Props) {
-  if (span.from >= span.to) return <Refused text={w.wrongDays} />;
-  if (span.to > now()) return <Refused text={w.notOver} />;
-  return <Made request={{ ...span, selector, counter }} unit={unit} turn={turn} />;
+export function BillView({ request, turn }: Props) {
+  if (request.from >= request.to) return <Refused text={w.wrongDays} />;
+  if (request.to > now()) return <Refused text={w.notOver} />;
+  return <Made request={request} turn={turn} />;
 }
 
 function Refused({ text }: { text: string }) {
@@ -33,10 +33,10 @@ function Refused({ text }: { text: string }) {
   );
 }
 
-function Made({ request, unit, turn }: { request: Parameters<typeof useBill>[0]; unit: Unit; turn: number }) {
-  const { rows, done, total, isWhole, isCut, failure } = useBill(request, turn);
+function Made({ request, turn }: Props) {
+  const { rows, groups, sum, done, total, isWhole, isCut, failure } = useBill(request, turn);
   if (failure || isCut) return <Refused text={failure?.text ?? w.cut} />;
-  if (isWhole) return <Whole rows={rows} unit={unit} />;
+  if (isWhole) return rows.length > 0 && sum ? <Whole rows={rows} groups={groups} sum={sum} request={request} /> : <p class="sub below">{w.nothing}</p>;
   return (
     <div class="below" role="status">
       <p class="small dim">{w.making(done, total)}</p>
@@ -45,42 +45,41 @@ function Made({ request, unit, turn }: { request: Parameters<typeof useBill>[0];
   );
 }
 
-type Rows = "each" | "check" | "building" | "station";
+type Shown = "each" | "check" | "sums";
 
-function Whole({ rows: unsorted, unit }: { rows: BillRow[]; unit: Unit }) {
-  const rows = sorted(unsorted);
-  const sum = total(rows);
-  const chosen = asked<Rows>("rows", "each");
-  if (rows.length === 0) return <p class="sub below">{w.nothing}</p>;
-  const parts = [w.count(sum.rows), sum.toCheck && w.check(sum.toCheck), sum.noValue && w.noValue(sum.noValue)];
+interface WholeProps {
+  rows: BillRow[];
+  groups: BillGroup[];
+  sum: BillGroup;
+  request: BillRequest;
+}
+
+function Whole({ rows: unsorted, groups, sum, request }: WholeProps) {
+  const rows = useMemo(() => sorted(unsorted), [unsorted]);
+  const among: [Shown, string][] = [["each", w.each], ["check", w.toCheck(sum.toCheck)]];
+  if (request.by) among.unshift(["sums", w.sums]);
+  const [chosen] = among.find(([shown]) => shown === asked<string>("rows", "")) ?? among[0]!;
+  const parts = [w.count(sum.rows), sum.toCheck && w.check(sum.toCheck), sum.held && w.held(sum.held), sum.missing && w.noValue(sum.missing)];
+  const save = () =>
+    chosen === "sums" ? saveCsv("bill-sums.csv", sumsFile(request.by, groups, sum)) : saveCsv("bill.csv", rowsFile(rows, groups, sum.unit, plantZone.value));
   return (
     <section class="below live">
       <div class="between">
         <div role="status">
-          <p class="lead">{w.sum(`${shown(sum.used, unit)} ${unit}`)}</p>
+          <p class="lead">{w.sum(`${decimal(sum.usedInUnit)} ${unitName(sum.unit)}`)}</p>
           <p class="sub">{parts.filter(Boolean).join(w.comma)}</p>
         </div>
         <div class="row wrap">
-          <Choice
-            name="rows"
-            label={w.shown}
-            chosen={chosen}
-            among={[
-              ["each", w.each],
-              ["check", w.toCheck(sum.toCheck)],
-              ["building", w.byBuilding],
-              ["station", w.byStation],
-            ]}
-          />
-          <button class="btn" onClick={() => saveCsv("bill.csv", table(rows, unit, plantZone.value))}>
+          <Choice name="rows" label={w.shown} chosen={chosen} among={among} />
+          <button class="btn" onClick={save}>
             {w.download}
           </button>
         </div>
       </div>
-      {chosen === "building" || chosen === "station" ? (
-        <SumTable sums={sums(rows, chosen)} unit={unit} />
+      {chosen === "sums" ? (
+        <SumTable groups={groups} unit={sum.unit} />
       ) : (
-        <BillTable rows={chosen === "check" ? rows.filter((row) => row.remarks.length > 0) : rows} unit={unit} />
+        <BillTable rows={chosen === "check" ? rows.filter((row) => row.remarks.length > 0) : rows} request={request} />
       )}
     </section>
   );

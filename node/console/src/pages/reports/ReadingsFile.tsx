@@ -5,7 +5,7 @@ import { noted } from "../../api/session";
 import { Copied } from "../../parts/Copied";
 import { saveText } from "../../parts/csvFile";
 import { exported } from "./readings";
-import { type Days, moments } from "./span";
+import { type Days, moments } from "../../format/days";
 import { w } from "./words";
 
 type Present = { text: string; isWrong?: boolean; about?: number };

@@ -1,21 +1,22 @@
 // What did each meter count, and which readings are there? For bills and for other programs.
-import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { plantZone } from "../../api/plant";
 import { now } from "../../api/status";
 import { asked, changed, go } from "../../browser/address";
+import { counterName } from "../../codes/bills";
+import { type Days, lastMonth, moments, thisMonth } from "../../format/days";
 import { Choice } from "../../parts/Choice";
+import { Field } from "../../parts/Field";
 import { Head } from "../../parts/Head";
-import type { Unit } from "./bill";
 import { BillView } from "./BillView";
 import { ReadingsFile } from "./ReadingsFile";
-import { type Days, lastMonth, moments, thisMonth } from "./span";
 import { w } from "./words";
 import "./reports.css";
 
 type What = "bill" | "readings";
 const COUNTERS = ["energy", "cooling_energy", "volume"] as const;
-const UNITS: readonly Unit[] = ["kWh", "MWh", "GJ"];
+const UNITS = ["kWh", "MWh", "GJ"];
+const GROUPS = ["household", "building", "community", "station", "account", "line"] as const;
 
 export function Reports() {
   const what = asked<What>("what", "bill");
@@ -42,6 +43,7 @@ interface Asked extends Days {
   selector: string;
   counter: string;
   unit: string;
+  by: string;
 }
 
 const inAddress = (): Asked => ({
@@ -50,6 +52,7 @@ const inAddress = (): Asked => ({
   selector: asked("for", ""),
   counter: asked("of", "energy"),
   unit: asked("unit", "kWh"),
+  by: asked("by", ""),
 });
 
 function Form({ what }: { what: What }) {
@@ -60,12 +63,13 @@ function Form({ what }: { what: What }) {
   const set = (part: Partial<Asked>) => setForm({ ...form, ...part });
   const make = (event: Event) => {
     event.preventDefault();
-    const { first, last, selector, counter, unit } = form;
+    const { first, last, selector, counter, unit, by } = form;
     const isUsual = { of: counter === "energy", unit: unit === "kWh" };
-    go(changed({ from: first, to: last, for: selector || undefined, of: isUsual.of ? undefined : counter, unit: isUsual.unit ? undefined : unit }));
+    go(changed({ from: first, to: last, for: selector || undefined, of: isUsual.of ? undefined : counter, unit: isUsual.unit ? undefined : unit, by: by || undefined }));
     setTurn(turn + 1);
   };
-  const unit: Unit = given.counter === "volume" ? "m³" : (UNITS.find((unit) => unit === given.unit) ?? "kWh");
+  const { selector, counter, by } = given;
+  const unit = counter === "volume" ? "" : given.unit;
   const span = moments(given, zone);
   return (
     <>
@@ -76,7 +80,7 @@ function Form({ what }: { what: What }) {
       <Presets set={set} />
       {what === "readings" && <ReadingsFile days={form} selector={form.selector} />}
       {what === "bill" && !span && <p class="sub below">{w.billHas}</p>}
-      {what === "bill" && span && <BillView span={span} selector={given.selector} counter={given.counter} unit={unit} turn={turn} />}
+      {what === "bill" && span && <BillView request={{ ...span, selector, counter, by, unit }} turn={turn} />}
     </>
   );
 }
@@ -111,7 +115,7 @@ function Fields({ form, set, isBill }: FieldsProps) {
           <select class="in" value={form.counter} onChange={(event) => set({ counter: event.currentTarget.value })}>
             {COUNTERS.map((counter) => (
               <option key={counter} value={counter}>
-                {w[counter]}
+                {counterName(counter)}
               </option>
             ))}
           </select>
@@ -126,16 +130,19 @@ function Fields({ form, set, isBill }: FieldsProps) {
           </select>
         </Field>
       )}
+      {isBill && (
+        <Field label={w.by}>
+          <select class="in" name="by" value={form.by} onChange={(event) => set({ by: event.currentTarget.value })}>
+            <option value="">{w.noGroups}</option>
+            {GROUPS.map((group) => (
+              <option key={group} value={group}>
+                {w[group]}
+              </option>
+            ))}
+          </select>
+        </Field>
+      )}
     </>
-  );
-}
-
-function Field({ label, class: more = "", children }: { label: string; class?: string; children: ComponentChildren }) {
-  return (
-    <label class={`field ${more}`}>
-      <span>{label}</span>
-      {children}
-    </label>
   );
 }
 

@@ -1,8 +1,8 @@
 // All readings of a span as a CSV file. Its columns are named as in a file of `hearth reading export`.
 import { api } from "../../api/client";
 import type { ExportRow } from "../../api/generated/admin_pb";
+import { civilText } from "../../format/zoned";
 import { csvText } from "../../parts/csvFile";
-import { civilText } from "./bill";
 
 /** More rows than this are no work for a browser. */
 export const ROWS_MAX = 1_000_000;

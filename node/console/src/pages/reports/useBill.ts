@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { api } from "../../api/client";
 import type { Failure } from "../../api/failure";
-import type { BillRow } from "../../api/generated/admin_pb";
+import type { BillGroup, BillRow } from "../../api/generated/admin_pb";
 import { noted } from "../../api/session";
 
 export interface BillRequest {
@@ -10,10 +10,14 @@ export interface BillRequest {
   to: number;
   selector: string;
   counter: string;
+  by: string;
+  unit: string;
 }
 
 export interface Bill {
   rows: BillRow[];
+  groups: BillGroup[];
+  sum?: BillGroup;
   done: number;
   total: number;
   /** Nothing is missing. */
@@ -23,19 +27,21 @@ export interface Bill {
   failure?: Failure;
 }
 
-const NOTHING: Bill = { rows: [], done: 0, total: 0, isWhole: false, isCut: false };
+const NOTHING: Bill = { rows: [], groups: [], done: 0, total: 0, isWhole: false, isCut: false };
 
 export function useBill(request: BillRequest, turn: number): Bill {
   const [bill, setBill] = useState<Bill>(NOTHING);
   useEffect(() => {
     const stop = new AbortController();
     const rows: BillRow[] = [];
+    const groups: BillGroup[] = [];
     setBill(NOTHING);
     const collect = async () => {
       for await (const part of api.reports.bill(request, { signal: stop.signal })) {
         rows.push(...part.rows);
-        const { done, total, isLast } = part;
-        setBill({ rows, done, total, isWhole: isLast, isCut: false });
+        groups.push(...part.groups);
+        const { sum, done, total, isLast } = part;
+        setBill({ rows, groups, sum, done, total, isWhole: isLast, isCut: false });
         if (isLast) return;
       }
       setBill((bill) => ({ ...bill, isCut: true }));

@@ -6,6 +6,7 @@ import type { Reading } from "../../../api/generated/admin_pb";
 import { plantZone } from "../../../api/plant";
 import { theme } from "../../../browser/theme";
 import { number } from "../../../format/number";
+import { Status } from "../../../parts/BillRows";
 import { decimalsOf, measured, newest } from "../../../parts/measured";
 import { w } from "../words";
 import { type Plot, plots, points } from "./curves";
@@ -13,23 +14,26 @@ import { type Block, type Frame, LEFT, ROOM, drawBlocks, drawLines } from "./dra
 import { type Gap, gaps } from "./gaps";
 import { scale } from "./scale";
 import { Tip } from "./Tip";
-import { isHourly, steps, times } from "./times";
+import { hours, times } from "./times";
 import { type Used, used } from "./used";
 
 const HEIGHT = 112;
 /** From this width on there is room for names at the lines' ends. */
 const WIDE = 560;
+const MARKED = ["manual", "estimated", "held"];
 
 export interface ChartsProps {
   /** By slot. */
   readings: readonly Reading[];
-  /** What was used on each day, where the readings are the means of days. */
+  /** Whether the readings are the means of days. */
+  isOfDays: boolean;
+  /** What was used on each day; undefined: the charts show hours. */
   used?: readonly Used[];
   from: number;
   to: number;
 }
 
-export function Charts({ readings: all, used, from, to }: ChartsProps) {
+export function Charts({ readings: all, isOfDays, used, from, to }: ChartsProps) {
   const box = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
@@ -42,12 +46,12 @@ export function Charts({ readings: all, used, from, to }: ChartsProps) {
   const readings = useMemo(() => all.filter(({ slot }) => slot >= from && slot <= to), [all, from, to]);
   return (
     <div class="charts" ref={box}>
-      {width > 0 && <All readings={readings} used={used} from={from} to={to} width={width} />}
+      {width > 0 && <All readings={readings} isOfDays={isOfDays} used={used} from={from} to={to} width={width} />}
     </div>
   );
 }
 
-function All({ readings, used, from, to, width }: ChartsProps & { width: number }) {
+function All({ readings, isOfDays, used, from, to, width }: ChartsProps & { width: number }) {
   const [pointed, point] = useState<number>();
   const right = width > WIDE ? 96 : 52;
   const inner = width - LEFT - right;
@@ -66,7 +70,7 @@ function All({ readings, used, from, to, width }: ChartsProps & { width: number 
           <Lines key={plot.title} plot={plot} readings={readings} frame={frame} />
         ))}
         {missed.map((gap) => (
-          <Missed key={gap.from} gap={gap} left={x(gap.from)} right={x(gap.to)} isWide={width > WIDE} isOfDays={Boolean(used)} />
+          <Missed key={gap.from} gap={gap} left={x(gap.from)} right={x(gap.to)} isWide={width > WIDE} isOfDays={isOfDays} />
         ))}
       </div>
       <div class="times" aria-hidden="true">
@@ -76,7 +80,7 @@ function All({ readings, used, from, to, width }: ChartsProps & { width: number 
           </span>
         ))}
       </div>
-      {pointed !== undefined && <Tip readings={readings} days={used} moment={pointed} x={x} width={width} />}
+      {pointed !== undefined && <Tip readings={readings} isOfDays={isOfDays} days={used} moment={pointed} x={x} width={width} />}
     </div>
   );
 }
@@ -154,24 +158,28 @@ function Energy({ readings, days, frame }: { readings: readonly Reading[]; days?
   const ticks = scale(blocks.map((block) => block.height), true);
   return (
     <div class="plot">
-      <Title title={w.energy} unit={isHourly(from, to) ? w.anHour : w.aDay} />
+      <Title title={w.energy} unit={days ? w.aDay : w.anHour} />
+      <span class="legend">
+        {MARKED.filter((status) => blocks.some((block) => block.status === status)).map((status) => (
+          <Status key={status} status={status} />
+        ))}
+      </span>
       <Canvas draw={(box) => drawBlocks(box, { ...frame, ticks }, blocks)} about={[blocks, frame.width]} />
     </div>
   );
 }
 
 function energy(readings: readonly Reading[], from: number, to: number, days?: readonly Used[]): Block[] {
+  if (days) return days.filter((day) => day.from >= from).map((day) => ({ ...day, text: "", height: day.amount }));
   const counter = readings.flatMap((reading) => {
     const value = measured(reading, "energy") ?? measured(reading, "cooling_energy");
     return value === undefined ? [] : [{ at: reading.slot, value }];
   });
-  const stepMs = isHourly(from, to) ? 3_600_000 : 86_400_000;
-  const found = days?.filter((day) => day.from >= from) ?? used(counter, steps(from, to));
-  const decimals = decimalsOf(days ? found.map((day) => day.amount) : counter.map((point) => point.value));
-  return found.map((block) => {
-    const count = (block.to - block.from) / stepMs;
-    const text = w.together(number(block.amount, decimals), Math.round(count), isHourly(from, to));
-    // What has passed of a step shows its own amount: it grows.
+  const decimals = decimalsOf(counter.map((point) => point.value));
+  return used(counter, hours(from, to)).map((block) => {
+    const count = (block.to - block.from) / 3_600_000;
+    const text = w.together(number(block.amount, decimals), Math.round(count));
+    // What has passed of an hour shows its own amount: it grows.
     return { ...block, text, height: block.amount / Math.max(1, count) };
   });
 }

@@ -1,5 +1,6 @@
 // The hair through all charts, and what was read there.
 import type { Reading } from "../../../api/generated/admin_pb";
+import { statusName } from "../../../codes/bills";
 import { when } from "../../../format/time";
 import { type Quantity, decimalsOf, measured, unitOf } from "../../../parts/measured";
 import { number } from "../../../format/number";
@@ -10,7 +11,9 @@ import type { Used } from "./used";
 
 interface Props {
   readings: readonly Reading[];
-  /** What was used on each day, where the readings are the means of days. */
+  /** Whether the readings are the means of days. */
+  isOfDays: boolean;
+  /** What was used on each day. */
   days?: readonly Used[];
   moment: number;
   x: (moment: number) => number;
@@ -32,21 +35,32 @@ function said(reading: Reading, quantity: Quantity): string | undefined {
   return value === undefined ? undefined : `${number(value, decimalsOf([value]))} ${unitOf(quantity)}`;
 }
 
-export function Tip({ readings, days, moment, x, width }: Props) {
-  const reading = near(readings, moment);
-  if (!reading) return null;
-  const left = Math.round(x(reading.slot));
+function usedText({ from, amount, status = "measured" }: Used): string {
+  const text = `${dayName(from)}: ${number(amount, decimalsOf([amount]))} ${unitOf("energy")}`;
+  return status === "measured" ? text : `${text} (${statusName(status)})`;
+}
+
+function readText(reading: Reading, isOfDays: boolean): string {
   const water = [said(reading, "supply_temp"), said(reading, "return_temp")].filter(Boolean).join(" → ");
-  const used = days?.find(({ from, to }) => moment >= from && moment < to);
-  const energy = used && `${number(used.amount, decimalsOf([used.amount]))} ${unitOf("energy")}`;
-  const values = [energy, said(reading, "power"), said(reading, "flow"), water].filter(Boolean).join("   ");
+  const values = [said(reading, "power"), said(reading, "flow"), water].filter(Boolean).join("   ");
   const day = when(reading.slot);
-  const time = days ? dayName(reading.slot) : day.includes(":") ? day : `${day} ${clock(reading.slot)}`;
+  const time = isOfDays ? dayName(reading.slot) : day.includes(":") ? day : `${day} ${clock(reading.slot)}`;
+  const text = reading.missed ? (isOfDays ? w.gapDays(1) : w.missedAs(reading.missed)) : values;
+  return text && `${time}   ${text}`;
+}
+
+export function Tip({ readings, isOfDays, days, moment, x, width }: Props) {
+  const used = days?.find(({ from, to }) => moment >= from && moment < to);
+  // An imported or estimated day has no reading.
+  const reading = near(used ? readings.filter(({ slot }) => slot >= used.from && slot < used.to) : readings, moment);
+  const lines = [reading && readText(reading, isOfDays), used && usedText(used)].filter(Boolean);
+  if (!lines.length) return null;
+  const left = Math.round(x(reading?.slot ?? moment));
   return (
     <>
       <i class="hair-line" style={{ left: `${left}px` }} />
       <div class="tip" style={{ left: `${Math.min(Math.max(left, HALF), Math.max(HALF, width - HALF))}px`, top: "12px" }}>
-        {time}   {reading.missed ? (days ? w.gapDays(1) : w.missedAs(reading.missed)) : values}
+        {lines.join("\n")}
       </div>
     </>
   );

@@ -86,9 +86,21 @@ function drawBlock(plot: uPlot, block: Block): void {
   const { ctx } = plot;
   const pixel = devicePixelRatio;
   const wide = Math.max(pixel, right - left - pixel);
+  if (block.status === "held") {
+    // Its amount may be nothing: the mark above it is seen all the same.
+    const [middle, half] = [left + wide / 2, 4 * pixel];
+    ctx.fillStyle = token("--late");
+    ctx.fill(new Path2D(`M${middle - half} ${top - pixel}h${2 * half}l${-half} ${-2 * half}z`));
+  }
+  if (block.status === "estimated") {
+    ctx.strokeStyle = token("--filled");
+    ctx.lineWidth = pixel;
+    ctx.strokeRect(left + pixel / 2, top + pixel / 2, wide - pixel, bottom - top - pixel);
+    return;
+  }
   if (block.isOne) {
     ctx.globalAlpha = 0.38;
-    ctx.fillStyle = token("--heat");
+    ctx.fillStyle = token(block.status === "held" ? "--late" : block.status === "manual" ? "--sure" : "--heat");
     ctx.fillRect(left, top, wide, bottom - top);
     ctx.globalAlpha = 1;
     return;

@@ -8,7 +8,7 @@ const MINUTE = 60_000;
 const DAY = 86_400_000;
 
 /** Midnights from the last one before `from` to the first one after `to`. */
-export function days(from: number, to: number): number[] {
+function days(from: number, to: number): number[] {
   const zone = plantZone.value;
   const [first, last] = [dayNumber(from, zone), dayNumber(to, zone) + 1];
   return Array.from({ length: last - first + 1 }, (_, index) => dayBegins(first + index, zone));
@@ -23,9 +23,8 @@ function minutes(from: number, to: number, step: number): number[] {
 /** Whether amounts are counted by the hour, and not by the day. */
 export const isHourly = (from: number, to: number): boolean => to - from <= 2 * DAY;
 
-/** Where each amount begins and ends. */
-export const steps = (from: number, to: number): number[] =>
-  isHourly(from, to) ? minutes(from, to, 60) : days(from, to).filter((moment) => moment >= from && moment <= to);
+/** Where each hour begins and ends. */
+export const hours = (from: number, to: number): number[] => minutes(from, to, 60);
 
 export interface Time {
   at: number;

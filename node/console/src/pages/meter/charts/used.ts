@@ -1,5 +1,5 @@
-// What a counter moved by: hour by hour, or day by day. Where an hour's end was not read, its sum stands for all hours up to
-// the next known end, and is not spread over them.
+// What a counter moved by, hour by hour; days come validated from the cluster. Where an hour's end was not read, its sum stands
+// for all hours up to the next known end, and is not spread over them.
 export interface Point {
   at: number;
   value: number;
@@ -11,6 +11,8 @@ export interface Used {
   amount: number;
   /** One step, or the part of one that has passed. */
   isOne: boolean;
+  /** Of a day: measured, manual, estimated or held. */
+  status?: string;
 }
 
 /** A reading so much later than a step's end still stands for it, as a part of a step. */

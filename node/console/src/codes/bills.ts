@@ -1,0 +1,29 @@
+// The words of bills: counters, units, the status of an amount and its remarks.
+import type { BillRemark } from "../api/generated/admin_pb";
+import { type Both, said } from "../language/words";
+import { REMARKS } from "./generated/catalogue";
+import { say } from "./say";
+
+/** A word of a later release stays as it is. */
+export const named =
+  (names: Readonly<Record<string, Both<string>>>) =>
+  (word: string): string =>
+    names[word] ? said(names[word]) : word;
+
+export const counterName = named({ energy: ["Heat", "热量"], cooling_energy: ["Cooling", "冷量"], volume: ["Water", "水量"] });
+
+export const statusName = named({
+  measured: ["measured", "实测"],
+  manual: ["manual", "人工"],
+  estimated: ["estimated", "估算"],
+  held: ["held", "待复核"],
+});
+
+export const unitName = named({ m2: ["m²", "m²"], m3: ["m³", "m³"] });
+
+export const remarkText = (remark: BillRemark): string => say(REMARKS, remark) ?? remark.text;
+
+export const remarksText = (remarks: readonly BillRemark[]): string => remarks.map(remarkText).join(said(["; ", "；"]));
+
+/** Without the remark that only repeats the status. */
+export const reasonsText = (remarks: readonly BillRemark[]): string => remarksText(remarks.filter(({ code }) => code !== "held"));

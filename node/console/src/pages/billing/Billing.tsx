@@ -1,0 +1,32 @@
+// Billing: its runs, and the households, tariffs, edits and files that they are calculated from.
+import "./billing.css";
+import { asked } from "../../browser/address";
+import { at } from "../../browser/places";
+import { Edits } from "./explain/Edits";
+import { RunPage } from "./RunPage";
+import { Runs } from "./Runs";
+import { Households } from "./setup/Households";
+import { ImportFile } from "./setup/ImportFile";
+import { Tariffs } from "./setup/Tariffs";
+import { w } from "./words";
+
+const TABS = { runs: Runs, households: Households, tariffs: Tariffs, edits: Edits, import: ImportFile };
+
+export function Billing({ name }: { name?: string }) {
+  if (name) return <RunPage key={name} id={/^\d{1,15}$/.test(name) ? Number(name) : 0} />;
+  const tabs = Object.keys(TABS) as (keyof typeof TABS)[];
+  const chosen = tabs.find((tab) => tab === asked<string>("tab", "")) ?? "runs";
+  const View = TABS[chosen];
+  return (
+    <>
+      <nav class="seg billing-tabs" aria-label={w.title}>
+        {tabs.map((tab) => (
+          <a key={tab} href={at.billing(tab === "runs" ? undefined : tab)} aria-current={tab === chosen ? "true" : undefined}>
+            {w[tab]}
+          </a>
+        ))}
+      </nav>
+      <View />
+    </>
+  );
+}

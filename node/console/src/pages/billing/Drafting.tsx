@@ -1,0 +1,87 @@
+// The dialogs that calculate a run, and show how far that is.
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { api, because } from "../../api/client";
+import type { DraftProgress, DraftRunRequest } from "../../api/generated/billing_pb";
+import { plantZone } from "../../api/plant";
+import { now } from "../../api/status";
+import { go } from "../../browser/address";
+import { at } from "../../browser/places";
+import { dayAfter, dayBefore, dayOf, lastMonth, monthDays, pastMonths } from "../../format/days";
+import { Ask } from "../../parts/Ask";
+import { Input, Select, useForm } from "../../parts/Field";
+import { w } from "./words";
+
+const MONTHS = 24;
+
+interface Props {
+  title: string;
+  sub?: string;
+  act: string;
+  request: Partial<Omit<DraftRunRequest, "$typeName">>;
+  onClose: () => void;
+  children?: ComponentChildren;
+}
+
+/** Leads to the run when it is calculated. If the dialog is closed before, the calculation goes on. */
+export function Drafting({ request, children, ...ask }: Props) {
+  const [progress, setProgress] = useState<Pick<DraftProgress, "phase" | "done" | "total">>();
+  const isOpen = useRef(true);
+  useEffect(() => {
+    return () => {
+      isOpen.current = false;
+    };
+  }, []);
+  const draft = async (reason: string) => {
+    setProgress({ phase: "", done: 0, total: 0 });
+    try {
+      let id: number | undefined;
+      for await (const step of api.billing.draftRun(request, because(reason))) {
+        setProgress(step);
+        id = step.run?.id;
+      }
+      if (!id) throw new Error(w.cut);
+      if (isOpen.current && id !== request.run) go(at.run(id));
+    } finally {
+      setProgress(undefined);
+    }
+  };
+  const { phase, done = 0, total = 0 } = progress ?? {};
+  return (
+    <Ask {...ask} leave={progress ? w.close : w.cancel} onAct={draft}>
+      {children}
+      {progress && (
+        <div class="ask" role="status">
+          <p class="small dim">{total === 0 ? w.starting : phase === "buildings" ? w.doneBuildings(done, total) : w.doneMeters(done, total)}</p>
+          <progress class="billing-progress" aria-label={w.progress} max={total || 1} value={total ? done : undefined} />
+        </div>
+      )}
+    </Ask>
+  );
+}
+
+export function NewRun({ onClose }: { onClose: () => void }) {
+  const zone = plantZone.value;
+  const [form, field, set] = useForm({ ...lastMonth(now(), zone), selector: "" });
+  const months = pastMonths(now(), zone, MONTHS);
+  const month = months.find((month) => monthDays(month).first === form.first && monthDays(month).last === form.last) ?? "";
+  const yesterday = dayBefore(dayOf(now(), zone));
+  const request = { from: form.first, to: dayAfter(form.last), selector: form.selector.trim() };
+  return (
+    <Drafting title={w.draftTitle} act={w.draft} request={request} onClose={onClose}>
+      <Select
+        label={w.month}
+        class="ask"
+        name="month"
+        value={month}
+        among={[...months, ["", w.otherPeriod]]}
+        onValue={(month) => set(month ? monthDays(month) : { first: "", last: "" })}
+      />
+      <div class="fields ask">
+        <Input label={w.first} kind="date" required max={yesterday} {...field("first")} />
+        <Input label={w.last} kind="date" required min={form.first} max={yesterday} {...field("last")} />
+      </div>
+      <Input label={w.which} class="ask" placeholder="station=S1,building=12*" {...field("selector")} />
+    </Drafting>
+  );
+}

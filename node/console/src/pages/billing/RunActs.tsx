@@ -1,0 +1,87 @@
+// What can be done with a run in its state.
+import type { DescMethod } from "@bufbuild/protobuf";
+import { useState } from "preact/hooks";
+import { api, because } from "../../api/client";
+import { Billing, type Run } from "../../api/generated/billing_pb";
+import { period } from "../../format/days";
+import { number, signed } from "../../format/number";
+import { Act } from "../../parts/Act";
+import { Ask } from "../../parts/Ask";
+import type { Fact } from "../../parts/Facts";
+import { Downloads } from "./Downloads";
+import { Drafting } from "./Drafting";
+import { money } from "./Totals";
+import { w } from "./words";
+
+type What = "download" | "draftAgain" | "discard" | "issue" | "correct";
+
+export function RunActs({ run, onChange }: { run: Run; onChange: () => void }) {
+  // The run as it was when the dialog opened: that version is the one that is shown and issued.
+  const [open, setOpen] = useState<{ what: What; seen: Run }>();
+  const close = () => {
+    setOpen(undefined);
+    onChange();
+  };
+  const button = (what: What, call: DescMethod, look?: "main") => (
+    <Act call={call} look={look} onClick={() => setOpen({ what, seen: run })}>
+      {w[what]}
+    </Act>
+  );
+  const { id, state } = run;
+  const isDraft = state === "draft" || state === "drafting";
+  return (
+    <>
+      {(state === "draft" || state === "issued") && button("download", Billing.method.exportRun)}
+      {isDraft && button("discard", Billing.method.discardRun)}
+      {isDraft && button("draftAgain", Billing.method.draftRun)}
+      {state === "draft" && button("issue", Billing.method.issueRun, "main")}
+      {state === "issued" && !run.correctedBy && button("correct", Billing.method.draftRun)}
+      {open?.what === "download" && <Downloads run={id} onClose={close} />}
+      {open?.what === "draftAgain" && <Drafting title={w.againTitle(id)} sub={w.againText} act={w.again} request={{ run: id }} onClose={close} />}
+      {open?.what === "correct" && <Drafting title={w.correctTitle(id)} sub={w.correctText} act={w.draft} request={{ corrects: id }} onClose={close} />}
+      {open?.what === "discard" && (
+        <Ask
+          title={w.discardTitle(id)}
+          sub={w.discardText}
+          leave={w.keepDraft}
+          act={w.discardAct}
+          isRisky
+          onAct={(reason) => api.billing.discardRun({ run: id }, because(reason))}
+          onClose={close}
+        />
+      )}
+      {open?.what === "issue" && (
+        <Ask
+          title={w.issueTitle(id)}
+          sub={w.issueText}
+          facts={facts(open.seen)}
+          leave={w.keepDraft}
+          act={w.issueAct}
+          onAct={(reason) => api.billing.issueRun({ run: id, version: open.seen.version }, because(reason))}
+          onClose={close}
+        />
+      )}
+    </>
+  );
+}
+
+function facts(run: Run): (Fact | undefined)[] {
+  const { statements = 0, held, problems, amounts, differences } = run.totals ?? {};
+  const open = (name: string, count?: number): Fact | undefined =>
+    count
+      ? [
+          name,
+          <b key={name} class="warn">
+            {number(count)}
+          </b>,
+        ]
+      : undefined;
+  return [
+    [w.period, period(run)],
+    [w.statements, number(statements)],
+    [w.amount, money(amounts)],
+    run.corrects ? [w.difference, money(differences, signed)] : undefined,
+    open(w.heldRows, held),
+    open(w.problems, problems),
+  ];
+}

@@ -1,0 +1,98 @@
+// One run: its totals, what keeps it from being issued, and its statements and rows.
+import { useState } from "preact/hooks";
+import { useAnswer } from "../../api/answer";
+import { api } from "../../api/client";
+import type { Run } from "../../api/generated/billing_pb";
+import { asked } from "../../browser/address";
+import { at } from "../../browser/places";
+import { period } from "../../format/days";
+import { dayAndTime } from "../../format/time";
+import { Answered } from "../../parts/Answered";
+import { Head } from "../../parts/Head";
+import { RUN } from "./example";
+import { Review } from "./Review";
+import { RunActs } from "./RunActs";
+import { RunRows } from "./RunRows";
+import { Statements } from "./Statements";
+import { RunState, Totals } from "./Totals";
+import { w } from "./words";
+
+const EVERY_MS = 5_000;
+
+interface Props {
+  run: Run;
+  onChange: () => void;
+}
+
+export function RunPage({ id }: { id: number }) {
+  const run = useAnswer((options) => api.billing.getRun({ run: id }, options), [id], EVERY_MS);
+  return (
+    <Answered of={run} example={{ ...RUN, id }}>
+      {(known) => <Known run={known} onChange={run.again} />}
+    </Answered>
+  );
+}
+
+function Known({ run, onChange }: Props) {
+  const other = (id: number, text: string) =>
+    id > 0 && (
+      <a class="link" href={at.run(id)}>
+        {text}
+      </a>
+    );
+  return (
+    <>
+      <nav class="crumbs" aria-label={w.title}>
+        <a href={at.billing()}>{w.title}</a>
+      </nav>
+      <Head title={w.runName(run.id)} answer={`${period(run)} · ${run.selector || w.allMeters}`}>
+        <RunActs run={run} onChange={onChange} />
+      </Head>
+      <p class="row wrap small dim billing-state">
+        <RunState run={run} />
+        {run.state === "issued" ? w.issued(run.issuedBy, dayAndTime(run.issuedAt)) : w.drafted(run.draftedBy, dayAndTime(run.draftedAt))}
+        {other(run.corrects, w.corrects(run.corrects))}
+        {other(run.correctedBy, w.correctedBy(run.correctedBy))}
+      </p>
+      {run.state === "drafting" && <p class="note late ask billing-note">{w.unfinished}</p>}
+      {run.state === "discarded" && <p class="note ask billing-note">{w.discarded}</p>}
+      {(run.state === "draft" || run.state === "issued") && (
+        <>
+          <Totals run={run} />
+          <Lists key={run.state} run={run} onChange={onChange} />
+        </>
+      )}
+    </>
+  );
+}
+
+type Shown = "review" | "problems" | "changed" | "statements" | "rows";
+
+function Lists({ run, onChange }: Props) {
+  const { held = 0, problems = 0, changed = 0 } = run.totals ?? {};
+  // It stays when the last held row is settled: the clerk has to see what came of that.
+  const [first] = useState<Shown>(held ? "review" : problems ? "problems" : run.corrects ? "changed" : "statements");
+  const tabs: [Shown, string, boolean][] = [
+    ["review", w.reviewTab(held), run.state === "draft"],
+    ["problems", w.problemsTab(problems), run.state === "draft"],
+    ["changed", w.changesTab(changed), run.corrects > 0],
+    ["statements", w.statements, true],
+    ["rows", w.rows, true],
+  ];
+  const offered = tabs.filter(([, , isOffered]) => isOffered);
+  const shown = offered.find(([tab]) => tab === asked<string>("show", ""))?.[0] ?? first;
+  return (
+    <>
+      <nav class="seg billing-tabs" aria-label={w.shown}>
+        {offered.map(([tab, text]) => (
+          <a key={tab} href={`${at.run(run.id)}?show=${tab}`} aria-current={tab === shown ? "true" : undefined}>
+            {text}
+          </a>
+        ))}
+      </nav>
+      {shown === "review" && <Review run={run} onChange={onChange} />}
+      {shown === "rows" && <RunRows run={run} />}
+      {shown !== "review" && shown !== "rows" && <Statements key={shown} run={run} only={shown === "statements" ? "" : shown} />}
+    </>
+  );
+}

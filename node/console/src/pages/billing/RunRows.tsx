@@ -1,0 +1,44 @@
+import { current, useAnswer } from "../../api/answer";
+import { api } from "../../api/client";
+import type { Run } from "../../api/generated/billing_pb";
+import { asked } from "../../browser/address";
+import { at } from "../../browser/places";
+import { statusName } from "../../codes/bills";
+import { Answered } from "../../parts/Answered";
+import { BillRows } from "../../parts/BillRows";
+import { Choice } from "../../parts/Choice";
+import { ROWS } from "./example";
+import { Find, Pager, wanted } from "./Paged";
+import { w } from "./words";
+
+export function RunRows({ run }: { run: Run }) {
+  const statuses: [string, string][] = [["", w.all], ...["manual", "estimated", "held"].map((status): [string, string] => [status, statusName(status)])];
+  if (run.corrects) statuses.push(["changed", w.changed]);
+  const request = { run: run.id, status: asked<string>("status", ""), ...wanted() };
+  const rows = useAnswer((options) => api.billing.listRunRows(request, options), [JSON.stringify(request), run.version]);
+  return (
+    <section class="stack live">
+      <div class="row wrap">
+        <Find label={w.findRow} />
+        <Choice name="status" label={w.status} chosen={request.status} among={statuses} />
+      </div>
+      <Answered of={current(rows)} example={ROWS}>
+        {({ rows, total }) => (
+          <>
+            {total === 0 ? (
+              <p class="dim">{w.nothingFound}</p>
+            ) : (
+              <BillRows
+                rows={rows.map(({ row }) => row!)}
+                whole={run}
+                previous={run.corrects ? rows.map(({ changed, previousUsedInUnit, row }) => (changed ? previousUsedInUnit : row!.usedInUnit)) : undefined}
+                explained={(row) => at.explain({ run: String(run.id), meter: `#${row.meterId}` })}
+              />
+            )}
+            <Pager total={total} />
+          </>
+        )}
+      </Answered>
+    </section>
+  );
+}

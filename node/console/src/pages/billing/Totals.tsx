@@ -1,0 +1,55 @@
+import type { Run } from "../../api/generated/billing_pb";
+import { statusName } from "../../codes/bills";
+import { decimal, number, signed } from "../../format/number";
+import { type Kind, Say } from "../../parts/Mark";
+import { stateName, w } from "./words";
+
+const MARKS: Readonly<Record<string, Kind>> = { drafting: "late", draft: "fill", issued: "sure" };
+
+export function RunState({ run }: { run: Run }) {
+  return <Say kind={MARKS[run.state] ?? "open"}>{stateName(run.state)}</Say>;
+}
+
+/** Amounts by currency. */
+export const money = (amounts: Readonly<Record<string, string>> = {}, written: (text: string) => string = decimal): string =>
+  Object.entries(amounts)
+    .map(([currency, amount]) => `${written(amount)}\u00a0${currency}`)
+    .join(", ") || "–";
+
+export function Totals({ run: { totals, corrects } }: { run: Run }) {
+  if (!totals) return null;
+  const statuses = (["measured", "manual", "estimated", "held"] as const).filter((status) => totals[status] > 0);
+  return (
+    <div class="tally billing-totals live">
+      <div>
+        <span>{w.amount}</span>
+        <b>{money(totals.amounts)}</b>
+      </div>
+      {corrects > 0 && (
+        <div>
+          <span>{w.difference}</span>
+          <b>{money(totals.differences, signed)}</b>
+          <span>{signed(totals.heatDifferenceKwh)} kWh</span>
+        </div>
+      )}
+      <div>
+        <span>{w.heat}</span>
+        <b>{decimal(totals.heatKwh)} kWh</b>
+        {Number(totals.coolingKwh) > 0 && (
+          <span>
+            {w.cooling} {decimal(totals.coolingKwh)} kWh
+          </span>
+        )}
+      </div>
+      <div>
+        <span>{w.statements}</span>
+        <b>{number(totals.statements)}</b>
+      </div>
+      <div>
+        <span>{w.rows}</span>
+        <b>{number(totals.rows)}</b>
+        <span>{statuses.map((status) => `${number(totals[status])}\u00a0${statusName(status)}`).join(" · ")}</span>
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,109 @@
+// Edits of billing data: those of one meter, and the tab with all of them.
+import type { DescMethod } from "@bufbuild/protobuf";
+import { useState } from "preact/hooks";
+import { current, useAnswer } from "../../../api/answer";
+import { api } from "../../../api/client";
+import { Billing, type Edit } from "../../../api/generated/billing_pb";
+import { asked, changed } from "../../../browser/address";
+import { capital } from "../../../codes/problems";
+import { dayAndTime } from "../../../format/time";
+import { Act } from "../../../parts/Act";
+import { Answered } from "../../../parts/Answered";
+import { Ask } from "../../../parts/Ask";
+import { Head } from "../../../parts/Head";
+import { EDITS } from "../example";
+import { w as billing } from "../words";
+import { editText, useChanges } from "./changes";
+import { w } from "./words";
+
+const PAGE = 50;
+/** These are withdrawn by whoever may make them. */
+const NEEDS: Readonly<Record<string, DescMethod>> = { import: Billing.method.importFile, assignment: Billing.method.assignMeter };
+
+export function Edits() {
+  const changes = useChanges();
+  const before = /^\d{1,15}$/.test(asked("before", "")) ? Number(asked("before", "")) : 0;
+  const edits = useAnswer((options) => api.billing.listEdits({ before, limit: PAGE }, options), [before, changes.count]);
+  return (
+    <>
+      <Head title={billing.edits} answer={w.editsText} acts={[Billing.method.withdrawEdit]} />
+      <section class="stack billing-top live">
+        {changes.note}
+        <Answered of={current(edits)} example={EDITS}>
+          {({ edits }) => (
+            <>
+              {edits.length > 0 ? <EditTable edits={edits} onWithdraw={changes.withdraw} /> : <p class="dim">{w.noEdits}</p>}
+              <div class="row">
+                {before > 0 && (
+                  <a class="btn" href={changed({ before: undefined })}>
+                    {w.newest}
+                  </a>
+                )}
+                {edits.length === PAGE && (
+                  <a class="btn" href={changed({ before: String(edits.at(-1)?.id) })}>
+                    {w.older}
+                  </a>
+                )}
+              </div>
+            </>
+          )}
+        </Answered>
+      </section>
+    </>
+  );
+}
+
+export function EditTable({ edits, onWithdraw }: { edits: readonly Edit[]; onWithdraw: (edit: Edit, reason: string) => Promise<void> }) {
+  const [chosen, choose] = useState<Edit>();
+  return (
+    <div class="scroll">
+      <table class="tbl">
+        <thead>
+          <tr>
+            <th>{w.edit}</th>
+            <th>{w.author}</th>
+            <th>
+              <span class="unseen">{billing.actions}</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {edits.map((edit) => (
+            <tr key={edit.id}>
+              <td class="billing-edit">
+                <span class={edit.withdrawnAt ? "was" : ""}>{capital(editText(edit))}</span>
+                <span class="under">{edit.reason}</span>
+                {edit.withdrawnAt > 0 && <span class="under">{w.withdrawnBy(edit.withdrawnBy, dayAndTime(edit.withdrawnAt), edit.withdrawnReason)}</span>}
+              </td>
+              <td>
+                {edit.author}
+                <span class="under">{dayAndTime(edit.enteredAt)}</span>
+              </td>
+              <td class="num">
+                {edit.withdrawnAt === 0 && (
+                  <Act call={NEEDS[edit.kind] ?? Billing.method.withdrawEdit} look="bare" onClick={() => choose(edit)}>
+                    {w.withdraw}
+                  </Act>
+                )}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {chosen && (
+        <Ask
+          title={w.withdrawTitle}
+          sub={capital(editText(chosen))}
+          leave={w.keep}
+          act={w.withdrawAct}
+          isRisky
+          needsReason
+          onAct={(reason) => onWithdraw(chosen, reason)}
+          onClose={() => choose(undefined)}
+        >
+          {chosen.kind === "import" && <p class="note late ask billing-note">{w.withdrawImport}</p>}
+        </Ask>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,58 @@
+// Where an amount comes from: the charges of its statement, the share of a building's meter, the rows, the readings, the telegrams.
+import "../billing.css";
+import { current, useAnswer } from "../../../api/answer";
+import { api } from "../../../api/client";
+import type { Explanation, Run } from "../../../api/generated/billing_pb";
+import { asked, query } from "../../../browser/address";
+import { at } from "../../../browser/places";
+import { period } from "../../../format/days";
+import { Answered } from "../../../parts/Answered";
+import { Head } from "../../../parts/Head";
+import { EXPLANATION } from "../example";
+import { stateName, w as billing } from "../words";
+import { useChanges } from "./changes";
+import { MeterPanel } from "./MeterPanel";
+import { StatementPanel } from "./StatementPanel";
+import { w } from "./words";
+
+export function Explain() {
+  return <Explained key={query()} />;
+}
+
+function Explained() {
+  const text = (name: string) => asked<string>(name, "");
+  const id = /^\d{1,15}$/.test(text("run")) ? Number(text("run")) : 0;
+  const request = {
+    run: id,
+    meter: text("meter"),
+    statement: text("statement"),
+    from: text("from"),
+    to: text("to"),
+    counter: text("counter"),
+    unit: text("unit"),
+  };
+  const answer = useAnswer(async (options): Promise<{ run?: Run; explanation: Explanation }> => {
+    const [run, explanation] = await Promise.all([id ? api.billing.getRun({ run: id }, options) : undefined, api.billing.explainAmount(request, options)]);
+    return { run, explanation };
+  }, []);
+  const run = answer.value?.run;
+  const changes = useChanges(run, answer.again);
+  return (
+    <>
+      <nav class="crumbs" aria-label={billing.title}>
+        <a href={at.billing()}>{billing.title}</a>
+        {id > 0 && <a href={at.run(id)}>{billing.runName(id)}</a>}
+      </nav>
+      <Head title={w.title} answer={id ? run && `${billing.runName(id)} · ${period(run)} · ${stateName(run.state)}` : w.live(period(request))} />
+      <div class="billing-top">{changes.note}</div>
+      <Answered of={current(answer)} example={{ explanation: EXPLANATION }}>
+        {({ explanation: { statements, meters } }) => {
+          const ofStatements = statements.map((statement) => <StatementPanel key={statement.key} run={id} statement={statement} />);
+          const ofMeters = meters.map((meter) => <MeterPanel key={`${meter.meterId} ${meter.counter}`} meter={meter} changes={changes} />);
+          // What was asked for comes first.
+          return <div class="billing-explained">{request.statement ? [...ofStatements, ...ofMeters] : [...ofMeters, ...ofStatements]}</div>;
+        }}
+      </Answered>
+    </>
+  );
+}

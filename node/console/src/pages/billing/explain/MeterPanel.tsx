@@ -1,0 +1,95 @@
+// One counter of one meter: its rows, its curve, its readings and its edits, and all that a clerk can do about them.
+import { useState } from "preact/hooks";
+import type { BillRow } from "../../../api/generated/admin_pb";
+import { Billing, type MeterExplanation, type RunRow } from "../../../api/generated/billing_pb";
+import { at } from "../../../browser/places";
+import { counterName, unitName } from "../../../codes/bills";
+import { period } from "../../../format/days";
+import { decimal } from "../../../format/number";
+import { dayAndTime } from "../../../format/time";
+import { Act } from "../../../parts/Act";
+import { Status } from "../../../parts/BillRows";
+import { w as billing } from "../words";
+import type { Changes } from "./changes";
+import { Curve } from "./Curve";
+import { type Editing, EditReadings, SettleRow } from "./dialogs";
+import { EditTable } from "./Edits";
+import { ReadingTable } from "./ReadingTable";
+import { w } from "./words";
+
+export function MeterPanel({ meter, changes }: { meter: MeterExplanation; changes: Changes }) {
+  const [picked, pick] = useState<string>();
+  const [editing, setEditing] = useState<Editing>();
+  const first = meter.rows[0]?.row;
+  return (
+    <article class="billing-meter live">
+      <h2 class="h2 later">
+        {first?.removed ? (
+          meter.meter
+        ) : (
+          <a class="link" href={at.meter(meter.meter)}>
+            {meter.meter}
+          </a>
+        )}
+        <span class="u"> {counterName(meter.counter)}</span>
+      </h2>
+      {meter.rows.map((row) => row.row && <Row key={row.row.part} {...row} row={row.row} changes={changes} />)}
+      <Curve meter={meter} picked={picked} onPick={pick} />
+      <div class="row wrap">
+        {(["reading", "exchange"] as const).map((kind) => (
+          <Act key={kind} call={Billing.method.editReadings} onClick={() => setEditing({ kind })}>
+            {w[kind]}
+          </Act>
+        ))}
+        {changes.isDraft && (
+          <Act call={Billing.method.settleRow} look="bare" onClick={() => void changes.recalculate(meter)}>
+            {w.recalculate}
+          </Act>
+        )}
+      </div>
+      <ReadingTable meter={meter} picked={picked} onEdit={setEditing} />
+      {meter.edits.length > 0 && (
+        <>
+          <h3 class="h3">{billing.edits}</h3>
+          <EditTable edits={meter.edits} onWithdraw={(edit, reason) => changes.withdraw(edit, reason, meter)} />
+        </>
+      )}
+      {editing && <EditReadings meter={meter} editing={editing} changes={changes} onClose={() => setEditing(undefined)} />}
+    </article>
+  );
+}
+
+function Row({ row, changed, previousUsedInUnit, changes }: RunRow & { row: BillRow; changes: Changes }) {
+  const [action, setAction] = useState<"accept" | "amount">();
+  const isHeld = row.status === "held";
+  const unit = unitName(row.unit);
+  return (
+    <div class={`billing-row ${isHeld ? "held" : ""}`}>
+      <div>
+        <span class="lead">
+          {decimal(row.usedInUnit)}
+          <span class="u">{unit}</span>
+        </span>
+        <Status status={row.status} remarks={row.remarks} />
+        <p class="tiny dim ends">{[row.path, row.account, period(row)].filter(Boolean).join(" · ")}</p>
+        {(row.beginInUnit || row.endInUnit) && (
+          <p class="tiny dim">{w.ends(w.end(decimal(row.beginInUnit), dayAndTime(row.beginAt)), w.end(decimal(row.endInUnit), dayAndTime(row.endAt)))}</p>
+        )}
+        {changed && <p class="tiny b">{w.was(`${decimal(previousUsedInUnit)} ${unit}`)}</p>}
+      </div>
+      {changes.isDraft && (
+        <div class="row wrap">
+          <Act call={Billing.method.settleRow} onClick={() => setAction("amount")}>
+            {w.giveAmount}
+          </Act>
+          {isHeld && row.used !== undefined && (
+            <Act call={Billing.method.settleRow} look="main" onClick={() => setAction("accept")}>
+              {w.accept}
+            </Act>
+          )}
+        </div>
+      )}
+      {action && <SettleRow row={row} action={action} changes={changes} onClose={() => setAction(undefined)} />}
+    </div>
+  );
+}

@@ -1,0 +1,102 @@
+// A statement: each charge with its calculation, and how the building's meter was shared.
+import type { Charge, Share, Statement } from "../../../api/generated/billing_pb";
+import { counterName, remarksText, unitName } from "../../../codes/bills";
+import { capital } from "../../../codes/problems";
+import { period } from "../../../format/days";
+import { decimal, signed } from "../../../format/number";
+import { Status } from "../../../parts/BillRows";
+import { useDownloads } from "../Downloads";
+import { w as billing } from "../words";
+import { itemName, perName, w } from "./words";
+
+function calculation({ quantity, unit, price, periods, per }: Charge): string {
+  const factors = [unit && `${decimal(quantity)}\u00a0${unitName(unit)}`, price && decimal(price), periods && `${decimal(periods)}\u00a0${perName(per)}`];
+  return factors.filter(Boolean).join(" × ");
+}
+
+export function StatementPanel({ run, statement }: { run: number; statement: Statement }) {
+  const { key, path, account, name, area, days, charges, shares, problems, currency } = statement;
+  const { button, line } = useDownloads(run);
+  const sum = (text: string, amount: string, look = "") => (
+    <tr class={look}>
+      <td colSpan={2}>{text}</td>
+      <td class="num nowrap">{amount}</td>
+    </tr>
+  );
+  return (
+    <article class="billing-statement stack live">
+      <div>
+        <h2 class="h2 later">{[path, account || billing.noAccount, name].filter(Boolean).join(" · ")}</h2>
+        <p class="row wrap small dim billing-state">
+          <Status status={statement.status} />
+          {[period(statement), w.days(days), area && `${decimal(area)} m²`].filter(Boolean).join(" · ")}
+        </p>
+      </div>
+      {problems.length > 0 && <p class="note miss billing-note">{capital(remarksText(problems))}</p>}
+      <table class="tbl">
+        <thead>
+          <tr>
+            <th>{w.charge}</th>
+            <th>{w.calculation}</th>
+            <th class="num">
+              {billing.amount} <span class="u">{currency}</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {charges.map((charge) => (
+            <tr key={`${charge.item} ${charge.tariff} ${charge.from}`}>
+              <td>
+                {itemName(charge.item)}
+                <span class="under">
+                  {charge.tariff} · {period(charge)}
+                </span>
+              </td>
+              <td>{calculation(charge)}</td>
+              <td class="num nowrap">{decimal(charge.amount)}</td>
+            </tr>
+          ))}
+          {sum(w.total, decimal(statement.amount), "b")}
+          {statement.changed && sum(w.billedBefore, decimal(statement.previousAmount), "dim")}
+          {statement.changed && sum(billing.difference, signed(statement.difference), "b")}
+        </tbody>
+      </table>
+      {shares.length > 0 && <Shares shares={shares} />}
+      <div class="row wrap">
+        <span class="small dim">{w.print}</span>
+        {button("English", { format: "html", language: "en", statement: key })}
+        {button("中文", { format: "html", language: "zh", statement: key })}
+        {line}
+      </div>
+    </article>
+  );
+}
+
+function Shares({ shares }: { shares: readonly Share[] }) {
+  return (
+    <table class="tbl">
+      <thead>
+        <tr>
+          <th>{w.share}</th>
+          <th>{w.calculation}</th>
+          <th class="num">kWh</th>
+        </tr>
+      </thead>
+      <tbody>
+        {shares.map((share) => (
+          <tr key={`${share.counter} ${share.from}`}>
+            <td>
+              {counterName(share.counter)}
+              <span class="under">{period(share)}</span>
+            </td>
+            <td>
+              {decimal(share.buildingKwh)}&nbsp;kWh × {decimal(share.weight)} / {decimal(share.allWeights)}
+              <span class="under">{share.by === "area" ? w.byArea : w.byMeters}</span>
+            </td>
+            <td class="num b">{decimal(share.shareKwh)}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

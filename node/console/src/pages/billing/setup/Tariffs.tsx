@@ -1,0 +1,123 @@
+import { useState } from "preact/hooks";
+import { useAnswer } from "../../../api/answer";
+import { api, because } from "../../../api/client";
+import { Billing, type Tariff } from "../../../api/generated/billing_pb";
+import { period } from "../../../format/days";
+import { decimal } from "../../../format/number";
+import { Act } from "../../../parts/Act";
+import { Answered } from "../../../parts/Answered";
+import { Ask } from "../../../parts/Ask";
+import { Head } from "../../../parts/Head";
+import { TARIFFS } from "../example";
+import { w as billing } from "../words";
+import { SetTariff } from "./SetTariff";
+import { allocationName, perName, w } from "./words";
+
+/** Without a tariff a new one is added. */
+interface Open {
+  tariff?: Tariff;
+  isRemoval?: boolean;
+}
+
+export function Tariffs() {
+  const tariffs = useAnswer((options) => api.billing.listTariffs({}, options), []);
+  const [open, setOpen] = useState<Open>();
+  const close = () => {
+    setOpen(undefined);
+    tariffs.again();
+  };
+  const removed = open?.isRemoval && open.tariff;
+  return (
+    <>
+      <Head title={billing.tariffs} answer={w.tariffsText} acts={[Billing.method.setTariff]}>
+        <Act call={Billing.method.setTariff} look="main" onClick={() => setOpen({})}>
+          {w.addTariff}
+        </Act>
+      </Head>
+      <Answered of={tariffs} example={TARIFFS}>
+        {({ tariffs }) => (tariffs.length > 0 ? <TariffTable tariffs={tariffs} onOpen={setOpen} /> : <p class="dim billing-top">{w.noTariffs}</p>)}
+      </Answered>
+      {open && !removed && <SetTariff known={open.tariff} all={tariffs.value?.tariffs ?? []} onClose={close} />}
+      {removed && (
+        <Ask
+          title={w.removeTitle(removed.name)}
+          sub={w.removeText}
+          facts={[[billing.period, period(removed)]]}
+          leave={w.keep}
+          act={w.removeAct}
+          isRisky
+          onAct={(reason) => api.billing.removeTariff({ name: removed.name, from: removed.from }, because(reason))}
+          onClose={close}
+        />
+      )}
+    </>
+  );
+}
+
+function Prices({ tariff }: { tariff: Tariff }) {
+  const [per, unit] = [perName(tariff.per || "month"), tariff.unit || "kWh"];
+  const prices = [
+    [w.heatPrice, tariff.heatPrice, unit],
+    [w.coolingPrice, tariff.coolingPrice, unit],
+    [w.fixed, tariff.fixed, per],
+    [w.byArea, tariff.areaPrice, `m²/${per}`],
+    [w.cap, tariff.cap, `m²/${per}`],
+  ] as const;
+  return (
+    <ul>
+      {prices
+        .filter(([, price]) => price)
+        .map(([name, price, of]) => (
+          <li key={name}>
+            <span class="dim">{name}</span>{" "}
+            <span class="nowrap">
+              {decimal(price)} {tariff.currency}/{of}
+            </span>
+          </li>
+        ))}
+      {tariff.allocation && <li class="dim">{allocationName(tariff.allocation)}</li>}
+    </ul>
+  );
+}
+
+function TariffTable({ tariffs, onOpen }: { tariffs: readonly Tariff[]; onOpen: (open: Open) => void }) {
+  return (
+    <div class="scroll live">
+      <table class="tbl">
+        <thead>
+          <tr>
+            <th>{w.tariff}</th>
+            <th>{w.prices}</th>
+            <th>
+              <span class="unseen">{billing.actions}</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {tariffs.map((tariff) => (
+            <tr key={`${tariff.name} ${tariff.from}`}>
+              <td>
+                <span class="med">{tariff.name}</span>
+                <span class="under">{period(tariff)}</span>
+                <span class="under">{tariff.selector || w.allHomes}</span>
+              </td>
+              <td>
+                <Prices tariff={tariff} />
+              </td>
+              <td>
+                <div class="billing-acts">
+                  <Act call={Billing.method.removeTariff} look="bare" onClick={() => onOpen({ tariff, isRemoval: true })}>
+                    {w.remove}
+                  </Act>
+                  <Act call={Billing.method.setTariff} look="bare" onClick={() => onOpen({ tariff })}>
+                    {w.change}
+                  </Act>
+                </div>
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}

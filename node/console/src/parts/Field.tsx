@@ -1,0 +1,75 @@
+// Fields of a form:
+//     const [form, field] = useForm({ name: "" });
+//     <Input label="Name" required {...field("name")} />
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+
+interface Labelled {
+  label: string;
+  hint?: string;
+  class?: string;
+}
+
+interface Bound {
+  name: string;
+  value: string;
+  onValue: (value: string) => void;
+}
+
+export function useForm<T extends Record<keyof T, string>>(first: T) {
+  const [form, setForm] = useState(first);
+  const set = (part: Partial<T>) => setForm((form) => ({ ...form, ...part }));
+  const field = (name: keyof T & string): Bound => ({ name, value: form[name], onValue: (value) => set({ [name]: value } as Partial<T>) });
+  return [form, field, set] as const;
+}
+
+export function Field({ label, hint, class: more = "", children }: Labelled & { children: ComponentChildren }) {
+  return (
+    // biome-ignore lint/a11y/noLabelWithoutControl: the control is among the children
+    <label class={`field ${more}`}>
+      <span>{label}</span>
+      {children}
+      {hint && <small class="tiny faint">{hint}</small>}
+    </label>
+  );
+}
+
+interface InputProps extends Labelled, Bound {
+  /** A decimal stays text: the cluster reads it. */
+  kind?: "date" | "datetime-local" | "decimal";
+  required?: boolean;
+  disabled?: boolean;
+  placeholder?: string;
+  min?: string;
+  max?: string;
+}
+
+export function Input({ label, hint, class: more, kind, onValue, ...input }: InputProps) {
+  const typed = kind === "decimal" ? { inputMode: "decimal" as const } : { type: kind as "date" };
+  return (
+    <Field label={label} hint={hint} class={more}>
+      <input class="in" autocomplete="off" {...typed} {...input} onInput={(event) => onValue(event.currentTarget.value)} />
+    </Field>
+  );
+}
+
+export function Select({
+  name,
+  value,
+  onValue,
+  among,
+  ...labelled
+}: Labelled & Bound & { among: readonly (string | readonly [value: string, text: string])[] }) {
+  const options = among.map((option) => (typeof option === "string" ? [option, option] : option));
+  return (
+    <Field {...labelled}>
+      <select class="in" name={name} value={value} onChange={(event) => onValue(event.currentTarget.value)}>
+        {options.map(([value, text]) => (
+          <option key={value} value={value}>
+            {text}
+          </option>
+        ))}
+      </select>
+    </Field>
+  );
+}
