@@ -19,7 +19,7 @@ const SETTINGS: &str = "\n[assigner]\nimbalance_for = \"500ms\"\n[alarms]\nopen_
 const NODES: [&str; 3] = ["node-1", "node-2", "node-3"];
 const METERS: u32 = 90;
 const OLD_LEVEL: u32 = 2;
-const NEW_LEVEL: u32 = 4;
+const NEW_LEVEL: u32 = 5;
 
 struct Upgrade {
     site: Site,
