@@ -1,7 +1,7 @@
 //! What a meter consumed in a period, device by device, and how far that can be trusted.
 
 use crate::estimation::{Estimator, Method};
-use crate::history::{Event, History, Point, Tail};
+use crate::history::{Event, History, Point, Source, Tail};
 use crate::{DAY, HOUR};
 
 /// A reading at most this far from a boundary is the value at the boundary.
@@ -13,9 +13,28 @@ const SILENT_MAX: u64 = 31 * DAY;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Status {
     Measured,
+    /// It rests on a value that a person entered.
+    Manual,
     Estimated,
     /// A person has to look at it. The amount leaves out what is implausible.
     Held,
+}
+
+impl Status {
+    pub const ALL: [Self; 4] = [Self::Measured, Self::Manual, Self::Estimated, Self::Held];
+
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Measured => "measured",
+            Self::Manual => "manual",
+            Self::Estimated => "estimated",
+            Self::Held => "held",
+        }
+    }
+
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|status| status.name() == name)
+    }
 }
 
 /// What there is to know about an amount.
@@ -41,6 +60,14 @@ pub enum Remark {
     Unconfirmed { since: u64 },
     /// There is no good reading before the period's end.
     NeverRead,
+    /// A boundary is the reading of this time, which was entered by hand.
+    Manual { at: u64 },
+    /// The reading of this time was entered by hand, and does not fit the others.
+    ManualUnfit { at: u64 },
+    /// A boundary is an exchange that was recorded by hand.
+    ExchangeRecorded { at: u64 },
+    /// Readings were voided, the first of this time.
+    Voided { first: u64 },
 }
 
 impl Remark {
@@ -51,12 +78,15 @@ impl Remark {
             | Self::Silent { is_long: true, .. }
             | Self::Silent { method: None, .. }
             | Self::Unconfirmed { .. }
+            | Self::ManualUnfit { .. }
             | Self::NeverRead => Status::Held,
+            Self::Manual { .. } | Self::ExchangeRecorded { .. } => Status::Manual,
             Self::Interpolated { .. } | Self::Unmeasured { .. } | Self::Silent { .. } => Status::Estimated,
             Self::Event { event: Event::Rollover | Event::Exchange | Event::Reset, .. }
             | Self::Ended { .. }
             | Self::FirstRead { .. }
             | Self::Outliers { .. }
+            | Self::Voided { .. }
             | Self::WentBack { .. } => Status::Measured,
         }
     }
@@ -83,6 +113,28 @@ pub struct Part {
 impl Part {
     pub fn status(&self) -> Status {
         self.remarks.iter().map(|remark| remark.status()).max().unwrap_or(Status::Measured)
+    }
+
+    /// The times of the readings that its ends and its remarks rest on, in order.
+    pub fn evidence(&self, history: &History) -> Vec<u64> {
+        let around = |at: u64, both: bool| {
+            let points = history.points.iter().skip(history.after(at).saturating_sub(1));
+            points.take(if both { 2 } else { 1 }).map(|point| point.reading.at)
+        };
+        let ends = [self.begin, self.end].into_iter().flatten();
+        let mut times: Vec<u64> = ends.flat_map(|end| around(end.at, history.reading_at(end.at).is_none())).collect();
+        for remark in &self.remarks {
+            match *remark {
+                Remark::Event { at, .. } | Remark::WentBack { at } => times.extend(around(at.saturating_sub(1), true)),
+                Remark::Outliers { first: at, .. } | Remark::Voided { first: at } | Remark::ManualUnfit { at } => {
+                    times.push(at)
+                }
+                _ => {}
+            }
+        }
+        times.sort_unstable();
+        times.dedup();
+        times
     }
 
     fn note(&mut self, remark: Remark) {
@@ -159,11 +211,12 @@ impl Walk<'_> {
         if self.history.unconfirmed.contains(&before) {
             self.part.note(Remark::Unconfirmed { since: before });
         }
+        let estimator = if next.is_known { self.estimator.within(span) } else { self.estimator };
         let [begin, end] = [from.max(before), to.min(after)].map(|at| {
             if at == before || at == after {
                 return (at, if at == before { 0 } else { amount });
             }
-            let (share, method) = self.estimator.scale(amount, span, (before, at));
+            let (share, method) = estimator.scale(amount, span, (before, at));
             if next.is_known {
                 self.part.note(Remark::Interpolated { before, after, method });
             }
@@ -214,14 +267,19 @@ impl Walk<'_> {
         self.done.push(self.part);
         for part in &mut self.done {
             let (begin, end) = (part.begin.map_or(from, |begin| begin.at), part.end.map_or(to, |end| end.at));
-            let mut earlier = self.history.points.iter().take(self.history.after(begin)).rev();
-            let installed =
-                earlier.find(|point| point.event == Some(Event::Exchange)).map_or(0, |point| point.reading.at);
-            if let Some(at) =
-                self.history.unit_changes.iter().copied().filter(|at| (installed..=end).contains(at)).max()
-            {
+            if let Some(at) = unit_change(self.history, begin, end) {
                 part.note(Remark::Event { event: Event::UnitChange, at });
             }
+            for reading in [part.begin, part.end].into_iter().filter_map(|end| self.history.reading_at(end?.at)) {
+                match reading.source {
+                    Source::Installed => part.note(Remark::ExchangeRecorded { at: reading.at }),
+                    Source::Manual => part.note(Remark::Manual { at: reading.at }),
+                    Source::Polled | Source::Imported => {}
+                }
+            }
+            let first_of = |times: &[u64]| times.iter().copied().find(|at| (begin..=end).contains(at));
+            part.remarks.extend(first_of(&self.history.unfit).map(|at| Remark::ManualUnfit { at }));
+            part.remarks.extend(first_of(&self.history.voided).map(|first| Remark::Voided { first }));
             let mut outliers = self.history.outliers.iter().filter(|at| (begin..=end).contains(at));
             if let Some(first) = outliers.next() {
                 part.remarks.push(Remark::Outliers { count: 1 + outliers.count(), first: *first });
@@ -229,4 +287,11 @@ impl Walk<'_> {
         }
         self.done
     }
+}
+
+/// The last one up to `end` of the device that was there at `begin`.
+fn unit_change(history: &History, begin: u64, end: u64) -> Option<u64> {
+    let changed = history.unit_changes.iter().copied().filter(|at| *at <= end).max()?;
+    let since = history.points.iter().take(history.after(begin)).skip(history.after(changed));
+    since.map(|point| point.event).all(|event| event != Some(Event::Exchange)).then_some(changed)
 }

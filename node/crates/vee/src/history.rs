@@ -13,6 +13,24 @@ pub struct Reading {
     pub has_error: bool,
     /// The meter sent another unit than before.
     pub unit_changed: bool,
+    pub source: Source,
+}
+
+/// Of several readings with one time, the first kind counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+pub enum Source {
+    /// The first value of a new device, entered by hand.
+    Installed,
+    Manual,
+    #[default]
+    Polled,
+    Imported,
+}
+
+impl Source {
+    pub const fn is_manual(self) -> bool {
+        matches!(self, Self::Installed | Self::Manual)
+    }
 }
 
 /// Why the register's difference between two readings is not the consumption.
@@ -55,6 +73,10 @@ pub struct History {
     pub(crate) points: Vec<Point>,
     /// When the false zeros and spikes were read.
     pub(crate) outliers: Vec<u64>,
+    /// Those of them that were entered by hand.
+    pub(crate) unfit: Vec<u64>,
+    /// When the readings were taken that somebody has voided.
+    pub(crate) voided: Vec<u64>,
     /// From these times on, the device may count in a wrong unit.
     pub(crate) unit_changes: Vec<u64>,
     /// After the readings of these times, a device sent values that did not fit, until it was exchanged.
@@ -71,9 +93,27 @@ pub(crate) enum Tail {
 }
 
 /// Between two readings that are at most this far apart, consumption counts as steady. The longest day has 25 hours.
-pub(crate) const STEADY: u64 = DAY + 2 * HOUR;
+pub const STEADY: u64 = DAY + 2 * HOUR;
 
 impl History {
+    /// The first and the last good reading.
+    pub fn ends(&self) -> Option<(&Reading, &Reading)> {
+        Some((&self.points.first()?.reading, &self.points.last()?.reading))
+    }
+
+    /// The good reading of this time.
+    pub fn reading_at(&self, at: u64) -> Option<&Reading> {
+        Some(&self.points.get(self.after(at).checked_sub(1)?)?.reading).filter(|reading| reading.at == at)
+    }
+
+    /// Whether the reading of this time is good, and continues the one before it and is continued by the next.
+    pub fn fits(&self, at: u64) -> bool {
+        let steps = self.points.iter().skip(self.after(at).saturating_sub(1)).take(2);
+        let mut events = steps.filter_map(|point| point.event);
+        self.reading_at(at).is_some()
+            && !events.any(|event| matches!(event, Event::Jump | Event::UnitChange | Event::Reset))
+    }
+
     /// The place of the first point after `at`.
     pub(crate) fn after(&self, at: u64) -> usize {
         self.points.partition_point(|point| point.reading.at <= at)

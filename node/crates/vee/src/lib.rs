@@ -1,8 +1,8 @@
-//! Validation and estimation of meter readings (VEE): from what a register showed to what was consumed. No I/O and no clock.
+//! Validation, estimation and editing of meter readings (VEE): from what a register showed to what was consumed. No I/O and no clock.
 //!
 //! ```text
-//!   readings --> validation --> History: good readings, and what lies between each two --+--> consumption in any period
-//!   neighbours' histories, outdoor temperatures --> Estimator ---------------------------+
+//!   readings, edits --> validation --> History: good readings, and what lies between each two --+--> consumption in any period
+//!   neighbours' histories, outdoor temperatures --> Estimator ----------------------------------+
 //! ```
 //!
 //! Values are integers in the register's fixed unit, and times are Unix milliseconds. Consumption is the difference of one running
@@ -10,6 +10,7 @@
 
 mod consumption;
 mod degree_days;
+mod editing;
 mod estimation;
 mod history;
 mod plausibility;
@@ -19,8 +20,9 @@ mod validation;
 
 pub use consumption::{Boundary, Part, Remark, Status, consumption};
 pub use degree_days::DegreeDays;
+pub use editing::{Edits, Exchange};
 pub use estimation::{Estimator, Method};
-pub use history::{Event, History, Reading};
+pub use history::{Event, History, Reading, STEADY, Source};
 pub use plausibility::Limits;
 
 const HOUR: u64 = 3_600_000;

@@ -146,13 +146,69 @@ fn neighbours_come_before_degree_days_and_those_before_time() {
     let means = (-20..40).map(f64::from).map(|days| (day(days), day(days + 1.0), if days < 30.0 { 10.0 } else { 0.0 }));
     let weather = DegreeDays::new(means);
     let with = |neighbours: &[&History], weather| {
-        let part = consumption(&history, (day(0.0), day(30.0)), true, Estimator { neighbours, weather }).remove(0);
+        let part = consumption(
+            &history,
+            (day(0.0), day(30.0)),
+            true,
+            Estimator { neighbours, weather, neighbours_step: STEADY },
+        )
+        .remove(0);
         let [Remark::Interpolated { method, .. }] = part.remarks[..] else { return None };
         Some(((part.used? + KWH / 2) / KWH, method))
     };
     assert_eq!(with(&[&neighbour], Some(&weather)), Some((2_400, Method::Neighbours)));
     assert_eq!(with(&[&history], Some(&weather)), Some((2_400, Method::DegreeDays)), "that one has the same gap");
     assert_eq!(with(&[], None), Some((2_600, Method::Linear)));
+}
+
+fn edited(readings: Vec<Reading>, edits: &Edits) -> (i64, Status) {
+    let history = History::edited(&edits.with_exchanges(readings), edits, LIMITS);
+    let parts = consumption(&history, (day(0.0), day(30.0)), true, Estimator::default());
+    ((total(&parts) + KWH / 2) / KWH, parts.iter().map(Part::status).max().expect("a part"))
+}
+
+#[test]
+fn a_reading_by_hand_counts_before_the_polled_one_and_a_typing_error_is_held() {
+    let by_hand = |days, kwh| vec![Reading { source: Source::Manual, ..read(days, kwh, "") }];
+    let dead = || daily(|days| (days <= 9.0).then(|| steady(days)));
+    let none = Edits::default();
+    assert_eq!(edited([dead(), by_hand(30.0, steady(29.0))].concat(), &none), (2_320, Status::Manual));
+    assert_eq!(edited([except(&[30.0], 0.0), by_hand(30.0, steady(30.0))].concat(), &none), (2_400, Status::Manual));
+    for readings in [dead(), except(&[], 0.0)] {
+        assert_eq!(edited([readings, by_hand(30.0, 5_440_000.0)].concat(), &none), (2_400, Status::Held));
+    }
+}
+
+#[test]
+fn voided_readings_do_not_count() {
+    let slightly_high = || except(&[30.0], steady(30.0) + 70.0);
+    assert_eq!(edited(slightly_high(), &Edits::default()), (2_470, Status::Measured));
+    let edits = Edits { voids: vec![(day(30.0), day(30.0))], ..Edits::default() };
+    assert_eq!(edited(slightly_high(), &edits), (2_400, Status::Estimated));
+}
+
+#[test]
+fn a_recorded_exchange_explains_a_jump_also_if_its_time_is_a_little_off() {
+    for (first, device) in [(300_000.0, "A"), (0.0, "A"), (7.0, "B")] {
+        let new = |days: f64| read(days, first + 80.0 * (days - 11.5), device);
+        let readings = || {
+            let old = daily(|days| (days <= 11.0).then(|| steady(days)));
+            [old, (12..=40).map(f64::from).map(new).collect()].concat()
+        };
+        for at in [10.5, 11.0, 11.5, 12.0, 12.9] {
+            let exchange = Exchange { at: day(at), last: steady(11.5) as i64 * KWH, first: first as i64 * KWH };
+            let edits = Edits { exchanges: vec![exchange], ..Edits::default() };
+            assert_eq!(edited(readings(), &edits), (2_400, Status::Manual), "from {first}, recorded for {at}");
+        }
+    }
+}
+
+#[test]
+fn the_evidence_of_a_part_is_the_readings_around_its_ends_and_events() {
+    let jumped = daily(|days| (days != 30.0).then(|| steady(days) + if days < 12.0 { 0.0 } else { 7e6 }));
+    let history = History::validate(jumped, LIMITS);
+    let parts = consumption(&history, (day(0.0), day(30.0)), true, Estimator::default());
+    assert_eq!(parts[0].evidence(&history), [0.0, 11.0, 12.0, 29.0, 31.0].map(day));
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -275,7 +331,7 @@ proptest! {
     #[test]
     fn any_readings_give_a_result(readings in proptest::collection::vec((0..90_u64, any::<i64>(), 0..3_u8, any::<bool>()), 0..30), shift in 0..64_u32) {
         let reading = |(at, value, device, flag): (u64, i64, u8, bool)| {
-            Reading { at: at * DAY / 2, value: value >> shift, device: "A".repeat(device.into()), has_error: flag, unit_changed: !flag }
+            Reading { at: at * DAY / 2, value: value >> shift, device: "A".repeat(device.into()), has_error: flag, unit_changed: !flag, source: if at % 7 == 0 { Source::Installed } else { Source::Polled } }
         };
         let history = History::validate(readings.into_iter().map(reading).collect(), LIMITS);
         prop_assert!(!consumption(&history, (10 * DAY, 40 * DAY), true, Estimator::default()).is_empty());

@@ -5,7 +5,7 @@
 //!                                                             --> it does not: rollover, reset, unit change or jump
 //! ```
 
-use crate::history::{Event, History, Point, Reading, Tail};
+use crate::history::{Event, History, Point, Reading, Source, Tail};
 use crate::plausibility::{Limits, Plausibility};
 use crate::{DAY, HOUR};
 
@@ -37,9 +37,11 @@ impl History {
 fn devices(readings: &[Reading]) -> Vec<&[Reading]> {
     let (mut devices, mut rest) = (Vec::new(), readings);
     while !rest.is_empty() {
-        let named = rest.iter().find(|reading| !reading.device.is_empty()).map(|reading| &reading.device);
+        let installed = rest.iter().skip(1).position(|reading| reading.source == Source::Installed);
+        let (same, _) = rest.split_at(installed.map_or(rest.len(), |place| place + 1));
+        let named = same.iter().find(|reading| !reading.device.is_empty()).map(|reading| &reading.device);
         let is_other = |reading: &Reading| !reading.device.is_empty() && Some(&reading.device) != named;
-        let (device, others) = rest.split_at(rest.iter().position(is_other).unwrap_or(rest.len()));
+        let (device, others) = rest.split_at(same.iter().position(is_other).unwrap_or(same.len()));
         devices.push(device);
         rest = others;
     }
