@@ -1,8 +1,32 @@
 //! From consumption to money. No I/O and no clock, and no floating point.
+//!
+//! ```text
+//!   assignments, households, tariffs --> slices of a period, for each of which a meter gets a row
+//!   rows of a building --> usage: own meters, or a share of the building's --> charges --> statements
+//! ```
 
+mod allocation;
+mod assignments;
+mod charges;
+mod days;
+mod groups;
+mod households;
 mod input;
+mod place;
+mod tariffs;
+#[cfg(test)]
+mod tests;
 mod units;
+mod usage;
 
+pub use assignments::{Assignments, is_move};
+pub use charges::{compare, number, remark, statements};
+pub use days::Days;
+pub use groups::{Groups, ROW_FIELDS};
+pub use households::{Household, HouseholdEntry, Households, households};
 pub use input::{choice, day, decimal, optional_day, text};
+pub use place::{BUILDING, Labels, Place, PlaceKey};
 pub use rust_decimal::Decimal;
+pub use tariffs::{Tariff, Tariffs, money};
 pub use units::{Counter, Unit};
+pub use usage::{CHARGED, Terms};

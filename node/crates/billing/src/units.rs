@@ -85,6 +85,10 @@ impl Unit {
         (steps * Decimal::from(self.step) / Decimal::from(self.size)).normalize()
     }
 
+    pub(crate) fn of_kwh(self, kwh: Decimal) -> Decimal {
+        (kwh * Decimal::from(Self::KWH.size) / Decimal::from(self.size)).normalize()
+    }
+
     /// Empty for `None`.
     pub fn text(self, value: Option<i64>) -> String {
         value.map(|value| self.amount(value).to_string()).unwrap_or_default()

@@ -1,0 +1,86 @@
+//! Periods of whole days.
+
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use protocol::coded;
+use protocol::codes::Message;
+
+use crate::input;
+
+/// From midnight of `from` to midnight of `to`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Days {
+    pub from: Date,
+    pub to: Date,
+}
+
+impl Days {
+    pub fn new(from: Date, to: Date) -> Result<Self, Message> {
+        if from < to { Ok(Self { from, to }) } else { Err(coded!(error::BillSpanEmpty { from, to })) }
+    }
+
+    pub fn parse(from: &str, to: &str) -> Result<Self, Message> {
+        Self::new(input::day("from", from)?, input::day("to", to)?)
+    }
+
+    pub fn count(self) -> i32 {
+        (self.to - self.from).get_days()
+    }
+
+    pub fn contains(self, day: Date) -> bool {
+        (self.from..self.to).contains(&day)
+    }
+
+    /// Cut at each of `dates` that lies inside.
+    pub fn cut(self, dates: impl IntoIterator<Item = Date>) -> Vec<Self> {
+        let mut ends: Vec<Date> =
+            dates.into_iter().filter(|day| self.contains(*day)).chain([self.from, self.to]).collect();
+        ends.sort_unstable();
+        ends.dedup();
+        ends.iter().zip(ends.iter().skip(1)).map(|(from, to)| Self { from: *from, to: *to }).collect()
+    }
+
+    /// Cut at those of `dates` on which `value` changes.
+    pub fn split<T: PartialEq>(
+        self,
+        dates: impl IntoIterator<Item = Date>,
+        value: impl Fn(Date) -> T,
+    ) -> Vec<(Self, T)> {
+        let mut parts: Vec<(Self, T)> = Vec::new();
+        for days in self.cut(dates) {
+            match (parts.last_mut(), value(days.from)) {
+                (Some((last, same)), value) if *same == value => last.to = days.to,
+                (_, value) => parts.push((days, value)),
+            }
+        }
+        parts
+    }
+
+    /// As many months before it if it is of whole months, else as many days.
+    pub fn before(self) -> Self {
+        let months = i32::from(self.to.year() - self.from.year()) * 12 + i32::from(self.to.month() - self.from.month());
+        let length = if self.from.day() == self.to.day() { months.months() } else { self.count().days() };
+        Self { from: self.from.saturating_sub(length), to: self.from }
+    }
+
+    pub fn a_year_earlier(self) -> Self {
+        Self { from: self.from.saturating_sub(1.year()), to: self.to.saturating_sub(1.year()) }
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use super::*;
+
+    pub(crate) fn days(from: &str, to: &str) -> Days {
+        Days::parse(from, to).expect("a period")
+    }
+
+    #[test]
+    fn the_period_before_a_month_is_a_month() {
+        assert_eq!(days("2027-03-01", "2027-04-01").before(), days("2027-02-01", "2027-03-01"));
+        assert_eq!(days("2026-11-15", "2027-01-15").before(), days("2026-09-15", "2026-11-15"));
+        assert_eq!(days("2027-03-01", "2027-03-11").before(), days("2027-02-19", "2027-03-01"));
+        assert_eq!(days("2028-02-01", "2028-03-01").a_year_earlier(), days("2027-02-01", "2027-03-01"));
+    }
+}

@@ -1,0 +1,153 @@
+//! The accounts and floor areas of a household over time, from the entries that people have made.
+
+use std::collections::BTreeMap;
+
+use jiff::civil::Date;
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+
+use crate::input;
+use crate::place::Place;
+
+const AREA_MAX: u64 = 10_000_000;
+const AREA_DECIMALS: u32 = 2;
+
+pub type Households = BTreeMap<Place, Household>;
+
+/// What is `None` stays as it was.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct HouseholdEntry {
+    pub place: Place,
+    /// `None`: from the beginning.
+    pub from: Option<Date>,
+    pub account: Option<String>,
+    pub name: Option<String>,
+    pub area: Option<Decimal>,
+    /// It takes back the earlier entries for `from`.
+    pub cancels: bool,
+}
+
+impl HouseholdEntry {
+    pub fn parse(request: &api::SetHouseholdRequest) -> Result<Self, Message> {
+        let text = |field, text: &Option<String>| text.as_deref().map(|text| input::text(field, text)).transpose();
+        let area = request.area.as_deref().map(|area| input::decimal("area", area, AREA_MAX, AREA_DECIMALS));
+        let entry = Self {
+            place: Place::parse(&request.place)?,
+            from: input::optional_day("from", &request.from)?,
+            account: text("account", &request.account)?,
+            name: text("name", &request.name)?,
+            area: area.transpose()?,
+            cancels: request.cancel,
+        };
+        if !entry.cancels && entry.account.is_none() && entry.name.is_none() && entry.area.is_none() {
+            return Err(coded!(error::BillingFieldMissing { field: "account, name or area" }));
+        }
+        Ok(entry)
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Tenancy {
+    pub from: Option<Date>,
+    /// Empty: vacant.
+    pub account: String,
+    pub name: String,
+    pub area: Option<Decimal>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Household {
+    /// In the order of time; each lasts until the next.
+    tenancies: Vec<Tenancy>,
+}
+
+/// `entries` are in the order in which they were made.
+pub fn households(entries: Vec<HouseholdEntry>) -> Households {
+    let mut by_place = BTreeMap::<Place, Vec<HouseholdEntry>>::new();
+    for entry in entries {
+        let kept = by_place.entry(entry.place.clone()).or_default();
+        if entry.cancels { kept.retain(|earlier| earlier.from != entry.from) } else { kept.push(entry) }
+    }
+    let existing = by_place.into_iter().filter(|(_, entries)| !entries.is_empty());
+    existing.map(|(place, entries)| (place, Household::new(entries))).collect()
+}
+
+impl Household {
+    fn new(mut entries: Vec<HouseholdEntry>) -> Self {
+        entries.sort_by_key(|entry| entry.from);
+        let mut tenancies: Vec<Tenancy> = Vec::new();
+        for entry in entries {
+            let before = tenancies.pop_if(|last| last.from == entry.from).or_else(|| tenancies.last().cloned());
+            let before = before.unwrap_or_default();
+            let account = entry.account.unwrap_or_else(|| before.account.clone());
+            // A new account does not inherit the name of the former one.
+            let name = entry.name.or((account == before.account || before.account.is_empty()).then_some(before.name));
+            tenancies.push(Tenancy {
+                from: entry.from,
+                account,
+                name: name.unwrap_or_default(),
+                area: entry.area.or(before.area),
+            });
+        }
+        Self { tenancies }
+    }
+
+    pub fn dates(&self) -> impl Iterator<Item = Date> {
+        self.tenancies.iter().filter_map(|tenancy| tenancy.from)
+    }
+
+    pub fn has_entry(&self, from: Option<Date>) -> bool {
+        self.tenancies.iter().any(|tenancy| tenancy.from == from)
+    }
+
+    /// `None` before the first one.
+    pub fn on(&self, day: Date) -> Option<&Tenancy> {
+        self.tenancies.iter().rfind(|tenancy| tenancy.from <= Some(day))
+    }
+
+    /// The first area that is known also holds for the time before.
+    pub fn area_on(&self, day: Date) -> Option<Decimal> {
+        self.on(day).and_then(|tenancy| tenancy.area).or_else(|| self.tenancies.iter().find_map(|tenancy| tenancy.area))
+    }
+
+    pub fn message(&self, place: &Place) -> api::Household {
+        let day = |tenancy: &Tenancy| tenancy.from.map(|day| day.to_string()).unwrap_or_default();
+        let ends = self.tenancies.iter().skip(1).map(day).chain([String::new()]);
+        let tenancies = self.tenancies.iter().zip(ends).map(|(tenancy, to)| api::Tenancy {
+            from: day(tenancy),
+            to,
+            account: tenancy.account.clone(),
+            name: tenancy.name.clone(),
+            area: self.area_on(tenancy.from.unwrap_or(Date::MIN)).map(|area| area.to_string()).unwrap_or_default(),
+        });
+        api::Household { place: place.labels(), path: place.path(), tenancies: tenancies.collect() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use jiff::civil::date;
+
+    use super::*;
+
+    fn shown(entries: &[HouseholdEntry]) -> Vec<String> {
+        let all = households(entries.to_vec());
+        let tenancies = all.iter().flat_map(|(place, household)| household.message(place).tenancies);
+        tenancies.map(|t| format!("{}..{} {} {} {}", t.from, t.to, t.account, t.name, t.area)).collect()
+    }
+
+    #[test]
+    fn an_entry_changes_what_it_names_from_its_day_on_and_can_be_cancelled() {
+        let ada = HouseholdEntry { account: Some("A".into()), name: Some("Ada".into()), ..Default::default() };
+        let ben = HouseholdEntry { from: Some(date(2026, 11, 15)), account: Some("B".into()), ..Default::default() };
+        let area = HouseholdEntry { area: Some(90.into()), ..Default::default() };
+        let mut entries = vec![ben.clone(), ada, area];
+        assert_eq!(shown(&entries), ["..2026-11-15 A Ada 90", "2026-11-15.. B  90"]);
+        entries.push(HouseholdEntry { cancels: true, ..ben });
+        assert_eq!(shown(&entries), [".. A Ada 90"]);
+        entries.push(HouseholdEntry { cancels: true, ..Default::default() });
+        assert_eq!(shown(&entries), [""; 0]);
+    }
+}

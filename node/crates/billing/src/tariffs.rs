@@ -1,0 +1,191 @@
+//! Dated prices, and which of them apply to a place.
+
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use raft_store::state::plant::Selector;
+use rust_decimal::Decimal;
+
+use crate::days::Days;
+use crate::households::Household;
+use crate::input;
+use crate::place::{BUILDING, Place, UNIT};
+use crate::units::{Counter, Unit, rounded};
+
+const PRICE_MAX: u64 = 100_000_000;
+const PRICE_DECIMALS: u32 = 8;
+/// The currencies of ISO 4217 whose smallest unit is not a hundredth.
+const WITHOUT_DECIMALS: &str = "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF";
+const WITH_THREE_DECIMALS: &str = "BHD IQD JOD KWD LYD OMR TND";
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Per {
+    Month,
+    Year,
+    Term,
+}
+const PERS: [(&str, Per); 3] = [("month", Per::Month), ("year", Per::Year), ("term", Per::Term)];
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Allocation {
+    None,
+    Meters,
+    Area,
+}
+const ALLOCATIONS: [(&str, Allocation); 3] =
+    [("", Allocation::None), ("meters", Allocation::Meters), ("area", Allocation::Area)];
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct Tariff {
+    /// As it is stored and shown.
+    pub message: api::Tariff,
+    pub days: Days,
+    pub selector: Selector,
+    pub(crate) per: Per,
+    pub(crate) fixed: Option<Decimal>,
+    pub(crate) area_price: Option<Decimal>,
+    pub(crate) heat_price: Option<Decimal>,
+    pub(crate) cooling_price: Option<Decimal>,
+    pub(crate) cap: Option<Decimal>,
+    pub(crate) unit: Unit,
+    pub(crate) allocation: Allocation,
+}
+
+/// A number of months, years or terms. A fraction, so that a price is divided last.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Periods {
+    numerator: i64,
+    denominator: i64,
+}
+
+impl Periods {
+    pub(crate) fn times(self, price: Decimal) -> Decimal {
+        price * Decimal::from(self.numerator) / Decimal::from(self.denominator)
+    }
+
+    fn plus(self, part: i32, whole: i32) -> Self {
+        let (part, whole) = if part == whole { (1, 1) } else { (i64::from(part), i64::from(whole)) };
+        Self { numerator: self.numerator * whole + part * self.denominator, denominator: self.denominator * whole }
+    }
+}
+
+impl Tariff {
+    pub fn parse(given: &api::Tariff) -> Result<Self, Message> {
+        let name = input::text("name", &given.name)?;
+        if name.is_empty() {
+            return Err(coded!(error::BillingFieldMissing { field: "name" }));
+        }
+        let to = input::optional_day("to", &given.to)?;
+        let days = Days::new(input::day("from", &given.from)?, to.unwrap_or(Date::MAX))?;
+        let selector = if given.selector.is_empty() { Selector::from_iter([]) } else { given.selector.parse()? };
+        selector.names().try_for_each(Place::check_label)?;
+        let currency = given.currency.to_ascii_uppercase();
+        if currency.len() != 3 || !currency.bytes().all(|letter| letter.is_ascii_uppercase()) {
+            return Err(coded!(error::CurrencyWrong { text: given.currency }));
+        }
+        let per = input::choice("per", &given.per, &PERS)?;
+        if per == Per::Term && to.is_none() {
+            return Err(coded!(error::TariffTermOpen));
+        }
+        let price = |field, text: &str| {
+            (!text.is_empty()).then(|| input::decimal(field, text, PRICE_MAX, PRICE_DECIMALS)).transpose()
+        };
+        let unit = Unit::named(&given.unit, Counter::Energy)?;
+        Ok(Self {
+            fixed: price("fixed", &given.fixed)?,
+            area_price: price("area price", &given.area_price)?,
+            heat_price: price("heat price", &given.heat_price)?,
+            cooling_price: price("cooling price", &given.cooling_price)?,
+            cap: price("cap", &given.cap)?,
+            allocation: input::choice("allocation", &given.allocation, &ALLOCATIONS)?,
+            message: api::Tariff {
+                name,
+                currency,
+                selector: selector.to_string(),
+                per: PERS.iter().filter(|(_, other)| *other == per).map(|(name, _)| *name).collect(),
+                unit: unit.name().to_owned(),
+                allocation: given.allocation.to_ascii_lowercase(),
+                ..given.clone()
+            },
+            days,
+            selector,
+            per,
+            unit,
+        })
+    }
+
+    pub(crate) fn name(&self) -> &str {
+        &self.message.name
+    }
+
+    /// Each day counts as its share of its own month or year.
+    pub(crate) fn periods(&self, days: Days) -> Periods {
+        let none = Periods { numerator: 0, denominator: 1 };
+        let (first, step) = match self.per {
+            Per::Month => (days.from.first_of_month(), 1.month()),
+            Per::Year => (days.from.first_of_year(), 1.year()),
+            Per::Term => return none.plus(days.count(), self.days.count()),
+        };
+        days.cut(first.series(step).take_while(|day| *day < days.to)).into_iter().fold(none, |periods, part| {
+            let whole =
+                if self.per == Per::Month { part.from.days_in_month().into() } else { part.from.days_in_year() };
+            periods.plus(part.count(), whole.into())
+        })
+    }
+}
+
+/// Rounded to the smallest unit of `currency`, with all its decimals.
+pub fn money(amount: Decimal, currency: &str) -> Decimal {
+    let is_among = |list: &str| list.split(' ').any(|other| other == currency);
+    let decimals = if is_among(WITHOUT_DECIMALS) { 0 } else { 2 + u32::from(is_among(WITH_THREE_DECIMALS)) };
+    let mut money = rounded(amount, decimals).normalize();
+    money.rescale(decimals);
+    money
+}
+
+/// In the order in which they were set.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Tariffs(pub Vec<Tariff>);
+
+impl Tariffs {
+    fn position(&self, place: &Place, day: Date) -> Option<usize> {
+        let fitting = self
+            .0
+            .iter()
+            .enumerate()
+            .filter(|(_, tariff)| tariff.days.contains(day) && place.is_selected_by(&tariff.selector));
+        fitting
+            .max_by_key(|(_, tariff)| (tariff.selector.terms().count(), tariff.days.from))
+            .map(|(position, _)| position)
+    }
+
+    pub(crate) fn on(&self, place: &Place, day: Date) -> Option<&Tariff> {
+        self.0.get(self.position(place, day)?)
+    }
+
+    pub(crate) fn dates(&self) -> impl Iterator<Item = Date> {
+        self.0.iter().flat_map(|tariff| [tariff.days.from, tariff.days.to])
+    }
+
+    /// `period`, cut where something changes that the charges of a place depend on: its account, its area, its tariff, or the one by
+    /// which its building's meter is shared. Consumption is calculated for each of these parts.
+    pub fn slices(&self, period: Days, place: &Place, household: Option<&Household>) -> Vec<Days> {
+        let dates = || {
+            self.dates()
+                .chain(household.into_iter().flat_map(Household::dates))
+                .filter(|day| period.from < *day && *day < period.to)
+        };
+        if dates().next().is_none() {
+            return vec![period];
+        }
+        let places = [place.clone(), place.top(UNIT), place.top(BUILDING)];
+        let terms = |day| {
+            let tenancy =
+                household.map(|household| (household.on(day).map(|tenancy| &tenancy.account), household.area_on(day)));
+            (tenancy, places.each_ref().map(|place| self.position(place, day)))
+        };
+        period.split(dates(), terms).into_iter().map(|(days, _)| days).collect()
+    }
+}

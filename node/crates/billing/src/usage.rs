@@ -1,0 +1,208 @@
+//! What each home of a building is billed for, slice by slice: its own meters, or its share of the building's meter.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::civil::Date;
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+use vee::Status;
+
+use crate::allocation::allocate;
+use crate::days::Days;
+use crate::households::Households;
+use crate::place::{BUILDING, Place, UNIT};
+use crate::tariffs::{Allocation, Tariff, Tariffs};
+use crate::units::{Counter, Unit};
+
+/// The registers that are charged.
+pub const CHARGED: [Counter; 2] = [Counter::Energy, Counter::CoolingEnergy];
+
+/// What the buildings of a run have in common.
+#[derive(Debug, Clone, Copy)]
+pub struct Terms<'a> {
+    pub period: Days,
+    pub tariffs: &'a Tariffs,
+    /// Whether the run has every meter and home of its buildings.
+    pub has_whole_buildings: bool,
+}
+
+/// A part of the period in which a place has one account, one area and one tariff.
+#[derive(Debug, Clone)]
+pub(crate) struct Slice<'a> {
+    pub place: &'a Place,
+    pub days: Days,
+    pub account: &'a str,
+    pub name: &'a str,
+    pub area: Option<Decimal>,
+    pub tariff: Option<&'a Tariff>,
+    /// By register; only those that it has.
+    pub kwh: BTreeMap<Counter, Decimal>,
+    pub status: Status,
+    pub meters: BTreeSet<u64>,
+    pub shares: Vec<api::Share>,
+    pub problems: Vec<Message>,
+    /// It gives or takes a share of a building's meter.
+    is_shared: bool,
+}
+
+/// The slices that somebody has to pay for, in the order of places and time.
+pub(crate) fn usage<'a>(
+    terms: Terms<'a>,
+    rows: &'a BTreeMap<Place, Vec<&api::BillRow>>,
+    households: &'a Households,
+) -> Vec<Slice<'a>> {
+    let places: BTreeSet<&Place> = rows.keys().chain(households.keys()).collect();
+    let of_place = |place: &'a Place| slices(terms, place, rows.get(place).map_or(&[], Vec::as_slice), households);
+    let mut slices: Vec<Slice<'a>> = places.into_iter().flat_map(of_place).collect();
+    // Only the outermost meter is shared: that of a unit is a part of the building's.
+    let scope = |place: &Place| {
+        Some(place.top(BUILDING)).filter(|building| rows.contains_key(building)).unwrap_or_else(|| place.top(UNIT))
+    };
+    let mut scopes = BTreeMap::<Place, Vec<&mut Slice<'a>>>::new();
+    for slice in &mut slices {
+        scopes.entry(scope(slice.place)).or_default().push(slice);
+    }
+    for (scope, mut members) in scopes {
+        for (days, tariff) in terms.period.split(terms.tariffs.dates(), |day| terms.tariffs.on(&scope, day)) {
+            if let Some(tariff) = tariff.filter(|tariff| tariff.allocation != Allocation::None) {
+                let members = members.iter_mut().filter(|slice| days.contains(slice.days.from));
+                share(terms, tariff, (&scope, days), members.map(|slice| &mut **slice).collect());
+            }
+        }
+    }
+    slices.retain(Slice::is_charged);
+    for slice in slices.iter_mut().filter(|slice| !slice.is_shared && slice.meters.is_empty()) {
+        let metered = slice.tariff.filter(|tariff| tariff.heat_price.or(tariff.cooling_price).is_some());
+        slice.problems.extend(metered.map(|tariff| coded!(remark::HomeMeterMissing { tariff: tariff.name() })));
+    }
+    slices
+}
+
+fn slices<'a>(
+    terms: Terms<'a>,
+    place: &'a Place,
+    rows: &[&api::BillRow],
+    households: &'a Households,
+) -> Vec<Slice<'a>> {
+    let household = households.get(place);
+    let day = |text: &str| text.parse::<Date>().unwrap_or_default();
+    let slice = |days: Days| {
+        let rows: Vec<_> = rows.iter().filter(|row| days.contains(day(&row.from))).collect();
+        let tenancy = household.and_then(|household| household.on(days.from));
+        // A home that only its meters speak of exists while they are there.
+        let metered = || {
+            Some(Days {
+                from: rows.iter().map(|row| day(&row.from)).min()?,
+                to: rows.iter().map(|row| day(&row.to)).max()?,
+            })
+        };
+        let days = tenancy.map(|_| days).or_else(metered)?;
+        let mut kwh = BTreeMap::<Counter, Decimal>::new();
+        for row in &rows {
+            *kwh.entry(Counter::named(&row.counter).ok()?).or_default() += Unit::KWH.amount(row.used.unwrap_or(0));
+        }
+        Some(Slice {
+            place,
+            days,
+            account: tenancy.map_or("", |tenancy| &tenancy.account),
+            name: household.and_then(|household| household.on(days.to.yesterday().ok()?)).map_or("", |last| &last.name),
+            area: household.and_then(|household| household.area_on(days.from)),
+            tariff: terms.tariffs.on(place, days.from),
+            kwh,
+            status: rows.iter().filter_map(|row| Status::named(&row.status)).max().unwrap_or(Status::Measured),
+            meters: rows.iter().map(|row| row.meter_id).collect(),
+            shares: Vec::new(),
+            problems: Vec::new(),
+            is_shared: false,
+        })
+    };
+    terms.tariffs.slices(terms.period, place, household).into_iter().filter_map(slice).collect()
+}
+
+impl Slice<'_> {
+    /// A building is charged as a whole only if it has an account. A vacant home is charged while it has a meter or a share.
+    fn is_charged(&self) -> bool {
+        if self.place.is_home() {
+            !self.account.is_empty() || !self.meters.is_empty() || !self.problems.is_empty()
+        } else {
+            !self.account.is_empty() && !self.is_shared
+        }
+    }
+
+    fn weight(&self, by: Allocation, counter: Counter) -> Decimal {
+        match by {
+            Allocation::Area => self.area.unwrap_or_default() * Decimal::from(self.days.count()),
+            Allocation::Meters | Allocation::None => {
+                self.kwh.get(&counter).copied().unwrap_or_default().max(Decimal::ZERO)
+            }
+        }
+    }
+
+    /// Why it cannot take a share.
+    fn lack(&self, tariff: &Tariff) -> Option<Message> {
+        let (by, tariff) = (tariff.allocation, tariff.name());
+        match by {
+            Allocation::Area if self.area.is_none() => Some(coded!(remark::AreaUnknown { tariff })),
+            Allocation::Meters if self.meters.is_empty() && !self.account.is_empty() => {
+                Some(coded!(remark::HomeMeterMissing { tariff }))
+            }
+            _ => None,
+        }
+    }
+}
+
+/// Shares what the meters of `scope` counted in `days` among the homes of `members`.
+fn share(terms: Terms<'_>, tariff: &Tariff, (scope, days): (&Place, Days), members: Vec<&mut Slice<'_>>) {
+    let (mut homes, mut mains): (Vec<_>, Vec<_>) = members.into_iter().partition(|slice| slice.place.is_home());
+    if homes.is_empty() {
+        return;
+    }
+    homes.iter_mut().chain(&mut mains).for_each(|slice| slice.is_shared = true);
+    mains.retain(|main| main.place == scope && !main.meters.is_empty());
+    let missing = if terms.has_whole_buildings {
+        mains.is_empty().then(|| coded!(remark::BuildingMeterMissing { tariff: tariff.name() }))
+    } else {
+        Some(coded!(remark::BuildingIncomplete { tariff: tariff.name() }))
+    };
+    for home in &mut homes {
+        let problem = missing.clone().or_else(|| home.lack(tariff));
+        home.problems.extend(problem);
+    }
+    if missing.is_some() {
+        return;
+    }
+    for counter in CHARGED {
+        if let Some(amount) =
+            mains.iter().filter_map(|main| main.kwh.get(&counter).copied()).reduce(|sum, kwh| sum + kwh)
+        {
+            share_amount(tariff, (counter, days), amount, &mut homes);
+        }
+    }
+    for home in homes.into_iter().filter(|home| !home.shares.is_empty()) {
+        home.meters.extend(mains.iter().flat_map(|main| &main.meters));
+        home.status = mains.iter().map(|main| main.status).fold(home.status, Status::max);
+    }
+}
+
+fn share_amount(tariff: &Tariff, (counter, days): (Counter, Days), amount: Decimal, homes: &mut [&mut Slice<'_>]) {
+    let weights: Vec<Decimal> = homes.iter().map(|home| home.weight(tariff.allocation, counter)).collect();
+    let Some(shares) = allocate(amount, &weights) else {
+        return homes.iter_mut().for_each(|home| home.problems.push(coded!(remark::NothingToShareBy)));
+    };
+    let all: Decimal = weights.iter().sum();
+    for ((home, weight), share) in homes.iter_mut().zip(&weights).zip(shares) {
+        home.kwh.insert(counter, share);
+        home.shares.extend((!weight.is_zero()).then(|| api::Share {
+            counter: counter.name().to_owned(),
+            from: days.from.to_string(),
+            to: days.to.to_string(),
+            by: tariff.message.allocation.clone(),
+            building_kwh: amount.normalize().to_string(),
+            weight: weight.normalize().to_string(),
+            all_weights: all.normalize().to_string(),
+            share_kwh: share.to_string(),
+        }));
+    }
+}
