@@ -68,7 +68,7 @@ pub fn format1_layouts(bytes: &[u8]) {
     }
 }
 
-/// Bytes as a CSV file, as the records of an XLS file, and as a number format.
+/// Bytes as a CSV file, as the records of an XLS file, as a number format, and each line as a decimal and a time.
 pub fn tables(bytes: &[u8]) {
     let limits = table::grid::Limits { file_mib: 1, unpacked_mib: 1, rows: 1_000, cells: 1_000, text_mib: 1 };
     let (text, budget) = (String::from_utf8_lossy(bytes), || table::grid::Budget::new(limits));
@@ -81,4 +81,24 @@ pub fn tables(bytes: &[u8]) {
     let mut displayed = content.displayed.chars();
     let is_whole = "12345".chars().all(|digit| displayed.any(|shown| shown == digit));
     assert!(is_whole || content.kind == table::grid::Kind::Date, "{text:?} displays {content:?}");
+    text.lines().for_each(cell_values);
+}
+
+/// A number keeps its digits. A day is read back from its ISO form.
+fn cell_values(text: &str) {
+    use table::{decimal, time};
+    let digits = |text: &str| text.chars().filter(char::is_ascii_digit).skip_while(|c| *c == '0').collect::<String>();
+    let plain = match decimal::parse(text) {
+        Some(decimal::Written::Sure(plain, _)) => vec![plain],
+        Some(decimal::Written::Ambiguous { decimal, whole, .. }) => vec![decimal, whole],
+        None => Vec::new(),
+    };
+    for plain in plain {
+        assert!(digits(&plain) == digits(text) && plain.parse::<f64>().is_ok(), "{text:?} is read as {plain}");
+    }
+    let Some(written) = time::parse(text) else { return };
+    assert!(written.clock.is_none_or(|clock| (0..=86_400_000).contains(&clock.as_millis())), "{text:?}");
+    if let Some(time::Day::Sure(day, _)) = written.day {
+        assert_eq!(time::parse(&day.to_string()).and_then(|again| again.day), Some(time::Day::Sure(day, None)));
+    }
 }

@@ -3,11 +3,11 @@
 use crate::table::Column;
 
 const fn column(name: &'static str, headings: &'static [&'static str], fallbacks: &'static [&'static str]) -> Column {
-    Column { name, headings, fallbacks, is_needed: false }
+    Column::new(name, headings, fallbacks)
 }
 
 const fn needed(column: Column) -> Column {
-    Column { is_needed: true, ..column }
+    column.needed()
 }
 
 #[rustfmt::skip]
@@ -17,16 +17,16 @@ pub const METER_NAME: Column = needed(column(
     &["meter no.", "meter number", "表号", "热表编号", "Zählernummer", "Zähler-Nr."],
 ));
 const SCHEDULE: Column = column("schedule", &["抄表计划", "抄读计划", "Zeitplan", "Ableseplan"], &[]);
-const REGION: Column = column("region", &["区域", "片区", "Gebiet"], &["district", "Bezirk"]);
-const STATION: Column = column("station", &["substation", "换热站", "热力站", "站点", "Übergabestation"], &[]);
-const COMMUNITY: Column =
+pub const REGION: Column = column("region", &["区域", "片区", "Gebiet"], &["district", "Bezirk"]);
+pub const STATION: Column = column("station", &["substation", "换热站", "热力站", "站点", "Übergabestation"], &[]);
+pub const COMMUNITY: Column =
     column("community", &["estate", "小区", "小区名称", "Siedlung", "Wohnanlage", "Liegenschaft"], &["社区"]);
-const BUILDING: Column =
+pub const BUILDING: Column =
     column("building", &["building no.", "楼栋", "楼号", "楼栋号", "栋", "Gebäude", "Gebäude-Nr."], &["楼", "Haus"]);
-const UNIT: Column =
+pub const UNIT: Column =
     column("unit", &["entrance", "staircase", "单元", "单元号", "Aufgang", "Eingang", "Treppenhaus"], &[]);
 #[rustfmt::skip]
-const HOUSEHOLD: Column = column(
+pub const HOUSEHOLD: Column = column(
     "household",
     &["flat", "apartment", "户号", "房号", "房间号", "室号", "Wohnung", "Wohnungsnummer", "Wohnungs-Nr.", "Nutzeinheit"],
     &["room", "门牌号", "户", "室", "住户", "Haushalt"],

@@ -1,6 +1,10 @@
 //! Lists of lines and meters: the rows of a [`table`] as messages of an import, and back. The command line reads its files with
 //! this, and a node those that the console uploads.
+//!
+//! The files of billing are in [`billing_import`] and [`billing_export`].
 
+pub mod billing_export;
+pub mod billing_import;
 mod columns;
 pub mod csv_writer;
 pub mod import_columns;

@@ -29,9 +29,9 @@ impl<'a> Cell<'a> {
 
     /// What a person sees in the file. A date of an Excel workbook is written as 2026-04-01.
     pub fn displayed(self) -> Cow<'a, str> {
-        let days = self.value.parse::<f64>().ok().filter(|_| self.kind == Kind::Date);
+        let days = self.value.parse::<f64>().ok().filter(|_| self.kind == Kind::Date && self.displayed.is_empty());
         let span = days.and_then(|days| jiff::Span::new().try_days(days as i64).ok());
-        let date = span.and_then(|span| jiff::civil::date(1899, 12, 30).checked_add(span).ok());
+        let date = span.and_then(|span| crate::sheet::DAY_ZERO.checked_add(span).ok());
         date.map_or(self.displayed.into(), |date| date.to_string().into())
     }
 

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use protocol::coded;
 use protocol::codes::Message;
 
+use super::column::{Fit, splits};
 use super::text::{fold_all, shortened};
 use super::{Choices, Column};
 
@@ -79,15 +80,30 @@ impl<'a> Headings<'a> {
                 Some((*at, Rank::Exact))
             }
             Some(meaning) => Some(*meaning),
-            None => self.meaning_of_parts(heading),
+            None => self.qualified_meaning(heading).or_else(|| self.meaning_of_parts(heading)),
         }
+    }
+
+    /// The positions of the columns of which a file needs one.
+    pub fn keys(&self) -> impl Iterator<Item = usize> {
+        self.columns.iter().enumerate().filter(|(at, column)| *at == 0 || column.is_key).map(|(at, _)| at)
+    }
+
+    /// `energy_kwh`, `time [UTC]`
+    fn qualified_meaning(&self, heading: &str) -> Option<Meaning> {
+        splits(heading).find_map(|(word, qualifier)| {
+            let (at, rank) = *self.known.get(&key(word))?;
+            let fit = self.columns.get(at)?.qualifiers?(qualifier)?;
+            Some((at, if fit == Fit::Best && rank == Rank::Known { Rank::Exact } else { rank }))
+        })
     }
 
     /// `名称/Name`, `baud (bit/s)`. Not `Building/Unit`, nor `interval_s (min)`: a unit in the name of a column is not changed.
     fn meaning_of_parts(&self, heading: &str) -> Option<Meaning> {
         let mut parts = heading.split(['(', '（', '[', '【', '/', '\n']).map(|part| self.known.get(&key(part)));
         let (at, _) = *parts.next()??;
-        let has_unit = self.columns.get(at).is_some_and(|column| column.name.contains('_'));
+        let has_unit =
+            self.columns.get(at).is_some_and(|column| column.name.contains('_') && column.qualifiers.is_none());
         (!has_unit && parts.flatten().all(|(other, _)| *other == at)).then_some((at, Rank::Fallback))
     }
 }

@@ -23,12 +23,20 @@ use super::text::{is_totals_label, shortened};
 /// Filled rows at the top of a sheet that may be its headings.
 const HEADING_ROWS: usize = 50;
 /// What a row of units may have without brackets.
-const UNITS: [&str; 12] = ["-", "s", "ms", "bit/s", "bps", "秒", "毫秒", "kWh", "MWh", "GJ", "m3", "m³"];
+#[rustfmt::skip]
+const UNITS: [&str; 24] = [
+    "-", "s", "ms", "bit/s", "bps", "秒", "毫秒", "Wh", "kWh", "MWh", "MJ", "GJ", "L", "m3", "m³", "m3/h", "m³/h", "kW", "K", "m2", "m²",
+    "°C", "℃", "°F",
+];
 
 #[derive(Debug, Clone, Default)]
 pub struct Layout {
     /// By the column of the sheet, with what each means.
     pub headings: BTreeMap<u32, (String, Option<Meaning>)>,
+    /// From a row of units, by the column of the sheet.
+    units: BTreeMap<u32, String>,
+    /// The columns of the table of which a sheet needs one.
+    keys: Vec<usize>,
     /// The last row of the headings.
     row: u32,
 }
@@ -59,7 +67,7 @@ impl Layout {
         let rows: Vec<_> = rows.collect();
         let score = |layout: &Self| match layout.positions().len() {
             0 => (false, 0, layout.headings.len()),
-            known => (layout.has(0), known, layout.headings.len().min(known + 1)),
+            known => (layout.has_key(), known, layout.headings.len().min(known + 1)),
         };
         // Of equals `max_by_key` takes the last one: the upper.
         let best = rows.iter().enumerate().rev().max_by_key(|(_, layout)| score(layout));
@@ -79,7 +87,8 @@ impl Layout {
             let text = sheet.displayed(entry);
             (entry.column, (text.to_owned(), headings.meaning(text).filter(|_| entry.merged != Merged::Beside)))
         };
-        Self { headings: row.iter().map(heading).collect(), row: row.first().map_or(0, |entry| entry.row) }
+        let (keys, number) = (headings.keys().collect(), row.first().map_or(0, |entry| entry.row));
+        Self { headings: row.iter().map(heading).collect(), units: BTreeMap::new(), keys, row: number }
     }
 
     /// Headings that span two rows have their text in the upper one.
@@ -95,9 +104,10 @@ impl Layout {
     /// A second row of headings has nothing below the first column, and known headings or units elsewhere.
     fn is_continued_by(&self, below: &Self) -> bool {
         let is_unit = |text: &str| text.starts_with(['(', '[', '（']) && text.ends_with([')', ']', '）']);
-        let has_key = self.positions().get(&0).is_some_and(|column| below.headings.contains_key(column));
+        let has_key =
+            self.positions().iter().any(|(at, column)| self.keys.contains(at) && below.headings.contains_key(column));
         let is_heading = !has_key && below.headings.values().any(|(_, meaning)| meaning.is_some());
-        let is_bare_unit = |text: &str| is_unit(text) || UNITS.contains(&text);
+        let is_bare_unit = |text: &str| is_unit(text) || UNITS.iter().any(|unit| unit.eq_ignore_ascii_case(text));
         let has_units = !has_key && below.headings.values().all(|(text, _)| is_bare_unit(text));
         below.row == self.row + 1 && (is_heading || has_units || below.headings.values().all(|(text, _)| is_unit(text)))
     }
@@ -107,8 +117,16 @@ impl Layout {
         for (column, heading) in &below.headings {
             if heading.1.is_some() || !self.headings.contains_key(column) {
                 self.headings.insert(*column, heading.clone());
+            } else if heading.0 != "-" {
+                self.units.insert(*column, heading.0.trim_matches(['(', '[', '（', ')', ']', '）']).to_owned());
             }
         }
+    }
+
+    /// With its unit.
+    pub fn heading(&self, column: u32) -> String {
+        let text = self.headings.get(&column).map(|(text, _)| text.clone()).unwrap_or_default();
+        self.units.get(&column).map(|unit| format!("{text} [{unit}]")).unwrap_or(text)
     }
 
     /// Whether it has the column under a heading with only one meaning.
@@ -116,8 +134,8 @@ impl Layout {
         self.meanings().any(|(_, (at, rank))| at == column && rank != Rank::Fallback)
     }
 
-    pub fn has(&self, column: usize) -> bool {
-        self.positions().contains_key(&column)
+    pub fn has_key(&self) -> bool {
+        self.meanings().any(|(_, (at, _))| self.keys.contains(&at))
     }
 
     /// The column of the sheet for each column of the table that it has.
@@ -190,7 +208,10 @@ impl Layout {
         };
         let is_count = |entry: &Entry| {
             let text = sheet.displayed(entry);
-            text.is_empty() || text == "-" || text.starts_with(char::is_numeric) || is_totals_label(text)
+            text.is_empty()
+                || text == "-"
+                || text.trim_start_matches(['-', '−']).starts_with(char::is_numeric)
+                || is_totals_label(text)
         };
         let is_totals = own().next().is_some_and(|first| is_totals_label(sheet.displayed(first)));
         let is_banner = own().count() == 1 && row.iter().filter(is_read).any(|entry| entry.merged == Merged::Beside);

@@ -8,46 +8,44 @@
 
 mod biff;
 mod cell;
+mod column;
+mod decimal;
 mod delimited;
 mod file;
 mod grid;
 mod headings;
 mod layout;
 mod number_format;
+mod numbers;
 mod ods;
 #[cfg(test)]
 mod tests;
 mod text;
+mod time;
+mod times;
+#[cfg(test)]
+mod value_tests;
 mod xlsx;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 pub use cell::Cell;
+pub use column::{Column, Fit, qualifier};
 use encoding_rs::Encoding;
 pub use grid::Limits;
 use grid::{Entry, Merged, Sheet, column_letters};
 use headings::Headings;
 pub use headings::key;
 use layout::Layout;
+pub use numbers::Numbers;
 use protocol::coded;
 use protocol::codes::Message;
-pub use text::{escape_for_import, escape_formula, fold, shortened};
+pub use text::{escape_for_import, escape_formula, fold, fold_all, shortened};
+pub use times::{Moment, Times};
 
 /// Names that one note lists.
 const NAMED_MAX: usize = 20;
-
-/// A column that a table may have. The first one of a table names its records, and every file has it.
-#[derive(Debug, Clone, Copy)]
-pub struct Column {
-    pub name: &'static str,
-    /// Other headings that mean it.
-    pub headings: &'static [&'static str],
-    /// Headings that mean it only where no other does.
-    pub fallbacks: &'static [&'static str],
-    /// A new record needs it.
-    pub is_needed: bool,
-}
 
 /// What the user says about a file.
 #[derive(Debug, Clone, Default)]
@@ -93,6 +91,10 @@ struct Part {
     sheet: Sheet,
     /// In the order of the columns of the table.
     positions: Vec<u32>,
+    /// In the same order.
+    headings: Vec<String>,
+    /// Its position among the parts.
+    index: usize,
     last_column: u32,
     /// Columns within the table that have cells and no heading.
     unnamed: BTreeSet<u32>,
@@ -118,6 +120,11 @@ fn listed(names: impl IntoIterator<Item = String>) -> String {
     }
 }
 
+/// The value that all have. `None` if they differ, or there is none.
+fn unanimous<T: PartialEq>(mut values: impl Iterator<Item = T>) -> Option<T> {
+    values.next().filter(|first| values.all(|value| value == *first))
+}
+
 fn quoted(text: &str) -> String {
     format!("\"{}\"", shortened(text))
 }
@@ -138,11 +145,14 @@ impl Table {
             let body = layout.body(&sheet, &headings, is_complete);
             let of_sheet = if sheet.name.is_empty() { String::new() } else { format!("{}!", sheet.name) };
             left_out.extend(body.left_out.iter().map(|(row, text)| format!("{of_sheet}{row} \"{text}\"")));
-            let (positions, last_column) = (layout.positions().into_values().collect(), layout.last_column());
+            let (positions, last_column): (Vec<_>, _) =
+                (layout.positions().into_values().collect(), layout.last_column());
+            let (headings, index) =
+                (positions.iter().map(|column| layout.heading(*column)).collect(), self.parts.len());
             let entries = body.records.iter().filter_map(|range| sheet.entries().get(range.clone())).flatten();
             let is_unnamed = |column: &u32| *column < last_column && !layout.headings.contains_key(column);
             let unnamed = entries.map(|entry| entry.column).filter(is_unnamed).collect();
-            self.parts.push(Part { sheet, positions, last_column, unnamed, records: body.records });
+            self.parts.push(Part { sheet, positions, headings, index, last_column, unnamed, records: body.records });
         }
         self.note_ignored_columns();
         if !left_out.is_empty() {
@@ -195,8 +205,9 @@ impl Table {
                 .filter(|(at, column)| *at > 0 && column.is_needed && layout.surely_has(*at))
                 .count()
         };
-        let score =
-            |layout: &Layout| (layout.has(0), needed(layout), sure(layout), found(layout).len(), layout.headings.len());
+        let score = |layout: &Layout| {
+            (layout.has_key(), needed(layout), sure(layout), found(layout).len(), layout.headings.len())
+        };
         let best =
             sheets.iter().rev().max_by_key(|(layout, _)| score(layout)).ok_or_else(|| coded!(file::FileEmpty))?;
         let (best, best_name) = (best.0.clone(), best.1.name.clone());
@@ -206,7 +217,7 @@ impl Table {
             let is_unlike = found(layout).len() == 1
                 || is_complete && (needed(layout) == 1 || sure(layout) == 0 && sure(&best) > 0);
             let is_fragment = is_unlike && names(layout) != self.columns;
-            best.has(0) && choices.sheets.is_empty() && (!layout.has(0) || is_fragment)
+            best.has_key() && choices.sheets.is_empty() && (!layout.has_key() || is_fragment)
         };
         let (others, sheets): (Vec<_>, Vec<_>) = sheets.into_iter().partition(|(layout, _)| is_other(layout));
         self.describe(&sheets, columns);
@@ -217,7 +228,7 @@ impl Table {
         {
             return Err(coded!(file::HeadingMissing { heading: quoted(heading), headings: self.all_headings() }));
         }
-        if let Some(first) = columns.first().filter(|_| !best.has(0)) {
+        if let Some(first) = columns.first().filter(|_| !best.has_key()) {
             return Err(coded!(file::KeyColumnMissing { column: first.name, headings: self.all_headings() }));
         }
         for (layout, sheet) in &sheets {
@@ -251,7 +262,7 @@ impl Table {
         }
     }
 
-    fn all_headings(&self) -> String {
+    pub(crate) fn all_headings(&self) -> String {
         listed(self.outline.headings.iter().map(|(heading, _)| quoted(heading)))
     }
 
@@ -272,10 +283,27 @@ impl Table {
     }
 
     pub fn rows(&self) -> impl Iterator<Item = Row<'_>> {
-        self.parts.iter().flat_map(|part| {
-            let entries = part.records.iter().filter_map(|range| part.sheet.entries().get(range.clone()));
-            entries.map(|entries| Row { columns: &self.columns, part, entries })
-        })
+        self.parts.iter().flat_map(move |part| part.records.iter().filter_map(move |range| self.row_of(part, range)))
+    }
+
+    /// By its position among the [`Self::rows`].
+    pub fn row(&self, mut position: usize) -> Option<Row<'_>> {
+        for part in &self.parts {
+            match part.records.get(position) {
+                Some(range) => return self.row_of(part, range),
+                None => position -= part.records.len(),
+            }
+        }
+        None
+    }
+
+    /// For each sheet a row without cells, which knows the headings.
+    pub fn heading_rows(&self) -> impl Iterator<Item = Row<'_>> {
+        self.parts.iter().map(|part| Row { columns: &self.columns, part, entries: &[] })
+    }
+
+    fn row_of<'a>(&'a self, part: &'a Part, entries: &Range<usize>) -> Option<Row<'a>> {
+        Some(Row { columns: &self.columns, part, entries: part.sheet.entries().get(entries.clone())? })
     }
 }
 
@@ -291,6 +319,16 @@ impl<'a> Row<'a> {
     /// Empty for a CSV file.
     pub fn sheet(self) -> &'a str {
         &self.part.sheet.name
+    }
+
+    /// Among the sheets that are read.
+    pub const fn sheet_index(self) -> usize {
+        self.part.index
+    }
+
+    /// As its sheet has it, with the unit from a row of units.
+    pub fn heading(self, column: &str) -> Option<&'a str> {
+        self.part.headings.get(self.columns.iter().position(|name| *name == column)?).map(String::as_str)
     }
 
     /// As a spreadsheet counts.

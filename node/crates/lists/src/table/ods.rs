@@ -5,6 +5,8 @@
 use std::collections::HashSet;
 use std::io::BufRead;
 
+use jiff::SignedDuration;
+use jiff::civil::DateTime;
 use protocol::codes::Message;
 use quick_xml::XmlVersion;
 use quick_xml::escape::resolve_predefined_entity;
@@ -12,6 +14,7 @@ use quick_xml::events::{BytesStart, Event};
 
 use super::grid::{Area, Budget, COLUMNS_MAX, Content, Kind, Sheet, damaged};
 use super::number_format::significant;
+use crate::sheet::DAY_ZERO;
 
 /// Spaces that one `<text:s>` stands for, at most.
 const SPACES_MAX: u32 = 16;
@@ -104,7 +107,9 @@ impl Reader {
     }
 
     fn start_cell(&mut self, tag: &BytesStart<'_>) {
-        let value = ["value", "boolean-value", "string-value"].iter().find_map(|name| attribute(tag, name));
+        let value = ["value", "boolean-value", "string-value", "date-value", "time-value"]
+            .iter()
+            .find_map(|name| attribute(tag, name));
         // LibreOffice says it in a second attribute of this name.
         let mut types = tag.attributes().flatten().filter(|found| found.key.local_name().as_ref() == "value-type");
         self.cell = Cell {
@@ -164,12 +169,18 @@ impl Cell {
             ("float" | "percentage" | "currency", Ok(value)) => {
                 Content { value: Some(value), ..Content::of(Kind::Number, number_text(displayed, value)) }
             }
-            ("date" | "time", _) => Content::of(Kind::Date, displayed),
+            ("date" | "time", _) => Content { value: days(&self.value), ..Content::of(Kind::Date, displayed) },
             ("boolean", _) => Content::of(Kind::Text, &self.value),
             ("", _) if self.has_formula && self.displayed.is_empty() => Content::of(Kind::Uncalculated, ""),
             _ => Content::of(Kind::Text, if displayed.is_empty() { &self.value } else { displayed }),
         }
     }
+}
+
+/// Of `2026-11-01T14:30:00` or `PT14H30M00S`, as spreadsheets count them.
+fn days(value: &str) -> Option<f64> {
+    let since = value.parse::<DateTime>().map(|time| time.duration_since(DAY_ZERO.into()));
+    Some(since.or_else(|_| value.parse::<SignedDuration>()).ok()?.as_secs_f64() / 86_400.0)
 }
 
 /// What is displayed, unless that has lost digits or has separators of thousands.

@@ -10,9 +10,9 @@ use super::*;
 use crate::csv_writer::CsvWriter;
 
 const COLUMNS: [Column; 3] = [
-    Column { name: "customer", headings: &["用户", "Kunde"], fallbacks: &["name"], is_needed: true },
-    Column { name: "house", headings: &["楼栋", "Gebäude"], fallbacks: &[], is_needed: true },
-    Column { name: "flat", headings: &["户号", "Wohnung"], fallbacks: &[], is_needed: false },
+    Column::new("customer", &["用户", "Kunde"], &["name"]).needed(),
+    Column::new("house", &["楼栋", "Gebäude"], &[]).needed(),
+    Column::new("flat", &["户号", "Wohnung"], &[]),
 ];
 const LIMITS: Limits = Limits { file_mib: 1, unpacked_mib: 2, rows: 100, cells: 10_000, text_mib: 1 };
 const SAMPLES: [&[u8]; 3] = [

@@ -1,0 +1,161 @@
+//! The statements, charges and rows of a run as tables. Billing systems rely on their columns: add at the end, and never rename.
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use protocol::api::admin::{BillRemark, Charge, Run, RunRow, Statement};
+use raft_store::state::registry::PLACES;
+
+use super::{is_draft, last_day};
+use crate::sheet::Cell;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RunTable {
+    Statements,
+    Charges,
+    Rows,
+}
+
+/// The name of each column with its cell.
+type Record = Vec<(&'static str, Cell)>;
+
+impl RunTable {
+    pub const ALL: [(&str, Self); 3] =
+        [("statements", Self::Statements), ("charges", Self::Charges), ("rows", Self::Rows)];
+
+    pub fn header(self) -> Vec<String> {
+        let (run, owner) = (Run::default(), Statement::default());
+        let record = match self {
+            Self::Statements => statement_record(&run, &owner),
+            Self::Charges => charge_record(&run, &owner, &Charge::default()),
+            Self::Rows => row_record(&run, &RunRow::default(), &TimeZone::UTC),
+        };
+        record.into_iter().map(|(name, _)| name.to_owned()).collect()
+    }
+}
+
+pub fn statement(run: &Run, statement: &Statement) -> Vec<Cell> {
+    cells(statement_record(run, statement))
+}
+
+pub fn charges(run: &Run, statement: &Statement) -> impl Iterator<Item = Vec<Cell>> {
+    statement.charges.iter().map(|charge| cells(charge_record(run, statement, charge)))
+}
+
+/// Times are in `zone`.
+pub fn row(run: &Run, row: &RunRow, zone: &TimeZone) -> Vec<Cell> {
+    cells(row_record(run, row, zone))
+}
+
+/// For the printed pages of a workbook.
+pub fn page_header(run: &Run) -> String {
+    let mark = if is_draft(run) { "DRAFT: " } else { "" };
+    format!("{mark}billing run {}, {} to {}", run.id, run.from, last_day(&run.to))
+}
+
+fn cells(record: Record) -> Vec<Cell> {
+    record.into_iter().map(|(_, cell)| cell).collect()
+}
+
+fn text(text: &str) -> Cell {
+    Cell::Text(text.to_owned())
+}
+
+fn number(number: &impl ToString) -> Cell {
+    Cell::Number(number.to_string())
+}
+
+fn of_run(run: &Run) -> Record {
+    let corrects = if run.corrects == 0 { text("") } else { number(&run.corrects) };
+    vec![("run", number(&run.id)), ("state", text(&run.state)), ("corrects", corrects)]
+}
+
+fn of_owner(statement: &Statement) -> Record {
+    let Statement { key, account, name, path, .. } = statement;
+    vec![("statement", text(key)), ("account", text(account)), ("name", text(name)), ("place", text(path))]
+}
+
+fn of_place(labels: &std::collections::HashMap<String, String>) -> Record {
+    PLACES.map(|label| (label, text(labels.get(label).map_or("", String::as_str)))).into()
+}
+
+fn of_days(from: &str, to: &str) -> Record {
+    vec![("first_day", Cell::day(from)), ("last_day", Cell::day(&last_day(to)))]
+}
+
+/// Empty unless the run is a correction.
+fn changed(run: &Run, is_changed: bool) -> Cell {
+    text(&if run.corrects == 0 { String::new() } else { is_changed.to_string() })
+}
+
+fn joined(remarks: &[BillRemark], part: fn(&BillRemark) -> &str) -> Cell {
+    Cell::Text(remarks.iter().map(part).collect::<Vec<_>>().join("; "))
+}
+
+fn statement_record(run: &Run, it: &Statement) -> Record {
+    let values = vec![
+        ("days", number(&it.days)),
+        ("area_m2", number(&it.area)),
+        ("heat_kwh", number(&it.heat_kwh)),
+        ("cooling_kwh", number(&it.cooling_kwh)),
+        ("status", text(&it.status)),
+        ("currency", text(&it.currency)),
+        ("amount", number(&it.amount)),
+        ("changed", changed(run, it.changed)),
+        ("previous_heat_kwh", number(&it.previous_heat_kwh)),
+        ("heat_difference_kwh", number(&it.heat_difference_kwh)),
+        ("previous_amount", number(&it.previous_amount)),
+        ("difference", number(&it.difference)),
+        ("problems", joined(&it.problems, |problem| &problem.text)),
+    ];
+    [of_run(run), of_owner(it), of_days(&it.from, &it.to), values, of_place(&it.place)].concat()
+}
+
+fn charge_record(run: &Run, statement: &Statement, it: &Charge) -> Record {
+    let values = vec![
+        ("item", text(&it.item)),
+        ("tariff", text(&it.tariff)),
+        ("quantity", number(&it.quantity)),
+        ("quantity_unit", text(&it.unit)),
+        ("price", number(&it.price)),
+        ("periods", number(&it.periods)),
+        ("per", text(&it.per)),
+        ("currency", text(&statement.currency)),
+        ("amount", number(&it.amount)),
+    ];
+    [of_run(run), of_owner(statement), of_days(&it.from, &it.to), values].concat()
+}
+
+fn row_record(run: &Run, of_run_row: &RunRow, zone: &TimeZone) -> Record {
+    let none = Default::default();
+    let it = of_run_row.row.as_ref().unwrap_or(&none);
+    let time = |ms: u64| {
+        let at = i64::try_from(ms).ok().filter(|ms| *ms > 0).and_then(|ms| Timestamp::from_millisecond(ms).ok());
+        at.map_or_else(|| text(""), |at| Cell::Time(zone.to_datetime(at)))
+    };
+    let amount = |text: &str| text.parse::<billing::Decimal>().unwrap_or_default();
+    let difference = (amount(&it.used_in_unit) - amount(&of_run_row.previous_used_in_unit)).normalize();
+    let meter = vec![
+        ("meter_id", number(&it.meter_id)),
+        ("meter", text(&it.meter)),
+        ("counter", text(&it.counter)),
+        ("part", number(&it.part)),
+        ("identity", text(&it.identity)),
+        ("account", text(&it.account)),
+        ("place", text(&it.path)),
+    ];
+    let values = vec![
+        ("begin_at", time(it.begin_at)),
+        ("end_at", time(it.end_at)),
+        ("value_unit", text(&it.unit)),
+        ("begin", number(&it.begin_in_unit)),
+        ("end", number(&it.end_in_unit)),
+        ("used", number(&it.used_in_unit)),
+        ("status", text(&it.status)),
+        ("changed", changed(run, of_run_row.changed)),
+        ("previous_used", number(&of_run_row.previous_used_in_unit)),
+        ("used_difference", if run.corrects == 0 { text("") } else { number(&difference) }),
+        ("remarks", joined(&it.remarks, |remark| &remark.text)),
+        ("remark_codes", joined(&it.remarks, |remark| &remark.code)),
+    ];
+    [of_run(run), meter, of_days(&it.from, &it.to), values, of_place(&it.labels)].concat()
+}

@@ -1,0 +1,84 @@
+//! The headings of files of readings, households and weather, in English, Chinese and German. `docs/reference/billing-files.md`
+//! has them, too.
+
+use super::{clock, units};
+use crate::columns::{BUILDING, COMMUNITY, HOUSEHOLD, REGION, STATION, UNIT};
+use crate::table::{Column, Fit};
+
+#[rustfmt::skip]
+const TIME: Column = Column::new(
+    "time",
+    &["timestamp", "date time", "date and time", "read at", "reading time", "时间", "抄表时间", "采集时间", "读数时间", "日期时间", "Zeit", "Uhrzeit", "Zeitpunkt", "Zeitstempel", "Ablesezeit", "Ablesezeitpunkt", "Datum/Uhrzeit"],
+    &["slot", "hour", "时刻"],
+).needed().qualified(clock::fit);
+#[rustfmt::skip]
+const DAY: Column = Column::new(
+    "day",
+    &["date", "reading date", "read date", "日期", "抄表日期", "Datum", "Tag", "Ablesedatum", "Stichtag"],
+    &[],
+).key().qualified(clock::fit);
+
+#[rustfmt::skip]
+pub const READINGS: [Column; 9] = [
+    TIME,
+    DAY,
+    Column::new(
+        "meter",
+        &["meter name", "热表", "热表名称", "表名", "仪表名称", "Zähler", "Zählername"],
+        &["name", "meter ID", "meter no.", "meter number", "station", "substation", "名称", "表号", "热表编号", "换热站", "Zählernummer", "Zähler-Nr.", "Bezeichnung"],
+    ),
+    Column::new(
+        "energy",
+        &["heat", "heat energy", "heating energy", "热量", "累计热量", "累积热量", "热量读数", "Energie", "Wärme", "Wärmemenge", "Wärmeenergie"],
+        &["reading", "meter reading", "register", "value", "读数", "表底", "Zählerstand", "Stand", "Wert"],
+    ).qualified(units::fit),
+    Column::new(
+        "cooling_energy",
+        &["cooling", "冷量", "累计冷量", "累积冷量", "Kälte", "Kältemenge", "Kälteenergie"],
+        &[],
+    ).qualified(units::fit),
+    Column::new("volume", &["体积", "累计流量", "累积流量", "累计体积", "Volumen"], &[]).qualified(units::fit),
+    Column::new("energy_unit", &["热量单位", "Energieeinheit"], &["unit", "单位", "Einheit"]),
+    Column::new("volume_unit", &["体积单位", "流量单位", "Volumeneinheit"], &[]),
+    Column::new(
+        "serial",
+        &["serial number", "serial no.", "identity", "序列号", "出厂编号", "应答表号", "Seriennummer", "Fabriknummer", "Gerätenummer"],
+        &[],
+    ),
+];
+
+#[rustfmt::skip]
+pub const HOUSEHOLDS: [Column; 10] = [
+    REGION.key(), STATION.key(), COMMUNITY.key(), BUILDING.key(), UNIT.key(), HOUSEHOLD.key(),
+    Column::new(
+        "from",
+        &["move-in", "move-in day", "move-in date", "valid from", "since", "入住日期", "起始日期", "开始日期", "生效日期", "ab", "Einzug", "Einzugsdatum", "gültig ab", "Mietbeginn"],
+        &["date", "day", "start", "日期", "Datum", "von"],
+    ),
+    Column::new(
+        "account",
+        &["account no.", "account number", "customer no.", "customer number", "账号", "账户", "用户编号", "客户编号", "缴费号", "Konto", "Kundennummer", "Kunden-Nr.", "Vertragskonto"],
+        &[],
+    ),
+    Column::new(
+        "name",
+        &["customer name", "tenant", "姓名", "户主", "户名", "用户名称", "客户名称", "Mieter", "Nutzer", "Kundenname"],
+        &["customer", "owner", "业主", "Kunde"],
+    ),
+    Column::new(
+        "area",
+        &["floor area", "heated area", "面积", "采暖面积", "供热面积", "计费面积", "Fläche", "Heizfläche", "beheizte Fläche"],
+        &["建筑面积", "Wohnfläche"],
+    ).qualified(|unit| units::is_square_metres(unit).then_some(Fit::Good)),
+];
+
+#[rustfmt::skip]
+pub const WEATHER: [Column; 3] = [
+    TIME,
+    DAY,
+    Column::new(
+        "temperature",
+        &["outdoor", "outdoor temperature", "outdoor temp", "outside temperature", "air temperature", "mean temperature", "室外温度", "气温", "平均气温", "日平均气温", "Außentemperatur", "Lufttemperatur", "Tagesmittel"],
+        &["temp", "mean", "tavg", "温度", "Temperatur"],
+    ).qualified(|unit| units::is_temperature(unit).then_some(Fit::Good)),
+];
