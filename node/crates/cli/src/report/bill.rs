@@ -223,14 +223,14 @@ impl Bill {
             header.push(if is_taken { format!("label {name}") } else { (*name).to_owned() });
         }
         let totals = self.totals();
-        let time = |at: u64| Cell::Text(if at == 0 { String::new() } else { zone.local_text(at) });
+        let time = |at: u64| zone.local_time(at).filter(|_| at > 0).map_or(Cell::Text(String::new()), Cell::Time);
         let cells = |row: &api::BillRow| {
             let text = |text: &String| Cell::Text(text.clone());
             let mut cells = Vec::from(PLACES.map(|place| Cell::Text(label(row, place))));
             cells.extend([&row.meter, &row.identity, &row.line].map(text));
             cells.extend([number(&row.begin_in_unit), time(row.begin_at), number(&row.end_in_unit), time(row.end_at)]);
             cells.extend([number(&row.used_in_unit), Cell::Text(remarks(&row.remarks)), text(&row.status)]);
-            cells.extend([text(&row.from), text(&row.to), text(&row.account)]);
+            cells.extend([Cell::day(&row.from), Cell::day(&row.to), text(&row.account)]);
             if !self.by.is_empty() {
                 cells.extend([text(&row.group), number(totals.get(row.group.as_str()).unwrap_or(&""))]);
             }
