@@ -215,7 +215,7 @@ bench-decode: needs-compiler ## ns a telegram, from its bytes to scaled values, 
 	$(CARGO) bench --quiet --locked -p protocol --bench decode
 
 .PHONY: bench
-bench: bench-decode bench-drain bench-pool bench-steady bench-efficiency bench-search bench-commands bench-failover ## every measurement, one after the other (about 50 minutes)
+bench: bench-decode bench-drain bench-pool bench-steady bench-efficiency bench-search bench-commands bench-failover bench-billing ## every measurement, one after the other (about 55 minutes)
 
 .PHONY: bench-drain
 bench-drain: needs-mariadb release ## a backlog of 3 million rows into MariaDB beside its own LOAD DATA (about 7 minutes; ARGS="--rounds 3" for 300,000 rows)
@@ -249,6 +249,10 @@ bench-efficiency: release ## 60 meters on lines of 300, 2400 and 9600 bit/s: how
 .PHONY: bench-estimation
 bench-estimation: needs-compiler ## errors of estimates on real substations: make bench-estimation DATA=FOLDER (docs/develop/benchmarks.md)
 	$(CARGO) run --quiet --release --locked -p hearth-vee --example gaps -- $(DATA)
+
+.PHONY: bench-billing
+bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 5 minutes and 3 GB of disk; ARGS="--meters 1000,10000")
+	$(TARGET)/release/chaos billing --seconds-max 60 --mb-max 500 --ratio-max 12 $(ARGS)
 
 .PHONY: bench-search
 bench-search: release ## a line of 2400 bit/s searched for 250 secondary addresses: probes, time, all found (about 10 minutes)

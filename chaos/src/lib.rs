@@ -15,8 +15,10 @@
 //!   steady       readings at a steady rate             --> time from line to row, processors, memory
 //!   commands     as many commands as clients can send  --> answers a second, beside etcd
 //!   scale        very many silent meters               --> import, rest, memory, a killed leader
+//!   billing      a month of very many meters           --> time and memory of a billing run, its total
 //! ```
 
+pub mod billing;
 pub mod clock;
 pub mod commands;
 pub mod demo;

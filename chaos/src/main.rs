@@ -3,27 +3,21 @@
 //! Data goes to standard output, everything else to standard error. Exit code 0 means a field that ended in good order,
 //! or promises that were kept.
 
+mod field_command;
+
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::time::Duration;
 
-use anyhow::{Context, Result, anyhow, ensure};
-use chaos::field::Field;
-use chaos::field::config::Config;
-use chaos::field::generate::{self, Numbers};
+use anyhow::{Context, Result, anyhow};
 use chaos::judge::{self, Options};
 use chaos::ledger;
 use chaos::scenario::{self, Checks, Setup};
 use chaos::steady::plant::Plant;
 use chaos::steady::report::Bounds;
-use chaos::{commands, demo, drain, efficiency, failover, scale, search, steady};
+use chaos::{billing, commands, demo, drain, efficiency, failover, scale, search, steady};
 use clap::{Args, Parser, Subcommand};
 use serde::Serialize;
-use tokio::signal::unix::{Signal, SignalKind, signal};
-
-/// How often a running field makes sure that its ledger still can be written.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Parser)]
 #[command(name = "chaos", version, about = "Simulated meters with a ledger of truth, and the judge of promises")]
@@ -47,7 +41,7 @@ enum Tool {
         "A field in words, with every word there is (--config FILE):\n\n",
         include_str!("field/config/example.toml")
     ))]
-    Field(FieldArgs),
+    Field(field_command::FieldArgs),
     /// Compares a ledger with hearth's tables; exit code 1 where a promise was broken
     Judge(JudgeArgs),
     /// Kills nodes of a real cluster and measures how long it is without them; exit code 1 where a run did not finish
@@ -69,49 +63,15 @@ enum Tool {
     Steady(SteadyArgs),
     /// Measures import, memory, rest, a killed leader and a restart with very many silent meters
     Scale(ScaleArgs),
+    /// Measures the time and the memory of a month's billing run; exit code 1 where its total is wrong, or a named bound was
+    /// passed
+    Billing(BillingArgs),
     /// Plays named faults on a real cluster and checks what has to hold; exit code 1 where something did not
     #[command(subcommand)]
     Scenario(ScenarioCommand),
     /// The meters of `steady`, in a process of their own
     #[command(hide = true)]
     SteadyField(SteadyFieldArgs),
-}
-
-#[derive(Debug, Args)]
-struct FieldArgs {
-    /// The field in words (TOML); instead of the numbers below
-    #[arg(long, conflicts_with_all = ["dir", "lines", "meters", "serial", "dialin", "call", "silent", "seed", "baud", "interval_s"])]
-    config: Option<PathBuf>,
-    /// Where lines.csv, meters.csv, ledger.jsonl and the ttyN links appear
-    #[arg(long, required_unless_present = "config")]
-    dir: Option<PathBuf>,
-    /// How many lines
-    #[arg(long, default_value_t = 40)]
-    lines: u32,
-    /// How many meters in all
-    #[arg(long, default_value_t = 800)]
-    meters: u32,
-    /// How many of the lines are pseudo-terminals; the others are TCP gateways
-    #[arg(long, default_value_t = 0)]
-    serial: u32,
-    /// How many of the lines, the last ones, are behind units that call the addresses of --call
-    #[arg(long, default_value_t = 0, requires = "call")]
-    dialin: u32,
-    /// An address that units call, one after another
-    #[arg(long, value_name = "ADDRESS:PORT")]
-    call: Vec<std::net::SocketAddr>,
-    /// How many meters never answer
-    #[arg(long, default_value_t = 0)]
-    silent: u32,
-    /// The seed of all physics
-    #[arg(long, default_value_t = 1)]
-    seed: u64,
-    /// Line speed, bit/s
-    #[arg(long, default_value_t = 9600)]
-    baud: u32,
-    /// Seconds between the slots of each meter
-    #[arg(long, default_value_t = 10)]
-    interval_s: u32,
 }
 
 #[derive(Debug, Args)]
@@ -255,6 +215,14 @@ struct ScaleArgs {
     bench: BenchArgs,
 }
 
+#[derive(Debug, Args)]
+struct BillingArgs {
+    #[command(flatten)]
+    options: billing::Options,
+    #[command(flatten)]
+    bench: BenchArgs,
+}
+
 #[derive(Debug, Subcommand)]
 enum ScenarioCommand {
     /// Lists all scenarios, each with what has to hold
@@ -311,7 +279,7 @@ fn show_demo(args: demo::Args) -> ExitCode {
 #[tokio::main]
 async fn run_tool(tool: Tool) -> ExitCode {
     let done = match tool {
-        Tool::Field(args) => serve(args).await,
+        Tool::Field(args) => field_command::serve(args).await,
         Tool::Judge(args) => judge(args).await,
         Tool::Failover(args) => failover(args).await,
         Tool::Efficiency(args) => efficiency(args).await,
@@ -320,6 +288,7 @@ async fn run_tool(tool: Tool) -> ExitCode {
         Tool::Drain(args) => drain(args).await,
         Tool::Steady(args) => steady(args).await,
         Tool::Scale(args) => scale(args).await,
+        Tool::Billing(args) => billing(args).await,
         Tool::Scenario(ScenarioCommand::List) => list_scenarios(),
         Tool::Scenario(ScenarioCommand::Run(args)) => run_scenarios(args).await,
         Tool::SteadyField(args) => steady_field(args).await,
@@ -328,54 +297,6 @@ async fn run_tool(tool: Tool) -> ExitCode {
         eprintln!("chaos: {error:#}");
         ExitCode::from(2)
     })
-}
-
-async fn serve(args: FieldArgs) -> Result<ExitCode> {
-    let config = match &args.config {
-        Some(path) => Config::load(path)?,
-        None => generate::config(&numbers(&args)?)?,
-    };
-    let signals = Signals { terminate: signal(SignalKind::terminate())?, interrupt: signal(SignalKind::interrupt())? };
-    let field = Field::open(&config).await?;
-    announce(&field)?;
-    let outcome = stopped(&field, signals).await;
-    field.close().await?;
-    outcome.map(|()| ExitCode::SUCCESS)
-}
-
-fn numbers(args: &FieldArgs) -> Result<Numbers> {
-    let FieldArgs { lines, meters, serial, dialin, silent, seed, baud, interval_s, .. } = *args;
-    ensure!(serial <= lines, "--serial {serial} is more than --lines {lines}");
-    ensure!(
-        dialin <= lines - serial,
-        "--dialin {dialin} is more than what --serial {serial} leaves of --lines {lines}"
-    );
-    ensure!(silent <= meters, "--silent {silent} is more than --meters {meters}");
-    let dir = args.dir.clone().context("--dir is needed")?;
-    let call = args.call.clone();
-    Ok(Numbers { dir, lines, meters, serial, dialin, call, silent, baud, interval_s, seed })
-}
-
-fn announce(field: &Field) -> Result<()> {
-    let mut out = std::io::stdout();
-    writeln!(out, "ready {}", field.dir().display()).and_then(|()| out.flush()).context("standard output")
-}
-
-/// Taken before the field says that it is ready: whoever waits for that may send one at once.
-struct Signals {
-    terminate: Signal,
-    interrupt: Signal,
-}
-
-async fn stopped(field: &Field, mut signals: Signals) -> Result<()> {
-    let mut check = tokio::time::interval(CHECK_EVERY);
-    loop {
-        tokio::select! {
-            _ = signals.terminate.recv() => return Ok(()),
-            _ = signals.interrupt.recv() => return Ok(()),
-            _ = check.tick() => field.check()?,
-        }
-    }
 }
 
 async fn judge(args: JudgeArgs) -> Result<ExitCode> {
@@ -433,6 +354,13 @@ async fn scale(args: ScaleArgs) -> Result<ExitCode> {
     let ScaleArgs { meters, bench } = args;
     let options = scale::Options { hearth: bench.hearth()?, meters }.checked()?;
     bench.measure(async |dir| scale::run(&options, dir).await, |report| (report.is_kept(), report.table())).await
+}
+
+async fn billing(args: BillingArgs) -> Result<ExitCode> {
+    let BillingArgs { options, bench } = args;
+    let hearth = bench.hearth()?;
+    let run = async |dir: &Path| billing::run(&hearth, &options, dir).await;
+    bench.measure(run, |report| (report.is_kept(), report.table())).await
 }
 
 fn list_scenarios() -> Result<ExitCode> {

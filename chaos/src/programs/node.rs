@@ -14,6 +14,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 use protocol::api::admin::access_client::AccessClient;
+use protocol::api::admin::billing_client::BillingClient;
 use protocol::api::admin::cluster_client::ClusterClient;
 use protocol::api::admin::commands_client::CommandsClient;
 use protocol::api::admin::lines_client::LinesClient;
@@ -246,6 +247,10 @@ impl Node {
 
     pub fn access(&self) -> AccessClient<Console> {
         AccessClient::new(self.console())
+    }
+
+    pub fn billing(&self) -> BillingClient<Console> {
+        BillingClient::new(self.console())
     }
 
     pub fn cluster(&self) -> ClusterClient<Console> {

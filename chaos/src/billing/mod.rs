@@ -1,0 +1,194 @@
+//! How long a month's billing run takes, how much memory its node needs for it, and whether its total is right.
+//!
+//! ```text
+//!   one node and a private MariaDB --> meters, households, a tariff, readings --> DraftRun, timed --> totals against the truth
+//! ```
+//!
+//! The aims are in `docs/develop/benchmarks.md`.
+
+mod plant;
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result, bail, ensure};
+use mysql_async::prelude::Queryable as _;
+use plant::{Plant, connect};
+use protocol::api::admin::{DraftRunRequest, ImportFileRequest, RunTotals};
+use serde::Serialize;
+use tokio::time::{interval, sleep};
+
+use crate::programs::{Cluster, LOOK_EVERY, MariaDb, Node};
+
+/// For anything that is waited for.
+const LIMIT: Duration = Duration::from_secs(600);
+/// Between two lines of progress.
+const PROGRESS_EVERY: Duration = Duration::from_secs(2);
+/// A silent meter needs neighbours, and the households have to fit into one file.
+const METERS: std::ops::RangeInclusive<i64> = 100..=500_000;
+
+#[derive(Debug, Clone, clap::Args)]
+pub struct Options {
+    /// How many meters; one node and database for each number
+    #[arg(long, value_delimiter = ',', default_values_t = [10_000, 100_000], value_parser = clap::value_parser!(u32).range(METERS))]
+    meters: Vec<u32>,
+    /// The buffer pool of the private server, MiB
+    #[arg(long, default_value_t = 1024)]
+    pool_mib: u32,
+    /// Fail if a run takes longer
+    #[arg(long, value_name = "SECONDS")]
+    seconds_max: Option<f64>,
+    /// Fail if the node's peak memory is higher
+    #[arg(long, value_name = "MB")]
+    mb_max: Option<u64>,
+    /// Fail if the last run takes more than so many times as long as the first
+    #[arg(long, value_name = "RATIO")]
+    ratio_max: Option<f64>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub struct Report {
+    rows: Vec<Row>,
+    /// The last run's time by the first one's.
+    ratio: f64,
+    /// Wrong totals and missed aims.
+    failures: Vec<String>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct Row {
+    meters: u32,
+    seconds: f64,
+    /// Of the node during the run, and how much more that is than before it.
+    peak_mb: u64,
+    rise_mb: u64,
+    progress_messages: u64,
+    totals: RunTotals,
+}
+
+/// Measures in `dir`, which must be empty.
+pub async fn run(hearth: &Path, options: &Options, dir: &Path) -> Result<Report> {
+    let hearth: PathBuf = hearth
+        .canonicalize()
+        .with_context(|| format!("hearth binary {}: build it, or name it by --hearth", hearth.display()))?;
+    let (mut rows, mut failures) = (Vec::new(), Vec::new());
+    for &meters in &options.meters {
+        let dir = dir.join(meters.to_string());
+        let mut database = MariaDb::running(&dir.join("database"), options.pool_mib).await?;
+        let settings = format!("\n[mysql]\nendpoints = [\"{}\"]\n", database.url());
+        let mut cluster = Cluster::start_with(&hearth, &dir, &[settings]).await?;
+        let plant = prepare(&cluster, meters, database.url()).await.with_context(|| format!("{meters} meters"))?;
+        let row = draft(node(&cluster)?, &plant, meters).await.with_context(|| format!("{meters} meters"))?;
+        failures.extend(row.failures(&plant, options));
+        rows.push(row);
+        cluster.kill_all().await?;
+        database.stop().await?;
+    }
+    let ratio = rows.first().zip(rows.last()).map_or(1.0, |(first, last)| last.seconds / first.seconds);
+    failures.extend(options.ratio_max.filter(|most| ratio > *most).map(|most| format!("the ratio is above {most}")));
+    Ok(Report { rows, ratio, failures })
+}
+
+fn node(cluster: &Cluster) -> Result<&Node> {
+    cluster.up().next().context("no node runs")
+}
+
+async fn prepare(cluster: &Cluster, meters: u32, url: String) -> Result<Plant> {
+    eprintln!("{meters} meters: importing");
+    let plant = Plant::new(meters, url.clone()).await?;
+    cluster.import_lines(plant.lines()).await?;
+    cluster.import_meters(plant.meters()).await?;
+    let is_ready = format!(
+        "SELECT COUNT(*) = {meters} AND (SELECT COUNT(*) > 1 FROM information_schema.partitions \
+         WHERE table_schema = DATABASE() AND table_name = 'reading') FROM meter"
+    );
+    let (mut conn, began) = (connect(&url).await?, Instant::now());
+    // Until the node has made its tables, the question fails.
+    while !matches!(conn.query_first(&is_ready).await, Ok(Some(true))) {
+        ensure!(began.elapsed() < LIMIT, "the meters are not in the database after {LIMIT:?}: see the node's log");
+        sleep(10 * LOOK_EVERY).await;
+    }
+    let mut billing = node(cluster)?.billing();
+    let (kind, file_name) = ("households".to_owned(), "households.csv".to_owned());
+    let request = ImportFileRequest { kind, file: plant.households_csv().into(), file_name, ..Default::default() };
+    let imported = billing.import_file(request).await.context("import of households")?.into_inner();
+    if let Some(error) = imported.errors.first() {
+        bail!("import of households: row {}: {}", error.row, error.message);
+    }
+    billing.set_tariff(plant.tariff()).await.context("the tariff")?;
+    plant.store_readings().await?;
+    Ok(plant)
+}
+
+async fn draft(node: &Node, plant: &Plant, meters: u32) -> Result<Row> {
+    eprintln!("{meters} meters: drafting");
+    let resident = || node.resident_bytes().context("the node has ended: see its log");
+    let (before, (from, to), began) = (resident()?, plant.period(), Instant::now());
+    let request = DraftRunRequest { from, to, ..Default::default() };
+    let mut steps = node.billing().draft_run(request).await.context("the draft")?.into_inner();
+    let (mut peak, mut progress_messages, mut told_at, mut looks) = (before, 0, began, interval(LOOK_EVERY));
+    let run = loop {
+        tokio::select! {
+            _ = looks.tick() => peak = peak.max(resident()?),
+            step = steps.message() => {
+                let step = step.context("the draft")?.context("the draft ended without a run")?;
+                if let Some(run) = step.run {
+                    break run;
+                }
+                progress_messages += 1;
+                if told_at.elapsed() >= PROGRESS_EVERY {
+                    eprintln!("  {:.0} s: {} of {} {}", began.elapsed().as_secs_f64(), step.done, step.total, step.phase);
+                    told_at = Instant::now();
+                }
+            }
+        }
+    };
+    let (seconds, peak) = (began.elapsed().as_secs_f64(), peak.max(resident()?));
+    let [peak_mb, rise_mb] = [peak, peak - before].map(|bytes| bytes / 1_000_000);
+    Ok(Row { meters, seconds, peak_mb, rise_mb, progress_messages, totals: run.totals.unwrap_or_default() })
+}
+
+impl Row {
+    fn amount(&self) -> &str {
+        self.totals.amounts.get("EUR").map_or("", String::as_str)
+    }
+
+    fn failures(&self, plant: &Plant, options: &Options) -> Vec<String> {
+        let (Self { meters, totals, .. }, truth) = (self, plant.truth());
+        let compared = [
+            ("heat in kWh", totals.heat_kwh.clone(), truth.heat_kwh.to_string()),
+            ("amount", self.amount().to_owned(), format!("{}.{:02}", truth.cents / 100, truth.cents % 100)),
+            ("number of statements", totals.statements.to_string(), meters.to_string()),
+            ("number of estimated rows", totals.estimated.to_string(), truth.silent.to_string()),
+            ("number of held rows and problems", (totals.held + totals.problems).to_string(), "0".to_owned()),
+        ];
+        let wrong = compared.iter().filter(|(_, found, right)| found != right);
+        let wrong = wrong.map(|(what, found, right)| format!("the {what} is {found}, not {right}"));
+        let missed = [
+            (self.progress_messages == 0).then(|| "there was no progress to see".to_owned()),
+            options.seconds_max.filter(|most| self.seconds > *most).map(|most| format!("it took more than {most} s")),
+            options.mb_max.filter(|most| self.peak_mb > *most).map(|most| format!("it took more than {most} MB")),
+        ];
+        wrong.chain(missed.into_iter().flatten()).map(|failure| format!("{meters} meters: {failure}")).collect()
+    }
+}
+
+impl Report {
+    /// The report for people.
+    pub fn table(&self) -> String {
+        let head = "| meters | run s | peak memory MB | rise MB | estimated rows | heat kWh | amount EUR |\n\
+                    |---:|---:|---:|---:|---:|---:|---:|\n";
+        let line = |row: &Row| {
+            let (Row { meters, seconds, peak_mb, rise_mb, totals, .. }, amount) = (row, row.amount());
+            let RunTotals { estimated, heat_kwh, .. } = totals;
+            format!("| {meters} | {seconds:.1} | {peak_mb} | {rise_mb} | {estimated} | {heat_kwh} | {amount} |\n")
+        };
+        let rows: String = self.rows.iter().map(line).collect();
+        let verdict = if self.is_kept() { "all totals are right".to_owned() } else { self.failures.join("\n") };
+        format!("{head}{rows}\nthe last run took {:.1} times as long as the first\n{verdict}\n", self.ratio)
+    }
+
+    pub const fn is_kept(&self) -> bool {
+        self.failures.is_empty()
+    }
+}
