@@ -39,7 +39,7 @@ pub enum Command {
 }
 
 #[derive(Debug, clap::Args)]
-#[group(required = true, multiple = true, id = "changes", args = ["account", "name", "area", "cancel"])]
+#[command(group = clap::ArgGroup::new("changes").required(true).multiple(true).args(["account", "name", "area", "cancel"]))]
 pub struct Set {
     /// Its whole place, such as community=Elm building=3 household=401
     #[arg(value_name = "LABEL=VALUE", required = true)]

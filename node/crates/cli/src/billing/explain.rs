@@ -36,7 +36,7 @@ pub struct Args {
     #[arg(long, value_name = "KEY", conflicts_with_all = ["month", "from"])]
     statement: Option<String>,
     /// Number of the run
-    #[arg(long, value_parser = args::number(), add = completion::runs())]
+    #[arg(long, value_parser = args::number(), conflicts_with = "to", add = completion::runs())]
     run: Option<u64>,
     #[command(flatten)]
     period: Period,

@@ -28,7 +28,7 @@ Examples:
 #[command(group = clap::ArgGroup::new("what").required(true).args(["run", "month", "from"]))]
 pub struct Draft {
     /// Number of a draft to calculate again
-    #[arg(value_parser = args::number(), conflicts_with = "selector", add = completion::runs())]
+    #[arg(value_parser = args::number(), conflicts_with_all = ["selector", "to"], add = completion::runs())]
     run: Option<u64>,
     #[command(flatten)]
     period: Period,
