@@ -2,6 +2,7 @@
 
 pub mod admin;
 pub mod backup;
+mod bills;
 pub mod change_marks;
 pub mod leader;
 pub mod leader_status;

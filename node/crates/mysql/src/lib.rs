@@ -1,6 +1,7 @@
 //! The database. Nothing outside of this module knows SQL.
 //!
 //! ```text
+//!   bills        edits, households, tariffs and billing runs; the registers that bills are made from
 //!   examine      what a server is like, for people who set it up
 //!   recovery     what a restored cluster learns from its database
 //!   redecode     stored telegrams, and the rows that change when they are decoded again
@@ -18,6 +19,7 @@
 //! Each room uses only rooms below it. Its functions take a [`Session`]: one connection, with the settings it was opened
 //! with. Every statement has a time limit, and writing something again changes nothing.
 
+mod bills;
 mod clocks;
 mod connection;
 mod examine;
@@ -35,6 +37,9 @@ mod server_tests;
 pub mod testing;
 mod write;
 
+pub use bills::{
+    Author, BillingStore, Change, ImportedReading, MeterFacts, Page, Register, RowFilter, StatementFilter, StoredEdit,
+};
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
 pub use connection::checkpoint::{SampleRow, SpoolPosition, StoredCheckpoint, inspect, require_checkpoint};
 pub use connection::{
@@ -47,8 +52,8 @@ pub use ledger::{
     SlotCounts, SlotFilter, SlotRow, SweepLimits, UnreadRow,
 };
 pub use read::{
-    ActQuery, CommandQuery, Counter, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters, MeterDay, MeterPlace,
-    MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, Register, Registers, StoredCommand,
+    ActQuery, CommandQuery, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters, MeterDay, MeterPlace,
+    MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, StoredCommand,
 };
 pub use redecode::{Correction, SlotSpan, StoredRecord, TelegramStore};
 pub use retention::Retention;

@@ -8,7 +8,7 @@ mod export_page;
 mod export_spans;
 mod marked;
 mod missing_freezes;
-mod registers;
+pub mod places;
 
 use std::cmp::Reverse;
 
@@ -23,8 +23,8 @@ pub use marked::{MarkedMeter, MarkedMeters};
 pub use missing_freezes::{MissedFreeze, MissingFreezes};
 use mysql_async::prelude::FromValue;
 use mysql_async::{Row, Value};
+pub use places::MeterPlace;
 use protocol::meter::{Quality, Quantity};
-pub use registers::{Counter, MeterPlace, Register, Registers};
 
 use super::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, millis, moment};
 use super::selection::{self, MeterCondition};
@@ -77,7 +77,7 @@ pub struct ReadingRow {
 /// Reads readings for the console; clones share one connection.
 #[derive(Debug, Clone)]
 pub struct Reader {
-    connection: SharedConnection,
+    pub(crate) connection: SharedConnection,
 }
 
 /// The meter's own clock as it gave it. What is not a time of any calendar is in `extra`.

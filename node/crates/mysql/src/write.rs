@@ -16,6 +16,7 @@ mod audit;
 mod checkpoint;
 mod last_readings;
 mod load_file;
+mod meter_history;
 mod registry_tables;
 mod rows;
 mod transaction;

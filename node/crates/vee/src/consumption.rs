@@ -127,7 +127,7 @@ impl Part {
             match *remark {
                 Remark::Event { at, .. } | Remark::WentBack { at } => times.extend(around(at.saturating_sub(1), true)),
                 Remark::Outliers { first: at, .. } | Remark::Voided { first: at } | Remark::ManualUnfit { at } => {
-                    times.push(at)
+                    times.push(at);
                 }
                 _ => {}
             }

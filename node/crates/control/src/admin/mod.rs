@@ -12,6 +12,7 @@ mod alarms;
 mod area;
 mod audit;
 mod backups;
+mod billing;
 mod client_stream;
 mod cluster;
 mod commands;
@@ -59,6 +60,7 @@ use base::metrics::Metrics;
 use client_stream::{ClientStream, StreamSender};
 use errors::{cluster_error, node_stopping};
 use for_caller::ForCaller;
+pub(crate) use import::METER_FIELDS;
 use kept_answers::KeptAnswers;
 use lists::UPLOAD_BYTES_MAX;
 use mysql::{ExpectedCheckpoint, LedgerQuery, Reader};
@@ -67,6 +69,7 @@ use protocol::api::admin::access_server::AccessServer;
 use protocol::api::admin::alarms_server::AlarmsServer;
 use protocol::api::admin::audit_server::AuditServer;
 use protocol::api::admin::backups_server::BackupsServer;
+use protocol::api::admin::billing_server::BillingServer;
 use protocol::api::admin::cluster_server::ClusterServer;
 use protocol::api::admin::commands_server::CommandsServer;
 use protocol::api::admin::database_server::DatabaseServer;
@@ -134,6 +137,7 @@ pub struct Admin {
     openid: Option<OpenId>,
     watcher_permits: Arc<Semaphore>,
     export_permits: Arc<Semaphore>,
+    billing_permits: Arc<Semaphore>,
     leader_status: LeaderStatus,
     status: StatusSource,
     statuses: KeptAnswers<StatusReply>,
@@ -169,6 +173,7 @@ impl Admin {
             openid: None,
             watcher_permits: Arc::new(Semaphore::new(WATCHERS_MAX)),
             export_permits: Arc::new(Semaphore::new(config.admin.exports)),
+            billing_permits: Arc::new(Semaphore::new(billing::CONNECTIONS_MAX)),
             status,
             statuses: KeptAnswers::new(Duration::ZERO),
             silent_meters: KeptAnswers::new(SILENT_METERS_LIFE),
@@ -192,6 +197,7 @@ impl Admin {
             .add_service(self.service(|admin| ReadingsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
             .add_service(self.service(|admin| LedgerServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
             .add_service(self.service(|admin| ReportsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
+            .add_service(self.service(|admin| BillingServer::new(admin).max_decoding_message_size(UPLOAD_BYTES_MAX)))
             .add_service(self.service(|admin| CommandsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
             .add_service(self.service(|admin| AccessServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
             .add_service(self.service(|admin| BackupsServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))

@@ -46,12 +46,12 @@ pub fn check_names(state: &State, selector: &Selector) -> Result<(), Status> {
     Err(coded!(error::LabelUnknown { label: unknown, labels: known.join(", ") }).invalid_argument())
 }
 
-fn has_label(state: &State, name: &str) -> bool {
+pub fn has_label(state: &State, name: &str) -> bool {
     state.registry.lines.values().any(|line| line.spec.labels.contains_key(name))
         || state.registry.meters.values().any(|meter| meter.labels.contains_key(name))
 }
 
-fn other_labels(state: &State) -> Vec<String> {
+pub fn other_labels(state: &State) -> Vec<String> {
     let lines = state.registry.lines.values().flat_map(|line| line.spec.labels.keys());
     let meters = state.registry.meters.values().flat_map(|meter| meter.labels.keys());
     let labels: BTreeSet<&String> = lines.chain(meters).filter(|name| !PLACES.contains(&name.as_str())).collect();
@@ -124,7 +124,7 @@ impl Admin {
         Ok(meters.map(|meters| meters.into_iter().collect()))
     }
 
-    async fn meters_ever_named(&self, state: &State, name: &str) -> Result<BTreeSet<u64>, Status> {
+    pub(super) async fn meters_ever_named(&self, state: &State, name: &str) -> Result<BTreeSet<u64>, Status> {
         let registered = find_meter(state, name).ok().map(|meter| meter.id.0).or_else(|| id_of(name));
         let mut meters: BTreeSet<u64> = registered.into_iter().collect();
         meters.extend(self.reader.meters_named(name).await.map_err(database_error)?);

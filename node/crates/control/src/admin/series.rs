@@ -1,26 +1,46 @@
-//! The long series of a meter: a row for each of its days or months, also of years.
+//! The long series of a meter: a row for each of its days or months, also of years. What was used is what a bill would say.
 //!
 //! ```text
-//!   day          1       2       3       4       5
-//!   counter     10      12       -       -      19
-//!   used         2       2                       7     since day 2: it is not known how much of it was on which day
+//!   day                 1       2       3       4       5
+//!   has readings        x       x                       x
+//!   used                2       2                       7     since the end of day 2
+//!   with fill_gaps      2       2       2       2       3     days 3 to 5 are estimated
 //! ```
 
+use std::collections::BTreeMap;
+
 use base::clock::cluster_now;
-use jiff::civil::Date;
+use billing::{Counter, Days};
+use jiff::ToSpan as _;
+use jiff::civil::{Date, date};
 use mysql::{MeterDay, PlantZone};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::meter::Quantity;
 use raft_store::state::UnixMillis;
+use raft_store::state::plant::Selector;
 use tonic::Status;
 
 use super::Admin;
 use super::errors::database_error;
 use super::selection::AskedMeters;
+use crate::bills::MeterBill;
 
-const COUNTERS: [Quantity; 3] = [Quantity::Energy, Quantity::CoolingEnergy, Quantity::Volume];
+const COUNTERS: [(Counter, Quantity); 3] = [
+    (Counter::Energy, Quantity::Energy),
+    (Counter::CoolingEnergy, Quantity::CoolingEnergy),
+    (Counter::Volume, Quantity::Volume),
+];
 const RANGES: [Quantity; 4] = [Quantity::SupplyTemp, Quantity::ReturnTemp, Quantity::TempDifference, Quantity::Flow];
+/// No series begins earlier.
+const FIRST_DAY: Date = date(1990, 1, 1);
+
+#[derive(Debug, Clone, Copy)]
+struct Steps<'a> {
+    plant: &'a PlantZone,
+    is_monthly: bool,
+    fills_gaps: bool,
+}
 
 impl Admin {
     pub(super) async fn meter_series(&self, request: api::SeriesRequest) -> Result<api::SeriesReply, Status> {
@@ -32,180 +52,178 @@ impl Admin {
         if request.meter.is_empty() {
             return Err(coded!(error::SeriesWithoutMeter).invalid_argument());
         }
-        let state = self.state();
-        // Of several that had the name the newest one counts.
-        let meters = self.asked_meters(&state, &AskedMeters::named(&request.meter)).await?.unwrap_or_default();
-        let plant = PlantZone::new(&state.plant.calendar.zone);
+        let meters = self.asked_meters(&self.state(), &AskedMeters::named(&request.meter)).await?.unwrap_or_default();
+        let plant = self.zone();
+        let steps = Steps { plant: &plant, is_monthly, fills_gaps: request.fill_gaps };
         let to = if request.to == 0 { cluster_now() } else { UnixMillis(request.to) };
         let [first, last] = [UnixMillis(request.from), to].map(|moment| plant.day_of(moment));
-        // A month is told as a whole.
-        let first = if is_monthly { first.first_of_month() } else { first };
-        let days = match meters.last() {
-            Some(meter) => self.reader.days_of(*meter, first, after(last)).await.map_err(database_error)?,
-            None => Vec::new(),
+        let period =
+            Days::new(steps.of(first.max(FIRST_DAY)).from, steps.of(last.min(self.today())).to.min(self.today()));
+        // Of several that had the name the newest one counts.
+        let steps = match (meters.last(), period) {
+            (Some(meter), Ok(period)) => self.steps(*meter, period, steps).await?,
+            _ => Vec::new(),
         };
-        let steps = steps(&days, first, &plant);
-        let steps = if is_monthly { by_month(&steps, &plant) } else { steps };
         Ok(api::SeriesReply { steps, zone: plant.name().to_owned() })
     }
-}
 
-fn after(day: Date) -> Date {
-    day.tomorrow().unwrap_or(Date::MAX)
-}
-
-/// A step for each day from `first` on. What was used is since the last day before that has the counter.
-fn steps(days: &[MeterDay], first: Date, plant: &PlantZone) -> Vec<api::SeriesStep> {
-    let (mut before, mut steps) = ([None; 3], Vec::new());
-    let mut identity = "";
-    for day in days {
-        let is_other = !identity.is_empty() && !day.identity.is_empty() && identity != day.identity;
-        let is_interrupted = is_other || day.steps_back > 0;
-        let mut counters = Vec::new();
-        let values = day.counters.iter().zip(day.read_at).zip(COUNTERS).zip(&mut before);
-        for (((value, at), quantity), before) in values {
-            let Some(value) = *value else { continue };
-            let known = before.replace((value, at)).filter(|(before, _)| !is_interrupted && *before <= value);
-            counters.push(counter(quantity, value, at, known));
+    async fn steps(&self, meter: u64, period: Days, steps: Steps<'_>) -> Result<Vec<api::SeriesStep>, Status> {
+        let days = self.reader.days_of(meter, period.from, period.to).await.map_err(database_error)?;
+        let (earlier, days) = days.split_at(days.partition_point(|day| day.day < period.from));
+        // Without the gaps, the first step has all that was used since the last one with a reading.
+        let since = earlier.last().filter(|_| !steps.fills_gaps).map_or(period.from, |day| steps.of(day.day).to);
+        let period = Days { from: since.min(period.from), ..period };
+        let mut store = self.billing_store().await?;
+        let calculator = self.calculator(&mut store, period, Selector::from_iter([])).await?;
+        let meters = calculator.meters(&mut store, &[meter]).await.map_err(database_error)?;
+        let mut all = steps.with_readings(days);
+        let cuts: Vec<Date> =
+            if steps.fills_gaps { steps.starts(period) } else { all.keys().map(|day| steps.of(*day).to).collect() };
+        for (position, (counter, quantity)) in COUNTERS.into_iter().enumerate() {
+            let was_read = days.iter().any(|day| day.counters.get(position).is_some_and(Option::is_some));
+            let having: Vec<_> = meters.iter().filter(|meter| was_read || meter.has(counter)).collect();
+            for bill in calculator.bills(&mut store, &having, counter, &cuts).await.map_err(database_error)? {
+                steps.add_used(&mut all, quantity, &bill, period.cut(cuts.iter().copied()));
+            }
         }
-        if !day.identity.is_empty() {
-            identity = &day.identity;
-        }
-        if day.day >= first {
-            let (begin, end) = plant.bounds(day.day);
-            let (readings, identity) = (day.readings, identity.to_owned());
-            steps.push(api::SeriesStep { begin, end, readings, counters, ranges: ranges(day), identity });
-        }
-    }
-    steps
-}
-
-fn counter(quantity: Quantity, value: i64, at: u64, before: Option<(i64, u64)>) -> api::SeriesCounter {
-    api::SeriesCounter {
-        quantity: quantity.name().to_owned(),
-        value,
-        unit: quantity.unit().to_owned(),
-        at,
-        used: before.map(|(before, _)| value - before),
-        used_since: before.map_or(0, |(_, at)| at),
-        ..Default::default()
+        Ok(all.into_values().collect())
     }
 }
 
-fn ranges(day: &MeterDay) -> Vec<api::SeriesRange> {
-    let range = |(quantity, values): (Quantity, &[Option<i64>; 3])| match values {
-        [Some(least), Some(mean), Some(most)] => Some(api::SeriesRange {
-            quantity: quantity.name().to_owned(),
-            unit: quantity.unit().to_owned(),
-            least: *least,
-            mean: *mean,
-            most: *most,
-        }),
+impl Steps<'_> {
+    /// The step that `day` is in.
+    fn of(self, day: Date) -> Days {
+        let (from, length) = if self.is_monthly { (day.first_of_month(), 1.month()) } else { (day, 1.day()) };
+        Days { from, to: from.saturating_add(length) }
+    }
+
+    fn starts(self, period: Days) -> Vec<Date> {
+        std::iter::successors(Some(period.from), |day| Some(self.of(*day).to))
+            .take_while(|day| *day < period.to)
+            .collect()
+    }
+
+    fn empty(self, first: Date) -> api::SeriesStep {
+        let [begin, end] = [first, self.of(first).to].map(|day| self.plant.bounds(day).0);
+        api::SeriesStep { begin, end, ..Default::default() }
+    }
+
+    /// By their first days. Their counters have the last values as they were read.
+    fn with_readings(self, days: &[MeterDay]) -> BTreeMap<Date, api::SeriesStep> {
+        let mut identity = "";
+        let steps = days.chunk_by(|one, next| self.of(one.day) == self.of(next.day)).filter_map(|days| {
+            let first = self.of(days.first()?.day).from;
+            identity =
+                days.iter().rev().map(|day| day.identity.as_str()).find(|named| !named.is_empty()).unwrap_or(identity);
+            let counters = COUNTERS.iter().enumerate().filter_map(|(position, (_, quantity))| {
+                let (value, at) = days
+                    .iter()
+                    .rev()
+                    .find_map(|day| Some(((*day.counters.get(position)?)?, *day.read_at.get(position)?)))?;
+                Some(api::SeriesCounter { value, at, ..counter(*quantity) })
+            });
+            let step = api::SeriesStep {
+                readings: days.iter().map(|day| day.readings).sum(),
+                counters: counters.collect(),
+                ranges: RANGES
+                    .into_iter()
+                    .enumerate()
+                    .filter_map(|(position, quantity)| range(days, position, quantity))
+                    .collect(),
+                identity: identity.to_owned(),
+                ..self.empty(first)
+            };
+            Some((first, step))
+        });
+        steps.collect()
+    }
+
+    /// Each of `parts` ends with a step, and has rows in `bill`.
+    fn add_used(
+        self,
+        all: &mut BTreeMap<Date, api::SeriesStep>,
+        quantity: Quantity,
+        bill: &MeterBill,
+        parts: Vec<Days>,
+    ) {
+        let last_read = bill.registers.history.ends().map_or(0, |(_, last)| last.at);
+        let mut rows = bill.rows.iter().map(|(row, _)| row).peekable();
+        for days in parts {
+            let end = days.to.to_string();
+            let rows: Vec<_> =
+                std::iter::from_fn(|| rows.next_if(|row| row.to <= end)).filter(|row| row.used.is_some()).collect();
+            let (first, since) = (self.of(days.to.saturating_sub(1.day())).from, self.plant.bounds(days.from).0);
+            let Some(last) = rows.last().filter(|_| all.contains_key(&first) || self.fills_gaps && since < last_read)
+            else {
+                continue;
+            };
+            let counters = &mut all.entry(first).or_insert_with(|| self.empty(first)).counters;
+            let read = counters.iter().position(|counter| counter.quantity == quantity.name());
+            let shown = match read.map(|position| counters.remove(position)) {
+                Some(read) if !self.fills_gaps => read,
+                None if !self.fills_gaps => continue,
+                _ => api::SeriesCounter { value: last.end.unwrap_or_default(), at: last.end_at, ..counter(quantity) },
+            };
+            let mut remarks: Vec<_> = rows.iter().flat_map(|row| &row.remarks).cloned().collect();
+            remarks.dedup();
+            let status = rows
+                .iter()
+                .filter_map(|row| vee::Status::named(&row.status))
+                .max()
+                .map_or("", vee::Status::name)
+                .to_owned();
+            let used = rows.iter().filter_map(|row| row.used).reduce(i64::saturating_add);
+            counters.insert(
+                read.unwrap_or(counters.len()),
+                api::SeriesCounter { used, used_since: since, status, remarks, ..shown },
+            );
+        }
+    }
+}
+
+fn counter(quantity: Quantity) -> api::SeriesCounter {
+    api::SeriesCounter { quantity: quantity.name().to_owned(), unit: quantity.unit().to_owned(), ..Default::default() }
+}
+
+/// A day counts for the mean by the number of its readings.
+fn range(days: &[MeterDay], position: usize, quantity: Quantity) -> Option<api::SeriesRange> {
+    let of = |day: &MeterDay| match day.ranges.get(position)? {
+        [Some(least), Some(mean), Some(most)] => Some((*least, *mean, *most, i128::from(day.readings))),
         _ => None,
     };
-    RANGES.into_iter().zip(&day.ranges).filter_map(range).collect()
-}
-
-/// The days of each month together.
-fn by_month(days: &[api::SeriesStep], plant: &PlantZone) -> Vec<api::SeriesStep> {
-    let month_of = |step: &api::SeriesStep| plant.day_of(UnixMillis(step.begin)).first_of_month();
-    days.chunk_by(|one, next| month_of(one) == month_of(next)).filter_map(|days| month(days, plant)).collect()
-}
-
-fn month(days: &[api::SeriesStep], plant: &PlantZone) -> Option<api::SeriesStep> {
-    let last = days.last()?;
-    let day = plant.day_of(UnixMillis(last.begin));
-    let counters = COUNTERS.iter().filter_map(|quantity| {
-        let of = |step: &api::SeriesStep| step.counters.iter().find(|c| c.quantity == quantity.name()).cloned();
-        let all: Vec<_> = days.iter().filter_map(of).collect();
-        // One day on which it is not known what was used is enough.
-        let used: Option<i64> = all.iter().map(|counter| counter.used).sum();
-        let used_since = all.first().map_or(0, |first| if used.is_some() { first.used_since } else { 0 });
-        Some(api::SeriesCounter { used, used_since, ..all.last()?.clone() })
-    });
-    let ranges = RANGES.iter().filter_map(|quantity| month_range(days, *quantity));
-    Some(api::SeriesStep {
-        begin: plant.bounds(day.first_of_month()).0,
-        end: plant.bounds(day.last_of_month()).1,
-        readings: days.iter().map(|day| day.readings).sum(),
-        counters: counters.collect(),
-        ranges: ranges.collect(),
-        identity: last.identity.clone(),
-    })
-}
-
-/// A day counts for its mean by the number of its readings.
-fn month_range(days: &[api::SeriesStep], quantity: Quantity) -> Option<api::SeriesRange> {
-    let of = |step: &api::SeriesStep| {
-        let range = step.ranges.iter().find(|range| range.quantity == quantity.name())?;
-        Some((range.clone(), i128::from(step.readings)))
-    };
     let all: Vec<_> = days.iter().filter_map(of).collect();
-    let readings: i128 = all.iter().map(|(_, readings)| readings).sum();
-    let sum: i128 = all.iter().map(|(range, readings)| i128::from(range.mean) * readings).sum();
+    let readings: i128 = all.iter().map(|(.., readings)| readings).sum();
+    let sum: i128 = all.iter().map(|(_, mean, _, readings)| i128::from(*mean) * readings).sum();
     Some(api::SeriesRange {
-        least: all.iter().map(|(range, _)| range.least).min()?,
+        quantity: quantity.name().to_owned(),
+        unit: quantity.unit().to_owned(),
+        least: all.iter().map(|(least, ..)| *least).min()?,
         mean: i64::try_from(sum.checked_div(readings)?).ok()?,
-        most: all.iter().map(|(range, _)| range.most).max()?,
-        ..all.first()?.0.clone()
+        most: all.iter().map(|(_, _, most, _)| *most).max()?,
     })
 }
 
 #[cfg(test)]
 mod tests {
-    use jiff::civil::date;
-
     use super::*;
 
     fn day(month: i8, number: i8, energy: i64) -> MeterDay {
         let day = date(2026, month, number);
-        let read_at = [PlantZone::utc().bounds(day).1 - 1; 3];
-        let ranges = [[Some(1_000), Some(2_000), Some(4_000)], [None; 3], [None; 3], [None; 3]];
-        let identity = "1".to_owned();
-        MeterDay { day, readings: 2, read_at, counters: [Some(energy), None, None], ranges, identity, steps_back: 0 }
-    }
-
-    /// Of each step the day on which it begins, what was used, and since which day.
-    fn used(steps: &[api::SeriesStep]) -> Vec<(i8, Option<i64>, i8)> {
-        let plant = PlantZone::utc();
-        let day = |moment| plant.day_of(UnixMillis(moment)).day();
-        let of = |step: &api::SeriesStep| {
-            let energy = step.counters.first().expect("energy");
-            (day(step.begin), energy.used, if energy.used_since == 0 { 0 } else { day(energy.used_since) })
-        };
-        steps.iter().map(of).collect()
+        let ranges = [[Some(1_000), Some(energy * 100), Some(4_000)], [None; 3], [None; 3], [None; 3]];
+        MeterDay { day, readings: 2, counters: [Some(energy), None, None], ranges, ..MeterDay::default() }
     }
 
     #[test]
-    fn what_was_used_over_days_without_a_reading_is_one_sum_and_not_spread_out() {
-        let days = [day(11, 1, 10), day(11, 2, 12), day(11, 5, 19)];
-        let steps = steps(&days, date(2026, 11, 2), &PlantZone::utc());
-        assert_eq!(used(&steps), [(2, Some(2), 1), (5, Some(7), 2)], "the first day is only the beginning");
-    }
-
-    #[test]
-    fn of_an_exchanged_device_or_a_counter_that_went_back_nothing_is_said_to_be_used() {
-        let other = MeterDay { identity: "2".to_owned(), ..day(11, 2, 900) };
-        let back = MeterDay { steps_back: 1, identity: "2".to_owned(), ..day(11, 3, 950) };
-        let less = MeterDay { identity: "2".to_owned(), ..day(11, 4, 3) };
-        let after = MeterDay { identity: "2".to_owned(), ..day(11, 5, 5) };
-        let steps = steps(&[day(11, 1, 10), other, back, less, after], date(2026, 11, 1), &PlantZone::utc());
-        assert_eq!(used(&steps), [(1, None, 0), (2, None, 0), (3, None, 0), (4, None, 0), (5, Some(2), 4)]);
-    }
-
-    #[test]
-    fn a_month_has_the_last_counter_and_the_sum_of_its_days() {
-        let plant = PlantZone::utc();
-        let days = [day(10, 30, 10), day(11, 2, 12), day(11, 5, 19), day(12, 1, 20)];
-        let months = by_month(&steps(&days, date(2026, 11, 1), &plant), &plant);
-        assert_eq!(used(&months), [(1, Some(9), 30), (1, Some(1), 5)]);
-        let november = months.first().expect("two months");
-        assert_eq!((november.readings, november.counters.first().map(|counter| counter.value)), (4, Some(19)));
+    fn a_month_has_the_last_counter_and_the_range_of_its_days() {
+        let steps = Steps { plant: &PlantZone::utc(), is_monthly: true, fills_gaps: false };
+        let months = steps.with_readings(&[day(11, 2, 12), day(11, 5, 20), day(12, 1, 21)]);
+        let november = months.get(&date(2026, 11, 1)).expect("two months");
+        assert_eq!((november.readings, november.counters.first().map(|counter| counter.value)), (4, Some(20)));
         let range = november.ranges.first().expect("supply");
         assert_eq!(
             (range.quantity.as_str(), range.least, range.mean, range.most),
-            ("supply_temp", 1_000, 2_000, 4_000)
+            ("supply_temp", 1_000, 1_600, 4_000)
         );
-        assert_eq!((november.end - november.begin) / 86_400_000, 30);
+        assert_eq!((months.len(), (november.end - november.begin) / 86_400_000), (2, 30));
     }
 }

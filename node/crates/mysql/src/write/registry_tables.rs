@@ -10,6 +10,7 @@ use raft_store::state::command::{Command, Phase, Start};
 use raft_store::state::plant::Plant;
 use raft_store::state::registry::{Line, LineSpec, Meter, PLACES, Registry};
 
+use super::meter_history::keep_former_labels;
 use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, moment};
 
 /// The columns that come from the labels of a line or a meter.
@@ -98,6 +99,8 @@ pub struct RegistryChanges {
     pub meters: Vec<MeterRow>,
     pub lines_gone: BTreeSet<u64>,
     pub meters_gone: BTreeSet<u64>,
+    /// The plant's day, from which changed labels hold. `None`: the former ones are not kept.
+    pub today: Option<jiff::civil::Date>,
 }
 
 const LINES: Insert = Insert {
@@ -188,6 +191,9 @@ pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -
         commit_rows(session, &LINES, lines.iter().map(LineRow::values).collect()).await?;
     }
     for meters in changes.meters.chunks(TRANSACTION_ROWS) {
+        if let Some(today) = changes.today {
+            keep_former_labels(session, meters, today).await?;
+        }
         commit_rows(session, &METERS, meters.iter().map(MeterRow::values).collect()).await?;
     }
     Ok(())

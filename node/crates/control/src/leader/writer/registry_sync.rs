@@ -3,9 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use base::clock::cluster_now;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
-use mysql::{DatabaseError, LineRow, MeterRow, RegistryChanges, Session};
+use mysql::{DatabaseError, LineRow, MeterRow, PlantZone, RegistryChanges, Session};
 use protocol::coded;
 use protocol::meter::MeterId;
 use raft_store::state::State;
@@ -64,6 +65,8 @@ impl RegistrySync {
         report: &mut DatabaseReport,
     ) -> Result<(), DatabaseError> {
         let Some((changes, copied)) = self.changes(state) else { return Ok(()) };
+        let today = PlantZone::new(&state.plant.calendar.zone).day_of(cluster_now());
+        let changes = RegistryChanges { today: Some(today), ..changes };
         report.write_begins();
         if let Some(error) = tolerate_refused_rows(mysql::update_registry(session, &changes).await)? {
             let text = format!("lines and meters cannot be copied to the database: {error}");
@@ -116,6 +119,7 @@ fn changes(before: &CopiedRegistry, next: &CopiedRegistry) -> RegistryChanges {
         meters: meters.map(|meter| MeterRow::of(&next.plant, &next.registry, meter)).collect(),
         lines_gone: lines_gone.into_iter().map(|line| line.0).collect(),
         meters_gone: meters_gone.into_iter().map(|meter| meter.0).collect(),
+        today: None,
     }
 }
 

@@ -1,0 +1,155 @@
+//! The contents of a billing run: first the rows of its meters with their evidence, then the statements of its buildings.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use billing::{BUILDING, CHARGED, Counter, Households, Place, PlaceKey, Terms, Unit};
+use mysql::{BillingStore, DatabaseError, MeterCondition};
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::meter::Quality;
+use raft_store::state::registry::PLACES;
+
+use super::{Calculator, MeterBill, show_in};
+
+#[derive(Debug)]
+pub struct Draft {
+    pub calculator: Calculator,
+    run: u64,
+    /// 0: none.
+    corrects: u64,
+    /// The issued runs that end where this one begins.
+    before: Vec<api::Run>,
+}
+
+impl Calculator {
+    /// The rows of `bills` with the readings and telegrams that they rest on.
+    pub async fn with_evidence(
+        store: &mut BillingStore,
+        bills: &[MeterBill],
+        counter: Counter,
+    ) -> Result<Vec<api::RunRow>, DatabaseError> {
+        let (unit, mut rows, mut polled) = (Unit::KWH.showing(counter), Vec::new(), BTreeSet::new());
+        for MeterBill { meter, registers, rows: parts, .. } in bills {
+            for (row, part) in parts {
+                let times = part.evidence(&registers.history);
+                let readings: Vec<_> = times.into_iter().flat_map(|at| registers.judged((at, at), unit)).collect();
+                polled.extend(
+                    readings.iter().filter(|reading| reading.source == "polled").map(|reading| (*meter, reading.at)),
+                );
+                let mut row = row.clone();
+                show_in(&mut row, unit);
+                rows.push(api::RunRow { row: Some(row), readings, ..Default::default() });
+            }
+        }
+        let telegrams = store.telegrams(counter, &Vec::from_iter(polled)).await?;
+        let telegrams: BTreeMap<_, _> =
+            telegrams.into_iter().map(|(read, raw)| ((read.meter, read.at, read.value), (read.quality, raw))).collect();
+        for row in &mut rows {
+            let meter = row.row.as_ref().map_or(0, |row| row.meter_id);
+            for reading in row.readings.iter_mut().filter(|reading| reading.source == "polled") {
+                if let Some((flags, raw)) = telegrams.get(&(meter, reading.at, reading.value)) {
+                    reading.flags = Quality(*flags).words();
+                    reading.raw.clone_from(raw);
+                }
+            }
+        }
+        Ok(rows)
+    }
+}
+
+impl Draft {
+    pub async fn new(store: &mut BillingStore, calculator: Calculator, run: &api::Run) -> Result<Self, DatabaseError> {
+        let mut before = store.runs().await?;
+        before.retain(|other| other.state == "issued" && other.corrected_by == 0 && other.to == run.from);
+        Ok(Self { calculator, run: run.id, corrects: run.corrects, before })
+    }
+
+    pub async fn rows(&self, store: &mut BillingStore, ids: &[u64]) -> Result<Vec<api::RunRow>, DatabaseError> {
+        let (meters, mut rows) = (self.calculator.meters(store, ids).await?, Vec::new());
+        for counter in CHARGED {
+            let having: Vec<_> = meters.iter().filter(|meter| meter.has(counter)).collect();
+            let bills = self.calculator.bills(store, &having, counter, &[]).await?;
+            rows.extend(Calculator::with_evidence(store, &bills, counter).await?);
+        }
+        for run in &self.before {
+            let ends: BTreeMap<_, _> = store.end_values(run, ids).await?.into_iter().collect();
+            for row in
+                rows.iter_mut().filter_map(|row| row.row.as_mut()).filter(|row| row.part == 1 && row.from == run.to)
+            {
+                let differs = |(begin, end): (i64, &i64)| !Unit::KWH.amount(begin.saturating_sub(*end)).is_zero();
+                if row.begin.zip(ends.get(&(row.meter_id, row.counter.clone()))).is_some_and(differs) {
+                    row.remarks.push(billing::remark(coded!(remark::BeginDiffers { run: run.id })));
+                }
+            }
+        }
+        if self.corrects != 0 {
+            compare(&mut rows, store.rows_of_meters(self.corrects, ids).await?);
+        }
+        Ok(rows)
+    }
+
+    /// The number of levels of a place that the run selects by. `None` if it selects by something else, too.
+    fn selected_levels(&self) -> Option<usize> {
+        let mut levels = self.calculator.selector.names().map(|name| PLACES.iter().position(|level| *level == name));
+        levels.try_fold(0, |deepest, level| Some(deepest.max(level? + 1)))
+    }
+
+    /// Those that may have a statement, in their order. The rows have to be stored.
+    pub async fn buildings(&self, store: &mut BillingStore) -> Result<Vec<PlaceKey>, DatabaseError> {
+        let mut buildings = store.buildings_of(self.run).await?;
+        buildings.extend(store.buildings_of(self.corrects).await?);
+        if self.selected_levels().is_some() {
+            buildings.extend(store.household_buildings(&MeterCondition::all_of(&self.calculator.selector)).await?);
+        }
+        buildings.sort_unstable();
+        let mut seen = BTreeSet::new();
+        Ok(buildings.into_iter().map(|(_, key)| key).filter(|key| seen.insert(*key)).collect())
+    }
+
+    /// From the stored rows.
+    pub async fn statements(
+        &self,
+        store: &mut BillingStore,
+        buildings: &[PlaceKey],
+    ) -> Result<Vec<api::Statement>, DatabaseError> {
+        let Calculator { period, tariffs, selector, .. } = &self.calculator;
+        let terms = Terms {
+            period: *period,
+            tariffs,
+            has_whole_buildings: self.selected_levels().is_some_and(|levels| levels <= BUILDING),
+        };
+        let (mut by_building, mut metered) =
+            (BTreeMap::<PlaceKey, (Vec<api::BillRow>, Households)>::new(), BTreeSet::new());
+        for row in store.rows_of_buildings(self.run, buildings).await?.into_iter().filter_map(|row| row.row) {
+            let place = Place::of(&row.labels);
+            by_building.entry(place.building_key()).or_default().0.push(row);
+            metered.insert(place);
+        }
+        for (place, household) in store.households_in(buildings).await? {
+            if metered.contains(&place) || place.is_selected_by(selector) {
+                by_building.entry(place.building_key()).or_default().1.insert(place, household);
+            }
+        }
+        let mut statements: Vec<_> =
+            by_building.values().flat_map(|(rows, households)| billing::statements(terms, rows, households)).collect();
+        if self.corrects != 0 {
+            billing::compare(&mut statements, store.statements_of_buildings(self.corrects, buildings).await?);
+        }
+        Ok(statements)
+    }
+}
+
+fn compare(rows: &mut [api::RunRow], corrected: Vec<api::RunRow>) {
+    let key = |row: &api::BillRow| {
+        (row.meter_id, row.part, [&row.counter, &row.from, &row.to, &row.path, &row.account].map(String::clone))
+    };
+    let corrected: BTreeMap<_, _> =
+        corrected.into_iter().filter_map(|old| old.row).map(|old| (key(&old), old.used)).collect();
+    for new in rows {
+        let Some(row) = &new.row else { continue };
+        let previous = corrected.get(&key(row));
+        new.previous_used = previous.copied().flatten();
+        new.previous_used_in_unit = Unit::KWH.text(new.previous_used);
+        new.changed = previous.is_none() || new.previous_used_in_unit != row.used_in_unit;
+    }
+}

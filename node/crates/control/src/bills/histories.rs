@@ -1,0 +1,272 @@
+//! Loads as much of each meter's past as its bill needs, and has it validated.
+//!
+//! ```text
+//!   the first and last reading of every day of the period, and of some around it
+//!       --> where that leaves an end open: days further away
+//!       --> where a register fell, the device changed or a reading was voided: all readings of that day
+//! ```
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use base::config::Sanity;
+use billing::{Counter, Days, Unit};
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use mysql::{BillingStore, Change, DatabaseError, PlantZone, Register, StoredEdit};
+use protocol::api::admin as api;
+use protocol::meter::Quality;
+use raft_store::state::UnixMillis;
+use vee::{Edits, Exchange, History, Limits, Reading, Source};
+
+use super::meters::{Meter, by_meter, edits_of};
+
+const KILOWATT_HOUR: i64 = 3_600_000;
+const CUBIC_METRE: i64 = 1_000_000;
+/// Days on both sides of the period that show what is usual for a meter, and whether a change lasts.
+const NEAR_DAYS: i64 = 14;
+/// How far from an end of the period a reading is looked for, days.
+const FAR_DAYS: i64 = 400;
+/// A silent meter is estimated from so long a time before its last reading, ms.
+const REFERENCE_MS: u64 = 11 * 86_400_000;
+
+/// Any home may take 50 kW or 2 m3/h. The coarsest displays count MWh and tens of m3.
+fn limits(counter: Counter, sanity: &Sanity) -> Limits {
+    match counter {
+        Counter::Energy | Counter::CoolingEnergy => Limits {
+            floor_per_hour: 50 * KILOWATT_HOUR,
+            max_per_hour: i64::from(sanity.power_max_kw) * KILOWATT_HOUR,
+            coarsest_step: 1_000 * KILOWATT_HOUR,
+            units: &[1, 3_600],
+        },
+        Counter::Volume => Limits {
+            floor_per_hour: 2 * CUBIC_METRE,
+            max_per_hour: i64::from(sanity.flow_max_m3h) * CUBIC_METRE,
+            coarsest_step: 10 * CUBIC_METRE,
+            units: &[1],
+        },
+    }
+}
+
+/// One register of one meter.
+#[derive(Debug, Clone, Default)]
+pub struct Registers {
+    pub history: History,
+    /// In the order of time, also those that do not count.
+    readings: Vec<Reading>,
+    edits: Edits,
+    /// The quality flags and the edit of the readings that have any.
+    origins: BTreeMap<(u64, Source), (u32, u64)>,
+}
+
+impl Registers {
+    /// The quality flags of the polled reading of this time.
+    pub(super) fn flags_at(&self, at: u64) -> u32 {
+        self.origins.get(&(at, Source::Polled)).map_or(0, |(flags, _)| *flags)
+    }
+
+    /// The readings from `from` to `to`, both included, as they are judged.
+    pub fn judged(&self, (from, to): (u64, u64), unit: Unit) -> impl Iterator<Item = api::BillReading> {
+        let readings = self.readings.iter().skip(self.readings.partition_point(|reading| reading.at < from));
+        readings.take_while(move |reading| reading.at <= to).map(move |reading| {
+            let (flags, edit) = self.origins.get(&(reading.at, reading.source)).copied().unwrap_or_default();
+            let source = match reading.source {
+                Source::Installed | Source::Manual => "manual",
+                Source::Polled => "polled",
+                Source::Imported => "imported",
+            };
+            let verdict = match self.history.reading_at(reading.at) {
+                _ if self.edits.voids(reading) => "voided",
+                Some(good) if good == reading => "used",
+                Some(_) => "replaced",
+                None => "ignored",
+            };
+            api::BillReading {
+                at: reading.at,
+                value: reading.value,
+                value_in_unit: unit.text(Some(reading.value)),
+                identity: reading.device.clone(),
+                source: source.to_owned(),
+                edit,
+                verdict: verdict.to_owned(),
+                flags: Quality(flags).words(),
+                raw: Vec::new(),
+            }
+        })
+    }
+}
+
+/// What is loaded of a meter.
+struct Loaded<'a> {
+    days: Days,
+    registers: Vec<Register>,
+    edits: &'a [StoredEdit],
+    validated: Registers,
+}
+
+pub(super) struct Loader<'a> {
+    pub zone: &'a PlantZone,
+    counter: Counter,
+    limits: Limits,
+}
+
+/// No moment is before 1970.
+pub(super) fn widened(days: Days, by: i64) -> Days {
+    let from = days.from.saturating_sub(by.days()).max(jiff::civil::date(1970, 1, 2));
+    Days { from, to: days.to.saturating_add((by + 1).days()) }
+}
+
+impl<'a> Loader<'a> {
+    pub fn new(zone: &'a PlantZone, counter: Counter, sanity: &Sanity) -> Self {
+        Self { zone, counter, limits: limits(counter, sanity) }
+    }
+
+    /// In the order of `meters`, which is that of their ids.
+    pub async fn around(
+        &self,
+        store: &mut BillingStore,
+        meters: &[&Meter],
+        period: Days,
+    ) -> Result<Vec<Registers>, DatabaseError> {
+        let near = widened(period, NEAR_DAYS);
+        let mut all =
+            self.load(store, meters.iter().map(|meter| (meter.place.id, meter.edits.as_slice())), near).await?;
+        let mut further = BTreeMap::<Days, Vec<u64>>::new();
+        for (meter, loaded) in meters.iter().zip(all.values_mut()) {
+            loaded.days = self.needed(meter, &loaded.validated.history, period);
+            for more in
+                [Days::new(loaded.days.from, near.from), Days::new(near.to, loaded.days.to)].into_iter().flatten()
+            {
+                further.entry(more).or_default().push(meter.place.id);
+            }
+        }
+        let mut extended: BTreeSet<u64> = further.values().flatten().copied().collect();
+        for (days, meters) in further {
+            add(&mut all, store.registers(self.counter, &meters, days, self.zone).await?);
+        }
+        let days =
+            all.iter().flat_map(|(meter, loaded)| self.days_of_changes(loaded).into_iter().map(|day| (*meter, day)));
+        let single = store
+            .readings_of_days(self.counter, days.filter(|(_, day)| near.contains(*day)).collect(), self.zone)
+            .await?;
+        extended.extend(single.iter().map(|register| register.meter));
+        add(&mut all, single);
+        let validated = |(meter, loaded): (u64, Loaded<'_>)| {
+            if extended.contains(&meter) { self.validate(&loaded) } else { loaded.validated }
+        };
+        Ok(all.into_iter().map(validated).collect())
+    }
+
+    /// Of these days only.
+    pub async fn within(
+        &self,
+        store: &mut BillingStore,
+        meters: &[u64],
+        days: Days,
+    ) -> Result<BTreeMap<u64, History>, DatabaseError> {
+        let edits = by_meter(store.edits_in_effect(meters).await?, |edit| edit.message.meter_id);
+        let meters = meters.iter().map(|meter| (*meter, edits.get(meter).map_or(&[][..], Vec::as_slice)));
+        Ok(self
+            .load(store, meters, days)
+            .await?
+            .into_iter()
+            .map(|(meter, loaded)| (meter, loaded.validated.history))
+            .collect())
+    }
+
+    async fn load<'e>(
+        &self,
+        store: &mut BillingStore,
+        meters: impl Iterator<Item = (u64, &'e [StoredEdit])>,
+        days: Days,
+    ) -> Result<BTreeMap<u64, Loaded<'e>>, DatabaseError> {
+        let mut all = BTreeMap::new();
+        for (meter, edits) in meters {
+            all.insert(meter, Loaded { days, registers: Vec::new(), edits, validated: Registers::default() });
+        }
+        let ids: Vec<u64> = all.keys().copied().collect();
+        add(&mut all, store.registers(self.counter, &ids, days, self.zone).await?);
+        for loaded in all.values_mut() {
+            loaded.validated = self.validate(loaded);
+        }
+        Ok(all)
+    }
+
+    /// The days that a meter needs, by what those near the period show.
+    fn needed(&self, meter: &Meter, near: &History, period: Days) -> Days {
+        let (mut days, far) = (widened(period, NEAR_DAYS), widened(period, FAR_DAYS));
+        let [from, to] = [period.from, period.to].map(|day| self.zone.bounds(day).0);
+        // Zeros at the beginning may be false ones that have lasted.
+        let has_begin = |(first, last): (&Reading, &Reading)| {
+            first.at <= from && first.value != 0 && (last.at >= to || last.at - first.at >= REFERENCE_MS)
+        };
+        if !near.ends().is_some_and(has_begin) {
+            days.from = far.from;
+        }
+        if near.ends().is_none_or(|(_, last)| last.at < to) {
+            days.to = far.to;
+        }
+        // Every later period is in the wrong unit, too.
+        let changed =
+            meter.facts.unit_changed.map(|month| widened(Days { from: month, to: month }, 2 * NEAR_DAYS).from);
+        Days { from: changed.map_or(days.from, |changed| changed.min(days.from)), ..days }
+    }
+
+    /// Only single readings tell what happened when on these days.
+    fn days_of_changes(&self, loaded: &Loaded<'_>) -> BTreeSet<Date> {
+        let Registers { readings, edits, .. } = &loaded.validated;
+        let polled = || readings.iter().filter(|reading| reading.source == Source::Polled);
+        let changes =
+            polled().zip(polled().skip(1)).filter(|(one, next)| next.value < one.value || next.device != one.device);
+        let times = changes.map(|(one, next)| (one.at, next.at)).chain(edits.voids.iter().copied());
+        times.flat_map(<[u64; 2]>::from).map(|at| self.zone.day_of(UnixMillis(at))).collect()
+    }
+
+    fn validate(&self, loaded: &Loaded<'_>) -> Registers {
+        let span = self.zone.bounds(loaded.days.from).0..self.zone.bounds(loaded.days.to).0;
+        let (mut edits, mut origins, mut readings) = (Edits::default(), BTreeMap::new(), Vec::new());
+        // Of two edits for one time, the newer counts.
+        for StoredEdit { change, message } in edits_of(loaded.edits, self.counter).rev() {
+            match *change {
+                Change::Reading { at, value } | Change::Correction { at, value } if span.contains(&at) => {
+                    readings.push(Reading { at, value, source: Source::Manual, ..Reading::default() });
+                    origins.entry((at, Source::Manual)).or_insert((0, message.id));
+                }
+                Change::Exchange { at, last, first } if span.contains(&at) => {
+                    edits.exchanges.push(Exchange { at, last, first });
+                }
+                Change::Void { from, to } => edits.voids.push((from, to)),
+                _ => {}
+            }
+        }
+        for register in &loaded.registers {
+            let reading = reading(register);
+            if register.quality != 0 || register.edit != 0 {
+                origins.entry((reading.at, reading.source)).or_insert((register.quality, register.edit));
+            }
+            readings.push(reading);
+        }
+        let mut readings = edits.with_exchanges(readings);
+        readings.dedup_by_key(|reading| (reading.at, reading.source));
+        Registers { history: History::edited(&readings, &edits, self.limits), readings, edits, origins }
+    }
+}
+
+fn add(all: &mut BTreeMap<u64, Loaded<'_>>, registers: Vec<Register>) {
+    for register in registers {
+        if let Some(loaded) = all.get_mut(&register.meter) {
+            loaded.registers.push(register);
+        }
+    }
+}
+
+fn reading(register: &Register) -> Reading {
+    let flags = Quality(register.quality);
+    Reading {
+        at: register.at,
+        value: register.value,
+        device: register.identity.clone(),
+        has_error: flags.has(Quality::METER_ERROR),
+        unit_changed: flags.has(Quality::UNIT_CHANGED),
+        source: if register.edit == 0 { Source::Polled } else { Source::Imported },
+    }
+}

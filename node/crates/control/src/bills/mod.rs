@@ -1,0 +1,113 @@
+//! Every consumption figure is calculated here, a page of meters at a time: for reports, series and billing runs alike.
+//!
+//! ```text
+//!   meters      the period of each, cut where its labels, account or tariff change --+
+//!   histories   its readings and edits, validated by `vee` --------------------------+--> rows --> draft: statements, by `billing`
+//!   neighbours  the histories of meters near it, where it has a gap -----------------+
+//! ```
+
+mod comparison;
+mod draft;
+mod histories;
+mod meters;
+mod neighbours;
+mod rows;
+
+use std::sync::Arc;
+
+use base::config::Sanity;
+use billing::{Counter, Days, Tariffs};
+pub use comparison::{Comparison, comparisons};
+pub use draft::Draft;
+use histories::Loader;
+pub use histories::Registers;
+use jiff::civil::Date;
+pub use meters::Meter;
+use mysql::{BillingStore, DatabaseError, PlantZone};
+use protocol::api::admin as api;
+use raft_store::state::State;
+use raft_store::state::plant::Selector;
+pub use rows::show_in;
+use vee::{DegreeDays, Estimator, History, Part, STEADY};
+
+/// Meters that are calculated together.
+pub const PAGE_METERS: usize = 500;
+
+#[derive(Debug, Clone)]
+pub struct Calculator {
+    pub period: Days,
+    pub zone: PlantZone,
+    /// Labels are matched as they were on each day.
+    selector: Selector,
+    /// All of it, whoever asks.
+    state: Arc<State>,
+    sanity: Sanity,
+    tariffs: Tariffs,
+    weather: DegreeDays,
+}
+
+/// One register of one meter in the period.
+#[derive(Debug)]
+pub struct MeterBill {
+    pub meter: u64,
+    pub name: String,
+    pub registers: Registers,
+    /// Each with the part that it was made from.
+    pub rows: Vec<(api::BillRow, Part)>,
+}
+
+impl Calculator {
+    pub async fn new(
+        store: &mut BillingStore,
+        state: Arc<State>,
+        sanity: &Sanity,
+        period: Days,
+        selector: Selector,
+    ) -> Result<Self, DatabaseError> {
+        let zone = PlantZone::new(&state.plant.calendar.zone);
+        let day = |(day, mean): (Date, i32)| (zone.bounds(day).0, zone.bounds(day).1, f64::from(mean) / 1_000.0);
+        let weather = DegreeDays::new(store.outdoor_days().await?.into_iter().map(day));
+        Ok(Self { period, selector, state, sanity: sanity.clone(), tariffs: store.tariffs().await?, weather, zone })
+    }
+
+    /// Unix ms.
+    pub fn span(&self, days: Days) -> (u64, u64) {
+        (self.zone.bounds(days.from).0, self.zone.bounds(days.to).0)
+    }
+
+    /// Rows are also cut at each of `cuts`.
+    pub async fn bills(
+        &self,
+        store: &mut BillingStore,
+        meters: &[&Meter],
+        counter: Counter,
+        cuts: &[Date],
+    ) -> Result<Vec<MeterBill>, DatabaseError> {
+        let loader = Loader::new(&self.zone, counter, &self.sanity);
+        let registers = loader.around(store, meters, self.period).await?;
+        let weather = (counter == Counter::Energy).then_some(&self.weather);
+        let pieces = |meter, history: &History, neighbours: &[&History]| {
+            self.pieces(meter, counter, cuts, history, Estimator { neighbours, neighbours_step: STEADY, weather })
+        };
+        let mut all: Vec<_> = meters
+            .iter()
+            .zip(registers)
+            .map(|(meter, registers)| (*meter, pieces(meter, &registers.history, &[]), registers))
+            .collect();
+        let mut with_gaps: Vec<_> =
+            all.iter_mut().filter(|(_, pieces, _)| pieces.iter().any(|piece| neighbours::help(&piece.part))).collect();
+        let wanted: Vec<_> = with_gaps.iter().map(|(meter, _, registers)| (*meter, registers)).collect();
+        let near = neighbours::Neighbours::load(store, &loader, &wanted, self.period).await?;
+        for (meter, estimated, registers) in &mut with_gaps {
+            *estimated = pieces(meter, &registers.history, &near.of(meter));
+        }
+        let unread = all.iter().filter(|(_, pieces, _)| pieces.iter().any(|piece| piece.part.used.is_none()));
+        let unread: Vec<u64> = unread.map(|(meter, ..)| meter.place.id).collect();
+        let first_due = store.first_due(&unread).await?;
+        let bill = |(meter, pieces, registers): (&Meter, _, Registers)| {
+            let rows = self.rows(meter, counter, pieces, &registers, first_due.get(&meter.place.id).copied());
+            MeterBill { meter: meter.place.id, name: meter.place.name.clone(), registers, rows }
+        };
+        Ok(all.into_iter().map(bill).collect())
+    }
+}

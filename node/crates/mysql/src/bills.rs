@@ -1,0 +1,137 @@
+//! The tables of billing, through one connection for each call.
+//!
+//! ```text
+//!   meters       which meters a bill is about, their labels over time, their neighbours
+//!   registers    what they showed: polled and imported readings, and telegrams
+//!   edits        what people have said about them
+//!   households   accounts and floor areas          tariffs   prices, and outdoor temperatures
+//!   runs         the states of billing runs        contents  their rows and statements
+//! ```
+//!
+//! Nothing here commits. Dropping the store rolls back what was begun.
+
+mod contents;
+mod edits;
+mod households;
+mod meters;
+mod registers;
+mod runs;
+mod tariffs;
+
+pub use contents::{RowFilter, StatementFilter};
+pub use edits::{Change, ImportedReading, StoredEdit};
+use jiff::civil::Date;
+pub use meters::MeterFacts;
+use mysql_async::{Row, Value};
+pub use registers::Register;
+
+use super::connection::{DatabaseError, NO_SUCH_TABLE, Session, cell, millis};
+use super::read::Reader;
+
+#[derive(Debug)]
+pub struct BillingStore {
+    session: Session,
+}
+
+/// Who makes a change, and why.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Author {
+    pub name: String,
+    pub reason: String,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Page {
+    pub offset: u32,
+    pub limit: u32,
+}
+
+impl Reader {
+    /// A new connection, to the server that takes writes if there is one.
+    pub async fn billing(&self) -> Result<BillingStore, DatabaseError> {
+        Ok(BillingStore { session: self.connection.connect().await? })
+    }
+}
+
+impl DatabaseError {
+    pub fn is_missing_table(&self) -> bool {
+        self.fault().code == NO_SUCH_TABLE
+    }
+}
+
+impl BillingStore {
+    pub async fn begin(&mut self) -> Result<(), DatabaseError> {
+        self.session.execute("START TRANSACTION").await
+    }
+
+    pub async fn commit(&mut self) -> Result<(), DatabaseError> {
+        self.session.execute("COMMIT").await
+    }
+
+    /// By the database's clock, which orders the edits and calculations of all nodes. Unix ms.
+    pub async fn now(&mut self) -> Result<u64, DatabaseError> {
+        self.number(&format!("SELECT {}", millis("UTC_TIMESTAMP(3)")), Vec::new()).await
+    }
+
+    async fn last_id(&mut self) -> Result<u64, DatabaseError> {
+        self.number("SELECT LAST_INSERT_ID()", Vec::new()).await
+    }
+
+    /// 0 where there is no row.
+    async fn number(&mut self, sql: &str, values: Vec<Value>) -> Result<u64, DatabaseError> {
+        Ok(self.select(sql, values, |row| cell(row, 0)).await?.pop().unwrap_or_default())
+    }
+
+    async fn select<T>(
+        &mut self,
+        sql: &str,
+        values: Vec<Value>,
+        read: impl Fn(&Row) -> Option<T>,
+    ) -> Result<Vec<T>, DatabaseError> {
+        let rows = self.session.query(sql, values).await?;
+        let table = || sql.split(" FROM ").nth(1).and_then(|rest| rest.split(' ').next()).unwrap_or_default();
+        rows.iter().map(read).collect::<Option<_>>().ok_or_else(|| self.session.unexpected("table", table()))
+    }
+
+    /// For what a bill can do without, during an upgrade in which the tables of billing are not made yet.
+    async fn select_if_there<T>(
+        &mut self,
+        sql: &str,
+        values: Vec<Value>,
+        read: impl Fn(&Row) -> Option<T>,
+    ) -> Result<Vec<T>, DatabaseError> {
+        match self.select(sql, values, read).await {
+            Err(error) if error.is_missing_table() => Ok(Vec::new()),
+            found => found,
+        }
+    }
+}
+
+fn day_value(day: Date) -> Value {
+    day.to_string().into()
+}
+
+/// Of a column that is selected as text.
+fn day_cell(row: &Row, index: usize) -> Option<Date> {
+    cell::<Option<String>>(row, index)??.parse().ok()
+}
+
+fn json_cell<T: serde::de::DeserializeOwned>(row: &Row, index: usize) -> Option<T> {
+    serde_json::from_str(&cell::<Option<String>>(row, index)??).ok()
+}
+
+fn message_cell<T: prost::Message + Default>(row: &Row, index: usize) -> Option<T> {
+    T::decode(cell::<Vec<u8>>(row, index)?.as_slice()).ok()
+}
+
+/// Keys as literals for `IN`.
+fn key_list<K: AsRef<[u8]>>(keys: impl IntoIterator<Item = K>) -> String {
+    let literal = |key: K| format!("x'{}'", key.as_ref().iter().map(|byte| format!("{byte:02x}")).collect::<String>());
+    let keys: Vec<_> = keys.into_iter().map(literal).collect();
+    if keys.is_empty() { "NULL".to_owned() } else { keys.join(",") }
+}
+
+/// A condition that `text` is a part of one of `columns`, in any case; it has one place, for the value.
+fn containing(columns: &str, text: &str) -> (String, Value) {
+    (format!("LOCATE(?, LOWER(CONCAT_WS('\\n', {columns}))) > 0"), text.trim().to_lowercase().into())
+}

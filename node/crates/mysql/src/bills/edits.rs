@@ -1,0 +1,249 @@
+//! What people have said about meters: the tables `billing_edit` and `imported_reading`.
+
+use billing::{Counter, Days, Labels};
+use mysql_async::{Row, Value};
+use protocol::api::admin as api;
+use protocol::codes::Message;
+
+use super::{Author, BillingStore, day_cell, day_value, json_cell};
+use crate::connection::{DatabaseError, Insert, OnDuplicate, cell, millis};
+use crate::read::places::list;
+
+const IMPORTED: Insert = Insert {
+    table: "imported_reading",
+    columns: &["meter_id", "counter", "at", "edit_id", "value", "identity"],
+    on_duplicate: OnDuplicate::Keep,
+};
+/// Imported readings that are made into values at once.
+const IMPORT_ROWS: usize = 10_000;
+
+/// What an edit does. Times are Unix ms.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Change {
+    Reading {
+        at: u64,
+        value: i64,
+    },
+    Correction {
+        at: u64,
+        value: i64,
+    },
+    /// Both are included.
+    Void {
+        from: u64,
+        to: u64,
+    },
+    Exchange {
+        at: u64,
+        last: i64,
+        first: i64,
+    },
+    Import,
+    Assignment {
+        days: Days,
+        labels: Labels,
+    },
+    /// Of the row for these days and the device with this number in them, from 0.
+    Settlement {
+        days: Days,
+        device: u32,
+        amount: i64,
+        calculated: Option<i64>,
+    },
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct StoredEdit {
+    pub change: Change,
+    pub message: api::Edit,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ImportedReading {
+    pub meter: u64,
+    pub counter: Counter,
+    /// Unix ms.
+    pub at: u64,
+    pub value: i64,
+    /// At most 128 characters.
+    pub identity: String,
+}
+
+/// The columns that a change fills.
+#[derive(Default)]
+struct Columns<'a> {
+    kind: &'static str,
+    times: [Option<u64>; 2],
+    days: Option<Days>,
+    device: Option<u32>,
+    values: [Option<i64>; 2],
+    labels: Option<&'a Labels>,
+}
+
+impl Change {
+    fn columns(&self) -> Columns<'_> {
+        let at_once = |kind, at, values| Columns { kind, times: [Some(at), None], values, ..Columns::default() };
+        match *self {
+            Self::Reading { at, value } => at_once("reading", at, [Some(value), None]),
+            Self::Correction { at, value } => at_once("correction", at, [Some(value), None]),
+            Self::Exchange { at, last, first } => at_once("exchange", at, [Some(last), Some(first)]),
+            Self::Void { from, to } => Columns { kind: "void", times: [Some(from), Some(to)], ..Columns::default() },
+            Self::Import => Columns { kind: "import", ..Columns::default() },
+            Self::Assignment { days, ref labels } => {
+                Columns { kind: "assignment", days: Some(days), labels: Some(labels), ..Columns::default() }
+            }
+            Self::Settlement { days, device, amount, calculated } => Columns {
+                kind: "settlement",
+                days: Some(days),
+                device: Some(device),
+                values: [Some(amount), calculated],
+                ..Columns::default()
+            },
+        }
+    }
+
+    fn of(kind: &str, row: &Row) -> Option<Self> {
+        let (at, value, days) =
+            (|| cell(row, 14), || cell(row, 19), || Some(Days { from: day_cell(row, 16)?, to: day_cell(row, 17)? }));
+        Some(match kind {
+            "reading" => Self::Reading { at: at()?, value: value()? },
+            "correction" => Self::Correction { at: at()?, value: value()? },
+            "void" => Self::Void { from: at()?, to: cell(row, 15)? },
+            "exchange" => Self::Exchange { at: at()?, last: value()?, first: cell(row, 20)? },
+            "import" => Self::Import,
+            "assignment" => Self::Assignment { days: days()?, labels: json_cell(row, 21)? },
+            "settlement" => {
+                Self::Settlement { days: days()?, device: cell(row, 18)?, amount: value()?, calculated: cell(row, 20)? }
+            }
+            _ => return None,
+        })
+    }
+}
+
+fn query(condition: &str) -> String {
+    let [entered, withdrawn, from, to] = ["e.entered_at", "e.withdrawn_at", "e.from_at", "e.to_at"].map(millis);
+    format!(
+        "SELECT e.edit_id, e.kind, e.meter_id, COALESCE(m.name, ''), e.counter, e.what, e.what_code, CAST(e.what_parameters AS CHAR), \
+         e.author, e.reason, {entered}, COALESCE({withdrawn}, 0), COALESCE(e.withdrawn_by, ''), COALESCE(e.withdrawn_reason, ''), \
+         {from}, {to}, CAST(e.from_day AS CHAR), CAST(e.to_day AS CHAR), e.device, e.value, e.other_value, CAST(e.labels AS CHAR) \
+         FROM billing_edit e LEFT JOIN meter m ON m.meter_id = e.meter_id WHERE {condition}"
+    )
+}
+
+fn edit(row: &Row) -> Option<StoredEdit> {
+    let message = api::Edit {
+        id: cell(row, 0)?,
+        kind: cell(row, 1)?,
+        meter_id: cell(row, 2)?,
+        meter: cell(row, 3)?,
+        counter: cell(row, 4)?,
+        what: Some(api::BillRemark { text: cell(row, 5)?, code: cell(row, 6)?, parameters: json_cell(row, 7)? }),
+        author: cell(row, 8)?,
+        reason: cell(row, 9)?,
+        entered_at: cell(row, 10)?,
+        withdrawn_at: cell(row, 11)?,
+        withdrawn_by: cell(row, 12)?,
+        withdrawn_reason: cell(row, 13)?,
+    };
+    Some(StoredEdit { change: Change::of(&message.kind, row)?, message })
+}
+
+impl BillingStore {
+    /// `meter` is 0 for an import. An import and an assignment have no `counter`.
+    pub async fn add_edit(
+        &mut self,
+        (meter, counter): (u64, Option<Counter>),
+        change: &Change,
+        what: &Message,
+        author: &Author,
+    ) -> Result<api::Edit, DatabaseError> {
+        let Columns { kind, times, days, device, values: [value, other], labels } = change.columns();
+        let mut values: Vec<Value> = vec![kind.into(), meter.into(), counter.map_or("", Counter::name).into()];
+        for time in times {
+            values.push(time.map_or(Ok(Value::NULL), |time| self.session.moment(time))?);
+        }
+        values.extend(days.map_or([Value::NULL, Value::NULL], |days| [days.from, days.to].map(day_value)));
+        values.extend([
+            device.into(),
+            value.into(),
+            other.into(),
+            labels.map(|labels| serde_json::json!(labels).to_string()).into(),
+        ]);
+        let parameters = serde_json::json!(what.parameters).to_string();
+        values.extend([&what.text, &what.code, &parameters, &author.name, &author.reason].map(Value::from));
+        let sql = "INSERT INTO billing_edit (kind, meter_id, counter, from_at, to_at, from_day, to_day, device, value, other_value, labels, \
+                   what, what_code, what_parameters, author, reason, entered_at) \
+                   VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, UTC_TIMESTAMP(3))";
+        self.session.execute_with(sql, values).await?;
+        let id = self.last_id().await?;
+        let added = self.edit(id).await?.ok_or_else(|| self.session.unexpected("table", "billing_edit"))?;
+        Ok(added.message)
+    }
+
+    /// `edit` is of the kind import.
+    pub async fn add_imported(&mut self, edit: u64, readings: &[ImportedReading]) -> Result<(), DatabaseError> {
+        for readings in readings.chunks(IMPORT_ROWS) {
+            let row = |reading: &ImportedReading| {
+                let ImportedReading { meter, counter, at, value, identity } = reading;
+                Ok(vec![
+                    Value::from(meter),
+                    counter.name().into(),
+                    self.session.moment(*at)?,
+                    edit.into(),
+                    value.into(),
+                    identity.into(),
+                ])
+            };
+            let rows = readings.iter().map(row).collect::<Result<_, DatabaseError>>()?;
+            IMPORTED.insert(&mut self.session, rows).await?;
+        }
+        // A draft that began meanwhile has not seen them.
+        self.session
+            .execute_with("UPDATE billing_edit SET entered_at = UTC_TIMESTAMP(3) WHERE edit_id = ?", vec![edit.into()])
+            .await
+    }
+
+    /// Does nothing to an edit that is withdrawn already.
+    pub async fn withdraw(&mut self, edit: u64, author: &Author) -> Result<(), DatabaseError> {
+        let sql = "UPDATE billing_edit SET withdrawn_at = UTC_TIMESTAMP(3), withdrawn_by = ?, withdrawn_reason = ? \
+                   WHERE edit_id = ? AND withdrawn_at IS NULL";
+        self.session
+            .execute_with(sql, vec![author.name.as_str().into(), author.reason.as_str().into(), edit.into()])
+            .await
+    }
+
+    pub async fn edit(&mut self, id: u64) -> Result<Option<StoredEdit>, DatabaseError> {
+        Ok(self.select(&query("e.edit_id = ?"), vec![id.into()], edit).await?.pop())
+    }
+
+    /// The meters that an import has readings of.
+    pub async fn imported_meters(&mut self, edit: u64) -> Result<Vec<u64>, DatabaseError> {
+        self.select("SELECT DISTINCT meter_id FROM imported_reading WHERE edit_id = ?", vec![edit.into()], |row| {
+            cell(row, 0)
+        })
+        .await
+    }
+
+    /// Those that are not withdrawn, the oldest first; without imports.
+    pub async fn edits_in_effect(&mut self, meters: &[u64]) -> Result<Vec<StoredEdit>, DatabaseError> {
+        let sql = query(&format!("e.meter_id IN ({}) AND e.withdrawn_at IS NULL ORDER BY e.edit_id", list(meters)));
+        self.select_if_there(&sql, Vec::new(), edit).await
+    }
+
+    /// The newest first, with the imports that have readings of these meters. `None`: of all meters.
+    pub async fn edits(
+        &mut self,
+        meters: Option<&[u64]>,
+        before: Option<u64>,
+        limit: u32,
+    ) -> Result<Vec<api::Edit>, DatabaseError> {
+        let of_meters = meters.map(list).map_or("TRUE".to_owned(), |meters| {
+            format!(
+                "(e.meter_id IN ({meters}) OR e.kind = 'import' \
+                 AND EXISTS (SELECT 1 FROM imported_reading r WHERE r.edit_id = e.edit_id AND r.meter_id IN ({meters})))"
+            )
+        });
+        let sql = query(&format!("{of_meters} AND e.edit_id < ? ORDER BY e.edit_id DESC LIMIT {limit}"));
+        self.select_if_there(&sql, vec![before.unwrap_or(u64::MAX).into()], |row| Some(edit(row)?.message)).await
+    }
+}

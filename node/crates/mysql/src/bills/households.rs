@@ -1,0 +1,132 @@
+//! The table `household_entry`.
+
+use billing::{HouseholdEntry, Households, Place, PlaceKey};
+use mysql_async::{Row, Value};
+
+use super::{Author, BillingStore, Page, containing, day_cell, day_value, key_list};
+use crate::connection::{DatabaseError, Insert, OnDuplicate, cell};
+use crate::selection::MeterCondition;
+
+const ENTRIES: Insert = Insert {
+    table: "household_entry",
+    columns: &[
+        "place_key",
+        "building_key",
+        "sort_key",
+        "region",
+        "station",
+        "community",
+        "building",
+        "unit",
+        "household",
+        "from_day",
+        "account",
+        "name",
+        "area_m2",
+        "cancels",
+        "author",
+        "reason",
+        "entered_at",
+    ],
+    on_duplicate: OnDuplicate::Keep,
+};
+/// Entries that are made into values at once.
+const ENTRY_ROWS: usize = 5_000;
+
+/// From this column on.
+pub(super) fn place(row: &Row, first: usize) -> Option<Place> {
+    let mut place = Place::default();
+    for (index, level) in (first..).zip(&mut place.0) {
+        *level = cell(row, index)?;
+    }
+    Some(place)
+}
+
+fn entry(row: &Row) -> Option<HouseholdEntry> {
+    Some(HouseholdEntry {
+        place: place(row, 0)?,
+        from: day_cell(row, 6),
+        account: cell(row, 7)?,
+        name: cell(row, 8)?,
+        area: cell::<Option<String>>(row, 9)?.map(|area| billing::number(&area).normalize()),
+        cancels: cell(row, 10)?,
+    })
+}
+
+/// `conditions` are about places.
+fn selected(conditions: &[MeterCondition]) -> (String, Vec<Value>) {
+    let sql: String = conditions.iter().map(|condition| format!(" AND {}", condition.sql())).collect();
+    (format!("TRUE{sql}"), conditions.iter().flat_map(MeterCondition::values).collect())
+}
+
+impl BillingStore {
+    pub async fn add_household_entries(
+        &mut self,
+        entries: &[HouseholdEntry],
+        author: &Author,
+    ) -> Result<(), DatabaseError> {
+        for entries in entries.chunks(ENTRY_ROWS) {
+            let now = self.now().await.and_then(|now| self.session.moment(now))?;
+            let row = |entry: &HouseholdEntry| {
+                let HouseholdEntry { place, from, account, name, area, cancels } = entry;
+                let mut values: Vec<Value> =
+                    vec![place.key().into(), place.building_key().into(), place.sort_key().into()];
+                values.extend(place.0.iter().map(Value::from));
+                values.extend([from.map_or(Value::NULL, day_value), account.as_deref().into(), name.as_deref().into()]);
+                values.extend([area.map(|area| area.to_string()).into(), cancels.into()]);
+                values.extend([author.name.as_str().into(), author.reason.as_str().into(), now.clone()]);
+                values
+            };
+            ENTRIES.insert(&mut self.session, entries.iter().map(row).collect()).await?;
+        }
+        Ok(())
+    }
+
+    pub async fn households_at(&mut self, places: &[PlaceKey]) -> Result<Households, DatabaseError> {
+        self.households(&format!("place_key IN ({})", key_list(places))).await
+    }
+
+    pub async fn households_in(&mut self, buildings: &[PlaceKey]) -> Result<Households, DatabaseError> {
+        self.households(&format!("building_key IN ({})", key_list(buildings))).await
+    }
+
+    async fn households(&mut self, condition: &str) -> Result<Households, DatabaseError> {
+        let sql = format!(
+            "SELECT region, station, community, building, unit, household, CAST(from_day AS CHAR), account, name, \
+             CAST(area_m2 AS CHAR), cancels FROM household_entry WHERE {condition} ORDER BY entry_id"
+        );
+        Ok(billing::households(self.select_if_there(&sql, Vec::new(), entry).await?))
+    }
+
+    /// The buildings with a household for which all conditions hold, each with bytes that sort it.
+    pub async fn household_buildings(
+        &mut self,
+        conditions: &[MeterCondition],
+    ) -> Result<Vec<(Vec<u8>, PlaceKey)>, DatabaseError> {
+        let (condition, values) = selected(conditions);
+        let sql = format!(
+            "SELECT MIN(sort_key), building_key FROM household_entry m WHERE {condition} GROUP BY building_key"
+        );
+        self.select(&sql, values, |row| Some((cell(row, 0)?, cell(row, 1)?))).await
+    }
+
+    /// A page of the places that have or had an entry, in their order, and the number of all.
+    pub async fn find_households(
+        &mut self,
+        conditions: &[MeterCondition],
+        search: &str,
+        page: Page,
+    ) -> Result<(Vec<PlaceKey>, u64), DatabaseError> {
+        let (selected, mut values) = selected(conditions);
+        let path = raft_store::state::registry::PLACES.map(|level| format!("NULLIF({level}, '')")).join(", ");
+        let (found, text) = containing(&format!("account, name, CONCAT_WS(' / ', {path})"), search);
+        values.push(text);
+        let from = format!("FROM household_entry m WHERE {selected} AND {found}");
+        let total = self.number(&format!("SELECT COUNT(DISTINCT place_key) {from}"), values.clone()).await?;
+        let sql = format!(
+            "SELECT place_key {from} GROUP BY sort_key, place_key ORDER BY sort_key LIMIT {}, {}",
+            page.offset, page.limit
+        );
+        Ok((self.select(&sql, values, |row| cell(row, 0)).await?, total))
+    }
+}

@@ -1,0 +1,192 @@
+//! What the registers of meters showed.
+//!
+//! ```text
+//!   reading_day        the first and last value of each day, for ever
+//!   reading            the same for the days that are not summed up yet, and single readings as long as they are kept
+//!   imported_reading   what another system has read
+//! ```
+
+use std::collections::BTreeMap;
+
+use billing::{Counter, Days};
+use jiff::civil::Date;
+use mysql_async::Row;
+use raft_store::state::UnixMillis;
+
+use super::{BillingStore, day_cell, day_value};
+use crate::connection::{DatabaseError, cell, millis};
+use crate::read::places::list;
+use crate::rollup::{PlantZone, RollupSpan};
+use crate::schema::progress;
+
+/// What a counter showed.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Register {
+    pub meter: u64,
+    /// Unix ms.
+    pub at: u64,
+    pub value: i64,
+    /// Of the device that answered; empty where it did not say.
+    pub identity: String,
+    /// The flags of the reading; of a day, those of all its readings together.
+    pub quality: u32,
+    /// The import that it comes from; 0 for a polled one.
+    pub edit: u64,
+}
+
+const fn unit(counter: Counter) -> &'static str {
+    match counter {
+        Counter::Energy | Counter::CoolingEnergy => "joule",
+        Counter::Volume => "millilitre",
+    }
+}
+
+/// The meter is in the first column, and moment, value, identity and quality in these.
+fn register(row: &Row, [at, value, identity, quality]: [usize; 4]) -> Option<Register> {
+    let (meter, at, value) = (cell(row, 0)?, cell(row, at)?, cell(row, value)?);
+    Some(Register { meter, at, value, identity: cell(row, identity)?, quality: cell(row, quality)?, edit: 0 })
+}
+
+impl BillingStore {
+    /// The first and last polled value of each day, and all imported ones. Of several with one time, the first one counts.
+    pub async fn registers(
+        &mut self,
+        counter: Counter,
+        meters: &[u64],
+        days: Days,
+        zone: &PlantZone,
+    ) -> Result<Vec<Register>, DatabaseError> {
+        if meters.is_empty() || days.from >= days.to {
+            return Ok(Vec::new());
+        }
+        // In this order no day is missed that is summed up meanwhile.
+        let mut registers = self.days_not_summed_up(counter, meters, days, zone).await?;
+        registers.extend(self.summed_up_days(counter, meters, days).await?);
+        let sql = format!(
+            "SELECT r.meter_id, {}, r.value, r.identity, 0, r.edit_id FROM imported_reading r \
+             STRAIGHT_JOIN billing_edit e ON e.edit_id = r.edit_id AND e.withdrawn_at IS NULL \
+             WHERE r.meter_id IN ({}) AND r.counter = ? AND r.at >= ? AND r.at < ?",
+            millis("r.at"),
+            list(meters)
+        );
+        let [from, to] = [days.from, days.to].map(|day| self.session.moment(zone.bounds(day).0));
+        let read = |row: &Row| Some(Register { edit: cell(row, 5)?, ..register(row, [1, 2, 3, 4])? });
+        let mut imported = self.select_if_there(&sql, vec![counter.name().into(), from?, to?], read).await?;
+        imported.sort_by_key(|register| std::cmp::Reverse(register.edit));
+        registers.extend(imported);
+        Ok(registers)
+    }
+
+    async fn summed_up_days(
+        &mut self,
+        counter: Counter,
+        meters: &[u64],
+        days: Days,
+    ) -> Result<Vec<Register>, DatabaseError> {
+        let (name, unit) = (counter.name(), unit(counter));
+        let last_slot = if counter == Counter::Energy { "COALESCE(energy_last_slot, last_slot)" } else { "last_slot" };
+        let sql = format!(
+            "SELECT meter_id, {}, {name}_first_{unit}, identity_first, doubts, {}, {name}_last_{unit}, identity_last \
+             FROM reading_day FORCE INDEX (PRIMARY) WHERE meter_id IN ({}) AND day >= ? AND day < ? AND {name}_last_{unit} IS NOT NULL",
+            millis("first_slot"),
+            millis(last_slot),
+            list(meters)
+        );
+        let both = |row: &Row| {
+            let first = register(row, [1, 2, 3, 4])?;
+            let last = if cell::<u64>(row, 5)? == first.at { None } else { Some(register(row, [5, 6, 7, 4])?) };
+            Some([Some(first), last])
+        };
+        let found = self.select(&sql, vec![day_value(days.from), day_value(days.to)], both).await?;
+        Ok(found.into_iter().flatten().flatten().collect())
+    }
+
+    /// The days that have not been requested for a rollup yet, and those that wait for one: the same values as afterwards.
+    async fn days_not_summed_up(
+        &mut self,
+        counter: Counter,
+        meters: &[u64],
+        days: Days,
+        zone: &PlantZone,
+    ) -> Result<Vec<Register>, DatabaseError> {
+        let rolled = progress(&mut self.session, "rolled").await?.filter(|rolled| rolled.zone == zone.name());
+        let open = rolled.map_or(days.from, |rolled| rolled.day.clamp(days.from, days.to));
+        let sql = format!(
+            "SELECT meter_id, CAST(day AS CHAR) FROM rollup_due WHERE span = {} AND day >= ? AND day < ? AND meter_id IN ({})",
+            RollupSpan::Day as u8,
+            list(meters)
+        );
+        let read = |row: &Row| Some((cell::<u64>(row, 0)?, day_cell(row, 1)?));
+        let waiting = self.select(&sql, vec![day_value(days.from), day_value(open)], read).await?;
+        let mut readings = self.readings_of_days(counter, waiting, zone).await?;
+        if open < days.to {
+            readings.extend(self.readings(counter, meters, (zone.bounds(open).0, zone.bounds(days.to).0)).await?);
+        }
+        let day = |register: &Register| (register.meter, zone.day_of(UnixMillis(register.at)));
+        let ends = readings.chunk_by(|one, next| day(one) == day(next)).flat_map(|day| {
+            let quality = day.iter().fold(0, |flags, register| flags | register.quality);
+            [day.first(), day.last()]
+                .into_iter()
+                .flatten()
+                .map(move |register| Register { quality, ..register.clone() })
+        });
+        Ok(ends.collect())
+    }
+
+    /// Every polled reading of these meters and days.
+    pub async fn readings_of_days(
+        &mut self,
+        counter: Counter,
+        wanted: Vec<(u64, Date)>,
+        zone: &PlantZone,
+    ) -> Result<Vec<Register>, DatabaseError> {
+        let mut by_day = BTreeMap::<Date, Vec<u64>>::new();
+        wanted.into_iter().for_each(|(meter, day)| by_day.entry(day).or_default().push(meter));
+        let mut readings = Vec::new();
+        for (day, meters) in by_day {
+            readings.extend(self.readings(counter, &meters, zone.bounds(day)).await?);
+        }
+        Ok(readings)
+    }
+
+    /// Every polled reading from the first moment up to before the second, by meter and time.
+    pub async fn readings(
+        &mut self,
+        counter: Counter,
+        meters: &[u64],
+        (from, to): (u64, u64),
+    ) -> Result<Vec<Register>, DatabaseError> {
+        let column = format!("{}_{}", counter.name(), unit(counter));
+        let sql = format!(
+            "SELECT meter_id, {}, {column}, identity, quality FROM reading FORCE INDEX (PRIMARY) \
+             WHERE meter_id IN ({}) AND slot >= ? AND slot < ? AND {column} IS NOT NULL ORDER BY meter_id, slot, kind",
+            millis("slot"),
+            list(meters)
+        );
+        let bounds = vec![self.session.moment(from)?, self.session.moment(to)?];
+        self.select(&sql, bounds, |row| register(row, [1, 2, 3, 4])).await
+    }
+
+    /// The readings of these meters and slots that are still kept, each with its telegram.
+    pub async fn telegrams(
+        &mut self,
+        counter: Counter,
+        wanted: &[(u64, u64)],
+    ) -> Result<Vec<(Register, Vec<u8>)>, DatabaseError> {
+        let mut by_slot = BTreeMap::<u64, Vec<u64>>::new();
+        wanted.iter().for_each(|(meter, slot)| by_slot.entry(*slot).or_default().push(*meter));
+        let (column, mut found) = (format!("{}_{}", counter.name(), unit(counter)), Vec::new());
+        // One slot at a time, so that each query looks into one partition.
+        for (slot, meters) in by_slot {
+            let sql = format!(
+                "SELECT meter_id, {slot}, {column}, identity, quality, raw FROM reading FORCE INDEX (PRIMARY) \
+                 WHERE meter_id IN ({}) AND slot = {} AND {column} IS NOT NULL",
+                list(&meters),
+                self.session.moment(slot)?.as_sql(false)
+            );
+            let rows = self.session.query_text(sql).await?;
+            found.extend(rows.iter().filter_map(|row| Some((register(row, [1, 2, 3, 4])?, cell(row, 5)?))));
+        }
+        Ok(found)
+    }
+}

@@ -1,0 +1,53 @@
+//! What holds for the whole plant: the tables `tariff_entry` and `outdoor_day`.
+
+use billing::{Tariff, Tariffs};
+use jiff::civil::Date;
+use mysql_async::Value;
+use prost::Message as _;
+
+use super::{Author, BillingStore, day_cell, day_value, message_cell};
+use crate::connection::{DatabaseError, Insert, OnDuplicate, cell};
+
+const OUTDOOR: Insert = Insert {
+    table: "outdoor_day",
+    columns: &["day", "mean_milli_celsius", "entered_at"],
+    on_duplicate: OnDuplicate::Replace { key_columns: 1 },
+};
+
+impl BillingStore {
+    /// Sets `tariff`, or `removes` it.
+    pub async fn add_tariff_entry(
+        &mut self,
+        tariff: &Tariff,
+        removes: bool,
+        author: &Author,
+    ) -> Result<(), DatabaseError> {
+        let sql = "INSERT INTO tariff_entry (name, from_day, removes, message, author, reason, entered_at) VALUES (?, ?, ?, ?, ?, ?, UTC_TIMESTAMP(3))";
+        let mut values = vec![tariff.message.name.as_str().into(), day_value(tariff.days.from), removes.into()];
+        values.extend([
+            tariff.message.encode_to_vec().into(),
+            author.name.as_str().into(),
+            author.reason.as_str().into(),
+        ]);
+        self.session.execute_with(sql, values).await
+    }
+
+    pub async fn tariffs(&mut self) -> Result<Tariffs, DatabaseError> {
+        let sql = "SELECT message FROM tariff_entry WHERE NOT removes \
+                   AND entry_id IN (SELECT MAX(entry_id) FROM tariff_entry GROUP BY name, from_day) ORDER BY entry_id";
+        Ok(Tariffs(self.select_if_there(sql, Vec::new(), |row| Tariff::parse(&message_cell(row, 0)?).ok()).await?))
+    }
+
+    /// The mean outdoor temperature of each day, in thousandths of °C.
+    pub async fn set_outdoor_days(&mut self, days: &[(Date, i32)]) -> Result<(), DatabaseError> {
+        let now = self.now().await.and_then(|now| self.session.moment(now))?;
+        let row = |(day, mean): &(Date, i32)| vec![day_value(*day), Value::from(mean), now.clone()];
+        OUTDOOR.insert(&mut self.session, days.iter().map(row).collect()).await
+    }
+
+    /// In the order of time.
+    pub async fn outdoor_days(&mut self) -> Result<Vec<(Date, i32)>, DatabaseError> {
+        let sql = "SELECT CAST(day AS CHAR), mean_milli_celsius FROM outdoor_day ORDER BY day";
+        self.select_if_there(sql, Vec::new(), |row| Some((day_cell(row, 0)?, cell(row, 1)?))).await
+    }
+}

@@ -1,0 +1,63 @@
+//! Meters with their names and labels, also removed ones.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mysql_async::Row;
+use raft_store::state::registry::PLACES;
+
+use super::Reader;
+use crate::connection::{DatabaseError, Session, cell};
+
+/// A meter, also one that was removed.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct MeterPlace {
+    pub id: u64,
+    pub name: String,
+    pub line: String,
+    /// Its own and its line's.
+    pub labels: BTreeMap<String, String>,
+    pub is_removed: bool,
+}
+
+impl Reader {
+    /// These meters, where the database knows them.
+    pub async fn places_of(&self, meters: &BTreeSet<u64>) -> Result<Vec<MeterPlace>, DatabaseError> {
+        self.connection.run(async |session| places(session, &list(meters)).await).await
+    }
+}
+
+/// Numbers, and as text: a statement has at most 65,535 places for values.
+pub fn list<'a>(ids: impl IntoIterator<Item = &'a u64>) -> String {
+    let ids: Vec<_> = ids.into_iter().map(u64::to_string).collect();
+    if ids.is_empty() { "NULL".to_owned() } else { ids.join(",") }
+}
+
+/// By id. `meters` is a [`list`].
+pub async fn places(session: &mut Session, meters: &str) -> Result<Vec<MeterPlace>, DatabaseError> {
+    let columns = PLACES.map(|place| format!("m.{place}")).join(", ");
+    let sql = format!(
+        "SELECT m.meter_id, m.name, COALESCE(l.name, CONCAT('#', m.line_id)), m.removed_at IS NOT NULL, \
+         COALESCE(CAST(m.labels AS CHAR), '{{}}'), {columns} \
+         FROM meter m LEFT JOIN line l ON l.line_id = m.line_id WHERE m.meter_id IN ({meters}) ORDER BY m.meter_id"
+    );
+    let rows = session.query_text(sql).await?;
+    let found: Option<_> = rows.iter().map(place).collect();
+    found.ok_or_else(|| session.unexpected("table", "meter"))
+}
+
+fn place(row: &Row) -> Option<MeterPlace> {
+    let mut labels: BTreeMap<String, String> = serde_json::from_str(&cell::<String>(row, 4)?).ok()?;
+    for (at, label) in (5..).zip(PLACES) {
+        let value: String = cell(row, at)?;
+        if !value.is_empty() {
+            labels.insert(label.to_owned(), value);
+        }
+    }
+    Some(MeterPlace {
+        id: cell(row, 0)?,
+        name: cell(row, 1)?,
+        line: cell(row, 2)?,
+        is_removed: cell::<u8>(row, 3)? != 0,
+        labels,
+    })
+}

@@ -1,0 +1,43 @@
+//! Keeps the labels that a meter had, so that a change in the registry does not change past bills.
+
+use std::collections::BTreeMap;
+
+use billing::{Labels, Place, is_move};
+use jiff::civil::Date;
+use mysql_async::Value;
+
+use super::registry_tables::MeterRow;
+use crate::connection::{DatabaseError, Insert, NO_SUCH_TABLE, OnDuplicate, Session};
+use crate::read::places::{list, places};
+
+// Of several changes on one day, the first has the labels of the day before.
+const HISTORY: Insert =
+    Insert { table: "meter_history", columns: &["meter_id", "to_day", "labels"], on_duplicate: OnDuplicate::Keep };
+
+/// Comes before the rows of `meters` are replaced. If that then fails, the history only repeats the present.
+pub(super) async fn keep_former_labels(
+    session: &mut Session,
+    meters: &[MeterRow],
+    today: Date,
+) -> Result<(), DatabaseError> {
+    let next: BTreeMap<u64, &MeterRow> = meters.iter().map(|meter| (meter.id, meter)).collect();
+    let mut rows = Vec::new();
+    for stored in places(session, &list(next.keys())).await? {
+        if next.get(&stored.id).is_some_and(|meter| is_move(&stored.labels, &labels(meter))) {
+            let labels = serde_json::json!(stored.labels).to_string();
+            rows.push(vec![Value::from(stored.id), today.to_string().into(), labels.into()]);
+        }
+    }
+    match HISTORY.insert(session, rows).await {
+        // Its migration waits until all nodes are upgraded.
+        Err(error) if error.fault().code == NO_SUCH_TABLE => Ok(()),
+        written => written,
+    }
+}
+
+fn labels(meter: &MeterRow) -> Labels {
+    let others = meter.labels.others.as_deref().and_then(|json| serde_json::from_str(json).ok());
+    let mut labels: Labels = others.unwrap_or_default();
+    labels.extend(Place(meter.labels.places.clone()).labels());
+    labels
+}
