@@ -1,7 +1,6 @@
 //! A file of households, as the requests that set them. This checks the form of the cells; the caller checks what they mean.
 
 use std::collections::HashMap;
-use std::collections::hash_map::Entry;
 
 use protocol::api::admin::SetHouseholdRequest;
 use protocol::coded;
@@ -20,47 +19,44 @@ const FORMAT: Format = Format {
 /// In place of an account, as [`key`] writes them. An empty cell leaves the account as it is.
 const VACANT: [&str; 4] = ["vacant", "空置", "leer", "leerstand"];
 
-#[derive(Debug, Clone, PartialEq)]
-pub struct HouseholdRow {
-    pub origin: Origin,
-    pub request: SetHouseholdRequest,
-}
-
-/// In the order of the file. No two have the same place and day.
-pub fn read(bytes: &[u8], options: &Options) -> Import<HouseholdRow> {
+/// In the order of the file. No two have the same place and day. `check` makes an item of a request, or says what is wrong with it.
+pub fn read<T: PartialEq>(bytes: &[u8], options: &Options, check: &dyn Fn(&SetHouseholdRequest) -> Result<T, Message>) -> Import<T> {
     FORMAT.read(bytes, options, |table, report| {
         let [.., area] = &HOUSEHOLDS;
         check_heading_units(table, area, units::is_square_metres, "m2")?;
         let (days, areas) = (Times::new(table, "from"), Numbers::new(table, "area", &[]));
-        let (mut rows, mut known, mut empty) = (Vec::<HouseholdRow>::new(), HashMap::new(), Tally::NONE);
+        let (mut items, mut known, mut empty) = (Vec::new(), HashMap::new(), Tally::NONE);
         for row in table.rows() {
             let Some(request) = request(row, &days, &areas, report) else { continue };
-            let place = PLACES.map(|label| request.place.get(label).cloned());
-            let path = place.iter().flatten().map(String::as_str).collect::<Vec<_>>().join(" / ");
+            let place = PLACES.map(|label| request.place.get(label).map_or("", String::as_str));
+            let path = place.into_iter().filter(|level| !level.is_empty()).collect::<Vec<_>>().join(" / ");
             let values = [&request.account, &request.name, &request.area];
-            match known.entry((place, request.from.clone())) {
-                _ if values == [&None; 3] => empty.add(row),
-                _ if path.is_empty() => report.error(row, "household", coded!(file::HouseholdPlaceMissing)),
-                Entry::Occupied(first) => {
-                    if let Some(first) = rows.get(*first.get()).filter(|first: &&HouseholdRow| first.request != request)
-                    {
-                        report.error(row, "from", coded!(file::HouseholdTwice { path, row: first.origin }));
-                    }
+            let item = match check(&request) {
+                _ if values == [&None; 3] => {
+                    empty.add(row);
+                    None
                 }
-                Entry::Vacant(first) => {
-                    first.insert(rows.len());
+                _ if path.is_empty() => report.check(row, "household", Err(coded!(file::HouseholdPlaceMissing))),
+                Ok(item) => Some(item),
+                Err(message) => report.check(row, message.parameter("field").unwrap_or("household"), Err(message.clone())),
+            };
+            let Some(item) = item else { continue };
+            let (first, position) = *known.entry(format!("{}\0{}", place.join("\0"), request.from)).or_insert((row, items.len()));
+            match items.get(position) {
+                Some(earlier) if *earlier == item => {}
+                Some(_) => report.error(row, "from", coded!(file::HouseholdTwice { path, row: Origin::from(first) })),
+                None => {
                     report.preview(|| {
                         let [account, name, area] = values.map(|value| value.clone().unwrap_or_default());
-                        let account =
-                            if request.account.as_deref() == Some("") { "(vacant)".to_owned() } else { account };
-                        [path, request.from.clone(), account, name, area]
+                        let is_vacant = request.account.as_deref() == Some("");
+                        [path, request.from.clone(), if is_vacant { "(vacant)".to_owned() } else { account }, name, area]
                     });
-                    rows.push(HouseholdRow { origin: row.into(), request });
+                    items.push(item);
                 }
             }
         }
         report.note_empty_rows(empty);
-        Ok(rows)
+        Ok(items)
     })
 }
 

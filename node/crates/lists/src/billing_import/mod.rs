@@ -44,10 +44,10 @@ pub struct Report(ImportFileReply);
 
 /// Where an item stands in its file.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Origin {
-    pub sheet: String,
-    /// 0: the file as a whole.
-    pub row: u32,
+struct Origin {
+sheet: String,
+/// 0: the file as a whole.
+row: u32,
 }
 
 impl From<Row<'_>> for Origin {
@@ -69,14 +69,14 @@ impl Origin {
 }
 
 impl Report {
-    pub fn error(&mut self, origin: impl Into<Origin>, column: &str, message: Message) {
+    fn error(&mut self, origin: impl Into<Origin>, column: &str, message: Message) {
         self.0.error_count += 1;
         if self.0.errors.len() < ERRORS_MAX {
             self.0.errors.push(origin.into().with(column, message));
         }
     }
 
-    pub const fn has_errors(&self) -> bool {
+    const fn has_errors(&self) -> bool {
         self.0.error_count > 0
     }
 

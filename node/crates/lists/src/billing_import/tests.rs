@@ -58,7 +58,7 @@ fn weather(file: &str) -> Vec<String> {
 }
 
 fn households(file: &str) -> Vec<String> {
-    lines(&households::read(file.as_bytes(), &options()), |households::HouseholdRow { request, .. }| {
+    lines(&households::read(file.as_bytes(), &options(), &|request| Ok(request.clone())), |request| {
         let place: std::collections::BTreeMap<_, _> = request.place.iter().collect();
         vec![
             format!("{place:?} {} {:?}", request.from, [&request.account, &request.name, &request.area])

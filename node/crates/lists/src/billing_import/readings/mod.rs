@@ -36,8 +36,7 @@ pub struct Defaults {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct History {
     pub meter_id: u64,
-    /// As its first row has it.
-    pub meter: String,
+    
     /// By counter and time; no two have both in common.
     pub values: Vec<Value>,
 }
@@ -152,7 +151,7 @@ impl<'a> Reader<'a> {
         let mut series = series::Series::new(table, &self.clock, report);
         let history = |(meter_id, name, found): (u64, &str, _)| History {
             meter_id,
-            meter: name.to_owned(),
+            
             values: series.ordered(name, found),
         };
         let histories = self.meters.into_iter().map(history).collect();
