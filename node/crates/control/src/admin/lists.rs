@@ -1,5 +1,6 @@
 //! Lists as files, for the console: it uploads one to have it read, and downloads the present one.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use encoding_rs::Encoding;
@@ -22,7 +23,7 @@ const PART_ROWS: usize = 1_000;
 const PARTS_QUEUED: usize = 4;
 
 /// One file is read at a time, so that the limits of a file are those of the node.
-static READER: Semaphore = Semaphore::const_new(1);
+pub(super) static READER: Semaphore = Semaphore::const_new(1);
 
 #[tonic::async_trait]
 impl Lists for Admin {
@@ -79,14 +80,17 @@ async fn send_list<T: Listed + import::Listed>(
     }
 }
 
-fn read(request: &api::ReadListRequest) -> Result<api::ReadListReply, Status> {
-    let encoding = Encoding::for_label(request.encoding.as_bytes());
-    if encoding.is_none() && !request.encoding.is_empty() {
+pub(super) fn choices(label: &str, sheets: &[String], columns: &HashMap<String, String>) -> Result<Choices, Status> {
+    let encoding = Encoding::for_label(label.as_bytes());
+    if encoding.is_none() && !label.is_empty() {
         let expected = "utf-8, gb18030 or windows-1252";
-        return Err(coded!(error::TextWrong { kind: "encoding", text: request.encoding, expected }).invalid_argument());
+        return Err(coded!(error::TextWrong { kind: "encoding", text: label, expected }).invalid_argument());
     }
-    let choices =
-        Choices { encoding, sheets: request.sheets.clone(), columns: request.columns.clone().into_iter().collect() };
+    Ok(Choices { encoding, sheets: sheets.to_vec(), columns: columns.clone().into_iter().collect() })
+}
+
+fn read(request: &api::ReadListRequest) -> Result<api::ReadListReply, Status> {
+    let choices = choices(&request.encoding, &request.sheets, &request.columns)?;
     let read = |is_lines| {
         let columns = if is_lines { api::LineSpec::COLUMNS } else { api::MeterSpec::COLUMNS };
         (is_lines, table::read(&request.file, columns, &choices, UPLOAD_LIMITS))

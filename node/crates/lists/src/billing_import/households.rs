@@ -20,7 +20,11 @@ const FORMAT: Format = Format {
 const VACANT: [&str; 4] = ["vacant", "空置", "leer", "leerstand"];
 
 /// In the order of the file. No two have the same place and day. `check` makes an item of a request, or says what is wrong with it.
-pub fn read<T: PartialEq>(bytes: &[u8], options: &Options, check: &dyn Fn(&SetHouseholdRequest) -> Result<T, Message>) -> Import<T> {
+pub fn read<T: PartialEq>(
+    bytes: &[u8],
+    options: &Options,
+    check: &dyn Fn(&SetHouseholdRequest) -> Result<T, Message>,
+) -> Import<T> {
     FORMAT.read(bytes, options, |table, report| {
         let [.., area] = &HOUSEHOLDS;
         check_heading_units(table, area, units::is_square_metres, "m2")?;
@@ -38,10 +42,13 @@ pub fn read<T: PartialEq>(bytes: &[u8], options: &Options, check: &dyn Fn(&SetHo
                 }
                 _ if path.is_empty() => report.check(row, "household", Err(coded!(file::HouseholdPlaceMissing))),
                 Ok(item) => Some(item),
-                Err(message) => report.check(row, message.parameter("field").unwrap_or("household"), Err(message.clone())),
+                Err(message) => {
+                    report.check(row, message.parameter("field").unwrap_or("household"), Err(message.clone()))
+                }
             };
             let Some(item) = item else { continue };
-            let (first, position) = *known.entry(format!("{}\0{}", place.join("\0"), request.from)).or_insert((row, items.len()));
+            let (first, position) =
+                *known.entry(format!("{}\0{}", place.join("\0"), request.from)).or_insert((row, items.len()));
             match items.get(position) {
                 Some(earlier) if *earlier == item => {}
                 Some(_) => report.error(row, "from", coded!(file::HouseholdTwice { path, row: Origin::from(first) })),
@@ -49,7 +56,13 @@ pub fn read<T: PartialEq>(bytes: &[u8], options: &Options, check: &dyn Fn(&SetHo
                     report.preview(|| {
                         let [account, name, area] = values.map(|value| value.clone().unwrap_or_default());
                         let is_vacant = request.account.as_deref() == Some("");
-                        [path, request.from.clone(), if is_vacant { "(vacant)".to_owned() } else { account }, name, area]
+                        [
+                            path,
+                            request.from.clone(),
+                            if is_vacant { "(vacant)".to_owned() } else { account },
+                            name,
+                            area,
+                        ]
                     });
                     items.push(item);
                 }

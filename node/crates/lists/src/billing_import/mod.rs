@@ -45,9 +45,9 @@ pub struct Report(ImportFileReply);
 /// Where an item stands in its file.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 struct Origin {
-sheet: String,
-/// 0: the file as a whole.
-row: u32,
+    sheet: String,
+    /// 0: the file as a whole.
+    row: u32,
 }
 
 impl From<Row<'_>> for Origin {

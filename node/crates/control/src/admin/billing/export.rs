@@ -1,14 +1,236 @@
+//! A run as a file: a workbook, a CSV table, or printable statements. It is read page by page, so its size does not matter.
+
+use std::collections::{BTreeSet, HashMap};
+use std::io::Seek as _;
+use std::sync::Arc;
+
+use billing::{Days, Decimal, Place, Unit};
+use lists::billing_export::Language;
+use lists::billing_export::pages::{self, Earlier, Pages, Printed};
+use lists::billing_export::tables::{self, RunTable};
+use lists::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
+use lists::sheet::{Cell, XlsxWriter};
 use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use tokio::io::AsyncReadExt as _;
 use tonic::Status;
 
-use crate::admin::Admin;
-use crate::admin::client_stream::ClientStream;
+use super::runs::{check_complete, show_run_row};
+use super::shared::{Store, failed};
+use crate::admin::client_stream::{ClientStream, StreamSender};
+use crate::admin::{Admin, run_blocking};
+use crate::bills::{Comparison, comparisons};
+
+const PAGE_ROWS: u32 = 500;
+const PART_BYTES: usize = 256 << 10;
+const PARTS_QUEUED: usize = 4;
+/// The average of fewer homes would tell what a neighbour uses.
+const AVERAGE_HOMES_MIN: u32 = 3;
+
+#[derive(Debug, Clone, Copy)]
+enum Format {
+    Xlsx,
+    Csv,
+    Html,
+}
+
+const FORMATS: [(&str, Format); 3] = [("xlsx", Format::Xlsx), ("csv", Format::Csv), ("html", Format::Html)];
+
+struct Export {
+    admin: Admin,
+    store: Store,
+    run: api::Run,
+    /// `None`: all statements.
+    named: Option<Vec<api::Statement>>,
+    sender: Arc<StreamSender<api::ListPart>>,
+}
+
+/// How far a table has been read.
+#[derive(Debug, Default)]
+struct Position {
+    statement: Option<api::Statement>,
+    row: Option<api::BillRow>,
+}
+
+fn unwritten(error: impl std::fmt::Display) -> Status {
+    Status::internal(format!("the file was not written: {error}"))
+}
 
 impl Admin {
     pub(super) async fn start_run_export(
         &self,
-        _: api::ExportRunRequest,
+        request: api::ExportRunRequest,
     ) -> Result<ClientStream<api::ListPart>, Status> {
-        Err(Status::unimplemented("export"))
+        let format = billing::choice("format", &request.format, &FORMATS).map_err(Message::invalid_argument)?;
+        let table = billing::choice("table", &request.table, &RunTable::ALL).map_err(Message::invalid_argument)?;
+        let language =
+            billing::choice("language", &request.language, &Language::ALL).map_err(Message::invalid_argument)?;
+        let permit = self.export_permit()?;
+        let mut store = self.billing_store().await?;
+        // One snapshot, so that a file never mixes two versions of a draft.
+        store.begin().await.map_err(failed)?;
+        let run = self.visible_run(&mut store, request.run).await?;
+        check_complete(&run)?;
+        let named = match request.statement.as_str() {
+            "" => None,
+            name => Some(store.statements_named(run.id, name).await.map_err(failed)?),
+        };
+        if named.as_ref().is_some_and(Vec::is_empty) {
+            return Err(coded!(error::RunSubjectMissing { run: run.id, name: request.statement }).not_found());
+        }
+        let admin = self.clone();
+        Ok(self.stream(None, PARTS_QUEUED, self.config.admin.export_patience, async move |sender| {
+            let (_permit, mut export) = (permit, Export { admin, store, run, named, sender });
+            match format {
+                Format::Xlsx => export.workbook().await,
+                Format::Csv => export.csv(table, request.byte_order_mark).await,
+                Format::Html => export.pages(language).await,
+            }
+        }))
     }
+}
+
+impl Export {
+    async fn send(&mut self, data: &[u8]) -> Result<(), Status> {
+        for part in data.chunks(PART_BYTES) {
+            let sent = self.sender.send(api::ListPart { data: part.to_vec() }).await;
+            sent.map_err(|_| Status::cancelled("the client has gone"))?;
+        }
+        Ok(())
+    }
+
+    /// The next ones; `None` at the end.
+    async fn statements(&mut self, position: &mut Position) -> Result<Option<Vec<api::Statement>>, Status> {
+        let page = match (&self.named, &position.statement) {
+            (Some(named), None) => named.clone(),
+            (Some(_), Some(_)) => Vec::new(),
+            (None, after) => {
+                self.store.statements_after(self.run.id, after.as_ref(), PAGE_ROWS).await.map_err(failed)?
+            }
+        };
+        position.statement = page.last().cloned();
+        Ok(position.statement.is_some().then_some(page))
+    }
+
+    async fn rows_of(&mut self, statements: &[api::Statement]) -> Result<Vec<api::RunRow>, Status> {
+        let meters: BTreeSet<u64> = statements.iter().flat_map(|statement| &statement.meter_ids).copied().collect();
+        let mut rows = self.store.rows_of_meters(self.run.id, &Vec::from_iter(meters)).await.map_err(failed)?;
+        rows.iter_mut().for_each(|row| show_run_row(row, Unit::KWH));
+        Ok(rows)
+    }
+
+    /// The next ones; `None` at the end.
+    async fn rows(&mut self, position: &mut Position) -> Result<Option<Vec<api::RunRow>>, Status> {
+        if self.named.is_some() {
+            let Some(statements) = self.statements(position).await? else { return Ok(None) };
+            let mut rows = self.rows_of(&statements).await?;
+            rows.retain(|row| row.row.as_ref().is_some_and(|row| statements.iter().any(|one| is_behind(row, one))));
+            return Ok(Some(rows));
+        }
+        let mut page = self.store.rows_after(self.run.id, position.row.as_ref(), PAGE_ROWS).await.map_err(failed)?;
+        page.iter_mut().for_each(|row| show_run_row(row, Unit::KWH));
+        position.row = page.last().and_then(|last| last.row.clone());
+        Ok(position.row.is_some().then_some(page))
+    }
+
+    /// The next records of a table; `None` at the end.
+    async fn cells(&mut self, table: RunTable, position: &mut Position) -> Result<Option<Vec<Vec<Cell>>>, Status> {
+        let zone = self.admin.time_zone();
+        Ok(match table {
+            RunTable::Statements => self
+                .statements(position)
+                .await?
+                .map(|all| all.iter().map(|one| tables::statement(&self.run, one)).collect()),
+            RunTable::Charges => self
+                .statements(position)
+                .await?
+                .map(|all| all.iter().flat_map(|one| tables::charges(&self.run, one)).collect()),
+            RunTable::Rows => {
+                self.rows(position).await?.map(|all| all.iter().map(|one| tables::row(&self.run, one, &zone)).collect())
+            }
+        })
+    }
+
+    async fn csv(&mut self, table: RunTable, has_byte_order_mark: bool) -> Result<(), Status> {
+        let mut csv = CsvWriter::new(Vec::from(if has_byte_order_mark { BYTE_ORDER_MARK } else { "" }));
+        csv.row(table.header()).map_err(unwritten)?;
+        self.send(&csv.finish()?).await?;
+        let mut position = Position::default();
+        while let Some(records) = self.cells(table, &mut position).await? {
+            let mut csv = CsvWriter::new(Vec::new());
+            records.iter().try_for_each(|cells| csv.cells(cells)).map_err(unwritten)?;
+            self.send(&csv.finish()?).await?;
+        }
+        Ok(())
+    }
+
+    /// Its files have no names, so nothing is left of them, however the export ends.
+    async fn workbook(&mut self) -> Result<(), Status> {
+        let dir = self.admin.config.node.data_dir.clone();
+        let mut xlsx = XlsxWriter::on_disk(&dir).map_err(unwritten)?;
+        xlsx.set_page_header(&tables::page_header(&self.run));
+        for (name, table) in RunTable::ALL {
+            xlsx.sheet(name, table.header()).map_err(unwritten)?;
+            let mut position = Position::default();
+            while let Some(records) = self.cells(table, &mut position).await? {
+                let write =
+                    move || records.iter().try_for_each(|cells| xlsx.row(cells)).map(|()| xlsx).map_err(unwritten);
+                xlsx = run_blocking(write).await?;
+            }
+        }
+
+        let file = run_blocking(move || {
+            let mut file = tempfile::tempfile_in(dir).map_err(unwritten)?;
+            xlsx.finish(&mut file).map_err(unwritten)?;
+            file.rewind().map(|()| file).map_err(unwritten)
+        });
+        let (mut file, mut part) = (tokio::fs::File::from_std(file.await?), Vec::with_capacity(PART_BYTES));
+        while file.read_buf(&mut part).await.map_err(unwritten)? > 0 {
+            self.send(&part).await?;
+            part.clear();
+        }
+        Ok(())
+    }
+
+    async fn pages(&mut self, language: Language) -> Result<(), Status> {
+        let pages = Pages { run: self.run.clone(), language, zone: self.admin.time_zone() };
+        let calculator = self.admin.calculator_of(&mut self.store, &self.run).await?;
+        let daily = self.store.average_heat(self.run.id, AVERAGE_HOMES_MIN).await.map_err(failed)?;
+        let mut position = Position::default();
+        self.send(pages.begin().as_bytes()).await?;
+        while let Some(statements) = self.statements(&mut position).await? {
+            let mut by_meter = HashMap::<u64, Vec<api::BillRow>>::new();
+            for row in self.rows_of(&statements).await?.into_iter().filter_map(|row| row.row) {
+                by_meter.entry(row.meter_id).or_default().push(row);
+            }
+            let compared = comparisons(&mut self.store, &calculator, &statements, daily).await.map_err(failed)?;
+            let page = |(statement, compared): (api::Statement, Comparison)| {
+                let rows = statement.meter_ids.iter().filter_map(|meter| by_meter.get(meter)).flatten();
+
+                pages.page(&Printed {
+                    rows: rows.filter(|row| is_behind(row, &statement)).cloned().collect(),
+                    period_before: earlier(calculator.period.before(), compared.period_before),
+                    year_before: earlier(calculator.period.a_year_earlier(), compared.year_before),
+                    average_kwh: compared.average_home.filter(|_| Place::of(&statement.place).is_home()),
+                    statement,
+                })
+            };
+            let html: String = statements.into_iter().zip(compared).map(page).collect();
+            self.send(html.as_bytes()).await?;
+        }
+
+        self.send(pages::END.as_bytes()).await
+    }
+}
+
+fn earlier(period: Days, heat_kwh: Option<Decimal>) -> Option<Earlier> {
+    Some(Earlier { from: period.from.to_string(), to: period.to.to_string(), heat_kwh: heat_kwh? })
+}
+
+/// Whether `statement` rests on `row`, which is of one of its meters.
+pub(super) fn is_behind(row: &api::BillRow, statement: &api::Statement) -> bool {
+    let is_own = row.path == statement.path && row.account == statement.account;
+    let is_shared = |share: &api::Share| share.counter == row.counter && share.from < row.to && row.from < share.to;
+    is_own || !Place::of(&row.labels).is_home() && statement.shares.iter().any(is_shared)
 }

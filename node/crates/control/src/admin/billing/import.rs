@@ -1,10 +1,209 @@
-use protocol::api::admin as api;
-use tonic::Status;
+//! Imports a file of past readings, households or outdoor temperatures: all of it in one transaction, or nothing.
 
-use crate::admin::Admin;
+use std::cell::{Cell, OnceCell};
+
+use base::clock::cluster_now;
+use billing::{Counter, HouseholdEntry, Unit};
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use lists::billing_import::readings::{Defaults, History};
+use lists::billing_import::{Import, Options, households, readings, weather};
+use lists::table::{Choices, shortened};
+use mysql::{Change, ImportedReading};
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use tokio::runtime::Handle;
+use tokio::sync::SemaphorePermit;
+use tonic::{Code, Status};
+
+use super::shared::failed;
+use crate::admin::errors::node_stopping;
+use crate::admin::lists::{READER, choices};
+use crate::admin::names::{find_meter, id_of};
+use crate::admin::{Admin, run_blocking};
+
+/// Rows that are handed to the database at once.
+const BATCH_ROWS: usize = 10_000;
+/// Names of a file that are looked up in the database, since no present meter has them.
+const REMOVED_METERS_MAX: u32 = 1_000;
+
+#[derive(Debug, Clone, Copy)]
+enum Kind {
+    Readings,
+    Households,
+    Weather,
+}
+
+const KINDS: [(&str, Kind); 3] =
+    [("readings", Kind::Readings), ("households", Kind::Households), ("weather", Kind::Weather)];
+
+/// A file that is yet to be read.
+struct Upload {
+    bytes: Vec<u8>,
+    options: Options,
+}
+
+impl Upload {
+    /// The permit stays with the thread, which goes on when the caller has gone.
+    async fn read<T: Send + 'static>(
+        self,
+        read: impl FnOnce(&[u8], &Options) -> Result<Import<T>, Status> + Send + 'static,
+    ) -> Result<(Import<T>, SemaphorePermit<'static>), Status> {
+        let permit = READER.acquire().await.map_err(|_| node_stopping())?;
+        run_blocking(move || Ok((read(&self.bytes, &self.options)?, permit))).await
+    }
+}
+
+fn act(request: &api::ImportFileRequest, rows: u64) -> Message {
+    coded!(act::BillingFileImported {
+        kind: request.kind.to_ascii_lowercase(),
+        file: shortened(&request.file_name),
+        rows
+    })
+}
+
+fn defaults(request: &api::ImportFileRequest) -> Result<Defaults, Message> {
+    let unit = |name: &str, counter| (!name.is_empty()).then(|| Unit::named(name, counter)).transpose();
+    Ok(Defaults {
+        meter: request.meter.trim().to_owned(),
+        energy_unit: unit(&request.energy_unit, Counter::Energy)?,
+        volume_unit: unit(&request.volume_unit, Counter::Volume)?,
+    })
+}
 
 impl Admin {
-    pub(super) async fn import_billing_file(&self, _: api::ImportFileRequest) -> Result<api::ImportFileReply, Status> {
-        Err(Status::unimplemented("import"))
+    pub(super) fn time_zone(&self) -> TimeZone {
+        TimeZone::get(self.zone().name()).unwrap_or(TimeZone::UTC)
     }
+
+    pub(super) async fn import_billing_file(
+        &self,
+        mut request: api::ImportFileRequest,
+    ) -> Result<api::ImportFileReply, Status> {
+        if request.kind.is_empty() {
+            return Err(coded!(error::BillingFieldMissing { field: "kind" }).invalid_argument());
+        }
+        let kind = billing::choice("kind", &request.kind, &KINDS).map_err(Message::invalid_argument)?;
+        let choices = choices(&request.encoding, &request.sheets, &request.columns)?;
+        let upload =
+            Upload { options: self.options(choices, &request.zone)?, bytes: std::mem::take(&mut request.file) };
+        match kind {
+            Kind::Readings => self.import_readings(upload, &request).await,
+            Kind::Households => self.import_households(upload, &request).await,
+            Kind::Weather => self.import_weather(upload, &request).await,
+        }
+    }
+
+    fn options(&self, choices: Choices, zone: &str) -> Result<Options, Status> {
+        let expected = "an IANA name, such as Europe/Berlin or UTC";
+        let unknown = |_| coded!(error::TextWrong { kind: "time zone", text: zone, expected }).invalid_argument();
+        let zone = if zone.is_empty() { self.time_zone() } else { TimeZone::get(zone).map_err(unknown)? };
+        let now = Timestamp::from_millisecond(cluster_now().0 as i64).unwrap_or(Timestamp::MAX);
+        Ok(Options { choices, zone, now })
+    }
+
+    async fn import_readings(
+        &self,
+        upload: Upload,
+        request: &api::ImportFileRequest,
+    ) -> Result<api::ImportFileReply, Status> {
+        let author = if request.dry_run { self.author() } else { self.author_with_reason()? };
+        let defaults = defaults(request).map_err(Message::invalid_argument)?;
+        let (admin, state, runtime) = (self.clone(), self.read().await?.state, Handle::current());
+        let read = move |bytes: &[u8], options: &Options| {
+            let (lookups, failure) = (Cell::new(0), OnceCell::new());
+            let removed = |name: &str| {
+                let may_ask = lookups.replace(lookups.get() + 1) < REMOVED_METERS_MAX && failure.get().is_none();
+                match (may_ask && id_of(name).is_none()).then(|| runtime.block_on(admin.edited_meter(name)))? {
+                    Err(error) if error.code() != Code::NotFound => failure.set(error).ok().and(None),
+                    found => found.ok(),
+                }
+            };
+            let find = |name: &str| {
+                let found = find_meter(&state, name).ok().map(|meter| meter.id.0).or_else(|| removed(name));
+                found.ok_or_else(|| coded!(error::NotFound { kind: "meter", name: shortened(name) }))
+            };
+            let import = readings::read(bytes, options, &defaults, &find);
+            failure.into_inner().map_or(Ok(import), Err)
+        };
+        let (Import { items, report }, _permit) = upload.read(read).await?;
+        let mut reply = report.reply(items.iter().map(|history| history.values.len()).sum());
+        if request.dry_run || reply.error_count > 0 {
+            return Ok(reply);
+        }
+        let (mut store, act) = (self.billing_store().await?, act(request, reply.rows));
+        store.begin().await.map_err(failed)?;
+        reply.edit = store.add_edit((0, None), &Change::Import, &act, &author).await.map_err(failed)?.id;
+        let mut all = items.into_iter().flat_map(stored_readings).peekable();
+        while all.peek().is_some() {
+            let batch: Vec<_> = all.by_ref().take(BATCH_ROWS).collect();
+            store.add_imported(reply.edit, &batch).await.map_err(failed)?;
+        }
+        self.record_and_commit(&mut store, act).await?;
+        Ok(reply)
+    }
+
+    async fn import_households(
+        &self,
+        upload: Upload,
+        request: &api::ImportFileRequest,
+    ) -> Result<api::ImportFileReply, Status> {
+        let metered = self.metered_buildings(&mut *self.billing_store().await?).await?;
+        let admin = self.clone();
+        let read = move |bytes: &[u8], options: &Options| {
+            let check = |request: &api::SetHouseholdRequest| {
+                let entry = HouseholdEntry::parse(request)?;
+                admin.household_fault(&entry, &metered).map_or(Ok(entry), Err)
+            };
+            Ok(households::read(bytes, options, &check))
+        };
+        let (Import { items, report }, _permit) = upload.read(read).await?;
+        let reply = report.reply(items.len());
+        if request.dry_run || reply.error_count > 0 {
+            return Ok(reply);
+        }
+        let mut store = self.billing_store().await?;
+        store.begin().await.map_err(failed)?;
+        for batch in items.chunks(BATCH_ROWS) {
+            store.add_household_entries(batch, &self.author()).await.map_err(failed)?;
+        }
+        self.record_and_commit(&mut store, act(request, reply.rows)).await?;
+        Ok(reply)
+    }
+
+    async fn import_weather(
+        &self,
+        upload: Upload,
+        request: &api::ImportFileRequest,
+    ) -> Result<api::ImportFileReply, Status> {
+        if self.area().is_some() {
+            let why = coded!(error::PlantOutsideArea { area: self.area_text() });
+            self.cluster.refusals().note(&self.caller, &act(request, 0), &why);
+            return Err(why.permission_denied());
+        }
+        let plant = self.time_zone();
+        let (Import { items, report }, _permit) =
+            upload.read(move |bytes, options| Ok(weather::read(bytes, options, &plant))).await?;
+        let reply = report.reply(items.len());
+        if request.dry_run || reply.error_count > 0 {
+            return Ok(reply);
+        }
+        let days: Vec<_> = items.iter().map(|mean| (mean.day, mean.milli_celsius)).collect();
+        let mut store = self.billing_store().await?;
+        store.begin().await.map_err(failed)?;
+        store.set_outdoor_days(&days).await.map_err(failed)?;
+        self.record_and_commit(&mut store, act(request, reply.rows)).await?;
+        Ok(reply)
+    }
+}
+
+fn stored_readings(History { meter_id, values, .. }: History) -> impl Iterator<Item = ImportedReading> {
+    values.into_iter().map(move |readings::Value { counter, at, value, serial }| ImportedReading {
+        meter: meter_id,
+        counter,
+        at: at.unsigned_abs(),
+        value,
+        identity: serial.as_deref().cloned().unwrap_or_default(),
+    })
 }

@@ -36,7 +36,7 @@ pub struct Defaults {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct History {
     pub meter_id: u64,
-    
+
     /// By counter and time; no two have both in common.
     pub values: Vec<Value>,
 }
@@ -149,11 +149,8 @@ impl<'a> Reader<'a> {
         }
         report.note_empty_rows(self.empty);
         let mut series = series::Series::new(table, &self.clock, report);
-        let history = |(meter_id, name, found): (u64, &str, _)| History {
-            meter_id,
-            
-            values: series.ordered(name, found),
-        };
+        let history =
+            |(meter_id, name, found): (u64, &str, _)| History { meter_id, values: series.ordered(name, found) };
         let histories = self.meters.into_iter().map(history).collect();
         series.finish();
         histories
