@@ -26,4 +26,6 @@ export const remarkText = (remark: BillRemark): string => say(REMARKS, remark) ?
 export const remarksText = (remarks: readonly BillRemark[]): string => remarks.map(remarkText).join(said(["; ", "；"]));
 
 /** Without the remark that only repeats the status. */
-export const reasonsText = (remarks: readonly BillRemark[]): string => remarksText(remarks.filter(({ code }) => code !== "held"));
+export const reasons = (remarks: readonly BillRemark[]): BillRemark[] => remarks.filter(({ code }) => code !== "held");
+
+export const reasonsText = (remarks: readonly BillRemark[]): string => remarksText(reasons(remarks));

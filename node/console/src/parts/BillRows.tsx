@@ -48,11 +48,11 @@ export function BillRows({ rows, whole, explained, previous }: Props) {
   const isMixed = rows.some((row) => row.counter !== rows[0]?.counter);
   return (
     <div class="scroll">
-      <table class="tbl" data-list>
+      <table class="tbl stacked" data-list>
         <thead>
           <tr>
             <th>{w.meter}</th>
-            <th class="from-600">{w.account}</th>
+            <th class="wide">{w.account}</th>
             <th class="num from-850">{w.begin}</th>
             <th class="num from-850">{w.end}</th>
             {previous && <th class="num">{w.before}</th>}
@@ -68,9 +68,10 @@ export function BillRows({ rows, whole, explained, previous }: Props) {
                   {row.meter}
                 </a>
                 <span class="under">{row.path}</span>
+                <span class="under on-phone">{row.account}</span>
                 {(row.from !== whole.from || row.to !== whole.to) && <span class="under">{period(row)}</span>}
               </td>
-              <td class="from-600">{row.account}</td>
+              <td class="wide">{row.account}</td>
               <td class="num from-850">
                 {register(row.beginInUnit)}
                 <span class="under nowrap">{dayAndTime(row.beginAt)}</span>
@@ -79,13 +80,18 @@ export function BillRows({ rows, whole, explained, previous }: Props) {
                 {register(row.endInUnit)}
                 <span class="under nowrap">{dayAndTime(row.endAt)}</span>
               </td>
-              {previous && <td class="num dim">{amount(previous[index] ?? "")}</td>}
+              {previous && (
+                <td class="num dim">
+                  {amount(previous[index] ?? "")}
+                  <span class="on-phone"> →</span>
+                </td>
+              )}
               <td class="num nowrap">
                 <b class="b">{amount(row.usedInUnit)}</b>
                 <span class="u">{unitName(row.unit)}</span>
                 {isMixed && <span class="under">{counterName(row.counter)}</span>}
               </td>
-              <td>
+              <td class="own">
                 <Status status={row.status} remarks={row.remarks} />
               </td>
             </tr>

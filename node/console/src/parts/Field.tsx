@@ -48,7 +48,14 @@ export function Input({ label, hint, class: more, kind, onValue, ...input }: Inp
   const typed = kind === "decimal" ? { inputMode: "decimal" as const } : { type: kind as "date" };
   return (
     <Field label={label} hint={hint} class={more}>
-      <input class="in" autocomplete="off" {...typed} {...input} onInput={(event) => onValue(event.currentTarget.value)} />
+      <input
+        class="in"
+        autocomplete="off"
+        data-first={!input.disabled || undefined}
+        {...typed}
+        {...input}
+        onInput={(event) => onValue(event.currentTarget.value)}
+      />
     </Field>
   );
 }
@@ -63,7 +70,7 @@ export function Select({
   const options = among.map((option) => (typeof option === "string" ? [option, option] : option));
   return (
     <Field {...labelled}>
-      <select class="in" name={name} value={value} onChange={(event) => onValue(event.currentTarget.value)}>
+      <select class="in" data-first name={name} value={value} onChange={(event) => onValue(event.currentTarget.value)}>
         {options.map(([value, text]) => (
           <option key={value} value={value}>
             {text}

@@ -51,7 +51,7 @@ function RunTable({ runs }: { runs: readonly Run[] }) {
   const heat = aligned(runs.map((run) => run.totals?.heatKwh ?? ""));
   return (
     <div class="scroll live">
-      <table class="tbl" data-list>
+      <table class="tbl stacked" data-list>
         <thead>
           <tr>
             <th>{w.run}</th>
@@ -79,7 +79,7 @@ function RunTable({ runs }: { runs: readonly Run[] }) {
                   <span class="under">{period(run)}</span>
                 </td>
                 <td class={`from-770 ${run.selector ? "mono" : "dim"}`}>{run.selector || w.allMeters}</td>
-                <td>
+                <td class="billing-run-state">
                   <RunState run={run} />
                   {run.corrects > 0 && <span class="under">{w.corrects(run.corrects)}</span>}
                   {run.correctedBy > 0 && <span class="under">{w.correctedBy(run.correctedBy)}</span>}

@@ -48,18 +48,18 @@ function StatementTable({ run, statements }: { run: Run; statements: readonly St
   const isCorrection = run.corrects > 0;
   return (
     <div class="scroll">
-      <table class="tbl" data-list>
+      <table class="tbl stacked" data-list>
         <thead>
           <tr>
             <th>{w.home}</th>
-            <th class="from-600">{w.account}</th>
+            <th class="wide">{w.account}</th>
             <th class="num from-770">
               {w.heat} <span class="u">kWh</span>
             </th>
             {isCorrection && <th class="num from-850">{w.before}</th>}
             <th class="num">{w.amount}</th>
             {isCorrection && <th class="num">{w.difference}</th>}
-            <th class={`bill-remark ${isCorrection ? "from-600" : ""}`}>{w.status}</th>
+            <th class="bill-remark">{w.status}</th>
           </tr>
         </thead>
         <tbody>
@@ -69,12 +69,15 @@ function StatementTable({ run, statements }: { run: Run; statements: readonly St
             return (
               <tr key={key} data-href={href}>
                 <td>
-                  <a class="med" href={href}>
+                  <a class="med billing-path" href={href}>
                     {path || key}
                   </a>
+                  <span class="under on-phone">
+                    {account} {name}
+                  </span>
                   {(statement.from !== run.from || statement.to !== run.to) && <span class="under">{period(statement)}</span>}
                 </td>
-                <td class="from-600">
+                <td class="wide">
                   {account || <span class="faint">{w.noAccount}</span>}
                   <span class="under">{name}</span>
                 </td>
@@ -90,7 +93,7 @@ function StatementTable({ run, statements }: { run: Run; statements: readonly St
                     {changed && <span class="under">{signed(statement.heatDifferenceKwh)} kWh</span>}
                   </td>
                 )}
-                <td class={isCorrection ? "from-600" : ""}>
+                <td class="own">
                   <Status status={statement.status} />
                   {problems.length > 0 && <p class="tiny bad">{remarksText(problems)}</p>}
                 </td>

@@ -74,7 +74,7 @@ export const w = words({
   problems: ["Problems", "问题"],
   heldRows: ["Held rows", "待复核"],
   difference: ["Difference", "差额"],
-  before: ["Before", "更正前"],
+  before: ["Billed before", "原金额"],
   shown: ["View", "显示"],
   reviewTab: (n: number) => [`Review, ${number(n)}`, `待复核 ${number(n)}`],
   problemsTab: (n: number) => [`Problems, ${number(n)}`, `问题 ${number(n)}`],

@@ -57,7 +57,7 @@ export function EditTable({ edits, onWithdraw }: { edits: readonly Edit[]; onWit
   const [chosen, choose] = useState<Edit>();
   return (
     <div class="scroll">
-      <table class="tbl">
+      <table class="tbl stacked">
         <thead>
           <tr>
             <th>{w.edit}</th>
@@ -70,12 +70,12 @@ export function EditTable({ edits, onWithdraw }: { edits: readonly Edit[]; onWit
         <tbody>
           {edits.map((edit) => (
             <tr key={edit.id}>
-              <td class="billing-edit">
+              <td class="own billing-edit">
                 <span class={edit.withdrawnAt ? "was" : ""}>{capital(editText(edit))}</span>
                 <span class="under">{edit.reason}</span>
                 {edit.withdrawnAt > 0 && <span class="under">{w.withdrawnBy(edit.withdrawnBy, dayAndTime(edit.withdrawnAt), edit.withdrawnReason)}</span>}
               </td>
-              <td>
+              <td class="grows">
                 {edit.author}
                 <span class="under">{dayAndTime(edit.enteredAt)}</span>
               </td>

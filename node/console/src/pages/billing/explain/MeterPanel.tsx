@@ -3,7 +3,8 @@ import { useState } from "preact/hooks";
 import type { BillRow } from "../../../api/generated/admin_pb";
 import { Billing, type MeterExplanation, type RunRow } from "../../../api/generated/billing_pb";
 import { at } from "../../../browser/places";
-import { counterName, unitName } from "../../../codes/bills";
+import { counterName, reasons, remarkText, unitName } from "../../../codes/bills";
+import { capital } from "../../../codes/problems";
 import { period } from "../../../format/days";
 import { decimal } from "../../../format/number";
 import { dayAndTime } from "../../../format/time";
@@ -70,7 +71,12 @@ function Row({ row, changed, previousUsedInUnit, changes }: RunRow & { row: Bill
           {decimal(row.usedInUnit)}
           <span class="u">{unit}</span>
         </span>
-        <Status status={row.status} remarks={row.remarks} />
+        <Status status={row.status} />
+        <ul class="billing-reasons">
+          {reasons(row.remarks).map((remark) => (
+            <li key={remark.text}>{capital(remarkText(remark))}</li>
+          ))}
+        </ul>
         <p class="tiny dim ends">{[row.path, row.account, period(row)].filter(Boolean).join(" · ")}</p>
         {(row.beginInUnit || row.endInUnit) && (
           <p class="tiny dim">{w.ends(w.end(decimal(row.beginInUnit), dayAndTime(row.beginAt)), w.end(decimal(row.endInUnit), dayAndTime(row.endAt)))}</p>

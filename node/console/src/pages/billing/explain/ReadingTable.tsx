@@ -42,7 +42,7 @@ export function ReadingTable({ meter, picked, onEdit }: Props) {
         </button>
       </div>
       <div class="scroll billing-readings" ref={box}>
-        <table class="tbl pad">
+        <table class="tbl pad stacked">
           <thead>
             <tr>
               <th>{w.time}</th>
@@ -60,8 +60,11 @@ export function ReadingTable({ meter, picked, onEdit }: Props) {
             {readings.map((reading) => (
               <tr key={readingKey(reading)} aria-selected={readingKey(reading) === picked || undefined}>
                 <td>{dayAndTime(reading.at)}</td>
-                <td class="num">{value(reading.valueInUnit)}</td>
-                <td>
+                <td class="num">
+                  {value(reading.valueInUnit)}
+                  <span class="u on-phone">{unitName(meter.unit)}</span>
+                </td>
+                <td class="own">
                   <span class="say">
                     <Shape kind={kindOf(reading)} />
                     {kindName(kindOf(reading))}
@@ -72,7 +75,7 @@ export function ReadingTable({ meter, picked, onEdit }: Props) {
                   {sourceName(reading.source)}
                   <span class="under">{reading.identity}</span>
                 </td>
-                <td>
+                <td class="own">
                   <div class="billing-acts">
                     {reading.raw.length > 0 && (
                       <button type="button" class="btn bare" onClick={() => open(opened?.at === reading.at ? undefined : reading)}>

@@ -7,10 +7,10 @@ import { decimal, signed } from "../../../format/number";
 import { Status } from "../../../parts/BillRows";
 import { useDownloads } from "../Downloads";
 import { w as billing } from "../words";
-import { itemName, perName, w } from "./words";
+import { itemName, w } from "./words";
 
 function calculation({ quantity, unit, price, periods, per }: Charge): string {
-  const factors = [unit && `${decimal(quantity)}\u00a0${unitName(unit)}`, price && decimal(price), periods && `${decimal(periods)}\u00a0${perName(per)}`];
+  const factors = [unit && `${decimal(quantity)}\u00a0${unitName(unit)}`, price && decimal(price), periods && w.periods(decimal(periods), per)];
   return factors.filter(Boolean).join(" × ");
 }
 

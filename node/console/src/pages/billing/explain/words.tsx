@@ -20,14 +20,16 @@ export const itemName = named({
   cap: ["Cap", "封顶减免"],
 });
 
-export const perName = named({ month: ["months", "个月"], year: ["years", "年"], term: ["terms", "个供暖季"] });
-
 export const w = words({
   title: ["Explanation", "计费依据"],
   live: (period: string) => [`As it is calculated now, ${period}`, `按当前数据计算，${period}`],
 
   // a statement
   days: (n: number) => [counted(n, "day"), `${number(n)} 天`],
+  periods: (count: string, per: string) => [
+    `${count}\u00a0${per}${count === "1" ? "" : "s"}`,
+    `${count}\u00a0${{ month: "个月", year: "年", term: "个供暖季" }[per] ?? per}`,
+  ],
   charge: ["Charge", "费用项目"],
   calculation: ["Calculation", "计算方式"],
   total: ["Total", "合计"],

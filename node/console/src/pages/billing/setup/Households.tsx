@@ -79,16 +79,19 @@ function HouseholdTable({ households, onOpen }: { households: readonly Household
     return (
       <tr key={`${JSON.stringify(household.place)} ${from}`}>
         {index === 0 && (
-          <td class="med billing-home" rowSpan={household.tenancies.length || 1}>
+          <td class="med own billing-home" rowSpan={household.tenancies.length || 1}>
             {household.path}
           </td>
         )}
-        <td>
+        <td class="grows">
           {account || <span class="faint">{w.vacant}</span>} <span class="dim">{name}</span>
           {(from || to) && <span class="under">{period({ from, to })}</span>}
         </td>
-        <td class="num">{decimal(area)}</td>
-        <td>
+        <td class="num">
+          {decimal(area)}
+          <span class="u on-phone">m²</span>
+        </td>
+        <td class="own">
           <div class="billing-acts">
             {!to && act(w.moveIn, {})}
             {from && act(w.remove, { from, isRemoval: true })}
@@ -100,7 +103,7 @@ function HouseholdTable({ households, onOpen }: { households: readonly Household
   };
   return (
     <div class="scroll">
-      <table class="tbl">
+      <table class="tbl stacked">
         <thead>
           <tr>
             <th>{billing.home}</th>

@@ -31,9 +31,9 @@ export function SetTariff({ known, all, onClose }: Props) {
         <Input label={w.currency} required placeholder="EUR, CNY" {...field("currency")} />
         <Input label={billing.first} kind="date" required disabled={Boolean(known)} {...field("from")} />
         <Input label={form.per === "term" ? billing.last : w.lastOpen} kind="date" required={form.per === "term"} min={form.from} {...field("last")} />
-        <Input label={w.whichHomes} placeholder="station=S1" {...field("selector")} />
-        <Select label={w.allocation} among={options(["", "meters", "area"], allocationName)} {...field("allocation")} />
       </div>
+      <Input label={w.whichHomes} class="ask" placeholder="station=S1" {...field("selector")} />
+      <Select label={w.allocation} class="ask" among={options(["", "meters", "area"], allocationName)} {...field("allocation")} />
       <div class="fields of-three ask">
         <Input label={w.heatPrice} kind="decimal" {...field("heatPrice")} />
         <Input label={w.coolingPrice} kind="decimal" {...field("coolingPrice")} />

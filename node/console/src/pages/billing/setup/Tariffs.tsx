@@ -83,7 +83,7 @@ function Prices({ tariff }: { tariff: Tariff }) {
 function TariffTable({ tariffs, onOpen }: { tariffs: readonly Tariff[]; onOpen: (open: Open) => void }) {
   return (
     <div class="scroll live">
-      <table class="tbl">
+      <table class="tbl stacked">
         <thead>
           <tr>
             <th>{w.tariff}</th>
@@ -101,10 +101,10 @@ function TariffTable({ tariffs, onOpen }: { tariffs: readonly Tariff[]; onOpen: 
                 <span class="under">{period(tariff)}</span>
                 <span class="under">{tariff.selector || w.allHomes}</span>
               </td>
-              <td>
+              <td class="own">
                 <Prices tariff={tariff} />
               </td>
-              <td>
+              <td class="own">
                 <div class="billing-acts">
                   <Act call={Billing.method.removeTariff} look="bare" onClick={() => onOpen({ tariff, isRemoval: true })}>
                     {w.remove}

@@ -71,7 +71,7 @@ export const w = words({
   prices: ["Prices", "单价"],
   heatPrice: ["Heat", "计量热价"],
   coolingPrice: ["Cooling", "计量冷价"],
-  perUnit: ["Per", "计价单位"],
+  perUnit: ["Price per", "计价单位"],
   fixed: ["Fixed part", "固定费用"],
   areaPrice: ["Per m²", "基本热价（每 m²）"],
   byArea: ["By area", "基本热价"],

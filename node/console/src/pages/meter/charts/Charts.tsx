@@ -1,5 +1,6 @@
 // Small charts under each other on one time axis, one hair through all, one tip. They are loaded when somebody opens a meter.
 import "./charts.css";
+import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type uPlot from "uplot";
 import type { Reading } from "../../../api/generated/admin_pb";
@@ -158,12 +159,13 @@ function Energy({ readings, days, frame }: { readings: readonly Reading[]; days?
   const ticks = scale(blocks.map((block) => block.height), true);
   return (
     <div class="plot">
-      <Title title={w.energy} unit={days ? w.aDay : w.anHour} />
-      <span class="legend">
-        {MARKED.filter((status) => blocks.some((block) => block.status === status)).map((status) => (
-          <Status key={status} status={status} />
-        ))}
-      </span>
+      <Title title={w.energy} unit={days ? w.aDay : w.anHour}>
+        <span class="legend">
+          {MARKED.filter((status) => blocks.some((block) => block.status === status)).map((status) => (
+            <Status key={status} status={status} />
+          ))}
+        </span>
+      </Title>
       <Canvas draw={(box) => drawBlocks(box, { ...frame, ticks }, blocks)} about={[blocks, frame.width]} />
     </div>
   );
@@ -184,10 +186,11 @@ function energy(readings: readonly Reading[], from: number, to: number, days?: r
   });
 }
 
-function Title({ title, unit }: { title: string; unit: string }) {
+function Title({ title, unit, children }: { title: string; unit: string; children?: ComponentChildren }) {
   return (
     <p class="name">
       <b>{title}</b> {unit}
+      {children}
     </p>
   );
 }
