@@ -9,6 +9,7 @@ mod alarms;
 mod backfill;
 mod backup;
 mod bad_input;
+mod billing;
 mod certificates;
 mod cloud;
 mod cluster;

@@ -22,6 +22,7 @@ pub const FILL: &str = "SET time_zone = '+00:00'; \
            (2, '2025-01-01', 1, '2025-01-01', 1, 1, 1, 3600000000, 0, 1, 'b', ''), \
            (2, '2025-02-01', 1, '2025-02-01', 1, 1, 1, 360000000, 0, 1, 'c', ''), \
            (77, '2025-01-05', 1, '2025-01-05', 1, 1, 1, 14400000, 0, 1, '', ''); \
+    INSERT INTO rollup_due SELECT 1, DATE(slot), meter_id, 1, slot FROM reading WHERE meter_id IN (1, 2); \
     INSERT INTO reading_day (meter_id, day, readings, first_slot, last_slot, energy_first_joule, energy_last_joule, identity_first, \
         identity_last, steps_back, doubts, worst_gap_s) \
     VALUES (2, '2025-01-20', 96, '2025-01-20 00:00', '2025-01-20 23:45', 3960000000, 3996000000, 'b', 'b', 0, 0, 900), \
@@ -110,7 +111,7 @@ async fn a_false_zero_is_not_billed_and_a_lasting_jump_is_held() {
         format!("{kwh} {}: {}", row["status"].as_str().expect("text"), codes.collect::<Vec<_>>().join(" "))
     };
     let rows: Vec<_> = bill["rows"].as_array().expect("rows").iter().map(summary).collect();
-    assert_eq!(rows, ["1240 measured: outliers-ignored", "1240 held: held unmeasured register-jumped linear"]);
+    assert_eq!(rows, ["1240 measured: outliers-ignored", "1240 held: held unmeasured register-jumped by-neighbours"]);
 }
 
 #[tokio::test]
