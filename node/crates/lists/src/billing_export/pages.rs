@@ -2,6 +2,7 @@
 //!
 //! All markup is in literals: every other text is escaped where it is written.
 
+use std::cmp::Ordering;
 use std::fmt::Write as _;
 
 use billing::Decimal;
@@ -263,9 +264,10 @@ impl Page {
             }
             self.sum(language.pick("Total", "合计"), &quantity(&statement.amount, currency), true);
             if is_changed {
-                let result = match statement.difference.starts_with('-') {
-                    true => language.pick("Difference, in your favour", "差额（应退）"),
-                    false => language.pick("Difference, to be paid", "差额（应补）"),
+                let result = match billing::number(&statement.difference).cmp(&Decimal::ZERO) {
+                    Ordering::Less => language.pick("Difference, in your favour", "差额（应退）"),
+                    Ordering::Equal => language.pick("Difference", "差额"),
+                    Ordering::Greater => language.pick("Difference, to be paid", "差额（应补）"),
                 };
                 self.sum(
                     language.pick("Billed before", "原账单金额"),

@@ -133,6 +133,14 @@ fn a_statement_shows_how_its_amount_comes_about() {
 }
 
 #[test]
+fn a_correction_says_who_owes_the_difference() {
+    for (difference, expected) in [("0.01", "Difference, to be paid|0.01"), ("0.00", "Difference|0.00")] {
+        let printed = Printed { statement: with!(printed().statement, difference: difference), ..printed() };
+        assert!(visible(&html("issued", Language::English, &printed)).contains(expected), "{expected}");
+    }
+}
+
+#[test]
 fn a_draft_is_marked_and_a_chinese_statement_has_no_english() {
     assert!(visible(&html("draft", Language::English, &printed())).contains("DRAFT"));
     assert!(tables::page_header(&run("draft")).starts_with("DRAFT"));
