@@ -76,7 +76,7 @@ async fn a_killed_node_leaves_a_run_that_is_drafted_again(office: &mut Office) {
 fn a_held_row_is_settled_before_the_run_is_issued(olga: &Clerk, admin: &Clerk) {
     olga.says("billing show 1", &["2 measured, 0 manual, 1 estimated, 1 held", "hearth billing rows 1 --status held"]);
     olga.says("billing rows 1 --status held", &["jump", "the register jumped", "hearth billing settle 1"]);
-    admin.is_refused("billing issue 1 --yes", "1 held row");
+    admin.is_refused("billing issue 1", "1 held row");
     let telegrams = [reading(12, register(12)), reading(13, register(13) + 800_000)].map(Reading::telegram);
     for subject in ["jump --run 1", "--account A-2 --run 1", "jump --month 2025-11"] {
         olga.says(&format!("billing explain {subject}"), &["used 600 kWh, held", &telegrams[0], &telegrams[1]]);

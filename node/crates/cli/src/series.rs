@@ -45,9 +45,9 @@ fn series_table(reply: &api::SeriesReply) -> String {
         let means = step.ranges.iter().map(|range| value(&range.quantity, range.mean, &range.unit));
         let texts = [used.collect::<Vec<_>>(), counters.collect(), means.collect()].map(|texts| texts.join(", "));
         let [used, counters, means] = texts;
-        [day(step.begin), step.readings.to_string(), used, status(step), counters, means]
+        [day(step.begin), step.readings.to_string(), used, counters, means, status(step)]
     };
-    table(["FROM", "READINGS", "USED", "STATUS", "COUNTERS", "MEAN"], &["READINGS"], reply.steps.iter().map(row))
+    table(["FROM", "READINGS", "USED", "COUNTERS", "MEAN", "STATUS"], &["READINGS"], reply.steps.iter().map(row))
 }
 
 /// One text where all counters agree; otherwise those that are not simply measured.

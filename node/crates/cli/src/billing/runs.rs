@@ -77,9 +77,12 @@ async fn calculate(request: api::DraftRunRequest, session: &Session) -> Result<a
             Ok(Some(api::DraftProgress { run: Some(run), .. })) => return Ok(run),
             Ok(Some(step)) => {
                 id = step.id;
-                bar.set_length(step.total);
+                if bar.message() != step.phase {
+                    bar.reset();
+                    bar.set_length(step.total);
+                    bar.set_message(step.phase);
+                }
                 bar.set_position(step.done);
-                bar.set_message(step.phase);
             }
             Ok(None) => break Failure::Unknown("the node stopped before the end of the run".to_owned()),
             Err(status) => break Failure::of_change(status),
@@ -105,8 +108,12 @@ pub async fn list(session: &Session, out: Out) -> Result<(), Failure> {
 
 pub async fn issue(args: Issue, session: &Session, out: Out) -> Result<(), Failure> {
     let run = get(args.run.run, session).await?;
-    confirm(&run_in_words(&run), "be issued, after which it cannot change", args.yes)?;
-    let request = api::RunRequest { run: run.id, version: args.if_version.unwrap_or(run.version) };
+    let mut request = api::RunRequest { run: run.id, version: run.version };
+    // The node refuses a version with something left to review, and says why: there is nothing to ask.
+    if run.totals.as_ref().is_none_or(is_reviewed) {
+        confirm(&run_in_words(&run), "be issued, after which it cannot change", args.yes)?;
+        request.version = args.if_version.unwrap_or(run.version);
+    }
     show(&session.billing().issue_run(request).await.map_err(Failure::of_change)?.into_inner(), session, out).await
 }
 
@@ -127,10 +134,13 @@ pub async fn show(run: &api::Run, session: &Session, out: Out) -> Result<(), Fai
     Ok(())
 }
 
+const fn is_reviewed(totals: &api::RunTotals) -> bool {
+    totals.held == 0 && totals.problems == 0
+}
+
 fn next_steps(run: &api::Run) -> Vec<String> {
     let (id, totals) = (run.id, run.totals.clone().unwrap_or_default());
     let (is_draft, is_issued) = (run.state == "draft", run.state == "issued");
-    let is_ready = totals.held == 0 && totals.problems == 0;
     let steps = [
         (run.state == "drafting", format!("wait for it; if it was interrupted: hearth billing draft {id}")),
         (is_draft && totals.held > 0, format!("review the held rows: hearth billing rows {id} --status held")),
@@ -139,7 +149,7 @@ fn next_steps(run: &api::Run) -> Vec<String> {
             format!("resolve the problems: hearth billing statements {id} --only problems"),
         ),
         (is_draft && totals.changed > 0, format!("see the differences: hearth billing statements {id} --only changed")),
-        (is_draft && is_ready && totals.rows > 0, format!("make it final: hearth billing issue {id}")),
+        (is_draft && is_reviewed(&totals) && totals.rows > 0, format!("make it final: hearth billing issue {id}")),
         (is_draft && totals.rows == 0, format!("check period and selector; to drop it: hearth billing discard {id}")),
         (is_issued && run.corrected_by == 0, format!("write it to a file: hearth billing export {id} run-{id}.xlsx")),
     ];
