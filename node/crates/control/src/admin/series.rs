@@ -146,15 +146,17 @@ impl Steps<'_> {
         bill: &MeterBill,
         parts: Vec<Days>,
     ) {
-        let last_read = bill.registers.history.ends().map_or(0, |(_, last)| last.at);
+        let (first_read, last_read) = bill.registers.history.ends().map_or((0, 0), |(first, last)| (first.at, last.at));
         let mut rows = bill.rows.iter().map(|(row, _)| row).peekable();
         for days in parts {
             let end = days.to.to_string();
             let rows: Vec<_> =
                 std::iter::from_fn(|| rows.next_if(|row| row.to <= end)).filter(|row| row.used.is_some()).collect();
             let (first, since) = (self.of(days.to.saturating_sub(1.day())).from, self.plant.bounds(days.from).0);
-            let Some(last) = rows.last().filter(|_| all.contains_key(&first) || self.fills_gaps && since < last_read)
-            else {
+            let Some(last) = rows.last().filter(|_| {
+                all.contains_key(&first)
+                    || self.fills_gaps && since < last_read && first_read < self.plant.bounds(days.to).0
+            }) else {
                 continue;
             };
             let counters = &mut all.entry(first).or_insert_with(|| self.empty(first)).counters;

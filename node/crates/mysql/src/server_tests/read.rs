@@ -261,6 +261,18 @@ async fn small_plant() -> Option<TestDatabase> {
              VALUES (2, '2026-01-09 07:00:00', 1, 'no-answer', 'three attempts', 3, '2026-01-09', 1, 1, 1)",
     )
     .await;
+    db.sql(
+        "INSERT INTO billing_run (run_id, from_day, to_day, selector, state, version, corrects, drafted_by, drafted_at, totals) VALUES \
+         (1, '2026-01-01', '2026-02-01', '', 'issued', 1, 0, '', '2026-02-02', ''), \
+         (2, '2026-01-01', '2026-02-01', '', 'issued', 1, 1, '', '2026-02-03', ''), \
+         (3, '2026-01-01', '2026-02-01', '', 'draft', 1, 2, '', '2026-02-04', '')",
+    )
+    .await;
+    db.sql(
+        "INSERT INTO billing_statement SELECT run_id, '', '', '', 'B1 / 101', 1, 'A', '', from_day, to_day, 31, run_id, 0, 'EUR', run_id, \
+         0, 0, 0, 0, '' FROM billing_run",
+    )
+    .await;
     Some(db)
 }
 
@@ -275,6 +287,7 @@ async fn the_documented_queries_give_right_answers() {
                 "C2|B2|102|b|NULL|NULL|NULL|no register",
             ],
         ),
+        ("What was billed", vec!["2|A|B1 / 101|2026-01-01|2026-02-01|2.000|2.000|EUR"]),
         ("Frozen meters", vec!["a|2|3600000"]),
         ("Delta-T by building", vec!["C1|B1|25.000"]),
         ("Worst communities", vec!["C2|0|1|0.0", "C1|1|0|100.0"]),

@@ -22,7 +22,7 @@ fn line(id: u64, name: &str) -> LineRow {
     }
 }
 
-fn meter(id: u64, name: &str, interval_s: u32) -> MeterRow {
+pub(super) fn meter(id: u64, name: &str, interval_s: u32) -> MeterRow {
     MeterRow {
         id,
         name: name.to_owned(),

@@ -9,6 +9,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use tonic::Status;
 
+use super::export::is_behind;
 use super::runs::{check_complete, show_run_row};
 use super::shared::{everything, failed};
 use crate::admin::Admin;
@@ -68,10 +69,6 @@ impl Admin {
         );
         let mut rows = store.rows_of_meters(run.id, &ids).await.map_err(failed)?;
         if request.meter.is_empty() {
-            let is_behind = |row: &api::BillRow, statement: &api::Statement| {
-                let is_own = row.path == statement.path && row.account == statement.account;
-                is_own || !statement.shares.is_empty() && !Place::of(&row.labels).is_home()
-            };
             rows.retain(|row| {
                 row.row.as_ref().is_some_and(|row| statements.iter().any(|statement| is_behind(row, statement)))
             });
