@@ -6,6 +6,7 @@ use protocol::api::admin as api;
 use raft_store::state::registry::PLACES;
 use vee::Status;
 
+use crate::charges::number;
 use crate::place::Place;
 use crate::units::Unit;
 
@@ -26,7 +27,7 @@ impl Groups {
         Self { by: by.to_owned(), unit, groups: BTreeMap::new(), sum: api::BillGroup::default() }
     }
 
-    /// Counts `row`, and tells it its group.
+    /// Counts `row`, which is shown in the unit already, and tells it its group.
     pub fn add(&mut self, row: &mut api::BillRow) {
         count(&mut self.sum, row);
         if !self.by.is_empty() {
@@ -55,7 +56,7 @@ impl Groups {
         let unit = self.unit;
         let shown = |group: api::BillGroup| api::BillGroup {
             unit: unit.name().to_owned(),
-            used_in_unit: unit.text(Some(group.used)),
+            used_in_unit: number(&group.used_in_unit).normalize().to_string(),
             ..group
         };
         (self.groups.into_values().map(shown).collect(), shown(self.sum))
@@ -65,6 +66,8 @@ impl Groups {
 fn count(group: &mut api::BillGroup, row: &api::BillRow) {
     group.rows += 1;
     group.used = group.used.saturating_add(row.used.unwrap_or(0));
+    // Of the rounded amounts, so that a spreadsheet gets the same sum.
+    group.used_in_unit = (number(&group.used_in_unit) + number(&row.used_in_unit)).to_string();
     group.to_check += u64::from(!row.remarks.is_empty());
     group.missing += u64::from(row.used.is_none());
     group.held += u64::from(row.status == Status::Held.name());

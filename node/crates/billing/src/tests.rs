@@ -189,7 +189,7 @@ fn places_with_the_same_number_are_added_up_apart_and_other_labels_together() {
         for (building, flat, kwh) in [("10", "401", 1), ("9", "401", 2), ("9", "401", 4), ("9", "", 8)] {
             let mut labels = place(building, "", flat).labels();
             labels.insert("riser".into(), "east".into());
-            groups.add(&mut api::BillRow { labels, used: Some(kwh * KWH), ..Default::default() });
+            groups.add(&mut api::BillRow { labels, used_in_unit: kwh.to_string(), ..Default::default() });
         }
         groups.finish().0.iter().map(|group| format!("{}: {}", group.name, group.used_in_unit)).collect::<Vec<_>>()
     };

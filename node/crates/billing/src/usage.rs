@@ -180,9 +180,12 @@ fn share(terms: Terms<'_>, tariff: &Tariff, (scope, days): (&Place, Days), membe
             share_amount(tariff, (counter, days), amount, &mut homes);
         }
     }
+    // A share by meters depends on the meters of all homes.
+    let weights = homes.iter().filter(|_| tariff.allocation == Allocation::Meters);
+    let worst = mains.iter().chain(weights).map(|slice| slice.status).max().unwrap_or(Status::Measured);
     for home in homes.into_iter().filter(|home| !home.shares.is_empty()) {
         home.meters.extend(mains.iter().flat_map(|main| &main.meters));
-        home.status = mains.iter().map(|main| main.status).fold(home.status, Status::max);
+        home.status = home.status.max(worst);
     }
 }
 

@@ -166,8 +166,10 @@ impl Steps<'_> {
                 None if !self.fills_gaps => continue,
                 _ => api::SeriesCounter { value: last.end.unwrap_or_default(), at: last.end_at, ..counter(quantity) },
             };
-            let mut remarks: Vec<_> = rows.iter().flat_map(|row| &row.remarks).cloned().collect();
-            remarks.dedup();
+            let mut remarks = Vec::new();
+            for remark in rows.iter().flat_map(|row| &row.remarks) {
+                remarks.extend((!remarks.contains(remark)).then(|| remark.clone()));
+            }
             let status = rows
                 .iter()
                 .filter_map(|row| vee::Status::named(&row.status))
