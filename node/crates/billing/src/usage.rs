@@ -173,7 +173,7 @@ fn share(terms: Terms<'_>, tariff: &Tariff, (scope, days): (&Place, Days), membe
     if missing.is_some() {
         return;
     }
-    for counter in CHARGED {
+    for counter in CHARGED.into_iter().filter(|counter| *counter == Counter::Energy || tariff.cooling_price.is_some()) {
         if let Some(amount) =
             mains.iter().filter_map(|main| main.kwh.get(&counter).copied()).reduce(|sum, kwh| sum + kwh)
         {

@@ -85,11 +85,8 @@ fn errors(data: &Data, histories: &[History], days: u64, is_open: bool, method: 
     for (readings, whole) in data.stations.iter().zip(histories) {
         let is_neighbour = |other: &&History| method == Method::Neighbours && !std::ptr::eq(*other, whole);
         let neighbours: Vec<&History> = histories.iter().filter(is_neighbour).collect();
-        let estimator = Estimator {
-            neighbours: &neighbours,
-            weather: (method == Method::DegreeDays).then_some(&data.weather),
-            ..Estimator::default()
-        };
+        let estimator =
+            Estimator { neighbours: &neighbours, weather: (method == Method::DegreeDays).then_some(&data.weather) };
         let is_winter = |begin: &&u64| data.winter_days.binary_search(&(**begin + (days - 1) * DAY)).is_ok();
         let gaps = data.winter_days.iter().filter(is_winter).map(|begin| (*begin, begin + days * DAY));
         errors.extend(gaps.filter_map(|gap| error(readings, whole, gap, is_open, estimator, method)));

@@ -211,12 +211,11 @@ impl Walk<'_> {
         if self.history.unconfirmed.contains(&before) {
             self.part.note(Remark::Unconfirmed { since: before });
         }
-        let estimator = if next.is_known { self.estimator.within(span) } else { self.estimator };
         let [begin, end] = [from.max(before), to.min(after)].map(|at| {
             if at == before || at == after {
                 return (at, if at == before { 0 } else { amount });
             }
-            let (share, method) = estimator.scale(amount, span, (before, at));
+            let (share, method) = self.estimator.scale(amount, span, (before, at));
             if next.is_known {
                 self.part.note(Remark::Interpolated { before, after, method });
             }

@@ -20,8 +20,6 @@ pub enum Method {
 pub struct Estimator<'a> {
     /// Meters that share the weather and the supply, and preferably not the line: those fail together.
     pub neighbours: &'a [&'a History],
-    /// How far apart the neighbours' readings are. They say nothing about the time between two readings that are no further apart.
-    pub neighbours_step: u64,
     pub weather: Option<&'a DegreeDays>,
 }
 
@@ -40,11 +38,6 @@ fn median(mut ratios: Vec<f64>) -> Option<f64> {
 }
 
 impl Estimator<'_> {
-    /// What is of use for a moment between two readings.
-    pub(crate) const fn within(self, (before, after): Span) -> Self {
-        if after - before > self.neighbours_step { self } else { Self { neighbours: &[], ..self } }
-    }
-
     /// The consumption in `wanted`, if `amount` was used in `known`.
     pub(crate) fn scale(&self, amount: i64, known: Span, wanted: Span) -> (i64, Method) {
         let spans = [known, wanted];

@@ -93,7 +93,7 @@ pub(crate) enum Tail {
 }
 
 /// Between two readings that are at most this far apart, consumption counts as steady. The longest day has 25 hours.
-pub const STEADY: u64 = DAY + 2 * HOUR;
+pub(crate) const STEADY: u64 = DAY + 2 * HOUR;
 
 impl History {
     /// The first and the last good reading.

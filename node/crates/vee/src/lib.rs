@@ -22,7 +22,7 @@ pub use consumption::{Boundary, Part, Remark, Status, consumption};
 pub use degree_days::DegreeDays;
 pub use editing::{Edits, Exchange};
 pub use estimation::{Estimator, Method};
-pub use history::{Event, History, Reading, STEADY, Source};
+pub use history::{Event, History, Reading, Source};
 pub use plausibility::Limits;
 
 const HOUR: u64 = 3_600_000;

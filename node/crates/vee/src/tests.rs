@@ -146,13 +146,7 @@ fn neighbours_come_before_degree_days_and_those_before_time() {
     let means = (-20..40).map(f64::from).map(|days| (day(days), day(days + 1.0), if days < 30.0 { 10.0 } else { 0.0 }));
     let weather = DegreeDays::new(means);
     let with = |neighbours: &[&History], weather| {
-        let part = consumption(
-            &history,
-            (day(0.0), day(30.0)),
-            true,
-            Estimator { neighbours, weather, neighbours_step: STEADY },
-        )
-        .remove(0);
+        let part = consumption(&history, (day(0.0), day(30.0)), true, Estimator { neighbours, weather }).remove(0);
         let [Remark::Interpolated { method, .. }] = part.remarks[..] else { return None };
         Some(((part.used? + KWH / 2) / KWH, method))
     };

@@ -132,6 +132,7 @@ impl<'a> Loader<'a> {
             self.load(store, meters.iter().map(|meter| (meter.place.id, meter.edits.as_slice())), near).await?;
         let mut further = BTreeMap::<Days, Vec<u64>>::new();
         for (meter, loaded) in meters.iter().zip(all.values_mut()) {
+            loaded.validated = self.validate(loaded);
             loaded.days = self.needed(meter, &loaded.validated.history, period);
             for more in
                 [Days::new(loaded.days.from, near.from), Days::new(near.to, loaded.days.to)].into_iter().flatten()
@@ -156,21 +157,20 @@ impl<'a> Loader<'a> {
         Ok(all.into_iter().map(validated).collect())
     }
 
-    /// Of these days only.
+    /// Of these days only. Each meter comes with the days of which every reading is wanted.
     pub async fn within(
         &self,
         store: &mut BillingStore,
-        meters: &[u64],
+        meters: &[(u64, BTreeSet<Date>)],
         days: Days,
     ) -> Result<BTreeMap<u64, History>, DatabaseError> {
-        let edits = by_meter(store.edits_in_effect(meters).await?, |edit| edit.message.meter_id);
-        let meters = meters.iter().map(|meter| (*meter, edits.get(meter).map_or(&[][..], Vec::as_slice)));
-        Ok(self
-            .load(store, meters, days)
-            .await?
-            .into_iter()
-            .map(|(meter, loaded)| (meter, loaded.validated.history))
-            .collect())
+        let ids: Vec<u64> = meters.iter().map(|(meter, _)| *meter).collect();
+        let edits = by_meter(store.edits_in_effect(&ids).await?, |edit| edit.message.meter_id);
+        let with_edits = ids.iter().map(|meter| (*meter, edits.get(meter).map_or(&[][..], Vec::as_slice)));
+        let mut all = self.load(store, with_edits, days).await?;
+        let single = meters.iter().flat_map(|(meter, days)| days.iter().map(|day| (*meter, *day)));
+        add(&mut all, store.readings_of_days(self.counter, single.collect(), self.zone).await?);
+        Ok(all.iter().map(|(meter, loaded)| (*meter, self.validate(loaded).history)).collect())
     }
 
     async fn load<'e>(
@@ -185,9 +185,6 @@ impl<'a> Loader<'a> {
         }
         let ids: Vec<u64> = all.keys().copied().collect();
         add(&mut all, store.registers(self.counter, &ids, days, self.zone).await?);
-        for loaded in all.values_mut() {
-            loaded.validated = self.validate(loaded);
-        }
         Ok(all)
     }
 

@@ -28,7 +28,7 @@ use protocol::api::admin as api;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
 pub use rows::show_in;
-use vee::{DegreeDays, Estimator, History, Part, STEADY};
+use vee::{DegreeDays, Estimator, History, Part};
 
 /// Meters that are calculated together.
 pub const PAGE_METERS: usize = 500;
@@ -87,18 +87,19 @@ impl Calculator {
         let registers = loader.around(store, meters, self.period).await?;
         let weather = (counter == Counter::Energy).then_some(&self.weather);
         let pieces = |meter, history: &History, neighbours: &[&History]| {
-            self.pieces(meter, counter, cuts, history, Estimator { neighbours, neighbours_step: STEADY, weather })
+            self.pieces(meter, counter, cuts, history, Estimator { neighbours, weather })
         };
         let mut all: Vec<_> = meters
             .iter()
             .zip(registers)
             .map(|(meter, registers)| (*meter, pieces(meter, &registers.history, &[]), registers))
             .collect();
-        let mut with_gaps: Vec<_> =
-            all.iter_mut().filter(|(_, pieces, _)| pieces.iter().any(|piece| neighbours::help(&piece.part))).collect();
-        let wanted: Vec<_> = with_gaps.iter().map(|(meter, _, registers)| (*meter, registers)).collect();
+        let gaps: Vec<_> =
+            all.iter().map(|(_, pieces, _)| neighbours::gap_ends(pieces.iter().map(|piece| &piece.part))).collect();
+        let with_gaps = all.iter().zip(&gaps).filter(|(_, ends)| !ends.is_empty());
+        let wanted: Vec<_> = with_gaps.map(|((meter, _, registers), ends)| (*meter, registers, ends)).collect();
         let near = neighbours::Neighbours::load(store, &loader, &wanted, self.period).await?;
-        for (meter, estimated, registers) in &mut with_gaps {
+        for ((meter, estimated, registers), _) in all.iter_mut().zip(&gaps).filter(|(_, ends)| !ends.is_empty()) {
             *estimated = pieces(meter, &registers.history, &near.of(meter));
         }
         let unread = all.iter().filter(|(_, pieces, _)| pieces.iter().any(|piece| piece.part.used.is_none()));

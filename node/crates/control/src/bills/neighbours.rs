@@ -4,9 +4,10 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{BUILDING, Days, Place};
+use jiff::civil::Date;
 use mysql::{BillingStore, DatabaseError};
 use raft_store::state::UnixMillis;
-use vee::{History, Part, Remark, STEADY};
+use vee::{History, Part, Remark};
 
 use super::PAGE_METERS;
 use super::histories::{Loader, Registers, widened};
@@ -26,13 +27,14 @@ pub(super) struct Neighbours {
     histories: BTreeMap<u64, History>,
 }
 
-/// Whether neighbours could improve the estimate of `part`.
-pub(super) fn help(part: &Part) -> bool {
-    part.remarks.iter().any(|remark| match *remark {
-        Remark::Interpolated { before, after, .. } => after - before > STEADY,
-        Remark::Unmeasured { .. } | Remark::Silent { .. } => true,
-        _ => false,
-    })
+/// The times of the readings between which, or after which, something of `parts` is estimated.
+pub(super) fn gap_ends<'a>(parts: impl Iterator<Item = &'a Part>) -> BTreeSet<u64> {
+    let ends = parts.flat_map(|part| &part.remarks).filter_map(|remark| match *remark {
+        Remark::Interpolated { before, after, .. } | Remark::Unmeasured { before, after, .. } => Some([before, after]),
+        Remark::Silent { since, .. } => Some([since; 2]),
+        _ => None,
+    });
+    ends.flatten().collect()
 }
 
 fn position(meter: &Meter) -> Position {
@@ -40,27 +42,33 @@ fn position(meter: &Meter) -> Position {
 }
 
 impl Neighbours {
+    /// Each of `meters` comes with its [`gap_ends`]. On those days every reading of its neighbours counts, not only the first and last.
     pub async fn load(
         store: &mut BillingStore,
         loader: &Loader<'_>,
-        meters: &[(&Meter, &Registers)],
+        meters: &[(&Meter, &Registers, &BTreeSet<u64>)],
         period: Days,
     ) -> Result<Self, DatabaseError> {
         let (mut neighbours, mut days) = (Self::default(), period);
-        for (meter, registers) in meters {
+        let mut single = BTreeMap::<u64, BTreeSet<Date>>::new();
+        for (meter, registers, ends) in meters {
             if let Some((first, last)) = registers.history.ends() {
                 let [first, last] = [first.at, last.at].map(|at| loader.zone.day_of(UnixMillis(at)));
                 days = Days { from: days.from.min(first), to: days.to.max(last) };
             }
-            if let Entry::Vacant(unknown) = neighbours.near.entry(position(meter)) {
-                let (building, line) = unknown.key();
-                let mut near = store.meters_near(building, None, NEAREST).await?;
-                near.extend(store.meters_near(building, Some(line), NEAREST).await?);
-                unknown.insert(near.into_iter().collect());
-            }
+            let near = match neighbours.near.entry(position(meter)) {
+                Entry::Occupied(known) => known.into_mut(),
+                Entry::Vacant(unknown) => {
+                    let (building, line) = unknown.key();
+                    let mut near = store.meters_near(building, None, NEAREST).await?;
+                    near.extend(store.meters_near(building, Some(line), NEAREST).await?);
+                    unknown.insert(near.into_iter().collect())
+                }
+            };
+            let gap_days: Vec<Date> = ends.iter().map(|at| loader.zone.day_of(UnixMillis(*at))).collect();
+            near.iter().for_each(|other| single.entry(*other).or_default().extend(&gap_days));
         }
-        let all: BTreeSet<u64> = neighbours.near.values().flatten().copied().collect();
-        for page in Vec::from_iter(all).chunks(PAGE_METERS) {
+        for page in Vec::from_iter(single).chunks(PAGE_METERS) {
             neighbours.histories.extend(loader.within(store, page, widened(days, MARGIN_DAYS)).await?);
         }
         Ok(neighbours)
