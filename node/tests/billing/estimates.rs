@@ -1,6 +1,8 @@
 //! A silent meter is estimated by the best method there is, and its row names it.
 
-use super::office::{NOVEMBER, Office, daily};
+use protocol::meter::Quality;
+
+use super::office::{NOVEMBER, Office, Reading, daily, reading};
 
 /// 3 °C, and -12 °C from 21 November on.
 const fn is_cold(day: i64) -> bool {
@@ -14,7 +16,16 @@ fn register(mild: i64) -> impl Fn(i64) -> i64 {
 
 #[tokio::test]
 async fn an_estimate_comes_from_neighbours_else_from_degree_days_else_is_linear() {
-    let meters = ["silent,Elm,1,1,", "left,Elm,1,2,", "right,Elm,1,3,", "above,Elm,1,4,"].map(str::to_owned);
+    let meters = [
+        "silent,Elm,1,1,",
+        "left,Elm,1,2,",
+        "right,Elm,1,3,",
+        "above,Elm,1,4,",
+        "gap,Oak,1,1,",
+        "hourly,Oak,1,2,",
+        "tenfold,Oak,1,3,",
+    ]
+    .map(str::to_owned);
     let Some(office) = Office::open(&meters).await else { return };
     let clerk = &office.admin;
     office.store(&[("silent", daily(-31..=20, register(30)))]);
@@ -39,4 +50,52 @@ async fn an_estimate_comes_from_neighbours_else_from_degree_days_else_is_linear(
         &[("left", 10), ("right", 55), ("above", 20)].map(|(name, mild)| (name, daily(-31..=49, register(mild)))),
     );
     assert_eq!(row(), "1200|estimated|last-read by-neighbours");
+
+    the_next_run_says_that_an_issued_estimate_was_off(&office);
+    a_gap_of_hours_follows_the_hours_of_a_neighbour(&office);
+    a_change_of_unit_long_ago_still_holds_the_row(&office).await;
+}
+
+fn the_next_run_says_that_an_issued_estimate_was_off(office: &Office) {
+    let clerk = &office.admin;
+    clerk.run(&format!("billing draft {NOVEMBER} --for name=silent"));
+    clerk.run("billing issue 1 --yes");
+    office.store(&[("silent", daily(21..=49, |day| register(30)(day) + day - 20))]);
+    clerk.run("billing draft --from 2025-12-01 --to 2025-12-11 --for name=silent");
+    clerk.says("billing rows 2", &["610 kWh", "issued run 1 ended with another value"]);
+    clerk.run("billing correct 1");
+    clerk.run("billing issue 3 --yes");
+    clerk.run("billing draft 2");
+    assert!(!clerk.run("billing rows 2").contains("ended with another value"));
+}
+
+/// 1 kWh an hour until noon, then 4. The meter is not read from noon of 1 January to noon of the next day.
+fn a_gap_of_hours_follows_the_hours_of_a_neighbour(office: &Office) {
+    let at = |hour: i64| {
+        let kwh = 9_000 + hour / 24 * 60 + hour % 24 + 3 * (hour % 24 - 12).max(0);
+        Reading { minutes: hour % 24 * 60, ..reading(60 + hour / 24, kwh) }
+    };
+    let around_gap = (0..96).filter(|hour| !(37..60).contains(hour));
+    office.store(&[("gap", around_gap.map(at).collect()), ("hourly", (0..96).map(at).collect())]);
+    let rows = office.admin.list(
+        "report bill --from 2026-01-01 --to 2026-01-02 --for name=gap",
+        "rows",
+        "used_in_unit remarks",
+    );
+    assert_eq!(rows, ["60|estimated by-neighbours"], "42 kWh would be linear");
+}
+
+async fn a_change_of_unit_long_ago_still_holds_the_row(office: &Office) {
+    let mut readings = daily(-60..=49, |day| (20_000 + 100 * day) * if day < -40 { 1 } else { 10 });
+    readings
+        .iter_mut()
+        .filter(|reading| reading.day == -40)
+        .for_each(|reading| reading.quality = Quality::UNIT_CHANGED);
+    office.store(&[("tenfold", readings)]);
+    office.roll_up().await;
+    // Months would wait for `mysql.rollup_settle`.
+    office.sql("UPDATE rollup_due SET marked_at = '2026-01-01'");
+    office.until("SELECT COUNT(*) = 0 FROM rollup_due WHERE span = 2").await;
+    let rows = office.admin.list(&format!("report bill {NOVEMBER} --for name=tenfold"), "rows", "used_in_unit remarks");
+    assert_eq!(rows, ["3000|held unit-changed"]);
 }
