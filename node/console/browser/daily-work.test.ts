@@ -41,11 +41,10 @@ test("a meter for which another one answers is missing, with the bytes that were
   await shows(page, "Nothing is missing");
 });
 
-test("a bill names every meter, and those that need a look", async () => {
+test("a bill of last month has no row for meters that were added today", async () => {
   const page = await visitor.logIn("/reports");
   await shows(page, "Calculate bill");
   await page.locator("form .btn.main").click();
-  await shows(page, "12 rows, 12 to check");
-  await shows(page, "never read");
+  await shows(page, "none existed in this period");
   await isUsable(page);
 });

@@ -60,10 +60,15 @@ export class Demo {
     this.hearth("user", "set", name, "--role", role, "--area", area, "--password-file", join(this.outer, "password"));
   }
 
+  /** Writes a file that goes with the demo, and gives its path. */
+  file(name: string, text: string): string {
+    const file = join(this.outer, name);
+    writeFileSync(file, text);
+    return file;
+  }
+
   importLines(csv: string): void {
-    const file = join(this.outer, "lines.csv");
-    writeFileSync(file, csv);
-    this.hearth("line", "import", file);
+    this.hearth("line", "import", this.file("lines.csv", csv));
   }
 
   /** Where the first node serves the console. */

@@ -511,13 +511,13 @@ export const ROWS: Table = {
 };
 
 export const ACTS: Table = {
-  "reading-entered": [{ zh: "录入热表 {meter} 的读数：{time} {counter} {value}" }],
-  "reading-corrected": [{ zh: "更正热表 {meter} 的读数：{time} {counter} 由 {before} 改为 {value}" }],
-  "void-readings": [{ zh: "作废热表 {meter} 的读数：{counter}，{from} 至 {to}" }],
-  "exchange-entered": [{ zh: "登记热表 {meter} 换表：{time} {counter} 旧表止码 {last}，新表起码 {first}，新表号 {serial}" }],
-  "billing-file-imported": [{ zh: "从文件 {file} 导入 {kind}：{rows} 行" }],
+  "reading-entered": [{ zh: "录入热表 {meter} 的读数：{time} {counter|term} {value}" }],
+  "reading-corrected": [{ zh: "更正热表 {meter} 的读数：{time} {counter|term} 由 {before} 改为 {value}" }],
+  "void-readings": [{ zh: "作废热表 {meter} 的读数：{counter|term}，{from} 至 {to}" }],
+  "exchange-entered": [{ zh: "登记热表 {meter} 换表：{time} {counter|term} 旧表止码 {last}，新表起码 {first}，新表号 {serial}" }],
+  "billing-file-imported": [{ zh: "从文件 {file} 导入 {kind|term}：{rows} 行" }],
   "meter-assigned": [{ zh: "设置热表 {meter} 在 {from} 至 {to} 的归属：{labels}" }],
-  "row-settled": [{ zh: "核定热表 {meter} 在 {from} 至 {to} 的用量：{counter} 由 {before} 定为 {amount}" }],
+  "row-settled": [{ zh: "核定热表 {meter} 在 {from} 至 {to} 的用量：{counter|term} 由 {before} 定为 {amount}" }],
   "edit-withdrawn": [{ zh: "撤销修改 {edit}：{what}" }],
   "household-set": [{ zh: "设置住户 {path}，自 {from} 起：{values}" }],
   "household-entry-cancelled": [{ zh: "撤销住户 {path} 自 {from} 起的记录" }],

@@ -1,0 +1,174 @@
+// A month's bills, from the history of a previous system to a correction. The tests are steps of one story.
+import type { ElementHandle, Page } from "puppeteer-core";
+import { expect, test } from "vitest";
+import { isLoaded, isUsable, textOf, visits } from "./visitor";
+
+const visitor = visits();
+
+const DAY = 86_400_000;
+const NOVEMBER = Date.parse("2024-11-01T00:00Z");
+
+/** The registers at the midnight that begins a day of November; day 0 is the 1st. They count 10, 20, 30 and 40 kWh a day. */
+const REGISTERS: Readonly<Record<string, (day: number) => number>> = {
+  // One spike.
+  "line-001-m001": (day) => (day === 9 ? 99_999_999 : 1_000 + 10 * day),
+  // A lasting jump.
+  "line-001-m002": (day) => 2_000 + 20 * day + (day > 19 ? 500_000 : 0),
+  // Exchanged at noon of the 15th, at 3,435 kWh, for a device that showed 700,000.
+  "line-001-m003": (day) => (day > 14 ? 699_565 : 3_000) + 30 * day,
+  "line-001-m004": (day) => 4_000 + 40 * day,
+};
+
+function history(): string {
+  const days = Array.from({ length: 55 }, (_, index) => index - 15);
+  const rows = Object.entries(REGISTERS).flatMap(([meter, register]) =>
+    days.map((day) => `${meter},${new Date(NOVEMBER + day * DAY).toISOString()},${register(day)}`),
+  );
+  return ["meter,time,energy [kWh]", ...rows].join("\n");
+}
+
+const HOUSEHOLDS = ["1-101", "1-102", "1-201", "1-202"].map((flat) => `north,S1,garden-1,1,1,${flat},A${flat},80`);
+
+/** Waits for a text, which may go over several elements. Where it does not come, the error says what is there instead. */
+async function reads(page: Page, selector: string, text: string): Promise<void> {
+  const found = () => page.$$eval(`${selector}:not([inert] *)`, (parts) => parts.map((part) => part.textContent.replaceAll("\u00a0", " ")).join("\n"));
+  await expect.poll(found, { timeout: 20_000 }).toContain(text);
+}
+
+const press = (page: Page, text: string, within = "main") => page.locator(`${within} :is(a, button):not([inert] *)::-p-text(${text})`).click();
+
+/** Fills the fields of the open dialog by their names, and sends it. */
+async function send(page: Page, fields: Record<string, string> = {}): Promise<void> {
+  await page.waitForSelector("dialog form");
+  for (const [name, value] of Object.entries(fields)) await page.locator(`dialog [name=${name}]`).fill(value);
+  await page.locator("dialog .row.end :is(.main, .risk)").click();
+}
+
+async function answer(page: Page, fields: Record<string, string> = {}): Promise<void> {
+  await send(page, fields);
+  await page.waitForSelector("dialog", { hidden: true }).catch(async (cause: unknown) => {
+    throw new Error(await textOf(page, "dialog"), { cause });
+  });
+}
+
+async function upload(page: Page, name: string, text: string): Promise<void> {
+  const input = (await page.waitForSelector("input[type=file]")) as ElementHandle<HTMLInputElement>;
+  await input.uploadFile(visitor.demo.file(name, text));
+}
+
+/** The file that the page gives to the user when a button is pressed. */
+async function downloaded(page: Page, button: string, within: string): Promise<string> {
+  const caught = await page.evaluateHandle(() => ({
+    text: new Promise<string>((resolve) => {
+      URL.createObjectURL = (file) => {
+        resolve((file as Blob).text());
+        return "";
+      };
+      HTMLAnchorElement.prototype.click = () => {};
+    }),
+  }));
+  await press(page, button, within);
+  return caught.evaluate(({ text }) => text);
+}
+
+test("a history, households and a tariff are entered; a file with an error stores nothing", async () => {
+  const page = await visitor.logIn("/billing?tab=import");
+  await upload(page, "wrong.csv", `${history()}\nline-001-m004,2024-12-20T00:00:00Z,many`);
+  await reads(page, "main", "wrong.csv has 1 error. Nothing was stored.");
+  await reads(page, ".note.miss", "row 222");
+  await upload(page, "history.csv", history());
+  await reads(page, "main", "220 rows, 220 readings to store");
+  await press(page, "Import…");
+  await answer(page, { reason: "previous system" });
+  await reads(page, "main", "220 readings stored");
+
+  await page.select("[name=kind]", "households");
+  await upload(page, "households.csv", ["region,station,community,building,unit,household,account,area", ...HOUSEHOLDS].join("\n"));
+  await reads(page, "main", "4 households to store");
+  await press(page, "Import…");
+  await answer(page);
+  await press(page, "Households", ".billing-tabs");
+  await press(page, "Move in…", "tbody tr:first-child");
+  await answer(page, { day: "2024-11-16", account: "B1-101", name: "Li Wei" });
+  await reads(page, "tbody", "until 2024-11-15");
+
+  await press(page, "Tariffs", ".billing-tabs");
+  await press(page, "Add a tariff…");
+  await send(page, { name: "Standard", currency: "EUR", from: "2024-01-01", last: "2024-11-30", heatPrice: "0,10" });
+  await reads(page, "dialog [role=alert]", '"0,10" is not understood');
+  await answer(page, { heatPrice: "0.10" });
+  await reads(page, "tbody", "2024-01-01 to 2024-11-30");
+});
+
+test("an operator drafts a run and settles its held rows, and may not issue it", async () => {
+  visitor.demo.addUser("clerk", "operator");
+  const page = await visitor.logIn("/billing", "clerk");
+  await page.setViewport({ width: 1280, height: 900 });
+  await press(page, "Draft a run…");
+  await answer(page, { first: "2024-11-01", last: "2024-11-30", selector: "building=1" });
+  await reads(page, ".billing-tabs", "Review, 2");
+  await reads(page, ".billing-row.held", "The register jumped");
+  await page.waitForSelector(".billing-curve .curve-break");
+  await page.waitForSelector('main button[aria-disabled=true][title="Needs the role engineer"]');
+  await isUsable(page);
+
+  await press(page, "line-001-m003", ".side");
+  await reads(page, ".billing-meter h2", "line-001-m003");
+  await press(page, "Record an exchange…");
+  await answer(page, { time: "2024-11-15T12:00", value: "3435", firstValue: "700000", reason: "work order 17" });
+  await reads(page, ".billing-tabs", "Review, 1");
+  await reads(page, ".billing-meter h2", "line-001-m002");
+  await press(page, "Give an amount…");
+  await answer(page, { amount: "0.7", unit: "MWh", reason: "agreed with the tenant" });
+  await reads(page, "main", "No row is held for review.");
+  await reads(page, ".billing-totals", "310.00 EUR");
+  await reads(page, ".billing-totals", "3,100 kWh");
+});
+
+test("the reviewed run is issued, and a corrected reading gives a correction with the difference", async () => {
+  const page = await visitor.logIn("/billing");
+  await press(page, "Run 1");
+  await press(page, "Issue…");
+  await answer(page);
+  await reads(page, ".billing-state", "Issued by dispatcher");
+  await press(page, "Download…");
+  expect(await downloaded(page, "Statements", "dialog")).toMatch(/B1-101.*,15\.00/);
+  await press(page, "Close", "dialog");
+
+  await page.locator(".billing-find").fill("A1-202");
+  await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);
+  await page.locator("tbody td.num.nowrap").click();
+  await reads(page, ".billing-statement", "1,200 kWh × 0.1");
+  await page.locator("::-p-xpath(//tr[td='2024-12-01 00:00']//button[.='Correct…'])").click();
+  await answer(page, { value: "5230", reason: "photo of the customer" });
+  await reads(page, ".billing-note", "The issued run stays as it is.");
+  await page.waitForSelector(".billing-curve figcaption .curve-replaced");
+  await reads(page, ".billing-statement", "Total120.00");
+  await page.setViewport({ width: 390, height: 800 });
+  await isLoaded(page);
+  await isUsable(page);
+  await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth);
+  await page.setViewport({ width: 1280, height: 900 });
+
+  await press(page, "Run 1", ".crumbs");
+  await press(page, "Draft a correction…");
+  await answer(page);
+  await reads(page, ".billing-tabs", "Differences, 1");
+  await reads(page, "tbody", "+3.00+30 kWh");
+  await press(page, "Issue…");
+  await answer(page);
+  await press(page, "corrects run 1");
+  await reads(page, ".billing-state", "corrected by run 2");
+  await reads(page, ".billing-totals", "310.00 EUR");
+});
+
+test("a report has the cluster's sums in the chosen unit, also in its file", async () => {
+  const page = await visitor.logIn("/reports?from=2024-11-01&to=2024-11-30&for=building%3D1&unit=MWh&by=account");
+  await reads(page, ".lead", "3.13 MWh used");
+  expect(await downloaded(page, "Download CSV", "main")).toContain("B1-101,1,0.15,");
+  await press(page, "Each meter");
+  await reads(page, "tbody", "1 false reading ignored");
+  await isUsable(page);
+  await press(page, "line-001-m001");
+  await reads(page, ".billing-readings", "99,999.999MWhignored as false");
+});
