@@ -23,6 +23,11 @@ const FIRST_COLUMNS: [&str; 14] = [
     "id", "name", "at", "slot", "begin", "meter", "meter_id", "line", "line_id", "kind", "reason", "due", "action",
     "state",
 ];
+/// The same for the row of a bill, whose columns billing systems may count: fields that were added later come behind them.
+const FIRST_BILL_COLUMNS: [&str; 13] = [
+    "begin", "meter", "meter_id", "line", "begin_at", "end", "end_at", "identity", "labels", "part", "remarks",
+    "removed", "used",
+];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];
 
@@ -101,9 +106,8 @@ fn cells(value: &Value) -> Cells {
         other => cells.push(("value".to_owned(), cell(other))),
     }
     // The sort is stable: all other columns stay in the order of their names.
-    cells.sort_by_key(|(column, _)| {
-        FIRST_COLUMNS.iter().position(|first| first == column).unwrap_or(FIRST_COLUMNS.len())
-    });
+    let first = if value.get("begin_at").is_some() { FIRST_BILL_COLUMNS.as_slice() } else { FIRST_COLUMNS.as_slice() };
+    cells.sort_by_key(|(column, _)| first.iter().position(|first| first == column).unwrap_or(first.len()));
     cells
 }
 
@@ -245,5 +249,12 @@ mod tests {
         let first = item_table(&json!({"a": 1, "b": 2}));
         let next = item_table(&json!({"b": 3, "c": 4})).with_columns(&first.columns);
         assert_eq!(next.text(false), ",3\r\n");
+    }
+
+    #[test]
+    fn the_columns_of_a_bill_keep_their_released_positions() {
+        let columns = item_table(&json::message(&api::BillRow::default())).columns.join(",");
+        let released = "begin,meter,meter_id,line,begin_at,end,end_at,identity,labels,part,remarks,removed,used,";
+        assert!(columns.starts_with(released), "{columns}");
     }
 }
