@@ -220,14 +220,7 @@ impl BillingStore {
         after: Option<&api::BillRow>,
         limit: u32,
     ) -> Result<Vec<api::RunRow>, DatabaseError> {
-        let (table, after) = ("billing_row FORCE INDEX (by_order)", after.map(row_sort_key).unwrap_or_default());
-        self.messages(
-            table,
-            run,
-            &format!("sort_key > {} ORDER BY sort_key LIMIT {limit}", key_list([after])),
-            Vec::new(),
-        )
-        .await
+        self.after("billing_row FORCE INDEX (by_order)", run, after.map(row_sort_key), limit).await
     }
 
     /// The next ones in the order of places.
@@ -237,15 +230,18 @@ impl BillingStore {
         after: Option<&api::Statement>,
         limit: u32,
     ) -> Result<Vec<api::Statement>, DatabaseError> {
-        let (table, after) =
-            ("billing_statement FORCE INDEX (PRIMARY)", after.map(statement_sort_key).unwrap_or_default());
-        self.messages(
-            table,
-            run,
-            &format!("sort_key > {} ORDER BY sort_key LIMIT {limit}", key_list([after])),
-            Vec::new(),
-        )
-        .await
+        self.after("billing_statement FORCE INDEX (PRIMARY)", run, after.map(statement_sort_key), limit).await
+    }
+
+    async fn after<T: prost::Message + Default>(
+        &mut self,
+        table: &str,
+        run: u64,
+        sort_key: Option<Vec<u8>>,
+        limit: u32,
+    ) -> Result<Vec<T>, DatabaseError> {
+        let rest = format!("sort_key > {} ORDER BY sort_key LIMIT {limit}", key_list([sort_key.unwrap_or_default()]));
+        self.messages(table, run, &rest, Vec::new()).await
     }
 
     /// A page in the order of places, and the number of all.
