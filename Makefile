@@ -251,7 +251,7 @@ bench-estimation: needs-compiler ## errors of estimates on real substations: mak
 	$(CARGO) run --quiet --release --locked -p hearth-vee --example gaps -- $(DATA)
 
 .PHONY: bench-billing
-bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 5 minutes and 3 GB of disk; ARGS="--meters 1000,10000")
+bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 3 minutes; ARGS="--meters 1000,10000")
 	$(TARGET)/release/chaos billing --seconds-max 60 --mb-max 500 --ratio-max 12 $(ARGS)
 
 .PHONY: bench-search

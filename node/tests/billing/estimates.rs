@@ -83,6 +83,12 @@ fn a_gap_of_hours_follows_the_hours_of_a_neighbour(office: &Office) {
         "used_in_unit remarks",
     );
     assert_eq!(rows, ["60|estimated by-neighbours"], "42 kWh would be linear");
+
+    // 10:00 to 14:30 of the next day in the plant's zone, with a false zero at 13:00.
+    office.sql("UPDATE reading SET energy_joule = 0 WHERE slot = '2026-01-02 12:00:00'");
+    let series = "reading series gap --by hour --from 2026-01-01T09:00:00Z --to 2026-01-02T13:30:00Z";
+    let hours = office.admin.list(series, "steps", "counters/0/used counters/0/status");
+    assert_eq!(hours, [1_i64, 1, 60, 8].map(|kwh| format!("{}|measured", kwh * 3_600_000)));
 }
 
 async fn a_change_of_unit_long_ago_still_holds_the_row(office: &Office) {

@@ -54,7 +54,7 @@ pub enum Command {
         #[arg(default_value = "", hide_default_value = true)]
         meter: String,
     },
-    /// Show a meter's register values and consumption by day or month
+    /// Show a meter's register values and consumption by hour, day or month
     Series(series::Args),
     /// Write readings from the database to a CSV, XLSX or Parquet file
     #[command(after_long_help = export::AFTER_HELP)]

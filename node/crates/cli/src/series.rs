@@ -1,4 +1,4 @@
-//! `hearth reading series`: the days or months of a meter, also those of years.
+//! `hearth reading series`: the hours, days or months of a meter, also those of years.
 
 use base::timetable::Zone;
 use protocol::api::admin as api;
@@ -15,8 +15,8 @@ use super::time::parse_utc_ms;
 pub struct Args {
     /// Name of the meter, or #ID; also of one that was removed
     meter: String,
-    /// day or month
-    #[arg(long, default_value = "day", value_parser = ["day", "month"])]
+    /// hour (the last 48), day or month
+    #[arg(long, default_value = "day", value_parser = ["hour", "day", "month"])]
     by: String,
     /// From the day of this time on, such as 2025-11-01; in UTC
     #[arg(long, value_parser = parse_utc_ms)]
@@ -35,7 +35,9 @@ pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure>
 
 fn series_table(reply: &api::SeriesReply) -> String {
     let zone = Zone::or_utc(&reply.zone);
-    let day = |moment: u64| zone.civil(moment).map_or_else(String::new, |time| time.date().to_string());
+    let has_hours = reply.steps.iter().filter_map(|step| zone.civil(step.begin)).any(|time| time.hour() != 0);
+    let format = if has_hours { "%F %R" } else { "%F" };
+    let day = |moment: u64| zone.civil(moment).map_or_else(String::new, |time| time.strftime(format).to_string());
     let value = |quantity: &str, value, unit: &str| {
         value_text(&api::Value { quantity: quantity.to_owned(), value, unit: unit.to_owned() })
     };

@@ -101,6 +101,11 @@ impl History {
         Some((&self.points.first()?.reading, &self.points.last()?.reading))
     }
 
+    /// The good readings from `at` on.
+    pub fn readings_from(&self, at: u64) -> impl Iterator<Item = &Reading> {
+        self.points.iter().skip(self.points.partition_point(|point| point.reading.at < at)).map(|point| &point.reading)
+    }
+
     /// The good reading of this time.
     pub fn reading_at(&self, at: u64) -> Option<&Reading> {
         Some(&self.points.get(self.after(at).checked_sub(1)?)?.reading).filter(|reading| reading.at == at)

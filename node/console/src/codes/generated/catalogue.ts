@@ -317,7 +317,7 @@ export const ERRORS: Table = {
   "watch-leader-changed": [{ zh: "主节点已更换：请重新订阅；期间写入的读数可以查询" }],
   "watch-behind": [{ zh: "订阅落后了 {readings} 条读数：请重新订阅；漏掉的读数可以查询" }],
   "recent-too-many": [{ zh: "线路和热表共 {count} 个，最多 {most} 个：请分批请求" }],
-  "step-unknown": [{ zh: "无法识别步长“{step}”，可选：day 或 month" }],
+  "step-unknown": [{ zh: "无法识别步长“{step}”，可选：hour、day 或 month" }],
   "series-without-meter": [{ zh: "没有指定热表：一条曲线对应一块热表" }],
   "choice-unknown": [{ zh: "无法识别{kind|term}“{text}”，可选：{choices}" }],
   "field-too-long": [{ zh: "{field|term}有 {characters} 个字符，最多 {most} 个" }],

@@ -10,7 +10,7 @@ import { at, when } from "../../format/time";
 import { Choice } from "../../parts/Choice";
 import type { ChartsProps } from "./charts/Charts";
 import { Consumption } from "./Consumption";
-import { dailyMeans, dailyUse } from "./long";
+import { dailyMeans, dailyUse, hourlyUse } from "./long";
 import { MOST } from "./readings";
 import { type Span, lengthOf } from "./spans";
 import { w } from "./words";
@@ -27,13 +27,13 @@ interface Props {
   span: Span;
 }
 
-/** The days of a span, or its months. None where `step` is undefined. */
-function useSeries(meter: string, span: Span, from: number, step?: "day" | "month") {
+/** The hours of a span, its days or its months. None where `step` is undefined. */
+function useSeries(meter: string, span: Span, from: number, step?: "hour" | "day" | "month") {
   const ask = async (options: { signal: AbortSignal }) => ({
     span,
     steps: step && (await api.readings.series({ meter, step, from, fillGaps: true }, options)).steps,
   });
-  const { value, failure } = useAnswer(ask, [meter, span], SERIES_EVERY_MS);
+  const { value, failure } = useAnswer(ask, [meter, span, step === "hour" && from], SERIES_EVERY_MS);
   return { steps: value?.span === span ? value.steps : undefined, failure };
 }
 
@@ -50,11 +50,12 @@ export function Curves({ meter, readings, span }: Props) {
   const from = to - lengthOf(span, readings?.[0] && to - readings[0].slot);
   const { steps, failure } = useSeries(meter, span, from, span === "day" ? undefined : "day");
   const months = useSeries(meter, span, from, span === "year" ? "month" : undefined).steps;
+  const hours = useSeries(meter, span, from, span === "day" ? "hour" : undefined).steps;
   // Days stand for the readings of a long span; also of a shorter one with more readings than can be listed.
   const isLong = span === "year" || (span === "month" && (readings?.length ?? 0) >= MOST);
   const newest = readings?.findLast((reading) => !reading.missed)?.slot;
   const means = useMemo(() => steps && dailyMeans(steps, now(), newest), [steps, newest]);
-  const used = useMemo(() => (span === "day" ? undefined : dailyUse(steps ?? [])), [steps, span]);
+  const used = useMemo(() => (span === "day" ? hourlyUse(hours ?? []) : dailyUse(steps ?? [])), [hours, steps, span]);
   const shown = isLong ? means : readings;
   const { Charts, isLost } = loaded;
   return (
@@ -75,7 +76,7 @@ export function Curves({ meter, readings, span }: Props) {
       </div>
       {isLost && <p class="sub">{w.noCurves}</p>}
       {!steps && failure && <p class="sub">{failure.text}</p>}
-      {Charts && shown ? <Charts readings={shown} isOfDays={isLong} used={used} from={from} to={to} /> : <div class="curves" />}
+      {Charts && shown ? <Charts readings={shown} isOfDays={isLong} used={used} isOfHours={span === "day"} from={from} to={to} /> : <div class="curves" />}
       <Consumption meter={meter} steps={(span === "year" ? months : steps) ?? []} isOfMonths={span === "year"} />
     </>
   );

@@ -36,3 +36,9 @@ export function dailyUse(steps: readonly SeriesStep[]): Used[] {
     return [{ from: step.begin, to: step.end, amount: (used ?? 0) / JOULE_OF_KWH, isOne: true, status }];
   });
 }
+
+/** A step of up to 75 minutes is one hour: its readings may be late. */
+const ONE_HOUR = 4_500_000;
+
+/** In kWh. */
+export const hourlyUse = (steps: readonly SeriesStep[]): Used[] => dailyUse(steps).map((used) => ({ ...used, isOne: used.to - used.from < ONE_HOUR }));

@@ -29,7 +29,7 @@ export const w = words({
   month: ["30 days", "30 天"],
   year: ["1 year", "1 年"],
   fromTo: (from: string, to: string, zone: string) => [`${from} to ${to}, ${zone}`, `${from} 至 ${to}，${zone}`],
-  anHour: ["kWh per hour, not validated", "kWh/小时，未经校验"],
+  anHour: ["kWh per hour", "kWh/小时"],
   aDay: ["kWh per day", "kWh/天"],
   together: (amount: string, hours: number) => [`${amount} in ${hours} h`, `${hours} 小时共 ${amount}`],
   gap: (slots: number, reason: string) => [`${counted(slots, "slot")} missed, ${reason}`, `缺抄 ${number(slots)} 次，${reason}`],

@@ -1,4 +1,4 @@
-//! The long series of a meter: a row for each of its days or months, also of years. What was used is what a bill would say.
+//! The series of a meter: a row for each of its hours, days or months, also of years. What was used is what a bill would say.
 //!
 //! ```text
 //!   day                 1       2       3       4       5
@@ -32,6 +32,8 @@ const COUNTERS: [(Counter, Quantity); 3] = [
     (Counter::Volume, Quantity::Volume),
 ];
 const RANGES: [Quantity; 4] = [Quantity::SupplyTemp, Quantity::ReturnTemp, Quantity::TempDifference, Quantity::Flow];
+/// How far a series of hours goes back, ms.
+const HOURS_MS: u64 = 48 * 3_600_000;
 /// No series begins earlier.
 const FIRST_DAY: Date = date(1990, 1, 1);
 
@@ -45,7 +47,7 @@ struct Steps<'a> {
 impl Admin {
     pub(super) async fn meter_series(&self, request: api::SeriesRequest) -> Result<api::SeriesReply, Status> {
         let is_monthly = match request.step.as_str() {
-            "" | "day" => false,
+            "" | "day" | "hour" => false,
             "month" => true,
             other => return Err(coded!(error::StepUnknown { step: other }).invalid_argument()),
         };
@@ -61,10 +63,35 @@ impl Admin {
             Days::new(steps.of(first.max(FIRST_DAY)).from, steps.of(last.min(self.today())).to.min(self.today()));
         // Of several that had the name the newest one counts.
         let steps = match (meters.last(), period) {
+            (Some(meter), _) if request.step == "hour" => {
+                self.hours(*meter, request.from, to.0.min(cluster_now().0)).await?
+            }
             (Some(meter), Ok(period)) => self.steps(*meter, period, steps).await?,
             _ => Vec::new(),
         };
         Ok(api::SeriesReply { steps, zone: plant.name().to_owned() })
+    }
+
+    async fn hours(&self, meter: u64, from: u64, to: u64) -> Result<Vec<api::SeriesStep>, Status> {
+        let from = from.clamp(to.saturating_sub(HOURS_MS), to);
+        let [first, last] = [from, to].map(|moment| self.zone().day_of(UnixMillis(moment)));
+        let period = Days { from: first, to: last.saturating_add(1.day()) };
+        let mut store = self.billing_store().await?;
+        let calculator = self.calculator(&mut store, period, Selector::from_iter([])).await?;
+        let meters = calculator.meters(&mut store, &[meter]).await.map_err(database_error)?;
+        let mut all = BTreeMap::<(u64, u64), Vec<api::SeriesCounter>>::new();
+        for (register, quantity) in
+            COUNTERS.into_iter().filter(|(register, _)| meters.iter().any(|meter| meter.has(*register)))
+        {
+            for hour in calculator.hours(&mut store, meter, register, (from, to)).await.map_err(database_error)? {
+                let api::SeriesCounter { quantity, unit, .. } = counter(quantity);
+                all.entry((hour.used_since, hour.at)).or_default().push(api::SeriesCounter { quantity, unit, ..hour });
+            }
+        }
+        Ok(all
+            .into_iter()
+            .map(|((begin, end), counters)| api::SeriesStep { begin, end, counters, ..Default::default() })
+            .collect())
     }
 
     async fn steps(&self, meter: u64, period: Days, steps: Steps<'_>) -> Result<Vec<api::SeriesStep>, Status> {

@@ -23,7 +23,7 @@ use super::meters::{Meter, by_meter, edits_of};
 const KILOWATT_HOUR: i64 = 3_600_000;
 const CUBIC_METRE: i64 = 1_000_000;
 /// Days on both sides of the period that show what is usual for a meter, and whether a change lasts.
-const NEAR_DAYS: i64 = 14;
+pub(super) const NEAR_DAYS: i64 = 14;
 /// How far from an end of the period a reading is looked for, days.
 const FAR_DAYS: i64 = 400;
 /// A silent meter is estimated from so long a time before its last reading, ms.

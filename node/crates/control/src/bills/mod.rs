@@ -9,6 +9,7 @@
 mod comparison;
 mod draft;
 mod histories;
+mod hours;
 mod meters;
 mod neighbours;
 mod rows;

@@ -4,19 +4,18 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type uPlot from "uplot";
 import type { Reading } from "../../../api/generated/admin_pb";
-import { plantZone } from "../../../api/plant";
 import { theme } from "../../../browser/theme";
 import { number } from "../../../format/number";
 import { Status } from "../../../parts/BillRows";
-import { decimalsOf, measured, newest } from "../../../parts/measured";
+import { decimalsOf, newest } from "../../../parts/measured";
 import { w } from "../words";
 import { type Plot, plots, points } from "./curves";
 import { type Block, type Frame, LEFT, ROOM, drawBlocks, drawLines } from "./draw";
 import { type Gap, gaps } from "./gaps";
 import { scale } from "./scale";
 import { Tip } from "./Tip";
-import { hours, times } from "./times";
-import { type Used, used } from "./used";
+import { times } from "./times";
+import type { Used } from "./used";
 
 const HEIGHT = 112;
 /** From this width on there is room for names at the lines' ends. */
@@ -28,13 +27,14 @@ export interface ChartsProps {
   readings: readonly Reading[];
   /** Whether the readings are the means of days. */
   isOfDays: boolean;
-  /** What was used on each day; undefined: the charts show hours. */
-  used?: readonly Used[];
+  /** What was used on each day, or in each hour. */
+  used: readonly Used[];
+  isOfHours: boolean;
   from: number;
   to: number;
 }
 
-export function Charts({ readings: all, isOfDays, used, from, to }: ChartsProps) {
+export function Charts({ readings: all, isOfDays, used, isOfHours, from, to }: ChartsProps) {
   const box = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
@@ -47,12 +47,12 @@ export function Charts({ readings: all, isOfDays, used, from, to }: ChartsProps)
   const readings = useMemo(() => all.filter(({ slot }) => slot >= from && slot <= to), [all, from, to]);
   return (
     <div class="charts" ref={box}>
-      {width > 0 && <All readings={readings} isOfDays={isOfDays} used={used} from={from} to={to} width={width} />}
+      {width > 0 && <All readings={readings} isOfDays={isOfDays} used={used} isOfHours={isOfHours} from={from} to={to} width={width} />}
     </div>
   );
 }
 
-function All({ readings, isOfDays, used, from, to, width }: ChartsProps & { width: number }) {
+function All({ readings, isOfDays, used, isOfHours, from, to, width }: ChartsProps & { width: number }) {
   const [pointed, point] = useState<number>();
   const right = width > WIDE ? 96 : 52;
   const inner = width - LEFT - right;
@@ -66,7 +66,7 @@ function All({ readings, isOfDays, used, from, to, width }: ChartsProps & { widt
   return (
     <div onPointerMove={move} onPointerDown={move} onPointerLeave={() => point(undefined)}>
       <div class="plots" role="img" aria-label={w.chartLabel(missed.length)}>
-        <Energy readings={readings} days={used} frame={frame} />
+        <Energy used={used} isOfHours={isOfHours} frame={frame} />
         {plots(readings).map((plot) => (
           <Lines key={plot.title} plot={plot} readings={readings} frame={frame} />
         ))}
@@ -81,7 +81,7 @@ function All({ readings, isOfDays, used, from, to, width }: ChartsProps & { widt
           </span>
         ))}
       </div>
-      {pointed !== undefined && <Tip readings={readings} isOfDays={isOfDays} days={used} moment={pointed} x={x} width={width} />}
+      {pointed !== undefined && <Tip readings={readings} isOfDays={isOfDays} days={isOfHours ? undefined : used} moment={pointed} x={x} width={width} />}
     </div>
   );
 }
@@ -152,14 +152,17 @@ function apart(tops: number[]): number[] {
   return first <= second ? [middle - 8, middle + 8] : [middle + 8, middle - 8];
 }
 
-function Energy({ readings, days, frame }: { readings: readonly Reading[]; days?: readonly Used[]; frame: Sizes }) {
-  const { from, to } = frame;
-  const blocks = useMemo(() => energy(readings, from, to, days), [readings, days, from, to, plantZone.value]);
+function Energy({ used, isOfHours, frame }: { used: readonly Used[]; isOfHours: boolean; frame: Sizes }) {
+  const { from } = frame;
+  const blocks = useMemo(() => {
+    const shown = used.filter((step) => step.from >= from);
+    return isOfHours ? hourBlocks(shown) : shown.map((day) => ({ ...day, text: "", height: day.amount }));
+  }, [used, isOfHours, from]);
   if (!blocks.length) return null;
   const ticks = scale(blocks.map((block) => block.height), true);
   return (
     <div class="plot">
-      <Title title={w.energy} unit={days ? w.aDay : w.anHour}>
+      <Title title={w.energy} unit={isOfHours ? w.anHour : w.aDay}>
         <span class="legend">
           {MARKED.filter((status) => blocks.some((block) => block.status === status)).map((status) => (
             <Status key={status} status={status} />
@@ -171,14 +174,9 @@ function Energy({ readings, days, frame }: { readings: readonly Reading[]; days?
   );
 }
 
-function energy(readings: readonly Reading[], from: number, to: number, days?: readonly Used[]): Block[] {
-  if (days) return days.filter((day) => day.from >= from).map((day) => ({ ...day, text: "", height: day.amount }));
-  const counter = readings.flatMap((reading) => {
-    const value = measured(reading, "energy") ?? measured(reading, "cooling_energy");
-    return value === undefined ? [] : [{ at: reading.slot, value }];
-  });
-  const decimals = decimalsOf(counter.map((point) => point.value));
-  return used(counter, hours(from, to)).map((block) => {
+function hourBlocks(hours: readonly Used[]): Block[] {
+  const decimals = decimalsOf(hours.map((hour) => hour.amount));
+  return hours.map((block) => {
     const count = (block.to - block.from) / 3_600_000;
     const text = w.together(number(block.amount, decimals), Math.round(count));
     // What has passed of an hour shows its own amount: it grows.

@@ -4,10 +4,7 @@ import { message } from "../../../api/numbers";
 import { points } from "./curves";
 import { gaps } from "./gaps";
 import { scale } from "./scale";
-import { used } from "./used";
 
-const HOUR = 3_600_000;
-const counter = (...hours: [at: number, value: number][]) => hours.map(([at, value]) => ({ at: at * HOUR, value }));
 const reading = (slot: number, power?: number) =>
   message(ReadingSchema, {
     slot,
@@ -15,24 +12,6 @@ const reading = (slot: number, power?: number) =>
     missed: power === undefined ? "no-answer" : "",
     values: power === undefined ? [] : [{ quantity: "power", value: power * 1_000_000 }],
   });
-
-test("an hour's amount is what the counter moved by", () => {
-  const found = used(counter([0, 10], [0.5, 11], [1, 12], [2, 15]), [0, HOUR, 2 * HOUR]);
-  expect(found.map(({ amount, isOne }) => [amount, isOne])).toEqual([[2, true], [3, true]]);
-});
-
-test("hours whose ends were not read are one block with their true sum", () => {
-  const found = used(counter([0, 10], [1, 12], [3.5, 18], [4, 19]), [0, 1, 2, 3, 4].map((hour) => hour * HOUR));
-  expect(found).toEqual([
-    { from: 0, to: HOUR, amount: 2, isOne: true },
-    { from: HOUR, to: 4 * HOUR, amount: 7, isOne: false },
-  ]);
-});
-
-test("an hour that is not over counts up to the newest reading", () => {
-  const found = used(counter([0, 10], [1, 12], [1.5, 13]), [0, HOUR]);
-  expect(found.at(-1)).toEqual({ from: HOUR, to: 1.5 * HOUR, amount: 1, isOne: true });
-});
 
 test("a gap goes from the first missed slot to the next reading", () => {
   const found = gaps([reading(1, 3), reading(2), reading(3), reading(4, 3), reading(5)], 9);

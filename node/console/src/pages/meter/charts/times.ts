@@ -23,9 +23,6 @@ function minutes(from: number, to: number, step: number): number[] {
 /** Whether amounts are counted by the hour, and not by the day. */
 export const isHourly = (from: number, to: number): boolean => to - from <= 2 * DAY;
 
-/** Where each hour begins and ends. */
-export const hours = (from: number, to: number): number[] => minutes(from, to, 60);
-
 export interface Time {
   at: number;
   text: string;
