@@ -59,8 +59,9 @@ async fn an_estimate_comes_from_neighbours_else_from_degree_days_else_is_linear(
 fn the_next_run_says_that_an_issued_estimate_was_off(office: &Office) {
     let clerk = &office.admin;
     clerk.run(&format!("billing draft {NOVEMBER} --for name=silent"));
-    clerk.run("billing issue 1 --yes");
     office.store(&[("silent", daily(21..=49, |day| register(30)(day) + day - 20))]);
+    clerk.is_refused("billing settle 1 silent --accept --reason fine", "draft it again");
+    clerk.run("billing issue 1 --yes");
     clerk.run("billing draft --from 2025-12-01 --to 2025-12-11 --for name=silent");
     clerk.says("billing rows 2", &["610 kWh", "issued run 1 ended with another value"]);
     clerk.run("billing correct 1");

@@ -211,7 +211,11 @@ impl Admin {
             .filter(|(other, _)| (&other.from, &other.to) == (&row.from, &row.to))
             .zip(0..);
         let changed = || coded!(error::RunStale { run: request.run }).failed_precondition();
-        let ((_, part), device) = same_days.find(|((other, _), _)| other.part == row.part).ok_or_else(changed)?;
+        let ((current, part), device) = same_days.find(|((other, _), _)| other.part == row.part).ok_or_else(changed)?;
+        // Otherwise an estimate that late readings have replaced would be billed in their place.
+        if action == Action::Accept && current.used != row.used && part.status() != vee::Status::Held {
+            return Err(changed());
+        }
         let before = part.used.map_or_else(|| "nothing".to_owned(), |used| shown(used, unit));
         let act = coded!(act::RowSettled {
             meter: row.meter,
