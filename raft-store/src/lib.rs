@@ -16,6 +16,8 @@
 //! ```
 //!
 //! What is acknowledged survives a crash. The same entries give the same state on every node, byte for byte.
+//!
+//! [`planted`] is here because every other crate of a node depends on this one.
 
 #![warn(missing_docs)]
 
@@ -24,6 +26,7 @@ mod folder;
 pub mod log;
 pub mod machine;
 pub mod offline;
+pub mod planted;
 pub mod snapshot;
 pub mod state;
 pub mod types;

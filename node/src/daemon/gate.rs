@@ -6,7 +6,8 @@
 //!                                          +-- checked again while the answer lasts: removed nodes and tokens end it
 //! ```
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use axum::body::{Body, Bytes, HttpBody as _};
@@ -26,6 +27,7 @@ use http_body_util::{BodyExt as _, Limited, StreamBody};
 use hyper::body::Frame;
 use protocol::api::{Caller as Needed, caller_of};
 use protocol::coded;
+use raft_store::planted::Bug;
 use raft_store::state::State as ReplicatedState;
 use security::caller::{Caller, KnownUser, Who};
 use security::tls::port::Connection;
@@ -136,9 +138,20 @@ fn ending(status: &Status) -> Frame<Bytes> {
 }
 
 fn known_user(state: &ReplicatedState, token: &Token) -> Option<KnownUser> {
-    let (known, user) = state.access.valid_token(token.id, cluster_now())?;
+    let cached = Bug::RevocationCached.is_planted().then(|| first_state_with(token, state));
+    let (known, user) = cached.as_ref().unwrap_or(state).access.valid_token(token.id, cluster_now())?;
     let (name, area) = (known.user.clone(), user.area.clone());
     token.has_hash(&known.hash).then_some(KnownUser { name, role: user.role, area, token: token.id })
+}
+
+/// For [`Bug::RevocationCached`]: the state in which this node first saw `token`.
+fn first_state_with(token: &Token, now: &ReplicatedState) -> ReplicatedState {
+    static CACHE: Mutex<BTreeMap<u64, ReplicatedState>> = Mutex::new(BTreeMap::new());
+    let mut cache = CACHE.lock().unwrap_or_else(PoisonError::into_inner);
+    if now.access.valid_token(token.id, cluster_now()).is_some() {
+        cache.entry(token.id).or_insert_with(|| now.clone());
+    }
+    cache.get(&token.id).unwrap_or(now).clone()
 }
 
 impl Gate {

@@ -40,6 +40,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     }
     let filter = log_filter::from_environment();
     tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).with_ansi(false).init();
+    raft_store::planted::announce().map_err(anyhow::Error::msg)?;
     if args.accept_unauthenticated_access {
         tracing::warn!("--accept-unauthenticated-access is deprecated and has no effect: every client has to log in");
     }

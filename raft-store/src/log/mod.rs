@@ -27,6 +27,7 @@ use tokio::sync::oneshot;
 use crate::codec;
 use crate::folder;
 pub use crate::folder::{FolderLock, LockError};
+use crate::planted::Bug;
 use crate::state::LogPosition;
 use crate::types::{IoFlushed, LogId, LogState, RaftEntry, TypeConfig, Vote, log_id, position};
 
@@ -152,7 +153,7 @@ impl LogStore {
     fn hand_over<T>(&self, told: Told, change: impl FnOnce(&mut RaftLog<Wal>) -> io::Result<T>) -> io::Result<()> {
         let mut wal = self.wal();
         let flushed = || Some(Flushed::new(told, &self.cause));
-        let handed_over = change(&mut wal).and_then(|_| wal.flush(true, flushed()));
+        let handed_over = change(&mut wal).and_then(|_| wal.flush(!Bug::LogNotSynced.is_planted(), flushed()));
         handed_over.map_err(|error| self.because(&wal, error))
     }
 

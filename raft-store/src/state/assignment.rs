@@ -18,6 +18,7 @@ use protocol::coded;
 use protocol::meter::{Epoch, LineId, NodeId};
 
 use super::UnixMillis;
+use crate::planted::{self, Bug};
 
 /// The ownership of every line.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -168,10 +169,11 @@ impl Assignment {
         epoch: Epoch,
         may_hold: impl Fn(NodeId) -> bool,
     ) -> bool {
-        let Some(line) = self.lines.get_mut(&line).filter(|o| o.epoch == epoch) else { return false };
+        let is_unchecked = Bug::OldEpochAccepted.is_planted();
+        let Some(line) = self.lines.get_mut(&line).filter(|o| o.epoch == epoch || is_unchecked) else { return false };
         let next = match line.phase {
             Phase::Revoking { node: owner, to } if owner == node => to.filter(|to| may_hold(*to)),
-            Phase::Held { node: owner } if owner == node => None,
+            Phase::Held { node: owner } if owner == node || is_unchecked => None,
             _ => return false,
         };
         line.was_released = true;
@@ -205,7 +207,7 @@ impl Ownership {
     fn give(&mut self, at: UnixMillis, node: NodeId, cause: String) {
         self.epoch = Epoch(self.epoch.0 + 1);
         self.phase = Phase::Held { node };
-        self.since = at;
+        self.since = if Bug::NondeterministicApply.is_planted() { planted::local_time() } else { at };
         self.cause = cause;
     }
 

@@ -67,6 +67,8 @@ use registry::{LineSpec, LineUpdate, MeterSpec, MeterUpdate, Registry};
 use servers::Servers;
 use valve_rules::ValveRules;
 
+use crate::planted::Bug;
+
 /// A moment of the cluster's time, Unix milliseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct UnixMillis(pub u64);
@@ -176,7 +178,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         }
         Entry::SubmitCommand { at, request } => state.submit(*at, request).into(),
         Entry::StartCommand { at, command, node, epoch } => match commands.line_of(*command) {
-            Some(line) if !assignment.is_owned_by(line, *node, *epoch) => {
+            Some(line) if !assignment.is_owned_by(line, *node, *epoch) && !Bug::OldEpochAccepted.is_planted() => {
                 Reply::Refused(Refused::Stale(format!("epoch {epoch} of line {line}")))
             }
             _ => commands.start(*at, *command, *node, *epoch).into(),

@@ -10,6 +10,7 @@ use std::ops::Add;
 use std::sync::LazyLock;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use raft_store::planted::Bug;
 use raft_store::state::UnixMillis;
 use rustix::time::{ClockId, clock_gettime};
 use tokio::sync::watch;
@@ -60,7 +61,7 @@ static CLUSTER: LazyLock<watch::Sender<Option<SteeredClock>>> = LazyLock::new(||
 
 /// The time that the nodes agree on. The wall clock until this node knows it, and in programs that are no node.
 pub fn cluster_now() -> UnixMillis {
-    cluster_clock().map_or_else(wall_now, |clock| clock.at(Moment::now()))
+    cluster_clock().filter(|_| !Bug::WallClockSlots.is_planted()).map_or_else(wall_now, |clock| clock.at(Moment::now()))
 }
 
 /// `None`: this node does not know the cluster's time yet.

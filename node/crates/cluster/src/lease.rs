@@ -40,6 +40,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use base::clock::Moment;
+use raft_store::planted::Bug;
 
 /// This node's lease; clones share it.
 #[derive(Debug, Clone, Default)]
@@ -66,6 +67,6 @@ impl NodeLease {
 
     /// Whether a transmission that takes `span` ends before the lease does.
     pub fn covers(&self, span: Duration) -> bool {
-        self.remaining() > span
+        self.remaining() > span || Bug::LeaseIgnored.is_planted()
     }
 }

@@ -54,6 +54,7 @@ use protocol::meter::NodeId;
 pub use raft_store::Applied;
 use raft_store::StateReader;
 use raft_store::codec::encode_entry;
+use raft_store::planted::Bug;
 use raft_store::state::{Entry, Refused, Reply};
 use refusals::Refusals;
 use tokio::sync::watch;
@@ -279,6 +280,9 @@ impl Cluster {
     /// This node's copy of the state once it contains every change that was answered before this call, on any node.
     /// Costs a question to a majority of the voters.
     pub async fn read(&self) -> Result<Applied, ProposeError> {
+        if Bug::StaleRead.is_planted() {
+            return Ok(self.state());
+        }
         let index = if self.leadership.borrow().mine {
             self.consensus.confirm_leadership().await?
         } else {

@@ -13,6 +13,7 @@ use protocol::api::peer::cluster_server;
 use protocol::coded;
 use protocol::meter::NodeId;
 use raft_store::codec::{decode_entry, encode_reply};
+use raft_store::planted::Bug;
 use raft_store::state::{Entry, UnixMillis};
 use roaring::RoaringTreemap;
 use security::caller::Caller;
@@ -84,7 +85,9 @@ impl ClusterService {
 
     fn health(&self, silence: &NodeSilence) -> NodeHealth {
         let lease = self.cluster.lease_settings();
-        if silence.span >= lease.dead_after {
+        if Bug::StatusSilent.is_planted() {
+            NodeHealth::Alive
+        } else if silence.span >= lease.dead_after {
             NodeHealth::Dead
         } else if silence.span >= lease.heartbeat * 3 {
             NodeHealth::Suspect

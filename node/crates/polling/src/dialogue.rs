@@ -21,6 +21,7 @@ use protocol::dialin::{HeartbeatFilter, Pattern};
 use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, Step, Timing};
 use protocol::scan::{Scan, Step as ScanStep};
 use protocol::wake_up::WakeUp;
+use raft_store::planted::Bug;
 use raft_store::state::UnixMillis;
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -28,6 +29,7 @@ use tokio::time::Instant;
 use super::miss_evidence::LastAnswer;
 use super::transport::Channel;
 use super::{HeldLine, millis};
+use crate::planted::with_right_checksum;
 use crate::trace::LineTrace;
 
 /// What is asked before every write: may this line speak now? The answer holds for that moment only. What no program
@@ -244,6 +246,11 @@ impl<'a> LineDialogue<'a> {
                 Step::Done(answer) => return Ok(answer),
                 Step::Send(bytes) => self.send(&bytes).await?,
                 Step::Await(wait) => match self.receive(wait).await? {
+                    Received::Bytes(bytes, waited) if Bug::ChecksumIgnored.is_planted() => {
+                        let bytes = bytes.to_vec();
+                        dialogue.handle_wait(waited);
+                        dialogue.handle_bytes(&with_right_checksum(self.last_answer.before_last(bytes.len()), &bytes));
+                    }
                     Received::Bytes(bytes, waited) => {
                         dialogue.handle_wait(waited);
                         dialogue.handle_bytes(bytes);

@@ -25,6 +25,7 @@ mod meter_clocks;
 mod miss_evidence;
 mod missing_freezes;
 mod open_commands;
+mod planted;
 mod proposer;
 mod pushed;
 mod release;

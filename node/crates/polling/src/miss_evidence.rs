@@ -47,6 +47,11 @@ impl LastAnswer {
         self.bytes.extend(bytes.iter().take(room));
     }
 
+    /// The answer so far, without its last `count` bytes.
+    pub(super) fn before_last(&self, count: usize) -> &[u8] {
+        self.bytes.get(..self.bytes.len().saturating_sub(count)).unwrap_or_default()
+    }
+
     pub(super) fn into_bytes(self) -> Vec<u8> {
         if self.bytes == ACKNOWLEDGEMENT && !self.before.is_empty() { self.before } else { self.bytes }
     }

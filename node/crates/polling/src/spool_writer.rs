@@ -15,6 +15,7 @@ use cluster::spool::{Spool, SpoolError, spooled};
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss};
 use protocol::meter::{CommandId, MeterId, Reading};
+use raft_store::planted::Bug;
 use raft_store::state::UnixMillis;
 use tokio::sync::watch;
 
@@ -72,6 +73,11 @@ impl SpoolWriter {
 
     /// Stores that a slot ended unread, with what was heard instead.
     pub(super) async fn store_miss(&self, miss: MissedSlot, heard: HeardInstead, at: UnixMillis) -> StoreResult {
+        let miss = match miss.reason {
+            "no-lease" if Bug::MissedNotRecorded.is_planted() => return StoreResult::Durable,
+            "no-lease" if Bug::WrongReason.is_planted() => MissedSlot { reason: "no-answer", ..miss },
+            _ => miss,
+        };
         let HeardInstead { raw, identity, detail } = heard;
         let mut detail = if detail.is_empty() { miss.detail } else { detail };
         if let Some((end, _)) = detail.char_indices().nth(MAX_DETAIL) {

@@ -4,6 +4,7 @@ use imbl::OrdMap;
 use protocol::meter::{CommandId, LineId, MeterId};
 
 use super::{Command, Commands, KEY_WINDOW_MS, KeyUse, Outcome, Phase, Request};
+use crate::planted::Bug;
 use crate::state::batch::{Batch, NewBatch};
 use crate::state::{Refused, Reply, UnixMillis};
 
@@ -41,7 +42,9 @@ impl Commands {
             self.open.entry(*line).or_default().insert(id);
         }
         let meter = new.meters.first().copied().unwrap_or(MeterId(0));
-        self.keys.insert(new.key.clone(), KeyUse { command: first, meter, action: new.action.clone(), at });
+        if !Bug::KeyForgotten.is_planted() {
+            self.keys.insert(new.key.clone(), KeyUse { command: first, meter, action: new.action.clone(), at });
+        }
         let batch = Batch {
             count: u32::try_from(new.meters.len()).unwrap_or(u32::MAX),
             action: new.action.clone(),

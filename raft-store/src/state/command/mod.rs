@@ -20,6 +20,7 @@ use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 
 use super::batch::Batch;
 use super::{Refused, Reply, UnixMillis};
+use crate::planted::Bug;
 
 /// How long an idempotency key is remembered, ms: one day.
 pub const KEY_WINDOW_MS: u64 = 24 * 60 * 60 * 1000;
@@ -153,7 +154,9 @@ impl Commands {
         self.next_command += 1;
         let id = CommandId(self.next_command);
         let used = KeyUse { command: id, meter: request.meter, action: request.action.clone(), at };
-        self.keys.insert(request.key.clone(), used);
+        if !Bug::KeyForgotten.is_planted() {
+            self.keys.insert(request.key.clone(), used);
+        }
         let phase = Phase::Queued;
         let fresh = Command { id, request: request.clone(), line, requested_at: at, phase, starts: Vec::new() };
         self.commands.insert(id, fresh);
@@ -198,7 +201,7 @@ impl Commands {
         epoch: Epoch,
     ) -> Result<Reply, Refused> {
         let command = self.open_mut(id)?;
-        if at > command.request.deadline {
+        if at > command.request.deadline && !Bug::DeadlineIgnored.is_planted() {
             return Err(Refused::Stale(format!("command {id}: its deadline")));
         }
         let started = command.phase == Phase::Running;
@@ -221,7 +224,7 @@ impl Commands {
     ) -> Result<Reply, Refused> {
         let command = self.open_mut(id)?;
         match command.starts.last() {
-            Some(start) if start.epoch == epoch => {
+            Some(start) if start.epoch == epoch || Bug::OldEpochAccepted.is_planted() => {
                 self.end(at, id, outcome.clone());
                 Ok(Reply::Done)
             }

@@ -9,6 +9,7 @@ use std::sync::{Arc, Weak};
 use base::clock::cluster_now;
 use base::config;
 use bytes::{Bytes, BytesMut};
+use raft_store::planted::Bug;
 use redb::{Database, DatabaseError, Error, ReadableDatabase, ReadableTable, ReadableTableMetadata};
 
 use super::SpoolError;
@@ -173,6 +174,9 @@ impl Store {
     pub(super) fn commit(&mut self, changes: &[StoreChange<'_>]) -> Result<Vec<ChangeResult>, Error> {
         let mut transaction = self.database.begin_write()?;
         transaction.set_quick_repair(true);
+        if Bug::SpoolNotSynced.is_planted() {
+            transaction.set_durability(redb::Durability::None)?;
+        }
         let mut after = self.contents;
         let mut results = Vec::with_capacity(changes.len());
         {
@@ -181,7 +185,7 @@ impl Store {
                 results.push(self.apply(change, &mut records, &mut after)?);
             }
             if after.window.records > 0 {
-                let room = self.room().saturating_sub(after.bytes);
+                let room = if Bug::AckBeforeCommit.is_planted() { 0 } else { self.room().saturating_sub(after.bytes) };
                 shrink_window(&mut records, &mut after.window, |window, _| window.bytes > room)?;
             }
             check_no_gaps(&records, &after)?;

@@ -54,6 +54,10 @@ impl Calculator {
         for stretch in &meter.stretches {
             for days in stretch.days.cut(cuts.iter().copied()) {
                 let parts = vee::consumption(history, self.span(days), meter.in_service, estimator);
+                let from_zero = |part: Part| Part { used: part.end.map(|end| end.value), ..part };
+                let parts = parts.into_iter().map(|part| {
+                    if raft_store::planted::Bug::BillFromZero.is_planted() { from_zero(part) } else { part }
+                });
                 pieces.extend((0..).zip(parts).map(|(device, part)| Piece { stretch, days, device, part }));
             }
         }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use base::config;
 use mysql::{ActRow, CheckpointRows, CommandRow, DatabaseError};
+use raft_store::planted::Bug;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
@@ -71,10 +72,14 @@ impl Archive {
         }
         let gone = || ArchiveError::Unavailable("this node does not lead any more".to_owned());
         let (done, answer) = oneshot::channel();
+        let is_hasty = Bug::EarlyDeletion.is_planted() && matches!(rows, ArchiveRows::Commands(_));
         let stored = async {
             self.queue.send(ArchiveJob { rows, done }).await.map_err(|_| gone())?;
             answer.await.map_err(|_| gone())?
         };
+        if is_hasty {
+            return timeout(Duration::from_secs(1), stored).await.map(drop).or(Ok(()));
+        }
         let late = || ArchiveError::Unavailable(format!("the database took longer than {:?}", self.limit));
         timeout(self.limit, stored).await.unwrap_or_else(|_| Err(late()))
     }

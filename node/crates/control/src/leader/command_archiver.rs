@@ -14,6 +14,7 @@ use base::clock::cluster_now;
 use cluster::Cluster;
 use mysql::CommandRow;
 use protocol::meter::CommandId;
+use raft_store::planted::Bug;
 use raft_store::state::command::{Command, Phase};
 use raft_store::state::{Entry, State, UnixMillis};
 use tokio_util::sync::CancellationToken;
@@ -51,7 +52,8 @@ impl CommandArchiver {
 
     async fn move_ended(&self, state: &State) {
         let now = cluster_now();
-        let ended = ended_long_enough(state, now, self.keep_ended.as_millis());
+        let keep_ended = if Bug::EarlyDeletion.is_planted() { Duration::ZERO } else { self.keep_ended };
+        let ended = ended_long_enough(state, now, keep_ended.as_millis());
         if ended.is_empty() {
             return;
         }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use cluster::Cluster;
+use raft_store::planted::Bug;
 use raft_store::state::Entry;
 use tokio_util::sync::CancellationToken;
 
@@ -16,6 +17,7 @@ pub(super) async fn run(cluster: Cluster, stop: CancellationToken) {
     while ticks.next(&stop).await {
         let at = cluster_now();
         if cluster.state().state.commands.has_late(at)
+            && !Bug::DeadlineIgnored.is_planted()
             && let Some(Err(error)) = stop.run_until_cancelled(cluster.propose(Entry::ExpireCommands { at })).await
         {
             tracing::warn!(%error, "late commands were not ended: retrying");

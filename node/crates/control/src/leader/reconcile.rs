@@ -16,6 +16,7 @@ use mysql::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, fence_former_mem
 use protocol::coded;
 use protocol::codes::counted;
 use protocol::meter::{LineId, MeterId};
+use raft_store::planted::Bug;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::record::{Act, RecordedAct};
 use raft_store::state::recovery::{LastIds, RecoveryChange};
@@ -132,6 +133,9 @@ fn next_generation(state: &State, stored: u64) -> u64 {
 }
 
 fn next_ids(state: &State, stored: LastIds) -> LastIds {
+    if Bug::RestoreReusesIds.is_planted() {
+        return state.last_ids();
+    }
     let (ids, gap) = (state.last_ids().max(stored), if is_restored(state) { SKIPPED_IDS } else { 0 });
     LastIds { line: ids.line + gap, meter: ids.meter + gap, command: ids.command + gap, act: ids.act + gap, ..ids }
 }
@@ -196,6 +200,9 @@ async fn adopt_meters(cluster: &Cluster, session: &mut Session) -> Result<Vec<St
 
 /// The database may have endpoints and addresses of a higher feature level than the restored state has.
 async fn adopt(cluster: &Cluster, session: &mut Session, rows: Entry) -> Result<(), ReconcileError> {
+    if Bug::RestoreReusesIds.is_planted() {
+        return Ok(());
+    }
     await_level(cluster, session, rows.level()).await?;
     cluster.propose(rows).await?;
     Ok(())

@@ -9,6 +9,7 @@
 //! ```
 
 use mysql_async::{Row, Value};
+use raft_store::planted::Bug;
 
 use super::{Ledger, LedgerError};
 use crate::connection::{Insert, OnDuplicate, cell, millis};
@@ -132,7 +133,7 @@ impl Ledger {
     }
 
     async fn insert_missed(&mut self, unaccounted: &[Row], limits: &SweepLimits) -> Result<(), LedgerError> {
-        if unaccounted.is_empty() {
+        if unaccounted.is_empty() || Bug::MissedNotRecorded.is_planted() {
             return Ok(());
         }
         let now = self.session.moment(base::clock::cluster_now().0)?;
@@ -218,5 +219,8 @@ fn reason(begin: u64, end: u64, due_until: Option<u64>, limits: &SweepLimits) ->
     if due_until.is_some_and(|until| until < end) {
         return ("duty-ended", "the meter was switched off, moved, removed or scheduled anew before the slot was over");
     }
-    ("no-owner", "nobody had the line from its beginning to its end")
+    (
+        if Bug::WrongReason.is_planted() { "no-answer" } else { "no-owner" },
+        "nobody had the line from its beginning to its end",
+    )
 }

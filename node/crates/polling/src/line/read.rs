@@ -7,6 +7,7 @@ use base::clock::cluster_now;
 use protocol::exchange::{Answer, Exchange, LineFault, Target};
 use protocol::meter::{MeterId, Quality};
 use protocol::modbus::Framing;
+use raft_store::planted::Bug;
 use raft_store::state::UnixMillis;
 use raft_store::state::registry::Meter;
 use tokio::time::Instant;
@@ -110,6 +111,9 @@ impl LineTask {
         let MeterRequest { target, purpose, deadline, .. } = request;
         let wake_up = target.catalogue.wake_up(&target.address, target.profile.as_deref());
         let mut exchange = self.framed(exchange);
+        if Bug::LateResponseAccepted.is_planted() {
+            self.pending = Default::default();
+        }
         exchange.begin(&mut self.pending, millis(self.started_at.elapsed()));
         let result = match self.begin_dialogue(*deadline, *purpose).await {
             Ok((mut dialogue, commands)) => {

@@ -173,6 +173,7 @@ async fn obstacle(store: &mut BillingStore, run: &api::Run) -> Result<Option<Mes
     for other in store.runs().await? {
         let counts = other.state == "issued" && other.corrected_by == 0 && other.id != run.corrects;
         if counts
+            && !raft_store::planted::Bug::BillOverlap.is_planted()
             && other.from < run.to
             && run.from < other.to
             && let Some(what) = store.overlap(run.id, other.id).await?

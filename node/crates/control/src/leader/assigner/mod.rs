@@ -27,6 +27,7 @@ use protocol::coded;
 use protocol::codes::Coded;
 use protocol::codes::counted;
 use protocol::meter::{LineId, NodeId};
+use raft_store::planted::Bug;
 use raft_store::state::assignment::{Move, Revocation};
 use raft_store::state::{Entry, State};
 use tokio::time::Instant;
@@ -129,7 +130,9 @@ impl Assigner {
             return;
         }
         let members = silences.keys().copied();
-        let dead = self.heartbeats.declare_dead(term, members, now, self.config.lease.dead_after);
+        let lease = &self.config.lease;
+        let limit = if Bug::EarlyTakeover.is_planted() { lease.heartbeat * 3 } else { lease.dead_after };
+        let dead = self.heartbeats.declare_dead(term, members, now, limit);
         self.report_dead_nodes(dead, &silences);
         self.report_spool_levels(&silences);
         let input = PlanInput {

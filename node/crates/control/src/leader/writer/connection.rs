@@ -16,6 +16,7 @@ use base::config;
 use base::metrics::Metrics;
 use cluster::Applied;
 use mysql::{Clocks, DatabaseError, RecordWriter, Session};
+use raft_store::planted::Bug;
 use raft_store::state::level::FeatureLevel;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until};
@@ -74,6 +75,9 @@ impl Connection {
             let Err(error) = self.write_on_one_connection().await else { return };
             self.metrics.write_failed();
             self.report.away(&error);
+            if Bug::NeverReconnects.is_planted() && self.report.has_committed() {
+                return std::future::pending().await;
+            }
             let pause = if error.needs_person() { self.config.retry_max } else { self.pause };
             self.pause = (self.pause * 2).min(self.config.retry_max);
             sleep(pause).await;

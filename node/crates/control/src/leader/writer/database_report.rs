@@ -7,6 +7,7 @@ use protocol::api::admin::database_status::State;
 use protocol::coded;
 use protocol::codes::Coded;
 use protocol::codes::counted;
+use raft_store::planted::Bug;
 use tokio::time::Instant;
 
 use super::spool_puller::WaitingRecords;
@@ -92,6 +93,11 @@ impl DatabaseReport {
         });
     }
 
+    /// Whether the database has taken rows from this leader.
+    pub(super) const fn has_committed(&self) -> bool {
+        self.status.last_commit_at != 0
+    }
+
     pub(super) const fn leader_status(&self) -> &LeaderStatus {
         &self.leader_status
     }
@@ -101,6 +107,9 @@ impl DatabaseReport {
     }
 
     fn set(&mut self, status: DatabaseStatus) {
+        if Bug::StatusSilent.is_planted() && (status.state() != State::Ok || status.writing_since != 0) {
+            return;
+        }
         self.status = status.clone();
         self.leader_status.set_database(status);
     }

@@ -19,6 +19,7 @@ use std::time::Duration;
 
 use base::config::{self, Config};
 use protocol::api::peer::SortedKey;
+use raft_store::planted::Bug;
 use tokio::sync::oneshot;
 use tokio::sync::oneshot::error::TryRecvError;
 use tokio::time::Instant;
@@ -240,7 +241,7 @@ impl SpoolCursors {
         }
         let mut upto = None;
         for pull in &mut self.pulls {
-            if !pull.is_committed()? {
+            if !pull.is_committed()? && !Bug::AckBeforeCommit.is_planted() {
                 break;
             }
             upto = upto.max(Some(pull.upto));

@@ -1,0 +1,155 @@
+//! Bugs that can be switched on, to show that the chaos suite and the simulation find them.
+//!
+//! A build with debug assertions reads the name of one from `HEARTH_PLANTED_BUG`. In a release build [`Bug::is_planted`] is a
+//! constant `false`, and the binary has neither the variable's name nor the names of the bugs.
+
+use crate::state::UnixMillis;
+
+macro_rules! bugs {
+    ($($(#[$doc:meta])* $bug:ident = $name:literal,)*) => {
+        /// A mistake that the product can be told to make.
+        #[derive(Clone, Copy, PartialEq, Eq)]
+        pub enum Bug {
+            $($(#[$doc])* $bug,)*
+        }
+
+        #[cfg(debug_assertions)]
+        const NAMES: &[(&str, Bug)] = &[$(($name, Bug::$bug),)*];
+    };
+}
+
+bugs! {
+    /// A node transmits after its lease has expired.
+    LeaseIgnored = "lease-ignored",
+    /// The leader reassigns the lines of a silent node before its lease has ended.
+    EarlyTakeover = "early-takeover",
+    /// The spool accepts records without fsync.
+    SpoolNotSynced = "spool-not-synced",
+    /// The leader acknowledges spool records before the database has committed them, and the spool deletes them.
+    AckBeforeCommit = "ack-before-commit",
+    /// An M-Bus or CJ/T 188 response with a wrong checksum is taken.
+    ChecksumIgnored = "checksum-ignored",
+    /// A line forgets its unanswered requests, so that a late response counts for the next one.
+    LateResponseAccepted = "late-response-accepted",
+    /// Slots that passed without an owner or a lease get no record.
+    MissedNotRecorded = "missed-not-recorded",
+    /// Slots that passed without an owner or a lease are recorded as `no-answer`.
+    WrongReason = "wrong-reason",
+    /// A valve command is verified on the meter's acknowledgement.
+    ValveNotReadBack = "valve-not-read-back",
+    /// A command starts after its deadline.
+    DeadlineIgnored = "deadline-ignored",
+    /// The state machine accepts a command's start or outcome, or a release, with a stale epoch.
+    OldEpochAccepted = "old-epoch-accepted",
+    /// The Raft log acknowledges without fsync.
+    LogNotSynced = "log-not-synced",
+    /// A node answers reads from its own state without asking the leader.
+    StaleRead = "stale-read",
+    /// Idempotency keys are not remembered.
+    KeyForgotten = "key-forgotten",
+    /// The state machine stamps a line's new owner with the local wall clock.
+    NondeterministicApply = "nondeterministic-apply",
+    /// A restored cluster takes neither rows nor ids from the database.
+    RestoreReusesIds = "restore-reuses-ids",
+    /// Finished commands leave the replicated state at once, whether the database has them or not.
+    EarlyDeletion = "early-deletion",
+    /// A node keeps accepting a token that it has once accepted.
+    RevocationCached = "revocation-cached",
+    /// A billing run is issued although it shares days with an issued one.
+    BillOverlap = "bill-overlap",
+    /// Consumption is counted from zero instead of from the register's first value.
+    BillFromZero = "bill-from-zero",
+    /// The status shows silent nodes as alive, and an unreachable database as working.
+    StatusSilent = "status-silent",
+    /// The writer does not connect again after it has lost the database.
+    NeverReconnects = "never-reconnects",
+    /// Slots and timestamps follow the node's own wall clock.
+    WallClockSlots = "wall-clock-slots",
+}
+
+#[cfg(debug_assertions)]
+mod switch {
+    use std::cell::Cell;
+    use std::sync::LazyLock;
+
+    use super::{Bug, NAMES};
+
+    const VARIABLE: &str = "HEARTH_PLANTED_BUG";
+
+    #[expect(clippy::disallowed_methods, reason = "a planted bug is meant to break the rules")]
+    static NAME: LazyLock<String> =
+        LazyLock::new(|| std::env::var_os(VARIABLE).unwrap_or_default().to_string_lossy().into_owned());
+    static OF_PROCESS: LazyLock<Result<Option<Bug>, String>> = LazyLock::new(|| named(&NAME));
+
+    thread_local! {
+        static OF_THREAD: Cell<Option<Bug>> = const { Cell::new(None) };
+    }
+
+    fn named(name: &str) -> Result<Option<Bug>, String> {
+        let bug = NAMES.iter().find(|(known, _)| *known == name).map(|(_, bug)| *bug);
+        if bug.is_some() || name.is_empty() {
+            return Ok(bug);
+        }
+        let names: Vec<_> = NAMES.iter().map(|(name, _)| *name).collect();
+        Err(format!("{VARIABLE} is \"{name}\": unset it, or set it to one of {}", names.join(", ")))
+    }
+
+    impl Bug {
+        /// Whether this bug is switched on.
+        pub fn is_planted(self) -> bool {
+            matches!(*OF_PROCESS, Ok(Some(bug)) if bug == self) || OF_THREAD.get() == Some(self)
+        }
+
+        /// Switches this bug on for the calling thread, in place of the one before.
+        pub fn plant_in_this_thread(self) {
+            OF_THREAD.set(Some(self));
+        }
+    }
+
+    /// Logs the bug that is switched on, if there is one.
+    ///
+    /// # Errors
+    /// No bug has the name that is given.
+    pub fn announce() -> Result<(), String> {
+        if OF_PROCESS.clone()?.is_some() {
+            tracing::warn!("planted bug {} is switched on by {VARIABLE}: this node breaks its guarantees", *NAME);
+        }
+        Ok(())
+    }
+
+    #[test]
+    fn an_unknown_name_is_refused_with_the_known_ones_and_an_empty_one_plants_nothing() {
+        assert!(named("stale-read") == Ok(Some(Bug::StaleRead)) && named("") == Ok(None));
+        let error = named("stale").err().unwrap();
+        assert!(error.contains("\"stale\"") && NAMES.iter().all(|(name, _)| error.contains(name)), "{error}");
+    }
+}
+
+#[cfg(not(debug_assertions))]
+mod switch {
+    impl super::Bug {
+        /// A release build has no planted bugs.
+        #[inline(always)]
+        pub const fn is_planted(self) -> bool {
+            false
+        }
+    }
+
+    /// A release build has nothing to announce.
+    ///
+    /// # Errors
+    /// Never.
+    #[inline(always)]
+    pub const fn announce() -> Result<(), String> {
+        Ok(())
+    }
+}
+
+pub use switch::announce;
+
+/// For [`Bug::NondeterministicApply`].
+#[expect(clippy::disallowed_methods, reason = "a planted bug is meant to break the rules")]
+pub(crate) fn local_time() -> UnixMillis {
+    let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
+    UnixMillis(u64::try_from(since.as_millis()).unwrap_or(u64::MAX))
+}
