@@ -250,8 +250,13 @@ impl Node {
     ) -> Self {
         let Shared { config, credentials, metrics, cluster, connected_units, status, .. } = shared.clone();
         let stop = CancellationToken::new();
-        let heartbeats =
-            HeartbeatSender::new(cluster.clone(), Arc::clone(&config), metrics.clone(), credentials.clone());
+        let heartbeats = HeartbeatSender::new(
+            cluster.clone(),
+            cluster.clone(),
+            Arc::clone(&config),
+            metrics.clone(),
+            credentials.clone(),
+        );
         let (removed, beats) = (CancellationToken::new(), heartbeats.run(stop.clone()));
         let notice = removed.clone();
         let heartbeats = async move {

@@ -5,6 +5,7 @@
 //!         |  Raft, StateReader, codec
 //!   +-----v----------------------------------------------+
 //!   |  types      the consensus library's parameters      |
+//!   |  runtime    timers and tasks, real or simulated     |
 //!   |  machine    applies entries, makes snapshots        |
 //!   |  log        votes and entries on the disk           |
 //!   |  snapshot   the state in a file                     |
@@ -27,6 +28,7 @@ pub mod log;
 pub mod machine;
 pub mod offline;
 pub mod planted;
+pub mod runtime;
 pub mod snapshot;
 pub mod state;
 pub mod types;

@@ -14,10 +14,11 @@ use std::sync::Arc;
 
 use futures::{Stream, StreamExt};
 use openraft::storage::{EntryResponder, RaftStateMachine};
-use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
+use openraft::{AsyncRuntime as _, EntryPayload, OptionalSend, RaftSnapshotBuilder};
 use tokio::sync::watch;
 
 use crate::log::LogStore;
+use crate::runtime::Runtime;
 use crate::snapshot::{Snapshot, SnapshotBytes, SnapshotError, SnapshotStore};
 use crate::state::{self, LogPosition, Reply, State};
 use crate::types::{LogId, RaftEntry, SnapshotContent, SnapshotMeta, StoredMembership, TypeConfig, log_id, position};
@@ -184,6 +185,5 @@ impl RaftSnapshotBuilder<TypeConfig> for Builder {
 async fn in_a_thread<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, SnapshotError> + Send + 'static,
 ) -> io::Result<T> {
-    let done = tokio::task::spawn_blocking(work).await.map_err(io::Error::other)?;
-    done.map_err(io::Error::other)
+    Runtime::spawn_blocking(work).await?.map_err(io::Error::other)
 }

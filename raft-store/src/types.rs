@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+use crate::runtime::Runtime;
 use crate::state::{self, LogPosition, State};
 
 openraft::declare_raft_types!(
@@ -13,10 +14,8 @@ openraft::declare_raft_types!(
         NodeId = u64,
         Node = Node,
         LeaderId = openraft::impls::leader_id_std::LeaderId<u64, u64>,
-        AsyncRuntime = TokioRuntime,
+        AsyncRuntime = Runtime,
 );
-
-type TokioRuntime = openraft::impls::TokioRuntime;
 
 /// Where a node is reached, as the consensus library carries it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default)]

@@ -107,7 +107,7 @@ impl LogStore {
         folder::make(&logs).map_err(|source| StoreError::File { path: logs.clone(), source })?;
         let lock = FolderLock::take(store)?;
         inspect::inspect(&logs)?;
-        let wal = RaftLog::open(Arc::new(wal_config(&logs, limits)));
+        let wal = RaftLog::open(Arc::new(wal_config(&logs, limits))).and_then(synced);
         let wal = wal.map_err(|source| StoreError::File { path: logs, source })?;
         Ok(Self { wal: Arc::new(Mutex::new(wal)), _lock: Arc::new(lock), limits: *limits, cause: Cause::default() })
     }
@@ -133,6 +133,11 @@ impl LogStore {
     /// Bytes on the disk.
     pub fn disk_bytes(&self) -> u64 {
         self.wal().on_disk_size()
+    }
+
+    /// How often the log was synced since it was opened.
+    pub fn syncs(&self) -> u64 {
+        self.wal().stat().flush_metrics.sync_batch_count
     }
 
     /// The lock is held for memory work and for hand-over to the writing thread, never for a flush. A panic under it
@@ -192,6 +197,14 @@ impl LogStore {
             }
         })
     }
+}
+
+/// A process that was killed may have left records that were written and never synced. This node would confirm them to a
+/// leader without writing them again, and lose them with the power.
+fn synced(mut wal: RaftLog<Wal>) -> io::Result<RaftLog<Wal>> {
+    wal.flush(true, None)?;
+    wal.wait_worker_idle()?;
+    Ok(wal)
 }
 
 fn wal_config(folder: &Path, limits: &Limits) -> raft_log::Config {

@@ -6,6 +6,7 @@
 //!   wall_now     the wall clock of this machine                               only compared with those of other nodes
 //! ```
 
+use std::cell::Cell;
 use std::ops::Add;
 use std::sync::LazyLock;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -15,12 +16,32 @@ use raft_store::state::UnixMillis;
 use rustix::time::{ClockId, clock_gettime};
 use tokio::sync::watch;
 
+/// The clocks of a simulated node.
+#[derive(Debug, Clone, Copy)]
+pub struct SimulatedClocks {
+    pub moment: Moment,
+    pub wall: UnixMillis,
+    pub cluster: Option<SteeredClock>,
+}
+
+thread_local! {
+    static SIMULATED: Cell<Option<SimulatedClocks>> = const { Cell::new(None) };
+}
+
+/// Makes the calling thread see `clocks`; `None` is the real ones. Returns those that it saw before.
+pub fn simulate(clocks: Option<SimulatedClocks>) -> Option<SimulatedClocks> {
+    SIMULATED.replace(clocks)
+}
+
 /// Time since the start of this machine, including the time that it was suspended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub struct Moment(Duration);
 
 impl Moment {
     pub fn now() -> Self {
+        if let Some(clocks) = SIMULATED.get() {
+            return clocks.moment;
+        }
         let time = clock_gettime(ClockId::Boottime);
         let seconds = u64::try_from(time.tv_sec).unwrap_or(0);
         let nanos = u32::try_from(time.tv_nsec).unwrap_or(0);
@@ -52,6 +73,9 @@ impl Add<Duration> for Moment {
 /// The wall clock of this machine. It may be wrong, and may be set at any time. Slots and recorded times come from
 /// [`cluster_now`].
 pub fn wall_now() -> UnixMillis {
+    if let Some(clocks) = SIMULATED.get() {
+        return clocks.wall;
+    }
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     UnixMillis(u64::try_from(since.as_millis()).unwrap_or(u64::MAX))
 }
@@ -66,11 +90,14 @@ pub fn cluster_now() -> UnixMillis {
 
 /// `None`: this node does not know the cluster's time yet.
 pub fn cluster_clock() -> Option<SteeredClock> {
-    *CLUSTER.borrow()
+    SIMULATED.get().map_or_else(|| *CLUSTER.borrow(), |clocks| clocks.cluster)
 }
 
 pub fn set_cluster_clock(clock: SteeredClock) {
-    CLUSTER.send_replace(Some(clock));
+    match SIMULATED.get() {
+        Some(clocks) => SIMULATED.set(Some(SimulatedClocks { cluster: Some(clock), ..clocks })),
+        None => drop(CLUSTER.send_replace(Some(clock))),
+    }
 }
 
 /// Waits until this node knows the cluster's time.

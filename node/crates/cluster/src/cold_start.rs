@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use protocol::coded;
+use raft_store::runtime::timeout;
 use raft_store::state::recovery::Held;
 use raft_store::state::{Entry, Refused, State};
 use tokio::sync::OnceCell;
-use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use super::ProposeError;

@@ -15,12 +15,12 @@ use openraft::errors::{ClientWriteError, RaftError};
 use openraft::raft::ClientWriteResponse;
 use openraft::{ChangeMembers, ReadPolicy, SnapshotPolicy};
 use protocol::meter::NodeId;
+use raft_store::runtime::timeout;
 use raft_store::state::recovery::RecoveryChange;
 use raft_store::state::{Entry, Reply};
 use raft_store::types::{Node, TypeConfig};
 use raft_store::{Limits, LogStore, Raft, SnapshotError, StateMachine, StateReader, StoreError};
 use tokio::sync::watch;
-use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use super::cold_start::{ColdStart, refuse_held};
@@ -93,7 +93,8 @@ fn millis(span: Duration) -> u64 {
     u64::try_from(span.as_millis()).unwrap_or(u64::MAX)
 }
 
-fn settings(cluster: &str, config: &config::Raft) -> Result<openraft::Config, StartError> {
+/// The library's settings.
+pub fn settings(cluster: &str, config: &config::Raft) -> Result<openraft::Config, StartError> {
     let wanted = openraft::Config {
         cluster_name: cluster.to_owned(),
         heartbeat_interval: millis(config.heartbeat),
@@ -127,20 +128,15 @@ impl Consensus {
         let (machine, handle) = StateMachine::open(&folder, &log)?;
         let raft = Raft::new(node.0, settings, transport, log, machine).await;
         let raft = raft.map_err(|error| StartError::Stopped(error.to_string()))?;
-        let proposals = ProposalQueue::start(raft.clone(), config.propose_timeout);
-        let stopped = CancellationToken::new();
-        Ok((
-            Self {
-                node,
-                raft,
-                state: handle.clone(),
-                cold_start: ColdStart::default(),
-                proposals,
-                propose_timeout: config.propose_timeout,
-                stopped,
-            },
-            handle,
-        ))
+        Ok((Self::new(node, raft, handle.clone(), config), handle))
+    }
+
+    /// Around a `raft` that runs already, over whatever network and disk.
+    pub fn new(node: NodeId, raft: Raft, state: StateReader, config: &config::Raft) -> Self {
+        let propose_timeout = config.propose_timeout;
+        let proposals = ProposalQueue::start(raft.clone(), propose_timeout);
+        let (cold_start, stopped) = Default::default();
+        Self { node, raft, state, cold_start, proposals, propose_timeout, stopped }
     }
 
     /// What other nodes call.

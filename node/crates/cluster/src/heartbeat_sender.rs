@@ -10,13 +10,14 @@ use base::clock::{Moment, SteeredClock, cluster_clock, set_cluster_clock, wall_n
 use base::config::Config;
 use base::metrics::Metrics;
 use protocol::api::admin::NodeReport;
-use protocol::api::peer::HeartbeatRequest;
 use protocol::api::peer::cluster_client::ClusterClient;
+use protocol::api::peer::{HeartbeatReply, HeartbeatRequest};
+use protocol::meter::NodeId;
+use raft_store::runtime::{Ticker, sleep, timeout};
 use raft_store::state::UnixMillis;
 use security::tls::certificate;
 use security::tls::credentials::Credentials;
 use tokio::sync::watch;
-use tokio::time::{MissedTickBehavior, interval, timeout};
 use tokio_util::sync::CancellationToken;
 use tonic::{Code, Status};
 
@@ -60,9 +61,27 @@ impl From<Status> for HeartbeatError {
     }
 }
 
+/// Carries a heartbeat to a node, and its answer back.
+pub trait HeartbeatTransport: Send + Sync {
+    fn call(
+        &self,
+        to: NodeId,
+        request: HeartbeatRequest,
+    ) -> impl Future<Output = Result<HeartbeatReply, Status>> + Send;
+}
+
+/// Over gRPC.
+impl HeartbeatTransport for Cluster {
+    async fn call(&self, to: NodeId, request: HeartbeatRequest) -> Result<HeartbeatReply, Status> {
+        let peer = self.peer(to).map_err(|error| Status::unavailable(error.to_string()))?;
+        Ok(ClusterClient::new(peer).heartbeat(request).await?.into_inner())
+    }
+}
+
 #[derive(Debug)]
-pub struct HeartbeatSender {
+pub struct HeartbeatSender<T> {
     cluster: Cluster,
+    transport: T,
     config: Arc<Config>,
     metrics: Metrics,
     credentials: Credentials,
@@ -74,25 +93,31 @@ pub struct HeartbeatSender {
     leader_known: Moment,
 }
 
-impl HeartbeatSender {
-    pub fn new(cluster: Cluster, config: Arc<Config>, metrics: Metrics, credentials: Credentials) -> Self {
+impl<T: HeartbeatTransport> HeartbeatSender<T> {
+    pub fn new(
+        cluster: Cluster,
+        transport: T,
+        config: Arc<Config>,
+        metrics: Metrics,
+        credentials: Credentials,
+    ) -> Self {
         let (started_at, leader_known) = (wall_now().0, Moment::now());
         let alarm_settings = config.alarms.fingerprint();
-        Self { cluster, config, metrics, credentials, alarm_settings, sequence: 0, started_at, leader_known }
+        Self { cluster, transport, config, metrics, credentials, alarm_settings, sequence: 0, started_at, leader_known }
     }
 
     /// Sends heartbeats until `stop`: at every tick, and at once to a new leader and when the node is about to stop.
     pub async fn run(mut self, stop: CancellationToken) -> HeartbeatEnd {
         let mut leadership = self.cluster.leadership();
         let (notice, mut notice_sent) = (self.cluster.shutdown_notice(), false);
-        let mut ticks = interval(self.config.lease.heartbeat);
-        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut ticks = Ticker::every(self.config.lease.heartbeat);
         let mut is_answered = true;
         loop {
             tokio::select! {
+                biased;
                 () = stop.cancelled() => return HeartbeatEnd::Stopped,
-                _ = ticks.tick() => {}
-                () = tokio::time::sleep(RETRY_PAUSE), if !is_answered => {}
+                () = ticks.tick() => {}
+                () = sleep(RETRY_PAUSE), if !is_answered => {}
                 changed = leadership.changed() => if changed.is_err() { return HeartbeatEnd::Stopped },
                 () = notice.requested(), if !notice_sent => notice_sent = true,
             }
@@ -110,15 +135,14 @@ impl HeartbeatSender {
         let leader = self.cluster.leadership().borrow().leader;
         let Some(leader) = leader else { return self.ask_whether_removed().await };
         self.leader_known = Moment::now();
-        let peer = self.cluster.peer(leader).map_err(|error| error.to_string())?;
         let request = self.request();
         let says_stopping = request.report.as_ref().is_some_and(|report| report.stopping);
         let lease = &self.config.lease;
         let sent = Moment::now();
-        let answer = timeout(lease.heartbeat_timeout, ClusterClient::new(peer).heartbeat(request)).await;
+        let answer = timeout(lease.heartbeat_timeout, self.transport.call(leader, request)).await;
         let reply =
             answer.map_err(|_| format!("node {leader} did not answer within {:?}", lease.heartbeat_timeout))??;
-        let (reply, now) = (reply.into_inner(), Moment::now());
+        let now = Moment::now();
         if reply.sequence != self.sequence {
             return Err(format!("node {leader} answered another heartbeat").into());
         }
@@ -149,10 +173,9 @@ impl HeartbeatSender {
         let members: Vec<_> = self.cluster.state().state.membership.members.keys().copied().collect();
         let own = self.cluster.node();
         for node in members.into_iter().filter(|node| *node != own) {
-            let Ok(peer) = self.cluster.peer(node) else { continue };
             let request = self.request();
             let limit = self.config.lease.heartbeat_timeout;
-            let answer = timeout(limit, ClusterClient::new(peer).heartbeat(request)).await;
+            let answer = timeout(limit, self.transport.call(node, request)).await;
             if let Ok(Err(status)) = answer
                 && status.code() == Code::NotFound
             {

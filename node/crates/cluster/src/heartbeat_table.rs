@@ -15,7 +15,7 @@ use std::time::Duration;
 use base::clock::Moment;
 use protocol::api::admin::NodeReport;
 use protocol::meter::NodeId;
-use tokio::time::{MissedTickBehavior, interval, timeout};
+use raft_store::runtime::{Ticker, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::Cluster;
@@ -174,12 +174,12 @@ impl Heartbeats {
 /// Renews the leadership lease while this node leads, until `stop`.
 pub async fn keep_leadership_lease(cluster: Cluster, stop: CancellationToken) {
     let mut leadership = cluster.leadership();
-    let mut ticks = interval(QUORUM_EVERY);
-    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut ticks = Ticker::every(QUORUM_EVERY);
     loop {
         tokio::select! {
+            biased;
             () = stop.cancelled() => return,
-            _ = ticks.tick() => {}
+            () = ticks.tick() => {}
             changed = leadership.changed() => if changed.is_err() { return },
         }
         let now = *leadership.borrow_and_update();

@@ -16,6 +16,8 @@
 //!
 //! - **A clock is set.** All of these times are measured by a clock that nobody can set and that runs on while the
 //!   machine sleeps ([`Moment`]). The cluster's time only names slots; it guards nothing.
+//! - **Clocks run at different rates.** `QUORUM_FRESH + lease.length` on a slow clock is still less than `lease.dead_after`
+//!   on a fast one, as long as each is within [`DRIFT_PPM`] of the true rate.
 //! - **The leader was replaced and does not know it yet.** It could still answer A while its successor gives A's lines
 //!   away. So a leader answers heartbeats only while its leadership lease runs: for `QUORUM_FRESH` after it asked
 //!   a majority whether it still leads. A new leader waits `lease.dead_after` for every node, and
@@ -41,6 +43,9 @@ use std::time::Duration;
 
 use base::clock::Moment;
 use raft_store::planted::Bug;
+
+/// How much faster or slower than the true time a node's [`Moment`] may run, parts per million: 2 %.
+pub const DRIFT_PPM: u64 = 20_000;
 
 /// This node's lease; clones share it.
 #[derive(Debug, Clone, Default)]

@@ -55,10 +55,10 @@ pub use raft_store::Applied;
 use raft_store::StateReader;
 use raft_store::codec::encode_entry;
 use raft_store::planted::Bug;
+use raft_store::runtime::timeout;
 use raft_store::state::{Entry, Refused, Reply};
 use refusals::Refusals;
 use tokio::sync::watch;
-use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 /// A new leader answers no heartbeats for some seconds. A node without a lease for this long is cut off.

@@ -12,9 +12,9 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use openraft::errors::ClientWriteError;
 use raft_store::Raft;
+use raft_store::runtime::{spawn, timeout};
 use raft_store::state::{Entry, Reply};
 use tokio::sync::{Semaphore, mpsc, oneshot};
-use tokio::time::timeout;
 
 use super::ProposeError;
 
@@ -37,7 +37,7 @@ impl ProposalQueue {
     /// `limit` is how long those who propose wait for an answer.
     pub(super) fn start(raft: Raft, limit: Duration) -> Self {
         let (waiting, queue) = mpsc::channel(QUEUE);
-        tokio::spawn(write(raft, queue, limit));
+        spawn(write(raft, queue, limit));
         Self { waiting }
     }
 
@@ -82,7 +82,7 @@ async fn write(raft: Raft, mut queue: mpsc::Receiver<(Entry, Answer)>, limit: Du
                         let _ = answer.send(result);
                     }
                 };
-                tokio::spawn(async move {
+                spawn(async move {
                     // A write that no majority confirms does not hold up the others for longer.
                     let _ = timeout(limit, answer_all).await;
                     drop(write);

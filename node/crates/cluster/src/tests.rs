@@ -112,7 +112,8 @@ async fn propose_through_both_nodes() {
 #[test]
 fn the_lease_of_a_silent_node_has_ended_before_its_lines_are_given_away() {
     let Config { lease, polling, spool, raft, .. } = Config::default();
-    assert!(lease.length + QUORUM_FRESH < lease.dead_after);
+    let drift = lease::DRIFT_PPM as f64 / 1e6;
+    assert!((lease.length + QUORUM_FRESH).div_f64(1.0 - drift) < lease.dead_after.div_f64(1.0 + drift));
     assert!(lease.heartbeat * 2 <= lease.length, "one heartbeat may be lost");
     assert!(QUORUM_EVERY * 2 <= QUORUM_FRESH, "one question to the majority may be lost");
     assert!(polling.unacked_limit + polling.speak_margin + lease.heartbeat * 2 < lease.length);

@@ -14,64 +14,19 @@
 use std::io;
 use std::time::Duration;
 
-use base::clock::cluster_now;
-use cluster::Applied;
-use cluster::lease::NodeLease;
 use protocol::dialin::{HeartbeatFilter, Pattern};
 use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, Step, Timing};
 use protocol::scan::{Scan, Step as ScanStep};
 use protocol::wake_up::WakeUp;
 use raft_store::planted::Bug;
 use raft_store::state::UnixMillis;
-use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::miss_evidence::LastAnswer;
+use super::permit::{Denied, Permit};
 use super::transport::Channel;
-use super::{HeldLine, millis};
 use crate::planted::with_right_checksum;
 use crate::trace::LineTrace;
-
-/// What is asked before every write: may this line speak now? The answer holds for that moment only. What no program
-/// can prevent: the whole process may be paused between the answer and the write.
-#[derive(Debug, Clone)]
-pub(super) struct Permit {
-    pub(super) lease: NodeLease,
-    pub(super) applied: watch::Receiver<Applied>,
-    pub(super) held: HeldLine,
-    /// What a transmission may take beyond the time of its bytes.
-    pub(super) margin: Duration,
-}
-
-/// Why a line may not speak.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub(super) enum Denied {
-    /// The lease ends before the transmission would.
-    #[error("the node's lease does not last")]
-    NoLease,
-    #[error("the line has another owner")]
-    NotOwner,
-    /// Whatever asked for the transmission has a deadline, and that comes first.
-    #[error("the deadline comes first")]
-    TooLate,
-}
-
-impl Permit {
-    /// Whether a transmission that takes `duration` may start now.
-    pub(super) fn check(&self, duration: Duration, deadline: Option<UnixMillis>) -> Result<(), Denied> {
-        let HeldLine { node, line, epoch } = self.held;
-        if !self.lease.covers(duration + self.margin) {
-            return Err(Denied::NoLease);
-        }
-        if !self.applied.borrow().state.assignment.is_owned_by(line, node, epoch) {
-            return Err(Denied::NotOwner);
-        }
-        match deadline {
-            Some(deadline) if cluster_now().plus(millis(duration)) > deadline => Err(Denied::TooLate),
-            _ => Ok(()),
-        }
-    }
-}
 
 /// Why a dialogue ended that neither its meter nor its scan ended.
 #[derive(Debug, thiserror::Error)]

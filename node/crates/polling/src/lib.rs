@@ -25,6 +25,7 @@ mod meter_clocks;
 mod miss_evidence;
 mod missing_freezes;
 mod open_commands;
+pub mod permit;
 mod planted;
 mod proposer;
 mod pushed;
@@ -77,10 +78,10 @@ const WATCHDOG_EVERY: Duration = Duration::from_millis(100);
 
 /// A line that this node holds, and the epoch under which it does.
 #[derive(Debug, Clone, Copy)]
-struct HeldLine {
-    node: NodeId,
-    line: LineId,
-    epoch: Epoch,
+pub struct HeldLine {
+    pub node: NodeId,
+    pub line: LineId,
+    pub epoch: Epoch,
 }
 
 /// What the tasks of all lines work with; clones share it.

@@ -23,7 +23,7 @@
 
 mod alarms;
 mod archive;
-mod assigner;
+pub mod assigner;
 mod command_archiver;
 mod command_expiry;
 mod feature_level;
@@ -49,8 +49,8 @@ use base::config::Config;
 use base::metrics::Metrics;
 use cluster::{Cluster, Leadership};
 use protocol::coded;
+use raft_store::runtime::Ticker;
 use tokio::task::JoinSet;
-use tokio::time::{Interval, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
 use crate::leader_status::LeaderStatus;
@@ -157,14 +157,12 @@ impl Leader {
 /// Calls a task at regular intervals, the first time at once. A tick that comes late delays the next ones.
 #[derive(Debug)]
 struct Ticks {
-    interval: Interval,
+    ticker: Ticker,
 }
 
 impl Ticks {
     fn every(period: Duration) -> Self {
-        let mut interval = interval(period);
-        interval.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        Self { interval }
+        Self { ticker: Ticker::every(period) }
     }
 
     /// Waits for the next tick; false where `stop` came first.
@@ -172,7 +170,7 @@ impl Ticks {
         tokio::select! {
             biased;
             () = stop.cancelled() => false,
-            _ = self.interval.tick() => true,
+            () = self.ticker.tick() => true,
         }
     }
 }

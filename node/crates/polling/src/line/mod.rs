@@ -33,11 +33,11 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::command_queue::CommandQueue;
-use super::dialogue::{Denied, Permit};
 use super::history::HistoryMatcher;
 use super::line_update::{LineUpdate, ScheduledMeter};
 use super::miss_evidence::MissEvidence;
 use super::missing_freezes::BackfillQueue;
+use super::permit::{Denied, Permit};
 use super::running_command::CommandTask;
 use super::schedule::{DueRead, MissedSlot, NextRead, SPOOL_PRESSURE, Schedule, Throttle};
 use super::spool_writer::{SpoolWriter, StoreResult};

@@ -28,9 +28,9 @@ use protocol::codes::Coded;
 use protocol::codes::counted;
 use protocol::meter::{LineId, NodeId};
 use raft_store::planted::Bug;
+use raft_store::runtime::sleep;
 use raft_store::state::assignment::{Move, Revocation};
 use raft_store::state::{Entry, State};
-use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
@@ -73,7 +73,7 @@ impl PlanInput {
 }
 
 #[derive(Debug)]
-pub(super) struct Assigner {
+pub struct Assigner {
     cluster: Cluster,
     heartbeats: HeartbeatTable,
     leader_status: LeaderStatus,
@@ -92,7 +92,7 @@ pub(super) struct Assigner {
 }
 
 impl Assigner {
-    pub(super) fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>) -> Self {
+    pub fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>) -> Self {
         Self {
             heartbeats: cluster.heartbeats(),
             leader_status,
@@ -109,15 +109,16 @@ impl Assigner {
         }
     }
 
-    pub(super) async fn run(mut self, stop: CancellationToken) {
+    pub async fn run(mut self, stop: CancellationToken) {
         let mut ticks = Ticks::every(LOOK_EVERY);
         while ticks.next(&stop).await {
             let applied = self.cluster.state();
             tokio::select! {
+                biased;
                 () = stop.cancelled() => return,
                 () = self.update(&applied) => {}
             }
-            tokio::time::sleep((std::mem::take(&mut self.planning_time) * PAUSE_FACTOR).min(MAX_PAUSE)).await;
+            sleep((std::mem::take(&mut self.planning_time) * PAUSE_FACTOR).min(MAX_PAUSE)).await;
         }
     }
 
@@ -152,7 +153,7 @@ impl Assigner {
     }
 
     fn plan(&mut self, input: PlanInput) -> AssignerPlan {
-        let begun = Instant::now();
+        let begun = Moment::now();
         self.refresh_loads(&input.state);
         let plan = plan(&AssignerView {
             state: &input.state,
@@ -165,7 +166,7 @@ impl Assigner {
             moves_under_way: MOVES_UNDER_WAY,
         });
         self.unchanged_input = (plan.assigns.is_empty() && plan.revocations.is_empty()).then_some(input);
-        self.planning_time = begun.elapsed();
+        self.planning_time = Moment::now().since(begun);
         plan
     }
 
