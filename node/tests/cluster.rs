@@ -92,7 +92,8 @@ async fn replicas_that_applied_the_same_index_have_the_same_digest() {
     assert!(seen.iter().all(|(_, digest)| digest.len() >= 16));
 }
 
-#[tokio::test]
+// `stop` blocks this thread. Another one has to close the test's own connections, or the node waits for them.
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_stopping_leader_hands_over_and_its_lines_move_without_waiting_for_its_lease() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let mut nodes = cluster(dir.path(), 3, "").await;
