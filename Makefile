@@ -190,6 +190,10 @@ smoke: programs ## a short demo
 scenarios: needs-mariadb needs-faketime needs-iproute programs ## every named fault on real processes, with what has to hold (about 7 minutes)
 	$(TARGET)/debug/chaos scenario run --all
 
+.PHONY: simulate
+simulate: needs-compiler ## the consensus and the lease in virtual time, with 10,000 seeds (SEEDS and FIRST_SEED say otherwise); SEED=17 replays one
+	SEED="$(SEED)" SEEDS="$(SEEDS)" FIRST_SEED="$(FIRST_SEED)" $(CARGO) test --workspace --locked --test simulation -- --ignored --nocapture
+
 .PHONY: openstack-demo
 openstack-demo: needs-mariadb needs-openstack programs ## nodes on a small real OpenStack, which come and go with the load (about 4 minutes; needs root)
 	bash chaos/openstack/demo $(TARGET)/debug

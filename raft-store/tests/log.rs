@@ -210,3 +210,11 @@ async fn damage_in_an_older_file_is_refused_by_its_name() {
     std::fs::write(&files[1], &bytes).unwrap();
     LogStore::open(folder.path(), &limits).unwrap();
 }
+
+/// Its last process may have been killed between a write and the sync.
+#[tokio::test]
+async fn a_log_is_synced_before_it_confirms_the_entries_that_it_finds() {
+    let folder = tempfile::tempdir().unwrap();
+    ten_entries(folder.path()).await;
+    assert_eq!(open(folder.path()).syncs(), 1);
+}
