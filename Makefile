@@ -187,12 +187,20 @@ smoke: programs ## a short demo
 	$(SKIP) run "the short demo" mariadb -- $(TARGET)/debug/hearth demo --exit-after 20s
 
 .PHONY: scenarios
-scenarios: needs-mariadb needs-faketime needs-iproute programs ## every named fault on real processes, with what has to hold (about 7 minutes)
+scenarios: needs-mariadb needs-chaos programs ## every named fault on real processes, with what has to hold (about 7 minutes)
 	$(TARGET)/debug/chaos scenario run --all
 
 .PHONY: simulate
 simulate: needs-compiler ## the consensus and the lease in virtual time, with 10,000 seeds (SEEDS and FIRST_SEED say otherwise); SEED=17 replays one
 	SEED="$(SEED)" SEEDS="$(SEEDS)" FIRST_SEED="$(FIRST_SEED)" $(CARGO) test --workspace --locked --test simulation -- --ignored --nocapture
+
+.PHONY: chaos
+chaos: needs-mariadb needs-chaos release ## the pinned schedules, then random faults with several seeds and mixed versions (about 3.5 hours; SEEDS="7" MINUTES=5; as root for all faults)
+	bash .ci/chaos $(TARGET)/release $(or $(MINUTES),20) $(or $(SEEDS),1 2 3 4 5 6 7 8)
+
+.PHONY: chaos-bugs
+chaos-bugs: needs-mariadb needs-chaos programs ## plants each bug, and measures how soon the chaos suite finds it (about 20 minutes; needs root)
+	$(TARGET)/debug/chaos bugs $(ARGS)
 
 .PHONY: openstack-demo
 openstack-demo: needs-mariadb needs-openstack programs ## nodes on a small real OpenStack, which come and go with the load (about 4 minutes; needs root)
@@ -276,7 +284,7 @@ audit: needs-deny ## known vulnerabilities of what we depend on; needs the netwo
 
 .PHONY: tools
 tools: needs-compiler needs-deny needs-fuzz needs-lint needs-shellcheck needs-console ## installs what the tests and the demo need: by apt, and into .tools
-	@$(SKIP) install mariadb mysql galera faketime iproute openid mosquitto ser2net chromium interop
+	@$(SKIP) install mariadb mysql galera faketime iproute chaos openid mosquitto ser2net chromium interop
 
 needs-%:
 	@bash .ci/need $*

@@ -7,6 +7,7 @@
 //!   programs     starts `hearth` nodes and MariaDB servers
 //!   demo         all of these, to look at and to break
 //!   scenario     one fault in a whole site                               --> what has to hold, check by check
+//!   suite        random faults under a workload        --> a verdict on every promise, a report
 //!
 //!   failover     nodes are killed                      --> how long the others take to go on
 //!   efficiency   slow lines                            --> how much of their time is used
@@ -34,6 +35,7 @@ pub mod scale;
 pub mod scenario;
 pub mod search;
 pub mod steady;
+pub mod suite;
 
 /// The `hearth` program in the directory of this one.
 pub fn hearth_beside() -> anyhow::Result<std::path::PathBuf> {

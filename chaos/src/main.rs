@@ -4,6 +4,7 @@
 //! or promises that were kept.
 
 mod field_command;
+mod suite_command;
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -42,6 +43,8 @@ enum Tool {
         include_str!("field/config/example.toml")
     ))]
     Field(field_command::FieldArgs),
+    #[command(flatten)]
+    Suite(suite_command::SuiteCommand),
     /// Compares a ledger with hearth's tables; exit code 1 where a promise was broken
     Judge(JudgeArgs),
     /// Kills nodes of a real cluster and measures how long it is without them; exit code 1 where a run did not finish
@@ -280,6 +283,7 @@ fn show_demo(args: demo::Args) -> ExitCode {
 async fn run_tool(tool: Tool) -> ExitCode {
     let done = match tool {
         Tool::Field(args) => field_command::serve(args).await,
+        Tool::Suite(command) => suite_command::run(command).await,
         Tool::Judge(args) => judge(args).await,
         Tool::Failover(args) => failover(args).await,
         Tool::Efficiency(args) => efficiency(args).await,

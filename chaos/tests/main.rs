@@ -15,6 +15,7 @@ mod demo;
 mod dialin;
 mod dialogue;
 mod faults;
+mod faults_at_random;
 mod field;
 mod gateways;
 mod history;

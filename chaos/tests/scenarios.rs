@@ -2,8 +2,7 @@
 
 use std::process::Command;
 
-use chaos::programs::find;
-use chaos::scenario::has_faketime;
+use chaos::programs::{find, has_faketime};
 
 use crate::skip::require;
 use crate::support::{CHAOS, alone, beside_others, hearth};

@@ -183,8 +183,12 @@ mod tests {
     }
 
     fn report() -> Report {
-        let examples =
-            vec![judge::Finding { kind: "denied", subject: "m1".to_owned(), text: "said so itself".to_owned() }];
+        let examples = vec![judge::Finding {
+            kind: "denied",
+            subject: "m1".to_owned(),
+            at_ms: 0,
+            text: "said so itself".to_owned(),
+        }];
         Report { answered: 100, accepted: 99, in_flight: 1, stored: 99, missed: 2, examples, ..Report::default() }
     }
 

@@ -230,7 +230,7 @@ mod tests {
 
     #[test]
     fn an_overlap_or_a_run_that_did_not_finish_or_never_began_is_broken() {
-        let overlap = Finding { kind: "overlap", subject: "north".to_owned(), text: String::new() };
+        let overlap = Finding { kind: "overlap", subject: "north".to_owned(), at_ms: 0, text: String::new() };
         let mut overlapped = finished(1);
         overlapped.judged(&[overlap]);
         let mut unfinished = finished(1);

@@ -12,13 +12,13 @@
 //! ```
 
 use std::io;
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::net::{TcpSocket, TcpStream};
 use tokio::sync::Mutex;
 use tokio::time::{interval_at, sleep, timeout};
 
@@ -36,7 +36,7 @@ const READ_BYTES: usize = 512;
 /// Serves a line by calling until the field stops.
 pub async fn serve(line: Arc<Line>, unit: UnitConfig) {
     for address in unit.connect.iter().cycle() {
-        if let Ok(Ok(stream)) = timeout(CALL_LIMIT, TcpStream::connect(address)).await {
+        if let Ok(Ok(stream)) = timeout(CALL_LIMIT, dial(line.shared().host, *address)).await {
             let call = connection(Arc::clone(&line), &unit, stream, *address);
             match unit.drop_every_s {
                 0 => call.await,
@@ -45,6 +45,16 @@ pub async fn serve(line: Arc<Line>, unit: UnitConfig) {
         }
         sleep(Duration::from_millis(unit.reconnect_ms)).await;
     }
+}
+
+async fn dial(host: Ipv4Addr, address: SocketAddr) -> io::Result<TcpStream> {
+    // From the loopback address nobody else could be called: the system chooses.
+    if host.is_loopback() {
+        return TcpStream::connect(address).await;
+    }
+    let socket = TcpSocket::new_v4()?;
+    socket.bind((host, 0).into())?;
+    socket.connect(address).await
 }
 
 async fn connection(line: Arc<Line>, unit: &UnitConfig, stream: TcpStream, peer: SocketAddr) {
@@ -65,6 +75,7 @@ async fn connection(line: Arc<Line>, unit: &UnitConfig, stream: TcpStream, peer:
         () = Arc::clone(&line).serve(input, output.clone()) => {}
         () = send_heartbeats(&line, unit, output.clone()) => {}
         () = push_readings(&line, unit, output) => {}
+        () = line.until_hang_up() => {}
     }
 }
 

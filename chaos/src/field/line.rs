@@ -10,15 +10,17 @@
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::io;
+use std::net::Ipv4Addr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use super::config::Fault;
 use super::line_timing::LineTiming;
 use super::meter::LineMeters;
 use super::reply::{Outcome, Reply};
@@ -53,6 +55,8 @@ pub struct Shared {
     pub tasks: TaskTracker,
     /// Whether no meter answers: requests are heard and written down all the same.
     pub muted: Arc<AtomicBool>,
+    /// The address of gateways and DTUs.
+    pub host: Ipv4Addr,
 }
 
 impl Shared {
@@ -72,6 +76,7 @@ pub struct Line {
     responder: Responder,
     echoes: bool,
     meters: Mutex<LineMeters>,
+    hang_up: Notify,
     shared: Shared,
 }
 
@@ -79,7 +84,7 @@ impl Line {
     /// A line of these meters.
     pub fn new(facts: LineFacts, timing: LineTiming, echoes: bool, meters: LineMeters, shared: Shared) -> Arc<Self> {
         let responder = Responder::new(&facts.line, timing, &shared.ledger);
-        Arc::new(Self { facts, responder, echoes, meters: Mutex::new(meters), shared })
+        Arc::new(Self { facts, responder, echoes, meters: Mutex::new(meters), hang_up: Notify::new(), shared })
     }
 
     pub fn name(&self) -> &str {
@@ -92,6 +97,25 @@ impl Line {
 
     pub fn shared(&self) -> &Shared {
         &self.shared
+    }
+
+    /// Gives the replies of all its meters this fault, or with `None` their own again.
+    pub fn disturb(&self, fault: Option<Fault>) {
+        self.meters().disturb(fault);
+    }
+
+    /// Makes its DTU close the connection and call the next address.
+    pub fn hang_up(&self) {
+        self.hang_up.notify_waiters();
+    }
+
+    pub(super) async fn until_hang_up(&self) {
+        self.hang_up.notified().await;
+    }
+
+    /// The energy register of a meter at a past moment, J.
+    pub fn energy_at(&self, meter: &str, then: Stamp) -> Option<i64> {
+        self.meters().energy_at(meter, then)
     }
 
     /// Serves one connection until its input ends.

@@ -9,6 +9,7 @@ use protocol::mbus;
 use protocol::meter::{Address, Dialect};
 use protocol::modbus::mbap;
 
+use super::calendar::Civil;
 use super::cjt188::Cjt188Slave;
 use super::config::{Config, Fault, MeterConfig};
 use super::faults;
@@ -32,6 +33,8 @@ const AWAKE_FOR: Duration = Duration::from_secs(3);
 pub struct Meter {
     name: String,
     fault: Fault,
+    /// In place of `fault`, for its replies.
+    disturbance: Option<Fault>,
     instrument: Instrument,
     slave: Slave,
     /// Answers with values so far.
@@ -62,7 +65,15 @@ impl Meter {
         };
         let instrument = Instrument::new(seed, slave.resolution(), valve(config, meter));
         let instrument = instrument.with_faults(fault.clock_off_s, fault.steps_back_every);
-        Ok(Self { name: name.clone(), fault: *fault, instrument, slave, answers: 0, sleeps: meter.mbus.sleeps })
+        Ok(Self {
+            name: name.clone(),
+            fault: *fault,
+            disturbance: None,
+            instrument,
+            slave,
+            answers: 0,
+            sleeps: meter.mbus.sleeps,
+        })
     }
 
     fn handle(&mut self, frame: &Frame, now: Stamp) -> Option<Outcome> {
@@ -83,12 +94,13 @@ impl Meter {
 
     /// The reply with the faults this meter has; none where it is silent.
     fn with_faults(&mut self, reply: Reply) -> Option<Reply> {
-        let Fault { silent, late_ms, late_every, duplicate_every, noise, stuck_ack, .. } = self.fault;
+        let fault = self.disturbance.unwrap_or(self.fault);
+        let Fault { silent, late_ms, late_every, duplicate_every, noise, stuck_ack, .. } = fault;
         let mut reply =
             if stuck_ack { Reply::acknowledge(Dialect::Mbus, mbus::frame::Frame::Ack.encode()) } else { reply };
         if reply.kind != AnswerKind::Acknowledge {
             self.answers += 1;
-            if let Some(fault) = faults::fault_of(&self.fault, self.answers) {
+            if let Some(fault) = faults::fault_of(&fault, self.answers) {
                 faults::apply(fault, &mut reply);
             }
             if faults::is_due(duplicate_every, self.answers) {
@@ -173,6 +185,14 @@ impl LineMeters {
             Slave::Mbus(_) | Slave::Modbus(_) => None,
         };
         self.meters.iter_mut().filter_map(data).collect()
+    }
+
+    pub(super) fn disturb(&mut self, fault: Option<Fault>) {
+        self.meters.iter_mut().for_each(|meter| meter.disturbance = fault);
+    }
+
+    pub(super) fn energy_at(&self, meter: &str, then: Stamp) -> Option<i64> {
+        Some(self.meters.iter().find(|one| one.name == meter)?.instrument.indexes(Civil::of(then)).0)
     }
 
     /// The valve of a meter.

@@ -31,6 +31,8 @@ pub mod telnet;
 pub mod terminal;
 pub mod udp;
 
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -57,6 +59,7 @@ pub struct Field {
     dir: PathBuf,
     endpoints: Vec<String>,
     ports: Vec<ReservedPort>,
+    lines: BTreeMap<String, Arc<Line>>,
     shared: Shared,
     file: LedgerFile,
 }
@@ -64,13 +67,18 @@ pub struct Field {
 impl Field {
     /// Opens all lines and writes the import files.
     pub async fn open(config: &Config) -> Result<Self> {
+        Self::open_at(config, Ipv4Addr::LOCALHOST).await
+    }
+
+    /// The same, with gateways and DTUs at another address of this machine.
+    pub async fn open_at(config: &Config, host: Ipv4Addr) -> Result<Self> {
         let dir = prepare(&config.dir)?;
         let config = &Config { dir: dir.clone(), ..config.clone() };
         let (ledger, file) = Ledger::create(&dir.join(FILE_NAME)).await?;
         ledger.write(Event::Start { at: Stamp::now(), seed: config.seed });
         let (stop, tasks) = (CancellationToken::new(), TaskTracker::new());
-        let shared = Shared { ledger: Arc::new(ledger), stop, tasks, muted: Arc::default() };
-        let mut field = Self { dir, endpoints: Vec::new(), ports: Vec::new(), shared, file };
+        let shared = Shared { ledger: Arc::new(ledger), stop, tasks, muted: Arc::default(), host };
+        let mut field = Self { dir, endpoints: Vec::new(), ports: Vec::new(), lines: BTreeMap::new(), shared, file };
         field.open_lines(config).await?;
         import::write(config, &field.endpoints)?;
         Ok(field)
@@ -89,6 +97,11 @@ impl Field {
     /// Every entry of its ledger from now on, until it is closed.
     pub fn follow(&self) -> mpsc::UnboundedReceiver<Event> {
         self.shared.ledger.follow()
+    }
+
+    /// The line of this name, to disturb it.
+    pub fn line(&self, name: &str) -> Result<&Line> {
+        self.lines.get(name).map(Arc::as_ref).with_context(|| format!("the field has no line {name}"))
     }
 
     /// No meter answers any more (`true`), or all do again that did before.
@@ -110,12 +123,12 @@ impl Field {
     /// Keep the ports it returns for as long as nodes may still call them: otherwise the system may give one to another
     /// field, and its meters would answer.
     pub async fn close(self) -> Result<Vec<ReservedPort>> {
-        let Self { shared, file, ports, .. } = self;
+        let Self { shared, file, ports, lines, .. } = self;
         shared.stop.cancel();
         shared.tasks.close();
         shared.tasks.wait().await;
         shared.ledger.write(Event::Stop { at: Stamp::now() });
-        drop(shared);
+        drop((shared, lines));
         file.close().await?;
         Ok(ports)
     }
@@ -140,7 +153,7 @@ impl Field {
     }
 
     fn open_tcp(&mut self, config: &Config, line: &LineConfig, scheme: &str) -> Result<String> {
-        let port = ReservedPort::take(line.port).with_context(|| format!("line {}", line.name))?;
+        let port = ReservedPort::take_at(self.shared.host, line.port).with_context(|| format!("line {}", line.name))?;
         let listener = port.listen().with_context(|| format!("line {}", line.name))?;
         self.ports.push(port);
         let endpoint = format!("{scheme}://{}", listener.local_addr().context("listener's own address")?);
@@ -150,15 +163,16 @@ impl Field {
         Ok(endpoint)
     }
 
-    async fn open_udp(&self, config: &Config, line: &LineConfig) -> Result<String> {
-        let socket = udp::bind(line.port).await.with_context(|| format!("line {}", line.name))?;
+    async fn open_udp(&mut self, config: &Config, line: &LineConfig) -> Result<String> {
+        let socket = udp::bind(self.shared.host, line.port).await.with_context(|| format!("line {}", line.name))?;
         let endpoint = format!("udp://{}", socket.local_addr().context("socket's own address")?);
-        self.shared.spawn(udp::serve(self.build(config, line, &endpoint)?, socket));
+        let line = self.build(config, line, &endpoint)?;
+        self.shared.spawn(udp::serve(line, socket));
         Ok(endpoint)
     }
 
     fn open_terminal(
-        &self,
+        &mut self,
         config: &Config,
         line: &LineConfig,
         index: usize,
@@ -172,7 +186,7 @@ impl Field {
         Ok(endpoint)
     }
 
-    fn open_dialin(&self, config: &Config, line: &LineConfig) -> Result<String> {
+    fn open_dialin(&mut self, config: &Config, line: &LineConfig) -> Result<String> {
         let unit = line.unit.clone().with_context(|| format!("line {}: no unit", line.name))?;
         let endpoint = format!("dialin://{}", unit.id);
         let line = self.build(config, line, &endpoint)?;
@@ -181,7 +195,7 @@ impl Field {
     }
 
     /// Builds a line's meters and tells the ledger of both.
-    fn build(&self, config: &Config, line: &LineConfig, endpoint: &str) -> Result<Arc<Line>> {
+    fn build(&mut self, config: &Config, line: &LineConfig, endpoint: &str) -> Result<Arc<Line>> {
         let extra = Duration::from_millis(config.extra_answer_ms);
         let told = LineTiming::new(line.told_baud(), extra);
         let timing = if line.is_throttled() { told } else { told.unthrottled() };
@@ -193,7 +207,9 @@ impl Field {
             self.shared.ledger.write(Event::Meter(meter_facts(config, line, meter)));
         }
         let meters = LineMeters::new(meters, line.kind == LineKind::ModbusTcp);
-        Ok(Line::new(facts, timing, line.echo, meters, self.shared.clone()))
+        let built = Line::new(facts, timing, line.echo, meters, self.shared.clone());
+        self.lines.insert(line.name.clone(), Arc::clone(&built));
+        Ok(built)
     }
 }
 

@@ -31,8 +31,12 @@ pub struct ReservedPort(TcpSocket);
 impl ReservedPort {
     /// Takes the port of a line; 0 takes a free one.
     pub fn take(port: u16) -> Result<Self> {
-        let socket = bound(SocketAddr::from((Ipv4Addr::LOCALHOST, port)));
-        Ok(Self(socket.with_context(|| format!("tcp port {port} on 127.0.0.1"))?))
+        Self::take_at(Ipv4Addr::LOCALHOST, port)
+    }
+
+    /// The same, of another address.
+    pub fn take_at(host: Ipv4Addr, port: u16) -> Result<Self> {
+        Ok(Self(bound(SocketAddr::from((host, port))).with_context(|| format!("tcp port {port} on {host}"))?))
     }
 
     /// Listens on it.

@@ -25,8 +25,8 @@ const QUEUED: usize = 16;
 const DATAGRAM_MAX: usize = 512;
 
 /// Takes the port of a line; 0 takes a free one.
-pub async fn bind(port: u16) -> Result<UdpSocket> {
-    UdpSocket::bind((Ipv4Addr::LOCALHOST, port)).await.with_context(|| format!("udp port {port} on 127.0.0.1"))
+pub async fn bind(host: Ipv4Addr, port: u16) -> Result<UdpSocket> {
+    UdpSocket::bind((host, port)).await.with_context(|| format!("udp port {port} on {host}"))
 }
 
 /// Serves a line on its port until the field stops.

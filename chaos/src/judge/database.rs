@@ -14,6 +14,7 @@ use anyhow::{Context, Result};
 use mysql_async::prelude::Queryable;
 use mysql_async::{Conn, Opts};
 use protocol::meter::Quality;
+use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
 use super::schedules::{Duty, Schedules};
@@ -43,7 +44,7 @@ const SLOTS: &str = "SELECT schedule_id AS schedule, TIMESTAMPDIFF(MICROSECOND, 
      TIMESTAMPDIFF(MICROSECOND, '1970-01-01', ends) DIV 1000 AS ends FROM schedule_slot WHERE slot <= UTC_TIMESTAMP(3)";
 
 /// One row of `reading`.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Row {
     /// The meter's name.
     pub meter: String,
@@ -66,7 +67,7 @@ pub struct Row {
 }
 
 /// One row of `missed`.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Missed {
     /// The meter's name.
     pub meter: String,
@@ -79,7 +80,7 @@ pub struct Missed {
 }
 
 /// The tables.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tables {
     /// `reading`.
     pub rows: Vec<Row>,

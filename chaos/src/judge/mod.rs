@@ -49,6 +49,8 @@ pub struct Finding {
     pub kind: &'static str,
     /// The meter or line.
     pub subject: String,
+    /// When, Unix ms.
+    pub at_ms: i64,
     /// What happened, with times and speakers.
     pub text: String,
 }

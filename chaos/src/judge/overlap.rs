@@ -98,7 +98,7 @@ impl<'a> Speech<'a> {
 
     fn accuse(&self, why: &str) -> Finding {
         let text = format!("{} spoke, {}, {why}", self.who(), self.when());
-        Finding { kind: "overlap", subject: self.request.line.clone(), text }
+        Finding { kind: "overlap", subject: self.request.line.clone(), at_ms: self.request.first.wall / 1000, text }
     }
 }
 

@@ -109,7 +109,7 @@ fn finding(kind: &'static str, row: &Row, why: &str) -> Finding {
          (energy {:?} volume {:?})",
         values.energy_joule, values.volume_millilitre
     );
-    Finding { kind, subject: meter.clone(), text }
+    Finding { kind, subject: meter.clone(), at_ms: *slot_ms, text }
 }
 
 /// Readings by meter and volume, which no two readings of a meter share.
@@ -252,7 +252,7 @@ fn reading_finding(kind: &'static str, one: &Given, mark: &str) -> Finding {
         "answer given at {sent_ms:?} ms to request {request} has no row, missed mark: {mark} (energy {:?} volume {:?})",
         values.energy_joule, values.volume_millilitre
     );
-    Finding { kind, subject: meter.clone(), text }
+    Finding { kind, subject: meter.clone(), at_ms: sent_ms.last().copied().unwrap_or(0), text }
 }
 
 /// The count.

@@ -4,6 +4,8 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use serde::{Deserialize, Serialize};
+
 /// The time in which one reading is due, Unix ms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Slot {
@@ -14,7 +16,7 @@ pub struct Slot {
 }
 
 /// A meter was due by a schedule for some time, Unix ms.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Duty {
     /// Its first slot begins then or later.
     pub from: i64,
@@ -25,7 +27,7 @@ pub struct Duty {
 }
 
 /// All of them.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Schedules {
     /// By meter, in order.
     pub duties: HashMap<String, Vec<Duty>>,

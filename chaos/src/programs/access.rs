@@ -52,6 +52,12 @@ impl Access {
         context.remove(&current).with_context(|| format!("{} has no context {current}", contexts.display()))
     }
 
+    /// The same cluster, for the owner of another token.
+    #[must_use]
+    pub fn with_token(self, token: &str) -> Self {
+        Self { token: token.to_owned(), ..self }
+    }
+
     /// A connection that is made when it is first used.
     pub fn console(&self, address: SocketAddr, connect_limit: Duration) -> Result<Console> {
         let tls = ClientTlsConfig::new()

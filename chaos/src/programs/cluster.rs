@@ -171,6 +171,11 @@ impl Cluster {
         &self.nodes
     }
 
+    /// Gives its nodes away, running as they are.
+    pub fn into_nodes(self) -> Vec<Node> {
+        self.nodes
+    }
+
     /// The node of this name.
     pub fn node(&mut self, name: &str) -> Result<&mut Node> {
         let known = self.nodes.iter().map(|node| node.name.as_str()).collect::<Vec<_>>().join(", ");

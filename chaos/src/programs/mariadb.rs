@@ -2,7 +2,7 @@
 //! used, started or touched.
 
 use std::ffi::OsString;
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 
 use super::address::free_address;
-use super::process::{Process, Program, cpu_time, find};
+use super::process::{Process, Program, cpu_time, find, run_tool};
 use crate::random::secret;
 
 /// For the system tables to be made.
@@ -60,8 +60,43 @@ impl MariaDb {
 
     /// A server whose address is known, and whose files in `dir` are still to be made by [`Self::install`].
     pub fn plan(dir: &Path, buffer_pool_mib: u32) -> Result<Self> {
-        let address = free_address(Ipv4Addr::LOCALHOST)?;
+        Self::plan_at(dir, buffer_pool_mib, Ipv4Addr::LOCALHOST)
+    }
+
+    /// The same, at an address of a test network. Administrators still connect on the loopback.
+    pub fn plan_at(dir: &Path, buffer_pool_mib: u32, host: Ipv4Addr) -> Result<Self> {
+        let address = free_address(host)?;
         Ok(Self { dir: dir.to_owned(), address, password: secret()?, buffer_pool_mib, process: None })
+    }
+
+    /// A second server with the same user, at another port. It gets its files by [`Self::copy_to`].
+    pub fn plan_replica(&self, dir: &Path) -> Result<Self> {
+        let IpAddr::V4(host) = self.address.ip() else { bail!("{} is no IPv4 address", self.address) };
+        Ok(Self { password: self.password.clone(), ..Self::plan_at(dir, self.buffer_pool_mib, host)? })
+    }
+
+    /// Gives a server that does not run everything that this one has committed by now.
+    pub async fn copy_to(&self, replica: &Self) -> Result<()> {
+        if replica.dir.exists() {
+            std::fs::remove_dir_all(&replica.dir).with_context(|| replica.dir.display().to_string())?;
+        }
+        self.freeze(true);
+        let copied = run_tool("cp", &[Path::new("-a"), &self.dir, &replica.dir]).await;
+        self.freeze(false);
+        copied
+    }
+
+    /// Pauses its process, or lets it continue.
+    pub fn freeze(&self, is_frozen: bool) {
+        self.process.iter().for_each(|process| process.freeze(is_frozen));
+    }
+
+    /// kill -9; nothing happens where it does not run.
+    pub async fn kill(&mut self) -> Result<()> {
+        match self.process.take() {
+            Some(process) => process.kill().await,
+            None => Ok(()),
+        }
     }
 
     /// A server that runs, with its files in `dir`.
@@ -79,7 +114,7 @@ impl MariaDb {
 
     /// The server without a database, for those who may do everything.
     pub fn root_url(&self) -> String {
-        format!("mysql://root@{}", self.address)
+        format!("mysql://root@127.0.0.1:{}", self.address.port())
     }
 
     /// Where it listens.
@@ -126,7 +161,8 @@ impl MariaDb {
     }
 
     fn grants(&self) -> String {
-        let (user, password) = (format!("'{NAME}'@'127.0.0.1'"), &self.password);
+        let from = if self.address.ip().is_loopback() { "127.0.0.1" } else { "%" };
+        let (user, password) = (format!("'{NAME}'@'{from}'"), &self.password);
         format!(
             "CREATE DATABASE IF NOT EXISTS {NAME};\n\
              CREATE USER IF NOT EXISTS {user} IDENTIFIED BY '{password}';\n\
@@ -137,7 +173,9 @@ impl MariaDb {
     /// Durable, as the server comes; only its memory is chosen.
     fn server(&self) -> Result<Program> {
         let mut args: Vec<OsString> = vec!["--no-defaults".into(), flag("datadir", self.dir.join("data"))];
-        args.extend([flag("bind-address", "127.0.0.1"), flag("port", self.address.port().to_string())]);
+        let host = self.address.ip();
+        let hosts = if host.is_loopback() { host.to_string() } else { format!("127.0.0.1,{host}") };
+        args.extend([flag("bind-address", hosts), flag("port", self.address.port().to_string())]);
         // A socket's path may only be short: a relative one always is.
         args.extend([flag("socket", "db.sock"), flag("pid-file", self.dir.join("pid"))]);
         args.push(flag("init-file", self.first_statements()));

@@ -1,4 +1,5 @@
-//! The programs that demo, measurements, scenarios and tests start on this machine: `hearth` nodes and MariaDB.
+//! The programs that demo, measurements, scenarios and tests start on this machine: `hearth` nodes and MariaDB, with the
+//! networks, disks and clocks that they run on.
 //!
 //! ```text
 //!   Cluster --> Node ----+
@@ -8,13 +9,20 @@
 mod access;
 mod address;
 mod cluster;
+mod damage;
+mod disk;
 mod mariadb;
+pub mod network;
 mod node;
 mod process;
+mod wall_clock;
 
 pub use access::{Access, CONTEXTS_VARIABLE, Console};
 pub use address::free_address;
 pub use cluster::{Cluster, LOOK_EVERY};
+pub use damage::{flip_log_bits, flip_spool_bits};
+pub use disk::Disk;
 pub use mariadb::MariaDb;
 pub use node::{Host, Node, node_address};
-pub use process::{Process, Program, cpu_time, find, resident_bytes};
+pub use process::{Process, Program, cpu_time, find, resident_bytes, run_tool};
+pub use wall_clock::{WallClock, has_faketime};

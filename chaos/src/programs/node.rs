@@ -72,8 +72,10 @@ pub struct Node {
     pub address: SocketAddr,
     /// Files it may have open; the system's limit if absent.
     pub open_files: Option<u32>,
-    hearth: PathBuf,
-    enter: Vec<String>,
+    /// The program that it is started as next.
+    pub hearth: PathBuf,
+    /// The command that runs it; see [`Host::enter`].
+    pub enter: Vec<String>,
     dir: PathBuf,
     /// What lets this program in: `hearth init` of the first node writes it.
     contexts: PathBuf,
@@ -184,6 +186,11 @@ impl Node {
         let at = Stamp::now();
         process.kill().await?;
         Ok(at)
+    }
+
+    /// Pauses its process, or lets it continue.
+    pub fn freeze(&self, is_frozen: bool) {
+        self.process.iter().for_each(|process| process.freeze(is_frozen));
     }
 
     /// Lets it stop in good order, and waits for its end.

@@ -10,7 +10,7 @@
 //! program is killed (`setpriv --pdeathsig`). That is tied to the thread that starts the process: start processes from the
 //! main thread, or from one that lives as long.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::fs::OpenOptions;
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
@@ -161,6 +161,12 @@ impl Process {
         Ok(())
     }
 
+    /// Pauses it with SIGSTOP, or lets it continue.
+    pub fn freeze(&self, is_frozen: bool) {
+        // It may have ended already: then there is nothing to pause.
+        let _ = kill_process_group(self.pid, if is_frozen { Signal::STOP } else { Signal::CONT });
+    }
+
     fn kill_group(&self) {
         let _ = kill_process_group(self.pid, Signal::KILL);
     }
@@ -182,6 +188,15 @@ impl Drop for Process {
             self.kill_group();
         }
     }
+}
+
+/// Runs a tool of the system to its end. What it complains about is the error.
+pub async fn run_tool<A: AsRef<OsStr>>(name: &str, args: &[A]) -> Result<()> {
+    let path = find(name).with_context(|| format!("{name} is not on this machine"))?;
+    let output = Command::new(path).args(args).stdin(Stdio::null()).output().await.with_context(|| name.to_owned())?;
+    let args: Vec<_> = args.iter().map(|arg| arg.as_ref().to_string_lossy()).collect();
+    ensure!(output.status.success(), "{name} {}: {}", args.join(" "), String::from_utf8_lossy(&output.stderr).trim());
+    Ok(())
 }
 
 /// The file of a program by its name.

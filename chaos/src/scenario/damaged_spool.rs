@@ -1,7 +1,5 @@
 //! Bits of a node's spool change on its disk while readings wait there.
 
-use std::os::unix::fs::FileExt as _;
-use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
@@ -11,7 +9,7 @@ use tokio::time::sleep;
 
 use super::site::{LOOK_EVERY, PATIENCE};
 use super::{Checks, Scenario, Setup, Site, SitePlan};
-use crate::programs::Node;
+use crate::programs::{Node, flip_spool_bits};
 use crate::random::Random;
 
 /// See the claim.
@@ -31,9 +29,6 @@ const BITS: usize = 16;
 const WAITING: u64 = 150;
 /// For the last readings to reach the tables.
 const SETTLING: Duration = Duration::from_secs(5);
-/// Bytes of a page of the file, and the first byte of one that holds records.
-const PAGE: usize = 4096;
-const LEAF: u8 = 1;
 /// So that what nobody accounted for is marked while the scenario runs.
 const LEDGER: &str = "[lease]\nclock_warning = \"1s\"\nclock_limit = \"2s\"\n\n[raft]\npropose_timeout = \"2s\"\n\n\
                       [ledger]\nevery = \"1s\"\ngrace = \"4s\"\n";
@@ -48,7 +43,7 @@ async fn run(setup: &Setup, checks: &mut Checks) -> Result<()> {
     for _ in 0..ROUNDS {
         let node = site.cluster.node("node-1")?;
         node.kill().await?;
-        change_bits(&node.data_dir().join("spool.redb"), &mut random)?;
+        flip_spool_bits(&node.data_dir(), BITS, &mut random)?;
         node.start()?;
         let status = until_up(node).await?;
         damaged +=
@@ -66,20 +61,6 @@ async fn run(setup: &Setup, checks: &mut Checks) -> Result<()> {
     let seen = format!("{} readings lost, {damaged} damaged records told", report.missing);
     checks.add("no reading is lost without a word", report.missing as u64 <= damaged, seen);
     checks.add("the status names the node", damaged > 0 && told.contains("node 1 (node-1)"), told);
-    Ok(())
-}
-
-/// Bits of bytes in pages that hold records: most of the file is room for later.
-fn change_bits(path: &Path, random: &mut Random) -> Result<()> {
-    let bytes = std::fs::read(path).with_context(|| format!("{}", path.display()))?;
-    let pages = bytes.chunks(PAGE).enumerate().filter(|(_, page)| page.first() == Some(&LEAF));
-    let used = pages.flat_map(|(number, page)| (number * PAGE..).zip(page).filter(|(_, byte)| **byte != 0));
-    let used: Vec<_> = used.collect();
-    let file = std::fs::File::options().write(true).open(path)?;
-    for _ in 0..BITS {
-        let (place, byte) = random.pick(&used).context("the spool has no records")?;
-        file.write_all_at(&[**byte ^ (1 << (random.number() % 8))], *place as u64)?;
-    }
     Ok(())
 }
 

@@ -11,14 +11,11 @@
 //! Processes, sockets and the database are real. A check that did not hold tells what was seen instead.
 
 mod checks;
-mod clock_ahead;
 mod damaged_spool;
 mod database_owner;
 mod few_descriptors;
 mod leader_clock_off;
-mod leader_killed;
 mod many_lines;
-mod network;
 mod nodes_moved;
 mod only_database_left;
 mod operator;
@@ -26,10 +23,10 @@ mod quorum_lost;
 mod repaired_line;
 mod restored;
 mod rolling_restart;
+mod scheduled;
 mod short_cuts;
 mod silent_meters;
 mod site;
-mod wrong_clocks;
 
 use std::path::{Path, PathBuf};
 
@@ -38,13 +35,14 @@ use futures::future::BoxFuture;
 
 pub use checks::{Check, Checks};
 pub use site::{Site, SitePlan};
-pub use wrong_clocks::has_faketime;
+
+use crate::programs::network;
 
 /// All scenarios, in the order in which they are listed.
 pub const ALL: &[Scenario] = &[
-    leader_killed::SCENARIO,
+    scheduled::LEADER_KILLED,
     short_cuts::SCENARIO,
-    clock_ahead::SCENARIO,
+    scheduled::CLOCK_AHEAD,
     leader_clock_off::SCENARIO,
     silent_meters::SCENARIO,
     damaged_spool::SCENARIO,
@@ -104,7 +102,7 @@ impl Scenario {
     pub async fn play(&self, setup: &Setup) -> Checks {
         let mut checks = Checks::new(self.name);
         let played = if self.own_network && !network::is_own() {
-            network::play_inside(self, setup).await.map(|inside| checks = inside)
+            self.play_inside(setup).await.map(|inside| checks = inside)
         } else {
             (self.run)(setup, &mut checks).await
         };
@@ -112,6 +110,21 @@ impl Scenario {
             checks.add("it is played to its end", false, format!("{error:#}"));
         }
         checks
+    }
+
+    /// Plays it in a program of its own, in a namespace of its own.
+    async fn play_inside(&self, setup: &Setup) -> Result<Checks> {
+        #[derive(serde::Deserialize)]
+        struct Played {
+            checks: Vec<Check>,
+        }
+        let mut inside = network::this_program_inside(&["--user", "--map-root-user"]).await?;
+        inside.args(["scenario", "run", self.name, "--json", "--seed", &setup.seed.to_string(), "--hearth"]);
+        let output = inside.arg(&setup.hearth).arg("--dir").arg(&setup.dir).output().await.context("unshare")?;
+        let said = String::from_utf8_lossy(&output.stderr);
+        let played: Vec<Played> = serde_json::from_slice(&output.stdout)
+            .with_context(|| format!("user namespaces have to be allowed (unshare --user --net): {}", said.trim()))?;
+        Ok(Checks { scenario: self.name, checks: played.into_iter().flat_map(|played| played.checks).collect() })
     }
 }
 

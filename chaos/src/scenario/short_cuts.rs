@@ -7,10 +7,10 @@ use anyhow::{Context, Result, ensure};
 use protocol::api::admin::{Line, LineSpec, StatusReply};
 use tokio::time::sleep;
 
-use super::network::Network;
 use super::site::{LOOK_EVERY, PATIENCE};
 use super::{Checks, Scenario, Setup};
 use crate::programs::Cluster;
+use crate::programs::network::Network;
 
 /// See the claim.
 pub const SCENARIO: Scenario = Scenario {

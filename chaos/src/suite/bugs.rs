@@ -1,0 +1,128 @@
+//! Shows that the checkers find bugs. A debug build of `hearth` has the bug that `HEARTH_PLANTED_BUG` names.
+
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, ensure};
+use serde::Serialize;
+
+use super::Runner;
+use super::fault::Fault::{self, *};
+use super::generate::generate;
+use super::schedule::Schedule;
+
+const VARIABLE: &str = "HEARTH_PLANTED_BUG";
+/// Each bug is given runs of this length, with one seed after the other.
+const ROUND: Duration = Duration::from_secs(30);
+const LASTING: Duration = Duration::from_secs(16);
+const ROUNDS: u64 = 8;
+
+/// A planted bug, the promise that it breaks, and the faults that schedules are drawn from to find it.
+#[derive(Debug, Clone, Copy, Serialize)]
+pub struct Bug {
+    pub name: &'static str,
+    pub promise: &'static str,
+    faults: &'static [Fault],
+}
+
+const fn bug(name: &'static str, promise: &'static str, faults: &'static [Fault]) -> Bug {
+    Bug { name, promise, faults }
+}
+
+const PARTITIONS: &[Fault] = &[CutPeers, CutInbound, CutOutbound, Freeze];
+const DATABASE: &[Fault] = &[DatabaseKill, DatabaseFreeze, DatabaseReadOnly, Kill];
+
+/// `old-epoch-accepted` needs a message at the right moment, and is left to the simulation.
+pub const BUGS: &[Bug] = &[
+    bug("lease-ignored", "one-sender", PARTITIONS),
+    bug("early-takeover", "one-sender", PARTITIONS),
+    bug("spool-not-synced", "stored-once", &[PowerLoss, PowerLossAll, DatabaseKill]),
+    bug("ack-before-commit", "stored-once", DATABASE),
+    bug("checksum-ignored", "true-values", &[GarbledReplies]),
+    bug("missed-not-recorded", "slots-accounted", &[Kill, PowerLossAll]),
+    bug("valve-not-read-back", "command-outcomes", &[Kill]),
+    bug("deadline-ignored", "command-outcomes", &[Kill, Freeze, PowerLossAll]),
+    bug("bill-from-zero", "true-bill", &[Kill]),
+    bug("late-response-accepted", "true-values", &[LateReplies]),
+    bug("bill-overlap", "issued-bills", DATABASE),
+    bug("nondeterministic-apply", "same-state", &[Kill]),
+    bug("log-not-synced", "linearizable", &[PowerLossAll]),
+    bug("stale-read", "linearizable", PARTITIONS),
+    bug("key-forgotten", "linearizable", &[Kill]),
+    bug("restore-reuses-ids", "restore", &[Restore]),
+    bug("early-deletion", "nothing-deleted", DATABASE),
+    bug("revocation-cached", "revocation", &[DatabaseKill]),
+    bug("wrong-reason", "true-reasons", &[Kill, CutPeers, PowerLossAll]),
+    bug("status-silent", "status", &[Kill, DatabaseKill]),
+    bug("never-reconnects", "heals", &[DatabaseKill]),
+    bug("slow-reconnect", "heal-time", &[DatabaseKill]),
+    bug("crash-on-garbled-reply", "no-crash", &[GarbledReplies]),
+    bug("wall-clock-slots", "true-values", &[ClockJump]),
+];
+
+/// How the search for one bug ended.
+#[derive(Debug, Clone, Serialize)]
+pub struct Search {
+    pub bug: Bug,
+    /// Starting the cluster and checking included.
+    pub seconds: u64,
+    /// The seed that found it, and the first violation.
+    pub found: Option<(u64, String)>,
+}
+
+pub fn named(name: &str) -> Result<Bug> {
+    let names: Vec<_> = BUGS.iter().map(|bug| bug.name).collect();
+    BUGS.iter()
+        .find(|bug| bug.name == name)
+        .copied()
+        .with_context(|| format!("no bug is called {name}: use one of {}", names.join(", ")))
+}
+
+/// Refuses a program that has no planted bugs, as a release build does not.
+pub fn check_program(hearth: &Path) -> Result<()> {
+    let bytes = std::fs::read(hearth).with_context(|| hearth.display().to_string())?;
+    let has_them = bytes.windows(VARIABLE.len()).any(|window| window == VARIABLE.as_bytes());
+    ensure!(has_them, "{} has no planted bugs: name a debug build by --hearth", hearth.display());
+    Ok(())
+}
+
+/// Runs with the bug until its own promise is broken.
+pub async fn search(runner: &Runner, bug: Bug, first_seed: u64, dir: &Path) -> Result<Search> {
+    let (runner, began) = (Runner { env: vec![(VARIABLE, bug.name)], ..runner.clone() }, Instant::now());
+    let mut found = None;
+    for seed in first_seed..first_seed + ROUNDS {
+        let summary = runner.run(&schedule(bug, seed), &dir.join(format!("{}-{seed}", bug.name))).await?;
+        let verdict = summary.broken().find(|verdict| verdict.promise.name == bug.promise);
+        found =
+            verdict.and_then(|verdict| verdict.findings.violations.first()).map(|first| (seed, first.evidence.clone()));
+        if found.is_some() {
+            break;
+        }
+    }
+    Ok(Search { bug, seconds: began.elapsed().as_secs(), found })
+}
+
+/// The status is judged only under a fault that is alone and lasts, which few short schedules have.
+fn schedule(bug: Bug, seed: u64) -> Schedule {
+    let drawn = generate(seed, ROUND, 3, bug.faults);
+    if bug.promise != "status" {
+        return drawn;
+    }
+    let mut first = drawn.only(|place, _| place == 0);
+    first.episodes.iter_mut().flat_map(|episode| &mut episode.steps).for_each(|step| step.lasts = LASTING);
+    first
+}
+
+pub fn table(searches: &[Search]) -> String {
+    let line = |Search { bug, seconds, found }: &Search| {
+        let outcome =
+            found.as_ref().map_or("NOT FOUND".to_owned(), |(seed, evidence)| format!("seed {seed}: {evidence}"));
+        format!("{:<24}{:<18}{seconds:>4} s  {outcome}\n", bug.name, bug.promise)
+    };
+    let mut seconds: Vec<_> = searches.iter().map(|search| search.seconds).collect();
+    seconds.sort_unstable();
+    let (found, median) =
+        (searches.iter().filter(|search| search.found.is_some()).count(), seconds.get(seconds.len() / 2).unwrap_or(&0));
+    searches.iter().map(line).collect::<String>()
+        + &format!("{found} of {} bugs found, median {median} s\n", searches.len())
+}

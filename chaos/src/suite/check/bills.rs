@@ -1,0 +1,85 @@
+//! Billing runs and the bill of the run, against the simulated homes.
+
+use std::collections::BTreeSet;
+
+use super::{Evidence, Findings};
+use crate::ledger::Values;
+use crate::suite::history::{BillAmount, Span};
+
+pub fn issued(evidence: &Evidence, findings: &mut Findings) {
+    let bills = &evidence.history.bills;
+    let Some(at_end) = &bills.issued_at_end else { return };
+    for run in bills.issued.iter().filter(|run| !evidence.may_be_lost_with_primary(Span::at(run.issued_at))) {
+        findings.expect(at_end.contains(run), run.issued_at, || {
+            format!("{run:?} was issued; now it is {:?}", at_end.iter().find(|now| now.id == run.id))
+        });
+    }
+    for run in at_end {
+        let shared = at_end
+            .iter()
+            .find(|other| other.id < run.id && other.period.widened(0, -1).meets(run.period.widened(0, -1)));
+        findings.expect(shared.is_none(), run.issued_at, || {
+            format!(
+                "the issued runs {} and {} bill the same homes for the same day",
+                shared.map_or(0, |other| other.id),
+                run.id
+            )
+        });
+    }
+}
+
+pub fn amounts(evidence: &Evidence, findings: &mut Findings) {
+    let (history, bills) = (evidence.history, &evidence.history.bills);
+    for run in bills.issued.iter().chain(bills.issued_at_end.iter().flatten()) {
+        for (home, midnights) in &bills.midnights {
+            let used =
+                midnights.get(&run.period.to).zip(midnights.get(&run.period.from)).map(|(end, begin)| end - begin);
+            let billed = sum(&run.amounts, home, "energy");
+            findings.expect(billed == used, run.issued_at, || {
+                format!("run {} bills {home} for {billed:?} J; it used {used:?} J", run.id)
+            });
+        }
+    }
+    if bills.of_the_run.is_empty() {
+        return;
+    }
+    let meters: BTreeSet<_> = history.tables.rows.iter().map(|row| &row.meter).collect();
+    for meter in meters.into_iter().filter(|meter| evidence.facts.meters.contains_key(*meter)) {
+        let midnight = bills.midnights.get(meter).and_then(|midnights| midnights.values().next_back().copied());
+        check_counter(evidence, findings, meter, "energy", midnight, |values| values.energy_joule);
+        check_counter(evidence, findings, meter, "volume", None, |values| values.volume_millilitre);
+    }
+}
+
+/// A meter's amount is at least what it counted between its first and its last slot, and at most what it counted between its
+/// first and its last answer. That the readings are true and complete is for other checkers to say.
+fn check_counter(
+    evidence: &Evidence,
+    findings: &mut Findings,
+    meter: &str,
+    counter: &str,
+    midnight: Option<i64>,
+    of: impl Fn(&Values) -> Option<i64>,
+) {
+    let history = evidence.history;
+    let rows = history.tables.rows.iter().filter(|row| row.meter == meter);
+    let in_order: Vec<_> = midnight.into_iter().chain(rows.filter_map(|row| of(&row.values))).collect();
+    let least = in_order.last().zip(in_order.first()).map(|(last, first)| last - first);
+    let answers = evidence.given.iter().filter(|given| given.meter == meter);
+    let most = rise(answers.filter_map(|given| of(&given.values)).chain(midnight));
+    let (Some(least), Some(most)) = (least, most) else { return };
+    let billed = sum(&history.bills.of_the_run, meter, counter);
+    findings.expect(billed.is_some_and(|billed| (least..=most).contains(&billed)), history.span.to, || {
+        format!("{meter} is billed for {billed:?} of {counter}; it used from {least} to {most}")
+    });
+}
+
+fn rise(values: impl Iterator<Item = i64> + Clone) -> Option<i64> {
+    Some(values.clone().max()? - values.min()?)
+}
+
+/// `None` if a row has no amount, or there is none.
+fn sum(amounts: &[BillAmount], meter: &str, counter: &str) -> Option<i64> {
+    let rows = amounts.iter().filter(|row| row.meter == meter && row.counter == counter);
+    rows.map(|row| row.used).reduce(|sum, used| Some(sum? + used?))?
+}

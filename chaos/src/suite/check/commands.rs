@@ -1,0 +1,102 @@
+//! The outcome of each command, against what went over the line.
+
+use super::evidence::{CLOCK_TOLERANCE, Exchange};
+use super::{Evidence, Findings};
+use crate::ledger::{AnswerKind, ValveIs};
+use crate::suite::fault::Fault;
+use crate::suite::history::{CommandCall, CommandEnd, Ms, Span};
+
+pub fn outcomes(evidence: &Evidence, findings: &mut Findings) {
+    for call in &evidence.history.commands {
+        let Some(end) = &call.end else { continue };
+        let untruth = untruth(evidence, call, end);
+        findings.expect(untruth.is_none(), call.span.from, || {
+            let CommandCall { key, meter, action, ids, .. } = call;
+            let (state, detail) = (&end.state, &end.detail);
+            format!(
+                "command {ids:?} ({key}: {action} to {meter}) is {state} ({detail}), but {}",
+                untruth.unwrap_or_default()
+            )
+        });
+    }
+}
+
+/// When the bytes of a raw command were on its line.
+pub fn sendings(evidence: &Evidence, call: &CommandCall) -> Option<Vec<Ms>> {
+    let hex = call.action.strip_prefix("raw=")?;
+    let later = evidence.on_line_of(&call.meter, Span::new(call.span.from, Ms::MAX));
+    Some(later.iter().filter(|exchange| exchange.request.hex == hex).map(|exchange| exchange.at).collect())
+}
+
+fn untruth(evidence: &Evidence, call: &CommandCall, end: &CommandEnd) -> Option<String> {
+    if matches!(end.state.as_str(), "queued" | "running") {
+        return Some(format!("its deadline was at {}", evidence.time(end.deadline)));
+    }
+    if let Some((at, _)) = end.starts.iter().find(|(at, _)| *at > end.deadline) {
+        return Some(format!(
+            "it started at {}, after its deadline at {}",
+            evidence.time(*at),
+            evidence.time(end.deadline)
+        ));
+    }
+    if !end.starts.is_sorted_by_key(|(_, epoch)| *epoch) {
+        return Some(format!("it started under an older epoch after a newer one: {:?}", end.starts));
+    }
+    // A restore forgets the key, so that the client's retry is a second command.
+    if evidence.history.reversions().any(|at| call.span.has(at)) {
+        return None;
+    }
+    match sendings(evidence, call) {
+        Some(sent) => of_raw(evidence, end, &sent),
+        None => of_idempotent(evidence, call, end),
+    }
+}
+
+fn of_raw(evidence: &Evidence, end: &CommandEnd, sent: &[Ms]) -> Option<String> {
+    let times: Vec<_> = sent.iter().map(|at| evidence.time(*at)).collect();
+    // Between a command's start and the line, its bytes wait for as long as their node or its link does.
+    let is_late = |at: Ms| {
+        let is_held_up = evidence.is_under(Span::at(at), Fault::impairs_gateways)
+            || evidence.history.has_stalled(Span::new(end.deadline, at));
+        at > end.deadline + 2 * CLOCK_TOLERANCE && !is_held_up
+    };
+    match (end.state.as_str(), sent) {
+        (_, [_, _, ..]) => Some(format!("it was sent more than once, at {times:?}")),
+        ("expired" | "cancelled" | "failed" | "refused", [_]) => Some(format!("it was sent at {times:?}")),
+        ("answered", []) => Some("it was never on the line".to_owned()),
+        (_, [at]) if is_late(*at) => {
+            Some(format!("it was sent at {times:?}, and its deadline was at {}", evidence.time(end.deadline)))
+        }
+        _ => None,
+    }
+}
+
+fn of_idempotent(evidence: &Evidence, call: &CommandCall, end: &CommandEnd) -> Option<String> {
+    let life = Span::new(call.span.from, end.at + CLOCK_TOLERANCE);
+    let mut exchanges = evidence.with_meter(&call.meter, life.widened(CLOCK_TOLERANCE, 0));
+    let wanted = match call.action.as_str() {
+        "valve-open" => Some(ValveIs::Open),
+        "valve-close" => Some(ValveIs::Closed),
+        _ => None,
+    };
+    let shows_effect = |exchange: &Exchange| {
+        let reading = exchange.answer.filter(|answer| answer.kind == AnswerKind::Reading && !answer.damaged);
+        reading
+            .and_then(|answer| answer.values.as_ref())
+            .is_some_and(|values| wanted.is_none() || values.valve == wanted)
+    };
+    match end.state.as_str() {
+        "verified" if !exchanges.any(shows_effect) => Some("the meter never showed the effect".to_owned()),
+        "expired" | "cancelled" if wanted.is_some() => {
+            let sent = exchanges.find(|exchange| exchange.request.kind == call.action && life.has(exchange.at))?;
+            let is_of_another = evidence.history.commands.iter().any(|other| {
+                let until = other.end.as_ref().map_or(Ms::MAX, |end| end.at + CLOCK_TOLERANCE);
+                (&other.meter, &other.action) == (&call.meter, &call.action)
+                    && other.key != call.key
+                    && Span::new(other.span.from, until).has(sent.at)
+            });
+            (!is_of_another).then(|| format!("{} sent it at {}", sent.node, evidence.time(sent.at)))
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,128 @@
+//! A history and the simulator's ledger, indexed for the checkers.
+
+use std::collections::{BTreeMap, HashMap};
+
+use crate::judge::Options;
+use crate::judge::answers::{self, Given};
+use crate::judge::facts::Facts;
+use crate::judge::rows::Matched;
+use crate::ledger::{Answer, AnswerKind, Event, Request, Speaker};
+use crate::suite::fault::Fault;
+use crate::suite::history::{History, Ms, Span};
+
+/// How far cluster time may be from the machine's clock, with the time from a node's look at it to the wire.
+pub const CLOCK_TOLERANCE: Ms = 1_000;
+
+pub struct Evidence<'a> {
+    pub history: &'a History,
+    pub ledger: &'a [Event],
+    pub(super) facts: Facts,
+    /// The readings that meters gave.
+    pub(super) given: Vec<Given>,
+    /// The rows, put to those.
+    pub(super) matched: Matched,
+    /// By line, in the order of time.
+    exchanges: BTreeMap<&'a str, Vec<Exchange<'a>>>,
+}
+
+/// A request, and what was answered.
+#[derive(Debug, Clone, Copy)]
+pub struct Exchange<'a> {
+    pub at: Ms,
+    /// Empty if it is not known.
+    pub node: &'a str,
+    pub request: &'a Request,
+    pub answer: Option<&'a Answer>,
+}
+
+impl Exchange<'_> {
+    /// Whether the meter's answer left it whole and in time.
+    pub fn is_sound(&self) -> bool {
+        self.answer.is_some_and(|answer| !(answer.late || answer.damaged || answer.disturbed || answer.undelivered))
+    }
+}
+
+impl<'a> Evidence<'a> {
+    pub fn new(history: &'a History, ledger: &'a [Event]) -> Self {
+        let mut facts = Facts { schedules: history.tables.schedules.clone(), ..Facts::of(ledger) };
+        let (mut answers, mut exchanges) = (HashMap::new(), BTreeMap::<_, Vec<_>>::new());
+        for event in ledger {
+            match event {
+                Event::Answer(answer) => drop(answers.insert(answer.request, answer.as_ref())),
+                // A connection that is still open proves nothing here: its server may have lost power.
+                Event::Open { speaker, .. } => speaker.connections().into_iter().for_each(|number| {
+                    facts.closed.entry(number).or_insert(facts.end);
+                }),
+                _ => {}
+            }
+        }
+        for event in ledger {
+            let Event::Request(request) = event else { continue };
+            let node = match &request.speaker {
+                Speaker::Tcp { peer, .. } => history.nodes.get(&peer.ip().to_string()).map_or("", String::as_str),
+                Speaker::Pty { .. } => "",
+            };
+            let exchange =
+                Exchange { at: request.first.wall / 1_000, node, request, answer: answers.get(&request.id).copied() };
+            exchanges.entry(request.line.as_str()).or_default().push(exchange);
+        }
+        exchanges.values_mut().for_each(|line| line.sort_by_key(|exchange| exchange.request.first));
+        let given = answers::collect(ledger, &facts, AnswerKind::Reading);
+        let matched = Matched::of(&history.tables, &given, &facts, Options { clock_tolerance_ms: CLOCK_TOLERANCE });
+        Self { history, ledger, facts, given, matched, exchanges }
+    }
+
+    /// Each line with all its exchanges.
+    pub fn lines(&self) -> impl Iterator<Item = (&'a str, &[Exchange<'a>])> {
+        self.exchanges.iter().map(|(line, exchanges)| (*line, exchanges.as_slice()))
+    }
+
+    /// Empty for a meter that the simulator does not have.
+    pub(super) fn line_of(&self, meter: &str) -> &str {
+        self.facts.meters.get(meter).map_or("", |meter| &meter.line)
+    }
+
+    /// The exchanges on a meter's line that began within `span`.
+    pub(super) fn on_line_of(&self, meter: &str, span: Span) -> &[Exchange<'a>] {
+        let all = self.exchanges.get(self.line_of(meter)).map_or(&[][..], Vec::as_slice);
+        let (first, end) =
+            (all.partition_point(|one| one.at < span.from), all.partition_point(|one| one.at <= span.to));
+        all.get(first..end).unwrap_or_default()
+    }
+
+    /// Those of them that are with this meter.
+    pub(super) fn with_meter(&self, meter: &str, span: Span) -> impl Iterator<Item = &Exchange<'a>> {
+        self.on_line_of(meter, span).iter().filter(move |one| one.request.meter.as_deref() == Some(meter))
+    }
+
+    /// Whether a fault of such a kind had an influence at some time of `span`.
+    pub(super) fn is_under(&self, span: Span, is_such: impl Fn(Fault) -> bool) -> bool {
+        self.history.influences(span).any(|injected| is_such(injected.fault))
+    }
+
+    /// Whether something that only the database had from some time of `span` on was lost with a primary. The leader may write
+    /// it up to a minute late.
+    pub(super) fn may_be_lost_with_primary(&self, span: Span) -> bool {
+        let mut replacements = self.history.faults.iter().filter(|injected| injected.fault == Fault::DatabaseReplica);
+        replacements.any(|injected| self.episode_until(injected.episode, injected.span.to).meets(span))
+    }
+
+    /// Whether a change from some time of `span` can have been taken back by a restore or a recovery.
+    pub(super) fn may_be_reverted(&self, span: Span) -> bool {
+        let mut faults = self.history.faults.iter();
+        faults
+            .any(|injected| injected.reverted_at.is_some_and(|at| self.episode_until(injected.episode, at).meets(span)))
+    }
+
+    /// From the last time that the cluster was known to be well before an episode, and the commands that were open then.
+    fn episode_until(&self, episode: usize, until: Ms) -> Span {
+        const COMMAND_LIFE: Ms = 20_000;
+        let began = self.history.episodes.get(episode).map_or(until, |episode| episode.span.from);
+        Span::new(began - COMMAND_LIFE, until)
+    }
+
+    /// A moment for people: seconds since the first episode.
+    pub fn time(&self, moment: Ms) -> String {
+        format!("{:.3} s", (moment - self.history.span.from) as f64 / 1e3)
+    }
+}

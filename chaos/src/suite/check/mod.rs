@@ -1,0 +1,131 @@
+//! The checkers: one for each promise, a pure function from the evidence of a run to violations.
+
+mod bills;
+mod commands;
+mod evidence;
+mod healing;
+mod linearizability;
+mod readings;
+mod reasons;
+mod records;
+mod sender;
+mod state;
+mod status;
+#[cfg(test)]
+mod tests;
+
+use serde::Serialize;
+
+pub use evidence::Evidence;
+
+use super::history::Ms;
+
+/// One promise, and how it is checked.
+#[derive(Debug, Clone, Copy, Serialize)]
+pub struct Promise {
+    pub name: &'static str,
+    pub claim: &'static str,
+    /// Whether a slow machine can break it.
+    pub is_timed: bool,
+    #[serde(skip)]
+    check: fn(&Evidence, &mut Findings),
+}
+
+const fn safety(name: &'static str, claim: &'static str, check: fn(&Evidence, &mut Findings)) -> Promise {
+    Promise { name, claim, is_timed: false, check }
+}
+
+const fn timed(name: &'static str, claim: &'static str, check: fn(&Evidence, &mut Findings)) -> Promise {
+    Promise { name, claim, is_timed: true, check }
+}
+
+/// Those of the guarantees page, in its order, and then the others.
+pub const PROMISES: [Promise; 17] = [
+    safety("one-sender", "Only one node transmits on a line at a time", sender::check),
+    safety("stored-once", "Every accepted reading is stored exactly once", readings::stored_once),
+    safety("true-values", "Every stored value is what that meter said in that slot", readings::true_values),
+    safety("slots-accounted", "Every due slot has a reading, or is missed with a reason", readings::slots_accounted),
+    safety(
+        "command-outcomes",
+        "A command ends with its true outcome, and never starts after its deadline",
+        commands::outcomes,
+    ),
+    safety("issued-bills", "An issued bill never changes, and no day is billed twice", bills::issued),
+    safety("same-state", "Nodes that have applied the same entry hold the same state", state::check),
+    safety("linearizable", "Reads are linearizable, and a resubmitted command is queued once", linearizability::check),
+    safety("restore", "A restored cluster reuses no id and repeats no old command", records::restore),
+    safety("nothing-deleted", "No command, audit record or node disappears without proof", records::nothing_deleted),
+    timed("revocation", "A revoked token is refused within a second", records::revocation),
+    safety("true-bill", "The bill equals what the simulated homes used", bills::amounts),
+    timed("true-reasons", "The reason of every missed slot is true", reasons::check),
+    timed("status", "The status names each lasting fault", status::check),
+    safety("no-crash", "A node exits only because of its disk, and says so", healing::no_crash),
+    safety("heals", "After its faults the cluster reads and stores every meter again", healing::heals),
+    timed("heal-time", "It does so within 30 s", healing::in_time),
+];
+
+/// What one checker found.
+#[derive(Debug, Clone, Default, Serialize)]
+pub struct Findings {
+    /// How many things it had to look at. With none, the run says nothing about the promise.
+    pub checked: usize,
+    /// The earliest first.
+    pub violations: Vec<Violation>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub struct Violation {
+    pub at: Ms,
+    pub evidence: String,
+}
+
+impl Findings {
+    /// Counts one thing that was looked at.
+    fn expect(&mut self, holds: bool, at: Ms, evidence: impl FnOnce() -> String) {
+        self.checked += 1;
+        if !holds {
+            self.violation(at, evidence());
+        }
+    }
+
+    fn violation(&mut self, at: Ms, evidence: String) {
+        self.violations.push(Violation { at, evidence });
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Outcome {
+    Kept,
+    Broken,
+    NotExercised,
+    /// It depends on the machine's speed, and only safety was asked for.
+    NotJudged,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub struct Verdict {
+    #[serde(flatten)]
+    pub promise: Promise,
+    pub outcome: Outcome,
+    #[serde(flatten)]
+    pub findings: Findings,
+}
+
+pub fn check(evidence: &Evidence, is_safety_only: bool) -> Vec<Verdict> {
+    let verdict = |promise: Promise| {
+        let (mut findings, is_judged) = (Findings::default(), !(is_safety_only && promise.is_timed));
+        if is_judged {
+            (promise.check)(evidence, &mut findings);
+        }
+        findings.violations.sort_by_key(|violation| violation.at);
+        let outcome = match findings.checked {
+            _ if !is_judged => Outcome::NotJudged,
+            _ if !findings.violations.is_empty() => Outcome::Broken,
+            0 => Outcome::NotExercised,
+            _ => Outcome::Kept,
+        };
+        Verdict { promise, outcome, findings }
+    };
+    PROMISES.into_iter().map(verdict).collect()
+}

@@ -1,0 +1,101 @@
+//! What the cluster has to remember: ids, commands, the audit log, its members, and revocations.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::commands::sendings;
+use super::{Evidence, Findings};
+use crate::suite::fault::Fault;
+use crate::suite::history::{Ms, Span};
+use crate::suite::workload::USER_REGISTER;
+
+pub fn restore(evidence: &Evidence, findings: &mut Findings) {
+    let history = evidence.history;
+    let Some(first) = history.reversions().min() else { return };
+    let meters = history.imports.iter().filter_map(|import| Some((import.id?, &import.meter, import.span.to)));
+    unique(findings, "meter", history.meter_rows.iter().map(|(id, name)| (*id, name, first)).chain(meters));
+    let commands = history.commands.iter().flat_map(|call| call.ids.iter().map(|id| (*id, &call.key, call.span.to)));
+    unique(findings, "command", history.command_rows.iter().map(|(id, key)| (*id, key, first)).chain(commands));
+    for (call, at) in history.commands.iter().flat_map(|call| history.reversions().map(move |at| (call, at))) {
+        // One that got no answer was retried, which makes a new command.
+        if call.span.to < at && !call.ids.is_empty() {
+            let starts = call.end.iter().flat_map(|end| &end.starts).map(|(started, _)| *started);
+            let again = starts.chain(sendings(evidence, call).unwrap_or_default()).find(|sent| *sent > at);
+            findings.expect(again.is_none(), again.unwrap_or(at), || {
+                format!(
+                    "command {:?} ({}) is from before the restore at {}, and ran after it",
+                    call.ids,
+                    call.key,
+                    evidence.time(at)
+                )
+            });
+        }
+    }
+}
+
+fn unique<'a>(findings: &mut Findings, noun: &str, uses: impl Iterator<Item = (u64, &'a String, Ms)>) {
+    let mut names = BTreeMap::new();
+    for (id, name, at) in uses {
+        let first = *names.entry(id).or_insert(name);
+        findings.expect(first == name, at, || format!("{noun} id {id} was given to {first} and to {name}"));
+    }
+}
+
+pub fn nothing_deleted(evidence: &Evidence, findings: &mut Findings) {
+    let history = evidence.history;
+    let is_safe = |span: Span| !evidence.may_be_lost_with_primary(span) && !evidence.may_be_reverted(span);
+    for call in history.commands.iter().filter(|call| !call.ids.is_empty() && is_safe(call.span)) {
+        // The cluster also answers from its memory for a while. The table has to have the command for good.
+        // The last release moves it there only after ten minutes.
+        let is_archived = history.has_mixed_versions || history.command_rows.iter().any(|(_, key)| *key == call.key);
+        let is_due = call.end.as_ref().is_none_or(|end| end.at < history.horizon.min(history.span.to) - ARCHIVING);
+        findings.expect(call.end.is_some() && (is_archived || !is_due), call.span.from, || {
+            format!("command {:?} ({}) was accepted, and is gone", call.ids, call.key)
+        });
+    }
+    let audited: BTreeSet<_> = history.audit_rows.iter().filter_map(|what| written_value(what)).collect();
+    for write in history.registers.iter().filter(|call| call.is_write && call.register == USER_REGISTER) {
+        let span = write.returned.map(|returned| Span::new(write.called, returned));
+        if span.is_some_and(|span| is_safe(span) && span.to < history.horizon.min(history.span.to) - ARCHIVING) {
+            findings.expect(audited.contains(&write.value), write.called, || {
+                format!(
+                    "the audit log lacks the change of the user register to {}, which {} answered",
+                    write.value, write.node
+                )
+            });
+        }
+    }
+    let known: Vec<_> = history.statuses.iter().filter(|status| !status.leader.is_empty()).collect();
+    for (before, next) in known.iter().zip(known.iter().skip(1)) {
+        for gone in before.members.iter().filter(|node| next.members.iter().all(|other| other.name != node.name)) {
+            let is_removed = history.faults.iter().any(|injected| {
+                let removes = matches!(injected.fault, Fault::Remove | Fault::Join | Fault::FlipLog)
+                    && injected.target == gone.name;
+                (removes || injected.fault.reverts_state())
+                    && injected.span.meets(Span::new(before.at, next.at + ARCHIVING))
+            });
+            findings
+                .expect(is_removed, next.at, || format!("{} is no member any more, and nobody removed it", gone.name));
+        }
+    }
+}
+
+/// The time that the leader has to move a record to the database before the tables are read.
+const ARCHIVING: Ms = 3_000;
+
+/// The last area in an audit record is the new one.
+fn written_value(what: &str) -> Option<u32> {
+    let digits = what.rsplit_once("station=v")?.1.split(|c: char| !c.is_ascii_digit()).next()?;
+    digits.parse().ok()
+}
+
+/// Only a node that is connected to the cluster has to refuse a token.
+pub fn revocation(evidence: &Evidence, findings: &mut Findings) {
+    for shown in &evidence.history.token_uses {
+        let span = Span::new(shown.revoked, shown.at);
+        if !evidence.is_under(span.widened(0, 1_000), Fault::shakes_cluster) && !evidence.history.has_stalled(span) {
+            findings.expect(!shown.is_accepted, shown.at, || {
+                format!("{} accepted a token that was revoked at {}", shown.node, evidence.time(shown.revoked))
+            });
+        }
+    }
+}

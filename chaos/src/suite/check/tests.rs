@@ -1,0 +1,96 @@
+//! Small histories at the edge of what a checker allows. That each finds a real bug is shown by `chaos bugs`.
+
+use std::net::SocketAddr;
+
+use super::*;
+use crate::clock::Stamp;
+use crate::judge::database::{Missed, SCHEDULED};
+use crate::ledger::{Event, MeterFacts, Request, Speaker};
+use crate::suite::fault::Fault;
+use crate::suite::history::{CommandCall, CommandEnd, History, Injected, PlayedEpisode, RegisterCall, Span};
+
+fn history(fault: Fault, from: Ms, to: Ms) -> History {
+    let span = Span::new(from, to);
+    let reverted_at = fault.reverts_state().then_some(to);
+    History {
+        span: Span::new(0, 100_000),
+        nodes: [1, 2].map(|node| (format!("127.0.0.{node}"), format!("node-{node}"))).into(),
+        episodes: vec![PlayedEpisode { span, healed: Some(to + 2_000), remaining: String::new() }],
+        faults: vec![Injected { episode: 0, fault, target: "node-1".to_owned(), amount: None, span, reverted_at, error: None }],
+        ..History::default()
+    }
+}
+
+/// Requests to the meter `m` that get no answer: when, by which node, on which connection.
+fn ledger(requests: &[(Ms, u8, u64)]) -> Vec<Event> {
+    let [meter, line, dialect, address] = ["m", "line", "mbus", "1"].map(str::to_owned);
+    let facts = MeterFacts { meter, line, dialect, address, interval_s: 2, offset_s: 0, valve: false, faulty: false };
+    let request = |(id, (ms, node, connection)): (u64, &(Ms, u8, u64))| {
+        let at = Stamp { mono: ms * 1_000, wall: ms * 1_000 };
+        let speaker = Speaker::Tcp { peer: SocketAddr::from(([127, 0, 0, *node], 1)), connection: *connection };
+        let [line, hex, kind] = ["line", "AA", "other"].map(str::to_owned);
+        Event::Request(Request { at, first: at, id, line, speaker, hex, kind, meter: Some("m".to_owned()) })
+    };
+    std::iter::once(Event::Meter(facts)).chain((1..).zip(requests).map(request)).collect()
+}
+
+fn violations(promise: &str, history: &History, ledger: &[Event]) -> usize {
+    let verdicts = check(&Evidence::new(history, ledger), false);
+    verdicts.iter().find(|verdict| verdict.promise.name == promise).expect("a promise").findings.violations.len()
+}
+
+#[test]
+fn an_empty_history_keeps_no_promise() {
+    let history = History::default();
+    assert!(check(&Evidence::new(&history, &[]), false).iter().all(|verdict| verdict.outcome == Outcome::NotExercised));
+}
+
+#[test]
+fn a_former_owner_may_come_back_only_by_a_new_connection() {
+    let history = history(Fault::Freeze, 1_000, 9_000);
+    let with_third = |connection| ledger(&[(0, 1, 1), (6_000, 2, 2), (9_000, 1, connection)]);
+    assert_eq!([3, 1].map(|connection| violations("one-sender", &history, &with_third(connection))), [0, 1]);
+}
+
+#[test]
+fn a_reason_has_to_fit_the_line_and_the_faults() {
+    for (reason, fault, requests, is_true) in [
+        ("no-answer", Fault::Kill, &[(10_100, 1, 1)][..], true),
+        ("no-answer", Fault::Kill, &[], false),
+        ("no-answer", Fault::CutMeters, &[], true),
+        ("no-owner", Fault::Kill, &[], true),
+        ("no-owner", Fault::DatabaseKill, &[], false),
+        ("no-time", Fault::Freeze, &[], false),
+        ("node-stalled", Fault::Freeze, &[], true),
+        ("line-down", Fault::CutPeers, &[], false),
+    ] {
+        let mut history = history(fault, 9_000, 13_000);
+        history.tables.missed = vec![Missed { meter: "m".to_owned(), slot_ms: 10_000, kind: SCHEDULED, reason: reason.to_owned() }];
+        assert_eq!(violations("true-reasons", &history, &ledger(requests)), usize::from(!is_true), "{reason} under {fault}");
+    }
+}
+
+#[test]
+fn a_raw_command_is_on_the_line_as_often_as_its_outcome_says() {
+    for (state, sendings, is_true) in
+        [("answered", 1, true), ("answered", 0, false), ("unknown", 0, true), ("unknown", 2, false), ("expired", 1, false)]
+    {
+        let mut history = history(Fault::Kill, 1_000, 2_000);
+        let end = CommandEnd { state: state.to_owned(), deadline: 9_000, ..CommandEnd::default() };
+        history.commands = vec![CommandCall { meter: "m".to_owned(), action: "raw=AA".to_owned(), end: Some(end), ..CommandCall::default() }];
+        let ledger = ledger(&vec![(1_000, 1, 1); sendings]);
+        assert_eq!(violations("command-outcomes", &history, &ledger), usize::from(!is_true), "{state}, sent {sendings} times");
+    }
+}
+
+#[test]
+fn only_a_restore_may_bring_an_old_value_back() {
+    let call = |is_write, value, called| {
+        RegisterCall { register: "r".to_owned(), node: "node-1".to_owned(), is_write, value, called, returned: Some(called + 10) }
+    };
+    let after = |fault| {
+        let registers = vec![call(true, 1, 100), call(true, 2, 200), call(false, 1, 3_000)];
+        violations("linearizable", &History { registers, ..history(fault, 150, 2_000) }, &[])
+    };
+    assert_eq!([Fault::Restore, Fault::PowerLossAll].map(after), [0, 1]);
+}

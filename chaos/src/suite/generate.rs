@@ -1,0 +1,148 @@
+//! Draws a schedule from a seed.
+
+use std::ops::Range;
+use std::time::Duration;
+
+use super::fault::{Fault, Group};
+use super::plant;
+use super::schedule::{Episode, Role, Schedule, Step};
+use crate::random::Random;
+
+/// How long faults last, ms: less than the lease of 4 s; around its end and the takeover at 5 s; and well beyond.
+const SHORT: Range<u64> = 300..3_000;
+const AROUND_LEASE: Range<u64> = 3_000..6_500;
+const LONG: Range<u64> = 7_000..12_000;
+/// A fault that is alone may last long enough for the status to be judged.
+const LASTING: Range<u64> = 16_000..20_000;
+/// A step may begin this long after the one before has ended, while the cluster recovers, ms.
+const AFTERSHOCK: u64 = 1_500;
+/// What an episode is taken to need for healing.
+const HEALING: Duration = Duration::from_secs(6);
+const STEPS: [usize; 7] = [1, 1, 1, 2, 2, 3, 3];
+const ROLES: [Role; 4] = [Role::Leader, Role::Leader, Role::Follower, Role::OtherFollower];
+
+/// What the last release can take part in.
+pub const MIXED_VERSIONS: [Fault; 14] = [
+    Fault::SwitchVersion,
+    Fault::SwitchVersion,
+    Fault::SwitchVersion,
+    Fault::SwitchVersion,
+    Fault::Kill,
+    Fault::Stop,
+    Fault::Freeze,
+    Fault::PowerLoss,
+    Fault::CutPeers,
+    Fault::CutInbound,
+    Fault::DatabaseKill,
+    Fault::Drain,
+    Fault::TransferLeader,
+    Fault::Redial,
+];
+
+/// A schedule of about this length. A longer one of the same seed begins with the same episodes.
+pub fn generate(seed: u64, length: Duration, nodes: u8, faults: &[Fault]) -> Schedule {
+    let mut deck = Deck { random: Random::new(seed), faults, left: Vec::new() };
+    let (mut episodes, mut planned) = (Vec::new(), Duration::ZERO);
+    while planned < length && !faults.is_empty() {
+        let steps = deck.episode();
+        planned += steps.iter().map(|step| step.after + step.lasts).max().unwrap_or_default() + HEALING;
+        episodes.push(Episode { steps });
+    }
+    Schedule { seed, nodes, mixed_versions: faults.contains(&Fault::SwitchVersion), episodes }
+}
+
+/// Deals every fault once before any comes again.
+struct Deck<'a> {
+    random: Random,
+    faults: &'a [Fault],
+    left: Vec<Fault>,
+}
+
+impl Deck<'_> {
+    fn episode(&mut self) -> Vec<Step> {
+        let count = self.random.pick(&STEPS).copied().unwrap_or(1);
+        let mut steps: Vec<Step> = Vec::new();
+        while steps.len() < count {
+            let Some(fault) = self.deal(|fault| steps.iter().all(|step| may_overlap(step.fault, fault))) else { break };
+            let end = steps.last().map(|step| (step.after + step.lasts).as_millis() as u64 + AFTERSHOCK);
+            let after = end.map_or(Duration::ZERO, |end| self.millis(0..end));
+            steps.push(self.step(fault, after, count == 1));
+        }
+        steps.sort_by_key(|step| step.after);
+        steps
+    }
+
+    fn deal(&mut self, fits: impl Fn(Fault) -> bool) -> Option<Fault> {
+        if self.left.is_empty() {
+            self.left = self.faults.to_vec();
+        }
+        let fitting: Vec<usize> =
+            (0..).zip(&self.left).filter(|(_, fault)| fits(**fault)).map(|(place, _)| place).collect();
+        let place = *self.random.pick(&fitting)?;
+        Some(self.left.swap_remove(place))
+    }
+
+    fn step(&mut self, fault: Fault, after: Duration, is_alone: bool) -> Step {
+        let lengths = [SHORT, AROUND_LEASE, if is_alone { LASTING } else { LONG }];
+        let length = self.random.pick(&lengths).cloned().unwrap_or(SHORT);
+        let is_instant = matches!(
+            fault,
+            Fault::TransferLeader | Fault::RotateAuthority | Fault::Recover | Fault::Redial | Fault::SwitchVersion
+        );
+        Step {
+            fault,
+            node: self.random.pick(&ROLES).copied().filter(|_| fault.has_node()),
+            line: self.random.pick(&plant::lines_for(fault)).map(|line| (*line).to_owned()),
+            amount: self.random.pick(fault.amounts()).copied(),
+            after,
+            lasts: if is_instant { Duration::ZERO } else { self.millis(length) },
+        }
+    }
+
+    /// In steps of 10 ms, which people read more easily.
+    fn millis(&mut self, range: Range<u64>) -> Duration {
+        Duration::from_millis((range.start + self.random.number() % (range.end - range.start)) / 10 * 10)
+    }
+}
+
+/// A restore stops every node, and its manual asks for a database that is not older than the backup.
+fn may_overlap(one: Fault, other: Fault) -> bool {
+    let is_beside =
+        |fault: Fault| fault.group() == Group::Meters || matches!(fault, Fault::DatabaseKill | Fault::DatabaseFreeze);
+    (!one.reverts_state() || is_beside(other)) && (!other.reverts_state() || is_beside(one))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    const MINUTE: Duration = Duration::from_secs(60);
+
+    #[test]
+    fn every_schedule_is_valid_and_survives_its_file() {
+        for seed in 0..200 {
+            let schedule = generate(seed, 10 * MINUTE, 3, Fault::all());
+            assert_eq!(Schedule::parse(&schedule.to_string()).expect("a valid schedule"), schedule, "seed {seed}");
+        }
+    }
+
+    #[test]
+    fn the_same_seed_gives_the_same_schedule_and_a_longer_one_continues_it() {
+        let of = |seed, length| generate(seed, length, 3, Fault::all()).episodes;
+        assert!(of(7, 10 * MINUTE).starts_with(&of(7, MINUTE)));
+        assert_ne!(of(7, MINUTE), of(8, MINUTE));
+    }
+
+    #[test]
+    fn ten_minutes_have_every_fault_and_some_overlap() {
+        for seed in 0..50 {
+            let schedule = generate(seed, 10 * MINUTE, 3, Fault::all());
+            let faults: BTreeSet<_> = schedule.steps().map(|step| step.fault).collect();
+            assert_eq!(faults.len(), Fault::all().len(), "seed {seed}");
+            let overlaps = |pair: &[Step]| matches!(pair, [one, next] if next.after < one.after + one.lasts);
+            assert!(schedule.episodes.iter().any(|episode| episode.steps.windows(2).any(overlaps)), "seed {seed}");
+        }
+    }
+}

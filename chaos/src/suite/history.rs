@@ -1,0 +1,288 @@
+//! The history of a run: the faults, what the clients asked and were told, what was observed, and the tables at the end.
+//! With the simulator's ledger it is all that the checkers see. Times are Unix ms by the machine's clock.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use anyhow::{Context, Result};
+use serde::{Deserialize, Serialize};
+
+use super::fault::Fault;
+use crate::clock::Stamp;
+use crate::judge::database::Tables;
+
+pub type Ms = i64;
+
+pub fn now() -> Ms {
+    Stamp::now().wall / 1_000
+}
+
+/// Both ends belong to it.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Span {
+    pub from: Ms,
+    pub to: Ms,
+}
+
+impl Span {
+    pub const fn new(from: Ms, to: Ms) -> Self {
+        Self { from, to }
+    }
+
+    pub const fn at(moment: Ms) -> Self {
+        Self::new(moment, moment)
+    }
+
+    pub fn since(from: Ms) -> Self {
+        Self::new(from, now())
+    }
+
+    pub const fn meets(self, other: Self) -> bool {
+        self.from <= other.to && other.from <= self.to
+    }
+
+    pub const fn has(self, moment: Ms) -> bool {
+        self.meets(Self::at(moment))
+    }
+
+    #[must_use]
+    pub const fn widened(self, before: Ms, after: Ms) -> Self {
+        Self::new(self.from.saturating_sub(before), self.to.saturating_add(after))
+    }
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct History {
+    /// From the first fault's episode until the meters fell silent.
+    pub span: Span,
+    /// The names of the nodes, by their IP addresses.
+    pub nodes: BTreeMap<String, String>,
+    #[serde(default)]
+    pub has_mixed_versions: bool,
+    pub episodes: Vec<PlayedEpisode>,
+    pub faults: Vec<Injected>,
+    /// Faults of the schedule that this machine cannot inject, with what they need.
+    pub not_injected: BTreeMap<Fault, String>,
+    /// The machine did not let the suite itself run.
+    pub stalls: Vec<Span>,
+    /// Processes of nodes that ended by themselves.
+    pub exits: Vec<Exit>,
+    /// What the suite waited for in vain at the end.
+    pub unfinished: Vec<String>,
+
+    pub statuses: Vec<ClusterStatus>,
+    pub states: Vec<NodeState>,
+    pub registers: Vec<RegisterCall>,
+    pub commands: Vec<CommandCall>,
+    pub imports: Vec<Import>,
+    pub token_uses: Vec<TokenUse>,
+    pub bills: Bills,
+
+    pub tables: Tables,
+    /// The slots that ended by then are closed.
+    pub horizon: Ms,
+    /// The table `meter`: id and name.
+    pub meter_rows: Vec<(u64, String)>,
+    /// The table `command`: id and idempotency key.
+    pub command_rows: Vec<(u64, String)>,
+    /// The table `audit`: what was done.
+    pub audit_rows: Vec<String>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct PlayedEpisode {
+    /// Until its last fault had ended.
+    pub span: Span,
+    /// When every meter had been read and stored again; `None` if that did not happen within the limit.
+    pub healed: Option<Ms>,
+    /// What was still wrong then.
+    pub remaining: String,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Injected {
+    /// Its place in `episodes`.
+    pub episode: usize,
+    pub fault: Fault,
+    /// The node or the line; empty if it strikes neither.
+    pub target: String,
+    pub amount: Option<i64>,
+    pub span: Span,
+    /// When the nodes were killed for a restore or a recovery.
+    pub reverted_at: Option<Ms>,
+    /// Why it could not be carried to its end.
+    pub error: Option<String>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Exit {
+    pub at: Ms,
+    pub node: String,
+    /// Its exit status, and the end of its log.
+    pub text: String,
+}
+
+/// An answer to `Cluster.Status`.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct ClusterStatus {
+    /// When it was asked for.
+    pub at: Ms,
+    /// Empty if there is none.
+    pub leader: String,
+    pub members: Vec<Member>,
+    /// The codes of problems and of the causes of silence, each with the node or line that it names.
+    pub problems: Vec<(String, String)>,
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Member {
+    pub name: String,
+    pub is_alive: bool,
+    pub is_voter: bool,
+    pub lines: u32,
+    /// Records in its spool, and the time of the oldest.
+    pub spooled: u64,
+    pub oldest_spooled: Ms,
+}
+
+/// What a node says of itself.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct NodeState {
+    pub at: Ms,
+    pub node: String,
+    pub term: u64,
+    pub is_leader: bool,
+    pub applied: u64,
+    /// Empty if it runs another release.
+    pub digest: String,
+}
+
+/// A read or a write of one value in the replicated state. No value is written twice.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RegisterCall {
+    pub register: String,
+    pub node: String,
+    pub is_write: bool,
+    /// 0 before the first write.
+    pub value: u32,
+    pub called: Ms,
+    /// `None`: the write failed, so it may take effect at any time, or never. Reads that failed are not recorded.
+    pub returned: Option<Ms>,
+}
+
+/// A command, submitted with one idempotency key until it was answered, and sometimes once more.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct CommandCall {
+    pub key: String,
+    pub meter: String,
+    pub action: String,
+    /// From the first submission to the last answer.
+    pub span: Span,
+    /// Of each answer.
+    pub ids: Vec<u64>,
+    /// What the cluster says of it at the end; `None` if it knows no command of this id and key.
+    pub end: Option<CommandEnd>,
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct CommandEnd {
+    pub state: String,
+    pub detail: String,
+    pub deadline: Ms,
+    /// When it changed last.
+    pub at: Ms,
+    /// When it was started, and under which epoch.
+    pub starts: Vec<(Ms, u64)>,
+}
+
+/// A meter was imported, or imported again with another schedule.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Import {
+    pub meter: String,
+    /// From the first attempt to the answer.
+    pub span: Span,
+    /// As the cluster told it afterwards.
+    pub id: Option<u64>,
+}
+
+/// A token was shown to a node after its revocation had been answered.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct TokenUse {
+    pub revoked: Ms,
+    pub at: Ms,
+    pub node: String,
+    pub is_accepted: bool,
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Bills {
+    /// What the register of each home really showed at past midnights, J. Hearth has imported these.
+    pub midnights: BTreeMap<String, BTreeMap<Ms, i64>>,
+    /// Each run as it was first seen issued, and all issued runs at the end.
+    pub issued: Vec<BillingRun>,
+    pub issued_at_end: Option<Vec<BillingRun>>,
+    /// The bill of the run's own days, taken the morning after.
+    pub of_the_run: Vec<BillAmount>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BillingRun {
+    pub id: u64,
+    pub issued_at: Ms,
+    /// From midnight to midnight.
+    pub period: Span,
+    pub amounts: Vec<BillAmount>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BillAmount {
+    pub meter: String,
+    /// `energy` or `volume`.
+    pub counter: String,
+    /// J or mL.
+    pub used: Option<i64>,
+    pub status: String,
+}
+
+impl History {
+    pub fn load(path: &Path) -> Result<Self> {
+        let read = || anyhow::Ok(serde_json::from_slice(&std::fs::read(path)?)?);
+        read().with_context(|| format!("history {}", path.display()))
+    }
+
+    pub fn save(&self, path: &Path) -> Result<()> {
+        std::fs::write(path, serde_json::to_vec(self)?).with_context(|| format!("history {}", path.display()))
+    }
+
+    /// The faults that were active at some time of `span`, or whose episode had not healed by then.
+    pub fn influences(&self, span: Span) -> impl Iterator<Item = &Injected> {
+        self.faults.iter().filter(move |fault| {
+            let healed = self.episodes.get(fault.episode).and_then(|episode| episode.healed);
+            span.meets(Span::new(fault.span.from, healed.unwrap_or(Ms::MAX)))
+        })
+    }
+
+    pub fn has_stalled(&self, span: Span) -> bool {
+        self.stalls.iter().any(|stall| stall.meets(span))
+    }
+
+    /// The moments at which the replicated state was taken back.
+    pub fn reversions(&self) -> impl Iterator<Item = Ms> {
+        self.faults.iter().filter_map(|fault| fault.reverted_at)
+    }
+}
+
+/// Collects the history. Everything that writes to it runs on one thread.
+#[derive(Debug, Default)]
+pub struct Recorder(RefCell<History>);
+
+impl Recorder {
+    pub fn with<T>(&self, change: impl FnOnce(&mut History) -> T) -> T {
+        change(&mut self.0.borrow_mut())
+    }
+
+    pub fn finish(&self) -> History {
+        self.0.take()
+    }
+}

@@ -1,0 +1,107 @@
+//! The simulated plant of every run: a line for each protocol and each kind of gateway.
+
+use std::net::SocketAddr;
+use std::path::Path;
+
+use anyhow::Result;
+use protocol::api::admin::MeterSpec;
+
+use super::fault::{Fault, Group};
+use crate::field::config::{Config, LineConfig, LineKind, MeterConfig, Mix, Registration, UnitConfig};
+use crate::field::import;
+
+/// The first interval of every meter, and the longest that a client changes it to.
+pub const INTERVAL_S: u32 = 2;
+pub const INTERVAL_MAX_S: u32 = 4;
+/// Its meters are the homes that are billed.
+pub const HOMES_LINE: &str = "cjt188-tcp";
+pub const HOMES: &str = "building=1";
+/// Its valve never arrives.
+const JAMMED: &str = "cjt188-udp-m001";
+/// The last meter of each line is imported while faults are injected.
+const METERS_PER_LINE: u32 = 4;
+const VALVE_TRAVEL_MS: u64 = 700;
+
+const LINES: [(&str, LineKind, Mix); 9] = [
+    ("mbus-tcp", LineKind::Tcp, Mix::Mbus),
+    (HOMES_LINE, LineKind::Tcp, Mix::Cjt188),
+    ("modbus-rtu", LineKind::Tcp, Mix::Modbus),
+    ("modbus-tcp", LineKind::ModbusTcp, Mix::Modbus),
+    ("mixed-tcp", LineKind::Tcp, Mix::Mixed),
+    ("mixed-rfc2217", LineKind::Rfc2217, Mix::Mixed),
+    ("cjt188-udp", LineKind::Udp, Mix::Cjt188),
+    ("mbus-dtu", LineKind::DialIn, Mix::Mbus),
+    ("cjt188-dtu", LineKind::DialIn, Mix::Cjt188),
+];
+
+/// The lines that a fault can strike.
+pub fn lines_for(fault: Fault) -> Vec<&'static str> {
+    let fits = |kind| match fault {
+        Fault::Redial => kind == LineKind::DialIn,
+        // It has no checksum of its own, and TCP does not deliver garbled bytes.
+        Fault::GarbledReplies => kind != LineKind::ModbusTcp,
+        _ => fault.group() == Group::Meters,
+    };
+    LINES.iter().filter(|(_, kind, _)| fits(*kind)).map(|(name, ..)| *name).collect()
+}
+
+/// `listeners` are the addresses that DTUs call.
+pub fn config(dir: &Path, seed: u64, listeners: &[SocketAddr], has_mixed_versions: bool) -> Result<Config> {
+    let line = |(place, (name, kind, dialect)): (usize, (&str, LineKind, Mix))| {
+        // The last release knows neither of them.
+        let is_too_new = has_mixed_versions && matches!(kind, LineKind::Rfc2217 | LineKind::Udp);
+        LineConfig {
+            name: name.to_owned(),
+            kind: if is_too_new { LineKind::Tcp } else { kind },
+            dialect,
+            meters: METERS_PER_LINE,
+            // Such a server sends a response in one piece.
+            throttle: kind != LineKind::ModbusTcp,
+            unit: (kind == LineKind::DialIn).then(|| unit(place, listeners)),
+            ..LineConfig::default()
+        }
+    };
+    let config = Config {
+        dir: dir.to_owned(),
+        seed,
+        interval_s: INTERVAL_S,
+        offset_s: 0,
+        extra_answer_ms: 300,
+        repeats: 2,
+        valve_travel_ms: VALVE_TRAVEL_MS,
+        lines: LINES.into_iter().enumerate().map(line).collect(),
+    };
+    let mut config = config.completed()?;
+    for meter in config.lines.iter_mut().flat_map(|line| &mut line.named) {
+        meter.fault.jammed_valve = meter.name == JAMMED;
+    }
+    Ok(config)
+}
+
+fn unit(place: usize, listeners: &[SocketAddr]) -> UnitConfig {
+    UnitConfig {
+        id: format!("1000000{place}"),
+        registration: Registration::Digits,
+        phone: "13800138000".to_owned(),
+        connect: listeners.iter().cycle().skip(place).take(listeners.len()).copied().collect(),
+        heartbeat_s: 5,
+        reconnect_ms: 300,
+        drop_every_s: 0,
+        push_every_s: 0,
+    }
+}
+
+/// The meters that are there from the beginning.
+pub fn first_meters(config: &Config) -> impl Iterator<Item = &MeterConfig> {
+    config.lines.iter().flat_map(|line| line.named.split_last().map_or(&[][..], |(_, first)| first))
+}
+
+/// What hearth is told of those, and of the others.
+pub fn meter_specs(config: &Config) -> (Vec<MeterSpec>, Vec<MeterSpec>) {
+    let is_first = |spec: &MeterSpec| first_meters(config).any(|meter| meter.name == spec.name);
+    let (mut first, later): (Vec<_>, Vec<_>) = import::meters(config).into_iter().partition(is_first);
+    for (number, home) in (1..).zip(first.iter_mut().filter(|meter| meter.line == HOMES_LINE)) {
+        home.labels = [("building".to_owned(), "1".to_owned()), ("household".to_owned(), format!("{number}"))].into();
+    }
+    (first, later)
+}

@@ -1,0 +1,152 @@
+//! Plays a schedule on a testbed, and gives its history.
+//!
+//! ```text
+//!   start --> healthy --> episode --> healed --> episode .. --> clients stop --> meters stop --> slots closed --> tables, bill
+//! ```
+
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, anyhow, ensure};
+use futures::future::join_all;
+use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
+
+use super::fault::Need;
+use super::history::{History, Ms, PlayedEpisode, Span, now};
+use super::retry::retry;
+use super::schedule::{Schedule, Step};
+use super::testbed::{PATIENCE, Programs, Testbed};
+use super::{inject, observe, plant, workload};
+use crate::field::Field;
+use crate::judge;
+
+const LOOK_EVERY: Duration = Duration::from_millis(250);
+/// A schedule without faults still has a workload.
+const LENGTH_MIN: Duration = Duration::from_secs(10);
+
+pub async fn play(schedule: &Schedule, programs: &Programs, dir: &Path) -> Result<History> {
+    let lack = |step: &Step| step.fault.need().filter(|need| !programs.can_meet(*need));
+    let not_injected = schedule.steps().filter_map(|step| Some((step.fault, lack(step)?.to_string()))).collect();
+    let schedule = schedule.only(|_, step| lack(step).is_none());
+    let (bed, field) = Testbed::start(&schedule, programs, dir).await?;
+    tokio::select! {
+        played = play_on(&bed, field, &schedule) => played?,
+        () = observe::observe(&bed) => {}
+    }
+    Ok(History { not_injected, has_mixed_versions: schedule.mixed_versions, ..bed.recorder.finish() })
+}
+
+async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()> {
+    let has_billing = !schedule.mixed_versions;
+    until_healed(bed, now()).await.context("the cluster does not come up")?;
+    workload::prepare(bed, &field, has_billing).await?;
+    let (began, stop) = (now(), CancellationToken::new());
+    bed.recorder.with(|history| history.span.from = began);
+    let faults = async {
+        tokio::join!(play_episodes(bed, &field, schedule), sleep(LENGTH_MIN));
+        stop.cancel();
+    };
+    tokio::join!(faults, workload::run(bed, schedule.steps().map(|step| step.lasts).sum(), &stop));
+
+    let note = |result: Result<()>| {
+        bed.recorder.with(|history| history.unfinished.extend(result.err().map(|error| format!("{error:#}"))));
+    };
+    note(workload::ask_for_outcomes(bed).await);
+    let _ports = field.close().await?;
+    let ended = now();
+    bed.recorder.with(|history| history.span.to = ended);
+    note(until_closed(bed, ended).await);
+    read_tables(bed).await?;
+    if has_billing && bed.recorder.with(|history| history.unfinished.is_empty()) {
+        note(workload::issued_runs(bed).await);
+        if bed.programs.can_meet(Need::Faketime) {
+            note(workload::bill_the_run(bed).await);
+        }
+    }
+    Ok(())
+}
+
+/// Ends early if the cluster does not heal.
+async fn play_episodes(bed: &Testbed, field: &Field, schedule: &Schedule) {
+    for (place, episode) in schedule.episodes.iter().enumerate() {
+        let faults: Vec<_> = episode.steps.iter().map(|step| step.fault.to_string()).collect();
+        let began = now();
+        join_all(episode.steps.iter().map(|step| inject::play(bed, field, place, step))).await;
+        let span = Span::since(began);
+        let healed = until_healed(bed, span.to).await;
+        let remaining = healed.as_ref().err().map(|error| format!("{error:#}")).unwrap_or_default();
+        let outcome = healed
+            .as_ref()
+            .map_or("NOT HEALED".to_owned(), |at| format!("healed after {:.1} s", (at - span.to) as f64 / 1e3));
+        eprintln!("episode {} of {}: {}: {outcome}", place + 1, schedule.episodes.len(), faults.join(", "));
+        bed.recorder.with(|history| history.episodes.push(PlayedEpisode { span, healed: healed.ok(), remaining }));
+        if bed.recorder.with(|history| history.episodes.iter().any(|episode| episode.healed.is_none())) {
+            return;
+        }
+    }
+}
+
+/// Waits until the cluster works as before a fault that ended at `since`; gives that moment.
+async fn until_healed(bed: &Testbed, since: Ms) -> Result<Ms> {
+    let began = Instant::now();
+    loop {
+        match is_healed(bed, since).await {
+            Ok(()) => return Ok(now()),
+            Err(error) if began.elapsed() > PATIENCE => return Err(error),
+            Err(_) => sleep(LOOK_EVERY).await,
+        }
+    }
+}
+
+async fn is_healed(bed: &Testbed, since: Ms) -> Result<()> {
+    let status = bed.recorder.with(|history| history.statuses.last().cloned());
+    let status =
+        status.filter(|status| status.at >= since && !status.leader.is_empty()).context("there is no leader")?;
+    let alive = status.members.iter().filter(|node| node.is_alive).map(|node| node.name.as_str());
+    ensure!(bed.founder_names() == alive.collect(), "not every node is alive: {:?}", status.members);
+    let voters = status.members.iter().filter(|node| node.is_voter).count();
+    ensure!(voters >= 3, "only {voters} nodes vote");
+    if let Some(node) = status.members.iter().find(|node| node.spooled > 0 && node.oldest_spooled < since) {
+        return Err(anyhow!("{} has {} records in its spool: {:?}", node.name, node.spooled, status.problems));
+    }
+    let sql = format!(
+        "SELECT DISTINCT m.name FROM meter m JOIN reading r USING (meter_id) \
+         WHERE r.kind = 1 AND r.slot >= '1970-01-01' + INTERVAL {} SECOND",
+        since.div_euclid(1_000)
+    );
+    let read: Vec<String> = bed.database.query(&sql).await?;
+    let unread: Vec<_> =
+        plant::first_meters(&bed.config).map(|meter| &meter.name).filter(|name| !read.contains(name)).collect();
+    ensure!(unread.is_empty(), "no new reading of {unread:?} is stored: {:?}", status.problems);
+    Ok(())
+}
+
+async fn horizon(bed: &Testbed) -> Result<Ms> {
+    let sql = "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', horizon) DIV 1000 FROM ledger_horizon";
+    bed.database.query(sql).await?.pop().context("the ledger has no horizon")
+}
+
+/// The leader closes a slot only when no spool holds a record of its time.
+async fn until_closed(bed: &Testbed, ended: Ms) -> Result<()> {
+    retry("the slots of the run are closed", async || {
+        let horizon = horizon(bed).await?;
+        ensure!(horizon >= ended, "the ledger is {} s behind", (now() - horizon) / 1_000);
+        Ok(())
+    })
+    .await
+}
+
+async fn read_tables(bed: &Testbed) -> Result<()> {
+    let database = &bed.database;
+    let horizon = horizon(bed).await?;
+    let tables = judge::database::read(&database.url().await).await?;
+    let meters = database.query("SELECT meter_id, name FROM meter").await?;
+    let commands = database.query("SELECT command_id, idempotency_key FROM command").await?;
+    let audit = database.query("SELECT what FROM audit WHERE is_done").await?;
+    bed.recorder.with(|history| {
+        (history.horizon, history.tables) = (horizon, tables);
+        (history.meter_rows, history.command_rows, history.audit_rows) = (meters, commands, audit);
+    });
+    Ok(())
+}

@@ -1,0 +1,62 @@
+//! Imports meters, and changes their schedules.
+
+use std::time::Duration;
+
+use protocol::api::admin::meters_client::MetersClient;
+use protocol::api::admin::{GetMeterRequest, ImportMetersRequest, MeterSpec};
+
+use super::Client;
+use crate::suite::history::{Import, Span, now};
+use crate::suite::plant::{self, HOMES_LINE, INTERVAL_MAX_S, INTERVAL_S};
+
+const ADD_PAUSE: Duration = Duration::from_secs(2);
+const CHANGE_PAUSE: Duration = Duration::from_secs(5);
+const RETRY_PAUSE: Duration = Duration::from_millis(200);
+
+/// Adds the rest of the plant's meters in the first half of the run. Between them it adds disabled ones, which only take an id.
+pub async fn add_meters(mut client: Client<'_>, length: Duration) {
+    let (_, mut later) = plant::meter_specs(&client.bed.config);
+    let every = (length.as_secs() / ADD_PAUSE.as_secs() / (2 * later.len() as u64)).max(1);
+    for serial in 1_u64.. {
+        if !client.pause(ADD_PAUSE).await {
+            return;
+        }
+        let disabled = || MeterSpec {
+            name: format!("disabled-{serial}"),
+            line: HOMES_LINE.to_owned(),
+            dialect: "cjt188".to_owned(),
+            address: format!("9{serial:013}"),
+            disabled: true,
+            ..MeterSpec::default()
+        };
+        import(&mut client, later.pop_if(|_| serial.is_multiple_of(every)).unwrap_or_else(disabled)).await;
+    }
+}
+
+pub async fn change_schedules(mut client: Client<'_>) {
+    let (meters, _) = plant::meter_specs(&client.bed.config);
+    let intervals = Vec::from_iter(INTERVAL_S..=INTERVAL_MAX_S);
+    while client.pause(CHANGE_PAUSE).await {
+        let meter = client.random.pick(&meters).cloned().unwrap_or_default();
+        let interval_s = client.random.pick(&intervals).copied().unwrap_or(INTERVAL_S);
+        import(&mut client, MeterSpec { interval_s, ..meter }).await;
+    }
+}
+
+async fn import(client: &mut Client<'_>, meter: MeterSpec) {
+    let (name, began, api) = (meter.name.clone(), now(), &client.bed.api);
+    let request = ImportMetersRequest { meters: vec![meter], ..Default::default() };
+    let id = loop {
+        let node = client.any_node();
+        let imported = api.call(&node, async |console| {
+            MetersClient::new(console.clone()).import(request.clone()).await?;
+            MetersClient::new(console).get(GetMeterRequest { name: name.clone() }).await
+        });
+        match imported.await {
+            Ok(meter) => break Some(meter.id),
+            Err(_) if client.pause(RETRY_PAUSE).await => {}
+            Err(_) => break None,
+        }
+    };
+    client.bed.recorder.with(|history| history.imports.push(Import { meter: name, span: Span::since(began), id }));
+}

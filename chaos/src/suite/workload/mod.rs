@@ -1,0 +1,77 @@
+//! The clients that use the cluster while faults are injected. Each records what it asked, and what it was told.
+
+mod billing;
+mod commands;
+mod imports;
+mod registers;
+mod tokens;
+
+use std::time::Duration;
+
+use anyhow::Result;
+use futures::future::join_all;
+use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
+
+pub use billing::{bill_the_run, issued_runs};
+pub use commands::ask_for_outcomes;
+pub use registers::USER_REGISTER;
+
+use super::testbed::Testbed;
+use crate::field::Field;
+use crate::random::{Random, mix};
+
+const REGISTER_CLIENTS: u64 = 3;
+const BILLING_CLIENTS: u64 = 2;
+
+/// One client.
+struct Client<'a> {
+    bed: &'a Testbed,
+    number: u64,
+    random: Random,
+    stop: &'a CancellationToken,
+}
+
+impl Client<'_> {
+    /// Waits for about `mean`; false once the workload is over.
+    async fn pause(&mut self, mean: Duration) -> bool {
+        self.stop.run_until_cancelled(sleep(self.random.duration(2 * mean))).await.is_some()
+    }
+
+    fn any_node(&mut self) -> String {
+        self.bed.api.any_node(&mut self.random)
+    }
+
+    fn is_one_in(&mut self, count: u64) -> bool {
+        self.random.number().is_multiple_of(count)
+    }
+}
+
+/// Gives the cluster what the clients need. The last release has no billing.
+pub async fn prepare(bed: &Testbed, field: &Field, has_billing: bool) -> Result<()> {
+    registers::prepare(bed).await?;
+    tokens::prepare(bed).await?;
+    if has_billing {
+        billing::prepare(bed, field).await?;
+    }
+    Ok(())
+}
+
+/// Runs all clients until `stop`. `length` is about how long that will be.
+pub async fn run(bed: &Testbed, length: Duration, stop: &CancellationToken) {
+    let client = |kind: u64, number: u64| Client {
+        bed,
+        number,
+        random: Random::new(mix(bed.seed ^ (kind << 8 | number))),
+        stop,
+    };
+    tokio::join!(
+        join_all((0..REGISTER_CLIENTS).map(|number| registers::run(client(1, number), REGISTER_CLIENTS))),
+        commands::send_telegrams(client(2, 0)),
+        commands::move_valves(client(3, 0)),
+        imports::add_meters(client(4, 0), length),
+        imports::change_schedules(client(5, 0)),
+        tokens::run(client(6, 0)),
+        join_all((0..BILLING_CLIENTS).map(|number| billing::run(client(7, number)))),
+    );
+}
