@@ -201,7 +201,7 @@ impl LineSupervisor {
         match self.running.get(&line) {
             Some(running) if running.epoch != epoch => running.cancel.cancel(),
             // When it has ended, the line is started again with the new channel.
-            Some(running) if *running.spec != spec => running.tell_to_end(),
+            Some(running) if needs_new_channel(&running.spec, &spec) => running.tell_to_end(),
             Some(running) => {
                 let meters = ScheduledMeter::all_of(&self.state, line, &mut self.timetables);
                 if *running.updates.borrow().meters != meters {
@@ -266,4 +266,13 @@ impl LineSupervisor {
         self.update_line(line, left.filter(|_| is_still_held));
         self.loads.report();
     }
+}
+
+/// A change of labels or of the schedule leaves the channel open: closing it would cost slots, and the memory of unanswered
+/// requests.
+fn needs_new_channel(before: &LineSpec, now: &LineSpec) -> bool {
+    let LineSpec { name, endpoint, baud, parity, extra_answer_ms, repeats, requires: _, labels: _, schedule: _ } =
+        before;
+    (name, endpoint, baud, parity, extra_answer_ms, repeats)
+        != (&now.name, &now.endpoint, &now.baud, &now.parity, &now.extra_answer_ms, &now.repeats)
 }

@@ -194,6 +194,24 @@ async fn a_new_owner_of_an_unacknowledged_line_listens_until_it_is_quiet() {
 }
 
 #[tokio::test]
+async fn a_line_that_gets_other_labels_keeps_its_channel() {
+    let mut node = TestNode::new(|_| {}).with_lease();
+    let field = Field::new([(1, SimMeter::new(10))]);
+    let line = node.cluster.add_line(field.serve_tcp(0), |_| {});
+    node.cluster.add_meter(line, Address::MbusPrimary(1), 1);
+    node.cluster.assign(line, ME);
+    node.start();
+    node.record(is_reading).await;
+    let connections = field.connections.subscribe();
+    let spec = node.cluster.applied.borrow().state.registry.lines[&line].spec.clone();
+    let labels = [("station".to_owned(), "north".to_owned())].into();
+    node.cluster
+        .apply(&Entry::ImportLines { at: base::clock::cluster_now(), lines: vec![LineSpec { labels, ..spec }] });
+    node.records(3, is_reading).await;
+    assert!(!connections.has_changed().unwrap());
+}
+
+#[tokio::test]
 async fn a_line_that_its_owner_released_is_spoken_on_at_once() {
     let mut node = TestNode::new(|_| {}).with_lease();
     let field = Field::new([(1, SimMeter::new(10))]);
