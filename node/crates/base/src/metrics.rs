@@ -21,7 +21,7 @@ const LATELY: Duration = Duration::from_secs(15 * 60);
 const REFUSALS_MAX: usize = 10_000;
 
 /// Why due slots ended without a reading. Beside these, slots end as `disabled` or `rescheduled`: they were not due any more.
-const MISS_REASONS: [&str; 17] = [
+const MISS_REASONS: [&str; 19] = [
     "bad-checksum",
     "collision",
     "garbled",
@@ -32,7 +32,9 @@ const MISS_REASONS: [&str; 17] = [
     "no-data",
     "no-lease",
     "no-main-register",
+    "no-owner",
     "no-time",
+    "node-stalled",
     "refused",
     "silent-backoff",
     "spool-pressure",

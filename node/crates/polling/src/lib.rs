@@ -34,6 +34,7 @@ mod running_command;
 pub mod scan;
 mod schedule;
 mod spool_writer;
+mod stalls;
 #[cfg(test)]
 mod tests;
 pub mod trace;
@@ -59,6 +60,7 @@ use proposer::Proposer;
 use protocol::meter::{Epoch, LineId, NodeId};
 use protocol::profile::Catalogue;
 use pushed::{PushReceiver, PushedSlots};
+use stalls::Stalls;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use watchdog::{OpenChannels, Watchdog};
@@ -104,6 +106,7 @@ struct LineContext {
     meter_clocks: MeterClocks,
     wanted_freezes: WantedFreezes,
     pushed: PushedSlots,
+    stalls: Stalls,
     handovers: Handovers,
 }
 
@@ -152,12 +155,14 @@ impl Polling {
         };
         let (cluster, handovers) = (self.cluster.clone(), self.handovers.clone());
         let context = self.context(proposer, open_channels, wanted_freezes);
+        let stalls = context.stalls.clone();
         let (pushes, supervisor) = (PushReceiver::new(context.clone()), LineSupervisor::new(context));
         tokio::select! {
             () = supervisor.run(stop) => {}
             // None of the others ends before the supervisor does.
             () = proposer::forward(cluster, handovers, proposals, PROPOSALS_UNDER_WAY) => {}
             () = watchdog.beat(WATCHDOG_EVERY) => {}
+            () = stalls.watch() => {}
             () = missing_freezes.run() => {}
             () = pushes.run() => {}
         }
@@ -183,6 +188,7 @@ impl Polling {
             meter_clocks,
             wanted_freezes,
             pushed: PushedSlots::default(),
+            stalls: Stalls::default(),
             handovers: self.handovers,
         }
     }

@@ -8,7 +8,7 @@ use jiff::ToSpan;
 use protocol::meter::MeterId;
 
 /// Slots with these reasons were skipped: they say nothing about the meter.
-const SKIPPED: [&str; 2] = ["no-time", "spool-pressure"];
+const SKIPPED: [&str; 4] = ["no-time", "no-owner", "node-stalled", "spool-pressure"];
 /// A silent meter is asked only now and then.
 const BACKOFF: &str = "silent-backoff";
 /// Something was received, but no valid frame.

@@ -39,7 +39,7 @@ use super::miss_evidence::MissEvidence;
 use super::missing_freezes::BackfillQueue;
 use super::permit::{Denied, Permit};
 use super::running_command::CommandTask;
-use super::schedule::{DueRead, MissedSlot, NextRead, SPOOL_PRESSURE, Schedule, Throttle};
+use super::schedule::{DueRead, MissedSlot, NO_OWNER, NextRead, SPOOL_PRESSURE, Schedule, Throttle};
 use super::spool_writer::{SpoolWriter, StoreResult};
 use super::transport::{LONGEST_FRAME, Link, longest_answer, speak_margin, timing};
 use super::validate::ValidationRules;
@@ -123,6 +123,8 @@ impl LineTask {
         let (lease, applied) = (context.lease.clone(), context.applied.clone());
         let (open_channels, units) = (context.open_channels.clone(), context.units.clone());
         let timing = timing(&spec);
+        let mut schedule = schedule.unwrap_or_else(|| Schedule::new(line, (&config.polling).into()));
+        schedule.block(NO_OWNER, "this node was taking the line over".to_owned());
         Self {
             held,
             permit: Permit { lease, applied, held, margin },
@@ -137,7 +139,7 @@ impl LineTask {
             updates,
             link: Link::new(spec, Arc::clone(config), metrics.clone(), open_channels, units),
             meters: Arc::default(),
-            schedule: schedule.unwrap_or_else(|| Schedule::new(line, (&config.polling).into())),
+            schedule,
             commands: CommandQueue::new(held, context.proposer.clone(), config, metrics.clone()),
             scan: LineScan::new(context.scan_requests.open(line, epoch)),
             history: HistoryMatcher::new(&config.backfill.within(config.mysql.retention)),
@@ -288,7 +290,11 @@ impl LineTask {
 
     async fn close_slots(&mut self) {
         self.take_pushed_slots();
-        let misses = self.schedule.close_slots(cluster_now());
+        let now = cluster_now();
+        if let Some(end) = self.context.stalls.last_ended(now) {
+            self.schedule.stalled_until(end);
+        }
+        let misses = self.schedule.close_slots(now);
         self.is_pushed_to &= misses.is_empty();
         self.store_misses(misses).await;
     }
@@ -407,7 +413,7 @@ impl LineTask {
             Ok(0) => {
                 self.listen_first = None;
                 self.condition.up();
-                self.schedule.unblock();
+                self.schedule.unblock(cluster_now());
                 Ok(())
             }
             Ok(_) => {

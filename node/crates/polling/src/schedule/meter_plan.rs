@@ -271,6 +271,7 @@ impl MeterPlan {
         limits: &ScheduleLimits,
     ) -> MissedSlot {
         let (reason, detail) = match (&self.fault, self.throttled(limits), blocked) {
+            (Some((NO_TIME, _)), _, Some(blocked)) => blocked.clone(),
             (Some(fault), ..) => fault.clone(),
             (None, Some(throttle), _) => (SPOOL_PRESSURE, throttle.to_string()),
             (None, None, _) if self.backs_off(limits) => self.backing_off(),

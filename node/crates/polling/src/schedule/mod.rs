@@ -81,6 +81,10 @@ impl std::fmt::Display for Throttle {
 /// The reason of a slot that was not read because the spool fills up.
 pub(super) const SPOOL_PRESSURE: &str = "spool-pressure";
 
+/// The reasons of a slot that was mostly over when this node got the line, or when it ran again.
+pub(super) const NO_OWNER: &str = "no-owner";
+const NODE_STALLED: &str = "node-stalled";
+
 /// One read that is due.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct DueRead {
@@ -134,6 +138,8 @@ pub(super) struct Schedule {
     plans: BTreeMap<MeterId, MeterPlan>,
     /// Why the whole line cannot be read: reason and detail.
     blocked: Option<(&'static str, String)>,
+    /// The last time that it could not be read, if that is over: when it ended, and its reason and detail.
+    outage: Option<(u64, (&'static str, String))>,
     /// When a silent meter was asked last.
     silent_asked_at: u64,
     /// When silent meters have used up their share until.
@@ -155,6 +161,7 @@ impl Schedule {
             limits,
             plans: BTreeMap::new(),
             blocked: None,
+            outage: None,
             silent_asked_at: 0,
             silent_wait_until: 0,
             last_answer_at: 0,
@@ -195,8 +202,17 @@ impl Schedule {
         self.blocked = Some((reason, detail));
     }
 
-    pub(super) fn unblock(&mut self) {
-        self.blocked = None;
+    pub(super) fn unblock(&mut self, now: UnixMillis) {
+        if let Some(why) = self.blocked.take() {
+            self.outage = Some((now.0, why));
+        }
+    }
+
+    /// This node did not run until that moment.
+    pub(super) fn stalled_until(&mut self, end: UnixMillis) {
+        if self.outage.as_ref().is_none_or(|(known, _)| *known < end.0) {
+            self.outage = Some((end.0, (NODE_STALLED, String::new())));
+        }
     }
 
     pub(super) const fn set_throttle(&mut self, throttle: Option<Throttle>) {
@@ -209,7 +225,10 @@ impl Schedule {
         let mut left = CLOSED_AT_ONCE;
         for (meter, plan) in &mut self.plans {
             while plan.end() <= now.0 && left > 0 {
-                misses.extend(plan.close(*meter, self.blocked.as_ref(), self.last_answer_at, &self.limits, &mut slots));
+                // A line that had the second half of the slot and did not get to a meter lacks time.
+                let outage = self.outage.as_ref().filter(|(end, _)| *end > plan.begin().midpoint(plan.end()));
+                let blocked = self.blocked.as_ref().or(outage.map(|(_, why)| why));
+                misses.extend(plan.close(*meter, blocked, self.last_answer_at, &self.limits, &mut slots));
                 left -= 1;
             }
         }

@@ -215,7 +215,7 @@ async fn a_telegram_broken_by_a_pause_on_a_serial_port_is_not_joined() {
     let record = node.record(|r| r.meter == meters[0].0 && is_reading(r)).await;
     assert_eq!(value(&record, ENERGY), Some(4_711 * 3_600_000));
     // The first slot may have begun long before its line.
-    let record = node.record(|r| r.meter == meters[1].0 && reason(r) != "no-time").await;
+    let record = node.record(|r| r.meter == meters[1].0 && !["no-time", "no-owner"].contains(&reason(r))).await;
     assert_eq!(reason(&record), "garbled");
 }
 

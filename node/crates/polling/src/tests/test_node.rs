@@ -325,6 +325,7 @@ impl TestNode {
             meter_clocks: MeterClocks::new(self.metrics.clone()),
             wanted_freezes: self.wanted_freezes.clone(),
             pushed: PushedSlots::default(),
+            stalls: crate::stalls::Stalls::default(),
             handovers: self.cluster.handovers.clone(),
         };
         tokio::spawn(LineSupervisor::new(context).run(self.stop.clone()))

@@ -59,10 +59,22 @@ fn slots_that_passed_while_the_line_could_not_be_read_say_why() {
     let reasons: Vec<_> =
         schedule.close_slots(UnixMillis(START + 30_000)).into_iter().map(|miss| miss.reason).collect();
     assert_eq!(reasons, ["no-lease"; 3]);
-    schedule.unblock();
+    schedule.unblock(UnixMillis(START + 30_000));
     let reasons: Vec<_> =
         schedule.close_slots(UnixMillis(START + 40_000)).into_iter().map(|miss| miss.reason).collect();
     assert_eq!(reasons, ["no-time"]);
+}
+
+#[test]
+fn an_outage_that_took_most_of_a_slot_is_its_reason_even_if_it_ended_in_time() {
+    let (begin, reasons) =
+        (START / 10_000 * 10_000, |misses: Vec<MissedSlot>| Vec::from_iter(misses.iter().map(|miss| miss.reason)));
+    let mut schedule = fresh(limits(), &[meter(1, 10, 0)], START);
+    schedule.block(NO_OWNER, String::new());
+    schedule.unblock(UnixMillis(begin + 9_000));
+    assert_eq!(reasons(schedule.close_slots(UnixMillis(begin + 20_000))), ["no-owner", "no-time"]);
+    schedule.stalled_until(UnixMillis(begin + 44_000));
+    assert_eq!(reasons(schedule.close_slots(UnixMillis(begin + 50_000))), ["node-stalled", "node-stalled", "no-time"]);
 }
 
 #[test]
