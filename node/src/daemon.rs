@@ -69,6 +69,9 @@ use tokio_util::sync::CancellationToken;
 
 /// For the leader to empty the spool of a stopping node.
 const DRAIN_LIMIT: Duration = Duration::from_secs(5);
+/// For the running exchanges of a node whose consensus has failed.
+const FAILED_STOP_LIMIT: Duration = Duration::from_secs(1);
+const CONSENSUS: &str = "the consensus";
 /// For connections to end once the services stop.
 const SERVER_STOP_LIMIT: Duration = Duration::from_secs(2);
 
@@ -138,7 +141,7 @@ pub async fn run(config: Config, urgent: Handle, stop: CancellationToken) -> Res
     let cause = node.wait(stop).await;
     service_manager::stopping();
     if !cause.as_ref().is_err_and(DaemonError::is_expelled) {
-        node.stop().await;
+        node.stop(matches!(cause, Err(DaemonError::Failed { part: CONSENSUS, .. }))).await;
     }
     watchdog.abort();
     cause
@@ -309,17 +312,18 @@ impl Node {
                 let remedy = format!(
                     "see that the disk of {dir} has room and is sound, then start the node again: what was agreed is kept"
                 );
-                ("the consensus", format!("{reason}: {remedy}"))
+                (CONSENSUS, format!("{reason}: {remedy}"))
             }
             reason = spool.failed() => ("the spool", reason.to_string()),
         };
         Err(DaemonError::Failed { part, reason })
     }
 
-    async fn stop(self) {
+    /// Without the consensus no line can be released. The others take them over only when this node has gone.
+    async fn stop(self, has_consensus_failed: bool) {
         tracing::info!("stopping: lines are released");
         let Shared { config, cluster, spool, handovers, .. } = self.shared;
-        let limit = config.polling.stop_limit;
+        let limit = if has_consensus_failed { FAILED_STOP_LIMIT } else { config.polling.stop_limit };
         if timeout(config.lease.heartbeat_timeout, cluster.shutdown_notice().send()).await.is_err() {
             tracing::warn!(
                 "no leader knows that this node stops: it may give lines back to this node for some seconds"
