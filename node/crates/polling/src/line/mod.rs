@@ -172,6 +172,8 @@ impl LineTask {
             }
         }
         self.link.close();
+        // A slot may have ended during the last exchange. Only this task knows why it was missed.
+        self.close_slots().await;
         self.scan.release();
         self.context.traces.close(self.held.line);
         self.context.meter_clocks.forget(self.meters.iter().map(|scheduled| scheduled.meter.id));
