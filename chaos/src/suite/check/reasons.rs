@@ -77,10 +77,11 @@ impl Slot<'_> {
                     || self.has_changed_hands() && !self.is_line_unused()
             }
             "node-stalled" => self.is_under(|fault| fault == Fault::Freeze),
-            "duty-ended" | "rescheduled" => {
+            // An owner reads such a slot, so the line has to have lost its owner, too.
+            "duty-ended" => {
                 let mut imports = evidence.history.imports.iter();
-                imports.any(|import| import.meter == meter && import.span.meets(self.span))
-                    || self.is_under(Fault::reverts_state)
+                let is_changed = imports.any(|import| import.meter == meter && import.span.meets(self.span));
+                is_changed && (is_shaken || self.has_changed_hands()) || self.is_under(Fault::reverts_state)
             }
             "spool-damaged" => self.is_lost_from_spool(),
             "database-rollback" => self.may_be_lost_in_rollback(),

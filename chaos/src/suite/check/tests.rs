@@ -16,7 +16,15 @@ fn history(fault: Fault, from: Ms, to: Ms) -> History {
         span: Span::new(0, 100_000),
         nodes: [1, 2].map(|node| (format!("127.0.0.{node}"), format!("node-{node}"))).into(),
         episodes: vec![PlayedEpisode { span, healed: Some(to + 2_000), remaining: String::new() }],
-        faults: vec![Injected { episode: 0, fault, target: "node-1".to_owned(), amount: None, span, reverted_at, error: None }],
+        faults: vec![Injected {
+            episode: 0,
+            fault,
+            target: "node-1".to_owned(),
+            amount: None,
+            span,
+            reverted_at,
+            error: None,
+        }],
         ..History::default()
     }
 }
@@ -65,28 +73,51 @@ fn a_reason_has_to_fit_the_line_and_the_faults() {
         ("line-down", Fault::CutPeers, &[], false),
     ] {
         let mut history = history(fault, 9_000, 13_000);
-        history.tables.missed = vec![Missed { meter: "m".to_owned(), slot_ms: 10_000, kind: SCHEDULED, reason: reason.to_owned() }];
-        assert_eq!(violations("true-reasons", &history, &ledger(requests)), usize::from(!is_true), "{reason} under {fault}");
+        history.tables.missed =
+            vec![Missed { meter: "m".to_owned(), slot_ms: 10_000, kind: SCHEDULED, reason: reason.to_owned() }];
+        assert_eq!(
+            violations("true-reasons", &history, &ledger(requests)),
+            usize::from(!is_true),
+            "{reason} under {fault}"
+        );
     }
 }
 
 #[test]
 fn a_raw_command_is_on_the_line_as_often_as_its_outcome_says() {
-    for (state, sendings, is_true) in
-        [("answered", 1, true), ("answered", 0, false), ("unknown", 0, true), ("unknown", 2, false), ("expired", 1, false)]
-    {
+    for (state, sendings, is_true) in [
+        ("answered", 1, true),
+        ("answered", 0, false),
+        ("unknown", 0, true),
+        ("unknown", 2, false),
+        ("expired", 1, false),
+    ] {
         let mut history = history(Fault::Kill, 1_000, 2_000);
         let end = CommandEnd { state: state.to_owned(), deadline: 9_000, ..CommandEnd::default() };
-        history.commands = vec![CommandCall { meter: "m".to_owned(), action: "raw=AA".to_owned(), end: Some(end), ..CommandCall::default() }];
+        history.commands = vec![CommandCall {
+            meter: "m".to_owned(),
+            action: "raw=AA".to_owned(),
+            end: Some(end),
+            ..CommandCall::default()
+        }];
         let ledger = ledger(&vec![(1_000, 1, 1); sendings]);
-        assert_eq!(violations("command-outcomes", &history, &ledger), usize::from(!is_true), "{state}, sent {sendings} times");
+        assert_eq!(
+            violations("command-outcomes", &history, &ledger),
+            usize::from(!is_true),
+            "{state}, sent {sendings} times"
+        );
     }
 }
 
 #[test]
 fn only_a_restore_may_bring_an_old_value_back() {
-    let call = |is_write, value, called| {
-        RegisterCall { register: "r".to_owned(), node: "node-1".to_owned(), is_write, value, called, returned: Some(called + 10) }
+    let call = |is_write, value, called| RegisterCall {
+        register: "r".to_owned(),
+        node: "node-1".to_owned(),
+        is_write,
+        value,
+        called,
+        returned: Some(called + 10),
     };
     let after = |fault| {
         let registers = vec![call(true, 1, 100), call(true, 2, 200), call(false, 1, 3_000)];

@@ -20,7 +20,7 @@ const LATELY: Duration = Duration::from_secs(15 * 60);
 /// Of more than this many nobody needs the exact number.
 const REFUSALS_MAX: usize = 10_000;
 
-/// Why due slots ended without a reading. Beside these, slots end as `disabled` or `rescheduled`: they were not due any more.
+/// Why due slots ended without a reading. Beside these, a slot ends as `disabled`: it was not due any more.
 const MISS_REASONS: [&str; 19] = [
     "bad-checksum",
     "collision",

@@ -163,9 +163,6 @@ impl ConditionTable {
     }
 }
 
-/// A person has changed the schedule: these slots were not due any more.
-const NOT_DUE: [&str; 2] = ["disabled", "rescheduled"];
-
 /// With this the task of a line reports how the line is.
 #[derive(Debug)]
 pub struct Reporter {
@@ -216,7 +213,7 @@ impl Reporter {
 
     /// `reason`: as in the table `missed`.
     pub fn missed(&self, meter: MeterId, slot: UnixMillis, reason: &'static str) {
-        if NOT_DUE.contains(&reason) {
+        if reason == crate::schedule::DISABLED {
             return;
         }
         self.conditions.slot_ended(false);

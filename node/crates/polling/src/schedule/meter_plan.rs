@@ -37,6 +37,8 @@ pub(super) struct MeterPlan {
     opens_from: u64,
     /// A slot that began before is read as well, but it is not missed if it was not tried.
     due_since: u64,
+    /// Whether the slot is of an earlier timetable, by which it was due.
+    is_carried_over: bool,
 
     // What happened in this slot.
     is_read: bool,
@@ -88,6 +90,7 @@ impl MeterPlan {
             slot: slots.open(&scheduled.table, opens_from, now),
             opens_from,
             due_since: scheduled.due_since.0,
+            is_carried_over: false,
             is_read: false,
             attempts: 0,
             channel_failures: 0,
@@ -104,10 +107,19 @@ impl MeterPlan {
         }
     }
 
-    /// The plan by another timetable. If both have the same slot open, it stays read or unread.
+    /// The plan by another timetable. If both have the same slot open, it stays read or unread. Another slot that
+    /// is due and unread is read first, until the middle of the first due slot of the new timetable.
     pub(super) fn replaced(&self, scheduled: &ScheduledMeter, now: u64, slots: &mut SlotLookup) -> Self {
         let opens_from = self.opens_from.max(scheduled.since.0);
         let mut next = Self::from(scheduled, opens_from, now, slots);
+        let is_due = self.is_carried_over || self.begin() >= self.due_since;
+        if is_due && self.is_open(now) && next.begin() != self.begin() {
+            let first_due = slots.after(&next.table, next.due_since.max(now).saturating_sub(1));
+            let end = first_due.map_or(u64::MAX, |slot| slot.begin.midpoint(slot.end)).min(self.end());
+            let slot = self.slot.map(|slot| Slot { end, ..slot });
+            let Self { table, due_since, .. } = next;
+            return Self { table, slot, opens_from, due_since, is_carried_over: true, ..self.clone() };
+        }
         next.is_read = self.is_read && next.begin() == self.begin();
         next.slot_number = self.slot_number;
         next
@@ -199,6 +211,9 @@ impl MeterPlan {
             ReadOutcome::Read => {
                 self.attempts += 1;
                 (self.is_read, self.has_answered) = (true, true);
+                if self.is_carried_over {
+                    self.slot = self.slot.map(|slot| Slot { end: slot.end.min(now), ..slot });
+                }
             }
             ReadOutcome::Refused(detail) => {
                 self.tried(("refused", detail), now, limits);
@@ -249,11 +264,14 @@ impl MeterPlan {
         slots: &mut SlotLookup,
     ) -> Option<MissedSlot> {
         let slot = self.slot?;
-        let is_missed = !self.is_read && (slot.begin >= self.due_since || self.fault.is_some());
+        let is_missed = !self.is_read && (self.is_carried_over || slot.begin >= self.due_since || self.fault.is_some());
         let miss = is_missed.then(|| self.miss(meter, blocked, limits));
         self.update_silence(last_answer_at >= slot.begin, limits);
-        self.slot = slots.after(&self.table, slot.begin);
-        self.opens_from = slot.end;
+        if std::mem::take(&mut self.is_carried_over) {
+            self.slot = slots.open(&self.table, self.opens_from, slot.end);
+        } else {
+            (self.slot, self.opens_from) = (slots.after(&self.table, slot.begin), slot.end);
+        }
         self.not_before = 0;
         self.slot_number = self.slot_number.wrapping_add(1);
         (self.attempts, self.channel_failures) = (0, 0);

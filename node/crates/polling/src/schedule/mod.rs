@@ -85,6 +85,9 @@ pub(super) const SPOOL_PRESSURE: &str = "spool-pressure";
 pub(super) const NO_OWNER: &str = "no-owner";
 const NODE_STALLED: &str = "node-stalled";
 
+/// The reason of the slot that was open when its meter was disabled.
+pub(super) const DISABLED: &str = "disabled";
+
 /// One read that is due.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct DueRead {
@@ -191,7 +194,7 @@ impl Schedule {
                 before.entry(id).or_insert_with(|| MeterPlan::read_before(scheduled, *slot, now.0, &mut slots));
             }
             let (plan, lost) = replan(scheduled, before.remove(&id), now.0, &mut slots);
-            misses.extend(lost.map(|(plan, reason)| MissedSlot { reason, ..plan.miss(id, None, &self.limits) }));
+            misses.extend(lost.map(|plan| MissedSlot { reason: DISABLED, ..plan.miss(id, None, &self.limits) }));
             self.plans.extend(plan.map(|plan| (id, plan)));
         }
         misses
@@ -295,22 +298,18 @@ impl Schedule {
     }
 }
 
-/// A meter's plan from now on; and the old plan whose open slot nobody reads any more, with the reason.
+/// A meter's plan from now on; and the old plan of a disabled meter, if its open slot is not read.
 fn replan(
     scheduled: &ScheduledMeter,
     old: Option<MeterPlan>,
     now: u64,
     slots: &mut SlotLookup,
-) -> (Option<MeterPlan>, Option<(MeterPlan, &'static str)>) {
+) -> (Option<MeterPlan>, Option<MeterPlan>) {
     let is_enabled = scheduled.meter.enabled;
     match old.filter(|plan| !plan.is_due_earlier(scheduled)) {
-        Some(plan) if !is_enabled => (None, plan.is_open(now).then_some((plan, "disabled"))),
+        Some(plan) if !is_enabled => (None, plan.is_open(now).then_some(plan)),
         Some(plan) if plan.follows(scheduled) => (Some(plan), None),
-        Some(plan) => {
-            let next = plan.replaced(scheduled, now, slots);
-            let lost = plan.is_open(now) && plan.begin() != next.begin();
-            (Some(next), lost.then_some((plan, "rescheduled")))
-        }
+        Some(plan) => (Some(plan.replaced(scheduled, now, slots)), None),
         None => (is_enabled.then(|| MeterPlan::new(scheduled, now, slots)), None),
     }
 }

@@ -97,14 +97,43 @@ fn a_slot_that_had_begun_when_a_meter_was_registered_is_missed_only_if_the_meter
 }
 
 #[test]
-fn the_open_slot_of_a_disabled_or_rescheduled_meter_is_missed_and_that_of_a_removed_one_is_not() {
-    let (mut first, mut second) = (meter(1, 900, 0), meter(2, 900, 0));
-    let mut schedule = fresh(limits(), &[first.clone(), second.clone(), meter(3, 900, 0)], START);
+fn the_open_slot_of_a_disabled_meter_is_missed_and_that_of_a_removed_one_is_not() {
+    let mut first = meter(1, 900, 0);
+    let mut schedule = fresh(limits(), &[first.clone(), meter(2, 900, 0)], START);
     first.meter.enabled = false;
-    second.table = table("every 1m offset 7s");
-    let misses = schedule.set_meters(&[first, second], UnixMillis(START + 1_000));
+    let misses = schedule.set_meters(&[first], UnixMillis(START + 1_000));
     let told: Vec<_> = misses.iter().map(|miss| (miss.meter.0, miss.reason)).collect();
-    assert_eq!(told, [(1, "disabled"), (2, "rescheduled")]);
+    assert_eq!(told, [(1, "disabled")]);
+}
+
+/// A meter that is read every hour, and from a second after midnight on every ten minutes, from 00:03.
+fn rescheduled_in_an_open_slot() -> Schedule {
+    let mut schedule = fresh(at_once(), &[scheduled(1, &table("every 1h"))], MIDNIGHT);
+    let (since, due_since) = (UnixMillis(MIDNIGHT + 1_000), UnixMillis(MIDNIGHT + 1_000));
+    let changed = ScheduledMeter { since, due_since, ..scheduled(1, &table("every 10m offset 3m")) };
+    assert_eq!(schedule.set_meters(&[changed], since), []);
+    schedule
+}
+
+#[test]
+fn a_slot_that_is_due_when_the_schedule_changes_is_still_read_and_then_the_new_schedule_holds() {
+    let (mut schedule, now) = (rescheduled_in_an_open_slot(), UnixMillis(MIDNIGHT + 2_000));
+    let due = polled(&schedule, now.0);
+    assert_eq!(due.slot.0, MIDNIGHT);
+    schedule.read_ended(due, ReadOutcome::Read, Duration::ZERO, now);
+    assert_eq!(
+        (schedule.close_slots(now), schedule.next(now)),
+        (vec![], NextRead::Wait(Some(UnixMillis(MIDNIGHT + 180_000))))
+    );
+}
+
+#[test]
+fn such_a_slot_that_cannot_be_read_leaves_the_first_new_one_half_of_its_time() {
+    let (mut schedule, middle) = (rescheduled_in_an_open_slot(), MIDNIGHT + 480_000);
+    schedule.block("line-down", String::new());
+    let misses = schedule.close_slots(UnixMillis(middle));
+    assert_eq!(Vec::from_iter(misses.iter().map(|miss| (miss.slot.0, miss.reason))), [(MIDNIGHT, "line-down")]);
+    assert_eq!(polled(&schedule, middle).slot.0, MIDNIGHT + 180_000);
 }
 
 #[test]
