@@ -65,6 +65,10 @@ bugs! {
     NeverReconnects = "never-reconnects",
     /// Slots and timestamps follow the node's own wall clock.
     WallClockSlots = "wall-clock-slots",
+    /// The process aborts when an exchange ends with a garbled or damaged response.
+    CrashOnGarbledReply = "crash-on-garbled-reply",
+    /// The writer waits 40 s before it connects again after it has lost the database.
+    SlowReconnect = "slow-reconnect",
 }
 
 #[cfg(debug_assertions)]

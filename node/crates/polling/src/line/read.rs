@@ -101,6 +101,9 @@ impl LineTask {
                     Err(heard) => (Answer::Lost(LineFault::WrongMeter), heard),
                 }
             }
+            Answer::Lost(LineFault::Garbled | LineFault::BadChecksum) if Bug::CrashOnGarbledReply.is_planted() => {
+                std::process::abort()
+            }
             Answer::Lost(fault) => (answer, HeardInstead::new(fault, target.address.dialect(), last_answer)),
             answer => (answer, HeardInstead::default()),
         })

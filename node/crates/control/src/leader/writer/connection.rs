@@ -78,6 +78,9 @@ impl Connection {
             if Bug::NeverReconnects.is_planted() && self.report.has_committed() {
                 return std::future::pending().await;
             }
+            if Bug::SlowReconnect.is_planted() && self.report.has_committed() {
+                sleep(Duration::from_secs(40)).await;
+            }
             let pause = if error.needs_person() { self.config.retry_max } else { self.pause };
             self.pause = (self.pause * 2).min(self.config.retry_max);
             sleep(pause).await;
