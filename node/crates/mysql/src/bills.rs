@@ -20,6 +20,8 @@ mod tariffs;
 
 pub use contents::{RowFilter, StatementFilter};
 pub use edits::{Change, ImportedReading, StoredEdit};
+use std::time::Duration;
+
 use jiff::civil::Date;
 pub use meters::MeterFacts;
 use mysql_async::{Row, Value};
@@ -60,12 +62,18 @@ impl DatabaseError {
 }
 
 impl BillingStore {
+    /// The node may calculate between the statements.
     pub async fn begin(&mut self) -> Result<(), DatabaseError> {
-        self.session.execute("START TRANSACTION").await
+        self.session.begin_with("", 2 * self.session.settings.statement_timeout).await
+    }
+
+    /// A transaction that locks no row, and waits for whoever takes the export.
+    pub async fn begin_export(&mut self) -> Result<(), DatabaseError> {
+        self.session.begin_with("READ ONLY", Duration::from_secs(3_600)).await
     }
 
     pub async fn commit(&mut self) -> Result<(), DatabaseError> {
-        self.session.execute("COMMIT").await
+        self.session.end_transaction(Ok(())).await
     }
 
     /// By the database's clock, which orders the edits and calculations of all nodes. Unix ms.

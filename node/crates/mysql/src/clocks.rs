@@ -50,7 +50,7 @@ pub async fn repair_latest(session: &mut Session, clocks: Clocks) -> Result<bool
     let Some(future) = clocks.future(session).await? else { return Ok(false) };
     let rows = session.query("SELECT meter_id FROM reading_latest WHERE slot > ?", vec![future.clone()]).await?;
     for rows in rows.chunks(session.settings.rollup_meters) {
-        session.execute("START TRANSACTION").await?;
+        session.begin().await?;
         let repaired = async {
             for row in rows {
                 let meter = Value::from(cell::<u64>(row, 0));

@@ -14,6 +14,7 @@
 pub mod checkpoint;
 mod error;
 mod insert_method;
+mod locks;
 mod owner;
 mod session;
 mod statement;

@@ -186,7 +186,7 @@ impl Ledger {
         let mut schedules: Vec<_> = schedules.iter().map(ScheduleRow::values).collect();
         let mut known = known;
         for part in duties.chunks(self.settings.batch_rows) {
-            self.session.execute("START TRANSACTION").await?;
+            self.session.begin().await?;
             let written = self.write_some_duties(known, applied, std::mem::take(&mut schedules), part.to_vec()).await;
             self.session.end_transaction(written).await?;
             known = applied;
@@ -238,7 +238,7 @@ impl Ledger {
     ) -> Result<(), LedgerError> {
         let rows = slots.iter().map(|slot| self.slot_values(schedule, slot)).collect::<Result<Vec<_>, _>>()?;
         let (from, to) = (self.session.moment(from)?, self.session.moment(to)?);
-        self.session.execute("START TRANSACTION").await?;
+        self.session.begin().await?;
         let written = async {
             self.lock(known).await?;
             SLOTS.insert(&mut self.session, rows).await?;

@@ -120,7 +120,7 @@ impl TelegramStore {
         let (read, missed): (Vec<_>, Vec<_>) =
             corrections.iter().partition(|correction| reading_of(&correction.before.record).is_some());
         if !read.is_empty() {
-            self.writer.session.execute("START TRANSACTION").await?;
+            self.writer.session.begin().await?;
             let updated = self.update(&read).await;
             self.writer.session.end_transaction(updated).await?;
         }

@@ -107,7 +107,7 @@ async fn store(
     months: &[Date],
     now: UnixMillis,
 ) -> Result<(), DatabaseError> {
-    session.execute("START TRANSACTION").await?;
+    session.begin().await?;
     let stored = store_unchanged(session, requests, table, rows, months, now).await;
     session.end_transaction(stored).await
 }

@@ -66,7 +66,7 @@ pub async fn inspect(session: &mut Session) -> Result<Inspection, DatabaseError>
     if session.is_galera() {
         session.execute("SET SESSION wsrep_sync_wait = 1").await?;
     }
-    session.execute("START TRANSACTION").await?;
+    session.begin().await?;
     let found = inspect_in_transaction(session, "").await;
     let found = session.end_transaction(found).await;
     if session.is_galera() && found.is_ok() {

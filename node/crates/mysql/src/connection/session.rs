@@ -41,6 +41,7 @@ pub struct Session {
     is_galera: bool,
     insert_method: InsertMethod,
     packet_bytes: usize,
+    pub(super) holds_lock: bool,
 }
 
 /// What the server says of a file it was sent.
@@ -130,6 +131,7 @@ impl Session {
             is_galera: false,
             insert_method: InsertMethod::of(server, false),
             packet_bytes: 0,
+            holds_lock: false,
         };
         session.prepare(purpose).await?;
         session.look_at_server(purpose).await?;
@@ -142,10 +144,10 @@ impl Session {
             // Shorter than a statement may take, so that the server's answer says what it waited for.
             SessionPurpose::Write | SessionPurpose::Read => (self.settings.statement_timeout / 2, "REPEATABLE READ"),
         };
-        let lock_wait = lock_wait.as_secs().max(1);
+        let (lock_wait, silence) = (lock_wait.as_secs().max(1), self.silence_limit().as_secs().max(1));
         self.execute(&format!(
             "SET SESSION autocommit = 1, time_zone = '+00:00', lc_messages = 'en_US', sql_mode = '{SQL_MODE}', \
-             innodb_lock_wait_timeout = {lock_wait}, lock_wait_timeout = {lock_wait}"
+             innodb_lock_wait_timeout = {lock_wait}, lock_wait_timeout = {lock_wait}, net_read_timeout = {silence}"
         ))
         .await?;
         self.try_transaction(purpose).await?;
@@ -307,19 +309,6 @@ impl Session {
             .boxed()
         })
         .await
-    }
-
-    /// Ends the transaction that is open: commits it where `done` went well, else rolls it back.
-    pub async fn end_transaction<T, E: From<DatabaseError>>(&mut self, done: Result<T, E>) -> Result<T, E> {
-        match done {
-            Ok(done) => Ok(self.execute("COMMIT").await.map(|()| done)?),
-            // The server rolls back what a lost connection had begun.
-            Err(error) if self.conn.is_none() => Err(error),
-            Err(error) => {
-                self.execute("ROLLBACK").await?;
-                Err(error)
-            }
-        }
     }
 
     async fn with_limit<T>(

@@ -159,7 +159,7 @@ impl LedgerQuery {
         query: impl AsyncFnOnce(&mut Session) -> Result<T, DatabaseError>,
     ) -> Result<T, DatabaseError> {
         let query = async |session: &mut Session| {
-            session.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY").await?;
+            session.begin_with("WITH CONSISTENT SNAPSHOT, READ ONLY", session.settings.statement_timeout).await?;
             let found = query(session).await;
             session.end_transaction(found).await
         };

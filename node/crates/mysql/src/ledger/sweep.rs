@@ -63,7 +63,7 @@ impl Ledger {
     pub async fn sweep(&mut self, known: u64, limits: &SweepLimits) -> Result<SweepResult, LedgerError> {
         let (mut result, mut next) = (SweepResult::default(), Some(SweepPosition::default()));
         while let Some(position) = next {
-            self.session.execute("START TRANSACTION").await?;
+            self.session.begin().await?;
             let part = self.sweep_part(known, limits, position).await;
             let part = self.session.end_transaction(part).await?;
             result.horizon = part.horizon;
@@ -163,7 +163,7 @@ impl Ledger {
             format!("DELETE FROM schedule_slot WHERE slot < ? LIMIT {limit}"),
             format!("DELETE FROM duty WHERE due_until < ? LIMIT {limit}"),
         ];
-        self.session.execute("START TRANSACTION").await?;
+        self.session.begin().await?;
         let pruned = async {
             let state = self.lock(known).await?;
             // Slots that are not closed yet stay.

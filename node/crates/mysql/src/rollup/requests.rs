@@ -93,7 +93,7 @@ pub async fn request_next_meters(
         Some(last) if meters.len() == limit => (day, *last),
         _ => (day.saturating_add(1.day()), 0),
     };
-    session.execute("START TRANSACTION").await?;
+    session.begin().await?;
     let mut done = request(session, span, meters.into_iter().map(|meter| (day, meter)).collect(), at).await;
     if done.is_ok() {
         done = set_progress(session, duty, next, zone.name()).await;

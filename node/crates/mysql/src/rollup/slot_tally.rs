@@ -91,7 +91,7 @@ const METERS_WITH_DUTY: &str = "SELECT DISTINCT d.meter_id FROM duty d \
 pub async fn tally(session: &mut Session, zone: &PlantZone, now: UnixMillis) -> Result<usize, DatabaseError> {
     let Some(requests) = next_requests(session, RollupSpan::SlotsOfDay, now).await? else { return Ok(0) };
     let tallies = count(session, zone, &requests).await?;
-    session.execute("START TRANSACTION").await?;
+    session.begin().await?;
     let stored = store(session, zone, &requests, tallies).await;
     let stored = session.end_transaction(stored).await?;
     Ok(if stored { requests.numbers.len() } else { 0 })

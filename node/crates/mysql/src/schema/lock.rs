@@ -53,8 +53,10 @@ impl SchemaLock {
         }
         let limit = session.settings.migrate_timeout;
         let seconds = (limit / 2).as_secs().max(1);
+        session.hold_lock(true).await?;
         let rows = session.query_within(limit, GET_LOCK, vec![seconds]).await?;
         let got = rows.first().and_then(|row| cell::<Option<i64>>(row, 0)).flatten();
+        session.hold_lock(got == Some(1)).await?;
         if got == Some(1) { Ok(lock) } else { Err(is_held(session)) }
     }
 
@@ -71,7 +73,7 @@ impl SchemaLock {
         let released = if session.is_galera() {
             session.execute_with(RELEASE_ROW, vec![self.holder.into()]).await
         } else {
-            session.execute(RELEASE_LOCK).await
+            session.execute(RELEASE_LOCK).await.and(session.hold_lock(false).await)
         };
         released.and(done)
     }

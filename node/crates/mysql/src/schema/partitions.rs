@@ -121,7 +121,7 @@ async fn drop_day(session: &mut Session, table: &str, day: Date) -> Result<(), D
 async fn forget_slots_before(session: &mut Session, first: Date) -> Result<(), DatabaseError> {
     let first = Value::from(format!("{first} 00:00:00"));
     loop {
-        session.execute("START TRANSACTION").await?;
+        session.begin().await?;
         let forgotten = forget_some_slots(session, &first).await;
         session.end_transaction(forgotten).await?;
         let left = session.query("SELECT 1 FROM schedule_slot WHERE slot < ? LIMIT 1", vec![first.clone()]).await?;

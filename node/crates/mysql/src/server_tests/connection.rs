@@ -268,3 +268,20 @@ fn certificate_files_that_are_missing_or_hold_something_else_are_refused_at_the_
     let text = check(&exchanged).unwrap_err().to_string();
     assert!(text.contains("mysql.tls_certificate = ") && text.contains("BEGIN CERTIFICATE"), "{text}");
 }
+
+#[tokio::test]
+async fn the_locks_of_a_node_that_fell_silent_end_and_an_idle_connection_without_locks_stays() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    db.sql("CREATE TABLE t (id INT PRIMARY KEY)").await;
+    let quick = config::Mysql { statement_timeout: Duration::from_secs(9), ..db.config() };
+    let open = async || connect(&quick, SessionPurpose::Write).await.unwrap();
+    let (mut idle, mut silent) = (open().await, open().await);
+    idle.begin().await.unwrap();
+    idle.end_transaction(Ok::<_, DatabaseError>(())).await.unwrap();
+    silent.begin().await.unwrap();
+    silent.execute("INSERT INTO t VALUES (1)").await.unwrap();
+
+    db.session().await.execute("INSERT INTO t VALUES (1)").await.unwrap();
+    assert!(matches!(silent.execute("COMMIT").await, Err(DatabaseError::Lost(_))));
+    idle.execute("DO 1").await.unwrap();
+}

@@ -19,7 +19,7 @@ pub enum CheckpointRows<'r> {
 impl CheckpointRows<'_> {
     /// Writes them without a checkpoint.
     pub async fn commit(self, session: &mut Session) -> Result<(), DatabaseError> {
-        session.execute("START TRANSACTION").await?;
+        session.begin().await?;
         let written = self.write(session).await;
         session.end_transaction(written).await
     }
@@ -30,7 +30,7 @@ impl CheckpointRows<'_> {
         session: &mut Session,
         mut next: StoredCheckpoint,
     ) -> Result<StoredCheckpoint, DatabaseError> {
-        session.execute("START TRANSACTION").await?;
+        session.begin().await?;
         let written = async {
             let found = inspect_in_transaction(session, " FOR UPDATE").await?.at_least(0, session)?;
             if found.number + 1 != next.number {
@@ -69,7 +69,7 @@ pub async fn first_checkpoint(
     found: Option<u64>,
     first: &StoredCheckpoint,
 ) -> Result<(), DatabaseError> {
-    session.execute("START TRANSACTION").await?;
+    session.begin().await?;
     let written = async {
         if let Some(found) = found {
             let now = inspect_in_transaction(session, " FOR UPDATE").await?.at_least(0, session)?.number;

@@ -200,7 +200,7 @@ pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -
 }
 
 async fn commit_rows(session: &mut Session, insert: &Insert, rows: Vec<Vec<Value>>) -> Result<(), DatabaseError> {
-    session.execute("START TRANSACTION").await?;
+    session.begin().await?;
     let written = insert.insert(session, rows).await;
     session.end_transaction(written).await
 }

@@ -81,9 +81,9 @@ pub async fn commit(session: &mut Session, rows: &[RecordRow<'_>]) -> Result<(),
 
 /// Returns whether the rows were committed. Without `by_file` they always are.
 async fn try_commit(session: &mut Session, rows: &[RecordRow<'_>], by_file: bool) -> Result<bool, DatabaseError> {
-    session.execute("START TRANSACTION").await?;
+    session.begin().await?;
     match write_tables(session, rows, by_file).await {
-        Ok(false) => session.execute("ROLLBACK").await.map(|()| false),
+        Ok(false) => session.roll_back().await.map(|()| false),
         written => session.end_transaction(written).await,
     }
 }

@@ -69,7 +69,7 @@ impl Admin {
         let permit = self.export_permit()?;
         let mut store = self.billing_store().await?;
         // One snapshot, so that a file never mixes two versions of a draft.
-        store.begin().await.map_err(failed)?;
+        store.begin_export().await.map_err(failed)?;
         let run = self.visible_run(&mut store, request.run).await?;
         check_complete(&run)?;
         let named = match request.statement.as_str() {
