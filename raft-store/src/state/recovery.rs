@@ -142,12 +142,12 @@ impl State {
         self.recovery.unverified.into_iter().flat_map(held)
     }
 
-    /// Valves must move while the database is away. An unverified state numbers their commands from the cluster's age in
+    /// Valves must move while the database is away. An unverified state skips as many command ids as the cluster is old in
     /// milliseconds: no lost history has come that far, unless it averaged a thousand commands a second.
     pub(super) fn skip_unverified_command_ids(&mut self, at: UnixMillis) {
-        if self.recovery.unverified.is_some() {
+        if let Some(unverified) = self.recovery.unverified {
             let age_ms = at.0.saturating_sub(self.membership.created_at.0);
-            self.commands.next_command = self.commands.next_command.max(age_ms);
+            self.commands.next_command = self.commands.next_command.max(unverified.last_command.saturating_add(age_ms));
         }
     }
 

@@ -51,17 +51,28 @@ fn an_unverified_state_holds_old_commands_and_new_ids_until_it_is_verified() {
 }
 
 #[test]
+fn an_unverified_state_skips_command_ids_even_if_an_earlier_restore_has_lifted_them() {
+    let mut state = after_a_cold_start();
+    let ids = LastIds { command: 1_000_000, ..LastIds::default() };
+    let restored = [RecoveryChange::Advance { ids, renumber_acts_from: 0 }, RecoveryChange::Verified { generation: 1 }];
+    all(&mut state, restored.map(change));
+    all(&mut state, [change(RecoveryChange::ColdStart)]);
+    let later = state.membership.created_at.plus(500);
+    assert_eq!(run(&mut state, &submit(later, "new", Action::ValveOpen)), Reply::Queued(CommandId(1_000_501)));
+}
+
+#[test]
 fn a_database_that_is_ahead_ends_the_old_commands_and_spares_those_submitted_since() {
     let mut state = after_a_cold_start();
     let later = state.membership.created_at.plus(500);
-    assert_eq!(run(&mut state, &submit(later, "new", Action::ValveOpen)), Reply::Queued(CommandId(501)));
+    assert_eq!(run(&mut state, &submit(later, "new", Action::ValveOpen)), Reply::Queued(CommandId(502)));
     let ids = LastIds { command: 40, ..LastIds::default() };
     all(
         &mut state,
         [change(RecoveryChange::ColdStart), change(RecoveryChange::Advance { ids, renumber_acts_from: 0 })],
     );
     assert!(matches!(phase(&state), command::Phase::Ended { outcome: Outcome::Unknown(_), .. }));
-    assert!(state.commands.commands[&CommandId(501)].is_open());
+    assert!(state.commands.commands[&CommandId(502)].is_open());
 }
 
 proptest! {
