@@ -223,6 +223,17 @@ fn an_accepted_answer_swept_away_as_missed_is_missing() {
 }
 
 #[test]
+fn missed_slots_are_counted_by_reason_in_the_table_and_in_json() {
+    let mut run = Run::clean();
+    run.missed(40, "a", "no-owner").missed(50, "a", "no-owner").missed(60, "a", "no-answer");
+    let report = run.missed(40, "stranger", "garbled").judge(30.0);
+    let json = serde_json::to_value(&report).unwrap();
+    assert_eq!(json.get("missed_by_reason"), Some(&serde_json::json!({"no-answer": 1, "no-owner": 2})));
+    assert_eq!(report.missed, 3);
+    assert!(report.table().contains("missed for no-answer: 1\nmissed for no-owner: 2\n"), "{}", report.table());
+}
+
+#[test]
 fn an_answer_the_node_says_it_could_not_use_is_denied_and_not_missing() {
     let mut run = Run::clean();
     run.tables.rows.remove(1);

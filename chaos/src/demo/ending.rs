@@ -105,6 +105,7 @@ pub(super) fn summary(report: &Report) -> Vec<String> {
     ];
     let mut lines = vec!["the meters' own ledger against the tables:".to_owned()];
     lines.extend(numbers.iter().map(|(name, count)| format!("  {name:<24}{count:>9}")));
+    lines.extend(report.missed_by_reason.iter().map(|(reason, count)| format!("    {reason:<22}{count:>9}")));
     lines.extend(promised(report).iter().map(|(name, count)| format!("  {name:<24}{count:>9}   promised: 0")));
     lines.extend(
         report.examples.iter().take(EXAMPLES).map(|one| format!("  {} {}: {}", one.kind, one.subject, one.text)),
@@ -198,6 +199,15 @@ mod tests {
         for part in ["stored                         99", "promised: 0", "denied m1: said so itself", "\nas promised"] {
             assert!(text.contains(part), "{part} in\n{text}");
         }
+    }
+
+    #[test]
+    fn missed_slots_are_followed_by_their_reasons() {
+        let missed_by_reason = [("no-answer".to_owned(), 3), ("no-owner".to_owned(), 97)].into();
+        let lines = summary(&Report { missed: 100, missed_by_reason, ..report() });
+        let words = lines.iter().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" "));
+        let told: Vec<_> = words.skip_while(|line| !line.starts_with("slots")).take(3).collect();
+        assert_eq!(told, ["slots marked missed 100", "no-answer 3", "no-owner 97"]);
     }
 
     #[test]

@@ -10,6 +10,8 @@
 //! A verdict of `kept` means that nothing was found missing, doubled, wrong or overlapping, and that something was stored.
 //! `denied`, `missed` and `unaccounted` inform, and decide nothing.
 
+use std::collections::BTreeMap;
+
 use serde::Serialize;
 
 use crate::ledger::{AnswerKind, Event};
@@ -78,6 +80,8 @@ pub struct Report {
     pub wrong: usize,
     /// Slots marked as missed.
     pub missed: usize,
+    /// The same, by the reason of the mark.
+    pub missed_by_reason: BTreeMap<String, usize>,
     /// Closed slots with neither row nor mark.
     pub unaccounted: usize,
     /// Rows of meters the ledger does not know.
@@ -110,7 +114,8 @@ pub fn judge(events: &[Event], tables: &Tables, options: Options) -> Report {
         denied: unstored.denied.len(),
         doubled: matched.doubled.len(),
         wrong: matched.wrong.len(),
-        missed: slots.missed,
+        missed: slots.missed.values().sum(),
+        missed_by_reason: slots.missed,
         unaccounted: slots.unaccounted,
         foreign: matched.foreign,
         overlaps: overlaps.len(),
@@ -150,6 +155,7 @@ impl Report {
             ("overlaps", self.overlaps),
         ];
         let mut text: String = rows.iter().map(|(name, count)| format!("{name:<12}{count:>10}\n")).collect();
+        text.extend(self.missed_by_reason.iter().map(|(reason, count)| format!("missed for {reason}: {count}\n")));
         text.extend(self.examples.iter().map(|one| format!("{} {}: {}\n", one.kind, one.subject, one.text)));
         text + &format!("verdict     {:>10}\n", self.verdict)
     }

@@ -21,7 +21,7 @@
 //! From a meter's first row or mark to the field's end, a slot that is over with neither is *unaccounted*. That informs, and
 //! decides nothing: hearth may have learnt of the meter at any moment, and may still be closing slots.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::answers::{Fate, Given};
 use super::database::{Row, SCHEDULED, Tables};
@@ -256,10 +256,10 @@ fn reading_finding(kind: &'static str, one: &Given, mark: &str) -> Finding {
 }
 
 /// The count.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Slots {
-    /// Marked as missed.
-    pub missed: usize,
+    /// Marked as missed, by reason.
+    pub missed: BTreeMap<String, usize>,
     /// Neither row nor mark.
     pub unaccounted: usize,
 }
@@ -269,7 +269,10 @@ pub fn count_slots(tables: &Tables, facts: &Facts) -> Slots {
     let rows = tables.rows.iter().map(|row| (row.meter.as_str(), row.slot_ms, row.kind));
     let marks = tables.missed.iter().map(|mark| (mark.meter.as_str(), mark.slot_ms, mark.kind));
     let is_due = |(meter, _, kind): &(&str, i64, u8)| *kind == SCHEDULED && facts.meters.contains_key(*meter);
-    let missed = marks.clone().filter(is_due).count();
+    let mut missed = BTreeMap::new();
+    for mark in tables.missed.iter().filter(|mark| is_due(&(&mark.meter, mark.slot_ms, mark.kind))) {
+        *missed.entry(mark.reason.clone()).or_default() += 1;
+    }
     let mut known: HashMap<&str, HashSet<i64>> = HashMap::new();
     for (meter, slot, _) in rows.chain(marks).filter(is_due) {
         known.entry(meter).or_default().insert(slot);
