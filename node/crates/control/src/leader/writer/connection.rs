@@ -146,6 +146,7 @@ impl Connection {
 
     async fn store(&mut self, session: &mut Session, job: ArchiveJob) -> Result<(), DatabaseError> {
         let Some(rows) = job.rows() else { return Ok(()) };
+        self.report.write_begins();
         let stored = commit(&mut self.checkpoints, session, rows).await;
         job.answer(stored.as_ref().copied());
         tolerate_refused_rows(stored).map(drop)
