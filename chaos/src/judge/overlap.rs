@@ -6,7 +6,7 @@
 //! ```
 //!
 //! The rule in words. A speech runs from the first byte of a request to the end of its answer, at most twice the line's
-//! answer time; where no answer came, for twice the answer time or until the speaker closed the connection. Two
+//! answer time; where no answer came in time, for twice the answer time or until the speaker closed the connection. Two
 //! speeches of speakers that share no name overlap when they share a moment of the monotonic clock. On a terminal, a
 //! request with more than one running holder is an overlap by itself. Bytes whose speaker was gone before it could be
 //! seen accuse nobody.
@@ -17,8 +17,8 @@ use std::collections::{BTreeSet, HashMap};
 
 use super::Finding;
 use super::facts::Facts;
-use crate::clock::{Stamp, micros};
-use crate::ledger::{Event, Request};
+use crate::clock::micros;
+use crate::ledger::{Answer, Event, Request};
 
 /// Speech without an answer lasts this many answer times.
 const ANSWER_TIMES: i64 = 2;
@@ -34,11 +34,11 @@ struct Speech<'a> {
 
 /// All overlaps of the ledger.
 pub fn check(events: &[Event], facts: &Facts) -> Vec<Finding> {
-    let ends = answer_ends(events);
+    let answers = answers(events);
     let mut lines: HashMap<&str, Vec<Speech<'_>>> = HashMap::new();
     for event in events {
         if let Event::Request(request) = event {
-            let speech = Speech::of(request, ends.get(&request.id).copied(), facts);
+            let speech = Speech::of(request, answers.get(&request.id).copied(), facts);
             lines.entry(&request.line).or_default().push(speech);
         }
     }
@@ -47,9 +47,9 @@ pub fn check(events: &[Event], facts: &Facts) -> Vec<Finding> {
     found.into_iter().map(|(_, finding)| finding).collect()
 }
 
-fn answer_ends(events: &[Event]) -> HashMap<u64, Stamp> {
+fn answers(events: &[Event]) -> HashMap<u64, &Answer> {
     let answers = events.iter().filter_map(|event| match event {
-        Event::Answer(answer) => Some((answer.request, answer.at)),
+        Event::Answer(answer) => Some((answer.request, answer.as_ref())),
         _ => None,
     });
     answers.collect()
@@ -73,12 +73,15 @@ fn check_line(mut speeches: Vec<Speech<'_>>) -> Vec<(i64, Finding)> {
 }
 
 impl<'a> Speech<'a> {
-    fn of(request: &'a Request, answered: Option<Stamp>, facts: &Facts) -> Self {
+    fn of(request: &'a Request, answered: Option<&Answer>, facts: &Facts) -> Self {
         let answer_time = facts.lines.get(&request.line).map_or(DEFAULT_ANSWER_US, |line| line.answer_timeout_us);
         let longest = request.first.mono + ANSWER_TIMES * answer_time.max(micros(std::time::Duration::from_millis(1)));
         let to = match answered {
-            Some(end) => end.mono.min(longest),
-            None => closed(request, facts).map_or(longest, |closed| closed.min(longest)),
+            Some(answer) if !answer.late => answer.at.mono.min(longest),
+            late => [late.map(|answer| answer.at.mono), closed(request, facts)]
+                .into_iter()
+                .flatten()
+                .fold(longest, i64::min),
         };
         Self { request, names: request.speaker.names(), from: request.first.mono, to: to.max(request.at.mono) }
     }
