@@ -1,0 +1,106 @@
+//! What a rule has found on a meter.
+
+use jiff::civil::Date;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Kind {
+    /// Cooling against its target.
+    PoorCooling,
+    /// Supply against return temperature.
+    SwappedSensors,
+    /// Counted against expected energy.
+    StuckMeter,
+    /// Counted energy against that which volume and temperatures give.
+    EnergyMismatch,
+    /// Volume through the closed valve against the tolerated volume.
+    ValveLeak,
+    /// A main meter's energy against that of the meters below it.
+    Imbalance,
+    /// Used against expected energy.
+    UnusualUse,
+    /// The value is the number of days left, and the evidence is the energy that is billed by the meter.
+    CalibrationDue,
+}
+
+/// What the evidence of a kind is in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Measure {
+    /// J a day.
+    Energy,
+    /// mL a day.
+    Volume,
+    /// m°C.
+    Temperature,
+    /// mK.
+    Cooling,
+}
+
+impl Kind {
+    pub const ALL: [Self; 8] = [
+        Self::PoorCooling,
+        Self::SwappedSensors,
+        Self::StuckMeter,
+        Self::EnergyMismatch,
+        Self::ValveLeak,
+        Self::Imbalance,
+        Self::UnusualUse,
+        Self::CalibrationDue,
+    ];
+
+    /// Stored in the database: it never changes.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::PoorCooling => "poor-cooling",
+            Self::SwappedSensors => "swapped-sensors",
+            Self::StuckMeter => "stuck-meter",
+            Self::EnergyMismatch => "energy-mismatch",
+            Self::ValveLeak => "valve-leak",
+            Self::Imbalance => "imbalance",
+            Self::UnusualUse => "unusual-use",
+            Self::CalibrationDue => "calibration-due",
+        }
+    }
+
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|kind| kind.name() == name)
+    }
+
+    pub const fn measure(self) -> Measure {
+        match self {
+            Self::PoorCooling => Measure::Cooling,
+            Self::SwappedSensors => Measure::Temperature,
+            Self::ValveLeak => Measure::Volume,
+            Self::StuckMeter | Self::EnergyMismatch | Self::Imbalance | Self::UnusualUse | Self::CalibrationDue => {
+                Measure::Energy
+            }
+        }
+    }
+
+    /// Whether it says that the meter counts wrongly.
+    pub const fn is_meter_fault(self) -> bool {
+        matches!(self, Self::SwappedSensors | Self::StuckMeter | Self::EnergyMismatch)
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Finding {
+    pub kind: Kind,
+    /// The first day that showed it.
+    pub since: Date,
+    /// The heat that is wasted or wrongly billed, J a day. Findings are ranked by it.
+    pub cost: i64,
+    /// The two sides that [`Kind`] names, on the last day that showed it.
+    pub value: i64,
+    pub expected: i64,
+    /// Excess or leaking water, mL a day; zero for the other kinds.
+    pub water: i64,
+    /// One point for each day of the window.
+    pub evidence: Vec<Point>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Point {
+    pub day: Date,
+    pub value: Option<i64>,
+    pub expected: Option<i64>,
+}

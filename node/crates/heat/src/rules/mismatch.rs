@@ -1,0 +1,67 @@
+//! Energy that does not fit volume and temperatures. Single hours never fit, because registers move in steps and temperatures are
+//! samples; whole days do. A drifting sensor stays unseen, since both sides use the same sensors.
+
+use super::verdict::{Check, Verdict};
+use super::window::{REFERENCE_DAYS, Window};
+use crate::finding::Kind;
+use crate::physics::{self, KELVIN, KWH};
+use crate::statistics::{median, scatter};
+use crate::summary::DaySummary;
+
+/// So many intervals a day give its mean temperatures.
+const INTERVALS_MIN: u16 = 8;
+/// The factor by which the two sides may differ: with enough intervals, and with fewer.
+const TOLERANCE: f64 = 1.15;
+const SPARSE_TOLERANCE: f64 = 1.2;
+/// Readings at one time of day can be off by this factor on every day, as with a night setback.
+const SPARSE_BIAS_MAX: f64 = 1.5;
+/// Standard deviations of the meter's own days that are tolerated, if that is more.
+const DEVIATIONS: f64 = 4.0;
+/// How far a displayed temperature difference may be off, mK.
+const DIFFERENCE_ERROR: f64 = 0.5 * KELVIN;
+const ENERGY_MIN: f64 = 5.0 * KWH;
+/// A day is judged if rounding explains at most this share of its energy.
+const ROUNDING_MAX: f64 = 0.25;
+
+pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
+    let ratios = window.series(|_, day| ratio(window, day));
+    let logs: Vec<Option<f64>> = ratios.iter().map(|ratio| ratio.map(|ratio| ratio.log)).collect();
+    let usual = window.reference(Kind::EnergyMismatch, &logs, |log, middle| (log - middle).abs() > TOLERANCE.ln());
+    let all: Vec<f64> = logs.iter().flatten().copied().collect();
+    let own = if all.len() >= REFERENCE_DAYS { DEVIATIONS * scatter(usual.as_ref().unwrap_or(&all)) } else { 0.0 };
+    let bias = usual.and_then(median).filter(|bias| bias.abs() <= SPARSE_BIAS_MAX.ln());
+    let is_open = window.open(Kind::EnergyMismatch).is_some();
+    window.checks(|number, day| {
+        let (counted, implied) = (day.counted_energy? as f64, day.implied_energy? as f64);
+        let verdict = ratios.get(number)?.map(|Ratio { log, rounding }| {
+            let (off, tolerance) = match bias {
+                _ if day.intervals >= INTERVALS_MIN => (log.abs(), TOLERANCE),
+                Some(bias) => (log.abs().min((log - bias).abs()), SPARSE_TOLERANCE),
+                None if is_open => (log.abs(), SPARSE_TOLERANCE),
+                None => (log.abs(), SPARSE_BIAS_MAX),
+            };
+            let limit = tolerance.ln().max(own);
+            Verdict::of(off > limit + rounding, off <= limit * 2.0 / 3.0 + rounding)
+        });
+        Some(Check::new(verdict, counted, Some(implied), (counted - implied).abs()))
+    })
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Ratio {
+    /// The logarithm of counted over implied energy.
+    log: f64,
+    /// How much of it the steps of the displays explain.
+    rounding: f64,
+}
+
+/// `None` for a register that stands still: that is the rule of stuck meters.
+fn ratio(window: &Window<'_>, day: &DaySummary) -> Option<Ratio> {
+    let (counted, implied, volume) =
+        (day.counted_energy? as f64, day.implied_energy? as f64, day.counted_volume? as f64);
+    let greater = counted.max(implied);
+    let of_volume = physics::energy(window.volume_step, day.difference().unwrap_or(50.0 * KELVIN).abs());
+    let rounding = (window.energy_step + of_volume + physics::energy(volume, DIFFERENCE_ERROR)) / greater;
+    let is_telling = counted > 0.0 && greater >= ENERGY_MIN && rounding <= ROUNDING_MAX;
+    is_telling.then(|| Ratio { log: (counted / implied.max(counted / 100.0)).ln(), rounding })
+}

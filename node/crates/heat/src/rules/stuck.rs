@@ -1,0 +1,71 @@
+//! A stuck meter: the energy register stands still for a whole day on which it should have moved. An empty home can look the same.
+
+use super::verdict::{Check, Verdict};
+use super::window::{Load, REFERENCE_DAYS, Window};
+use crate::physics::KWH;
+use crate::statistics::{median, quantile};
+use crate::summary::DaySummary;
+
+const OBSERVED_MINUTES_MIN: u16 = 20 * 60;
+/// Less than this may go uncounted: steps of the display, and J.
+const STEPS_MIN: f64 = 3.0;
+const ENERGY_MIN: f64 = 2.0 * KWH;
+/// A meter that rests on more than this share of its days is not expected to count.
+const RESTING_SHARE: f64 = 0.15;
+/// A meter that has counted on so many mild days also serves hot water.
+const MILD_DAYS_MIN: usize = 5;
+
+pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
+    let counted = window.series(|_, day| counted(day));
+    let habit = Habit::of(window, &counted);
+    let noticeable = ENERGY_MIN.max(STEPS_MIN * window.energy_step);
+    window.checks(|number, day| {
+        let counted = day.counted_energy? as f64;
+        // Water that flows tells more than any habit.
+        let by_water = day.implied_energy.filter(|_| day.counted_volume > Some(0)).map(|implied| implied as f64);
+        let expected = by_water.or_else(|| habit.expected(window, number));
+        let is_bad = self::counted(day) == Some(0.0) && expected.is_some_and(|expected| expected >= noticeable);
+        let verdict = (is_bad || counted > 0.0).then_some(Verdict::of(is_bad, true));
+        Some(Check::new(verdict, counted, expected, expected.unwrap_or(0.0)))
+    })
+}
+
+/// Of a whole day with the valve open.
+fn counted(day: &DaySummary) -> Option<f64> {
+    let is_whole = day.observed_minutes >= OBSERVED_MINUTES_MIN && day.closed_minutes <= day.observed_minutes / 2;
+    day.counted_energy.filter(|_| is_whole).map(|energy| energy as f64)
+}
+
+/// What the meter used up to the last day on which it counted.
+struct Habit {
+    by: Load,
+    per_load: Option<f64>,
+    /// What it uses in any weather.
+    base: Option<f64>,
+}
+
+impl Habit {
+    fn of(window: &Window<'_>, counted: &[Option<f64>]) -> Self {
+        let moved = counted.iter().rposition(|energy| *energy > Some(0.0)).map_or(0, |last| last + 1);
+        let before = || counted.iter().take(moved).enumerate().filter_map(|(day, energy)| Some((day, (*energy)?)));
+        let by = window.best_load();
+        let per_load = before().filter_map(|(day, energy)| Some(energy / window.load(by, day)?));
+        let mild = before().filter(|(day, _)| window.is_mild(*day) || window.outdoor(*day).is_none());
+        Self {
+            by,
+            per_load: steady(&per_load.collect::<Vec<_>>(), REFERENCE_DAYS),
+            base: steady(&mild.map(|(_, energy)| energy).collect::<Vec<_>>(), MILD_DAYS_MIN),
+        }
+    }
+
+    fn expected(&self, window: &Window<'_>, day: usize) -> Option<f64> {
+        let by_load = self.per_load.zip(window.load(self.by, day)).map(|(per_load, load)| per_load * load);
+        by_load.or(self.base.filter(|_| self.by == Load::Weather))
+    }
+}
+
+/// The median, if there are enough values and nearly all are above zero.
+fn steady(values: &[f64], count_min: usize) -> Option<f64> {
+    let is_steady = values.len() >= count_min && quantile(values.iter().copied(), RESTING_SHARE)? > 0.0;
+    median(values.iter().copied()).filter(|_| is_steady)
+}

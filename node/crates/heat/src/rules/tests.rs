@@ -1,0 +1,299 @@
+//! Rules on a made-up building, from its readings on: a main meter and six homes, in changing winter weather.
+
+use std::ops::Range;
+
+use jiff::ToSpan as _;
+use jiff::civil::{Date, date};
+use proptest::prelude::*;
+
+use super::*;
+use crate::physics::{self, KELVIN, KWH, LITRE};
+use crate::{HOUR, Sample, Used};
+
+const DAY: u64 = 24 * HOUR;
+const DAYS: usize = 80;
+const MAIN: usize = 0;
+const HOME: usize = 1;
+/// Faults begin at noon of this day.
+const BEGIN: usize = 30;
+
+/// What happens at a meter in one hour.
+#[derive(Debug, Clone, Copy)]
+struct Hour {
+    /// J and mL that the registers count.
+    energy: f64,
+    volume: f64,
+    supply: f64,
+    return_: f64,
+    is_closed: bool,
+    is_read: bool,
+}
+
+type Fault = fn(Hour) -> Hour;
+
+const FAULTS: [(Kind, usize, Fault); 10] = [
+    (Kind::PoorCooling, HOME, |hour| Hour { volume: hour.volume * 2.0, return_: 55.0 * KELVIN, ..hour }),
+    (Kind::SwappedSensors, HOME, |hour| Hour { energy: 0.0, supply: hour.return_, return_: hour.supply, ..hour }),
+    (Kind::StuckMeter, HOME, |hour| Hour { energy: 0.0, volume: 0.0, ..hour }),
+    (Kind::StuckMeter, HOME, |hour| Hour { energy: 0.0, ..hour }),
+    (Kind::EnergyMismatch, HOME, |hour| Hour { energy: hour.energy * 0.7, ..hour }),
+    (Kind::ValveLeak, HOME, |hour| Hour { is_closed: true, ..scaled(hour, 0.3) }),
+    (Kind::Imbalance, MAIN, |hour| scaled(hour, 1.2)),
+    (Kind::Imbalance, MAIN, |hour| scaled(hour, 0.8)),
+    (Kind::UnusualUse, HOME, |hour| scaled(hour, 2.0)),
+    (Kind::UnusualUse, HOME, |hour| scaled(hour, 0.3)),
+];
+
+fn scaled(hour: Hour, factor: f64) -> Hour {
+    Hour { energy: hour.energy * factor, volume: hour.volume * factor, ..hour }
+}
+
+fn day_of(day: usize) -> Date {
+    date(2026, 12, 1) + (day as i64).days()
+}
+
+fn outdoor(day: usize) -> f64 {
+    2.0 + 6.0 * (day as f64 / 3.0).sin()
+}
+
+fn healthy(meter: usize, hour: usize) -> Hour {
+    if meter == MAIN {
+        let homes = (1..=6).map(|home| healthy(home, hour).energy).sum::<f64>();
+        let home = healthy(HOME, hour);
+        return scaled(home, 1.08 * homes / home.energy);
+    }
+    let habit = 1.0 + 0.1 * ((hour / 24 * 7 + meter * 3) as f64).sin();
+    let energy = (20.0 - outdoor(hour / 24)) * (0.15 + 0.01 * meter as f64) * habit * KWH;
+    let volume = physics::volume(energy, 30.0 * KELVIN).expect("it cools");
+    Hour { energy, volume, supply: 70.0 * KELVIN, return_: 40.0 * KELVIN, is_closed: false, is_read: true }
+}
+
+/// Its displays show whole kWh and tens of litres. It is read every so many hours.
+fn days(every: usize, hours: impl Fn(usize) -> Hour) -> Vec<Option<DaySummary>> {
+    let (mut energy, mut volume, mut samples) = (5_000.0 * KWH, 90_000.0 * LITRE, Vec::new());
+    let shown = |value: f64, step: f64| Some((value / step) as i64 * step as i64);
+    for (number, hour) in (0..=DAYS * 24).map(hours).enumerate() {
+        samples.extend((hour.is_read && number % every == 0).then(|| Sample {
+            at: number as u64 * HOUR,
+            energy: shown(energy, KWH),
+            volume: shown(volume, 10.0 * LITRE),
+            flow: Some(hour.volume as i64),
+            supply: Some(hour.supply as i64),
+            return_: Some(hour.return_ as i64),
+            is_closed: hour.is_closed,
+        }));
+        (energy, volume) = (energy + hour.energy, volume + hour.volume);
+    }
+    let at = |at| samples.get(samples.binary_search_by_key(&at, |sample| sample.at).ok()?);
+    let summary = |from| {
+        let (begin, end) = (at(from)?, at(from + DAY)?);
+        let used = |register: fn(&Sample) -> Option<i64>| {
+            Some(Used { amount: register(end)? - register(begin)?, estimated: 0 })
+        };
+        Some(DaySummary::of((from, from + DAY), used(|sample| sample.energy), used(|sample| sample.volume), &samples))
+    };
+    (0..DAYS as u64).map(|day| summary(day * DAY)).collect()
+}
+
+struct Building {
+    meters: Vec<Vec<Option<DaySummary>>>,
+    calibration_due: Option<Date>,
+    target_cooling: Option<i32>,
+}
+
+impl Building {
+    /// `change` gets the meter, the number of the hour, and what a healthy meter has in it.
+    fn new(every: usize, change: impl Fn(usize, usize, Hour) -> Hour) -> Self {
+        let meter = |meter| days(every, |hour| change(meter, hour, healthy(meter, hour)));
+        Self { meters: (0..=6).map(meter).collect(), calibration_due: None, target_cooling: None }
+    }
+
+    fn with_fault(every: usize, (_, faulty, fault): (Kind, usize, Fault), end: usize) -> Self {
+        let is_faulty = |meter, hour| meter == faulty && (BEGIN * 24 + 12..end * 24).contains(&hour);
+        Self::new(every, |meter, number, hour| if is_faulty(meter, number) { fault(hour) } else { hour })
+    }
+
+    fn findings(&self, last: usize, open: &[Vec<Finding>]) -> Vec<Vec<Finding>> {
+        let known = |back: usize| last.checked_sub(WINDOW_DAYS - 1 - back);
+        let window = |days: &Vec<_>| (0..WINDOW_DAYS).map(|day| *days.get(known(day)?)?).collect::<Vec<_>>();
+        let windows: Vec<_> = self.meters.iter().map(window).collect();
+        let name = |meter: usize| if meter == MAIN { String::new() } else { meter.to_string() };
+        let places: Vec<_> = (0..=6).map(|meter| ["", "", "Elm", "3", "", &name(meter)].map(str::to_owned)).collect();
+        let meters = windows.iter().zip(&places).enumerate().map(|(meter, (days, place))| Meter {
+            place,
+            days,
+            calibration_due: self.calibration_due,
+            target_cooling: self.target_cooling,
+            open: open.get(meter).map_or(&[], Vec::as_slice),
+        });
+        let outdoor: Vec<_> = (0..=last).map(|day| Some((outdoor(day) * KELVIN) as i32)).collect();
+        findings(&Period { last: day_of(last), outdoor: &outdoor }, &meters.collect::<Vec<_>>())
+    }
+
+    /// Analyses day after day. Each finding with its meter and the days after which it held.
+    fn story(&self) -> Vec<(usize, Kind, Range<usize>)> {
+        let (mut open, mut story) = (Vec::new(), Vec::<(usize, Kind, Range<usize>)>::new());
+        for day in 0..DAYS {
+            open = self.findings(day, &open);
+            for (meter, kind) in
+                open.iter().enumerate().flat_map(|(meter, all)| all.iter().map(move |one| (meter, one.kind)))
+            {
+                match story.iter_mut().find(|told| (told.0, told.1, told.2.end) == (meter, kind, day)) {
+                    Some((_, _, days)) => days.end += 1,
+                    None => story.push((meter, kind, day..day + 1)),
+                }
+            }
+        }
+        story
+    }
+
+    fn story_of(&self, meter: usize) -> Vec<(Kind, Range<usize>)> {
+        self.story().into_iter().filter(|told| told.0 == meter).map(|(_, kind, days)| (kind, days)).collect()
+    }
+}
+
+#[test]
+fn a_healthy_building_has_no_finding_however_often_it_is_read() {
+    for every in [1, 6, 24] {
+        assert_eq!(Building::new(every, |_, _, hour| hour).story(), []);
+    }
+}
+
+#[test]
+fn each_fault_is_found_within_three_days_as_one_finding_that_closes_after_the_repair() {
+    for (every, fault) in [1, 24].into_iter().flat_map(|every| FAULTS.map(|fault| (every, fault))) {
+        let story = Building::with_fault(every, fault, 40).story_of(fault.1);
+        let is_told = |(kind, days): &(Kind, Range<usize>)| {
+            let closed_by = if *kind == Kind::ValveLeak { 49 } else { 43 };
+            *kind == fault.0 && (BEGIN + 1..=BEGIN + 2).contains(&days.start) && (41..=closed_by).contains(&days.end)
+        };
+        assert!(matches!(&story[..], [only] if is_told(only)), "{:?}, every {every} h: {story:?}", fault.0);
+    }
+}
+
+#[test]
+fn a_fault_that_outlasts_the_window_stays_open_and_only_unusual_use_becomes_usual() {
+    for fault in FAULTS {
+        let story = Building::with_fault(1, fault, DAYS + 1).story_of(fault.1);
+        let lasts = fault.0 != Kind::UnusualUse;
+        assert!(matches!(&story[..], [(_, days)] if (days.end == DAYS) == lasts), "{:?}: {story:?}", fault.0);
+    }
+}
+
+#[test]
+fn one_analysis_finds_since_when_a_fault_has_lasted_and_shows_the_window() {
+    for fault in FAULTS {
+        let found = Building::with_fault(1, fault, DAYS).findings(BEGIN + 10, &[]).swap_remove(fault.1);
+        let [finding] = &found[..] else { unreachable!("{:?}: {found:?}", fault.0) };
+        assert!([day_of(BEGIN), day_of(BEGIN + 1)].contains(&finding.since) && finding.cost > 0, "{finding:?}");
+        let newest = finding.evidence.last().map(|point| (point.day, point.value, point.expected));
+        assert_eq!(newest, Some((day_of(BEGIN + 10), Some(finding.value), Some(finding.expected))));
+        assert_eq!(finding.evidence.len(), WINDOW_DAYS);
+    }
+}
+
+#[test]
+fn silence_neither_opens_nor_closes_a_finding() {
+    let silent = |meter, number, faulty, hour| Hour { is_read: meter != faulty || number < 36 * 24, ..hour };
+    assert_eq!(Building::new(1, |meter, number, hour| silent(meter, number, HOME, hour)).story(), []);
+    for (kind, faulty, fault) in FAULTS {
+        let building = Building::new(1, |meter, number, hour| {
+            silent(meter, number, faulty, if meter == faulty && number >= BEGIN * 24 { fault(hour) } else { hour })
+        });
+        assert_eq!(building.story_of(faulty), [(kind, BEGIN + 1..DAYS)]);
+    }
+}
+
+#[test]
+fn a_finding_closes_when_an_edit_has_repaired_its_days() {
+    for fault in FAULTS.into_iter().filter(|fault| fault.0 != Kind::ValveLeak) {
+        let open = Building::with_fault(1, fault, DAYS).findings(BEGIN + 2, &[]);
+        assert_eq!(Building::new(1, |_, _, hour| hour).findings(BEGIN + 2, &open).concat(), []);
+    }
+}
+
+#[test]
+fn cooling_that_hovers_at_its_limit_is_one_finding() {
+    let mut building = Building::new(1, |meter, number, hour| {
+        let cooling = if number / 24 % 8 < 3 { 20.0 } else { 22.0 };
+        let poor = Hour { volume: hour.volume * 30.0 / cooling, return_: hour.supply - cooling * KELVIN, ..hour };
+        if meter == HOME { poor } else { hour }
+    });
+    building.target_cooling = Some(30_000);
+    assert_eq!(building.story(), [(HOME, Kind::PoorCooling, 1..DAYS)]);
+}
+
+#[test]
+fn a_closed_valve_the_end_of_the_season_and_a_stuck_home_raise_nothing_else() {
+    let closed = |hour| Hour { is_closed: true, ..scaled(hour, 0.0) };
+    assert_eq!(Building::with_fault(1, (Kind::ValveLeak, HOME, closed), DAYS).story_of(HOME), []);
+    let stopped = Building::new(1, |meter, number, hour| scaled(hour, f64::from(meter == MAIN || number < BEGIN * 24)));
+    assert!(stopped.story().iter().all(|(meter, _, _)| *meter == MAIN));
+    assert_eq!(Building::with_fault(1, (Kind::StuckMeter, HOME, |hour| scaled(hour, 0.0)), 40).story_of(MAIN), []);
+}
+
+#[test]
+fn standing_water_and_chilled_water_are_no_swapped_sensors() {
+    let standing = |hour: Hour| Hour { supply: 45.0 * KELVIN, return_: 58.0 * KELVIN, ..scaled(hour, 0.0) };
+    assert_eq!(Building::new(1, |_, number, hour| if number % 24 < 14 { standing(hour) } else { hour }).story(), []);
+    let chilled = Building::new(1, |_, _, hour| Hour { energy: 0.0, supply: 7_000.0, return_: 12_000.0, ..hour });
+    assert_eq!(chilled.story(), []);
+}
+
+#[test]
+fn a_valve_that_opens_between_readings_does_not_leak() {
+    let closed = |at, volume| Sample { at, volume: Some(volume), flow: Some(0), is_closed: true, ..Sample::default() };
+    let day = DaySummary::of((0, DAY), None, None, &[closed(0, 1_000), closed(DAY, 900_000)]);
+    assert_eq!((day.closed_minutes, day.closed_volume, day.counted_volume), (0, 0, Some(899_000)));
+}
+
+#[test]
+fn a_calibration_is_due_ninety_days_ahead_and_costs_more_once_it_has_run_out() {
+    let building = Building { calibration_due: Some(day_of(100)), ..Building::new(24, |_, _, hour| hour) };
+    assert_eq!(building.story_of(HOME), [(Kind::CalibrationDue, 10..DAYS)]);
+    let [due, overdue] = [100, 101].map(|day| building.findings(day, &[]).swap_remove(HOME).remove(0));
+    assert_eq!((due.since, due.value, overdue.value), (day_of(10), 0, -1));
+    assert!(overdue.cost > 4 * due.cost);
+}
+
+fn any_sample() -> impl Strategy<Value = Sample> {
+    let value = || proptest::option::of(prop_oneof![Just(0), 0..100_000_i64, any::<i64>()]);
+    (0..4 * DAY, [value(), value(), value(), value(), value()], any::<bool>()).prop_map(
+        |(at, [energy, volume, flow, supply, return_], is_closed)| Sample {
+            at,
+            energy,
+            volume,
+            flow,
+            supply,
+            return_,
+            is_closed,
+        },
+    )
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+    #[test]
+    fn no_readings_give_a_negative_cost_or_a_finding_from_the_future(
+        mut samples in proptest::collection::vec(any_sample(), 0..40),
+        amount in any::<i64>(),
+    ) {
+        samples.sort_by_key(|sample| sample.at);
+        let used = Some(Used { amount, estimated: 0 });
+        let day = |day: u64| Some(DaySummary::of((day % 4 * DAY, (day % 4 + 1) * DAY), used, used, &samples));
+        let days: Vec<_> = (0..WINDOW_DAYS as u64).map(day).collect();
+        let meter = Meter { days: &days, target_cooling: Some(30_000), ..Meter::default() };
+        for finding in findings(&Period { last: day_of(0), outdoor: &[] }, &[meter; 4]).concat() {
+            prop_assert!(finding.cost >= 0 && finding.since <= day_of(0), "{finding:?}");
+        }
+    }
+
+    #[test]
+    fn adjacent_days_count_each_interval_once(gaps in proptest::collection::vec(1..DAY, 1..200)) {
+        let times = gaps.iter().scan(DAY + 2 * HOUR, |at, gap| Some(std::mem::replace(at, *at + gap)));
+        let samples: Vec<_> = times.map(|at| Sample { at, energy: Some(at as i64), ..Sample::default() }).collect();
+        let days = (0..203).filter_map(|day| DaySummary::of((day * DAY, (day + 1) * DAY), None, None, &samples).counted_energy);
+        prop_assert_eq!(days.sum::<i64>(), gaps.iter().rev().skip(1).sum::<u64>() as i64);
+    }
+}

@@ -1,0 +1,76 @@
+//! Unusual use: a meter leaves its own proportion to its neighbours, or else to the weather. After three weeks the new proportion
+//! is the usual one.
+
+use super::verdict::{Check, Verdict};
+use super::window::Window;
+use crate::finding::Kind;
+use crate::physics::KWH;
+use crate::statistics::{median, quantile, scatter};
+
+/// Factors of the usual use beyond which it is unusual.
+const HIGH: f64 = 1.5;
+const LOW: f64 = 0.5;
+/// Standard deviations of the meter's own days that are tolerated, if that is more.
+const DEVIATIONS: f64 = 4.0;
+/// What happens on this share of the days, such as at weekends, is usual, and so is this factor beyond it.
+const RECURRING_SHARE: f64 = 0.15;
+const RECURRING_FACTOR: f64 = 1.25;
+/// Smaller differences are not worth a visit: J a day, and steps of the display.
+const ENERGY_MIN: f64 = 10.0 * KWH;
+const STEPS_MIN: f64 = 3.0;
+/// So long after a finding began, a day is good if there is nothing left to compare it with.
+const USUAL_AFTER_DAYS: i32 = 18;
+
+pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
+    let by = window.best_load();
+    let is_open = |closed_minutes: u16, observed_minutes: u16| closed_minutes <= observed_minutes / 2;
+    let ratios = window.series(|number, day| {
+        let energy = day.measured_energy().filter(|_| is_open(day.closed_minutes, day.observed_minutes))?;
+        Some(energy / window.load(by, number)?)
+    });
+    let is_far = |ratio: f64, middle: f64| !(LOW * middle..=HIGH * middle).contains(&ratio);
+    let usual = window.reference(Kind::UnusualUse, &ratios, is_far).and_then(|usual| Usual::of(&usual));
+    let since = window.open(Kind::UnusualUse).map(|open| open.since);
+    let has_lasted = |day| since.is_some_and(|since| (window.date(day) - since).get_days() >= USUAL_AFTER_DAYS);
+    let noticeable = ENERGY_MIN.max(STEPS_MIN * window.energy_step);
+    window.checks(|number, day| {
+        let (energy, ratio) = (day.energy? as f64, *ratios.get(number)?);
+        let Some(((ratio, load), usual)) = ratio.zip(window.load(by, number)).zip(usual) else {
+            let verdict = day.measured_energy().filter(|_| has_lasted(number)).map(|_| Verdict::Good);
+            return Some(Check::new(verdict, energy, None, 0.0));
+        };
+        let expected = usual.middle * load;
+        let (off, difference) = (usual.distance(ratio), (energy - expected).abs());
+        let verdict =
+            Verdict::of(off > 1.0 && difference >= noticeable, off <= 2.0 / 3.0 || difference < noticeable / 2.0);
+        Some(Check::new(Some(verdict), energy, Some(expected), difference))
+    })
+}
+
+/// Energy over load.
+#[derive(Debug, Clone, Copy)]
+struct Usual {
+    low: f64,
+    middle: f64,
+    high: f64,
+}
+
+impl Usual {
+    /// `None` for a meter that is mostly at rest: it has no proportion.
+    fn of(ratios: &[f64]) -> Option<Self> {
+        let middle = median(ratios.iter().copied()).filter(|middle| *middle > 0.0)?;
+        let [rare_low, rare_high] =
+            [RECURRING_SHARE, 1.0 - RECURRING_SHARE].map(|share| quantile(ratios.iter().copied(), share));
+        let spread = DEVIATIONS * scatter(ratios);
+        Some(Self {
+            low: (LOW * middle).min(middle - spread).min(rare_low? / RECURRING_FACTOR),
+            middle,
+            high: (HIGH * middle).max(middle + spread).max(rare_high? * RECURRING_FACTOR),
+        })
+    }
+
+    /// 0 in the middle, 1 at either limit.
+    fn distance(self, ratio: f64) -> f64 {
+        (ratio - self.middle) / (if ratio < self.middle { self.low } else { self.high } - self.middle)
+    }
+}

@@ -1,0 +1,101 @@
+//! From judged days to a finding.
+//!
+//! ```text
+//!   none --2 bad days on end--> open --3 good days on end--> none
+//! ```
+//!
+//! A day that is neither good nor bad breaks both runs, so a value near its limit does not flap. A day that cannot be judged is
+//! skipped, so missing data neither open nor close a finding.
+
+use super::window::Window;
+use crate::finding::{Finding, Kind, Point};
+use crate::statistics::mean;
+
+/// A fault that begins during a day is thus found within three days.
+const OPENS_AFTER_DAYS: usize = 2;
+const CLOSES_AFTER_DAYS: usize = 3;
+/// The cost is the mean of the newest bad days.
+const COST_DAYS: usize = 7;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Verdict {
+    Good,
+    Between,
+    Bad,
+}
+
+impl Verdict {
+    pub const fn of(is_bad: bool, is_good: bool) -> Self {
+        match (is_bad, is_good) {
+            (true, _) => Self::Bad,
+            (false, true) => Self::Good,
+            (false, false) => Self::Between,
+        }
+    }
+}
+
+/// One day, as one rule sees it. The fields are those of a [`Finding`].
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Check {
+    pub verdict: Option<Verdict>,
+    pub value: Option<f64>,
+    pub expected: Option<f64>,
+    pub cost: f64,
+    pub water: f64,
+}
+
+impl Check {
+    pub fn new(verdict: Option<Verdict>, value: f64, expected: Option<f64>, cost: f64) -> Self {
+        Self { verdict, value: Some(value), expected, cost, water: 0.0 }
+    }
+
+    pub fn is_bad(&self) -> bool {
+        self.verdict == Some(Verdict::Bad)
+    }
+}
+
+pub(super) fn conclude(kind: Kind, checks: &[Check], window: &Window<'_>) -> Option<Finding> {
+    let open = window.open(kind);
+    let newest = || checks.iter().enumerate().rev().filter(|(_, check)| check.verdict.is_some());
+    let run = |verdict| newest().take_while(move |(_, check)| check.verdict == Some(verdict));
+    let holds = match open {
+        // Good days before the finding do not speak against it, unless its own days have turned out good as well.
+        Some(open) => {
+            let good_since = run(Verdict::Good).filter(|(day, _)| window.date(*day) >= open.since).count();
+            let is_withdrawn = good_since >= OPENS_AFTER_DAYS && run(Verdict::Good).count() > good_since;
+            good_since < CLOSES_AFTER_DAYS && !is_withdrawn
+        }
+        None => run(Verdict::Bad).count() >= OPENS_AFTER_DAYS,
+    };
+    if !holds {
+        return None;
+    }
+    let since_good = newest().take_while(|(_, check)| check.verdict != Some(Verdict::Good));
+    let bad: Vec<(usize, &Check)> = since_good.filter(|(_, check)| check.is_bad()).collect();
+    let Some(((_, latest), (first, _))) = bad.first().zip(bad.last()) else {
+        return open.map(|open| Finding { evidence: evidence(checks, window), ..open.clone() });
+    };
+    let daily = |amount: fn(&Check) -> f64| mean(bad.iter().take(COST_DAYS).map(|(_, check)| amount(check)));
+    Some(Finding {
+        kind,
+        since: open.map_or_else(|| window.date(*first), |open| open.since),
+        cost: rounded(daily(|check| check.cost)).unwrap_or(0),
+        value: rounded(latest.value).unwrap_or(0),
+        expected: rounded(latest.expected).unwrap_or(0),
+        water: rounded(daily(|check| check.water)).unwrap_or(0),
+        evidence: evidence(checks, window),
+    })
+}
+
+pub(super) fn evidence(checks: &[Check], window: &Window<'_>) -> Vec<Point> {
+    let point = |(day, check): (usize, &Check)| Point {
+        day: window.date(day),
+        value: rounded(check.value),
+        expected: rounded(check.expected),
+    };
+    checks.iter().enumerate().map(point).collect()
+}
+
+fn rounded(value: Option<f64>) -> Option<i64> {
+    value.map(|value| value.round() as i64)
+}

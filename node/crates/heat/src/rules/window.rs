@@ -1,0 +1,135 @@
+//! What a rule knows of one meter. Days are numbered from the oldest.
+
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+
+use super::verdict::Check;
+use super::{Meter, Period};
+use crate::finding::{Finding, Kind};
+use crate::neighbours::Neighbours;
+use crate::physics::{CUBIC_METRE, KELVIN, KWH};
+use crate::statistics::median;
+use crate::summary::DaySummary;
+
+/// What is usual for a meter is taken from at least so many days.
+pub(super) const REFERENCE_DAYS: usize = 7;
+/// On colder days every building is heated, °C.
+const COLD: f64 = 12.0;
+/// Use rises with the degrees below this: a heating limit of 18 °C, and 2 K for hot water and losses.
+const NO_LOAD: f64 = 20.0;
+/// Neighbours that use less than this share of their mean have stopped heating.
+const LOAD_MIN: f64 = 0.2;
+
+#[derive(Debug, Clone)]
+pub(super) struct Window<'a> {
+    pub meter: &'a Meter<'a>,
+    pub neighbours: &'a Neighbours,
+    pub last: Date,
+    /// One step of each register's display.
+    pub energy_step: f64,
+    pub volume_step: f64,
+    outdoor: &'a [Option<i32>],
+    days: Vec<Option<&'a DaySummary>>,
+}
+
+/// What a meter's use should be in proportion to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Load {
+    Neighbours,
+    Weather,
+}
+
+impl<'a> Window<'a> {
+    pub fn new(period: &Period<'a>, meter: &'a Meter<'a>, neighbours: &'a Neighbours) -> Self {
+        let days = || meter.days.iter().flatten();
+        let energy = step(days().filter_map(|day| day.counted_energy), &[1, 3_600], 1_000.0 * KWH);
+        let volume = step(days().filter_map(|day| day.counted_volume), &[1], 10.0 * CUBIC_METRE);
+        Self {
+            meter,
+            neighbours,
+            last: period.last,
+            // A register that has not moved is taken to be a coarse one.
+            energy_step: energy.unwrap_or(10.0 * KWH),
+            volume_step: volume.unwrap_or(0.1 * CUBIC_METRE),
+            outdoor: period.outdoor,
+            days: meter.days.iter().map(Option::as_ref).collect(),
+        }
+    }
+
+    pub fn len(&self) -> usize {
+        self.days.len()
+    }
+
+    pub fn day(&self, day: usize) -> Option<&'a DaySummary> {
+        *self.days.get(day)?
+    }
+
+    pub fn date(&self, day: usize) -> Date {
+        self.last.saturating_sub((self.len().saturating_sub(day + 1) as i64).days())
+    }
+
+    pub fn hide(&mut self, hidden: impl Iterator<Item = bool>) {
+        self.days.iter_mut().zip(hidden).filter(|(_, is_hidden)| *is_hidden).for_each(|(day, _)| *day = None);
+    }
+
+    /// A figure of each day.
+    pub fn series<T>(&self, figure: impl Fn(usize, &DaySummary) -> Option<T>) -> Vec<Option<T>> {
+        self.days.iter().enumerate().map(|(number, day)| figure(number, (*day)?)).collect()
+    }
+
+    pub fn checks(&self, check: impl Fn(usize, &DaySummary) -> Option<Check>) -> Vec<Check> {
+        self.series(check).into_iter().map(Option::unwrap_or_default).collect()
+    }
+
+    pub fn open(&self, kind: Kind) -> Option<&'a Finding> {
+        self.meter.open.iter().find(|finding| finding.kind == kind)
+    }
+
+    /// °C.
+    pub fn outdoor(&self, day: usize) -> Option<f64> {
+        let mean = self.outdoor.get((self.outdoor.len() + day).checked_sub(self.len())?)?;
+        mean.map(|mean| f64::from(mean) / KELVIN)
+    }
+
+    pub fn is_mild(&self, day: usize) -> bool {
+        self.outdoor(day).is_some_and(|outdoor| outdoor >= COLD)
+    }
+
+    /// The neighbours if they have figures for most of the window: they also show when the plant is off.
+    pub fn best_load(&self) -> Load {
+        if self.neighbours.load.iter().flatten().count() * 2 >= self.len() { Load::Neighbours } else { Load::Weather }
+    }
+
+    /// `None` if it is not known, or too low to expect any use.
+    pub fn load(&self, by: Load, day: usize) -> Option<f64> {
+        match by {
+            Load::Neighbours => self.neighbours.load.get(day)?.filter(|load| *load >= LOAD_MIN),
+            Load::Weather => self.outdoor(day).filter(|outdoor| *outdoor < COLD).map(|outdoor| NO_LOAD - outdoor),
+        }
+    }
+
+    /// The values of `series` that show what is usual: those before the open finding, or else before the newest ones that are
+    /// far from the median of the older ones. `None` if they are too few.
+    pub fn reference(&self, kind: Kind, series: &[Option<f64>], is_far: impl Fn(f64, f64) -> bool) -> Option<Vec<f64>> {
+        let days = self.open(kind).map_or(0, |open| (self.last - open.since).get_days() + 1);
+        let before = series.iter().take(self.len().saturating_sub(usize::try_from(days).unwrap_or(0)));
+        let mut values: Vec<f64> = before.flatten().copied().collect();
+        let middle = median(values.iter().take((values.len() * 3).div_ceil(4)).copied())?;
+        while values.pop_if(|value| is_far(*value, middle)).is_some() {}
+        (values.len() >= REFERENCE_DAYS).then_some(values)
+    }
+}
+
+/// The greatest of `units` times a power of ten that divides all rises.
+fn step(rises: impl Iterator<Item = i64>, units: &[i64], coarsest: f64) -> Option<f64> {
+    let divisor = Some(rises.fold(0, greatest_common_divisor)).filter(|divisor| *divisor > 0)?;
+    let steps = units.iter().flat_map(|unit| {
+        let steps = std::iter::successors(Some(*unit), |step| step.checked_mul(10));
+        steps.take_while(|step| divisor % step == 0 && *step as f64 <= coarsest)
+    });
+    steps.max().map(|step| step as f64)
+}
+
+fn greatest_common_divisor(one: i64, other: i64) -> i64 {
+    if other <= 0 { one } else { greatest_common_divisor(other, one % other) }
+}

@@ -1,0 +1,212 @@
+//! One day of one meter, in a few integers: all that figures and rules need of its readings.
+//!
+//! ```text
+//!   readings   o     o     o     o     o     o        the day has the intervals that end in it
+//!   day           |=======================|
+//!   intervals  [-----|-----|-----|-----]
+//! ```
+
+use crate::physics::{self, KELVIN};
+use crate::used::Used;
+use crate::{DAILY, HOUR, MINUTE};
+
+/// A reading at most this far after midnight can still end the day.
+const AT_BOUNDARY: u64 = HOUR;
+/// The temperatures at the ends of a longer interval may be those of standing water.
+const BRIEF: u64 = 3 * HOUR;
+/// Sensors of a pair differ by less, mK.
+const REVERSED_BELOW: f64 = -KELVIN;
+/// Colder water is chilled water, whose return is rightly the warmer side, m°C.
+const HEATING_WATER: f64 = 25.0 * KELVIN;
+/// A valve that is closed in so many intervals on end has not opened between the readings.
+const CLOSED_INTERVALS: usize = 6;
+
+/// What a meter showed at one moment, not validated.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Sample {
+    pub at: u64,
+    pub energy: Option<i64>,
+    pub volume: Option<i64>,
+    /// mL/h.
+    pub flow: Option<i64>,
+    pub supply: Option<i64>,
+    pub return_: Option<i64>,
+    /// The meter has a valve, and read it as closed.
+    pub is_closed: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct DaySummary {
+    /// Validated, from midnight to midnight.
+    pub energy: Option<i64>,
+    pub estimated_energy: i64,
+    pub volume: Option<i64>,
+    pub estimated_volume: i64,
+    /// Weighted by flow; `None` if no water flowed.
+    pub supply: Option<i32>,
+    pub return_: Option<i32>,
+    /// How far the registers rose in the intervals; `None` if one fell.
+    pub counted_energy: Option<i64>,
+    pub counted_volume: Option<i64>,
+    /// The energy that volume and temperatures give for the intervals.
+    pub implied_energy: Option<i64>,
+    /// The volume in `closed_minutes`.
+    pub closed_volume: i64,
+    pub intervals: u16,
+    /// The length of all intervals, and of those with flow.
+    pub observed_minutes: u16,
+    pub flow_minutes: u16,
+    /// With flow, and the return warmer than the supply.
+    pub reversed_minutes: u16,
+    pub closed_minutes: u16,
+}
+
+impl DaySummary {
+    /// `samples` are in the order of time, and should reach from 26 hours before `day` to one hour after it.
+    pub fn of(day: (u64, u64), energy: Option<Used>, volume: Option<Used>, samples: &[Sample]) -> Self {
+        let intervals = intervals(day, samples);
+        let flowing = || intervals.iter().filter(|interval| interval.has_flow());
+        let stays_closed = intervals.len() >= CLOSED_INTERVALS && intervals.iter().all(Interval::has_closed_ends);
+        let closed = || intervals.iter().filter(|interval| stays_closed || interval.is_closed());
+        let temperatures = weighted_temperatures(&intervals);
+        Self {
+            energy: energy.map(|used| used.amount),
+            estimated_energy: energy.map_or(0, |used| used.estimated),
+            volume: volume.map(|used| used.amount),
+            estimated_volume: volume.map_or(0, |used| used.estimated),
+            supply: temperatures.map(|(supply, _)| supply.round() as i32),
+            return_: temperatures.map(|(_, return_)| return_.round() as i32),
+            counted_energy: total(&intervals, Interval::energy),
+            counted_volume: total(&intervals, Interval::volume),
+            implied_energy: total(&intervals, Interval::implied_energy),
+            closed_volume: closed().filter_map(Interval::volume).fold(0, i64::saturating_add),
+            intervals: u16::try_from(intervals.len()).unwrap_or(u16::MAX),
+            observed_minutes: minutes(intervals.iter()),
+            flow_minutes: minutes(flowing()),
+            reversed_minutes: minutes(flowing().filter(|interval| interval.is_reversed())),
+            closed_minutes: minutes(closed()),
+        }
+    }
+
+    /// Supply minus return, mK.
+    pub(crate) fn difference(&self) -> Option<f64> {
+        Some(f64::from(self.supply?) - f64::from(self.return_?))
+    }
+
+    /// The energy, unless more than a tenth of it is estimated or the meter was not read.
+    pub(crate) fn measured_energy(&self) -> Option<f64> {
+        let is_measured = |energy: &i64| self.estimated_energy <= energy / 10 && self.intervals > 0;
+        self.energy.filter(is_measured).map(|energy| energy as f64)
+    }
+}
+
+impl Sample {
+    /// Gateways send zeros for a meter that they have not heard.
+    fn is_blank(&self) -> bool {
+        self.energy.unwrap_or(0) == 0 && self.volume.unwrap_or(0) == 0
+    }
+
+    fn temperatures(&self) -> Option<(f64, f64)> {
+        Some((self.supply? as f64, self.return_? as f64))
+    }
+
+    fn has_flow(&self) -> bool {
+        self.flow.is_some_and(|flow| flow > 0)
+    }
+}
+
+fn intervals((from, to): (u64, u64), samples: &[Sample]) -> Vec<Interval<'_>> {
+    let first = samples.partition_point(|sample| sample.at < from.saturating_sub(DAILY));
+    let near = samples.iter().skip(first).take_while(|sample| sample.at <= to.saturating_add(AT_BOUNDARY));
+    let near: Vec<&Sample> = near.filter(|sample| !sample.is_blank()).collect();
+    let (from, to) = (boundary(&near, from), boundary(&near, to));
+    let all = near.iter().zip(near.iter().skip(1)).map(|(begin, end)| Interval { begin, end });
+    all.filter(|interval| from < interval.end.at && interval.end.at <= to && interval.length() <= DAILY).collect()
+}
+
+/// The reading that stands for midnight is often taken a little later.
+fn boundary(samples: &[&Sample], midnight: u64) -> u64 {
+    let close = samples.iter().map(|sample| sample.at).filter(|at| at.abs_diff(midnight) <= AT_BOUNDARY);
+    close.min_by_key(|at| at.abs_diff(midnight)).unwrap_or(midnight)
+}
+
+fn total<'a>(intervals: &[Interval<'a>], amount: fn(&Interval<'a>) -> Option<i64>) -> Option<i64> {
+    intervals.first()?;
+    intervals.iter().try_fold(0_i64, |sum, interval| sum.checked_add(amount(interval)?))
+}
+
+fn minutes<'a>(intervals: impl Iterator<Item = &'a Interval<'a>>) -> u16 {
+    u16::try_from((intervals.map(Interval::length).sum::<u64>() + MINUTE / 2) / MINUTE).unwrap_or(u16::MAX)
+}
+
+fn weighted_temperatures(intervals: &[Interval<'_>]) -> Option<(f64, f64)> {
+    weighted(intervals.iter().filter_map(|interval| Some((interval.weight()?, interval.temperatures()?))))
+}
+
+fn weighted(pairs: impl Iterator<Item = (f64, (f64, f64))>) -> Option<(f64, f64)> {
+    let (weight, supply, return_) = pairs.fold((0.0, 0.0, 0.0), |sums, (weight, (supply, return_))| {
+        (sums.0 + weight, sums.1 + weight * supply, sums.2 + weight * return_)
+    });
+    (weight > 0.0).then(|| (supply / weight, return_ / weight))
+}
+
+/// From one reading to the next.
+struct Interval<'a> {
+    begin: &'a Sample,
+    end: &'a Sample,
+}
+
+impl Interval<'_> {
+    fn length(&self) -> u64 {
+        self.end.at.saturating_sub(self.begin.at)
+    }
+
+    fn ends(&self) -> impl Iterator<Item = &Sample> {
+        [self.begin, self.end].into_iter()
+    }
+
+    fn energy(&self) -> Option<i64> {
+        self.end.energy?.checked_sub(self.begin.energy?).filter(|rise| *rise >= 0)
+    }
+
+    fn volume(&self) -> Option<i64> {
+        self.end.volume?.checked_sub(self.begin.volume?).filter(|rise| *rise >= 0)
+    }
+
+    /// Energy stands in for the volume of a meter that sends none.
+    fn weight(&self) -> Option<f64> {
+        if self.end.volume.is_some() { self.volume() } else { self.energy() }.map(|rise| rise as f64)
+    }
+
+    fn has_flow(&self) -> bool {
+        self.weight().is_some_and(|weight| weight > 0.0) || self.ends().all(Sample::has_flow)
+    }
+
+    /// Standing water cools down, so each end counts by its flow where that is known.
+    fn temperatures(&self) -> Option<(f64, f64)> {
+        let by_flow = self.ends().filter_map(|end| Some((end.flow?.max(0) as f64, end.temperatures()?)));
+        weighted(by_flow).or_else(|| weighted(self.ends().filter_map(|end| Some((1.0, end.temperatures()?)))))
+    }
+
+    fn implied_energy(&self) -> Option<i64> {
+        let volume = self.volume()?;
+        let (supply, return_) = self.temperatures().or((volume == 0).then_some((0.0, 0.0)))?;
+        Some(physics::energy(volume as f64, (supply - return_).max(0.0)) as i64)
+    }
+
+    fn is_reversed(&self) -> bool {
+        let is_telling = self.length() <= BRIEF || self.ends().any(Sample::has_flow) || self.energy() == Some(0);
+        let is_reversed = |(supply, return_)| supply - return_ < REVERSED_BELOW && return_ > HEATING_WATER;
+        is_telling && self.temperatures().is_some_and(is_reversed)
+    }
+
+    fn has_closed_ends(&self) -> bool {
+        self.ends().all(|end| end.is_closed)
+    }
+
+    /// A thermostat may have opened the valve between two readings: then water passed, but none flows at the ends.
+    fn is_closed(&self) -> bool {
+        let has_opened = self.volume() != Some(0) && self.ends().any(|end| end.flow == Some(0));
+        self.has_closed_ends() && !has_opened
+    }
+}
