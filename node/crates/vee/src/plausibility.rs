@@ -8,6 +8,11 @@ const NEARBY_STEPS: usize = 7;
 /// A register may move so many times faster than it usually does.
 const USUAL_FACTOR: f64 = 10.0;
 const LIKELY_FACTOR: f64 = 3.0;
+/// A large rise is a habit if the register makes so many others like it within this time before or after it.
+const RECURRENCES: usize = 2;
+const RECURS_WITHIN: u64 = 15 * DAY;
+const STALE_MAX: u64 = 7 * DAY;
+const DAY_HOURS: f64 = (DAY / HOUR) as f64;
 
 /// What a register can do, in its fixed unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -24,9 +29,11 @@ pub struct Limits {
 
 pub(crate) struct Plausibility {
     limits: Limits,
-    /// When each rise ended, and its rate per hour.
-    rises: Vec<(u64, f64)>,
-    /// The rate that one rise in ten exceeds, and two at least: that of the busy hours, or of the cold days.
+    /// Those that show the meter's habits.
+    rises: Vec<Step>,
+    /// When the register showed a new value.
+    moved: Vec<u64>,
+    /// The rate of the busy hours, or of the cold days: what one rise in ten exceeds, and two at least, or that of recurring large rises.
     high_per_hour: f64,
     /// The smallest rise: at least one step of the display.
     resolution: i64,
@@ -41,42 +48,51 @@ impl Plausibility {
     /// `readings` are of one device.
     pub(crate) fn of(readings: &[Reading], limits: Limits) -> Self {
         let counting: Vec<&Reading> = readings.iter().filter(|reading| reading.value != 0).collect();
-        let steps: Vec<_> = counting.iter().zip(counting.iter().skip(1)).collect();
-        let rise = |nth: usize| steps.get(nth).map(|(earlier, later)| later.value.saturating_sub(earlier.value));
-        let mut rises = Vec::new();
-        for (nth, (earlier, later)) in steps.iter().enumerate() {
-            let (own, beside) = (rise(nth).unwrap_or(0), [nth.checked_sub(1).and_then(rise), rise(nth + 1)]);
-            let per_hour = own as f64 / hours(earlier, later);
+        let steps: Vec<Step> = counting.iter().zip(counting.iter().skip(1)).map(Step::between).collect();
+        let (mut rises, mut recurring) = (Vec::new(), Vec::new());
+        for (nth, step) in steps.iter().enumerate().filter(|(_, step)| step.rise > 0) {
+            let is_small = step.per_hour() <= limits.floor_per_hour as f64;
+            let recurs = !is_small && step.recurs(&steps, nth);
             // A rise that stands alone may be the jump or the spike that is to be found.
-            let has_peer = beside.into_iter().flatten().any(|other| other as f64 * USUAL_FACTOR >= own as f64);
-            if own > 0 && (has_peer || per_hour <= limits.floor_per_hour as f64) {
-                rises.push((later.at, per_hour));
+            let mut beside = [nth.checked_sub(1), Some(nth + 1)].into_iter().filter_map(|nth| steps.get(nth?));
+            if is_small || recurs || beside.any(|other| other.rise as f64 * USUAL_FACTOR >= step.rise as f64) {
+                rises.push(*step);
             }
+            recurring.extend(recurs.then_some(step));
         }
-        let all = || (0..steps.len()).filter_map(rise);
+        let all = || steps.iter().map(|step| step.rise);
         let resolution = all().filter(|rise| (1..=limits.coarsest_step).contains(rise)).min().unwrap_or(0);
         let stood_still = all().any(|rise| rise == 0);
-        let mut rates: Vec<f64> = rises.iter().map(|(_, rate)| *rate).collect();
+        let moved = steps.iter().filter(|step| step.rise != 0).map(|step| step.end).collect();
+        let mut rates: Vec<f64> = rises.iter().map(Step::per_hour).collect();
         rates.sort_by(|one, other| other.total_cmp(one));
-        let high_per_hour = rates.get((rates.len() / 10).max(2)).copied().unwrap_or(0.0);
-        Self { limits, rises, high_per_hour, resolution, stood_still }
+        let busy = rates.get((rates.len() / 10).max(2)).copied().unwrap_or(0.0);
+        let high_per_hour = busy.max(median(recurring.into_iter()).unwrap_or(0.0));
+        Self { limits, rises, moved, high_per_hour, resolution, stood_still }
     }
 
     /// The greater of the median rates before `earlier` and after `later`: the heating season may begin or end between them.
     pub(crate) fn usual_per_hour(&self, earlier: &Reading, later: &Reading) -> Option<f64> {
-        let (before, _) = self.rises.split_at(self.rises.partition_point(|(at, _)| *at <= earlier.at));
-        let (_, after) = self.rises.split_at(self.rises.partition_point(|(at, _)| *at <= later.at));
-        let sides = [median(before.iter().rev()), median(after.iter())];
+        let (before, _) = self.rises.split_at(self.rises.partition_point(|step| step.end <= earlier.at));
+        let (_, after) = self.rises.split_at(self.rises.partition_point(|step| step.end <= later.at));
+        let sides = [median(before.iter().rev().take(NEARBY_STEPS)), median(after.iter().take(NEARBY_STEPS))];
         sides.into_iter().flatten().reduce(f64::max).or(self.stood_still.then_some(0.0))
     }
 
     /// The greatest plausible rise. Only the meter's connection limits it while its habits are unknown.
     fn most(&self, earlier: &Reading, later: &Reading) -> i64 {
         let Limits { floor_per_hour, max_per_hour, .. } = self.limits;
-        let usual =
-            self.usual_per_hour(earlier, later).map_or(f64::MAX, |usual| usual.max(self.high_per_hour) * USUAL_FACTOR);
-        let per_hour = usual.max(floor_per_hour as f64).min(max_per_hour as f64);
-        ((per_hour * hours(earlier, later)) as i64).max(self.limits.coarsest_step)
+        let usual = self.usual_per_hour(earlier, later);
+        let per_hour = usual.map_or(f64::MAX, |usual| usual.max(self.high_per_hour) * USUAL_FACTOR);
+        let per_hour = per_hour.max(floor_per_hour as f64).min(max_per_hour as f64);
+        let stale = usual.unwrap_or(0.0) * LIKELY_FACTOR * self.still_hours(earlier);
+        ((per_hour * hours(earlier, later) + stale) as i64).max(self.limits.coarsest_step)
+    }
+
+    /// For how long the register had shown this value, up to a week. A gateway may repeat an old value, and then catch up.
+    fn still_hours(&self, reading: &Reading) -> f64 {
+        let moved = self.moved.split_at(self.moved.partition_point(|at| *at <= reading.at)).0.last();
+        moved.map_or(0.0, |moved| (reading.at - moved).min(STALE_MAX) as f64 / HOUR as f64)
     }
 
     /// Whether `later` continues `earlier`. A register may fall back by what it counts in an hour, or by a step of its display.
@@ -96,7 +112,7 @@ impl Plausibility {
     /// The most that the meter has probably used between the two. Tighter than `most`, because it decides what is billed where the
     /// register's difference says nothing.
     pub(crate) fn likely(&self, earlier: &Reading, later: &Reading) -> i64 {
-        let span = hours(earlier, later).max((DAY / HOUR) as f64);
+        let span = hours(earlier, later).max(DAY_HOURS);
         (self.usual_per_hour(earlier, later).unwrap_or(0.0) * span * LIKELY_FACTOR) as i64
     }
 
@@ -114,9 +130,41 @@ impl Plausibility {
     }
 }
 
-/// The lower one of two.
-fn median<'a>(rises: impl Iterator<Item = &'a (u64, f64)>) -> Option<f64> {
-    let mut rates: Vec<f64> = rises.take(NEARBY_STEPS).map(|(_, rate)| *rate).collect();
-    rates.sort_by(f64::total_cmp);
-    rates.get(rates.len().checked_sub(1)? / 2).copied()
+/// From one reading to the next.
+#[derive(Debug, Clone, Copy)]
+struct Step {
+    end: u64,
+    hours: f64,
+    rise: i64,
+}
+
+impl Step {
+    fn between((earlier, later): (&&Reading, &&Reading)) -> Self {
+        Self { end: later.at, hours: hours(earlier, later), rise: later.value.saturating_sub(earlier.value) }
+    }
+
+    fn per_hour(&self) -> f64 {
+        self.rise as f64 / self.hours
+    }
+
+    /// Whether this step, the `nth` of `steps`, has its like nearby. So it is where heat is drawn only by day or on some days. The
+    /// search ends where the register falls, since spikes recur, too.
+    fn recurs(&self, steps: &[Self], nth: usize) -> bool {
+        let is_near = |other: &&Self| other.end.abs_diff(self.end) <= RECURS_WITHIN && other.rise > -self.rise / 10;
+        let (before, after) = steps.split_at(nth);
+        let near = before.iter().rev().take_while(is_near).chain(after.iter().skip(1).take_while(is_near));
+        near.filter(|other| other.rise as f64 * LIKELY_FACTOR >= self.rise as f64).nth(RECURRENCES - 1).is_some()
+    }
+}
+
+/// The median rate, or the lower one of two. Each step counts by its length up to a day, so a quiet hour does not outweigh a busy day.
+fn median<'a>(steps: impl Iterator<Item = &'a Step>) -> Option<f64> {
+    let mut rates: Vec<_> = steps.map(|step| (step.per_hour(), step.hours.min(DAY_HOURS))).collect();
+    rates.sort_by(|one, other| one.0.total_cmp(&other.0));
+    let mut left = rates.iter().map(|(_, hours)| hours).sum::<f64>() / 2.0;
+    let mut rates = rates.into_iter().skip_while(|(_, hours)| {
+        left -= hours;
+        left > 0.0
+    });
+    rates.next().map(|(rate, _)| rate)
 }

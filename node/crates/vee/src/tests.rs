@@ -88,6 +88,44 @@ fn lasting_changes_are_told_apart() {
     assert_eq!(billed(loan), (2_400, Status::Held, vec![Event::OtherRegister]));
 }
 
+/// What a node validates of a substation: the readings of 00:00 and 23:00. `kwh` has the use between them and in the last hour.
+fn first_and_last(first: f64, kwh: impl Fn(i32) -> (f64, f64)) -> Vec<Reading> {
+    let steps =
+        (-20..=40).flat_map(|days| [(f64::from(days), kwh(days).0), (f64::from(days) + 23.0 / 24.0, kwh(days).1)]);
+    steps
+        .scan(first, |shown, (days, kwh)| Some(read(days, std::mem::replace(shown, *shown + kwh) % 1e8, "A")))
+        .collect()
+}
+
+#[test]
+fn a_large_use_that_comes_with_pauses_is_no_jump() {
+    for night in [0.0, 2.0] {
+        let nights = (30.0 * night) as i64;
+        let measured = |kwh| (kwh + nights, Status::Measured, vec![]);
+        let with = |is_on: fn(i32) -> bool| billed(first_and_last(9e6, |days| (6e3 * f64::from(is_on(days)), night)));
+        assert_eq!(with(|_| true), measured(180_000));
+        assert_eq!(with(|days| days % 7 == 0), measured(30_000));
+        assert_eq!(with(|days| (26..29).contains(&days)), measured(18_000));
+        assert_eq!(with(|days| days < 3), measured(18_000));
+        let rolling = billed(first_and_last(1e8 - 2e5, |_| (6e3, night)));
+        assert_eq!(rolling, (180_000 + nights, Status::Measured, vec![Event::Rollover]));
+    }
+}
+
+#[test]
+fn a_jump_and_repeated_spikes_are_still_found_in_a_use_with_pauses() {
+    let jumping = first_and_last(9e6, |days| (if days == 12 { 3e5 } else { 6e3 }, 0.0));
+    assert_eq!(billed(jumping), (174_000 + 6_000 * 23 / 24, Status::Held, vec![Event::Jump]));
+    let spiking = daily(|days| Some(steady(days) + if [5.0, 9.0, 14.0, 18.0].contains(&days) { 2e4 } else { 0.0 }));
+    assert_eq!(month(spiking)[0].remarks, [Remark::Outliers { count: 4, first: day(5.0) }]);
+}
+
+#[test]
+fn a_register_that_catches_up_after_a_stale_day_has_not_jumped() {
+    let stale = first_and_last(9e6, |days| if days == 12 { (0.0, 7_200.0) } else { (6_900.0, 300.0) });
+    assert_eq!(billed(stale), (216_000, Status::Measured, vec![]));
+}
+
 #[test]
 fn a_change_of_unit_before_the_period_still_holds_it() {
     let readings = daily(|days| Some(steady(days) * if days < -5.0 { 1.0 } else { 10.0 }));
