@@ -262,6 +262,10 @@ bench-efficiency: release ## 60 meters on lines of 300, 2400 and 9600 bit/s: how
 bench-estimation: needs-compiler ## errors of estimates on real substations: make bench-estimation DATA=FOLDER (docs/develop/benchmarks.md)
 	$(CARGO) run --quiet --release --locked -p hearth-vee --example gaps -- $(DATA)
 
+.PHONY: bench-findings
+bench-findings: needs-compiler ## false findings and planted faults in real series: make bench-findings DATA=FOLDER (docs/develop/benchmarks.md)
+	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- $(DATA) $(ARGS)
+
 .PHONY: bench-billing
 bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 3 minutes; ARGS="--meters 1000,10000")
 	$(TARGET)/release/chaos billing --seconds-max 60 --mb-max 500 --ratio-max 12 $(ARGS)

@@ -96,7 +96,9 @@ impl DaySummary {
     /// The energy, unless more than a tenth of it is estimated or the meter was not read.
     pub(crate) fn measured_energy(&self) -> Option<f64> {
         let is_measured = |energy: &i64| self.estimated_energy <= energy / 10 && self.intervals > 0;
-        self.energy.filter(is_measured).map(|energy| energy as f64)
+        // An estimate of zero has no estimated part.
+        let is_held = self.energy == Some(0) && self.counted_energy > Some(0);
+        self.energy.filter(|energy| is_measured(energy) && !is_held).map(|energy| energy as f64)
     }
 }
 

@@ -15,33 +15,36 @@ const TOLERANCE: f64 = 1.15;
 const SPARSE_TOLERANCE: f64 = 1.2;
 /// Readings at one time of day can be off by this factor on every day, as with a night setback.
 const SPARSE_BIAS_MAX: f64 = 1.5;
+/// Few readings a day are judged only if the ratio usually scatters less than this.
+const SPARSE_SCATTER_MAX: f64 = 0.15;
 /// Standard deviations of the meter's own days that are tolerated, if that is more.
-const DEVIATIONS: f64 = 4.0;
+const DEVIATIONS: f64 = 3.0;
 /// How far a displayed temperature difference may be off, mK.
 const DIFFERENCE_ERROR: f64 = 0.5 * KELVIN;
-const ENERGY_MIN: f64 = 5.0 * KWH;
 /// A day is judged if rounding explains at most this share of its energy.
-const ROUNDING_MAX: f64 = 0.25;
+const ROUNDING_MAX: f64 = 0.2;
+const ENERGY_MIN: f64 = 2.0 * KWH;
 
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let ratios = window.series(|_, day| ratio(window, day));
     let logs: Vec<Option<f64>> = ratios.iter().map(|ratio| ratio.map(|ratio| ratio.log)).collect();
     let usual = window.reference(Kind::EnergyMismatch, &logs, |log, middle| (log - middle).abs() > TOLERANCE.ln());
     let all: Vec<f64> = logs.iter().flatten().copied().collect();
-    let own = if all.len() >= REFERENCE_DAYS { DEVIATIONS * scatter(usual.as_ref().unwrap_or(&all)) } else { 0.0 };
+    let own = (all.len() >= REFERENCE_DAYS).then(|| scatter(usual.as_ref().unwrap_or(&all)));
     let bias = usual.and_then(median).filter(|bias| bias.abs() <= SPARSE_BIAS_MAX.ln());
     let is_open = window.open(Kind::EnergyMismatch).is_some();
     window.checks(|number, day| {
         let (counted, implied) = (day.counted_energy? as f64, day.implied_energy? as f64);
-        let verdict = ratios.get(number)?.map(|Ratio { log, rounding }| {
+        let verdict = ratios.get(number)?.and_then(|Ratio { log, rounding }| {
             let (off, tolerance) = match bias {
                 _ if day.intervals >= INTERVALS_MIN => (log.abs(), TOLERANCE),
+                _ if !is_open && own.is_none_or(|own| own > SPARSE_SCATTER_MAX) => return None,
                 Some(bias) => (log.abs().min((log - bias).abs()), SPARSE_TOLERANCE),
                 None if is_open => (log.abs(), SPARSE_TOLERANCE),
                 None => (log.abs(), SPARSE_BIAS_MAX),
             };
-            let limit = tolerance.ln().max(own);
-            Verdict::of(off > limit + rounding, off <= limit * 2.0 / 3.0 + rounding)
+            let limit = tolerance.ln().hypot(rounding).max(DEVIATIONS * own.unwrap_or(0.0));
+            Some(Verdict::of(off > limit, off <= limit * 0.75))
         });
         Some(Check::new(verdict, counted, Some(implied), (counted - implied).abs()))
     })
@@ -61,7 +64,8 @@ fn ratio(window: &Window<'_>, day: &DaySummary) -> Option<Ratio> {
         (day.counted_energy? as f64, day.implied_energy? as f64, day.counted_volume? as f64);
     let greater = counted.max(implied);
     let of_volume = physics::energy(window.volume_step, day.difference().unwrap_or(50.0 * KELVIN).abs());
-    let rounding = (window.energy_step + of_volume + physics::energy(volume, DIFFERENCE_ERROR)) / greater;
+    // What one day is rounded up by, the next is rounded down by: two days can both be off by only half a step.
+    let rounding = (window.energy_step.midpoint(of_volume) + physics::energy(volume, DIFFERENCE_ERROR)) / greater;
     let is_telling = counted > 0.0 && greater >= ENERGY_MIN && rounding <= ROUNDING_MAX;
     is_telling.then(|| Ratio { log: (counted / implied.max(counted / 100.0)).ln(), rounding })
 }

@@ -1,17 +1,19 @@
-//! A stuck meter: the energy register stands still for a whole day on which it should have moved. An empty home can look the same.
+//! A stuck meter: the energy register stands still for a day on which it should have moved. An empty home can look the same.
 
 use super::verdict::{Check, Verdict};
-use super::window::{Load, REFERENCE_DAYS, Window};
+use super::window::{Load, Window};
 use crate::physics::KWH;
 use crate::statistics::{median, quantile};
 use crate::summary::DaySummary;
 
-const OBSERVED_MINUTES_MIN: u16 = 20 * 60;
+const OBSERVED_MINUTES_MIN: u16 = 16 * 60;
 /// Less than this may go uncounted: steps of the display, and J.
 const STEPS_MIN: f64 = 3.0;
 const ENERGY_MIN: f64 = 2.0 * KWH;
 /// A meter that rests on more than this share of its days is not expected to count.
 const RESTING_SHARE: f64 = 0.15;
+/// So many heated days make a habit. They are few, because meters stick when the season begins and dirt comes loose.
+const HEATED_DAYS_MIN: usize = 3;
 /// A meter that has counted on so many mild days also serves hot water.
 const MILD_DAYS_MIN: usize = 5;
 
@@ -30,7 +32,7 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     })
 }
 
-/// Of a whole day with the valve open.
+/// Of most of a day with the valve open.
 fn counted(day: &DaySummary) -> Option<f64> {
     let is_whole = day.observed_minutes >= OBSERVED_MINUTES_MIN && day.closed_minutes <= day.observed_minutes / 2;
     day.counted_energy.filter(|_| is_whole).map(|energy| energy as f64)
@@ -53,7 +55,7 @@ impl Habit {
         let mild = before().filter(|(day, _)| window.is_mild(*day) || window.outdoor(*day).is_none());
         Self {
             by,
-            per_load: steady(&per_load.collect::<Vec<_>>(), REFERENCE_DAYS),
+            per_load: steady(&per_load.collect::<Vec<_>>(), HEATED_DAYS_MIN),
             base: steady(&mild.map(|(_, energy)| energy).collect::<Vec<_>>(), MILD_DAYS_MIN),
         }
     }

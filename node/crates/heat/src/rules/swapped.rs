@@ -9,8 +9,7 @@ const FLOW_MINUTES_MIN: u16 = 3 * 60;
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     window.checks(|_, day| {
         let difference = day.difference()?;
-        let is_mostly = day.reversed_minutes >= FLOW_MINUTES_MIN.max(day.flow_minutes / 2);
-        let is_bad = is_mostly && difference < -KELVIN;
+        let is_bad = day.reversed_minutes >= FLOW_MINUTES_MIN && difference < -KELVIN;
         let verdict = Verdict::of(is_bad, difference > KELVIN || day.reversed_minutes == 0);
         // Most calculators count nothing then, so all of the heat is at stake.
         let heat = day.counted_volume.map(|volume| physics::energy(volume as f64, difference.abs()));

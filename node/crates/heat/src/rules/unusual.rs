@@ -11,7 +11,7 @@ use crate::statistics::{median, quantile, scatter};
 const HIGH: f64 = 1.5;
 const LOW: f64 = 0.5;
 /// Standard deviations of the meter's own days that are tolerated, if that is more.
-const DEVIATIONS: f64 = 4.0;
+const DEVIATIONS: f64 = 3.0;
 /// What happens on this share of the days, such as at weekends, is usual, and so is this factor beyond it.
 const RECURRING_SHARE: f64 = 0.15;
 const RECURRING_FACTOR: f64 = 1.25;
@@ -61,11 +61,11 @@ impl Usual {
         let middle = median(ratios.iter().copied()).filter(|middle| *middle > 0.0)?;
         let [rare_low, rare_high] =
             [RECURRING_SHARE, 1.0 - RECURRING_SHARE].map(|share| quantile(ratios.iter().copied(), share));
-        let spread = DEVIATIONS * scatter(ratios);
+        let spread = 1.0 + DEVIATIONS * scatter(ratios) / middle;
         Some(Self {
-            low: (LOW * middle).min(middle - spread).min(rare_low? / RECURRING_FACTOR),
+            low: (LOW * middle).min(middle / spread).min(rare_low? / RECURRING_FACTOR),
             middle,
-            high: (HIGH * middle).max(middle + spread).max(rare_high? * RECURRING_FACTOR),
+            high: (HIGH * middle).max(middle * spread).max(rare_high? * RECURRING_FACTOR),
         })
     }
 

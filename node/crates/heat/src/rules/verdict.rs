@@ -65,7 +65,11 @@ pub(super) fn conclude(kind: Kind, checks: &[Check], window: &Window<'_>) -> Opt
             let is_withdrawn = good_since >= OPENS_AFTER_DAYS && run(Verdict::Good).count() > good_since;
             good_since < CLOSES_AFTER_DAYS && !is_withdrawn
         }
-        None => run(Verdict::Bad).count() >= OPENS_AFTER_DAYS,
+        // Noise changes sides, and a fault does not.
+        None => {
+            let mut sides = run(Verdict::Bad).map(|(_, check)| check.value > check.expected);
+            sides.next().is_some_and(|side| 1 + sides.take_while(|other| *other == side).count() >= OPENS_AFTER_DAYS)
+        }
     };
     if !holds {
         return None;

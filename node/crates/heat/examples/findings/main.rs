@@ -1,0 +1,164 @@
+//! `make bench-findings DATA=FOLDER`: lists what the rules find in real series, and counts the planted faults that they find.
+//!
+//! After the folder, `tuning` shows only the days on which thresholds may be chosen, and `misses` names each miss. Exit code 1: with
+//! hourly readings an aim is missed.
+
+mod analysis;
+mod data;
+mod faults;
+
+use std::error::Error;
+use std::ops::Range;
+use std::path::Path;
+use std::process::ExitCode;
+
+use hearth_heat::{DaySummary, Finding, Meter, Period, Sample, WINDOW_DAYS, findings};
+
+use crate::analysis::{Analysis, NEAR_DAYS, date_of, summaries, within};
+use crate::data::Site;
+use crate::faults::{FAULTS, Fault};
+
+const HOUR: u64 = 3_600_000;
+const DAY: u64 = 24 * HOUR;
+const KWH: f64 = 3_600_000.0;
+/// A fault begins on each meter every so many hours: all weekdays and times of day take their turn.
+const EVERY_HOURS: usize = 4 * 24 + 5;
+const FOUND_WITHIN: u64 = 3 * DAY;
+const FOUND_AIM: f64 = 0.95;
+const FAULTS_PER_YEAR_AIM: f64 = 1.0;
+
+#[derive(Debug, Clone, Copy, Default)]
+struct Score {
+    planted: usize,
+    found: usize,
+    /// Of those from November to March.
+    planted_in_winter: usize,
+    found_in_winter: usize,
+    meter_faults: usize,
+    meter_years: f64,
+}
+
+fn describe(name: &str, finding: &Finding) -> String {
+    let Finding { kind, since, value, expected, cost, .. } = finding;
+    let (ratio, cost) = (*value as f64 / *expected as f64, *cost as f64 / KWH);
+    format!("  {name:<22} {:<16} since {since}, {ratio:.2} of expected, {cost:.0} kWh a day", kind.name())
+}
+
+/// Prints the findings that opened in `days`, and counts the meter faults.
+fn list_findings(analysis: &Analysis<'_>, days: &Range<u64>) -> usize {
+    let mut meter_faults = 0;
+    for (meter, name) in analysis.site.meters.keys().enumerate() {
+        let after = |day: u64| analysis.found.get(&day).and_then(|all| all.get(meter)).into_iter().flatten();
+        for (day, finding) in days.clone().flat_map(|day| after(day).map(move |finding| (day, finding))) {
+            let holds = |day: &u64| after(*day).any(|other| other.kind == finding.kind);
+            if !holds(&(day - 1)) {
+                let name = format!("{} {name}", analysis.site.name);
+                println!("{}, open for {} days", describe(&name, finding), (day..).take_while(holds).count());
+                meter_faults += usize::from(finding.kind.is_meter_fault());
+            }
+        }
+    }
+    meter_faults
+}
+
+/// Whether a finding of the fault's kind, which the true series does not have, holds in time.
+fn is_found(analysis: &Analysis<'_>, (meter, samples): (usize, &[Sample]), fault: &Fault, begin: u64) -> bool {
+    let days = begin / DAY..(begin + FOUND_WITHIN) / DAY;
+    let samples = fault.planted(within(samples, days.start - NEAR_DAYS..days.end), begin);
+    let changed = summaries(&samples, days.clone());
+    let mut open = analysis.found.get(&(days.start - 1)).cloned().unwrap_or_default();
+    let has = |all: &Vec<Vec<Finding>>| all.get(meter).into_iter().flatten().any(|one| one.kind == fault.kind);
+    days.into_iter().any(|day| {
+        open = analysis.findings(day, &open, (meter, &changed));
+        has(&open) && !analysis.found.get(&day).is_some_and(has)
+    })
+}
+
+fn plant(analysis: &Analysis<'_>, days: &Range<u64>, fault: &Fault, score: &mut Score, lists_misses: bool) {
+    let site = analysis.site;
+    let first = days.start.max(analysis.days.start + WINDOW_DAYS as u64);
+    let (mut planted, mut missed) = (0, Vec::new());
+    for (meter, (name, samples)) in site.meters.iter().enumerate() {
+        let begins = (first * 24 + meter as u64 * 19..(days.end - 3) * 24).step_by(EVERY_HOURS).map(|hour| hour * HOUR);
+        for begin in begins.filter(|begin| fault.can_begin(site, samples, begin / DAY)) {
+            planted += 1;
+            let is_found = is_found(analysis, (meter, samples), fault, begin);
+            if !(4..11).contains(&date_of(begin / DAY).month()) {
+                score.planted_in_winter += 1;
+                score.found_in_winter += usize::from(is_found);
+            }
+            if !is_found {
+                missed.push(format!("{name} {} {}h", date_of(begin / DAY), begin % DAY / HOUR));
+            }
+        }
+    }
+    if planted > 0 {
+        let (found, misses) = (planted - missed.len(), if lists_misses { missed.join(", ") } else { String::new() });
+        println!("  {:<8} {:<32} {found:>4} of {planted:>4}  {misses}", site.name, fault.name);
+        (score.planted, score.found) = (score.planted + planted, score.found + found);
+    }
+}
+
+fn score(analyses: &[Analysis<'_>], is_held_out: bool, lists_misses: bool) -> Score {
+    let mut score = Score::default();
+    for analysis in analyses {
+        let (all, split) = (&analysis.days, analysis.site.held_out_from);
+        let days = if is_held_out { split..all.end } else { all.start..split };
+        println!("  {}: validation altered {} days", analysis.site.name, analysis.altered_days(&days));
+        score.meter_faults += list_findings(analysis, &days);
+        score.meter_years += (days.end - days.start) as f64 / 365.25 * analysis.site.meters.len() as f64;
+        FAULTS.iter().for_each(|fault| plant(analysis, &days, fault, &mut score, lists_misses));
+    }
+    score
+}
+
+fn read_at_midnight(site: &Site) -> Site {
+    let mut site = site.clone();
+    site.meters.values_mut().for_each(|samples| samples.retain(|sample| sample.at % DAY == 0));
+    site
+}
+
+/// A window is too short for a finding, so it is taken for two days alike.
+fn list_windows(folder: &Path) -> Result<(), Box<dyn Error>> {
+    let windows = data::predist(folder)?;
+    println!("PreDist, {} windows of six hours", windows.len());
+    for (name, samples) in &windows {
+        let Some((first, last)) = samples.first().zip(samples.last()) else { continue };
+        let days = [Some(DaySummary::of((first.at, last.at), None, None, samples)); 2];
+        let period = Period { last: date_of(last.at / DAY), outdoor: &[] };
+        for finding in findings(&period, &[Meter { days: &days, ..Meter::default() }]).concat() {
+            println!("{}", describe(name, &finding));
+        }
+    }
+    Ok(())
+}
+
+fn main() -> Result<ExitCode, Box<dyn Error>> {
+    let folder = std::env::args().nth(1).ok_or("name the folder that has the data (docs/develop/benchmarks.md)")?;
+    let has = |word: &str| std::env::args().skip(2).any(|given| given == word);
+    let (folder, is_tuning) = (Path::new(&folder), has("tuning"));
+    let hourly = [data::aalborg(folder)?, data::nis(folder)?];
+    let daily = hourly.each_ref().map(read_at_midnight);
+    let mut is_reached = true;
+    for (sites, readings) in [(&hourly, "hourly"), (&daily, "daily")] {
+        let analyses = sites.each_ref().map(Analysis::of);
+        for (part, is_held_out) in
+            [("tuning", false), ("held-out", true)].into_iter().take(if is_tuning { 1 } else { 2 })
+        {
+            println!("{readings} readings, {part} part");
+            let score = score(&analyses, is_held_out, has("misses"));
+            let Score { planted, found, meter_faults, meter_years, .. } = score;
+            let (share, per_year) = (found as f64 / planted as f64, meter_faults as f64 / meter_years);
+            println!("  found {found} of {planted}: {:.1} %", share * 100.0);
+            println!("  from November to March {} of {}", score.found_in_winter, score.planted_in_winter);
+            println!(
+                "  {meter_faults} meter faults in {meter_years:.1} meter years of true readings: {per_year:.2} a year\n"
+            );
+            is_reached &= readings == "daily" || share >= FOUND_AIM && per_year <= FAULTS_PER_YEAR_AIM;
+        }
+    }
+    if !is_tuning {
+        list_windows(folder)?;
+    }
+    Ok(if is_reached { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
