@@ -2,7 +2,7 @@
 
 use super::verdict::{Check, Verdict};
 use super::window::{Load, Window};
-use crate::physics::KWH;
+use crate::physics::{KELVIN, KWH};
 use crate::statistics::{median, quantile};
 use crate::summary::DaySummary;
 
@@ -10,6 +10,8 @@ const OBSERVED_MINUTES_MIN: u16 = 16 * 60;
 /// Less than this may go uncounted: steps of the display, and J.
 const STEPS_MIN: f64 = 3.0;
 const ENERGY_MIN: f64 = 2.0 * KWH;
+/// Meters need not count at a smaller temperature difference, mK. Such water is a case of poor cooling.
+const DIFFERENCE_MIN: f64 = 3.0 * KELVIN;
 /// A meter that rests on more than this share of its days is not expected to count.
 const RESTING_SHARE: f64 = 0.15;
 /// So many heated days make a habit. They are few, because meters stick when the season begins and dirt comes loose.
@@ -25,7 +27,8 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let counted = day.counted_energy? as f64;
         // Water that flows tells more than any habit.
         let by_water = day.implied_energy.filter(|_| day.counted_volume > Some(0)).map(|implied| implied as f64);
-        let expected = by_water.or_else(|| habit.expected(window, number));
+        let is_cooled = day.difference().is_none_or(|difference| difference >= DIFFERENCE_MIN);
+        let expected = by_water.or_else(|| habit.expected(window, number)).filter(|_| is_cooled);
         let is_bad = self::counted(day) == Some(0.0) && expected.is_some_and(|expected| expected >= noticeable);
         let verdict = (is_bad || counted > 0.0).then_some(Verdict::of(is_bad, true));
         Some(Check::new(verdict, counted, expected, expected.unwrap_or(0.0)))

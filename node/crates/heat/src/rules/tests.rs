@@ -233,6 +233,16 @@ fn a_closed_valve_the_end_of_the_season_and_a_stuck_home_raise_nothing_else() {
 }
 
 #[test]
+fn water_that_passes_uncooled_is_poor_cooling_and_no_stuck_meter_until_it_stops() {
+    let building = Building::new(1, |meter, number, hour| match (meter, number / 24) {
+        (HOME, ..20) => Hour { energy: 0.0, volume: 500.0 * LITRE, return_: hour.supply - 0.5 * KELVIN, ..hour },
+        (HOME, _) => scaled(hour, 0.0),
+        _ => hour,
+    });
+    assert_eq!(building.story_of(HOME), [(Kind::PoorCooling, 1..22)]);
+}
+
+#[test]
 fn standing_water_and_chilled_water_are_no_swapped_sensors() {
     let standing = |hour: Hour| Hour { supply: 45.0 * KELVIN, return_: 58.0 * KELVIN, ..scaled(hour, 0.0) };
     assert_eq!(Building::new(1, |_, number, hour| if number % 24 < 14 { standing(hour) } else { hour }).story(), []);
