@@ -24,7 +24,7 @@ export function visits(script?: string, settings?: string): Visitor {
   const visitor = {} as Visitor;
   beforeAll(async () => {
     visitor.demo = await Demo.start(script, settings);
-    browser = await puppeteer.launch({ executablePath: CHROMIUM, acceptInsecureCerts: true, args: ["--no-sandbox"] });
+    browser = await puppeteer.launch({ executablePath: CHROMIUM, acceptInsecureCerts: true, args: ["--no-sandbox", "--disable-background-networking"] });
   });
   afterAll(async () => {
     await browser?.close();

@@ -23,6 +23,8 @@ export interface Page {
   /** Its address. */
   path: string;
   title: Both<string>;
+  /** More words by which the search finds it. */
+  about?: Both<string>;
   /** `g` and this letter lead to it. */
   key?: string;
   /** Gets what stands behind the path, such as the line in /lines/S1. */
@@ -37,17 +39,17 @@ export const TABS: readonly Page[] = [
   { path: at.missing(), title: ["Missing", "缺抄"], key: "m", View: Missing },
   { path: at.plant(), title: ["Plant", "热网"], key: "p", View: Plant },
   { path: at.lines(), title: ["Lines", "线路"], key: "l", View: Lines },
-  { path: at.billing(), title: ["Billing", "计费"], key: "b", View: Billing },
+  { path: at.billing(), title: ["Billing", "计费"], about: ["invoice tariff household", "账单 价格 住户"], key: "b", View: Billing },
+  { path: at.reports(), title: ["Reports", "报表"], about: ["bill consumption export", "账单 用量 导出"], key: "r", View: Reports },
   { path: at.alarms(), title: ["Alarms", "报警"], key: "w", View: Alarms },
-  { path: at.nodes(), title: ["Nodes", "节点"], key: "n", View: Nodes },
   { path: at.commands(), title: ["Commands", "指令"], key: "c", View: Commands },
+  { path: at.schedules(), title: ["Schedules", "抄表计划"], about: ["time zone season", "时区 供暖季"], key: "s", View: Schedules },
+  { path: at.nodes(), title: ["Nodes", "节点"], key: "n", View: Nodes },
   { path: at.import(), title: ["Import", "导入"], key: "i", View: Import },
 ];
 
 /** In the menu at the right. */
 export const MENU: readonly Page[] = [
-  { path: at.reports(), title: ["Reports", "报表"], key: "r", View: Reports },
-  { path: at.schedules(), title: ["Schedules", "抄表计划"], key: "s", View: Schedules },
   { path: at.users(), title: ["Users and tokens", "用户与令牌"], key: "u", View: Users },
   { path: at.audit(), title: ["Audit log", "审计日志"], key: "a", View: Audit },
   { path: at.settings(), title: ["Settings", "设置"], View: Settings },

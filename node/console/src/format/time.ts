@@ -40,6 +40,10 @@ export function when(ms: number): string {
   ]);
 }
 
+/** 05:12:03 today, otherwise with its day: 2026-11-01 00:00:03 */
+export const exactly = (ms: number): string =>
+  dayNumber(ms, plantZone.value) === dayNumber(now(), plantZone.value) ? atSecond(ms) : civilText(ms, plantZone.value);
+
 /** Thursday 17 December */
 export function longDay(ms: number): string {
   const time = civil(ms, plantZone.value);

@@ -2,7 +2,7 @@
 //     const [form, field] = useForm({ name: "" });
 //     <Input label="Name" required {...field("name")} />
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useId, useState } from "preact/hooks";
 
 interface Labelled {
   label: string;
@@ -10,7 +10,7 @@ interface Labelled {
   class?: string;
 }
 
-interface Bound {
+export interface Bound {
   name: string;
   value: string;
   onValue: (value: string) => void;
@@ -36,15 +36,18 @@ export function Field({ label, hint, class: more = "", children }: Labelled & { 
 
 interface InputProps extends Labelled, Bound {
   /** A decimal stays text: the cluster reads it. */
-  kind?: "date" | "datetime-local" | "decimal";
+  kind?: "date" | "datetime-local" | "decimal" | "number";
   required?: boolean;
   disabled?: boolean;
   placeholder?: string;
   min?: string;
   max?: string;
+  /** Offered while somebody types. */
+  suggestions?: readonly string[];
 }
 
-export function Input({ label, hint, class: more, kind, onValue, ...input }: InputProps) {
+export function Input({ label, hint, class: more, kind, onValue, suggestions, ...input }: InputProps) {
+  const list = useId();
   const typed = kind === "decimal" ? { inputMode: "decimal" as const } : { type: kind as "date" };
   return (
     <Field label={label} hint={hint} class={more}>
@@ -52,10 +55,18 @@ export function Input({ label, hint, class: more, kind, onValue, ...input }: Inp
         class="in"
         autocomplete="off"
         data-first={!input.disabled || undefined}
+        list={suggestions && list}
         {...typed}
         {...input}
         onInput={(event) => onValue(event.currentTarget.value)}
       />
+      {suggestions && (
+        <datalist id={list}>
+          {suggestions.map((value) => (
+            <option key={value} value={value} />
+          ))}
+        </datalist>
+      )}
     </Field>
   );
 }

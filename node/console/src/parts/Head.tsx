@@ -20,6 +20,8 @@ const w = words({
 
 interface Props {
   title: string;
+  /** What else names the thing, below the title. */
+  about?: string;
   /** The page's answer, in words; undefined keeps its place free until it is known. */
   answer?: ComponentChildren;
   /** The calls behind the page's buttons: who may not make them is told so once. */
@@ -29,7 +31,7 @@ interface Props {
 }
 
 export function Head(props: Props) {
-  const { title, answer, acts = [], children } = props;
+  const { title, about, answer, acts = [], children } = props;
   const lacked = me.value && lackedRole(acts);
   return (
     <>
@@ -42,6 +44,7 @@ export function Head(props: Props) {
       <div class="between">
         <div>
           <h1 class="h1">{title}</h1>
+          {about && <p class="med about">{about}</p>}
           {"answer" in props && <p class="sub answer">{answer}</p>}
         </div>
         {children && <div class="row wrap">{children}</div>}

@@ -1,10 +1,9 @@
-// Values of readings in the units in which people speak of them: 609692400000 J is 169,359 kWh.
+// Values of readings in the units in which people speak of them: 609692400000 J is 169,359 kWh, or 609.692 GJ.
 import type { Reading } from "../api/generated/admin_pb";
+import { JOULES, energyUnit } from "../api/plant";
 import { number } from "../format/number";
 
 const UNITS = {
-  energy: ["kWh", 3_600_000],
-  cooling_energy: ["kWh", 3_600_000],
   volume: ["m³", 1_000_000],
   power: ["kW", 1_000_000],
   flow: ["m³/h", 1_000_000],
@@ -13,20 +12,26 @@ const UNITS = {
   temp_difference: ["K", 1_000],
 } as const;
 
-export type Quantity = keyof typeof UNITS;
+export type Quantity = keyof typeof UNITS | "energy" | "cooling_energy";
 
-export const unitOf = (quantity: Quantity): string => UNITS[quantity][0];
+const unit = (quantity: Quantity): readonly [name: string, size: number] =>
+  quantity === "energy" || quantity === "cooling_energy" ? [energyUnit.value, JOULES[energyUnit.value]] : UNITS[quantity];
+
+export const unitOf = (quantity: Quantity): string => unit(quantity)[0];
+
+/** A value of the API, such as joules, in the unit that is shown. */
+export const inUnit = (value: number, quantity: Quantity): number => value / unit(quantity)[1];
 
 /** undefined where the meter did not say it. */
 export function measured(reading: Reading, quantity: Quantity): number | undefined {
   const found = reading.values.find((value) => value.quantity === quantity);
-  return found && found.value / UNITS[quantity][1];
+  return found && inUnit(found.value, quantity);
 }
 
-/** As many decimals as these values have, so that a last zero stays; at most three. */
-export function decimalsOf(values: readonly number[]): number {
+/** As many decimals as these values have, so that a last zero stays; at most `most`. */
+export function decimalsOf(values: readonly number[], most = 3): number {
   const has = (decimals: number) => values.every((value) => Math.abs(value - Number(value.toFixed(decimals))) < 1e-6);
-  return [0, 1, 2].find(has) ?? 3;
+  return [...Array(most).keys()].find(has) ?? most;
 }
 
 /** Of the newest of these values, with the decimals of all. */

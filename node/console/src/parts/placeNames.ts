@@ -1,8 +1,18 @@
 // Places are labels: station=S1,building=12. This is how people say them.
+import { named } from "../codes/bills";
 import { said, type Both } from "../language/words";
 
 /** From the largest to the smallest. */
 export const LEVELS = ["region", "station", "community", "building", "unit", "household"] as const;
+
+export const levelName = named({
+  region: ["Region", "区域"],
+  station: ["Station", "换热站"],
+  community: ["Community", "小区"],
+  building: ["Building", "楼栋"],
+  unit: ["Unit", "单元"],
+  household: ["Flat", "房号"],
+});
 
 const NUMBERED: Readonly<Record<string, (value: string) => Both<string>>> = {
   region: (value) => [`Region ${value}`, `${value} 区域`],
@@ -16,8 +26,8 @@ const NUMBERED: Readonly<Record<string, (value: string) => Both<string>>> = {
 /** `12` is "Building 12"; what has a name of its own keeps it. */
 export function placeName(label: string, value: string): string {
   const isShort = /^[A-Za-z]{0,2}\d[\w-]*$/.test(value);
-  const named = NUMBERED[label];
-  return named && isShort ? said(named(value)) : value;
+  const numbered = NUMBERED[label];
+  return numbered && isShort ? said(numbered(value)) : value;
 }
 
 export interface Step {
@@ -38,6 +48,10 @@ export function placesAround(labels: Readonly<Record<string, string>>): Step[] {
   }
   return around;
 }
+
+/** "Garden · Building 12 · Flat 301": the narrowest places around something. */
+export const placeText = (labels: Readonly<Record<string, string>>, most: number = LEVELS.length): string =>
+  placesAround(labels).slice(-most).map(({ label, value }) => placeName(label, value)).join(" · ");
 
 /** The same for a selector such as station=S1,building=12. */
 export const placesOf = (selector: string): Step[] =>

@@ -1,5 +1,6 @@
 // The frame around every page, and the page that the address names.
 import { useEffect } from "preact/hooks";
+import { isPlantKnown } from "../api/plant";
 import { begin, me, unknown } from "../api/session";
 import { isStale, status } from "../api/status";
 import { path } from "../browser/address";
@@ -49,5 +50,5 @@ function Unknown() {
 /** Without a leader nobody can say what is true now. */
 function Shown({ page: { View }, name }: { page: Page; name?: string }) {
   if (status.value?.leader === 0) return <NoLeader status={status.value} />;
-  return <View name={name} />;
+  return isPlantKnown.value ? <View name={name} /> : null;
 }

@@ -8,7 +8,7 @@ import { areKeysShown, isSearching } from "./open";
 const w = words({
   search: ["Search", "搜索"],
   short: ["Meter, line, page", "热表、线路、页面"],
-  long: ["Meter, its number, street or flat, line, page…", "热表、表号、小区、楼号、户号、线路、页面…"],
+  long: ["Meter, serial number, street or flat, resident, line, page…", "热表、表号、小区、楼号、户号、户主、线路、页面…"],
   nothing: ["No matches. Part of a name or number is enough.", "没有匹配项。输入名称或表号的一部分即可。"],
   choose: ["choose", "选择"],
   open: ["open", "打开"],

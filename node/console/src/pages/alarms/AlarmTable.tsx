@@ -7,7 +7,7 @@ import { ago, when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
 import { type Kind, Say } from "../../parts/Mark";
-import { placeName, placesAround } from "../../parts/placeNames";
+import { placeText } from "../../parts/placeNames";
 import { Sentence } from "../../parts/Sentence";
 import { w } from "./words";
 
@@ -69,7 +69,7 @@ function AlarmRow({ alarm, onAsk }: { alarm: Alarm; onAsk: () => void }) {
           </>
         )}
       </td>
-      <td class="dim">{placesAround(alarm.place).map(({ label, value }) => placeName(label, value)).join(" · ")}</td>
+      <td class="dim">{placeText(alarm.place)}</td>
       <td class="nowrap">
         <time dateTime={new Date(alarm.since).toISOString()}>{when(alarm.since)}</time>
       </td>

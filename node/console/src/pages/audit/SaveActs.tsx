@@ -1,18 +1,17 @@
 import { useState } from "preact/hooks";
 import type { Failure } from "../../api/failure";
 import type { Act } from "../../api/generated/admin_pb";
+import { plantZone } from "../../api/plant";
 import { noted } from "../../api/session";
+import { civilText } from "../../format/zoned";
 import { saveCsv } from "../../parts/csvFile";
 import { type Filter, allActs } from "./acts";
 import { w } from "./words";
 
-const COLUMNS = ["number", "at", "user", "address", "what", "reason", "done", "times", "result"];
-
-/** A spreadsheet would take these texts for formulas, and strangers write some of them. */
-const harmless = (text: string): string => (/^[=+\-@\t]/.test(text) ? `'${text}` : text);
+const columns = (): string[] => ["number", "at", "user", "address", "what", "reason", "done", "times", "result", `at [${plantZone.value}]`];
 
 const cells = ({ number, at, user, address, what, reason, done, times, result }: Act): string[] =>
-  [number, new Date(at).toISOString(), user, address, what, reason, done, times, result].map(String).map(harmless);
+  [number, new Date(at).toISOString(), user, address, what, reason, done, times, result, civilText(at, plantZone.value)].map(String);
 
 export function SaveActs({ filter }: { filter: Filter }) {
   const [rows, setRows] = useState<number>();
@@ -20,7 +19,7 @@ export function SaveActs({ filter }: { filter: Filter }) {
   const save = async () => {
     setRows(0);
     setFailure(undefined);
-    const done = (acts: Act[]) => saveCsv("audit.csv", [COLUMNS, ...acts.map(cells)]);
+    const done = (acts: Act[]) => saveCsv("audit.csv", [columns(), ...acts.map(cells)]);
     await allActs(filter, setRows).then(done, (error: unknown) => setFailure(noted(error)));
     setRows(undefined);
   };

@@ -1,56 +1,47 @@
-// Changes how a line is reached: an import of this one row.
-import { useState } from "preact/hooks";
+// Adds a line, or changes one.
 import { api, because } from "../../api/client";
 import type { LineSpec } from "../../api/generated/admin_pb";
-import { rowText } from "../../codes/rows";
+import { go } from "../../browser/address";
+import { at } from "../../browser/places";
 import { Ask } from "../../parts/Ask";
+import { Input, Select, useForm } from "../../parts/Field";
+import { useImportOne } from "../../parts/importOne";
+import { LabelFields } from "../../parts/LabelFields";
+import { LABEL_COLUMNS, labelForm, labelsOf } from "../../parts/labelForm";
 import { w } from "./words";
 
-const COLUMNS = ["name", "endpoint", "baud", "parity", "extra_answer_ms", "repeats", "schedule"];
-const PARITIES = ["even", "none", "odd"];
+const COLUMNS = ["name", "endpoint", "baud", "parity", "extra_answer_ms", "repeats", "schedule", ...LABEL_COLUMNS];
+const PARITIES = ["even", "none", "odd"] as const;
 
-export function EditLine({ spec, onClose }: { spec: LineSpec; onClose: () => void }) {
-  const [changed, change] = useState(spec);
-  const set = (part: Partial<LineSpec>) => change({ ...changed, ...part });
+function filled({ name = "", endpoint = "", baud, parity, extraAnswerMs = 0, repeats = 2, schedule = "", labels = {} }: Partial<LineSpec>) {
+  const numbers = { baud: String(baud || 2400), extraAnswerMs: String(extraAnswerMs), repeats: String(repeats) };
+  return { name, endpoint, parity: parity || "even", schedule, ...numbers, ...labelForm(labels) };
+}
+
+/** Without `spec`, a new one. */
+export function EditLine({ spec, onClose }: { spec?: LineSpec; onClose: () => void }) {
+  const [form, field] = useForm(filled(spec ?? {}));
+  const check = useImportOne();
   const save = async (reason: string) => {
-    const reply = await api.lines.import({ lines: [changed], options: { columns: COLUMNS } }, because(reason));
-    if (reply.errors[0]) throw new Error(rowText(reply.errors[0]));
+    const name = form.name.trim();
+    const numbers = { baud: Number(form.baud), extraAnswerMs: Number(form.extraAnswerMs), repeats: Number(form.repeats) };
+    const lines = [{ name, endpoint: form.endpoint.trim(), parity: form.parity, schedule: form.schedule.trim(), labels: labelsOf(form), ...numbers }];
+    const apply = await check({ name, isNew: !spec, send: (options) => api.lines.import({ lines, options: { columns: COLUMNS, ...options } }, because(reason)) });
+    await apply();
+    if (!spec) go(at.line(name));
   };
-  const field = (label: string, name: "endpoint" | "schedule") => (
-    <label class="field ask">
-      <span>{label}</span>
-      <input class="in mono" value={changed[name]} onInput={(event) => set({ [name]: event.currentTarget.value })} />
-    </label>
-  );
-  const amount = (label: string, name: "baud" | "extraAnswerMs" | "repeats") => (
-    <label class="field">
-      <span>{label}</span>
-      <input
-        class="in num"
-        type="number"
-        min="0"
-        value={changed[name]}
-        onInput={(event) => set({ [name]: event.currentTarget.valueAsNumber || 0 })}
-      />
-    </label>
-  );
   return (
-    <Ask title={w.editTitle(spec.name)} leave={w.leave} act={w.editAct} onAct={save} onClose={onClose}>
-      {field(w.endpoint, "endpoint")}
+    <Ask title={spec ? w.editTitle(spec.name) : w.addTitle} leave={w.leave} act={spec ? w.editAct : w.addAct} onAct={save} onClose={onClose}>
+      {!spec && <Input label={w.name} class="ask" required {...field("name")} />}
+      <Input label={w.endpoint} class="ask" hint="tcp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/ttyS0, dialin://UNIT" required {...field("endpoint")} />
       <div class="fields ask">
-        {amount(w.baud, "baud")}
-        <label class="field">
-          <span>{w.parity}</span>
-          <select class="in" value={changed.parity || "even"} onChange={(event) => set({ parity: event.currentTarget.value })}>
-            {PARITIES.map((parity) => (
-              <option key={parity}>{parity}</option>
-            ))}
-          </select>
-        </label>
-        {amount(w.extra, "extraAnswerMs")}
-        {amount(w.repeats, "repeats")}
+        <Input label={w.baud} kind="number" min="1" required {...field("baud")} />
+        <Select label={w.parity} among={PARITIES.map((parity) => [parity, w[`${parity}Parity`]])} {...field("parity")} />
+        <Input label={w.extra} kind="number" min="0" required {...field("extraAnswerMs")} />
+        <Input label={w.repeats} kind="number" min="0" required {...field("repeats")} />
       </div>
-      {field(w.schedule, "schedule")}
+      <Input label={w.schedule} class="ask" {...field("schedule")} />
+      <LabelFields field={field} />
     </Ask>
   );
 }

@@ -8,10 +8,12 @@ import { at } from "../../browser/places";
 import { ownershipText } from "../../codes/ownership";
 import { ago, when } from "../../format/time";
 import { Act } from "../../parts/Act";
+import { AddMeter } from "../../parts/AddMeter";
 import { Ask } from "../../parts/Ask";
 import { Facts } from "../../parts/Facts";
 import { condition, placeOf } from "./condition";
 import { EditLine } from "./EditLine";
+import { LineMeters } from "./LineMeters";
 import { Scan } from "./Scan";
 import { Trace } from "./Trace";
 import { w } from "./words";
@@ -31,18 +33,18 @@ export function LinePanel({ line }: { line: Line }) {
           <span class="small dim">{placeOf(line)}</span>
         </div>
         <About line={line} />
+        <LineMeters line={name} count={line.meters} />
         <div class="row wrap acts">
           <Act call={Lines.method.scan} onClick={() => setOpen("scan")}>
             {w.look}
           </Act>
-          <Act call={Lines.method.import} look="bare" onClick={() => setOpen("edit")}>
+          <AddMeter line={name} />
+          <Act call={Lines.method.import} onClick={() => setOpen("edit")}>
             {w.edit}
           </Act>
-          {line.meters === 0 && (
-            <Act call={Lines.method.remove} look="bare" onClick={() => setOpen("remove")}>
-              {w.remove}
-            </Act>
-          )}
+          <Act call={Lines.method.remove} onClick={() => setOpen("remove")}>
+            {w.remove}
+          </Act>
         </div>
       </div>
       <Trace name={name} />
@@ -51,7 +53,7 @@ export function LinePanel({ line }: { line: Line }) {
       {open === "remove" && (
         <Ask
           title={w.removeTitle(name)}
-          sub={w.removeText}
+          sub={line.meters > 0 ? w.removeFirst(line.meters) : w.removeText}
           leave={w.leave}
           act={w.removeAct(name)}
           isRisky

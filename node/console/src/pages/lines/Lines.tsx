@@ -1,15 +1,18 @@
 // Which lines do not speak, and what is said on one now?
+import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import { type Line, type ListedLines, type ListLinesReply, Lines as Calls } from "../../api/generated/admin_pb";
 import { status } from "../../api/status";
 import { asked, changed, go } from "../../browser/address";
 import { at } from "../../browser/places";
+import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Blank, Trouble } from "../../parts/Blank";
 import { Choice } from "../../parts/Choice";
 import { Head } from "../../parts/Head";
 import { useSettled } from "../../parts/useSettled";
+import { EditLine } from "./EditLine";
 import { EXAMPLE } from "./example";
 import { LinePanel } from "./LinePanel";
 import { LineTable } from "./LineTable";
@@ -47,6 +50,7 @@ export function Lines({ name }: { name?: string }) {
             ["node", w.node],
           ]}
         />
+        <AddLine />
         <a class="btn" href={at.import("lines")}>
           {w.import}
         </a>
@@ -92,11 +96,26 @@ function answer({ total, down, overloaded }: ListedLines): string {
   return parts.length ? parts.join(", ") : w.fine(total);
 }
 
+function AddLine() {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <Act call={Calls.method.import} onClick={() => setOpen(true)}>
+        {w.add}
+      </Act>
+      {isOpen && <EditLine onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
 function Empty() {
   const next = (
-    <a class="btn main" href={at.import("lines")}>
-      {w.import}
-    </a>
+    <>
+      <a class="btn main" href={at.import("lines")}>
+        {w.import}
+      </a>
+      <AddLine />
+    </>
   );
   return (
     <Blank title={w.emptyTitle} next={next}>

@@ -82,10 +82,17 @@ export const w = words({
   close: ["Close", "关闭"],
 
   // editing
+  add: ["Add line…", "添加线路…"],
+  addTitle: ["Add a line", "添加线路"],
+  addAct: ["Add line", "添加线路"],
+  name: ["Name", "名称"],
+  evenParity: ["even", "偶校验"],
+  noneParity: ["none", "无校验"],
+  oddParity: ["odd", "奇校验"],
   edit: ["Edit…", "编辑…"],
   editTitle: (line: string) => [`Edit ${line}`, `编辑 ${line}`],
   editAct: ["Save", "保存"],
-  leave: ["Cancel", "保持不变"],
+  leave: ["Cancel", "取消"],
   baud: ["Baud rate", "波特率"],
   parity: ["Parity", "校验位"],
   extra: ["Extra response timeout, ms", "附加应答时间（毫秒）"],
@@ -94,5 +101,9 @@ export const w = words({
   remove: ["Remove…", "删除…"],
   removeTitle: (line: string) => [`Remove ${line}?`, `删除 ${line}？`],
   removeText: ["It has no meters. Its readings stay in the database.", "该线路没有热表。已抄读数保留在数据库中。"],
+  removeFirst: (n: number) => [
+    `It still has ${counted(n, "meter")}. Remove ${n === 1 ? "it" : "them"} or move ${n === 1 ? "it" : "them"} to another line first.`,
+    `该线路还有 ${number(n)} 块热表，请先删除或移到其他线路。`,
+  ],
   removeAct: (line: string) => [`Remove ${line}`, `删除 ${line}`],
 });

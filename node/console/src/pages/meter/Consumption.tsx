@@ -6,39 +6,46 @@ import { at } from "../../browser/places";
 import { dayOf } from "../../format/days";
 import { number } from "../../format/number";
 import { Status } from "../../parts/BillRows";
-import { decimalsOf } from "../../parts/measured";
-import { JOULE_OF_KWH, energyOf } from "./long";
+import { decimalsOf, inUnit, unitOf } from "../../parts/measured";
+import { energyOf } from "./long";
 import { w } from "./words";
 
-export function Consumption({ meter, steps, isOfMonths }: { meter: string; steps: readonly SeriesStep[]; isOfMonths: boolean }) {
+interface Props {
+  meter: string;
+  steps: readonly SeriesStep[];
+  isOfMonths: boolean;
+  isOpen?: boolean;
+}
+
+export function Consumption({ meter, steps, isOfMonths, isOpen }: Props) {
   const rows = steps.toReversed().flatMap((step) => {
     const energy = energyOf(step);
-    const kwh = energy?.used === undefined ? undefined : energy.used / JOULE_OF_KWH;
+    const used = energy?.used === undefined ? undefined : inUnit(energy.used, "energy");
     // A month that is not over ends with yesterday.
-    return energy ? [{ from: dayOf(step.begin, plantZone.value), to: dayOf(Math.min(step.end, now()), plantZone.value), energy, kwh }] : [];
+    return energy ? [{ from: dayOf(step.begin, plantZone.value), to: dayOf(Math.min(step.end, now()), plantZone.value), energy, used }] : [];
   });
   if (rows.length === 0) return null;
-  const decimals = decimalsOf(rows.map(({ kwh }) => kwh ?? 0));
+  const decimals = decimalsOf(rows.map(({ used }) => used ?? 0));
   return (
-    <details class="sec consumption">
+    <details class="sec consumption" open={isOpen}>
       <summary class="h2">{isOfMonths ? w.byMonth : w.byDay}</summary>
       <table class="tbl">
         <thead>
           <tr>
             <th>{isOfMonths ? w.monthColumn : w.dayColumn}</th>
             <th class="num">
-              {w.used} <span class="u">kWh</span>
+              {w.used} <span class="u">{unitOf("energy")}</span>
             </th>
             <th>{w.status}</th>
           </tr>
         </thead>
         <tbody>
-          {rows.map(({ from, to, energy, kwh }) => (
+          {rows.map(({ from, to, energy, used }) => (
             <tr key={from}>
               <td class="nowrap">{isOfMonths ? from.slice(0, -3) : from}</td>
               <td class="num b">
-                <a class="link" href={at.explain({ meter, from, to, counter: energy.quantity })}>
-                  {kwh === undefined ? "–" : number(kwh, decimals)}
+                <a class="link" href={at.explain({ meter, from, to, counter: energy.quantity, unit: unitOf("energy") })}>
+                  {used === undefined ? "–" : number(used, decimals)}
                 </a>
               </td>
               <td>

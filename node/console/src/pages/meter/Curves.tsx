@@ -4,9 +4,9 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import type { Reading } from "../../api/generated/admin_pb";
-import { plantZone } from "../../api/plant";
+import { energyUnit, plantZone } from "../../api/plant";
 import { now } from "../../api/status";
-import { at, when } from "../../format/time";
+import { dayAndTime } from "../../format/time";
 import { Choice } from "../../parts/Choice";
 import type { ChartsProps } from "./charts/Charts";
 import { Consumption } from "./Consumption";
@@ -55,7 +55,7 @@ export function Curves({ meter, readings, span }: Props) {
   const isLong = span === "year" || (span === "month" && (readings?.length ?? 0) >= MOST);
   const newest = readings?.findLast((reading) => !reading.missed)?.slot;
   const means = useMemo(() => steps && dailyMeans(steps, now(), newest), [steps, newest]);
-  const used = useMemo(() => (span === "day" ? hourlyUse(hours ?? []) : dailyUse(steps ?? [])), [hours, steps, span]);
+  const used = useMemo(() => (span === "day" ? hourlyUse(hours ?? []) : dailyUse(steps ?? [])), [hours, steps, span, energyUnit.value]);
   const shown = isLong ? means : readings;
   const { Charts, isLost } = loaded;
   return (
@@ -72,7 +72,7 @@ export function Curves({ meter, readings, span }: Props) {
             ["year", w.year],
           ]}
         />
-        <span class="small faint wide">{w.fromTo(moment(from), moment(to), plantZone.value)}</span>
+        <span class="small faint wide">{w.fromTo(dayAndTime(from), dayAndTime(to), plantZone.value)}</span>
       </div>
       {isLost && <p class="sub">{w.noCurves}</p>}
       {!steps && failure && <p class="sub">{failure.text}</p>}
@@ -81,6 +81,3 @@ export function Curves({ meter, readings, span }: Props) {
     </>
   );
 }
-
-/** Also of a day long ago. */
-const moment = (ms: number): string => (when(ms).includes(":") ? when(ms) : `${when(ms)} ${at(ms)}`);

@@ -1,7 +1,7 @@
 // The last telegram, byte by byte; of a missed slot, what was heard instead.
 import type { Meter, Reading } from "../../api/generated/admin_pb";
 import { status } from "../../api/status";
-import { atSecond } from "../../format/time";
+import { exactly } from "../../format/time";
 import { Telegram } from "../../parts/Telegram";
 import { w } from "./words";
 
@@ -13,7 +13,7 @@ export function LastAnswer({ meter, readings }: { meter: Meter; readings: readon
     <div class="sec">
       <div class="between">
         <h2 class="h2">{w.lastAnswer}</h2>
-        <span class="small dim wide">{w.about(atSecond(last.readAt), node, meter.spec?.line ?? "", last.raw.length)}</span>
+        <span class="small dim wide">{w.about(exactly(last.readAt), node, meter.spec?.line ?? "", last.raw.length)}</span>
       </div>
       <Telegram data={last.raw} dialect={meter.spec?.dialect} profile={meter.spec?.profile} />
     </div>

@@ -1,18 +1,20 @@
 // One meter: is it read, what does it say, where are its gaps, where does its valve stand?
 import "./meter.css";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
-import type { Meter as MeterMessage } from "../../api/generated/admin_pb";
+import type { Meter as MeterMessage, Reading } from "../../api/generated/admin_pb";
 import { asked } from "../../browser/address";
 import { Answered } from "../../parts/Answered";
 import { About } from "./About";
-import { dueSince } from "./calls";
+import { dueSince, newestReading } from "./calls";
 import { CommandPanel } from "./CommandPanel";
 import { Curves } from "./Curves";
 import { READINGS, example } from "./example";
+import { useTenancy } from "./household";
 import { LastAnswer } from "./LastAnswer";
 import { useReadings } from "./readings";
+import { Removed } from "./Removed";
 import { DAYS, type Span } from "./spans";
 import { Slots, weekBegins } from "./Slots";
 import { Top } from "./Top";
@@ -31,6 +33,7 @@ const NONE: never[] = [];
 
 export function Meter({ name = "" }: { name?: string }) {
   const meter = useAnswer((options) => api.meters.get({ name }, options), [name], METER_EVERY_MS);
+  if (meter.failure?.kind === "not-found") return <Removed key={name} name={name} />;
   return (
     <Answered of={meter} example={example(name)}>
       {(known) => <Known key={known.id} meter={known} onChange={meter.again} />}
@@ -47,6 +50,13 @@ function useCommands(meter: string) {
   return { commands, again: answer.again };
 }
 
+/** Where none of the recent slots was read, the newest reading of all comes before them. */
+function useWithNewest(meter: string, recent?: Reading[]): Reading[] | undefined {
+  const isUnread = recent?.every((reading) => reading.missed) ?? false;
+  const older = useAnswer(async (options) => (isUnread ? newestReading(meter, options) : undefined), [meter, isUnread]).value;
+  return useMemo(() => (recent && isUnread && older ? [older, ...recent] : recent), [recent, older]);
+}
+
 function Known({ meter, onChange }: { meter: MeterMessage; onChange: () => void }) {
   const name = meter.spec?.name ?? "";
   const span = asked<Span>("span", "day");
@@ -54,12 +64,19 @@ function Known({ meter, onChange }: { meter: MeterMessage; onChange: () => void 
   const readings = useReadings(name, span === "month" ? DAYS.month : DAYS.week);
   const due = useAnswer((options) => dueSince(name, weekBegins(), options), [name], SLOTS_EVERY_MS);
   const { commands, again } = useCommands(name);
-  const known = readings.value ?? NONE;
+  const tenancy = useTenancy(meter);
+  const withNewest = useWithNewest(name, readings.value);
+  const known = withNewest ?? NONE;
+  const changed = () => {
+    onChange();
+    again();
+    due.again();
+  };
   const isLost = !readings.value && readings.failure;
   return (
     <>
-      <Top meter={meter} readings={readings.value} commands={commands} onSubmit={again} />
-      <Answered of={readings} example={READINGS}>
+      <Top meter={meter} tenancy={tenancy} readings={withNewest} commands={commands} onSubmit={again} />
+      <Answered of={{ ...readings, value: withNewest }} example={READINGS}>
         {(readings) => <Values readings={readings} />}
       </Answered>
       <div class="pane r live meter">
@@ -67,7 +84,7 @@ function Known({ meter, onChange }: { meter: MeterMessage; onChange: () => void 
           {!isLost && (
             <>
               <Curves meter={name} readings={readings.value} span={span} />
-              <Slots due={due.value?.since.slots ?? NONE} readings={known} />
+              <Slots due={due.value?.since.slots ?? NONE} readings={readings.value ?? NONE} />
               <LastAnswer meter={meter} readings={known} />
             </>
           )}
@@ -75,7 +92,7 @@ function Known({ meter, onChange }: { meter: MeterMessage; onChange: () => void 
         <aside>
           <ValvePanel readings={known} commands={commands} onCancel={again} />
           <CommandPanel commands={commands} />
-          <About meter={meter} readings={known} next={due.value?.next} onChange={onChange} />
+          <About meter={meter} tenancy={tenancy} readings={known} next={due.value?.next} onChange={changed} />
         </aside>
       </div>
     </>

@@ -3,26 +3,31 @@ import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import type { Failure } from "../../api/failure";
 import { type Command, Commands, type Meter, type Reading } from "../../api/generated/admin_pb";
+import type { Tenancy } from "../../api/generated/billing_pb";
 import { noted } from "../../api/session";
-import { atSecond, when } from "../../format/time";
+import { missedName } from "../../codes/missed";
+import { exactly, when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
+import type { Fact } from "../../parts/Facts";
 import { Head } from "../../parts/Head";
 import { measured, newest } from "../../parts/measured";
 import { Placed } from "../../parts/Placed";
 import { placesAround } from "../../parts/placeNames";
+import { homeFacts, tenancyText } from "./household";
 import { isOpen, valve, valveCommands } from "./valve";
 import { w } from "./words";
 
 interface Props {
   meter: Meter;
+  tenancy?: Tenancy;
   /** undefined: not known yet */
   readings?: readonly Reading[];
   commands: readonly Command[];
   onSubmit: () => void;
 }
 
-export function Top({ meter, readings, commands, onSubmit }: Props) {
+export function Top({ meter, tenancy, readings, commands, onSubmit }: Props) {
   const [isAsking, ask] = useState(false);
   const [failure, setFailure] = useState<Failure>();
   const name = meter.spec?.name ?? "";
@@ -38,8 +43,8 @@ export function Top({ meter, readings, commands, onSubmit }: Props) {
   const readNow = () => void submit("read-now", crypto.randomUUID()).catch((error: unknown) => setFailure(noted(error)));
   return (
     <>
-      <Placed around={placesAround(meter.labels).filter(({ label }) => label !== "household")}>
-        <Head title={name} answer={readings && answer(meter, readings)} acts={[Commands.method.submit]}>
+      <Placed around={placesAround(meter.labels)}>
+        <Head title={name} about={tenancy && tenancyText(tenancy)} answer={readings && answer(meter, readings)} acts={[Commands.method.submit]}>
           <div class="row act">
             <Act call={Commands.method.submit} onClick={() => isReading || readNow()}>
               {isReading ? w.reading : w.readNow}
@@ -57,20 +62,22 @@ export function Top({ meter, readings, commands, onSubmit }: Props) {
           {failure.text}
         </p>
       )}
-      {isAsking && <Move name={name} isClosed={isClosed} readings={readings ?? []} onAct={submit} onClose={() => ask(false)} />}
+      {isAsking && <Move name={name} facts={homeFacts(meter, tenancy)} isClosed={isClosed} readings={readings ?? []} onAct={submit} onClose={() => ask(false)} />}
     </>
   );
 }
 
 interface MoveProps {
   name: string;
+  /** Whose heat it is. */
+  facts: readonly (Fact | undefined)[];
   isClosed: boolean;
   readings: readonly Reading[];
   onAct: (action: string, key: string, reason: string) => Promise<void>;
   onClose: () => void;
 }
 
-function Move({ name, onAct, onClose, ...now }: MoveProps) {
+function Move({ name, facts, onAct, onClose, ...now }: MoveProps) {
   // Whoever tries again after an error asks for the same thing.
   const [key] = useState(() => crypto.randomUUID());
   // A reading that comes now must not change what the button does, nor move it from under the hand.
@@ -82,6 +89,7 @@ function Move({ name, onAct, onClose, ...now }: MoveProps) {
     <Ask
       title={isClosed ? w.openTitle(name) : w.closeTitle(name)}
       sub={sub}
+      facts={facts}
       leave={isClosed ? w.leaveClosed : w.leaveOpen}
       act={isClosed ? w.open : w.close}
       isRisky={!isClosed}
@@ -101,11 +109,11 @@ function answer(meter: Meter, readings: readonly Reading[]) {
   const last = readings.at(-1);
   if (!last) return w.never;
   const read = readings.findLast((reading) => !reading.missed);
-  if (!last.missed) return w.readAt(atSecond(last.readAt));
+  if (!last.missed) return w.readAt(exactly(last.readAt));
   const first = readings[read ? readings.lastIndexOf(read) + 1 : 0]!;
   return (
     <>
-      <b class="bad">{w.silent(when(first.slot), last.missed)}</b> {read && w.old(when(read.slot))}
+      <b class="bad">{w.silent(when(first.slot), missedName(last.missed))}</b> {read && w.old(when(read.slot))}
     </>
   );
 }

@@ -4,9 +4,10 @@ import { type Quantity, decimalsOf, measured, unitOf } from "../../parts/measure
 import { number } from "../../format/number";
 import { w } from "./words";
 
-const SHOWN: readonly (readonly [Quantity, "energy" | "cooling" | "power" | "flow" | "supply" | "return" | "difference"])[] = [
+const SHOWN: readonly (readonly [Quantity, "energy" | "cooling" | "volume" | "power" | "flow" | "supply" | "return" | "difference"])[] = [
   ["energy", "energy"],
   ["cooling_energy", "cooling"],
+  ["volume", "volume"],
   ["power", "power"],
   ["flow", "flow"],
   ["supply_temp", "supply"],

@@ -1,12 +1,21 @@
 // What this page asks the cluster for, beside the readings.
 import { api } from "../../api/client";
-import type { UpcomingReply } from "../../api/generated/admin_pb";
+import type { Reading, UpcomingReply } from "../../api/generated/admin_pb";
 
 type Options = { signal: AbortSignal };
 
 const DAY = 86_400_000;
 /** The cluster lists no more slots at once. */
 const MOST_SLOTS = 10_000;
+
+/** So many slots are searched for one that was read. */
+const LOOKED_BACK = 2_000;
+
+/** However old it is: a meter may be read once a month, or have been silent for weeks. */
+export async function newestReading(meter: string, options: Options): Promise<Reading | undefined> {
+  const { readings } = await api.readings.list({ meter, limit: LOOKED_BACK }, options);
+  return readings.find((reading) => !reading.missed);
+}
 
 export interface Due {
   /** The schedule, and the next slot. */

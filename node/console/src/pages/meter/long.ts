@@ -1,10 +1,10 @@
 // The days of a meter as the charts show them. The cluster gives one step for each day, with its validated consumption.
 import { type Reading, ReadingSchema, type SeriesCounter, type SeriesStep } from "../../api/generated/admin_pb";
 import { message } from "../../api/numbers";
+import { inUnit } from "../../parts/measured";
 import type { Used } from "./charts/used";
 
 const DAY = 86_400_000;
-export const JOULE_OF_KWH = 3_600_000;
 /** The cluster works a day out some hours after its end. */
 const SETTLES = 2 * DAY;
 
@@ -28,17 +28,16 @@ export function dailyMeans(steps: readonly SeriesStep[], now: number, newest = 0
   return [...steps.map(means), ...Array.from({ length: silent }, (_, day) => missedDay(known + day * DAY))];
 }
 
-/** In kWh. A held day is there even without an amount. */
+/** In the plant's unit. A held day is there even without an amount. */
 export function dailyUse(steps: readonly SeriesStep[]): Used[] {
   return steps.flatMap((step) => {
     const { used, status } = energyOf(step) ?? {};
     if (used === undefined && status !== "held") return [];
-    return [{ from: step.begin, to: step.end, amount: (used ?? 0) / JOULE_OF_KWH, isOne: true, status }];
+    return [{ from: step.begin, to: step.end, amount: inUnit(used ?? 0, "energy"), isOne: true, status }];
   });
 }
 
 /** A step of up to 75 minutes is one hour: its readings may be late. */
 const ONE_HOUR = 4_500_000;
 
-/** In kWh. */
 export const hourlyUse = (steps: readonly SeriesStep[]): Used[] => dailyUse(steps).map((used) => ({ ...used, isOne: used.to - used.from < ONE_HOUR }));

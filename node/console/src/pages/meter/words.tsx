@@ -9,6 +9,15 @@ export const w = words({
   off: ["Disabled: not polled", "已停用，不抄读"],
   never: ["No recent readings", "最近几天没有读数"],
 
+  removed: ["This meter was removed. Its readings are kept, and count in bills.", "该热表已删除。其读数仍保留，并计入账单。"],
+
+  // whose it is
+  location: ["Location", "位置"],
+  nowhere: ["not given", "未填写"],
+  household: ["Household", "住户"],
+  account: (account: string) => [`account ${account}`, `户号 ${account}`],
+  vacant: ["no account", "无户号"],
+
   // values
   energy: ["Energy", "热量"],
   cooling: ["Cooling energy", "冷量"],
@@ -29,8 +38,8 @@ export const w = words({
   month: ["30 days", "30 天"],
   year: ["1 year", "1 年"],
   fromTo: (from: string, to: string, zone: string) => [`${from} to ${to}, ${zone}`, `${from} 至 ${to}，${zone}`],
-  anHour: ["kWh per hour", "kWh/小时"],
-  aDay: ["kWh per day", "kWh/天"],
+  anHour: (unit: string) => [`${unit} per hour`, `${unit}/小时`],
+  aDay: (unit: string) => [`${unit} per day`, `${unit}/天`],
   together: (amount: string, hours: number) => [`${amount} in ${hours} h`, `${hours} 小时共 ${amount}`],
   gap: (slots: number, reason: string) => [`${counted(slots, "slot")} missed, ${reason}`, `缺抄 ${number(slots)} 次，${reason}`],
   gapDays: (days: number) => [`${counted(days, "day")} not read`, `${number(days)} 天没有读数`],
@@ -128,6 +137,39 @@ export const w = words({
   nothingDue: ["nothing is due", "无"],
   clock: ["Meter clock", "热表时钟"],
   doubts: ["Quality flags", "质量标记"],
+
+  // changing it
+  edit: ["Edit…", "编辑…"],
+  exchange: ["Exchange…", "换表…"],
+  exchangeTitle: (meter: string) => [`Exchange the device of ${meter}`, `更换 ${meter} 的表具`],
+  exchangeText: ["The meter keeps its name, location and readings. A bill has one row for each device.", "热表的名称、位置和读数不变，账单中新旧表具各占一行。"],
+  exchangeAct: ["Exchange", "换表"],
+  exchanged: ["The exchange is recorded. Choose Read now to check the new device.", "换表已记录。请点击“立即抄读”检查新表。"],
+  newAddress: ["New address", "新地址"],
+  newSerial: ["New serial number", "新表号"],
+  valuesText: [
+    "Enter the heat on both displays, unless the devices are read just before and after the exchange and report their serial numbers.",
+    "请填写新旧两表显示的热量。如果换表前后都能抄到读数，且热表会上报表号，可不填。",
+  ],
+  finalValue: ["Old device, final value", "旧表止数"],
+  firstValue: ["New device, first value", "新表起数"],
+  unit: ["Unit", "单位"],
+  timeIn: (zone: string) => [`Time, ${zone}`, `时间（${zone}）`],
+  noSuchTime: (time: string) => [`The plant's clocks never showed ${time}. Choose another time.`, `热网所在时区没有 ${time} 这个时刻，请另选时间。`],
+  setAddress: ["Set address…", "改写地址…"],
+  addressTitle: (meter: string) => [`Write another address into ${meter}?`, `改写 ${meter} 的表内地址？`],
+  addressText: [
+    "The device is told its new address. Polling follows once it responds there. To correct only the entry, choose Edit.",
+    "新地址将写入表具，确认在新地址应答后按新地址抄读。如只需更正登记的地址，请使用“编辑”。",
+  ],
+  addressAct: ["Set address", "改写地址"],
+  remove: ["Remove…", "删除…"],
+  removeTitle: (meter: string) => [`Remove ${meter}?`, `删除 ${meter}？`],
+  removeText: [
+    "It is no longer polled. Its readings are kept, and count in bills. If another device takes its place, choose Exchange.",
+    "删除后不再抄读，已有读数保留并计入账单。如果是更换表具，请使用“换表”。",
+  ],
+  removeAct: ["Remove meter", "删除热表"],
 
   // switching it off
   switchOff: ["Disable…", "停用…"],

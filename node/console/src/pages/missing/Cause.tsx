@@ -3,9 +3,11 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { Commands, type Silence } from "../../api/generated/admin_pb";
+import { plantZone } from "../../api/plant";
 import { at } from "../../browser/places";
 import { causeStep, causeTitle } from "../../codes/causes";
 import { capital } from "../../codes/problems";
+import { civilText } from "../../format/zoned";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { saveCsv } from "../../parts/csvFile";
@@ -69,10 +71,10 @@ const toCommands = (text: string): ComponentChildren => (
 /** For whoever goes there. */
 async function exportList(cause: Silence): Promise<void> {
   const { meters } = await silentMeters(cause, EXPORTED_MAX);
-  const header = ["meter", "line", "place", "household", "reason", "silent since [UTC]"];
+  const header = ["meter", "line", "place", "household", "reason", `silent since [${plantZone.value}]`];
   const rows = meters.map((meter) => {
     const { unit = "", household = "" } = meter.labels;
-    const since = meter.since ? new Date(meter.since).toISOString() : "";
+    const since = civilText(meter.since, plantZone.value);
     return [meter.meter, meter.line, placeOf(meter.labels), household || unit, meter.reason, since];
   });
   saveCsv("silent-meters.csv", [header, ...rows]);

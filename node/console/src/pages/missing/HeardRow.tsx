@@ -4,14 +4,14 @@ import { useAnswer } from "../../api/answer";
 import type { SilentMeter } from "../../api/generated/admin_pb";
 import { status } from "../../api/status";
 import { at } from "../../browser/places";
+import { codeOf } from "../../codes/missed";
 import { capital } from "../../codes/problems";
 import { reason as inWords } from "../../codes/reasons";
 import { hex } from "../../format/hex";
-import { atSecond } from "../../format/time";
+import { exactly } from "../../format/time";
 import { language } from "../../language/words";
 import { Bytes } from "../../parts/Bytes";
 import { type Heard, heard } from "./calls";
-import { codeOf } from "./kinds";
 import { w } from "./words";
 
 export function HeardRow({ silent, columns }: { silent: SilentMeter; columns: number }) {
@@ -36,7 +36,7 @@ function Shown({ heard, silent }: { heard: Heard; silent: SilentMeter }) {
     <>
       <div class="row wrap between-wide">
         <span>
-          <b>{w.heard(atSecond(reading.readAt))}</b>{" "}
+          <b>{w.heard(exactly(reading.readAt))}</b>{" "}
           <span class="dim">{w.heardBy(node, silent.line, reading.raw.length)}</span>
           <span class="fault bad">{whatIsWrong(heard)}</span>
         </span>

@@ -6,9 +6,11 @@ import type { LedgerSummaryReply, Unread } from "../../api/generated/admin_pb";
 import { plantZone } from "../../api/plant";
 import { now } from "../../api/status";
 import { at } from "../../browser/places";
+import { missedName } from "../../codes/missed";
 import { reason as inWords } from "../../codes/reasons";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
+import { civilText } from "../../format/zoned";
 import { dayBegins, dayNumber } from "../../format/zoned";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
@@ -76,7 +78,7 @@ function Reasons({ sums }: { sums?: LedgerSummaryReply }) {
       {missed.map(({ names: [reason = ""], missed }) => (
         <span key={reason} title={inWords(reason)}>
           <Mark kind="miss" />
-          <b>{number(missed)}</b> {reason}
+          <b>{number(missed)}</b> {missedName(reason)}
         </span>
       ))}
     </div>
@@ -123,7 +125,7 @@ function Row({ row }: { row: Unread }) {
       <td class="nowrap">{meter ? <a class="med" href={at.meter(meter)}>{meter}</a> : `#${meterId} ${w.removed}`}</td>
       <td class="wide">{line}</td>
       <td class="nowrap" title={inWords(reason)}>
-        {reason}
+        {missedName(reason)}
       </td>
       <td class="num bad b">{number(slots)}</td>
       <td class="num wide nowrap">{when(first)}</td>
@@ -135,8 +137,9 @@ function Row({ row }: { row: Unread }) {
 
 async function exportList(from: number): Promise<void> {
   const rows = await unread(from, EXPORTED_MAX);
-  const time = (ms: number) => (ms ? new Date(ms).toISOString() : "");
-  const header = ["meter", "line", "reason", "missed", "first [UTC]", "last [UTC]", "last read [UTC]"];
+  const zone = plantZone.value;
+  const time = (ms: number) => civilText(ms, zone);
+  const header = ["meter", "line", "reason", "missed", `first [${zone}]`, `last [${zone}]`, `last read [${zone}]`];
   const cells = rows.map((row) => {
     const name = row.meter || `#${row.meterId}`;
     return [name, row.line, row.reason, row.slots, time(row.first), time(row.last), time(row.lastRead)];

@@ -3,6 +3,7 @@ import type { SilentMeter } from "../../api/generated/admin_pb";
 import { now } from "../../api/status";
 import { asked, changed } from "../../browser/address";
 import { at } from "../../browser/places";
+import { codeOf, missedName } from "../../codes/missed";
 import { reason as inWords } from "../../codes/reasons";
 import { when } from "../../format/time";
 import { Drawing, Paths } from "../../parts/Drawing";
@@ -10,7 +11,7 @@ import { Mark } from "../../parts/Mark";
 import { type Outcome, outcomes } from "../../parts/strips";
 import type { Silent } from "./calls";
 import { HeardRow } from "./HeardRow";
-import { codeOf, isHeard } from "./kinds";
+import { isHeard } from "./kinds";
 import { w } from "./words";
 
 const COLUMNS = 5;
@@ -72,7 +73,7 @@ function Row({ silent, isOpen }: { silent: SilentMeter; isOpen: boolean }) {
         <td class="wide">
           <span class="say" title={inWords(codeOf(reason))}>
             <Mark kind="miss" />
-            {codeOf(reason) || w.notSaid}
+            {missedName(codeOf(reason)) || w.notSaid}
           </span>
         </td>
         <td>

@@ -1,5 +1,6 @@
 // Causes in the order in which they hide each other, and what can be said and done about each.
 import type { Silence } from "../../api/generated/admin_pb";
+import { codeOf } from "../../codes/missed";
 import { w } from "./words";
 
 export const KINDS = ["nodes", "gateways", "lines", "buildings", "single", "decoding", "others"] as const;
@@ -13,9 +14,6 @@ const KIND_OF: Readonly<Record<string, Kind>> = {
   "building-silent": "buildings",
   "model-undecodable": "decoding",
 };
-
-/** Of "wrong-meter: 11120000020001 answered". */
-export const codeOf = (reason: string): string => reason.split(":")[0] ?? "";
 
 /** Reasons of which the cluster keeps what was heard. */
 const HEARD = ["wrong-meter", "undecodable", "no-main-register", "bad-checksum", "garbled", "collision"];

@@ -7,6 +7,7 @@ import { at } from "../../browser/places";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
 import { Act } from "../../parts/Act";
+import { AddMeter } from "../../parts/AddMeter";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
 import { Head } from "../../parts/Head";
@@ -51,6 +52,7 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
           <a class="btn" href={selector ? `${at.commands()}?${new URLSearchParams({ for: selector })}` : at.commands()}>
             {w.commands}
           </a>
+          <AddMeter labels={Object.fromEntries(around.map(({ label, value }) => [label, value]))} />
         </Head>
       </Placed>
       {isHouse ? (

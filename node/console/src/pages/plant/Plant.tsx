@@ -3,6 +3,7 @@ import "./plant.css";
 import { useAnswer } from "../../api/answer";
 import { asked, changed, go } from "../../browser/address";
 import { at } from "../../browser/places";
+import { AddMeter } from "../../parts/AddMeter";
 import { Answered } from "../../parts/Answered";
 import { Blank, Trouble } from "../../parts/Blank";
 import { PLACES } from "./example";
@@ -45,9 +46,12 @@ export function Plant() {
 
 function Empty() {
   const next = (
-    <a class="btn main" href={at.import("meters")}>
-      {w.import}
-    </a>
+    <>
+      <a class="btn main" href={at.import("meters")}>
+        {w.import}
+      </a>
+      <AddMeter />
+    </>
   );
   return (
     <Blank title={w.emptyTitle} next={next}>

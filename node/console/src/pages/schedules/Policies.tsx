@@ -1,5 +1,6 @@
 import { type SchedulePolicy, Plant } from "../../api/generated/admin_pb";
 import { changed } from "../../browser/address";
+import { scheduleText } from "../../codes/schedules";
 import { number } from "../../format/number";
 import { Act } from "../../parts/Act";
 import { w } from "./words";
@@ -52,7 +53,7 @@ function PolicyRow({ policy, onRemove }: { policy: SchedulePolicy; onRemove: () 
         </a>
       </td>
       <td class="wide mono">{selector === ALL ? w.allMeters : selector}</td>
-      <td class="mono">{schedule}</td>
+      <td>{scheduleText(schedule)}</td>
       <td class="num wide">{number(selected)}</td>
       <td class={`num ${following ? "" : "faint"}`}>{number(following)}</td>
       <td class="num wide">

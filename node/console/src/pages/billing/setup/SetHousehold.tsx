@@ -3,9 +3,9 @@ import { api, because } from "../../../api/client";
 import type { Household } from "../../../api/generated/billing_pb";
 import { Ask } from "../../../parts/Ask";
 import { Input, useForm } from "../../../parts/Field";
-import { LEVELS } from "../../../parts/placeNames";
+import { LEVELS, levelName } from "../../../parts/placeNames";
 import { w as billing } from "../words";
-import { levelName, w } from "./words";
+import { w } from "./words";
 
 type Value = "account" | "name" | "area";
 

@@ -2,15 +2,6 @@ import { named } from "../../../codes/bills";
 import { counted, number } from "../../../format/number";
 import { words } from "../../../language/words";
 
-export const levelName = named({
-  region: ["Region", "区域"],
-  station: ["Station", "换热站"],
-  community: ["Community", "小区"],
-  building: ["Building", "楼栋"],
-  unit: ["Unit", "单元"],
-  household: ["Flat", "房号"],
-});
-
 export const perName = named({ month: ["month", "月"], year: ["year", "年"], term: ["term", "供暖季"] });
 
 export const allocationName = named({

@@ -5,9 +5,10 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/ho
 import type uPlot from "uplot";
 import type { Reading } from "../../../api/generated/admin_pb";
 import { theme } from "../../../browser/theme";
+import { missedName } from "../../../codes/missed";
 import { number } from "../../../format/number";
 import { Status } from "../../../parts/BillRows";
-import { decimalsOf, newest } from "../../../parts/measured";
+import { decimalsOf, newest, unitOf } from "../../../parts/measured";
 import { w } from "../words";
 import { type Plot, plots, points } from "./curves";
 import { type Block, type Frame, LEFT, ROOM, drawBlocks, drawLines } from "./draw";
@@ -95,7 +96,7 @@ interface MissedProps {
 }
 
 function Missed({ gap, left, right, isWide, isOfDays }: MissedProps) {
-  const text = isOfDays ? w.gapDays(gap.slots) : isWide ? w.gap(gap.slots, gap.reason) : w.gapShort(gap.slots);
+  const text = isOfDays ? w.gapDays(gap.slots) : isWide ? w.gap(gap.slots, missedName(gap.reason)) : w.gapShort(gap.slots);
   // About 6 px a letter: a text without room would lie on its neighbour's.
   const hasRoom = right - left > 24;
   return (
@@ -162,7 +163,7 @@ function Energy({ used, isOfHours, frame }: { used: readonly Used[]; isOfHours: 
   const ticks = scale(blocks.map((block) => block.height), true);
   return (
     <div class="plot">
-      <Title title={w.energy} unit={isOfHours ? w.anHour : w.aDay}>
+      <Title title={w.energy} unit={(isOfHours ? w.anHour : w.aDay)(unitOf("energy"))}>
         <span class="legend">
           {MARKED.filter((status) => blocks.some((block) => block.status === status)).map((status) => (
             <Status key={status} status={status} />

@@ -1,6 +1,7 @@
 // The hair through all charts, and what was read there.
 import type { Reading } from "../../../api/generated/admin_pb";
 import { statusName } from "../../../codes/bills";
+import { missedName } from "../../../codes/missed";
 import { when } from "../../../format/time";
 import { type Quantity, decimalsOf, measured, unitOf } from "../../../parts/measured";
 import { number } from "../../../format/number";
@@ -45,7 +46,7 @@ function readText(reading: Reading, isOfDays: boolean): string {
   const values = [said(reading, "power"), said(reading, "flow"), water].filter(Boolean).join("   ");
   const day = when(reading.slot);
   const time = isOfDays ? dayName(reading.slot) : day.includes(":") ? day : `${day} ${clock(reading.slot)}`;
-  const text = reading.missed ? (isOfDays ? w.gapDays(1) : w.missedAs(reading.missed)) : values;
+  const text = reading.missed ? (isOfDays ? w.gapDays(1) : w.missedAs(missedName(reading.missed))) : values;
   return text && `${time}   ${text}`;
 }
 

@@ -6,8 +6,10 @@ import { decimalsOf } from "../../../parts/measured";
 import type { Used } from "./used";
 
 /** Room for the labels of the scale, and above and below the grid. */
-export const LEFT = 46;
+export const LEFT = 60;
 export const ROOM = 8;
+/** An hour of a flat is some ten-thousandths of a MWh. */
+const TICK_DECIMALS = 5;
 
 export interface Frame {
   width: number;
@@ -41,7 +43,7 @@ function options({ width, height, right, from, to, ticks }: Frame): uPlot.Option
         grid: { stroke: () => token("--rule"), width: 1 },
         ticks: { show: false },
         splits: () => [...ticks],
-        values: (_, splits) => splits.map((value) => number(value, value === 0 ? 0 : decimalsOf(ticks))),
+        values: (_, splits) => splits.map((value) => number(value, value === 0 ? 0 : decimalsOf(ticks, TICK_DECIMALS))),
       },
     ],
     series: [{}],

@@ -1,0 +1,68 @@
+// Another device takes the meter's place. The meter keeps its name, its labels and its readings.
+import { useRef } from "preact/hooks";
+import { api, because } from "../../api/client";
+import type { MeterSpec } from "../../api/generated/admin_pb";
+import { energyUnit, plantZone } from "../../api/plant";
+import { now } from "../../api/status";
+import { remarkText } from "../../codes/bills";
+import { capital } from "../../codes/problems";
+import { dayAndTime } from "../../format/time";
+import { momentOf } from "../../format/zoned";
+import { Ask } from "../../parts/Ask";
+import type { Fact } from "../../parts/Facts";
+import { Input, Select, useForm } from "../../parts/Field";
+import { useImportOne } from "../../parts/importOne";
+import { ProfileField } from "../../parts/ProfileField";
+import { w } from "./words";
+
+const COLUMNS = ["name", "address", "profile", "identity"];
+const UNITS = ["kWh", "MWh", "GJ", "MJ"];
+
+interface Props {
+  spec: MeterSpec;
+  facts: readonly (Fact | undefined)[];
+  /** With the cluster's doubts about the values. */
+  onDone: (warnings: string[]) => void;
+  onClose: () => void;
+}
+
+export function Exchange({ spec: { name, dialect, ...spec }, facts, onDone, onClose }: Props) {
+  const first = { address: spec.address, profile: spec.profile, serial: "", value: "", firstValue: "", unit: energyUnit.value as string };
+  const [form, field] = useForm({ ...first, time: dayAndTime(now()).replace(" ", "T") });
+  const check = useImportOne();
+  // If the second of the two changes fails, another attempt must not record the values again.
+  const recorded = useRef<string[]>(undefined);
+  const hasValues = Boolean(form.value || form.firstValue);
+  const serial = form.serial.trim();
+  const record = async (reason: string) => {
+    const at = momentOf(form.time, plantZone.value);
+    if (at === undefined) throw new Error(w.noSuchTime(form.time.replace("T", " ")));
+    const edit = { meter: name, kind: "exchange", at, value: form.value.trim(), firstValue: form.firstValue.trim(), unit: form.unit, serial };
+    return (await api.billing.editReadings(edit, because(reason))).warnings.map((warning) => capital(remarkText(warning)));
+  };
+  const save = async (reason: string) => {
+    // A meter that accepts any serial number goes on doing so.
+    const meters = [{ name, address: form.address.trim(), profile: form.profile, identity: spec.identity && serial }];
+    const send = (options: object) => api.meters.import({ meters, options: { columns: COLUMNS, ...options } }, because(reason));
+    const apply = await check({ name, isNew: false, send });
+    if (hasValues) recorded.current ??= await record(reason);
+    await apply();
+    onDone(recorded.current ?? []);
+  };
+  return (
+    <Ask title={w.exchangeTitle(name)} sub={w.exchangeText} facts={facts} leave={w.cancel} act={w.exchangeAct} needsReason onAct={save} onClose={onClose}>
+      <div class="fields ask">
+        <Input label={w.newAddress} required {...field("address")} />
+        <Input label={w.newSerial} required={Boolean(spec.identity)} {...field("serial")} />
+        <ProfileField dialect={dialect} {...field("profile")} />
+      </div>
+      <p class="small dim ask">{w.valuesText}</p>
+      <div class="fields ask">
+        <Input label={w.finalValue} kind="decimal" required={hasValues} {...field("value")} />
+        <Input label={w.firstValue} kind="decimal" required={hasValues} {...field("firstValue")} />
+        <Select label={w.unit} among={UNITS} {...field("unit")} />
+        <Input label={w.timeIn(plantZone.value)} kind="datetime-local" required={hasValues} {...field("time")} />
+      </div>
+    </Ask>
+  );
+}

@@ -1,0 +1,28 @@
+// A meter that is no more, but still on bills: what it counted. A name that no meter ever had is not found.
+import { useAnswer } from "../../api/answer";
+import { api } from "../../api/client";
+import { Trouble } from "../../parts/Blank";
+import { Head } from "../../parts/Head";
+import { Consumption } from "./Consumption";
+import { newestReading } from "./calls";
+import { Values } from "./Values";
+import { w } from "./words";
+import { dayAndTime } from "../../format/time";
+
+async function past(meter: string, options: { signal: AbortSignal }) {
+  const [months, last] = await Promise.all([api.readings.series({ meter, step: "month", fillGaps: true }, options), newestReading(meter, options)]);
+  return { months: months.steps, last };
+}
+
+export function Removed({ name }: { name: string }) {
+  const { value, failure, again } = useAnswer((options) => past(name, options), [name]);
+  if (!value) return failure ? <Trouble failure={failure} again={again} /> : null;
+  const { months, last } = value;
+  return (
+    <>
+      <Head title={name} answer={[w.removed, last && w.old(dayAndTime(last.readAt))].filter(Boolean).join(" ")} />
+      <Values readings={last ? [last] : []} />
+      <Consumption meter={name} steps={months} isOfMonths isOpen />
+    </>
+  );
+}

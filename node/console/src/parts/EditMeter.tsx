@@ -1,0 +1,87 @@
+// Adds a meter, or changes one.
+import { useAnswer } from "../api/answer";
+import { api, because } from "../api/client";
+import type { MeterSpec } from "../api/generated/admin_pb";
+import { go } from "../browser/address";
+import { at } from "../browser/places";
+import { words } from "../language/words";
+import { Ask } from "./Ask";
+import { Input, Select, useForm } from "./Field";
+import { useImportOne } from "./importOne";
+import { LabelFields } from "./LabelFields";
+import { LABEL_COLUMNS, labelForm, labelsOf } from "./labelForm";
+import { ProfileField } from "./ProfileField";
+import { useSettled } from "./useSettled";
+
+const w = words({
+  addTitle: ["Add a meter", "添加热表"],
+  editTitle: (meter: string) => [`Edit ${meter}`, `编辑 ${meter}`],
+  moved: ["A new location counts from today. Earlier bills keep the old one.", "新位置从今天起生效，以前的账单仍按原位置。"],
+  add: ["Add meter", "添加热表"],
+  save: ["Save", "保存"],
+  cancel: ["Cancel", "取消"],
+  name: ["Name", "名称"],
+  line: ["Line", "线路"],
+  dialect: ["Protocol", "协议"],
+  address: ["Address", "地址"],
+  mbus: ["0 to 250, or the 8 digits on the meter", "0 至 250，或表上的 8 位表号"],
+  cjt188: ["Up to 14 digits", "最多 14 位数字"],
+  modbus: ["Unit id, 1 to 247", "从站地址，1 至 247"],
+  identity: ["Required serial number", "限定表号"],
+  any: ["any", "不限"],
+  schedule: ["Schedule", "抄表计划"],
+  inherited: ["by policy or line", "按策略或线路"],
+});
+
+const DIALECTS = [
+  ["mbus", "M-Bus"],
+  ["cjt188", "CJ/T 188"],
+  ["modbus", "Modbus"],
+] as const;
+const COLUMNS = ["name", "line", "dialect", "address", "profile", "identity", ...LABEL_COLUMNS];
+const LINES_SUGGESTED = 20;
+
+interface Props {
+  /** With a name: the meter that is changed. Without one: what a new meter begins with. */
+  spec: Partial<MeterSpec>;
+  onSaved?: () => void;
+  onClose: () => void;
+}
+
+function filled({ name = "", line = "", dialect = "mbus", address = "", profile = "", identity = "", schedule = "", labels = {} }: Partial<MeterSpec>) {
+  return { name, line, dialect, address, profile, identity, schedule, ...labelForm(labels) };
+}
+
+export function EditMeter({ spec, onSaved, onClose }: Props) {
+  const isNew = !spec.name;
+  const [form, field, set] = useForm(filled(spec));
+  const check = useImportOne();
+  const search = useSettled(form.line);
+  const lines = useAnswer((options) => api.lines.list({ search, limit: LINES_SUGGESTED }, options), [search]).value?.lines ?? [];
+  const save = async (reason: string) => {
+    const { dialect, profile } = form;
+    const [name = "", line, address, identity, schedule] = [form.name, form.line, form.address, form.identity, form.schedule].map((text) => text.trim());
+    const meters = [{ name, line, dialect, address, profile, identity, schedule, labels: labelsOf(form) }];
+    // An interval of the older kind has no field, and stays unless a schedule replaces it.
+    const columns = schedule === spec.schedule ? COLUMNS : [...COLUMNS, "schedule"];
+    const apply = await check({ name, isNew, send: (options) => api.meters.import({ meters, options: { columns, ...options } }, because(reason)) });
+    await apply();
+    onSaved?.();
+    if (isNew) go(at.meter(name));
+  };
+  const title = isNew ? w.addTitle : w.editTitle(form.name);
+  return (
+    <Ask title={title} sub={!isNew && w.moved} leave={w.cancel} act={isNew ? w.add : w.save} onAct={save} onClose={onClose}>
+      <div class="fields ask">
+        <Input label={w.name} required disabled={!isNew} {...field("name")} />
+        <Input label={w.line} required suggestions={lines.map((line) => line.spec?.name ?? "")} {...field("line")} />
+        <Select label={w.dialect} among={DIALECTS} {...field("dialect")} onValue={(dialect) => set({ dialect, profile: "" })} />
+        <Input label={w.address} hint={w[form.dialect as (typeof DIALECTS)[number][0]]} required {...field("address")} />
+        <ProfileField dialect={form.dialect} {...field("profile")} />
+        <Input label={w.identity} placeholder={w.any} {...field("identity")} />
+      </div>
+      <Input label={w.schedule} class="ask" placeholder={w.inherited} {...field("schedule")} />
+      <LabelFields field={field} inherited={lines.find((line) => line.spec?.name === form.line)?.spec?.labels} />
+    </Ask>
+  );
+}

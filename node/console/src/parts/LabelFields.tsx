@@ -1,0 +1,28 @@
+// The fields for the place of a line or meter, and for its other labels.
+import { words } from "../language/words";
+import { type Bound, Input } from "./Field";
+import type { LabelForm } from "./labelForm";
+import { LEVELS, levelName } from "./placeNames";
+
+const w = words({
+  others: ["Other labels", "其他标签"],
+});
+
+interface Props {
+  field: (name: keyof LabelForm) => Bound;
+  /** What counts where a field stays empty. */
+  inherited?: Readonly<Record<string, string>>;
+}
+
+export function LabelFields({ field, inherited }: Props) {
+  return (
+    <>
+      <div class="fields of-three ask">
+        {LEVELS.map((level) => (
+          <Input key={level} label={levelName(level)} placeholder={inherited?.[level]} {...field(level)} />
+        ))}
+      </div>
+      <Input label={w.others} class="ask" placeholder="riser=east; floor=4" {...field("labels")} />
+    </>
+  );
+}
