@@ -23,7 +23,8 @@ test("a list is compared, mended and imported, and the audit knows why", async (
   await shows(page, "Fix this row here");
   rmSync(file);
   await click(page, "Skip row");
-  await click(page, "Apply 2 changes");
+  // Until the rows are compared again, a disabled button with the same text stands in its place.
+  await page.locator("button:enabled::-p-text(Apply 2 changes)").click();
   await page.locator("dialog input").fill("new numbers on the doors");
   await page.locator("dialog .btn.main").click();
   await shows(page, "is imported");

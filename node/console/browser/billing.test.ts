@@ -1,7 +1,7 @@
 // A month's bills, from the history of a previous system to a correction. The tests are steps of one story.
 import type { ElementHandle, Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { isLoaded, isUsable, textOf, visits } from "./visitor";
+import { isLoaded, isUsable, press, reads, send, textOf, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -28,21 +28,6 @@ function history(): string {
 }
 
 const HOUSEHOLDS = ["1-101", "1-102", "1-201", "1-202"].map((flat) => `north,S1,garden-1,1,1,${flat},A${flat},80`);
-
-/** Waits for a text, which may go over several elements. Where it does not come, the error says what is there instead. */
-async function reads(page: Page, selector: string, text: string): Promise<void> {
-  const found = () => page.$$eval(`${selector}:not([inert] *)`, (parts) => parts.map((part) => part.textContent.replaceAll("\u00a0", " ")).join("\n"));
-  await expect.poll(found, { timeout: 20_000 }).toContain(text);
-}
-
-const press = (page: Page, text: string, within = "main") => page.locator(`${within} :is(a, button):not([inert] *)::-p-text(${text})`).click();
-
-/** Fills the fields of the open dialog by their names, and sends it. */
-async function send(page: Page, fields: Record<string, string> = {}): Promise<void> {
-  await page.waitForSelector("dialog form");
-  for (const [name, value] of Object.entries(fields)) await page.locator(`dialog [name=${name}]`).fill(value);
-  await page.locator("dialog .row.end :is(.main, .risk)").click();
-}
 
 async function answer(page: Page, fields: Record<string, string> = {}): Promise<void> {
   await send(page, fields);

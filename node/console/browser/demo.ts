@@ -71,12 +71,6 @@ export class Demo {
     this.hearth("line", "import", this.file("lines.csv", csv));
   }
 
-  /** The names of its meters. */
-  meters(): string[] {
-    const { meters } = JSON.parse(this.hearth("meter", "list", "-o", "json")) as { meters: { spec: { name: string } }[] };
-    return meters.map(({ spec }) => spec.name);
-  }
-
   /** Where the first node serves the console. */
   get address(): string {
     const config = readFileSync(join(this.outer, "demo/node-1/config.toml"), "utf8");

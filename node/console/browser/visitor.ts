@@ -72,6 +72,27 @@ export async function isLoaded(page: Page): Promise<void> {
   await page.waitForFunction(() => document.querySelector("main h1") && !document.querySelector("main [inert]"));
 }
 
+/** Fills the fields of the open dialog by their names, and sends it. */
+export async function send(page: Page, fields: Record<string, string> = {}): Promise<void> {
+  await page.waitForSelector("dialog form");
+  for (const [name, value] of Object.entries(fields)) {
+    // In one step: puppeteer empties a field without an event, so the page may put the old text back before it types.
+    await (await page.waitForSelector(`dialog [name=${name}]`))?.evaluate((field, value) => {
+      (field as HTMLInputElement).value = value;
+      for (const event of ["input", "change"]) field.dispatchEvent(new Event(event, { bubbles: true }));
+    }, value);
+  }
+  await page.locator("dialog .row.end :is(.main, .risk)").click();
+}
+
+export const press = (page: Page, text: string, within = "main") => page.locator(`${within} :is(a, button):not([inert] *)::-p-text(${text})`).click();
+
+/** Waits for a text, which may go over several elements. Where it does not come, the error says what is there instead. */
+export async function reads(page: Page, selector: string, text: string): Promise<void> {
+  const found = () => page.$$eval(`${selector}:not([inert] *)`, (parts) => parts.map((part) => part.textContent.replaceAll("\u00a0", " ")).join("\n"));
+  await expect.poll(found, { timeout: 20_000 }).toContain(text);
+}
+
 export const textOf = (page: Page, selector = "main"): Promise<string> => page.$eval(selector, (part) => part.textContent);
 
 /** Everybody can use what is on the page now, in light and dark. */

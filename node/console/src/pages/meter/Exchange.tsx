@@ -57,12 +57,12 @@ export function Exchange({ spec: { name, dialect, ...spec }, facts, onDone, onCl
         <ProfileField dialect={dialect} {...field("profile")} />
       </div>
       <p class="small dim ask">{w.valuesText}</p>
-      <div class="fields ask">
+      <div class="fields of-three ask">
         <Input label={w.finalValue} kind="decimal" required={hasValues} {...field("value")} />
         <Input label={w.firstValue} kind="decimal" required={hasValues} {...field("firstValue")} />
         <Select label={w.unit} among={UNITS} {...field("unit")} />
-        <Input label={w.timeIn(plantZone.value)} kind="datetime-local" required={hasValues} {...field("time")} />
       </div>
+      <Input label={w.timeIn(plantZone.value)} class="ask" kind="datetime-local" required={hasValues} {...field("time")} />
     </Ask>
   );
 }

@@ -33,7 +33,7 @@ const NONE: never[] = [];
 
 export function Meter({ name = "" }: { name?: string }) {
   const meter = useAnswer((options) => api.meters.get({ name }, options), [name], METER_EVERY_MS);
-  if (meter.failure?.kind === "not-found") return <Removed key={name} name={name} />;
+  if (meter.failure?.kind === "not-found") return <Removed key={name} name={name} notFound={meter.failure} />;
   return (
     <Answered of={meter} example={example(name)}>
       {(known) => <Known key={known.id} meter={known} onChange={meter.again} />}

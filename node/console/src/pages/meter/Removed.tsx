@@ -1,6 +1,7 @@
-// A meter that is no more, but still on bills: what it counted. A name that no meter ever had is not found.
+// A meter that is no more, but still on bills: what it counted. One without readings, or outside the user's area, is not found.
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
+import type { Failure } from "../../api/failure";
 import { Trouble } from "../../parts/Blank";
 import { Head } from "../../parts/Head";
 import { Consumption } from "./Consumption";
@@ -14,10 +15,11 @@ async function past(meter: string, options: { signal: AbortSignal }) {
   return { months: months.steps, last };
 }
 
-export function Removed({ name }: { name: string }) {
+export function Removed({ name, notFound }: { name: string; notFound: Failure }) {
   const { value, failure, again } = useAnswer((options) => past(name, options), [name]);
   if (!value) return failure ? <Trouble failure={failure} again={again} /> : null;
   const { months, last } = value;
+  if (months.length === 0 && !last) return <Trouble failure={notFound} again={again} />;
   return (
     <>
       <Head title={name} answer={[w.removed, last && w.old(dayAndTime(last.readAt))].filter(Boolean).join(" ")} />
