@@ -47,7 +47,13 @@ fn definition(entry: &Entry) -> String {
         entry.refines.get("code").map_or("None".to_owned(), |code| format!("Some(({code:?}, &{templates:?}))"));
     let means = entry.means.as_deref().unwrap_or_default();
     let fields = format!("code: {code:?}, parameters: &{parameters:?}, means: {means:?}, texts: &{texts:?}");
-    format!("Definition {{ {fields}, refines: {refines} }}")
+    let advice = match (&entry.means, &entry.zh, &entry.remedy_en, &entry.remedy_zh) {
+        (None, Some(zh), Some(remedy_en), Some(remedy_zh)) => {
+            format!("Some(super::Advice {{ zh: {zh:?}, remedy_en: {remedy_en:?}, remedy_zh: {remedy_zh:?} }})")
+        }
+        _ => "None".to_owned(),
+    };
+    format!("Definition {{ {fields}, refines: {refines}, advice: {advice} }}")
 }
 
 fn rust_type((index, entry): (usize, &Entry)) -> String {

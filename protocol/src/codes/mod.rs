@@ -56,6 +56,25 @@ pub struct Definition {
     texts: &'static [&'static str],
     /// The general error of which this is a case, with a template for each of its parameters.
     refines: Option<(&'static str, &'static [(&'static str, &'static str)])>,
+    /// Of a finding.
+    pub advice: Option<Advice>,
+}
+
+/// What a node needs to write a work list in both languages.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Advice {
+    zh: &'static str,
+    /// What to check on site, in English.
+    pub remedy_en: &'static str,
+    /// The same in Chinese.
+    pub remedy_zh: &'static str,
+}
+
+impl Advice {
+    /// The Chinese text of the finding.
+    pub fn chinese(&self, parameters: &Parameters) -> String {
+        render(self.zh, parameters)
+    }
 }
 
 impl Definition {

@@ -8,6 +8,7 @@ use protocol::api::admin as api;
 use protocol::api::admin::meters_server::Meters;
 use protocol::coded;
 use protocol::meter::MeterId;
+use protocol::profile::About;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::Meter;
 use raft_store::state::{Entry, State};
@@ -99,6 +100,16 @@ impl Meters for Admin {
             run_blocking(move || places::within(&state, &admin.place_index(&state), &within, &silent)).await
         })
         .await
+    }
+
+    async fn list_profiles(&self, _: Request<api::ListProfilesRequest>) -> Result<Response<api::ListProfilesReply>, Status> {
+        let profile = |About { name, dialect, maker, model, .. }: &About| api::MeterProfile {
+            name: name.clone(),
+            dialect: dialect.name().to_owned(),
+            description: format!("{maker} {model}").trim().to_owned(),
+        };
+        let profiles = self.catalogue.entries().map(|entry| profile(&entry.about)).collect();
+        Ok(Response::new(api::ListProfilesReply { profiles }))
     }
 }
 
