@@ -27,6 +27,15 @@ impl Days {
         (self.to - self.from).get_days()
     }
 
+    /// The day with this number, from 0.
+    pub fn day(self, number: usize) -> Date {
+        self.from.saturating_add(jiff::SignedDuration::from_hours(24 * number as i64))
+    }
+
+    pub fn each(self) -> impl ExactSizeIterator<Item = Date> {
+        (0..self.count().max(0) as usize).map(move |number| self.day(number))
+    }
+
     pub fn contains(self, day: Date) -> bool {
         (self.from..self.to).contains(&day)
     }

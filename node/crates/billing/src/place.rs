@@ -93,6 +93,26 @@ impl Place {
         top
     }
 
+    /// The number of levels down to its lowest label; 0 for the plant.
+    pub fn depth(&self) -> usize {
+        self.0.iter().rposition(|value| !value.is_empty()).map_or(0, |lowest| lowest + 1)
+    }
+
+    /// The place that it is directly within.
+    pub fn parent(&self) -> Option<Self> {
+        Some(self.top(self.depth().checked_sub(1)?))
+    }
+
+    /// Itself, and every place above it.
+    pub fn lineage(&self) -> impl Iterator<Item = Self> + use<> {
+        std::iter::successors(Some(self.clone()), Self::parent)
+    }
+
+    /// A shorter [`Self::key`], which is stored too.
+    pub fn id(&self) -> u64 {
+        u64::from_be_bytes(*self.key().first_chunk().expect("a key has 16 bytes"))
+    }
+
     /// The places that are charged together share it. A place without a building is on its own.
     pub fn building_key(&self) -> PlaceKey {
         if self.has_building() { self.top(BUILDING).key() } else { self.key() }

@@ -165,6 +165,14 @@ impl Tariffs {
         self.0.get(self.position(place, day)?)
     }
 
+    /// What so many joules cost at a place on a day, with the currency. `None` where heat has no price.
+    pub fn heat_cost(&self, place: &Place, day: Date, joules: i64) -> Option<(Decimal, &str)> {
+        let tariff = self.on(place, day)?;
+        let (amount, currency) =
+            (tariff.unit.amount(joules).checked_mul(tariff.heat_price?)?, &tariff.message.currency);
+        Some((money(amount, currency), currency))
+    }
+
     pub(crate) fn dates(&self) -> impl Iterator<Item = Date> {
         self.0.iter().flat_map(|tariff| [tariff.days.from, tariff.days.to])
     }

@@ -1,6 +1,7 @@
 //! The control plane: the admin API, the leader's duties, status and alarms.
 
 pub mod admin;
+mod analysis;
 pub mod backup;
 mod bills;
 pub mod change_marks;

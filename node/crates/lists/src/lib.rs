@@ -1,7 +1,7 @@
 //! Lists of lines and meters: the rows of a [`table`] as messages of an import, and back. The command line reads its files with
 //! this, and a node those that the console uploads.
 //!
-//! The files of billing are in [`billing_import`] and [`billing_export`].
+//! The files of billing are in [`billing_import`] and [`billing_export`], and findings in [`work_list`].
 
 pub mod billing_export;
 pub mod billing_import;
@@ -13,6 +13,7 @@ pub mod sheet;
 pub mod table;
 #[cfg(test)]
 mod tests;
+pub mod work_list;
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;

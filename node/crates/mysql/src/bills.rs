@@ -12,7 +12,7 @@
 
 mod contents;
 mod edits;
-mod households;
+pub(crate) mod households;
 mod meters;
 mod registers;
 mod runs;
@@ -32,7 +32,7 @@ use super::read::Reader;
 
 #[derive(Debug)]
 pub struct BillingStore {
-    session: Session,
+    pub(crate) session: Session,
 }
 
 /// Who makes a change, and why.
@@ -86,11 +86,11 @@ impl BillingStore {
     }
 
     /// 0 where there is no row.
-    async fn number(&mut self, sql: &str, values: Vec<Value>) -> Result<u64, DatabaseError> {
+    pub(crate) async fn number(&mut self, sql: &str, values: Vec<Value>) -> Result<u64, DatabaseError> {
         Ok(self.select(sql, values, |row| cell(row, 0)).await?.pop().unwrap_or_default())
     }
 
-    async fn select<T>(
+    pub(crate) async fn select<T>(
         &mut self,
         sql: &str,
         values: Vec<Value>,
@@ -102,7 +102,7 @@ impl BillingStore {
     }
 
     /// For what a bill can do without, during an upgrade in which the tables of billing are not made yet.
-    async fn select_if_there<T>(
+    pub(crate) async fn select_if_there<T>(
         &mut self,
         sql: &str,
         values: Vec<Value>,
@@ -115,16 +115,16 @@ impl BillingStore {
     }
 }
 
-fn day_value(day: Date) -> Value {
+pub(crate) fn day_value(day: Date) -> Value {
     day.to_string().into()
 }
 
 /// Of a column that is selected as text.
-fn day_cell(row: &Row, index: usize) -> Option<Date> {
+pub(crate) fn day_cell(row: &Row, index: usize) -> Option<Date> {
     cell::<Option<String>>(row, index)??.parse().ok()
 }
 
-fn json_cell<T: serde::de::DeserializeOwned>(row: &Row, index: usize) -> Option<T> {
+pub(crate) fn json_cell<T: serde::de::DeserializeOwned>(row: &Row, index: usize) -> Option<T> {
     serde_json::from_str(&cell::<Option<String>>(row, index)??).ok()
 }
 

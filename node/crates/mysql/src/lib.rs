@@ -1,6 +1,7 @@
 //! The database. Nothing outside of this module knows SQL.
 //!
 //! ```text
+//!   analysis     day summaries of meters, sums of places and findings; what has to be analysed
 //!   bills        edits, households, tariffs and billing runs; the registers that bills are made from
 //!   examine      what a server is like, for people who set it up
 //!   recovery     what a restored cluster learns from its database
@@ -19,6 +20,7 @@
 //! Each room uses only rooms below it. Its functions take a [`Session`]: one connection, with the settings it was opened
 //! with. Every statement has a time limit, and writing something again changes nothing.
 
+mod analysis;
 mod bills;
 mod clocks;
 mod connection;
@@ -37,6 +39,9 @@ mod server_tests;
 pub mod testing;
 mod write;
 
+pub use analysis::{
+    AnalysedDays, FindingFilter, HeatDay, Member, Members, PlaceDay, Places, Request, Requests, Step, StoredFinding,
+};
 pub use bills::{
     Author, BillingStore, Change, ImportedReading, MeterFacts, Page, Register, RowFilter, StatementFilter, StoredEdit,
 };

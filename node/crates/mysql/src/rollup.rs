@@ -29,6 +29,7 @@ use raft_store::state::UnixMillis;
 use requests::{Requests, before, lock_unchanged, next_requests, remove_requests, request_next_meters};
 pub use requests::{RollupSpan, days_over, request};
 
+use super::analysis::requests::request_if_analysed;
 use super::connection::{DatabaseError, Insert, Session, cell, millis};
 use super::schema::progress;
 
@@ -98,7 +99,7 @@ async fn roll_up_months(session: &mut Session, now: UnixMillis) -> Result<usize,
     Ok(requests.numbers.len())
 }
 
-/// Writes the rows that are still requested, requests the months that change with them, and removes the requests.
+/// Writes the rows that are still requested, requests the months and analyses that change with them, and removes the requests.
 async fn store(
     session: &mut Session,
     requests: &Requests,
@@ -123,6 +124,9 @@ async fn store_unchanged(
     let meters = lock_unchanged(session, requests).await?;
     let rows: Vec<_> = meters.iter().filter_map(|meter| rows.remove(meter)).collect();
     table.insert(session, rows).await?;
+    if requests.span == RollupSpan::Day {
+        request_if_analysed(session, requests.day, &meters).await?;
+    }
     let months = months.iter().flat_map(|month| meters.iter().map(|meter| (*month, *meter)));
     request(session, RollupSpan::Month, months.collect(), now).await?;
     remove_requests(session, requests, &meters).await

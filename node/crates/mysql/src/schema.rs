@@ -32,6 +32,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (4, "recovery", include_str!("../../../../migrations/0004_recovery.sql")),
     (5, "checkpoint", include_str!("../../../../migrations/0005_checkpoint.sql")),
     (6, "billing", include_str!("../../../../migrations/0006_billing.sql")),
+    (7, "heat", include_str!("../../../../migrations/0007_heat.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -41,6 +42,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::LOWEST,
     FeatureLevel::LOWEST,
     // A leader below this level would write rows without moving the checkpoint.
+    FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
 ];

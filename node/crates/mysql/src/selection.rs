@@ -78,6 +78,12 @@ impl MeterCondition {
         path.into_iter().chain(wanted).map(Value::from).collect()
     }
 
+    /// That all of them hold, with the values for its places.
+    pub(crate) fn together(conditions: &[Self]) -> (String, Vec<Value>) {
+        let sql: String = conditions.iter().map(|condition| format!(" AND {}", condition.sql())).collect();
+        (format!("TRUE{sql}"), conditions.iter().flat_map(Self::values).collect())
+    }
+
     pub fn is_about_lines(&self) -> bool {
         matches!(self.field, Field::Column { table: 'l', .. })
     }

@@ -15,6 +15,8 @@ use raft_store::state::registry::{Line, LineUpdate, MeterUpdate, Registry};
 use raft_store::state::{Entry, State};
 use security::openid::is_from_provider;
 
+use crate::analysis::alarms::meter_of;
+
 /// Areas whose lines and meters are remembered.
 const REMEMBERED: usize = 32;
 
@@ -117,7 +119,7 @@ pub fn refuse_outside(visible: &State, state: &State, area: &Selector, entry: &E
             refuse((!is_whole).then(|| format!("a part of batch {batch}")))
         }
         Entry::ChangeAlarms { changes, .. } => {
-            let are_inside = changes.iter().all(|change| is_alarm_inside(state, area, change));
+            let are_inside = changes.iter().all(|change| is_alarm_inside(visible, state, area, change));
             refuse((!are_inside).then(|| "an alarm or silence that also concerns others".to_owned()))
         }
         Entry::ChangeAccess { change, .. } if is_about_own_account(change) => Ok(()),
@@ -181,17 +183,21 @@ fn refuse_lines(visible: &State, state: &State, area: &Selector, lines: &[LineUp
 }
 
 #[deny(clippy::wildcard_enum_match_arm, reason = "a new change must not be allowed by default")]
-fn is_alarm_inside(state: &State, area: &Selector, change: &AlarmChange) -> bool {
+fn is_alarm_inside(visible: &State, state: &State, area: &Selector, change: &AlarmChange) -> bool {
+    let is_own_finding = |trouble| meter_of(trouble).is_some_and(|meter| visible.registry.meter_named(meter).is_some());
     match change {
-        AlarmChange::Acknowledge { number, .. } => {
-            state.alarms.alarms.get(number).is_none_or(|alarm| alarm.trouble.is_within(area))
-        }
+        // So that the finding can be acknowledged.
+        AlarmChange::Open { trouble, .. } => is_own_finding(trouble),
+        AlarmChange::Acknowledge { number, .. } => state
+            .alarms
+            .alarms
+            .get(number)
+            .is_none_or(|alarm| alarm.trouble.is_within(area) || is_own_finding(&alarm.trouble)),
         AlarmChange::RemoveSilence(number) => {
             state.alarms.silences.get(number).is_none_or(|silence| is_narrower(silence.selector.as_ref(), area))
         }
         AlarmChange::AddSilence(silence) => is_narrower(silence.selector.as_ref(), area),
-        AlarmChange::Open { .. }
-        | AlarmChange::Update { .. }
+        AlarmChange::Update { .. }
         | AlarmChange::Tell { .. }
         | AlarmChange::End { .. }
         | AlarmChange::AddChannel(_)

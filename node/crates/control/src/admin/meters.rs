@@ -102,7 +102,10 @@ impl Meters for Admin {
         .await
     }
 
-    async fn list_profiles(&self, _: Request<api::ListProfilesRequest>) -> Result<Response<api::ListProfilesReply>, Status> {
+    async fn list_profiles(
+        &self,
+        _: Request<api::ListProfilesRequest>,
+    ) -> Result<Response<api::ListProfilesReply>, Status> {
         let profile = |About { name, dialect, maker, model, .. }: &About| api::MeterProfile {
             name: name.clone(),
             dialect: dialect.name().to_owned(),

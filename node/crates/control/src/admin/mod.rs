@@ -23,6 +23,7 @@ mod explain;
 mod exports;
 mod fleet;
 mod for_caller;
+mod heat;
 mod import;
 mod kept_answers;
 mod ledger;
@@ -74,6 +75,7 @@ use protocol::api::admin::cluster_server::ClusterServer;
 use protocol::api::admin::commands_server::CommandsServer;
 use protocol::api::admin::database_server::DatabaseServer;
 use protocol::api::admin::fleet_server::FleetServer;
+use protocol::api::admin::heat_server::HeatServer;
 use protocol::api::admin::ledger_server::LedgerServer;
 use protocol::api::admin::lines_server::LinesServer;
 use protocol::api::admin::lists_server::ListsServer;
@@ -198,6 +200,7 @@ impl Admin {
             .add_service(self.service(|admin| LedgerServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
             .add_service(self.service(|admin| ReportsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
             .add_service(self.service(|admin| BillingServer::new(admin).max_decoding_message_size(UPLOAD_BYTES_MAX)))
+            .add_service(self.service(|admin| HeatServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
             .add_service(self.service(|admin| CommandsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
             .add_service(self.service(|admin| AccessServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
             .add_service(self.service(|admin| BackupsServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
@@ -291,6 +294,14 @@ impl Admin {
             }
             _ => Ok(()),
         }
+    }
+
+    /// Whether the caller may do `act`, which concerns the whole plant.
+    fn check_whole_plant(&self, act: &Message) -> Result<(), Status> {
+        let Some(area) = self.area() else { return Ok(()) };
+        let why = coded!(error::PlantOutsideArea { area });
+        self.cluster.refusals().note(&self.caller, act, &why);
+        Err(why.permission_denied())
     }
 
     /// Records something that was done without an entry.

@@ -64,6 +64,11 @@ impl Registers {
         self.origins.get(&(at, Source::Polled)).map_or(0, |(flags, _)| *flags)
     }
 
+    /// Whether somebody has voided what the meter sent at this time.
+    pub fn is_voided(&self, at: u64) -> bool {
+        self.edits.voids(&Reading { at, ..Reading::default() })
+    }
+
     /// The readings from `from` to `to`, both included, as they are judged.
     pub fn judged(&self, (from, to): (u64, u64), unit: Unit) -> impl Iterator<Item = api::BillReading> {
         let readings = self.readings.iter().skip(self.readings.partition_point(|reading| reading.at < from));

@@ -36,6 +36,11 @@ impl Meter {
     pub fn has(&self, counter: Counter) -> bool {
         self.facts.counters.contains(&counter) || self.facts.counters.is_empty() && counter == Counter::Energy
     }
+
+    /// Where it was, for each part of the period.
+    pub fn places(&self) -> impl Iterator<Item = (Days, Place)> {
+        self.stretches.iter().map(|stretch| (stretch.days, Place::of(&stretch.labels)))
+    }
 }
 
 pub(super) fn edits_of(edits: &[StoredEdit], counter: Counter) -> impl DoubleEndedIterator<Item = &StoredEdit> {

@@ -7,6 +7,7 @@
 //! ```
 
 mod comparison;
+mod days;
 mod draft;
 mod histories;
 mod hours;
@@ -19,6 +20,7 @@ use std::sync::Arc;
 use base::config::Sanity;
 use billing::{Counter, Days, Tariffs};
 pub use comparison::{Comparison, comparisons};
+pub use days::DailyUse;
 pub use draft::Draft;
 use histories::Loader;
 pub use histories::Registers;

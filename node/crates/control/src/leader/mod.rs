@@ -6,6 +6,7 @@
 //!   due slots        replicated state --> slot ledger in the database       ledger
 //!   recent slots     database --> memory: how the last two days went        past_slots
 //!   tables           partitions, retention, days and months                 table_maintenance
+//!   heat             days of meters, sums of places, findings and their alarms    heat_analyser
 //!   ended commands   replicated state --> archive --> database              command_archiver
 //!   audit log        replicated state --> archive --> database              record_archiver
 //!   restores         highest ids --> database --> a state that is behind    progress_marks, reconcile
@@ -28,6 +29,7 @@ mod command_archiver;
 mod command_expiry;
 mod feature_level;
 mod fleet;
+mod heat_analyser;
 mod leadership_transfer;
 mod ledger;
 mod membership;
@@ -144,6 +146,7 @@ impl Leader {
         tasks.spawn(record_archiver::RecordArchiver::new(cluster(), archive).run(stop()));
         tasks.spawn(ledger::LedgerUpdater::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(table_maintenance::TableMaintenance::new(cluster(), status(), config()).run(stop()));
+        tasks.spawn(heat_analyser::HeatAnalyser::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(membership::Membership::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(fleet::run(cluster(), status(), config(), stop()));

@@ -44,7 +44,7 @@ pub const REMARKS: &Words = &[
 impl Language {
     pub const ALL: [(&str, Self); 2] = [("en", Self::English), ("zh", Self::Chinese)];
 
-    pub(super) const fn pick<'a>(self, english: &'a str, chinese: &'a str) -> &'a str {
+    pub(crate) const fn pick<'a>(self, english: &'a str, chinese: &'a str) -> &'a str {
         match self {
             Self::English => english,
             Self::Chinese => chinese,

@@ -4,6 +4,7 @@ use billing::{HouseholdEntry, Households, Place, PlaceKey};
 use mysql_async::{Row, Value};
 
 use super::{Author, BillingStore, Page, containing, day_cell, day_value, key_list};
+use crate::analysis::Request;
 use crate::connection::{DatabaseError, Insert, OnDuplicate, cell};
 use crate::selection::MeterCondition;
 
@@ -34,7 +35,7 @@ const ENTRIES: Insert = Insert {
 const ENTRY_ROWS: usize = 5_000;
 
 /// From this column on.
-pub(super) fn place(row: &Row, first: usize) -> Option<Place> {
+pub(crate) fn place(row: &Row, first: usize) -> Option<Place> {
     let mut place = Place::default();
     for (index, level) in (first..).zip(&mut place.0) {
         *level = cell(row, index)?;
@@ -53,18 +54,15 @@ fn entry(row: &Row) -> Option<HouseholdEntry> {
     })
 }
 
-/// `conditions` are about places.
-fn selected(conditions: &[MeterCondition]) -> (String, Vec<Value>) {
-    let sql: String = conditions.iter().map(|condition| format!(" AND {}", condition.sql())).collect();
-    (format!("TRUE{sql}"), conditions.iter().flat_map(MeterCondition::values).collect())
-}
-
 impl BillingStore {
     pub async fn add_household_entries(
         &mut self,
         entries: &[HouseholdEntry],
         author: &Author,
     ) -> Result<(), DatabaseError> {
+        // The first floor area that is known also holds for the time before.
+        let with_area = entries.iter().filter(|entry| entry.area.is_some() || entry.cancels);
+        self.request_analysis(with_area.map(|entry| Request::sums(&entry.place, None)).collect()).await?;
         for entries in entries.chunks(ENTRY_ROWS) {
             let now = self.now().await.and_then(|now| self.session.moment(now))?;
             let row = |entry: &HouseholdEntry| {
@@ -103,7 +101,7 @@ impl BillingStore {
         &mut self,
         conditions: &[MeterCondition],
     ) -> Result<Vec<(Vec<u8>, PlaceKey)>, DatabaseError> {
-        let (condition, values) = selected(conditions);
+        let (condition, values) = MeterCondition::together(conditions);
         let sql = format!(
             "SELECT MIN(sort_key), building_key FROM household_entry m WHERE {condition} GROUP BY building_key"
         );
@@ -117,7 +115,7 @@ impl BillingStore {
         search: &str,
         page: Page,
     ) -> Result<(Vec<PlaceKey>, u64), DatabaseError> {
-        let (selected, mut values) = selected(conditions);
+        let (selected, mut values) = MeterCondition::together(conditions);
         let path = raft_store::state::registry::PLACES.map(|level| format!("NULLIF({level}, '')")).join(", ");
         let (found, text) = containing(&format!("account, name, CONCAT_WS(' / ', {path})"), search);
         values.push(text);

@@ -7,6 +7,7 @@ use jiff::civil::Date;
 use mysql_async::Value;
 
 use super::registry_tables::MeterRow;
+use crate::analysis::Request;
 use crate::connection::{DatabaseError, Insert, NO_SUCH_TABLE, OnDuplicate, Session};
 use crate::read::places::{list, places};
 
@@ -14,24 +15,30 @@ use crate::read::places::{list, places};
 const HISTORY: Insert =
     Insert { table: "meter_history", columns: &["meter_id", "to_day", "labels"], on_duplicate: OnDuplicate::Keep };
 
-/// Comes before the rows of `meters` are replaced. If that then fails, the history only repeats the present.
+/// Comes before the rows of `meters` are replaced. If that then fails, the history only repeats the present. Returns what has to be
+/// analysed again once they are.
 pub(super) async fn keep_former_labels(
     session: &mut Session,
     meters: &[MeterRow],
     today: Date,
-) -> Result<(), DatabaseError> {
+) -> Result<Vec<Request>, DatabaseError> {
     let next: BTreeMap<u64, &MeterRow> = meters.iter().map(|meter| (meter.id, meter)).collect();
-    let mut rows = Vec::new();
+    let (mut rows, mut requests) = (Vec::new(), Vec::new());
     for stored in places(session, &list(next.keys())).await? {
-        if next.get(&stored.id).is_some_and(|meter| is_move(&stored.labels, &labels(meter))) {
+        let changed = next.get(&stored.id).map(|meter| labels(meter)).filter(|labels| *labels != stored.labels);
+        let Some(changed) = changed else { continue };
+        let has_moved = is_move(&stored.labels, &changed);
+        let is_past_changed = !has_moved && Place::of(&changed) != Place::of(&stored.labels);
+        requests.push(Request::meter(stored.id, (!is_past_changed).then_some(today)));
+        if has_moved {
             let labels = serde_json::json!(stored.labels).to_string();
             rows.push(vec![Value::from(stored.id), today.to_string().into(), labels.into()]);
         }
     }
     match HISTORY.insert(session, rows).await {
         // Its migration waits until all nodes are upgraded.
-        Err(error) if error.fault().code == NO_SUCH_TABLE => Ok(()),
-        written => written,
+        Err(error) if error.fault().code == NO_SUCH_TABLE => Ok(requests),
+        written => written.map(|()| requests),
     }
 }
 

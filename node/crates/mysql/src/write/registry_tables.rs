@@ -11,6 +11,7 @@ use raft_store::state::plant::Plant;
 use raft_store::state::registry::{Line, LineSpec, Meter, PLACES, Registry};
 
 use super::meter_history::keep_former_labels;
+use crate::analysis::requests::{Request, request};
 use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, moment};
 
 /// The columns that come from the labels of a line or a meter.
@@ -186,22 +187,33 @@ pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -
             .extend(ids(session, "SELECT meter_id FROM meter WHERE removed_at IS NULL").await?.difference(&meters));
     }
     mark_removed(session, "meter", &meters_gone).await?;
+    // Their findings close.
+    request(session, meters_gone.iter().map(|meter| Request::meter(*meter, changes.today))).await?;
     mark_removed(session, "line", &lines_gone).await?;
     for lines in changes.lines.chunks(TRANSACTION_ROWS) {
-        commit_rows(session, &LINES, lines.iter().map(LineRow::values).collect()).await?;
+        commit_rows(session, &LINES, lines.iter().map(LineRow::values).collect(), Vec::new()).await?;
     }
     for meters in changes.meters.chunks(TRANSACTION_ROWS) {
-        if let Some(today) = changes.today {
-            keep_former_labels(session, meters, today).await?;
-        }
-        commit_rows(session, &METERS, meters.iter().map(MeterRow::values).collect()).await?;
+        let requests = match changes.today {
+            Some(today) => keep_former_labels(session, meters, today).await?,
+            None => Vec::new(),
+        };
+        commit_rows(session, &METERS, meters.iter().map(MeterRow::values).collect(), requests).await?;
     }
     Ok(())
 }
 
-async fn commit_rows(session: &mut Session, insert: &Insert, rows: Vec<Vec<Value>>) -> Result<(), DatabaseError> {
+async fn commit_rows(
+    session: &mut Session,
+    insert: &Insert,
+    rows: Vec<Vec<Value>>,
+    requests: Vec<Request>,
+) -> Result<(), DatabaseError> {
     session.begin().await?;
-    let written = insert.insert(session, rows).await;
+    let mut written = insert.insert(session, rows).await;
+    if written.is_ok() {
+        written = request(session, requests).await;
+    }
     session.end_transaction(written).await
 }
 

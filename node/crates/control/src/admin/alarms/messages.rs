@@ -10,8 +10,11 @@ use raft_store::state::State;
 use raft_store::state::alarms::{Alarm, AlarmChange, Severity, Silence, Trouble};
 use raft_store::state::plant::Selector;
 
+use crate::analysis::alarms::meter_of;
+
 /// Alarms about lines, meters or units whose names they do not tell: only somebody without an area sees them.
-const OF_ANYBODY: [&str; 10] = [
+const OF_ANYBODY: [&str; 11] = [
+    "findings-without-alarm",
     "lines-overloaded",
     "lines-without-node",
     "lines-unassigned",
@@ -28,6 +31,9 @@ const OF_ANYBODY: [&str; 10] = [
 pub(super) fn visible(visible: &State, area: Option<&Selector>, alarm: &Alarm) -> Option<Alarm> {
     let Some(area) = area else { return Some(alarm.clone()) };
     let trouble = &alarm.trouble;
+    if let Some(meter) = meter_of(trouble) {
+        return (trouble.is_within(area) || visible.registry.meter_named(meter).is_some()).then(|| alarm.clone());
+    }
     if trouble.is_within(area) || trouble.lines.is_empty() && !OF_ANYBODY.contains(&trouble.code.as_str()) {
         return Some(alarm.clone());
     }
@@ -48,7 +54,7 @@ pub(super) const fn state_name(alarm: &Alarm) -> &'static str {
     if alarm.end.is_some() { "ended" } else { "open" }
 }
 
-pub(super) fn message(state: &State, number: u64, alarm: &Alarm) -> api::Alarm {
+pub fn message(state: &State, number: u64, alarm: &Alarm) -> api::Alarm {
     let Alarm { trouble, opened_at, end, acknowledged, .. } = alarm.clone();
     let silenced = if end.is_none() { state.alarms.silenced_until(&trouble, cluster_now()) } else { None };
     let acknowledged = acknowledged.map(|by| (by.at.0, by.by, by.note)).unwrap_or_default();

@@ -7,13 +7,13 @@ mod messages;
 
 use base::clock::cluster_now;
 use futures::future::join_all;
-pub use messages::act;
+pub use messages::{act, message as alarm_message};
 use messages::{message, silence_message, state_name, visible};
 use protocol::api::admin as api;
 use protocol::api::admin::alarms_server::Alarms;
 use protocol::coded;
 use protocol::codes::Message;
-use protocol::codes::{alarm, cause, problem};
+use protocol::codes::{alarm, cause, finding, problem};
 use raft_store::state::alarms::{Alarm, AlarmChange, Event, EventKind, Severity, Silence, Trouble};
 use raft_store::state::plant::Selector;
 use raft_store::state::{Entry, State, UnixMillis};
@@ -31,7 +31,8 @@ const TEXT_MAX: usize = 500;
 /// Alarms acknowledged by one request.
 const NUMBERS_MAX: usize = 1_000;
 /// What alarms are about beside labels: names that a selector may have, too.
-const THINGS: [&str; 9] = ["line", "node", "gateway", "profile", "reason", "error", "mark", "channel", "requires"];
+const THINGS: [&str; 10] =
+    ["meter", "line", "node", "gateway", "profile", "reason", "error", "mark", "channel", "requires"];
 
 #[tonic::async_trait]
 impl Alarms for Admin {
@@ -196,7 +197,7 @@ impl<'r> Filter<'r> {
 }
 
 impl Admin {
-    async fn change_alarms(&self, changes: Vec<AlarmChange>) -> Result<(), Status> {
+    pub(super) async fn change_alarms(&self, changes: Vec<AlarmChange>) -> Result<(), Status> {
         self.propose(Entry::ChangeAlarms { at: cluster_now(), term: None, changes }).await.map(|_| ())
     }
 
@@ -238,7 +239,7 @@ impl Admin {
     }
 }
 
-fn short_text(name: &str, text: String) -> Result<String, Status> {
+pub(super) fn short_text(name: &str, text: String) -> Result<String, Status> {
     let length = text.chars().count();
     if length > TEXT_MAX {
         return Err(coded!(error::FieldTooLong { field: name, characters: length, most: TEXT_MAX }).invalid_argument());
@@ -256,7 +257,8 @@ fn one_of(name: &str, value: &str, known: &[&str]) -> Result<(), Status> {
 
 /// Empty: any.
 fn check_code(code: &str) -> Result<(), Status> {
-    let is_known = problem::ALL.iter().chain(cause::ALL).chain(alarm::ALL).any(|known| known.code == code);
+    let is_known =
+        [problem::ALL, cause::ALL, alarm::ALL, finding::ALL].into_iter().flatten().any(|known| known.code == code);
     if code.is_empty() || is_known {
         return Ok(());
     }

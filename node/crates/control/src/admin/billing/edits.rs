@@ -44,6 +44,7 @@ impl Admin {
         let (change, act) = self.change(&mut store, &meter, counter, &request).await?;
         store.begin().await.map_err(failed)?;
         let edit = store.add_edit((id, Some(counter)), &change, &act, &author).await.map_err(failed)?;
+        store.request_analysis_of_edit((edit.id, id), &change, &self.zone()).await.map_err(failed)?;
         let is_unfit = match change {
             Change::Reading { at, .. } | Change::Correction { at, .. } => {
                 !self.registers(&mut store, id, counter, (at, at)).await?.history.fits(at)
@@ -187,6 +188,7 @@ impl Admin {
         }
         store.begin().await.map_err(failed)?;
         store.withdraw(id, &author).await.map_err(failed)?;
+        store.request_analysis_of_edit((id, edit.meter_id), &change, &self.zone()).await.map_err(failed)?;
         let withdrawn = store.edit(id).await.map_err(failed)?.ok_or_else(missing)?;
         self.record_and_commit(
             &mut store,

@@ -56,8 +56,9 @@ impl Admin {
             return Err(self.outside_area(&act, &Place::of(&labels).path()));
         }
         store.begin().await.map_err(failed)?;
-        let edit =
-            store.add_edit((id, None), &Change::Assignment { days, labels }, &act, &author).await.map_err(failed)?;
+        let change = Change::Assignment { days, labels };
+        let edit = store.add_edit((id, None), &change, &act, &author).await.map_err(failed)?;
+        store.request_analysis_of_edit((edit.id, id), &change, &self.zone()).await.map_err(failed)?;
         self.record_and_commit(&mut store, act).await?;
         Ok(edit)
     }

@@ -9,10 +9,11 @@ use jiff::tz::TimeZone;
 use lists::billing_import::readings::{Defaults, History};
 use lists::billing_import::{Import, Options, households, readings, weather};
 use lists::table::{Choices, shortened};
-use mysql::{Change, ImportedReading};
+use mysql::{Change, ImportedReading, Request};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::UnixMillis;
 use tokio::runtime::Handle;
 use tokio::sync::SemaphorePermit;
 use tonic::{Code, Status};
@@ -135,6 +136,12 @@ impl Admin {
         let (mut store, act) = (self.billing_store().await?, act(request, reply.rows));
         store.begin().await.map_err(failed)?;
         reply.edit = store.add_edit((0, None), &Change::Import, &act, &author).await.map_err(failed)?.id;
+        let zone = self.zone();
+        let first_day = |history: &History| {
+            history.values.iter().map(|value| value.at.unsigned_abs()).min().map(|at| zone.day_of(UnixMillis(at)))
+        };
+        let requests = items.iter().map(|history| Request::meter(history.meter_id, first_day(history))).collect();
+        store.request_analysis(requests).await.map_err(failed)?;
         let mut all = items.into_iter().flat_map(stored_readings).peekable();
         while all.peek().is_some() {
             let batch: Vec<_> = all.by_ref().take(BATCH_ROWS).collect();
@@ -177,11 +184,7 @@ impl Admin {
         upload: Upload,
         request: &api::ImportFileRequest,
     ) -> Result<api::ImportFileReply, Status> {
-        if self.area().is_some() {
-            let why = coded!(error::PlantOutsideArea { area: self.area_text() });
-            self.cluster.refusals().note(&self.caller, &act(request, 0), &why);
-            return Err(why.permission_denied());
-        }
+        self.check_whole_plant(&act(request, 0))?;
         let plant = self.time_zone();
         let (Import { items, report }, _permit) =
             upload.read(move |bytes, options| Ok(weather::read(bytes, options, &plant))).await?;
@@ -192,6 +195,7 @@ impl Admin {
         let days: Vec<_> = items.iter().map(|mean| (mean.day, mean.milli_celsius)).collect();
         let mut store = self.billing_store().await?;
         store.begin().await.map_err(failed)?;
+        store.request_analysis_of_weather(&days).await.map_err(failed)?;
         store.set_outdoor_days(&days).await.map_err(failed)?;
         self.record_and_commit(&mut store, act(request, reply.rows)).await?;
         Ok(reply)

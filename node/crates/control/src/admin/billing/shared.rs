@@ -49,7 +49,7 @@ pub(super) fn failed(error: DatabaseError) -> Status {
     if error.is_missing_table() { coded!(error::BillingNotReady).failed_precondition() } else { database_error(error) }
 }
 
-pub(super) fn page(offset: u32, limit: u32) -> Page {
+pub(in crate::admin) fn page(offset: u32, limit: u32) -> Page {
     Page { offset, limit: if limit == 0 { PAGE_USUAL } else { limit.min(PAGE_MAX) } }
 }
 
@@ -117,7 +117,7 @@ impl Admin {
     }
 
     /// The meter in the caller's area that has this name, or else the last one that had it.
-    pub(super) async fn edited_meter(&self, name: &str) -> Result<u64, Status> {
+    pub(in crate::admin) async fn edited_meter(&self, name: &str) -> Result<u64, Status> {
         let state = self.read().await?.state;
         if let Ok(meter) = find_meter(&state, name) {
             return Ok(meter.id.0);
@@ -142,7 +142,11 @@ impl Admin {
     }
 
     /// Ends the transaction in which `act` was done.
-    pub(super) async fn record_and_commit(&self, store: &mut BillingStore, act: Message) -> Result<(), Status> {
+    pub(in crate::admin) async fn record_and_commit(
+        &self,
+        store: &mut BillingStore,
+        act: Message,
+    ) -> Result<(), Status> {
         self.record(act.clone(), None).await?;
         let Err(error) = store.commit().await else { return Ok(()) };
         let unknown = coded!(error::OutcomeUnknown { error });

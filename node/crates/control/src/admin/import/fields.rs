@@ -204,6 +204,7 @@ fn selectable_label((key, value): (String, String)) -> Result<(String, String), 
     if value.contains([',', ';']) || value.ends_with('*') {
         return Err(coded!(row::LabelSigns { label: key, text: value }));
     }
+    crate::analysis::labels::check(&key, &value)?;
     Ok((key, value))
 }
 

@@ -15,6 +15,7 @@ use raft_store::state::UnixMillis;
 use raft_store::state::alarms::{Alarm, AlarmChange, Alarms, OPEN_MAX, Severity, Trouble};
 
 use super::troubles::FoundTrouble;
+use crate::analysis::alarms::is_of_findings;
 
 /// Numbers that change are written again after this time, at the earliest.
 const UPDATE_EVERY: Duration = Duration::from_secs(10 * 60);
@@ -55,10 +56,11 @@ impl Tracker {
         rules: Rules,
     ) -> Decision {
         let mut decision = Decision::default();
-        let open: Vec<(u64, &Alarm)> = alarms.open().collect();
+        let (of_findings, open): (Vec<_>, Vec<_>) =
+            alarms.open().partition(|(_, alarm)| is_of_findings(&alarm.trouble));
         let by_thing: BTreeMap<_, _> =
             open.iter().map(|(number, alarm)| (thing(&alarm.trouble), (*number, *alarm))).collect();
-        let troubles = limited(found, &open);
+        let troubles = limited(found, &open, OPEN_MAX - of_findings.len());
         let seen: BTreeSet<_> = troubles.iter().map(thing).collect();
         let missing: Vec<u64> = open
             .iter()
@@ -135,14 +137,14 @@ fn has_passed(since: UnixMillis, now: UnixMillis, span: Duration) -> bool {
 }
 
 /// The troubles that can be alarms: of very many, those that are open already and the worst ones, and one that counts the rest.
-fn limited(found: &[FoundTrouble], open: &[(u64, &Alarm)]) -> Vec<Trouble> {
+fn limited(found: &[FoundTrouble], open: &[(u64, &Alarm)], room: usize) -> Vec<Trouble> {
     let mut troubles: Vec<Trouble> = found.iter().map(|found| found.trouble.clone()).collect();
-    if troubles.len() < OPEN_MAX {
+    if troubles.len() < room {
         return troubles;
     }
     let open: BTreeSet<_> = open.iter().map(|(_, alarm)| thing(&alarm.trouble)).collect();
     troubles.sort_by_cached_key(|trouble| (!open.contains(&thing(trouble)), std::cmp::Reverse(trouble.severity)));
-    let rest = troubles.split_off(OPEN_MAX - 1).len();
+    let rest = troubles.split_off(room.saturating_sub(1)).len();
     let Coded { code, parameters } = coded!(alarm::AlarmsNotListed { alarms: rest });
     troubles.push(Trouble {
         code,

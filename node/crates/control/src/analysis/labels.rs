@@ -1,0 +1,55 @@
+//! The labels by which a meter or its line tells the rules something.
+
+use billing::{Decimal, Labels};
+use jiff::civil::Date;
+use protocol::coded;
+use protocol::codes::Message;
+
+const CALIBRATION_DUE: &str = "calibration_due";
+const TARGET_COOLING: &str = "target_cooling";
+/// K
+const COOLING_MAX: u64 = 100;
+
+pub fn calibration_due(labels: &Labels) -> Option<Date> {
+    day(labels.get(CALIBRATION_DUE)?)
+}
+
+/// mK
+pub fn target_cooling(labels: &Labels) -> Option<i32> {
+    millikelvin(labels.get(TARGET_COOLING)?)
+}
+
+/// Refuses a value that the rules would ignore.
+pub fn check(label: &str, text: &str) -> Result<(), Message> {
+    match label {
+        CALIBRATION_DUE if day(text).is_none() => Err(coded!(row::LabelDayWrong { label, text })),
+        TARGET_COOLING if millikelvin(text).is_none() => {
+            Err(coded!(row::LabelKelvinWrong { label, text, most: COOLING_MAX }))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn day(text: &str) -> Option<Date> {
+    billing::day(CALIBRATION_DUE, text).ok()
+}
+
+fn millikelvin(text: &str) -> Option<i32> {
+    let kelvin =
+        billing::decimal(TARGET_COOLING, text, COOLING_MAX, 3).ok().filter(|kelvin| *kelvin >= Decimal::ONE)?;
+    i32::try_from(kelvin * Decimal::ONE_THOUSAND).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_value_that_the_rules_would_ignore_is_refused() {
+        assert_eq!(target_cooling(&[(TARGET_COOLING.to_owned(), "12.5".to_owned())].into()), Some(12_500));
+        for (label, text) in [(TARGET_COOLING, "30 K"), (TARGET_COOLING, "0"), (CALIBRATION_DUE, "2027-02-30")] {
+            assert!(check(label, text).is_err_and(|error| error.contains(text)), "{label}={text}");
+        }
+        assert_eq!([check(CALIBRATION_DUE, "2027-12-31"), check("floor", "30 K")], [Ok(()), Ok(())]);
+    }
+}

@@ -1,0 +1,253 @@
+//! The day summaries of meters.
+//!
+//! A new reading can change what validation says of the days before it: it closes a gap, or shows that a value was false. So the
+//! consumption of a few days before the requested ones is compared with what is stored. If even the first of them has changed,
+//! the meter is requested again from further back.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use billing::{Counter, Days, Place};
+use heat::{DaySummary, Sample, Used};
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use mysql::{DatabaseError, HeatDay, Member, Members, Request, Requests};
+use raft_store::state::plant::Selector;
+
+use super::{Analysis, slices};
+use crate::bills::{Calculator, DailyUse, Meter};
+
+/// Days before the requested ones that are compared, and by how many a meter is taken back further.
+const COMPARED_DAYS: i32 = 3;
+const FURTHER_DAYS: i32 = 31;
+/// Days that are calculated together.
+const SLICE_DAYS: usize = 70;
+/// Meters that are requested from at most so many days back are not calculated together with the others.
+const RECENT_DAYS: i32 = 7;
+const HOUR_MS: u64 = 3_600_000;
+/// A day's summary needs the readings of so long a time before it and after it.
+const SAMPLES_AROUND_MS: (u64, u64) = (26 * HOUR_MS, HOUR_MS + 1);
+
+/// One meter in one slice of days.
+struct MeterDays<'a> {
+    meter: &'a Meter,
+    energy: DailyUse,
+    volume: DailyUse,
+    /// By the number of the day.
+    stored: BTreeMap<usize, HeatDay>,
+}
+
+/// What a batch of meters has changed.
+#[derive(Default)]
+struct Outcome {
+    /// Where each meter has days, or is now.
+    members: BTreeSet<Member>,
+    /// The first day of each meter that has changed.
+    changed: BTreeMap<u64, Date>,
+}
+
+impl Analysis<'_> {
+    pub(super) async fn summarise_meters(&mut self, requests: &Requests) -> Result<Vec<Request>, DatabaseError> {
+        let recent = self.last_day().saturating_sub(RECENT_DAYS.days());
+        let firsts = requests.subjects.iter().map(|(meter, from)| (*meter, self.first_day(*from)));
+        let (lately, long_ago): (BTreeMap<_, _>, _) = firsts.partition(|(_, from)| *from >= recent);
+        let mut next = Vec::new();
+        for meters in [lately, long_ago] {
+            let Some(from) = meters.values().copied().min() else { continue };
+            self.reach_back_to(from).await?;
+            next.extend(self.summarise(requests, &Vec::from_iter(meters.into_keys()), from).await?);
+        }
+        Ok(next)
+    }
+
+    /// The sums of days that were never analysed need all meters that were read then.
+    async fn reach_back_to(&mut self, from: Date) -> Result<(), DatabaseError> {
+        let Ok(added) = Days::new(from, self.days.requested.from) else { return Ok(()) };
+        let were_read = self.store.has_readings_in(added).await?;
+        self.days.requested.from = from;
+        self.store.begin().await?;
+        self.store.set_analysed_days(&self.days).await?;
+        self.store.request_analysis(Vec::from_iter(were_read.then_some(Request::all_meters(Some(from))))).await?;
+        self.store.commit().await
+    }
+
+    async fn summarise(&mut self, requests: &Requests, ids: &[u64], from: Date) -> Result<Vec<Request>, DatabaseError> {
+        let analysed = self.days.requested;
+        let period = Days { from: from.saturating_sub(COMPARED_DAYS.days()).max(analysed.from), to: analysed.to };
+        let known: BTreeSet<Member> = self.store.members(Members::OfMeters(ids)).await?.into_iter().collect();
+        let mut outcome = Outcome::default();
+        for slice in slices(period, SLICE_DAYS) {
+            self.summarise_slice(requests, ids, (slice, from), &known, &mut outcome).await?;
+        }
+        let mut next = Vec::new();
+        for place in known.union(&outcome.members).map(|member| &member.place).collect::<BTreeSet<_>>() {
+            // Not only from the first change: an interrupted leader may have stored earlier ones.
+            next.extend([Request::sums(place, Some(period.from)), Request::findings(place)]);
+        }
+        let further = period.from.saturating_sub(FURTHER_DAYS.days()).max(analysed.from);
+        let reach_further = outcome.changed.iter().filter(|(_, day)| **day == period.from && **day > analysed.from);
+        next.extend(reach_further.map(|(meter, _)| Request::meter(*meter, Some(further))));
+        self.forget_former(requests, &Vec::from_iter(known.difference(&outcome.members)), period.from).await?;
+        Ok(next)
+    }
+
+    /// Their places may go with them, so that no later step finds the way up from there.
+    async fn forget_former(
+        &mut self,
+        requests: &Requests,
+        former: &[&Member],
+        from: Date,
+    ) -> Result<(), DatabaseError> {
+        if !former.is_empty() && self.store.begin_results(requests).await? {
+            let above = former.iter().flat_map(|member| member.place.lineage());
+            self.store.request_analysis(above.map(|place| Request::sums(&place, Some(from))).collect()).await?;
+            self.store.remove_members_without_days(former).await?;
+            self.store.commit().await?;
+        }
+        Ok(())
+    }
+
+    /// Days before `from` keep their summary unless their consumption or place has changed.
+    async fn summarise_slice(
+        &mut self,
+        requests: &Requests,
+        ids: &[u64],
+        (period, from): (Days, Date),
+        known: &BTreeSet<Member>,
+        outcome: &mut Outcome,
+    ) -> Result<(), DatabaseError> {
+        let (state, everything) = (Arc::clone(&self.state), Selector::from_iter([]));
+        let calculator = Calculator::new(self.store, state, self.sanity, period, everything).await?;
+        let mut meters = calculator.meters(self.store, ids).await?;
+        meters.retain(|meter| meter.has(Counter::Energy));
+        let all = self.load(&calculator, &meters).await?;
+        let mut by_first_day = BTreeMap::<Date, Vec<&MeterDays<'_>>>::new();
+        for days in &all {
+            outcome.members.extend(days.members(period));
+            by_first_day.entry(days.first_revised(period, from)).or_default().push(days);
+        }
+        let (mut written, mut removed) = (Vec::new(), Vec::new());
+        for (first, group) in by_first_day.into_iter().filter(|(first, _)| *first < period.to) {
+            let (begin, end) = calculator.span(Days { from: first, to: period.to });
+            let span = (begin.saturating_sub(SAMPLES_AROUND_MS.0), end + SAMPLES_AROUND_MS.1);
+            let ids: Vec<u64> = group.iter().map(|days| days.meter.place.id).collect();
+            let mut samples = self.store.samples(&ids, span).await?;
+            for (meter, days) in ids.into_iter().zip(group) {
+                let polled = samples.remove(&meter).unwrap_or_default();
+                for (number, summary) in days.summaries(&calculator, first, &polled) {
+                    let stored = days.stored.get(&number).copied();
+                    if summary != stored {
+                        outcome.changed.entry(meter).or_insert(period.day(number));
+                        written.extend(summary);
+                        removed.extend(stored.filter(|_| summary.is_none()));
+                    }
+                }
+            }
+        }
+        if self.store.begin_results(requests).await? {
+            self.store.add_members(&Vec::from_iter(outcome.members.difference(known))).await?;
+            self.store.set_heat_days(period, &written).await?;
+            self.store.remove_heat_days(period, &removed).await?;
+            self.store.commit().await?;
+        }
+        Ok(())
+    }
+
+    async fn load<'m>(
+        &mut self,
+        calculator: &Calculator,
+        meters: &'m [Meter],
+    ) -> Result<Vec<MeterDays<'m>>, DatabaseError> {
+        let ids: Vec<u64> = meters.iter().map(|meter| meter.place.id).collect();
+        let mut stored = BTreeMap::<u64, BTreeMap<usize, HeatDay>>::new();
+        for day in self.store.heat_days(&ids, calculator.period).await? {
+            stored.entry(day.meter).or_default().insert(day.day, day);
+        }
+        let meters = Vec::from_iter(meters);
+        let energy = calculator.daily(self.store, &meters, Counter::Energy).await?;
+        let volume = calculator.daily(self.store, &meters, Counter::Volume).await?;
+        let days = |((meter, energy), volume): ((&'m Meter, _), _)| MeterDays {
+            stored: stored.remove(&meter.place.id).unwrap_or_default(),
+            meter,
+            energy,
+            volume,
+        };
+        Ok(meters.into_iter().zip(energy).zip(volume).map(days).collect())
+    }
+}
+
+impl MeterDays<'_> {
+    fn used(&self, day: usize) -> [Option<Used>; 2] {
+        [&self.energy, &self.volume].map(|counter| counter.used.get(day).copied().flatten())
+    }
+
+    /// The id of its place on each day.
+    fn place_ids(&self) -> impl Iterator<Item = u64> {
+        self.meter.places().flat_map(|(days, place)| std::iter::repeat_n(place.id(), days.each().len()))
+    }
+
+    fn members(&self, period: Days) -> Vec<Member> {
+        let used_on = || period.each().zip(&self.energy.used).filter_map(|(day, used)| used.map(|_| day));
+        let with_days = self.meter.places().filter(|(days, _)| used_on().any(|day| days.contains(day)));
+        let present = (!self.meter.place.is_removed).then(|| Place::of(&self.meter.place.labels));
+        with_days
+            .map(|(_, place)| place)
+            .chain(present)
+            .map(|place| Member { meter: self.meter.place.id, place })
+            .collect()
+    }
+
+    /// `from`, or an earlier day that differs from what is stored.
+    fn first_revised(&self, period: Days, from: Date) -> Date {
+        let is_as_stored = |day: usize, place: u64| match (self.stored.get(&day), self.used(day)) {
+            (Some(HeatDay { summary: it, place: stored, .. }), used) => {
+                let amounts = [(it.energy, it.estimated_energy), (it.volume, it.estimated_volume)];
+                *stored == place && used == amounts.map(|(amount, estimated)| Some(Used { amount: amount?, estimated }))
+            }
+            (None, [energy, _]) => energy.is_none(),
+        };
+        let mut before = period.each().zip(self.place_ids()).enumerate().take_while(|(_, (day, _))| *day < from);
+        before
+            .find(|(number, (_, place))| !is_as_stored(*number, *place))
+            .map_or(from.max(period.from), |(_, (day, _))| day)
+    }
+
+    /// From `first` on, each with the number of its day. A day without energy has none.
+    fn summaries(&self, calculator: &Calculator, first: Date, polled: &[Sample]) -> Vec<(usize, Option<HeatDay>)> {
+        let samples = self.samples(polled);
+        let summary = |number: usize, day: Date, place: u64| {
+            let (bounds, [energy, volume]) = (calculator.zone.bounds(day), self.used(number));
+            let mut summary = DaySummary::of(bounds, Some(energy?), volume, &samples);
+            let is_kept = polled
+                .get(polled.partition_point(|sample| sample.at < bounds.0))
+                .is_some_and(|next| next.at < bounds.1);
+            // The temperatures outlast the readings that they came from.
+            if let Some(stored) = self.stored.get(&number).filter(|_| !is_kept && summary.supply.is_none()) {
+                (summary.supply, summary.return_) = (stored.summary.supply, stored.summary.return_);
+            }
+            Some(HeatDay { meter: self.meter.place.id, day: number, place, summary })
+        };
+        let days = calculator.period.each().zip(self.place_ids()).enumerate().filter(|(_, (day, _))| *day >= first);
+        days.map(|(number, (day, place))| (number, summary(number, day, place))).collect()
+    }
+
+    /// The polled readings that nobody has voided; where there are none, the registers that were imported, entered or rolled up.
+    fn samples(&self, polled: &[Sample]) -> Vec<Sample> {
+        let (energy, volume) = (&self.energy.registers, &self.volume.registers);
+        let is_near_polled = |at: u64| {
+            let next = polled.get(polled.partition_point(|sample| sample.at + HOUR_MS < at));
+            next.is_some_and(|sample| sample.at <= at + HOUR_MS)
+        };
+        let others =
+            energy.history.readings_from(0).filter(|reading| !is_near_polled(reading.at)).map(|reading| Sample {
+                at: reading.at,
+                energy: Some(reading.value),
+                volume: volume.history.reading_at(reading.at).map(|reading| reading.value),
+                ..Sample::default()
+            });
+        let is_valid = |sample: &Sample| !energy.is_voided(sample.at) && !volume.is_voided(sample.at);
+        let mut samples: Vec<Sample> = polled.iter().copied().filter(is_valid).chain(others).collect();
+        samples.sort_by_key(|sample| sample.at);
+        samples
+    }
+}

@@ -1,0 +1,48 @@
+//! Consumption day by day, for the heat analysis. The days of a period add up to its bill.
+
+use billing::Counter;
+use heat::Used;
+use mysql::{BillingStore, DatabaseError};
+use vee::Estimator;
+
+use super::histories::{Loader, Registers};
+use super::neighbours::{Neighbours, gap_ends};
+use super::{Calculator, Meter};
+
+/// One register of one meter.
+#[derive(Debug)]
+pub struct DailyUse {
+    pub registers: Registers,
+    /// For each day of the period.
+    pub used: Vec<Option<Used>>,
+}
+
+impl Calculator {
+    /// In the order of `meters`.
+    pub async fn daily(
+        &self,
+        store: &mut BillingStore,
+        meters: &[&Meter],
+        counter: Counter,
+    ) -> Result<Vec<DailyUse>, DatabaseError> {
+        let loader = Loader::new(&self.zone, counter, &self.sanity);
+        let registers = loader.around(store, meters, self.period).await?;
+        let days: Vec<_> = self.period.each().map(|day| self.zone.bounds(day)).collect();
+        let gaps = |(meter, registers): (&&Meter, &Registers)| {
+            let parts = |day: &_| vee::consumption(&registers.history, *day, meter.in_service, Estimator::default());
+            gap_ends(days.iter().flat_map(parts).collect::<Vec<_>>().iter())
+        };
+        let gaps: Vec<_> = meters.iter().zip(&registers).map(gaps).collect();
+        let with_gaps = meters.iter().zip(&registers).zip(&gaps).filter(|(_, ends)| !ends.is_empty());
+        let wanted: Vec<_> = with_gaps.map(|((meter, registers), ends)| (*meter, registers, ends)).collect();
+        let near = Neighbours::load(store, &loader, &wanted, self.period).await?;
+        let weather = (counter == Counter::Energy).then_some(&self.weather);
+        let daily = |(meter, registers): (&&Meter, Registers)| {
+            let neighbours = near.of(meter);
+            let estimator = Estimator { neighbours: &neighbours, weather };
+            let used = days.iter().map(|day| Used::of(&registers.history, *day, meter.in_service, estimator)).collect();
+            DailyUse { registers, used }
+        };
+        Ok(meters.iter().zip(registers).map(daily).collect())
+    }
+}

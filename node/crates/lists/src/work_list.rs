@@ -1,0 +1,120 @@
+//! Findings as a table for those who go on site. Programs may rely on the order of its columns: add at the end.
+
+use std::io::{self, Cursor};
+
+use protocol::api::admin::Finding;
+use protocol::codes::finding;
+
+use crate::billing_export::Language;
+use crate::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
+use crate::sheet::{Cell, XlsxWriter};
+
+/// In English and Chinese.
+const HEADINGS: [(&str, &str); 18] = [
+    ("finding", "编号"),
+    ("kind", "类型"),
+    ("state", "状态"),
+    ("place", "位置"),
+    ("name", "户名"),
+    ("meter", "热表"),
+    ("line", "线路"),
+    ("since", "开始日期"),
+    ("what", "问题"),
+    ("check", "现场检查"),
+    ("heat_per_day", "每日影响热量"),
+    ("unit", "单位"),
+    ("amount_per_day", "每日金额"),
+    ("currency", "币种"),
+    ("water_m3_per_day", "每日多用水量（m3）"),
+    ("alarm", "告警"),
+    ("acknowledged_by", "确认人"),
+    ("note", "备注"),
+];
+
+pub type Row = [Cell; HEADINGS.len()];
+
+#[derive(Debug, Clone, Copy)]
+pub enum Format {
+    Xlsx,
+    Csv { has_byte_order_mark: bool },
+}
+
+/// `name` is that of the household.
+pub fn row(it: &Finding, name: &str, language: Language) -> Row {
+    let advice = finding::ALL.iter().find(|known| known.code == it.kind).and_then(|known| known.advice.as_ref());
+    let (what, check) = match advice.filter(|_| language == Language::Chinese) {
+        Some(advice) => (advice.chinese(&it.parameters), advice.remedy_zh),
+        None => (it.what.clone(), it.check.as_str()),
+    };
+    let (text, alarm) = (|text: &str| Cell::Text(text.to_owned()), it.alarm.clone().unwrap_or_default());
+    [
+        Cell::Number(it.id.to_string()),
+        text(&it.kind),
+        text(language.pick(&it.state, if it.closed_at == 0 { "未关闭" } else { "已关闭" })),
+        text(&it.path),
+        text(name),
+        text(&it.meter),
+        text(&it.line),
+        Cell::day(&it.since),
+        Cell::Text(what),
+        text(check),
+        Cell::Number(it.cost.to_string()),
+        text(&it.unit),
+        Cell::Number(it.cost_amount.clone()),
+        text(&it.currency),
+        Cell::Number(it.water_m3.to_string()),
+        Cell::Number(it.alarm.as_ref().map(|alarm| alarm.number.to_string()).unwrap_or_default()),
+        Cell::Text(alarm.acknowledged_by),
+        Cell::Text(alarm.note),
+    ]
+}
+
+pub fn file(rows: &[Row], language: Language, format: Format) -> io::Result<Vec<u8>> {
+    let header = HEADINGS.map(|(english, chinese)| language.pick(english, chinese).to_owned());
+    if let Format::Csv { has_byte_order_mark } = format {
+        let mut csv = CsvWriter::new(Vec::from(if has_byte_order_mark { BYTE_ORDER_MARK } else { "" }));
+        csv.row(header)?;
+        rows.iter().try_for_each(|row| csv.cells(row))?;
+        return csv.finish();
+    }
+    let (mut xlsx, mut file) = (XlsxWriter::in_memory(), Cursor::new(Vec::new()));
+    xlsx.sheet(language.pick("findings", "工单"), header.into()).map_err(io::Error::other)?;
+    rows.iter().try_for_each(|row| xlsx.row(row)).map_err(io::Error::other)?;
+    xlsx.finish(&mut file).map_err(io::Error::other)?;
+    Ok(file.into_inner())
+}
+
+#[cfg(test)]
+mod tests {
+    use calamine::{Data, Reader as _, Xlsx};
+
+    use super::*;
+
+    fn written(language: Language, format: Format) -> Vec<u8> {
+        let parameters = [("meter", "m1"), ("water", "0.4")].map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let (kind, since) = ("valve-leak".to_owned(), "2026-11-01".to_owned());
+        let finding = Finding { id: 7, kind, since, cost: 12.5, parameters: parameters.into(), ..Finding::default() };
+        file(&[row(&finding, "=Ada", language)], language, format).expect("written")
+    }
+
+    #[test]
+    fn a_chinese_list_has_chinese_sentences_and_no_name_is_a_formula() {
+        let csv =
+            String::from_utf8(written(Language::Chinese, Format::Csv { has_byte_order_mark: true })).expect("text");
+        assert!(csv.starts_with("\u{FEFF}编号,类型,"), "{csv}");
+        assert!(
+            csv.contains("7,valve-leak,未关闭,,'=Ada,,,2026-11-01,热表 m1 在阀门关闭时每天仍有 0.4 m3 流量,"),
+            "{csv}"
+        );
+    }
+
+    #[test]
+    fn a_workbook_has_the_cost_as_a_number() {
+        let mut book = Xlsx::new(Cursor::new(written(Language::English, Format::Xlsx))).expect("a workbook");
+        let sheet = book.worksheet_range("findings").expect("its sheet");
+        assert_eq!(
+            [sheet.get((0, 10)), sheet.get((1, 10))],
+            [Some(&Data::from("heat_per_day")), Some(&Data::Float(12.5))]
+        );
+    }
+}

@@ -1,0 +1,30 @@
+//! The tables of the heat analysis. They are read and written on the connection of a [`BillingStore`], since the analysis takes
+//! its consumption from the bills.
+//!
+//! ```text
+//!   progress   which days are analysed; the plant's unit       requests   what has to be analysed
+//!   samples    single readings, thinned out                    places     the tree of places, and where each meter is
+//!   days       day summaries of meters, sums of places         findings   open and closed ones
+//! ```
+
+mod days;
+mod findings;
+mod places;
+mod progress;
+pub mod requests;
+mod samples;
+
+pub use days::{HeatDay, PlaceDay};
+pub use findings::{FindingFilter, StoredFinding};
+pub use places::{Member, Members, Places};
+pub use progress::AnalysedDays;
+pub use requests::{Request, Requests, Step};
+
+use crate::bills::BillingStore;
+use crate::connection::Session;
+
+impl From<Session> for BillingStore {
+    fn from(session: Session) -> Self {
+        Self { session }
+    }
+}

@@ -1,0 +1,188 @@
+//! The table `finding`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use billing::Place;
+use heat::{Finding, Kind, Point};
+use jiff::civil::Date;
+use mysql_async::{Row, Value};
+use raft_store::state::registry::PLACES;
+
+use crate::bills::households::place;
+use crate::bills::{BillingStore, Page, day_cell, day_value, json_cell};
+use crate::connection::{DatabaseError, Insert, OnDuplicate, cell, millis};
+use crate::read::places::list;
+use crate::selection::MeterCondition;
+
+const FINDINGS: Insert = Insert {
+    table: "finding",
+    columns: &[
+        "finding_id",
+        "meter_id",
+        "kind",
+        "is_open",
+        "opened_at",
+        "since_day",
+        "last_day",
+        "cost_joule",
+        "water_millilitre",
+        "value",
+        "expected",
+        "evidence",
+    ],
+    on_duplicate: OnDuplicate::Replace { key_columns: 5 },
+};
+const WITH_METERS: &str = "finding f JOIN meter m ON m.meter_id = f.meter_id LEFT JOIN line l ON l.line_id = m.line_id";
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct StoredFinding {
+    /// 0: it is not stored yet.
+    pub id: u64,
+    pub meter: u64,
+    /// Its evidence is only read where that is said.
+    pub finding: Finding,
+    /// The last day after which it held.
+    pub last_day: Date,
+    /// Unix ms.
+    pub opened_at: u64,
+    pub closed_at: Option<u64>,
+}
+
+#[derive(Debug, Clone, Default)]
+pub struct FindingFilter {
+    pub meters: Vec<MeterCondition>,
+    /// `None`: both.
+    pub is_open: Option<bool>,
+}
+
+impl FindingFilter {
+    fn sql(&self) -> (String, Vec<Value>) {
+        let (selected, values) = MeterCondition::together(&self.meters);
+        let state = match self.is_open {
+            Some(true) => "f.is_open = 1",
+            Some(false) => "f.is_open IS NULL",
+            None => "TRUE",
+        };
+        (format!("FROM {WITH_METERS} WHERE {state} AND {selected}"), values)
+    }
+}
+
+impl StoredFinding {
+    fn of(row: &Row) -> Option<Self> {
+        let point = |(day, value, expected): (String, _, _)| Some(Point { day: day.parse().ok()?, value, expected });
+        let finding = Finding {
+            kind: Kind::named(&cell::<String>(row, 2)?)?,
+            since: day_cell(row, 3)?,
+            cost: cell(row, 5)?,
+            water: cell(row, 6)?,
+            value: cell(row, 7)?,
+            expected: cell(row, 8)?,
+            evidence: json_cell::<Vec<_>>(row, 11)?.into_iter().map(point).collect::<Option<_>>()?,
+        };
+        let (id, meter, last_day) = (cell(row, 0)?, cell(row, 1)?, day_cell(row, 4)?);
+        Some(Self { id, meter, finding, last_day, opened_at: cell(row, 9)?, closed_at: cell(row, 10)? })
+    }
+
+    fn values(&self, opened_at: Value) -> Vec<Value> {
+        let Finding { kind, since, cost, water, value, expected, evidence } = &self.finding;
+        let evidence: Vec<_> = evidence.iter().map(|it| (it.day.to_string(), it.value, it.expected)).collect();
+        let id = Some(self.id).filter(|id| *id > 0);
+        let mut values = vec![id.into(), self.meter.into(), kind.name().into(), true.into(), opened_at];
+        values.extend([*since, self.last_day].map(day_value));
+        values.extend([cost, water, value, expected].map(Value::from));
+        values.push(serde_json::json!(evidence).to_string().into());
+        values
+    }
+}
+
+/// A later release may know further kinds.
+fn known_kinds() -> String {
+    Kind::ALL.map(|kind| format!("'{}'", kind.name())).join(",")
+}
+
+impl BillingStore {
+    async fn findings_where(&mut self, condition: &str, evidence: &str) -> Result<Vec<StoredFinding>, DatabaseError> {
+        let [opened, closed] = ["opened_at", "closed_at"].map(millis);
+        let sql = format!(
+            "SELECT finding_id, meter_id, kind, CAST(since_day AS CHAR), CAST(last_day AS CHAR), cost_joule, water_millilitre, \
+             value, expected, {opened}, {closed}, {evidence} FROM finding WHERE kind IN ({}) AND {condition}",
+            known_kinds()
+        );
+        self.select(&sql, Vec::new(), StoredFinding::of).await
+    }
+
+    /// With its evidence.
+    pub async fn finding(&mut self, id: u64) -> Result<Option<StoredFinding>, DatabaseError> {
+        Ok(self.findings_where(&format!("finding_id = {id}"), "evidence").await?.pop())
+    }
+
+    /// In the order of `ids`.
+    pub async fn findings(&mut self, ids: &[u64]) -> Result<Vec<StoredFinding>, DatabaseError> {
+        let found = self.findings_where(&format!("finding_id IN ({})", list(ids)), "'[]'").await?;
+        let mut by_id: BTreeMap<_, _> = found.into_iter().map(|finding| (finding.id, finding)).collect();
+        Ok(ids.iter().filter_map(|id| by_id.remove(id)).collect())
+    }
+
+    pub async fn open_findings_of(&mut self, meters: &[u64]) -> Result<Vec<StoredFinding>, DatabaseError> {
+        self.findings_where(&format!("meter_id IN ({}) AND is_open = 1", list(meters)), "'[]'").await
+    }
+
+    /// Open ones by their cost, then closed ones by the time of closing.
+    pub async fn ranked_findings(
+        &mut self,
+        filter: &FindingFilter,
+        kind: Option<Kind>,
+        page: Page,
+    ) -> Result<Vec<StoredFinding>, DatabaseError> {
+        let (from, values) = filter.sql();
+        let kinds = kind.map_or_else(known_kinds, |kind| format!("'{}'", kind.name()));
+        let closed_last = if filter.is_open == Some(true) { "" } else { "f.is_open DESC, f.closed_at DESC," };
+        let sql = format!(
+            "SELECT f.finding_id {from} AND f.kind IN ({kinds}) ORDER BY {closed_last} f.cost_joule DESC, f.finding_id LIMIT {}, {}",
+            page.offset, page.limit
+        );
+        let ids = self.select(&sql, values, |row| cell(row, 0)).await?;
+        self.findings(&ids).await
+    }
+
+    /// By the name of the kind.
+    pub async fn count_findings(&mut self, filter: &FindingFilter) -> Result<BTreeMap<String, u64>, DatabaseError> {
+        let (from, values) = filter.sql();
+        let sql = format!("SELECT f.kind, COUNT(*) {from} AND f.kind IN ({}) GROUP BY f.kind", known_kinds());
+        Ok(self.select(&sql, values, |row| cell(row, 0).zip(cell(row, 1))).await?.into_iter().collect())
+    }
+
+    /// By the first `depth` levels of the places of their meters.
+    pub async fn count_findings_by_place(
+        &mut self,
+        filter: &FindingFilter,
+        depth: usize,
+    ) -> Result<Vec<(Place, u32)>, DatabaseError> {
+        let (from, values) = filter.sql();
+        let level = |(index, name): (usize, &&str)| if index < depth { format!("m.{name}") } else { "''".to_owned() };
+        let levels = PLACES.iter().enumerate().map(level).collect::<Vec<_>>().join(", ");
+        let sql = format!("SELECT {levels}, COUNT(*) {from} GROUP BY 1, 2, 3, 4, 5, 6");
+        self.select(&sql, values, |row| place(row, 0).zip(cell(row, PLACES.len()))).await
+    }
+
+    /// Opens new findings, and updates those that have an id.
+    pub async fn set_open_findings(&mut self, findings: &[StoredFinding]) -> Result<(), DatabaseError> {
+        // Apart, or the server would set an id aside for each row.
+        for is_new in [false, true] {
+            let row = |finding: &StoredFinding| Ok(finding.values(self.session.moment(finding.opened_at)?));
+            let rows = findings.iter().filter(|finding| (finding.id == 0) == is_new).map(row);
+            let rows = rows.collect::<Result<_, DatabaseError>>()?;
+            FINDINGS.insert(&mut self.session, rows).await?;
+        }
+        Ok(())
+    }
+
+    pub async fn close_findings(&mut self, ids: &BTreeSet<u64>, at: u64) -> Result<(), DatabaseError> {
+        if ids.is_empty() {
+            return Ok(());
+        }
+        let sql = format!("UPDATE finding SET is_open = NULL, closed_at = ? WHERE finding_id IN ({})", list(ids));
+        let at = self.session.moment(at)?;
+        self.session.execute_with(&sql, vec![at]).await
+    }
+}

@@ -1,0 +1,151 @@
+//! The tables `heat_place` and `heat_meter`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use billing::{BUILDING, Place};
+use mysql_async::Value;
+
+use crate::bills::BillingStore;
+use crate::bills::households::place;
+use crate::connection::{DatabaseError, Delete, Insert, OnDuplicate, cell};
+use crate::read::places::list;
+use crate::selection::MeterCondition;
+
+const PLACES: Insert = Insert {
+    table: "heat_place",
+    columns: &["place_id", "parent_id", "depth", "region", "station", "community", "building", "unit", "household"],
+    on_duplicate: OnDuplicate::Keep,
+};
+const MEMBERS: Insert =
+    Insert { table: "heat_meter", columns: &["meter_id", "place_id", "site_id"], on_duplicate: OnDuplicate::Keep };
+const FORMER_MEMBERS: Delete = Delete { table: "heat_meter", key: &["meter_id", "place_id"], condition: "" };
+/// Of a table `m`.
+const LEVELS: &str = "m.region, m.station, m.community, m.building, m.unit, m.household";
+
+/// A heat meter, and a place where it is or was.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Member {
+    pub meter: u64,
+    pub place: Place,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub enum Members<'a> {
+    OfMeters(&'a [u64]),
+    /// At these places, and in their units and homes.
+    OfSites(&'a [u64]),
+}
+
+#[derive(Debug, Clone, Copy)]
+pub enum Places<'a> {
+    WithIds(&'a [u64]),
+    /// Directly within these, without units and homes.
+    Within(&'a [u64]),
+    /// Of this depth, for which all conditions hold; these are about places.
+    Selected(usize, &'a [MeterCondition]),
+}
+
+impl BillingStore {
+    pub async fn heat_places(&mut self, places: Places<'_>) -> Result<Vec<Place>, DatabaseError> {
+        let (condition, values) = match places {
+            Places::WithIds(ids) => (format!("place_id IN ({})", list(ids)), Vec::new()),
+            Places::Within(ids) => (format!("parent_id IN ({}) AND depth <= {BUILDING}", list(ids)), Vec::new()),
+            Places::Selected(depth, conditions) => {
+                let (selected, values) = MeterCondition::together(conditions);
+                (format!("depth = {depth} AND {selected}"), values)
+            }
+        };
+        self.select(&format!("SELECT {LEVELS} FROM heat_place m WHERE {condition}"), values, |row| place(row, 0)).await
+    }
+
+    /// In the order of meters.
+    pub async fn members(&mut self, members: Members<'_>) -> Result<Vec<Member>, DatabaseError> {
+        let (column, ids) = match members {
+            Members::OfMeters(ids) => ("meter_id", ids),
+            Members::OfSites(ids) => ("site_id", ids),
+        };
+        let sql = format!(
+            "SELECT h.meter_id, {LEVELS} FROM heat_meter h STRAIGHT_JOIN heat_place m ON m.place_id = h.place_id \
+             WHERE h.{column} IN ({}) ORDER BY h.meter_id",
+            list(ids)
+        );
+        self.select(&sql, Vec::new(), |row| Some(Member { meter: cell(row, 0)?, place: place(row, 1)? })).await
+    }
+
+    /// The sites with a meter for which all conditions hold, each with those meters and the number of all its meters.
+    pub async fn sites_with(
+        &mut self,
+        conditions: &[MeterCondition],
+    ) -> Result<BTreeMap<u64, (Vec<u64>, usize)>, DatabaseError> {
+        let (selected, values) = MeterCondition::together(conditions);
+        let sql = format!(
+            "SELECT h.site_id, h.meter_id FROM meter m LEFT JOIN line l ON l.line_id = m.line_id \
+             JOIN heat_meter h ON h.meter_id = m.meter_id WHERE {selected}"
+        );
+        let mut sites = BTreeMap::<u64, (Vec<u64>, usize)>::new();
+        for (site, meter) in self.select(&sql, values, |row| cell(row, 0).zip(cell(row, 1))).await? {
+            sites.entry(site).or_default().0.push(meter);
+        }
+        let sql = format!(
+            "SELECT site_id, COUNT(*) FROM heat_meter WHERE site_id IN ({}) GROUP BY site_id",
+            list(sites.keys())
+        );
+        for (site, count) in self.select(&sql, Vec::new(), |row| cell(row, 0).zip(cell(row, 1))).await? {
+            sites.entry(site).or_default().1 = count;
+        }
+        Ok(sites)
+    }
+
+    /// The heat meters that are in `community` now, and removed ones; each with its present place.
+    pub async fn meters_of_community(&mut self, community: &Place) -> Result<Vec<Member>, DatabaseError> {
+        let sql = format!(
+            "SELECT m.meter_id, {LEVELS} FROM meter m WHERE m.region = ? AND m.station = ? AND m.community = ? \
+             AND EXISTS (SELECT 1 FROM heat_meter h WHERE h.meter_id = m.meter_id)"
+        );
+        let values = community.0.iter().take(BUILDING - 1).map(Value::from).collect();
+        self.select(&sql, values, |row| Some(Member { meter: cell(row, 0)?, place: place(row, 1)? })).await
+    }
+
+    /// With their places, and all places above these.
+    pub async fn add_members(&mut self, members: &[&Member]) -> Result<(), DatabaseError> {
+        let place_row = |place: Place| {
+            let ids = [place.id().into(), place.parent().map(|parent| parent.id()).into(), place.depth().into()];
+            ids.into_iter().chain(place.0.map(Value::from)).collect::<Vec<Value>>()
+        };
+        let places: BTreeSet<Place> = members.iter().flat_map(|member| member.place.lineage()).collect();
+        PLACES.insert(&mut self.session, places.into_iter().map(place_row).collect()).await?;
+        let row =
+            |Member { meter, place }: &Member| [*meter, place.id(), place.top(BUILDING).id()].map(Value::from).to_vec();
+        MEMBERS.insert(&mut self.session, members.iter().copied().map(row).collect()).await
+    }
+
+    /// Removes those of `members` that have no day at their place, and the places that are left empty.
+    pub async fn remove_members_without_days(&mut self, members: &[&Member]) -> Result<(), DatabaseError> {
+        let meters = list(members.iter().map(|member| &member.meter));
+        let sql = format!("SELECT DISTINCT meter_id, place_id FROM heat_meter_day WHERE meter_id IN ({meters})");
+        let with_days = self.select(&sql, Vec::new(), |row| Some([cell::<u64>(row, 0)?, cell(row, 1)?])).await?;
+        let keys =
+            members.iter().map(|member| [member.meter, member.place.id()]).filter(|key| !with_days.contains(key));
+        FORMER_MEMBERS.delete(&mut self.session, keys.map(|key| key.map(Value::from).to_vec()).collect()).await?;
+        self.remove_empty_places(members.iter().map(|member| member.place.clone()).collect()).await
+    }
+
+    /// Removes those of `places` that have no meter and no place within, and then such places above them.
+    async fn remove_empty_places(&mut self, mut places: Vec<Place>) -> Result<(), DatabaseError> {
+        while !places.is_empty() {
+            let sql = format!(
+                "SELECT {LEVELS} FROM heat_place m WHERE place_id IN ({}) \
+                 AND NOT EXISTS (SELECT 1 FROM heat_meter h WHERE h.place_id = m.place_id) \
+                 AND NOT EXISTS (SELECT 1 FROM heat_place c WHERE c.parent_id = m.place_id)",
+                list(&Vec::from_iter(places.iter().map(Place::id)))
+            );
+            let empty = self.select(&sql, Vec::new(), |row| place(row, 0)).await?;
+            let ids = list(&Vec::from_iter(empty.iter().map(Place::id)));
+            for table in ["heat_place_day", "heat_place"] {
+                self.session.execute(&format!("DELETE FROM {table} WHERE place_id IN ({ids})")).await?;
+            }
+            places = empty.iter().filter_map(Place::parent).collect();
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,74 @@
+//! The tables `heat_analysis` and `heat_setting`.
+
+use billing::{Counter, Days, Unit};
+use jiff::civil::Date;
+
+use crate::bills::{BillingStore, day_cell, day_value};
+use crate::clocks::Clocks;
+use crate::connection::checkpoint::require_checkpoint;
+use crate::connection::{DatabaseError, cell};
+use crate::rollup::RollupSpan;
+use crate::schema::progress;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AnalysedDays {
+    /// Whose days they are.
+    pub zone: String,
+    /// They are analysed, or wait for it.
+    pub requested: Days,
+    /// The day after the last one that is complete.
+    pub complete_to: Option<Date>,
+}
+
+impl BillingStore {
+    /// Refuses a database that lacks the checkpoint with this number.
+    pub async fn require_checkpoint(&mut self, number: u64) -> Result<(), DatabaseError> {
+        require_checkpoint(&mut self.session, number).await
+    }
+
+    pub async fn clocks(&mut self) -> Result<Clocks, DatabaseError> {
+        Clocks::read(&mut self.session).await
+    }
+
+    /// `None` before the first analysis.
+    pub async fn analysed_days(&mut self) -> Result<Option<AnalysedDays>, DatabaseError> {
+        let sql = "SELECT zone, CAST(from_day AS CHAR), CAST(to_day AS CHAR), CAST(complete_to_day AS CHAR) FROM heat_analysis";
+        let read = |row: &_| {
+            let requested = Days { from: day_cell(row, 1)?, to: day_cell(row, 2)? };
+            Some(AnalysedDays { zone: cell(row, 0)?, requested, complete_to: day_cell(row, 3) })
+        };
+        Ok(self.select(sql, Vec::new(), read).await?.pop())
+    }
+
+    pub async fn set_analysed_days(&mut self, days: &AnalysedDays) -> Result<(), DatabaseError> {
+        let AnalysedDays { zone, requested, complete_to } = days;
+        let sql = "REPLACE INTO heat_analysis (id, zone, from_day, to_day, complete_to_day) VALUES (1, ?, ?, ?, ?)";
+        let values =
+            vec![zone.into(), day_value(requested.from), day_value(requested.to), complete_to.map(day_value).into()];
+        self.session.execute_with(sql, values).await
+    }
+
+    /// Whether the readings of `day` are in `reading_day`, or no day ever had any.
+    pub async fn is_rolled_up(&mut self, day: Date) -> Result<bool, DatabaseError> {
+        let is_requested = progress(&mut self.session, "rolled").await?.is_none_or(|rolled| rolled.day > day);
+        let sql = format!("SELECT 1 FROM rollup_due WHERE span = {} AND day = ? LIMIT 1", RollupSpan::Day as u8);
+        Ok(is_requested && self.number(&sql, vec![day_value(day)]).await? == 0)
+    }
+
+    pub async fn has_readings_in(&mut self, days: Days) -> Result<bool, DatabaseError> {
+        let sql = "SELECT 1 FROM reading_day WHERE day >= ? AND day < ? LIMIT 1";
+        Ok(self.number(sql, vec![day_value(days.from), day_value(days.to)]).await? > 0)
+    }
+
+    /// In which the plant shows energy.
+    pub async fn heat_unit(&mut self) -> Result<Unit, DatabaseError> {
+        let sql = "SELECT value FROM heat_setting WHERE name = 'unit'";
+        let read = |row: &_| Unit::named(&cell::<String>(row, 0)?, Counter::Energy).ok();
+        Ok(self.select_if_there(sql, Vec::new(), read).await?.pop().unwrap_or(Unit::KWH))
+    }
+
+    pub async fn set_heat_unit(&mut self, unit: Unit) -> Result<(), DatabaseError> {
+        let sql = "REPLACE INTO heat_setting (name, value) VALUES ('unit', ?)";
+        self.session.execute_with(sql, vec![unit.name().into()]).await
+    }
+}

@@ -1,0 +1,81 @@
+//! The single readings from which a day's temperatures and valve times come.
+
+use std::collections::BTreeMap;
+
+use heat::Sample;
+use mysql_async::Row;
+
+use crate::bills::BillingStore;
+use crate::connection::{DatabaseError, cell, millis};
+use crate::read::places::list;
+
+/// Rows of one query, so that neither its time nor the node's memory depends on how often meters are read.
+const PAGE_ROWS: usize = 50_000;
+/// Of the readings within such a time the first is kept, ms.
+const THINNED_MS: u64 = 15 * 60_000;
+/// In the column `valve`.
+const CLOSED: u8 = 2;
+
+fn sample(row: &Row) -> Option<(u64, Sample)> {
+    let sample = Sample {
+        at: cell(row, 1)?,
+        energy: cell(row, 2)?,
+        volume: cell(row, 3)?,
+        flow: cell(row, 4)?,
+        supply: cell(row, 5)?,
+        return_: cell(row, 6)?,
+        is_closed: cell::<Option<u8>>(row, 7)? == Some(CLOSED),
+    };
+    Some((cell(row, 0)?, sample))
+}
+
+/// A valve that opens or closes is never left out.
+fn is_redundant(kept: &Sample, next: &Sample) -> bool {
+    kept.at == next.at || kept.at / THINNED_MS == next.at / THINNED_MS && kept.is_closed == next.is_closed
+}
+
+impl BillingStore {
+    /// By meter, in the order of time. `meters` are in order.
+    pub async fn samples(
+        &mut self,
+        mut meters: &[u64],
+        (from, to): (u64, u64),
+    ) -> Result<BTreeMap<u64, Vec<Sample>>, DatabaseError> {
+        let mut all = BTreeMap::<u64, Vec<Sample>>::new();
+        // The meter and slot with which a full page ended: the next one has the rest of that meter.
+        let mut unfinished: Option<(u64, u64)> = None;
+        while unfinished.is_some() || !meters.is_empty() {
+            let page = match unfinished {
+                Some((meter, at)) => self.sample_page(&[meter], (at + 1, to)).await?,
+                None => self.sample_page(meters, (from, to)).await?,
+            };
+            let last = page.last().filter(|_| page.len() == PAGE_ROWS).map(|(meter, sample)| (*meter, sample.at));
+            if unfinished.is_none() {
+                let done = last.map_or(meters.len(), |(last, _)| meters.partition_point(|meter| *meter <= last));
+                meters = meters.split_at(done).1;
+            }
+            unfinished = last;
+            for (meter, sample) in page {
+                let kept = all.entry(meter).or_default();
+                kept.extend(kept.last().is_none_or(|last| !is_redundant(last, &sample)).then_some(sample));
+            }
+        }
+        Ok(all)
+    }
+
+    async fn sample_page(
+        &mut self,
+        meters: &[u64],
+        (from, to): (u64, u64),
+    ) -> Result<Vec<(u64, Sample)>, DatabaseError> {
+        let sql = format!(
+            "SELECT meter_id, {}, energy_joule, volume_millilitre, flow_millilitre_per_hour, supply_milli_celsius, \
+             return_milli_celsius, valve FROM reading FORCE INDEX (PRIMARY) \
+             WHERE meter_id IN ({}) AND slot >= ? AND slot < ? ORDER BY meter_id, slot, kind LIMIT {PAGE_ROWS}",
+            millis("slot"),
+            list(meters)
+        );
+        let bounds = vec![self.session.moment(from)?, self.session.moment(to)?];
+        self.select(&sql, bounds, sample).await
+    }
+}
