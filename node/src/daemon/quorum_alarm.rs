@@ -43,6 +43,7 @@ async fn watch(cluster: &Cluster, config: &Config, metrics: &Metrics, notices: &
             event: Event { at: cluster_now(), kind, number: 0, alarm },
             is_test: false,
             console: config.alarms.console.clone(),
+            zone: state.plant.calendar.zone.clone(),
         });
     };
     let (mut well_at, mut since, mut open) = (Instant::now(), cluster_now(), None);

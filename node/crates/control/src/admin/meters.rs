@@ -1,13 +1,14 @@
 //! Meters: import, list, remove, enable and disable.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use base::clock::cluster_now;
 use imbl::OrdMap;
 use protocol::api::admin as api;
 use protocol::api::admin::meters_server::Meters;
 use protocol::coded;
-use protocol::meter::MeterId;
+use protocol::meter::{LineId, MeterId};
 use protocol::profile::About;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::Meter;
@@ -24,6 +25,9 @@ use super::{Admin, places, run_blocking};
 
 /// So many meters are sorted for one page of a list. Of more, a page is found sooner among all names, which are sorted already.
 const SORTED_METERS_MAX: u32 = 20_000;
+/// A search with fewer digits is not taken for a serial number.
+const SERIAL_DIGITS_MIN: usize = 6;
+const SERIAL_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[tonic::async_trait]
 impl Meters for Admin {
@@ -121,7 +125,30 @@ impl Admin {
         let limit = rows(request.limit, &self.config.admin)? as usize;
         let (all, texts) = (self.cluster.state().state, self.meter_search.clone());
         tokio::spawn(texts.clone().forget_later());
-        run_blocking(move || search(&texts, &all, &state, &request, limit)).await
+        let (visible, asked) = (Arc::clone(&state), request.clone());
+        let found = run_blocking(move || search(&texts, &all, &visible, &asked, limit)).await?;
+        let is_nothing = found == api::ListMetersReply::default() && request.page_token.is_empty();
+        if is_nothing { self.search_reported(&state, &request, limit).await } else { Ok(found) }
+    }
+
+    /// By the serial numbers that meters report, which only the database knows. The search does not fail with the database.
+    async fn search_reported(
+        &self,
+        state: &State,
+        request: &api::ListMetersRequest,
+        limit: usize,
+    ) -> Result<api::ListMetersReply, Status> {
+        let serial = request.search.trim();
+        if serial.contains(' ') || serial.bytes().filter(u8::is_ascii_digit).count() < SERIAL_DIGITS_MIN {
+            return Ok(api::ListMetersReply::default());
+        }
+        let reporting = tokio::time::timeout(SERIAL_TIMEOUT, self.reader.meters_reporting(serial)).await;
+        let reporting = reporting.ok().and_then(Result::ok).unwrap_or_default();
+        let (line, is_wanted) = (asked_line(state, request)?, wanted(state, request)?);
+        let meters = reporting.iter().filter_map(|id| state.registry.meters.get(&MeterId(*id)));
+        let meters = meters.filter(|meter| line.is_none_or(|line| meter.line == line) && is_wanted(meter));
+        let meters = meters.take(limit).map(|meter| meter_message(state, meter)).collect();
+        Ok(api::ListMetersReply { meters, next_page_token: String::new() })
     }
 }
 
@@ -135,17 +162,25 @@ fn search(
 ) -> Result<api::ListMetersReply, Status> {
     let token = &request.page_token;
     let after = if token.is_empty() { None } else { Some(id_of(token).ok_or_else(|| wrong_token(token))?) };
-    let line = if request.line.is_empty() { None } else { Some(find_line(visible, &request.line)?.id) };
-    let selector = selector(visible, &request.selector)?;
-    let asked = Search { text: &request.search, line, after: after.map(MeterId), limit };
-    let found = texts.find(&all.registry, &visible.registry, &asked, |meter| {
-        let is_selected = selector.as_ref().is_none_or(|selector| selector.selects(&visible.registry, meter));
-        is_selected && meter.name.contains(&request.name_contains)
-    });
+    let asked = Search { text: &request.search, line: asked_line(visible, request)?, after: after.map(MeterId), limit };
+    let found = texts.find(&all.registry, &visible.registry, &asked, wanted(visible, request)?);
     let meters = found.meters.iter().filter_map(|id| visible.registry.meters.get(id));
     Ok(api::ListMetersReply {
         meters: meters.map(|meter| meter_message(visible, meter)).collect(),
         next_page_token: found.next.map(|meter| format!("#{meter}")).unwrap_or_default(),
+    })
+}
+
+fn asked_line(state: &State, request: &api::ListMetersRequest) -> Result<Option<LineId>, Status> {
+    (!request.line.is_empty()).then(|| Ok(find_line(state, &request.line)?.id)).transpose()
+}
+
+/// Whether a meter fits the selector and the part of a name.
+fn wanted<'a>(state: &'a State, request: &'a api::ListMetersRequest) -> Result<impl Fn(&Meter) -> bool + 'a, Status> {
+    let selector = selector(state, &request.selector)?;
+    Ok(move |meter: &Meter| {
+        let is_selected = selector.as_ref().is_none_or(|selector| selector.selects(&state.registry, meter));
+        is_selected && meter.name.contains(&request.name_contains)
     })
 }
 
@@ -207,10 +242,7 @@ fn list(
     request: &api::ListMetersRequest,
     page: Page<'_>,
 ) -> Result<api::ListMetersReply, Status> {
-    let line = match request.line.as_str() {
-        "" => None,
-        name => Some(find_line(state, name)?.id),
-    };
+    let line = asked_line(state, request)?;
     let selector = selector(state, &request.selector)?;
     let is_selected = |meter: &Meter| selector.as_ref().is_none_or(|s| s.selects(&state.registry, meter));
     let few = selector.as_ref().and_then(|selector| few_names(state, index, selector));

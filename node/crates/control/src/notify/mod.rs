@@ -40,6 +40,8 @@ pub struct Notice {
     pub is_test: bool,
     /// The address of the web console.
     pub console: Option<String>,
+    /// The plant's, in which people read its times.
+    pub zone: String,
 }
 
 impl Notice {
@@ -189,6 +191,7 @@ pub mod testing {
             event: Event { at, kind, number: 17, alarm },
             is_test: false,
             console: Some("https://hearth.example.com:7400/".to_owned()),
+            zone: "UTC".to_owned(),
         }
     }
 }

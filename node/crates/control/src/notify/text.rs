@@ -1,11 +1,10 @@
 //! A notice in words for people, and as JSON for programs.
 
-use jiff::Timestamp;
-use raft_store::state::UnixMillis;
 use raft_store::state::alarms::{Alarm, EventKind, Severity};
 use serde_json::{Value, json};
 
 use super::Notice;
+use crate::status::names::plant_time;
 
 const fn severity(alarm: &Alarm) -> &'static str {
     match alarm.trouble.severity {
@@ -23,11 +22,6 @@ const fn kind(notice: &Notice) -> &'static str {
         EventKind::Acknowledged => "acknowledged",
         EventKind::Ended => "ended",
     }
-}
-
-fn utc(moment: UnixMillis) -> String {
-    let stamp = i64::try_from(moment.0).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
-    stamp.map_or_else(String::new, |stamp| stamp.strftime("%Y-%m-%d %H:%M UTC").to_string())
 }
 
 fn place(alarm: &Alarm) -> String {
@@ -68,10 +62,10 @@ pub fn lines(notice: &Notice) -> Vec<String> {
     };
     line("where", place(alarm));
     if !notice.is_test {
-        line("since", utc(alarm.trouble.since));
+        line("since", plant_time(alarm.trouble.since, &notice.zone));
     }
     if let Some(end) = &alarm.end {
-        line("ended", utc(end.at));
+        line("ended", plant_time(end.at, &notice.zone));
         line("counted in", end.part_of.clone());
     } else {
         line("what to do", alarm.trouble.remedy.clone());
@@ -127,6 +121,7 @@ pub fn message(notice: &Notice) -> Value {
 
 #[cfg(test)]
 mod tests {
+    use raft_store::state::UnixMillis;
     use raft_store::state::alarms::{Acknowledgement, End};
 
     use super::*;
@@ -155,6 +150,12 @@ critical: 20 meters are silent: line L7: there is no answer
         assert!(body.starts_with("over: 20 meters are silent"), "{body}");
         assert!(body.contains("ended       2026-01-01 00:06 UTC") && body.contains("li: drives there"), "{body}");
         assert!(!body.contains("what to do"), "{body}");
+    }
+
+    #[test]
+    fn times_are_those_of_the_plant() {
+        let body = body(&Notice { zone: "Asia/Shanghai".to_owned(), ..notice(5, EventKind::Opened) });
+        assert!(body.contains("since       2026-01-01 08:00 Asia/Shanghai"), "{body}");
     }
 
     #[test]

@@ -1,7 +1,8 @@
 //! Lines and meters as people call them.
 
+use base::timetable::Zone;
 use protocol::meter::{LineId, MeterId};
-use raft_store::state::State;
+use raft_store::state::{State, UnixMillis};
 
 /// A meter that was removed is shown as #ID.
 pub fn meter_name(state: &State, meter: MeterId) -> String {
@@ -17,4 +18,10 @@ pub fn line_name(state: &State, line: LineId) -> String {
 pub fn utc_text(unix_ms: u64) -> String {
     let stamp = i64::try_from(unix_ms).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
     stamp.unwrap_or_default().strftime("%Y-%m-%d %H:%M:%S UTC").to_string()
+}
+
+/// `2026-11-23 17:00 Asia/Shanghai`
+pub fn plant_time(moment: UnixMillis, zone: &str) -> String {
+    let (zone, name) = Zone::named(zone).map_or_else(|_| (Zone::or_utc("UTC"), "UTC"), |known| (known, zone));
+    zone.civil(moment.0).map(|time| format!("{} {name}", time.strftime("%F %H:%M"))).unwrap_or_default()
 }

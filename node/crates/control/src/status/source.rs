@@ -17,7 +17,7 @@ use protocol::meter::NodeId;
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::time::timeout;
 
-use super::silent_meters::{LinesByHost, NodeReply};
+use super::silent_meters::{LinesByHost, NodeReply, since};
 use super::{ClusterView, area};
 
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
@@ -144,7 +144,11 @@ impl StatusSource {
         let limit = usize::try_from(self.config.raft.message_bytes.as_u64()).unwrap_or(usize::MAX);
         let mut client = ConditionsClient::new(peer).max_decoding_message_size(limit);
         match timeout(ANSWER_TIMEOUT, client.tell(request)).await {
-            Ok(Ok(reply)) => Ok(reply.into_inner()),
+            Ok(Ok(reply)) => {
+                let mut reply = reply.into_inner();
+                since::date_back(&self.cluster.state().state, &mut reply.lines);
+                Ok(reply)
+            }
             Ok(Err(status)) => Err(owner_error(status, node).message().to_owned()),
             Err(_) => Err(format!("node {node}, which owns the line, did not answer within {ANSWER_TIMEOUT:?}")),
         }

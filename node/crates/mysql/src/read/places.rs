@@ -24,6 +24,15 @@ impl Reader {
     pub async fn places_of(&self, meters: &BTreeSet<u64>) -> Result<Vec<MeterPlace>, DatabaseError> {
         self.connection.run(async |session| places(session, &list(meters)).await).await
     }
+
+    /// The meters whose last reading has `part` in its identity, in any case.
+    pub async fn meters_reporting(&self, part: &str) -> Result<Vec<u64>, DatabaseError> {
+        let sql = "SELECT l.meter_id FROM reading_latest l \
+                   STRAIGHT_JOIN reading r ON r.meter_id = l.meter_id AND r.slot = l.slot AND r.kind = l.kind \
+                   WHERE LOCATE(?, UPPER(r.identity)) > 0 ORDER BY l.meter_id";
+        let rows = self.connection.run(async |session| session.query(sql, vec![part.to_uppercase()]).await).await?;
+        Ok(rows.iter().filter_map(|row| cell(row, 0)).collect())
+    }
 }
 
 /// Numbers, and as text: a statement has at most 65,535 places for values.

@@ -11,6 +11,7 @@ use raft_store::state::alarms::{Alarm, AlarmChange, Severity, Silence, Trouble};
 use raft_store::state::plant::Selector;
 
 use crate::analysis::alarms::meter_of;
+use crate::status::names::plant_time;
 
 /// Alarms about lines, meters or units whose names they do not tell: only somebody without an area sees them.
 const OF_ANYBODY: [&str; 11] = [
@@ -102,20 +103,20 @@ pub fn act(state: &State, changes: &[AlarmChange]) -> Message {
             let note = if note.is_empty() { String::new() } else { format!(", note: {note}") };
             coded!(act::AlarmAcknowledged { number, what, more: more + &note })
         }
-        Some(AlarmChange::AddSilence(silence)) => coded!(act::AlarmsSilenced { silence: silence_text(silence) }),
+        Some(AlarmChange::AddSilence(silence)) => coded!(act::AlarmsSilenced { silence: silence_text(state, silence) }),
         Some(AlarmChange::RemoveSilence(number)) => {
-            let silence = state.alarms.silences.get(number).map(silence_text).unwrap_or_default();
+            let silence =
+                state.alarms.silences.get(number).map(|silence| silence_text(state, silence)).unwrap_or_default();
             coded!(act::SilenceRemoved { number, silence })
         }
         _ => coded!(act::AlarmsChanged),
     }
 }
 
-fn silence_text(Silence { code, selector, until, reason, .. }: &Silence) -> String {
+fn silence_text(state: &State, Silence { code, selector, until, reason, .. }: &Silence) -> String {
     let code = if code.is_empty() { "all alarms" } else { code };
     let place = selector.as_ref().map(|selector| format!(" of {selector}")).unwrap_or_default();
     let reason = if reason.is_empty() { String::new() } else { format!(", because: {reason}") };
-    let stamp = i64::try_from(until.0).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
-    let until = stamp.map(|stamp| stamp.strftime("%Y-%m-%d %H:%M UTC").to_string()).unwrap_or_default();
+    let until = plant_time(*until, &state.plant.calendar.zone);
     format!("{code}{place} until {until}{reason}")
 }

@@ -235,6 +235,7 @@ impl Admin {
             event: Event { at, kind: EventKind::Opened, number: 0, alarm },
             is_test: true,
             console: self.config.alarms.console.clone(),
+            zone: self.zone().name().to_owned(),
         }
     }
 }

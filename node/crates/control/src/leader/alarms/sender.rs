@@ -116,6 +116,7 @@ impl Sender {
             event: event.clone(),
             is_test: false,
             console: self.config.alarms.console.clone(),
+            zone: applied.state.plant.calendar.zone.clone(),
         }
     }
 

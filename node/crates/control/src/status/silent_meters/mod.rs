@@ -8,6 +8,7 @@
 //!
 //! Each silent meter is counted under one cause: their counts add up to the number of silent meters.
 
+pub mod since;
 #[cfg(test)]
 mod tests;
 mod texts;
