@@ -7,6 +7,8 @@ import { Audit } from "./pages/audit/Audit";
 import { Billing } from "./pages/billing/Billing";
 import { Explain } from "./pages/billing/explain/Explain";
 import { Commands } from "./pages/commands/Commands";
+import { Findings } from "./pages/findings/Findings";
+import { Heat } from "./pages/heat/Heat";
 import { Import } from "./pages/import/Import";
 import { Lines } from "./pages/lines/Lines";
 import { Meter } from "./pages/meter/Meter";
@@ -33,9 +35,11 @@ export interface Page {
   under?: string;
 }
 
-/** In the order of the tabs. A phone has room for the first four. */
+/** In the order of the tabs. A phone has room for the first five. */
 export const TABS: readonly Page[] = [
   { path: at.today(), title: ["Today", "今日"], key: "t", View: Today },
+  { path: at.heat(), title: ["Heat", "热量"], about: ["energy temperature cooling unit", "能耗 温度 温差 单位"], key: "h", View: Heat },
+  { path: at.findings(), title: ["Findings", "诊断"], about: ["faults work list", "故障 工单"], key: "f", View: Findings },
   { path: at.missing(), title: ["Missing", "缺抄"], key: "m", View: Missing },
   { path: at.plant(), title: ["Plant", "热网"], key: "p", View: Plant },
   { path: at.lines(), title: ["Lines", "线路"], key: "l", View: Lines },

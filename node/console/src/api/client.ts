@@ -1,8 +1,9 @@
-// The calls of the cluster: await api.lines.get({ name: "S1" }). What they mean is said in protocol/proto/admin.proto and billing.proto.
+// The calls of the cluster: await api.lines.get({ name: "S1" }). What they mean is said in protocol/proto/admin.proto, billing.proto and heat.proto.
 import { createClient, type Interceptor } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import * as messages from "./generated/admin_pb";
 import { Billing } from "./generated/billing_pb";
+import { Heat } from "./generated/heat_pb";
 import { toNumbers } from "./numbers";
 
 const numbers: Interceptor = (next) => async (request) => {
@@ -29,6 +30,7 @@ export const api = {
   cluster: createClient(messages.Cluster, transport),
   commands: createClient(messages.Commands, transport),
   fleet: createClient(messages.Fleet, transport),
+  heat: createClient(Heat, transport),
   ledger: createClient(messages.Ledger, transport),
   lines: createClient(messages.Lines, transport),
   lists: createClient(messages.Lists, transport),

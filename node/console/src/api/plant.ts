@@ -17,7 +17,13 @@ const EVERY_MS = 60_000;
 /** Pages wait no longer. */
 const ANSWER_MS = 5_000;
 
+export function takeUnit({ unit }: { unit: string }): void {
+  if (unit in JOULES) energyUnit.value = unit as EnergyUnit;
+}
+
 async function ask(): Promise<void> {
+  // The unit is in the database, for which no page waits. Every figure stands with its unit anyway.
+  api.heat.getHeatSettings({}).then(takeUnit, noted);
   await api.plant.getCalendar({}, { timeoutMs: ANSWER_MS }).then((calendar) => (plantZone.value = calendar.zone || "UTC"), noted);
   isPlantKnown.value = true;
 }

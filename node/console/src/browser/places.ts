@@ -7,9 +7,16 @@ function where(path: string, words: Record<string, string | undefined> = {}): st
   return given.length ? `${path}?${new URLSearchParams(given)}` : path;
 }
 
+/** A place such as station=S1,building=12, or a meter; neither: the whole plant. */
+export type Subject = { place?: string; meter?: string };
+
 export const at = {
   login: (back?: string) => where("/login", { back }),
   today: () => "/today",
+  /** `colour` and `by` name the figures by which homes are coloured and places sorted. */
+  heat: (of: Subject & { colour?: string; by?: string } = {}) => where("/heat", of),
+  findings: (of: Subject = {}) => where("/findings", of),
+  finding: (id: number | string) => `/findings/${name(id)}`,
   /** Meters that are silent because of a cause, by its subject. */
   missing: (cause?: string) => where("/missing", { cause }),
   /** Meters at a place: station=S1,building=12 */

@@ -2,7 +2,8 @@
 import { now } from "../api/status";
 import { plantZone } from "../api/plant";
 import { type Both, said } from "../language/words";
-import { civil, civilText, clock, clockWithSeconds, dayNumber } from "./zoned";
+import { dayBefore } from "./days";
+import { type Civil, civil, civilText, clock, clockWithSeconds, dayNumber } from "./zoned";
 
 const DAYS: Both<string>[] = [
   ["Sun", "周日"],
@@ -33,11 +34,24 @@ export function when(ms: number): string {
   const [day, today] = [dayNumber(ms, zone), dayNumber(now(), zone)];
   if (day === today) return clock(time);
   if (day < today && day > today - 7) return `${said(DAYS[weekday(day)]!)} ${clock(time)}`;
-  const year = time.year === civil(now(), zone).year;
-  return said([
-    `${time.day} ${MONTHS[time.month - 1]}${year ? "" : ` ${time.year}`}`,
-    `${year ? "" : `${time.year} 年 `}${time.month} 月 ${time.day} 日`,
-  ]);
+  return dateText(time);
+}
+
+function dateText({ year, month, day }: Pick<Civil, "year" | "month" | "day">): string {
+  const isThisYear = year === civil(now(), plantZone.value).year;
+  return said([`${day} ${MONTHS[month - 1]}${isThisYear ? "" : ` ${year}`}`, `${isThisYear ? "" : `${year} 年 `}${month} 月 ${day} 日`]);
+}
+
+/** A day of the API: 9 Dec, 9 Dec 2025 */
+export function dayText(written: string): string {
+  const [year, month, day] = written.split("-").map(Number);
+  return year && month && day ? dateText({ year, month, day }) : "–";
+}
+
+/** A period of the API: 26 Nov to 25 Dec */
+export function daysText({ from, to }: { from: string; to: string }): string {
+  const [first, last] = [dayText(from), dayText(dayBefore(to))];
+  return first === last ? first : said([`${first} to ${last}`, `${first}至 ${last}`]);
 }
 
 /** 05:12:03 today, otherwise with its day: 2026-11-01 00:00:03 */

@@ -22,7 +22,7 @@ export function LabelFields({ field, inherited }: Props) {
           <Input key={level} label={levelName(level)} placeholder={inherited?.[level]} {...field(level)} />
         ))}
       </div>
-      <Input label={w.others} class="ask" placeholder="riser=east; floor=4" {...field("labels")} />
+      <Input label={w.others} class="ask" placeholder="calibration_due=2030-12-31; target_cooling=30" {...field("labels")} />
     </>
   );
 }

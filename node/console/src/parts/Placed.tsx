@@ -9,13 +9,20 @@ const w = words({
   place: ["Location", "位置"],
 });
 
-export function Placed({ around, children }: { around: readonly Step[]; children: ComponentChildren }) {
+interface Props {
+  around: readonly Step[];
+  /** Where a place leads; otherwise to its meters. */
+  to?: (selector: string) => string;
+  children: ComponentChildren;
+}
+
+export function Placed({ around, to = at.plant, children }: Props) {
   return (
     <div class="placed">
       {around.length > 0 && (
         <nav class="crumbs" aria-label={w.place}>
           {around.map(({ label, value, selector }) => (
-            <a key={label} href={at.plant(selector)}>
+            <a key={label} href={to(selector)}>
               {placeName(label, value)}
             </a>
           ))}

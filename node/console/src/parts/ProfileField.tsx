@@ -1,12 +1,19 @@
 // Chooses among the meter profiles that the node has for a protocol.
+import { useAnswer } from "../api/answer";
+import { api } from "../api/client";
 import { words } from "../language/words";
-import { type Bound, Input } from "./Field";
+import { type Bound, Select } from "./Field";
 
 const w = words({
   model: ["Model", "型号"],
+  choose: ["choose one", "请选择"],
   detected: ["auto-detected", "按应答识别"],
 });
 
 export function ProfileField({ dialect, ...bound }: Bound & { dialect: string }) {
-  return <Input label={w.model} placeholder={dialect === "modbus" ? "" : w.detected} {...bound} />;
+  const all = useAnswer((options) => api.meters.listProfiles({}, options), []).value?.profiles ?? [];
+  const names = all.filter((profile) => profile.dialect === dialect).map(({ name }) => name);
+  // The meter keeps a profile that only other nodes have.
+  const among = [...new Set([...names, bound.value])].filter(Boolean);
+  return <Select label={w.model} among={[["", dialect === "modbus" ? w.choose : w.detected], ...among]} {...bound} />;
 }

@@ -11,7 +11,7 @@ const w = words({
   more: ["More", "更多"],
   pages: ["Pages", "页面"],
 });
-const FIRST = 4;
+const FIRST = 5;
 
 export function BottomTabs({ page }: { page?: Page }) {
   const [isOpen, setOpen] = useState(false);

@@ -2,6 +2,7 @@ import "./alarms.css";
 import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { type Alarm, Alarms } from "../../api/generated/admin_pb";
+import { at } from "../../browser/places";
 import { alarmText } from "../../codes/alarms";
 import { ago, when } from "../../format/time";
 import { Act } from "../../parts/Act";
@@ -64,7 +65,7 @@ function AlarmRow({ alarm, onAsk }: { alarm: Alarm; onAsk: () => void }) {
           <>
             <br />
             <span class="small dim">
-              <Sentence text={remedy} />
+              <Sentence text={remedy} /> <FindingLink alarm={alarm} />
             </span>
           </>
         )}
@@ -96,6 +97,15 @@ function AlarmRow({ alarm, onAsk }: { alarm: Alarm; onAsk: () => void }) {
         )}
       </td>
     </tr>
+  );
+}
+
+function FindingLink({ alarm: { code, parameters } }: { alarm: Alarm }) {
+  if (!parameters.finding && code !== "findings-without-alarm") return null;
+  return (
+    <a class="link nowrap" href={parameters.finding ? at.finding(parameters.finding) : at.findings()}>
+      {parameters.finding ? w.evidence : w.findings}
+    </a>
   );
 }
 

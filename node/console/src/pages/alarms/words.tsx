@@ -32,6 +32,8 @@ export const w = words({
   silencedUntil: (when: string) => [`silenced until ${when}`, `静音至 ${when}`],
 
   // acknowledge
+  evidence: ["See the evidence", "查看依据"],
+  findings: ["See the findings", "查看诊断"],
   acknowledge: ["Acknowledge", "确认"],
   acknowledgeTitle: (number: number) => [`Acknowledge alarm ${number}?`, `处理报警 ${number}？`],
   acknowledgeText: ["Other users see that you are handling it, and a notification is sent.", "所有人都会看到由您处理，消息接收人也会收到通知。"],

@@ -46,7 +46,6 @@ export const w = words({
   last: ["Last day", "截止日"],
   which: ["Meters; empty: all", "选择热表；留空为全部"],
   progress: ["Progress", "进度"],
-  starting: ["Starting…", "正在开始…"],
   doneMeters: (done: number, total: number) => [`${number(done)} of ${counted(total, "meter")}`, `已完成 ${number(done)} / ${number(total)} 块热表`],
   doneBuildings: (done: number, total: number) => [`${number(done)} of ${counted(total, "building")}`, `已完成 ${number(done)} / ${number(total)} 栋楼`],
   cut: ["The node stopped before the end. Open the run and draft it again.", "节点在完成前停止。请打开该批次并重新计算。"],
@@ -118,7 +117,6 @@ export const w = words({
   workbook: ["Workbook with statements, charges and rows", "工作簿：账单、费用和用量明细"],
   csv: ["CSV for a billing system", "CSV，供收费系统使用"],
   charges: ["Charges", "费用"],
+  starting: ["Starting…", "正在开始…"],
   printable: ["Printable statements: open the file and print it", "可打印的账单：打开文件即可打印"],
-  received: (size: string) => [`${size} received…`, `已接收 ${size}…`],
-  saved: (name: string) => [`Saved: ${name}`, `已保存：${name}`],
 });

@@ -7,7 +7,7 @@ import { scheduleText } from "../../codes/schedules";
 import { when } from "../../format/time";
 import { Facts } from "../../parts/Facts";
 import { Changes } from "./Changes";
-import { homeFacts } from "./household";
+import { homeFacts } from "../../parts/household";
 import { w } from "./words";
 
 interface Props {
@@ -41,7 +41,7 @@ export function About({ meter, tenancy, readings, next, onChange }: Props) {
           last?.doubts.length ? [w.doubts, <span class="warn">{last.doubts.map(doubtName).join(", ")}</span>] : undefined,
         ]}
       />
-      {spec && <Changes spec={spec} facts={homeFacts(meter, tenancy)} onChange={onChange} />}
+      {spec && <Changes spec={spec} facts={homeFacts(meter.labels, tenancy)} onChange={onChange} />}
     </div>
   );
 }

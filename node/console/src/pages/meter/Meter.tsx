@@ -6,12 +6,13 @@ import { api } from "../../api/client";
 import type { Meter as MeterMessage, Reading } from "../../api/generated/admin_pb";
 import { asked } from "../../browser/address";
 import { Answered } from "../../parts/Answered";
+import { HeatSummary, TopFindings } from "../../parts/heat/Summaries";
+import { useTenancy } from "../../parts/household";
 import { About } from "./About";
 import { dueSince, newestReading } from "./calls";
 import { CommandPanel } from "./CommandPanel";
 import { Curves } from "./Curves";
 import { READINGS, example } from "./example";
-import { useTenancy } from "./household";
 import { LastAnswer } from "./LastAnswer";
 import { useReadings } from "./readings";
 import { Removed } from "./Removed";
@@ -64,7 +65,7 @@ function Known({ meter, onChange }: { meter: MeterMessage; onChange: () => void 
   const readings = useReadings(name, span === "month" ? DAYS.month : DAYS.week);
   const due = useAnswer((options) => dueSince(name, weekBegins(), options), [name], SLOTS_EVERY_MS);
   const { commands, again } = useCommands(name);
-  const tenancy = useTenancy(meter);
+  const tenancy = useTenancy(meter.labels);
   const withNewest = useWithNewest(name, readings.value);
   const known = withNewest ?? NONE;
   const changed = () => {
@@ -81,9 +82,11 @@ function Known({ meter, onChange }: { meter: MeterMessage; onChange: () => void 
       </Answered>
       <div class="pane r live meter">
         <section>
+          <TopFindings meter={name} />
           {!isLost && (
             <>
               <Curves meter={name} readings={readings.value} span={span} />
+              <HeatSummary meter={name} />
               <Slots due={due.value?.since.slots ?? NONE} readings={readings.value ?? NONE} />
               <LastAnswer meter={meter} readings={known} />
             </>

@@ -4,6 +4,7 @@ import { api } from "../../api/client";
 import type { Failure } from "../../api/failure";
 import { Trouble } from "../../parts/Blank";
 import { Head } from "../../parts/Head";
+import { HeatSummary } from "../../parts/heat/Summaries";
 import { Consumption } from "./Consumption";
 import { newestReading } from "./calls";
 import { Values } from "./Values";
@@ -24,6 +25,7 @@ export function Removed({ name, notFound }: { name: string; notFound: Failure })
     <>
       <Head title={name} answer={[w.removed, last && w.old(dayAndTime(last.readAt))].filter(Boolean).join(" ")} />
       <Values readings={last ? [last] : []} />
+      <HeatSummary meter={name} />
       <Consumption meter={name} steps={months} isOfMonths isOpen />
     </>
   );

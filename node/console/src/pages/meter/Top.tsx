@@ -14,7 +14,7 @@ import { Head } from "../../parts/Head";
 import { measured, newest } from "../../parts/measured";
 import { Placed } from "../../parts/Placed";
 import { placesAround } from "../../parts/placeNames";
-import { homeFacts, tenancyText } from "./household";
+import { homeFacts, tenancyText } from "../../parts/household";
 import { isOpen, valve, valveCommands } from "./valve";
 import { w } from "./words";
 
@@ -62,7 +62,7 @@ export function Top({ meter, tenancy, readings, commands, onSubmit }: Props) {
           {failure.text}
         </p>
       )}
-      {isAsking && <Move name={name} facts={homeFacts(meter, tenancy)} isClosed={isClosed} readings={readings ?? []} onAct={submit} onClose={() => ask(false)} />}
+      {isAsking && <Move name={name} facts={homeFacts(meter.labels, tenancy)} isClosed={isClosed} readings={readings ?? []} onAct={submit} onClose={() => ask(false)} />}
     </>
   );
 }

@@ -11,13 +11,6 @@ export const w = words({
 
   removed: ["This meter was removed. Its readings are kept, and count in bills.", "该热表已删除。其读数仍保留，并计入账单。"],
 
-  // whose it is
-  location: ["Location", "位置"],
-  nowhere: ["not given", "未填写"],
-  household: ["Household", "住户"],
-  account: (account: string) => [`account ${account}`, `户号 ${account}`],
-  vacant: ["no account", "无户号"],
-
   // values
   energy: ["Energy", "热量"],
   cooling: ["Cooling energy", "冷量"],

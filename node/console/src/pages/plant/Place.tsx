@@ -11,6 +11,7 @@ import { AddMeter } from "../../parts/AddMeter";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
 import { Head } from "../../parts/Head";
+import { HeatSummary, TopFindings } from "../../parts/heat/Summaries";
 import { Placed } from "../../parts/Placed";
 import { placeName, placesOf } from "../../parts/placeNames";
 import { placesIn } from "./calls";
@@ -55,6 +56,7 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
           <AddMeter labels={Object.fromEntries(around.map(({ label, value }) => [label, value]))} />
         </Head>
       </Placed>
+      <HeatSummary place={selector} />
       {isHouse ? (
         <House selector={selector} />
       ) : (
@@ -62,6 +64,7 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
           {(places) => <Places places={places} />}
         </Answered>
       )}
+      <TopFindings place={selector} />
       {places.value && <Week selector={selector} meters={places.value.meters} />}
       {isReading && <ReadAll selector={selector} onClose={() => read(false)} />}
     </section>

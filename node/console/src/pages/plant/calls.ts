@@ -35,23 +35,6 @@ export async function house(selector: string, options: Options): Promise<House> 
   return { meters, readings, silent: new Map(silent.meters.map((meter) => [meter.meter, meter])) };
 }
 
-/** What the meters counted on the day before, kWh, and how many they are. */
-export async function yesterday(selector: string, options: Options): Promise<{ energy: number; meters: number }> {
-  const zone = plantZone.value;
-  const today = dayNumber(now(), zone);
-  const span = { from: dayBegins(today - 1, zone), to: dayBegins(today, zone) };
-  let energy = 0;
-  const meters = new Set<number>();
-  for await (const { rows } of api.reports.bill({ ...span, selector }, options)) {
-    for (const { used, meterId } of rows) {
-      if (used === undefined) continue;
-      energy += used / 3_600_000;
-      meters.add(meterId);
-    }
-  }
-  return { energy, meters: meters.size };
-}
-
 export interface Day {
   begins: number;
   slots: LedgerGroup;

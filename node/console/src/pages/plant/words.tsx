@@ -39,12 +39,8 @@ export const w = words({
   isRead: ["read", "已抄到"],
   withPower: [", with its power in kW", "，数字为功率（kW）"],
   isNot: ["not read", "缺抄"],
-  noUnit: ["Flats", "住户"],
   silentSince: (at: string) => [`silent since ${at}`, `自 ${at} 起无应答`],
-  heat: (read: number) => [`Current heating power, ${number(read)} read`, `当前供热功率，已抄 ${number(read)} 块`],
-  supply: ["Supply", "供水"],
-  return: ["Return", "回水"],
-  yesterday: (meters: number) => [`Yesterday, ${counted(meters, "meter")}`, `昨日，${number(meters)} 块热表`],
+  drawn: (flats: number, power: string) => [`${counted(flats, "flat")}: ${power} kW now`, `${number(flats)} 户当前共 ${power} kW`],
 
   // meters
   meter: ["Meter", "热表"],

@@ -6,6 +6,7 @@ import { theStatus } from "../../api/status";
 import { at } from "../../browser/places";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
+import { HeatSummary, TopFindings } from "../../parts/heat/Summaries";
 import { Below } from "./Below";
 import { Causes } from "./Causes";
 import { Chart } from "./Chart";
@@ -38,6 +39,8 @@ function Live({ status }: { status: StatusReply }) {
   return (
     <>
       <Day status={status} past={past.value ?? undefined} isPastKnown={past.value === undefined ? !past.failure : past.value !== null} />
+      <TopFindings />
+      <HeatSummary />
       <ClusterLine status={status} />
       <Below status={status} />
     </>

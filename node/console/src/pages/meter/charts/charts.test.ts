@@ -3,7 +3,7 @@ import { ReadingSchema } from "../../../api/generated/admin_pb";
 import { message } from "../../../api/numbers";
 import { points } from "./curves";
 import { gaps } from "./gaps";
-import { scale } from "./scale";
+import { scale } from "../../../parts/scale";
 
 const reading = (slot: number, power?: number) =>
   message(ReadingSchema, {

@@ -1,0 +1,95 @@
+// How much heat went where, how well was the water cooled, and is that the weather? The same page from plant to meter.
+import "./heat.css";
+import { api } from "../../api/client";
+import type { GetHeatReply } from "../../api/generated/heat_pb";
+import { asked } from "../../browser/address";
+import { at, type Subject } from "../../browser/places";
+import { Answered } from "../../parts/Answered";
+import { Blank } from "../../parts/Blank";
+import { Head } from "../../parts/Head";
+import { Crumbs, wholePlant } from "../../parts/heat/Crumbs";
+import { HEAT } from "../../parts/heat/example";
+import { FigureRow } from "../../parts/heat/FigureRow";
+import { TopFindings } from "../../parts/heat/Summaries";
+import { CatchingUp, useAnalysed } from "../../parts/heat/useAnalysed";
+import { tenancyText, useTenancy } from "../../parts/household";
+import { placeName, placesAround, placesOf } from "../../parts/placeNames";
+import { answer, remarks } from "./answer";
+import { Charts } from "./Charts";
+import { Homes } from "./Homes";
+import { askedPeriod, Period } from "./Period";
+import { askedOffset, Places } from "./Places";
+import { Unit } from "./Unit";
+import { w } from "./words";
+
+export function Heat() {
+  const [place, meter] = [asked<string>("place", ""), asked<string>("meter", "")];
+  return <HeatOf key={`${place} ${meter}`} place={place} meter={meter} />;
+}
+
+function HeatOf({ place, meter }: Required<Subject>) {
+  const request = { selector: place, meter, offset: askedOffset(), ...askedPeriod() };
+  const heat = useAnalysed((options) => api.heat.getHeat(request, options), [JSON.stringify(request)]);
+  const labels = heat.value?.total?.place ?? {};
+  const tenancy = useTenancy(labels.household ? labels : {});
+  if (heat.value && !heat.value.analysis?.lastDay) return <NotYet heat={heat.value} />;
+  const steps = meter ? placesAround(labels) : placesOf(place);
+  const here = meter ? undefined : steps.at(-1);
+  const title = meter || (here ? placeName(here.label, here.value) : place || wholePlant());
+  return (
+    <>
+      <Crumbs around={place || meter ? steps.filter((step) => step !== here) : undefined}>
+        <Head title={title} about={tenancy && tenancyText(tenancy)} answer={heat.value && answer(heat.value)}>
+          <a class="btn" href={meter ? at.meter(meter) : at.plant(place)}>
+            {meter ? w.meterPage : w.readings}
+          </a>
+          <Unit />
+        </Head>
+      </Crumbs>
+      <Period heat={heat.value} />
+      <Answered of={heat} example={HEAT}>
+        {(heat) => <Shown heat={heat} subject={{ place, meter }} />}
+      </Answered>
+    </>
+  );
+}
+
+function Shown({ heat, subject }: { heat: GetHeatReply; subject: Subject }) {
+  const meters = subject.meter ? [] : (heat.total?.meters ?? []);
+  return (
+    <>
+      <div class="summary">
+        <FigureRow heat={heat} />
+      </div>
+      <p class="small dim heat-remarks">
+        {remarks(heat).join(" ")} {meters.length > 0 && w.meters}
+        {meters.map((meter) => (
+          <a key={meter} class="link" href={at.meter(meter)}>
+            {meter}
+          </a>
+        ))}
+      </p>
+      <CatchingUp analysis={heat.analysis} />
+      {heat.homes.length > 0 && <Homes heat={heat} />}
+      {heat.days.length > 1 && <Charts heat={heat} />}
+      <TopFindings {...subject} />
+      <Places heat={heat} />
+    </>
+  );
+}
+
+function NotYet({ heat }: { heat: GetHeatReply }) {
+  const next = (
+    <a class="btn main" href={at.billing("import")}>
+      {w.importHistory}
+    </a>
+  );
+  return (
+    <>
+      <CatchingUp analysis={heat.analysis} />
+      <Blank title={w.notYetTitle} next={next}>
+        {w.notYetText}
+      </Blank>
+    </>
+  );
+}

@@ -1,0 +1,92 @@
+// A building's homes as they lie, coloured by one figure.
+import type { GetHeatReply, HeatOfPlace } from "../../api/generated/heat_pb";
+import { asked, changed, go } from "../../browser/address";
+import { front } from "../../parts/front";
+import { decimalsFor, ENERGY, FIGURES, type Figure, figureName, shareText, shown, valueIn } from "../../parts/heat/figures";
+import { Mark, Say } from "../../parts/Mark";
+import { placeText } from "../../parts/placeNames";
+import { StairView } from "../../parts/StairView";
+import { limitsOf, SHADES, shadeOf } from "./shades";
+import { w } from "./words";
+
+interface Colouring {
+  figure: Figure;
+  unit: string;
+  limits: number[];
+  decimals: number;
+}
+
+function colouringOf({ homes, unit: energyUnit }: GetHeatReply): Colouring {
+  // Homes differ in size, so they are compared per square metre where that is known.
+  const usual = homes.some((home) => home.figures?.kwhPerM2 !== undefined) ? "area" : ENERGY.key;
+  const figure = FIGURES.find(({ key }) => key === asked("colour", usual)) ?? ENERGY;
+  const limits = limitsOf(homes.flatMap((home) => valueIn(home.figures, figure) ?? []));
+  const unit = figure.unit || energyUnit;
+  return { figure, unit, limits, decimals: decimalsFor(unit, limits.length > 0 ? limits : [valueIn(homes[0]?.figures, figure)]) };
+}
+
+export function Homes({ heat }: { heat: GetHeatReply }) {
+  const colouring = colouringOf(heat);
+  const { stairs, others } = front(heat.homes, (home) => home.place);
+  return (
+    <div class="sec heat-homes live">
+      <div class="between">
+        <h2 class="h2">{w.homes}</h2>
+        <label class="row small dim nowrap">
+          {w.colourBy}
+          <select class="in" name="colour" value={colouring.figure.key} onChange={(event) => go(changed({ colour: event.currentTarget.value }), true)}>
+            {FIGURES.map((figure) => (
+              <option key={figure.key} value={figure.key}>
+                {figureName(figure)}
+              </option>
+            ))}
+          </select>
+        </label>
+      </div>
+      <div class="front">
+        {stairs.map((stair) => (
+          <StairView key={stair.unit} stair={stair}>
+            {({ of: home, name }) => <Home key={home.selector} home={home} name={name} colouring={colouring} />}
+          </StairView>
+        ))}
+      </div>
+      <div class="loose">
+        {others.map((home) => (
+          <Home key={home.selector} home={home} name={[home.place.unit, home.name].filter(Boolean).join("-")} colouring={colouring} />
+        ))}
+      </div>
+      <Legend {...colouring} />
+    </div>
+  );
+}
+
+function Home({ home, name, colouring: { figure, limits, decimals } }: { home: HeatOfPlace; name: string; colouring: Colouring }) {
+  const value = valueIn(home.figures, figure);
+  const share = (value !== undefined && home.figures && figure.estimated?.(home.figures)) || 0;
+  const title = [placeText(home.place, 2), share > 0 && w.shareOf(shareText(share)), home.openFindings > 0 && w.withFinding].filter(Boolean).join(" · ");
+  return (
+    <a class={`home ${value === undefined ? "" : `shade-${shadeOf(value, limits, figure.isLowBad)}`}`} href={changed({ place: home.selector })} title={title}>
+      <span class="say">
+        {name}
+        {home.openFindings > 0 && <Mark kind="late" />}
+      </span>
+      <b>
+        {share > 0 && "≈ "}
+        {shown(value, decimals)}
+      </b>
+    </a>
+  );
+}
+
+function Legend({ figure, unit, limits, decimals }: Colouring) {
+  const shades = Array.from({ length: limits.length > 0 ? SHADES : 0 }, (_, index) => (figure.isLowBad ? SHADES - 1 - index : index));
+  return (
+    <div class="legend">
+      <span class="ramp">
+        {shades.map((shade, index) => [<i key={shade} class={`shade-${shade}`} />, index < limits.length && shown(limits[index], decimals)])} {unit}
+      </span>
+      <Say kind="late">{w.withFinding}</Say>
+      <span>≈ {w.partlyEstimated}</span>
+    </div>
+  );
+}

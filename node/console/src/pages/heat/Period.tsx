@@ -1,0 +1,53 @@
+// The period stands in the address: ?days=7 up to the last analysed day, or ?from=2026-11-01&to=2026-11-30 with both days.
+import type { GetHeatReply } from "../../api/generated/heat_pb";
+import { plantZone } from "../../api/plant";
+import { now } from "../../api/status";
+import { asked, changed, go } from "../../browser/address";
+import { dayAfter, dayBefore, lastMonth } from "../../format/days";
+import { w } from "./words";
+
+type Asked = Partial<Record<"days" | "from" | "to", string>>;
+
+const NAMES = ["days", "from", "to"] as const;
+
+export function askedPeriod(): { days: number; from: string; to: string } {
+  const [days = "", from = "", last = ""] = NAMES.map((name) => asked<string>(name, ""));
+  return { days: /^\d{1,4}$/.test(days) ? Number(days) : 0, from, to: dayAfter(last) };
+}
+
+const linkTo = ({ days, from, to }: Asked): string => changed({ days, from, to });
+
+export function Period({ heat }: { heat?: GetHeatReply }) {
+  const month = lastMonth(now(), plantZone.value);
+  const presets: [string, Asked][] = [
+    [w.day, { days: "1" }],
+    [w.week, { days: "7" }],
+    [w.month, {}],
+    [w.lastMonth, { from: month.first, to: month.last }],
+    [w.year, { days: "365" }],
+  ];
+  const days = { from: asked("from", heat?.from ?? ""), to: asked("to", dayBefore(heat?.to ?? "")) };
+  const day = (name: "from" | "to", label: string) => (
+    <input
+      class="in"
+      type="date"
+      aria-label={label}
+      value={days[name]}
+      onChange={({ currentTarget: { value } }) => value && go(linkTo({ ...days, [name]: value }), true)}
+    />
+  );
+  return (
+    <div class="row wrap heat-period">
+      <nav class="seg" aria-label={w.period}>
+        {presets.map(([text, preset]) => (
+          <a key={text} href={linkTo(preset)} aria-current={NAMES.every((name) => asked(name, "") === (preset[name] ?? "")) ? "true" : undefined}>
+            {text}
+          </a>
+        ))}
+      </nav>
+      <div class="row">
+        {day("from", w.first)}–{day("to", w.last)}
+      </div>
+    </div>
+  );
+}

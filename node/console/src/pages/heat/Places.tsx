@@ -1,0 +1,137 @@
+// The places within, or a building's homes, beside each other. A heading sorts by its column, the worst first.
+import { useState } from "preact/hooks";
+import type { GetHeatReply, HeatOfPlace } from "../../api/generated/heat_pb";
+import { asked, changed } from "../../browser/address";
+import { number } from "../../format/number";
+import { changeText, decimalsFor, ENERGY, FIGURES, figureName, shareText, shown, valueIn } from "../../parts/heat/figures";
+import { Say } from "../../parts/Mark";
+import { placeName, placeText } from "../../parts/placeNames";
+import { w } from "./words";
+
+const SHOWN_FIRST = 50;
+/** The cluster gives no more at once. */
+const PAGE = 1_000;
+/** What a narrow table leaves out. */
+const NARROW: Readonly<Record<string, string>> = { power: "from-850", volume: "from-850", supply: "from-770", return: "from-600", area: "from-600" };
+
+export const askedOffset = (): number => Number(/^\d{1,7}$/.exec(asked("offset", ""))?.[0] ?? 0);
+
+interface Column {
+  key: string;
+  name: string;
+  unit?: string;
+  look?: string;
+  value: (place: HeatOfPlace) => number | undefined;
+  text: (value: number) => string;
+  isLowBad?: boolean;
+}
+
+function columnsOf(places: readonly HeatOfPlace[], energyUnit: string): Column[] {
+  const figures = FIGURES.map((figure): Column => {
+    const [unit, value] = [figure.unit || energyUnit, (place: HeatOfPlace) => valueIn(place.figures, figure)];
+    const decimals = decimalsFor(unit, places.map(value));
+    return { key: figure.key, name: figureName(figure), unit, look: NARROW[figure.key], value, text: (it) => shown(it, decimals), isLowBad: figure.isLowBad };
+  });
+  const change = { key: "change", name: w.change, look: "from-600", value: (place: HeatOfPlace) => place.change, text: changeText };
+  const share = { key: "estimated", name: w.share, look: "from-600", value: estimatedShare, text: shareText };
+  return [...figures.toSpliced(1, 0, change), share];
+}
+
+const estimatedShare = ({ figures }: HeatOfPlace) => (figures?.days ? Math.max(figures.estimatedShare, figures.estimatedVolumeShare) : undefined);
+
+/** Places without the figure come last. */
+function sorted(places: readonly HeatOfPlace[], by?: Pick<Column, "value" | "isLowBad">): readonly HeatOfPlace[] {
+  if (!by) return places;
+  const rank = (place: HeatOfPlace) => (by.isLowBad ? 1 : -1) * (by.value(place) ?? (by.isLowBad ? Number.MAX_VALUE : -Number.MAX_VALUE));
+  return places.toSorted((a, b) => rank(a) - rank(b));
+}
+
+export function Places({ heat }: { heat: GetHeatReply }) {
+  const [isWhole, showAll] = useState(false);
+  const areHomes = heat.homes.length > 0;
+  const places = areHomes ? heat.homes : heat.places;
+  if (places.length === 0) return null;
+  const columns = columnsOf(places, heat.unit);
+  const findings = { key: "findings", value: (place: HeatOfPlace) => place.openFindings };
+  const by = [...columns, findings].find(({ key }) => key === asked("by", ""));
+  const rows = sorted(places, by);
+  const most = Math.max(...places.map((place) => place.figures?.energy ?? 0));
+  return (
+    <div class="sec scroll live">
+      <h2 class="h2">{w.within}</h2>
+      <table class="tbl heat-places" data-list>
+        <thead>
+          <tr>
+            <Heading name={w.place} isSorted={!by} isLowBad />
+            {columns.map(({ key, ...column }) => (
+              <Heading key={key} by={key} {...column} isSorted={by?.key === key} />
+            ))}
+            <Heading by={findings.key} name={w.findings} isSorted={by === findings} />
+          </tr>
+        </thead>
+        <tbody>
+          {(isWhole ? rows : rows.slice(0, SHOWN_FIRST)).map((place) => (
+            <Row key={place.selector} place={place} name={areHomes && place.place.unit ? placeText(place.place, 2) : undefined} columns={columns} most={most} />
+          ))}
+        </tbody>
+      </table>
+      {!isWhole && rows.length > SHOWN_FIRST && (
+        <button type="button" class="btn bare more" onClick={() => showAll(true)}>
+          {w.showAll(rows.length)}
+        </button>
+      )}
+      {!areHomes && heat.placesTotal > places.length && <Pages count={places.length} total={heat.placesTotal} />}
+    </div>
+  );
+}
+
+function Heading({ by, name, unit, look = "", isSorted, isLowBad }: Partial<Column> & { by?: string; isSorted: boolean }) {
+  return (
+    <th class={by && `num ${look}`} aria-sort={isSorted ? (isLowBad ? "ascending" : "descending") : undefined}>
+      <a href={changed({ by })}>
+        {name} {unit && <span class="unit">{unit}</span>}
+      </a>
+    </th>
+  );
+}
+
+function Row({ place, name, columns, most }: { place: HeatOfPlace; name?: string; columns: readonly Column[]; most: number }) {
+  const href = changed({ place: place.selector, offset: undefined });
+  const isEstimated = Boolean(estimatedShare(place));
+  return (
+    <tr data-href={href}>
+      <td>
+        <a class="med" href={href}>
+          {name ?? placeName(place.label, place.name)}
+        </a>
+      </td>
+      {columns.map(({ key, look = "", value, text }) => {
+        const known = value(place);
+        return (
+          <td key={key} class={`num nowrap ${look} ${key === "estimated" ? (isEstimated ? "info" : "faint") : ""}`}>
+            {key === ENERGY.key && <i class="share from-850" style={{ "--v": `${most > 0 ? (100 * (known ?? 0)) / most : 0}%` }} />}
+            {key === ENERGY.key && isEstimated && <span class="on-phone">≈ </span>}
+            {known === undefined ? "–" : text(known)}
+          </td>
+        );
+      })}
+      <td class="num">{place.openFindings > 0 && <Say kind="late">{number(place.openFindings)}</Say>}</td>
+    </tr>
+  );
+}
+
+function Pages({ count, total }: { count: number; total: number }) {
+  const offset = askedOffset();
+  const link = (to: number, text: string) => (
+    <a class="btn" href={changed({ offset: to > 0 ? String(to) : undefined })}>
+      {text}
+    </a>
+  );
+  return (
+    <p class="row wrap small more">
+      <span class="dim">{w.page(offset + 1, offset + count, total)}</span>
+      {offset > 0 && link(offset - PAGE, w.previousPage)}
+      {offset + count < total && link(offset + count, w.nextPage)}
+    </p>
+  );
+}

@@ -1,0 +1,62 @@
+// The figures of a place or meter, each with that of the period before and its estimated share.
+import "./heat.css";
+import type { GetHeatReply } from "../../api/generated/heat_pb";
+import { decimalsFor, ENERGY, FIGURES, type Figure, figureName, shareText, shown, valueIn } from "./figures";
+import { changeText } from "./figures";
+import { w } from "./words";
+
+export function FigureRow({ heat }: { heat: GetHeatReply }) {
+  return (
+    <dl class="figures live">
+      {FIGURES.map((figure) => (
+        <OfHeat key={figure.key} figure={figure} heat={heat} />
+      ))}
+      {heat.outdoorCelsius !== undefined && <Cell name={w.outdoor} unit="°C" value={heat.outdoorCelsius} before={heat.previousOutdoorCelsius} basis={w.mean} />}
+    </dl>
+  );
+}
+
+function OfHeat({ figure, heat: { total, unit } }: { figure: Figure; heat: GetHeatReply }) {
+  const value = valueIn(total?.figures, figure);
+  const share = total?.figures && figure.estimated?.(total.figures);
+  const known = share === undefined ? w.byFlow : share > 0 ? w.estimated(shareText(share)) : w.measured;
+  return (
+    <Cell
+      name={figureName(figure)}
+      unit={figure.unit || unit}
+      value={value}
+      before={valueIn(total?.previous, figure)}
+      change={figure === ENERGY ? total?.change : undefined}
+      basis={value !== undefined ? known : figure.key === "area" ? w.noArea : ""}
+      isEstimated={Boolean(share) && value !== undefined}
+    />
+  );
+}
+
+interface CellProps {
+  name: string;
+  unit: string;
+  value?: number;
+  before?: number;
+  change?: number;
+  /** What it rests on. */
+  basis: string;
+  isEstimated?: boolean;
+}
+
+function Cell({ name, unit, value, before, change, basis, isEstimated }: CellProps) {
+  const decimals = decimalsFor(unit, [value, before]);
+  return (
+    <div>
+      <dt>{name}</dt>
+      <dd class="value">
+        {shown(value, decimals)}
+        <span class="u">{unit}</span>
+      </dd>
+      <dd class="dim">
+        {w.before(shown(before, decimals))} {change !== undefined && <b>{changeText(change)}</b>}
+      </dd>
+      <dd class={isEstimated ? "info" : "faint"}>{basis}</dd>
+    </div>
+  );
+}

@@ -1,0 +1,41 @@
+// Who lives at a place today.
+import { useAnswer } from "../api/answer";
+import { api } from "../api/client";
+import type { Tenancy } from "../api/generated/billing_pb";
+import { plantZone } from "../api/plant";
+import { now } from "../api/status";
+import { dayOf } from "../format/days";
+import { decimal } from "../format/number";
+import { words } from "../language/words";
+import type { Fact } from "./Facts";
+import { LEVELS, placesAround, placeText } from "./placeNames";
+
+type Labels = Readonly<Record<string, string>>;
+
+const w = words({
+  location: ["Location", "位置"],
+  nowhere: ["not given", "未填写"],
+  household: ["Household", "住户"],
+  account: (account: string) => [`account ${account}`, `户号 ${account}`],
+  vacant: ["no account", "无户号"],
+});
+
+/** The entry for exactly this place. There is none without a database, which is no reason to fail a page. */
+export function useTenancy(labels: Labels): Tenancy | undefined {
+  const selector = placesAround(labels).at(-1)?.selector;
+  const found = useAnswer(async (options) => (selector ? (await api.billing.listHouseholds({ selector }, options)).households : []), [selector]);
+  const household = found.value?.find(({ place }) => LEVELS.every((level) => (place[level] ?? "") === (labels[level] ?? "")));
+  const today = dayOf(now(), plantZone.value);
+  return household?.tenancies.find(({ from, to }) => from <= today && (!to || today < to));
+}
+
+/** "Wang Fang · account 10401 · 86.5 m²" */
+export function tenancyText({ name, account, area }: Tenancy): string {
+  return [name, account ? w.account(account) : !name && w.vacant, area && `${decimal(area)} m²`].filter(Boolean).join(" · ");
+}
+
+/** Who is affected. */
+export const homeFacts = (labels: Labels, tenancy?: Tenancy): (Fact | undefined)[] => [
+  [w.location, placeText(labels) || w.nowhere],
+  tenancy && [w.household, tenancyText(tenancy)],
+];
