@@ -7,7 +7,7 @@ import { energyUnit } from "../../api/plant";
 import { at } from "../../browser/places";
 import { findingText, kindName } from "../../codes/findings";
 import { decimal } from "../../format/number";
-import { dayAndTime, dayText } from "../../format/time";
+import { dayText, when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Ask } from "../../parts/Ask";
@@ -17,7 +17,7 @@ import { Head } from "../../parts/Head";
 import { FINDINGS } from "../../parts/heat/example";
 import { FindingState } from "../../parts/heat/FindingTable";
 import { decimalsFor, shown } from "../../parts/heat/figures";
-import { homeFacts, useTenancy } from "../../parts/household";
+import { tenancyText, useTenancy } from "../../parts/household";
 import { placesAround, placeText } from "../../parts/placeNames";
 import { Evidence } from "./Evidence";
 import { w } from "./words";
@@ -102,7 +102,9 @@ function Where({ finding: { labels, meter, line, kind } }: { finding: Finding })
   return (
     <div class="panel">
       <h2 class="h2">{w.where}</h2>
-      <Facts of={[...homeFacts(labels, tenancy), [w.meter, link(at.meter(meter), meter)], line ? [w.line, link(at.line(line), line)] : undefined]} />
+      <Facts
+        of={[tenancy && [w.household, tenancyText(tenancy)], [w.meter, link(at.meter(meter), meter)], line ? [w.line, link(at.line(line), line)] : undefined]}
+      />
       <div class="row wrap acts">
         <a class="btn" href={at.heat({ meter })}>
           {w.heat}
@@ -125,9 +127,9 @@ function Progress({ finding }: { finding: Finding }) {
       <Facts
         of={[
           [w.state, <FindingState key="state" finding={finding} />],
-          [w.found, dayAndTime(openedAt)],
+          [w.found, when(openedAt)],
           alarm && [w.alarm, link(at.alarms(), String(alarm.number))],
-          alarm?.acknowledgedAt ? [w.acknowledged, dayAndTime(alarm.acknowledgedAt)] : undefined,
+          alarm?.acknowledgedAt ? [w.acknowledged, when(alarm.acknowledgedAt)] : undefined,
           alarm?.note ? [w.note, alarm.note] : undefined,
         ]}
       />

@@ -1,10 +1,9 @@
 // What should be fixed first? Findings by their cost, or one of them.
 import "./findings.css";
 import { useState } from "preact/hooks";
-import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import type { ListFindingsReply } from "../../api/generated/heat_pb";
-import { asked, changed, go } from "../../browser/address";
+import { asked, changed } from "../../browser/address";
 import { kindName } from "../../codes/findings";
 import { number } from "../../format/number";
 import { dayText } from "../../format/time";
@@ -16,6 +15,7 @@ import { Crumbs } from "../../parts/heat/Crumbs";
 import { FINDINGS } from "../../parts/heat/example";
 import { FindingTable } from "../../parts/heat/FindingTable";
 import { CatchingUp, useAnalysed } from "../../parts/heat/useAnalysed";
+import { Within } from "../../parts/heat/Within";
 import { placeName, placesOf } from "../../parts/placeNames";
 import { FindingPage } from "./FindingPage";
 import { WorkList } from "./WorkList";
@@ -45,7 +45,7 @@ function List() {
     <>
       <Crumbs around={subject ? steps.slice(0, -1) : undefined}>
         <Head title={subject ? w.titleAt(subject) : w.title} answer={found.value && answer(found.value, filter.state)}>
-          {!filter.meter && <Narrow key={filter.selector} within={filter.selector} />}
+          {!filter.meter && <Within key={filter.selector} place={filter.selector} />}
           <Choice name="state" label={w.state} chosen={filter.state} among={states} />
           <WorkList filter={filter} count={found.value?.total ?? 0} />
         </Head>
@@ -66,22 +66,6 @@ function List() {
 function answer({ total, analysis }: ListFindingsReply, state: string): string {
   if (total === 0) return "";
   return state === "open" ? w.open(total, dayText(analysis?.lastDay ?? "")) : w.closed(total);
-}
-
-/** The places directly within, to go down to. */
-function Narrow({ within }: { within: string }) {
-  const { label = "", places = [] } = useAnswer((options) => api.meters.listPlaces({ within }, options), []).value ?? {};
-  if (places.length === 0) return null;
-  return (
-    <select class="in findings-place" aria-label={w.narrow} onChange={(event) => go(changed({ place: event.currentTarget.value }))}>
-      <option value={within}>{w.narrow}</option>
-      {places.map(({ name, selector }) => (
-        <option key={selector} value={selector}>
-          {placeName(label, name)}
-        </option>
-      ))}
-    </select>
-  );
 }
 
 function Kinds({ kinds, chosen }: { kinds: Readonly<Record<string, number>>; chosen: string }) {

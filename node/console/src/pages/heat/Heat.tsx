@@ -9,6 +9,7 @@ import { Blank } from "../../parts/Blank";
 import { Head } from "../../parts/Head";
 import { Crumbs, wholePlant } from "../../parts/heat/Crumbs";
 import { HEAT } from "../../parts/heat/example";
+import { Within } from "../../parts/heat/Within";
 import { FigureRow } from "../../parts/heat/FigureRow";
 import { TopFindings } from "../../parts/heat/Summaries";
 import { CatchingUp, useAnalysed } from "../../parts/heat/useAnalysed";
@@ -40,6 +41,7 @@ function HeatOf({ place, meter }: Required<Subject>) {
     <>
       <Crumbs around={place || meter ? steps.filter((step) => step !== here) : undefined}>
         <Head title={title} about={tenancy && tenancyText(tenancy)} answer={heat.value && answer(heat.value)}>
+          {!meter && <Within place={place} />}
           <a class="btn" href={meter ? at.meter(meter) : at.plant(place)}>
             {meter ? w.meterPage : w.readings}
           </a>
@@ -72,8 +74,9 @@ function Shown({ heat, subject }: { heat: GetHeatReply; subject: Subject }) {
       <CatchingUp analysis={heat.analysis} />
       {heat.homes.length > 0 && <Homes heat={heat} />}
       {heat.days.length > 1 && <Charts heat={heat} />}
+      {heat.homes.length === 0 && <Places heat={heat} />}
       <TopFindings {...subject} />
-      <Places heat={heat} />
+      {heat.homes.length > 0 && <Places heat={heat} />}
     </>
   );
 }

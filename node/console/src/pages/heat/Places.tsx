@@ -32,9 +32,9 @@ function columnsOf(places: readonly HeatOfPlace[], energyUnit: string): Column[]
     const decimals = decimalsFor(unit, places.map(value));
     return { key: figure.key, name: figureName(figure), unit, look: NARROW[figure.key], value, text: (it) => shown(it, decimals), isLowBad: figure.isLowBad };
   });
-  const change = { key: "change", name: w.change, look: "from-600", value: (place: HeatOfPlace) => place.change, text: changeText };
+  const change = { key: "change", name: w.change, unit: w.ofPower, look: "from-600", value: (place: HeatOfPlace) => place.change, text: changeText };
   const share = { key: "estimated", name: w.share, look: "from-600", value: estimatedShare, text: shareText };
-  return [...figures.toSpliced(1, 0, change), share];
+  return [...figures.toSpliced(2, 0, change), share].filter(({ value }) => places.some((place) => value(place) !== undefined));
 }
 
 const estimatedShare = ({ figures }: HeatOfPlace) => (figures?.days ? Math.max(figures.estimatedShare, figures.estimatedVolumeShare) : undefined);

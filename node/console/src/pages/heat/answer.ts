@@ -29,6 +29,7 @@ export function remarks({ total, days, previousDays, below, unit }: GetHeatReply
   const all = [
     figures?.days && figures.days < days.length && w.partly(figures.days, days.length),
     previous?.days && previous.days < previousDays.length && w.partlyBefore(previous.days, previousDays.length),
+    previous?.days === previousDays.length && previous.days !== days.length && w.longer(previous.days),
     figures?.energy !== undefined && below?.energy !== undefined && w.balance(amount(figures.energy, unit), amount(below.energy, unit)),
   ];
   return all.filter((remark) => typeof remark === "string");

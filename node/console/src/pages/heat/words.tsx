@@ -18,7 +18,8 @@ export const w = words({
     `Of the period before, only ${number(days)} of ${counted(of, "day")} have a figure.`,
     `上期 ${number(of)} 天中只有 ${number(days)} 天有数据。`,
   ],
-  balance: (main: string, below: string) => [`The main meters count ${main}, and the places below them ${below}.`, `总表计量 ${main}，其下各处合计 ${below}。`],
+  longer: (days: number) => [`The period before has ${counted(days, "day")}.`, `上期为 ${number(days)} 天。`],
+  balance: (main: string, below: string) => [`Main meters count ${main}, and the meters below them ${below}.`, `总表计量 ${main}，其下各处合计 ${below}。`],
   meters: ["Meters here:", "此处的热表："],
 
   // empty
@@ -81,6 +82,7 @@ export const w = words({
   within: ["Comparison", "对比"],
   place: ["Location", "位置"],
   change: ["Change", "环比"],
+  ofPower: ["per day", "日均"],
   share: ["Estimated", "估算占比"],
   findings: ["Findings", "诊断"],
   showAll: (n: number) => [`Show all ${number(n)}`, `显示全部 ${number(n)} 项`],

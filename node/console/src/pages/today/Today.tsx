@@ -39,9 +39,9 @@ function Live({ status }: { status: StatusReply }) {
   return (
     <>
       <Day status={status} past={past.value ?? undefined} isPastKnown={past.value === undefined ? !past.failure : past.value !== null} />
+      <ClusterLine status={status} />
       <TopFindings />
       <HeatSummary />
-      <ClusterLine status={status} />
       <Below status={status} />
     </>
   );

@@ -32,10 +32,11 @@ interface Props {
   marked?: { first: string; last: string; text: string };
 }
 
-/** Room for the labels of the scale, above the grid, and for a day's name. */
+/** Room for the labels of the scale, above the grid, for a day's name and for that of marked days. */
 export const LEFT = 60;
 export const TOP = 10;
 const DAY_NAME = 76;
+const MARK_NAME = 100;
 const LINE_GAP = 36;
 
 const isKnown = (value?: number): value is number => value !== undefined;
@@ -84,10 +85,10 @@ export function Caption({ title, unit, series }: { title: string; unit: string; 
 export function valueAxis(values: readonly number[], fromZero: boolean, width: number, bottom: number) {
   const lines = gridLines(values, fromZero, Math.max(3, Math.floor(bottom / LINE_GAP)));
   const [least, most] = [lines[0]!, lines.at(-1)!];
-  const y = (value: number) => Math.round(bottom - ((bottom - TOP) * (value - least)) / (most - least));
+  const y = (value: number) => bottom - ((bottom - TOP) * (value - least)) / (most - least);
   const grid = lines.map((value) => (
     <g key={value}>
-      <path class={value === 0 ? "ax0" : "ax"} d={`M${LEFT} ${y(value)}.5H${width}`} />
+      <path class={value === 0 ? "ax0" : "ax"} d={`M${LEFT} ${Math.round(y(value))}.5H${width}`} />
       <text x={LEFT - 8} y={y(value) + 4} text-anchor="end">
         {number(value, decimalsOf(lines, 5))}
       </text>
@@ -111,7 +112,7 @@ function Drawn({ plot, width, days, marked, pointed }: Omit<Props, "plots"> & { 
     <>
       {from >= 0 && to > from && <rect class="marked" x={x(from)} width={x(to) - x(from)} y={TOP} height={bottom - TOP} />}
       {from >= 0 && to > from && (
-        <text class="marked-text" x={x(to)} y={TOP - 5} text-anchor="end">
+        <text class="marked-text" x={Math.min(x(from), width - MARK_NAME)} y={TOP - 5}>
           {marked?.text}
         </text>
       )}

@@ -1,7 +1,7 @@
 // The figures of a place or meter, each with that of the period before and its estimated share.
 import "./heat.css";
 import type { GetHeatReply } from "../../api/generated/heat_pb";
-import { decimalsFor, ENERGY, FIGURES, type Figure, figureName, shareText, shown, valueIn } from "./figures";
+import { decimalsFor, FIGURES, type Figure, figureName, shareText, shown, valueIn } from "./figures";
 import { changeText } from "./figures";
 import { w } from "./words";
 
@@ -26,7 +26,8 @@ function OfHeat({ figure, heat: { total, unit } }: { figure: Figure; heat: GetHe
       unit={figure.unit || unit}
       value={value}
       before={valueIn(total?.previous, figure)}
-      change={figure === ENERGY ? total?.change : undefined}
+      // The change is that of the energy per day, and periods differ in length.
+      change={figure.key === "power" ? total?.change : undefined}
       basis={value !== undefined ? known : figure.key === "area" ? w.noArea : ""}
       isEstimated={Boolean(share) && value !== undefined}
     />
@@ -54,7 +55,7 @@ function Cell({ name, unit, value, before, change, basis, isEstimated }: CellPro
         <span class="u">{unit}</span>
       </dd>
       <dd class="dim">
-        {w.before(shown(before, decimals))} {change !== undefined && <b>{changeText(change)}</b>}
+        {before !== undefined && w.before(shown(before, decimals))} {change !== undefined && <b>{changeText(change)}</b>}
       </dd>
       <dd class={isEstimated ? "info" : "faint"}>{basis}</dd>
     </div>

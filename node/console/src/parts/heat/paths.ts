@@ -9,16 +9,16 @@ const fixed = (value: number): number => Number(value.toFixed(1));
 export function barsPath(values: Values, x: Scale, y: Scale): string {
   const step = x(1) - x(0);
   const width = fixed(Math.min(BAR_WIDTH_MAX, step > 4 ? 0.76 * step : step));
-  const bar = (value: number, day: number) => `M${fixed(x(day + 0.5) - width / 2)} ${y(0)}v${y(value) - y(0) || -1}h${width}V${y(0)}z`;
+  const bar = (value: number, day: number) => `M${fixed(x(day + 0.5) - width / 2)} ${y(0)}v${Math.round(y(value) - y(0)) || -1}h${width}V${y(0)}z`;
   return values.map((value, day) => (value === undefined ? "" : bar(value, day))).join("");
 }
 
 /** A day between two gaps is a short dash. */
 export function linePath(values: Values, x: Scale, y: Scale): string {
   const point = (value: number, day: number) => {
-    const middle = fixed(x(day + 0.5));
-    if (values[day - 1] !== undefined) return `L${middle} ${y(value)}`;
-    return values[day + 1] === undefined ? `M${middle - 2} ${y(value)}h4` : `M${middle} ${y(value)}`;
+    const [middle, top] = [fixed(x(day + 0.5)), fixed(y(value))];
+    if (values[day - 1] !== undefined) return `L${middle} ${top}`;
+    return values[day + 1] === undefined ? `M${middle - 2} ${top}h4` : `M${middle} ${top}`;
   };
   return values.map((value, day) => (value === undefined ? "" : point(value, day))).join("");
 }

@@ -1,0 +1,20 @@
+// Leads to the same page for one of the places directly within.
+import { useAnswer } from "../../api/answer";
+import { api } from "../../api/client";
+import { changed, go } from "../../browser/address";
+import { levelName, placeName } from "../placeNames";
+
+export function Within({ place }: { place: string }) {
+  const { label = "", places = [] } = useAnswer((options) => api.meters.listPlaces({ within: place }, options), []).value ?? {};
+  if (places.length === 0) return null;
+  return (
+    <select class="in within" aria-label={levelName(label)} onChange={(event) => go(changed({ place: event.currentTarget.value, offset: undefined }))}>
+      <option value={place}>{levelName(label)}…</option>
+      {places.map(({ name, selector }) => (
+        <option key={selector} value={selector}>
+          {placeName(label, name)}
+        </option>
+      ))}
+    </select>
+  );
+}
