@@ -22,6 +22,7 @@ mod export;
 mod feature_level;
 mod field;
 mod harness;
+mod heat;
 mod interop;
 mod libreoffice;
 mod line_tools;

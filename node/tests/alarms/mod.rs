@@ -1,7 +1,7 @@
 //! Alarms of real clusters, told to real receivers.
 
 mod chat;
-mod receivers;
+pub mod receivers;
 mod refusals;
 
 use std::collections::BTreeSet;

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use billing::{Counter, Days, Place};
+use billing::{BUILDING, Counter, Days, Place};
 use heat::{DaySummary, Sample, Used};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
@@ -37,13 +37,24 @@ struct MeterDays<'a> {
     stored: BTreeMap<usize, HeatDay>,
 }
 
-/// What a batch of meters has changed.
+/// Meters that are analysed together.
+struct Batch<'a> {
+    requests: &'a Requests,
+    ids: Vec<u64>,
+    /// The first day that was requested, and the first one that is compared.
+    from: Date,
+    compared_from: Date,
+    /// Where the meters were known to be.
+    known: BTreeSet<Member>,
+    /// Where they turn out to have days, or are now.
+    found: BTreeSet<Member>,
+}
+
+/// Days that differ from what is stored.
 #[derive(Default)]
-struct Outcome {
-    /// Where each meter has days, or is now.
-    members: BTreeSet<Member>,
-    /// The first day of each meter that has changed.
-    changed: BTreeMap<u64, Date>,
+struct Changes {
+    written: Vec<HeatDay>,
+    removed: Vec<HeatDay>,
 }
 
 impl Analysis<'_> {
@@ -55,7 +66,7 @@ impl Analysis<'_> {
         for meters in [lately, long_ago] {
             let Some(from) = meters.values().copied().min() else { continue };
             self.reach_back_to(from).await?;
-            next.extend(self.summarise(requests, &Vec::from_iter(meters.into_keys()), from).await?);
+            next.extend(self.summarise(requests, meters.into_keys().collect(), from).await?);
         }
         Ok(next)
     }
@@ -71,83 +82,91 @@ impl Analysis<'_> {
         self.store.commit().await
     }
 
-    async fn summarise(&mut self, requests: &Requests, ids: &[u64], from: Date) -> Result<Vec<Request>, DatabaseError> {
-        let analysed = self.days.requested;
-        let period = Days { from: from.saturating_sub(COMPARED_DAYS.days()).max(analysed.from), to: analysed.to };
-        let known: BTreeSet<Member> = self.store.members(Members::OfMeters(ids)).await?.into_iter().collect();
-        let mut outcome = Outcome::default();
-        for slice in slices(period, SLICE_DAYS) {
-            self.summarise_slice(requests, ids, (slice, from), &known, &mut outcome).await?;
-        }
-        let mut next = Vec::new();
-        for place in known.union(&outcome.members).map(|member| &member.place).collect::<BTreeSet<_>>() {
-            // Not only from the first change: an interrupted leader may have stored earlier ones.
-            next.extend([Request::sums(place, Some(period.from)), Request::findings(place)]);
-        }
-        let further = period.from.saturating_sub(FURTHER_DAYS.days()).max(analysed.from);
-        let reach_further = outcome.changed.iter().filter(|(_, day)| **day == period.from && **day > analysed.from);
-        next.extend(reach_further.map(|(meter, _)| Request::meter(*meter, Some(further))));
-        self.forget_former(requests, &Vec::from_iter(known.difference(&outcome.members)), period.from).await?;
-        Ok(next)
-    }
-
-    /// Their places may go with them, so that no later step finds the way up from there.
-    async fn forget_former(
+    async fn summarise(
         &mut self,
         requests: &Requests,
-        former: &[&Member],
+        ids: Vec<u64>,
         from: Date,
-    ) -> Result<(), DatabaseError> {
-        if !former.is_empty() && self.store.begin_results(requests).await? {
-            let above = former.iter().flat_map(|member| member.place.lineage());
-            self.store.request_analysis(above.map(|place| Request::sums(&place, Some(from))).collect()).await?;
-            self.store.remove_members_without_days(former).await?;
+    ) -> Result<Vec<Request>, DatabaseError> {
+        let compared_from = from.saturating_sub(COMPARED_DAYS.days()).max(self.days.requested.from);
+        let known = self.store.members(Members::OfMeters(&ids)).await?.into_iter().collect();
+        let mut batch = Batch { requests, ids, from, compared_from, known, found: BTreeSet::new() };
+        for slice in slices(Days { from: compared_from, ..self.days.requested }, SLICE_DAYS) {
+            self.summarise_slice(&mut batch, slice).await?;
+        }
+        self.forget_former(&batch).await?;
+        // Not only what has changed: an interrupted leader may have stored more.
+        let places: BTreeSet<_> = batch.known.union(&batch.found).map(|member| member.place.top(BUILDING)).collect();
+        Ok(places
+            .iter()
+            .flat_map(|place| [Request::sums(place, Some(compared_from)), Request::findings(place)])
+            .collect())
+    }
+
+    async fn summarise_slice(&mut self, batch: &mut Batch<'_>, period: Days) -> Result<(), DatabaseError> {
+        let (state, everything) = (Arc::clone(&self.state), Selector::from_iter([]));
+        let calculator = Calculator::new(self.store, state, self.sanity, period, everything).await?;
+        let mut meters = calculator.meters(self.store, &batch.ids).await?;
+        meters.retain(|meter| meter.has(Counter::Energy));
+        let all = self.load(&calculator, &meters).await?;
+        batch.found.extend(all.iter().flat_map(|days| days.members(period)));
+        let Changes { written, removed } = self.changes(&calculator, &all, batch.from).await?;
+        let analysed_from = self.days.requested.from;
+        let further = period.from.saturating_sub(FURTHER_DAYS.days()).max(analysed_from);
+        let may_go_back = period.from == batch.compared_from && period.from > analysed_from;
+        let go_back = written.iter().chain(&removed).filter(|it| it.day == 0 && may_go_back);
+        let go_back = go_back.map(|it| Request::meter(it.meter, Some(further))).collect();
+        if self.store.begin_results(batch.requests).await? {
+            self.store.add_members(&Vec::from_iter(batch.found.difference(&batch.known))).await?;
+            self.store.set_heat_days(period, &written).await?;
+            self.store.remove_heat_days(period, &removed).await?;
+            self.store.request_analysis(go_back).await?;
             self.store.commit().await?;
         }
         Ok(())
     }
 
     /// Days before `from` keep their summary unless their consumption or place has changed.
-    async fn summarise_slice(
+    async fn changes(
         &mut self,
-        requests: &Requests,
-        ids: &[u64],
-        (period, from): (Days, Date),
-        known: &BTreeSet<Member>,
-        outcome: &mut Outcome,
-    ) -> Result<(), DatabaseError> {
-        let (state, everything) = (Arc::clone(&self.state), Selector::from_iter([]));
-        let calculator = Calculator::new(self.store, state, self.sanity, period, everything).await?;
-        let mut meters = calculator.meters(self.store, ids).await?;
-        meters.retain(|meter| meter.has(Counter::Energy));
-        let all = self.load(&calculator, &meters).await?;
+        calculator: &Calculator,
+        all: &[MeterDays<'_>],
+        from: Date,
+    ) -> Result<Changes, DatabaseError> {
+        let (period, mut changes) = (calculator.period, Changes::default());
         let mut by_first_day = BTreeMap::<Date, Vec<&MeterDays<'_>>>::new();
-        for days in &all {
-            outcome.members.extend(days.members(period));
-            by_first_day.entry(days.first_revised(period, from)).or_default().push(days);
-        }
-        let (mut written, mut removed) = (Vec::new(), Vec::new());
-        for (first, group) in by_first_day.into_iter().filter(|(first, _)| *first < period.to) {
+        all.iter().for_each(|days| by_first_day.entry(days.first_revised(period, from)).or_default().push(days));
+        for (first, group) in by_first_day {
             let (begin, end) = calculator.span(Days { from: first, to: period.to });
             let span = (begin.saturating_sub(SAMPLES_AROUND_MS.0), end + SAMPLES_AROUND_MS.1);
             let ids: Vec<u64> = group.iter().map(|days| days.meter.place.id).collect();
             let mut samples = self.store.samples(&ids, span).await?;
             for (meter, days) in ids.into_iter().zip(group) {
-                let polled = samples.remove(&meter).unwrap_or_default();
-                for (number, summary) in days.summaries(&calculator, first, &polled) {
+                for (number, summary) in days.summaries(calculator, first, &samples.remove(&meter).unwrap_or_default())
+                {
                     let stored = days.stored.get(&number).copied();
-                    if summary != stored {
-                        outcome.changed.entry(meter).or_insert(period.day(number));
-                        written.extend(summary);
-                        removed.extend(stored.filter(|_| summary.is_none()));
-                    }
+                    changes.written.extend(summary.filter(|_| summary != stored));
+                    changes.removed.extend(stored.filter(|_| summary.is_none()));
                 }
             }
         }
-        if self.store.begin_results(requests).await? {
-            self.store.add_members(&Vec::from_iter(outcome.members.difference(known))).await?;
-            self.store.set_heat_days(period, &written).await?;
-            self.store.remove_heat_days(period, &removed).await?;
+        Ok(changes)
+    }
+
+    /// Forgets where meters have never been after all. Their places may go with that, and no later step would find the places
+    /// above them, or the findings of a meter that is nowhere.
+    async fn forget_former(&mut self, batch: &Batch<'_>) -> Result<(), DatabaseError> {
+        let former = Vec::from_iter(batch.known.difference(&batch.found));
+        if !former.is_empty() && self.store.begin_results(batch.requests).await? {
+            let above = former.iter().flat_map(|member| member.place.lineage());
+            self.store
+                .request_analysis(above.map(|it| Request::sums(&it, Some(batch.compared_from))).collect())
+                .await?;
+            self.store.remove_members_without_days(&former).await?;
+            let placed: BTreeSet<u64> = batch.found.iter().map(|member| member.meter).collect();
+            let gone = Vec::from_iter(former.iter().map(|member| member.meter).filter(|meter| !placed.contains(meter)));
+            let findings = self.store.open_findings_of(&gone).await?;
+            self.store.close_findings(&findings.iter().map(|it| it.id).collect(), self.now.0).await?;
             self.store.commit().await?;
         }
         Ok(())

@@ -3,11 +3,14 @@
 use billing::Counter;
 use heat::Used;
 use mysql::{BillingStore, DatabaseError};
-use vee::Estimator;
+use vee::{Estimator, History};
 
 use super::histories::{Loader, Registers};
 use super::neighbours::{Neighbours, gap_ends};
 use super::{Calculator, Meter};
+
+/// A reading so close to midnight stands for it.
+const AT_MIDNIGHT_MS: u64 = 3_600_000;
 
 /// One register of one meter.
 #[derive(Debug)]
@@ -15,6 +18,13 @@ pub struct DailyUse {
     pub registers: Registers,
     /// For each day of the period.
     pub used: Vec<Option<Used>>,
+}
+
+/// A day that ends with a meter's first reading, or begins with the very last one, has no figure rather than a zero.
+fn was_there(meter: &Meter, history: &History, (from, to): (u64, u64)) -> bool {
+    history.ends().is_some_and(|(first, last)| {
+        first.at + AT_MIDNIGHT_MS < to && (meter.in_service || last.at > from + AT_MIDNIGHT_MS)
+    })
 }
 
 impl Calculator {
@@ -40,7 +50,11 @@ impl Calculator {
         let daily = |(meter, registers): (&&Meter, Registers)| {
             let neighbours = near.of(meter);
             let estimator = Estimator { neighbours: &neighbours, weather };
-            let used = days.iter().map(|day| Used::of(&registers.history, *day, meter.in_service, estimator)).collect();
+            let of_day = |day: &(u64, u64)| {
+                let used = Used::of(&registers.history, *day, meter.in_service, estimator);
+                used.filter(|used| used.amount != 0 || was_there(meter, &registers.history, *day))
+            };
+            let used = days.iter().map(of_day).collect();
             DailyUse { registers, used }
         };
         Ok(meters.iter().zip(registers).map(daily).collect())
