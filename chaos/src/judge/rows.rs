@@ -38,6 +38,8 @@ pub struct Matched {
     pub doubled: Vec<Finding>,
     /// Rows no meter said, or not then.
     pub wrong: Vec<Finding>,
+    /// Scheduled rows that hold the late answer to a request from before their slot. Not all meters allow to tell.
+    pub stale: Vec<Finding>,
     /// Rows of meters the ledger does not know.
     pub foreign: usize,
     matched: usize,
@@ -81,6 +83,10 @@ impl Matched {
                 } else if !candidates.iter().any(|place| was_sent(&place)) {
                     let sent = given.get(*place).map(|one| one.sent_ms.clone()).unwrap_or_default();
                     self.wrong.push(finding("wrong", row, &format!("the answer was given at {sent:?} ms")));
+                } else if row.kind == SCHEDULED {
+                    let asked = given.get(*place).and_then(|one| one.asked_ms.last()).filter(|asked| **asked < from);
+                    let why = asked.map(|asked| format!("it answers a request of {asked} ms"));
+                    self.stale.extend(why.map(|why| finding("stale", row, &why)));
                 }
             }
         }
@@ -112,7 +118,7 @@ fn finding(kind: &'static str, row: &Row, why: &str) -> Finding {
     Finding { kind, subject: meter.clone(), at_ms: *slot_ms, text }
 }
 
-/// Readings by meter and volume, which no two readings of a meter share.
+/// Readings by meter and volume, which few readings of a meter share.
 struct Index<'a> {
     places: HashMap<(&'a str, Option<i64>), Vec<usize>>,
 }

@@ -63,6 +63,7 @@ fn is_excused(evidence: &Evidence, reading: &Given) -> bool {
 pub fn true_values(evidence: &Evidence, findings: &mut Findings) {
     findings.checked = evidence.history.tables.rows.len();
     add(findings, &evidence.matched.wrong);
+    add(findings, &evidence.matched.stale);
 }
 
 pub fn slots_accounted(evidence: &Evidence, findings: &mut Findings) {
