@@ -163,7 +163,7 @@ async fn node(dir: &Path, server: &Server, entries: &[Entry], since: &str) -> No
     eventually("the accounts know the meter", is_told).await;
     node.stop();
     let reopen = format!(
-        "UPDATE schedule SET made_from = NULL, made_to = NULL; \
+        "DELETE FROM keeper_progress WHERE duty = 'tallied'; UPDATE schedule SET made_from = NULL, made_to = NULL; \
          UPDATE ledger_horizon SET begins = '{since}', horizon = '{since}'"
     );
     server.sql(&reopen).expect("they are there");
