@@ -270,6 +270,10 @@ bench-findings: needs-compiler ## false findings and planted faults in real seri
 bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 3 minutes; ARGS="--meters 1000,10000")
 	$(TARGET)/release/chaos billing --seconds-max 60 --mb-max 500 --ratio-max 12 $(ARGS)
 
+.PHONY: bench-heat
+bench-heat: needs-mariadb release ## 100,000 meters with 60 days: the heat analysis, its pages, and planted faults (about 20 minutes; ARGS="--meters 10000")
+	$(TARGET)/release/chaos heat --seconds-max 120 --page-ms-max 1000 --found-percent-min 95 $(ARGS)
+
 .PHONY: bench-search
 bench-search: release ## a line of 2400 bit/s searched for 250 secondary addresses: probes, time, all found (about 10 minutes)
 	$(TARGET)/release/chaos search

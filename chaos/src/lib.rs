@@ -3,6 +3,7 @@
 //!
 //! ```text
 //!   field        lines of simulated meters on real sockets and terminals --> ledger: what they really said
+//!   town         buildings, weather and faults for a field, with a past
 //!   judge        the ledger against the tables                           --> kept | broken
 //!   programs     starts `hearth` nodes and MariaDB servers
 //!   demo         all of these, to look at and to break
@@ -17,6 +18,7 @@
 //!   commands     as many commands as clients can send  --> answers a second, beside etcd
 //!   scale        very many silent meters               --> import, rest, memory, a killed leader
 //!   billing      a month of very many meters           --> time and memory of a billing run, its total
+//!   heat         a large town with a past              --> time of the analysis and of pages, faults found
 //! ```
 
 pub mod billing;
@@ -27,8 +29,10 @@ pub mod drain;
 pub mod efficiency;
 pub mod failover;
 pub mod field;
+pub mod heat;
 pub mod judge;
 pub mod ledger;
+mod partitions;
 pub mod programs;
 pub mod random;
 pub mod scale;
@@ -36,6 +40,7 @@ pub mod scenario;
 pub mod search;
 pub mod steady;
 pub mod suite;
+pub mod town;
 
 /// The `hearth` program in the directory of this one.
 pub fn hearth_beside() -> anyhow::Result<std::path::PathBuf> {

@@ -16,7 +16,7 @@ use chaos::ledger;
 use chaos::scenario::{self, Checks, Setup};
 use chaos::steady::plant::Plant;
 use chaos::steady::report::Bounds;
-use chaos::{billing, commands, demo, drain, efficiency, failover, scale, search, steady};
+use chaos::{billing, commands, demo, drain, efficiency, failover, heat, scale, search, steady};
 use clap::{Args, Parser, Subcommand};
 use serde::Serialize;
 
@@ -69,6 +69,9 @@ enum Tool {
     /// Measures the time and the memory of a month's billing run; exit code 1 where its total is wrong, or a named bound was
     /// passed
     Billing(BillingArgs),
+    /// Measures the heat analysis and its pages in a large town, and counts the planted faults that are found; exit code 1
+    /// where a named bound was passed
+    Heat(HeatArgs),
     /// Plays named faults on a real cluster and checks what has to hold; exit code 1 where something did not
     #[command(subcommand)]
     Scenario(ScenarioCommand),
@@ -226,6 +229,14 @@ struct BillingArgs {
     bench: BenchArgs,
 }
 
+#[derive(Debug, Args)]
+struct HeatArgs {
+    #[command(flatten)]
+    options: heat::Options,
+    #[command(flatten)]
+    bench: BenchArgs,
+}
+
 #[derive(Debug, Subcommand)]
 enum ScenarioCommand {
     /// Lists all scenarios, each with what has to hold
@@ -293,6 +304,7 @@ async fn run_tool(tool: Tool) -> ExitCode {
         Tool::Steady(args) => steady(args).await,
         Tool::Scale(args) => scale(args).await,
         Tool::Billing(args) => billing(args).await,
+        Tool::Heat(args) => heat(args).await,
         Tool::Scenario(ScenarioCommand::List) => list_scenarios(),
         Tool::Scenario(ScenarioCommand::Run(args)) => run_scenarios(args).await,
         Tool::SteadyField(args) => steady_field(args).await,
@@ -364,6 +376,13 @@ async fn billing(args: BillingArgs) -> Result<ExitCode> {
     let BillingArgs { options, bench } = args;
     let hearth = bench.hearth()?;
     let run = async |dir: &Path| billing::run(&hearth, &options, dir).await;
+    bench.measure(run, |report| (report.is_kept(), report.table())).await
+}
+
+async fn heat(args: HeatArgs) -> Result<ExitCode> {
+    let HeatArgs { options, bench } = args;
+    let (hearth, seed) = (bench.hearth()?, bench.seed);
+    let run = async |dir: &Path| heat::run(&hearth, &options, seed, dir).await;
     bench.measure(run, |report| (report.is_kept(), report.table())).await
 }
 

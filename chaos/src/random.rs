@@ -1,5 +1,6 @@
 //! Random numbers: those of a seed, the same in every run, and those of the system.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
@@ -24,6 +25,11 @@ pub fn secret() -> Result<String> {
     Ok(secret_bytes::<16>()?.iter().map(|byte| format!("{byte:02x}")).collect())
 }
 
+/// A number from 0 to below 1, made of random bits.
+pub fn unit_interval(bits: u64) -> f64 {
+    (bits >> 11) as f64 / (1_u64 << 53) as f64
+}
+
 /// Random moments and choices. The same seed gives the same ones.
 #[derive(Debug, Clone)]
 pub struct Random(u64);
@@ -39,6 +45,11 @@ impl Random {
         let seed = self.0;
         self.0 = seed.wrapping_add(0x9E37_79B9_7F4A_7C15);
         mix(seed)
+    }
+
+    /// Any number of the range.
+    pub fn within(&mut self, range: Range<f64>) -> f64 {
+        range.start + (range.end - range.start) * unit_interval(self.number())
     }
 
     /// Any duration up to `longest`.

@@ -76,7 +76,7 @@ fn a_cluster_that_grows_loses_nodes_leader_and_database_loses_doubles_and_garble
     let outer = tempfile::tempdir().expect("a directory");
     let dir = outer.path().join("demo");
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/demo.script");
-    let output = demo(&hearth, &dir, &["--script", script]).output().expect("the demo runs");
+    let output = demo(&hearth, &dir, &["--script", script, "--history-days", "0"]).output().expect("the demo runs");
     let text = printed(&output);
     println!("{text}");
     assert!(output.status.success(), "{}", output.status);
@@ -88,6 +88,21 @@ fn a_cluster_that_grows_loses_nodes_leader_and_database_loses_doubles_and_garble
         text.lines().find_map(|line| line.split_once("valve-close for ")?.1.split_once(" verified")).expect("a valve");
     assert_eq!(valve(&dir, verified.0).as_deref(), Some("closed"), "the meter itself closed its valve");
     assert_eq!(left_behind(&dir), Vec::<String>::new());
+}
+
+#[test]
+fn the_past_of_the_town_gives_findings_although_the_database_stops_while_it_is_loaded() {
+    let _alone = alone();
+    let Some(hearth) = hearth() else { return };
+    let outer = tempfile::tempdir().expect("a directory");
+    let (dir, script) = (outer.path().join("demo"), outer.path().join("script"));
+    std::fs::write(&script, "await readings 1\nstop database\nstart database\nawait findings 2\n").expect("a script");
+    // The first building has a stuck meter, and the sixth an open bypass.
+    let town = ["--nodes", "1", "--lines", "6", "--meters", "36", "--serial", "0", "--dialin", "0"];
+    let output = demo(&hearth, &dir, &town).arg("--script").arg(script).output().expect("the demo runs");
+    let text = printed(&output);
+    assert!(output.status.success(), "{text}");
+    assert_as_promised(&text);
 }
 
 #[test]

@@ -14,6 +14,8 @@ use mysql_async::prelude::Queryable as _;
 use mysql_async::{Conn, Opts};
 use protocol::api::admin::{LineSpec, MeterSpec, Tariff};
 
+use crate::partitions::split_first_partition;
+
 /// Each building has a line of its own.
 const METERS_IN_A_BUILDING: u32 = 40;
 const BUILDINGS_IN_A_COMMUNITY: u32 = 25;
@@ -141,26 +143,14 @@ impl Plant {
     pub async fn store_readings(&self) -> Result<()> {
         let mut conn = connect(&self.url).await?;
         conn.query_drop("REPLACE INTO keeper_progress VALUES ('rolled', UTC_DATE(), 0, 'UTC')").await?;
-        self.make_partitions(&mut conn).await?;
+        let days = (0..=LAST_DAY).map(|day| [day, day + 1].map(|day| self.date(day).to_owned()));
+        split_first_partition(&mut conn, days).await?;
         tokio::try_join!(self.store_days(), self.store_telegrams())?;
         conn.query_drop(
             "REPLACE INTO reading_latest SELECT meter_id, MAX(last_slot), 1 FROM reading_day GROUP BY meter_id",
         )
         .await?;
         Ok(conn.query_drop("ANALYZE TABLE reading, reading_day").await?)
-    }
-
-    async fn make_partitions(&self, conn: &mut Conn) -> Result<()> {
-        let first = "SELECT partition_name, partition_description FROM information_schema.partitions \
-                     WHERE table_schema = DATABASE() AND table_name = 'reading' AND partition_ordinal_position = 1";
-        let (name, end): (String, String) = conn.query_first(first).await?.context("reading has no partitions")?;
-        let partition = |day| {
-            let (name, end) = (self.date(day).replace('-', ""), self.date(day + 1));
-            format!("PARTITION p{name} VALUES LESS THAN ('{end} 00:00:00'), ")
-        };
-        let days: String = (0..=LAST_DAY).map(partition).collect();
-        let rest = format!("PARTITION {name} VALUES LESS THAN ({end})");
-        Ok(conn.query_drop(format!("ALTER TABLE reading REORGANIZE PARTITION {name} INTO ({days}{rest})")).await?)
     }
 
     /// A table of `meter_id, line_id, identity, slot, joules, millilitres, quality`. It repeats `scale` and `curve`.

@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use anyhow::{Result, bail};
+use anyhow::{Context as _, Result, bail};
 use protocol::api::admin::{
     Command, GetCommandRequest, ListReadingsRequest, Reading, StatusReply, StatusRequest, SubmitCommandRequest,
     cluster_client::ClusterClient, commands_client::CommandsClient, readings_client::ReadingsClient,
@@ -114,6 +114,11 @@ impl Client {
         let answered = self.with_connections(|connections| connections.answered);
         nodes.sort_by_key(|address| Some(*address) != answered);
         nodes
+    }
+
+    /// The way to the node that answered last, for several calls in a row.
+    pub(super) fn any_console(&self) -> Result<Console> {
+        self.console(*self.in_turn().first().context("no node runs")?)
     }
 
     async fn ask<T>(&self, what: &str, limit: Duration, call: impl AsyncFn(Console) -> Reply<T>) -> Result<T> {

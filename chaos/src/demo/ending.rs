@@ -29,6 +29,7 @@ const EXAMPLES: usize = 10;
 impl Demo {
     /// Ends everything in good order, and judges it; gives also what ended badly though nobody asked it to.
     pub(super) async fn close(mut self) -> Result<(Report, Vec<String>)> {
+        self.stop_loading.cancel();
         let judged = self.end_and_judge().await;
         if let Some(node) = self.cluster.nodes().first() {
             // Whoever was not logged in, or logged out himself, has nothing to forget.

@@ -2,7 +2,7 @@
 //! for it.
 //!
 //! ```text
-//!   chaos demo --+-- field               40 lines, 800 meters, a ledger of what they really said
+//!   chaos demo --+-- field               a town of 40 lines and 800 meters, a ledger of what they really said
 //!                +-- mariadbd            private, on a free port
 //!                +-- hearth serve x 3    own directories, own addresses
 //!                +-- screen | script     the same operations either way
@@ -17,7 +17,8 @@ mod ending;
 mod events;
 mod keyboard;
 mod operations;
-mod places;
+mod past;
+mod schedules;
 mod screen;
 mod script;
 mod signals;
@@ -70,6 +71,9 @@ pub struct Args {
     /// Seconds from reading to reading of one meter
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..))]
     interval_s: u32,
+    /// Days of readings before today; 0 also leaves out households, weather and the tariff
+    #[arg(long, default_value_t = 62, value_parser = clap::value_parser!(u32).range(..=365))]
+    history_days: u32,
     /// More settings for every node, as in its configuration
     #[arg(long, value_name = "FILE")]
     settings: Option<PathBuf>,
@@ -155,7 +159,7 @@ fn plan(args: &Args) -> Result<Plan> {
     let field = Numbers { dir, lines, meters, serial, dialin, call, silent, baud, interval_s, seed };
     let read = |file: &PathBuf| std::fs::read_to_string(file).with_context(|| format!("settings {}", file.display()));
     let settings = args.settings.as_ref().map(read).transpose()?.unwrap_or_default();
-    Ok(Plan { hearth, nodes, field, settings })
+    Ok(Plan { hearth, nodes, field, history_days: args.history_days, settings })
 }
 
 /// Shows the demo, plays the script or waits; the inner result is how that went.

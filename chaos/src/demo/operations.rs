@@ -1,12 +1,13 @@
 //! The running demo: everything it has started, and what can be done to it.
 //!
 //! ```text
-//!   open:    database | (field, first node --> others join) --> lines and meters imported
+//!   open:    database | (field, first node --> others join) --> lines and meters imported --> see `past`
 //!   perform: add, kill and restart nodes, stop and start the database, move a valve
 //!   close:   see `ending`
 //! ```
 
 use std::net::SocketAddr;
+use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -19,15 +20,16 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 use super::client::{Client, NodeProcesses};
 use super::directory::Directory;
 use super::events::EventLog;
-use super::places;
+use super::past::{Findings, Past};
+use super::schedules;
 use super::valves::Valves;
 use super::view::{ClusterView, View, Watcher};
+use crate::clock::{MICROS_PER_SECOND, Stamp};
 use crate::field::Field;
-use crate::field::config::Config;
 use crate::field::generate::{self, Numbers};
-use crate::field::import;
 use crate::programs::{Cluster, Host, MariaDb, node_address};
 use crate::random::secret;
+use crate::town::Town;
 
 /// For the first node to lead.
 const LEAD_LIMIT: Duration = Duration::from_secs(30);
@@ -46,6 +48,9 @@ pub(super) fn browser_address(node: &str, password: &str) -> String {
 const PASSWORD_LETTERS: usize = 10;
 /// Memory of the database server for its pages, MiB.
 const BUFFER_POOL_MIB: u32 = 64;
+
+/// When the faults of the town began.
+const FAULTS_DAYS_AGO: Range<f64> = 5.0..14.0;
 
 /// Stands for a meter that has a valve.
 const ANY: &str = "any";
@@ -85,6 +90,7 @@ pub(super) struct Plan {
     pub(super) nodes: u8,
     /// The simulated field; its directory and whom its units call are added here.
     pub(super) field: Numbers,
+    pub(super) history_days: u32,
     /// More settings for every node.
     pub(super) settings: String,
 }
@@ -96,7 +102,10 @@ pub(super) struct Demo {
     pub(super) processes: NodeProcesses,
     /// None once the meters are silent.
     pub(super) field: Option<Field>,
-    pub(super) config: Config,
+    pub(super) town: Arc<Town>,
+    pub(super) findings: Findings,
+    /// Ends the loading of the past.
+    pub(super) stop_loading: CancellationToken,
     pub(super) database: MariaDb,
     pub(super) client: Client,
     pub(super) events: EventLog,
@@ -128,14 +137,15 @@ impl Demo {
         let called: Vec<_> = (1..=plan.nodes).map(node_address).collect::<Result<_>>()?;
         let node_settings: Vec<_> = called.iter().map(|units| settings(&database, *units, &plan.settings)).collect();
         let numbers = Numbers { dir: directory.path().join("field"), call: called, ..plan.field.clone() };
-        let config = generate::config(&numbers)?;
+        let began = Stamp::now();
+        let town = Arc::new(Town::settle(generate::config(&numbers)?, began, FAULTS_DAYS_AGO));
         let mut cluster = Cluster::new(&plan.hearth, directory.path());
         let processes = NodeProcesses::default();
         let client = Client::new(processes.clone(), cluster.contexts());
         let password: String = secret()?.chars().take(PASSWORD_LETTERS).collect();
         let stop = CancellationToken::new();
         let view = Watcher::new(client.clone(), events.clone()).start(stop.clone());
-        let _watching = stop.drop_guard();
+        let _watching = stop.clone().drop_guard();
         let ((), field) = tokio::try_join!(
             async {
                 database.install().await?;
@@ -145,22 +155,34 @@ impl Demo {
             },
             async {
                 let founded = found(&mut cluster, &node_settings, &processes, &client, &events, &password);
-                let (field, ()) = tokio::try_join!(Field::open(&config), founded)?;
+                let (field, ()) = tokio::try_join!(Field::open(&town.config), founded)?;
                 let Numbers { lines, meters, .. } = numbers;
                 events.add(format!("the simulated field is ready: {lines} lines, {meters} meters"));
-                cluster.import_lines(places::lines(import::lines(&config, field.endpoints()))).await?;
-                cluster.import_meters(places::meters(import::meters(&config))).await?;
+                cluster.import_lines(town.lines(field.endpoints())).await?;
+                cluster.import_meters(schedules::with_some_in_words(town.meters())).await?;
                 events.add(format!("{lines} lines and {meters} meters registered"));
                 anyhow::Ok(field)
             },
         )?;
-        let valves = Valves::watch(&field, &config, client.clone(), events.clone());
+        let valves = Valves::watch(&field, &town.config, client.clone(), events.clone());
+        let past = Past {
+            town: Arc::clone(&town),
+            days: plan.history_days,
+            until: began.wall / MICROS_PER_SECOND - i64::from(numbers.interval_s),
+            url: database.url(),
+            client: client.clone(),
+            events: events.clone(),
+        };
+        let stop_loading = stop.child_token();
+        let findings = past.start(view.clone(), stop_loading.clone());
         let (field, failures) = (Some(field), Vec::new());
         Ok(Self {
             cluster,
             processes,
             field,
-            config,
+            town,
+            findings,
+            stop_loading,
             database,
             client,
             events,

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 use humantime_serde::re::humantime::parse_duration;
 use protocol::api::admin::{NodeHealth, NodeRole};
 use protocol::meter::Action;
@@ -27,6 +27,8 @@ const LINES_LIMIT: Duration = Duration::from_secs(60);
 const POLLING_LIMIT: Duration = Duration::from_secs(90);
 /// For everything to come to rest.
 const SETTLED_LIMIT: Duration = Duration::from_secs(120);
+/// For the past to be loaded and analysed.
+const FINDINGS_LIMIT: Duration = Duration::from_secs(600);
 /// A spool with nothing older than this is only doing its work.
 const FRESH: Duration = Duration::from_secs(5);
 /// From look to look at what is stored, and at the processes.
@@ -42,6 +44,7 @@ Script, one step a line; empty lines and lines with # are passed over:
   await lines-on NODE at-least N  the node holds at least N lines
   await polling                   every line had a reading taken and stored after this step began
   await settled                   no line orphaned or moving, nothing old left in any spool
+  await findings N                the town's past is analysed, and has at least N findings
   add                             add a node
   kill follower | leader          kill -9 of such a node
   kill node N                     kill -9 of node-N
@@ -67,6 +70,8 @@ pub(super) enum Condition {
     Polling,
     /// Nothing moves and nothing waits.
     Settled,
+    /// The past is analysed, and has so many findings.
+    Findings(u64),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -112,6 +117,7 @@ fn condition(words: &[&str]) -> Option<Condition> {
         ["readings", count] => count.parse().ok().map(Condition::Readings),
         ["nodes", count, "voters"] => count.parse().ok().map(Condition::Voters),
         ["lines-on", node, "at-least", count] => Some(Condition::LinesOn(node_name(node)?, count.parse().ok()?)),
+        ["findings", count] => count.parse().ok().map(Condition::Findings),
         ["polling"] => Some(Condition::Polling),
         ["settled"] => Some(Condition::Settled),
         _ => None,
@@ -187,8 +193,17 @@ async fn wait_until(demo: &mut Demo, condition: &Condition) -> Result<()> {
         Condition::Voters(count) => demo.wait_until(VOTERS_LIMIT, |view| voters(view) == *count).await?,
         Condition::LinesOn(node, count) => demo.wait_until(LINES_LIMIT, |view| held_by(view, node) >= *count).await?,
         Condition::Settled => demo.wait_until(SETTLED_LIMIT, is_settled).await?,
+        Condition::Findings(count) => return findings(demo, *count).await,
         Condition::Polling => return every_line_polled(demo).await,
     };
+    Ok(())
+}
+
+async fn findings(demo: &mut Demo, least: u64) -> Result<()> {
+    let findings = demo.findings.clone();
+    demo.wait_until(FINDINGS_LIMIT, |_| findings.borrow().is_some()).await?;
+    let found = findings.borrow().unwrap_or(0);
+    ensure!(found >= least, "there are only {found}");
     Ok(())
 }
 
@@ -216,7 +231,7 @@ fn is_settled(view: &ClusterView) -> bool {
 /// Waits until some meter of every line was read, and stored, after this moment.
 async fn every_line_polled(demo: &mut Demo) -> Result<()> {
     let (began, since) = (Instant::now(), wall_now());
-    let lines = demo.config.lines.clone();
+    let lines = demo.town.config.lines.clone();
     let line_of: BTreeMap<&str, &str> = lines
         .iter()
         .flat_map(|line| line.named.iter().map(|meter| (meter.name.as_str(), line.name.as_str())))

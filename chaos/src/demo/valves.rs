@@ -28,7 +28,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(200);
 pub(super) struct Valves {
     client: Client,
     events: EventLog,
-    /// The meters that have a valve.
+    /// The meters that have an open valve at the beginning.
     meters: Arc<Vec<String>>,
     /// What each valve did last, as its meter wrote it down.
     states: Arc<Mutex<HashMap<String, ValveIs>>>,
@@ -99,7 +99,7 @@ impl Valves {
 
 /// Those of CJ/T 188 come first: there a valve is part of the standard, elsewhere of a profile.
 fn meters_with_valve(config: &Config) -> Vec<String> {
-    let meters = config.lines.iter().flat_map(|line| &line.named).filter(|meter| meter.valve);
+    let meters = config.lines.iter().flat_map(|line| &line.named).filter(|meter| meter.valve && !meter.is_closed());
     let mut meters: Vec<_> = meters.map(|meter| (meter.dialect != "cjt188", meter.name.clone())).collect();
     meters.sort_by_key(|(is_later, _)| *is_later);
     meters.into_iter().map(|(_, meter)| meter).collect()

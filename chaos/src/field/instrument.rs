@@ -7,6 +7,7 @@
 use std::time::Duration;
 
 use super::calendar::Civil;
+use super::gauge::Gauge;
 use super::physics::{Physics, Resolution};
 use crate::clock::{MICROS_PER_SECOND, Stamp, micros};
 use crate::ledger::{Values, ValveIs};
@@ -14,10 +15,19 @@ use crate::ledger::{Values, ValveIs};
 /// How many steps an index falls back at once.
 const FALL_STEPS: i64 = 1000;
 
+/// Where a meter's values come from.
+#[derive(Debug)]
+pub enum Source {
+    /// A load of its own kind.
+    Physics(Physics),
+    /// A part of a town.
+    Gauge(Gauge),
+}
+
 /// What a meter is, whatever dialect it speaks.
 #[derive(Debug)]
 pub struct Instrument {
-    physics: Physics,
+    source: Source,
     resolution: Resolution,
     clock_off_s: i64,
     steps_back_every: u64,
@@ -27,10 +37,8 @@ pub struct Instrument {
 }
 
 impl Instrument {
-    /// The seed decides what it measures.
-    pub fn new(seed: u64, resolution: Resolution, valve: Option<Valve>) -> Self {
-        let physics = Physics::new(seed, resolution);
-        Self { physics, resolution, clock_off_s: 0, steps_back_every: 0, samples: 0, falls: 0, valve }
+    pub const fn new(source: Source, resolution: Resolution, valve: Option<Valve>) -> Self {
+        Self { source, resolution, clock_off_s: 0, steps_back_every: 0, samples: 0, falls: 0, valve }
     }
 
     /// The same with a clock that goes ahead, and indexes that fall back with every so many samples (0 never).
@@ -44,7 +52,10 @@ impl Instrument {
         self.samples += 1;
         self.falls += i64::from(self.steps_back_every > 0 && self.samples.is_multiple_of(self.steps_back_every));
         let valve = self.valve.as_ref().map(|valve| valve.state(now));
-        let shown = self.physics.sample(now);
+        let shown = match &mut self.source {
+            Source::Physics(physics) => physics.sample(now),
+            Source::Gauge(gauge) => gauge.sample(now, valve == Some(ValveIs::Closed)),
+        };
         let fallen = |value: Option<i64>, step: i64| value.map(|value| (value - self.falls * FALL_STEPS * step).max(0));
         Values {
             valve,
@@ -62,7 +73,11 @@ impl Instrument {
     /// Energy and volume when its clock, as it goes now, showed `shown`.
     pub fn indexes(&self, shown: Civil) -> (i64, i64) {
         let then = shown.unix_s().saturating_sub(self.clock_off_s);
-        self.physics.indexes(Stamp { mono: 0, wall: then.saturating_mul(MICROS_PER_SECOND) })
+        let then = Stamp { mono: 0, wall: then.saturating_mul(MICROS_PER_SECOND) };
+        match &self.source {
+            Source::Physics(physics) => physics.indexes(then),
+            Source::Gauge(gauge) => gauge.indexes(then),
+        }
     }
 
     /// Sets its clock, `now`, to so many seconds of Unix time.
@@ -90,6 +105,12 @@ impl Valve {
     /// An open valve.
     pub fn open(travel: Duration) -> Self {
         Self { target: ValveIs::Open, arrives: i64::MIN, travel, is_jammed: false }
+    }
+
+    /// The same, but closed.
+    #[must_use]
+    pub const fn closed(self) -> Self {
+        Self { target: ValveIs::Closed, ..self }
     }
 
     /// The same, but it never arrives anywhere: after its travel it reports a fault.

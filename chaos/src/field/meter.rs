@@ -2,6 +2,7 @@
 //!
 //! No two readings are alike, except where a master asks for the same telegram again. Moments are arguments.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
@@ -13,11 +14,12 @@ use super::calendar::Civil;
 use super::cjt188::Cjt188Slave;
 use super::config::{Config, Fault, MeterConfig};
 use super::faults;
-use super::instrument::{Instrument, Valve};
+use super::gauge::Gauge;
+use super::instrument::{Instrument, Source, Valve};
 use super::mbus::MbusSlave;
 use super::modbus::ModbusSlave;
 use super::modbus::map::Map;
-use super::physics::Resolution;
+use super::physics::{Physics, Resolution};
 use super::reply::{Outcome, Reply};
 use super::request_scanner::{Dialects, Frame};
 use crate::clock::Stamp;
@@ -63,7 +65,12 @@ impl Meter {
             }
             address => Slave::Mbus(Box::new(MbusSlave::new(address, &meter.mbus, *fault, seed))),
         };
-        let instrument = Instrument::new(seed, slave.resolution(), valve(config, meter));
+        let resolution = slave.resolution();
+        let source = match &meter.load {
+            Some(load) => Source::Gauge(Gauge::new(Arc::clone(load), resolution)),
+            None => Source::Physics(Physics::new(seed, resolution)),
+        };
+        let instrument = Instrument::new(source, resolution, valve(config, meter));
         let instrument = instrument.with_faults(fault.clock_off_s, fault.steps_back_every);
         Ok(Self {
             name: name.clone(),
@@ -74,6 +81,20 @@ impl Meter {
             answers: 0,
             sleeps: meter.mbus.sleeps,
         })
+    }
+
+    /// The serial number in its answers, as hearth writes it; none for Modbus.
+    pub fn identity(&self) -> Option<Address> {
+        match &self.slave {
+            Slave::Mbus(slave) => Some(slave.secondary_address()),
+            Slave::Cjt188(slave) => Some(slave.address()),
+            Slave::Modbus(_) => None,
+        }
+    }
+
+    /// The steps in which it counts.
+    pub fn resolution(&self) -> Resolution {
+        self.slave.resolution()
     }
 
     fn handle(&mut self, frame: &Frame, now: Stamp) -> Option<Outcome> {
@@ -119,7 +140,7 @@ fn valve(config: &Config, meter: &MeterConfig) -> Option<Valve> {
         0 => config.valve_travel(),
         slow => Duration::from_millis(slow),
     };
-    let valve = meter.valve.then(|| Valve::open(travel));
+    let valve = meter.valve.then(|| if meter.is_closed() { Valve::open(travel).closed() } else { Valve::open(travel) });
     if meter.fault.jammed_valve { valve.map(Valve::jammed) } else { valve }
 }
 

@@ -6,15 +6,15 @@
 
 use crate::clock::{MICROS_PER_SECOND, Stamp};
 use crate::ledger::Values;
-use crate::random::mix;
+use crate::random::{mix, unit_interval};
 
 /// Where all indexes began: 2025-01-01T00:00:00Z, Unix seconds.
-const BIRTH_S: i64 = 1_735_689_600;
+pub(super) const BIRTH_S: i64 = 1_735_689_600;
 const DAY_S: f64 = 86_400.0;
 /// How far the load swings over a day, of its mean.
 const SWING: f64 = 0.4;
 /// Joules that warm one millilitre of water by one kelvin.
-const JOULE_PER_ML_K: f64 = 4.13;
+pub(super) const JOULE_PER_ML_K: f64 = 4.13;
 
 /// The smallest step a meter shows of each quantity, in fixed units.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -106,12 +106,8 @@ impl Physics {
 }
 
 /// The value rounded down to whole steps.
-fn whole(value: f64, step: i64) -> i64 {
+pub(super) fn whole(value: f64, step: i64) -> i64 {
     (value as i64).div_euclid(step.max(1)) * step.max(1)
-}
-
-fn unit_interval(bits: u64) -> f64 {
-    (bits >> 11) as f64 / (1_u64 << 53) as f64
 }
 
 #[cfg(test)]

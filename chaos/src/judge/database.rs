@@ -6,7 +6,8 @@
 //!   duty    (meter_id, due_from) -> schedule_id                           schedule_slot (schedule_id, slot) -> ends
 //! ```
 //!
-//! Times are Unix milliseconds whatever the session's zone. Meters without a name appear under their number.
+//! Times are Unix milliseconds whatever the session's zone. Meters without a name appear under their number. Rows of node 0 are
+//! the made-up past of a town, and are left out.
 
 use std::time::Duration;
 
@@ -31,7 +32,8 @@ const READINGS: &str = "SELECT COALESCE(m.name, CONCAT('#', r.meter_id)) AS mete
      r.energy_joule, r.cooling_energy_joule, r.volume_millilitre, r.power_milliwatt, r.flow_millilitre_per_hour, \
      r.supply_milli_celsius, r.return_milli_celsius, r.difference_millikelvin, r.operating_seconds, r.on_seconds, \
      r.valve AS valve, r.quality \
-     FROM reading r LEFT JOIN meter m ON m.meter_id = r.meter_id ORDER BY r.meter_id, r.slot, r.kind";
+     FROM reading r LEFT JOIN meter m ON m.meter_id = r.meter_id WHERE r.node_id <> 0 \
+     ORDER BY r.meter_id, r.slot, r.kind";
 const MISSED: &str = "SELECT COALESCE(m.name, CONCAT('#', x.meter_id)) AS meter, \
      TIMESTAMPDIFF(MICROSECOND, '1970-01-01', x.slot) DIV 1000 AS slot_ms, x.kind AS kind, x.reason AS reason \
      FROM missed x LEFT JOIN meter m ON m.meter_id = x.meter_id";

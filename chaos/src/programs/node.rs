@@ -17,6 +17,7 @@ use protocol::api::admin::access_client::AccessClient;
 use protocol::api::admin::billing_client::BillingClient;
 use protocol::api::admin::cluster_client::ClusterClient;
 use protocol::api::admin::commands_client::CommandsClient;
+use protocol::api::admin::heat_client::HeatClient;
 use protocol::api::admin::lines_client::LinesClient;
 use protocol::api::admin::meters_client::MetersClient;
 use protocol::api::admin::{StatusReply, StatusRequest};
@@ -271,6 +272,10 @@ impl Node {
     /// On a connection of its own.
     pub fn new_commands(&self) -> Result<CommandsClient<Console>> {
         Ok(CommandsClient::new(Access::load(&self.contexts)?.console(self.address, CONNECT_LIMIT)?))
+    }
+
+    pub fn heat(&self) -> HeatClient<Console> {
+        HeatClient::new(self.console())
     }
 
     pub fn lines(&self) -> LinesClient<Console> {

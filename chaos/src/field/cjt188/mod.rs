@@ -13,7 +13,7 @@ pub mod layout;
 
 use protocol::bytes::{bcd_decode, bcd_encode};
 use protocol::cjt188::frame::{ANYONE, Frame, control};
-use protocol::meter::Dialect;
+use protocol::meter::{Address, Dialect};
 
 use super::calendar::Civil;
 use super::config::{CjtOptions, DiOrder, Measures, Ser};
@@ -45,6 +45,10 @@ impl Cjt188Slave {
     /// A meter with this address, as printed on it.
     pub fn new(address: [u8; 7], options: CjtOptions) -> Self {
         Self { address, options }
+    }
+
+    pub const fn address(&self) -> Address {
+        Address::Cjt188(self.address)
     }
 
     /// Steps of 0.01 kWh, 0.01 m3, 0.01 kW, 0.0001 m3/h, 0.01 °C, 1 h.

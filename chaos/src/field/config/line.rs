@@ -18,7 +18,7 @@ pub const MIN_BAUD: u32 = 300;
 const TOLD_BAUD: u32 = 9600;
 
 /// One line.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LineConfig {
     /// Its name.

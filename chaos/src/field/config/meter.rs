@@ -15,11 +15,14 @@
 //!
 //! `.._every = N` means each Nth answer with values: 1 all of them, so that no repeat helps; 0, the default, none.
 
+use std::sync::Arc;
+
 use anyhow::{Context, Result, ensure};
 use protocol::meter::{Address, Dialect};
 use serde::Deserialize;
 
 use super::line_kind::LineKind;
+use crate::field::load::Load;
 use crate::field::modbus::map::Map;
 
 /// The most telegrams one answer may take: what masters are made for.
@@ -29,7 +32,7 @@ const MOST_TELEGRAMS: u8 = 16;
 const MOST_SETTLED: u8 = 28;
 
 /// One meter.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MeterConfig {
     /// Its name.
@@ -53,6 +56,9 @@ pub struct MeterConfig {
     /// What is wrong with it.
     #[serde(default)]
     pub fault: Fault,
+    /// What it measures in a town; without one, a load of its own kind.
+    #[serde(skip)]
+    pub load: Option<Arc<Load>>,
 }
 
 /// What is special about an M-Bus meter.
@@ -73,6 +79,8 @@ pub struct MbusOptions {
     pub cooling: Cooling,
     /// Its energy is in Mcal.
     pub calories: bool,
+    /// Its energy is in kWh.
+    pub kilowatt_hours: bool,
     /// SND_NKE gets no answer.
     pub ignores_reset: bool,
     /// It stays at its last telegram until an application reset.
@@ -196,6 +204,11 @@ impl MeterConfig {
     /// The address, if a simulated meter can have it.
     pub fn parsed_address(&self) -> Result<Address> {
         Address::parse(self.parsed_dialect()?, &self.address).with_context(|| format!("meter {}", self.name))
+    }
+
+    /// Whether its valve is closed at the beginning.
+    pub fn is_closed(&self) -> bool {
+        self.load.as_ref().is_some_and(|load| load.closed_from.is_some())
     }
 
     /// Every address it is reached by, as far as the config says.

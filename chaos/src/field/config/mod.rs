@@ -27,7 +27,7 @@ pub use unit::{Registration, UnitConfig};
 pub const EXAMPLE: &str = include_str!("example.toml");
 
 /// A whole field.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Config {
     /// Where files appear.

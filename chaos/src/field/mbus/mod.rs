@@ -91,6 +91,10 @@ impl MbusSlave {
         }
     }
 
+    pub const fn secondary_address(&self) -> Address {
+        self.identity.address()
+    }
+
     /// The steps in which it counts.
     pub fn resolution(&self) -> Resolution {
         self.shape.resolution()

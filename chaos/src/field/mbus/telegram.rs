@@ -39,8 +39,8 @@ const ENERGY_UNITS: [(&[u8], i64); 4] = [
 ];
 /// Mcal, at 4.1868 J a calorie.
 const MEGACALORIES: (&[u8], i64) = (&[0xFB, 0x0D], 4_186_800);
-/// The one of the fixed structure: kWh.
-const FIXED_ENERGY: usize = 1;
+/// The unit of the fixed structure, too.
+const KILOWATT_HOURS: usize = 1;
 
 /// What a meter's telegrams look like.
 #[derive(Debug, Clone, Copy)]
@@ -73,7 +73,7 @@ impl Shape {
     /// Where the options leave the unit of energy open, `kind` chooses it.
     pub fn new(options: &MbusOptions, fault: &Fault, kind: u8) -> Self {
         let (energy_vif, energy_joule) = match options {
-            MbusOptions { fixed: true, .. } => energy(FIXED_ENERGY),
+            MbusOptions { fixed: true, .. } | MbusOptions { kilowatt_hours: true, .. } => energy(KILOWATT_HOURS),
             MbusOptions { calories: true, .. } => MEGACALORIES,
             _ => energy(usize::from(kind) % ENERGY_UNITS.len()),
         };
@@ -303,6 +303,11 @@ impl Identity {
             _ => (made_up, MANUFACTURER, VERSION, own_medium),
         };
         Self { id, manufacturer, version, medium, fabrication: digits(&options.fabrication).unwrap_or(id) }
+    }
+
+    pub const fn address(&self) -> Address {
+        let Self { id, manufacturer, version, medium, .. } = *self;
+        Address::MbusSecondary { id, manufacturer, version, medium }
     }
 
     /// The long header up to the medium.

@@ -1,0 +1,60 @@
+//! What the town's billing office enters into hearth: households, outdoor temperatures and a tariff.
+
+use std::fmt::Write as _;
+
+use anyhow::{Context as _, Result, bail};
+use protocol::api::admin::billing_client::BillingClient;
+use protocol::api::admin::{ImportFileRequest, Tariff};
+
+use super::{DAY_S, Town, date, names, weather};
+use crate::programs::Console;
+
+const FIRST_ACCOUNT: u32 = 100_001;
+
+impl Town {
+    /// Enters all three, for the days from `from` on. Doing it again changes nothing.
+    pub async fn enter(&self, mut billing: BillingClient<Console>, from: i64) -> Result<()> {
+        for (kind, csv) in [("households", self.households()), ("weather", self.weather(from))] {
+            let (kind, file_name) = (kind.to_owned(), format!("{kind}.csv"));
+            let request =
+                ImportFileRequest { kind, file: csv.into(), file_name: file_name.clone(), ..Default::default() };
+            let imported = billing.import_file(request).await.with_context(|| file_name.clone())?.into_inner();
+            if let Some(error) = imported.errors.first() {
+                bail!("{file_name}: row {}: {}", error.row, error.message);
+            }
+        }
+        billing.set_tariff(tariff(from)).await.context("the tariff")?;
+        Ok(())
+    }
+
+    fn households(&self) -> String {
+        let mut csv = "region,station,community,building,unit,household,from,account,name,area\n".to_owned();
+        let homes = self.buildings.iter().enumerate().flat_map(|(number, sites)| {
+            sites.iter().filter_map(move |site| Some((number, &site.labels, site.household.as_ref()?)))
+        });
+        for (account, (building, labels, household)) in (FIRST_ACCOUNT..).zip(homes) {
+            let place: Vec<_> =
+                names::building(building).into_iter().chain(labels.clone()).map(|(_, name)| name).collect();
+            let place = place.join(",");
+            let _ = writeln!(csv, "{place},,A-{account},{},{}", household.tenant, household.area_m2);
+            if let Some(vacated) = household.vacated {
+                let _ = writeln!(csv, "{place},{},vacant,,", date(vacated as i64));
+            }
+        }
+        csv
+    }
+
+    fn weather(&self, from: i64) -> String {
+        (from..self.today).step_by(DAY_S as usize).fold("day,temperature\n".to_owned(), |mut csv, day| {
+            let [begin, end] = [day, day + DAY_S].map(|at| self.outdoor.integral(at as f64));
+            let _ = writeln!(csv, "{},{:.1}", date(day), (end - begin) / weather::DAY);
+            csv
+        })
+    }
+}
+
+fn tariff(from: i64) -> Tariff {
+    let [name, currency, fixed, area_price, heat_price] =
+        ["standard", "EUR", "6.50", "0.35", "0.11"].map(str::to_owned);
+    Tariff { name, from: date(from), currency, fixed, area_price, heat_price, ..Tariff::default() }
+}

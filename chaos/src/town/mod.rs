@@ -1,0 +1,126 @@
+//! A town for a simulated field: a building on each line, homes that follow the weather, and some planted faults.
+//!
+//! ```text
+//!   Town::settle --+--> the field's meters measure its buildings
+//!                  +--> labels, households, outdoor temperatures and a tariff, as hearth imports them
+//!                  +--> history: what the same meters showed in the past, as rows of `reading`
+//! ```
+//!
+//! The town's time zone is UTC. Times are Unix seconds.
+
+pub mod analysis;
+mod building;
+pub mod faults;
+mod files;
+pub mod history;
+mod names;
+#[cfg(test)]
+mod tests;
+mod weather;
+
+use std::collections::HashMap;
+use std::ops::Range;
+use std::sync::Arc;
+
+use protocol::api::admin::{LineSpec, MeterSpec};
+
+use crate::clock::{MICROS_PER_SECOND, Stamp};
+use crate::field::calendar::Civil;
+use crate::field::config::Config;
+use crate::field::import;
+use crate::field::load::Curve;
+use crate::random::Random;
+use building::{Builder, Site};
+use faults::Fault;
+
+pub const DAY_S: i64 = 86_400;
+/// Of a meter with [`Fault::Calibration`], and of the others at least and at most: days from today.
+const CALIBRATION_ENDS_SOON: i64 = 21;
+const CALIBRATION_ENDS: Range<f64> = 400.0..1_800.0;
+
+#[derive(Debug, Clone)]
+pub struct Town {
+    /// Each line's meters are those of one building.
+    pub config: Config,
+    /// The last midnight.
+    pub today: i64,
+    outdoor: Curve,
+    buildings: Vec<Vec<Site>>,
+}
+
+/// A fault that hearth should find.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Planted<'a> {
+    pub fault: Fault,
+    pub meter: &'a str,
+    /// The building's last meter, which a faulty home shows in, too.
+    pub main_meter: &'a str,
+}
+
+impl Town {
+    /// One building of each station gets a fault, which began so many `days_ago`, counted from the last midnight.
+    pub fn settle(mut config: Config, now: Stamp, days_ago: Range<f64>) -> Self {
+        let today = (now.wall / MICROS_PER_SECOND).div_euclid(DAY_S) * DAY_S;
+        let mut random = Random::new(config.seed);
+        let outdoor = weather::outdoor(&mut random);
+        let supply = Arc::new(weather::supply(&outdoor));
+        let mut builder = Builder { random, outdoor: &outdoor, supply, today: today as f64 };
+        let mut faults = Fault::ALL.into_iter().cycle();
+        let mut buildings = Vec::new();
+        for (number, line) in config.lines.iter_mut().enumerate() {
+            let (station, in_station) = (number / names::STATION_BUILDINGS, number % names::STATION_BUILDINGS);
+            let fault = (in_station == station % names::STATION_BUILDINGS).then(|| faults.next()).flatten();
+            let from = today as f64 - builder.random.within(days_ago.clone()) * weather::DAY;
+            let sites = builder.building(line.named.len(), fault.map(|fault| (fault, from)));
+            for (meter, site) in line.named.iter_mut().zip(&sites) {
+                meter.mbus.kilowatt_hours = meter.dialect == "mbus";
+                meter.load = Some(Arc::clone(&site.load));
+                meter.valve |= meter.is_closed();
+            }
+            buildings.push(sites);
+        }
+        Self { config, today, outdoor, buildings }
+    }
+
+    /// `endpoints` belong to the lines in order.
+    pub fn lines(&self, endpoints: &[String]) -> Vec<LineSpec> {
+        let lines = import::lines(&self.config, endpoints).into_iter().enumerate();
+        lines.map(|(number, line)| LineSpec { labels: labels(names::building(number)), ..line }).collect()
+    }
+
+    pub fn meters(&self) -> Vec<MeterSpec> {
+        let mut random = Random::new(self.config.seed);
+        let meter = |(meter, site): (MeterSpec, &Site)| {
+            let days = match site.fault {
+                Some(Fault::Calibration) => CALIBRATION_ENDS_SOON,
+                _ => random.within(CALIBRATION_ENDS) as i64,
+            };
+            let calibration = ("calibration_due", date(self.today + days * DAY_S));
+            MeterSpec { labels: labels(site.labels.iter().cloned().chain([calibration])), ..meter }
+        };
+        import::meters(&self.config).into_iter().zip(self.buildings.iter().flatten()).map(meter).collect()
+    }
+
+    pub fn planted(&self) -> Vec<Planted<'_>> {
+        let buildings = self.config.lines.iter().zip(&self.buildings);
+        let planted = buildings.filter_map(|(line, sites)| {
+            let (meter, fault) = line.named.iter().zip(sites).find_map(|(meter, site)| Some((meter, site.fault?)))?;
+            Some(Planted { fault, meter: &meter.name, main_meter: &line.named.last()?.name })
+        });
+        planted.collect()
+    }
+}
+
+fn labels(pairs: impl IntoIterator<Item = (&'static str, String)>) -> HashMap<String, String> {
+    pairs.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
+}
+
+const fn stamp(at: i64) -> Stamp {
+    Stamp { mono: 0, wall: at * MICROS_PER_SECOND }
+}
+
+/// The day of a moment, as the API takes it.
+pub fn date(at: i64) -> String {
+    let Civil { year, month, day, .. } = Civil::of(stamp(at));
+    format!("{year:04}-{month:02}-{day:02}")
+}

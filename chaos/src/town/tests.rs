@@ -1,0 +1,64 @@
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use super::*;
+use crate::field::generate::{self, Numbers};
+use crate::field::load::Amounts;
+
+const NOW: i64 = 1_800_000_000;
+
+fn town(seed: u64, lines: u32, meters: u32) -> Town {
+    let (dir, call) = (PathBuf::new(), Vec::new());
+    let numbers =
+        Numbers { dir, lines, meters, serial: 0, dialin: 0, call, silent: 0, baud: 9600, interval_s: 10, seed };
+    Town::settle(generate::config(&numbers).expect("a field"), stamp(NOW), 4.0..20.0)
+}
+
+fn used(site: &Site, from: i64, to: i64) -> Amounts {
+    site.load.totals(to as f64).with(site.load.totals(from as f64), |end, begin| end - begin)
+}
+
+#[test]
+fn the_demo_has_every_fault_and_no_two_meters_in_one_place() {
+    let town = town(1, 40, 800);
+    let faults: BTreeSet<_> = town.planted().iter().map(|planted| planted.fault).collect();
+    assert_eq!(faults, Fault::ALL.into());
+    let places = town
+        .buildings
+        .iter()
+        .enumerate()
+        .flat_map(|(number, sites)| sites.iter().map(move |site| (names::building(number), site.labels.clone())));
+    assert_eq!(places.collect::<BTreeSet<_>>().len(), 800);
+}
+
+#[test]
+fn no_register_falls_and_each_is_the_integral_of_its_rate() {
+    for seed in 0..5 {
+        for site in town(seed, 36, 216).buildings.iter().flatten() {
+            let at = NOW - (seed as i64 + 1) * 5 * DAY_S;
+            let (counted, (rates, _)) = (used(site, at - 1, at + 1), site.load.moment(at as f64));
+            assert!((counted.heat / 2.0 - rates.heat).abs() < 0.01, "seed {seed}: {counted:?} at {rates:?}");
+            assert!((counted.water / 2.0 - rates.water).abs() < 0.01, "seed {seed}: {counted:?} at {rates:?}");
+            for at in (NOW - 60 * DAY_S..NOW).step_by(100_000) {
+                let (rates, _) = site.load.moment(at as f64);
+                assert!(rates.heat >= 0.0 && rates.water >= 0.0, "seed {seed}: {rates:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_sound_building_loses_a_little_between_its_main_meter_and_its_homes() {
+    let town = town(1, 40, 800);
+    for sites in town.buildings.iter().filter(|sites| sites.iter().all(|site| site.fault.is_none())) {
+        let (main, homes) = sites.split_last().expect("meters");
+        let heat = |site| used(site, NOW - 30 * DAY_S, NOW).heat;
+        let ratio = heat(main) / homes.iter().map(heat).sum::<f64>();
+        assert!((1.04..1.15).contains(&ratio), "{ratio}");
+    }
+}
+
+#[test]
+fn a_line_without_meters_is_an_empty_building() {
+    assert_eq!(town(1, 3, 2).meters().len(), 2);
+}
