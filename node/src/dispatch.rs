@@ -6,9 +6,9 @@ use clap::{CommandFactory as _, Parser, Subcommand};
 use cli::failure::Failure;
 use cli::output::Out;
 use cli::{
-    Global, alarm, audit, authority, billing, bom, calendar, command, completion, context, decode, demo, fleet,
-    household, ledger, line, login, meter, node, profile, reading, report, scan, schedule, status, tariff, token, top,
-    user, with_runtime, with_session,
+    Global, alarm, audit, authority, billing, bom, calendar, command, completion, context, decode, demo, finding,
+    fleet, heat, household, ledger, line, login, meter, node, profile, reading, report, scan, schedule, status, tariff,
+    token, top, user, with_runtime, with_session,
 };
 
 use crate::local::{backup, bench, config_file, convert, database, doctor, join, recover, serve, setup};
@@ -103,6 +103,12 @@ pub enum Command {
     /// List, acknowledge and silence alarms; test notifications
     #[command(subcommand, after_long_help = alarm::AFTER_HELP)]
     Alarm(alarm::Command),
+    /// Show the heat of places and meters: energy, temperatures, cooling
+    #[command(subcommand, after_long_help = heat::AFTER_HELP)]
+    Heat(heat::Command),
+    /// List, show, acknowledge and export findings: what to fix first
+    #[command(subcommand, after_long_help = finding::AFTER_HELP)]
+    Finding(finding::Command),
     /// Set when meters are read, and show when they are read next
     #[command(subcommand)]
     Schedule(schedule::Command),
@@ -204,6 +210,8 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::Line(command) => with_session(global, async |session| line::run(command, session, out).await),
         Command::Meter(command) => with_session(global, async |session| meter::run(command, session, out).await),
         Command::Alarm(command) => with_session(global, async |session| alarm::run(command, session, out).await),
+        Command::Heat(command) => with_session(global, async |session| heat::run(command, session, out).await),
+        Command::Finding(command) => with_session(global, async |session| finding::run(command, session, out).await),
         Command::Fleet(command) => with_session(global, async |session| fleet::run(command, session, out).await),
         Command::Cloud(command) => with_session(global, async |session| fleet::run_cloud(command, session, out).await),
         Command::Schedule(schedule::Command::Check(args)) => schedule::check(&args, out),

@@ -5,7 +5,7 @@ use std::time::Duration;
 use clap::Parser as _;
 use cli::failure::Failure;
 use cli::output::Out;
-use cli::{alarm, billing, calendar, command, household, line, meter, node, reading, schedule, tariff};
+use cli::{alarm, billing, calendar, command, finding, heat, household, line, meter, node, reading, schedule, tariff};
 
 use crate::dispatch::{Cli, Command, run_once};
 
@@ -40,6 +40,8 @@ const fn only_shows(command: &Command) -> bool {
         Command::Alarm(command) => {
             matches!(command, alarm::Command::List { .. } | alarm::Command::Show { .. } | alarm::Command::Silences)
         }
+        Command::Heat(command) => matches!(command, heat::Command::Show(_) | heat::Command::Analysis),
+        Command::Finding(command) => matches!(command, finding::Command::List { .. } | finding::Command::Show { .. }),
         Command::Schedule(command) => {
             matches!(command, schedule::Command::List | schedule::Command::Get { .. } | schedule::Command::Show { .. })
         }

@@ -1,5 +1,6 @@
 //! Heat figures and findings, on real nodes and a real database.
 
+mod commands;
 mod town;
 
 use futures::TryStreamExt as _;

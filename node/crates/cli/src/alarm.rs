@@ -175,8 +175,7 @@ fn alarm_text(alarm: &api::Alarm) -> String {
         ("silenced", time(alarm.silenced_until)),
         ("code", alarm.code.clone()),
     ];
-    let rows = rows.iter().filter(|(_, value)| !value.is_empty());
-    rows.map(|(name, value)| format!("{name:<12} {value}")).collect::<Vec<_>>().join("\n")
+    output::fields(&rows)
 }
 
 fn silences_text(silences: &[api::AlarmSilence]) -> String {

@@ -79,6 +79,7 @@ fn example(list: &str) -> Option<Value> {
         "commands" => json::message(&api::Command::default()),
         "rows" => json::message(&api::Unread::default()),
         "alarms" => json::message(&api::Alarm::default()),
+        "findings" => json::message(&api::Finding::default()),
         "silences" => json::message(&api::AlarmSilence::default()),
         "edits" => json::message(&api::Edit { what: Some(api::BillRemark::default()), ..Default::default() }),
         "runs" => json::message(&api::Run::default()),

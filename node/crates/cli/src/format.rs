@@ -1,4 +1,4 @@
-//! Numbers, times and values as people read them: cut to the digits that are shown, never rounded up. JSON has exact values.
+//! Numbers, times and values as people read them: readings are cut to the digits shown, never rounded up. JSON has exact values.
 
 use protocol::api::admin::Value;
 
@@ -69,6 +69,16 @@ fn decimal(number: i128, denominator: i128, digits: u32) -> String {
         0 => format!("{sign}{whole}"),
         _ => format!("{sign}{whole}.{rest:0width$}", width = digits as usize),
     }
+}
+
+/// A mean or a ratio, which is rounded to the nearest. Empty for `None`.
+pub fn rounded(number: Option<f64>, digits: usize) -> String {
+    number.map(|number| format!("{number:.digits$}")).unwrap_or_default()
+}
+
+/// A figure of the analysis, with the digits that a home's day needs in its unit.
+pub fn amount(number: f64, unit: &str) -> String {
+    rounded(Some(number), if matches!(unit, "MWh" | "GJ" | "m3") { 3 } else { 1 })
 }
 
 pub fn hex(bytes: &[u8]) -> String {

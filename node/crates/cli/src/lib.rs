@@ -24,9 +24,11 @@ mod export;
 pub mod failure;
 #[cfg(test)]
 mod fake_node;
+pub mod finding;
 mod first_reading;
 pub mod fleet;
 pub mod format;
+pub mod heat;
 pub mod household;
 mod import;
 mod json;

@@ -135,6 +135,12 @@ fn put(text: &str) -> Result<(), Failure> {
     })
 }
 
+/// One thing for people: a line for each field that has a value.
+pub fn fields(fields: &[(&str, String)]) -> String {
+    let given = fields.iter().filter(|(_, value)| !value.is_empty());
+    given.map(|(name, value)| format!("{name:<12} {value}")).collect::<Vec<_>>().join("\n")
+}
+
 /// A table for people. The columns named in `right` are aligned to the right.
 pub fn table<const N: usize>(header: [&str; N], right: &[&str], rows: impl IntoIterator<Item = [String; N]>) -> String {
     table_of(&header.map(str::to_owned), right, rows.into_iter().map(Vec::from))

@@ -6,14 +6,17 @@
 //! ```
 
 use std::fs::File;
-use std::io::ErrorKind;
+use std::io::{ErrorKind, Write as _};
 use std::os::fd::AsFd as _;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
+use protocol::api::admin as api;
 use tempfile::NamedTempFile;
+use tonic::{Response, Status, Streaming};
 
 use crate::failure::Failure;
+use crate::progress;
 
 #[derive(Debug)]
 pub(super) enum Target {
@@ -89,6 +92,21 @@ impl Target {
         })
     }
 
+    /// Stores the file that a node makes, and finishes it.
+    pub(super) async fn download(
+        self,
+        call: impl Future<Output = Result<Response<Streaming<api::ListPart>>, Status>>,
+    ) -> Result<(), Failure> {
+        let bar = progress::bar(0, "{spinner} {bytes} written, {elapsed}");
+        let mut parts = call.await.map_err(Failure::of_read)?.into_inner();
+        let mut file = self.file()?;
+        while let Some(part) = parts.message().await.map_err(Failure::of_read)? {
+            file.write_all(&part.data).map_err(|error| self.write_error(&error.into()))?;
+            bar.inc(part.data.len() as u64);
+        }
+        self.finish()
+    }
+
     /// Gives the complete file its name.
     pub(super) fn finish(self) -> Result<(), Failure> {
         let Self::File { path, temporary, force } = self else { return Ok(()) };
@@ -100,6 +118,18 @@ impl Target {
             _ => refused(fault.error),
         })?;
         File::open(folder_of(&path)).and_then(|dir| dir.sync_all()).map_err(refused)
+    }
+}
+
+/// The ending of `path`, which has to be one of `formats`. Stdout gets CSV.
+pub(super) fn format_of(path: &Path, formats: &[&str]) -> Result<String, Failure> {
+    match path.extension().and_then(|ending| ending.to_str()).map(str::to_ascii_lowercase) {
+        Some(ending) if formats.contains(&ending.as_str()) => Ok(ending),
+        None if path == Path::new("-") => Ok("csv".to_owned()),
+        _ => {
+            let (last, others) = formats.split_last().unwrap_or((&"", &[]));
+            Err(Failure::Usage(format!("{} does not end with .{} or .{last}", path.display(), others.join(", ."))))
+        }
     }
 }
 

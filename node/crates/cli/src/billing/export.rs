@@ -1,15 +1,14 @@
 //! `hearth billing export`: stores the file that the node makes of a run.
 
-use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use protocol::api::admin as api;
 
 use super::args;
+use crate::bom;
 use crate::client::Session;
 use crate::failure::Failure;
-use crate::target::Target;
-use crate::{bom, progress};
+use crate::target::{Target, format_of};
 
 pub const AFTER_HELP: &str = "\
 An XLSX file has sheets of statements, charges and rows; a CSV file has one of these. An HTML file has a page for each statement, to be
@@ -45,7 +44,7 @@ pub struct Args {
 }
 
 pub async fn run(args: Args, session: &Session) -> Result<(), Failure> {
-    let format = format_of(&args.file)?;
+    let format = format_of(&args.file, &["xlsx", "csv", "html"])?;
     for (option, is_given, only) in
         [("table", args.table.is_some(), "csv"), ("language", args.language.is_some(), "html")]
     {
@@ -62,24 +61,8 @@ pub async fn run(args: Args, session: &Session) -> Result<(), Failure> {
         statement: args.statement.or(args.account).unwrap_or_default(),
         byte_order_mark: !bom::text().is_empty(),
     };
-    let bar = progress::bar(0, "{spinner} {bytes} written, {elapsed}");
-    let mut parts = session.billing().export_run(request).await.map_err(Failure::of_read)?.into_inner();
-    let mut file = target.file()?;
-    while let Some(part) = parts.message().await.map_err(Failure::of_read)? {
-        file.write_all(&part.data).map_err(|error| target.write_error(&error.into()))?;
-        bar.inc(part.data.len() as u64);
-    }
-    drop(bar);
     let name = target.name();
-    target.finish()?;
+    target.download(session.billing().export_run(request)).await?;
     eprintln!("run {} is written to {name}", args.run.run);
     Ok(())
-}
-
-fn format_of(path: &Path) -> Result<String, Failure> {
-    match path.extension().and_then(|ending| ending.to_str()).map(str::to_ascii_lowercase) {
-        Some(ending) if ["xlsx", "csv", "html"].contains(&ending.as_str()) => Ok(ending),
-        None if path == Path::new("-") => Ok("csv".to_owned()),
-        _ => Err(Failure::Usage(format!("{} does not end with .xlsx, .csv or .html", path.display()))),
-    }
 }
