@@ -240,7 +240,10 @@ fn a_database_away_for_many_slots_and_a_leader_killed_meanwhile_lose_and_double_
     std::fs::write(&script, steps).expect("a script");
     let script = script.to_str().expect("a plain path");
     let numbers = ["--lines", "12", "--meters", "96", "--serial", "2", "--dialin", "0", "--interval-s", "2"];
-    let output = demo(&hearth, &dir, &numbers).args(["--script", script]).output().expect("the demo runs");
+    let output = demo(&hearth, &dir, &numbers)
+        .args(["--script", script, "--history-days", "0"])
+        .output()
+        .expect("the demo runs");
     let text = printed(&output);
     println!("{text}");
     assert!(output.status.success(), "{}", output.status);

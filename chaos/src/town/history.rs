@@ -31,7 +31,7 @@ const ROLL_UP: &str = "REPLACE INTO reading_day SELECT meter_id, DATE(slot), COU
      MIN(return_milli_celsius), MAX(return_milli_celsius), AVG(return_milli_celsius), \
      MIN(difference_millikelvin), MAX(difference_millikelvin), AVG(difference_millikelvin), \
      MIN(flow_millilitre_per_hour), MAX(flow_millilitre_per_hour), AVG(flow_millilitre_per_hour), MAX(power_milliwatt), \
-     MIN(identity), MIN(identity), 0, 0, 86400 DIV COUNT(*) FROM reading";
+     MIN(identity), MIN(identity), 0, 0, 86400 DIV GREATEST(COUNT(*), 1) FROM reading";
 
 /// Meters by name: their id, and that of their line.
 type Ids = HashMap<String, (u64, u64)>;
