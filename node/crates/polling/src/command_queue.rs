@@ -1,11 +1,11 @@
 //! The commands for the meters of one line, and how far each of them is.
 //!
 //! ```text
-//!   in the applied state --> ToStart --> Starting --> Ready --> ReadingBack --> ToFinish --> Finishing --> over
-//!                               ^           |         ^  |           ^             ^
-//!                               +-----------+         +--+           |             +-- read-now, refusal, out of attempts
-//!                               no leader:            no answer:     read until the effect is seen
-//!                               after a pause         after a pause, if the action is safe to repeat
+//!   in the applied state --> ToStart --> Starting --> Ready --> Sending --> ReadingBack --> ToFinish --> Finishing --> over
+//!                               ^           |           ^          |            ^             ^
+//!                               +-----------+           +----------+            |             +-- read-now, refusal, out of attempts
+//!                               no leader:              no answer:              read until the effect is seen
+//!                               after a pause           after a pause, if the action is safe to repeat
 //! ```
 //!
 //! The line never waits for the replicated log: proposals are answered beside it. Nothing is sent to a meter before the
@@ -210,6 +210,13 @@ impl CommandQueue {
     /// When there is something to do next.
     pub(super) fn next_at(&self) -> Option<Instant> {
         self.running.values().filter_map(RunningCommand::next_at).chain(self.next_of_batch).min()
+    }
+
+    /// The exchange of its action begins.
+    pub(super) fn sending(&mut self, command: CommandId) {
+        if let Some(running) = self.running.get_mut(&command) {
+            running.stage = CommandStage::Sending;
+        }
     }
 
     /// The action ended with this answer of the meter, or without any.

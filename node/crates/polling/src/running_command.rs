@@ -45,8 +45,8 @@ pub(super) struct CommandTask {
 pub(super) enum TaskFailure {
     /// The channel failed; something may have been sent.
     LineDown,
-    /// The line may not speak (any more).
-    Denied,
+    /// The line may not speak (any more). `asked`: whether anything was sent before.
+    Denied { asked: bool },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -64,6 +64,8 @@ pub(super) enum CommandStage {
     Starting,
     /// Its action is to be sent to the meter.
     Ready { not_before: Instant },
+    /// Its exchange runs. Only the end of that exchange ends it, even at its deadline: the action may have been sent.
+    Sending,
     /// The meter accepted, or may have: it is read until the effect is seen.
     ReadingBack { until: Instant, next_read_back: Instant, seen: ReadBackResult },
     /// Its outcome is to be proposed.
@@ -202,7 +204,7 @@ impl RunningCommand {
             | CommandStage::Ready { not_before }
             | CommandStage::ToFinish { not_before, .. } => Some(*not_before),
             CommandStage::ReadingBack { next_read_back, .. } => Some(*next_read_back),
-            CommandStage::Starting | CommandStage::Finishing { .. } => None,
+            CommandStage::Starting | CommandStage::Sending | CommandStage::Finishing { .. } => None,
         }
     }
 
@@ -241,15 +243,17 @@ impl RunningCommand {
     }
 
     pub(super) fn action_failed(&mut self, failure: &TaskFailure, settings: &config::Commands) {
-        match failure {
-            TaskFailure::LineDown if !self.action.is_safe_to_repeat() => {
-                self.answer_lost(LineFault::LineDown, settings);
+        let is_safe = self.action.is_safe_to_repeat();
+        let pause = match failure {
+            TaskFailure::LineDown if !is_safe => return self.answer_lost(LineFault::LineDown, settings),
+            TaskFailure::Denied { asked: true } if !is_safe => return self.answer_lost(LineFault::Silent, settings),
+            TaskFailure::LineDown => settings.attempt_pause,
+            TaskFailure::Denied { asked } => {
+                self.attempts += u32::from(*asked);
+                Duration::ZERO
             }
-            TaskFailure::LineDown => {
-                self.stage = CommandStage::Ready { not_before: Instant::now() + settings.attempt_pause }
-            }
-            TaskFailure::Denied => self.stage = CommandStage::Ready { not_before: Instant::now() },
-        }
+        };
+        self.stage = CommandStage::Ready { not_before: Instant::now() + pause };
     }
 
     fn read_back(&mut self, settings: &config::Commands) {

@@ -205,6 +205,7 @@ impl LineTask {
         let purpose = Purpose::Command { command, meter };
         let is_read = action == Action::ReadNow;
         let request = MeterRequest { meter, target, purpose, deadline: Some(deadline) };
+        self.commands.sending(command);
         let result = match action {
             Action::ReadNow => self.read(&request).await,
             Action::SetClock => match self.time_of_meters() {
@@ -231,7 +232,9 @@ impl LineTask {
             }
             Ok((answer, _)) => self.commands.action_answered(command, answer),
             Err(Interrupted::LineDown(_)) => self.commands.action_failed(command, &TaskFailure::LineDown),
-            Err(Interrupted::Denied { .. }) => self.commands.action_failed(command, &TaskFailure::Denied),
+            Err(Interrupted::Denied { asked, .. }) => {
+                self.commands.action_failed(command, &TaskFailure::Denied { asked })
+            }
         }
     }
 

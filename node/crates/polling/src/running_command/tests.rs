@@ -110,3 +110,23 @@ fn a_telegram_ends_with_what_came_back_or_unknown() {
     running.action_answered(Answer::Lost(LineFault::Silent), &settings);
     assert!(matches!(outcome(&running), Some(Outcome::Unknown(_))));
 }
+
+#[test]
+fn a_command_whose_deadline_comes_during_its_exchange_ends_as_that_exchange_does() {
+    let mut running = command(Action::ValveClose, 0);
+    (running.deadline, running.stage) = (UnixMillis(2), CommandStage::Sending);
+    running.give_up_if_late(Instant::now(), UnixMillis(3));
+    assert_eq!(outcome(&running), None);
+    running.action_answered(ACCEPTED, &config::Commands::default());
+    running.give_up_if_late(Instant::now(), UnixMillis(3));
+    assert!(matches!(outcome(&running), Some(Outcome::Unknown(text)) if text.starts_with("sent")));
+}
+
+#[test]
+fn an_action_that_is_not_safe_to_repeat_is_not_sent_again_after_the_lease_ended_in_its_exchange() {
+    for (asked, is_sent_again) in [(false, true), (true, false)] {
+        let mut running = command(Action::SetAddress(Address::MbusPrimary(7)), 0);
+        running.action_failed(&TaskFailure::Denied { asked }, &config::Commands::default());
+        assert_eq!(matches!(running.stage, CommandStage::Ready { .. }), is_sent_again);
+    }
+}
