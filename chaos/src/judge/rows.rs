@@ -9,7 +9,7 @@
 //! The rules in words. A row *matches* a reading of its own meter when each value the meter said is in the row exactly; a valve
 //! under way leaves the column empty; columns the meter did not speak of are not compared. A row is *wrong* when no sound
 //! reading matches, or none that was sent within the row's slot (scheduled: from the slot's begin to its end;
-//! on demand: around `read_at`), widened on both sides by the clocks' tolerance. A row is *doubled* when an earlier row of the
+//! on demand: from the request to `read_at`), widened on both sides by the clocks' tolerance. A row is *doubled* when an earlier row of the
 //! same kind holds the same reading in another slot, or the same meter, slot and kind.
 //!
 //! Several readings of a meter in one slot leave one row, and a read on demand or a read-back after a command may leave none of
@@ -104,7 +104,7 @@ fn window(row: &Row, facts: &Facts, options: Options) -> (i64, i64) {
     if row.kind == SCHEDULED {
         (row.slot_ms - tolerance, facts.slot_end(&row.meter, row.slot_ms) + tolerance)
     } else {
-        (row.read_at_ms - tolerance, row.read_at_ms + tolerance)
+        (row.slot_ms.min(row.read_at_ms) - tolerance, row.read_at_ms + tolerance)
     }
 }
 

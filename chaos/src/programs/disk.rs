@@ -62,8 +62,9 @@ impl Disk {
         Ok(())
     }
 
-    /// Gives those blocks back.
+    /// Gives those blocks back, also for after a loss of power.
     pub fn free(&self) -> Result<()> {
-        std::fs::remove_file(self.mount_point.join(FILLER)).context("the file that fills the disk")
+        std::fs::remove_file(self.mount_point.join(FILLER)).context("the file that fills the disk")?;
+        File::open(&self.mount_point).and_then(|folder| folder.sync_all()).context("the disk that was full")
     }
 }
