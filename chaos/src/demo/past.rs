@@ -16,14 +16,12 @@ use tokio_util::sync::CancellationToken;
 use super::client::Client;
 use super::events::EventLog;
 use super::view::View;
-use crate::town::analysis::analyse;
 use crate::town::history::History;
 use crate::town::{DAY_S, Town};
 
 const HOUR_S: i64 = 3_600;
-/// The past has a reading every hour for the days that charts show in detail, and so many hours apart before them.
+/// The past has a reading at every midnight, and one every hour for so many days before today.
 const DETAILED_DAYS: i64 = 1;
-const HOURS_APART: i64 = 8;
 const TRY_AGAIN: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
@@ -73,11 +71,11 @@ impl Past {
         let Some(mut history) = History::open(&self.town, &self.url).await? else { return Ok(None) };
         let (console, days, today) = (self.client.any_console()?, self.days, self.town.today);
         let from = today - i64::from(days) * DAY_S;
-        self.town.enter(BillingClient::new(console.clone()), from).await?;
         history.write(&moments(from, today, self.until)).await?;
+        self.town.enter(BillingClient::new(console.clone()), from).await?;
         self.events.add(format!("the town has households, a tariff, and {days} days of readings and weather"));
         let mut heat = HeatClient::new(console);
-        analyse(&mut heat, from, today).await?;
+        self.town.until_analysed(&mut heat).await?;
         let findings = heat.list_findings(ListFindingsRequest::default()).await.context("findings")?.into_inner().total;
         self.events.add_with_command(&format!("the past is analysed: {findings} findings"), "hearth finding list");
         Ok(Some(findings))
@@ -85,6 +83,6 @@ impl Past {
 }
 
 fn moments(from: i64, today: i64, until: i64) -> Vec<i64> {
-    let is_kept = |at: &i64| *at >= today - DETAILED_DAYS * DAY_S || at % (HOURS_APART * HOUR_S) == 0;
+    let is_kept = |at: &i64| *at >= today - DETAILED_DAYS * DAY_S || at % DAY_S == 0;
     (from..until).step_by(HOUR_S as usize).filter(is_kept).collect()
 }

@@ -1,24 +1,26 @@
-//! Has hearth analyse days that were written past it.
+//! Waits for hearth's analysis of the town.
 
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
+use protocol::api::admin::GetAnalysisRequest;
 use protocol::api::admin::heat_client::HeatClient;
-use protocol::api::admin::{AnalyseRequest, GetAnalysisRequest};
 use tokio::time::sleep;
 
-use super::{DAY_S, date};
+use super::{DAY_S, Town, date};
 use crate::programs::Console;
 
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
-/// Returns when the days from midnight `from` to midnight `to` are analysed, and nothing waits.
-pub async fn analyse(heat: &mut HeatClient<Console>, from: i64, to: i64) -> Result<()> {
-    let request = AnalyseRequest { from: date(from), ..AnalyseRequest::default() };
-    let mut analysis = heat.analyse(request).await.context("the analysis")?.into_inner();
-    while analysis.waiting > 0 || analysis.last_day < date(to - DAY_S) {
-        sleep(LOOK_EVERY).await;
-        analysis = heat.get_analysis(GetAnalysisRequest::default()).await.context("the analysis")?.into_inner();
+impl Town {
+    /// Returns when yesterday is analysed, and nothing waits.
+    pub async fn until_analysed(&self, heat: &mut HeatClient<Console>) -> Result<()> {
+        loop {
+            let analysis = heat.get_analysis(GetAnalysisRequest::default()).await.context("the analysis")?.into_inner();
+            if analysis.waiting == 0 && analysis.last_day >= date(self.today - DAY_S) {
+                return Ok(());
+            }
+            sleep(LOOK_EVERY).await;
+        }
     }
-    Ok(())
 }

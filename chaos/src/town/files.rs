@@ -13,6 +13,8 @@ const FIRST_ACCOUNT: u32 = 100_001;
 
 impl Town {
     /// Enters all three, for the days from `from` on. Doing it again changes nothing.
+    ///
+    /// The temperatures make hearth analyse these days, so the history has to be written first.
     pub async fn enter(&self, mut billing: BillingClient<Console>, from: i64) -> Result<()> {
         for (kind, csv) in [("households", self.households()), ("weather", self.weather(from))] {
             let (kind, file_name) = (kind.to_owned(), format!("{kind}.csv"));
