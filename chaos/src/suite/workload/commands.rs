@@ -17,8 +17,8 @@ use crate::suite::plant;
 use crate::suite::retry::retry;
 use crate::suite::testbed::Testbed;
 
-/// Deadlines that a failover outlasts, and one that it does not.
-const DEADLINES_MS: [u64; 4] = [1_000, 2_500, 4_000, 10_000];
+/// A deadline that ends within the exchange, some that a failover outlasts, and one that it does not.
+const DEADLINES_MS: [u64; 5] = [450, 1_000, 2_500, 4_000, 10_000];
 const TELEGRAM_PAUSE: Duration = Duration::from_millis(600);
 const VALVE_PAUSE: Duration = Duration::from_millis(1_500);
 const RETRY_PAUSE: Duration = Duration::from_millis(100);
