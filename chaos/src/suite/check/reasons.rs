@@ -7,8 +7,6 @@ use crate::ledger::Event;
 use crate::suite::fault::{Fault, Group};
 use crate::suite::history::{Ms, Span};
 
-/// A node marks a meter as silent by so many slots before.
-const SILENT_WITHIN: Ms = 20_000;
 /// What a node knows of a line can be this old.
 const MEMORY: Ms = 3_000;
 /// A stall of the machine can cost a lease, and its lines then take this long to come back.
@@ -63,10 +61,7 @@ impl Slot<'_> {
                     || is_line_disturbed
                     || self.recent().iter().any(|one| one.answer.is_some() && !one.is_sound())
             }
-            "silent-backoff" => evidence.history.tables.missed.iter().any(|earlier| {
-                let is_before = (self.span.from - SILENT_WITHIN..self.span.from).contains(&earlier.slot_ms);
-                earlier.meter == meter && is_before && matches!(earlier.reason.as_str(), "no-answer" | "late-answer")
-            }),
+            "silent-backoff" => self.is_silent(),
             "line-down" => is_cut_off || self.is_dtu() && is_shaken,
             "no-lease" => is_shaken,
             "no-owner" => is_shaken || self.has_changed_hands() || self.is_dtu_moving() || self.is_lost_from_spool(),
@@ -95,6 +90,15 @@ impl Slot<'_> {
 
     fn recent(&self) -> &[Exchange<'_>] {
         self.evidence.on_line_of(&self.mark.meter, self.span.widened(MEMORY, 0))
+    }
+
+    /// The meter has failed to answer since its last reading.
+    fn is_silent(&self) -> bool {
+        let (tables, meter) = (&self.evidence.history.tables, &self.mark.meter);
+        let read = tables.rows.iter().filter(|row| row.meter == *meter && row.kind == SCHEDULED);
+        let last_read = read.map(|row| row.slot_ms).filter(|slot| *slot < self.span.from).max().unwrap_or(Ms::MIN);
+        let mut since = tables.missed.iter().filter(|mark| (last_read..self.span.from).contains(&mark.slot_ms));
+        since.any(|mark| mark.meter == *meter && matches!(mark.reason.as_str(), "no-answer" | "late-answer"))
     }
 
     /// Its answer was sound, but a late or doubled one was on the line with it.
