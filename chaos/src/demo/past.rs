@@ -75,7 +75,7 @@ impl Past {
         self.town.enter(BillingClient::new(console.clone()), from).await?;
         self.events.add(format!("the town has households, a tariff, and {days} days of readings and weather"));
         let mut heat = HeatClient::new(console);
-        self.town.until_analysed(&mut heat).await?;
+        self.town.until_analysed(&mut heat, from).await?;
         let findings = heat.list_findings(ListFindingsRequest::default()).await.context("findings")?.into_inner().total;
         self.events.add_with_command(&format!("the past is analysed: {findings} findings"), "hearth finding list");
         Ok(Some(findings))

@@ -18,7 +18,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
-use protocol::api::admin::{AnalyseRequest, LineSpec, MeterSpec};
+use protocol::api::admin::{LineSpec, MeterSpec};
 use serde::Serialize;
 use tokio::time::sleep;
 
@@ -27,8 +27,9 @@ use crate::field::Field;
 use crate::field::config::Config;
 use crate::field::generate::{self, Numbers};
 use crate::programs::{Cluster, MariaDb, Node};
+use crate::town::analysis::request_analysis;
 use crate::town::history::History;
-use crate::town::{DAY_S, Town, date};
+use crate::town::{DAY_S, Town};
 use delay::Delay;
 use detection::Detection;
 use pages::Page;
@@ -134,16 +135,15 @@ async fn measure(node: &Node, town: &Arc<Town>, url: &str, options: &Options) ->
 
     eprintln!("analysing them");
     let began = Instant::now();
-    town.until_analysed(&mut heat).await?;
+    town.until_analysed(&mut heat, from).await?;
     let history_seconds = began.elapsed().as_secs_f64();
     let detection = Detection::of(&mut heat, town).await?;
 
     eprintln!("analysing yesterday again");
     let (at_rest, ()) = Delay::during(url, sleep(REST)).await?;
     let began = Instant::now();
-    let request = AnalyseRequest { from: date(today - DAY_S), ..AnalyseRequest::default() };
-    heat.analyse(request).await.context("the analysis")?;
-    let (during_analysis, analysed) = Delay::during(url, town.until_analysed(&mut heat)).await?;
+    request_analysis(&mut heat, today - DAY_S).await?;
+    let (during_analysis, analysed) = Delay::during(url, town.until_analysed(&mut heat, from)).await?;
     let day_seconds = analysed.map(|()| began.elapsed().as_secs_f64())?;
 
     let (meters, pages) = (options.meters, pages::time(&mut heat, options.days).await?);

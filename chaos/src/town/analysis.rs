@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin::GetAnalysisRequest;
 use protocol::api::admin::heat_client::HeatClient;
+use protocol::api::admin::{AnalyseRequest, GetAnalysisRequest};
 use tokio::time::sleep;
 
 use super::{DAY_S, Town, date};
@@ -13,14 +13,23 @@ use crate::programs::Console;
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
 impl Town {
-    /// Returns when yesterday is analysed, and nothing waits.
-    pub async fn until_analysed(&self, heat: &mut HeatClient<Console>) -> Result<()> {
+    /// Returns when the days from `from` to yesterday are analysed, and nothing waits.
+    pub async fn until_analysed(&self, heat: &mut HeatClient<Console>, from: i64) -> Result<()> {
         loop {
             let analysis = heat.get_analysis(GetAnalysisRequest::default()).await.context("the analysis")?.into_inner();
             if analysis.waiting == 0 && analysis.last_day >= date(self.today - DAY_S) {
-                return Ok(());
+                if analysis.first_day <= date(from) {
+                    return Ok(());
+                }
+                // By itself hearth goes back only two months.
+                request_analysis(heat, from).await?;
             }
             sleep(LOOK_EVERY).await;
         }
     }
+}
+
+pub async fn request_analysis(heat: &mut HeatClient<Console>, from: i64) -> Result<()> {
+    heat.analyse(AnalyseRequest { from: date(from), ..AnalyseRequest::default() }).await.context("the analysis")?;
+    Ok(())
 }

@@ -8,7 +8,7 @@
 //!
 //! The town's time zone is UTC. Times are Unix seconds.
 
-mod analysis;
+pub mod analysis;
 mod building;
 pub mod faults;
 mod files;
