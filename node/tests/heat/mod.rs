@@ -15,10 +15,18 @@ use crate::alarms::receivers::Webhook;
 use crate::harness::access::Console;
 use crate::harness::{eventually, free_port};
 
+/// Two nodes of three are without a leader for a moment whenever one of them is slow.
+async fn answer<T>(call: impl AsyncFn() -> Result<tonic::Response<T>, tonic::Status>) -> Result<T, Code> {
+    let ask = || async {
+        Some(call().await.map_err(|error| error.code())).filter(|it| !matches!(it, Err(Code::Unavailable)))
+    };
+    eventually("a node answers", ask).await.map(tonic::Response::into_inner)
+}
+
 /// Of the last ten days.
 async fn heat(client: &HeatClient<Console>, selector: &str) -> api::GetHeatReply {
     let request = api::GetHeatRequest { selector: selector.to_owned(), days: 10, ..Default::default() };
-    client.clone().get_heat(request).await.expect("figures").into_inner()
+    answer(async || client.clone().get_heat(request.clone()).await).await.expect("figures")
 }
 
 fn figures(reply: &api::GetHeatReply) -> api::HeatFigures {
@@ -130,26 +138,29 @@ async fn a_finding_opens_is_told_is_acknowledged_and_closes_although_the_leader_
         ["N", "S"].map(|area| town.console_of(area, &format!("--role operator --area station={area}")));
     let list = async |console: &Console, state: &str| {
         let request = api::ListFindingsRequest { state: state.to_owned(), ..Default::default() };
-        HeatClient::new(console.clone()).list_findings(request).await.expect("a list").into_inner().findings
+        answer(async || HeatClient::new(console.clone()).list_findings(request.clone()).await)
+            .await
+            .expect("a list")
+            .findings
     };
     let [finding] = list(&north, "").await.try_into().expect("one finding");
     assert_eq!((finding.meter.as_str(), finding.since, finding.cost), ("a4", town.day(4), 40.0));
     assert_eq!(heat(&town.heat(), "").await.places[0].open_findings, 1);
-    let alarms = AlarmsClient::new(south.clone()).list(api::ListAlarmsRequest::default()).await.expect("alarms");
-    assert!(
-        list(&south, "all").await.is_empty() && alarms.get_ref().alarms.iter().all(|alarm| alarm.code != finding.kind)
-    );
+    let alarms = answer(async || AlarmsClient::new(south.clone()).list(api::ListAlarmsRequest::default()).await)
+        .await
+        .expect("alarms");
+    assert!(list(&south, "all").await.is_empty() && alarms.alarms.iter().all(|alarm| alarm.code != finding.kind));
 
     let acknowledge = async |console: &Console| {
         let request = api::AcknowledgeFindingRequest { id: finding.id, note: "Li drives there".to_owned() };
-        HeatClient::new(console.clone()).acknowledge_finding(request).await.map(tonic::Response::into_inner)
+        answer(async || HeatClient::new(console.clone()).acknowledge_finding(request.clone()).await).await
     };
-    assert_eq!(acknowledge(&south).await.expect_err("not theirs").code(), Code::NotFound);
+    assert_eq!(acknowledge(&south).await.expect_err("not theirs"), Code::NotFound);
     let evidence = acknowledge(&north).await.expect("theirs").evidence.expect("evidence");
     assert_eq!(evidence.days.last().map(|day| (day.value, day.expected)), Some((Some(0.0), Some(40.0))));
     assert_eq!(told("acknowledged").await["alarm"]["acknowledged_by"], "N");
     let request = api::ExportFindingsRequest { format: "csv".to_owned(), ..Default::default() };
-    let parts = town.heat().export_findings(request).await.expect("a work list").into_inner();
+    let parts = answer(async || town.heat().export_findings(request.clone()).await).await.expect("a work list");
     let csv = String::from_utf8(parts.map_ok(|part| part.data).try_concat().await.expect("all of it")).expect("text");
     assert!(csv.contains(",stuck-meter,open,N / 1 / 4,,a4,") && csv.ends_with(",N,Li drives there\r\n"), "{csv}");
 
@@ -157,7 +168,7 @@ async fn a_finding_opens_is_told_is_acknowledged_and_closes_although_the_leader_
     town.analyse().await;
     assert_eq!(told("ended").await["alarm"]["number"], opened["alarm"]["number"]);
     assert_eq!((list(&north, "open").await.len(), list(&north, "closed").await.len()), (0, 1));
-    assert_eq!(acknowledge(&north).await.expect_err("it has closed").code(), Code::FailedPrecondition);
+    assert_eq!(acknowledge(&north).await.expect_err("it has closed"), Code::FailedPrecondition);
 
     town.run(&format!("meter set b1 labels=calibration_due={}", town.day(0)));
     eventually("a label is judged at once", || async { list(&south, "open").await.pop() }).await;

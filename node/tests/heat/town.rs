@@ -8,6 +8,7 @@
 
 use std::fmt::Write as _;
 use std::path::Path;
+use std::time::Instant;
 
 use jiff::ToSpan as _;
 use jiff::civil::Date;
@@ -15,7 +16,7 @@ use protocol::api::admin as api;
 use protocol::api::admin::heat_client::HeatClient;
 
 use crate::harness::access::Console;
-use crate::harness::{Node, cluster, complaint, eventually, hearth};
+use crate::harness::{Node, PATIENCE, cluster, complaint, eventually, hearth};
 use crate::server::Server;
 
 pub const KWH: i64 = 3_600_000;
@@ -75,10 +76,17 @@ impl Town {
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
+    /// Again while there is no leader: nothing was changed then.
     pub fn try_run(&self, line: &str) -> std::process::Output {
         let mut command = hearth();
         command.args(line.split(' ')).args(["--at", &self.nodes[0].address()]).current_dir(self.path());
-        command.output().expect("hearth runs")
+        let began = Instant::now();
+        loop {
+            let output = command.output().expect("hearth runs");
+            if !complaint(&output).contains("no leader can be reached") || began.elapsed() > PATIENCE {
+                return output;
+            }
+        }
     }
 
     fn path(&self) -> &Path {
@@ -142,7 +150,7 @@ impl Town {
     /// For what was stored by [`Self::store`]: it is not rolled up yet.
     pub async fn analyse(&self) {
         let request = api::AnalyseRequest { from: self.day(DAYS), ..Default::default() };
-        self.heat().analyse(request).await.expect("it is requested");
+        super::answer(async || self.heat().analyse(request.clone()).await).await.expect("it is requested");
         self.until_analysed().await;
     }
 
