@@ -61,6 +61,14 @@ fn period(request: &api::GetHeatRequest, analysed_to: Date) -> Result<Days, Mess
     Days::new(from.unwrap_or_else(|| to.saturating_sub(i64::from(days).days())), to)
 }
 
+/// Calendar months are compared with months, and any other period with as many days.
+fn previous(period: Days) -> Days {
+    if period.from.day() == 1 && period.to.day() == 1 {
+        return period.before();
+    }
+    Days { from: period.from.saturating_sub(period.count().days()), to: period.from }
+}
+
 fn added<'a>(days: usize, all: impl IntoIterator<Item = &'a Vec<Sums>>) -> Vec<Sums> {
     all.into_iter()
         .fold(vec![Sums::default(); days], |sums, more| sums.iter().zip(more).map(|(a, b)| *a + *b).collect())
@@ -112,12 +120,12 @@ impl Admin {
         period: Days,
         asked: Option<Selector>,
     ) -> Result<Report, DatabaseError> {
-        let (zone, both) = (self.zone(), Days { from: period.before().from, to: period.to });
+        let (zone, both) = (self.zone(), Days { from: previous(period).from, to: period.to });
         let outdoor: BTreeMap<_, _> = store.outdoor_days().await?.into_iter().collect();
         Ok(Report {
             unit,
             both,
-            previous_days: period.before().each().len(),
+            previous_days: previous(period).each().len(),
             seconds: both.each().map(|day| zone.bounds(day)).map(|(begin, end)| (end - begin) / 1_000).collect(),
             outdoor: both.each().map(|day| Some(degrees((*outdoor.get(&day)?).into()))).collect(),
             asked,
@@ -285,6 +293,13 @@ mod tests {
         assert_eq!(period_of("", "2026-12-01", 7).as_deref(), Ok("2026-11-24..2026-12-01"));
         assert_eq!(period_of("2026-12-01", "2027-01-01", 0).as_deref(), Ok("2026-12-01..2026-12-10"));
         assert_eq!(period_of("2026-12-10", "", 0).as_deref(), Ok("2026-12-10..2026-12-11"));
+    }
+
+    #[test]
+    fn only_calendar_months_are_compared_with_months() {
+        let first = |from: &str, to: &str| previous(Days::parse(from, to).expect("a period")).from.to_string();
+        assert_eq!(first("2026-11-01", "2026-12-01"), "2026-10-01");
+        assert_eq!(first("2026-11-26", "2026-12-26"), "2026-10-27");
     }
 
     #[test]
