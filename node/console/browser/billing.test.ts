@@ -1,7 +1,7 @@
 // A month's bills, from the history of a previous system to a correction. The tests are steps of one story.
 import type { ElementHandle, Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { isLoaded, isUsable, press, reads, send, textOf, visits } from "./visitor";
+import { downloaded, isLoaded, isUsable, press, reads, send, textOf, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -27,7 +27,7 @@ function history(): string {
   return ["meter,time,energy [kWh]", ...rows].join("\n");
 }
 
-const HOUSEHOLDS = ["1-101", "1-102", "1-201", "1-202"].map((flat) => `north,S1,garden-1,1,1,${flat},A${flat},80`);
+const HOUSEHOLDS = ["1-101", "1-102", "1-201", "1-202"].map((flat) => `north,Harbour,Quay Road,Alder House,1,${flat},A${flat},80`);
 
 async function answer(page: Page, fields: Record<string, string> = {}): Promise<void> {
   await send(page, fields);
@@ -39,21 +39,6 @@ async function answer(page: Page, fields: Record<string, string> = {}): Promise<
 async function upload(page: Page, name: string, text: string): Promise<void> {
   const input = (await page.waitForSelector("input[type=file]")) as ElementHandle<HTMLInputElement>;
   await input.uploadFile(visitor.demo.file(name, text));
-}
-
-/** The file that the page gives to the user when a button is pressed. */
-async function downloaded(page: Page, button: string, within: string): Promise<string> {
-  const caught = await page.evaluateHandle(() => ({
-    text: new Promise<string>((resolve) => {
-      URL.createObjectURL = (file) => {
-        resolve((file as Blob).text());
-        return "";
-      };
-      HTMLAnchorElement.prototype.click = () => {};
-    }),
-  }));
-  await press(page, button, within);
-  return caught.evaluate(({ text }) => text);
 }
 
 test("a history, households and a tariff are entered; a file with an error stores nothing", async () => {
@@ -90,7 +75,7 @@ test("an operator drafts a run and settles its held rows, and may not issue it",
   const page = await visitor.logIn("/billing", "clerk");
   await page.setViewport({ width: 1280, height: 900 });
   await press(page, "Draft a run…");
-  await answer(page, { first: "2024-11-01", last: "2024-11-30", selector: "building=1" });
+  await answer(page, { first: "2024-11-01", last: "2024-11-30", selector: "building=Alder House" });
   await reads(page, ".billing-tabs", "Review, 2");
   await reads(page, ".billing-row.held", "The register jumped");
   await page.waitForSelector(".billing-curve .curve-break");
@@ -148,7 +133,7 @@ test("the reviewed run is issued, and a corrected reading gives a correction wit
 });
 
 test("a report has the cluster's sums in the chosen unit, also in its file", async () => {
-  const page = await visitor.logIn("/reports?from=2024-11-01&to=2024-11-30&for=building%3D1&unit=MWh&by=account");
+  const page = await visitor.logIn("/reports?from=2024-11-01&to=2024-11-30&for=building%3DAlder+House&unit=MWh&by=account");
   await reads(page, ".lead", "3.13 MWh used");
   expect(await downloaded(page, "Download CSV", "main")).toContain("B1-101,1,0.15,");
   await press(page, "Each meter");

@@ -1,6 +1,6 @@
 // The console as people use it: a real browser, a real cluster.
 import { expect, test } from "vitest";
-import { isLoaded, isUsable, shows, visits } from "./visitor";
+import { fitsPhone, isLoaded, isUsable, shows, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -25,15 +25,14 @@ test("a login that has ended leads back to the page it was on", async () => {
   expect(page.url()).toBe(`${visitor.demo.address}/nodes?x=1`);
 });
 
-const PAGES = "today missing plant meters/line-001-m001 lines billing alarms nodes commands import reports schedules users audit settings";
+const PAGES = "today heat findings missing plant meters/line-001-m001 lines billing alarms nodes commands import reports schedules users audit settings";
 
 test.each(PAGES.split(" "))("/%s is usable by everybody, in light and dark, and fits a phone", async (path) => {
   const page = await visitor.logIn(`/${path}`);
   await page.setViewport({ width: 1280, height: 800 });
   await isLoaded(page);
   await isUsable(page);
-  await page.setViewport({ width: 390, height: 800 });
-  await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth);
+  await fitsPhone(page);
 });
 
 test("the login page is usable by everybody", async () => {

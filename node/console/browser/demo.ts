@@ -6,7 +6,9 @@ import { join } from "node:path";
 
 /** Built by `make programs`. */
 const HEARTH = process.env.HEARTH_BIN ?? new URL("../../../target/debug/hearth", import.meta.url).pathname;
-const SIZE = ["--lines", "3", "--meters", "12", "--serial", "1", "--dialin", "0", "--interval-s", "5"];
+const SIZE = ["--lines", "3", "--meters", "12", "--serial", "1", "--dialin", "0", "--interval-s", "5", "--history-days", "0"];
+/** Two buildings with main meters, households and a past. */
+export const TOWN = ["--lines", "2", "--meters", "16", "--serial", "0", "--dialin", "0", "--history-days", "30"];
 const LONGEST = "10m";
 
 export const USER = "dispatcher";
@@ -18,17 +20,19 @@ export class Demo {
   private constructor(
     private readonly process: ChildProcess,
     private readonly outer: string,
-  ) {}
+  ) {
+    process.stdout?.on("data", (more: Buffer) => (this.printed += more.toString()));
+  }
 
   /** With a script, three nodes: what happens to them is in the script. `settings` are more of every node's configuration. */
-  static async start(script?: string, settings = ""): Promise<Demo> {
+  static async start(script?: string, settings = "", size: readonly string[] = SIZE): Promise<Demo> {
     const outer = mkdtempSync(join(tmpdir(), "hearth-console-"));
     const steps = join(outer, "script");
     writeFileSync(steps, script ?? "");
     const how = script ? ["--nodes", "3", "--script", steps] : ["--nodes", "1", "--exit-after", LONGEST];
     const more = join(outer, "settings");
     writeFileSync(more, settings);
-    const args = ["demo", "--keep", join(outer, "demo"), "--settings", more, ...how, ...SIZE];
+    const args = ["demo", "--keep", join(outer, "demo"), "--settings", more, ...how, ...size];
     const process = spawn(HEARTH, args, { env: Demo.environment(outer), stdio: ["ignore", "pipe", "inherit"] });
     const demo = new Demo(process, outer);
     await demo.prints("first reading stored");
@@ -42,12 +46,11 @@ export class Demo {
     return { ...process.env, HEARTH_CONTEXTS: join(outer, "contexts.toml") };
   }
 
-  private prints(text: string): Promise<void> {
+  prints(text: string): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.process.stdout?.on("data", (more: Buffer) => {
-        this.printed += more.toString();
-        if (this.printed.includes(text)) resolve();
-      });
+      const look = () => this.printed.includes(text) && resolve();
+      look();
+      this.process.stdout?.on("data", look);
       this.process.on("exit", (code) => reject(new Error(`the demo ended with ${code}:\n${this.printed}`)));
     });
   }

@@ -1,6 +1,6 @@
 // A meter as people use it: found, read, its valve moved.
 import { expect, test } from "vitest";
-import { shows, visits } from "./visitor";
+import { reads, shows, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -22,10 +22,24 @@ test("a meter is found by its name, and its valve is closed when that was read b
   // The charts are loaded with the first meter.
   await page.waitForSelector(".plot canvas");
   await page.locator(".act button:last-child").click();
+  await reads(page, "dialog", "Flat");
   await page.locator("dialog .btn.risk").click();
   await shows(page, "Read back: closed");
   await shows(page, "Open valve…");
   expect(visitor.demo.hearth("command", "list", "--meter", meter)).toContain("verified");
+});
+
+test("a meter is found by the serial number that its page shows, and a bill by that word", async () => {
+  const page = await visitor.logIn("/meters/line-001-m001");
+  const serial = await page.waitForSelector("::-p-xpath(//dt[.='Serial number']/following-sibling::dd[1])");
+  await page.keyboard.press("/");
+  await page.locator(".search input").fill((await serial!.evaluate((value) => value.textContent)).slice(0, 8));
+  await page.waitForSelector('.hits a[href="/meters/line-001-m001"]');
+  await page.keyboard.press("Escape");
+  await page.waitForSelector("dialog", { hidden: true });
+  await page.keyboard.press("/");
+  await page.locator(".search input").fill("bill");
+  await reads(page, ".hits", "BillingPageReportsPage");
 });
 
 test("down the tree stands a house, and each of its flats leads to its meter", async () => {

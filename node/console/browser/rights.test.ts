@@ -23,7 +23,7 @@ test("a viewer may not command and is told which role may; an operator reads the
 });
 
 test("an area hides the rest: in lists, in sums, in the search, and at the address of a meter", async () => {
-  visitor.demo.addUser("caretaker", "operator", "building=2");
+  visitor.demo.addUser("caretaker", "operator", "building=Birch Court");
   const page = await visitor.logIn("/lines", "caretaker");
   await shows(page, "line-002");
   expect(await textOf(page)).not.toMatch(/line-00[13]/);

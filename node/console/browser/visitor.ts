@@ -18,12 +18,12 @@ export interface Visitor {
 }
 
 /** Starts both before the tests of a file, and stops them afterwards. What the browser complains about fails a test. */
-export function visits(script?: string, settings?: string): Visitor {
+export function visits(script?: string, settings?: string, size?: readonly string[]): Visitor {
   let browser: Browser;
   let complaints: string[] = [];
   const visitor = {} as Visitor;
   beforeAll(async () => {
-    visitor.demo = await Demo.start(script, settings);
+    visitor.demo = await Demo.start(script, settings, size);
     browser = await puppeteer.launch({ executablePath: CHROMIUM, acceptInsecureCerts: true, args: ["--no-sandbox", "--disable-background-networking"] });
   });
   afterAll(async () => {
@@ -91,6 +91,26 @@ export const press = (page: Page, text: string, within = "main") => page.locator
 export async function reads(page: Page, selector: string, text: string): Promise<void> {
   const found = () => page.$$eval(`${selector}:not([inert] *)`, (parts) => parts.map((part) => part.textContent.replaceAll("\u00a0", " ")).join("\n"));
   await expect.poll(found, { timeout: 20_000 }).toContain(text);
+}
+
+/** The file that the page gives to the user when a button is pressed. */
+export async function downloaded(page: Page, button: string, within: string): Promise<string> {
+  const caught = await page.evaluateHandle(() => ({
+    text: new Promise<string>((resolve) => {
+      URL.createObjectURL = (file) => {
+        resolve((file as Blob).text());
+        return "";
+      };
+      HTMLAnchorElement.prototype.click = () => {};
+    }),
+  }));
+  await press(page, button, within);
+  return caught.evaluate(({ text }) => text);
+}
+
+export async function fitsPhone(page: Page): Promise<void> {
+  await page.setViewport({ width: 390, height: 800 });
+  await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth);
 }
 
 export const textOf = (page: Page, selector = "main"): Promise<string> => page.$eval(selector, (part) => part.textContent);

@@ -31,7 +31,7 @@ export function useTenancy(labels: Labels): Tenancy | undefined {
 
 /** "Wang Fang · account 10401 · 86.5 m²" */
 export function tenancyText({ name, account, area }: Tenancy): string {
-  return [name, account ? w.account(account) : !name && w.vacant, area && `${decimal(area)} m²`].filter(Boolean).join(" · ");
+  return [name, account ? w.account(account) : !name && w.vacant, area && `${decimal(area)}\u00a0m²`].filter(Boolean).join(" · ");
 }
 
 /** Who is affected. */

@@ -56,6 +56,7 @@ export function Evidence({ finding: { kind, evidence, since, lastDay } }: { find
     <>
       <h2 class="h2">{w.evidence}</h2>
       <DayCharts days={days} plots={[plot]} marked={marked} />
+      {marked && <p class="small faint findings-foot">{w.costText}</p>}
       <Values days={days} plot={plot} />
     </>
   );

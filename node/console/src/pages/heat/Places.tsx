@@ -1,5 +1,7 @@
 // The places within, or a building's homes, beside each other. A heading sorts by its column, the worst first.
 import { useState } from "preact/hooks";
+import { useAnswer } from "../../api/answer";
+import { api } from "../../api/client";
 import type { GetHeatReply, HeatOfPlace } from "../../api/generated/heat_pb";
 import { asked, changed } from "../../browser/address";
 import { number } from "../../format/number";
@@ -46,7 +48,21 @@ function sorted(places: readonly HeatOfPlace[], by?: Pick<Column, "value" | "isL
   return places.toSorted((a, b) => rank(a) - rank(b));
 }
 
+/** One place is no comparison: a station with one community shows that one's buildings. */
 export function Places({ heat }: { heat: GetHeatReply }) {
+  const only = heat.homes.length === 0 && heat.placesTotal === 1 ? heat.places[0] : undefined;
+  return only ? <WithinOnly around={heat} selector={only.selector} /> : <Table heat={heat} />;
+}
+
+function WithinOnly({ around, selector }: { around: GetHeatReply; selector: string }) {
+  const request = { selector, from: around.from, to: around.to };
+  const { value, failure } = useAnswer((options) => api.heat.getHeat(request, options), [around]);
+  // The pages of a long list belong to its own address.
+  if (value?.placesTotal && value.placesTotal <= PAGE && !failure) return <Places heat={value} />;
+  return value || failure ? <Table heat={around} /> : null;
+}
+
+function Table({ heat }: { heat: GetHeatReply }) {
   const [isWhole, showAll] = useState(false);
   const areHomes = heat.homes.length > 0;
   const places = areHomes ? heat.homes : heat.places;
@@ -109,7 +125,7 @@ function Row({ place, name, columns, most }: { place: HeatOfPlace; name?: string
         const known = value(place);
         return (
           <td key={key} class={`num nowrap ${look} ${key === "estimated" ? (isEstimated ? "info" : "faint") : ""}`}>
-            {key === ENERGY.key && <i class="share from-850" style={{ "--v": `${most > 0 ? (100 * (known ?? 0)) / most : 0}%` }} />}
+            {key === ENERGY.key && <i class="share wide" style={{ "--v": `${most > 0 ? (100 * (known ?? 0)) / most : 0}%` }} />}
             {key === ENERGY.key && isEstimated && <span class="on-phone">≈ </span>}
             {known === undefined ? "–" : text(known)}
           </td>

@@ -13,7 +13,7 @@ export const w = words({
     `${number(of)} 块热表中 ${number(silent)} 块缺抄。`,
   ],
   allIn: (place: string) => [`All of them are in ${place}.`, `全部位于${place}。`],
-  fine: (n: number) => [n === 1 ? "Its meter is not silent." : `None of its ${number(n)} meters is silent.`, `${number(n)} 块热表均无异常。`],
+  fine: (n: number) => [n === 1 ? "Its meter is not silent." : `None of its ${number(n)} meters is silent.`, `${number(n)} 块热表均无缺抄。`],
 
   // empty
   emptyTitle: ["No meters yet", "还没有热表"],

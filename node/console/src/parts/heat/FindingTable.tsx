@@ -51,6 +51,11 @@ function Row({ finding, most }: { finding: Finding; most: number }) {
       <td class="nowrap grows">
         <span class="on-phone faint">{w.since} </span>
         {dayText(since)}
+        {(finding.state !== "open" || Boolean(finding.alarm?.acknowledgedAt)) && (
+          <p class="on-phone">
+            <FindingState finding={finding} />
+          </p>
+        )}
       </td>
       <td class="from-850">
         <FindingState finding={finding} />
