@@ -12,7 +12,7 @@ use std::ops::Range;
 use std::path::Path;
 use std::process::ExitCode;
 
-use hearth_heat::{DaySummary, Finding, Meter, Period, Sample, WINDOW_DAYS, findings};
+use hearth_heat::{DaySummary, Finding, Kind, Meter, Period, Sample, WINDOW_DAYS, findings};
 
 use crate::analysis::{Analysis, NEAR_DAYS, date_of, summaries, within};
 use crate::data::Site;
@@ -34,6 +34,9 @@ struct Score {
     /// Of those from November to March.
     planted_in_winter: usize,
     found_in_winter: usize,
+    /// Misses that had changed the energy register by at most three steps, and other misses with hardly any heat.
+    missed_in_rounding: usize,
+    missed_at_rest: usize,
     meter_faults: usize,
     meter_years: f64,
 }
@@ -74,6 +77,24 @@ fn is_found(analysis: &Analysis<'_>, (meter, samples): (usize, &[Sample]), fault
     })
 }
 
+/// Counts a miss that the readings could hardly show.
+fn explain(samples: &[Sample], fault: &Fault, begin: u64, score: &mut Score) {
+    let used = |samples: &[Sample]| {
+        let mut shown = samples.iter().filter_map(|sample| sample.energy).filter(|energy| *energy > 0);
+        shown.next().zip(shown.next_back()).map_or(0.0, |(first, last)| (last - first) as f64)
+    };
+    let span = |all: &[Sample]| all.first().zip(all.last()).map_or(0, |(first, last)| last.at - first.at) as f64;
+    let days = begin / DAY..(begin + FOUND_WITHIN) / DAY;
+    let (true_ones, mean_day) = (within(samples, days.clone()), used(samples) * DAY as f64 / span(samples));
+    let heated = days.filter(|day| used(within(samples, *day..day + 1)) >= mean_day / 10.0).count();
+    let change = (used(&fault.planted(true_ones, begin)) - used(true_ones)).abs();
+    if fault.kind != Kind::SwappedSensors && change <= 3.0 * KWH {
+        score.missed_in_rounding += 1;
+    } else if heated < 2 {
+        score.missed_at_rest += 1;
+    }
+}
+
 fn plant(analysis: &Analysis<'_>, days: &Range<u64>, fault: &Fault, score: &mut Score, lists_misses: bool) {
     let site = analysis.site;
     let first = days.start.max(analysis.days.start + WINDOW_DAYS as u64);
@@ -88,6 +109,7 @@ fn plant(analysis: &Analysis<'_>, days: &Range<u64>, fault: &Fault, score: &mut 
                 score.found_in_winter += usize::from(is_found);
             }
             if !is_found {
+                explain(samples, fault, begin, score);
                 missed.push(format!("{name} {} {}h", date_of(begin / DAY), begin % DAY / HOUR));
             }
         }
@@ -151,6 +173,7 @@ fn main() -> Result<ExitCode, Box<dyn Error>> {
             let (share, per_year) = (found as f64 / planted as f64, meter_faults as f64 / meter_years);
             println!("  found {found} of {planted}: {:.1} %", share * 100.0);
             println!("  from November to March {} of {}", score.found_in_winter, score.planted_in_winter);
+            println!("  missed: {} within rounding, {} at rest", score.missed_in_rounding, score.missed_at_rest);
             println!(
                 "  {meter_faults} meter faults in {meter_years:.1} meter years of true readings: {per_year:.2} a year\n"
             );
