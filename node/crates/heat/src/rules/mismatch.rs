@@ -10,10 +10,11 @@ use crate::summary::DaySummary;
 
 /// So many intervals a day give its mean temperatures.
 const INTERVALS_MIN: u16 = 8;
-/// The factor by which the two sides may differ: with enough intervals, and with fewer.
+/// The factor by which the ratio of the two sides may leave its usual value: with enough intervals, and with fewer.
 const TOLERANCE: f64 = 1.15;
 const SPARSE_TOLERANCE: f64 = 1.2;
-/// Readings at one time of day can be off by this factor on every day, as with a night setback.
+/// The factor by which samples can be off on every day: they miss short draws of hot water, and few of them a night setback.
+const BIAS_MAX: f64 = 1.25;
 const SPARSE_BIAS_MAX: f64 = 1.5;
 /// Few readings a day are judged only if the ratio usually scatters less than this.
 const SPARSE_SCATTER_MAX: f64 = 0.15;
@@ -31,20 +32,26 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let usual = window.reference(Kind::EnergyMismatch, &logs, |log, middle| (log - middle).abs() > TOLERANCE.ln());
     let all: Vec<f64> = logs.iter().flatten().copied().collect();
     let own = (all.len() >= REFERENCE_DAYS).then(|| scatter(usual.as_ref().unwrap_or(&all)));
-    let bias = usual.and_then(median).filter(|bias| bias.abs() <= SPARSE_BIAS_MAX.ln());
+    let usual = usual.and_then(median);
     let is_open = window.open(Kind::EnergyMismatch).is_some();
     window.checks(|number, day| {
         let (counted, implied) = (day.counted_energy? as f64, day.implied_energy? as f64);
         let verdict = ratios.get(number)?.and_then(|Ratio { log, rounding }| {
-            let (off, tolerance) = match bias {
-                _ if day.intervals >= INTERVALS_MIN => (log.abs(), TOLERANCE),
-                _ if !is_open && own.is_none_or(|own| own > SPARSE_SCATTER_MAX) => return None,
-                Some(bias) => (log.abs().min((log - bias).abs()), SPARSE_TOLERANCE),
-                None if is_open => (log.abs(), SPARSE_TOLERANCE),
-                None => (log.abs(), SPARSE_BIAS_MAX),
+            let is_sparse = day.intervals < INTERVALS_MIN;
+            if is_sparse && !is_open && own.is_none_or(|own| own > SPARSE_SCATTER_MAX) {
+                return None;
+            }
+            let (tolerance, bias_max) =
+                if is_sparse { (SPARSE_TOLERANCE, SPARSE_BIAS_MAX) } else { (TOLERANCE, BIAS_MAX) };
+            let limit = |factor: f64| factor.ln().hypot(rounding).max(DEVIATIONS * own.unwrap_or(0.0));
+            // 1 at the limit.
+            let off = match usual.filter(|usual| usual.abs() <= bias_max.ln()) {
+                Some(usual) if is_sparse => (log - usual).abs().min(log.abs()) / limit(tolerance),
+                // A change towards a ratio of one is no fault.
+                Some(usual) => (log - usual).abs().min(2.0 * log.abs()) / limit(tolerance),
+                None => log.abs() / limit(if is_open { tolerance } else { bias_max }),
             };
-            let limit = tolerance.ln().hypot(rounding).max(DEVIATIONS * own.unwrap_or(0.0));
-            Some(Verdict::of(off > limit, off <= limit * 0.75))
+            Some(Verdict::of(off > 1.0, off <= 0.75))
         });
         Some(Check::new(verdict, counted, Some(implied), (counted - implied).abs()))
     })
