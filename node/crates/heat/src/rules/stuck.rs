@@ -31,7 +31,9 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let expected = by_water.or_else(|| habit.expected(window, number)).filter(|_| is_cooled);
         let is_bad = self::counted(day) == Some(0.0) && expected.is_some_and(|expected| expected >= noticeable);
         let verdict = (is_bad || counted > 0.0).then_some(Verdict::of(is_bad, true));
-        Some(Check::new(verdict, counted, expected, expected.unwrap_or(0.0)))
+        // While the meter counts, its water only repeats its energy.
+        let shown = if is_bad { expected } else { habit.expected(window, number).or(expected) };
+        Some(Check::new(verdict, counted, shown, expected.unwrap_or(0.0)))
     })
 }
 
