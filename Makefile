@@ -116,10 +116,10 @@ conformance: needs-compiler ## the tests on telegrams of real meters, if their f
 	fi
 
 .PHONY: test-mysql
-test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs and a conversion on MySQL 8.4 (about 2 minutes)
+test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 2 minutes)
 	@$(SKIP) install mysql
 	HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --lib -- server_tests:: leader::writer:: leader::ledger:: --skip galera
-	HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --test suite -- releases::data::format_1_is_named billing::runs
+	HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --test suite -- releases::data::format_1_is_named billing::runs heat::figures
 
 .PHONY: test-libreoffice
 test-libreoffice: needs-compiler needs-mariadb needs-libreoffice ## every kind of XLSX and CSV export, opened by LibreOffice (about 1 minute)
