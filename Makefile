@@ -139,8 +139,8 @@ release: needs-compiler ## target/release/hearth, and the simulated meters besid
 	$(CARGO) build --release --locked -p node -p chaos
 
 .PHONY: pictures
-pictures: needs-mariadb programs ## the pictures of the README, taken from a real cluster of which one node is killed (about 1 minute)
-	bash docs/pictures/take
+pictures: needs-mariadb needs-chromium console-modules programs ## the pictures of the README, taken from the demo (about 3 minutes)
+	$(WITH_NODE) && bash docs/pictures/take
 
 .PHONY: deb
 deb: needs-packaging release ## Debian packages in target/deb: the node with its systemd unit, and the simulated meters
