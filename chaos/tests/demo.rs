@@ -98,7 +98,7 @@ fn the_past_of_the_town_gives_findings_although_the_database_stops_while_it_is_l
     let (dir, script) = (outer.path().join("demo"), outer.path().join("script"));
     std::fs::write(&script, "await readings 1\nstop database\nstart database\nawait findings 2\n").expect("a script");
     // The first building has a stuck meter, and the sixth an open bypass.
-    let town = ["--nodes", "1", "--lines", "6", "--meters", "36", "--serial", "0", "--dialin", "0"];
+    let town = ["--nodes", "1", "--lines", "8", "--meters", "48", "--serial", "0", "--dialin", "0"];
     let output = demo(&hearth, &dir, &town).arg("--script").arg(script).output().expect("the demo runs");
     let text = printed(&output);
     assert!(output.status.success(), "{text}");

@@ -233,7 +233,7 @@ impl LineTask {
             Ok((answer, _)) => self.commands.action_answered(command, answer),
             Err(Interrupted::LineDown(_)) => self.commands.action_failed(command, &TaskFailure::LineDown),
             Err(Interrupted::Denied { asked, .. }) => {
-                self.commands.action_failed(command, &TaskFailure::Denied { asked })
+                self.commands.action_failed(command, &TaskFailure::Denied { asked });
             }
         }
     }
