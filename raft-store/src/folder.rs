@@ -61,7 +61,7 @@ pub enum LockError {
 /// A locked folder; unlocked when dropped, and by the kernel when the process ends.
 #[derive(Debug)]
 pub struct FolderLock {
-    _file: File,
+    file: File,
 }
 
 impl FolderLock {
@@ -82,7 +82,14 @@ impl FolderLock {
             Err(errno) => return Err(failed(errno.into())),
         }
         write_pid(&mut file).map_err(failed)?;
-        Ok(Self { _file: file })
+        Ok(Self { file })
+    }
+}
+
+impl Drop for FolderLock {
+    /// Closing is not enough: a child that another thread is starting has a copy of the descriptor for a moment.
+    fn drop(&mut self) {
+        let _ = flock(&self.file, FlockOperation::Unlock);
     }
 }
 
@@ -98,5 +105,19 @@ fn holder(file: &mut File) -> String {
     match text.trim() {
         pid if read.is_ok() && !pid.is_empty() => pid.to_owned(),
         _ => "(unknown)".to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_dropped_lock_is_free_although_a_copy_of_its_descriptor_is_open() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let lock = FolderLock::take(folder.path()).expect("it is free");
+        let _copy = lock.file.try_clone().expect("a copy");
+        drop(lock);
+        assert!(FolderLock::take(folder.path()).is_ok());
     }
 }

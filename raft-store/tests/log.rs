@@ -177,13 +177,9 @@ async fn a_flipped_byte_loses_no_acknowledged_entry_silently() {
         let mut damaged = whole.clone();
         damaged[at] ^= 1 << (at % 8);
         std::fs::write(&file, &damaged).unwrap();
-        let damage = loop {
-            match LogStore::open(folder.path(), &Limits::default()) {
-                Err(StoreError::Damage(damage)) => break damage,
-                // Another test starts a process, which has all open files for a moment, also the lock of this folder.
-                Err(StoreError::Lock(_)) => tokio::task::yield_now().await,
-                other => panic!("byte {at}: {:?}", other.map(drop)),
-            }
+        let damage = match LogStore::open(folder.path(), &Limits::default()) {
+            Err(StoreError::Damage(damage)) => damage,
+            other => panic!("byte {at}: {:?}", other.map(drop)),
         };
         assert_eq!(damage.file, file);
         assert!(damage.offset <= at as u64, "byte {at}: {damage}");
