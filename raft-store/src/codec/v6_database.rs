@@ -23,7 +23,7 @@ layout_struct!(Rollback = database::Rollback {
     not_replayed: List<u64>,
     replayed: u64,
     lost: Losses,
-    is_spool_gone: bool,
+    has_lost_records: bool,
     is_acknowledged: bool,
 });
 

@@ -53,8 +53,8 @@ pub struct Rollback {
     pub replayed: u64,
     /// What no replay brings back.
     pub lost: Losses,
-    /// A spool is gone that may have had records which the database lacks.
-    pub is_spool_gone: bool,
+    /// A spool is gone, or lacks records that the database lost. Unlike `lost`, it is about the last rollback alone.
+    pub has_lost_records: bool,
     /// A user has taken note of it.
     pub is_acknowledged: bool,
 }
@@ -124,7 +124,7 @@ pub enum DatabaseChange {
 impl Rollback {
     /// Whether every record that the database lost is back in it.
     pub const fn is_fully_replayed(&self) -> bool {
-        self.not_replayed.is_empty() && self.lost.records == 0 && !self.is_spool_gone
+        self.not_replayed.is_empty() && !self.has_lost_records
     }
 
     /// The members whose replay has not ended.
@@ -155,7 +155,7 @@ impl Database {
                 let rollback = self.numbered(*rollback)?;
                 if rollback.not_rewound.contains(node) {
                     rollback.not_rewound.retain(|other| other != node);
-                    rollback.is_spool_gone |= is_spool_gone;
+                    rollback.has_lost_records |= *is_spool_gone || *lost > 0;
                     rollback.replayed = rollback.replayed.saturating_add(*records);
                     rollback.lost.records = rollback.lost.records.saturating_add(*lost);
                 }
@@ -203,7 +203,7 @@ impl Database {
             not_replayed: nodes.to_vec(),
             replayed: open.replayed,
             lost,
-            is_spool_gone: open.is_spool_gone,
+            has_lost_records: false,
             is_acknowledged: false,
         });
     }
@@ -239,6 +239,8 @@ mod tests {
                 }
                 let late = DatabaseChange::Replayed { rollback: rollback - 1, node };
                 prop_assert!(database.change(at, &late).is_err());
+                database.change(at, &DatabaseChange::Replayed { rollback, node })?;
+                prop_assert_eq!(database.rollback.as_ref().map(Rollback::is_fully_replayed), Some(lost == 0));
                 let expected = Losses { records: all_lost, slots: 0, audit_rows: all_lost, commands: 2 * all_lost };
                 prop_assert_eq!(database.unacknowledged_rollback().map(|rollback| rollback.lost), Some(expected));
             }

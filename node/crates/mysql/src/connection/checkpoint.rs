@@ -28,8 +28,10 @@ pub struct StoredCheckpoint {
     /// Rows added to `audit` and to `command` since the first checkpoint.
     pub audit_rows: u64,
     pub command_rows: u64,
-    /// By node.
+    /// Of each member.
     pub spools: BTreeMap<u64, SpoolPosition>,
+    /// Nodes from this id on had not joined yet; 0: unknown.
+    pub next_node: u64,
     pub witness: Option<SampleRow>,
 }
 

@@ -21,6 +21,7 @@ use protocol::api::peer::spool_record::Content;
 use protocol::meter::NodeId;
 use raft_store::state::database::{Checkpoint, DatabaseChange};
 use raft_store::state::level::FeatureLevel;
+use raft_store::state::membership::Membership;
 use raft_store::state::{State, UnixMillis};
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -81,8 +82,7 @@ impl Checkpoints {
             metrics.database_rolled_back();
         }
         let number = (written.max(found.number) / GENERATION_STEP + 1) * GENERATION_STEP;
-        let mut first = StoredCheckpoint { number, at: cluster_now().0, ..found.clone() };
-        first.spools.retain(|node, _| state.membership.members.contains_key(&NodeId(*node)));
+        let first = of_members(StoredCheckpoint { number, at: cluster_now().0, ..found.clone() }, &state.membership);
         Ok((state.level, Some(CheckedDatabase { found: (!is_accepted).then_some(found.number), first })))
     }
 
@@ -116,11 +116,7 @@ impl Checkpoints {
             is_resumed,
             "the spools are replayed into the database"
         );
-        let newest = found.spools.keys().next_back().copied().unwrap_or(0);
-        let may_have_delivered = |node: &NodeId| {
-            node.0 > newest || found.spools.contains_key(&node.0) || state.membership.members.contains_key(node)
-        };
-        let nodes = (1..state.membership.next_node).map(NodeId).filter(may_have_delivered).collect();
+        let nodes = may_have_delivered_since(found, &state.membership);
         self.log.propose(DatabaseChange::RolledBack { found: summary(found), until, nodes, is_resumed }).await
     }
 
@@ -162,7 +158,7 @@ impl Checkpoints {
         let spools = self.generation.borrow().as_ref().map(|generation| generation.positions().clone());
         let Some(spools) = spools else { return rows.commit(session).await };
         let next = StoredCheckpoint { number: self.last.number + 1, at: cluster_now().0, spools, ..self.last };
-        self.last = rows.commit_with(session, next).await?;
+        self.last = rows.commit_with(session, of_members(next, &self.log.state().membership)).await?;
         // Audit rows and commands leave the replicated state after this: only their count is left to miss them by.
         if !matches!(rows, CheckpointRows::Latest(_)) {
             return self.log_last().await.map_err(|error| not_logged(session, &error));
@@ -196,6 +192,22 @@ pub(super) async fn commit(
     }
 }
 
+/// `checkpoint` with a spool for each member, and for nobody else.
+fn of_members(checkpoint: StoredCheckpoint, membership: &Membership) -> StoredCheckpoint {
+    let position = |node: &NodeId| (node.0, checkpoint.spools.get(&node.0).copied().unwrap_or_default());
+    let spools = membership.members.keys().map(position).collect();
+    StoredCheckpoint { spools, next_node: membership.next_node, ..checkpoint }
+}
+
+/// All nodes but those that had left before `found` was written.
+fn may_have_delivered_since(found: &StoredCheckpoint, membership: &Membership) -> Vec<NodeId> {
+    let next_node = found.next_node.max(found.spools.keys().next_back().map_or(0, |newest| newest + 1));
+    let may_have = |node: &NodeId| {
+        node.0 >= next_node || found.spools.contains_key(&node.0) || membership.members.contains_key(node)
+    };
+    (1..membership.next_node).map(NodeId).filter(may_have).collect()
+}
+
 const fn summary(stored: &StoredCheckpoint) -> Checkpoint {
     let StoredCheckpoint { number, at, audit_rows, command_rows, .. } = *stored;
     Checkpoint { number, at: UnixMillis(at), audit_rows, command_rows }
@@ -203,4 +215,17 @@ const fn summary(stored: &StoredCheckpoint) -> Checkpoint {
 
 fn not_logged(session: &Session, error: &ProposeError) -> DatabaseError {
     DatabaseError::Lost(session.fault(format!("its checkpoint cannot be compared with the replicated log: {error}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_left_before_the_checkpoint_has_delivered_nothing_since() {
+        let with_next_node = |next_node| Membership { next_node, ..Membership::default() };
+        let spools = [(4, mysql::SpoolPosition::default())].into();
+        let found = of_members(StoredCheckpoint { spools, ..StoredCheckpoint::default() }, &with_next_node(5));
+        assert_eq!(may_have_delivered_since(&found, &with_next_node(6)), [NodeId(5)]);
+    }
 }

@@ -24,6 +24,11 @@ impl DatabaseLog {
         Ok(self.cluster.read().await?.state)
     }
 
+    /// As far as this node has applied the log.
+    pub(super) fn state(&self) -> Arc<State> {
+        self.cluster.state().state
+    }
+
     /// Refused once another term has begun.
     pub(super) async fn propose(&self, change: DatabaseChange) -> Result<(), ProposeError> {
         self.cluster.propose(Entry::ChangeDatabase { at: cluster_now(), term: Some(self.term), change }).await.map(drop)
