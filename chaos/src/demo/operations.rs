@@ -138,7 +138,7 @@ impl Demo {
         let node_settings: Vec<_> = called.iter().map(|units| settings(&database, *units, &plan.settings)).collect();
         let numbers = Numbers { dir: directory.path().join("field"), call: called, ..plan.field.clone() };
         let began = Stamp::now();
-        let town = Arc::new(Town::settle(generate::config(&numbers)?, began, FAULTS_DAYS_AGO));
+        let town = Arc::new(Town::settle(generate::config(&numbers)?, began, plan.history_days, FAULTS_DAYS_AGO));
         let mut cluster = Cluster::new(&plan.hearth, directory.path());
         let processes = NodeProcesses::default();
         let client = Client::new(processes.clone(), cluster.contexts());

@@ -89,7 +89,7 @@ mod tests {
     fn gauge(counted: Amounts) -> Gauge {
         let supply = Curve { mean: 70.0, waves: vec![Wave { amplitude: 5.0, period_s: 9_000.0, rises_at: 0.0 }] };
         let home = Consumer { power: Curve { mean: 1000.0, waves: Vec::new() }, cooling: 30.0, scale: Scale::NEUTRAL };
-        let load = Load::new(&Arc::new(supply), vec![Arc::new(home)]);
+        let load = Load::new(&Arc::new(supply), vec![Arc::new(home)], BIRTH_S as f64);
         Gauge::new(Arc::new(Load { counted: Scale::change(NOW as f64, counted), ..load }), STEPS)
     }
 

@@ -135,6 +135,8 @@ pub struct Load {
     /// °C.
     pub supply: Arc<Curve>,
     pub consumers: Vec<Arc<Consumer>>,
+    /// What had passed before the meter was installed.
+    pub before_meter: Amounts,
     /// The share of the truth that the meter counts.
     pub counted: Scale,
     pub swapped_from: Option<f64>,
@@ -143,14 +145,15 @@ pub struct Load {
 }
 
 impl Load {
-    /// Behind a sound meter with an open valve.
-    pub fn new(supply: &Arc<Curve>, consumers: Vec<Arc<Consumer>>) -> Self {
-        Self { supply: Arc::clone(supply), consumers, counted: Scale::NEUTRAL, swapped_from: None, closed_from: None }
+    /// Behind a sound meter with an open valve, which showed zero when it was `installed`.
+    pub fn new(supply: &Arc<Curve>, consumers: Vec<Arc<Consumer>>, installed: f64) -> Self {
+        let (supply, before_meter) = (Arc::clone(supply), passed(&consumers, installed));
+        Self { supply, consumers, before_meter, counted: Scale::NEUTRAL, swapped_from: None, closed_from: None }
     }
 
     /// What the meter's registers show.
     pub fn totals(&self, at: f64) -> Amounts {
-        self.counted.totals(at, |at| Amounts::sum(self.consumers.iter().map(|consumer| consumer.totals(at))))
+        self.counted.totals(at, |at| passed(&self.consumers, at).with(self.before_meter, |all, before| all - before))
     }
 
     /// The meter's power and flow, and its supply and return temperature.
@@ -166,4 +169,8 @@ impl Load {
     pub fn is_closed(&self, at: f64) -> bool {
         self.closed_from.is_some_and(|from| at >= from)
     }
+}
+
+fn passed(consumers: &[Arc<Consumer>], until: f64) -> Amounts {
+    Amounts::sum(consumers.iter().map(|consumer| consumer.totals(until)))
 }

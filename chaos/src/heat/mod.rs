@@ -91,7 +91,7 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     let mut database = MariaDb::running(&dir.join("database"), options.pool_mib).await?;
     let url = database.url();
     let mut cluster = Cluster::start_with(&hearth, dir, &[format!("\n[mysql]\nendpoints = [\"{url}\"]\n")]).await?;
-    let town = Arc::new(Town::settle(field(options.meters, seed, dir)?, Stamp::now(), FAULTS_DAYS_AGO));
+    let town = Arc::new(Town::settle(field(options.meters, seed, dir)?, Stamp::now(), options.days, FAULTS_DAYS_AGO));
     let live = Config { lines: town.config.lines.iter().take(LIVE_LINES).cloned().collect(), ..town.config.clone() };
     let field = Field::open(&live).await?;
     eprintln!("importing {} meters", options.meters);

@@ -46,6 +46,8 @@ pub(super) struct Builder<'a> {
     pub(super) supply: Arc<Curve>,
     /// The last midnight.
     pub(super) today: f64,
+    /// When all meters showed zero.
+    pub(super) installed: f64,
 }
 
 /// A fault, and when it begins.
@@ -86,7 +88,7 @@ impl Builder<'_> {
             counted: onset.map_or(Scale::NEUTRAL, |(fault, from)| fault.counted(from)),
             swapped_from: begin_of(Fault::Swapped),
             closed_from: vacated.or(begin_of(Fault::LeakingValve)),
-            ..Load::new(&self.supply, vec![Arc::new(consumer)])
+            ..Load::new(&self.supply, vec![Arc::new(consumer)], self.installed)
         };
         let household = Household { area_m2: area_m2 as u32, tenant: names::tenant(self.random.number()), vacated };
         let fault = onset.map(|(fault, _)| fault);
@@ -117,7 +119,8 @@ impl Builder<'_> {
         };
         consumers.push(like_homes(watt * self.random.within(0.05..0.11), Scale::NEUTRAL));
         consumers.extend(onset.and_then(|(fault, from)| fault.added(from)).map(|scale| like_homes(watt, scale)));
-        let (load, fault) = (Arc::new(Load::new(&self.supply, consumers)), onset.map(|(fault, _)| fault));
+        let (load, fault) =
+            (Arc::new(Load::new(&self.supply, consumers, self.installed)), onset.map(|(fault, _)| fault));
         Site { labels: Vec::new(), household: None, load, fault }
     }
 }

@@ -34,6 +34,8 @@ use building::{Builder, Site};
 use faults::Fault;
 
 pub const DAY_S: i64 = 86_400;
+/// Before the history begins. Older main meters would outgrow the eight digits of CJ/T 188.
+const INSTALLED_DAYS_BEFORE: i64 = 100;
 /// Of a meter with [`Fault::Calibration`], and of the others at least and at most: days from today.
 const CALIBRATION_ENDS_SOON: i64 = 21;
 const CALIBRATION_ENDS: Range<f64> = 400.0..1_800.0;
@@ -59,12 +61,13 @@ pub struct Planted<'a> {
 
 impl Town {
     /// One building of each station gets a fault, which began so many `days_ago`, counted from the last midnight.
-    pub fn settle(mut config: Config, now: Stamp, days_ago: Range<f64>) -> Self {
+    pub fn settle(mut config: Config, now: Stamp, history_days: u32, days_ago: Range<f64>) -> Self {
         let today = (now.wall / MICROS_PER_SECOND).div_euclid(DAY_S) * DAY_S;
         let mut random = Random::new(config.seed);
         let outdoor = weather::outdoor(&mut random);
         let supply = Arc::new(weather::supply(&outdoor));
-        let mut builder = Builder { random, outdoor: &outdoor, supply, today: today as f64 };
+        let installed = (today - (i64::from(history_days) + INSTALLED_DAYS_BEFORE) * DAY_S) as f64;
+        let mut builder = Builder { random, outdoor: &outdoor, supply, today: today as f64, installed };
         let mut faults = Fault::ALL.into_iter().cycle();
         let mut buildings = Vec::new();
         for (number, line) in config.lines.iter_mut().enumerate() {

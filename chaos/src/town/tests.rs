@@ -11,7 +11,7 @@ fn town(seed: u64, lines: u32, meters: u32) -> Town {
     let (dir, call) = (PathBuf::new(), Vec::new());
     let numbers =
         Numbers { dir, lines, meters, serial: 0, dialin: 0, call, silent: 0, baud: 9600, interval_s: 10, seed };
-    Town::settle(generate::config(&numbers).expect("a field"), stamp(NOW), 4.0..20.0)
+    Town::settle(generate::config(&numbers).expect("a field"), stamp(NOW), 60, 4.0..20.0)
 }
 
 fn used(site: &Site, from: i64, to: i64) -> Amounts {
