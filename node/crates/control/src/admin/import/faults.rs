@@ -175,6 +175,8 @@ pub(super) mod tests {
             ("label-name-signs", labelled("a=b", "v")),
             ("label-name-taken", labelled("line", "v")),
             ("label-signs", labelled("a", "x*")),
+            ("label-day-wrong", labelled("calibration_due", "soon")),
+            ("label-kelvin-wrong", labelled("target_cooling", "warm")),
             ("labels-too-many", MeterSpec { labels: many, ..meter("m", "mbus", "7") }),
             ("identity-wrong", MeterSpec { identity: text("1 2"), ..meter("m", "mbus", "7") }),
             ("schedule-too-long", scheduled(&"x".repeat(1_025))),
