@@ -152,6 +152,8 @@ impl LineTask {
                 Some(outcome) => outcome,
                 None => return,
             },
+            // The watchdog has cut the channel, or the line's next owner has taken it: the line is not down.
+            Err(Interrupted::LineDown(_)) if self.permit.check(Duration::ZERO, None).is_err() => return,
             Err(Interrupted::LineDown(error)) => ReadOutcome::ChannelFailed(error.to_string()),
             Err(Interrupted::Denied { why: Denied::TooLate, asked }) => ReadOutcome::TooLate { asked },
             Err(Interrupted::Denied { .. }) => return,
