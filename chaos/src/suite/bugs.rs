@@ -9,7 +9,8 @@ use serde::Serialize;
 use super::Runner;
 use super::fault::Fault::{self, *};
 use super::generate::generate;
-use super::schedule::Schedule;
+use super::plant;
+use super::schedule::{Episode, Schedule, Step};
 
 const VARIABLE: &str = "HEARTH_PLANTED_BUG";
 /// Each bug is given runs of this length, with one seed after the other.
@@ -102,15 +103,33 @@ pub async fn search(runner: &Runner, bug: Bug, first_seed: u64, dir: &Path) -> R
     Ok(Search { bug, seconds: began.elapsed().as_secs(), found })
 }
 
-/// The status is judged only under a fault that is alone and lasts, which few short schedules have.
+/// Two kinds of bugs need what few short schedules have.
 fn schedule(bug: Bug, seed: u64) -> Schedule {
     let drawn = generate(seed, ROUND, 3, bug.faults);
+    if bug.faults == [LateReplies] {
+        return Schedule { episodes: vec![replies_later_than_a_slot()], ..drawn };
+    }
     if bug.promise != "status" {
         return drawn;
     }
+    // The status is judged only under a fault that is alone and lasts.
     let mut first = drawn.only(|place, _| place == 0);
     first.episodes.iter_mut().flat_map(|episode| &mut episode.steps).for_each(|step| step.lasts = LASTING);
     first
+}
+
+/// On every line. A reply that is less late has the values of the right slot.
+fn replies_later_than_a_slot() -> Episode {
+    let (fault, amount) = (LateReplies, LateReplies.amounts().last().copied());
+    let step = |line: &str| Step {
+        fault,
+        node: None,
+        line: Some(line.to_owned()),
+        amount,
+        after: Duration::ZERO,
+        lasts: LASTING,
+    };
+    Episode { steps: plant::lines_for(fault).into_iter().map(step).collect() }
 }
 
 pub fn table(searches: &[Search]) -> String {
