@@ -70,8 +70,7 @@ async fn a_checkpoint_counts_each_audit_row_once_whatever_its_id() {
         last.number += 1;
         last = CheckpointRows::Acts(&acts.map(act)).commit_with(&mut session, last).await.unwrap();
     }
-    let stored =
-        r#"{"audit_rows":3,"command_rows":0,"spools":{"2":{"spool":18446744073709551615,"upto":9}},"next_node":0,"witness":null}"#;
+    let stored = r#"{"audit_rows":3,"command_rows":0,"spools":{"2":{"spool":18446744073709551615,"upto":9}},"next_node":0,"witness":null}"#;
     assert_eq!(db.sql("SELECT contents FROM zz_checkpoint").await, [stored]);
     assert_eq!(inspect(&mut session).await.unwrap().checkpoint, last);
 }
