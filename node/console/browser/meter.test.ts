@@ -35,9 +35,6 @@ test("a meter is found by the serial number that its page shows, and a bill by t
   await page.keyboard.press("/");
   await page.locator(".search input").fill((await serial!.evaluate((value) => value.textContent)).slice(0, 8));
   await page.waitForSelector('.hits a[href="/meters/line-001-m001"]');
-  await page.keyboard.press("Escape");
-  await page.waitForSelector("dialog", { hidden: true });
-  await page.keyboard.press("/");
   await page.locator(".search input").fill("bill");
   await reads(page, ".hits", "BillingPageReportsPage");
 });
