@@ -8,7 +8,7 @@
 //!
 //! The rules in words. A row *matches* a reading of its own meter when each value the meter said is in the row exactly; a valve
 //! under way leaves the column empty; columns the meter did not speak of are not compared. A row is *wrong* when no sound
-//! reading matches, or none that was sent within the row's slot (scheduled: from the slot's begin to its end;
+//! reading matches, or none that was asked for or sent within the row's slot (scheduled: from the slot's begin to its end;
 //! on demand: from the request to `read_at`), widened on both sides by the clocks' tolerance. A row is *doubled* when an earlier row of the
 //! same kind holds the same reading in another slot, or the same meter, slot and kind.
 //!
@@ -94,8 +94,9 @@ impl Matched {
 }
 
 impl Given {
+    /// A meter takes its values when it is asked, however late it sends them.
     fn sent_within(&self, from: i64, to: i64) -> bool {
-        self.sent_ms.iter().any(|sent| (from..=to).contains(sent))
+        self.sent_ms.iter().chain(&self.asked_ms).any(|at| (from..=to).contains(at))
     }
 }
 
