@@ -193,10 +193,11 @@ pub(super) async fn commit(
 }
 
 /// `checkpoint` with a spool for each member, and for nobody else.
-fn of_members(checkpoint: StoredCheckpoint, membership: &Membership) -> StoredCheckpoint {
+fn of_members(mut checkpoint: StoredCheckpoint, membership: &Membership) -> StoredCheckpoint {
     let position = |node: &NodeId| (node.0, checkpoint.spools.get(&node.0).copied().unwrap_or_default());
-    let spools = membership.members.keys().map(position).collect();
-    StoredCheckpoint { spools, next_node: membership.next_node, ..checkpoint }
+    checkpoint.spools = membership.members.keys().map(position).collect();
+    checkpoint.next_node = membership.next_node;
+    checkpoint
 }
 
 /// All nodes but those that had left before `found` was written.
