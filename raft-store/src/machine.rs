@@ -86,6 +86,9 @@ impl StateMachine {
     /// No sound snapshot meets the log, or a file cannot be used.
     pub fn open(folder: &Path, log: &LogStore) -> Result<(Self, StateReader), SnapshotError> {
         let (snapshots, image) = SnapshotStore::open(folder, log.purged())?;
+        if let Some(snapshot) = image.applied {
+            log.close_gap(snapshot).map_err(|source| SnapshotError::File { path: folder.to_owned(), source })?;
+        }
         let (publisher, applied) = watch::channel(applied(&image));
         let machine = Self { image, snapshots: Arc::new(snapshots), publisher };
         Ok((machine, StateReader { applied }))

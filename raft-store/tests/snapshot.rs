@@ -262,3 +262,16 @@ fn an_image_round_trips_with_the_state_of_a_cluster() {
     assert_eq!(again, image);
     apply(&mut again.state, LogPosition::default(), &common::create_cluster());
 }
+
+#[tokio::test]
+async fn a_log_that_begins_after_the_snapshot_without_a_purge_is_purged_up_to_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut first, _) = machine(folder.path());
+    apply_all(&mut first, &log_of(&[(1, common::create_cluster())])).await;
+    first.get_snapshot_builder().await.build_snapshot().await.unwrap();
+    let mut log = disk::open(folder.path());
+    disk::append(&mut log, [disk::entry(1, 1), disk::entry(1, 2)]).await;
+    StateMachine::open(folder.path(), &log).unwrap();
+    assert_eq!(log.purged(), Some(LogPosition { term: 1, index: 0 }));
+    assert_eq!(disk::read_all(&mut log).await, [disk::entry(1, 1), disk::entry(1, 2)]);
+}

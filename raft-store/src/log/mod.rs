@@ -117,6 +117,20 @@ impl LogStore {
         self.wal().log_state().purged().map(|purged| purged.0)
     }
 
+    /// Records the purge that follows an installed `snapshot`, if it was lost. An empty log takes the entries after the snapshot
+    /// before that purge, so a crash can leave entries without the ones before them.
+    pub(crate) fn close_gap(&self, snapshot: LogPosition) -> io::Result<()> {
+        let expected = self.purged().map_or(0, |purged| purged.index + 1);
+        let mut wal = self.wal();
+        let first = wal.read(0, u64::MAX).next().transpose()?.map(|(at, _)| at.0.index);
+        if first.is_some_and(|first| expected < first && first <= snapshot.index + 1) {
+            wal.purge(WalPosition(snapshot))?;
+            wal.flush(true, None)?;
+            wal.wait_worker_idle()?;
+        }
+        Ok(())
+    }
+
     /// The last entry.
     pub fn last(&self) -> Option<LogPosition> {
         self.wal().log_state().last().map(|last| last.0)
