@@ -25,3 +25,9 @@ pub(crate) fn scatter(series: &[f64]) -> f64 {
     let steps = series.iter().zip(series.iter().skip(1)).map(|(one, next)| (next - one).abs());
     median(steps).map_or(0.0, |step| step / MAD / std::f64::consts::SQRT_2)
 }
+
+/// The standard deviation about the median.
+pub(crate) fn deviation(values: &[f64]) -> f64 {
+    let middle = median(values.iter().copied()).unwrap_or(0.0);
+    median(values.iter().map(|value| (value - middle).abs())).map_or(0.0, |distance| distance / MAD)
+}

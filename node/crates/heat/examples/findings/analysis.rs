@@ -80,10 +80,10 @@ impl<'a> Analysis<'a> {
         analysis
     }
 
-    /// Of the days in `days` with readings at both midnights: how many have another validated energy than the register rose by.
-    pub fn altered_days(&self, days: &Range<u64>) -> usize {
+    /// Of the days with readings at both midnights: how many have another validated energy than the register rose by.
+    pub fn altered_days(&self) -> usize {
         let revised =
-            self.summaries.iter().flat_map(|all| days.clone().filter_map(|day| all.get(&(day, day + REVISIONS))));
+            self.summaries.iter().flat_map(|all| self.days.clone().filter_map(|day| all.get(&(day, day + REVISIONS))));
         let whole =
             revised.filter(|day| u64::from(day.observed_minutes) == DAY / 60_000 && day.counted_energy.is_some());
         whole.filter(|day| day.energy != day.counted_energy).count()

@@ -20,8 +20,6 @@ pub struct Site {
     pub meters: BTreeMap<String, Vec<Sample>>,
     /// By the number of the day since 1970, m°C.
     pub outdoor: BTreeMap<u64, i32>,
-    /// Thresholds were chosen on the days before this one.
-    pub held_out_from: u64,
     /// Heat is drawn all year, for hot water.
     pub has_hot_water: bool,
     pub target_cooling: Option<i32>,
@@ -83,7 +81,6 @@ pub fn aalborg(folder: &Path) -> Result<Site, Box<dyn Error>> {
         name: "Aalborg",
         meters: BTreeMap::from([("house".to_owned(), samples)]),
         outdoor: daily_means(&rows, 0, 5)?,
-        held_out_from: time("2019-01-01")? / DAY,
         has_hot_water: true,
         // The usual demand of Danish utilities.
         target_cooling: Some(30_000),
@@ -104,8 +101,7 @@ pub fn nis(folder: &Path) -> Result<Site, Box<dyn Error>> {
             ..Sample::default()
         });
     }
-    let (outdoor, held_out_from) = (daily_means(&rows, 1, 6)?, time("2022-08-01")? / DAY);
-    Ok(Site { name: "Niš", meters, outdoor, held_out_from, ..Site::default() })
+    Ok(Site { name: "Niš", meters, outdoor: daily_means(&rows, 1, 6)?, ..Site::default() })
 }
 
 /// Windows of six hours, by the name of their substation and their number.

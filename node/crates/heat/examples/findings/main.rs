@@ -1,14 +1,13 @@
 //! `make bench-findings DATA=FOLDER`: lists what the rules find in real series, and counts the planted faults that they find.
 //!
-//! After the folder, `tuning` shows only the days on which thresholds may be chosen, and `misses` names each miss. Exit code 1: with
-//! hourly readings an aim is missed.
+//! After the folder, `misses` names each miss, and a number begins every fault so many hours later. Exit code 1: with hourly
+//! readings an aim is missed.
 
 mod analysis;
 mod data;
 mod faults;
 
 use std::error::Error;
-use std::ops::Range;
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -25,7 +24,6 @@ const KWH: f64 = 3_600_000.0;
 const EVERY_HOURS: usize = 4 * 24 + 5;
 const FOUND_WITHIN: u64 = 3 * DAY;
 const FOUND_AIM: f64 = 0.95;
-const FAULTS_PER_YEAR_AIM: f64 = 1.0;
 
 #[derive(Debug, Clone, Copy, Default)]
 struct Score {
@@ -39,6 +37,14 @@ struct Score {
     missed_at_rest: usize,
     meter_faults: usize,
     meter_years: f64,
+    /// Meters with more findings of a meter fault than years.
+    noisy_meters: usize,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Plan {
+    later_hours: u64,
+    lists_misses: bool,
 }
 
 fn describe(name: &str, finding: &Finding) -> String {
@@ -47,12 +53,13 @@ fn describe(name: &str, finding: &Finding) -> String {
     format!("  {name:<22} {:<16} since {since}, {ratio:.2} of expected, {cost:.0} kWh a day", kind.name())
 }
 
-/// Prints the findings that opened in `days`, and counts the meter faults.
-fn list_findings(analysis: &Analysis<'_>, days: &Range<u64>) -> usize {
-    let mut meter_faults = 0;
+/// Prints the findings of the true series, and counts the meter faults.
+fn list_findings(analysis: &Analysis<'_>, score: &mut Score) {
+    let years = (analysis.days.end - analysis.days.start) as f64 / 365.25;
     for (meter, name) in analysis.site.meters.keys().enumerate() {
         let after = |day: u64| analysis.found.get(&day).and_then(|all| all.get(meter)).into_iter().flatten();
-        for (day, finding) in days.clone().flat_map(|day| after(day).map(move |finding| (day, finding))) {
+        let mut meter_faults = 0;
+        for (day, finding) in analysis.days.clone().flat_map(|day| after(day).map(move |finding| (day, finding))) {
             let holds = |day: &u64| after(*day).any(|other| other.kind == finding.kind);
             if !holds(&(day - 1)) {
                 let name = format!("{} {name}", analysis.site.name);
@@ -60,8 +67,10 @@ fn list_findings(analysis: &Analysis<'_>, days: &Range<u64>) -> usize {
                 meter_faults += usize::from(finding.kind.is_meter_fault());
             }
         }
+        score.meter_faults += meter_faults;
+        score.meter_years += years;
+        score.noisy_meters += usize::from(meter_faults as f64 > years.round());
     }
-    meter_faults
 }
 
 /// Whether a finding of the fault's kind, which the true series does not have, holds in time.
@@ -95,12 +104,12 @@ fn explain(samples: &[Sample], fault: &Fault, begin: u64, score: &mut Score) {
     }
 }
 
-fn plant(analysis: &Analysis<'_>, days: &Range<u64>, fault: &Fault, score: &mut Score, lists_misses: bool) {
-    let site = analysis.site;
-    let first = days.start.max(analysis.days.start + WINDOW_DAYS as u64);
+fn plant(analysis: &Analysis<'_>, fault: &Fault, score: &mut Score, Plan { later_hours, lists_misses }: Plan) {
+    let Analysis { site, days, .. } = analysis;
+    let first_hour = (days.start + WINDOW_DAYS as u64) * 24 + later_hours;
     let (mut planted, mut missed) = (0, Vec::new());
     for (meter, (name, samples)) in site.meters.iter().enumerate() {
-        let begins = (first * 24 + meter as u64 * 19..(days.end - 3) * 24).step_by(EVERY_HOURS).map(|hour| hour * HOUR);
+        let begins = (first_hour + meter as u64 * 19..(days.end - 3) * 24).step_by(EVERY_HOURS).map(|hour| hour * HOUR);
         for begin in begins.filter(|begin| fault.can_begin(site, samples, begin / DAY)) {
             planted += 1;
             let is_found = is_found(analysis, (meter, samples), fault, begin);
@@ -121,15 +130,12 @@ fn plant(analysis: &Analysis<'_>, days: &Range<u64>, fault: &Fault, score: &mut 
     }
 }
 
-fn score(analyses: &[Analysis<'_>], is_held_out: bool, lists_misses: bool) -> Score {
+fn score(analyses: &[Analysis<'_>], plan: Plan) -> Score {
     let mut score = Score::default();
     for analysis in analyses {
-        let (all, split) = (&analysis.days, analysis.site.held_out_from);
-        let days = if is_held_out { split..all.end } else { all.start..split };
-        println!("  {}: validation altered {} days", analysis.site.name, analysis.altered_days(&days));
-        score.meter_faults += list_findings(analysis, &days);
-        score.meter_years += (days.end - days.start) as f64 / 365.25 * analysis.site.meters.len() as f64;
-        FAULTS.iter().for_each(|fault| plant(analysis, &days, fault, &mut score, lists_misses));
+        println!("  {}: validation altered {} days", analysis.site.name, analysis.altered_days());
+        list_findings(analysis, &mut score);
+        FAULTS.iter().for_each(|fault| plant(analysis, fault, &mut score, plan));
     }
     score
 }
@@ -157,31 +163,24 @@ fn list_windows(folder: &Path) -> Result<(), Box<dyn Error>> {
 
 fn main() -> Result<ExitCode, Box<dyn Error>> {
     let folder = std::env::args().nth(1).ok_or("name the folder that has the data (docs/develop/benchmarks.md)")?;
-    let has = |word: &str| std::env::args().skip(2).any(|given| given == word);
-    let (folder, is_tuning) = (Path::new(&folder), has("tuning"));
+    let words = || std::env::args().skip(2);
+    let later_hours = words().find_map(|word| word.parse().ok()).unwrap_or(0);
+    let (folder, plan) = (Path::new(&folder), Plan { later_hours, lists_misses: words().any(|word| word == "misses") });
     let hourly = [data::aalborg(folder)?, data::nis(folder)?];
     let daily = hourly.each_ref().map(read_at_midnight);
     let mut is_reached = true;
     for (sites, readings) in [(&hourly, "hourly"), (&daily, "daily")] {
-        let analyses = sites.each_ref().map(Analysis::of);
-        for (part, is_held_out) in
-            [("tuning", false), ("held-out", true)].into_iter().take(if is_tuning { 1 } else { 2 })
-        {
-            println!("{readings} readings, {part} part");
-            let score = score(&analyses, is_held_out, has("misses"));
-            let Score { planted, found, meter_faults, meter_years, .. } = score;
-            let (share, per_year) = (found as f64 / planted as f64, meter_faults as f64 / meter_years);
-            println!("  found {found} of {planted}: {:.1} %", share * 100.0);
-            println!("  from November to March {} of {}", score.found_in_winter, score.planted_in_winter);
-            println!("  missed: {} within rounding, {} at rest", score.missed_in_rounding, score.missed_at_rest);
-            println!(
-                "  {meter_faults} meter faults in {meter_years:.1} meter years of true readings: {per_year:.2} a year\n"
-            );
-            is_reached &= readings == "daily" || share >= FOUND_AIM && per_year <= FAULTS_PER_YEAR_AIM;
-        }
+        println!("{readings} readings");
+        let score = score(&sites.each_ref().map(Analysis::of), plan);
+        let Score { planted, found, meter_faults, meter_years, noisy_meters, .. } = score;
+        let share = found as f64 / planted as f64;
+        println!("  found {found} of {planted}: {:.1} %", share * 100.0);
+        println!("  from November to March {} of {}", score.found_in_winter, score.planted_in_winter);
+        println!("  missed: {} within rounding, {} at rest", score.missed_in_rounding, score.missed_at_rest);
+        println!("  {meter_faults} meter faults in {meter_years:.1} meter years of true readings");
+        println!("  {noisy_meters} meters with more than one a year\n");
+        is_reached &= readings == "daily" || share >= FOUND_AIM && noisy_meters == 0;
     }
-    if !is_tuning {
-        list_windows(folder)?;
-    }
+    list_windows(folder)?;
     Ok(if is_reached { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }

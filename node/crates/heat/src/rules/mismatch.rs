@@ -5,7 +5,7 @@ use super::verdict::{Check, Verdict};
 use super::window::{REFERENCE_DAYS, Window};
 use crate::finding::Kind;
 use crate::physics::{self, KELVIN, KWH};
-use crate::statistics::{median, scatter};
+use crate::statistics::{deviation, median, scatter};
 use crate::summary::DaySummary;
 
 /// So many intervals a day give its mean temperatures.
@@ -27,9 +27,10 @@ const ROUNDING_MAX: f64 = 0.2;
 const ENERGY_MIN: f64 = 2.0 * KWH;
 
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
-    let ratios = window.series(|_, day| ratio(window, day));
+    let ratios = window.series(|_, day| ratio(window, &[day]));
+    let pairs = pairs_off(window);
     let logs: Vec<Option<f64>> = ratios.iter().map(|ratio| ratio.map(|ratio| ratio.log)).collect();
-    let usual = window.reference(Kind::EnergyMismatch, &logs, |log, middle| (log - middle).abs() > TOLERANCE.ln());
+    let usual = window.reference(Kind::EnergyMismatch, &logs, is_far);
     let all: Vec<f64> = logs.iter().flatten().copied().collect();
     let own = (all.len() >= REFERENCE_DAYS).then(|| scatter(usual.as_ref().unwrap_or(&all)));
     let usual = usual.and_then(median);
@@ -47,14 +48,48 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
             // 1 at the limit.
             let off = match usual.filter(|usual| usual.abs() <= bias_max.ln()) {
                 Some(usual) if is_sparse => (log - usual).abs().min(log.abs()) / limit(tolerance),
-                // A change towards a ratio of one is no fault.
-                Some(usual) => (log - usual).abs().min(2.0 * log.abs()) / limit(tolerance),
+                Some(usual) => distance(log, usual) / limit(tolerance),
                 None => log.abs() / limit(if is_open { tolerance } else { bias_max }),
             };
             Some(Verdict::of(off > 1.0, off <= 0.75))
         });
-        Some(Check::new(verdict, counted, Some(implied), (counted - implied).abs()))
+        let is_decisive = pairs.get(number) == Some(&true);
+        let verdict = if is_decisive { Some(Verdict::Bad) } else { verdict };
+        Some(Check { is_decisive, ..Check::new(verdict, counted, Some(implied), (counted - implied).abs()) })
     })
+}
+
+/// For each day, whether it is off together with the day before. Two days are rounded no more than one, so they show what a small
+/// use hides in either.
+fn pairs_off(window: &Window<'_>) -> Vec<bool> {
+    let pairs = window.series(|number, day| {
+        let pair = [window.day(number.checked_sub(1)?)?, window.day(number)?];
+        let is_dense = day.intervals.min(pair[0].intervals) >= INTERVALS_MIN;
+        Some((pair, ratio(window, &pair).filter(|_| is_dense)?))
+    });
+    let logs: Vec<Option<f64>> = pairs.iter().map(|pair| pair.map(|(_, ratio)| ratio.log)).collect();
+    let usual = window.reference(Kind::EnergyMismatch, &logs, is_far).unwrap_or_default();
+    let middle = median(usual.iter().copied()).filter(|middle| middle.abs() <= BIAS_MAX.ln());
+    let own = DEVIATIONS * deviation(&usual);
+    let is_off = |((pair, Ratio { log, rounding }), middle): (([&DaySummary; 2], Ratio), f64)| {
+        // One wild day must not carry the other.
+        let leans = |day: &&DaySummary| {
+            let [counted, implied] = [day.counted_energy, day.implied_energy].map(|energy| energy.unwrap_or(0) as f64);
+            let towards = ((counted / implied).ln() - middle) * (log - middle).signum();
+            towards > TOLERANCE.ln() && (counted - implied).abs() >= ENERGY_MIN
+        };
+        distance(log, middle) > TOLERANCE.ln().hypot(rounding).max(own) && pair.iter().all(leans)
+    };
+    pairs.into_iter().map(|pair| pair.zip(middle).is_some_and(is_off)).collect()
+}
+
+fn is_far(log: f64, middle: f64) -> bool {
+    (log - middle).abs() > TOLERANCE.ln()
+}
+
+/// A change towards a ratio of one is no fault.
+fn distance(log: f64, usual: f64) -> f64 {
+    (log - usual).abs().min(2.0 * log.abs())
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -66,13 +101,16 @@ struct Ratio {
 }
 
 /// `None` for a register that stands still: that is the rule of stuck meters.
-fn ratio(window: &Window<'_>, day: &DaySummary) -> Option<Ratio> {
-    let (counted, implied, volume) =
-        (day.counted_energy? as f64, day.implied_energy? as f64, day.counted_volume? as f64);
+fn ratio(window: &Window<'_>, days: &[&DaySummary]) -> Option<Ratio> {
+    let sum =
+        |amount: fn(&DaySummary) -> Option<i64>| days.iter().map(|day| Some(amount(day)? as f64)).sum::<Option<f64>>();
+    let (counted, implied) = (sum(|day| day.counted_energy)?, sum(|day| day.implied_energy)?);
+    let (volume, day) = (sum(|day| day.counted_volume)?, days.last()?);
     let greater = counted.max(implied);
     let of_volume = physics::energy(window.volume_step, day.difference().unwrap_or(50.0 * KELVIN).abs());
     // What one day is rounded up by, the next is rounded down by: two days can both be off by only half a step.
     let rounding = (window.energy_step.midpoint(of_volume) + physics::energy(volume, DIFFERENCE_ERROR)) / greater;
-    let is_telling = counted > 0.0 && greater >= ENERGY_MIN && rounding <= ROUNDING_MAX;
+    let is_moving = days.iter().all(|day| day.counted_energy > Some(0));
+    let is_telling = is_moving && greater >= ENERGY_MIN && rounding <= ROUNDING_MAX;
     is_telling.then(|| Ratio { log: (counted / implied.max(counted / 100.0)).ln(), rounding })
 }

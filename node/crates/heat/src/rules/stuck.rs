@@ -33,7 +33,7 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let verdict = (is_bad || counted > 0.0).then_some(Verdict::of(is_bad, true));
         // While the meter counts, its water only repeats its energy.
         let shown = if is_bad { expected } else { habit.expected(window, number).or(expected) };
-        Some(Check::new(verdict, counted, shown, expected.unwrap_or(0.0)))
+        Some(Check::new(verdict, counted, shown, expected.unwrap_or(0.0)).urgent_if_costly())
     })
 }
 

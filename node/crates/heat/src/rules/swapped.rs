@@ -13,11 +13,12 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let verdict = Verdict::of(is_bad, difference > KELVIN || day.reversed_minutes == 0);
         // Most calculators count nothing then, so all of the heat is at stake.
         let heat = day.counted_volume.map(|volume| physics::energy(volume as f64, difference.abs()));
-        Some(Check::new(
+        let check = Check::new(
             (day.flow_minutes >= FLOW_MINUTES_MIN).then_some(verdict),
             day.supply?.into(),
             day.return_.map(f64::from),
             heat.unwrap_or(day.counted_energy.unwrap_or(0) as f64),
-        ))
+        );
+        Some(check.urgent_if_costly())
     })
 }

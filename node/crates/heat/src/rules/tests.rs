@@ -171,6 +171,46 @@ fn each_fault_is_found_within_three_days_as_one_finding_that_closes_after_the_re
     }
 }
 
+/// After which day the home's first finding of `kind` holds.
+fn first_day(building: &Building, kind: Kind) -> Option<usize> {
+    building.story_of(HOME).into_iter().find(|(found, _)| *found == kind).map(|(_, days)| days.start)
+}
+
+#[test]
+fn one_bad_day_opens_a_finding_of_a_large_consumer_and_none_of_a_home() {
+    let off_for_a_day = |size: f64| {
+        let is_off = |meter, hour: usize| meter == HOME && hour / 24 == BEGIN;
+        Building::new(1, |meter, number, hour| scaled(hour, if is_off(meter, number) { 0.0 } else { size }))
+    };
+    assert_eq!(first_day(&off_for_a_day(20.0), Kind::StuckMeter), Some(BEGIN));
+    assert_eq!(first_day(&off_for_a_day(1.0), Kind::StuckMeter), None);
+}
+
+#[test]
+fn unusual_use_is_found_in_the_first_week_of_the_season() {
+    let building = Building::new(1, |meter, number, hour| match number / 24 {
+        ..BEGIN => scaled(hour, 0.0),
+        day if meter == HOME && day >= BEGIN + 4 => scaled(hour, 2.0),
+        _ => healthy(HOME, number),
+    });
+    assert_eq!(first_day(&building, Kind::UnusualUse), Some(BEGIN + 5));
+}
+
+#[test]
+fn two_days_together_show_an_energy_error_that_rounding_hides_in_each() {
+    // Displayed tens of litres and whole kWh explain over a fifth of 4 kWh.
+    let hourly = |kwh: f64| kwh * KWH / 24.0;
+    let small = |counted: f64, hour: Hour| {
+        let volume = physics::volume(hourly(2.0), 30.0 * KELVIN).expect("it cools");
+        Hour { energy: hourly(counted), volume, ..hour }
+    };
+    let building = |is_faulty: fn(usize) -> bool| {
+        Building::new(1, |_, number, hour| scaled(small(if is_faulty(number / 24) { 1.0 } else { 2.0 }, hour), 2.2))
+    };
+    assert!(first_day(&building(|day| day >= BEGIN), Kind::EnergyMismatch).is_some_and(|day| day <= BEGIN + 2));
+    assert_eq!(first_day(&building(|day| day == BEGIN), Kind::EnergyMismatch), None);
+}
+
 #[test]
 fn a_fault_that_outlasts_the_window_stays_open_and_only_unusual_use_becomes_usual() {
     for fault in FAULTS {

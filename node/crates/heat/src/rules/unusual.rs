@@ -2,7 +2,7 @@
 //! is the usual one.
 
 use super::verdict::{Check, Verdict};
-use super::window::Window;
+use super::window::{Load, REFERENCE_DAYS, Window};
 use crate::finding::Kind;
 use crate::physics::KWH;
 use crate::statistics::{median, quantile, scatter};
@@ -18,6 +18,9 @@ const RECURRING_FACTOR: f64 = 1.25;
 /// Smaller differences are not worth a visit: J a day, and steps of the display.
 const ENERGY_MIN: f64 = 10.0 * KWH;
 const STEPS_MIN: f64 = 3.0;
+/// So many days that differ by no more than this factor make a habit.
+const CLOSE_DAYS: usize = 3;
+const CLOSE_FACTOR: f64 = 1.2;
 /// So long after a finding began, a day is good if there is nothing left to compare it with.
 const USUAL_AFTER_DAYS: i32 = 18;
 
@@ -29,7 +32,8 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         Some(energy / window.load(by, number)?)
     });
     let is_far = |ratio: f64, middle: f64| !(LOW * middle..=HIGH * middle).contains(&ratio);
-    let usual = window.reference(Kind::UnusualUse, &ratios, is_far).and_then(|usual| Usual::of(&usual));
+    let usual = window.usual_values(Kind::UnusualUse, &ratios, is_far).filter(|usual| is_habit(usual, by));
+    let usual = usual.and_then(|usual| Usual::of(&usual));
     let since = window.open(Kind::UnusualUse).map(|open| open.since);
     let has_lasted = |day| since.is_some_and(|since| (window.date(day) - since).get_days() >= USUAL_AFTER_DAYS);
     let noticeable = ENERGY_MIN.max(STEPS_MIN * window.energy_step);
@@ -43,8 +47,15 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let (off, difference) = (usual.distance(ratio), (energy - expected).abs());
         let verdict =
             Verdict::of(off > 1.0 && difference >= noticeable, off <= 2.0 / 3.0 || difference < noticeable / 2.0);
-        Some(Check::new(Some(verdict), energy, Some(expected), difference))
+        Some(Check::new(Some(verdict), energy, Some(expected), difference).urgent_if_costly())
     })
+}
+
+/// Few days do if the meter has followed its neighbours closely: valves fail when the season begins.
+fn is_habit(ratios: &[f64], by: Load) -> bool {
+    let is_close = |ratio: &f64| ratios.iter().all(|other| *ratio <= other * CLOSE_FACTOR);
+    let is_early_habit = by == Load::Neighbours && ratios.len() >= CLOSE_DAYS && ratios.iter().all(is_close);
+    ratios.len() >= REFERENCE_DAYS || is_early_habit
 }
 
 /// Energy over load.

@@ -1,7 +1,7 @@
 //! From judged days to a finding.
 //!
 //! ```text
-//!   none --2 bad days on end--> open --3 good days on end--> none
+//!   none --2 bad days on end, or a decisive one--> open --3 good days on end--> none
 //! ```
 //!
 //! A day that is neither good nor bad breaks both runs, so a value near its limit does not flap. A day that cannot be judged is
@@ -9,11 +9,14 @@
 
 use super::window::Window;
 use crate::finding::{Finding, Kind, Point};
+use crate::physics::KWH;
 use crate::statistics::mean;
 
 /// A fault that begins during a day is thus found within three days.
 const OPENS_AFTER_DAYS: usize = 2;
 const CLOSES_AFTER_DAYS: usize = 3;
+/// J a day: more than a home uses, so that a day on which its tenant is away opens nothing.
+const URGENT_COST: f64 = 200.0 * KWH;
 /// The cost is the mean of the newest bad days.
 const COST_DAYS: usize = 7;
 
@@ -42,11 +45,18 @@ pub(super) struct Check {
     pub expected: Option<f64>,
     pub cost: f64,
     pub water: f64,
+    /// If the day is bad, no second one is needed.
+    pub is_decisive: bool,
 }
 
 impl Check {
     pub fn new(verdict: Option<Verdict>, value: f64, expected: Option<f64>, cost: f64) -> Self {
-        Self { verdict, value: Some(value), expected, cost, water: 0.0 }
+        Self { verdict, value: Some(value), expected, cost, ..Self::default() }
+    }
+
+    /// Decisive if a second day of waiting would cost more than a visit.
+    pub fn urgent_if_costly(self) -> Self {
+        Self { is_decisive: self.cost >= URGENT_COST, ..self }
     }
 
     pub fn is_bad(&self) -> bool {
@@ -65,6 +75,7 @@ pub(super) fn conclude(kind: Kind, checks: &[Check], window: &Window<'_>) -> Opt
             let is_withdrawn = good_since >= OPENS_AFTER_DAYS && run(Verdict::Good).count() > good_since;
             good_since < CLOSES_AFTER_DAYS && !is_withdrawn
         }
+        None if run(Verdict::Bad).take(1).any(|(_, check)| check.is_decisive) => true,
         // Noise changes sides, and a fault does not.
         None => {
             let mut sides = run(Verdict::Bad).map(|(_, check)| check.value > check.expected);

@@ -111,12 +111,22 @@ impl<'a> Window<'a> {
     /// The values of `series` that show what is usual: those before the open finding, or else before the newest ones that are
     /// far from the median of the older ones. `None` if they are too few.
     pub fn reference(&self, kind: Kind, series: &[Option<f64>], is_far: impl Fn(f64, f64) -> bool) -> Option<Vec<f64>> {
+        self.usual_values(kind, series, is_far).filter(|values| values.len() >= REFERENCE_DAYS)
+    }
+
+    /// The same, however few.
+    pub fn usual_values(
+        &self,
+        kind: Kind,
+        series: &[Option<f64>],
+        is_far: impl Fn(f64, f64) -> bool,
+    ) -> Option<Vec<f64>> {
         let days = self.open(kind).map_or(0, |open| (self.last - open.since).get_days() + 1);
         let before = series.iter().take(self.len().saturating_sub(usize::try_from(days).unwrap_or(0)));
         let mut values: Vec<f64> = before.flatten().copied().collect();
         let middle = median(values.iter().take((values.len() * 3).div_ceil(4)).copied())?;
         while values.pop_if(|value| is_far(*value, middle)).is_some() {}
-        (values.len() >= REFERENCE_DAYS).then_some(values)
+        Some(values)
     }
 }
 
