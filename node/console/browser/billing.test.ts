@@ -1,7 +1,7 @@
 // A month's bills, from the history of a previous system to a correction. The tests are steps of one story.
 import type { ElementHandle, Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { downloaded, isLoaded, isUsable, press, reads, send, textOf, visits } from "./visitor";
+import { downloaded, isLoaded, isUsable, press, reads, send, textOf, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits();
 
@@ -103,6 +103,7 @@ test("the reviewed run is issued, and a corrected reading gives a correction wit
   await reads(page, ".billing-state", "Issued by dispatcher");
   await press(page, "Download…");
   expect(await downloaded(page, "Statements", "dialog")).toMatch(/B1-101.*,15\.00/);
+  expect(await downloaded(page, "XLSX", "dialog")).toMatch(WORKBOOK);
   await press(page, "Close", "dialog");
 
   await page.locator(".billing-find").fill("A1-202");

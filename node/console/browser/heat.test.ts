@@ -1,7 +1,7 @@
 // A heating engineer in the demo's town: one building of eight meters, one of which is stuck.
 import { beforeAll, expect, test } from "vitest";
 import { TOWN } from "./demo";
-import { downloaded, fitsPhone, isLoaded, isUsable, press, reads, send, textOf, visits } from "./visitor";
+import { downloaded, fitsPhone, isLoaded, isUsable, press, reads, send, textOf, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits(undefined, undefined, TOWN);
 const BUILDING = new URLSearchParams({ place: "region=north,station=Harbour,community=Quay Road,building=Alder House" });
@@ -27,6 +27,7 @@ test("the first page leads to a finding, its evidence and the work list, and som
   await fitsPhone(page);
   await press(page, "Work list…");
   expect(await downloaded(page, "CSV", "dialog")).toMatch(/line-001-m00\d.*flow sensor/s);
+  expect(await downloaded(page, "XLSX", "dialog")).toMatch(WORKBOOK);
 });
 
 test("a building's homes are coloured by a figure, and the plant's unit counts on every page", async () => {

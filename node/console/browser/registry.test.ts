@@ -5,6 +5,14 @@ import { isUsable, press, reads, send, shows, textOf, visits } from "./visitor";
 
 const visitor = visits();
 const POLLED = "line-001-m001";
+const MBUS = "line-001-m002";
+
+/** In a small window the meter's buttons come last, and its charts push them out of sight while puppeteer waits for them there. */
+async function logIn(path: string): Promise<Page> {
+  const page = await visitor.logIn(path);
+  await page.setViewport({ width: 1280, height: 1400 });
+  return page;
+}
 
 async function fill(page: Page, button: string, fields?: Record<string, string>): Promise<void> {
   await page.waitForSelector("dialog", { hidden: true });
@@ -13,8 +21,7 @@ async function fill(page: Page, button: string, fields?: Record<string, string>)
 }
 
 test("a line and a meter are added, changed, exchanged and removed, and the meter's page names its household", async () => {
-  const page = await visitor.logIn("/lines");
-  await page.setViewport({ width: 1280, height: 1000 });
+  const page = await logIn("/lines");
   await fill(page, "Add line…", { name: "cellar", endpoint: "dialin://CELLAR", station: "Mill", building: "7" });
   await page.waitForFunction(() => location.pathname === "/lines/cellar");
   await shows(page, "dialin://CELLAR");
@@ -53,9 +60,20 @@ test("a line and a meter are added, changed, exchanged and removed, and the mete
   expect(visitor.demo.hearth("line", "list")).not.toContain("cellar");
 });
 
+test("a meter is told another address, after one that no meter can have, and is read there", async () => {
+  const page = await logIn(`/meters/${MBUS}`);
+  await fill(page, "Set address…", { address: "999", reason: "order 4712" });
+  await reads(page, "dialog [role=alert]", "999");
+  await send(page, { address: "77" });
+  await page.waitForSelector("dialog", { hidden: true });
+  await expect.poll(() => visitor.demo.hearth("command", "list"), { timeout: 30_000 }).toMatch(/set-address=77.*verified/);
+  await page.reload();
+  await reads(page, "aside", "mbus 77");
+});
+
 test("a removed meter keeps a page with its last values", async () => {
   await expect.poll(() => visitor.demo.hearth("reading", "list", POLLED), { timeout: 30_000 }).toContain(POLLED);
-  const page = await visitor.logIn(`/meters/${POLLED}`);
+  const page = await logIn(`/meters/${POLLED}`);
   await fill(page, "Remove…");
   await shows(page, "This meter was removed");
   expect(await textOf(page, ".vals")).toMatch(/Energy[\d,.]+kWh.*Volume/);

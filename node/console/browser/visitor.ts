@@ -93,6 +93,9 @@ export async function reads(page: Page, selector: string, text: string): Promise
   await expect.poll(found, { timeout: 20_000 }).toContain(text);
 }
 
+/** A ZIP file with a sheet in it. */
+export const WORKBOOK = /^PK.*xl\/worksheets\/sheet1\.xml/s;
+
 /** The file that the page gives to the user when a button is pressed. */
 export async function downloaded(page: Page, button: string, within: string): Promise<string> {
   const caught = await page.evaluateHandle(() => ({
