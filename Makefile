@@ -125,6 +125,10 @@ test-mysql: needs-compiler ## the tests of the database, the writer, the ledger,
 test-libreoffice: needs-compiler needs-mariadb needs-libreoffice ## every kind of XLSX and CSV export, opened by LibreOffice (about 1 minute)
 	$(CARGO) test --workspace --test suite --locked libreoffice:: -- --ignored
 
+.PHONY: test-s3
+test-s3: needs-compiler needs-mariadb needs-s3 ## the archive in a real S3 server, and read by DuckDB (about 1 minute)
+	$(CARGO) test --workspace --test suite --locked billing::archive:: -- --ignored
+
 .PHONY: test-upgrade
 test-upgrade: needs-mariadb programs ## builds the last release from the git history, and upgrades three of its nodes under load
 	bash .ci/test-upgrade
@@ -244,6 +248,18 @@ bench-steady: needs-mariadb release ## 50,000 meters read every 10 s: from the l
 .PHONY: bench-steady-short
 bench-steady-short: needs-mariadb release ## the same with 5,000 meters for 20 seconds (about 1 minute)
 	$(TARGET)/release/chaos steady --rate 500 --seconds 20 --warm-up 12 --p99-ms 2000 --carried-percent 99 $(ARGS)
+
+.PHONY: bench-city
+bench-city: needs-mariadb release ## a million meters read every 15 minutes, the console open, the leader killed (about 65 minutes, 12 GB; ARGS="--meters 100000")
+	$(TARGET)/release/chaos city $(ARGS)
+
+.PHONY: bench-nodes
+bench-nodes: needs-mariadb release ## from 3 nodes to 50 and back, with 100,000 meters being read (about 15 minutes, 8 GB; ARGS="--nodes 10")
+	$(TARGET)/release/chaos nodes $(ARGS)
+
+.PHONY: bench-archive
+bench-archive: needs-mariadb release ## a day of 10,000 meters moves to the archive: its bytes there and in the database, and the time (about 2 minutes)
+	$(TARGET)/release/chaos archive $(ARGS)
 
 .PHONY: bench-scale
 bench-scale: release ## a thousand to a million silent meters: import, memory, rest, a killed leader (about 10 minutes)

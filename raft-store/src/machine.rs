@@ -20,7 +20,7 @@ use tokio::sync::watch;
 use crate::log::LogStore;
 use crate::runtime::Runtime;
 use crate::snapshot::{Snapshot, SnapshotBytes, SnapshotError, SnapshotStore};
-use crate::state::{self, LogPosition, Reply, State};
+use crate::state::{self, Entry, LogPosition, Reply, State};
 use crate::types::{LogId, RaftEntry, SnapshotContent, SnapshotMeta, StoredMembership, TypeConfig, log_id, position};
 
 /// A running member of the consensus.
@@ -44,6 +44,7 @@ pub struct Applied {
 #[derive(Debug, Clone)]
 pub struct StateReader {
     applied: watch::Receiver<Applied>,
+    replay_cost: watch::Receiver<usize>,
 }
 
 impl StateReader {
@@ -62,6 +63,11 @@ impl StateReader {
         self.applied.clone()
     }
 
+    /// Follows how many meters a restart would have to look at, to apply the entries since the last snapshot.
+    pub fn replay_cost(&self) -> watch::Receiver<usize> {
+        self.replay_cost.clone()
+    }
+
     /// Waits until the entry at `index` is applied. `None`: the state machine is gone.
     pub async fn wait_for(&self, index: u64) -> Option<Applied> {
         let mut applied = self.applied.clone();
@@ -76,6 +82,7 @@ pub struct StateMachine {
     image: SnapshotContent,
     snapshots: Arc<SnapshotStore>,
     publisher: watch::Sender<Applied>,
+    replay_cost: watch::Sender<usize>,
 }
 
 impl StateMachine {
@@ -90,8 +97,9 @@ impl StateMachine {
             log.close_gap(snapshot).map_err(|source| SnapshotError::File { path: folder.to_owned(), source })?;
         }
         let (publisher, applied) = watch::channel(applied(&image));
-        let machine = Self { image, snapshots: Arc::new(snapshots), publisher };
-        Ok((machine, StateReader { applied }))
+        let machine = Self { image, snapshots: Arc::new(snapshots), publisher, replay_cost: watch::Sender::new(0) };
+        let replay_cost = machine.replay_cost.subscribe();
+        Ok((machine, StateReader { applied, replay_cost }))
     }
 
     fn publish(&self) {
@@ -103,6 +111,11 @@ impl StateMachine {
         for item in batch {
             let (entry, responder) = item?;
             let reply = apply_entry(&mut self.image, &entry);
+            if let EntryPayload::Normal(change) = &entry.payload
+                && let meters @ 1.. = meters_visited(change, &self.image.state)
+            {
+                self.replay_cost.send_modify(|cost| *cost += meters);
+            }
             answers.extend(responder.map(|responder| (responder, reply)));
         }
         self.publish();
@@ -110,6 +123,17 @@ impl StateMachine {
             responder.send(reply);
         }
         Ok(())
+    }
+}
+
+fn meters_visited(entry: &Entry, state: &State) -> usize {
+    match entry {
+        Entry::Recorded { entry, .. } => meters_visited(entry, state),
+        Entry::ImportMeters { meters, .. } => meters.len(),
+        Entry::UpdateMeters { meters, .. } => meters.len(),
+        Entry::AdoptMeters { meters, .. } => meters.len(),
+        Entry::SetCalendar { .. } | Entry::SetPolicy { .. } | Entry::RemovePolicy { .. } => state.registry.meters.len(),
+        _ => 0,
     }
 }
 
@@ -151,6 +175,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
     }
 
     async fn get_snapshot_builder(&mut self) -> Builder {
+        self.replay_cost.send_replace(0);
         Builder { image: self.image.clone(), snapshots: Arc::clone(&self.snapshots) }
     }
 
@@ -158,6 +183,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         let snapshots = Arc::clone(&self.snapshots);
         let meta = meta.clone();
         self.image = in_a_thread(move || snapshots.receive(&meta, &snapshot)).await?;
+        self.replay_cost.send_replace(0);
         self.publish();
         Ok(())
     }

@@ -15,10 +15,10 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use crate::codec::{self, CodecError};
+use crate::codec::{self, CodecError, Kind};
 use crate::folder;
 use crate::state::LogPosition;
-use crate::types::{SnapshotContent, SnapshotMeta, TypeConfig};
+use crate::types::{SnapshotContent, SnapshotMeta, TypeConfig, position};
 
 /// The folder of the snapshots within the store's folder.
 const SNAPSHOT_FOLDER: &str = "snapshots";
@@ -107,8 +107,8 @@ pub enum SnapshotError {
 #[derive(Debug)]
 pub struct SnapshotStore {
     folder: PathBuf,
-    /// The position of the newest; one writer at a time.
-    newest: Mutex<Option<LogPosition>>,
+    /// What the newest covers; one writer at a time.
+    newest: Mutex<SnapshotMeta>,
 }
 
 /// A snapshot that could not be used, and why.
@@ -135,7 +135,7 @@ impl SnapshotStore {
         for (path, error) in &damaged {
             tracing::error!(path = %path.display(), %error, "damaged snapshot passed over: the log still reaches back");
         }
-        let newest = Mutex::new(image.applied);
+        let newest = Mutex::new(image.meta());
         Ok((Self { folder, newest }, image))
     }
 
@@ -145,7 +145,7 @@ impl SnapshotStore {
     /// The image cannot be encoded or the file not written.
     pub fn save(&self, image: &SnapshotContent) -> Result<Snapshot, SnapshotError> {
         let bytes = SnapshotBytes::from(codec::encode_snapshot(image)?);
-        self.write(image.applied, &bytes)?;
+        self.write(image.meta(), &bytes)?;
         Ok(Snapshot { meta: image.meta(), snapshot: bytes })
     }
 
@@ -158,7 +158,7 @@ impl SnapshotStore {
         if image.meta() != *announced {
             return Err(SnapshotError::Other { announced: announced.to_string(), found: image.meta().to_string() });
         }
-        self.write(image.applied, bytes)?;
+        self.write(image.meta(), bytes)?;
         Ok(image)
     }
 
@@ -168,20 +168,21 @@ impl SnapshotStore {
     /// Its file cannot be read or is damaged.
     pub fn newest(&self) -> Result<Option<Snapshot>, SnapshotError> {
         let newest = self.newest.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(at) = *newest else { return Ok(None) };
+        let Some(at) = newest.last_log_id.map(position) else { return Ok(None) };
         let path = self.folder.join(file_name(at));
         let bytes = fs::read(&path).map_err(|source| SnapshotError::File { path, source })?;
-        let bytes = SnapshotBytes::from(bytes);
-        Ok(Some(Snapshot { meta: bytes.decode()?.meta(), snapshot: bytes }))
+        codec::open(Kind::Snapshot, &bytes)?;
+        Ok(Some(Snapshot { meta: newest.clone(), snapshot: bytes.into() }))
     }
 
-    fn write(&self, applied: Option<LogPosition>, bytes: &SnapshotBytes) -> Result<(), SnapshotError> {
+    fn write(&self, meta: SnapshotMeta, bytes: &SnapshotBytes) -> Result<(), SnapshotError> {
         let mut newest = self.newest.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(at) = applied.filter(|at| Some(*at) >= *newest) else { return Ok(()) };
+        let is_newest = |at: &LogPosition| Some(*at) >= newest.last_log_id.map(position);
+        let Some(at) = meta.last_log_id.map(position).filter(is_newest) else { return Ok(()) };
         let path = self.folder.join(file_name(at));
         write_durably(&self.folder, &path, bytes.as_slice())
             .map_err(|source| SnapshotError::File { path: path.clone(), source })?;
-        *newest = Some(at);
+        *newest = meta;
         self.remove_others(&path);
         Ok(())
     }

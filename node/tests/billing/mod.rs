@@ -1,5 +1,6 @@
 //! Billing as a clerk does it: with the command line, on a real node and database. The month is November 2025 in Berlin.
 
+mod archive;
 mod charges;
 mod estimates;
 mod faults;

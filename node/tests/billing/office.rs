@@ -157,10 +157,15 @@ pub struct Office {
 impl Office {
     /// `meters` are rows of `name,community,building,household,labels`, on a line where nobody answers.
     pub async fn open(meters: &[String]) -> Option<Self> {
+        Self::open_with(meters, "").await
+    }
+
+    /// The same, with more sections of settings.
+    pub async fn open_with(meters: &[String], more: &str) -> Option<Self> {
         let dir = tempfile::tempdir().expect("a scratch directory");
         let server = Server::start(&dir.path().join("database"))?;
         // The made-up past is rolled up only when a test asks for it.
-        let settings = format!("[mysql]\nendpoints = [\"{}\"]\nrollup_grace = \"10000days\"\n", server.url());
+        let settings = format!("[mysql]\nendpoints = [\"{}\"]\nrollup_grace = \"10000days\"\n{more}", server.url());
         let node = cluster(dir.path(), 1, &settings).await.remove(0);
         let admin = Clerk { dir: dir.path().to_owned(), at: node.address(), contexts: access::contexts() };
         admin.run(&format!("calendar set --zone {ZONE} --yes"));

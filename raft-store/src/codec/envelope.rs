@@ -286,18 +286,24 @@ impl From<CodecError> for std::io::Error {
 
 /// Puts `payload` into an envelope.
 pub fn seal(kind: Kind, version: u16, payload: &[u8]) -> Result<Vec<u8>, CodecError> {
+    seal_in_place(kind, version, payload.to_vec())
+}
+
+/// The same without a second copy, which is what a large state would cost.
+pub(super) fn seal_in_place(kind: Kind, version: u16, mut payload: Vec<u8>) -> Result<Vec<u8>, CodecError> {
     kind.check_length(payload.len())?;
     let length = u32::try_from(payload.len()).map_err(|_| CodecError::too_long(kind, payload.len()))?;
-    let mut out = Vec::with_capacity(HEADER_LEN + payload.len());
+    let mut out = Vec::with_capacity(HEADER_LEN);
     out.extend_from_slice(&MAGIC);
     out.extend_from_slice(&kind.number().to_le_bytes());
     out.extend_from_slice(&version.to_le_bytes());
     out.extend_from_slice(&length.to_le_bytes());
     let header_crc = crc32c::crc32c(&out);
     out.extend_from_slice(&header_crc.to_le_bytes());
-    out.extend_from_slice(&crc32c::crc32c(payload).to_le_bytes());
-    out.extend_from_slice(payload);
-    Ok(out)
+    out.extend_from_slice(&crc32c::crc32c(&payload).to_le_bytes());
+    payload.reserve_exact(HEADER_LEN);
+    payload.splice(..0, out);
+    Ok(payload)
 }
 
 /// Takes the payload of a whole envelope of `kind`; nothing may follow it.

@@ -19,6 +19,7 @@ use protocol::meter::{CommandId, Epoch, LineId, MeterId, NodeId};
 
 use super::CodecError;
 use crate::state::UnixMillis;
+use crate::state::registry::MeterLabels;
 
 /// A type that has a layout.
 pub(super) trait HasLayout: Sized {
@@ -144,6 +145,18 @@ impl HasLayout for BTreeMap<String, String> {
 
     fn from_layout(layout: Self::Layout) -> Result<Self, CodecError> {
         unique("label", layout.0, |name: &String| name.clone())
+    }
+}
+
+impl HasLayout for MeterLabels {
+    type Layout = List<(String, String)>;
+
+    fn to_layout(&self) -> Self::Layout {
+        List(self.iter().map(|(name, value)| (name.to_owned(), value.to_owned())).collect())
+    }
+
+    fn from_layout(layout: Self::Layout) -> Result<Self, CodecError> {
+        BTreeMap::from_layout(layout).map(|labels| Self::from(&labels))
     }
 }
 

@@ -81,7 +81,7 @@ trait Versioned: Sized {
 }
 
 fn encode<T: Versioned>(value: &T) -> Result<Vec<u8>, CodecError> {
-    envelope::seal(T::KIND, value.version(), &value.to_payload()?)
+    envelope::seal_in_place(T::KIND, value.version(), value.to_payload()?)
 }
 
 fn decode<T: Versioned>(bytes: &[u8]) -> Result<T, CodecError> {
@@ -93,7 +93,10 @@ fn decode<T: Versioned>(bytes: &[u8]) -> Result<T, CodecError> {
 }
 
 fn to_bytes<V: bincode::Encode>(kind: Kind, value: V) -> Result<Vec<u8>, CodecError> {
-    bincode::encode_to_vec(value, config::standard()).map_err(|source| CodecError::Encode { kind, source })
+    // `encode_to_vec` would encode everything twice, to know its length.
+    let mut bytes = Vec::new();
+    let encoded = bincode::encode_into_std_write(value, &mut bytes, config::standard());
+    encoded.map(|_| bytes).map_err(|source| CodecError::Encode { kind, source })
 }
 
 // The decoder's limit is a constant of its type: hence one arm for each class of kinds.

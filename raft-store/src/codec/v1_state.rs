@@ -5,9 +5,12 @@
 
 use std::sync::Arc;
 
+use bincode::de::Decoder;
+use bincode::enc::Encoder;
+use bincode::error::{DecodeError, EncodeError};
 use bincode::{Decode, Encode};
 use imbl::{OrdMap, OrdSet};
-use protocol::meter::{CommandId, LineId, MeterId};
+use protocol::meter::{CommandId, LineId};
 
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_enum, layout_struct, unique};
@@ -105,7 +108,7 @@ layout_struct!(Member = membership::Member {
 #[derive(Debug, Clone, PartialEq, Encode, Decode)]
 pub(super) struct Registry {
     lines: List<Line>,
-    meters: List<Meter>,
+    meters: List<SharedMeter>,
     next_line: u64,
     next_meter: u64,
 }
@@ -124,26 +127,66 @@ layout_struct!(Meter = registry::Meter {
     identity: Option<String>,
 });
 
+/// Has the bytes of [`Meter`], and is that only while it is written or read: a copy of all meters would double a node's memory.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct SharedMeter(Arc<registry::Meter>);
+
+impl Encode for SharedMeter {
+    fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
+        registry::Meter::to_layout(&self.0).encode(encoder)
+    }
+}
+
+impl<Context> Decode<Context> for SharedMeter {
+    fn decode<D: Decoder<Context = Context>>(decoder: &mut D) -> Result<Self, DecodeError> {
+        let meter = registry::Meter::from_layout(Meter::decode(decoder)?);
+        meter.map(|meter| Self(Arc::new(meter))).map_err(|error| DecodeError::OtherString(error.to_string()))
+    }
+}
+
+impl HasLayout for Arc<registry::Meter> {
+    type Layout = SharedMeter;
+
+    fn to_layout(&self) -> SharedMeter {
+        SharedMeter(Self::clone(self))
+    }
+
+    fn from_layout(layout: SharedMeter) -> Result<Self, CodecError> {
+        Ok(layout.0)
+    }
+}
+
 impl HasLayout for registry::Registry {
     type Layout = Registry;
 
     fn to_layout(&self) -> Registry {
-        let Self { lines, meters, line_names: _, meter_names: _, addresses: _, channels: _, next_line, next_meter } =
-            self;
+        let Self { lines, meters, line_names: _, index: _, channels: _, next_line, next_meter } = self;
         Registry { lines: values(lines), meters: values(meters), next_line: *next_line, next_meter: *next_meter }
     }
 
     fn from_layout(layout: Registry) -> Result<Self, CodecError> {
         let Registry { lines, meters, next_line, next_meter } = layout;
         let lines: OrdMap<LineId, registry::Line> = by_key("line", lines, |line: &registry::Line| line.id)?;
-        let meters: OrdMap<MeterId, registry::Meter> = by_key("meter", meters, |meter: &registry::Meter| meter.id)?;
+        let meters: registry::Meters = by_key("meter", meters, |meter: &Arc<registry::Meter>| meter.id)?;
         let line_names = index("line name", lines.values().map(|line| (line.spec.name.clone(), line.id)))?;
-        let meter_names = index("meter name", meters.values().map(|meter| (meter.name.clone(), meter.id)))?;
-        let addresses = meters.values().map(|meter| ((meter.line, meter.address), meter.id));
-        let addresses = index("meter address", addresses)?;
         let channels = registry::Channels::of(lines.values().map(|line| (&line.spec.endpoint, line.id)));
-        Ok(Self { lines, meters, line_names, meter_names, addresses, channels, next_line, next_meter })
+        Ok(Self { index: meter_index(&meters)?, lines, meters, line_names, channels, next_line, next_meter })
     }
+}
+
+fn meter_index(meters: &registry::Meters) -> Result<registry::MeterIndex, CodecError> {
+    let mut index = registry::MeterIndex::default();
+    for (count, meter) in (1..).zip(meters.values()) {
+        index.insert(meter);
+        let (names, addresses) = index.sizes();
+        if names < count {
+            return Err(CodecError::impossible("meter name", format!("{:?} twice", meter.name)));
+        }
+        if addresses < count {
+            return Err(CodecError::impossible("meter address", format!("{:?} twice", (meter.line, meter.address))));
+        }
+    }
+    Ok(index)
 }
 
 layout_struct!(Assignment = assignment::Assignment { lines: List<(u64, Ownership)> });

@@ -22,7 +22,7 @@ pub(super) fn endpoint_fault(endpoint: &Endpoint, meter: &Meter) -> Option<Messa
 /// Why no further meter can have `address` on `line`.
 pub(super) fn address_fault(registry: &Registry, line: &Line, address: Address) -> Option<Message> {
     let name = &line.spec.name;
-    let at = |address| registry.addresses.get(&(line.id, address)).and_then(|id| registry.meters.get(id));
+    let at = |address| registry.meter_at(line.id, address);
     let is_modbus_tcp = matches!(line.spec.endpoint, Endpoint::ModbusTcp { .. });
     if is_modbus_tcp && address.dialect() != Dialect::Modbus {
         return Some(coded!(row::MeterNotModbus { address, line: name }));

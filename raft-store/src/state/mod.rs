@@ -37,6 +37,8 @@ pub mod fleet;
 pub mod identity;
 pub mod level;
 pub mod membership;
+mod meter_index;
+mod meter_labels;
 pub mod plant;
 pub mod presence;
 pub mod record;
@@ -63,7 +65,7 @@ use protocol::coded;
 use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 use record::{Act, Record, RecordedAct};
 use recovery::Recovery;
-use registry::{LineSpec, LineUpdate, MeterSpec, MeterUpdate, Registry};
+use registry::{LineSpec, LineUpdate, Meter, MeterSpec, MeterUpdate, Registry};
 use servers::Servers;
 use valve_rules::ValveRules;
 
@@ -152,12 +154,14 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::RemoveLine { name } => state.remove_line(name).into(),
         Entry::RemoveMeter { at, name } => state.remove_meter(*at, name).into(),
         Entry::SetMeterEnabled { at, name, enabled } => state.set_meter_enabled(*at, name, *enabled).into(),
-        Entry::SetCalendar { at, calendar } => state.change_schedules(*at, |plant| {
+        Entry::SetCalendar { at, calendar } => state.change_schedules(*at, None, |plant| {
             plant.calendar = calendar.clone();
             Ok(Reply::Done)
         }),
-        Entry::SetPolicy { at, policy } => state.change_schedules(*at, |plant| plant.set_policy(policy)),
-        Entry::RemovePolicy { at, name } => state.change_schedules(*at, |plant| plant.remove_policy(name)),
+        Entry::SetPolicy { at, policy } => {
+            state.change_schedules(*at, Some(&policy.name), |plant| plant.set_policy(policy))
+        }
+        Entry::RemovePolicy { at, name } => state.change_schedules(*at, Some(name), |plant| plant.remove_policy(name)),
         Entry::ForgetEndedDuties { upto } => Reply::Applied(state.plant.duties.forget_ended(*upto)),
         Entry::AssignLines { term, .. } if *term != position.term => {
             Reply::Refused(Refused::Stale(format!("assignment decided in term {term}")))
@@ -344,14 +348,22 @@ impl State {
         Ok(Reply::Done)
     }
 
-    /// A change that may give any meter another schedule.
-    fn change_schedules(&mut self, at: UnixMillis, change: impl FnOnce(&mut Plant) -> Result<Reply, Refused>) -> Reply {
+    /// A change that may give another schedule to the meters that `policy` selects before or after it; without one, to any meter.
+    fn change_schedules(
+        &mut self,
+        at: UnixMillis,
+        policy: Option<&str>,
+        change: impl FnOnce(&mut Plant) -> Result<Reply, Refused>,
+    ) -> Reply {
         let before = self.clone();
         let reply = change(&mut self.plant);
         if reply.is_err() {
             return reply.into();
         }
-        self.update_duties(at, &before, before.registry.meters.keys().copied());
+        let selectors = [&before.plant, &self.plant].map(|plant| Some(plant.policies.get(policy?)?.selector.clone()));
+        let is_selected = |meter: &Meter| selectors.iter().flatten().any(|by| by.selects(&before.registry, meter));
+        let concerned = before.registry.meters.values().filter(|meter| policy.is_none() || is_selected(meter));
+        self.update_duties(at, &before, concerned.map(|meter| meter.id));
         reply.into()
     }
 
@@ -391,8 +403,8 @@ impl State {
         let lines = batch.meters.iter().map(line_of).collect::<Result<Vec<LineId>, Refused>>()?;
         let first = lines.first().ok_or_else(|| Refused::Conflict(coded!(error::BatchEmpty)))?;
         if let Action::SetAddress(address) = &batch.action {
-            let other = self.registry.addresses.get(&(*first, *address)).filter(|other| !batch.meters.contains(other));
-            if let Some(other) = other.and_then(|other| self.registry.meters.get(other)) {
+            let other = self.registry.meter_at(*first, *address);
+            if let Some(other) = other.filter(|other| !batch.meters.contains(&other.id)) {
                 return Err(Refused::Conflict(coded!(error::NewAddressTaken { address, meter: other.name })));
             }
             if lines.len() > 1 {

@@ -3,6 +3,8 @@
 //! Names are unique, an address stands once on its line, and an import is all or nothing: its faults name row and column.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
+use std::sync::Arc;
 
 use imbl::OrdMap;
 use protocol::coded;
@@ -14,11 +16,16 @@ pub(crate) use super::endpoint::Channels;
 use super::endpoint::{self, Physical};
 pub use super::endpoint::{Endpoint, Parity};
 use super::membership::Labels;
+pub(crate) use super::meter_index::MeterIndex;
+pub use super::meter_labels::MeterLabels;
 use super::plant::schedule::Schedule;
 use super::{Refused, Reply};
 
 /// Labels that name a place, the widest first: each has a column in the tables.
 pub const PLACES: [&str; 6] = ["region", "station", "community", "building", "unit", "household"];
+
+/// Meters by id. The indexes and the tasks of lines share each one.
+pub type Meters = OrdMap<MeterId, Arc<Meter>>;
 
 /// The lines and meters.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -26,13 +33,11 @@ pub struct Registry {
     /// Lines by id.
     pub lines: OrdMap<LineId, Line>,
     /// Meters by id.
-    pub meters: OrdMap<MeterId, Meter>,
+    pub meters: Meters,
     /// Lines by name.
     pub line_names: OrdMap<String, LineId>,
-    /// Meters by name.
-    pub meter_names: OrdMap<String, MeterId>,
-    /// Who has which address on which line; also the meters of a line, in order.
-    pub addresses: OrdMap<(LineId, Address), MeterId>,
+    /// Meters by name and by address.
+    pub(crate) index: MeterIndex,
     /// Which lines have which channel.
     pub(crate) channels: Channels,
     /// The next line id to give.
@@ -130,7 +135,7 @@ pub struct Meter {
     /// Whether it is read.
     pub enabled: bool,
     /// Where it is, and whatever else people sort by; they go before its line's.
-    pub labels: Labels,
+    pub labels: MeterLabels,
     /// The identity it has to give in its answers; `None`: any.
     pub identity: Option<String>,
 }
@@ -229,7 +234,27 @@ impl Registry {
 
     /// The meter called `name`.
     pub fn meter_named(&self, name: &str) -> Option<&Meter> {
-        self.meters.get(self.meter_names.get(name)?)
+        self.index.named(name).map(Arc::as_ref)
+    }
+
+    /// All meters, by id.
+    pub fn all_meters(&self) -> impl Iterator<Item = &Meter> {
+        self.meters.values().map(Arc::as_ref)
+    }
+
+    /// The meter with this id.
+    pub fn meter(&self, id: MeterId) -> Option<&Meter> {
+        self.meters.get(&id).map(Arc::as_ref)
+    }
+
+    /// The meter that has `address` on `line`.
+    pub fn meter_at(&self, line: LineId, address: Address) -> Option<&Meter> {
+        self.index.at(line, address).map(Arc::as_ref)
+    }
+
+    /// The meters in the order of their names, beginning at `from`.
+    pub fn meters_by_name<'a>(&'a self, from: Bound<&str>) -> impl Iterator<Item = &'a Meter> + use<'a> {
+        self.index.by_name(from).map(Arc::as_ref)
     }
 
     /// The line called `name`, as an import would write it.
@@ -242,27 +267,29 @@ impl Registry {
         let Meter { id: _, name, line, address, profile, schedule, enabled, labels, identity } =
             self.meter_named(name)?.clone();
         let line = self.lines.get(&line)?.spec.name.clone();
-        Some(MeterSpec { name, line, address, profile, schedule, enabled, labels, identity })
+        Some(MeterSpec { name, line, address, profile, schedule, enabled, labels: (&labels).into(), identity })
     }
 
     /// The meters of `line`, by address.
     pub fn meters_of(&self, line: LineId) -> impl Iterator<Item = &Meter> {
-        self.addresses
-            .range((line, FIRST_ADDRESS)..)
-            .take_while(move |((on, _), _)| *on == line)
-            .filter_map(|(_, meter)| self.meters.get(meter))
+        self.shared_meters_of(line).map(Arc::as_ref)
+    }
+
+    /// The same, for those who keep them.
+    pub fn shared_meters_of(&self, line: LineId) -> impl Iterator<Item = &Arc<Meter>> {
+        self.index.of_line(line)
     }
 
     /// The label `name` of a meter: its own, or its line's.
     pub fn label<'a>(&'a self, meter: &'a Meter, name: &str) -> Option<&'a str> {
         let own = meter.labels.get(name);
-        own.or_else(|| self.lines.get(&meter.line)?.spec.labels.get(name)).map(String::as_str)
+        own.or_else(|| self.lines.get(&meter.line)?.spec.labels.get(name).map(String::as_str))
     }
 
     /// The labels of a meter: its line's, then its own, which replace those of the same name.
-    pub fn labels<'a>(&'a self, meter: &'a Meter) -> impl Iterator<Item = (&'a String, &'a String)> {
+    pub fn labels<'a>(&'a self, meter: &'a Meter) -> impl Iterator<Item = (&'a str, &'a str)> {
         let line = self.lines.get(&meter.line).map(|line| &line.spec.labels);
-        line.into_iter().flatten().chain(&meter.labels)
+        line.into_iter().flatten().map(|(name, value)| (name.as_str(), value.as_str())).chain(meter.labels.iter())
     }
 
     pub(super) fn import_lines(&mut self, rows: &[LineSpec]) -> Result<Imported<LineId>, Vec<RowFault>> {
@@ -354,8 +381,8 @@ impl Registry {
     /// Frees the addresses of all meters that `rows` name, so that rows may exchange addresses.
     fn vacate(&mut self, rows: &[MeterSpec]) {
         for spec in rows {
-            if let Some((line, address)) = self.meter_named(&spec.name).map(|m| (m.line, m.address)) {
-                self.addresses.remove(&(line, address));
+            if let Some(meter) = self.index.named(&spec.name).cloned() {
+                self.index.free_address(&meter);
             }
         }
     }
@@ -373,25 +400,32 @@ impl Registry {
             return Err(("address", text));
         }
         let line = line.id;
-        let known = self.meter_names.get(&spec.name).copied();
-        let id = known.unwrap_or_else(|| {
-            self.next_meter += 1;
-            MeterId(self.next_meter)
-        });
+        let known = self.index.named(&spec.name).cloned();
+        let id = known.as_ref().map_or(MeterId(self.next_meter + 1), |known| known.id);
+        self.next_meter += u64::from(known.is_none());
         let meter = spec.clone().into_meter(id, line);
-        match known.and_then(|id| self.meters.get(&id)) {
-            None => done.note(id, Change::Created),
-            Some(before) if *before == meter => done.note(id, Change::Unchanged),
-            Some(_) => done.note(id, Change::Updated),
-        }
+        let (meter, change) = match known {
+            None => (Arc::new(meter), Change::Created),
+            Some(before) if *before == meter => (before, Change::Unchanged),
+            Some(_) => (Arc::new(meter), Change::Updated),
+        };
+        done.note(id, change);
         self.put_meter(meter);
         Ok(())
     }
 
-    pub(super) fn put_meter(&mut self, meter: Meter) {
-        self.addresses.insert((meter.line, meter.address), meter.id);
-        self.meter_names.insert(meter.name.clone(), meter.id);
+    /// Checks nothing, and leaves the address that the meter had before in the index.
+    pub fn put_meter(&mut self, meter: Arc<Meter>) {
+        self.index.insert(&meter);
         self.meters.insert(meter.id, meter);
+    }
+
+    /// Changes a meter, if it exists. Checks nothing.
+    pub fn change_meter(&mut self, id: MeterId, change: impl FnOnce(&mut Meter)) {
+        let Some(mut meter) = self.meters.get(&id).cloned() else { return };
+        self.index.remove(&meter);
+        change(Arc::make_mut(&mut meter));
+        self.put_meter(meter);
     }
 
     pub(super) fn remove_line(&mut self, id: LineId) -> Result<(), Refused> {
@@ -411,10 +445,10 @@ impl Registry {
         Ok(())
     }
 
-    pub(super) fn remove_meter(&mut self, id: MeterId) {
+    /// Checks nothing.
+    pub fn remove_meter(&mut self, id: MeterId) {
         if let Some(meter) = self.meters.remove(&id) {
-            self.meter_names.remove(&meter.name);
-            self.addresses.remove(&(meter.line, meter.address));
+            self.index.remove(&meter);
         }
     }
 
@@ -423,33 +457,28 @@ impl Registry {
     pub(super) fn set_address(&mut self, id: MeterId, address: Address) {
         let Some(meter) = self.meters.get(&id) else { return };
         let is_same_kind = std::mem::discriminant(&meter.address) == std::mem::discriminant(&address);
-        if !is_same_kind || self.addresses.contains_key(&(meter.line, address)) {
-            return;
+        if is_same_kind && self.meter_at(meter.line, address).is_none() {
+            self.change_meter(id, |meter| meter.address = address);
         }
-        let meter = Meter { address, ..meter.clone() };
-        self.remove_meter(id);
-        self.put_meter(meter);
     }
 
     pub(super) fn set_meter_enabled(&mut self, name: &str, enabled: bool) -> Result<MeterId, Refused> {
         let id = self.meter_named(name).ok_or_else(|| Refused::missing("meter", name))?.id;
-        if let Some(meter) = self.meters.get_mut(&id) {
-            meter.enabled = enabled;
-        }
+        self.change_meter(id, |meter| meter.enabled = enabled);
         Ok(id)
     }
 
     fn is_indexed(&self, meter: &Meter) -> bool {
-        let by_name = self.meter_names.get(&meter.name);
-        by_name == Some(&meter.id) && self.addresses.get(&(meter.line, meter.address)) == Some(&meter.id)
+        self.meter_named(&meter.name) == Some(meter) && self.meter_at(meter.line, meter.address) == Some(meter)
     }
 
     pub(super) fn check(&self) -> Result<(), String> {
-        if self.line_names.len() != self.lines.len() || self.meter_names.len() != self.meters.len() {
+        let (names, addresses) = self.index.sizes();
+        if self.line_names.len() != self.lines.len() || names != self.meters.len() {
             return Err("names and things differ in number".to_owned());
         }
-        if self.addresses.len() != self.meters.len() {
-            return Err(format!("{} addresses for {} meters", self.addresses.len(), self.meters.len()));
+        if addresses != self.meters.len() {
+            return Err(format!("{addresses} addresses for {} meters", self.meters.len()));
         }
         if let Some(line) = self.lines.values().find(|line| self.line_names.get(&line.spec.name) != Some(&line.id)) {
             return Err(format!("line {} is not found by its name {}", line.id, line.spec.name));
@@ -467,12 +496,9 @@ impl Registry {
     }
 }
 
-/// Sorts before every address.
-const FIRST_ADDRESS: Address = Address::MbusPrimary(0);
-
 impl MeterSpec {
     pub(super) fn into_meter(self, id: MeterId, line: LineId) -> Meter {
         let Self { name, line: _, address, profile, schedule, enabled, labels, identity } = self;
-        Meter { id, name, line, address, profile, schedule, enabled, labels, identity }
+        Meter { id, name, line, address, profile, schedule, enabled, labels: (&labels).into(), identity }
     }
 }

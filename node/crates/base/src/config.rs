@@ -46,6 +46,7 @@ macro_rules! settings {
 }
 
 mod alarms;
+mod archive;
 mod backup;
 mod check;
 mod cloud;
@@ -70,6 +71,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 pub use alarms::{Alarms, Email, LeastSeverity, MailEncryption, Mqtt, Webhook, WebhookFormat, name_and_address};
+pub use archive::{Archive, ArchivePlace};
 pub use backup::Backup;
 pub use check::WrongSetting;
 pub use cloud::Cloud;
@@ -100,6 +102,7 @@ pub struct Config {
     pub mysql: Mysql,
     pub spool: Spool,
     pub backup: Backup,
+    pub archive: Archive,
     pub polling: Polling,
     pub backfill: Backfill,
     pub sanity: Sanity,
@@ -180,6 +183,8 @@ impl Config {
         config.mysql.endpoints.iter_mut().for_each(|url| *url = database_url::with_encoded_login(url));
         let secrets = |config: &mut Self| {
             config.mysql.read_password()?;
+            config.archive.read_secret()?;
+            config.mysql.archive = config.archive.clone();
             config.alarms.read_secrets()?;
             config.backup.read_passphrase()?;
             config.access.openid.read_secret()

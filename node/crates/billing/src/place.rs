@@ -25,11 +25,11 @@ const SORTED_BYTES: usize = 160;
 pub struct Place(pub [String; PLACES.len()]);
 
 impl Place {
-    pub fn of<'a>(labels: impl IntoIterator<Item = (&'a String, &'a String)>) -> Self {
+    pub fn of(labels: impl IntoIterator<Item = (impl AsRef<str>, impl AsRef<str>)>) -> Self {
         let mut place = Self::default();
         for (name, value) in labels {
-            if let Some((_, level)) = PLACES.iter().zip(&mut place.0).find(|(level, _)| *level == name) {
-                level.clone_from(value);
+            if let Some((_, level)) = PLACES.iter().zip(&mut place.0).find(|(level, _)| **level == name.as_ref()) {
+                value.as_ref().clone_into(level);
             }
         }
         place

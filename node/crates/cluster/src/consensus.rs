@@ -128,6 +128,7 @@ impl Consensus {
         let (machine, handle) = StateMachine::open(&folder, &log)?;
         let raft = Raft::new(node.0, settings, transport, log, machine).await;
         let raft = raft.map_err(|error| StartError::Stopped(error.to_string()))?;
+        tokio::spawn(crate::early_snapshots::run(raft.clone(), handle.replay_cost()));
         Ok((Self::new(node, raft, handle.clone(), config), handle))
     }
 

@@ -107,8 +107,8 @@ impl Connection {
             messages::SnapshotHeader { ballot: Some(raft_messages::ballot(&vote)), bytes: snapshot.len() as u64 };
         let part = |part| messages::SnapshotPart { part: Some(part) };
         let header = part(messages::snapshot_part::Part::Header(header));
-        let chunks: Vec<_> = snapshot.as_slice().chunks(SNAPSHOT_PART).map(<[u8]>::to_vec).collect();
-        let chunks = chunks.into_iter().map(move |chunk| part(messages::snapshot_part::Part::Chunk(chunk)));
+        let chunk = move |number| snapshot.as_slice().chunks(SNAPSHOT_PART).nth(number).map(<[u8]>::to_vec);
+        let chunks = (0..).map_while(chunk).map(move |chunk| part(messages::snapshot_part::Part::Chunk(chunk)));
         let parts = futures::stream::iter(std::iter::once(header).chain(chunks));
         let reply = self.client()?.install_snapshot(Request::new(parts)).await.map_err(|status| call_error(&status))?;
         raft_messages::vote(reply.into_inner().ballot).map_err(unreachable)
@@ -309,8 +309,8 @@ impl raft_server::Raft for RaftService {
         refuse_other_ballot(&caller, ballot.as_ref())?;
         let vote = raft_messages::vote(ballot).map_err(malformed)?;
         let bytes = SnapshotBytes::from(bytes);
-        let image = bytes.decode().map_err(|error| Status::invalid_argument(format!("snapshot: {error}")))?;
-        let snapshot = Snapshot { meta: image.meta(), snapshot: bytes };
+        let meta = bytes.decode().map_err(|error| Status::invalid_argument(format!("snapshot: {error}")))?.meta();
+        let snapshot = Snapshot { meta, snapshot: bytes };
         let response = self.raft.install_full_snapshot(vote, snapshot).await.map_err(stopped)?;
         Ok(Response::new(messages::SnapshotReply { ballot: Some(raft_messages::ballot(&response.vote)) }))
     }

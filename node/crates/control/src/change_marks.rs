@@ -76,7 +76,7 @@ pub fn changes(last: Option<&LastReading>, record: &SpoolRecord, limits: &Change
         return Quality(last.quality & Quality::CHANGES.0);
     }
     let elapsed = moment(reading.quality, record.slot, record.at) - moment(last.quality, last.slot, last.read_at);
-    let is_other_meter = !last.identity.is_empty() && !reading.identity.is_empty() && last.identity != reading.identity;
+    let is_other_meter = last.identity.zip(LastReading::digest(&reading.identity)).is_some_and(|(was, is)| was != is);
     let is_other_unit = Shape(last.shape).differs_from(Shape(reading.shape));
     let mut marks = if is_other_meter { Quality::default() } else { counter_changes(last, reading, elapsed, limits) };
     if elapsed >= 0 && is_other_meter {

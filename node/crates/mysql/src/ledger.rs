@@ -156,13 +156,15 @@ impl Ledger {
         self.session.execute_with(horizon, now).await.map(|()| true)
     }
 
-    /// The duties in the tables that go on.
-    pub async fn open_duties(&mut self) -> Result<Vec<DutyRow>, LedgerError> {
+    /// The duties in the tables that go on, of the next meters after one; none behind the last.
+    pub async fn open_duties(&mut self, after_meter: u64) -> Result<Vec<DutyRow>, LedgerError> {
         let sql = format!(
-            "SELECT meter_id, {}, schedule_id, line_id, model FROM duty WHERE due_until IS NULL",
-            millis("due_from")
+            "SELECT meter_id, {}, schedule_id, line_id, model FROM duty FORCE INDEX (PRIMARY) \
+             WHERE due_until IS NULL AND meter_id > ? ORDER BY meter_id LIMIT {}",
+            millis("due_from"),
+            self.settings.batch_rows
         );
-        let rows = self.session.query(&sql, ()).await?;
+        let rows = self.session.query(&sql, vec![after_meter]).await?;
         let duty = |row: &Row| {
             let (meter, from, schedule) = (cell(row, 0)?, cell(row, 1)?, cell(row, 2)?);
             Some(DutyRow { meter, from, until: None, schedule, line: cell(row, 3)?, model: cell(row, 4)? })
@@ -182,12 +184,12 @@ impl Ledger {
         if applied < known {
             return Err(LedgerError::Overtaken { there: known, here: applied });
         }
-        let duties = duties.iter().map(|duty| self.duty_values(duty)).collect::<Result<Vec<_>, _>>()?;
         let mut schedules: Vec<_> = schedules.iter().map(ScheduleRow::values).collect();
         let mut known = known;
         for part in duties.chunks(self.settings.batch_rows) {
+            let part = part.iter().map(|duty| self.duty_values(duty)).collect::<Result<_, _>>()?;
             self.session.begin().await?;
-            let written = self.write_some_duties(known, applied, std::mem::take(&mut schedules), part.to_vec()).await;
+            let written = self.write_some_duties(known, applied, std::mem::take(&mut schedules), part).await;
             self.session.end_transaction(written).await?;
             known = applied;
         }

@@ -9,6 +9,7 @@
 //!   retention    which deletions are too large to be made without a person
 //!   clocks       the database's clock beside the cluster's time; repairs after a clock that was ahead
 //!   read         lists of readings for the console, exports, freezes that nobody read
+//!   archive      closed days of readings move to Parquet files, and are read there
 //!   ledger       which slots were due, and what became of each
 //!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
 //!   rollup       days and months of each meter; the slots of past days, counted
@@ -21,6 +22,7 @@
 //! with. Every statement has a time limit, and writing something again changes nothing.
 
 mod analysis;
+mod archive;
 mod bills;
 mod clocks;
 mod connection;
@@ -39,6 +41,7 @@ mod server_tests;
 pub mod testing;
 mod write;
 
+pub use self::archive::{ArchivedDay, archive_next_day};
 pub use analysis::{
     AnalysedDays, FindingFilter, HeatDay, Member, Members, PlaceDay, Places, Request, Requests, Step, StoredFinding,
 };
@@ -51,7 +54,7 @@ pub use connection::{
     DatabaseError, ExpectedCheckpoint, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError,
     check, connect, create_database, fence_former_members, owner,
 };
-pub use examine::{ServerFacts, examine};
+pub use examine::{Growth, ServerFacts, examine, growth};
 pub use ledger::{
     DutyRow, GROUPS, GeneratedSlots, Group, Ledger, LedgerError, LedgerQuery, LedgerSlot, LedgerState, ScheduleRow,
     SlotCounts, SlotFilter, SlotRow, SweepLimits, UnreadRow,
@@ -70,8 +73,8 @@ pub use schema::{
 pub use selection::MeterCondition;
 pub use write::{
     ActRow, CheckpointRows, CommandRow, LastReading, LineRow, MeterRow, RecordWriter, RegistryChanges,
-    UnreadableRecord, WriteResult, drop_old_acts, first_checkpoint, in_key_order, last_readings, reject_unreadable,
-    update_registry,
+    UnreadableRecord, WriteResult, drop_old_acts, first_checkpoint, in_key_order, last_readings, registered_ids,
+    reject_unreadable, update_registry,
 };
 #[cfg(test)]
 pub use write::{update_last_readings, write_acts, write_commands};

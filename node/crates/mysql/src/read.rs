@@ -12,6 +12,7 @@ pub mod places;
 
 use std::cmp::Reverse;
 
+use archive::Reading;
 pub use audit::ActQuery;
 use base::config;
 pub use commands::{CommandQuery, StoredCommand};
@@ -26,6 +27,7 @@ use mysql_async::{Row, Value};
 pub use places::MeterPlace;
 use protocol::meter::{Quality, Quantity};
 
+use super::archive::{ArchiveQuery, archived, archived_days, merged, meter_time, quantities};
 use super::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, millis, moment};
 use super::selection::{self, MeterCondition};
 use super::write::QUANTITIES;
@@ -123,9 +125,51 @@ async fn list(session: &mut Session, query: &ReadingQuery) -> Result<Vec<Reading
     let rows = readings.iter().map(reading_row).chain(missed.iter().map(missed_row));
     let rows = rows.collect::<Result<Vec<_>, _>>();
     let mut rows = rows.map_err(|column| session.unexpected("column", column))?;
-    rows.sort_by_key(|row| Reverse((row.slot, row.meter_id, row.kind)));
+    let key = |row: &ReadingRow| Reverse((row.slot, row.meter_id, row.kind));
+    rows.sort_by_key(key);
+    rows.truncate(query.limit as usize);
+    let oldest = rows.last().filter(|_| rows.len() == query.limit as usize).map(|row| row.slot);
+    let mut rows = merged(archived_rows(session, query, oldest).await?, rows, key);
     rows.truncate(query.limit as usize);
     Ok(rows)
+}
+
+/// Only for named meters since a named time: other questions could have every file read. `oldest`: of a list that is full.
+async fn archived_rows(
+    session: &mut Session,
+    query: &ReadingQuery,
+    oldest: Option<u64>,
+) -> Result<Vec<ReadingRow>, DatabaseError> {
+    let (Some(meters), Some(from)) = (&query.meters, query.from) else { return Ok(Vec::new()) };
+    let (from, to, mut rows) = (from.max(oldest.unwrap_or(0)), query.to.unwrap_or(u64::MAX), Vec::new());
+    for ((begin, end), _) in archived_days(session).await?.into_iter().rev() {
+        if rows.len() < query.limit as usize && begin < to && from < end {
+            let readings = archived(session, &ArchiveQuery::of(meters, (begin.max(from), end.min(to)))).await?;
+            let is_marked = |row: &ReadingRow| query.marks.is_none_or(|marks| row.quality & marks.0 != 0);
+            rows.extend(readings.iter().map(archived_row).filter(is_marked));
+        }
+    }
+    Ok(rows)
+}
+
+fn archived_row(reading: &Reading) -> ReadingRow {
+    let (meter_id, slot, kind) = reading.key();
+    let values = Quantity::ALL.into_iter().zip(quantities(reading));
+    ReadingRow {
+        meter_id,
+        meter: reading.text("meter"),
+        slot,
+        kind,
+        at: reading.unsigned("read_at"),
+        node: reading.unsigned("node_id"),
+        values: values.filter_map(|(quantity, value)| Some((quantity, value?))).collect(),
+        meter_time: meter_time(reading),
+        valve: reading.unsigned("valve") as u8,
+        quality: reading.unsigned("quality") as u32,
+        raw: reading.bytes("raw").to_vec(),
+        identity: reading.text("identity"),
+        missed: None,
+    }
 }
 
 async fn select(

@@ -14,7 +14,8 @@ mod progress;
 mod take_over;
 
 use base::clock::cluster_now;
-use lock::{SchemaLock, count, create_migration_table, has_migration_table};
+pub use lock::SchemaLock;
+use lock::{count, create_migration_table, has_migration_table};
 pub use partitions::{drop_old_days, empty_old_frames, make_partitions};
 pub use progress::{progress, set_progress};
 use raft_store::state::UnixMillis;
@@ -33,6 +34,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (5, "checkpoint", include_str!("../../../../migrations/0005_checkpoint.sql")),
     (6, "billing", include_str!("../../../../migrations/0006_billing.sql")),
     (7, "heat", include_str!("../../../../migrations/0007_heat.sql")),
+    (8, "archive", include_str!("../../../../migrations/0008_archive.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -42,6 +44,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::LOWEST,
     FeatureLevel::LOWEST,
     // A leader below this level would write rows without moving the checkpoint.
+    FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,

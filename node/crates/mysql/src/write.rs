@@ -35,7 +35,7 @@ use mysql_async::Value;
 use prost::Message;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
-pub use registry_tables::{CommandRow, LineRow, MeterRow, RegistryChanges, update_registry};
+pub use registry_tables::{CommandRow, LineRow, MeterRow, RegistryChanges, registered_ids, update_registry};
 use rows::RecordRow;
 pub use rows::{QUANTITIES, SlotKey};
 pub use transaction::MISSED_BUT_READ;

@@ -144,7 +144,12 @@ mod tests {
             labels: [].into(),
             identity: None,
         };
-        ScheduledMeter { meter, table: Arc::new(table), since: UnixMillis(0), due_since: UnixMillis(0) }
+        ScheduledMeter {
+            meter: Arc::new(meter),
+            table: Arc::new(table),
+            since: UnixMillis(0),
+            due_since: UnixMillis(0),
+        }
     }
 
     fn kept(month: u8, day: u8, hour: u8, value: i64) -> Frozen {

@@ -151,7 +151,7 @@ impl Polling {
             cluster: self.cluster.clone(),
             catalogue: self.catalogue.clone(),
             wanted: wanted_freezes.clone(),
-            settings: self.config.backfill.within(self.config.mysql.retention),
+            settings: self.config.backfill.within(self.config.mysql.readings_stay()),
         };
         let (cluster, handovers) = (self.cluster.clone(), self.handovers.clone());
         let context = self.context(proposer, open_channels, wanted_freezes);

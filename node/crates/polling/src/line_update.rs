@@ -24,7 +24,7 @@ pub(super) struct LineUpdate {
 /// One meter, and when it is read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct ScheduledMeter {
-    pub(super) meter: Meter,
+    pub(super) meter: Arc<Meter>,
     /// Shared by all meters of the same schedule.
     pub(super) table: Arc<Timetable>,
     /// Slots that began before are not asked for.
@@ -36,13 +36,16 @@ pub(super) struct ScheduledMeter {
 impl ScheduledMeter {
     /// All meters of a line.
     pub(super) fn all_of(state: &State, line: LineId, timetables: &mut Timetables) -> Vec<Self> {
-        state.registry.meters_of(line).map(|meter| Self::of(state, meter, timetables)).collect()
+        let meters = state.registry.shared_meters_of(line);
+        let mut all: Vec<_> = meters.map(|meter| Self::of(state, meter, timetables)).collect();
+        all.shrink_to_fit();
+        all
     }
 
-    pub(super) fn of(state: &State, meter: &Meter, timetables: &mut Timetables) -> Self {
+    pub(super) fn of(state: &State, meter: &Arc<Meter>, timetables: &mut Timetables) -> Self {
         let table = timetables.of(state, meter);
         let due_since = state.plant.duties.current.get(&meter.id).map_or(UnixMillis(0), |duty| duty.since);
-        Self { meter: meter.clone(), since: first_slot(due_since, &table), due_since, table }
+        Self { meter: Arc::clone(meter), since: first_slot(due_since, &table), due_since, table }
     }
 }
 

@@ -69,8 +69,8 @@ impl PushReceiver {
         let sender = push.pushed.frame.address;
         let mut turned = sender;
         turned.reverse();
-        let registered = |digits| state.registry.addresses.get(&(push.line, Address::Cjt188(digits)));
-        let meter = registered(sender).or_else(|| registered(turned)).and_then(|id| state.registry.meters.get(id));
+        let registered = |digits| state.registry.meter_at(push.line, Address::Cjt188(digits));
+        let meter = registered(sender).or_else(|| registered(turned)).and_then(|it| state.registry.meters.get(&it.id));
         let unknown = || format!("no enabled meter of the line has the address {}", Address::Cjt188(sender));
         let meter = meter.filter(|meter| meter.enabled).ok_or_else(unknown)?;
         let raw = push.pushed.frame.encode();

@@ -49,14 +49,19 @@ fn with_causes(error: &reqwest::Error) -> String {
 impl HttpClient {
     /// The services' certificates have to be signed by an authority in the file `authorities`; without one, by a public authority.
     pub fn new(authorities: Option<&Path>) -> Result<Self, TlsError> {
+        Self::plain(authorities, ANSWER_LIMIT).map(Self)
+    }
+
+    /// The same for a library that sends its own requests, each of which may take `limit`.
+    pub fn plain(authorities: Option<&Path>, limit: Duration) -> Result<Client, TlsError> {
         let client = Client::builder()
             .tls_backend_preconfigured(tls::to_services(authorities)?)
             .redirect(Policy::none())
             .connect_timeout(CONNECT_LIMIT)
-            .timeout(ANSWER_LIMIT)
+            .timeout(limit)
             .user_agent("hearth")
             .build();
-        client.map(Self).map_err(|error| TlsError::unusable("the HTTP client", with_causes(&error)))
+        client.map_err(|error| TlsError::unusable("the HTTP client", with_causes(&error)))
     }
 
     pub fn get(&self, address: impl IntoUrl) -> RequestBuilder {

@@ -73,6 +73,7 @@ async fn examine_server(settings: &config::Mysql, config: &Config) -> Result<Vec
         ));
     }
     findings.extend(judge(&endpoint, &mysql::examine(&mut session).await?));
+    findings.push(super::growth::judge(mysql::growth(&mut session, base::clock::wall_now()).await?, settings));
     Ok(findings)
 }
 

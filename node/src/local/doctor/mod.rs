@@ -7,6 +7,7 @@
 //! ```
 
 mod database;
+mod growth;
 mod machine;
 mod openid;
 
@@ -83,6 +84,7 @@ pub async fn run(args: Args, out: Out) -> Result<(), Failure> {
     }
     findings.extend(machine::examine(&config).await);
     findings.extend(database::examine(&config).await);
+    findings.extend(growth::examine_archive(&config).await);
     findings.extend(openid::examine(&config.access.openid).await);
     let json = |finding: &Finding| json!({"level": finding.level.word(), "subject": finding.subject, "text": finding.text, "remedy": finding.remedy});
     out.show(|| json!({"findings": findings.iter().map(json).collect::<Vec<_>>()}), || text(&findings))?;

@@ -132,7 +132,7 @@ impl Duties {
     }
 
     pub(super) fn check(&self, registry: &Registry) -> Result<(), String> {
-        let due = |meter: &Meter| (meter.id, meter.enabled);
+        let due = |meter: &Arc<Meter>| (meter.id, meter.enabled);
         let current = self.current.iter().map(|(meter, duty)| (*meter, duty.due));
         if !current.eq(registry.meters.values().map(due)) {
             return Err("the meters that are enabled and those that are due differ".to_owned());

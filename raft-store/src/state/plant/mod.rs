@@ -99,7 +99,7 @@ impl Plant {
     ) {
         let mut duties = std::mem::take(&mut self.duties);
         for id in meters {
-            let (was, is) = (before.0.meters.get(&id), registry.meters.get(&id));
+            let (was, is) = (before.0.meter(id), registry.meter(id));
             let schedule_before = |was| before.1.zoned_schedule_of(before.0, was);
             match (was, is) {
                 (Some(was), Some(is)) if self.is_due_alike(registry, is, before, was) => {}

@@ -51,11 +51,11 @@ impl State {
 
     /// The database has only the schedule in effect. A meter that would inherit this one gets none of its own.
     fn inherit_schedule(&mut self, id: MeterId) {
-        let Some(meter) = self.registry.meters.get(&id) else { return };
+        let Some(meter) = self.registry.meter(id) else { return };
         let mut inheriting = meter.clone();
         inheriting.schedule = MeterSchedule::Inherited;
         if self.plant.schedule_of(&self.registry, meter).0 == self.plant.schedule_of(&self.registry, &inheriting).0 {
-            self.registry.put_meter(inheriting);
+            self.registry.put_meter(inheriting.into());
         }
     }
 }

@@ -141,6 +141,8 @@ export const EVENTS: Table = {
   "record-lost": [{ zh: "一条记录连表 rejected 也无法写入：{error}" }],
   "registry-not-copied": [{ zh: "线路和热表未能复制到数据库：{error}" }],
   "tables-not-kept": [{ zh: "数据库表维护失败，将重试：{error}" }],
+  "day-archived": [{ zh: "{day} 的 {readings} 条读数已从数据库移入归档" }],
+  "day-not-archived": [{ zh: "读数无法移入归档，仍保留在数据库中，将重试：{error}" }],
   "heat-not-analysed": [{ zh: "热量分析失败，将重试：{error}" }],
   "machine-wanted": [{ zh: "按规则需要新增云主机 {machine}" }],
   "machine-retired": [{ zh: "云主机 {machine} 不再需要，正在下线" }],

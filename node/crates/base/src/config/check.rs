@@ -54,6 +54,7 @@ impl Config {
         self.mysql.check()?;
         self.spool.check()?;
         self.backup.check()?;
+        self.archive.check(&self.mysql)?;
         self.polling.check()?;
         self.backfill.check()?;
         self.sanity.check()?;

@@ -84,12 +84,15 @@ settings! {
 settings! {
     /// How lines are spread over the nodes.
     pub struct Assigner {
-        /// Lines move to another node only if the fullest node has this many percent more load than the emptiest.
+        /// Lines move to another node only if the fullest node has this many percent more bus time than the emptiest.
         imbalance_percent: u32 = 20,
     }
     unlisted {
         /// And only if that was so for this long.
         #[serde(with = "humantime_serde")]
         imbalance_for: Duration = Duration::from_secs(3),
+        /// How often the leader asks the nodes for the bus time of their lines.
+        #[serde(with = "humantime_serde")]
+        measure_every: Duration = Duration::from_secs(60),
     }
 }

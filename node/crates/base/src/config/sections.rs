@@ -1,7 +1,7 @@
 //! The sections of the file, what their settings do, and their defaults; and which settings of a file differ from them.
 
 use super::{
-    Access, Admin, Alarms, Assigner, Backfill, Backup, Cloud, Commands, Config, DialIn, Email, Lease, Ledger,
+    Access, Admin, Alarms, Archive, Assigner, Backfill, Backup, Cloud, Commands, Config, DialIn, Email, Lease, Ledger,
     Membership, Mqtt, Mysql, Node, OpenId, Polling, Raft, Sanity, Spool, Survey, Trace, Units, Webhook,
     without_passwords,
 };
@@ -27,6 +27,7 @@ pub(super) const SECTIONS: &[Section] = &[
     section!("[mysql]", Mysql),
     section!("[spool]", Spool),
     section!("[backup]", Backup),
+    section!("[archive]", Archive),
     section!("[polling]", Polling),
     section!("[backfill]", Backfill),
     section!("[sanity]", Sanity),

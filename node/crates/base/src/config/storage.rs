@@ -7,7 +7,7 @@ use bytesize::ByteSize;
 use serde::{Deserialize, Serialize};
 
 use super::check::{WrongSetting, at_least_one};
-use super::days;
+use super::{Archive, days};
 
 settings! {
     /// The node's own store of readings that are not yet in the database.
@@ -156,10 +156,14 @@ settings! {
         cluster: ClusterName = ClusterName::default(),
         /// For endpoints without a password of their own.
         password: Password = Password::default(),
+        /// The section `[archive]`: where the readings are that have left the tables.
+        archive: Archive = Archive::default(),
         /// The most rows in one transaction.
         batch_rows: usize = 5_000,
         /// How long a pull waits for a node's spool to have something.
         pull_wait: Duration = Duration::from_millis(500),
+        /// After a pull that emptied a spool. A pull, its transaction and its acknowledgement cost as much as a hundred records.
+        pull_pause: Duration = Duration::from_millis(200),
         /// The first pause after a failed write.
         retry_min: Duration = Duration::from_millis(200),
         /// The longest pause after failed writes.
@@ -242,6 +246,11 @@ impl Spool {
 }
 
 impl Mysql {
+    /// How long readings stay in the tables; 0: for ever.
+    pub const fn readings_stay(&self) -> Duration {
+        if self.archive.url.is_some() { self.archive.after } else { self.retention }
+    }
+
     /// Takes the password from the environment, or else from its file.
     pub(super) fn read_password(&mut self) -> Result<(), WrongSetting> {
         if let Ok(password) = std::env::var(PASSWORD_VARIABLE) {

@@ -4,7 +4,7 @@
 //!   request on the line | answer delay of the meter | answer on the line       for each request of a read
 //! ```
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -114,9 +114,16 @@ const PUBLISHED_FROM: u64 = 10;
 /// How long reads really took on the lines of this node; clones share it.
 #[derive(Debug, Clone)]
 pub struct MeasuredReadTimes {
-    lines: Arc<Mutex<HashMap<LineId, HashMap<ReadMethod, ReadTime>>>>,
+    lines: Arc<Mutex<MeasuredLines>>,
     /// Grows with every publication.
     version: watch::Sender<u64>,
+}
+
+#[derive(Debug, Default)]
+struct MeasuredLines {
+    times: HashMap<(LineId, ReadMethod), ReadTime>,
+    /// The line of each time's last publication, by its version.
+    published: BTreeMap<u64, LineId>,
 }
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -135,14 +142,15 @@ impl Default for MeasuredReadTimes {
 }
 
 impl MeasuredReadTimes {
-    fn lines(&self) -> MutexGuard<'_, HashMap<LineId, HashMap<ReadMethod, ReadTime>>> {
+    fn lines(&self) -> MutexGuard<'_, MeasuredLines> {
         self.lines.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub fn add(&self, line: LineId, method: ReadMethod, took: Duration) {
         let us = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
         let mut lines = self.lines();
-        let time = lines.entry(line).or_default().entry(method).or_default();
+        let MeasuredLines { times, published } = &mut *lines;
+        let time = times.entry((line, method)).or_default();
         time.reads += 1;
         time.mean_us = match time.reads {
             // The first read may include the opening of the channel.
@@ -154,6 +162,8 @@ impl MeasuredReadTimes {
         if ms.abs_diff(time.published_ms) * PUBLISHED_FROM > time.published_ms {
             self.version.send_modify(|version| {
                 *version += 1;
+                published.remove(&time.version);
+                published.insert(*version, line);
                 (time.published_ms, time.version) = (ms, *version);
             });
         }
@@ -161,12 +171,17 @@ impl MeasuredReadTimes {
 
     /// This node has released the line.
     pub fn forget(&self, line: LineId) {
-        self.lines().remove(&line);
+        let mut lines = self.lines();
+        for method in [ReadMethod::MbusPrimary, ReadMethod::MbusSecondary, ReadMethod::Cjt188, ReadMethod::Modbus] {
+            if let Some(time) = lines.times.remove(&(line, method)) {
+                lines.published.remove(&time.version);
+            }
+        }
     }
 
     /// The time of one read, ms; `None`: not measured here.
     pub fn read_ms(&self, line: LineId, method: ReadMethod) -> Option<u64> {
-        self.lines().get(&line)?.get(&method).map(|time| time.published_ms).filter(|ms| *ms > 0)
+        self.lines().times.get(&(line, method)).map(|time| time.published_ms).filter(|ms| *ms > 0)
     }
 
     /// The lines with publications after `version`, and the present version.
@@ -175,9 +190,7 @@ impl MeasuredReadTimes {
         if present == version {
             return (BTreeSet::new(), present);
         }
-        let lines = self.lines();
-        let changed = lines.iter().filter(|(_, methods)| methods.values().any(|time| time.version > version));
-        (changed.map(|(line, _)| *line).collect(), present)
+        (self.lines().published.range(version + 1..).map(|(_, line)| *line).collect(), present)
     }
 
     pub fn watch(&self) -> watch::Receiver<u64> {

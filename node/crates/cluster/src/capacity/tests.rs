@@ -8,7 +8,7 @@ use protocol::meter::{Address, LineId, MeterId};
 use raft_store::state::State;
 use raft_store::state::membership::Labels;
 use raft_store::state::plant::calendar::Calendar;
-use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity, Registry};
+use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity};
 
 use super::load::SpanKind;
 use super::*;
@@ -164,15 +164,10 @@ fn town(lines: u64, meters: u64) -> State {
         let spec = LineSpec { name: format!("l{id}"), ..slow() };
         registry.lines.insert(LineId(id), Line { id: LineId(id), spec });
         for number in 0..meters {
-            put(registry, quarterly(id * 1_000 + number, id));
+            registry.put_meter(quarterly(id * 1_000 + number, id).into());
         }
     }
     state
-}
-
-fn put(registry: &mut Registry, meter: Meter) {
-    registry.addresses.insert((meter.line, meter.address), meter.id);
-    registry.meters.insert(meter.id, meter);
 }
 
 fn quarterly(id: u64, line: u64) -> Meter {
@@ -199,14 +194,12 @@ fn loads_change_with_their_lines_and_meters() {
     assert_eq!(line_loads.overloaded().len(), 0);
     let registry = &mut state.registry;
     for id in 1_000..1_400 {
-        let meter = registry.meters.remove(&MeterId(id)).unwrap();
-        registry.addresses.remove(&(meter.line, meter.address));
-        put(registry, Meter { line: LineId(2), ..meter });
+        registry.change_meter(MeterId(id), |meter| meter.line = LineId(2));
     }
     for id in 3_000..3_100 {
-        put(registry, quarterly(id, 2));
+        registry.put_meter(quarterly(id, 2).into());
     }
-    registry.meters.get_mut(&MeterId(3_000)).unwrap().enabled = false;
+    registry.change_meter(MeterId(3_000), |meter| meter.enabled = false);
     line_loads.update(&state, NOW);
     assert_eq!(reads(&line_loads), [None, Some(899)]);
     assert_eq!(line_loads.overloaded().map(|(name, load)| (name, load.reads)).collect::<Vec<_>>(), [("l2", 899)]);
@@ -254,7 +247,7 @@ fn an_update_costs_as_much_as_what_changed() {
     };
     let first = took(&mut line_loads, &state);
     let same = took(&mut line_loads, &state);
-    state.registry.meters.get_mut(&MeterId(7_000)).unwrap().enabled = false;
+    state.registry.change_meter(MeterId(7_000), |meter| meter.enabled = false);
     let one = took(&mut line_loads, &state);
     println!(
         "{} meters: first look {first:?}, nothing changed {same:?}, one meter {one:?}",

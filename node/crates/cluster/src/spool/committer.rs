@@ -1,10 +1,11 @@
 //! The only thread that writes the spool's file. Everything that waits in its queue becomes durable in one commit, and is
-//! answered after it.
+//! answered after it. While several lines write, commits keep a distance: each costs as much CPU as dozens of records.
 //!
 //! After a failed write nothing is tried again, because nobody knows what a failed fsync left behind: every job is answered
 //! with that error until the node is restarted.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use base::clock::Moment;
 use base::metrics::Metrics;
@@ -13,6 +14,9 @@ use tokio::sync::{mpsc, oneshot, watch};
 use super::error::{catch_panic, is_damage};
 use super::store::{ChangeResult, CursorChange, RecordKind, SpoolContents, Store, StoreChange};
 use super::{SpoolError, recovery};
+
+/// From the beginning of one commit to that of the next, while several lines write. An exchange on a bus takes ten times as long.
+const COMMIT_GAP: Duration = Duration::from_millis(10);
 
 #[derive(Debug)]
 pub(super) enum CommitJob {
@@ -71,7 +75,12 @@ impl Committer {
                 batch.push(job);
             }
             closing = take_close(&mut batch);
-            self.commit(batch);
+            let (begun, jobs) = (Moment::now(), batch.len());
+            let appends = batch.iter().filter(|job| matches!(job, CommitJob::Append { .. })).count();
+            let others_wait = self.commit(batch);
+            if (appends > 1 || others_wait) && jobs < self.batch_records {
+                std::thread::sleep(COMMIT_GAP.saturating_sub(Moment::now().since(begun)));
+            }
         }
         self.queue.close();
         // Releases the file before the caller of close() goes on.
@@ -82,29 +91,30 @@ impl Committer {
         }
     }
 
-    fn commit(&mut self, batch: Vec<CommitJob>) {
+    /// Returns whether more jobs came before these were answered.
+    fn commit(&mut self, batch: Vec<CommitJob>) -> bool {
+        let results = self.store_durably(&batch);
+        let others_wait = !self.queue.is_empty();
+        match results {
+            Ok(results) => batch.into_iter().zip(results).for_each(|(job, result)| job.answer(result)),
+            Err(error) => batch.into_iter().for_each(|job| job.fail(&error)),
+        }
+        others_wait
+    }
+
+    fn store_durably(&mut self, batch: &[CommitJob]) -> Result<Vec<ChangeResult>, SpoolError> {
         if let Some(error) = self.failure.borrow().clone() {
-            return batch.into_iter().for_each(|job| job.fail(&error));
+            return Err(error);
         }
         if let Some(cause) = batch.iter().find_map(CommitJob::damage) {
-            let error = self.fail(&redb::Error::Corrupted(cause));
-            return batch.into_iter().for_each(|job| job.fail(&error));
+            return Err(self.fail(&redb::Error::Corrupted(cause)));
         }
         let changes: Vec<_> = batch.iter().filter_map(CommitJob::change).collect();
         let begun = Moment::now();
-        match catch_panic(|| self.store.commit(&changes)) {
-            Ok(results) => {
-                self.metrics.spool_written(Moment::now().since(begun));
-                drop(changes);
-                self.publish_contents();
-                batch.into_iter().zip(results).for_each(|(job, result)| job.answer(result));
-            }
-            Err(error) => {
-                drop(changes);
-                let error = self.fail(&error);
-                batch.into_iter().for_each(|job| job.fail(&error));
-            }
-        }
+        let results = catch_panic(|| self.store.commit(&changes)).map_err(|error| self.fail(&error))?;
+        self.metrics.spool_written(Moment::now().since(begun));
+        self.publish_contents();
+        Ok(results)
     }
 
     fn publish_contents(&self) {

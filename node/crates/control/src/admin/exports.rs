@@ -166,15 +166,15 @@ impl MeterNames {
             return ShownMeter::new(&meter.name, registry.labels(meter));
         }
         match self.removed.get(&id) {
-            Some(place) => ShownMeter::new(&place.name, place.labels.iter()),
+            Some(place) => ShownMeter::new(&place.name, place.labels.iter().map(|(name, value)| (&**name, &**value))),
             None => ShownMeter::new(&format!("#{id}"), std::iter::empty()),
         }
     }
 }
 
 impl ShownMeter {
-    fn new<'a>(name: &str, labels: impl Iterator<Item = (&'a String, &'a String)>) -> Self {
-        let labels: BTreeMap<&str, &str> = labels.map(|(name, value)| (name.as_str(), value.as_str())).collect();
+    fn new<'a>(name: &str, labels: impl Iterator<Item = (&'a str, &'a str)>) -> Self {
+        let labels: BTreeMap<&str, &str> = labels.collect();
         let others = labels.iter().filter(|(name, _)| !PLACES.contains(name));
         Self {
             name: name.to_owned(),

@@ -1,6 +1,7 @@
 //! Lists as files, for the console: it uploads one to have it read, and downloads the present one.
 
 use std::collections::HashMap;
+use std::ops::Bound;
 use std::sync::Arc;
 
 use encoding_rs::Encoding;
@@ -49,10 +50,14 @@ impl Lists for Admin {
             if is_lines {
                 send_list::<api::LineSpec>(&state, state.registry.line_names.keys(), sender).await
             } else {
-                send_list::<api::MeterSpec>(&state, state.registry.meter_names.keys(), sender).await
+                send_list::<api::MeterSpec>(&state, meter_names(&state), sender).await
             }
         })))
     }
+}
+
+fn meter_names(state: &State) -> Box<dyn Iterator<Item = &String> + Send + '_> {
+    Box::new(state.registry.meters_by_name(Bound::Unbounded).map(|meter| &meter.name))
 }
 
 fn is_lines(kind: &str) -> Result<bool, Status> {

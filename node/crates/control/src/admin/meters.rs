@@ -217,7 +217,7 @@ fn silent_page(
 fn with_labels(state: &State, silent: api::SilentMeter) -> api::SilentMeter {
     let meter = find_meter(state, &silent.meter);
     let labels = meter.into_iter().flat_map(|meter| state.registry.labels(meter));
-    api::SilentMeter { labels: labels.map(|(name, value)| (name.clone(), value.clone())).collect(), ..silent }
+    api::SilentMeter { labels: labels.map(|(name, value)| (name.to_owned(), value.to_owned())).collect(), ..silent }
 }
 
 fn token(silent: &api::SilentMeter) -> String {
@@ -229,11 +229,11 @@ fn meter_named(state: &State, name: &str) -> Result<api::Meter, Status> {
 }
 
 /// The names of all meters on the lines that `selector` is about, unless these are very many.
-fn few_names(state: &State, index: &PlaceIndex, selector: &Selector) -> Option<OrdMap<String, MeterId>> {
+fn few_names<'a>(state: &'a State, index: &PlaceIndex, selector: &Selector) -> Option<OrdMap<String, &'a Meter>> {
     let lines = index.lines(&state.registry, Some(selector));
     let are_few = lines.iter().map(|(_, meters)| meters.count).sum::<u32>() <= SORTED_METERS_MAX;
     let meters = lines.iter().flat_map(|(line, _)| state.registry.meters_of(line.id));
-    are_few.then(|| meters.map(|meter| (meter.name.clone(), meter.id)).collect())
+    are_few.then(|| meters.map(|meter| (meter.name.clone(), meter)).collect())
 }
 
 fn list(
@@ -245,13 +245,17 @@ fn list(
     let line = asked_line(state, request)?;
     let selector = selector(state, &request.selector)?;
     let is_selected = |meter: &Meter| selector.as_ref().is_none_or(|s| s.selects(&state.registry, meter));
-    let few = selector.as_ref().and_then(|selector| few_names(state, index, selector));
-    let names = few.as_ref().unwrap_or(&state.registry.meter_names);
-    let (meters, next_page_token) = page.take(names, |name, id: MeterId| {
-        let meter = state.registry.meters.get(&id).filter(|_| name.contains(&request.name_contains))?;
-        let is_listed = line.is_none_or(|line| meter.line == line) && is_selected(meter);
-        is_listed.then(|| meter_message(state, meter))
-    });
+    let show = |name: &str, meter: &Meter| {
+        let is_listed = name.contains(&request.name_contains) && line.is_none_or(|line| meter.line == line);
+        (is_listed && is_selected(meter)).then(|| meter_message(state, meter))
+    };
+    let (meters, next_page_token) = match selector.as_ref().and_then(|selector| few_names(state, index, selector)) {
+        Some(few) => page.take(&few, show),
+        None => {
+            let all = state.registry.meters_by_name(page.start());
+            page.take_from(all.map(|meter| (meter.name.as_str(), meter)), show)
+        }
+    };
     Ok(api::ListMetersReply { meters, next_page_token })
 }
 

@@ -8,7 +8,7 @@ use tonic::Status;
 use super::errors::not_found;
 
 pub fn find_meter<'a>(state: &'a State, name: &str) -> Result<&'a Meter, Status> {
-    let by_id = || state.registry.meters.get(&MeterId(id_of(name)?));
+    let by_id = || state.registry.meter(MeterId(id_of(name)?));
     state.registry.meter_named(name).or_else(by_id).ok_or_else(|| not_found("meter", name))
 }
 

@@ -41,12 +41,22 @@ impl<'a> Page<'a> {
     pub fn take<Id: Copy, T>(
         self,
         index: &OrdMap<String, Id>,
+        show: impl FnMut(&str, Id) -> Option<T>,
+    ) -> (Vec<T>, String) {
+        let names = index.range::<_, str>((self.start(), Bound::Unbounded));
+        self.take_from(names.map(|(name, id)| (name.as_str(), *id)), show)
+    }
+
+    /// The same of `names`, which are in order and begin at [`Self::start`].
+    pub fn take_from<'n, Id, T>(
+        self,
+        names: impl Iterator<Item = (&'n str, Id)>,
         mut show: impl FnMut(&str, Id) -> Option<T>,
     ) -> (Vec<T>, String) {
         let mut page = Vec::new();
         let mut last = "";
-        for (name, id) in index.range::<_, str>((self.start(), Bound::Unbounded)) {
-            let Some(row) = show(name, *id) else { continue };
+        for (name, id) in names {
+            let Some(row) = show(name, id) else { continue };
             if page.len() == self.limit {
                 return (page, last.to_owned());
             }
@@ -56,7 +66,7 @@ impl<'a> Page<'a> {
         (page, String::new())
     }
 
-    const fn start(&self) -> Bound<&'a str> {
+    pub const fn start(&self) -> Bound<&'a str> {
         if self.after.is_empty() { Bound::Unbounded } else { Bound::Excluded(self.after) }
     }
 }

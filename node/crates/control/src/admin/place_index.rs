@@ -6,11 +6,10 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
-use protocol::meter::{LineId, MeterId};
+use protocol::meter::LineId;
 use raft_store::state::plant::Selector;
-use raft_store::state::registry::{Line, Meter, PLACES, Registry};
+use raft_store::state::registry::{Line, Meter, Meters, PLACES, Registry};
 
 /// Areas whose indexes are kept.
 const AREAS_MAX: usize = 32;
@@ -38,7 +37,7 @@ impl PlaceIndexes {
 
 #[derive(Debug, Clone, Default)]
 pub struct PlaceIndex {
-    meters: OrdMap<MeterId, Meter>,
+    meters: Meters,
     lines: BTreeMap<LineId, LineMeters>,
 }
 
@@ -74,8 +73,8 @@ impl PlaceIndex {
     fn count(&mut self, meter: &Meter, step: i32) {
         let line = self.lines.entry(meter.line).or_default();
         line.count = line.count.saturating_add_signed(step);
-        for label in meter.labels.keys() {
-            if let Some((_, own)) = PLACES.iter().zip(&mut line.with_own).find(|(place, _)| *place == label) {
+        for (label, _) in meter.labels.iter() {
+            if let Some((_, own)) = PLACES.iter().zip(&mut line.with_own).find(|(place, _)| **place == label) {
                 *own = own.saturating_add_signed(step);
             }
         }
@@ -109,6 +108,7 @@ impl PlaceIndex {
 #[cfg(test)]
 pub(super) mod tests {
     use proptest::prelude::*;
+    use protocol::meter::MeterId;
     use raft_store::state::State;
 
     use super::*;
@@ -125,8 +125,7 @@ pub(super) mod tests {
             for (id, (of_line, of_meter)) in (1..).zip(labels) {
                 state.registry.lines.get_mut(&LineId(id)).expect("it is there").spec.labels =
                     of_line.into_iter().collect();
-                state.registry.meters.get_mut(&MeterId(id)).expect("it is there").labels =
-                    of_meter.into_iter().collect();
+                state.registry.change_meter(MeterId(id), |meter| meter.labels = (&of_meter).into());
             }
             state
         })
@@ -144,7 +143,7 @@ pub(super) mod tests {
             for State { registry, .. } in &states {
                 let mut found: Vec<_> = indexes.of(String::new(), registry).selected(registry, &selector).collect();
                 found.sort_by_key(|meter| meter.id);
-                let all: Vec<_> = registry.meters.values().filter(|meter| selector.selects(registry, meter)).collect();
+                let all: Vec<_> = registry.all_meters().filter(|meter| selector.selects(registry, meter)).collect();
                 assert_eq!(found, all);
             }
         }

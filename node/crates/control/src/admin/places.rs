@@ -157,10 +157,8 @@ mod tests {
     fn plant() -> State {
         let mut state = testing::cluster_of_three();
         for (meter, building, unit) in [(1, "10", "1"), (2, "2", "1"), (3, "2", "2")] {
-            let labels =
-                [("building", building), ("unit", unit)].map(|(name, value)| (name.to_owned(), value.to_owned()));
-            let meter = state.registry.meters.get_mut(&protocol::meter::MeterId(meter)).expect("it is there");
-            meter.labels = labels.into();
+            let labels = [("building", building), ("unit", unit)].into();
+            state.registry.change_meter(protocol::meter::MeterId(meter), |meter| meter.labels = labels);
         }
         state
     }

@@ -131,7 +131,7 @@ fn effect(state: &State, entry: &Entry) -> Result<api::ScheduleEffect, Status> {
         other => return Err(unexpected_reply(&other)),
     }
     let changed = state.plant.duties.current.diff(&after.plant.duties.current).count();
-    let enabled: Vec<&Meter> = state.registry.meters.values().filter(|meter| meter.enabled).collect();
+    let enabled: Vec<&Meter> = state.registry.all_meters().filter(|meter| meter.enabled).collect();
     let own: Vec<&Meter> = match entry {
         Entry::SetPolicy { policy, .. } => {
             enabled.iter().copied().filter(|meter| keeps_own_schedule(state, policy, meter)).collect()
@@ -160,7 +160,7 @@ fn to_u32(count: usize) -> u32 {
 fn policies(state: &State, area: Option<&Selector>) -> Vec<api::SchedulePolicy> {
     let mut policies: Vec<&Policy> = state.plant.policies.values().collect();
     policies.sort_by_key(|policy| (policy.rank, &policy.name));
-    let meters = || state.registry.meters.values();
+    let meters = || state.registry.all_meters();
     let message = |policy: &Policy| {
         let selects = |meter: &&Meter| policy.selector.selects(&state.registry, meter);
         let follows = |meter: &&Meter| state.plant.schedule_of(&state.registry, meter).1 == policy.name;

@@ -45,7 +45,7 @@ fn meter_sets(
     let wanted = selector(state, &request.selector)?;
     let all = (has_area || wanted.is_some()).then(|| {
         let is_wanted = |meter: &&_| wanted.as_ref().is_none_or(|wanted| wanted.selects(&state.registry, meter));
-        state.registry.meters.values().filter(is_wanted).map(|meter| meter.id.0).collect()
+        state.registry.all_meters().filter(is_wanted).map(|meter| meter.id.0).collect()
     });
     let mut sets = vec![all];
     for name in &request.lines {

@@ -57,9 +57,9 @@ impl Admin {
     }
 
     /// A removed meter has no profile any more, and is left out.
-    async fn redecoded_meters(&self, state: &State, request: &api::RedecodeRequest) -> Result<Vec<Meter>, Status> {
+    async fn redecoded_meters(&self, state: &State, request: &api::RedecodeRequest) -> Result<Vec<Arc<Meter>>, Status> {
         let registered = &state.registry.meters;
-        let meters: Vec<Meter> =
+        let meters: Vec<Arc<Meter>> =
             match self.asked_meters(state, &AskedMeters::new(&request.meter, &request.selector)).await? {
                 Some(ids) => ids.into_iter().filter_map(|id| registered.get(&MeterId(id))).cloned().collect(),
                 None => registered.values().cloned().collect(),
@@ -79,7 +79,7 @@ impl Admin {
         sender: Arc<StreamSender<api::RedecodedMeter>>,
         (redecode, mut store): (Redecode, TelegramStore),
         state: &State,
-        meters: Vec<Meter>,
+        meters: Vec<Arc<Meter>>,
         act: Option<Message>,
     ) -> Result<(), Status> {
         let (mut changed, mut recovered, mut skipped) = (0, 0, 0);

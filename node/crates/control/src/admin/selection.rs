@@ -48,14 +48,14 @@ pub fn check_names(state: &State, selector: &Selector) -> Result<(), Status> {
 
 pub fn has_label(state: &State, name: &str) -> bool {
     state.registry.lines.values().any(|line| line.spec.labels.contains_key(name))
-        || state.registry.meters.values().any(|meter| meter.labels.contains_key(name))
+        || state.registry.meters.values().any(|meter| meter.labels.get(name).is_some())
 }
 
 pub fn other_labels(state: &State) -> Vec<String> {
-    let lines = state.registry.lines.values().flat_map(|line| line.spec.labels.keys());
-    let meters = state.registry.meters.values().flat_map(|meter| meter.labels.keys());
-    let labels: BTreeSet<&String> = lines.chain(meters).filter(|name| !PLACES.contains(&name.as_str())).collect();
-    labels.into_iter().take(LABELS_SHOWN).cloned().collect()
+    let lines = state.registry.lines.values().flat_map(|line| line.spec.labels.keys()).map(String::as_str);
+    let meters = state.registry.meters.values().flat_map(|meter| meter.labels.iter().map(|(name, _)| name));
+    let labels: BTreeSet<&str> = lines.chain(meters).filter(|name| !PLACES.contains(name)).collect();
+    labels.into_iter().take(LABELS_SHOWN).map(str::to_owned).collect()
 }
 
 /// What a question about the past says of its meters. What is empty does not matter.

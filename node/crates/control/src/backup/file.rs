@@ -62,8 +62,8 @@ impl Backup {
 
     pub fn encode(&self) -> Result<Vec<u8>, BackupError> {
         let numbers = [self.created_at.0, self.position.term, self.position.index].map(u64::to_le_bytes);
-        let mut bytes =
-            [MAGIC, &VERSION.to_le_bytes(), numbers.as_flattened(), &codec::encode_state(&self.state)?].concat();
+        let mut bytes = codec::encode_state(&self.state)?;
+        bytes.splice(..0, [MAGIC, &VERSION.to_le_bytes(), numbers.as_flattened()].concat());
         bytes.extend(Sha256::digest(&bytes));
         Ok(bytes)
     }

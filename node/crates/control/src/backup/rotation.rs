@@ -9,6 +9,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use archive::{Store, StoreError};
 use base::clock::cluster_now;
 use base::config::{self, Config};
 use base::metrics::Metrics;
@@ -24,6 +25,7 @@ use super::file::{self, Backup, BackupError};
 const CHECK_EVERY: Duration = Duration::from_secs(60);
 /// While the node is out of touch: its state may be stale, and must not displace better backups.
 const RETRY_EVERY: Duration = Duration::from_secs(1);
+const ARCHIVE_FOLDER: &str = "backups";
 const NAME_END: &str = "%Y%m%dT%H%M%SZ.backup";
 
 pub async fn run(cluster: Cluster, config: Arc<Config>, metrics: Metrics) {
@@ -36,22 +38,51 @@ pub async fn run(cluster: Cluster, config: Arc<Config>, metrics: Metrics) {
         prefix,
         settings: config.backup.clone(),
     });
+    let mut copied = None;
     loop {
         let is_in_touch = !cluster.lease().remaining().is_zero();
         let backup = Backup::of(&cluster.state(), cluster_now());
         let is_current = is_in_touch && !backup.state.access.authorities.is_empty();
-        let (folder, metrics) = (Arc::clone(&folder), metrics.clone());
+        let (now, writing) = (backup.created_at.0, Arc::clone(&folder));
         let step = spawn_blocking(move || {
-            let failed = is_current.then(|| folder.add_if_due(&backup).err()).flatten();
-            let error = failed.map(|error| format!("{}: {error}", folder.dir.display()));
-            let error = error.inspect(|error| tracing::warn!(error, "the automatic backup failed"));
-            metrics.backed_up(folder.newest(backup.created_at.0).unwrap_or(0), error.unwrap_or_default());
+            let failed = is_current.then(|| writing.add_if_due(&backup).err()).flatten();
+            (
+                writing.list_until(now).unwrap_or_default(),
+                failed.map(|error| format!("{}: {error}", writing.dir.display())),
+            )
         });
-        if step.await.is_err() {
-            return;
+        let Ok((files, mut error)) = step.await else { return };
+        let newest = files.last().map(|(at, _)| *at);
+        if config.archive.backups && error.is_none() && newest != copied {
+            error = copy_to_archive(&config, &folder.prefix, files.last()).await.err();
+            copied = newest.filter(|_| error.is_none());
         }
+        let error = error.inspect(|error| tracing::warn!(error, "the automatic backup failed"));
+        metrics.backed_up(newest.unwrap_or(0), error.unwrap_or_default());
         sleep(if is_current { CHECK_EVERY.min(config.backup.every) } else { RETRY_EVERY }).await;
     }
+}
+
+/// Keeps as many there as here. Old ones go by count, so a node with a new disk does not delete what it has lost.
+async fn copy_to_archive(config: &Config, prefix: &str, newest: Option<&(u64, PathBuf)>) -> Result<(), String> {
+    let Some((_, path)) = newest else { return Ok(()) };
+    let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    let copy = async {
+        let store = Store::open(&config.archive)?;
+        let mut names = store.names(ARCHIVE_FOLDER).await?;
+        if !names.contains(&name) {
+            let bytes =
+                tokio::fs::read(path).await.map_err(|error| store.failed(format!("{}: {error}", path.display())))?;
+            store.put(&format!("{ARCHIVE_FOLDER}/{name}"), bytes.into()).await?;
+        }
+        names.retain(|other| other.starts_with(prefix) && *other < name);
+        names.sort_unstable();
+        for old in names.iter().rev().skip(config.backup.keep - 1) {
+            store.delete(&format!("{ARCHIVE_FOLDER}/{old}")).await?;
+        }
+        Ok(())
+    };
+    copy.await.map_err(|error: StoreError| error.to_string())
 }
 
 struct Folder {

@@ -6,6 +6,7 @@
 //!   due slots        replicated state --> slot ledger in the database       ledger
 //!   recent slots     database --> memory: how the last two days went        past_slots
 //!   tables           partitions, retention, days and months                 table_maintenance
+//!   old readings     database --> Parquet files                             reading_archiver
 //!   heat             days of meters, sums of places, findings and their alarms    heat_analyser
 //!   ended commands   replicated state --> archive --> database              command_archiver
 //!   audit log        replicated state --> archive --> database              record_archiver
@@ -36,6 +37,7 @@ mod membership;
 pub mod missing_freezes;
 mod past_slots;
 mod progress_marks;
+mod reading_archiver;
 mod reconcile;
 mod record_archiver;
 mod table_maintenance;
@@ -146,6 +148,7 @@ impl Leader {
         tasks.spawn(record_archiver::RecordArchiver::new(cluster(), archive).run(stop()));
         tasks.spawn(ledger::LedgerUpdater::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(table_maintenance::TableMaintenance::new(cluster(), status(), config()).run(stop()));
+        tasks.spawn(reading_archiver::run(cluster(), status(), config(), stop()));
         tasks.spawn(heat_analyser::HeatAnalyser::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(membership::Membership::new(cluster(), status(), config()).run(stop()));

@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use archive::Reading;
 use heat::Sample;
 use mysql_async::Row;
 
+use crate::archive::{ArchiveQuery, archived, quantities};
 use crate::bills::BillingStore;
 use crate::connection::{DatabaseError, cell, millis};
 use crate::read::places::list;
@@ -27,6 +29,15 @@ fn sample(row: &Row) -> Option<(u64, Sample)> {
         is_closed: cell::<Option<u8>>(row, 7)? == Some(CLOSED),
     };
     Some((cell(row, 0)?, sample))
+}
+
+fn archived_sample(reading: &Reading) -> (u64, Sample) {
+    let (meter, at, _) = reading.key();
+    let [energy, _, volume, _, flow, supply, return_, ..] = quantities(reading);
+    (
+        meter,
+        Sample { at, energy, volume, flow, supply, return_, is_closed: reading.unsigned("valve") == u64::from(CLOSED) },
+    )
 }
 
 /// A valve that opens or closes is never left out.
@@ -76,6 +87,13 @@ impl BillingStore {
             list(meters)
         );
         let bounds = vec![self.session.moment(from)?, self.session.moment(to)?];
-        self.select(&sql, bounds, sample).await
+        let stored = self.select(&sql, bounds, sample).await?;
+        let query = ArchiveQuery { limit: PAGE_ROWS, ..ArchiveQuery::of(meters, (from, to)) };
+        let archived = archived(&mut self.session, &query).await?.iter().map(archived_sample).collect::<Vec<_>>();
+        // Not `merged`: a page that is full has to stay so.
+        let mut page = [archived, stored].concat();
+        page.sort_by_key(|(meter, sample)| (*meter, sample.at));
+        page.truncate(PAGE_ROWS);
+        Ok(page)
     }
 }

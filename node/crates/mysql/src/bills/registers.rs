@@ -3,17 +3,20 @@
 //! ```text
 //!   reading_day        the first and last value of each day, for ever
 //!   reading            the same for the days that are not summed up yet, and single readings as long as they are kept
+//!   the archive        single readings of older days
 //!   imported_reading   what another system has read
 //! ```
 
 use std::collections::BTreeMap;
 
+use archive::Reading;
 use billing::{Counter, Days};
 use jiff::civil::Date;
 use mysql_async::Row;
 use raft_store::state::UnixMillis;
 
 use super::{BillingStore, day_cell, day_value};
+use crate::archive::{ArchiveQuery, archived, merged};
 use crate::connection::{DatabaseError, cell, millis};
 use crate::read::places::list;
 use crate::rollup::{PlantZone, RollupSpan};
@@ -45,6 +48,11 @@ const fn unit(counter: Counter) -> &'static str {
 fn register(row: &Row, [at, value, identity, quality]: [usize; 4]) -> Option<Register> {
     let (meter, at, value) = (cell(row, 0)?, cell(row, at)?, cell(row, value)?);
     Some(Register { meter, at, value, identity: cell(row, identity)?, quality: cell(row, quality)?, edit: 0 })
+}
+
+fn archived_register(reading: &Reading, column: &str) -> Option<Register> {
+    let ((meter, at, _), quality) = (reading.key(), reading.unsigned("quality") as u32);
+    Some(Register { meter, at, value: reading.number(column)?, identity: reading.text("identity"), quality, edit: 0 })
 }
 
 impl BillingStore {
@@ -164,7 +172,10 @@ impl BillingStore {
             list(meters)
         );
         let bounds = vec![self.session.moment(from)?, self.session.moment(to)?];
-        self.select(&sql, bounds, |row| register(row, [1, 2, 3, 4])).await
+        let stored = self.select(&sql, bounds, |row| register(row, [1, 2, 3, 4])).await?;
+        let archived = archived(&mut self.session, &ArchiveQuery::of(meters, (from, to))).await?;
+        let archived = archived.iter().filter_map(|reading| archived_register(reading, &column)).collect();
+        Ok(merged(archived, stored, |register| (register.meter, register.at)))
     }
 
     /// The readings of these meters and slots that are still kept, each with its telegram.
@@ -185,7 +196,11 @@ impl BillingStore {
                 self.session.moment(slot)?.as_sql(false)
             );
             let rows = self.session.query_text(sql).await?;
-            found.extend(rows.iter().filter_map(|row| Some((register(row, [1, 2, 3, 4])?, cell(row, 5)?))));
+            let stored = rows.iter().filter_map(|row| Some((register(row, [1, 2, 3, 4])?, cell(row, 5)?))).collect();
+            let archived = archived(&mut self.session, &ArchiveQuery::of(&meters, (slot, slot + 1))).await?;
+            let telegram = |it: &Reading| Some((archived_register(it, &column)?, it.bytes("raw").to_vec()));
+            found
+                .extend(merged(archived.iter().filter_map(telegram).collect(), stored, |(register, _)| register.meter));
         }
         Ok(found)
     }

@@ -17,6 +17,7 @@ use tokio::time::timeout;
 use super::error::{CHECK_TABLES, DatabaseError, Fault};
 use super::insert_method::{InsertMethod, ServerKind};
 use super::{tls, values};
+use crate::archive::ArchiveReader;
 
 /// How long table maintenance waits for a lock before it gives way; others wait behind it meanwhile.
 const MAINTENANCE_LOCK_WAIT: Duration = Duration::from_secs(2);
@@ -42,6 +43,7 @@ pub struct Session {
     insert_method: InsertMethod,
     packet_bytes: usize,
     pub(super) holds_lock: bool,
+    pub(crate) archive: ArchiveReader,
 }
 
 /// What the server says of a file it was sent.
@@ -132,6 +134,7 @@ impl Session {
             insert_method: InsertMethod::of(server, false),
             packet_bytes: 0,
             holds_lock: false,
+            archive: ArchiveReader::default(),
         };
         session.prepare(purpose).await?;
         session.look_at_server(purpose).await?;

@@ -1,11 +1,13 @@
 //! One page of an export: rows of one table in the order of the primary key.
 
+use archive::Reading;
 use mysql_async::prelude::FromValue;
 use mysql_async::{Row, Value};
 use protocol::meter::Quantity;
 
 use super::export_spans::ExportSpan;
 use super::{METER_TIME, reason_and_detail};
+use crate::archive::{ArchiveQuery, archived, merged, meter_time, quantities};
 use crate::connection::{DatabaseError, Session, millis, moment};
 use crate::write::{QUANTITIES, SlotKey};
 
@@ -65,7 +67,22 @@ impl ExportPage<'_> {
         );
         let rows = session.query(&sql, values).await?;
         let rows = rows.into_iter().map(|row| exported_row(row, is_missed));
-        rows.collect::<Result<_, _>>().map_err(|column| session.unexpected("column", &column))
+        let rows = rows.collect::<Result<_, _>>().map_err(|column| session.unexpected("column", &column))?;
+        if is_missed { Ok(rows) } else { self.with_archived(session, rows).await }
+    }
+
+    async fn with_archived(
+        &self,
+        session: &mut Session,
+        stored: Vec<ExportedRow>,
+    ) -> Result<Vec<ExportedRow>, DatabaseError> {
+        let (ExportSpan { from, to, .. }, after) = (self.span, self.after.map(|key| (key.meter, key.slot, key.kind)));
+        let archived =
+            archived(session, &ArchiveQuery { meters: self.meters, from, to, after, limit: self.rows }).await?;
+        let within = archived.iter().map(archived_row).filter(|row| self.up_to.is_none_or(|up_to| row.key() <= up_to));
+        let mut rows = merged(within.collect(), stored, ExportedRow::key);
+        rows.truncate(self.rows);
+        Ok(rows)
     }
 
     fn conditions(&self) -> Result<(String, Vec<Value>), String> {
@@ -90,6 +107,22 @@ impl ExportPage<'_> {
             values.extend([meter.clone(), meter, slot.clone(), slot, Value::UInt(key.kind.into())]);
         }
         Ok((conditions, values))
+    }
+}
+
+fn archived_row(reading: &Reading) -> ExportedRow {
+    let (meter_id, slot, kind) = reading.key();
+    ExportedRow {
+        meter_id,
+        slot,
+        kind,
+        at: reading.unsigned("read_at"),
+        line_id: reading.unsigned("line_id"),
+        values: quantities(reading),
+        meter_time: meter_time(reading),
+        valve: reading.unsigned("valve") as u8,
+        quality: Some(reading.unsigned("quality") as u32),
+        missed: None,
     }
 }
 

@@ -10,6 +10,7 @@
 
 use std::collections::VecDeque;
 
+use crate::archive::archived_days;
 use crate::connection::{DatabaseError, Session};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -48,7 +49,7 @@ const PARTITIONS: &str = "SELECT CASE WHEN partition_description <> 'MAXVALUE' T
 
 /// The spans of `query`, in their order and without a gap.
 pub async fn spans(session: &mut Session, query: &ExportQuery) -> Result<VecDeque<ExportSpan>, DatabaseError> {
-    let readings = partitions(session, "reading").await?;
+    let readings = with_archived(partitions(session, "reading").await?, &archived_days(session).await?);
     let missed = if query.missed { partitions(session, "missed").await? } else { Vec::new() };
     let mut spans = cut(&readings, query.from.unwrap_or(0), query.to);
     for span in &mut spans {
@@ -57,6 +58,13 @@ pub async fn spans(session: &mut Session, query: &ExportQuery) -> Result<VecDequ
         span.about = query.meters.as_ref().map_or(rows, of_meters);
     }
     Ok(spans)
+}
+
+/// Each archived day counts as a partition, in place of those that it has emptied.
+fn with_archived(partitions: Vec<Partition>, days: &[((u64, u64), u64)]) -> Vec<Partition> {
+    let archived_to = days.last().map_or(0, |((_, end), _)| *end);
+    let days = days.iter().flat_map(|((begin, end), rows)| [(Some(*begin), 0), (Some(*end), *rows)]);
+    days.chain(partitions.into_iter().filter(|(end, _)| end.is_none_or(|end| end > archived_to))).collect()
 }
 
 async fn partitions(session: &mut Session, table: &str) -> Result<Vec<Partition>, DatabaseError> {

@@ -51,7 +51,7 @@ async fn missing(session: &mut Session, table: &str, today: Date) -> Result<Opti
 }
 
 /// The days that have a partition, oldest first. Partitions of other names are nobody's business here.
-async fn partitioned_days(session: &mut Session, table: &str) -> Result<Vec<Date>, DatabaseError> {
+pub async fn partitioned_days(session: &mut Session, table: &str) -> Result<Vec<Date>, DatabaseError> {
     let sql = "SELECT partition_name FROM information_schema.partitions \
                WHERE table_schema = DATABASE() AND table_name = ? ORDER BY partition_ordinal_position";
     let rows = session.query(sql, vec![table]).await?;
@@ -65,10 +65,6 @@ fn statement_for_missing(table: &str, partitioned: &[Date], today: Date, ahead: 
     let end = today.saturating_add(i64::from(ahead).days());
     let last = partitioned.iter().filter(|day| **day <= end).max();
     let first = last.map_or(yesterday, |last| last.saturating_add(1.day()).max(yesterday));
-    let definition = |day: Date| {
-        let next = day.saturating_add(1.day());
-        format!("PARTITION {} VALUES LESS THAN ('{next} 00:00:00')", day.strftime(NAME))
-    };
     let days: Vec<_> = first.series(1.day()).take_while(|day| *day <= end).map(definition).collect();
     // A clock that was ahead has left later days: the first of them holds the missing ones.
     let (split, rest) = match partitioned.iter().filter(|day| **day > end).min() {
@@ -77,6 +73,23 @@ fn statement_for_missing(table: &str, partitioned: &[Date], today: Date, ahead: 
     };
     (!days.is_empty())
         .then(|| format!("ALTER TABLE {table} REORGANIZE PARTITION {split} INTO ({}, {rest})", days.join(", ")))
+}
+
+pub fn partition_name(day: Date) -> String {
+    day.strftime(NAME).to_string()
+}
+
+fn definition(day: Date) -> String {
+    format!("PARTITION {} VALUES LESS THAN ('{} 00:00:00')", partition_name(day), day.saturating_add(1.day()))
+}
+
+/// Makes one partition of those of `days`, which follow each other. It is that of the last, and keeps the rows of all.
+pub async fn merge_days(session: &mut Session, table: &str, days: &[Date]) -> Result<(), DatabaseError> {
+    let [_, .., last] = days else { return Ok(()) };
+    let names = days.iter().copied().map(partition_name).collect::<Vec<_>>().join(", ");
+    session
+        .execute_slow(&format!("ALTER TABLE {table} REORGANIZE PARTITION {names} INTO ({})", definition(*last)))
+        .await
 }
 
 /// Whether `table` has the partition of a day that was over at `moment`.
@@ -106,14 +119,21 @@ async fn drop_day(session: &mut Session, table: &str, day: Date) -> Result<(), D
     if !partitioned_days(session, table).await?.contains(&day) {
         return Ok(());
     }
-    let next = day.saturating_add(1.day());
-    // First, because a slot that is due and has neither a reading nor a missed row would count as unaccounted for.
-    forget_slots_before(session, next).await?;
     if table == "reading" {
-        // First, because a rollup must not be made again from what is left of its day.
-        set_progress(session, "kept", (next, 0), "UTC").await?;
+        retire_readings(session, day).await?;
+    } else {
+        forget_slots_before(session, day.saturating_add(1.day())).await?;
     }
     session.execute_slow(&format!("ALTER TABLE {table} DROP PARTITION {}", day.strftime(NAME))).await
+}
+
+/// Comes before the readings up to `day` leave the table: their slots would count as unaccounted for, and a rollup must not be made
+/// again from what is left of its day.
+pub async fn retire_readings(session: &mut Session, day: Date) -> Result<(), DatabaseError> {
+    let next = day.saturating_add(1.day());
+    forget_slots_before(session, next).await?;
+    let kept = progress(session, "kept").await?.map_or(next, |kept| kept.day.max(next));
+    set_progress(session, "kept", (kept, 0), "UTC").await
 }
 
 /// Takes the slots before the day `first` out of the ledger, `batch_rows` in a transaction. Slots of such days
@@ -176,7 +196,7 @@ async fn empty_frames_after(session: &mut Session, day: Date, after: u64) -> Res
 }
 
 /// The first day that is kept; `None` where all are.
-fn first_kept(now: UnixMillis, retention: Duration) -> Option<Date> {
+pub fn first_kept(now: UnixMillis, retention: Duration) -> Option<Date> {
     let days = i64::try_from(retention.as_secs() / (24 * 3600)).ok().filter(|days| *days > 0)?;
     Some(day_of(now).saturating_sub(days.days()))
 }

@@ -191,7 +191,7 @@ async fn a_leader_with_an_older_entry_of_the_log_writes_and_closes_nothing() {
     let (_, mut old) = plant(&db, &settings(), &[duty(1, 0, None)], 2).await;
     let (mut new, state) = Ledger::open(&db.config(), &settings(), "plant", NINE + 1).await.unwrap();
     assert_eq!((state.applied, state.begins), (7, NINE));
-    assert_eq!(new.open_duties().await.unwrap(), [duty(1, 0, None)]);
+    assert_eq!(new.open_duties(0).await.unwrap(), [duty(1, 0, None)]);
     new.write_duties(7, 9, &[], &[duty(1, 0, Some(NINE + QUARTER))]).await.unwrap();
     let overtaken = |done: Result<(), LedgerError>| matches!(done, Err(LedgerError::Overtaken { .. }));
     assert!(overtaken(old.write_duties(7, 8, &[], &[duty(1, 0, None)]).await));

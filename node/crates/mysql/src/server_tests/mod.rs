@@ -1,6 +1,7 @@
 #![allow(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing)]
 
 mod analysis;
+mod archive;
 mod bills;
 mod connection;
 mod export;

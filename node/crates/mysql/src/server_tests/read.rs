@@ -30,12 +30,9 @@ async fn filled(db: &TestDatabase) {
     let lines =
         vec![LineRow { id: 3, name: "cellar".to_owned(), endpoint: "tcp://gw:1".to_owned(), ..LineRow::default() }];
     let meters = vec![meter(1, "flat one"), meter(2, "flat two")];
-    update_registry(
-        &mut writer.session,
-        &RegistryChanges { complete: true, lines, meters, ..RegistryChanges::default() },
-    )
-    .await
-    .unwrap();
+    update_registry(&mut writer.session, &RegistryChanges { lines, meters, ..RegistryChanges::default() })
+        .await
+        .unwrap();
     let slots = [NINE, NINE + QUARTER, NINE + 2 * QUARTER];
     let mut records: Vec<_> = slots.iter().map(|slot| reading(1, *slot, 3_600_000)).collect();
     records.extend([reading(2, NINE, 7), miss(2, NINE + QUARTER, "no-answer"), reading(9, NINE, 8)]);

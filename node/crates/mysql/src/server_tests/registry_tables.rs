@@ -72,23 +72,23 @@ async fn a_registry_larger_than_the_servers_limit_for_a_transaction_is_written_a
     let Some(db) = with_small_transactions().await else { return };
     let mut writer = db.migrated().await;
     let meters = (1..=12_000).map(|id| meter(id, &format!("m{id}"), 900)).collect();
-    let all = RegistryChanges { complete: true, lines: vec![line(1, "a")], meters, ..RegistryChanges::default() };
+    let all = RegistryChanges { lines: vec![line(1, "a")], meters, ..RegistryChanges::default() };
     update_registry(&mut writer.session, &all).await.unwrap();
     let refused = writer.session.execute("UPDATE meter SET offset_s = 1").await.unwrap_err();
     let limit =
         if db.is_mariadb().await { "max_binlog_cache_size" } else { "group_replication_transaction_size_limit" };
     assert!(refused.to_string().contains(limit), "{refused}");
-    let none = RegistryChanges { complete: true, ..RegistryChanges::default() };
+    let none = RegistryChanges { meters_gone: (1..=12_000).collect(), ..RegistryChanges::default() };
     update_registry(&mut writer.session, &none).await.unwrap();
     assert_eq!(db.sql("SELECT COUNT(removed_at) FROM meter").await, ["12000"]);
 }
 
 #[tokio::test]
-async fn a_complete_registry_replaces_all_rows_and_single_changes_only_their_own() {
+async fn changes_replace_only_their_own_rows_and_what_is_gone_keeps_its_name() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await;
     let (lines, meters) = (vec![line(1, "a"), line(2, "b")], vec![meter(1, "m1", 900), meter(2, "m2", 900)]);
-    let all = RegistryChanges { complete: true, lines, meters, ..RegistryChanges::default() };
+    let all = RegistryChanges { lines, meters, ..RegistryChanges::default() };
     for _ in 0..2 {
         update_registry(&mut writer.session, &all).await.unwrap();
         assert_eq!(db.sql("SELECT name FROM line ORDER BY 1").await, ["a", "b"]);
@@ -104,9 +104,8 @@ async fn a_complete_registry_replaces_all_rows_and_single_changes_only_their_own
     let meters =
         db.sql("SELECT meter_id, name, interval_s, enabled FROM meter WHERE removed_at IS NULL ORDER BY 1").await;
     assert_eq!(meters, ["1|m1|300|1", "3|m2|60|1"], "a name that became free was given again");
-    update_registry(&mut writer.session, &RegistryChanges { complete: true, ..RegistryChanges::default() })
-        .await
-        .unwrap();
+    let meters_gone = crate::registered_ids(&mut writer.session, "meter").await.unwrap().into_iter().collect();
+    update_registry(&mut writer.session, &RegistryChanges { meters_gone, ..RegistryChanges::default() }).await.unwrap();
     assert_eq!(db.sql("SELECT name FROM meter WHERE removed_at IS NULL").await, [""; 0]);
     let removed = db.sql("SELECT meter_id, name, building FROM meter ORDER BY 1").await;
     assert_eq!(removed, ["1|m1|3号楼", "2|m2|3号楼", "3|m2|3号楼"], "history has lost its names");
@@ -118,8 +117,7 @@ async fn lines_and_meters_are_found_by_the_labels_of_their_place_and_by_all_othe
     let mut writer = db.migrated().await;
     let bare = MeterRow { labels: PlantLabels::default(), ..meter(2, "m2", 900) };
     let named = MeterRow { identity: "12345678".to_owned(), profile: "mbus-generic".to_owned(), ..meter(1, "m1", 900) };
-    let all =
-        RegistryChanges { complete: true, lines: vec![line(1, "a")], meters: vec![named, bare], ..Default::default() };
+    let all = RegistryChanges { lines: vec![line(1, "a")], meters: vec![named, bare], ..Default::default() };
     update_registry(&mut writer.session, &all).await.unwrap();
     let asked = "SELECT meter, line, community, household, schedule FROM meter_place WHERE station = 'S1' AND building = '3号楼'";
     assert_eq!(db.sql(asked).await, ["m1|a|阳光花园|401|every 900s"]);
@@ -167,7 +165,7 @@ async fn a_command_is_stored_once_and_never_ends_otherwise() {
 async fn commands_are_found_by_everything_they_have_also_those_of_a_removed_meter() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await;
-    let all = RegistryChanges { complete: true, meters: vec![meter(1, "m1", 900)], ..Default::default() };
+    let all = RegistryChanges { meters: vec![meter(1, "m1", 900)], ..Default::default() };
     update_registry(&mut writer.session, &all).await.unwrap();
     let gone =
         RegistryChanges { meters: vec![meter(2, "m1", 900)], meters_gone: BTreeSet::from([1]), ..Default::default() };

@@ -43,4 +43,6 @@ async fn the_rights_that_the_documentation_names_are_enough_for_everything() {
     drop_old_days(&mut session, cluster_now()).await.unwrap();
     drop_old_acts(&mut session, cluster_now()).await.unwrap();
     empty_old_frames(&mut session, cluster_now()).await.unwrap();
+    db.sql("DELETE FROM keeper_progress").await;
+    assert_eq!(super::archive::Plant::open(db, config).await.archive().await.unwrap().len(), 2);
 }

@@ -24,7 +24,10 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
     second.unwrap();
     migrate(&mut one).await.unwrap();
     let migrations = db.sql("SELECT name, statements - done FROM hearth_migration ORDER BY version").await;
-    assert_eq!(migrations, ["tables|0", "history|0", "audit|0", "recovery|0", "checkpoint|0", "billing|0", "heat|0"]);
+    assert_eq!(
+        migrations,
+        ["tables|0", "history|0", "audit|0", "recovery|0", "checkpoint|0", "billing|0", "heat|0", "archive|0"]
+    );
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
     for table in ["reading", "missed", "reading_latest", "rejected", "line", "meter", "command", "reading_kwh"] {
         assert!(tables.iter().any(|name| name == table), "{table} is not among {tables:?}");
@@ -109,7 +112,17 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
     let migrations = db.sql("SELECT name, statements - done FROM hearth_migration ORDER BY version").await;
     assert_eq!(
         migrations,
-        ["tables|0", "history|0", "audit|0", "recovery|0", "checkpoint|0", "billing|0", "heat|0", "later|0"]
+        [
+            "tables|0",
+            "history|0",
+            "audit|0",
+            "recovery|0",
+            "checkpoint|0",
+            "billing|0",
+            "heat|0",
+            "archive|0",
+            "later|0"
+        ]
     );
     migrate(&mut session).await.unwrap();
     before.write_all(&[reading(2, NINE, 5)]).await.unwrap();

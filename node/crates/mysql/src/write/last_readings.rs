@@ -1,5 +1,8 @@
 //! The last reading of each meter: `reading_latest` says which row of `reading` it is.
 
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+use std::num::NonZeroU64;
+
 use mysql_async::{Row, Value};
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
@@ -22,8 +25,8 @@ pub struct LastReading {
     pub volume: Option<i64>,
     /// In what form its counters came; 0 where that is not known.
     pub shape: u32,
-    /// The identity in the meter's answer; empty where there was none.
-    pub identity: String,
+    /// [`LastReading::digest`] of the identity in the meter's answer.
+    pub identity: Option<NonZeroU64>,
     pub quality: u32,
 }
 
@@ -44,6 +47,12 @@ const LAST_READINGS: Insert = Insert {
 };
 
 impl LastReading {
+    /// Tells identities apart within this process, in less memory than their texts. `None` for an empty one.
+    pub fn digest(identity: &str) -> Option<NonZeroU64> {
+        let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(identity);
+        NonZeroU64::new(hash | 1).filter(|_| !identity.is_empty())
+    }
+
     /// `None` where `record` is a missed slot.
     pub fn of(record: &SpoolRecord) -> Option<Self> {
         let Some(Content::Reading(reading)) = &record.content else { return None };
@@ -56,7 +65,7 @@ impl LastReading {
             cooling: value(COOLING),
             volume: value(VOLUME),
             shape: reading.shape,
-            identity: reading.identity.clone(),
+            identity: Self::digest(&reading.identity),
             quality: reading.quality,
         })
     }
@@ -70,7 +79,7 @@ impl LastReading {
             energy: cell(row, 4)?,
             cooling: cell(row, 5)?,
             volume: cell(row, 6)?,
-            identity: cell(row, 7)?,
+            identity: Self::digest(&cell::<String>(row, 7)?),
             quality: cell(row, 8)?,
             shape: cell(row, 9)?,
         };

@@ -9,6 +9,7 @@ use raft_store::state::batch::Batch;
 use raft_store::state::command::{Command, Phase, Start};
 use raft_store::state::plant::Plant;
 use raft_store::state::registry::{Line, LineSpec, Meter, PLACES, Registry};
+use roaring::RoaringTreemap;
 
 use super::meter_history::keep_former_labels;
 use crate::analysis::requests::{Request, request};
@@ -89,11 +90,9 @@ pub struct CommandRow {
     pub asked_by: String,
 }
 
-/// Changes of the registry, or all of it.
+/// Changes of the registry.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct RegistryChanges {
-    /// Whether these are all lines and meters there are: then all others are removed.
-    pub complete: bool,
     /// New and changed lines.
     pub lines: Vec<LineRow>,
     /// New and changed meters.
@@ -175,21 +174,15 @@ const COMMANDS: Insert = Insert {
 };
 /// Rows in one transaction. Group Replication and Galera limit the size of a transaction.
 const TRANSACTION_ROWS: usize = 1_000;
+const IDS_AT_ONCE: usize = 50_000;
 
 /// Brings the tables `line` and `meter` to what `changes` say, lines before their meters. It commits in parts, and may be repeated.
 pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -> Result<(), DatabaseError> {
-    let (mut lines_gone, mut meters_gone) = (changes.lines_gone.clone(), changes.meters_gone.clone());
-    if changes.complete {
-        let lines = changes.lines.iter().map(|line| line.id).collect();
-        let meters = changes.meters.iter().map(|meter| meter.id).collect();
-        lines_gone.extend(ids(session, "SELECT line_id FROM line WHERE removed_at IS NULL").await?.difference(&lines));
-        meters_gone
-            .extend(ids(session, "SELECT meter_id FROM meter WHERE removed_at IS NULL").await?.difference(&meters));
-    }
-    mark_removed(session, "meter", &meters_gone).await?;
+    let RegistryChanges { lines_gone, meters_gone, .. } = changes;
+    mark_removed(session, "meter", meters_gone).await?;
     // Their findings close.
     request(session, meters_gone.iter().map(|meter| Request::meter(*meter, changes.today))).await?;
-    mark_removed(session, "line", &lines_gone).await?;
+    mark_removed(session, "line", lines_gone).await?;
     for lines in changes.lines.chunks(TRANSACTION_ROWS) {
         commit_rows(session, &LINES, lines.iter().map(LineRow::values).collect(), Vec::new()).await?;
     }
@@ -230,9 +223,19 @@ async fn mark_removed(session: &mut Session, table: &str, ids: &BTreeSet<u64>) -
     Ok(())
 }
 
-async fn ids(session: &mut Session, sql: &str) -> Result<BTreeSet<u64>, DatabaseError> {
-    let rows = session.query(sql, ()).await?;
-    Ok(rows.iter().filter_map(|row| cell(row, 0)).collect())
+/// The ids in `table`, which is `line` or `meter`, of what is not marked as removed.
+pub async fn registered_ids(session: &mut Session, table: &'static str) -> Result<RoaringTreemap, DatabaseError> {
+    let sql = format!(
+        "SELECT {table}_id FROM {table} WHERE removed_at IS NULL AND {table}_id > ? ORDER BY {table}_id LIMIT {IDS_AT_ONCE}"
+    );
+    let mut ids = RoaringTreemap::new();
+    loop {
+        let rows = session.query(&sql, vec![ids.max().unwrap_or(0)]).await?;
+        ids.extend(rows.iter().filter_map(|row| cell::<u64>(row, 0)));
+        if rows.len() < IDS_AT_ONCE {
+            return Ok(ids);
+        }
+    }
 }
 
 /// Stores commands that have ended. Storing a command again changes nothing.
@@ -244,11 +247,8 @@ pub async fn write_commands(session: &mut Session, commands: &[CommandRow]) -> R
 
 impl PlantLabels {
     /// `value_of` gives the value of each label in [`PLACES`]. Where `labels` have a name twice, the last one counts.
-    fn new<'a>(
-        value_of: impl Fn(&str) -> Option<&'a str>,
-        labels: impl Iterator<Item = (&'a String, &'a String)>,
-    ) -> Self {
-        let others: BTreeMap<_, _> = labels.filter(|(name, _)| !PLACES.contains(&name.as_str())).collect();
+    fn new<'a>(value_of: impl Fn(&str) -> Option<&'a str>, labels: impl Iterator<Item = (&'a str, &'a str)>) -> Self {
+        let others: BTreeMap<_, _> = labels.filter(|(name, _)| !PLACES.contains(name)).collect();
         let others = if others.is_empty() { None } else { serde_json::to_string(&others).ok() };
         Self { places: PLACES.map(|name| value_of(name).unwrap_or_default().to_owned()), others }
     }
@@ -273,7 +273,10 @@ impl LineRow {
             repeats: line.spec.repeats,
             requires: serde_json::to_string(&line.spec.requires).ok().filter(|_| !line.spec.requires.is_empty()),
             schedule: schedule.as_ref().map(ToString::to_string).unwrap_or_default(),
-            labels: PlantLabels::new(|place| labels.get(place).map(String::as_str), labels.iter()),
+            labels: PlantLabels::new(
+                |place| labels.get(place).map(String::as_str),
+                labels.iter().map(|(name, value)| (&**name, &**value)),
+            ),
         }
     }
 

@@ -7,6 +7,8 @@ use base::timetable::Zone;
 use jiff::ToSpan;
 use protocol::meter::MeterId;
 
+use super::bus_time::BusTime;
+
 /// Slots with these reasons were skipped: they say nothing about the meter.
 const SKIPPED: [&str; 4] = ["no-time", "no-owner", "node-stalled", "spool-pressure"];
 /// A silent meter is asked only now and then.
@@ -88,6 +90,7 @@ impl LastSlot {
 /// What is known of one line of this node.
 #[derive(Debug)]
 pub(super) struct LineState {
+    pub(super) bus_time: BusTime,
     meters: BTreeMap<MeterId, LastSlot>,
     totals: MeterTotals,
     /// Why the channel is closed; `None`: it is open.
@@ -102,7 +105,15 @@ impl LineState {
     pub(super) const fn new(now: u64) -> Self {
         let totals = MeterTotals { known: 0, unread: 0, silent: 0 };
         let meters = BTreeMap::new();
-        Self { meters, totals, channel_down: None, channel_since: now, answered: None, trouble_since: None }
+        Self {
+            bus_time: BusTime::new(),
+            meters,
+            totals,
+            channel_down: None,
+            channel_since: now,
+            answered: None,
+            trouble_since: None,
+        }
     }
 
     pub(super) const fn totals(&self) -> MeterTotals {

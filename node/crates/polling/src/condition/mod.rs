@@ -4,6 +4,7 @@
 //!   task of a line --Reporter--> Conditions --> heartbeats and metrics (counts), other nodes (ConditionsService)
 //! ```
 
+mod bus_time;
 mod line;
 #[cfg(test)]
 mod tests;
@@ -13,6 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Bound;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use base::clock::cluster_now;
 use base::metrics::Metrics;
@@ -21,7 +23,9 @@ use line::{LineState, MeterTotals, SlotsToday};
 use protocol::api::admin::line_condition::State;
 use protocol::api::admin::{LineCondition, MeterCounts};
 use protocol::api::peer::conditions_server;
-use protocol::api::peer::{ConditionsReply, ConditionsRequest, HeldLine, SilentMeter as SilentMeterMessage};
+use protocol::api::peer::{
+    BusTimesReply, BusTimesRequest, ConditionsReply, ConditionsRequest, HeldLine, SilentMeter as SilentMeterMessage,
+};
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::UnixMillis;
 use raft_store::state::registry::Meter;
@@ -205,6 +209,13 @@ impl Reporter {
         }
     }
 
+    /// A poll has kept the bus busy for so long. `attempt`: 1 is the first of its slot.
+    pub fn polled(&self, spent: Duration, attempt: u32) {
+        if let Some(line) = self.conditions.table().lines.get_mut(&self.line) {
+            line.bus_time.add(spent, attempt == 1);
+        }
+    }
+
     pub fn read(&self, meter: MeterId) {
         self.conditions.slot_ended(true);
         self.conditions.metrics.slot_read();
@@ -260,6 +271,12 @@ impl ConditionsService {
 
 #[tonic::async_trait]
 impl conditions_server::Conditions for ConditionsService {
+    async fn bus_times(&self, _: Request<BusTimesRequest>) -> Result<Response<BusTimesReply>, Status> {
+        let table = self.conditions.table();
+        let slot_us = table.lines.iter().filter_map(|(line, state)| Some((line.0, state.bus_time.slot_us()?)));
+        Ok(Response::new(BusTimesReply { slot_us: slot_us.collect() }))
+    }
+
     async fn tell(&self, request: Request<ConditionsRequest>) -> Result<Response<ConditionsReply>, Status> {
         let ConditionsRequest { lines, most_lines, most_meters, after_line } = request.into_inner();
         let most = most_lines as usize;

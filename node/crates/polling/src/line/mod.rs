@@ -142,7 +142,7 @@ impl LineTask {
             schedule,
             commands: CommandQueue::new(held, context.proposer.clone(), config, metrics.clone()),
             scan: LineScan::new(context.scan_requests.open(line, epoch)),
-            history: HistoryMatcher::new(&config.backfill.within(config.mysql.retention)),
+            history: HistoryMatcher::new(&config.backfill.within(config.mysql.readings_stay())),
             backfill: BackfillQueue::new(&config.backfill),
             validation: ValidationRules::new(&config.sanity),
             evidence: MissEvidence::default(),
@@ -258,7 +258,7 @@ impl LineTask {
         self.history.keep(|meter| here.contains(&meter));
         self.without_data.retain(|meter| here.contains(meter));
         let misses = self.schedule.set_meters(&meters, cluster_now());
-        self.condition.set_meters(meters.iter().map(|scheduled| &scheduled.meter));
+        self.condition.set_meters(meters.iter().map(|scheduled| &*scheduled.meter));
         self.meters = meters;
         self.store_misses(misses).await;
     }

@@ -35,7 +35,7 @@ type Exchanged = Result<(Answer, HeardInstead), Interrupted>;
 
 impl LineTask {
     pub(super) fn target(&self, meter: MeterId) -> Option<Target> {
-        let Meter { address, profile, .. } = &self.scheduled(meter)?.meter;
+        let Meter { address, profile, .. } = &*self.scheduled(meter)?.meter;
         let catalogue = self.context.catalogue.clone();
         let mut timing = self.timing;
         // Each request may cost such a meter one of its few read-outs.

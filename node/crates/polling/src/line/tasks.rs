@@ -158,6 +158,9 @@ impl LineTask {
             Err(Interrupted::Denied { why: Denied::TooLate, asked }) => ReadOutcome::TooLate { asked },
             Err(Interrupted::Denied { .. }) => return,
         };
+        if matches!(outcome, ReadOutcome::Read | ReadOutcome::Refused(_) | ReadOutcome::Lost(_)) {
+            self.condition.polled(spent, due.attempt);
+        }
         if outcome == ReadOutcome::Read {
             self.condition.read(due.meter);
             self.evidence.clear(due.meter);

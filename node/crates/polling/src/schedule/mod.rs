@@ -188,6 +188,7 @@ impl Schedule {
         let mut before = std::mem::take(&mut self.plans);
         let (mut misses, mut slots) = (Vec::new(), SlotLookup::default());
         let read_before: BTreeMap<_, _> = std::mem::take(&mut self.read_before).into_iter().collect();
+        let mut plans = Vec::with_capacity(meters.len());
         for scheduled in meters {
             let id = scheduled.meter.id;
             if let Some(slot) = read_before.get(&id).filter(|slot| **slot <= now.plus(HANDED_AHEAD_MS)) {
@@ -195,8 +196,10 @@ impl Schedule {
             }
             let (plan, lost) = replan(scheduled, before.remove(&id), now.0, &mut slots);
             misses.extend(lost.map(|plan| MissedSlot { reason: DISABLED, ..plan.miss(id, None, &self.limits) }));
-            self.plans.extend(plan.map(|plan| (id, plan)));
+            plans.extend(plan.map(|plan| (id, plan)));
         }
+        // A map that is built at once has full nodes.
+        self.plans = plans.into_iter().collect();
         misses
     }
 

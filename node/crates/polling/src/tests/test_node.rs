@@ -19,7 +19,7 @@ use protocol::profile::Catalogue;
 use raft_store::state::assignment::{Move, Revocation};
 use raft_store::state::command::{Outcome, Phase, Request};
 use raft_store::state::membership::NewNode;
-use raft_store::state::registry::{Endpoint, LineSpec, Meter, MeterSchedule, MeterSpec, Parity};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
 use raft_store::state::{Entry, LogPosition, Reply, UnixMillis, apply};
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
@@ -182,7 +182,7 @@ impl TestCluster {
         let profile = profile.map(str::to_owned);
         let meter = self.add_meter(line, address, 3_600);
         let state = self.applied.borrow().state.clone();
-        let Meter { name, .. } = state.registry.meters[&meter].clone();
+        let name = state.registry.meters[&meter].name.clone();
         self.apply(&Entry::RemoveMeter { at: UnixMillis(0), name: name.clone() });
         let spec = MeterSpec {
             name: name.clone(),

@@ -46,7 +46,7 @@ impl Admin {
         let present = registry
             .meters
             .get(&MeterId(id))
-            .map(|meter| registry.labels(meter).map(|(name, value)| (name.clone(), value.clone())).collect());
+            .map(|meter| registry.labels(meter).map(|(name, value)| (name.to_owned(), value.to_owned())).collect());
         let labels = changed(present.unwrap_or(meter.labels), &request).map_err(Message::invalid_argument)?;
         let shown = listed(labels.iter().map(|(name, value)| (name.as_str(), Some(value.as_str()))));
         let act = coded!(act::MeterAssigned { meter: meter.name, from: day_or_beginning(from), to, labels: shown });

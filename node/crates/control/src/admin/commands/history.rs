@@ -117,7 +117,7 @@ impl Filter {
         }
         let selected = selection::selector(state, &request.selector)?.map(|selector| {
             let is_selected = |meter: &&Meter| selector.selects(&state.registry, meter);
-            state.registry.meters.values().filter(is_selected).map(|meter| meter.id.0).collect()
+            state.registry.all_meters().filter(is_selected).map(|meter| meter.id.0).collect()
         });
         let text = |text: &String| Some(text.clone()).filter(|text| !text.is_empty());
         let number = |number: u64| Some(number).filter(|number| *number > 0);

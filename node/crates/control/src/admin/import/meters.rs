@@ -159,7 +159,7 @@ pub fn meter_message(state: &State, meter: &Meter) -> api::Meter {
         node: state.assignment.owner(meter.line).map_or(0, |node| node.0),
         schedule: schedule.to_string(),
         schedule_by: schedule_source(source),
-        labels: labels.map(|(name, value)| (name.clone(), value.clone())).collect(),
+        labels: labels.map(|(name, value)| (name.to_owned(), value.to_owned())).collect(),
     }
 }
 

@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use protocol::meter::{LineId, MeterId};
-use raft_store::state::registry::{Line, Meter, Registry};
+use raft_store::state::registry::{Line, Meter, Meters, Registry};
 use texts::{SoughtWord, Texts};
 use words::Word;
 
@@ -40,7 +40,7 @@ struct Known {
 #[derive(Debug, Clone, Default)]
 struct Index {
     lines: OrdMap<LineId, Line>,
-    meters: OrdMap<MeterId, Meter>,
+    meters: Meters,
     line_texts: BTreeMap<LineId, String>,
     meter_texts: Texts,
 }
@@ -86,7 +86,7 @@ impl MeterSearch {
         let after = search.after.unwrap_or(MeterId(0));
         let mut last = after;
         for (looked_at, id) in index.meter_texts.find(after, &sought, within.as_ref()).enumerate() {
-            let meter = visible.meters.get(&id).filter(|meter| named != Some(id) && is_wanted(meter));
+            let meter = visible.meter(id).filter(|meter| named != Some(id) && is_wanted(meter));
             let is_found = meter.is_some_and(|meter| has_all(visible, meter, &words));
             if looked_at == LOOKED_AT_MAX || is_found && found.meters.len() >= search.limit {
                 found.next = Some(last);
@@ -136,7 +136,10 @@ impl Index {
             DiffItem::Add(id, _) | DiffItem::Update { new: (id, _), .. } | DiffItem::Remove(id, _) => *id,
         });
         self.meter_texts.update(changed, |ids| {
-            registry.meters.range(ids).map(|(id, meter)| (*id, meter.line, own_text(meter, meter.labels.values())))
+            registry
+                .meters
+                .range(ids)
+                .map(|(id, meter)| (*id, meter.line, own_text(meter, meter.labels.iter().map(|(_, value)| value))))
         });
         self.lines = registry.lines.clone();
         self.meters = registry.meters.clone();
@@ -173,7 +176,7 @@ fn line_text(line: &Line) -> String {
 }
 
 /// Each value on a line of its own, so that no word is found across two of them.
-fn own_text<'a>(meter: &Meter, labels: impl Iterator<Item = &'a String>) -> String {
+fn own_text<'a>(meter: &Meter, labels: impl Iterator<Item = &'a str>) -> String {
     let mut text = format!("{}\n{}\n{}\n", meter.name, meter.address, meter.identity.as_deref().unwrap_or_default());
     for value in labels {
         text.push_str(value);
@@ -185,7 +188,7 @@ fn own_text<'a>(meter: &Meter, labels: impl Iterator<Item = &'a String>) -> Stri
 /// Exactly: a label of the meter replaces that of its line.
 fn has_all(registry: &Registry, meter: &Meter, words: &[Word]) -> bool {
     let labels: BTreeMap<_, _> = registry.labels(meter).collect();
-    let line = registry.lines.get(&meter.line).map(|line| &line.spec.name);
+    let line = registry.lines.get(&meter.line).map(|line| line.spec.name.as_str());
     let text = own_text(meter, labels.into_values().chain(line));
     words.iter().all(|word| word.is_in(&text))
 }

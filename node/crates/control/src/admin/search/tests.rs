@@ -10,9 +10,10 @@ fn plant() -> State {
     let line = state.registry.lines.get_mut(&LineId(1)).expect("it is there");
     line.spec.labels = labels(&[("community", "Garden"), ("building", "12")]);
     for (id, flat) in [(1, "301"), (2, "302"), (3, "301")] {
-        let meter = state.registry.meters.get_mut(&MeterId(id)).expect("it is there");
-        meter.labels = labels(&[("household", flat)]);
-        meter.identity = Some(format!("1234567{id}"));
+        let identity = Some(format!("1234567{id}"));
+        state
+            .registry
+            .change_meter(MeterId(id), |it| (it.labels, it.identity) = ([("household", flat)].into(), identity));
     }
     state
 }
@@ -40,17 +41,15 @@ fn what_was_changed_added_or_removed_is_found_as_it_is_now() {
     let (texts, mut state) = (MeterSearch::default(), plant());
     assert_eq!(found(&texts, &state, "garden"), [1, 2]);
     state.registry.lines.get_mut(&LineId(1)).expect("it is there").spec.labels.clear();
-    let moved = state.registry.meters.get_mut(&MeterId(3)).expect("it is there");
-    moved.labels.insert("community".to_owned(), "Garden".to_owned());
-    state.registry.meters.remove(&MeterId(2));
+    state.registry.change_meter(MeterId(3), |moved| moved.labels = [("community", "Garden")].into());
+    state.registry.remove_meter(MeterId(2));
     assert_eq!((found(&texts, &state, "garden"), found(&texts, &state, "m2")), (vec![3], vec![]));
 }
 
 #[test]
 fn a_label_of_the_meter_hides_that_of_its_line() {
     let (texts, mut state) = (MeterSearch::default(), plant());
-    let meter = state.registry.meters.get_mut(&MeterId(1)).expect("it is there");
-    meter.labels.insert("building".to_owned(), "14".to_owned());
+    state.registry.change_meter(MeterId(1), |meter| meter.labels = [("building", "14")].into());
     assert_eq!((found(&texts, &state, "garden 12"), found(&texts, &state, "garden 14")), (vec![2], vec![1]));
 }
 
@@ -88,7 +87,7 @@ fn the_meter_called_exactly_so_comes_first_and_pages_neither_repeat_nor_skip() {
 fn after_a_change_only_the_texts_beside_it_are_written_anew() {
     const METERS: u64 = 10_000;
     let mut registry = plant().registry;
-    let first = registry.meters.get(&MeterId(1)).expect("it is there").clone();
+    let first = registry.meter(MeterId(1)).expect("it is there").clone();
     let meter = |id| (MeterId(id), Meter { id: MeterId(id), name: format!("W{id:07}"), ..first.clone() });
     registry.meters = (1..=METERS).map(meter).collect();
     let texts = MeterSearch::default();

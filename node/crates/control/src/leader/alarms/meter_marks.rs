@@ -10,11 +10,10 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use mysql::MarkedMeter;
 use protocol::meter::{LineId, MeterId, Quality};
-use raft_store::state::registry::Meter;
+use raft_store::state::registry::Meters;
 
 /// With more lines than this, a mark is one trouble of the whole plant.
 const LINES_MAX: usize = 20;
@@ -32,7 +31,7 @@ struct Table {
     groups: BTreeMap<(u32, LineId), Group>,
     /// Meters that were read since this leadership began; `None`: the database has told of all others.
     read: Option<HashSet<u64>>,
-    registry: OrdMap<MeterId, Meter>,
+    registry: Meters,
 }
 
 /// Meters of one line with one mark.
@@ -96,7 +95,7 @@ impl MeterMarks {
     }
 
     /// Forgets meters that were removed or switched off: nothing will be heard of them.
-    pub fn follow(&self, registry: &OrdMap<MeterId, Meter>) {
+    pub fn follow(&self, registry: &Meters) {
         let mut table = self.table();
         if table.registry.ptr_eq(registry) {
             return;

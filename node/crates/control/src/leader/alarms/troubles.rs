@@ -134,7 +134,8 @@ fn common_labels(state: &State, lines: &BTreeSet<LineId>) -> BTreeMap<String, St
     let of_line = |line: &LineId| {
         let own = registry.lines.get(line).map(|line| line.spec.labels.clone()).unwrap_or_default();
         let meters = registry.meters_of(*line).filter(|_| lines.len() <= LINES_MAX);
-        let of_meter = |meter| registry.labels(meter).map(|(name, value)| (name.clone(), value.clone())).collect();
+        let of_meter =
+            |meter| registry.labels(meter).map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
         common(meters.map(of_meter)).unwrap_or(own)
     };
     common(lines.iter().map(of_line)).unwrap_or_default()

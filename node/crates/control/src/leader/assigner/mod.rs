@@ -4,12 +4,13 @@
 //!   lines without a living owner       --> assign: to the least loaded node that may hold them
 //!   lines of a draining node, or of
 //!   one whose clock is off             --> revoke: the owner releases them, then they are assigned
-//!   load uneven for a while            --> revoke: as few lines as make it even
+//!   bus time uneven for a while        --> revoke: as few lines as make it even
 //! ```
 //!
 //! A node is dead when this leader has heard nothing of it for `lease.dead_after`. From then on its heartbeats are not
 //! answered, so that it cannot renew its lease while its lines are given away.
 
+mod loads;
 mod plan;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,19 +19,20 @@ use std::time::Duration;
 
 use base::clock::{Moment, cluster_now};
 use base::config::Config;
-use base::timetable::replanned_lines;
 use cluster::heartbeat_table::{HeartbeatTable, NodeSilence};
 use cluster::{Applied, Cluster};
-use plan::{AssignerPlan, AssignerView, PollsPerHour, load, plan};
+use loads::{Loads, Measurements};
+use plan::{AssignerPlan, AssignerView, plan};
 use protocol::api::admin::NodeReport;
 use protocol::coded;
 use protocol::codes::Coded;
 use protocol::codes::counted;
-use protocol::meter::{LineId, NodeId};
+use protocol::meter::NodeId;
 use raft_store::planted::Bug;
 use raft_store::runtime::sleep;
 use raft_store::state::assignment::{Move, Revocation};
 use raft_store::state::{Entry, State};
+use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
 use super::Ticks;
@@ -78,9 +80,7 @@ pub struct Assigner {
     heartbeats: HeartbeatTable,
     leader_status: LeaderStatus,
     config: Arc<Config>,
-    loads: BTreeMap<LineId, PollsPerHour>,
-    /// The state that `loads` were worked out from.
-    loads_of: State,
+    loads: Loads,
     /// Of the last plan, if it had nothing to change.
     unchanged_input: Option<PlanInput>,
     planning_time: Duration,
@@ -98,8 +98,7 @@ impl Assigner {
             leader_status,
             cluster,
             config,
-            loads: BTreeMap::new(),
-            loads_of: State::default(),
+            loads: Loads::default(),
             unchanged_input: None,
             planning_time: Duration::ZERO,
             imbalanced_since: None,
@@ -109,9 +108,22 @@ impl Assigner {
         }
     }
 
-    pub async fn run(mut self, stop: CancellationToken) {
+    pub async fn run(self, stop: CancellationToken) {
+        let (sender, measurements) = mpsc::channel(1);
+        let measure = loads::measure(self.cluster.clone(), self.config.assigner.measure_every, sender);
+        tokio::select! {
+            biased;
+            () = self.assign_until(stop, measurements) => {}
+            () = measure => {}
+        }
+    }
+
+    async fn assign_until(mut self, stop: CancellationToken, mut measurements: mpsc::Receiver<Measurements>) {
         let mut ticks = Ticks::every(LOOK_EVERY);
         while ticks.next(&stop).await {
+            if measurements.try_recv().is_ok_and(|measured| self.loads.learn(measured)) {
+                self.unchanged_input = None;
+            }
             let applied = self.cluster.state();
             tokio::select! {
                 biased;
@@ -154,13 +166,13 @@ impl Assigner {
 
     fn plan(&mut self, input: PlanInput) -> AssignerPlan {
         let begun = Moment::now();
-        self.refresh_loads(&input.state);
+        self.loads.follow(&input.state);
         let plan = plan(&AssignerView {
             state: &input.state,
             eligible: input.eligible.clone(),
             dead: input.dead.clone(),
             clock_off: input.clock_off.clone(),
-            loads: &self.loads,
+            loads: &self.loads.by_line(),
             may_balance: input.may_balance,
             imbalance_percent: self.config.assigner.imbalance_percent,
             moves_under_way: MOVES_UNDER_WAY,
@@ -181,16 +193,6 @@ impl Assigner {
             Ok(index) => self.heartbeats.readmit(term, &back, index),
             Err(error) => tracing::warn!(%error, "nodes that are back cannot be answered yet: it is tried again"),
         }
-    }
-
-    fn refresh_loads(&mut self, state: &State) {
-        for line in replanned_lines(&self.loads_of, state) {
-            match load(state, line) {
-                Some(load) => drop(self.loads.insert(line, load)),
-                None => drop(self.loads.remove(&line)),
-            }
-        }
-        self.loads_of = state.clone();
     }
 
     fn clock_off(&self, silences: &BTreeMap<NodeId, NodeSilence>) -> BTreeSet<NodeId> {

@@ -4,6 +4,7 @@
 //! there: a node that may hold no lines lets its units go, and they call another one. Without a connected unit the line stays
 //! with a living owner, or goes to any node: somebody has to account for its slots.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::coded;
@@ -12,10 +13,8 @@ use protocol::meter::{LineId, NodeId};
 use raft_store::state::State;
 use raft_store::state::assignment::{Move, Ownership, Phase, Revocation};
 use raft_store::state::membership::Labels;
-use raft_store::state::plant::schedule::{Rule, Times};
 
-/// The load of a line or a node.
-pub type PollsPerHour = u64;
+use super::loads::BusTime;
 
 /// What the plan depends on.
 #[derive(Debug)]
@@ -27,7 +26,7 @@ pub struct AssignerView<'a> {
     pub dead: BTreeSet<NodeId>,
     /// Nodes whose lines go to others because their wall clock is off.
     pub clock_off: BTreeSet<NodeId>,
-    pub loads: &'a BTreeMap<LineId, PollsPerHour>,
+    pub loads: &'a BTreeMap<LineId, BusTime>,
     /// The load has been uneven for long enough to move lines.
     pub may_balance: bool,
     /// The most loaded node may have so many percent more than the least loaded one.
@@ -58,12 +57,12 @@ pub fn plan(view: &AssignerView<'_>) -> AssignerPlan {
 }
 
 /// Lines by their load.
-type LinesByLoad = BTreeSet<(PollsPerHour, LineId)>;
+type LinesByLoad = BTreeSet<(BusTime, LineId)>;
 
 struct Planner<'a> {
     view: &'a AssignerView<'a>,
     /// Of each eligible node, with the lines that are on their way to it.
-    loads: BTreeMap<NodeId, PollsPerHour>,
+    loads: BTreeMap<NodeId, BusTime>,
     /// Lines that are being revoked.
     revoking: usize,
     plan: AssignerPlan,
@@ -71,7 +70,7 @@ struct Planner<'a> {
 
 impl<'a> Planner<'a> {
     fn new(view: &'a AssignerView<'a>) -> Self {
-        let mut loads: BTreeMap<NodeId, PollsPerHour> = view.eligible.iter().map(|node| (*node, 0)).collect();
+        let mut loads: BTreeMap<NodeId, BusTime> = view.eligible.iter().map(|node| (*node, 0)).collect();
         let mut revoking = 0;
         for (line, ownership) in &view.state.assignment.lines {
             let owner = match ownership.phase {
@@ -118,7 +117,7 @@ impl<'a> Planner<'a> {
         nodes.min_by_key(|(node, load)| (**load, **node)).map(|(node, _)| *node)
     }
 
-    fn add_load(&mut self, node: NodeId, load: PollsPerHour) {
+    fn add_load(&mut self, node: NodeId, load: BusTime) {
         *self.loads.entry(node).or_default() += load;
     }
 
@@ -205,9 +204,10 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Moves lines from the most loaded node to the least loaded one, again and again. Only while nothing else moves.
+    /// Moves lines from the most loaded node to the least loaded one that may hold them, again and again. Only while nothing else
+    /// moves.
     fn balance_load(&mut self) {
-        let Some((mut most, mut least)) = self.extremes() else { return };
+        let Some((most, least)) = self.extremes() else { return };
         if self.revoking > 0 || !self.plan.assigns.is_empty() || !self.is_uneven(most.1, least.1) {
             return;
         }
@@ -215,28 +215,40 @@ impl<'a> Planner<'a> {
         if !self.view.may_balance {
             return;
         }
-        let mut movable = self.movable_lines();
-        while self.revoking < self.view.moves_under_way {
-            let Some(lines) = movable.get_mut(&most.0) else { return };
-            let Some((load, line)) = self.best_move(lines, most.1.saturating_sub(least.1), least.0) else { return };
-            lines.remove(&(load, line));
-            self.move_line(line, most.0, least.0);
-            match self.extremes() {
-                Some(next) => (most, least) = next,
-                None => return,
+        let (mut movable, mut stuck) = (self.movable_lines(), BTreeSet::new());
+        while self.revoking < self.view.moves_under_way
+            && let Some((from, to, gap)) = self.widest_gap(&stuck)
+        {
+            let lines = movable.entry(from).or_default();
+            match self.best_move(lines, gap, to) {
+                Some((load, line)) => {
+                    lines.remove(&(load, line));
+                    self.move_line(line, from, to);
+                }
+                None => drop(stuck.insert((from, to))),
             }
         }
     }
 
+    /// The two nodes whose loads differ most, the fuller one first, and by how much. No line can move between those in `stuck`.
+    /// Lines move until half of the tolerance is left, so that a small change does not start the next round.
+    fn widest_gap(&self, stuck: &BTreeSet<(NodeId, NodeId)>) -> Option<(NodeId, NodeId, BusTime)> {
+        let tolerated = |least: BusTime| least.saturating_mul(self.view.imbalance_percent.into()) / 200;
+        let pairs = self.loads.iter().flat_map(|from| self.loads.iter().map(move |to| (from, to)));
+        let uneven = pairs.filter(|((_, most), (_, least))| most.saturating_sub(**least) > tolerated(**least));
+        let gaps = uneven.map(|((from, most), (to, least))| (*from, *to, most - least));
+        gaps.filter(|(from, to, _)| !stuck.contains(&(*from, *to))).min_by_key(|(.., gap)| Reverse(*gap))
+    }
+
     /// The most and the least loaded node.
-    fn extremes(&self) -> Option<((NodeId, PollsPerHour), (NodeId, PollsPerHour))> {
-        let own = |(node, load): (&NodeId, &PollsPerHour)| (*node, *load);
-        let most = self.loads.iter().max_by_key(|(node, load)| (**load, std::cmp::Reverse(**node))).map(own)?;
+    fn extremes(&self) -> Option<((NodeId, BusTime), (NodeId, BusTime))> {
+        let own = |(node, load): (&NodeId, &BusTime)| (*node, *load);
+        let most = self.loads.iter().max_by_key(|(node, load)| (**load, Reverse(**node))).map(own)?;
         let least = self.loads.iter().min_by_key(|(node, load)| (**load, **node)).map(own)?;
         Some((most, least))
     }
 
-    fn is_uneven(&self, most: PollsPerHour, least: PollsPerHour) -> bool {
+    fn is_uneven(&self, most: BusTime, least: BusTime) -> bool {
         most > least + least * u64::from(self.view.imbalance_percent) / 100
     }
 
@@ -255,8 +267,8 @@ impl<'a> Planner<'a> {
 
     /// The one of `lines` that makes the load most even when it moves to a node with `gap` less of it. Its load has to be less
     /// than the gap, and is best near half of it.
-    fn best_move(&self, lines: &LinesByLoad, gap: PollsPerHour, to: NodeId) -> Option<(PollsPerHour, LineId)> {
-        let may_move = |(_, line): &&(PollsPerHour, LineId)| self.may_hold(to, *line);
+    fn best_move(&self, lines: &LinesByLoad, gap: BusTime, to: NodeId) -> Option<(BusTime, LineId)> {
+        let may_move = |(_, line): &&(BusTime, LineId)| self.may_hold(to, *line);
         let half = (gap / 2 + 1, LineId(0));
         // Of equal loads the line with the lowest id.
         let lighter = lines
@@ -280,28 +292,9 @@ impl<'a> Planner<'a> {
     }
 }
 
-/// A line without meters counts as one poll, so that such lines are spread, too.
-fn load_of(view: &AssignerView<'_>, line: LineId) -> PollsPerHour {
+/// A line without meters counts as a millisecond, so that such lines are spread, too.
+fn load_of(view: &AssignerView<'_>, line: LineId) -> BusTime {
     view.loads.get(&line).copied().unwrap_or(0).max(1)
-}
-
-/// `None` where no meter of the line is read.
-pub fn load(state: &State, line: LineId) -> Option<PollsPerHour> {
-    let enabled = state.registry.meters_of(line).filter(|meter| meter.enabled);
-    let polls = enabled.map(|meter| {
-        let (schedule, _) = state.plant.schedule_of(&state.registry, meter);
-        schedule.rules().iter().map(polls_an_hour).sum::<PollsPerHour>() + 1
-    });
-    polls.reduce(PollsPerHour::saturating_add)
-}
-
-/// Rounded down.
-fn polls_an_hour(rule: &Rule) -> PollsPerHour {
-    match &rule.times {
-        Times::Every { interval_s, .. } => 3_600 / PollsPerHour::from((*interval_s).max(1)),
-        Times::Cron(cron) => PollsPerHour::from(cron.minutes.count_ones() * cron.hours.count_ones() / 24),
-        Times::Daily { .. } | Times::Monthly { .. } => 0,
-    }
 }
 
 #[cfg(test)]

@@ -7,25 +7,27 @@ use std::collections::{BTreeMap, HashMap};
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use base::timetable::Slot;
-use mysql::{DutyRow, ScheduleRow, SlotRow};
+use base::timetable::{Slot, replanned_lines};
+use mysql::{DutyRow, Ledger, LedgerError, ScheduleRow, SlotRow};
 use protocol::meter::MeterId;
 use raft_store::state::State;
 use raft_store::state::plant::calendar::Calendar;
 use raft_store::state::plant::duty::ZonedSchedule;
 use raft_store::state::plant::schedule::{Freeze, Priority, Schedule};
+use roaring::RoaringTreemap;
 
-/// What the database has.
+/// What the database has: the open duties of `state`, but for `exceptions`. So it takes no memory for each meter.
 #[derive(Debug)]
 pub(super) struct StoredDuties {
     /// The entry of the log up to which duties were stored.
     applied: u64,
-    /// Duties that have not ended, by meter.
-    open: BTreeMap<u64, DutyRow>,
-    /// The number behind the last ended duty that was stored.
-    ended: u64,
-    /// The state that was stored last.
-    state: Option<State>,
+    state: State,
+    /// Open duties in the database that `state` does not have.
+    exceptions: BTreeMap<u64, DutyRow>,
+    /// Meters that are due in `state`, and have no open duty in the database.
+    lacking: RoaringTreemap,
+    /// The number behind the last ended duty that was stored; `None` before anything was.
+    ended: Option<u64>,
 }
 
 /// What the database has to store, and what it has then.
@@ -33,14 +35,36 @@ pub(super) struct StoredDuties {
 pub(super) struct DutyChanges {
     pub(super) schedules: Vec<ScheduleRow>,
     pub(super) duties: Vec<DutyRow>,
-    open: BTreeMap<u64, DutyRow>,
-    ended: u64,
     state: State,
 }
 
 impl StoredDuties {
-    pub(super) fn new(applied: u64, open: Vec<DutyRow>) -> Self {
-        Self { applied, open: open.into_iter().map(|row| (row.meter, row)).collect(), ended: 0, state: None }
+    /// A database without open duties, until [`Self::learn`] says otherwise.
+    pub(super) fn new(applied: u64, state: &State) -> Self {
+        let due = state.plant.duties.current.iter().filter(|(_, duty)| duty.due);
+        let lacking = due.map(|(meter, _)| meter.0).collect();
+        Self { applied, state: state.clone(), exceptions: BTreeMap::new(), lacking, ended: None }
+    }
+
+    /// Compares the database with `state`, a page at a time.
+    pub(super) async fn load(ledger: &mut Ledger, applied: u64, state: &State) -> Result<Self, LedgerError> {
+        let (mut stored, mut after) = (Self::new(applied, state), 0);
+        loop {
+            let open = ledger.open_duties(after).await?;
+            let Some(last) = open.last() else { return Ok(stored) };
+            after = last.meter;
+            stored.learn(open);
+        }
+    }
+
+    pub(super) fn learn(&mut self, open: Vec<DutyRow>) {
+        let mut ids = ScheduleIds::default();
+        for row in open {
+            self.lacking.remove(row.meter);
+            if open_duty(&self.state, row.meter, &mut ids).as_ref() != Some(&row) {
+                self.exceptions.insert(row.meter, row);
+            }
+        }
     }
 
     pub(super) const fn applied(&self) -> u64 {
@@ -49,50 +73,59 @@ impl StoredDuties {
 
     /// `None` where nothing changed since the last call of `stored`.
     pub(super) fn changes(&self, state: &State, now: u64) -> Option<DutyChanges> {
-        if self.state.as_ref().is_some_and(|stored| has_same_duties(stored, state)) {
+        if self.ended.is_some() && has_same_duties(&self.state, state) {
             return None;
         }
-        let mut ids = ScheduleIds::default();
-        let open = open_duties(state, &mut ids);
+        let (mut ids, mut former_ids) = (ScheduleIds::default(), ScheduleIds::default());
         let mut rows = BTreeMap::new();
-        // Duties that are open in the database and not in the state any more, whatever became of them.
-        for stale in self.open.values().filter(|row| open.get(&row.meter).is_none_or(|new| new.from != row.from)) {
-            let since = state.plant.duties.current.get(&MeterId(stale.meter));
-            let until = since.map_or(now, |standing| standing.since.0).max(stale.from);
-            rows.insert((stale.meter, stale.from), DutyRow { until: Some(until), ..stale.clone() });
-        }
-        for (_, ended) in state.plant.duties.ended.range(self.ended..) {
+        for (_, ended) in state.plant.duties.ended.range(self.ended.unwrap_or(0)..) {
+            let former_model = || Some(self.open(ended.meter.0, &mut former_ids)?.model);
             let row = DutyRow {
                 meter: ended.meter.0,
                 from: ended.since.0,
                 until: Some(ended.until.0),
                 schedule: ids.of_plan(&ended.schedule),
                 line: ended.line.0,
-                model: self.last_model(state, ended.meter),
+                model: model(state, ended.meter).or_else(former_model).unwrap_or_default(),
             };
             rows.insert((row.meter, row.from), row);
         }
-        let is_stored = |row: &&DutyRow| self.open.get(&row.meter) == Some(row);
-        rows.extend(open.values().filter(|row| !is_stored(row)).map(|row| ((row.meter, row.from), row.clone())));
-        let (schedules, duties) = (ids.rows, rows.into_values().collect());
-        Some(DutyChanges { schedules, duties, open, ended: state.plant.duties.next_ended, state: state.clone() })
+        for meter in self.meters_that_may_differ(state) {
+            let (was, is) = (self.open(meter, &mut former_ids), open_duty(state, meter, &mut ids));
+            // Open in the database and not in the state any more, whatever became of it.
+            if let Some(stale) = was.as_ref().filter(|was| is.as_ref().is_none_or(|is| is.from != was.from)) {
+                let since = state.plant.duties.current.get(&MeterId(meter));
+                let until = Some(since.map_or(now, |standing| standing.since.0).max(stale.from));
+                rows.entry((meter, stale.from)).or_insert_with(|| DutyRow { until, ..stale.clone() });
+            }
+            rows.extend(is.filter(|is| was.as_ref() != Some(is)).map(|row| ((meter, row.from), row)));
+        }
+        Some(DutyChanges { schedules: ids.rows, duties: rows.into_values().collect(), state: state.clone() })
+    }
+
+    fn meters_that_may_differ(&self, state: &State) -> RoaringTreemap {
+        let lines = replanned_lines(&self.state, state);
+        let of_line = |line| self.state.registry.meters_of(line).chain(state.registry.meters_of(line));
+        let replanned = lines.into_iter().flat_map(of_line).map(|meter| meter.id.0);
+        replanned.chain(self.exceptions.keys().copied()).chain(&self.lacking).collect()
+    }
+
+    /// The duty of `meter` that is open in the database.
+    fn open(&self, meter: u64, ids: &mut ScheduleIds) -> Option<DutyRow> {
+        let of_state = || open_duty(&self.state, meter, ids).filter(|_| !self.lacking.contains(meter));
+        self.exceptions.get(&meter).cloned().or_else(of_state)
     }
 
     /// The database has `changes`, up to entry `applied` where it was given one.
     pub(super) fn stored(&mut self, changes: DutyChanges, applied: Option<u64>) {
-        (self.open, self.ended, self.state) = (changes.open, changes.ended, Some(changes.state));
+        (self.ended, self.state) = (Some(changes.state.plant.duties.next_ended), changes.state);
+        (self.exceptions, self.lacking) = Default::default();
         self.applied = applied.unwrap_or(self.applied);
-    }
-
-    /// The model of a meter that may have been removed.
-    fn last_model(&self, state: &State, meter: MeterId) -> String {
-        let last = || self.open.get(&meter.0).map(|row| row.model.clone());
-        model(state, meter).or_else(last).unwrap_or_default()
     }
 
     /// The number of the last ended duty in `state`, if it is stored.
     pub(super) fn last_ended(&self, state: &State) -> Option<u64> {
-        state.plant.duties.ended.keys().next_back().copied().filter(|last| *last < self.ended)
+        state.plant.duties.ended.keys().next_back().copied().filter(|last| Some(*last) < self.ended)
     }
 }
 
@@ -107,23 +140,18 @@ fn has_same_duties(stored: &State, state: &State) -> bool {
         && p.calendar == q.calendar
 }
 
-/// By meter.
-fn open_duties(state: &State, ids: &mut ScheduleIds) -> BTreeMap<u64, DutyRow> {
-    let mut rows = BTreeMap::new();
-    for (id, standing) in state.plant.duties.current.iter().filter(|(_, standing)| standing.due) {
-        let Some(meter) = state.registry.meters.get(id) else { continue };
-        let schedule = state.plant.schedule_of(&state.registry, meter).0;
-        let row = DutyRow {
-            meter: id.0,
-            from: standing.since.0,
-            until: None,
-            schedule: ids.of(&schedule, &state.plant.calendar),
-            line: meter.line.0,
-            model: model(state, *id).unwrap_or_default(),
-        };
-        rows.insert(id.0, row);
-    }
-    rows
+fn open_duty(state: &State, meter: u64, ids: &mut ScheduleIds) -> Option<DutyRow> {
+    let standing = state.plant.duties.current.get(&MeterId(meter)).filter(|standing| standing.due)?;
+    let meter = state.registry.meter(MeterId(meter))?;
+    let schedule = state.plant.schedule_of(&state.registry, meter).0;
+    Some(DutyRow {
+        meter: meter.id.0,
+        from: standing.since.0,
+        until: None,
+        schedule: ids.of(&schedule, &state.plant.calendar),
+        line: meter.line.0,
+        model: model(state, meter.id).unwrap_or_default(),
+    })
 }
 
 /// The meter's profile, or its dialect where it has no fixed profile.

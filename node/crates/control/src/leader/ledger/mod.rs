@@ -148,7 +148,7 @@ impl LedgerUpdater {
         let now = Clocks::read(&mut session).await?.reached().0;
         let cluster = &applied.state.membership.cluster_id;
         let (mut ledger, state) = mysql::Ledger::open(&self.config.mysql, &self.config.ledger, cluster, now).await?;
-        let duties = StoredDuties::new(state.applied, ledger.open_duties().await?);
+        let duties = StoredDuties::load(&mut ledger, state.applied, &applied.state).await?;
         Ok(OpenLedger {
             ledger,
             state,

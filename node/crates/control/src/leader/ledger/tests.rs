@@ -101,7 +101,7 @@ fn shown(rows: &[DutyRow]) -> Vec<(u64, u64, Option<u64>, u64)> {
 
 #[test]
 fn every_duty_is_stored_once_and_then_only_changes() {
-    let (mut stored, mut state) = (StoredDuties::new(0, Vec::new()), plant(100));
+    let (mut stored, mut state) = (StoredDuties::new(0, &State::default()), plant(100));
     let changes = stored.changes(&state, 500).unwrap();
     assert_eq!(shown(&changes.duties), [(1, 100, None, 1), (2, 100, None, 1)]);
     let words: Vec<_> = changes.schedules.iter().map(|row| (row.expression.as_str(), row.calendar.as_str())).collect();
@@ -124,17 +124,19 @@ fn every_duty_is_stored_once_and_then_only_changes() {
 #[test]
 fn duties_that_are_open_only_in_the_database_are_ended() {
     let state = plant(100);
-    let complete = StoredDuties::new(0, Vec::new()).changes(&state, 500).unwrap().duties;
+    let complete = StoredDuties::new(0, &State::default()).changes(&state, 500).unwrap().duties;
     let one = complete.first().unwrap();
     let stale = [DutyRow { from: 50, ..one.clone() }, DutyRow { meter: 9, from: 60, ..one.clone() }];
-    let changes = StoredDuties::new(3, stale.into()).changes(&state, 500).unwrap();
+    let mut stored = StoredDuties::new(3, &state);
+    stored.learn(stale.into());
+    let changes = stored.changes(&state, 500).unwrap();
     let expected = [(1, 50, Some(100), 1), (1, 100, None, 1), (2, 100, None, 1), (9, 60, Some(500), 1)];
     assert_eq!(shown(&changes.duties), expected);
 }
 
 #[test]
 fn a_schedule_that_changed_at_the_same_moment_is_stored() {
-    let (mut stored, mut state) = (StoredDuties::new(0, Vec::new()), plant(100));
+    let (mut stored, mut state) = (StoredDuties::new(0, &State::default()), plant(100));
     let changes = stored.changes(&state, 500).unwrap();
     let before = changes.duties.first().unwrap().schedule;
     stored.stored(changes, Some(7));
@@ -180,7 +182,7 @@ async fn every_slot_is_due_once_in_the_database_through_changes_and_another_lead
     let mut entries = 1;
     for leader in 0..2 {
         let (mut ledger, ledger_state) = mysql::Ledger::open(&place.config(), &settings, "c-1", begins).await.unwrap();
-        let mut stored = StoredDuties::new(ledger_state.applied, ledger.open_duties().await.unwrap());
+        let mut stored = StoredDuties::load(&mut ledger, ledger_state.applied, &state).await.unwrap();
         if leader == 1 {
             // While nobody led: hourly from one hour on, and removed at two and a half.
             register(&mut state, begins + HOUR, vec![meter("m1", "l2", 1, "every 1h")]);

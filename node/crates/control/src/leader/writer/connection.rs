@@ -9,6 +9,7 @@
 //!
 //! They share one connection because a checkpoint vouches for everything that was written before it on its connection.
 
+use std::future::ready;
 use std::time::Duration;
 
 use base::clock::cluster_now;
@@ -108,6 +109,7 @@ impl Connection {
                 },
                 Some(job) = self.archive.recv() => self.store(&mut writer.session, job).await?,
                 Ok(()) = self.applied.changed() => self.follow_state(&mut writer).await?,
+                () = ready(()), if self.registry.has_more() => self.follow_state(&mut writer).await?,
                 () = sleep_until(check_at) => {
                     self.report.write_begins();
                     self.readings.update_latest(&mut writer.session, &mut self.checkpoints).await?;

@@ -1,18 +1,19 @@
 //! The last reading of each meter, as far as this leader knows it. New readings are compared with it.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
 use mysql::LastReading;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 
+use super::by_meter::ByMeter;
 use crate::change_marks::{ChangeLimits, mark_changes};
 use crate::leader::alarms::meter_marks::MeterMarks;
 
 #[derive(Debug, Default)]
 pub(super) struct LastReadings {
     /// By meter; `None` for a meter without readings.
-    known: HashMap<u64, Option<LastReading>>,
+    known: ByMeter<Option<LastReading>>,
     /// Slot and kind by meter, of what `reading_latest` does not have yet.
     changed: BTreeMap<u64, (u64, u8)>,
     /// Is told the marks of each.
@@ -28,7 +29,7 @@ impl LastReadings {
     pub(super) fn unknown(&self, meters: impl Iterator<Item = u64>) -> Vec<u64> {
         let mut unknown: Vec<_> = meters.collect();
         unknown.dedup();
-        unknown.retain(|meter| !self.known.contains_key(meter));
+        unknown.retain(|meter| self.known.get(*meter).is_none());
         unknown.sort_unstable();
         unknown.dedup();
         unknown
@@ -36,12 +37,12 @@ impl LastReadings {
 
     /// `found` is what the tables have of the meters `asked`.
     pub(super) fn learn(&mut self, asked: Vec<u64>, found: Vec<(u64, LastReading)>) {
-        self.known.extend(asked.into_iter().map(|meter| (meter, None)));
-        self.known.extend(found.into_iter().map(|(meter, last)| (meter, Some(last))));
+        asked.into_iter().for_each(|meter| self.known.insert(meter, None));
+        found.into_iter().for_each(|(meter, last)| self.known.insert(meter, Some(last)));
     }
 
     fn of(&self, meter: u64) -> Option<&LastReading> {
-        self.known.get(&meter)?.as_ref()
+        self.known.get(meter)?.as_ref()
     }
 
     /// Sets the marks of all readings in `records`, which are sorted by meter and slot.
@@ -60,7 +61,7 @@ impl LastReadings {
 
     /// Whether `record` is newer than anything in the tables, so that it cannot meet another row there.
     pub(super) fn is_newer(&self, record: &SpoolRecord) -> bool {
-        self.known.get(&record.meter).is_some_and(|last| last.as_ref().is_none_or(|last| record.slot > last.slot))
+        self.known.get(record.meter).is_some_and(|last| last.as_ref().is_none_or(|last| record.slot > last.slot))
     }
 
     fn written(&mut self, record: &SpoolRecord) {
@@ -99,7 +100,7 @@ impl LastReadings {
 
     /// Has the tables asked again. What `reading_latest` does not have yet stays.
     pub(super) fn forget(&mut self) {
-        self.known.clear();
+        self.known = ByMeter::default();
     }
 }
 

@@ -1,36 +1,55 @@
-//! Copies lines and meters to the tables `line` and `meter`. A change costs what changed; a change of a policy costs one look at
-//! every meter.
-
-use std::collections::BTreeSet;
+//! Copies lines and meters to the tables `line` and `meter`, a portion at a time: readings are written between two portions.
+//!
+//! A change costs what changed; a change of a policy costs one look at every meter. A new connection does not know what the tables
+//! have, and copies everything: first what they lack, and after all changes the rest.
 
 use base::clock::cluster_now;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use mysql::{DatabaseError, LineRow, MeterRow, PlantZone, RegistryChanges, Session};
 use protocol::coded;
-use protocol::meter::MeterId;
+use protocol::meter::{LineId, MeterId};
 use raft_store::state::State;
 use raft_store::state::plant::Plant;
 use raft_store::state::plant::duty::Duties;
 use raft_store::state::registry::{Meter, Registry};
+use roaring::RoaringTreemap;
 
 use super::database_report::DatabaseReport;
 use super::retries::tolerate_refused_rows;
 
+/// Lines and meters in one portion, which takes about a tenth of a second.
+const PORTION: usize = 1_000;
+
 #[derive(Debug, Default)]
 pub(super) struct RegistrySync {
-    /// What the tables have; `None` where that is unknown.
-    copied: Option<CopiedRegistry>,
+    /// `None` until the tables were asked what they have.
+    backlog: Option<Backlog>,
+}
+
+/// The ids whose rows may differ from `wanted`.
+#[derive(Debug)]
+struct Backlog {
+    wanted: WantedRegistry,
+    changed: Ids,
+    /// Rows of an earlier connection, which are most likely right.
+    unverified: Ids,
+}
+
+#[derive(Debug, Default)]
+struct Ids {
+    lines: RoaringTreemap,
+    meters: RoaringTreemap,
 }
 
 /// The part of the replicated state that rows are made from.
 #[derive(Debug)]
-struct CopiedRegistry {
+struct WantedRegistry {
     registry: Registry,
     plant: Plant,
 }
 
-impl CopiedRegistry {
+impl WantedRegistry {
     fn of(state: &State) -> Self {
         // Duties change often, and are in neither table.
         let plant = Plant { duties: Duties::default(), ..state.plant.clone() };
@@ -47,24 +66,99 @@ impl CopiedRegistry {
         self.plant.schedule_of(&self.registry, meter).0 == other.plant.schedule_of(&other.registry, meter).0
     }
 
-    fn line_rows(&self) -> impl Iterator<Item = LineRow> {
-        self.registry.lines.values().map(LineRow::of)
+    /// The rows of `ids`, and those of them that are gone.
+    fn rows(&self, ids: &Ids) -> RegistryChanges {
+        let mut changes = RegistryChanges::default();
+        for id in &ids.lines {
+            match self.registry.lines.get(&LineId(id)) {
+                Some(line) => changes.lines.push(LineRow::of(line)),
+                None => drop(changes.lines_gone.insert(id)),
+            }
+        }
+        for id in &ids.meters {
+            match self.registry.meter(MeterId(id)) {
+                Some(meter) => changes.meters.push(MeterRow::of(&self.plant, &self.registry, meter)),
+                None => drop(changes.meters_gone.insert(id)),
+            }
+        }
+        changes
+    }
+}
+
+impl Ids {
+    fn is_empty(&self) -> bool {
+        self.lines.is_empty() && self.meters.is_empty()
     }
 
-    fn meter_rows(&self) -> impl Iterator<Item = MeterRow> {
-        self.registry.meters.values().map(|meter| MeterRow::of(&self.plant, &self.registry, meter))
+    /// Lines come before their meters.
+    fn portion(&self) -> Self {
+        let lines: RoaringTreemap = self.lines.iter().take(PORTION).collect();
+        Self { meters: self.meters.iter().take(PORTION - lines.len() as usize).collect(), lines }
+    }
+
+    fn remove(&mut self, other: &Self) {
+        self.lines -= &other.lines;
+        self.meters -= &other.meters;
+    }
+}
+
+impl Backlog {
+    fn new(state: &State, stored: Ids) -> Self {
+        let lines: RoaringTreemap = state.registry.lines.keys().map(|line| line.0).collect();
+        let meters: RoaringTreemap = state.registry.meters.keys().map(|meter| meter.0).collect();
+        let changed = Ids { lines: lines ^ &stored.lines, meters: meters ^ &stored.meters };
+        Self { wanted: WantedRegistry::of(state), changed, unverified: stored }
+    }
+
+    fn follow(&mut self, state: &State) {
+        let before = std::mem::replace(&mut self.wanted, WantedRegistry::of(state));
+        let (next, Ids { lines, meters }) = (&self.wanted, &mut self.changed);
+        if before.is_same(next) {
+            return;
+        }
+        for line in changed(&before.registry.lines, &next.registry.lines) {
+            lines.insert(line.0);
+            // They inherit its labels and schedule.
+            meters.extend(next.registry.meters_of(line).map(|meter| meter.id.0));
+        }
+        meters.extend(changed(&before.registry.meters, &next.registry.meters).map(|meter| meter.0));
+        if !before.plant.policies.ptr_eq(&next.plant.policies) {
+            let rescheduled = next.registry.meters.values().filter(|meter| !before.has_same_schedule(next, meter));
+            meters.extend(rescheduled.map(|meter| meter.id.0));
+        }
+    }
+
+    fn is_empty(&self) -> bool {
+        self.changed.is_empty() && self.unverified.is_empty()
+    }
+
+    /// `None` if everything is copied.
+    fn take_portion(&mut self) -> Option<RegistryChanges> {
+        let ids = [&self.changed, &self.unverified].into_iter().find(|ids| !ids.is_empty())?.portion();
+        self.changed.remove(&ids);
+        self.unverified.remove(&ids);
+        Some(self.wanted.rows(&ids))
     }
 }
 
 impl RegistrySync {
-    /// Copies what changed. Where the tables refuse it, readings are written all the same.
+    /// Copies the next portion. Where the tables refuse it, readings are written all the same.
     pub(super) async fn copy(
         &mut self,
         session: &mut Session,
         state: &State,
         report: &mut DatabaseReport,
     ) -> Result<(), DatabaseError> {
-        let Some((changes, copied)) = self.changes(state) else { return Ok(()) };
+        let backlog = match &mut self.backlog {
+            Some(backlog) => backlog,
+            unknown => {
+                let lines = mysql::registered_ids(session, "line").await?;
+                let meters = mysql::registered_ids(session, "meter").await?;
+                unknown.insert(Backlog::new(state, Ids { lines, meters }))
+            }
+        };
+        backlog.follow(state);
+        let Some(changes) = backlog.take_portion() else { return Ok(()) };
         let today = PlantZone::new(&state.plant.calendar.zone).day_of(cluster_now());
         let changes = RegistryChanges { today: Some(today), ..changes };
         report.write_begins();
@@ -72,72 +166,17 @@ impl RegistrySync {
             let text = format!("lines and meters cannot be copied to the database: {error}");
             report.event(coded!(event::RegistryNotCopied { error }), text);
         }
-        self.copied(copied);
         Ok(())
     }
 
-    /// What has to be copied of `state`, to be passed to `copied` afterwards; `None` if nothing changed.
-    fn changes(&self, state: &State) -> Option<(RegistryChanges, CopiedRegistry)> {
-        let next = CopiedRegistry::of(state);
-        match &self.copied {
-            None => Some((complete(&next), next)),
-            Some(copied) if copied.is_same(&next) => None,
-            Some(copied) => Some((changes(copied, &next), next)),
-        }
+    pub(super) fn has_more(&self) -> bool {
+        self.backlog.as_ref().is_some_and(|backlog| !backlog.is_empty())
     }
 
-    fn copied(&mut self, copied: CopiedRegistry) {
-        self.copied = Some(copied);
-    }
-
-    /// Has everything copied again.
+    /// Has everything copied again. It has to be called after `copy` failed, whose portion is lost then.
     pub(super) fn forget(&mut self) {
-        self.copied = None;
+        self.backlog = None;
     }
-}
-
-fn complete(next: &CopiedRegistry) -> RegistryChanges {
-    RegistryChanges {
-        complete: true,
-        lines: next.line_rows().collect(),
-        meters: next.meter_rows().collect(),
-        ..RegistryChanges::default()
-    }
-}
-
-fn changes(before: &CopiedRegistry, next: &CopiedRegistry) -> RegistryChanges {
-    let (lines, lines_gone) = changed_and_gone(&before.registry.lines, &next.registry.lines);
-    let (mut meters, meters_gone) = changed_and_gone(&before.registry.meters, &next.registry.meters);
-    // Its meters inherit a line's labels and schedule.
-    meters.extend(lines.iter().flat_map(|line| next.registry.meters_of(*line)).map(|meter| meter.id));
-    meters.extend(rescheduled(before, next));
-    let lines = lines.iter().filter_map(|line| next.registry.lines.get(line));
-    let meters = meters.iter().filter_map(|meter| next.registry.meters.get(meter));
-    RegistryChanges {
-        complete: false,
-        lines: lines.map(LineRow::of).collect(),
-        meters: meters.map(|meter| MeterRow::of(&next.plant, &next.registry, meter)).collect(),
-        lines_gone: lines_gone.into_iter().map(|line| line.0).collect(),
-        meters_gone: meters_gone.into_iter().map(|meter| meter.0).collect(),
-        today: None,
-    }
-}
-
-/// Meters whose schedule changed with a policy.
-fn rescheduled(before: &CopiedRegistry, next: &CopiedRegistry) -> BTreeSet<MeterId> {
-    if before.plant.policies.ptr_eq(&next.plant.policies) {
-        return BTreeSet::new();
-    }
-    let changed = next.registry.meters.values().filter(|meter| !before.has_same_schedule(next, meter));
-    changed.map(|meter| meter.id).collect()
-}
-
-/// Keys that are new or changed, and keys that are gone.
-fn changed_and_gone<K: Ord + Copy, V: PartialEq>(
-    before: &OrdMap<K, V>,
-    after: &OrdMap<K, V>,
-) -> (BTreeSet<K>, BTreeSet<K>) {
-    changed(before, after).partition(|key| after.contains_key(key))
 }
 
 /// Keys that are new, changed or gone.
@@ -149,6 +188,8 @@ fn changed<K: Ord + Copy, V: PartialEq>(before: &OrdMap<K, V>, after: &OrdMap<K,
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use protocol::meter::Address;
     use raft_store::state::plant::Policy;
     use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
@@ -193,41 +234,41 @@ mod tests {
     }
 
     /// Two lines of station S1, each with one meter; only the first inherits its schedule. All of it is copied.
-    fn copied() -> (State, RegistrySync) {
+    fn copied() -> (State, Backlog) {
         let mut state = State::default();
         commit(&mut state, &lines("S1", &["l1", "l2"]));
         let interval = MeterSchedule::Interval { interval_s: 900, offset_s: 0 };
         commit(&mut state, &meters(&[("m1", "l1", MeterSchedule::Inherited), ("m2", "l2", interval)]));
-        let mut sync = RegistrySync::default();
-        let (changes, copied) = sync.changes(&state).expect("nothing is copied yet");
-        assert!(changes.complete && changes.lines.len() == 2 && changes.meters.len() == 2);
-        sync.copied(copied);
-        (state, sync)
+        let mut backlog = Backlog::new(&state, Ids::default());
+        assert_eq!(names(&next(&mut backlog, &state)), ["l1", "l2", "m1", "m2"]);
+        (state, backlog)
     }
 
-    fn names(state: &State, sync: &RegistrySync) -> (Vec<String>, Vec<String>) {
-        let (changes, _) = sync.changes(state).expect("something changed");
-        assert!(!changes.complete);
-        let lines = changes.lines.into_iter().map(|line| line.name);
-        (lines.collect(), changes.meters.into_iter().map(|meter| meter.name).collect())
+    fn next(backlog: &mut Backlog, state: &State) -> RegistryChanges {
+        backlog.follow(state);
+        backlog.take_portion().unwrap_or_default()
+    }
+
+    fn names(changes: &RegistryChanges) -> Vec<&str> {
+        let lines = changes.lines.iter().map(|line| line.name.as_str());
+        lines.chain(changes.meters.iter().map(|meter| meter.name.as_str())).collect()
     }
 
     #[test]
     fn nothing_is_copied_twice_not_even_after_a_change_of_the_calendar() {
-        let (mut state, sync) = copied();
-        assert!(sync.changes(&state).is_none());
+        let (mut state, mut backlog) = copied();
         let calendar =
             raft_store::state::plant::calendar::Calendar { zone: "Asia/Shanghai".to_owned(), ..Default::default() };
         commit(&mut state, &Entry::SetCalendar { at: AT, calendar });
-        assert!(sync.changes(&state).is_none(), "the calendar is in neither table");
+        assert_eq!(next(&mut backlog, &state), RegistryChanges::default(), "the calendar is in neither table");
     }
 
     #[test]
     fn a_label_of_a_line_is_copied_to_its_meters_and_to_no_others() {
-        let (mut state, sync) = copied();
+        let (mut state, mut backlog) = copied();
         commit(&mut state, &lines("S2", &["l1"]));
-        assert_eq!(names(&state, &sync), (vec!["l1".to_owned()], vec!["m1".to_owned()]));
-        let (changes, _) = sync.changes(&state).expect("something changed");
+        let changes = next(&mut backlog, &state);
+        assert_eq!(names(&changes), ["l1", "m1"]);
         let row = changes.meters.first().expect("one meter");
         assert_eq!(row.labels.places, ["", "S2", "", "3", "", ""].map(str::to_owned));
         assert_eq!(row.labels.others.as_deref(), Some(r#"{"riser":"east"}"#));
@@ -235,7 +276,7 @@ mod tests {
 
     #[test]
     fn a_policy_changes_the_rows_of_the_meters_that_follow_it() {
-        let (mut state, sync) = copied();
+        let (mut state, mut backlog) = copied();
         let policy = Policy {
             name: "bills".to_owned(),
             rank: 1,
@@ -243,17 +284,28 @@ mod tests {
             schedule: "daily 00:00".parse().expect("a schedule"),
         };
         commit(&mut state, &Entry::SetPolicy { at: AT, policy });
-        assert_eq!(names(&state, &sync), (vec![], vec!["m1".to_owned()]));
-        let (changes, _) = sync.changes(&state).expect("something changed");
+        let changes = next(&mut backlog, &state);
+        assert_eq!(names(&changes), ["m1"]);
         let row = changes.meters.first().expect("one meter");
         assert_eq!((row.schedule.as_str(), row.interval_s), ("daily 00:00", 0));
     }
 
     #[test]
     fn a_meter_that_was_removed_is_removed_from_the_table() {
-        let (mut state, sync) = copied();
+        let (mut state, mut backlog) = copied();
         commit(&mut state, &Entry::RemoveMeter { at: AT, name: "m1".to_owned() });
-        let (changes, _) = sync.changes(&state).expect("something changed");
+        let changes = next(&mut backlog, &state);
         assert!(changes.meters.is_empty() && changes.meters_gone == BTreeSet::from([1]), "{changes:?}");
+    }
+
+    #[test]
+    fn a_new_connection_copies_in_portions_what_the_tables_lack_or_have_too_much_and_then_the_rest() {
+        let (state, _) = copied();
+        let too_many = 3..=PORTION as u64 + 2;
+        let stored = Ids { lines: [1, 2].into(), meters: too_many.clone().chain([1]).collect() };
+        let mut backlog = Backlog::new(&state, stored);
+        let portions: Vec<_> = std::iter::from_fn(|| backlog.take_portion()).collect();
+        assert_eq!(portions.iter().map(names).collect::<Vec<_>>(), [vec!["m2"], vec![], vec!["l1", "l2", "m1"]]);
+        assert!(portions.iter().flat_map(|portion| &portion.meters_gone).copied().eq(too_many));
     }
 }

@@ -245,6 +245,7 @@ impl SpoolPuller {
         let reply = self.call(pull, wait).await.inspect_err(|_| self.cursors.failed(pull))?;
         let (records, unreadable) = self.decode(&reply).inspect_err(|_| self.cursors.failed(pull))?;
         let count = reply.records.len();
+        let has_all = pull.chunk.is_none() && reply.records.last().is_some_and(|record| record.sequence == reply.last);
         let chunk = ChunkPosition { upto: reply.sorted_upto, given: reply.sorted_last };
         let answer = PullAnswer {
             spool: reply.spool,
@@ -255,6 +256,9 @@ impl SpoolPuller {
             chunk: (chunk.upto > 0).then_some((chunk, reply.sorted_left)),
         };
         self.cursors.answered(pull, answer, Instant::now());
+        if has_all && pull.kind == PullKind::InOrder {
+            sleep(self.config.mysql.pull_pause).await;
+        }
         Ok(count)
     }
 

@@ -244,7 +244,7 @@ fn count_line<'a>(
         }
         let single = |silent: &'a SilentMeter| {
             let meter = state.registry.meters.get(&MeterId(silent.meter));
-            SingleMeter { line, silent, meter }
+            SingleMeter { line, silent, meter: meter.map(|meter| &**meter) }
         };
         return held.meters.iter().map(single).collect();
     }

@@ -96,7 +96,7 @@ fn a_building_is_blamed_if_all_its_meters_are_silent() {
     let mut state = plant();
     let labels: Labels = [("building".to_owned(), "7".to_owned())].into();
     for meter in [1, 2] {
-        state.registry.meters.get_mut(&MeterId(meter)).expect("it is there").labels = labels.clone();
+        state.registry.change_meter(MeterId(meter), |meter| meter.labels = (&labels).into());
     }
     let one_of_them = found(&state, &[reply(vec![up(1, &["no-answer"])])]);
     assert_eq!(one_of_them, [cause("meters-silent", 1, "meter m1-1")]);

@@ -46,7 +46,7 @@ fn scheduled(id: u64, table: &Arc<Timetable>) -> ScheduledMeter {
         labels: [].into(),
         identity: None,
     };
-    ScheduledMeter { meter, table: Arc::clone(table), since: UnixMillis(0), due_since: UnixMillis(0) }
+    ScheduledMeter { meter: Arc::new(meter), table: Arc::clone(table), since: UnixMillis(0), due_since: UnixMillis(0) }
 }
 
 /// Nothing is spread.

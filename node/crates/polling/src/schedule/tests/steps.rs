@@ -100,7 +100,7 @@ fn a_slot_that_had_begun_when_a_meter_was_registered_is_missed_only_if_the_meter
 fn the_open_slot_of_a_disabled_meter_is_missed_and_that_of_a_removed_one_is_not() {
     let mut first = meter(1, 900, 0);
     let mut schedule = fresh(limits(), &[first.clone(), meter(2, 900, 0)], START);
-    first.meter.enabled = false;
+    std::sync::Arc::make_mut(&mut first.meter).enabled = false;
     let misses = schedule.set_meters(&[first], UnixMillis(START + 1_000));
     let told: Vec<_> = misses.iter().map(|miss| (miss.meter.0, miss.reason)).collect();
     assert_eq!(told, [(1, "disabled")]);

@@ -8,6 +8,7 @@ use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, 
 use raft_store::state::{Entry, LogPosition, UnixMillis, apply};
 
 use super::*;
+use crate::leader::assigner::loads::polls_an_hour;
 
 const AT: UnixMillis = UnixMillis(1_000);
 
@@ -58,8 +59,8 @@ fn commit(state: &mut State, entry: &Entry) {
     assert!(!matches!(reply, raft_store::state::Reply::Refused(_) | raft_store::state::Reply::Rows(_)), "{reply:?}");
 }
 
-fn loads(state: &State) -> BTreeMap<LineId, PollsPerHour> {
-    state.registry.lines.keys().filter_map(|line| Some((*line, load(state, *line)?))).collect()
+fn loads(state: &State) -> BTreeMap<LineId, BusTime> {
+    state.registry.lines.keys().filter_map(|line| Some((*line, polls_an_hour(state, *line)?))).collect()
 }
 
 fn plan_of(state: &State, eligible: &[u64], dead: &[u64], may_balance: bool) -> AssignerPlan {
@@ -347,7 +348,7 @@ fn the_load_of_a_line_follows_the_schedules_of_its_meters_and_policies() {
     let mut state = cluster(1, 2);
     let inheriting = MeterSpec { schedule: MeterSchedule::Inherited, ..meter(0) };
     commit(&mut state, &Entry::ImportMeters { at: AT, meters: vec![inheriting] });
-    assert_eq!(loads(&state), [(LineId(1), 5), (LineId(2), 5)].into());
+    assert_eq!(loads(&state), [(LineId(1), 4), (LineId(2), 4)].into());
     let policy = Policy {
         name: "often".into(),
         rank: 1,
@@ -355,5 +356,49 @@ fn the_load_of_a_line_follows_the_schedules_of_its_meters_and_policies() {
         schedule: "every 5m; cron 0,30 * * * *; daily 00:00".parse().expect("a schedule"),
     };
     commit(&mut state, &Entry::SetPolicy { at: AT, policy });
-    assert_eq!(loads(&state), [(LineId(1), 15), (LineId(2), 5)].into());
+    assert_eq!(loads(&state), [(LineId(1), 14), (LineId(2), 4)].into());
+}
+
+/// The plan for nodes that hold these lines, each given by its load. Lines of `pinned` nodes need a label that only their owner has.
+fn balanced(held: &[&[BusTime]], pinned: &[u64]) -> (Vec<BusTime>, usize) {
+    let owners: Vec<(NodeId, BusTime)> =
+        (1..).zip(held).flat_map(|(node, loads)| loads.iter().map(move |load| (NodeId(node), *load))).collect();
+    let (mut state, mut loads) = (cluster(held.len() as u64, owners.len()), BTreeMap::new());
+    for (id, (node, load)) in (1..).map(LineId).zip(&owners) {
+        loads.insert(id, *load);
+        state.assignment.lines.get_mut(&id).expect("a line").phase = Phase::Held { node: *node };
+        if pinned.contains(&node.0) {
+            let label = Labels::from([("site".to_owned(), node.to_string())]);
+            state.registry.lines.get_mut(&id).expect("a line").spec.requires = label.clone();
+            state.membership.members.get_mut(node).expect("a node").labels = label;
+        }
+    }
+    let (eligible, dead, clock_off) = ((1..=held.len() as u64).map(NodeId).collect(), BTreeSet::new(), BTreeSet::new());
+    let (state, loads, may_balance) = (&state, &loads, true);
+    let view = AssignerView {
+        state,
+        eligible,
+        dead,
+        clock_off,
+        loads,
+        may_balance,
+        imbalance_percent: 10,
+        moves_under_way: 500,
+    };
+    let moves: BTreeMap<_, _> = plan(&view).revocations.into_values().flatten().map(|it| (it.line, it.to)).collect();
+    let owner = |line, node| moves.get(&LineId(line)).copied().flatten().unwrap_or(node);
+    let load_of =
+        |wanted| (1..).zip(&owners).filter(|(line, it)| owner(*line, it.0) == wanted).map(|(_, it)| it.1).sum();
+    (view.eligible.iter().copied().map(load_of).collect(), moves.len())
+}
+
+#[test]
+fn bus_time_is_evened_out_with_few_moves_whatever_the_number_of_lines() {
+    assert_eq!(balanced(&[&[500, 500, 1_000, 1_000], &[250; 4]], &[]), (vec![2_000, 2_000], 1));
+    assert_eq!(balanced(&[&[10; 21], &[10; 20]], &[]).1, 0, "within the tolerance");
+}
+
+#[test]
+fn a_node_whose_lines_cannot_move_does_not_keep_the_others_uneven() {
+    assert_eq!(balanced(&[&[100; 9], &[100; 6], &[]], &[1]), (vec![900, 300, 300], 3));
 }

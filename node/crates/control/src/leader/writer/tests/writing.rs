@@ -218,16 +218,16 @@ async fn lines_and_meters_are_copied_when_they_change() {
     writer.applied.send_modify(|applied| {
         let registry = &mut Arc::make_mut(&mut applied.state).registry;
         registry.lines.insert(LineId(1), line(1, "cellar"));
-        registry.meters.insert(MeterId(1), meter(1, "one"));
-        registry.meters.insert(MeterId(2), meter(2, "two"));
+        registry.put_meter(meter(1, "one").into());
+        registry.put_meter(meter(2, "two").into());
     });
     let meters =
         async || place.sql("SELECT meter_id, name, enabled FROM meter WHERE removed_at IS NULL ORDER BY 1").await;
     until("both meters are copied", async || meters().await == ["1|one|1", "2|two|1"]).await;
     writer.applied.send_modify(|applied| {
         let registry = &mut Arc::make_mut(&mut applied.state).registry;
-        registry.meters.remove(&MeterId(1));
-        registry.meters.insert(MeterId(2), Meter { enabled: false, ..meter(2, "two") });
+        registry.remove_meter(MeterId(1));
+        registry.change_meter(MeterId(2), |meter| meter.enabled = false);
     });
     until("the change is copied", async || meters().await == ["2|two|0"]).await;
     assert_eq!(place.sql("SELECT name, endpoint FROM line WHERE removed_at IS NULL").await, ["cellar|tcp://gw:4001"]);

@@ -1,0 +1,16 @@
+//! The archive's files and where they are kept. Which files there are is in the database (`mysql::archive`).
+//!
+//! ```text
+//!   reading   one row, with every column of the table
+//!   file      rows to Parquet, and back
+//!   store     a folder or an S3 bucket
+//! ```
+
+mod file;
+mod reading;
+mod store;
+
+pub use file::{FileWriter, read_file};
+pub use parquet::errors::ParquetError;
+pub use reading::{COLUMNS, Column, Field, Kind, Reading};
+pub use store::{Store, StoreError};

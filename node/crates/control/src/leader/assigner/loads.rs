@@ -1,0 +1,128 @@
+//! The load of each line: how long its bus is busy in an hour.
+//!
+//! ```text
+//!   schedules of its meters --> polls an hour --+
+//!                                               x--> load
+//!   its owner's measurement --> time per poll --+     not measured yet: the mean of the other lines
+//! ```
+
+use std::collections::{BTreeMap, HashMap};
+use std::time::Duration;
+
+use base::timetable::replanned_lines;
+use cluster::Cluster;
+use futures::future::join_all;
+use protocol::api::peer::BusTimesRequest;
+use protocol::api::peer::conditions_client::ConditionsClient;
+use protocol::meter::{LineId, NodeId};
+use raft_store::runtime::{sleep, timeout};
+use raft_store::state::State;
+use raft_store::state::plant::schedule::{Rule, Times};
+use tokio::sync::mpsc;
+
+/// Milliseconds an hour.
+pub type BusTime = u64;
+
+/// No exchange on a serial bus is faster, ms. Less time is mostly that of the node itself, and would follow a line to its next owner.
+const POLL_MS_MIN: u64 = 25;
+/// A measurement that differs from the last by less than one part in so many is noise.
+const NOISE: u64 = 20;
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Microseconds for one slot of one meter, by the id of the line.
+pub type Measurements = HashMap<u64, u64>;
+
+#[derive(Debug, Default)]
+pub struct Loads {
+    polls_an_hour: BTreeMap<LineId, u64>,
+    /// The state that `polls_an_hour` were worked out from.
+    state: State,
+    /// A line that moves keeps this until its next owner has measured it.
+    poll_ms: HashMap<LineId, u64>,
+}
+
+impl Loads {
+    pub fn follow(&mut self, state: &State) {
+        for line in replanned_lines(&self.state, state) {
+            match polls_an_hour(state, line) {
+                Some(polls) => drop(self.polls_an_hour.insert(line, polls)),
+                None => drop((self.polls_an_hour.remove(&line), self.poll_ms.remove(&line))),
+            }
+        }
+        self.state = state.clone();
+    }
+
+    /// Returns whether a load has changed.
+    pub fn learn(&mut self, measurements: Measurements) -> bool {
+        let mut has_changed = false;
+        for (line, us) in measurements {
+            let ms = (us / 1_000).max(POLL_MS_MIN);
+            let known = self.poll_ms.entry(LineId(line)).or_default();
+            if ms.abs_diff(*known) > *known / NOISE {
+                (*known, has_changed) = (ms, true);
+            }
+        }
+        has_changed
+    }
+
+    /// Of the lines on which meters are read.
+    pub fn by_line(&self) -> BTreeMap<LineId, BusTime> {
+        let sum = self.poll_ms.values().copied().fold(0, u64::saturating_add);
+        let mean = sum.checked_div(self.poll_ms.len() as u64).unwrap_or(POLL_MS_MIN);
+        let load =
+            |(line, polls): (&LineId, &u64)| (*line, polls.saturating_mul(*self.poll_ms.get(line).unwrap_or(&mean)));
+        self.polls_an_hour.iter().map(load).collect()
+    }
+}
+
+/// Asks all nodes for their measurements, again and again. One that does not answer keeps its earlier ones.
+pub async fn measure(cluster: Cluster, every: Duration, measurements: mpsc::Sender<Measurements>) {
+    let ask = async |node: NodeId| {
+        let mut client = ConditionsClient::new(cluster.peer(node).ok()?);
+        Some(timeout(ANSWER_TIMEOUT, client.bus_times(BusTimesRequest {})).await.ok()?.ok()?.into_inner().slot_us)
+    };
+    loop {
+        sleep(every).await;
+        let nodes: Vec<NodeId> = cluster.state().state.membership.members.keys().copied().collect();
+        let all = join_all(nodes.into_iter().map(&ask)).await.into_iter().flatten().flatten().collect();
+        if measurements.send(all).await.is_err() {
+            return;
+        }
+    }
+}
+
+/// `None` where no meter of the line is read.
+pub fn polls_an_hour(state: &State, line: LineId) -> Option<u64> {
+    let enabled = state.registry.meters_of(line).filter(|meter| meter.enabled);
+    let polls = enabled.map(|meter| {
+        let (schedule, _) = state.plant.schedule_of(&state.registry, meter);
+        schedule.rules().iter().map(polls_of_rule).sum::<u64>().max(1)
+    });
+    polls.reduce(u64::saturating_add)
+}
+
+/// In an hour, rounded down.
+fn polls_of_rule(rule: &Rule) -> u64 {
+    match &rule.times {
+        Times::Every { interval_s, .. } => 3_600 / u64::from((*interval_s).max(1)),
+        Times::Cron(cron) => u64::from(cron.minutes.count_ones() * cron.hours.count_ones() / 24),
+        Times::Daily { .. } | Times::Monthly { .. } => 0,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_line_weighs_what_was_measured_and_an_unmeasured_one_the_mean() {
+        let mut loads = Loads { polls_an_hour: (1..=3).map(|line| (LineId(line), 10)).collect(), ..Loads::default() };
+        let shown = |loads: &Loads| loads.by_line().into_values().collect::<Vec<_>>();
+        assert_eq!(shown(&loads), [250; 3]);
+        assert!(loads.learn([(1, 900_000), (2, 100_000)].into()));
+        assert_eq!(shown(&loads), [9_000, 1_000, 5_000]);
+        assert!(!loads.learn([(1, 930_000)].into()), "noise is no reason to plan again");
+        assert!(loads.learn([(3, 800)].into()));
+        assert_eq!(shown(&loads), [9_000, 1_000, 250]);
+    }
+}

@@ -1,0 +1,30 @@
+//! Closed days of `reading` move to the archive, and are read there.
+//!
+//! ```text
+//!   partition of reading --exchanged--> reading_archiving --written, read back--> files, listed in archive_file
+//! ```
+//!
+//! The exchange is atomic, and nothing writes to `reading_archiving`: what is verified is what is dropped. Readers look in the order
+//! in which rows move, so they miss none. A late reading for an archived day lands in the first partition, and follows from there.
+
+mod catalogue;
+mod moving;
+mod reading;
+mod rows;
+mod writing;
+
+use archive::StoreError;
+pub use moving::{ArchivedDay, archive_next_day};
+pub use reading::{ArchiveQuery, ArchiveReader, archived, archived_days, merged};
+pub use rows::{meter_time, quantities};
+
+use crate::connection::{DatabaseError, Session};
+
+/// Has the rows of the day that is moving.
+const STAGING: &str = "reading_archiving";
+const DAY_MS: u64 = 86_400_000;
+
+fn unusable(session: &Session, error: &StoreError) -> DatabaseError {
+    let remedy = "check the section [archive] of the settings, and run `hearth doctor`";
+    DatabaseError::Refused { fault: session.fault(error.to_string()), remedy }
+}

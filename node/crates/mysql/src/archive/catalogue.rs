@@ -1,0 +1,81 @@
+//! The tables `archive_file` and `archive_state`.
+//!
+//! Readers lock what they select, only because that reads the newest rows even in a transaction with an older snapshot.
+
+use jiff::civil::Date;
+use mysql_async::{Row, Value};
+
+use crate::bills::{day_cell, day_value};
+use crate::connection::{DatabaseError, NO_SUCH_TABLE, Session, cell};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ArchiveFile {
+    pub path: String,
+    pub day: Date,
+    pub first_meter: u64,
+    pub last_meter: u64,
+    pub readings: u64,
+    pub bytes: u64,
+    pub crc32c: u32,
+    pub attempt: u64,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ArchiveState {
+    pub attempt: u64,
+    pub before_day: Date,
+}
+
+/// `None` if nothing was ever archived.
+pub async fn state(session: &mut Session) -> Result<Option<ArchiveState>, DatabaseError> {
+    let sql = "SELECT attempt, CAST(before_day AS CHAR) FROM archive_state WHERE id = 1 LOCK IN SHARE MODE";
+    let rows = match session.query(sql, ()).await {
+        // Its migration waits until all nodes are upgraded.
+        Err(error) if error.fault().code == NO_SUCH_TABLE => return Ok(None),
+        rows => rows?,
+    };
+    let state = |row: &Row| Some(ArchiveState { attempt: cell(row, 0)?, before_day: day_cell(row, 1)? });
+    rows.first().map(|row| state(row).ok_or_else(|| session.unexpected("table", "archive_state"))).transpose()
+}
+
+pub async fn set_state(session: &mut Session, state: ArchiveState) -> Result<(), DatabaseError> {
+    let sql = "REPLACE INTO archive_state (id, attempt, before_day) VALUES (1, ?, ?)";
+    session.execute_with(sql, vec![state.attempt.into(), day_value(state.before_day)]).await
+}
+
+/// The files for which `condition` holds, by their first meter.
+pub async fn files(
+    session: &mut Session,
+    condition: &str,
+    values: Vec<Value>,
+) -> Result<Vec<ArchiveFile>, DatabaseError> {
+    let sql = format!(
+        "SELECT path, CAST(day AS CHAR), first_meter, last_meter, readings, bytes, crc32c, attempt FROM archive_file \
+         WHERE {condition} ORDER BY first_meter, attempt, path LOCK IN SHARE MODE"
+    );
+    let file = |row: &Row| {
+        let (path, day, first_meter, last_meter) = (cell(row, 0)?, day_cell(row, 1)?, cell(row, 2)?, cell(row, 3)?);
+        let (readings, bytes, crc32c, attempt) = (cell(row, 4)?, cell(row, 5)?, cell(row, 6)?, cell(row, 7)?);
+        Some(ArchiveFile { path, day, first_meter, last_meter, readings, bytes, crc32c, attempt })
+    };
+    let files = session.query(&sql, values).await?.iter().map(file).collect::<Option<_>>();
+    files.ok_or_else(|| session.unexpected("table", "archive_file"))
+}
+
+/// Comes before the file is put, so that an attempt that fails leaves no file that nobody knows.
+pub async fn add_unverified(session: &mut Session, file: &ArchiveFile) -> Result<(), DatabaseError> {
+    let sql = "INSERT INTO archive_file (path, day, first_meter, last_meter, readings, bytes, crc32c, attempt, is_verified) \
+               VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0)";
+    let numbers = [file.first_meter, file.last_meter, file.readings, file.bytes, file.crc32c.into(), file.attempt];
+    let values = [file.path.as_str().into(), day_value(file.day)].into_iter().chain(numbers.map(Value::from));
+    session.execute_with(sql, values.collect()).await
+}
+
+/// Each day that has verified files, with their readings.
+pub async fn days(session: &mut Session) -> Result<Vec<(Date, u64)>, DatabaseError> {
+    let sql = "SELECT CAST(day AS CHAR), CAST(SUM(readings) AS UNSIGNED) FROM archive_file WHERE is_verified = 1 \
+               GROUP BY day ORDER BY day";
+    let day = |row: &Row| Some((day_cell(row, 0)?, cell(row, 1)?));
+    let days = session.query(sql, ()).await?.iter().map(day).collect::<Option<_>>();
+    days.ok_or_else(|| session.unexpected("table", "archive_file"))
+}

@@ -1,0 +1,179 @@
+//! Readings that have left the table `reading`. Ask for them after that table, and let them replace its rows of the same key: of two
+//! readings for one slot the first counts.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::RangeInclusive;
+
+use archive::{Reading, Store, StoreError, read_file};
+use bytes::Bytes;
+use jiff::civil::Date;
+use raft_store::state::UnixMillis;
+use tokio::task::spawn_blocking;
+
+use super::catalogue::{self, ArchiveFile};
+use super::{DAY_MS, rows, unusable};
+use crate::bills::day_value;
+use crate::connection::{DatabaseError, NO_SUCH_TABLE, Session};
+use crate::rollup::PlantZone;
+
+/// Files that a connection keeps: the pages of an export, and the meters of a bill, come from few of them.
+const FILES_KEPT: usize = 4;
+
+/// Meter, slot and kind.
+type Key = (u64, u64, u8);
+
+#[derive(Debug, Clone, Copy)]
+pub struct ArchiveQuery<'a> {
+    /// `None`: all.
+    pub meters: Option<&'a [u64]>,
+    /// Slots from this moment on and before that one, Unix ms.
+    pub from: u64,
+    pub to: Option<u64>,
+    /// Only readings behind this key, and only the first so many.
+    pub after: Option<Key>,
+    pub limit: usize,
+}
+
+impl<'a> ArchiveQuery<'a> {
+    pub const EVERYTHING: Self = Self { meters: None, from: 0, to: None, after: None, limit: usize::MAX };
+
+    pub const fn of(meters: &'a [u64], (from, to): (u64, u64)) -> Self {
+        Self { meters: Some(meters), from, to: Some(to), ..Self::EVERYTHING }
+    }
+}
+
+/// A query that can go to the thread that decodes.
+#[derive(Debug, Clone)]
+struct Wanted {
+    /// In order.
+    meters: Option<Vec<u64>>,
+    slots: std::ops::Range<u64>,
+    after: Option<Key>,
+    limit: usize,
+}
+
+impl Wanted {
+    fn of(query: &ArchiveQuery<'_>) -> Self {
+        let mut meters = query.meters.map(<[u64]>::to_vec);
+        meters.iter_mut().for_each(|meters| meters.sort_unstable());
+        Self { meters, slots: query.from..query.to.unwrap_or(u64::MAX), after: query.after, limit: query.limit }
+    }
+
+    fn has_any(&self, range: &RangeInclusive<u64>) -> bool {
+        let first = self.after.map_or(0, |(meter, ..)| meter).max(*range.start());
+        let next =
+            self.meters.as_ref().map_or(Some(&first), |all| all.get(all.partition_point(|meter| *meter < first)));
+        next.is_some_and(|next| next <= range.end())
+    }
+
+    fn has(&self, key: Key) -> bool {
+        self.slots.contains(&key.1) && Some(key) > self.after && self.has_any(&(key.0..=key.0))
+    }
+
+    fn select(&self, file: Bytes) -> Result<Vec<Reading>, archive::ParquetError> {
+        let mut found = Vec::new();
+        let take = |group: Vec<Reading>| {
+            found.extend(group.into_iter().filter(|reading| self.has(reading.key())));
+            found.len() < self.limit
+        };
+        read_file(file, |meters| self.has_any(&meters), take)?;
+        Ok(found)
+    }
+}
+
+/// What a connection knows of the archive.
+#[derive(Debug, Default)]
+pub struct ArchiveReader {
+    store: Option<Store>,
+    /// The newest last.
+    files: VecDeque<(String, Bytes)>,
+}
+
+impl ArchiveReader {
+    async fn select(
+        &mut self,
+        settings: &base::config::Archive,
+        file: &ArchiveFile,
+        wanted: Wanted,
+    ) -> Result<Vec<Reading>, StoreError> {
+        let store = self.store.clone().map_or_else(|| Store::open(settings), Ok)?;
+        self.store = Some(store.clone());
+        let kept = self.files.iter().position(|(path, _)| *path == file.path).and_then(|at| self.files.remove(at));
+        let bytes = match kept {
+            Some((_, bytes)) => bytes,
+            None => store.get(&file.path).await?,
+        };
+        if crc32c::crc32c(&bytes) != file.crc32c {
+            return Err(store.failed(format!("{} is damaged, and has to be restored from a copy", file.path)));
+        }
+        self.files.drain(..self.files.len().saturating_sub(FILES_KEPT - 1));
+        self.files.push_back((file.path.clone(), bytes.clone()));
+        let found = spawn_blocking(move || wanted.select(bytes)).await.map_err(|error| store.failed(error))?;
+        found.map_err(|error| store.failed(format!("{}: {error}", file.path)))
+    }
+}
+
+/// In the order of their keys.
+pub async fn archived(session: &mut Session, query: &ArchiveQuery<'_>) -> Result<Vec<Reading>, DatabaseError> {
+    let Some(state) = catalogue::state(session).await? else { return Ok(Vec::new()) };
+    let utc = PlantZone::utc();
+    let to = query.to.unwrap_or(u64::MAX).min(utc.bounds(state.before_day).0);
+    if to <= query.from {
+        return Ok(Vec::new());
+    }
+    let staged = match rows::staged(session, query).await {
+        Err(error) if error.fault().code == NO_SUCH_TABLE => Vec::new(),
+        staged => staged?,
+    };
+    // With the attempt that archived each; attempts rise with time.
+    let mut found: BTreeMap<Key, (u64, Reading)> = staged.into_iter().map(|it| (it.key(), (u64::MAX, it))).collect();
+    let wanted = Wanted::of(query);
+    for file in files(session, &wanted, [query.from, to - 1].map(|at| utc.day_of(UnixMillis(at)))).await? {
+        if found.len() >= wanted.limit && found.last_key_value().is_some_and(|(key, _)| key.0 < file.first_meter) {
+            break;
+        }
+        let readings = session.archive.select(&session.settings.archive, &file, wanted.clone()).await;
+        for reading in readings.map_err(|error| unusable(session, &error))? {
+            if found.get(&reading.key()).is_none_or(|(attempt, _)| file.attempt < *attempt) {
+                found.insert(reading.key(), (file.attempt, reading));
+            }
+        }
+        while found.len() > wanted.limit {
+            found.pop_last();
+        }
+    }
+    Ok(found.into_values().map(|(_, reading)| reading).collect())
+}
+
+/// Both in the order of `key`; of rows with one key the archived one. Without archived rows nothing changes.
+pub fn merged<T, K: Ord>(mut archived: Vec<T>, stored: Vec<T>, key: impl Fn(&T) -> K) -> Vec<T> {
+    if archived.is_empty() {
+        return stored;
+    }
+    archived.extend(stored);
+    archived.sort_by_key(&key);
+    archived.dedup_by_key(|row| key(row));
+    archived
+}
+
+async fn files(session: &mut Session, wanted: &Wanted, days: [Date; 2]) -> Result<Vec<ArchiveFile>, DatabaseError> {
+    let ends = wanted.meters.as_ref().and_then(|meters| meters.first().zip(meters.last()));
+    let (first, last) = ends.map_or((0, i64::MAX.cast_unsigned()), |(first, last)| (*first, *last));
+    let condition = "is_verified = 1 AND day BETWEEN ? AND ? AND last_meter >= ? AND first_meter <= ?";
+    let values = days.map(day_value).into_iter().chain([first.into(), last.into()]).collect();
+    let mut files = catalogue::files(session, condition, values).await?;
+    files.retain(|file| wanted.has_any(&(file.first_meter..=file.last_meter)));
+    Ok(files)
+}
+
+/// The bounds of each day in the archive, Unix ms, with its readings; the oldest first. The day that is moving counts none.
+pub async fn archived_days(session: &mut Session) -> Result<Vec<((u64, u64), u64)>, DatabaseError> {
+    let Some(state) = catalogue::state(session).await? else { return Ok(Vec::new()) };
+    let utc = PlantZone::utc();
+    let mut days: Vec<_> = catalogue::days(session).await?.into_iter().map(|(day, it)| (utc.bounds(day), it)).collect();
+    let end = utc.bounds(state.before_day).0;
+    if days.last().is_none_or(|((_, last), _)| *last < end) {
+        days.push(((end.saturating_sub(DAY_MS), end), 0));
+    }
+    Ok(days)
+}

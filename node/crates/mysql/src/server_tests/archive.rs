@@ -1,0 +1,191 @@
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use base::clock::cluster_now;
+use base::config;
+use billing::Counter;
+use protocol::api::peer::SpoolRecord;
+use protocol::api::peer::spool_record::{Content, Kind};
+use tempfile::TempDir;
+
+use super::{QUARTER, miss, reading};
+use crate::testing::TestDatabase;
+use crate::{
+    DatabaseError, ExportQuery, PlantZone, Reader, ReadingQuery, RecordWriter, Session, SessionPurpose,
+    archive_next_day, connect, roll_up,
+};
+
+const DAY: u64 = 86_400_000;
+const METERS: [u64; 3] = [1, 2, 5];
+
+/// Readings of four days: the first two are old enough, and then a day without any and two that are not.
+pub struct Plant {
+    db: TestDatabase,
+    dir: TempDir,
+    config: config::Mysql,
+    writer: RecordWriter,
+    first: u64,
+}
+
+impl Plant {
+    pub async fn open(db: TestDatabase, config: config::Mysql) -> Self {
+        let (mut writer, dir) = (db.migrated().await, tempfile::tempdir().unwrap());
+        let first = cluster_now().0 / DAY * DAY - 10 * DAY;
+        let date = |number: u64| PlantZone::utc().day_of(raft_store::state::UnixMillis(first + number * DAY));
+        let day = |n| format!("PARTITION {} VALUES LESS THAN ('{}'), ", date(n).strftime("p%Y%m%d"), date(n + 1));
+        let days = (0..6).map(day).collect::<String>() + "PARTITION p_future VALUES LESS THAN (MAXVALUE)";
+        db.sql(&format!("ALTER TABLE reading PARTITION BY RANGE COLUMNS (slot) ({days})")).await;
+        let slots = [0, 1, 4, 5].into_iter().flat_map(|day| (0..5).map(move |n| first + day * DAY + n * QUARTER));
+        let record = |meter, slot: u64| match ((slot - first) / QUARTER + meter) % 7 {
+            0 => miss(meter, slot, "no-answer"),
+            1 => odd(reading(meter, slot, -1)),
+            _ => reading(meter, slot, slot.cast_signed()),
+        };
+        writer
+            .write_all(&slots.flat_map(|slot| METERS.map(|meter| record(meter, slot))).collect::<Vec<_>>())
+            .await
+            .unwrap();
+        let (url, after) = (dir.path().to_str().map(str::to_owned), Duration::from_millis(7 * DAY));
+        let archive = config::Archive { url, after, file_readings: 4, ..config::Archive::default() };
+        let config =
+            config::Mysql { archive, export_page_rows: 3, export_meters: 2, rollup_settle: Duration::ZERO, ..config };
+        Self { db, dir, config, writer, first }
+    }
+
+    async fn new() -> Option<Self> {
+        let db = TestDatabase::shared().await?;
+        let config = db.config();
+        Some(Self::open(db, config).await)
+    }
+
+    async fn rolled_up(&self) -> Session {
+        let mut session = connect(&self.config, SessionPurpose::Maintain).await.unwrap();
+        while roll_up(&mut session, &PlantZone::utc(), cluster_now()).await.unwrap() {}
+        session
+    }
+
+    /// How many readings each step has moved.
+    pub async fn archive(&self) -> Result<Vec<u64>, DatabaseError> {
+        let (mut session, mut moved) = (self.rolled_up().await, Vec::new());
+        while let Some(day) = archive_next_day(&mut session, cluster_now()).await? {
+            moved.push(day.readings);
+        }
+        Ok(moved)
+    }
+
+    /// Everything that exports, bills, the heat analysis and lists take from the readings.
+    async fn answers(&self) -> Result<String, DatabaseError> {
+        let (reader, all) = (Reader::new(self.config.clone()), (self.first - DAY, self.first + 9 * DAY));
+        let mut exported = Vec::new();
+        for (meters, from) in [(None, None), (Some(vec![5, 1, 2]), Some(self.first + QUARTER)), (Some(vec![2]), None)] {
+            let mut export =
+                reader.export(ExportQuery { meters, from, missed: true, ..ExportQuery::default() }).await?;
+            while let Some(rows) = export.next().await? {
+                exported.extend(rows);
+            }
+        }
+        let listed = ReadingQuery { meters: Some(vec![1, 5]), from: Some(all.0), limit: 33, ..ReadingQuery::default() };
+        let (listed, mut store) = (reader.list(&listed).await?, reader.billing().await?);
+        let registers = store.readings(Counter::Energy, &METERS, all).await?;
+        let slots = Vec::from_iter(registers.iter().map(|register| (register.meter, register.at)));
+        let (telegrams, samples) =
+            (store.telegrams(Counter::Energy, &slots).await?, store.samples(&METERS, all).await?);
+        Ok(format!("{exported:#?} {listed:#?} {registers:#?} {telegrams:#?} {samples:#?}"))
+    }
+
+    fn files(&self) -> Vec<PathBuf> {
+        let within = |dir: &Path| std::fs::read_dir(dir).into_iter().flatten().map(|entry| entry.unwrap().path());
+        within(&self.dir.path().join("readings")).flat_map(|day| within(&day)).collect()
+    }
+
+    async fn count(&self, table: &str) -> u64 {
+        self.db.sql(&format!("SELECT COUNT(*) FROM {table}")).await[0].parse().unwrap()
+    }
+}
+
+/// Read on demand, from a meter whose clock is of no calendar.
+fn odd(mut record: SpoolRecord) -> SpoolRecord {
+    let Some(Content::Reading(reading)) = &mut record.content else { panic!("a reading") };
+    (reading.meter_time, reading.raw) = ("2026-13-45T10:00:01".to_owned(), (0..=255).collect());
+    SpoolRecord { kind: Kind::OnDemand.into(), command: 9, ..record }
+}
+
+#[tokio::test]
+async fn old_days_leave_the_database_once_they_are_rolled_up_and_no_answer_changes() {
+    let Some(plant) = Plant::new().await else { return };
+    let (answers, before) = (plant.answers().await.unwrap(), plant.count("reading").await);
+    let mut session = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
+    assert_eq!(archive_next_day(&mut session, cluster_now()).await, Ok(None), "nothing is rolled up yet");
+    let moved = plant.archive().await.unwrap();
+    assert_eq!((moved.len(), moved.iter().sum::<u64>() + plant.count("reading").await), (2, before));
+    assert_eq!((plant.files().len(), plant.count("archive_file").await), (7, 7));
+    assert_eq!(plant.answers().await.unwrap(), answers);
+    assert_eq!(plant.count("reading_day").await, 12);
+    let partitions = "information_schema.partitions WHERE table_schema = DATABASE() AND table_name LIKE 'reading%' \
+                      AND (partition_name IS NOT NULL OR table_name = 'reading_archiving')";
+    assert_eq!(plant.count(partitions).await, 5, "three empty days have become one");
+}
+
+#[tokio::test]
+async fn a_day_whose_files_cannot_be_written_stays_readable_and_is_archived_later_without_leftovers() {
+    let Some(plant) = Plant::new().await else { return };
+    let answers = plant.answers().await.unwrap();
+    let obstacle = plant.dir.path().join("readings");
+    std::fs::write(&obstacle, "").unwrap();
+    let error = plant.archive().await.unwrap_err().to_string();
+    assert!(error.contains(plant.dir.path().to_str().unwrap()) && error.contains("hearth doctor"), "{error}");
+    assert!(plant.count("reading_archiving").await > 0);
+    assert_eq!(plant.answers().await.unwrap(), answers);
+
+    // The next attempt writes all files of the day, and fails in its last step.
+    std::fs::remove_file(obstacle).unwrap();
+    plant.db.sql("ALTER TABLE archive_file ADD CONSTRAINT never CHECK (is_verified = 0)").await;
+    plant.archive().await.unwrap_err();
+    assert_eq!((plant.files().len(), plant.answers().await.unwrap()), (4, answers.clone()));
+    plant.db.sql("ALTER TABLE archive_file DROP CONSTRAINT never").await;
+    assert_eq!(plant.archive().await.unwrap().len(), 2);
+    assert_eq!((plant.files().len(), plant.count("archive_file").await), (7, 7));
+    assert_eq!(plant.answers().await.unwrap(), answers);
+}
+
+#[tokio::test]
+async fn a_late_reading_for_an_archived_day_follows_it_and_replaces_nothing() {
+    let Some(mut plant) = Plant::new().await else { return };
+    plant.archive().await.unwrap();
+    let archived = plant.answers().await.unwrap();
+    plant.writer.write_all(&[reading(1, plant.first + QUARTER, 777_777)]).await.unwrap();
+    assert!(!plant.answers().await.unwrap().contains("777777"));
+    assert_eq!(plant.archive().await.unwrap(), [1]);
+    assert_eq!(plant.answers().await.unwrap(), archived);
+
+    plant.writer.write_all(&[reading(2, plant.first + 9 * QUARTER, 888_888)]).await.unwrap();
+    let answers = plant.answers().await.unwrap();
+    assert!(answers.contains("888888"));
+    assert_eq!(plant.archive().await.unwrap(), [1]);
+    assert_eq!(plant.answers().await.unwrap(), answers);
+}
+
+#[tokio::test]
+async fn a_file_that_is_damaged_or_gone_and_a_node_without_the_archive_give_errors_and_no_short_answer() {
+    let Some(mut plant) = Plant::new().await else { return };
+    plant.archive().await.unwrap();
+    let file = plant.files().remove(0);
+    let name = file.file_name().unwrap().to_str().unwrap();
+    let mut bytes = std::fs::read(&file).unwrap();
+    bytes[40] ^= 1;
+    std::fs::write(&file, bytes).unwrap();
+    assert!(plant.answers().await.unwrap_err().to_string().contains(&format!("{name} is damaged")));
+    std::fs::remove_file(&file).unwrap();
+    assert!(plant.answers().await.unwrap_err().to_string().contains(name));
+    plant.config.archive.url = None;
+    assert!(plant.answers().await.unwrap_err().to_string().contains("archive.url is not set"));
+}
+
+#[tokio::test]
+async fn a_column_that_the_archive_lacks_keeps_all_days_in_the_database() {
+    let Some(plant) = Plant::new().await else { return };
+    plant.db.sql("ALTER TABLE reading ADD COLUMN note INT NULL").await;
+    let before = plant.count("reading").await;
+    assert!(plant.archive().await.unwrap_err().to_string().contains("the column note"));
+    assert_eq!(plant.count("reading").await, before);
+}
