@@ -15,13 +15,17 @@
 //!   search       a line nobody told the node about     --> how many probes, how long, all found
 //!   drain        full spools                           --> rows a second, beside LOAD DATA
 //!   steady       readings at a steady rate             --> time from line to row, processors, memory
+//!   city         a million meters, or 50 nodes         --> every slot read, latency, memory, pages, balance
 //!   commands     as many commands as clients can send  --> answers a second, beside etcd
 //!   scale        very many silent meters               --> import, rest, memory, a killed leader
+//!   archive      a day of readings                     --> its bytes in the database and in Parquet files
 //!   billing      a month of very many meters           --> time and memory of a billing run, its total
 //!   heat         a large town with a past              --> time of the analysis and of pages, faults found
 //! ```
 
+pub mod archive;
 pub mod billing;
+pub mod city;
 pub mod clock;
 pub mod commands;
 pub mod demo;

@@ -16,7 +16,7 @@ use chaos::ledger;
 use chaos::scenario::{self, Checks, Setup};
 use chaos::steady::plant::Plant;
 use chaos::steady::report::Bounds;
-use chaos::{billing, commands, demo, drain, efficiency, failover, heat, scale, search, steady};
+use chaos::{archive, billing, city, commands, demo, drain, efficiency, failover, heat, scale, search, steady};
 use clap::{Args, Parser, Subcommand};
 use serde::Serialize;
 
@@ -64,14 +64,21 @@ enum Tool {
     /// Has meters read at a steady rate and measures the time from an answer on the line to its committed row, and what
     /// processors and memory that takes; exit code 1 where a reading was lost, doubled or changed, or a named bound was passed
     Steady(SteadyArgs),
+    /// Reads a city with the console open, and kills the leader once; exit code 1 where a slot was missed, a reading lost, doubled or
+    /// changed, or one in a hundred took over 2 s
+    City(Measured<city::Options>),
+    /// Lets a cluster grow and shrink while it reads; exit code 1 where a slot was missed, a leader elected, or lines not balanced
+    Nodes(Measured<city::growth::Options>),
+    /// Moves a day of readings to the archive; exit code 1 where it takes more than a tenth of its bytes in the database
+    Archive(Measured<archive::Options>),
     /// Measures import, memory, rest, a killed leader and a restart with very many silent meters
     Scale(ScaleArgs),
     /// Measures the time and the memory of a month's billing run; exit code 1 where its total is wrong, or a named bound was
     /// passed
-    Billing(BillingArgs),
+    Billing(Measured<billing::Options>),
     /// Measures the heat analysis and its pages in a large town, and counts the planted faults that are found; exit code 1
     /// where a named bound was passed
-    Heat(HeatArgs),
+    Heat(Measured<heat::Options>),
     /// Plays named faults on a real cluster and checks what has to hold; exit code 1 where something did not
     #[command(subcommand)]
     Scenario(ScenarioCommand),
@@ -207,6 +214,9 @@ struct SteadyFieldArgs {
     /// The seed of all physics
     #[arg(long)]
     seed: u64,
+    /// Which part of its lines
+    #[arg(long, default_value_t = 0)]
+    part: u32,
     /// Where the notes of answers go
     #[arg(long)]
     dir: PathBuf,
@@ -221,18 +231,12 @@ struct ScaleArgs {
     bench: BenchArgs,
 }
 
+/// A measurement whose module has its own options.
 #[derive(Debug, Args)]
-struct BillingArgs {
+#[group(skip)]
+struct Measured<O: Args> {
     #[command(flatten)]
-    options: billing::Options,
-    #[command(flatten)]
-    bench: BenchArgs,
-}
-
-#[derive(Debug, Args)]
-struct HeatArgs {
-    #[command(flatten)]
-    options: heat::Options,
+    options: O,
     #[command(flatten)]
     bench: BenchArgs,
 }
@@ -302,6 +306,9 @@ async fn run_tool(tool: Tool) -> ExitCode {
         Tool::Commands(args) => measure_commands(args).await,
         Tool::Drain(args) => drain(args).await,
         Tool::Steady(args) => steady(args).await,
+        Tool::City(args) => city(args).await,
+        Tool::Nodes(args) => nodes(args).await,
+        Tool::Archive(args) => archive(args).await,
         Tool::Scale(args) => scale(args).await,
         Tool::Billing(args) => billing(args).await,
         Tool::Heat(args) => heat(args).await,
@@ -372,15 +379,31 @@ async fn scale(args: ScaleArgs) -> Result<ExitCode> {
     bench.measure(async |dir| scale::run(&options, dir).await, |report| (report.is_kept(), report.table())).await
 }
 
-async fn billing(args: BillingArgs) -> Result<ExitCode> {
-    let BillingArgs { options, bench } = args;
+async fn billing(Measured { options, bench }: Measured<billing::Options>) -> Result<ExitCode> {
     let hearth = bench.hearth()?;
     let run = async |dir: &Path| billing::run(&hearth, &options, dir).await;
     bench.measure(run, |report| (report.is_kept(), report.table())).await
 }
 
-async fn heat(args: HeatArgs) -> Result<ExitCode> {
-    let HeatArgs { options, bench } = args;
+async fn city(Measured { options, bench }: Measured<city::Options>) -> Result<ExitCode> {
+    let (hearth, seed) = (bench.hearth()?, bench.seed);
+    let run = async |dir: &Path| city::run(&hearth, &options, seed, dir).await;
+    bench.measure(run, |report| (report.is_kept(), report.table())).await
+}
+
+async fn nodes(Measured { options, bench }: Measured<city::growth::Options>) -> Result<ExitCode> {
+    let (hearth, seed) = (bench.hearth()?, bench.seed);
+    let run = async |dir: &Path| city::growth::run(&hearth, &options, seed, dir).await;
+    bench.measure(run, |report| (report.is_kept(), report.table())).await
+}
+
+async fn archive(Measured { options, bench }: Measured<archive::Options>) -> Result<ExitCode> {
+    let (hearth, seed) = (bench.hearth()?, bench.seed);
+    let run = async |dir: &Path| archive::run(&hearth, &options, seed, dir).await;
+    bench.measure(run, |report| (report.is_kept(), report.table())).await
+}
+
+async fn heat(Measured { options, bench }: Measured<heat::Options>) -> Result<ExitCode> {
     let (hearth, seed) = (bench.hearth()?, bench.seed);
     let run = async |dir: &Path| heat::run(&hearth, &options, seed, dir).await;
     bench.measure(run, |report| (report.is_kept(), report.table())).await
@@ -411,10 +434,10 @@ async fn run_scenarios(args: ScenarioArgs) -> Result<ExitCode> {
 }
 
 async fn steady_field(args: SteadyFieldArgs) -> Result<ExitCode> {
-    let SteadyFieldArgs { plant, seed, dir } = args;
+    let SteadyFieldArgs { plant, seed, part, dir } = args;
     let plant = Plant { seed, ..plant };
     plant.check()?;
-    let served = tokio::task::spawn_blocking(move || steady::field::serve(&plant, &dir)).await;
+    let served = tokio::task::spawn_blocking(move || steady::field::serve(&plant, part, &dir)).await;
     served.context("the field")?.map(|()| ExitCode::SUCCESS)
 }
 

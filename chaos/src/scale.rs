@@ -108,7 +108,7 @@ pub async fn status(cluster: &Cluster) -> Result<StatusReply> {
 }
 
 /// The name of the leading node.
-fn leader(status: &StatusReply) -> Result<String> {
+pub fn leader(status: &StatusReply) -> Result<String> {
     let leader = status.nodes.iter().find(|node| node.id == status.leader);
     Ok(leader.context("a leader that is no node")?.name.clone())
 }
@@ -133,7 +133,7 @@ pub async fn until_held(cluster: &Cluster, plant: &Plant) -> Result<()> {
 }
 
 /// Waits until a node that was started knows all meters and a leader.
-async fn until_knows(node: &Node, plant: &Plant) -> Result<()> {
+pub async fn until_knows(node: &Node, plant: &Plant) -> Result<()> {
     let began = Instant::now();
     loop {
         let status = node.status(true).await.unwrap_or_default();

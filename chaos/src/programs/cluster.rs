@@ -59,12 +59,17 @@ impl Cluster {
     pub async fn start_on(hearth: &Path, dir: &Path, hosts: Vec<Host>, settings: &[String]) -> Result<Self> {
         let mut cluster = Self::new(hearth, dir);
         for (host, settings) in hosts.into_iter().zip(settings) {
-            cluster.add(host, settings).await?;
-            let node = cluster.nodes.last_mut().context("a node that was just added")?;
-            node.start()?;
-            answers(node).await?;
+            cluster.grow(host, settings).await?;
         }
         Ok(cluster)
+    }
+
+    /// Adds a node, starts it, and waits until it answers.
+    pub async fn grow(&mut self, host: Host, settings: &str) -> Result<()> {
+        self.add(host, settings).await?;
+        let node = self.nodes.last_mut().context("a node that was just added")?;
+        node.start()?;
+        answers(node).await
     }
 
     /// Adds a node that does not run yet: the first founds the cluster, the others join a node that runs. Gives the command

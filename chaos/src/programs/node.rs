@@ -18,8 +18,11 @@ use protocol::api::admin::billing_client::BillingClient;
 use protocol::api::admin::cluster_client::ClusterClient;
 use protocol::api::admin::commands_client::CommandsClient;
 use protocol::api::admin::heat_client::HeatClient;
+use protocol::api::admin::ledger_client::LedgerClient;
 use protocol::api::admin::lines_client::LinesClient;
 use protocol::api::admin::meters_client::MetersClient;
+use protocol::api::admin::plant_client::PlantClient;
+use protocol::api::admin::readings_client::ReadingsClient;
 use protocol::api::admin::{StatusReply, StatusRequest};
 use tokio::process::Command;
 use tokio::time::timeout;
@@ -276,6 +279,18 @@ impl Node {
 
     pub fn heat(&self) -> HeatClient<Console> {
         HeatClient::new(self.console())
+    }
+
+    pub fn ledger(&self) -> LedgerClient<Console> {
+        LedgerClient::new(self.console())
+    }
+
+    pub fn plant(&self) -> PlantClient<Console> {
+        PlantClient::new(self.console())
+    }
+
+    pub fn readings(&self) -> ReadingsClient<Console> {
+        ReadingsClient::new(self.console())
     }
 
     pub fn lines(&self) -> LinesClient<Console> {

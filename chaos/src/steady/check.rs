@@ -43,6 +43,32 @@ pub struct Counts {
     pub missed: BTreeMap<String, u64>,
 }
 
+impl Counts {
+    /// The promises that were broken.
+    pub fn faults(&self) -> Vec<String> {
+        let found = [("missing", self.missing), ("doubled", self.doubled), ("wrong", self.wrong)];
+        let found = found.into_iter().filter(|(_, count)| *count > 0).map(|(what, count)| format!("{what} {count}"));
+        found.chain((self.stored == 0).then(|| "nothing stored".to_owned())).collect()
+    }
+
+    /// The same, where every slot has to be read.
+    pub fn faults_and_misses(&self) -> Vec<String> {
+        let unread = self.missed.values().sum::<u64>() + self.unaccounted + self.denied;
+        self.faults().into_iter().chain((unread > 0).then(|| format!("{unread} slots were not read"))).collect()
+    }
+
+    /// For people.
+    pub fn table(&self) -> String {
+        let Self { answered, in_flight, stored, missing, denied, doubled, wrong, foreign, unaccounted, missed } = self;
+        let reasons: Vec<_> = missed.iter().map(|(reason, count)| format!("{reason} {count}")).collect();
+        format!(
+            "readings     answered {answered}   in flight {in_flight}   stored {stored}   missing {missing}   denied {denied}   \
+             doubled {doubled}   wrong {wrong}   foreign {foreign}   unaccounted {unaccounted}\nmissed       {}",
+            if reasons.is_empty() { "none".to_owned() } else { reasons.join("   ") }
+        )
+    }
+}
+
 /// A reading and what became of it.
 #[derive(Debug, Clone, Copy)]
 struct Kept {
@@ -168,11 +194,6 @@ impl Book {
         i64::from(self.plant.interval_s) * 1000
     }
 
-    fn slot_ms(&self, meter: u32, moment_ms: i64) -> i64 {
-        let (interval, offset) = (self.interval_ms(), i64::from(self.plant.offset_s(meter)) * 1000);
-        (moment_ms - offset).div_euclid(interval) * interval + offset
-    }
-
     /// Accepted readings without a row, lost and denied.
     fn unstored(&self, meter: u32, faults: &HashSet<(u32, i64)>) -> (u64, u64) {
         let (Some(readings), Some(rows)) = (self.readings.get(meter as usize), self.rows.get(meter as usize)) else {
@@ -182,13 +203,13 @@ impl Book {
         let (mut missing, mut denied) = (0, 0);
         for (place, kept) in readings.iter().enumerate().filter(|(_, kept)| !kept.is_held && !kept.is_in_flight) {
             let moment = kept.given.at.wall / 1000;
-            let slot = self.slot_ms(meter, moment);
+            let slot = self.plant.slot_ms(meter, moment);
             let after =
                 readings.iter().skip(place + 1).take_while(|later| later.given.at.wall / 1000 <= moment + repeated);
             if rows.contains(&slot) || after.into_iter().any(|later| later.is_held) {
                 continue;
             }
-            let earlier = self.slot_ms(meter, moment - repeated);
+            let earlier = self.plant.slot_ms(meter, moment - repeated);
             let is_denied = faults.contains(&(meter, slot)) || faults.contains(&(meter, earlier));
             (missing, denied) = (missing + u64::from(!is_denied), denied + u64::from(is_denied));
         }
@@ -211,7 +232,7 @@ mod tests {
     use crate::ledger::Values;
     use crate::steady::notes::columns;
 
-    const PLANT: Plant = Plant { rate: 1, interval_s: 10, per_line: 10, mbus: false, seed: 1 };
+    const PLANT: Plant = Plant { rate: 1, interval_s: 10, per_line: 10, mbus: false, city: None, seed: 1 };
 
     fn values(volume: i64) -> Values {
         Values { volume_millilitre: Some(volume), energy_joule: Some(volume * 3), ..Values::default() }

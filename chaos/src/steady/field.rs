@@ -5,7 +5,7 @@
 //!                                                 +--> notes: which reading, when
 //! ```
 //!
-//! One thread serves all lines: the meters must not take from the processors what is to be measured.
+//! The answers of sampled meters are also announced on standard output. One thread serves all lines of a part: the meters must not take from the processors what is to be measured.
 //!
 //! A moment is taken before its answer is handed to the system; an answer is noted after it was taken. When standard
 //! input closes, the last answer on each connection is noted as in flight.
@@ -13,19 +13,21 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap};
 use std::io::Write as _;
-use std::net::SocketAddr;
-use std::path::Path;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::rc::Rc;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::process::{Child, Command};
+use tokio::process::{Child, ChildStdout, Command};
+use tokio::sync::mpsc::UnboundedSender;
 use tokio::sync::oneshot;
 use tokio::task::{LocalSet, spawn_local};
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use super::notes::{Given, Note, Writer};
 use super::plant::Plant;
@@ -43,25 +45,29 @@ pub const READY: &str = "ready";
 /// Bytes taken from a connection at once.
 const READ_BYTES: usize = 512;
 
-/// Serves the plant until standard input closes; says where, line by line.
-pub fn serve(plant: &Plant, dir: &Path) -> Result<()> {
-    let config = plant.config(dir)?;
-    let notes = Rc::new(RefCell::new(Notes::new(Writer::create(dir)?)));
+/// Serves a part of the plant until standard input closes; says where, line by line.
+pub fn serve(plant: &Plant, part: u32, dir: &Path) -> Result<()> {
+    let config = plant.config(dir, part)?;
+    let open_files = getrlimit(Resource::Nofile);
+    setrlimit(Resource::Nofile, Rlimit { current: open_files.maximum, ..open_files }).context("open files")?;
+    let notes = Rc::new(RefCell::new(Notes::new(*plant, Writer::create(dir)?)));
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().context("a runtime")?;
     LocalSet::new().block_on(&runtime, async {
-        open(&config, &notes).await?;
+        open(plant, part, config, &notes).await?;
         input_closed().await;
         notes.borrow_mut().end()
     })
 }
 
-async fn open(config: &Config, notes: &Rc<RefCell<Notes>>) -> Result<()> {
-    let (mut first, mut told) = (0, String::new());
-    for line in &config.lines {
-        let listener = ReservedPort::take(0)?.listen()?;
+async fn open(plant: &Plant, part: u32, config: Config, notes: &Rc<RefCell<Notes>>) -> Result<()> {
+    // One address has too few ports for all parts.
+    let host = Ipv4Addr::new(127, 0, u8::try_from(part).context("so many parts")?, 1);
+    let mut told = String::new();
+    for (number, line) in plant.lines_of(part).zip(&config.lines) {
+        let listener = ReservedPort::take_at(host, 0)?.listen()?;
         told += &format!("tcp://{}\n", listener.local_addr().context("a listener's own address")?);
-        let line = Line::new(config, line, first)?;
-        first += u32::try_from(line.numbers.len()).context("so many meters on a line")?;
+        let line =
+            Line::new(&config, line, plant.meters_of(number).start, Duration::from_millis(plant.answer_ms(number)))?;
         spawn_local(accept(listener, Rc::new(line), Rc::clone(notes)));
     }
     let mut out = std::io::stdout().lock();
@@ -83,13 +89,14 @@ async fn input_closed() {
 struct Line {
     meters: RefCell<LineMeters>,
     numbers: HashMap<String, u32>,
+    delay: Duration,
 }
 
 impl Line {
-    fn new(config: &Config, line: &LineConfig, first: u32) -> Result<Self> {
+    fn new(config: &Config, line: &LineConfig, first: u32, delay: Duration) -> Result<Self> {
         let meters = line.named.iter().map(|meter| Meter::new(config, meter)).collect::<Result<_>>()?;
         let numbers = (first..).zip(&line.named).map(|(number, meter)| (meter.name.clone(), number)).collect();
-        Ok(Self { meters: RefCell::new(LineMeters::new(meters, false)), numbers })
+        Ok(Self { meters: RefCell::new(LineMeters::new(meters, false)), numbers, delay })
     }
 }
 
@@ -114,6 +121,9 @@ async fn connection(mut stream: TcpStream, peer: SocketAddr, line: Rc<Line>, not
             let asked = heard.frame.map(|frame| line.meters.borrow_mut().handle(&frame, heard.at));
             for asked in asked.into_iter().flatten() {
                 let (Some(meter), Some(reply)) = (asked.meter, asked.reply) else { continue };
+                if !line.delay.is_zero() {
+                    sleep(line.delay).await;
+                }
                 let at = Stamp::now();
                 if stream.write_all(&reply.bytes).await.is_ok() {
                     notes.borrow_mut().answered(number, line.numbers.get(&meter).copied(), at, &reply);
@@ -126,6 +136,7 @@ async fn connection(mut stream: TcpStream, peer: SocketAddr, line: Rc<Line>, not
 
 /// What was answered, and what each connection got last.
 struct Notes {
+    plant: Plant,
     writer: Option<Writer>,
     connections: u64,
     last: BTreeMap<u64, Given>,
@@ -133,8 +144,8 @@ struct Notes {
 }
 
 impl Notes {
-    const fn new(writer: Writer) -> Self {
-        Self { writer: Some(writer), connections: 0, last: BTreeMap::new(), failed: None }
+    const fn new(plant: Plant, writer: Writer) -> Self {
+        Self { plant, writer: Some(writer), connections: 0, last: BTreeMap::new(), failed: None }
     }
 
     fn opened(&mut self) -> u64 {
@@ -147,6 +158,10 @@ impl Notes {
         let given = Given::new(meter, at, values);
         self.last.insert(connection, given);
         self.write(Note::Given(given));
+        if self.plant.is_sampled(meter) {
+            // Nobody may be listening.
+            let _ = writeln!(std::io::stdout(), "{meter} {}", at.wall / 1000);
+        }
     }
 
     fn closed(&mut self, connection: u64) {
@@ -176,29 +191,48 @@ impl Notes {
 const START_LIMIT: Duration = Duration::from_secs(60);
 const STOP_LIMIT: Duration = Duration::from_secs(30);
 
+/// A sampled meter has answered: its number, and when, Unix ms.
+pub type Announcement = (u32, i64);
+
 /// The process.
 #[derive(Debug)]
 pub struct FieldProcess {
     /// Where its lines are, in the plant's order.
     pub endpoints: Vec<String>,
+    /// Has its notes.
+    pub dir: PathBuf,
     child: Child,
 }
 
 impl FieldProcess {
-    /// Starts it; its notes go into `dir`.
-    pub async fn start(plant: &Plant, dir: &Path) -> Result<Self> {
-        std::fs::create_dir_all(dir).with_context(|| format!("field directory {}", dir.display()))?;
-        let Plant { rate, interval_s, per_line, mbus, seed } = plant;
-        let numbers = [("--rate", u64::from(*rate)), ("--interval-s", (*interval_s).into())];
-        let numbers = numbers.into_iter().chain([("--per-line", (*per_line).into()), ("--seed", *seed)]);
+    /// Starts that of one part, with a directory in `root`.
+    pub async fn start(
+        plant: &Plant,
+        part: u32,
+        root: &Path,
+        announced: UnboundedSender<Announcement>,
+    ) -> Result<Self> {
+        let dir = root.join(format!("field-{part}"));
+        std::fs::create_dir_all(&dir).with_context(|| format!("field directory {}", dir.display()))?;
+        let Plant { rate, interval_s, per_line, mbus, city, seed } = *plant;
+        let numbers = [("--rate", rate), ("--interval-s", interval_s), ("--per-line", per_line), ("--part", part)];
+        let numbers = numbers.into_iter().chain(city.map(|meters| ("--city", meters)));
         let mut command = Command::new(std::env::current_exe().context("this program's own path")?);
-        command.arg("steady-field").arg("--dir").arg(dir).args(mbus.then_some("--mbus"));
-        command.args(numbers.flat_map(|(name, number)| [name.to_owned(), number.to_string()]));
+        command.arg("steady-field").arg("--dir").arg(&dir).args(mbus.then_some("--mbus")).arg(format!("--seed={seed}"));
+        command.args(numbers.map(|(name, number)| format!("{name}={number}")));
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true);
         let mut child = command.spawn().context("the field's process")?;
-        let said = BufReader::new(child.stdout.take().context("the field's output")?);
-        let endpoints = timeout(START_LIMIT, endpoints(said)).await.context("the field is not ready in time")??;
-        Ok(Self { endpoints, child })
+        let mut said = BufReader::new(child.stdout.take().context("the field's output")?).lines();
+        let endpoints =
+            timeout(START_LIMIT, endpoints(&mut said)).await.context("the field is not ready in time")??;
+        tokio::spawn(async move {
+            while let Ok(Some(line)) = said.next_line().await {
+                let numbers = line.split_once(' ').and_then(|(meter, at)| meter.parse().ok().zip(at.parse().ok()));
+                // The sampler may have ended.
+                let _ = numbers.map(|announcement| announced.send(announcement));
+            }
+        });
+        Ok(Self { endpoints, dir, child })
     }
 
     /// Its process id.
@@ -207,7 +241,7 @@ impl FieldProcess {
     }
 
     /// Has it answer nothing more and complete its notes.
-    pub async fn stop(mut self) -> Result<()> {
+    pub async fn stop(&mut self) -> Result<()> {
         drop(self.child.stdin.take());
         let ended = timeout(STOP_LIMIT, self.child.wait()).await.context("the field does not end")?;
         ensure!(ended.context("the field's end")?.success(), "the field failed: see what it said");
@@ -215,10 +249,10 @@ impl FieldProcess {
     }
 }
 
-async fn endpoints(said: BufReader<tokio::process::ChildStdout>) -> Result<Vec<String>> {
-    let (mut lines, mut endpoints) = (said.lines(), Vec::new());
+async fn endpoints(said: &mut Lines<BufReader<ChildStdout>>) -> Result<Vec<String>> {
+    let mut endpoints = Vec::new();
     loop {
-        let line = lines.next_line().await.context("the field's output")?.context("the field ended")?;
+        let line = said.next_line().await.context("the field's output")?.context("the field ended")?;
         if line == READY {
             return Ok(endpoints);
         }

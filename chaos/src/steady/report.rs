@@ -48,6 +48,12 @@ pub struct Latency {
 }
 
 impl Latency {
+    /// For people.
+    pub fn table(&self) -> String {
+        let Self { p50_ms, p95_ms, p99_ms, max_ms, .. } = self;
+        format!("latency ms   p50 {p50_ms:.0}   p95 {p95_ms:.0}   p99 {p99_ms:.0}   max {max_ms:.0}")
+    }
+
     /// Of these times, µs; `unseen` of them are only known to be as long.
     pub fn of(mut micros: Vec<i64>, unseen: usize, looks: Looks) -> Self {
         micros.sort_unstable();
@@ -124,7 +130,7 @@ impl Report {
             failures: Vec::new(),
             verdict: "kept",
         };
-        report.failures = report.broken().into_iter().chain(report.passed(&options.bounds)).collect();
+        report.failures = report.counts.faults().into_iter().chain(report.passed(&options.bounds)).collect();
         if !report.failures.is_empty() {
             report.verdict = "broken";
         }
@@ -134,15 +140,6 @@ impl Report {
     /// Whether nothing was broken and no bound was passed.
     pub fn is_kept(&self) -> bool {
         self.failures.is_empty()
-    }
-
-    fn broken(&self) -> Vec<String> {
-        let Counts { missing, doubled, wrong, stored, .. } = self.counts;
-        let found = [("missing", missing), ("doubled", doubled), ("wrong", wrong), ("stored", u64::from(stored == 0))];
-        let found = found.into_iter().filter(|(_, count)| *count > 0);
-        found
-            .map(|(what, count)| if what == "stored" { "nothing stored".to_owned() } else { format!("{what} {count}") })
-            .collect()
     }
 
     fn passed(&self, bounds: &Bounds) -> Vec<String> {
@@ -155,7 +152,7 @@ impl Report {
             ));
         }
         if let Some(bound) = bounds.rss_percent {
-            let grown = self.nodes().filter(|node| node.growth_percent > bound);
+            let grown = self.usage.nodes().filter(|node| node.growth_percent > bound);
             passed.extend(
                 grown.map(|node| format!("{} grew by {:.1} %, above {bound} %", node.name, node.growth_percent)),
             );
@@ -168,26 +165,21 @@ impl Report {
         passed
     }
 
-    fn nodes(&self) -> impl Iterator<Item = &Taken> {
-        self.usage.processes.iter().filter(|process| process.name.starts_with('n'))
-    }
-
     /// For people.
     pub fn table(&self) -> String {
         let Rates { due, answered, committed } = self.rates;
-        let Latency { samples, unseen, p50_ms, p95_ms, p99_ms, max_ms, looks } = self.latency;
+        let Latency { samples, unseen, looks, .. } = self.latency;
         let mut lines = vec![
             format!("{} {} meters every {} s, {} s", self.meters, self.dialect, self.interval_s, self.seconds),
             format!("readings/s   due {due:.0}   answered {answered:.0}   committed {committed:.0}"),
-            format!("latency ms   p50 {p50_ms:.0}   p95 {p95_ms:.0}   p99 {p99_ms:.0}   max {max_ms:.0}"),
+            self.latency.table(),
             format!(
                 "             {samples} samples, {unseen} unseen; {} looks of {:.2} ms, at most {} ms apart",
                 looks.count,
                 looks.took_s * 1000.0 / looks.count.max(1) as f64,
                 looks.longest_gap_ms
             ),
-            self.counted(),
-            self.missed(),
+            self.counts.table(),
             format!("leader       {} at the beginning, {} at the end", self.leaders[0], self.leaders[1]),
             format!(
                 "{:<12} {:>9} {:>11} {:>11} {:>10} {:>9}",
@@ -198,20 +190,6 @@ impl Report {
         lines.extend(self.machine());
         lines.extend(self.failures.iter().cloned());
         lines.join("\n") + "\n" + self.verdict + "\n"
-    }
-
-    fn counted(&self) -> String {
-        let Counts { answered, in_flight, stored, missing, denied, doubled, wrong, foreign, unaccounted, .. } =
-            self.counts;
-        format!(
-            "readings     answered {answered}   in flight {in_flight}   stored {stored}   missing {missing}   denied {denied}   \
-             doubled {doubled}   wrong {wrong}   foreign {foreign}   unaccounted {unaccounted}"
-        )
-    }
-
-    fn missed(&self) -> String {
-        let reasons: Vec<_> = self.counts.missed.iter().map(|(reason, count)| format!("{reason} {count}")).collect();
-        format!("missed       {}", if reasons.is_empty() { "none".to_owned() } else { reasons.join("   ") })
     }
 
     fn process(&self, process: &Taken) -> String {
@@ -249,7 +227,7 @@ mod tests {
     use crate::steady::plant::Plant;
 
     fn report(bounds: Bounds, counts: Counts) -> Report {
-        let plant = Plant { rate: 100, interval_s: 10, per_line: 100, mbus: false, seed: 1 };
+        let plant = Plant { rate: 100, interval_s: 10, per_line: 100, mbus: false, city: None, seed: 1 };
         let options = Options { hearth: "hearth".into(), plant, seconds: 60, warm_up: 1, pool_mib: 128, bounds };
         let node = |name: &str, growth_percent| Taken {
             name: name.to_owned(),

@@ -1,33 +1,35 @@
 //! Looks at a sample of the meters for when its reading can first be seen in the database.
 //!
 //! ```text
-//!   slot begins                 row committed
+//!   the meter answers           row committed
 //!   |------- looks ----x----x----x----|----x seen: first sight
-//!                           every LOOK_EVERY, or AGE_PART of the slot's age where that is longer
+//!                           every LOOK_EVERY, or AGE_PART of the answer's age where that is longer
 //! ```
 //!
 //! What is told is the moment the answer to the look was here: later than the commit by the time from look to look and the
-//! look itself, never earlier. Old slots are looked at less often, so that a database that lags is not asked ever more.
+//! look itself, never earlier. Old answers are looked at less often, so that a database that lags is not asked ever more.
 //!
-//! A slot is looked at for [`GIVE_UP`] at most; readings not seen until then are told as unseen.
+//! An answer is looked for during [`GIVE_UP`] at most; readings not seen until then are told as unseen.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 use serde::Serialize;
-use tokio::sync::watch;
+use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::time::{Instant, MissedTickBehavior, interval};
 
+use super::field::Announcement;
 use super::plant::Plant;
 use super::tables::Database;
 use crate::clock::Stamp;
 
-/// From look to look at fresh slots.
+/// From look to look for fresh answers.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// A slot is looked at again after this part of its age: no coarser than what it would tell.
+/// An answer is looked for again after this part of its age: no coarser than what it would tell.
 const AGE_PART: u32 = 20;
-/// A slot is not looked at any more.
+/// An answer is not looked for any more.
 pub const GIVE_UP: Duration = Duration::from_secs(60);
 
 /// A row was seen.
@@ -61,86 +63,65 @@ pub struct Seen {
     pub looks: Looks,
 }
 
-/// Those of one slot that were not seen yet.
-struct Group {
+/// An answer whose row was not seen yet.
+struct Awaited {
+    meter: u32,
     began: Instant,
     next: Instant,
-    /// Meters by hearth's numbers.
-    left: Vec<u64>,
 }
 
-/// Looks until the last slot that begins before `until` (Unix ms) is seen or given up; `None` there: not known yet.
-pub async fn run(plant: Plant, ids: Vec<u64>, url: String, until: watch::Receiver<Option<i64>>) -> Result<Seen> {
+/// Looks until the field has ended, and each answer that it announced is seen or given up. `ids`: hearth's numbers of the meters.
+pub async fn run(
+    plant: Plant,
+    ids: Arc<[u64]>,
+    url: String,
+    mut announced: UnboundedReceiver<Announcement>,
+) -> Result<Seen> {
     let mut database = Database::connect(&url).await?;
-    let second = |wanted| {
-        let due = (0_u32..).zip(&ids).filter(move |(meter, _)| plant.offset_s(*meter) == wanted);
-        due.filter(move |(meter, _)| plant.is_sampled(*meter)).map(|(_, id)| *id).collect::<Vec<_>>()
-    };
-    let seconds: Vec<_> = (0..plant.interval_s).map(second).collect();
-    let numbers: HashMap<u64, u32> = ids.iter().copied().zip(0..).collect();
-    let mut sampler = Sampler { seconds, numbers, groups: BTreeMap::new(), last: wall_s(), seen: Seen::default() };
+    // By slot, and by hearth's number.
+    let (mut awaited, mut seen) = (BTreeMap::<i64, BTreeMap<u64, Awaited>>::new(), Seen::default());
     let mut tick = interval(LOOK_EVERY);
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut ended = Instant::now();
-    loop {
-        tick.tick().await;
-        let until = *until.borrow();
-        sampler.begin(until.map_or(i64::MAX, |until| until / 1000));
-        if until.is_some() && sampler.groups.is_empty() {
-            return Ok(sampler.seen);
+    while !(announced.is_closed() && announced.is_empty() && awaited.is_empty()) {
+        let now = tick.tick().await;
+        while let Ok((meter, at)) = announced.try_recv() {
+            let id = *ids.get(meter as usize).context("the field announces a meter that the plant has not")?;
+            awaited.entry(plant.slot_ms(meter, at)).or_default().insert(id, Awaited { meter, began: now, next: now });
         }
-        sampler.look(&mut database).await?;
+        for (slot, answers) in &mut awaited {
+            look(&mut database, *slot, answers, now, &mut seen).await?;
+        }
+        awaited.retain(|_, answers| !answers.is_empty());
         let gap = std::mem::replace(&mut ended, Instant::now()).elapsed();
-        let longest = &mut sampler.seen.looks.longest_gap_ms;
-        *longest = (*longest).max(u64::try_from(gap.as_millis()).unwrap_or(u64::MAX));
+        seen.looks.longest_gap_ms = seen.looks.longest_gap_ms.max(u64::try_from(gap.as_millis()).unwrap_or(u64::MAX));
     }
+    Ok(seen)
 }
 
-fn wall_s() -> i64 {
-    Stamp::now().wall.div_euclid(crate::clock::MICROS_PER_SECOND)
-}
-
-struct Sampler {
-    /// The sampled meters due in each second of the interval.
-    seconds: Vec<Vec<u64>>,
-    numbers: HashMap<u64, u32>,
-    /// By the second their slot began in.
-    groups: BTreeMap<i64, Group>,
-    last: i64,
-    seen: Seen,
-}
-
-impl Sampler {
-    /// Adds the slots that began since the last look, before `until` (Unix s).
-    fn begin(&mut self, until: i64) {
-        let now = wall_s();
-        for second in self.last + 1..=now.min(until - 1) {
-            let place = usize::try_from(second.rem_euclid(self.seconds.len() as i64)).unwrap_or(0);
-            let left = self.seconds.get(place).cloned().unwrap_or_default();
-            if !left.is_empty() {
-                self.groups.insert(second, Group { began: Instant::now(), next: Instant::now(), left });
-            }
-        }
-        self.last = self.last.max(now);
+async fn look(
+    database: &mut Database,
+    slot: i64,
+    answers: &mut BTreeMap<u64, Awaited>,
+    now: Instant,
+    seen: &mut Seen,
+) -> Result<()> {
+    answers.retain(|_, answer| now - answer.began < GIVE_UP);
+    let mut due = Vec::new();
+    for (id, answer) in answers.iter_mut().filter(|(_, answer)| answer.next <= now) {
+        answer.next = now + (now - answer.began) / AGE_PART;
+        due.push(*id);
     }
-
-    async fn look(&mut self, database: &mut Database) -> Result<()> {
-        for (second, group) in &mut self.groups {
-            if Instant::now() < group.next {
-                continue;
-            }
-            let asked = Instant::now();
-            let found = database.glimpse(second * 1000, &group.left).await?;
-            let (seen, numbers) = (Stamp::now().mono, &self.numbers);
-            self.seen.looks.count += 1;
-            self.seen.looks.took_s += asked.elapsed().as_secs_f64();
-            group.next = asked + LOOK_EVERY.max(group.began.elapsed() / AGE_PART);
-            group.left.retain(|id| !found.iter().any(|(there, _)| there == id));
-            let sight =
-                |(id, volume): (u64, Option<i64>)| Some(Sight { meter: *numbers.get(&id)?, volume: volume?, seen });
-            self.seen.sights.extend(found.into_iter().filter_map(sight));
-        }
-        self.groups.retain(|_, group| !group.left.is_empty() && group.began.elapsed() < GIVE_UP);
-        Ok(())
+    if due.is_empty() {
+        return Ok(());
     }
+    let asked = Instant::now();
+    let found = database.glimpse(slot, &due).await?;
+    let at = Stamp::now().mono;
+    seen.looks.count += 1;
+    seen.looks.took_s += asked.elapsed().as_secs_f64();
+    let sight =
+        |(id, volume): (u64, Option<i64>)| Some(Sight { meter: answers.remove(&id)?.meter, volume: volume?, seen: at });
+    seen.sights.extend(found.into_iter().filter_map(sight));
+    Ok(())
 }

@@ -72,14 +72,21 @@ impl Database {
     pub async fn meters(&mut self, count: usize, limit: Duration) -> Result<HashMap<String, u64>> {
         let began = Instant::now();
         loop {
-            let names: Vec<(String, u64)> = within(self.conn.query("SELECT name, meter_id FROM meter")).await?;
-            if names.len() >= count {
-                return Ok(names.into_iter().collect());
+            let found: usize = within(self.conn.query_first("SELECT COUNT(*) FROM meter")).await?.unwrap_or(0);
+            if found >= count {
+                return Ok(within(self.conn.query("SELECT name, meter_id FROM meter")).await?.into_iter().collect());
             }
-            let found = names.len();
             ensure!(began.elapsed() < limit, "{found} of {count} meters are in the database after {limit:?}");
-            sleep(LOOK_EVERY).await;
+            sleep(LOOK_EVERY + began.elapsed() / 20).await;
         }
+    }
+
+    /// What the table `reading` takes with its indexes, bytes.
+    pub async fn bytes(&mut self) -> Result<u64> {
+        within(self.conn.query_drop("ANALYZE TABLE reading")).await?;
+        let size = "SELECT data_length + index_length FROM information_schema.tables \
+                    WHERE table_schema = DATABASE() AND table_name = 'reading'";
+        Ok(within(self.conn.query_first(size)).await?.unwrap_or(0))
     }
 
     /// Which of these meters have a row for this slot, with its volume.

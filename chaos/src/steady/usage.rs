@@ -51,6 +51,10 @@ pub struct Usage {
 }
 
 impl Usage {
+    pub fn nodes(&self) -> impl Iterator<Item = &Taken> {
+        self.processes.iter().filter(|process| process.name.starts_with('n'))
+    }
+
     /// Seconds of a processor that others used.
     pub fn others_s(&self) -> f64 {
         (self.busy_s - self.processes.iter().map(|process| process.cpu_s).sum::<f64>()).max(0.0)

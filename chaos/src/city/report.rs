@@ -1,0 +1,99 @@
+//! What a city's run has measured. It is *kept* if every slot was read, once and in time; the aims of speed and memory are only told.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use super::console::Times;
+use crate::steady::check::Counts;
+use crate::steady::report::Latency;
+
+const P99_MS_MAX: f64 = 2_000.0;
+const MB: u64 = 1_000_000;
+
+#[derive(Debug, Serialize)]
+pub struct Report {
+    pub(super) meters: u32,
+    pub(super) lines: u32,
+    pub(super) counts: Counts,
+    pub(super) latency: Latency,
+    /// Of all nodes for one reading, here and under the dense load.
+    pub(super) cpu_us: f64,
+    pub(super) dense_us: Option<f64>,
+    pub(super) row_bytes: u64,
+    /// Bytes of memory, by node.
+    pub(super) peaks: BTreeMap<String, u64>,
+    pub(super) failover: Failover,
+    pub(super) pages: Times,
+    pub(super) silence: Option<Silence>,
+}
+
+/// Seconds from the kill until others hold all lines, from the restart until the node knows all meters, and from the kill until the
+/// cluster has caught up.
+#[derive(Debug, Serialize)]
+pub(super) struct Failover {
+    pub(super) taken_over_s: f64,
+    pub(super) restart_s: f64,
+    pub(super) calm_s: f64,
+}
+
+#[derive(Debug, Serialize)]
+pub(super) struct Silence {
+    /// For a policy that changes the schedule of every meter.
+    pub(super) policy_s: f64,
+    pub(super) pages: Times,
+    pub(super) peak: u64,
+}
+
+impl Report {
+    fn failures(&self) -> Vec<String> {
+        let is_late = self.latency.p99_ms > P99_MS_MAX || self.latency.samples == 0;
+        let late = is_late.then(|| format!("p99 of {} samples is above {P99_MS_MAX} ms", self.latency.samples));
+        self.counts.faults_and_misses().into_iter().chain(late).collect()
+    }
+
+    pub fn is_kept(&self) -> bool {
+        self.failures().is_empty()
+    }
+
+    /// Each with whether it was reached; `None`: it was not measured.
+    fn aims(&self) -> [(String, Option<bool>); 5] {
+        let most_mb = if self.meters <= 200_000 { 250 } else { 900 };
+        let is_quick = |pages: &Times, page| pages.longest(page).is_some_and(|ms| ms <= 1_000);
+        let is_silence_quick =
+            |silence: &Silence| is_quick(&silence.pages, "status") && is_quick(&silence.pages, "lines");
+        [
+            (format!("at most {most_mb} MB a node"), Some(self.peaks.values().all(|peak| *peak <= most_mb * MB))),
+            ("at most twice the CPU of the dense load".into(), self.dense_us.map(|dense| self.cpu_us <= 2.0 * dense)),
+            ("restart within 10 s".into(), Some(self.failover.restart_s <= 10.0)),
+            ("the plant's ledger within 1 s".into(), Some(is_quick(&self.pages, "ledger of the plant"))),
+            ("status and lines within 1 s, all silent".into(), self.silence.as_ref().map(is_silence_quick)),
+        ]
+    }
+
+    /// For people.
+    pub fn table(&self) -> String {
+        let Failover { taken_over_s, restart_s, calm_s } = self.failover;
+        let peaks: Vec<_> = self.peaks.iter().map(|(node, bytes)| format!("{node} {}", bytes / MB)).collect();
+        let dense = self.dense_us.map(|us| format!(", dense {us:.0}")).unwrap_or_default();
+        let mut lines = vec![
+            format!("{} meters on {} lines", self.meters, self.lines),
+            self.counts.table(),
+            format!("{}   of {} samples", self.latency.table(), self.latency.samples),
+            format!("CPU us       {:.0} a reading{dense}", self.cpu_us),
+            format!("peak MB      {}", peaks.join("   ")),
+            format!("database     {} bytes a reading", self.row_bytes),
+            format!("failover s   lines held {taken_over_s:.1}   restart {restart_s:.1}   caught up {calm_s:.0}"),
+        ];
+        lines.extend(self.pages.table());
+        if let Some(Silence { policy_s, pages, peak }) = &self.silence {
+            lines.push(format!("all silent   a policy for all took {policy_s:.1} s; peak {} MB", peak / MB));
+            lines.extend(pages.table());
+        }
+        let verdict =
+            |is_reached: Option<bool>| is_reached.map_or("not measured", |it| if it { "reached" } else { "MISSED" });
+        lines.extend(self.aims().map(|(aim, is_reached)| format!("{:<12} {aim}", verdict(is_reached))));
+        lines.extend(self.failures());
+        lines.join("\n") + if self.is_kept() { "\nkept\n" } else { "\nbroken\n" }
+    }
+}
