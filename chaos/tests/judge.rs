@@ -285,6 +285,16 @@ fn an_answer_asked_for_again_just_before_the_field_ended_is_in_flight() {
 }
 
 #[test]
+fn an_answer_is_in_flight_if_the_field_ended_before_it_answered_the_retry() {
+    let missing = |next: &str, when: f64| {
+        let mut run = Run::new();
+        run.speech(51.0, &tcp(2, 7), "a", Some(values(5))).speech(when, &tcp(2, 7), next, None);
+        run.close(when + 0.1, &tcp(2, 7)).judge(when + 0.2).missing
+    };
+    assert_eq!([missing("a", 51.6), missing("b", 51.6), missing("a", 61.0)], [0, 1, 1]);
+}
+
+#[test]
 fn an_accepted_answer_is_not_excused_by_the_same_telegram_in_flight_later() {
     let mut run = Run::new();
     run.speech(4.0, &tcp(2, 7), "a", Some(values(5))).speech(5.0, &tcp(2, 7), "b", None);

@@ -4,7 +4,7 @@
 //!
 //! ```text
 //!   inotify: somebody opened or closed a terminal ----+
-//!   the last look is older than LOOK_AGAIN -----------+--> look through /proc/*/fd --> open, close in the ledger
+//!   a look in the background found other holders -----+--> look through /proc/*/fd --> open, close in the ledger
 //!   a byte came: refresh, then ask each holder's state --> the running holders are the speakers
 //! ```
 //!
@@ -25,7 +25,8 @@ use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
 use rustix::termios::{OptionalActions, QueueSelector, ioctl_tiocnxcl, tcflush, tcgetattr, tcsetattr};
 use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
-use tokio::time::{interval, timeout};
+use tokio::task::spawn_blocking;
+use tokio::time::{interval, sleep, timeout};
 
 use super::line::{Input, Line, Shared};
 use super::responder::{Output, SEND_LIMIT};
@@ -116,7 +117,7 @@ impl Output for TerminalOutput {
     }
 }
 
-/// A look through /proc is repeated after this long even if inotify was quiet (descriptors can be inherited).
+/// Descriptors can be inherited, which inotify does not tell. A look through /proc can take a second, so no line waits for these.
 const LOOK_AGAIN: Duration = Duration::from_secs(1);
 /// How often the marks of exclusive use that dead masters left are cleared.
 const CLEAR_EVERY: Duration = Duration::from_millis(200);
@@ -134,7 +135,7 @@ pub struct Holders {
 #[derive(Debug)]
 struct State {
     terminals: Vec<Watched>,
-    looked: Stamp,
+    is_outdated: bool,
 }
 
 #[derive(Debug)]
@@ -152,7 +153,7 @@ impl Holders {
     pub fn new(shared: Shared) -> Result<Self> {
         let flags = inotify::CreateFlags::CLOEXEC | inotify::CreateFlags::NONBLOCK;
         let inotify = waited_on(inotify::init(flags).context("inotify")?).context("inotify")?;
-        Ok(Self { inotify, shared, state: Mutex::new(State { terminals: Vec::new(), looked: Stamp::default() }) })
+        Ok(Self { inotify, shared, state: Mutex::new(State { terminals: Vec::new(), is_outdated: false }) })
     }
 
     /// Watches one more terminal from now on; the number names it.
@@ -168,6 +169,24 @@ impl Holders {
 
     /// Follows who opens and closes terminals until the field stops.
     pub async fn run(&self) {
+        tokio::select! {
+            () = self.follow_events() => {}
+            () = self.look_in_background() => {}
+        }
+    }
+
+    async fn look_in_background(&self) {
+        loop {
+            sleep(LOOK_AGAIN).await;
+            let paths = self.state().paths();
+            let Ok(found) = spawn_blocking(move || look(&paths)).await else { return };
+            let mut state = self.state();
+            let differs = state.terminals.iter().zip(found).any(|(terminal, pids)| !terminal.held.keys().eq(&pids));
+            state.is_outdated |= differs;
+        }
+    }
+
+    async fn follow_events(&self) {
         let mut tick = interval(CLEAR_EVERY);
         loop {
             tokio::select! {
@@ -210,12 +229,10 @@ impl Holders {
 
     fn refresh(&self, state: &mut State) {
         let (changed, closed) = self.changes();
-        if !changed && state.looked.elapsed() < LOOK_AGAIN {
+        if !std::mem::take(&mut state.is_outdated) && !changed {
             return;
         }
-        state.looked = Stamp::now();
-        let paths: Vec<_> = state.terminals.iter().map(|terminal| terminal.path.clone()).collect();
-        let found = look(&paths);
+        let found = look(&state.paths());
         for (terminal, pids) in state.terminals.iter_mut().zip(found) {
             terminal.update(&pids, closed.contains(&terminal.watch), &self.shared);
         }
@@ -233,6 +250,12 @@ impl Holders {
             }
         }
         (changed, closed)
+    }
+}
+
+impl State {
+    fn paths(&self) -> Vec<PathBuf> {
+        self.terminals.iter().map(|terminal| terminal.path.clone()).collect()
     }
 }
 
@@ -269,7 +292,7 @@ fn one(pid: i32, connection: u64) -> Speaker {
 /// For each path the processes, except this one, that have it open.
 fn look(paths: &[PathBuf]) -> Vec<BTreeSet<i32>> {
     let mut found = vec![BTreeSet::new(); paths.len()];
-    for pid in processes().filter(|pid| *pid != own_pid()) {
+    for pid in processes().filter(|pid| !paths.is_empty() && *pid != own_pid()) {
         for target in open_files(pid).unwrap_or_default() {
             let place = paths.iter().position(|path| *path == target);
             if let Some(pids) = place.and_then(|place| found.get_mut(place)) {

@@ -5,13 +5,13 @@
 //! on that line afterwards, or was still there when the field ended, at least [`SETTLED`] after the answer. Otherwise
 //! the speaker went, or was cut off, with this answer the last thing it got: *in flight*, and both outcomes are fine.
 //! A telegram sent again because the master asked for it again is the same reading. It is accepted if any of its sendings
-//! was; but a speaker that at once asks for it again has not accepted what it got before. A reading that came *late*,
+//! was; but a speaker that at once asks for it again has not accepted what it got before, even if no answer follows. A reading that came *late*,
 //! after the line's answer time, is nobody's debt. One whose every sending was damaged (a wrong checksum, garbled, cut short, another meter's bytes in it) or disturbed (a heartbeat inside),
 //! or reached nobody, is *spoiled*: a row that holds a damaged one is wrong, one that holds a disturbed one is not.
 //! Telegrams that announce more are no readings: the last one carries the values of all. Only a row that is flagged
 //! incomplete may hold the values of such a *part*.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::time::Duration;
 
 use super::facts::Facts;
@@ -112,10 +112,15 @@ impl Given {
     }
 }
 
+fn is_retry(request: &Request, before: &Request) -> bool {
+    (&request.hex, &request.meter) == (&before.hex, &before.meter)
+        && request.first.mono - before.first.mono < micros(SETTLED)
+}
+
 /// Who asked when.
 struct Talk<'a> {
     requests: HashMap<u64, &'a Request>,
-    /// The last request through each connection.
+    /// The last request through each connection, other than retries that got no answer.
     last: HashMap<u64, Stamp>,
     /// For each request the one before it through the same connection.
     before: HashMap<u64, u64>,
@@ -124,16 +129,21 @@ struct Talk<'a> {
 impl<'a> Talk<'a> {
     fn of(events: &'a [Event]) -> Self {
         let mut talk = Self { requests: HashMap::new(), last: HashMap::new(), before: HashMap::new() };
+        let answered: HashSet<u64> = events
+            .iter()
+            .filter_map(|event| if let Event::Answer(answer) = event { Some(answer.request) } else { None })
+            .collect();
         let mut newest = HashMap::new();
         for event in events {
             if let Event::Request(request) = event {
                 talk.requests.insert(request.id, request);
                 for connection in request.speaker.connections() {
-                    if let Some(before) = newest.insert(connection, request.id) {
-                        talk.before.insert(request.id, before);
+                    let before = newest.insert(connection, request);
+                    talk.before.extend(before.map(|before| (request.id, before.id)));
+                    if answered.contains(&request.id) || !before.is_some_and(|before| is_retry(request, before)) {
+                        let last = talk.last.entry(connection).or_insert(request.first);
+                        *last = (*last).max(request.first);
                     }
-                    let last = talk.last.entry(connection).or_insert(request.first);
-                    *last = (*last).max(request.first);
                 }
             }
         }
