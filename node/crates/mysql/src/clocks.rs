@@ -6,6 +6,7 @@ use mysql_async::Value;
 use raft_store::state::UnixMillis;
 
 use super::connection::{DatabaseError, Session, cell, millis};
+use super::flagged;
 
 /// Clocks that differ by no more than this agree.
 pub const CLOCK_TOLERANCE_MS: u64 = 10 * 60_000;
@@ -78,6 +79,7 @@ pub async fn repair_progress(session: &mut Session, clocks: Clocks) -> Result<()
     for row in session.query(ahead, vec![future]).await? {
         let duty: String = cell(&row, 0).unwrap_or_default();
         let day = match duty.as_str() {
+            flagged::PROGRESS_KEY => "SELECT DATE(?) + INTERVAL 1 DAY",
             "rolled" => "SELECT MAX(day) FROM reading_day WHERE day < DATE(?)",
             "tallied" => "SELECT MAX(day) FROM slot_tally WHERE day < DATE(?)",
             _ => "SELECT DATE(MIN(slot)) FROM reading WHERE slot < DATE(?)",

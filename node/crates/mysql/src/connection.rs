@@ -24,7 +24,7 @@ mod values;
 use std::sync::Arc;
 
 use base::config;
-pub use error::{DatabaseError, Fault, NO_SUCH_TABLE, OTHER_CLUSTER};
+pub use error::{DatabaseError, Fault, NO_SUCH_TABLE, OTHER_CLUSTER, if_table_exists};
 pub use insert_method::{InsertMethod, ServerKind};
 pub use owner::{Owner, claim, end_other_connections, fence_former_members, owner, refuse_foreign_tables, table_names};
 pub use session::{LoadResult, Session, SessionPurpose};

@@ -11,6 +11,7 @@
 //! once, only the one goes on that knows this entry. Writing the same again changes nothing.
 
 mod counted_days;
+mod plant_totals;
 mod query;
 mod summary;
 mod sweep;
@@ -23,6 +24,7 @@ pub use sweep::SweepLimits;
 
 use super::clocks::{CLOCK_TOLERANCE_MS, Clocks};
 use super::connection::{self, DatabaseError, Insert, OnDuplicate, Session, SessionPurpose, cell, millis};
+use super::rollup::slot_total;
 
 #[derive(Debug, thiserror::Error)]
 pub enum LedgerError {
@@ -149,6 +151,7 @@ impl Ledger {
             return Ok(false);
         }
         let now = vec![self.session.moment(clocks.cluster)?; 2];
+        slot_total::forget_after(&mut self.session, clocks.cluster).await?;
         // The horizon last: until it has moved, an interrupted repair is made again.
         let slots = "UPDATE schedule SET made_from = LEAST(made_from, ?), made_to = LEAST(made_to, ?)";
         self.session.execute_with(slots, now.clone()).await?;

@@ -12,6 +12,7 @@
 //!   archive      closed days of readings move to Parquet files, and are read there
 //!   ledger       which slots were due, and what became of each
 //!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
+//!   flagged      the keys of readings in doubt, by which they are found
 //!   rollup       days and months of each meter; the slots of past days, counted
 //!   schema       migrations, partitions made ahead and dropped, giving the database to another cluster
 //!   selection    which meters a question is about
@@ -27,6 +28,7 @@ mod bills;
 mod clocks;
 mod connection;
 mod examine;
+mod flagged;
 mod ledger;
 mod read;
 pub mod recovery;
@@ -55,6 +57,7 @@ pub use connection::{
     check, connect, create_database, fence_former_members, owner,
 };
 pub use examine::{Growth, ServerFacts, examine, growth};
+pub use flagged::forget_old_flags;
 pub use ledger::{
     DutyRow, GROUPS, GeneratedSlots, Group, Ledger, LedgerError, LedgerQuery, LedgerSlot, LedgerState, ScheduleRow,
     SlotCounts, SlotFilter, SlotRow, SweepLimits, UnreadRow,

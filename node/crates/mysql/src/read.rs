@@ -29,6 +29,7 @@ use protocol::meter::{Quality, Quantity};
 
 use super::archive::{ArchiveQuery, archived, archived_days, merged, meter_time, quantities};
 use super::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, millis, moment};
+use super::flagged;
 use super::selection::{self, MeterCondition};
 use super::write::QUANTITIES;
 
@@ -172,17 +173,41 @@ fn archived_row(reading: &Reading) -> ReadingRow {
     }
 }
 
-async fn select(
+/// Without named meters, doubts of the last days are found by `flagged_slot`. All other rows are looked at one by one.
+async fn select(session: &mut Session, query: &ReadingQuery, what: [&str; 4]) -> Result<Vec<Row>, DatabaseError> {
+    let is_about_doubts = query.meters.is_none() && query.marks.is_some_and(|marks| marks.0 & Quality::HARMLESS.0 == 0);
+    let first = if is_about_doubts { flagged::complete_from(session).await? } else { None };
+    let Some(first) = first else { return select_by(session, query, "t", what).await };
+    let recent = ReadingQuery { from: query.from.max(Some(first)), ..query.clone() };
+    let mut rows = select_by(session, &recent, "f", what).await?;
+    if rows.len() < query.limit as usize && query.from < recent.from {
+        let older = ReadingQuery { to: Some(query.to.map_or(first, |to| to.min(first))), ..query.clone() };
+        rows.extend(select_by(session, &older, "t", what).await?);
+    }
+    Ok(rows)
+}
+
+/// Goes by the key of the table `t` itself, or of `flagged_slot f`.
+async fn select_by(
     session: &mut Session,
     query: &ReadingQuery,
+    key: &str,
     [table, at, columns, condition]: [&str; 4],
 ) -> Result<Vec<Row>, DatabaseError> {
+    let tables = match key {
+        "f" => format!(
+            "flagged_slot f STRAIGHT_JOIN {table} t FORCE INDEX (PRIMARY) \
+             ON f.is_missed = {} AND t.meter_id = f.meter_id AND t.slot = f.slot AND t.kind = f.kind",
+            u8::from(table == "missed")
+        ),
+        _ => format!("{table} t"),
+    };
     let (conditions, values) = conditions(query).map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
     // Names are joined to the few rows that are left.
     let sql = format!(
         "SELECT t.meter_id, COALESCE(m.name, '') AS name, {} AS slot_ms, t.kind, {} AS at_ms, t.node_id, {columns} \
-         FROM (SELECT t.* FROM {table} t WHERE {conditions}{condition} \
-         ORDER BY t.slot DESC, t.meter_id DESC, t.kind DESC LIMIT {}) t \
+         FROM (SELECT t.* FROM {tables} WHERE {conditions}{condition} \
+         ORDER BY {key}.slot DESC, {key}.meter_id DESC, {key}.kind DESC LIMIT {}) t \
          LEFT JOIN meter m ON m.meter_id = t.meter_id",
         millis("t.slot"),
         millis(at),

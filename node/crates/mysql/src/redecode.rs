@@ -142,6 +142,8 @@ impl TelegramStore {
             row.extend([after.meter.into(), session.moment(after.slot)?, after.kind.into(), session.moment(after.at)?]);
             rows.push(row);
         }
+        let records: Vec<_> = corrections.iter().map(|correction| &correction.after).collect();
+        crate::flagged::note(session, &records).await?;
         let quantities = QUANTITIES.map(|column| format!("{column} = ?")).join(", ");
         // `read_at` differs where a polled reading has replaced a backfilled one meanwhile.
         let sql = format!(

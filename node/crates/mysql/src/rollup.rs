@@ -16,6 +16,7 @@ mod month;
 mod plant_zone;
 mod requests;
 pub mod slot_tally;
+pub mod slot_total;
 
 use std::collections::BTreeMap;
 
@@ -43,7 +44,8 @@ pub async fn roll_up(session: &mut Session, zone: &PlantZone, now: UnixMillis) -
     let limit = session.settings.rollup_meters;
     let ended = days < limit && request_ended_day(session, zone, now).await?;
     let closed = tallied < limit && slot_tally::request_closed_day(session, zone, now).await?;
-    Ok(days > 0 || months > 0 || tallied > 0 || ended || closed)
+    let totalled = slot_total::total(session, zone).await?;
+    Ok(days > 0 || months > 0 || tallied > 0 || ended || closed || totalled)
 }
 
 async fn roll_up_days(session: &mut Session, zone: &PlantZone, now: UnixMillis) -> Result<usize, DatabaseError> {

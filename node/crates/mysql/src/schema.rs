@@ -35,6 +35,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (6, "billing", include_str!("../../../../migrations/0006_billing.sql")),
     (7, "heat", include_str!("../../../../migrations/0007_heat.sql")),
     (8, "archive", include_str!("../../../../migrations/0008_archive.sql")),
+    (9, "totals", include_str!("../../../../migrations/0009_totals.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -44,6 +45,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::LOWEST,
     FeatureLevel::LOWEST,
     // A leader below this level would write rows without moving the checkpoint.
+    FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,

@@ -46,7 +46,8 @@ pub use {
 };
 
 use super::connection::{self, DatabaseError, Session, SessionPurpose, moment};
-use super::rollup::{PlantZone, RollupSpan, days_over, request, slot_tally};
+use super::flagged;
+use super::rollup::{PlantZone, RollupSpan, days_over, request, slot_tally, slot_total};
 
 /// What became of a batch.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -135,6 +136,7 @@ impl RecordWriter {
         debug_assert!(records.is_sorted_by_key(|record| (key(record), record.at)), "records have to be in key order");
         // Before the rows, so that no summary uses counts of slots that are about to change.
         self.request_tallies(records).await?;
+        flagged::note(&mut self.session, records).await?;
         let rejections = self.write_by_all_connections(records, is_new).await?;
         for rejection in &rejections {
             if let Some(record) = records.get(rejection.index) {
@@ -146,6 +148,8 @@ impl RecordWriter {
         let days = past_days(&self.zone, readings);
         request(&mut self.session, RollupSpan::Day, days, cluster_now()).await?;
         self.request_tallies(records).await?;
+        let slots = records.iter().map(|record| (record.meter, record.slot));
+        slot_total::outdate(&mut self.session, slots, cluster_now()).await?;
         let rejected: Vec<_> = rejections.into_iter().map(|rejection| rejection.index).collect();
         Ok(WriteResult { rows: records.len().saturating_sub(rejected.len()) as u64, rejected })
     }

@@ -141,7 +141,8 @@ impl TableMaintenance {
         for _ in 0..MAINTENANCE_STEPS {
             let rolled = mysql::roll_up(session, &zone, now).await?;
             let emptied = !self.held.contains(&Retention::Frames) && mysql::empty_old_frames(session, now).await?;
-            if !rolled && !emptied {
+            let forgot = mysql::forget_old_flags(session, now).await?;
+            if !rolled && !emptied && !forgot {
                 break;
             }
         }

@@ -6,7 +6,7 @@ use jiff::civil::Date;
 use mysql_async::{Row, Value};
 
 use crate::bills::{day_cell, day_value};
-use crate::connection::{DatabaseError, NO_SUCH_TABLE, Session, cell};
+use crate::connection::{DatabaseError, Session, cell, if_table_exists};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ArchiveFile {
@@ -29,11 +29,7 @@ pub struct ArchiveState {
 /// `None` if nothing was ever archived.
 pub async fn state(session: &mut Session) -> Result<Option<ArchiveState>, DatabaseError> {
     let sql = "SELECT attempt, CAST(before_day AS CHAR) FROM archive_state WHERE id = 1 LOCK IN SHARE MODE";
-    let rows = match session.query(sql, ()).await {
-        // Its migration waits until all nodes are upgraded.
-        Err(error) if error.fault().code == NO_SUCH_TABLE => return Ok(None),
-        rows => rows?,
-    };
+    let Some(rows) = if_table_exists(session.query(sql, ()).await)? else { return Ok(None) };
     let state = |row: &Row| Some(ArchiveState { attempt: cell(row, 0)?, before_day: day_cell(row, 1)? });
     rows.first().map(|row| state(row).ok_or_else(|| session.unexpected("table", "archive_state"))).transpose()
 }

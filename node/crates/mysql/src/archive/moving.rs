@@ -11,7 +11,7 @@ use raft_store::state::UnixMillis;
 use super::catalogue::{self, ArchiveState};
 use super::{STAGING, rows, unusable, writing};
 use crate::bills::day_value;
-use crate::connection::{DatabaseError, NO_SUCH_TABLE, Session, cell};
+use crate::connection::{DatabaseError, Session, cell, if_table_exists};
 use crate::rollup::RollupSpan;
 use crate::schema::partitions::{first_kept, merge_days, partition_name, partitioned_days, retire_readings};
 use crate::schema::{SchemaLock, progress};
@@ -103,10 +103,8 @@ async fn next_day(session: &mut Session, first_kept: Date) -> Result<Option<Date
 }
 
 async fn has_rows(session: &mut Session, table: &str) -> Result<bool, DatabaseError> {
-    match session.query_text(format!("SELECT 1 FROM {table} LIMIT 1")).await {
-        Err(error) if error.fault().code == NO_SUCH_TABLE => Ok(false),
-        rows => Ok(!rows?.is_empty()),
-    }
+    let rows = if_table_exists(session.query_text(format!("SELECT 1 FROM {table} LIMIT 1")).await)?;
+    Ok(rows.is_some_and(|rows| !rows.is_empty()))
 }
 
 async fn count_staged(session: &mut Session) -> Result<u64, DatabaseError> {

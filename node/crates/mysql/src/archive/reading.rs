@@ -13,7 +13,7 @@ use tokio::task::spawn_blocking;
 use super::catalogue::{self, ArchiveFile};
 use super::{DAY_MS, rows, unusable};
 use crate::bills::day_value;
-use crate::connection::{DatabaseError, NO_SUCH_TABLE, Session};
+use crate::connection::{DatabaseError, Session, if_table_exists};
 use crate::rollup::PlantZone;
 
 /// Files that a connection keeps: the pages of an export, and the meters of a bill, come from few of them.
@@ -121,10 +121,7 @@ pub async fn archived(session: &mut Session, query: &ArchiveQuery<'_>) -> Result
     if to <= query.from {
         return Ok(Vec::new());
     }
-    let staged = match rows::staged(session, query).await {
-        Err(error) if error.fault().code == NO_SUCH_TABLE => Vec::new(),
-        staged => staged?,
-    };
+    let staged = if_table_exists(rows::staged(session, query).await)?.unwrap_or_default();
     // With the attempt that archived each; attempts rise with time.
     let mut found: BTreeMap<Key, (u64, Reading)> = staged.into_iter().map(|it| (it.key(), (u64::MAX, it))).collect();
     let wanted = Wanted::of(query);

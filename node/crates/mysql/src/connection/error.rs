@@ -73,6 +73,14 @@ pub enum DatabaseError {
     BadRow(Fault),
 }
 
+/// `None` where a table does not exist, as when its migration still waits for a feature level.
+pub fn if_table_exists<T>(result: Result<T, DatabaseError>) -> Result<Option<T>, DatabaseError> {
+    match result {
+        Err(error) if error.fault().code == NO_SUCH_TABLE => Ok(None),
+        result => result.map(Some),
+    }
+}
+
 impl DatabaseError {
     pub const fn fault(&self) -> &Fault {
         match self {

@@ -1,6 +1,7 @@
 //! Due slots counted by outcome, without looking up each slot.
 //!
 //! ```text
+//!   plant totals     of all meters, by time and reason. The other parts count what these leave out
 //!   whole duties     last all the time asked about: each has as many due slots as its schedule
 //!   partial duties   begin or end within it: due slots, one by one
 //!   tallies          of days that are counted in slot_tally: on time, late, backfilled, missed
@@ -16,12 +17,15 @@
 use std::collections::BTreeMap;
 
 use mysql_async::{Row, Value};
+use raft_store::state::UnixMillis;
 
 use super::counted_days::{CountedDays, DayRange};
+use super::plant_totals::PlantTotals;
 use super::query::{Group, LedgerQuery, SlotFilter};
-use crate::connection::{DatabaseError, Session, cell, moment};
+use crate::connection::{DatabaseError, Session, cell, millis, moment};
 use crate::rollup::PlantZone;
 use crate::rollup::slot_tally::{BACKFILLED, LATE, ON_TIME};
+use crate::rollup::slot_total::SlotTotal;
 
 /// Due slots by outcome, which add up to `due`.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -70,6 +74,8 @@ struct CountStatement {
 /// The moments that all statements compare with.
 #[derive(Debug, Clone)]
 struct CountMoments {
+    now_ms: u64,
+    horizon_ms: u64,
     now: Value,
     horizon: Value,
     from: Value,
@@ -119,24 +125,40 @@ async fn count(
 ) -> Result<OutcomeSums, DatabaseError> {
     let mut sums = OutcomeSums::new();
     let Some(moments) = moments(session, filter).await? else { return Ok(sums) };
+    let mut spans = vec![(filter.from, filter.to)];
+    if filter.only.is_empty() && by.iter().all(|group| matches!(group.name, "hour" | "day" | "reason")) {
+        let plant = PlantTotals::of(session, filter.from..filter.to.min(moments.now_ms + 1)).await?;
+        for total in plant.totals {
+            let names = by.iter().map(|group| total_name(&total, group, zone)).collect();
+            add(&mut sums, by, names, moments.end_class(total.ends), total.counts);
+        }
+        spans = plant.rest;
+    }
     let is_by_time = by.iter().any(|group| matches!(group.name, "hour" | "day"));
     let mut statements = Vec::new();
-    if is_by_time {
-        for (from, to, ahead) in zone.stretches(filter.from, filter.to) {
-            let moments = CountMoments { ahead, ..moments.clone() };
-            statements.extend(statements_for(session, filter, &moments, by, (from, to), Some(zone)).await?);
+    for (from, to) in spans {
+        for (from, to, ahead) in if is_by_time { zone.stretches(from, to) } else { vec![(from, to, 0)] } {
+            let (moments, zone) = (CountMoments { ahead, ..moments.clone() }, is_by_time.then_some(zone));
+            statements.extend(statements_for(session, filter, &moments, by, (from, to), zone).await?);
         }
-    } else {
-        statements = statements_for(session, filter, &moments, by, (filter.from, filter.to), None).await?;
     }
     for statement in statements {
         let sql = statement.sql(filter, by, limit);
         let values: Vec<_> = statement.values.into_iter().chain(filter.values()).collect();
         let rows = session.query(&sql, values).await?;
-        let added = rows.iter().try_for_each(|row| add(&mut sums, by, row));
+        let added = rows.iter().try_for_each(|row| add_row(&mut sums, by, row));
         added.ok_or_else(|| session.unexpected("table", "slot_ledger"))?;
     }
     Ok(sums)
+}
+
+fn total_name(total: &SlotTotal, group: &Group, zone: &PlantZone) -> String {
+    let begins = zone.civil(UnixMillis(total.quarter));
+    match group.name {
+        "hour" => begins.strftime("%Y-%m-%d %H:00").to_string(),
+        "day" => begins.date().to_string(),
+        _ => total.reason.clone(),
+    }
 }
 
 async fn statements_for(
@@ -168,14 +190,22 @@ async fn statements_for(
 
 /// `None` where the ledger has not begun.
 async fn moments(session: &mut Session, filter: &SlotFilter) -> Result<Option<CountMoments>, DatabaseError> {
-    let sql = "SELECT UTC_TIMESTAMP(3), horizon FROM ledger_horizon WHERE id = 1";
-    let rows = session.query(sql, ()).await?;
-    let row = rows.first().and_then(|row| Some((row.as_ref(0)?.clone(), row.as_ref(1)?.clone())));
-    let moments = |(now, horizon)| CountMoments { now, horizon, from: Value::NULL, to: Value::NULL, ahead: 0 };
-    Ok(row.map(|row| moments(row).within((filter.from, filter.to))))
+    let sql = format!("SELECT {}, {} FROM ledger_horizon WHERE id = 1", millis("UTC_TIMESTAMP(3)"), millis("horizon"));
+    let rows = session.query(&sql, ()).await?;
+    let Some((now_ms, horizon_ms)) = rows.first().and_then(|row| cell(row, 0).zip(cell(row, 1))) else {
+        return Ok(None);
+    };
+    let (now, horizon) = (session.moment(now_ms)?, session.moment(horizon_ms)?);
+    let moments = CountMoments { now_ms, horizon_ms, now, horizon, from: Value::NULL, to: Value::NULL, ahead: 0 };
+    Ok(Some(moments.within((filter.from, filter.to))))
 }
 
 impl CountMoments {
+    /// As [`END_CLASS`].
+    fn end_class(&self, ends: u64) -> usize {
+        if ends > self.now_ms { 2 } else { usize::from(ends > self.horizon_ms) }
+    }
+
     fn within(&self, (from, to): (u64, u64)) -> Self {
         let moment = |millis| moment("slot", millis).unwrap_or(Value::NULL);
         Self { from: moment(from), to: moment(to), ..self.clone() }
@@ -398,13 +428,15 @@ fn column_numbers(count: usize) -> String {
 }
 
 /// Adds a row of [`CountStatement::sql`]; `None` where it is not as expected.
-fn add(sums: &mut OutcomeSums, by: &[Group], row: &Row) -> Option<()> {
-    let names: Vec<String> = (0..by.len()).map(|index| cell(row, index)).collect::<Option<_>>()?;
-    let number = |index: usize| cell::<i64>(row, by.len() + index);
-    let count = |index: usize| number(index).and_then(|number| u64::try_from(number).ok());
-    let end_class = usize::try_from(number(0)?).ok()?;
-    let (due, missed) = (number(1)?, count(5)?);
-    let (on_time, late, backfilled) = (count(2)?, count(3)?, count(4)?);
+fn add_row(sums: &mut OutcomeSums, by: &[Group], row: &Row) -> Option<()> {
+    let names = (0..by.len()).map(|index| cell(row, index)).collect::<Option<_>>()?;
+    let count = |index: usize| cell::<u64>(row, by.len() + index);
+    add(sums, by, names, cell(row, by.len())?, [count(1)?, count(2)?, count(3)?, count(4)?, count(5)?]);
+    Some(())
+}
+
+fn add(sums: &mut OutcomeSums, by: &[Group], names: Vec<String>, end_class: usize, counts: [u64; 5]) {
+    let [due, on_time, late, backfilled, missed] = counts;
     let accounted = on_time + late + backfilled + missed;
     // A slot that was neither read nor missed has no node and no reason.
     let without_outcome = |(group, name): (&Group, &String)| match group.name {
@@ -412,7 +444,9 @@ fn add(sums: &mut OutcomeSums, by: &[Group], row: &Row) -> Option<()> {
         _ => name.clone(),
     };
     let rest = by.iter().zip(&names).map(without_outcome).collect();
-    *sums.entry(rest).or_default().rest.get_mut(end_class)? += due - i64::try_from(accounted).ok()?;
+    if let Some(rest) = sums.entry(rest).or_default().rest.get_mut(end_class) {
+        *rest += due.cast_signed() - accounted.cast_signed();
+    }
     if accounted > 0 {
         let sum = sums.entry(names).or_default();
         sum.on_time += on_time;
@@ -420,7 +454,6 @@ fn add(sums: &mut OutcomeSums, by: &[Group], row: &Row) -> Option<()> {
         sum.backfilled += backfilled;
         sum.missed += missed;
     }
-    Some(())
 }
 
 impl OutcomeSum {

@@ -12,7 +12,7 @@ use mysql_async::{Row, Value};
 use raft_store::planted::Bug;
 
 use super::{Ledger, LedgerError};
-use crate::connection::{Insert, OnDuplicate, cell, millis};
+use crate::connection::{Insert, OnDuplicate, cell, if_table_exists, millis};
 use crate::write::MISSED_BUT_READ;
 
 /// How far a sweep may go. Moments are Unix ms.
@@ -179,6 +179,8 @@ impl Ledger {
         // Nothing reads these rows any more, so they need no lock.
         let tallies = format!("DELETE FROM slot_tally WHERE day < DATE(?) LIMIT {limit}");
         self.session.execute_with(&tallies, vec![self.session.moment(begins)?]).await?;
+        let totals = format!("DELETE FROM slot_total WHERE begins < DATE(?) LIMIT {limit}");
+        if_table_exists(self.session.execute_with(&totals, vec![self.session.moment(begins)?]).await)?;
         Ok(begins)
     }
 

@@ -31,7 +31,12 @@ impl PlantZone {
 
     /// The civil day of a moment.
     pub fn day_of(&self, moment: UnixMillis) -> Date {
-        self.zone.civil(moment.0).map_or(Date::MAX, DateTime::date)
+        self.civil(moment).date()
+    }
+
+    /// What the plant's clocks show at a moment.
+    pub fn civil(&self, moment: UnixMillis) -> DateTime {
+        self.zone.civil(moment.0).unwrap_or(DateTime::MAX)
     }
 
     /// The time between two moments, cut where clocks are changed: from, to, and seconds ahead of UTC.

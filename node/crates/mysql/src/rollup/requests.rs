@@ -61,6 +61,11 @@ pub fn days_over(zone: &PlantZone, now: UnixMillis, slots: impl Iterator<Item = 
     over.map(|(meter, slot)| (zone.day_of(UnixMillis(slot)), meter)).collect()
 }
 
+pub fn random_number() -> u64 {
+    // The keys of a hasher are random.
+    RandomState::new().build_hasher().finish()
+}
+
 /// Requests a rollup of each day and meter.
 pub async fn request(
     session: &mut Session,
@@ -68,8 +73,7 @@ pub async fn request(
     days: BTreeSet<(Date, u64)>,
     at: UnixMillis,
 ) -> Result<(), DatabaseError> {
-    // The keys of a hasher are random.
-    let (number, at) = (RandomState::new().build_hasher().finish(), session.moment(at.0)?);
+    let (number, at) = (random_number(), session.moment(at.0)?);
     let row = |(day, meter): (Date, u64)| {
         vec![(span as u8).into(), day.to_string().into(), meter.into(), number.into(), at.clone()]
     };

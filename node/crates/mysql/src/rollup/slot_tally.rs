@@ -148,14 +148,19 @@ pub async fn request_closed_day(
 ) -> Result<bool, DatabaseError> {
     let Some((day, after_meter)) = next_day(session, zone).await? else { return Ok(false) };
     let (begin, end) = zone.bounds(day);
-    let (begin, end) = (session.moment(begin)?, session.moment(end)?);
-    if session.query(IS_CLOSED, vec![end.clone(), begin.clone(), end.clone()]).await?.is_empty() {
+    if !is_closed(session, begin, end).await? {
         return Ok(false);
     }
-    let meters = (METERS_WITH_DUTY, vec![end, begin, after_meter.into()]);
+    let meters = (METERS_WITH_DUTY, vec![session.moment(end)?, session.moment(begin)?, after_meter.into()]);
     // A late record for that day may be on its way: like the request for that, these have to settle.
     request_next_meters(session, RollupSpan::SlotsOfDay, PROGRESS_KEY, (day, zone), meters, now).await?;
     Ok(true)
+}
+
+/// Whether all slots that began between two moments are closed.
+pub async fn is_closed(session: &mut Session, begin: u64, end: u64) -> Result<bool, DatabaseError> {
+    let (begin, end) = (session.moment(begin)?, session.moment(end)?);
+    Ok(!session.query(IS_CLOSED, vec![end.clone(), begin, end]).await?.is_empty())
 }
 
 /// The first day that was not requested as a whole, and the last of its meters that was.

@@ -16,7 +16,7 @@ pub struct Progress {
     pub zone: String,
 }
 
-/// `duty` is a key of the table: `kept`, `raw`, `rolled` or `tallied`.
+/// `duty` is a key of the table: `flagged`, `kept`, `raw`, `rolled` or `tallied`.
 pub async fn progress(session: &mut Session, duty: &str) -> Result<Option<Progress>, DatabaseError> {
     let sql = "SELECT DATE_FORMAT(day, '%Y-%m-%d'), after_meter, zone FROM keeper_progress WHERE duty = ?";
     let rows = session.query(sql, vec![duty]).await?;

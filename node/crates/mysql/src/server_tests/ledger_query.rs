@@ -2,6 +2,7 @@ use std::time::{Duration, Instant};
 
 use base::clock::cluster_now;
 use base::config;
+use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 
 use super::ledger::{duty, plant, settings, slot, sweep, until};
@@ -9,7 +10,7 @@ use super::{NINE, QUARTER, miss, reading};
 use crate::testing::TestDatabase;
 use crate::{
     DutyRow, GROUPS, Group, LedgerQuery, MeterCondition, PlantZone, Session, SessionPurpose, SlotCounts, SlotFilter,
-    connect, roll_up, update_last_readings,
+    SlotRow, connect, roll_up, update_last_readings,
 };
 
 const HOUR: u64 = 4 * QUARTER;
@@ -141,6 +142,52 @@ async fn counts_are_those_of_the_view_in_every_grouping() {
     // The same where the ledger begins within a counted day.
     db.sql("UPDATE ledger_horizon SET begins = '2026-11-23 09:40:00'").await;
     compare_with_view(&db, &[(0, now + 1), (NINE, NINE + 2 * QUARTER), spans[2]], &shanghai, 8).await;
+}
+
+#[tokio::test]
+async fn the_totals_of_the_plant_are_those_of_the_view_also_after_late_records() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let daily = |meter| DutyRow { schedule: 6, ..duty(meter, 0, None) };
+    let duties = [
+        duty(1, 0, None),
+        duty(9_999, NINE + 1, Some(NINE + HOUR)),
+        duty(10_000, 0, None),
+        duty(30_000, 0, None),
+        daily(2),
+    ];
+    let (mut writer, mut ledger) = plant(&db, &settings(), &duties, 12).await;
+    // Its quarter stays open while later ones are counted.
+    let long = SlotRow { end: NINE + 24 * HOUR, ..slot(NINE + QUARTER + 60_000) };
+    ledger.write_slots(7, 6, (NINE, NINE + HOUR), &[long]).await.unwrap();
+    let late = SpoolRecord { at: NINE + HOUR, ..reading(10_000, NINE, 5) };
+    let records = [reading(1, NINE, 5), late, miss(30_000, NINE, "garbled"), reading(9_999, NINE, 1)];
+    writer.write_all(&records).await.unwrap();
+    sweep(&mut ledger, &until(NINE + 10 * QUARTER)).await;
+    let mut session = maintenance(&db).await;
+    roll_up_all(&mut session, &PlantZone::utc()).await;
+    let outdated = async || {
+        db.sql("SELECT DATE_FORMAT(begins, '%H:%i'), block FROM slot_total WHERE outdated > 0 ORDER BY 1, 2").await
+    };
+    assert_eq!(outdated().await, ["09:15|0", "09:15|1", "09:15|3"]);
+    let spans = [(0, cluster_now().0), (NINE + 1, NINE + 2 * HOUR + 1), (NINE + QUARTER, NINE + HOUR)];
+    assert!(compare_with_view(&db, &spans, &PlantZone::utc(), 0).await > 200);
+    compare_with_view(&db, &spans[..1], &PlantZone::new("Asia/Shanghai"), 8).await;
+
+    writer.write_all(&[reading(30_000, NINE, 1), reading(2, long.begin, 1)]).await.unwrap();
+    assert_eq!(outdated().await, ["09:00|3", "09:15|0", "09:15|1", "09:15|3"]);
+    compare_with_view(&db, &spans[..1], &PlantZone::utc(), 0).await;
+    sweep(&mut ledger, &until(long.end)).await;
+    roll_up_all(&mut session, &PlantZone::utc()).await;
+    assert_eq!(outdated().await, [""; 0]);
+    compare_with_view(&db, &spans, &PlantZone::utc(), 0).await;
+
+    let counted = summary(&db, spans[0]).await;
+    db.sql("DELETE FROM reading").await;
+    assert_eq!(
+        (summary(&db, spans[0]).await, counted.on_time, counted.late),
+        (counted.clone(), 3, 1),
+        "no reading is looked at"
+    );
 }
 
 /// Counts slots in small parts, and does not wait for late records.

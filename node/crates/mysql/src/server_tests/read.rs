@@ -2,13 +2,14 @@ use base::config;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading};
 use protocol::meter::{Quality, Quantity};
+use raft_store::state::UnixMillis;
 
 use super::ledger::duty;
 use super::{NINE, QUARTER, miss, reading};
 use crate::testing::TestDatabase;
 use crate::{
     Ledger, LineRow, MeterRow, MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, RecordWriter,
-    RegistryChanges, ScheduleRow, SlotRow, update_last_readings, update_registry,
+    RegistryChanges, ScheduleRow, SlotRow, forget_old_flags, update_last_readings, update_registry,
 };
 
 fn meter(id: u64, name: &str) -> MeterRow {
@@ -153,6 +154,41 @@ async fn readings_in_doubt_are_found_by_their_marks_and_missed_slots_with_a_fram
     let stored = db.sql("SELECT reason, HEX(raw), identity FROM missed ORDER BY slot").await;
     assert_eq!(stored[0], "wrong-meter|6816|22220000");
     assert_eq!(db.sql("SELECT DISTINCT shape FROM reading").await, ["77"]);
+}
+
+#[tokio::test]
+async fn doubts_of_the_last_days_are_found_by_their_keys_and_older_ones_without() {
+    const DAY: u64 = 96 * QUARTER;
+    let Some(db) = TestDatabase::shared().await else { return };
+    let mut writer = db.migrated().await;
+    db.sql("UPDATE keeper_progress SET day = '2026-11-23' WHERE duty = 'flagged'").await;
+    let jump = |meter, slot| marked(reading(meter, slot, 1), Quality::JUMP);
+    let records = [
+        jump(1, NINE - DAY),
+        jump(1, NINE),
+        with_frame(miss(2, NINE, "garbled")),
+        reading(3, NINE, 1),
+        jump(1, NINE + DAY),
+    ];
+    writer.write_all(&records).await.unwrap();
+    // The first reading of a slot stays.
+    writer.write_all(&[jump(3, NINE)]).await.unwrap();
+    let reader = Reader::new(db.config());
+    let list = async |from, to, limit| {
+        let query = ReadingQuery { from, to, limit, marks: Some(Quality::JUMP), missed_with_frame: true, meters: None };
+        reader.list(&query).await.unwrap().iter().map(|row| (row.meter_id, row.slot)).collect::<Vec<_>>()
+    };
+    let all = [(1, NINE + DAY), (2, NINE), (1, NINE), (1, NINE - DAY)];
+    assert_eq!(list(None, None, 9).await, all);
+    assert_eq!(list(None, None, 2).await, all[..2]);
+    assert_eq!(list(Some(NINE), Some(NINE + 1), 9).await, all[1..3]);
+    assert_eq!(list(None, Some(NINE - DAY), 9).await, []);
+
+    while forget_old_flags(&mut writer.session, UnixMillis(NINE + 9 * DAY)).await.unwrap() {}
+    assert_eq!(db.sql("SELECT DATE(slot) FROM flagged_slot").await, ["2026-11-24"]);
+    assert_eq!(list(None, None, 9).await, all);
+    db.sql("DELETE FROM flagged_slot").await;
+    assert_eq!(list(None, None, 9).await, all[1..], "the readings of the last days are not scanned");
 }
 
 #[tokio::test]

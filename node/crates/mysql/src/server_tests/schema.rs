@@ -26,7 +26,17 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
     let migrations = db.sql("SELECT name, statements - done FROM hearth_migration ORDER BY version").await;
     assert_eq!(
         migrations,
-        ["tables|0", "history|0", "audit|0", "recovery|0", "checkpoint|0", "billing|0", "heat|0", "archive|0"]
+        [
+            "tables|0",
+            "history|0",
+            "audit|0",
+            "recovery|0",
+            "checkpoint|0",
+            "billing|0",
+            "heat|0",
+            "archive|0",
+            "totals|0"
+        ]
     );
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
     for table in ["reading", "missed", "reading_latest", "rejected", "line", "meter", "command", "reading_kwh"] {
@@ -121,6 +131,7 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
             "billing|0",
             "heat|0",
             "archive|0",
+            "totals|0",
             "later|0"
         ]
     );

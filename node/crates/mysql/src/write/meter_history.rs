@@ -8,7 +8,7 @@ use mysql_async::Value;
 
 use super::registry_tables::MeterRow;
 use crate::analysis::Request;
-use crate::connection::{DatabaseError, Insert, NO_SUCH_TABLE, OnDuplicate, Session};
+use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, if_table_exists};
 use crate::read::places::{list, places};
 
 // Of several changes on one day, the first has the labels of the day before.
@@ -35,11 +35,7 @@ pub(super) async fn keep_former_labels(
             rows.push(vec![Value::from(stored.id), today.to_string().into(), labels.into()]);
         }
     }
-    match HISTORY.insert(session, rows).await {
-        // Its migration waits until all nodes are upgraded.
-        Err(error) if error.fault().code == NO_SUCH_TABLE => Ok(requests),
-        written => written.map(|()| requests),
-    }
+    if_table_exists(HISTORY.insert(session, rows).await).map(|_| requests)
 }
 
 fn labels(meter: &MeterRow) -> Labels {

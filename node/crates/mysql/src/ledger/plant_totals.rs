@@ -1,0 +1,60 @@
+//! The slots of the whole plant by quarter of an hour: from `slot_total`, and one by one where that has no valid count.
+//!
+//! ```text
+//!   from |--- before ---|====== quarters of the table ======|--- open ---| to
+//!                              `- outdated blocks
+//! ```
+
+use std::ops::Range;
+
+use crate::connection::{DatabaseError, Session, cell, millis};
+use crate::rollup::slot_total::{self, QUARTER_MS, SlotTotal, count_slots, quarter_of};
+
+/// A longer time without totals is counted faster by reading the rows of each meter in their order.
+const SLOT_BY_SLOT_MS: u64 = 4 * QUARTER_MS;
+
+#[derive(Debug, Default)]
+pub struct PlantTotals {
+    pub totals: Vec<SlotTotal>,
+    /// The times that they leave out: from, and to, Unix ms.
+    pub rest: Vec<(u64, u64)>,
+}
+
+impl PlantTotals {
+    /// Of the slots that begin within `span`, which does not reach into the future.
+    pub async fn of(session: &mut Session, span: Range<u64>) -> Result<Self, DatabaseError> {
+        let mut all = Self::default();
+        let sql = format!("SELECT {} FROM schedule_slot WHERE slot >= ? AND slot < ?", millis("MIN(slot)"));
+        let rows = session.query(&sql, vec![session.moment(span.start)?, session.moment(span.end)?]).await?;
+        let Some(first) = rows.first().and_then(|row| cell::<u64>(row, 0)) else { return Ok(all) };
+        let quarters = slot_total::quarters(session).await?.unwrap_or_default();
+        // The slots before the first one may have been pruned since their quarter was counted.
+        let counted = first.next_multiple_of(QUARTER_MS).max(quarters.start)..quarter_of(span.end).min(quarters.end);
+        if counted.is_empty() {
+            all.add_uncounted(session, span.start, first..span.end).await?;
+            return Ok(all);
+        }
+        all.add_uncounted(session, span.start, first..counted.start).await?;
+        all.add_uncounted(session, counted.end, counted.end..span.end).await?;
+        all.totals.extend(slot_total::counted(session, counted.clone()).await?);
+        let mut outdated = slot_total::outdated_blocks(session).await?;
+        outdated.retain(|block| counted.contains(&block.quarter));
+        for blocks in outdated.chunk_by(|one, next| one.quarter == next.quarter && one.block + 1 == next.block) {
+            if let Some((first, last)) = blocks.first().zip(blocks.last()) {
+                let quarter = first.quarter..first.quarter + QUARTER_MS;
+                all.totals.extend(count_slots(session, quarter, first.block..=last.block).await?);
+            }
+        }
+        Ok(all)
+    }
+
+    /// No slot begins between `from` and `span`. What is left to the caller begins at `from`, so that its days are whole.
+    async fn add_uncounted(&mut self, session: &mut Session, from: u64, span: Range<u64>) -> Result<(), DatabaseError> {
+        if span.end - span.start > SLOT_BY_SLOT_MS {
+            self.rest.push((from, span.end));
+        } else {
+            self.totals.extend(count_slots(session, span, 0..=u64::MAX).await?);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,225 @@
+//! The slots of the whole plant, counted by quarter of an hour and block of meters: rows of `slot_total`.
+//!
+//! ```text
+//!   the horizon has passed a quarter --> its blocks are outdated --+
+//!   writer: a record for a past quarter --> its block is outdated -+--> counted, once all slots of the quarter are closed
+//! ```
+//!
+//! Each change gives `outdated` a random number, and a count is stored only if that is still the one it began with. So a count that
+//! missed a record is either refused, or outdated by that record afterwards. Every time zone is a number of quarters from UTC.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Range, RangeInclusive};
+
+use mysql_async::{Row, Value};
+use raft_store::state::UnixMillis;
+
+use super::PlantZone;
+use super::requests::random_number;
+use super::slot_tally::{BACKFILLED, LATE, ON_TIME, is_closed};
+use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, if_table_exists, millis};
+
+pub const QUARTER_MS: u64 = 15 * 60_000;
+/// Meter ids in a block. A late record has one block counted again.
+const BLOCK: u64 = 10_000;
+
+const TOTALS: Insert = Insert {
+    table: "slot_total",
+    columns: &["begins", "block", "reason", "outdated", "due", "on_time", "late", "backfilled", "missed"],
+    on_duplicate: OnDuplicate::Keep,
+};
+
+/// Slots of one quarter that have the same reason.
+#[derive(Debug, Clone, Default)]
+pub struct SlotTotal {
+    /// When the quarter begins, Unix ms.
+    pub quarter: u64,
+    /// Empty for slots that were not missed.
+    pub reason: String,
+    /// When the slots end, Unix ms; 0 where they are all closed.
+    pub ends: u64,
+    /// Due, on time, late, backfilled, missed.
+    pub counts: [u64; 5],
+}
+
+impl SlotTotal {
+    fn from_row(row: &Row) -> Option<Self> {
+        let counts = [cell(row, 3)?, cell(row, 4)?, cell(row, 5)?, cell(row, 6)?, cell(row, 7)?];
+        Some(Self { quarter: quarter_of(cell(row, 0)?), reason: cell(row, 1)?, ends: cell(row, 2)?, counts })
+    }
+}
+
+/// A block of a quarter that has to be counted.
+#[derive(Debug, Clone, Copy)]
+pub struct OutdatedBlock {
+    pub quarter: u64,
+    pub block: u64,
+    number: u64,
+}
+
+pub const fn quarter_of(moment: u64) -> u64 {
+    moment - moment % QUARTER_MS
+}
+
+async fn totals(session: &mut Session, sql: &str, values: Vec<Value>) -> Result<Vec<SlotTotal>, DatabaseError> {
+    let rows = session.query(sql, values).await?;
+    rows.iter().map(SlotTotal::from_row).collect::<Option<_>>().ok_or_else(|| session.unexpected("table", "slot_total"))
+}
+
+/// Counts the slots that begin within `span` one by one, as the view `slot_ledger` does.
+pub async fn count_slots(
+    session: &mut Session,
+    span: Range<u64>,
+    blocks: RangeInclusive<u64>,
+) -> Result<Vec<SlotTotal>, DatabaseError> {
+    let (from, to) = (session.moment(span.start)?, session.moment(span.end)?);
+    let slots = "SELECT * FROM schedule_slot WHERE slot >= ? AND slot < ?";
+    if session.query(&format!("{slots} LIMIT 1"), vec![from.clone(), to.clone()]).await?.is_empty() {
+        return Ok(Vec::new());
+    }
+    // The limit keeps the slots a small table of their own. The bounds of `r` and `x` leave out the partitions of other days.
+    let sql = format!(
+        "SELECT STRAIGHT_JOIN {}, COALESCE(x.reason, ''), {}, COUNT(*), CAST(COALESCE({ON_TIME}, 0) AS UNSIGNED), \
+         CAST(COALESCE({LATE}, 0) AS UNSIGNED), CAST(COALESCE({BACKFILLED}, 0) AS UNSIGNED), COUNT(x.meter_id) \
+         FROM duty d FORCE INDEX (PRIMARY) JOIN ({slots} LIMIT {}) s ON s.schedule_id = d.schedule_id \
+           AND d.due_from <= s.slot AND (d.due_until IS NULL OR s.slot < d.due_until) \
+         LEFT JOIN reading r FORCE INDEX (PRIMARY) ON r.meter_id = d.meter_id AND r.slot = s.slot AND r.kind = 1 \
+           AND r.slot >= ? AND r.slot < ? \
+         LEFT JOIN missed x FORCE INDEX (PRIMARY) ON r.meter_id IS NULL AND x.meter_id = d.meter_id AND x.slot = s.slot \
+           AND x.kind = 1 AND x.slot >= ? AND x.slot < ? \
+         WHERE d.meter_id BETWEEN ? AND ? GROUP BY s.slot, s.ends, x.reason",
+        millis("s.slot"),
+        millis("s.ends"),
+        u32::MAX
+    );
+    let mut values: Vec<Value> = [from, to].into_iter().cycle().take(6).collect();
+    values.extend(
+        [blocks.start() * BLOCK, blocks.end().saturating_mul(BLOCK).saturating_add(BLOCK - 1)].map(Value::from),
+    );
+    totals(session, &sql, values).await
+}
+
+/// The quarters that the table has, from the first to the end of the last.
+pub async fn quarters(session: &mut Session) -> Result<Option<Range<u64>>, DatabaseError> {
+    let sql = format!("SELECT {}, {} FROM slot_total", millis("MIN(begins)"), millis("MAX(begins)"));
+    let rows = if_table_exists(session.query(&sql, ()).await)?.unwrap_or_default();
+    Ok(rows.first().and_then(|row| Some(cell(row, 0)?..cell::<u64>(row, 1)? + QUARTER_MS)))
+}
+
+/// The totals of the quarters that begin within `span`, without the blocks that are outdated.
+pub async fn counted(session: &mut Session, span: Range<u64>) -> Result<Vec<SlotTotal>, DatabaseError> {
+    let sums =
+        ["due", "on_time", "late", "backfilled", "missed"].map(|name| format!("CAST(SUM(t.{name}) AS UNSIGNED)"));
+    let sql = format!(
+        "SELECT STRAIGHT_JOIN {}, t.reason, 0, {} FROM slot_total t \
+         JOIN slot_total b FORCE INDEX (PRIMARY) ON b.begins = t.begins AND b.block = t.block AND b.reason = '' \
+         WHERE t.begins >= ? AND t.begins < ? AND b.outdated = 0 GROUP BY t.begins, t.reason",
+        millis("t.begins"),
+        sums.join(", ")
+    );
+    totals(session, &sql, vec![session.moment(span.start)?, session.moment(span.end)?]).await
+}
+
+/// In the order of quarters and blocks.
+pub async fn outdated_blocks(session: &mut Session) -> Result<Vec<OutdatedBlock>, DatabaseError> {
+    let sql = format!(
+        "SELECT {}, block, outdated FROM slot_total FORCE INDEX (by_outdated) WHERE outdated > 0 ORDER BY begins, block",
+        millis("begins")
+    );
+    let block = |row: &Row| Some(OutdatedBlock { quarter: cell(row, 0)?, block: cell(row, 1)?, number: cell(row, 2)? });
+    let rows = session.query(&sql, ()).await?;
+    rows.iter().map(block).collect::<Option<_>>().ok_or_else(|| session.unexpected("table", "slot_total"))
+}
+
+/// Follows the commit of records for `slots` (meter and slot).
+pub async fn outdate(
+    session: &mut Session,
+    slots: impl Iterator<Item = (u64, u64)>,
+    now: UnixMillis,
+) -> Result<(), DatabaseError> {
+    let past = slots.filter(|(_, slot)| *slot < quarter_of(now.0));
+    let blocks: BTreeSet<_> = past.map(|(meter, slot)| (quarter_of(slot), meter / BLOCK)).collect();
+    if blocks.is_empty() {
+        return Ok(());
+    }
+    let Some(quarters) = quarters(session).await? else { return Ok(()) };
+    let key =
+        |(quarter, block): (u64, u64)| Ok(vec![random_number().max(1).into(), session.moment(quarter)?, block.into()]);
+    let keys = blocks.into_iter().filter(|(quarter, _)| quarters.contains(quarter)).map(key);
+    let keys: Vec<_> = keys.collect::<Result<_, DatabaseError>>()?;
+    if keys.is_empty() {
+        return Ok(());
+    }
+    let sql = "UPDATE slot_total SET outdated = ? WHERE begins = ? AND block = ? AND reason = ''";
+    session.execute_for_each(sql, keys).await
+}
+
+/// Deletes the quarters that are not over at `horizon`.
+pub async fn forget_after(session: &mut Session, horizon: u64) -> Result<(), DatabaseError> {
+    let first = vec![session.moment(quarter_of(horizon))?];
+    if_table_exists(session.execute_with("DELETE FROM slot_total WHERE begins >= ?", first).await).map(drop)
+}
+
+/// Counts the outdated blocks of one quarter, or adds the next quarter. Returns false where there was nothing to do.
+pub async fn total(session: &mut Session, zone: &PlantZone) -> Result<bool, DatabaseError> {
+    let Some(outdated) = if_table_exists(outdated_blocks(session).await)? else { return Ok(false) };
+    for blocks in outdated.chunk_by(|one, next| one.quarter == next.quarter) {
+        let quarter = blocks.first().map_or(0, |block| block.quarter);
+        if is_closed(session, quarter, quarter + QUARTER_MS).await? {
+            for block in blocks {
+                count_block(session, *block).await?;
+            }
+            return Ok(true);
+        }
+    }
+    add_next_quarter(session, zone).await
+}
+
+async fn count_block(session: &mut Session, block: OutdatedBlock) -> Result<(), DatabaseError> {
+    let counted = count_slots(session, block.quarter..block.quarter + QUARTER_MS, block.block..=block.block).await?;
+    let mut by_reason = BTreeMap::from([(String::new(), [0; 5])]);
+    for total in counted {
+        let sums = by_reason.entry(total.reason).or_default();
+        sums.iter_mut().zip(total.counts).for_each(|(sum, count)| *sum += count);
+    }
+    let key = vec![session.moment(block.quarter)?, block.block.into()];
+    let rows = by_reason.into_iter().map(|(reason, counts)| total_row(&key, reason, 0, counts)).collect();
+    session.begin().await?;
+    let stored = async {
+        let sql = "SELECT outdated FROM slot_total WHERE begins = ? AND block = ? AND reason = '' FOR UPDATE";
+        if session.query(sql, key.clone()).await?.first().and_then(|row| cell(row, 0)) != Some(block.number) {
+            return Ok(());
+        }
+        session.execute_with("DELETE FROM slot_total WHERE begins = ? AND block = ?", key.clone()).await?;
+        TOTALS.insert(session, rows).await
+    };
+    let stored = stored.await;
+    session.end_transaction(stored).await
+}
+
+fn total_row(key: &[Value], reason: String, outdated: u64, counts: [u64; 5]) -> Vec<Value> {
+    key.iter().cloned().chain([reason.into(), outdated.into()]).chain(counts.map(Value::from)).collect()
+}
+
+/// An empty table begins with the day of the horizon: `slot_tally` serves the days before.
+async fn add_next_quarter(session: &mut Session, zone: &PlantZone) -> Result<bool, DatabaseError> {
+    let sql = format!("SELECT {}, {} FROM ledger_horizon WHERE id = 1", millis("begins"), millis("horizon"));
+    let rows = session.query(&sql, ()).await?;
+    let Some((begins, horizon)) = rows.first().and_then(|row| cell::<u64>(row, 0).zip(cell::<u64>(row, 1))) else {
+        return Ok(false);
+    };
+    let first = || quarter_of(zone.bounds(zone.day_of(UnixMillis(horizon))).0.max(begins));
+    let quarter = quarters(session).await?.map_or_else(first, |quarters| quarters.end);
+    if quarter + QUARTER_MS > horizon {
+        return Ok(false);
+    }
+    let rows = session.query(&format!("SELECT DISTINCT meter_id DIV {BLOCK} FROM duty"), ()).await?;
+    // Block 0 stands for a quarter in which no meter was due.
+    let blocks: BTreeSet<u64> = rows.iter().filter_map(|row| cell(row, 0)).chain([0]).collect();
+    let quarter = session.moment(quarter)?;
+    let row = |block: u64| total_row(&[quarter.clone(), block.into()], String::new(), 1, [0; 5]);
+    let rows = blocks.into_iter().map(row).collect();
+    session.begin().await?;
+    let added = TOTALS.insert(session, rows).await;
+    session.end_transaction(added).await.map(|()| true)
+}
