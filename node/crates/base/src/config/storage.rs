@@ -21,6 +21,9 @@ settings! {
         /// database that has lost them. They count towards `max_bytes`, and give way to new records.
         #[serde(with = "humantime_serde")]
         replay_window: Duration = days(2),
+        /// Whether the file opens at once after a crash. For that, every commit writes 128 KB per GB of the file. With `false` the
+        /// first start after a crash reads the whole file instead. No record is lost either way.
+        fast_recovery: bool = true,
         /// What happens near these limits. `slow-down`: meters are read less often. `stop`: everything is read up to the
         /// limit, and nothing after it.
         when_full: WhenFull = WhenFull::SlowDown,

@@ -103,6 +103,7 @@ pub(super) struct Store {
     max_bytes: u64,
     window_ms: u64,
     disk_reserve: u64,
+    fast_recovery: bool,
     version: u64,
     /// The last one that the spool was rewound for. What an earlier one acknowledges may be in a database that is gone.
     generation: u64,
@@ -148,6 +149,7 @@ impl Store {
             max_bytes: config.max_bytes.as_u64(),
             window_ms: u64::try_from(config.replay_window.as_millis()).unwrap_or(u64::MAX),
             disk_reserve: config.disk_reserve.as_u64(),
+            fast_recovery: config.fast_recovery,
             version: meta.version,
             generation: 0,
             contents,
@@ -173,7 +175,8 @@ impl Store {
     /// Makes `changes` durable together, or none of them. The results are in the same order.
     pub(super) fn commit(&mut self, changes: &[StoreChange<'_>]) -> Result<Vec<ChangeResult>, Error> {
         let mut transaction = self.database.begin_write()?;
-        transaction.set_quick_repair(true);
+        transaction.set_two_phase_commit(true);
+        transaction.set_quick_repair(self.fast_recovery);
         if Bug::SpoolNotSynced.is_planted() {
             transaction.set_durability(redb::Durability::None)?;
         }

@@ -16,6 +16,7 @@ use crate::spool::store::Store;
 
 /// Where this variable names a folder, the test runs as the child process that fills the spool there.
 const CHILD: &str = "HEARTH_TEST_SPOOL_CHILD";
+const SLOW_RECOVERY: &str = "HEARTH_TEST_SPOOL_SLOW_RECOVERY";
 const KILLS: u32 = 20;
 
 #[test]
@@ -27,7 +28,7 @@ fn no_record_is_lost_after_append_returned_when_the_process_is_killed() {
     let mut output = ChildOutput::default();
     for round in 0..KILLS {
         let lines = getrandom::u32().unwrap() % 200;
-        output.read_and_kill(start_child(dir.path()), lines);
+        output.read_and_kill(start_child(dir.path(), round % 2 == 0), lines);
         runtime().block_on(output.check(dir.path(), round));
     }
     assert!(output.records.len() > 50, "the killed processes stored next to nothing: {}", output.records.len());
@@ -46,7 +47,8 @@ fn print(word: &str, one: u64, two: u64) {
 }
 
 async fn append_until_killed(dir: &Path) {
-    let spool = open(dir);
+    let settings = config::Spool { fast_recovery: std::env::var_os(SLOW_RECOVERY).is_none(), ..Default::default() };
+    let spool = Spool::open(dir, &settings, Metrics::default()).unwrap();
     let writer = |task: u64| {
         let spool = spool.clone();
         tokio::spawn(async move {
@@ -64,11 +66,12 @@ async fn append_until_killed(dir: &Path) {
     futures::future::join_all((0..4).map(writer)).await;
 }
 
-fn start_child(dir: &Path) -> Child {
+fn start_child(dir: &Path, fast_recovery: bool) -> Child {
     let name = "spool::tests::faults::no_record_is_lost_after_append_returned_when_the_process_is_killed";
     Command::new(std::env::current_exe().unwrap())
         .args([name, "--exact", "--nocapture"])
         .env(CHILD, dir)
+        .envs((!fast_recovery).then_some((SLOW_RECOVERY, "yes")))
         .stdout(Stdio::piped())
         .spawn()
         .unwrap()
