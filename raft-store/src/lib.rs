@@ -34,5 +34,5 @@ pub mod state;
 pub mod types;
 
 pub use log::{Limits, LogStore, StoreError};
-pub use machine::{Applied, Raft, StateMachine, StateReader};
+pub use machine::{Applied, Raft, ReplayCost, StateMachine, StateReader};
 pub use snapshot::{Snapshot, SnapshotBytes, SnapshotError};

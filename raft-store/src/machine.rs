@@ -40,11 +40,20 @@ pub struct Applied {
     pub state: Arc<State>,
 }
 
+/// What it would take to apply the entries since the last snapshot again.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct ReplayCost {
+    /// How many meters would be looked at.
+    pub meters: usize,
+    /// The index of the last entry that carries meters.
+    pub last_import: Option<u64>,
+}
+
 /// The node's view of the applied state.
 #[derive(Debug, Clone)]
 pub struct StateReader {
     applied: watch::Receiver<Applied>,
-    replay_cost: watch::Receiver<usize>,
+    replay_cost: watch::Receiver<ReplayCost>,
 }
 
 impl StateReader {
@@ -63,8 +72,8 @@ impl StateReader {
         self.applied.clone()
     }
 
-    /// Follows how many meters a restart would have to look at, to apply the entries since the last snapshot.
-    pub fn replay_cost(&self) -> watch::Receiver<usize> {
+    /// Follows what a restart would have to apply.
+    pub fn replay_cost(&self) -> watch::Receiver<ReplayCost> {
         self.replay_cost.clone()
     }
 
@@ -82,7 +91,7 @@ pub struct StateMachine {
     image: SnapshotContent,
     snapshots: Arc<SnapshotStore>,
     publisher: watch::Sender<Applied>,
-    replay_cost: watch::Sender<usize>,
+    replay_cost: watch::Sender<ReplayCost>,
 }
 
 impl StateMachine {
@@ -97,7 +106,7 @@ impl StateMachine {
             log.close_gap(snapshot).map_err(|source| SnapshotError::File { path: folder.to_owned(), source })?;
         }
         let (publisher, applied) = watch::channel(applied(&image));
-        let machine = Self { image, snapshots: Arc::new(snapshots), publisher, replay_cost: watch::Sender::new(0) };
+        let machine = Self { image, snapshots: Arc::new(snapshots), publisher, replay_cost: watch::Sender::default() };
         let replay_cost = machine.replay_cost.subscribe();
         Ok((machine, StateReader { applied, replay_cost }))
     }
@@ -111,10 +120,9 @@ impl StateMachine {
         for item in batch {
             let (entry, responder) = item?;
             let reply = apply_entry(&mut self.image, &entry);
-            if let EntryPayload::Normal(change) = &entry.payload
-                && let meters @ 1.. = meters_visited(change, &self.image.state)
-            {
-                self.replay_cost.send_modify(|cost| *cost += meters);
+            if let EntryPayload::Normal(change) = &entry.payload {
+                let (index, state) = (entry.log_id.index, &self.image.state);
+                self.replay_cost.send_if_modified(|cost| cost.add(index, change, state));
             }
             answers.extend(responder.map(|responder| (responder, reply)));
         }
@@ -126,14 +134,21 @@ impl StateMachine {
     }
 }
 
-fn meters_visited(entry: &Entry, state: &State) -> usize {
-    match entry {
-        Entry::Recorded { entry, .. } => meters_visited(entry, state),
-        Entry::ImportMeters { meters, .. } => meters.len(),
-        Entry::UpdateMeters { meters, .. } => meters.len(),
-        Entry::AdoptMeters { meters, .. } => meters.len(),
-        Entry::SetCalendar { .. } | Entry::SetPolicy { .. } | Entry::RemovePolicy { .. } => state.registry.meters.len(),
-        _ => 0,
+impl ReplayCost {
+    /// Returns whether the entry costs anything.
+    fn add(&mut self, index: u64, entry: &Entry, state: &State) -> bool {
+        let (meters, last_import) = match entry {
+            Entry::Recorded { entry, .. } => return self.add(index, entry, state),
+            Entry::ImportMeters { meters, .. } => (meters.len(), Some(index)),
+            Entry::UpdateMeters { meters, .. } => (meters.len(), Some(index)),
+            Entry::AdoptMeters { meters, .. } => (meters.len(), Some(index)),
+            Entry::SetCalendar { .. } | Entry::SetPolicy { .. } | Entry::RemovePolicy { .. } => {
+                (state.registry.meters.len(), self.last_import)
+            }
+            _ => return false,
+        };
+        *self = Self { meters: self.meters + meters, last_import };
+        true
     }
 }
 
@@ -175,7 +190,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
     }
 
     async fn get_snapshot_builder(&mut self) -> Builder {
-        self.replay_cost.send_replace(0);
+        self.replay_cost.send_replace(ReplayCost::default());
         Builder { image: self.image.clone(), snapshots: Arc::clone(&self.snapshots) }
     }
 
@@ -183,7 +198,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         let snapshots = Arc::clone(&self.snapshots);
         let meta = meta.clone();
         self.image = in_a_thread(move || snapshots.receive(&meta, &snapshot)).await?;
-        self.replay_cost.send_replace(0);
+        self.replay_cost.send_replace(ReplayCost::default());
         self.publish();
         Ok(())
     }

@@ -132,6 +132,11 @@ impl Consensus {
         Ok((Self::new(node, raft, handle.clone(), config), handle))
     }
 
+    #[cfg(test)]
+    pub(crate) const fn raft(&self) -> &Raft {
+        &self.raft
+    }
+
     /// Around a `raft` that runs already, over whatever network and disk.
     pub fn new(node: NodeId, raft: Raft, state: StateReader, config: &config::Raft) -> Self {
         let propose_timeout = config.propose_timeout;

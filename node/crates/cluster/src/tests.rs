@@ -7,7 +7,9 @@ use base::metrics::Metrics;
 use protocol::api::peer::cluster_server::ClusterServer;
 use protocol::api::peer::raft_server::RaftServer;
 use protocol::api::peer::{LeaderViewReply, RecentSlotsReply};
+use protocol::meter::Address;
 use raft_store::state::membership::{Labels, NewNode};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
 use raft_store::state::{Entry, Reply, UnixMillis};
 use roaring::RoaringTreemap;
 use security::tls::testing;
@@ -71,6 +73,62 @@ async fn a_change_that_is_too_large_for_the_log_is_refused_and_the_leader_goes_o
     let refused = leader.propose(create("x".repeat(9 << 20))).await.unwrap_err();
     assert!(matches!(&refused, ProposeError::Refused(why) if why.to_string().contains("smaller parts")), "{refused}");
     leader.propose(create(CLUSTER.to_owned())).await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_large_import_leaves_the_log_and_a_new_node_gets_it_in_a_snapshot() {
+    tokio::time::timeout(Duration::from_secs(120), Box::pin(join_after_import())).await.unwrap();
+}
+
+async fn join_after_import() {
+    let folders = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
+    let (leader, address) = start(1, folders[0].path()).await;
+    leader.consensus().found_cluster(&address).await.unwrap();
+    leader.leadership().wait_for(|now| now.mine).await.unwrap();
+    let (cluster_id, cluster_name, first) = (CLUSTER.to_owned(), CLUSTER.to_owned(), newcomer(NAMES[0], &address));
+    leader.propose(Entry::CreateCluster { at: AT, cluster_id, cluster_name, first }).await.unwrap();
+    for port in 1..=100 {
+        leader.propose(Entry::ImportLines { at: AT, lines: vec![line(port)] }).await.unwrap();
+        let meters = (1..=200).map(|address| meter(port, address)).collect();
+        leader.propose(Entry::ImportMeters { at: AT, meters }).await.unwrap();
+    }
+    let (imported, wait) = (leader.state().index, leader.consensus().raft().wait(None));
+    wait.metrics(|now| now.purged.is_some_and(|last| last.index == imported), "the purge").await.unwrap();
+
+    let (follower, address) = start(2, folders[1].path()).await;
+    let newcomer = newcomer(NAMES[1], &address);
+    leader.propose(Entry::AddNode { at: AT, newcomer, key: "k".to_owned() }).await.unwrap();
+    leader.consensus().add_learner(NodeId(2), &address).await.unwrap();
+    follower.applied().wait_for(|now| now.state.membership.members.len() == 2).await.unwrap();
+    assert_eq!(follower.state().state.registry.meters.len(), 20_000);
+    assert!(follower.state().state.registry == leader.state().state.registry);
+}
+
+fn line(port: u16) -> LineSpec {
+    LineSpec {
+        name: format!("l{port}"),
+        endpoint: Endpoint::Tcp { host: "gw".to_owned(), port },
+        baud: 2400,
+        parity: Parity::Even,
+        extra_answer_ms: 0,
+        repeats: 2,
+        requires: Labels::new(),
+        labels: Labels::new(),
+        schedule: None,
+    }
+}
+
+fn meter(port: u16, address: u8) -> MeterSpec {
+    MeterSpec {
+        name: format!("m{port}-{address}"),
+        line: format!("l{port}"),
+        address: Address::MbusPrimary(address),
+        profile: None,
+        schedule: MeterSchedule::Inherited,
+        enabled: true,
+        labels: [("unit".to_owned(), address.to_string())].into(),
+        identity: None,
+    }
 }
 
 fn newcomer(name: &str, address: &str) -> NewNode {
