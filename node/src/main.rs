@@ -8,6 +8,10 @@ mod local;
 mod log_filter;
 mod watch;
 
+/// The allocator of the C library keeps what an import or a snapshot has freed. Its options are in `.cargo/config.toml`.
+#[global_allocator]
+static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
+
 fn main() -> std::process::ExitCode {
     dispatch::run()
 }

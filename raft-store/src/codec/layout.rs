@@ -156,7 +156,8 @@ impl HasLayout for MeterLabels {
     }
 
     fn from_layout(layout: Self::Layout) -> Result<Self, CodecError> {
-        BTreeMap::from_layout(layout).map(|labels| Self::from(&labels))
+        let labels: Vec<_> = unique("label", layout.0, |name: &String| name.clone())?;
+        Ok(Self::of_sorted(labels.iter().map(|(name, value)| (name, value))))
     }
 }
 

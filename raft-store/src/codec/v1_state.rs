@@ -177,7 +177,7 @@ impl HasLayout for registry::Registry {
 fn meter_index(meters: &registry::Meters) -> Result<registry::MeterIndex, CodecError> {
     let mut index = registry::MeterIndex::default();
     for (count, meter) in (1..).zip(meters.values()) {
-        index.insert(meter);
+        index.add(meter);
         let (names, addresses) = index.sizes();
         if names < count {
             return Err(CodecError::impossible("meter name", format!("{:?} twice", meter.name)));

@@ -33,6 +33,11 @@ impl MeterIndex {
     /// It takes the place of whichever meter has its name, and of whichever has its address.
     pub(crate) fn insert(&mut self, meter: &Arc<Meter>) {
         self.remove(meter);
+        self.add(meter);
+    }
+
+    /// Of a meter whose name and address nobody has.
+    pub(crate) fn add(&mut self, meter: &Arc<Meter>) {
         self.names.insert(ByName(Arc::clone(meter)));
         self.addresses.insert(ByAddress(Arc::clone(meter)));
     }

@@ -4,6 +4,9 @@ use std::fmt::{self, Write as _};
 
 use super::membership::Labels;
 
+/// Room in which labels are packed, before they get an allocation of their own length.
+const USUAL_BYTES: usize = 256;
+
 /// In the order of their names, each name once.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct MeterLabels {
@@ -12,6 +15,16 @@ pub struct MeterLabels {
 }
 
 impl MeterLabels {
+    /// Of labels in the order of their names, each name once.
+    pub(crate) fn of_sorted<'a>(labels: impl Iterator<Item = (&'a String, &'a String)>) -> Self {
+        let mut packed = String::with_capacity(USUAL_BYTES);
+        for text in labels.flat_map(|(name, value)| [name, value]) {
+            // Writing into a String cannot fail.
+            let _ = write!(packed, "{}:{text}", text.len());
+        }
+        Self { packed: packed.as_str().into() }
+    }
+
     /// Each name with its value.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
         let mut rest = &*self.packed;
@@ -34,12 +47,7 @@ fn take<'a>(rest: &mut &'a str) -> Option<&'a str> {
 
 impl From<&Labels> for MeterLabels {
     fn from(labels: &Labels) -> Self {
-        let mut packed = String::new();
-        for text in labels.iter().flat_map(|(name, value)| [name, value]) {
-            // Writing into a String cannot fail.
-            let _ = write!(packed, "{}:{text}", text.len());
-        }
-        Self { packed: packed.as_str().into() }
+        Self::of_sorted(labels.iter())
     }
 }
 

@@ -16,6 +16,7 @@
 
 use std::fmt;
 use std::str::{FromStr, SplitWhitespace};
+use std::sync::Arc;
 
 use protocol::coded;
 use protocol::codes::Message;
@@ -36,7 +37,8 @@ const SPANS: [(char, u32); 4] = [('d', 86_400), ('h', 3_600), ('m', 60), ('s', 1
 /// When a meter is read: at every moment that one of the rules names, once.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Schedule {
-    rules: Vec<Rule>,
+    /// One pointer wide, and cheap to clone: every meter has room for a schedule.
+    rules: Arc<Vec<Rule>>,
 }
 
 /// Moments of one kind.
@@ -115,7 +117,7 @@ impl Schedule {
     /// A schedule of `rules`; `None` where there is none of them, more than [`RULES`], or one that names no moment.
     pub fn new(rules: Vec<Rule>) -> Option<Self> {
         let possible = (1..=RULES).contains(&rules.len()) && rules.iter().all(Rule::is_possible);
-        possible.then_some(Self { rules })
+        possible.then(|| Self { rules: Arc::new(rules) })
     }
 
     /// Every `interval_s` seconds, all year; `None` for an interval of 0 or an offset not less than it.
@@ -149,7 +151,7 @@ impl Schedule {
 impl Default for Schedule {
     /// Every 15 minutes.
     fn default() -> Self {
-        Self { rules: vec![Rule::of(Times::Every { interval_s: 900, offset_s: 0 })] }
+        Self { rules: Arc::new(vec![Rule::of(Times::Every { interval_s: 900, offset_s: 0 })]) }
     }
 }
 

@@ -16,6 +16,7 @@ use tonic::{Request, Response, Status};
 use super::Admin;
 use super::client_stream::{ClientStream, StreamSender};
 use super::errors::cluster_error;
+use crate::status::silent_meters::ListedMeter;
 use crate::status::source::{SilentMeters, Subject};
 use crate::status::{self, ClusterView};
 
@@ -114,7 +115,7 @@ impl Admin {
     }
 
     /// The silent meters that the caller may see, by line, then by name.
-    pub(super) async fn all_silent_meters(&self) -> Result<Arc<Vec<api::SilentMeter>>, Status> {
+    pub(super) async fn all_silent_meters(&self) -> Result<Arc<Vec<ListedMeter>>, Status> {
         let list = async {
             let (applied, leader_view) = (self.read().await?, self.leader_view().await?);
             let look = |view: ClusterView<'_>| status::silent_meters(&view);

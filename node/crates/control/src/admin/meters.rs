@@ -22,6 +22,7 @@ use super::place_index::PlaceIndex;
 use super::search::{MeterSearch, Search};
 use super::selection::selector;
 use super::{Admin, places, run_blocking};
+use crate::status::silent_meters::ListedMeter;
 
 /// So many meters are sorted for one page of a list. Of more, a page is found sooner among all names, which are sorted already.
 const SORTED_METERS_MAX: u32 = 20_000;
@@ -190,38 +191,31 @@ fn wrong_token(token: &str) -> Status {
 
 fn silent_page(
     state: &State,
-    meters: &[api::SilentMeter],
+    meters: &[ListedMeter],
     request: &api::ListSilentRequest,
     limit: usize,
 ) -> Result<api::ListSilentReply, Status> {
     let selector = selector(state, &request.selector)?;
-    let is_selected = |silent: &api::SilentMeter| {
-        let meter = find_meter(state, &silent.meter);
-        selector.as_ref().is_none_or(|selector| meter.is_ok_and(|meter| selector.selects(&state.registry, meter)))
+    let is_selected = |silent: &ListedMeter| {
+        selector.as_ref().is_none_or(|selector| selector.selects(&state.registry, &silent.meter))
     };
-    let has_cause = |silent: &api::SilentMeter| {
-        (request.code.is_empty() || request.code == silent.code)
-            && (request.subject.is_empty() || request.subject == silent.subject)
+    let has_cause = |silent: &ListedMeter| {
+        (request.code.is_empty() || request.code == silent.why.code)
+            && (request.subject.is_empty() || request.subject == silent.why.subject)
     };
     let meters: Vec<_> = meters.iter().filter(|silent| has_cause(silent) && is_selected(silent)).collect();
     let total = u32::try_from(meters.len()).unwrap_or(u32::MAX);
     // A token is the line and the meter that the page before ended with.
-    let is_after = |silent: &&api::SilentMeter| token(silent).as_str() > request.page_token.as_str();
+    let is_after = |silent: &&ListedMeter| token(silent.names()) > request.page_token;
     let mut rest = meters.into_iter().skip_while(|silent| !is_after(silent));
-    let page: Vec<_> = rest.by_ref().take(limit).map(|silent| with_labels(state, silent.clone())).collect();
-    let next_page_token =
-        if rest.next().is_some() { page.last().map(token).unwrap_or_default() } else { String::new() };
+    let page: Vec<_> = rest.by_ref().take(limit).map(|silent| silent.message(state)).collect();
+    let last = page.last().filter(|_| rest.next().is_some());
+    let next_page_token = last.map(|last| token((&last.line, &last.meter))).unwrap_or_default();
     Ok(api::ListSilentReply { meters: page, next_page_token, total })
 }
 
-fn with_labels(state: &State, silent: api::SilentMeter) -> api::SilentMeter {
-    let meter = find_meter(state, &silent.meter);
-    let labels = meter.into_iter().flat_map(|meter| state.registry.labels(meter));
-    api::SilentMeter { labels: labels.map(|(name, value)| (name.to_owned(), value.to_owned())).collect(), ..silent }
-}
-
-fn token(silent: &api::SilentMeter) -> String {
-    format!("{}\0{}", silent.line, silent.meter)
+fn token((line, meter): (&str, &str)) -> String {
+    format!("{line}\0{meter}")
 }
 
 fn meter_named(state: &State, name: &str) -> Result<api::Meter, Status> {
@@ -277,12 +271,10 @@ mod tests {
 
     #[test]
     fn silent_meters_are_listed_a_page_at_a_time_and_by_cause() {
-        let silent = |line: &str, meter: &str, code: &str| {
-            let [line, meter, code] = [line, meter, code].map(str::to_owned);
-            api::SilentMeter { line, meter, code, ..Default::default() }
-        };
-        let all = [silent("l1", "m1", "line-silent"), silent("l1", "m2", "line-silent"), silent("l2", "m3", "x")];
         let (state, mut token, mut seen) = (testing::cluster_of_three(), String::new(), Vec::new());
+        let all = [("m1", "line-silent"), ("m2", "line-silent"), ("m3", "x")];
+        let all = all.map(|(name, code)| ListedMeter::sample(&state, name, 0, code));
+        let messages = all.each_ref().map(|listed| listed.message(&state));
         for _ in 0..2 {
             let request = api::ListSilentRequest { page_token: token, ..Default::default() };
             let page = silent_page(&state, &all, &request, 2).expect("a page");
@@ -290,10 +282,10 @@ mod tests {
             seen.extend(page.meters);
             token = page.next_page_token;
         }
-        assert_eq!((seen.as_slice(), token.as_str()), (&all[..], ""));
+        assert_eq!((seen.as_slice(), token.as_str()), (&messages[..], ""));
         let request = api::ListSilentRequest { code: "x".to_owned(), ..Default::default() };
         let of_cause = silent_page(&state, &all, &request, 2).expect("a page");
-        assert_eq!((of_cause.total, of_cause.meters.as_slice()), (1, &all[2..]));
+        assert_eq!((of_cause.total, of_cause.meters.as_slice()), (1, &messages[2..]));
     }
 
     #[test]

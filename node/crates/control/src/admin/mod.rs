@@ -66,6 +66,7 @@ use kept_answers::KeptAnswers;
 use lists::UPLOAD_BYTES_MAX;
 use mysql::{ExpectedCheckpoint, LedgerQuery, Reader};
 use place_index::{PlaceIndex, PlaceIndexes};
+use protocol::api::admin::StatusReply;
 use protocol::api::admin::access_server::AccessServer;
 use protocol::api::admin::alarms_server::AlarmsServer;
 use protocol::api::admin::audit_server::AuditServer;
@@ -83,7 +84,6 @@ use protocol::api::admin::meters_server::MetersServer;
 use protocol::api::admin::plant_server::PlantServer;
 use protocol::api::admin::readings_server::ReadingsServer;
 use protocol::api::admin::reports_server::ReportsServer;
-use protocol::api::admin::{SilentMeter, StatusReply};
 use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::LineId;
@@ -143,7 +143,7 @@ pub struct Admin {
     leader_status: LeaderStatus,
     status: StatusSource,
     statuses: KeptAnswers<StatusReply>,
-    silent_meters: KeptAnswers<Vec<SilentMeter>>,
+    silent_meters: KeptAnswers<Vec<crate::status::silent_meters::ListedMeter>>,
     meter_search: MeterSearch,
     place_indexes: PlaceIndexes,
 }

@@ -19,6 +19,7 @@ use tonic::Status;
 use super::natural_order::NaturalOrder;
 use super::place_index::{LineMeters, PlaceIndex};
 use super::selection::selector;
+use crate::status::silent_meters::ListedMeter;
 
 /// The most places in one answer. A plant with more on one level needs a level between them.
 const PLACES_MAX: usize = 10_000;
@@ -56,14 +57,12 @@ pub fn within(
     state: &State,
     index: &PlaceIndex,
     within: &str,
-    silent: &[api::SilentMeter],
+    silent: &[ListedMeter],
 ) -> Result<api::ListPlacesReply, Status> {
     let (registry, selector) = (&state.registry, selector(state, within)?);
     let (label, mut level) = next_level(registry, &index.lines(registry, selector.as_ref()), selector.as_ref());
-    for api::SilentMeter { meter, since, .. } in silent {
-        if let Some(meter) = registry.meter_named(meter)
-            && selector.as_ref().is_none_or(|selector| selector.selects(registry, meter))
-        {
+    for ListedMeter { meter, since, .. } in silent {
+        if selector.as_ref().is_none_or(|selector| selector.selects(registry, meter)) {
             level.entry(registry.label(meter, label)).or_default().add_silent(*since);
         }
     }
@@ -131,7 +130,7 @@ mod tests {
     use crate::admin::place_index::tests::{SELECTORS, plants};
     use crate::status::testing;
 
-    fn within(state: &State, text: &str, silent: &[api::SilentMeter]) -> Result<api::ListPlacesReply, Status> {
+    fn within(state: &State, text: &str, silent: &[ListedMeter]) -> Result<api::ListPlacesReply, Status> {
         super::within(state, &PlaceIndexes::default().of(String::new(), &state.registry), text, silent)
     }
 
@@ -163,13 +162,10 @@ mod tests {
         state
     }
 
-    fn silent(meter: &str, since: u64) -> api::SilentMeter {
-        api::SilentMeter { meter: meter.to_owned(), since, ..Default::default() }
-    }
-
     #[test]
     fn places_are_listed_level_by_level_with_their_silent_meters() {
-        let (state, silent) = (plant(), [silent("m2", 9), silent("m3", 7)]);
+        let state = plant();
+        let silent = [("m2", 9), ("m3", 7)].map(|(name, since)| ListedMeter::sample(&state, name, since, ""));
         let all = within(&state, "", &silent).expect("the plant");
         assert_eq!((all.label.as_str(), all.meters, all.silent), ("building", 3, 2));
         let buildings: Vec<_> =

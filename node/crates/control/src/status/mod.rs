@@ -130,7 +130,7 @@ fn meters_status(view: &ClusterView<'_>, leader_view: &LeaderViewReply) -> api::
 }
 
 /// All silent meters that are known one by one.
-pub fn silent_meters(view: &ClusterView<'_>) -> Vec<api::SilentMeter> {
+pub fn silent_meters(view: &ClusterView<'_>) -> Vec<silent_meters::ListedMeter> {
     let unserved = view.leader_view.map(|leader_view| unserved_lines(view, leader_view)).unwrap_or_default();
     silent_meters::list(&view.applied.state, view.lines_by_host, view.node_replies, &unserved)
 }

@@ -30,12 +30,24 @@ pub(super) struct StoredDuties {
     ended: Option<u64>,
 }
 
-/// What the database has to store, and what it has then.
+/// What the database still has to store, and what it has then.
 #[derive(Debug)]
 pub(super) struct DutyChanges {
+    state: State,
+    now: u64,
+    /// The number of the next ended duty.
+    ended: u64,
+    /// Whose open duties are still to be compared.
+    meters: RoaringTreemap,
+    /// Meters whose open duty in the database was among the ended ones.
+    closed: RoaringTreemap,
+}
+
+/// A policy can change the duties of all meters: their rows are made a portion at a time.
+#[derive(Debug)]
+pub(super) struct DutyPortion {
     pub(super) schedules: Vec<ScheduleRow>,
     pub(super) duties: Vec<DutyRow>,
-    state: State,
 }
 
 impl StoredDuties {
@@ -76,31 +88,46 @@ impl StoredDuties {
         if self.ended.is_some() && has_same_duties(&self.state, state) {
             return None;
         }
-        let (mut ids, mut former_ids) = (ScheduleIds::default(), ScheduleIds::default());
-        let mut rows = BTreeMap::new();
-        for (_, ended) in state.plant.duties.ended.range(self.ended.unwrap_or(0)..) {
-            let former_model = || Some(self.open(ended.meter.0, &mut former_ids)?.model);
-            let row = DutyRow {
+        let (ended, meters) = (self.ended.unwrap_or(0), self.meters_that_may_differ(state));
+        Some(DutyChanges { state: state.clone(), now, ended, meters, closed: RoaringTreemap::new() })
+    }
+
+    /// Takes about `rows` rows out of `changes`: first the ended duties, then the open ones. `None`: none is left.
+    pub(super) fn next_portion(&self, changes: &mut DutyChanges, rows: usize) -> Option<DutyPortion> {
+        let DutyChanges { state, now, ended: next_ended, meters, closed } = changes;
+        let (mut ids, mut former_ids, mut duties) = (ScheduleIds::default(), ScheduleIds::default(), Vec::new());
+        for (number, ended) in state.plant.duties.ended.range(*next_ended..).take(rows) {
+            *next_ended = number + 1;
+            let was = self.open(ended.meter.0, &mut former_ids);
+            closed.extend(was.as_ref().filter(|was| was.from == ended.since.0).map(|was| was.meter));
+            duties.push(DutyRow {
                 meter: ended.meter.0,
                 from: ended.since.0,
                 until: Some(ended.until.0),
                 schedule: ids.of_plan(&ended.schedule),
                 line: ended.line.0,
-                model: model(state, ended.meter).or_else(former_model).unwrap_or_default(),
-            };
-            rows.insert((row.meter, row.from), row);
+                model: model(state, ended.meter).or_else(|| Some(was?.model)).unwrap_or_default(),
+            });
         }
-        for meter in self.meters_that_may_differ(state) {
+        let mut behind = 0;
+        for meter in &*meters {
+            if duties.len() >= rows {
+                break;
+            }
+            behind = meter + 1;
             let (was, is) = (self.open(meter, &mut former_ids), open_duty(state, meter, &mut ids));
             // Open in the database and not in the state any more, whatever became of it.
-            if let Some(stale) = was.as_ref().filter(|was| is.as_ref().is_none_or(|is| is.from != was.from)) {
+            let is_stale = |was: &&DutyRow| is.as_ref().is_none_or(|is| is.from != was.from) && !closed.contains(meter);
+            if let Some(stale) = was.as_ref().filter(is_stale) {
                 let since = state.plant.duties.current.get(&MeterId(meter));
-                let until = Some(since.map_or(now, |standing| standing.since.0).max(stale.from));
-                rows.entry((meter, stale.from)).or_insert_with(|| DutyRow { until, ..stale.clone() });
+                let until = Some(since.map_or(*now, |standing| standing.since.0).max(stale.from));
+                duties.push(DutyRow { until, ..stale.clone() });
             }
-            rows.extend(is.filter(|is| was.as_ref() != Some(is)).map(|row| ((meter, row.from), row)));
+            duties.extend(is.filter(|is| was.as_ref() != Some(is)));
         }
-        Some(DutyChanges { schedules: ids.rows, duties: rows.into_values().collect(), state: state.clone() })
+        meters.remove_range(..behind);
+        duties.sort_by_key(|duty| (duty.meter, duty.from));
+        (!duties.is_empty()).then_some(DutyPortion { schedules: ids.rows, duties })
     }
 
     fn meters_that_may_differ(&self, state: &State) -> RoaringTreemap {

@@ -40,6 +40,8 @@ use super::Ticks;
 use crate::leader_status::LeaderStatus;
 use crate::leader_status::recent_slots::{EndedSlot, Outcome};
 
+/// Rows of `duty` that are in memory at once.
+const DUTIES_AT_ONCE: usize = 10_000;
 /// The most such transactions at one look.
 const SWEEPS_PER_LOOK: u32 = 100;
 /// How far back from the horizon closed slots are counted once more.
@@ -246,14 +248,14 @@ fn rollback_number(applied: &Applied) -> Option<u64> {
 }
 
 async fn store_duties(open: &mut OpenLedger, applied: &Applied, now: u64) -> Result<(), UpdateError> {
-    let Some(changes) = open.duties.changes(&applied.state, now) else { return Ok(()) };
-    if changes.duties.is_empty() {
-        open.duties.stored(changes, None);
-        return Ok(());
+    let Some(mut changes) = open.duties.changes(&applied.state, now) else { return Ok(()) };
+    let mut written = None;
+    while let Some(portion) = open.duties.next_portion(&mut changes, DUTIES_AT_ONCE) {
+        let known = written.unwrap_or_else(|| open.duties.applied());
+        open.ledger.write_duties(known, applied.index, &portion.schedules, &portion.duties).await?;
+        (written, open.generate_at) = (Some(applied.index), 0);
     }
-    open.ledger.write_duties(open.duties.applied(), applied.index, &changes.schedules, &changes.duties).await?;
-    open.generate_at = 0;
-    open.duties.stored(changes, Some(applied.index));
+    open.duties.stored(changes, written);
     Ok(())
 }
 

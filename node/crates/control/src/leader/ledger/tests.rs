@@ -95,6 +95,17 @@ fn plant(at: u64) -> State {
     state
 }
 
+/// With all rows, which are the same in portions of any size.
+fn changes_of(stored: &StoredDuties, state: &State, now: u64) -> (duties::DutyChanges, duties::DutyPortion) {
+    let mut changes = stored.changes(state, now).unwrap();
+    let mut single: Vec<_> =
+        std::iter::from_fn(|| stored.next_portion(&mut changes, 1)).flat_map(|portion| portion.duties).collect();
+    single.sort_by_key(|duty| (duty.meter, duty.from));
+    let all = stored.next_portion(&mut stored.changes(state, now).unwrap(), 1_000).unwrap();
+    assert_eq!(single, all.duties);
+    (changes, all)
+}
+
 fn shown(rows: &[DutyRow]) -> Vec<(u64, u64, Option<u64>, u64)> {
     rows.iter().map(|row| (row.meter, row.from, row.until, row.line)).collect()
 }
@@ -102,18 +113,18 @@ fn shown(rows: &[DutyRow]) -> Vec<(u64, u64, Option<u64>, u64)> {
 #[test]
 fn every_duty_is_stored_once_and_then_only_changes() {
     let (mut stored, mut state) = (StoredDuties::new(0, &State::default()), plant(100));
-    let changes = stored.changes(&state, 500).unwrap();
-    assert_eq!(shown(&changes.duties), [(1, 100, None, 1), (2, 100, None, 1)]);
-    let words: Vec<_> = changes.schedules.iter().map(|row| (row.expression.as_str(), row.calendar.as_str())).collect();
+    let (changes, rows) = changes_of(&stored, &state, 500);
+    assert_eq!(shown(&rows.duties), [(1, 100, None, 1), (2, 100, None, 1)]);
+    let words: Vec<_> = rows.schedules.iter().map(|row| (row.expression.as_str(), row.calendar.as_str())).collect();
     assert_eq!(words, [("every 15m", ""), ("daily 00:00", "Europe/Helsinki")]);
     stored.stored(changes, Some(7));
     assert!(stored.changes(&state, 500).is_none());
 
     register(&mut state, 200, vec![meter("m1", "l2", 1, "every 15m")]);
     commit(&mut state, &Entry::RemoveMeter { at: UnixMillis(300), name: "m2".to_owned() });
-    let changes = stored.changes(&state, 500).unwrap();
+    let (changes, rows) = changes_of(&stored, &state, 500);
     let expected = [(1, 100, Some(200), 1), (1, 200, None, 2), (2, 100, Some(300), 1)];
-    assert_eq!(shown(&changes.duties), expected);
+    assert_eq!(shown(&rows.duties), expected);
     assert_eq!(stored.last_ended(&state), None, "they are not stored yet");
     stored.stored(changes, Some(9));
     assert_eq!((stored.applied(), stored.last_ended(&state)), (9, Some(1)));
@@ -124,27 +135,27 @@ fn every_duty_is_stored_once_and_then_only_changes() {
 #[test]
 fn duties_that_are_open_only_in_the_database_are_ended() {
     let state = plant(100);
-    let complete = StoredDuties::new(0, &State::default()).changes(&state, 500).unwrap().duties;
+    let complete = changes_of(&StoredDuties::new(0, &State::default()), &state, 500).1.duties;
     let one = complete.first().unwrap();
     let stale = [DutyRow { from: 50, ..one.clone() }, DutyRow { meter: 9, from: 60, ..one.clone() }];
     let mut stored = StoredDuties::new(3, &state);
     stored.learn(stale.into());
-    let changes = stored.changes(&state, 500).unwrap();
+    let (_, rows) = changes_of(&stored, &state, 500);
     let expected = [(1, 50, Some(100), 1), (1, 100, None, 1), (2, 100, None, 1), (9, 60, Some(500), 1)];
-    assert_eq!(shown(&changes.duties), expected);
+    assert_eq!(shown(&rows.duties), expected);
 }
 
 #[test]
 fn a_schedule_that_changed_at_the_same_moment_is_stored() {
     let (mut stored, mut state) = (StoredDuties::new(0, &State::default()), plant(100));
-    let changes = stored.changes(&state, 500).unwrap();
-    let before = changes.duties.first().unwrap().schedule;
+    let (changes, rows) = changes_of(&stored, &state, 500);
+    let before = rows.duties.first().unwrap().schedule;
     stored.stored(changes, Some(7));
     // Proposed by a node whose clock is behind.
     register(&mut state, 40, vec![meter("m1", "l1", 1, "every 1h")]);
-    let changes = stored.changes(&state, 500).unwrap();
-    assert_eq!(shown(&changes.duties), [(1, 100, None, 1)]);
-    assert_ne!(changes.duties.first().unwrap().schedule, before);
+    let (_, rows) = changes_of(&stored, &state, 500);
+    assert_eq!(shown(&rows.duties), [(1, 100, None, 1)]);
+    assert_ne!(rows.duties.first().unwrap().schedule, before);
 }
 
 #[test]
@@ -190,9 +201,9 @@ async fn every_slot_is_due_once_in_the_database_through_changes_and_another_lead
             commit(&mut state, &Entry::RemoveMeter { at: UnixMillis(begins + 5 * HOUR / 2), name });
             entries += 2;
         }
-        let changes = stored.changes(&state, now).unwrap();
+        let (changes, rows) = changes_of(&stored, &state, now);
         let known = stored.applied();
-        ledger.write_duties(known, entries, &changes.schedules, &changes.duties).await.unwrap();
+        ledger.write_duties(known, entries, &rows.schedules, &rows.duties).await.unwrap();
         stored.stored(changes, Some(entries));
         let mut open = OpenLedger {
             ledger,

@@ -8,6 +8,7 @@
 //!
 //! Each silent meter is counted under one cause: their counts add up to the number of silent meters.
 
+mod listed;
 pub mod since;
 #[cfg(test)]
 mod tests;
@@ -17,15 +18,13 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
-use protocol::api::admin as api;
+pub use listed::{ListedMeter, list};
 use protocol::api::admin::line_condition::State as LineState;
 use protocol::api::admin::{LineCondition, Silence};
 use protocol::api::peer::{ConditionsReply, HeldLine, SilentMeter};
 use protocol::meter::{LineId, MeterId, NodeId};
 use raft_store::state::State;
 use raft_store::state::registry::{Line, Meter};
-
-use super::names::line_name;
 
 /// How many meters of a cause are named.
 const EXAMPLES_MAX: usize = 5;
@@ -83,17 +82,17 @@ enum Cause {
 }
 
 #[derive(Debug, Clone, Default)]
-struct SilentGroup {
+struct SilentGroup<'a> {
     meters: u64,
     lines: BTreeSet<LineId>,
     since: u64,
     reasons: BTreeMap<String, u64>,
     examples: Vec<MeterId>,
     /// All of them that are known one by one.
-    listed: Vec<SilentMeter>,
+    listed: Vec<&'a SilentMeter>,
 }
 
-impl SilentGroup {
+impl SilentGroup<'_> {
     fn add(&mut self, line: Option<LineId>, meters: u64, since: u64, reason: &str) {
         self.meters += meters;
         self.lines.extend(line);
@@ -131,40 +130,6 @@ pub fn causes(
     groups.iter().map(|(cause, group)| texts::message(state, cause, group)).collect()
 }
 
-/// The silent meters themselves, each with the cause that [`causes`] counts it under. Meters that their nodes only count are left out.
-/// Labels are left out, too: there may be very many meters.
-pub fn list(
-    state: &State,
-    lines_by_host: &LinesByHost,
-    replies: &[NodeReply],
-    unserved: &[UnservedLine],
-) -> Vec<api::SilentMeter> {
-    let mut groups = by_cause(state, lines_by_host, replies, unserved);
-    for line in unserved {
-        let meters = state.registry.meters_of(line.line).filter(|meter| meter.enabled);
-        let silent =
-            |meter: &Meter| SilentMeter { meter: meter.id.0, reason: "no-owner".to_owned(), since: line.since };
-        groups.entry(cause_of_unserved(line)).or_default().listed.extend(meters.map(silent));
-    }
-    let mut meters = Vec::new();
-    for (cause, mut group) in largest_first(groups) {
-        let listed = std::mem::take(&mut group.listed);
-        let Silence { code, subject, .. } = texts::message(state, &cause, &group);
-        meters.extend(listed.into_iter().filter_map(|silent| row(state, silent, &code, &subject)));
-    }
-    meters.sort_by(|a, b| (&a.line, &a.meter).cmp(&(&b.line, &b.meter)));
-    meters
-}
-
-/// `None`: the meter was removed a moment ago.
-fn row(state: &State, silent: SilentMeter, code: &str, subject: &str) -> Option<api::SilentMeter> {
-    let meter = state.registry.meters.get(&MeterId(silent.meter))?;
-    let (code, subject) = (code.to_owned(), subject.to_owned());
-    let SilentMeter { reason, since, .. } = silent;
-    let line = line_name(state, meter.line);
-    Some(api::SilentMeter { meter: meter.name.clone(), line, reason, since, code, subject, ..Default::default() })
-}
-
 const fn cause_of_unserved(line: &UnservedLine) -> Cause {
     match line.node {
         Some(node) => Cause::Node(node, "node-dead"),
@@ -172,13 +137,13 @@ const fn cause_of_unserved(line: &UnservedLine) -> Cause {
     }
 }
 
-fn by_cause(
-    state: &State,
+fn by_cause<'a>(
+    state: &'a State,
     lines_by_host: &LinesByHost,
-    replies: &[NodeReply],
+    replies: &'a [NodeReply],
     unserved: &[UnservedLine],
-) -> BTreeMap<Cause, SilentGroup> {
-    let mut groups = BTreeMap::<Cause, SilentGroup>::new();
+) -> BTreeMap<Cause, SilentGroup<'a>> {
+    let mut groups = BTreeMap::<Cause, SilentGroup<'_>>::new();
     for unserved in unserved {
         let meters = state.registry.meters_of(unserved.line).filter(|meter| meter.enabled).count() as u64;
         let group = groups.entry(cause_of_unserved(unserved)).or_default();
@@ -228,7 +193,7 @@ fn count_line<'a>(
     gateways: &BTreeSet<String>,
     node: &NodeReply,
     held: &'a HeldLine,
-    groups: &mut BTreeMap<Cause, SilentGroup>,
+    groups: &mut BTreeMap<Cause, SilentGroup<'a>>,
 ) -> Vec<SingleMeter<'a>> {
     let line = LineId(held.line);
     let condition = held.condition.clone().unwrap_or_default();
@@ -258,12 +223,12 @@ fn count_line<'a>(
     let since = if held.silent_since > 0 { held.silent_since } else { since };
     let group = groups.entry(cause).or_default();
     group.add(Some(line), silent.into(), since, code);
-    group.listed.extend(held.meters.iter().cloned());
+    group.listed.extend(&held.meters);
     Vec::new()
 }
 
 /// Counts the silent meters of lines that are up.
-fn count_meters(state: &State, singles: Vec<SingleMeter<'_>>, groups: &mut BTreeMap<Cause, SilentGroup>) {
+fn count_meters<'a>(state: &State, singles: Vec<SingleMeter<'a>>, groups: &mut BTreeMap<Cause, SilentGroup<'a>>) {
     let buildings = silent_buildings(state, &singles);
     for SingleMeter { line, silent, meter } in singles {
         let SilentMeter { reason, since, .. } = silent;
@@ -280,7 +245,7 @@ fn count_meters(state: &State, singles: Vec<SingleMeter<'_>>, groups: &mut BTree
         };
         let group = groups.entry(cause).or_default();
         group.add(Some(line), 1, *since, reason);
-        group.listed.push(silent.clone());
+        group.listed.push(silent);
         if group.examples.len() < EXAMPLES_MAX {
             group.examples.push(MeterId(silent.meter));
         }
@@ -313,7 +278,7 @@ fn building_of(state: &State, meter: &Meter) -> Option<Building> {
 }
 
 /// At most [`CAUSES_MAX`].
-fn largest_first(groups: BTreeMap<Cause, SilentGroup>) -> Vec<(Cause, SilentGroup)> {
+fn largest_first(groups: BTreeMap<Cause, SilentGroup<'_>>) -> Vec<(Cause, SilentGroup<'_>)> {
     let mut groups: Vec<_> = groups.into_iter().collect();
     groups.sort_by_key(|(_, group)| std::cmp::Reverse(group.meters));
     let mut others = SilentGroup::default();

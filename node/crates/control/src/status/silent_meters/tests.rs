@@ -112,7 +112,8 @@ fn each_silent_meter_is_listed_under_the_cause_that_counts_it() {
     let unserved = [UnservedLine { line: LineId(3), node: None, since: 9 }];
     let mut lines_by_host = LinesByHost::default();
     lines_by_host.follow(&state.registry.lines);
-    let meters = list(&state, &lines_by_host, &replies, &unserved);
+    let meters: Vec<_> =
+        list(&state, &lines_by_host, &replies, &unserved).iter().map(|listed| listed.message(&state)).collect();
     for cause in causes(&state, &lines_by_host, &replies, &unserved) {
         let of_cause = meters.iter().filter(|meter| (&meter.code, &meter.subject) == (&cause.code, &cause.subject));
         assert_eq!(of_cause.count() as u64, cause.meters, "{}", cause.subject);

@@ -17,7 +17,7 @@ struct CauseText {
     remedy: String,
 }
 
-pub(super) fn message(state: &State, cause: &Cause, group: &SilentGroup) -> Silence {
+pub(super) fn message(state: &State, cause: &Cause, group: &SilentGroup<'_>) -> Silence {
     let CauseText { subject, coded: Coded { code, parameters }, remedy } = cause_text(state, cause, group);
     let (meters, lines, since) = group.extent();
     let examples = group.examples.iter().map(|meter| meter_name(state, *meter)).collect();
@@ -26,14 +26,14 @@ pub(super) fn message(state: &State, cause: &Cause, group: &SilentGroup) -> Sile
     Silence { code, parameters, meters, lines, since, subject, why, remedy, examples }
 }
 
-impl SilentGroup {
+impl SilentGroup<'_> {
     /// The parameters `meters`, `lines` and `since`, which every cause has.
     fn extent(&self) -> (u64, u64, u64) {
         (self.meters, self.lines.len() as u64, self.since)
     }
 }
 
-fn cause_text(state: &State, cause: &Cause, group: &SilentGroup) -> CauseText {
+fn cause_text(state: &State, cause: &Cause, group: &SilentGroup<'_>) -> CauseText {
     let (reason, (meters, lines, since)) = (group.main_reason(), group.extent());
     match cause {
         Cause::Node(node, reason) => node_text(state, group, *node, reason),
@@ -89,7 +89,7 @@ fn cause_text(state: &State, cause: &Cause, group: &SilentGroup) -> CauseText {
     }
 }
 
-fn node_text(state: &State, group: &SilentGroup, node: NodeId, reason: &str) -> CauseText {
+fn node_text(state: &State, group: &SilentGroup<'_>, node: NodeId, reason: &str) -> CauseText {
     let (name, (meters, lines, since)) = (node_name(state, node), group.extent());
     let remedy = match reason {
         "node-dead" => "start it again: no other node may hold these lines",
@@ -103,7 +103,7 @@ fn node_text(state: &State, group: &SilentGroup, node: NodeId, reason: &str) -> 
     }
 }
 
-fn meters_text(state: &State, group: &SilentGroup, reason: &str) -> CauseText {
+fn meters_text(state: &State, group: &SilentGroup<'_>, reason: &str) -> CauseText {
     let names: Vec<_> = group.examples.iter().map(|meter| meter_name(state, *meter)).collect();
     let first = names.first().cloned().unwrap_or_default();
     let more = if group.meters > names.len() as u64 { " .." } else { "" };
