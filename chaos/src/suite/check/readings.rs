@@ -57,7 +57,16 @@ fn is_excused(evidence: &Evidence, reading: &Given) -> bool {
     let mut marks = history.tables.missed.iter().filter(|mark| mark.slot_ms == slot && mark.meter == reading.meter);
     let is_held_up = history.has_stalled(span.widened(CLOCK_TOLERANCE, CLOCK_TOLERANCE))
         || marks.any(|mark| mark.reason == "no-lease");
-    is_lost || is_read_back || is_doubtful || is_held_up
+    is_lost || is_read_back || is_doubtful || is_held_up || is_stored_without_name(evidence, reading)
+}
+
+/// A restore can take back the import of a meter whose readings have reached the database, and its name has not.
+fn is_stored_without_name(evidence: &Evidence, reading: &Given) -> bool {
+    let history = evidence.history;
+    let reverted = history.imports.iter().filter(|it| it.meter == reading.meter && evidence.may_be_reverted(it.span));
+    let mut names = reverted.filter_map(|import| Some(format!("#{}", import.id?)));
+    let volume = reading.values.volume_millilitre;
+    names.any(|name| history.tables.rows.iter().any(|row| row.meter == name && row.values.volume_millilitre == volume))
 }
 
 pub fn true_values(evidence: &Evidence, findings: &mut Findings) {
