@@ -46,7 +46,8 @@ impl ProposalQueue {
         let stopped = || ProposeError::Unknown("the consensus has stopped".to_owned());
         let (answer, answered) = oneshot::channel();
         self.waiting.send((entry, answer)).await.map_err(|_| stopped())?;
-        answered.await.unwrap_or_else(|_| Err(stopped()))
+        // The answer is given up when the write has taken longer than its limit.
+        answered.await.unwrap_or_else(|_| Err(ProposeError::Unknown("not committed in time".to_owned())))
     }
 }
 
