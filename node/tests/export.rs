@@ -195,7 +195,7 @@ async fn an_export_that_is_interrupted_or_loses_its_node_leaves_no_file() {
 #[tokio::test]
 async fn a_reader_that_takes_nothing_holds_one_place_and_is_put_out_after_its_patience() {
     let dir = tempfile::tempdir().expect("a scratch directory");
-    let settings = "[admin]\nexports = 1\nexport_part_rows = 50\nexport_patience = \"3s\"\n";
+    let settings = "[admin]\nexports = 1\nexport_part_rows = 500\nexport_patience = \"3s\"\n";
     let Some((server, nodes)) = plant(dir.path(), settings).await else { return };
     fill(&server, 200_000);
     // Somebody reads where its rows begin and no further: it stands still once the pipes are full.

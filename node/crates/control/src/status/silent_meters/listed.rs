@@ -38,7 +38,7 @@ impl ListedMeter {
     }
 
     pub fn message(&self, state: &State) -> api::SilentMeter {
-        let labels = state.registry.labels(&self.meter).into_iter();
+        let labels = state.registry.labels(&self.meter);
         api::SilentMeter {
             meter: self.meter.name.clone(),
             line: self.why.line.clone(),
