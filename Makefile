@@ -254,7 +254,7 @@ bench-city: needs-mariadb release ## a million meters read every 15 minutes, the
 	$(TARGET)/release/chaos city $(ARGS)
 
 .PHONY: bench-nodes
-bench-nodes: needs-mariadb release ## from 3 nodes to 50 and back, with 100,000 meters being read (about 15 minutes, 8 GB; ARGS="--nodes 10")
+bench-nodes: needs-mariadb release ## from 3 nodes to 50 and back, with 100,000 meters being read (about 20 minutes, 12 GB, more than two cores; ARGS="--nodes 30")
 	$(TARGET)/release/chaos nodes $(ARGS)
 
 .PHONY: bench-archive

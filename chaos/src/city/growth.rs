@@ -34,7 +34,7 @@ pub struct Options {
     #[arg(long, default_value_t = 100_000)]
     pub meters: u32,
     /// Seconds between their slots; each size is measured for as long
-    #[arg(long, default_value_t = 180)]
+    #[arg(long, default_value_t = 300)]
     pub interval_s: u32,
 }
 
