@@ -5,10 +5,10 @@
 //!                              `- outdated blocks
 //! ```
 
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use crate::connection::{DatabaseError, Session, cell, millis};
-use crate::rollup::slot_total::{self, QUARTER_MS, SlotTotal, count_slots, quarter_of};
+use crate::rollup::slot_total::{self, OutdatedBlock, QUARTER_MS, SlotTotal, count_slots, quarter_of};
 
 /// A longer time without totals is counted faster by reading the rows of each meter in their order.
 const SLOT_BY_SLOT_MS: u64 = 4 * QUARTER_MS;
@@ -39,11 +39,8 @@ impl PlantTotals {
         all.totals.extend(slot_total::counted(session, counted.clone()).await?);
         let mut outdated = slot_total::outdated_blocks(session).await?;
         outdated.retain(|block| counted.contains(&block.quarter));
-        for blocks in outdated.chunk_by(|one, next| one.quarter == next.quarter && one.block + 1 == next.block) {
-            if let Some((first, last)) = blocks.first().zip(blocks.last()) {
-                let quarter = first.quarter..first.quarter + QUARTER_MS;
-                all.totals.extend(count_slots(session, quarter, first.block..=last.block).await?);
-            }
+        for (span, blocks) in merged(&outdated) {
+            all.totals.extend(count_slots(session, span, blocks).await?);
         }
         Ok(all)
     }
@@ -57,4 +54,18 @@ impl PlantTotals {
         }
         Ok(())
     }
+}
+
+/// Joins adjacent blocks, and then adjacent quarters: daily slots at many times keep a whole day's quarters open.
+fn merged(outdated: &[OutdatedBlock]) -> Vec<(Range<u64>, RangeInclusive<u64>)> {
+    let runs = outdated.chunk_by(|one, next| one.quarter == next.quarter && one.block + 1 == next.block);
+    let mut runs: Vec<_> =
+        runs.filter_map(|run| Some(((run.first()?.block, run.last()?.block), run.first()?.quarter))).collect();
+    runs.sort_unstable();
+    let spans = runs.chunk_by(|one, next| one.0 == next.0 && one.1 + QUARTER_MS == next.1);
+    let span = |runs: &[((u64, u64), u64)]| {
+        let (((first, last), begins), (_, last_quarter)) = (*runs.first()?, *runs.last()?);
+        Some((begins..last_quarter + QUARTER_MS, first..=last))
+    };
+    spans.filter_map(span).collect()
 }
