@@ -35,7 +35,7 @@ pub async fn archive_next_day(session: &mut Session, now: UnixMillis) -> Result<
     let readings = writing::write_staged(session, &store, state.attempt).await?;
     let staged = count_staged(session).await?;
     let lock = SchemaLock::take(session).await?;
-    let completed = complete(session, state, readings == staged).await;
+    let completed = complete(session, state, readings, staged).await;
     lock.release(session, completed).await?;
     Ok(Some(ArchivedDay { day: state.before_day.saturating_sub(1.day()), readings }))
 }
@@ -119,9 +119,14 @@ async fn is_archived(session: &mut Session, attempt: u64) -> Result<bool, Databa
     Ok(!files.is_empty() && files.iter().map(|file| file.readings).sum::<u64>() == count_staged(session).await?)
 }
 
-async fn complete(session: &mut Session, state: ArchiveState, has_all: bool) -> Result<(), DatabaseError> {
-    if catalogue::state(session).await? != Some(state) || !has_all {
+async fn complete(session: &mut Session, state: ArchiveState, written: u64, staged: u64) -> Result<(), DatabaseError> {
+    if catalogue::state(session).await? != Some(state) {
         return Err(DatabaseError::Retry(session.fault("another node has begun to archive this day")));
+    }
+    if written != staged {
+        let text =
+            format!("the table {STAGING} has {staged} readings, and its files {written}: they are written again");
+        return Err(DatabaseError::Retry(session.fault(text)));
     }
     let verify = "UPDATE archive_file SET is_verified = 1 WHERE is_verified = 0 AND attempt = ?";
     session.execute_with(verify, vec![state.attempt.into()]).await?;

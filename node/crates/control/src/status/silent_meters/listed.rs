@@ -18,12 +18,12 @@ pub struct ListedMeter {
     pub meter: Arc<Meter>,
     /// Unix ms; 0: not known.
     pub since: u64,
-    pub why: Arc<Why>,
+    pub why: Arc<SilenceCause>,
 }
 
 /// What meters have in common that are silent on one line for one reason.
 #[derive(Debug, Default)]
-pub struct Why {
+pub struct SilenceCause {
     pub line: String,
     pub reason: String,
     /// Of the cause under which they are counted.
@@ -72,13 +72,13 @@ pub fn list(
     let mut meters = Vec::with_capacity(groups.values().map(|group| group.listed.len()).sum());
     for (cause, group) in largest_first(groups) {
         let Silence { code, subject, .. } = texts::message(state, &cause, &group);
-        let mut shared = HashMap::<(LineId, &str), Arc<Why>>::new();
+        let mut shared = HashMap::<(LineId, &str), Arc<SilenceCause>>::new();
         for SilentMeter { meter, reason, since } in group.listed {
             // It may have been removed a moment ago.
             let Some(meter) = state.registry.meters.get(&MeterId(*meter)) else { continue };
             let why = shared.entry((meter.line, reason)).or_insert_with(|| {
                 let line = line_name(state, meter.line);
-                Arc::new(Why { line, reason: reason.clone(), code: code.clone(), subject: subject.clone() })
+                Arc::new(SilenceCause { line, reason: reason.clone(), code: code.clone(), subject: subject.clone() })
             });
             meters.push(ListedMeter { meter: Arc::clone(meter), since: *since, why: Arc::clone(why) });
         }
@@ -91,7 +91,7 @@ pub fn list(
 impl ListedMeter {
     pub fn sample(state: &State, name: &str, since: u64, code: &str) -> Self {
         let meter = state.registry.meter_named(name).expect("the meter exists");
-        let why = Why { line: line_name(state, meter.line), code: code.to_owned(), ..Why::default() };
+        let why = SilenceCause { line: line_name(state, meter.line), code: code.to_owned(), ..SilenceCause::default() };
         Self { meter: Arc::new(meter.clone()), since, why: Arc::new(why) }
     }
 }
