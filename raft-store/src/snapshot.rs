@@ -10,8 +10,10 @@
 
 #![expect(clippy::disallowed_methods, reason = "reads and writes snapshot files")]
 
+use std::borrow::Cow;
 use std::fs::{self, File};
 use std::io::{self, Write};
+use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -33,37 +35,54 @@ const UNFINISHED_END: &str = ".tmp";
 pub type Snapshot = openraft::type_config::alias::SnapshotOf<TypeConfig, SnapshotBytes>;
 
 /// The bytes of a snapshot file, as they travel from node to node. Cheap to clone.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SnapshotBytes(Arc<Vec<u8>>);
+#[derive(Debug, Clone)]
+pub struct SnapshotBytes(Arc<Source>);
+
+#[derive(Debug)]
+enum Source {
+    Received(Vec<u8>),
+    /// With its length. It can still be read when a newer snapshot has taken its place.
+    File(File, u64),
+}
 
 impl SnapshotBytes {
-    /// The bytes.
-    pub fn as_slice(&self) -> &[u8] {
-        &self.0
+    fn open(path: &Path) -> io::Result<Self> {
+        let file = File::open(path)?;
+        codec::verify(Kind::Snapshot, &file)?;
+        let length = file.metadata()?.len();
+        Ok(Self(Arc::new(Source::File(file, length))))
     }
 
-    /// How many.
-    pub fn len(&self) -> usize {
-        self.0.len()
+    /// How many they are.
+    pub fn size(&self) -> u64 {
+        match &*self.0 {
+            Source::Received(bytes) => bytes.len() as u64,
+            Source::File(_, length) => *length,
+        }
     }
 
-    /// Whether there are none.
-    pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-
-    /// What they hold.
+    /// At most `most` bytes from `offset` on.
     ///
     /// # Errors
-    /// They are damaged or of a version this release does not know.
-    pub fn decode(&self) -> Result<SnapshotContent, CodecError> {
-        codec::decode_snapshot(&self.0)
+    /// The file cannot be read.
+    pub fn read_at(&self, offset: u64, most: usize) -> io::Result<Cow<'_, [u8]>> {
+        let length = usize::try_from(self.size().saturating_sub(offset)).map_or(most, |rest| rest.min(most));
+        match &*self.0 {
+            Source::Received(bytes) => {
+                let part = usize::try_from(offset).ok().and_then(|from| bytes.get(from..from + length));
+                Ok(Cow::Borrowed(part.unwrap_or_default()))
+            }
+            Source::File(file, _) => {
+                let mut part = vec![0; length];
+                file.read_exact_at(&mut part, offset).map(|()| Cow::Owned(part))
+            }
+        }
     }
 }
 
 impl From<Vec<u8>> for SnapshotBytes {
     fn from(bytes: Vec<u8>) -> Self {
-        Self(Arc::new(bytes))
+        Self(Arc::new(Source::Received(bytes)))
     }
 }
 
@@ -139,14 +158,15 @@ impl SnapshotStore {
         Ok((Self { folder, newest }, image))
     }
 
-    /// Saves `image`, unless a newer one is there.
+    /// Saves `image`, unless a newer one is there. Returns the newest.
     ///
     /// # Errors
     /// The image cannot be encoded or the file not written.
     pub fn save(&self, image: &SnapshotContent) -> Result<Snapshot, SnapshotError> {
-        let bytes = SnapshotBytes::from(codec::encode_snapshot(image)?);
-        self.write(image.meta(), &bytes)?;
-        Ok(Snapshot { meta: image.meta(), snapshot: bytes })
+        self.write(image.meta(), |file| codec::write_snapshot(image, file))?;
+        // Before the first entry there is nothing to name a file after.
+        let empty = || Ok(Snapshot { meta: image.meta(), snapshot: codec::encode_snapshot(image)?.into() });
+        self.newest()?.map_or_else(empty, Ok)
     }
 
     /// Keeps received bytes, once they are known to hold the snapshot that was announced.
@@ -154,11 +174,13 @@ impl SnapshotStore {
     /// # Errors
     /// The bytes are damaged or hold another snapshot, or the file cannot be written.
     pub fn receive(&self, announced: &SnapshotMeta, bytes: &SnapshotBytes) -> Result<SnapshotContent, SnapshotError> {
-        let image = bytes.decode()?;
+        let unreadable = |source| SnapshotError::File { path: self.folder.clone(), source };
+        let bytes = bytes.read_at(0, usize::MAX).map_err(unreadable)?;
+        let image = codec::decode_snapshot(&bytes)?;
         if image.meta() != *announced {
             return Err(SnapshotError::Other { announced: announced.to_string(), found: image.meta().to_string() });
         }
-        self.write(image.meta(), bytes)?;
+        self.write(image.meta(), |file| file.write_all(&bytes))?;
         Ok(image)
     }
 
@@ -170,17 +192,16 @@ impl SnapshotStore {
         let newest = self.newest.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(at) = newest.last_log_id.map(position) else { return Ok(None) };
         let path = self.folder.join(file_name(at));
-        let bytes = fs::read(&path).map_err(|source| SnapshotError::File { path, source })?;
-        codec::open(Kind::Snapshot, &bytes)?;
-        Ok(Some(Snapshot { meta: newest.clone(), snapshot: bytes.into() }))
+        let snapshot = SnapshotBytes::open(&path).map_err(|source| SnapshotError::File { path, source })?;
+        Ok(Some(Snapshot { meta: newest.clone(), snapshot }))
     }
 
-    fn write(&self, meta: SnapshotMeta, bytes: &SnapshotBytes) -> Result<(), SnapshotError> {
+    fn write(&self, meta: SnapshotMeta, fill: impl FnOnce(&mut File) -> io::Result<()>) -> Result<(), SnapshotError> {
         let mut newest = self.newest.lock().unwrap_or_else(PoisonError::into_inner);
         let is_newest = |at: &LogPosition| Some(*at) >= newest.last_log_id.map(position);
         let Some(at) = meta.last_log_id.map(position).filter(is_newest) else { return Ok(()) };
         let path = self.folder.join(file_name(at));
-        write_durably(&self.folder, &path, bytes.as_slice())
+        write_durably(&self.folder, &path, fill)
             .map_err(|source| SnapshotError::File { path: path.clone(), source })?;
         *newest = meta;
         self.remove_others(&path);
@@ -203,10 +224,10 @@ fn file_name(at: LogPosition) -> String {
     format!("{:020}-{}{SNAPSHOT_END}", at.index, at.term)
 }
 
-fn write_durably(folder: &Path, path: &Path, bytes: &[u8]) -> io::Result<()> {
+fn write_durably(folder: &Path, path: &Path, fill: impl FnOnce(&mut File) -> io::Result<()>) -> io::Result<()> {
     let unfinished = path.with_extension(UNFINISHED_END.trim_start_matches('.'));
     let mut file = File::create(&unfinished)?;
-    file.write_all(bytes)?;
+    fill(&mut file)?;
     file.sync_all()?;
     fs::rename(&unfinished, path)?;
     folder::sync(folder)

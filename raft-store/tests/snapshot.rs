@@ -203,7 +203,7 @@ async fn a_damaged_snapshot_from_another_node_changes_nothing() {
     with_snapshots(there.path(), &[4]).await;
     let (mut sender, _) = machine(there.path());
     let sent = sender.get_current_snapshot().await.unwrap().unwrap();
-    let mut bytes = sent.snapshot.as_slice().to_vec();
+    let mut bytes = sent.snapshot.read_at(0, usize::MAX).unwrap().into_owned();
     bytes[100] ^= 1;
     let (mut receiver, seen) = machine(here.path());
     receiver.install_snapshot(&sent.meta, bytes.into()).await.unwrap_err();

@@ -44,25 +44,21 @@ fn midnight() -> u64 {
 }
 
 impl Pages {
-    /// Today, Lines and Plant, as `node` serves them.
+    /// Today, Lines, and Plant with its last seven days, as `node` serves them.
     pub fn daily(node: &Node) -> Self {
         let worst = ListLinesRequest { order: Order::Worst.into(), limit: 50, ..ListLinesRequest::default() };
         let flagged =
             ListReadingsRequest { from: midnight(), flagged: true, limit: 100, ..ListReadingsRequest::default() };
+        let span = Some(LedgerSpan { from: midnight() - 6 * DAY_MS, ..LedgerSpan::default() });
+        let week = LedgerSummaryRequest { span, by: vec!["day".to_owned()], zone: String::new() };
         Self(vec![
             ("status", call!(node.cluster(), status, StatusRequest::default())),
             ("slots of today", call!(node.ledger(), recent, RecentRequest::default())),
             ("flagged readings", call!(node.readings(), list, flagged)),
             ("lines", call!(node.lines(), list, worst)),
             ("places", call!(node.meters(), list_places, ListPlacesRequest::default())),
+            ("ledger of the plant", call!(node.ledger(), summary, week)),
         ])
-    }
-
-    /// The last seven days of the whole plant.
-    pub fn ledger(node: &Node) -> Self {
-        let span = Some(LedgerSpan { from: midnight() - 6 * DAY_MS, ..LedgerSpan::default() });
-        let request = LedgerSummaryRequest { span, by: vec!["day".to_owned()], zone: String::new() };
-        Self(vec![("ledger of the plant", call!(node.ledger(), summary, request))])
     }
 
     pub async fn open_once(&self, times: &mut Times) {

@@ -36,6 +36,9 @@ pub struct Options {
     /// Seconds between their slots; each size is measured for as long
     #[arg(long, default_value_t = 300)]
     pub interval_s: u32,
+    /// Raft's heartbeat; elections begin after three to five. With a node's default of 100, 50 idle nodes fill two cores
+    #[arg(long, default_value_t = 300)]
+    pub heartbeat_ms: u32,
 }
 
 /// The cluster at rest, at one size.
@@ -66,7 +69,9 @@ pub struct Report {
 pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Result<Report> {
     let plant = Plant::city(options.meters, options.interval_s, seed);
     plant.check()?;
-    let mut rig = Rig::start(hearth, plant, 1024, dir).await?;
+    let [heartbeat, min, max] = [1, 3, 5].map(|beats| u64::from(options.heartbeat_ms) * beats);
+    let raft = format!("[raft]\nheartbeat = '{heartbeat}ms'\nelection_min = '{min}ms'\nelection_max = '{max}ms'\n");
+    let mut rig = Rig::start(hearth, plant, &raft, 1024, dir).await?;
     rig.until_calm().await?;
     let (term, small) = (rig.status().await?.term, measure(&rig).await?);
     eprintln!("chaos: the cluster grows");

@@ -59,7 +59,7 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     let plant = Plant::city(options.meters, options.interval_s, seed);
     plant.check()?;
     let dense_us = dense(hearth, options.dense_seconds, seed, &dir.join("dense")).await?;
-    let mut rig = Rig::start(hearth, plant, options.pool_mib, dir).await?;
+    let mut rig = Rig::start(hearth, plant, "", options.pool_mib, dir).await?;
     rig.until_calm().await?;
     eprintln!("chaos: {} meters are read for {} minutes", options.meters, options.minutes);
     let (began, whole) = (Instant::now(), Duration::from_secs(options.minutes * 60));
@@ -69,7 +69,6 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     let failover = fail_over(&mut rig).await?;
     let (second, second_usage) = watch(&rig, (began + whole).max(Instant::now() + whole / 10), &mut pages).await?;
     note_peaks(&rig, &mut peaks);
-    Pages::ledger(follower(&rig).await?).open_once(&mut pages).await;
     let last_over = Stamp::now().wall / 1_000 - i64::from(options.interval_s) * 1_000;
     let outcome = rig.finish(rig.imported.wall / 1_000..last_over).await?;
     let spans = [first, second];

@@ -66,7 +66,7 @@ impl Options {
 
 /// Measures in `dir`, which must be empty.
 pub async fn run(options: &Options, dir: &Path) -> Result<Report> {
-    let mut rig = Rig::start(&options.hearth, options.plant, options.pool_mib, dir).await?;
+    let mut rig = Rig::start(&options.hearth, options.plant, "", options.pool_mib, dir).await?;
     eprintln!("chaos: {} meters are read, {} s to warm up", options.plant.meters(), options.warm_up);
     sleep(Duration::from_secs(options.warm_up)).await;
     let leader = rig.leader().await?;

@@ -180,8 +180,7 @@ impl Plant {
     pub fn settings(&self) -> String {
         match self.city {
             Some(_) => format!(
-                "spread_percent = {CITY_SPREAD_PERCENT}\nspread_max = \"{}s\"\n[assigner]\nimbalance_percent = 10\n\
-                 [spool]\nfast_recovery = false\n",
+                "spread_percent = {CITY_SPREAD_PERCENT}\nspread_max = \"{}s\"\n[assigner]\nimbalance_percent = 5\n",
                 self.interval_s
             ),
             None => format!("spread_percent = {}\n", SPREAD_MS / (self.interval_s * 10)),

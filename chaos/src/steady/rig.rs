@@ -59,10 +59,10 @@ pub struct Outcome {
 
 impl Rig {
     /// Returns once all lines are held, and the database knows all meters. `dir` must be empty.
-    pub async fn start(hearth: &Path, plant: Plant, pool_mib: u32, dir: &Path) -> Result<Self> {
+    pub async fn start(hearth: &Path, plant: Plant, settings: &str, pool_mib: u32, dir: &Path) -> Result<Self> {
         let server = MariaDb::running(&dir.join("database"), pool_mib).await?;
         let mut tables = Tables::create(&server.root_url()).await?;
-        let settings = format!("{}\n[mysql]\nendpoints = [\"{}\"]\n", plant.settings(), tables.url());
+        let settings = format!("{}\n[mysql]\nendpoints = [\"{}\"]\n{settings}", plant.settings(), tables.url());
         let cluster = Cluster::start_with(hearth, dir, &vec![settings.clone(); NODES]).await?;
         cluster.until_all_vote(LIMIT).await?;
         tables.until_made(LIMIT).await?;

@@ -106,7 +106,7 @@ pub async fn create(Create { target }: Create, session: &Session, out: Out) -> R
         bytes.extend(part.data);
     }
     let backup = Backup::decode(&bytes).context("the node's answer")?;
-    file::write(&target.file, &bytes, passphrase.as_deref())
+    file::write(&target.file, passphrase.as_deref(), |out| out.write_all(&bytes))
         .with_context(|| format!("{} cannot be written", target.name()))?;
     eprintln!(
         "{} is written, {}",

@@ -146,8 +146,7 @@ async fn an_emptied_database_stays_empty_until_a_dump_is_loaded_or_a_person_resu
 async fn what_has_left_the_replay_window_is_counted_and_marked_with_its_true_reason() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some(server) = Server::start(&dir.path().join("db")) else { return };
-    let plant =
-        Plant::start(dir.path(), 1, &[&server], "[spool]\nreplay_window = '0s'\n[alarms]\nopen_after = '1s'").await;
+    let plant = Plant::start(dir.path(), 1, &[&server], "replay_window = '0s'\n[alarms]\nopen_after = '1s'").await;
     until(&server, "SELECT COUNT(*) > 0 FROM schedule_slot").await;
     let dump = Dump::of(&server);
     until(&server, &format!("SELECT COUNT(*) > {} FROM reading", readings(&server).len() + 1)).await;

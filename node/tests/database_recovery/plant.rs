@@ -20,6 +20,8 @@ use crate::server::Server;
 const TIMING: &str = "[ledger]\nevery = '500ms'\ngrace = '8s'\n[raft]\npropose_timeout = '5s'\n\
                             heartbeat = '300ms'\nelection_min = '1s'\nelection_max = '1500ms'\n\
                             [lease]\nclock_warning = '2s'\nclock_limit = '3s'\n";
+/// Most of the replay window is in segments. A test's own settings go on in this section.
+const SPOOL: &str = "[spool]\nsegment_records = 2\n";
 
 pub struct Plant {
     pub nodes: Vec<Node>,
@@ -34,7 +36,7 @@ impl Plant {
             server.sql(user).expect("a user");
         }
         let urls: Vec<_> = servers.iter().map(|server| server.url().replace("root@", "hearth@")).collect();
-        let settings = format!("[mysql]\nendpoints = {urls:?}\n{TIMING}{settings}");
+        let settings = format!("[mysql]\nendpoints = {urls:?}\n{TIMING}{SPOOL}{settings}");
         let plant = Self { nodes: cluster(dir, nodes, &settings).await };
         until(servers[0], "SELECT COUNT(*) FROM zz_checkpoint").await;
         for number in 0..nodes {
@@ -125,7 +127,7 @@ impl Plant {
     }
 }
 
-/// From the file as docs/develop/formats.md describes it.
+/// From the files as docs/develop/formats.md describes it.
 fn confirmed_readings(node: &Node) -> Vec<String> {
     let read = || -> anyhow::Result<_> {
         let file = redb::Database::open(node.data_dir.join("spool.redb"))?;
@@ -134,9 +136,22 @@ fn confirmed_readings(node: &Node) -> Vec<String> {
             .open_table(TableDefinition::<&str, u64>::new("meta"))?
             .get("first")?
             .map_or(0, |first| first.value());
-        let mut found = Vec::new();
+        let (mut values, mut found) = (Vec::new(), Vec::new());
         for row in transaction.open_table(TableDefinition::<u64, &[u8]>::new("records"))?.range(..first)? {
-            let record = SpoolRecord::decode(&row?.1.value()[9..])?;
+            values.push(row?.1.value().to_vec());
+        }
+        for entry in std::fs::read_dir(node.data_dir.join("spool.replay")).into_iter().flatten() {
+            let path = entry?.path();
+            let segment = if path.extension().is_some_and(|end| end == "v1") { std::fs::read(path)? } else { continue };
+            let mut rest = segment.as_slice();
+            while let Some((length, behind)) = rest.split_first_chunk() {
+                let (value, behind) = behind.split_at(u32::from_le_bytes(*length) as usize);
+                values.push(value.to_vec());
+                rest = behind;
+            }
+        }
+        for value in values {
+            let record = SpoolRecord::decode(&value[9..])?;
             if matches!(record.content, Some(Content::Reading(_))) {
                 found.push(format!("{}\t{}", record.meter, record.slot));
             }

@@ -11,6 +11,8 @@
 //!
 //! The header has a checksum of its own, so that a wrong length is caught before anything relies on it.
 
+use std::io;
+
 use super::{ENTRY_LIMIT, RECORD_LIMIT, SMALL_LIMIT, STATE_LIMIT};
 
 /// The first bytes of every envelope.
@@ -147,12 +149,20 @@ impl Header {
         Ok(Self { kind, version: u16::from_le_bytes([v0, v1]), length, payload_crc })
     }
 
+    fn of_kind(kind: Kind, bytes: &[u8; HEADER_LEN]) -> Result<Self, CodecError> {
+        let header = Self::parse(bytes)?;
+        if header.kind == kind { Ok(header) } else { Err(CodecError::WrongKind { wanted: kind, found: header.kind }) }
+    }
+
     /// Verifies the payload that followed this header.
     pub fn check_payload(&self, payload: &[u8]) -> Result<(), CodecError> {
-        if payload.len() != self.length as usize {
-            return Err(CodecError::Length { kind: self.kind, declared: self.length as usize, found: payload.len() });
+        self.check_sum(&PayloadSum { length: payload.len(), crc: crc32c::crc32c(payload) })
+    }
+
+    fn check_sum(&self, &PayloadSum { length, crc: computed }: &PayloadSum) -> Result<(), CodecError> {
+        if length != self.length as usize {
+            return Err(CodecError::Length { kind: self.kind, declared: self.length as usize, found: length });
         }
-        let computed = crc32c::crc32c(payload);
         if computed == self.payload_crc {
             return Ok(());
         }
@@ -289,21 +299,55 @@ pub fn seal(kind: Kind, version: u16, payload: &[u8]) -> Result<Vec<u8>, CodecEr
     seal_in_place(kind, version, payload.to_vec())
 }
 
-/// The same without a second copy, which is what a large state would cost.
+/// The same without a second copy.
 pub(super) fn seal_in_place(kind: Kind, version: u16, mut payload: Vec<u8>) -> Result<Vec<u8>, CodecError> {
-    kind.check_length(payload.len())?;
-    let length = u32::try_from(payload.len()).map_err(|_| CodecError::too_long(kind, payload.len()))?;
-    let mut out = Vec::with_capacity(HEADER_LEN);
-    out.extend_from_slice(&MAGIC);
-    out.extend_from_slice(&kind.number().to_le_bytes());
-    out.extend_from_slice(&version.to_le_bytes());
-    out.extend_from_slice(&length.to_le_bytes());
-    let header_crc = crc32c::crc32c(&out);
-    out.extend_from_slice(&header_crc.to_le_bytes());
-    out.extend_from_slice(&crc32c::crc32c(&payload).to_le_bytes());
+    let header = PayloadSum { length: payload.len(), crc: crc32c::crc32c(&payload) }.header(kind, version)?;
     payload.reserve_exact(HEADER_LEN);
-    payload.splice(..0, out);
+    payload.splice(..0, header);
     Ok(payload)
+}
+
+/// What a header says of its payload, which is written into this.
+#[derive(Debug, Default)]
+pub(super) struct PayloadSum {
+    length: usize,
+    crc: u32,
+}
+
+impl PayloadSum {
+    pub(super) fn header(&self, kind: Kind, version: u16) -> Result<Vec<u8>, CodecError> {
+        kind.check_length(self.length)?;
+        let length = u32::try_from(self.length).map_err(|_| CodecError::too_long(kind, self.length))?;
+        let mut out = Vec::with_capacity(HEADER_LEN);
+        out.extend_from_slice(&MAGIC);
+        out.extend_from_slice(&kind.number().to_le_bytes());
+        out.extend_from_slice(&version.to_le_bytes());
+        out.extend_from_slice(&length.to_le_bytes());
+        let header_crc = crc32c::crc32c(&out);
+        out.extend_from_slice(&header_crc.to_le_bytes());
+        out.extend_from_slice(&self.crc.to_le_bytes());
+        Ok(out)
+    }
+}
+
+impl io::Write for PayloadSum {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        (self.length, self.crc) = (self.length + bytes.len(), crc32c::crc32c_append(self.crc, bytes));
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+/// Verifies an envelope of `kind` that is too long to be held in memory; nothing may follow it.
+pub fn verify(kind: Kind, mut bytes: impl io::Read) -> io::Result<()> {
+    let (mut head, mut sum) = ([0; HEADER_LEN], PayloadSum::default());
+    bytes.read_exact(&mut head)?;
+    let header = Header::of_kind(kind, &head)?;
+    io::copy(&mut bytes, &mut sum)?;
+    Ok(header.check_sum(&sum)?)
 }
 
 /// Takes the payload of a whole envelope of `kind`; nothing may follow it.
@@ -311,10 +355,7 @@ pub fn open(kind: Kind, bytes: &[u8]) -> Result<(u16, &[u8]), CodecError> {
     let Some((head, payload)) = bytes.split_first_chunk::<HEADER_LEN>() else {
         return Err(CodecError::Short { kind, found: bytes.len() });
     };
-    let header = Header::parse(head)?;
-    if header.kind != kind {
-        return Err(CodecError::WrongKind { wanted: kind, found: header.kind });
-    }
+    let header = Header::of_kind(kind, head)?;
     header.check_payload(payload)?;
     Ok((header.version, payload))
 }

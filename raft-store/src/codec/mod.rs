@@ -23,8 +23,11 @@ mod v6_servers;
 mod v7_identities;
 mod v8_valve_rules;
 
+use std::io::{self, BufWriter, Write};
+
 use bincode::config;
-pub use envelope::{CodecError, HEADER_LEN, Header, Kind, MAGIC, open, seal};
+use bincode::error::EncodeError;
+pub use envelope::{CodecError, HEADER_LEN, Header, Kind, MAGIC, open, seal, verify};
 use layout::HasLayout;
 use sha2::{Digest as _, Sha256};
 
@@ -47,6 +50,8 @@ pub const SMALL_LIMIT: usize = 64;
 /// within the decoder's.
 const CLAIM: usize = 8;
 
+const BUFFER_BYTES: usize = 64 << 10;
+
 /// SHA-256 of the canonical bytes of a state: replicas that applied the same entries have the same one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Digest(pub [u8; 32]);
@@ -61,8 +66,26 @@ impl std::fmt::Display for Digest {
 ///
 /// # Errors
 /// The state is longer than [`STATE_LIMIT`].
-pub fn digest(state: &State) -> Result<Digest, CodecError> {
-    encode_state(state).map(|bytes| Digest(Sha256::digest(bytes).into()))
+pub fn digest(state: &State) -> io::Result<Digest> {
+    let mut hash = Sha256::new();
+    write_state(state, &mut hash)?;
+    Ok(Digest(hash.finalize().into()))
+}
+
+/// Writes the bytes of [`encode_state`] without holding them in memory.
+///
+/// # Errors
+/// The state is longer than [`STATE_LIMIT`], or `out` fails.
+pub fn write_state(state: &State, out: &mut dyn Write) -> io::Result<()> {
+    write(state, out)
+}
+
+/// The same for the bytes of [`encode_snapshot`].
+///
+/// # Errors
+/// The snapshot is longer than [`STATE_LIMIT`], or `out` fails.
+pub fn write_snapshot(snapshot: &SnapshotContent, out: &mut dyn Write) -> io::Result<()> {
+    write(snapshot, out)
 }
 
 /// A kind of value, whose payload has a version.
@@ -75,13 +98,31 @@ trait Versioned: Sized {
     fn version(&self) -> u16 {
         1
     }
-    fn to_payload(&self) -> Result<Vec<u8>, CodecError>;
+    fn write_payload(&self, out: &mut impl Write) -> Result<(), EncodeError>;
     /// The value of a payload of `version`, which is one from 1 to the newest.
     fn from_payload(version: u16, payload: &[u8]) -> Result<Self, CodecError>;
 }
 
 fn encode<T: Versioned>(value: &T) -> Result<Vec<u8>, CodecError> {
-    envelope::seal_in_place(T::KIND, value.version(), value.to_payload()?)
+    let mut payload = Vec::new();
+    value.write_payload(&mut payload).map_err(|source| CodecError::Encode { kind: T::KIND, source })?;
+    envelope::seal_in_place(T::KIND, value.version(), payload)
+}
+
+/// Encodes twice, because the header has the length and the checksum of what follows it.
+fn write<T: Versioned>(value: &T, out: &mut dyn Write) -> io::Result<()> {
+    let write_payload = |out: &mut dyn Write| {
+        let mut out = BufWriter::with_capacity(BUFFER_BYTES, out);
+        match value.write_payload(&mut out) {
+            Ok(()) => out.flush(),
+            Err(EncodeError::Io { inner, .. }) => Err(inner),
+            Err(source) => Err(CodecError::Encode { kind: T::KIND, source }.into()),
+        }
+    };
+    let mut sum = envelope::PayloadSum::default();
+    write_payload(&mut sum)?;
+    out.write_all(&sum.header(T::KIND, value.version())?)?;
+    write_payload(out)
 }
 
 fn decode<T: Versioned>(bytes: &[u8]) -> Result<T, CodecError> {
@@ -92,11 +133,8 @@ fn decode<T: Versioned>(bytes: &[u8]) -> Result<T, CodecError> {
     Err(CodecError::Version { kind: T::KIND, found: version, newest: T::NEWEST })
 }
 
-fn to_bytes<V: bincode::Encode>(kind: Kind, value: V) -> Result<Vec<u8>, CodecError> {
-    // `encode_to_vec` would encode everything twice, to know its length.
-    let mut bytes = Vec::new();
-    let encoded = bincode::encode_into_std_write(value, &mut bytes, config::standard());
-    encoded.map(|_| bytes).map_err(|source| CodecError::Encode { kind, source })
+fn write_layout(out: &mut impl Write, layout: impl bincode::Encode) -> Result<(), EncodeError> {
+    bincode::encode_into_std_write(layout, out, config::standard()).map(drop)
 }
 
 // The decoder's limit is a constant of its type: hence one arm for each class of kinds.
@@ -122,8 +160,8 @@ macro_rules! version_1 {
             const KIND: Kind = Kind::$kind;
             const NEWEST: u16 = 1;
 
-            fn to_payload(&self) -> Result<Vec<u8>, CodecError> {
-                to_bytes(Self::KIND, self.to_layout())
+            fn write_payload(&self, out: &mut impl Write) -> Result<(), EncodeError> {
+                write_layout(out, self.to_layout())
             }
 
             fn from_payload(_: u16, payload: &[u8]) -> Result<Self, CodecError> {
@@ -186,8 +224,8 @@ mod tests {
         const KIND: Kind = Kind::Entry;
         const NEWEST: u16 = 2;
 
-        fn to_payload(&self) -> Result<Vec<u8>, CodecError> {
-            to_bytes(Self::KIND, self.number)
+        fn write_payload(&self, out: &mut impl Write) -> Result<(), EncodeError> {
+            write_layout(out, self.number)
         }
 
         fn from_payload(version: u16, payload: &[u8]) -> Result<Self, CodecError> {
@@ -204,7 +242,7 @@ mod tests {
         let written = encode(&Named { number: 7, name: "lost".to_owned() }).expect("within the limit");
         assert_eq!(decode::<Named>(&written).expect("version 1"), Named { number: 7, name: String::new() });
         let second = |version| {
-            let payload = to_bytes(Kind::Entry, (7_u64, "seven")).expect("two values");
+            let payload = bincode::encode_to_vec((7_u64, "seven"), config::standard()).expect("two values");
             envelope::seal(Kind::Entry, version, &payload).expect("within the limit")
         };
         assert_eq!(decode::<Named>(&second(2)).expect("version 2"), Named { number: 7, name: "seven".to_owned() });

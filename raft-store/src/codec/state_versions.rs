@@ -14,6 +14,9 @@
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
 //! release can read what it knows.
 
+use std::io::Write;
+
+use bincode::error::EncodeError;
 use imbl::OrdMap;
 use protocol::meter::CommandId;
 
@@ -27,7 +30,7 @@ use super::v6_recovery::Recovery;
 use super::v6_servers::Servers;
 use super::v7_identities::Identities;
 use super::v8_valve_rules::ValveRules;
-use super::{CodecError, Kind, Versioned, from_bytes, to_bytes, v1_raft, v1_state};
+use super::{CodecError, Kind, Versioned, from_bytes, v1_raft, v1_state, write_layout};
 use crate::state::level::FeatureLevel;
 use crate::state::{State, access, alarms, batch, fleet, record};
 use crate::types::SnapshotContent;
@@ -109,25 +112,25 @@ macro_rules! versions {
                 version(&$state)
             }
 
-            fn to_payload(&self) -> Result<Vec<u8>, CodecError> {
+            fn write_payload(&self, out: &mut impl Write) -> Result<(), EncodeError> {
                 let $value = self;
                 let (first, batches) = (self.to_layout(), $state.commands.batches.to_layout());
                 let access = || ($state.access.to_layout(), $state.record.to_layout());
                 match self.version() {
-                    1 => to_bytes(Self::KIND, first),
-                    2 => to_bytes(Self::KIND, (first, batches)),
-                    3 => to_bytes(Self::KIND, (first, batches, access())),
-                    4 => to_bytes(Self::KIND, (first, batches, access(), $state.alarms.to_layout())),
+                    1 => write_layout(out, first),
+                    2 => write_layout(out, (first, batches)),
+                    3 => write_layout(out, (first, batches, access())),
+                    4 => write_layout(out, (first, batches, access(), $state.alarms.to_layout())),
                     version => {
                         let version_5 = (first, batches, access(), $state.alarms.to_layout(), $state.fleet.to_layout());
                         match version {
-                            5 => to_bytes(Self::KIND, version_5),
-                            6 => to_bytes(Self::KIND, (version_5, version_6(&$state))),
+                            5 => write_layout(out, version_5),
+                            6 => write_layout(out, (version_5, version_6(&$state))),
                             version => {
                                 let version_7 = (version_5, version_6(&$state), $state.access.identities.to_layout());
                                 match version {
-                                    7 => to_bytes(Self::KIND, version_7),
-                                    _ => to_bytes(Self::KIND, (version_7, $state.valve_rules.to_layout())),
+                                    7 => write_layout(out, version_7),
+                                    _ => write_layout(out, (version_7, $state.valve_rules.to_layout())),
                                 }
                             }
                         }

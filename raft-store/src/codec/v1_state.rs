@@ -10,11 +10,12 @@ use bincode::enc::Encoder;
 use bincode::error::{DecodeError, EncodeError};
 use bincode::{Decode, Encode};
 use imbl::{OrdMap, OrdSet};
-use protocol::meter::{CommandId, LineId};
+use protocol::meter::{CommandId, LineId, MeterId};
 
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_enum, layout_struct, unique};
 use super::v1_entry::{Action, Address, Calendar, LineSpec, MeterSchedule, Outcome, Policy, Request};
+use crate::state::by_meter::ByMeter;
 use crate::state::plant::{self, duty};
 use crate::state::{self, assignment, command, membership, presence, registry};
 
@@ -83,6 +84,20 @@ impl<K: HasLayout + Ord + Clone + std::fmt::Debug, V: HasLayout + Clone> HasLayo
 
     fn from_layout(layout: Self::Layout) -> Result<Self, CodecError> {
         let pairs: Vec<(K, V)> = HasLayout::from_layout(layout)?;
+        unique("key", pairs, |key| format!("{key:?}"))
+    }
+}
+
+/// The same bytes as any other map.
+impl<V: HasLayout + Clone> HasLayout for ByMeter<V> {
+    type Layout = List<(u64, V::Layout)>;
+
+    fn to_layout(&self) -> Self::Layout {
+        List(self.iter().map(|(meter, value)| (meter.0, value.to_layout())).collect())
+    }
+
+    fn from_layout(layout: Self::Layout) -> Result<Self, CodecError> {
+        let pairs: Vec<(MeterId, V)> = HasLayout::from_layout(layout)?;
         unique("key", pairs, |key| format!("{key:?}"))
     }
 }
@@ -161,7 +176,12 @@ impl HasLayout for registry::Registry {
 
     fn to_layout(&self) -> Registry {
         let Self { lines, meters, line_names: _, index: _, channels: _, next_line, next_meter } = self;
-        Registry { lines: values(lines), meters: values(meters), next_line: *next_line, next_meter: *next_meter }
+        Registry {
+            lines: values(lines.values()),
+            meters: values(meters.values()),
+            next_line: *next_line,
+            next_meter: *next_meter,
+        }
     }
 
     fn from_layout(layout: Registry) -> Result<Self, CodecError> {
@@ -230,7 +250,7 @@ impl HasLayout for command::Commands {
     fn to_layout(&self) -> Commands {
         // Version 2 has the batches.
         let Self { commands, open: _, keys, batches: _, next_command } = self;
-        Commands { commands: values(commands), keys: keys.to_layout(), next_command: *next_command }
+        Commands { commands: values(commands.values()), keys: keys.to_layout(), next_command: *next_command }
     }
 
     fn from_layout(layout: Commands) -> Result<Self, CodecError> {
@@ -325,19 +345,16 @@ layout_struct!(Presence = presence::Presence { units: List<(u64, ConnectedUnit)>
 
 layout_struct!(ConnectedUnit = presence::ConnectedUnit { node: u64, life: u64, connection: u64, since: u64 });
 
-fn values<K, V: HasLayout>(map: &OrdMap<K, V>) -> List<V::Layout>
-where
-    K: Ord,
-{
-    List(map.values().map(HasLayout::to_layout).collect())
+fn values<'a, V: HasLayout + 'a>(values: impl Iterator<Item = &'a V>) -> List<V::Layout> {
+    List(values.map(HasLayout::to_layout).collect())
 }
 
 /// A map of values that carry their own key, which must rise strictly.
-fn by_key<K: Ord + Clone + ToString, V: HasLayout + Clone>(
+fn by_key<K: Ord + ToString, V: HasLayout, M: FromIterator<(K, V)>>(
     thing: &'static str,
     layout: List<V::Layout>,
     key: impl Fn(&V) -> K,
-) -> Result<OrdMap<K, V>, CodecError> {
+) -> Result<M, CodecError> {
     let values: Vec<V> = HasLayout::from_layout(layout)?;
     unique(thing, values.into_iter().map(|value| (key(&value), value)).collect(), K::to_string)
 }

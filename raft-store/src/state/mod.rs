@@ -29,6 +29,7 @@ mod address_rules;
 pub mod alarms;
 pub mod assignment;
 pub mod batch;
+pub mod by_meter;
 pub mod command;
 pub mod database;
 mod endpoint;

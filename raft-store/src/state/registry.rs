@@ -12,6 +12,7 @@ use protocol::codes::Message;
 use protocol::meter::{Address, LineId, MeterId};
 
 use super::address_rules::{address_fault, endpoint_fault};
+use super::by_meter::ByMeter;
 pub(crate) use super::endpoint::Channels;
 use super::endpoint::{self, Physical};
 pub use super::endpoint::{Endpoint, Parity};
@@ -25,7 +26,7 @@ use super::{Refused, Reply};
 pub const PLACES: [&str; 6] = ["region", "station", "community", "building", "unit", "household"];
 
 /// Meters by id. The indexes and the tasks of lines share each one.
-pub type Meters = OrdMap<MeterId, Arc<Meter>>;
+pub type Meters = ByMeter<Arc<Meter>>;
 
 /// The lines and meters.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

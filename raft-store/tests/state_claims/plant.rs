@@ -101,7 +101,7 @@ fn every_change_of_what_is_due_ends_the_duty_at_its_moment_and_begins_the_next()
     done(&mut state, &Entry::SetMeterEnabled { at: at(310), name: "m2".to_owned(), enabled: false });
     done(&mut state, &Entry::SetMeterEnabled { at: at(400), name: "m2".to_owned(), enabled: true });
     assert_eq!(ended(&state)[2..], [(2, 20, 300, "every 1h".to_owned())], "what is off is not due");
-    assert_eq!(state.plant.duties.current[&MeterId(2)], CurrentDuty { since: at(400), due: true });
+    assert_eq!(state.plant.duties.current.get(&MeterId(2)), Some(&CurrentDuty { since: at(400), due: true }));
     done(&mut state, &Entry::RemoveMeter { at: at(500), name: "m1".to_owned() });
     assert_eq!(ended(&state)[3..], [(1, 200, 500, "daily 00:00".to_owned())]);
     assert_eq!(state.plant.duties.ended[&3].schedule.calendar, Some(calendar));
@@ -126,7 +126,7 @@ fn a_clock_that_is_behind_makes_no_duty_overlap_another() {
         done(&mut state, &Entry::SetMeterEnabled { at: at(moment), name: "m1".to_owned(), enabled });
     }
     assert_eq!(ended(&state), [], "none of them lasted");
-    assert_eq!(state.plant.duties.current[&MeterId(1)], CurrentDuty { since: at(500), due: true });
+    assert_eq!(state.plant.duties.current.get(&MeterId(1)), Some(&CurrentDuty { since: at(500), due: true }));
 }
 
 #[test]

@@ -95,8 +95,8 @@ proptest! {
         }
         prop_assert!(!newer.membership.members.contains_key(&node) && state.commands.open.is_empty());
         prop_assert_eq!(state.last_ids().max(newer.last_ids()), state.last_ids());
-        for (id, meter) in &state.registry.meters {
-            let known = older.registry.meters.get(id).or(newer.registry.meters.get(id));
+        for (id, meter) in state.registry.meters.iter() {
+            let known = older.registry.meter(id).or(newer.registry.meter(id));
             prop_assert_eq!(known.map(|known| &known.name), Some(&meter.name));
         }
         prop_assert_eq!(decode_state(&encode_state(&state).unwrap()).unwrap(), state);

@@ -181,15 +181,15 @@ impl Testbed {
 }
 
 /// Leases and elections have their default times. What takes minutes by default takes seconds here: closing slots, giving up on
-/// a valve, moving an ended command to the database, and asking a silent meter again.
+/// a valve, moving an ended command to the database, sealing a segment of the replay window, and asking a silent meter again.
 fn settings(database: &Database, dtu_listener: SocketAddr, has_mixed_versions: bool) -> String {
-    // The last release does not know it.
-    let keep_ended = if has_mixed_versions { "" } else { "keep_ended = \"3s\"\n" };
+    // The last release does not know these.
+    let newer = if has_mixed_versions { "" } else { "keep_ended = \"3s\"\n\n[spool]\nsegment_records = 50\n" };
     format!(
         "silent_probe_slots = 4\n\n\
          [mysql]\nendpoints = {:?}\nconnect_timeout = \"1s\"\n\n\
          [lease]\nclock_limit = \"5s\"\n\n[raft]\npropose_timeout = \"5s\"\n\n[ledger]\nevery = \"1s\"\ngrace = \"10s\"\n\n\
-         [commands]\nvalve_travel = \"6s\"\n{keep_ended}\n\
+         [commands]\nvalve_travel = \"6s\"\n{newer}\n\
          [[dialin]]\nlisten = \"{dtu_listener}\"\nregister = [\"{{id:8d}}{{phone:11d}}\"]\nheartbeat = [\"FE\"]\n",
         database.urls
     )

@@ -10,7 +10,7 @@ use crate::programs::network::Party;
 use crate::programs::{Disk, Node, WallClock};
 use crate::suite::history::{Exit, Recorder, now};
 
-const SPOOL: &str = "spool.redb";
+const SPOOL: [&str; 2] = ["spool.redb", "spool.replay"];
 
 pub struct Server {
     pub number: u8,
@@ -88,8 +88,8 @@ impl Machine {
     /// Empties the data directory. With `keeps_spool`, the spool waits beside it for [`Self::take_spool_back`].
     pub fn wipe(&self, keeps_spool: bool) -> Result<()> {
         let data = self.node.data_dir();
-        if keeps_spool && data.join(SPOOL).exists() {
-            move_file(&data.join(SPOOL), &data.with_file_name(SPOOL))?;
+        for name in SPOOL.into_iter().filter(|name| keeps_spool && data.join(name).exists()) {
+            move_file(&data.join(name), &data.with_file_name(name))?;
         }
         for entry in std::fs::read_dir(&data).into_iter().flatten().flatten() {
             let path = entry.path();
@@ -101,15 +101,23 @@ impl Machine {
 
     pub fn take_spool_back(&self) -> Result<()> {
         let data = self.node.data_dir();
-        if data.with_file_name(SPOOL).exists() {
-            move_file(&data.with_file_name(SPOOL), &data.join(SPOOL))?;
+        for name in SPOOL.into_iter().filter(|name| data.with_file_name(name).exists()) {
+            move_file(&data.with_file_name(name), &data.join(name))?;
         }
         Ok(())
     }
 }
 
-/// Between file systems, and so that a power loss does not undo it.
+/// Also a folder. Between file systems, and so that a power loss does not undo it.
 fn move_file(from: &Path, to: &Path) -> Result<()> {
+    if from.is_dir() {
+        std::fs::create_dir_all(to)?;
+        for entry in std::fs::read_dir(from)? {
+            let name = entry?.file_name();
+            move_file(&from.join(&name), &to.join(name))?;
+        }
+        return Ok(std::fs::remove_dir(from)?);
+    }
     let moved = || {
         std::fs::copy(from, to)?;
         std::fs::File::open(to)?.sync_all()?;

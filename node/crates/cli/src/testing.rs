@@ -335,6 +335,7 @@ fn full_status() -> api::StatusReply {
         retention: Some(api::RetentionStatus {
             clock_ahead_ms: 5,
             held: vec![api::Deletion { setting: text("mysql.retention"), from: 6, before: 7 }],
+            archive_error: text("the bucket is gone"),
         }),
     };
     let counts = full_counts();

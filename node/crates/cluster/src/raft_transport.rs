@@ -3,7 +3,9 @@
 //! The library repeats calls that failed. It has to know why they did: a node that cannot be reached is not the same as
 //! one that refuses.
 
+use std::borrow::Cow;
 use std::future::Future;
+use std::io;
 use std::pin::Pin;
 use std::time::Duration;
 
@@ -20,9 +22,11 @@ use protocol::api::peer as messages;
 use protocol::api::peer::raft_client::RaftClient;
 use protocol::api::peer::raft_server;
 use protocol::meter::NodeId;
+use raft_store::codec::decode_snapshot;
 use raft_store::types::{Node, TypeConfig, Vote};
 use raft_store::{Raft, Snapshot, SnapshotBytes};
 use security::caller::Caller;
+use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status, Streaming};
@@ -103,16 +107,23 @@ impl Connection {
     }
 
     async fn send_snapshot(&self, vote: Vote, snapshot: SnapshotBytes) -> Result<Vote, Failed> {
-        let header =
-            messages::SnapshotHeader { ballot: Some(raft_messages::ballot(&vote)), bytes: snapshot.len() as u64 };
+        let header = messages::SnapshotHeader { ballot: Some(raft_messages::ballot(&vote)), bytes: snapshot.size() };
         let part = |part| messages::SnapshotPart { part: Some(part) };
         let header = part(messages::snapshot_part::Part::Header(header));
-        let chunk = move |number| snapshot.as_slice().chunks(SNAPSHOT_PART).nth(number).map(<[u8]>::to_vec);
-        let chunks = (0..).map_while(chunk).map(move |chunk| part(messages::snapshot_part::Part::Chunk(chunk)));
-        let parts = futures::stream::iter(std::iter::once(header).chain(chunks));
+        let offsets = futures::stream::iter((0..snapshot.size()).step_by(SNAPSHOT_PART));
+        // The receiver refuses a snapshot that ends early.
+        let chunks = offsets.then(move |offset| read_part(snapshot.clone(), offset)).scan((), move |(), chunk| {
+            let chunk = chunk.inspect_err(|error| tracing::error!(%error, "the snapshot cannot be read"));
+            std::future::ready(chunk.ok().map(|chunk| part(messages::snapshot_part::Part::Chunk(chunk))))
+        });
+        let parts = futures::stream::iter([header]).chain(chunks);
         let reply = self.client()?.install_snapshot(Request::new(parts)).await.map_err(|status| call_error(&status))?;
         raft_messages::vote(reply.into_inner().ballot).map_err(unreachable)
     }
+}
+
+async fn read_part(snapshot: SnapshotBytes, offset: u64) -> io::Result<Vec<u8>> {
+    spawn_blocking(move || snapshot.read_at(offset, SNAPSHOT_PART).map(Cow::into_owned)).await?
 }
 
 impl RaftNetworkV2<TypeConfig> for Connection {
@@ -308,9 +319,11 @@ impl raft_server::Raft for RaftService {
         let (ballot, bytes) = receive_snapshot(request.into_inner()).await?;
         refuse_other_ballot(&caller, ballot.as_ref())?;
         let vote = raft_messages::vote(ballot).map_err(malformed)?;
-        let bytes = SnapshotBytes::from(bytes);
-        let meta = bytes.decode().map_err(|error| Status::invalid_argument(format!("snapshot: {error}")))?.meta();
-        let snapshot = Snapshot { meta, snapshot: bytes };
+        // Bytes that the state machine cannot decode would stop the consensus.
+        let check =
+            move || decode_snapshot(&bytes).map(|image| Snapshot { meta: image.meta(), snapshot: bytes.into() });
+        let checked = spawn_blocking(check).await.map_err(stopped)?;
+        let snapshot = checked.map_err(|error| Status::invalid_argument(format!("snapshot: {error}")))?;
         let response = self.raft.install_full_snapshot(vote, snapshot).await.map_err(stopped)?;
         Ok(Response::new(messages::SnapshotReply { ballot: Some(raft_messages::ballot(&response.vote)) }))
     }

@@ -11,6 +11,7 @@
 //! once, only the one goes on that knows this entry. Writing the same again changes nothing.
 
 mod counted_days;
+mod open_totals;
 mod plant_totals;
 mod query;
 mod summary;
@@ -18,6 +19,7 @@ mod sweep;
 
 use base::config;
 use mysql_async::{Row, Value};
+pub use open_totals::count_open_slots;
 pub use query::{GROUPS, Group, LedgerQuery, LedgerSlot, SlotFilter, UnreadRow};
 pub use summary::SlotCounts;
 pub use sweep::SweepLimits;

@@ -60,7 +60,7 @@ pub use examine::{Growth, ServerFacts, examine, growth};
 pub use flagged::forget_old_flags;
 pub use ledger::{
     DutyRow, GROUPS, GeneratedSlots, Group, Ledger, LedgerError, LedgerQuery, LedgerSlot, LedgerState, ScheduleRow,
-    SlotCounts, SlotFilter, SlotRow, SweepLimits, UnreadRow,
+    SlotCounts, SlotFilter, SlotRow, SweepLimits, UnreadRow, count_open_slots,
 };
 pub use read::{
     ActQuery, CommandQuery, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters, MeterDay, MeterPlace,

@@ -50,9 +50,9 @@ impl Retention {
     ) -> Result<Option<Deletion>, DatabaseError> {
         let settings = &session.settings;
         let (kept, table, column) = match self {
-            Self::Readings => (settings.retention, "reading", "slot"),
+            Self::Readings => (settings.unless_archived(settings.retention), "reading", "slot"),
             Self::Missed => (settings.missed_retention, "missed", "slot"),
-            Self::Frames => (settings.raw_retention, "reading", "slot"),
+            Self::Frames => (settings.unless_archived(settings.raw_retention), "reading", "slot"),
             Self::Audit => (settings.audit_retention, "audit", "at"),
             Self::Ledger => (ledger.keep, "schedule_slot", "slot"),
         };

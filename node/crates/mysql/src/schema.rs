@@ -36,6 +36,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (7, "heat", include_str!("../../../../migrations/0007_heat.sql")),
     (8, "archive", include_str!("../../../../migrations/0008_archive.sql")),
     (9, "totals", include_str!("../../../../migrations/0009_totals.sql")),
+    (10, "open totals", include_str!("../../../../migrations/0010_open_totals.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -45,6 +46,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::LOWEST,
     FeatureLevel::LOWEST,
     // A leader below this level would write rows without moving the checkpoint.
+    FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,

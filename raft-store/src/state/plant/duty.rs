@@ -15,6 +15,7 @@ use protocol::meter::{LineId, MeterId};
 use super::calendar::Calendar;
 use super::schedule::Schedule;
 use crate::state::UnixMillis;
+use crate::state::by_meter::ByMeter;
 use crate::state::registry::{Meter, Registry};
 
 /// Ended duties kept, at most: beyond that the oldest are forgotten.
@@ -24,7 +25,7 @@ pub const ENDED_KEPT: usize = 1_000_000;
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Duties {
     /// The present duty of each meter.
-    pub current: OrdMap<MeterId, CurrentDuty>,
+    pub current: ByMeter<CurrentDuty>,
     /// How meters were due before, in the order in which that ended.
     pub ended: OrdMap<u64, EndedDuty>,
     /// The number of the next one that ends; they grow and are never used again.
@@ -117,7 +118,7 @@ impl Duties {
         self.current = self
             .current
             .iter()
-            .map(|(meter, duty)| (*meter, CurrentDuty { since: duty.since.min(now), ..*duty }))
+            .map(|(meter, duty)| (meter, CurrentDuty { since: duty.since.min(now), ..*duty }))
             .collect();
         let begun = self.ended.iter().filter(|(_, duty)| duty.since < now);
         self.ended =
@@ -133,7 +134,7 @@ impl Duties {
 
     pub(super) fn check(&self, registry: &Registry) -> Result<(), String> {
         let due = |meter: &Arc<Meter>| (meter.id, meter.enabled);
-        let current = self.current.iter().map(|(meter, duty)| (*meter, duty.due));
+        let current = self.current.iter().map(|(meter, duty)| (meter, duty.due));
         if !current.eq(registry.meters.values().map(due)) {
             return Err("the meters that are enabled and those that are due differ".to_owned());
         }

@@ -23,6 +23,7 @@ export const PROBLEMS: Table = {
   "database-rolled-back": [{ zh: "数据库曾回退，已重放 {replayed|number} 条记录。丢失：至多 {records|number} 条记录、{slots|number} 次抄读、{audit_rows|number} 条审计记录、{commands|number} 条命令", remedyZh: "查明原因，然后运行 hearth database acknowledge" }],
   "database-clock-differs": [{ zh: "数据库时钟与集群时间相差 {ahead_ms|distance} 秒", remedyZh: "校正错误的时钟；若是节点的时钟，停止所有节点后再启动" }],
   "deletion-held": [{ zh: "{settings} 将一次删除超过一周的数据：等待批准", remedyZh: "检查时钟和这些设置；无误则运行 hearth database approve-deletion" }],
+  "archive-failing": [{ zh: "读数无法移入归档，数据库将持续增长：{error}", remedyZh: "在主节点上运行 hearth doctor；将自动重试" }],
   "rows-set-aside": [{ zh: "{rows|number} 行数据库拒收，已放入表 rejected", remedyZh: "查看表 rejected 中的原因" }],
   "slots-unaccounted": [{ zh: "{slots|number} 次已结束的抄读在数据库中没有记录", remedyZh: "检查是否有人删除了数据库中的行" }],
   "accounts-stopped": [{ zh: "抄读台账停止更新：{error}", remedyZh: "按错误提示处理" }],

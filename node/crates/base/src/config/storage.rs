@@ -21,9 +21,6 @@ settings! {
         /// database that has lost them. They count towards `max_bytes`, and give way to new records.
         #[serde(with = "humantime_serde")]
         replay_window: Duration = days(2),
-        /// Whether the file opens at once after a crash. For that, every commit writes 128 KB per GB of the file. With `false` the
-        /// first start after a crash reads the whole file instead. No record is lost either way.
-        fast_recovery: bool = true,
         /// What happens near these limits. `slow-down`: meters are read less often. `stop`: everything is read up to the
         /// limit, and nothing after it.
         when_full: WhenFull = WhenFull::SlowDown,
@@ -31,7 +28,13 @@ settings! {
         /// rows faster. 0: it is not sorted.
         sorted_bytes: ByteSize = ByteSize::mib(256),
     }
+    unlisted {
+        /// Once so many acknowledged records are in the spool's file, they move into a segment.
+        segment_records: u64 = 20_000,
+    }
     fixed {
+        /// From this size on, each commit also writes what spares the file a scan after a crash: 128 KB per GB, against 4 s per GB.
+        quick_repair_bytes: ByteSize = ByteSize::mib(256),
         /// While the spool accepts readings of fewer slots, each meter is read in one of this many.
         slow_every: u32 = 4,
         /// The share of `max_bytes` that only marks of missed slots may use, percent.
@@ -131,7 +134,7 @@ settings! {
         /// A backlog is written in portions that take about this long. New readings wait for the portion under way.
         #[serde(with = "humantime_serde")]
         gather_time: Duration = Duration::from_secs(2),
-        /// How long readings are kept, in whole days; 0: for ever.
+        /// How long readings are kept, in whole days; 0: for ever. With an archive, none are deleted.
         #[serde(with = "humantime_serde")]
         retention: Duration = days(1096),
         /// How long records of missed slots are kept, in whole days; 0: for ever.
@@ -140,7 +143,7 @@ settings! {
         /// How long the audit log is kept, in whole days; 0: for ever.
         #[serde(with = "humantime_serde")]
         audit_retention: Duration = days(400),
-        /// How long the raw telegrams of readings are kept, in whole days; 0: as long as their readings.
+        /// How long the raw telegrams of readings are kept, in whole days; 0: as long as their readings. With an archive, none are deleted.
         #[serde(with = "humantime_serde")]
         raw_retention: Duration = Duration::ZERO,
         /// How long after its end a day is rolled up for all meters. Readings that come later are added then.
@@ -252,6 +255,11 @@ impl Mysql {
     /// How long readings stay in the tables; 0: for ever.
     pub const fn readings_stay(&self) -> Duration {
         if self.archive.url.is_some() { self.archive.after } else { self.retention }
+    }
+
+    /// `retention`, or `raw_retention`, where it applies; else 0, for ever. Days that wait for the archive must not be deleted.
+    pub const fn unless_archived(&self, retention: Duration) -> Duration {
+        if self.archive.url.is_some() { Duration::ZERO } else { retention }
     }
 
     /// Takes the password from the environment, or else from its file.

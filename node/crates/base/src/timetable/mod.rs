@@ -19,15 +19,14 @@ use std::sync::{Arc, Weak};
 
 use calendar::CivilMoments;
 pub use calendar::{NoSuchZone, Zone, parse_calendar};
-use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use jiff::ToSpan;
 use jiff::civil::Date;
 use protocol::api::admin::UpcomingSlot;
-use protocol::meter::{LineId, MeterId};
+use protocol::meter::LineId;
 use raft_store::state::State;
 use raft_store::state::plant::calendar::{Calendar, Date as CalendarDate, MonthDay};
-use raft_store::state::plant::duty::{CurrentDuty, ZonedSchedule};
+use raft_store::state::plant::duty::ZonedSchedule;
 use raft_store::state::plant::schedule::{Freeze, Priority, Rule, Schedule, Season, Times};
 use raft_store::state::registry::Meter;
 
@@ -354,22 +353,9 @@ pub fn replanned_lines(before: &State, after: &State) -> BTreeSet<LineId> {
             lines.insert(*id);
         }
     }
-    for item in before.registry.meters.diff(&after.registry.meters) {
-        match item {
-            DiffItem::Add(_, meter) | DiffItem::Remove(_, meter) => drop(lines.insert(meter.line)),
-            DiffItem::Update { old, new } => lines.extend([old.1.line, new.1.line]),
-        }
-    }
-    let meters = changed_duties(&old.duties.current, &new.duties.current);
-    lines.extend(meters.iter().filter_map(|id| after.registry.meters.get(id)).map(|meter| meter.line));
+    let meters = before.registry.meters.diff(&after.registry.meters);
+    lines.extend(meters.flat_map(|meter| [meter.old, meter.new]).flatten().map(|meter| meter.line));
+    let duties = old.duties.current.diff(&new.duties.current);
+    lines.extend(duties.filter_map(|duty| after.registry.meter(duty.id)).map(|meter| meter.line));
     lines
-}
-
-/// The meters whose duties differ.
-fn changed_duties(before: &OrdMap<MeterId, CurrentDuty>, after: &OrdMap<MeterId, CurrentDuty>) -> BTreeSet<MeterId> {
-    let changed = before.diff(after).map(|item| match item {
-        DiffItem::Add(key, _) | DiffItem::Remove(key, _) => *key,
-        DiffItem::Update { new, .. } => *new.0,
-    });
-    changed.collect()
 }

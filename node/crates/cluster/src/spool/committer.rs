@@ -17,6 +17,10 @@ use super::{SpoolError, recovery};
 
 /// From the beginning of one commit to that of the next, while several lines write. An exchange on a bus takes ten times as long.
 const COMMIT_GAP: Duration = Duration::from_millis(10);
+/// The gap is so many times as long, at most, while few records come.
+const GAPS_MAX: u32 = 3;
+/// So many records are worth a commit.
+const ENOUGH_RECORDS: usize = 16;
 
 #[derive(Debug)]
 pub(super) enum CommitJob {
@@ -79,7 +83,7 @@ impl Committer {
             let appends = batch.iter().filter(|job| matches!(job, CommitJob::Append { .. })).count();
             let others_wait = self.commit(batch);
             if (appends > 1 || others_wait) && jobs < self.batch_records {
-                std::thread::sleep(COMMIT_GAP.saturating_sub(Moment::now().since(begun)));
+                self.gather(begun, appends.min(ENOUGH_RECORDS));
             }
         }
         self.queue.close();
@@ -88,6 +92,16 @@ impl Committer {
         if let Some(done) = closing {
             // The caller may have stopped waiting.
             let _ = done.send(());
+        }
+    }
+
+    /// Waits for `wanted` jobs. More than the last commit had are not waited for: those may be all the lines there are.
+    fn gather(&self, last_commit: Moment, wanted: usize) {
+        for gaps in 1..=GAPS_MAX {
+            std::thread::sleep((COMMIT_GAP * gaps).saturating_sub(Moment::now().since(last_commit)));
+            if self.queue.len() >= wanted {
+                return;
+            }
         }
     }
 
@@ -120,7 +134,7 @@ impl Committer {
     fn publish_contents(&self) {
         let contents = self.store.contents();
         self.metrics.spool_holds(contents.records, contents.bytes, contents.oldest_at);
-        self.metrics.spool_keeps(contents.window.records, contents.window.bytes);
+        self.metrics.spool_keeps(contents.replayable().records, contents.replayable().bytes);
         self.contents.send_replace(contents);
     }
 

@@ -32,11 +32,12 @@ pub(super) const RECORDS: TableDefinition<u64, &[u8]> = TableDefinition::new("re
 pub(super) const VERSION: u64 = 1;
 /// The version of a file with a replay window. Only a leader at feature level 3 asks for one.
 pub(super) const WINDOW_VERSION: u64 = 2;
+pub(super) type Records<'t> = Table<'t, u64, &'static [u8]>;
 /// The name of the checksum in table `meta`.
 const CHECK: &str = "check";
 
 /// Bytes before a record: two checksums and the length of its head.
-pub(super) const HEADER_BYTES: usize = 9;
+const HEADER_BYTES: usize = 9;
 /// Why a slot was missed whose record was damaged.
 const SPOOL_DAMAGED: &str = "spool-damaged";
 
@@ -51,11 +52,21 @@ pub(super) struct Meta {
     pub(super) window: ReplayWindow,
 }
 
-/// Acknowledged records that are still in the file. They lie right before the first one that is not acknowledged.
+/// Acknowledged records that are still kept.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) struct ReplayWindow {
     pub(super) records: u64,
     pub(super) bytes: u64,
+}
+
+impl ReplayWindow {
+    pub(super) const fn plus(self, other: Self) -> Self {
+        Self { records: self.records.saturating_add(other.records), bytes: self.bytes.saturating_add(other.bytes) }
+    }
+
+    pub(super) const fn minus(self, other: Self) -> Self {
+        Self { records: self.records.saturating_sub(other.records), bytes: self.bytes.saturating_sub(other.bytes) }
+    }
 }
 
 impl Meta {
@@ -153,6 +164,11 @@ pub(super) fn with_checksums(sequence: u64, record: &[u8]) -> Vec<u8> {
     value.push(length);
     value.extend_from_slice(record);
     value
+}
+
+/// The length of the record in a stored value.
+pub(super) const fn record_bytes(value: &[u8]) -> u64 {
+    value.len().saturating_sub(HEADER_BYTES) as u64
 }
 
 /// A stored value after its checksums were compared.

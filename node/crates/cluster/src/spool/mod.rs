@@ -10,7 +10,7 @@
 //! ```
 //!
 //! The leader calls over gRPC (`service`). Sequences grow and are never used again. `pressure` says what a spool that fills up
-//! still accepts; `recovery` takes over what is intact in a damaged file.
+//! still accepts; `window` moves acknowledged records on into `segments`; `recovery` takes over what is intact in a damaged file.
 
 mod committer;
 mod error;
@@ -18,11 +18,13 @@ mod file_format;
 mod pressure;
 mod reading;
 mod recovery;
+mod segments;
 pub mod service;
 mod sorted_chunks;
 mod store;
 #[cfg(test)]
 mod tests;
+mod window;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -169,7 +171,7 @@ impl Spool {
             self.commit(|done| CommitJob::Cursor { change: CursorChange::Rewind { after, generation }, done }).await?;
             let contents = *self.contents.borrow();
             let acknowledged = contents.last_acknowledged();
-            if acknowledged <= after || contents.window.records == 0 {
+            if acknowledged <= after || contents.replayable().records == 0 {
                 self.shared.chunks.rewound().await;
                 let records = before.saturating_sub(acknowledged);
                 return Ok(RewindReply { spool: self.id(), acknowledged, last: contents.last, records });

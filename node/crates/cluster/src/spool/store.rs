@@ -15,9 +15,11 @@ use redb::{Database, DatabaseError, Error, ReadableDatabase, ReadableTable, Read
 use super::SpoolError;
 use super::error::catch_panic;
 use super::file_format::{
-    CheckedRecord, HEADER_BYTES, META, Meta, RECORDS, ReplayWindow, VERSION, WINDOW_VERSION, accepted_at, replacement,
-    with_checksums,
+    CheckedRecord, META, Meta, RECORDS, Records, ReplayWindow, VERSION, WINDOW_VERSION, accepted_at, record_bytes,
+    replacement, with_checksums,
 };
+use super::segments::Segments;
+use super::window::Window;
 
 pub(super) const FILE: &str = "spool.redb";
 
@@ -44,10 +46,16 @@ pub(super) struct SpoolContents {
     pub(super) oldest_at: u64,
     /// Rewound records count as waiting only since this moment, Unix ms: their age must not stop new readings.
     pub(super) rewound_at: u64,
+    /// The part of the replay window that is in the file, and the part in segments.
     pub(super) window: ReplayWindow,
+    pub(super) sealed: ReplayWindow,
 }
 
 impl SpoolContents {
+    pub(super) const fn replayable(&self) -> ReplayWindow {
+        self.window.plus(self.sealed)
+    }
+
     pub(super) const fn last_acknowledged(&self) -> u64 {
         self.last.saturating_sub(self.records)
     }
@@ -103,7 +111,9 @@ pub(super) struct Store {
     max_bytes: u64,
     window_ms: u64,
     disk_reserve: u64,
-    fast_recovery: bool,
+    quick_repair_bytes: u64,
+    segment_records: u64,
+    segments: Segments,
     version: u64,
     /// The last one that the spool was rewound for. What an earlier one acknowledges may be in a database that is gone.
     generation: u64,
@@ -141,6 +151,9 @@ impl Store {
             return Err(SpoolError::Unusable { path, cause: Arc::from(cause) });
         }
         catch_panic(|| check_readable(&database)).map_err(|error| SpoolError::of_redb(&path, &error))?;
+        let first = meta.first.saturating_sub(meta.window.records);
+        let segments = Segments::open(&path, meta.spool, first).map_err(|error| SpoolError::unusable(&path, &error))?;
+        let contents = SpoolContents { sealed: segments.size(), ..contents };
         Ok(Self {
             database: Arc::new(database),
             path,
@@ -149,7 +162,9 @@ impl Store {
             max_bytes: config.max_bytes.as_u64(),
             window_ms: u64::try_from(config.replay_window.as_millis()).unwrap_or(u64::MAX),
             disk_reserve: config.disk_reserve.as_u64(),
-            fast_recovery: config.fast_recovery,
+            quick_repair_bytes: config.quick_repair_bytes.as_u64(),
+            segment_records: config.segment_records,
+            segments,
             version: meta.version,
             generation: 0,
             contents,
@@ -176,7 +191,7 @@ impl Store {
     pub(super) fn commit(&mut self, changes: &[StoreChange<'_>]) -> Result<Vec<ChangeResult>, Error> {
         let mut transaction = self.database.begin_write()?;
         transaction.set_two_phase_commit(true);
-        transaction.set_quick_repair(self.fast_recovery);
+        transaction.set_quick_repair(self.contents.bytes + self.contents.window.bytes >= self.quick_repair_bytes);
         if Bug::SpoolNotSynced.is_planted() {
             transaction.set_durability(redb::Durability::None)?;
         }
@@ -187,10 +202,11 @@ impl Store {
             for change in changes {
                 results.push(self.apply(change, &mut records, &mut after)?);
             }
-            if after.window.records > 0 {
+            if after.window.plus(self.segments.size()).records > 0 {
                 let room = if Bug::AckBeforeCommit.is_planted() { 0 } else { self.room().saturating_sub(after.bytes) };
-                shrink_window(&mut records, &mut after.window, |window, _| window.bytes > room)?;
+                self.window(&mut records, &mut after).fit(room)?;
             }
+            after.sealed = self.segments.size();
             check_no_gaps(&records, &after)?;
             after.oldest_at = oldest_at(&records, &after)?;
             self.meta(&after).save(&mut transaction.open_table(META)?)?;
@@ -201,6 +217,7 @@ impl Store {
             transaction.commit()?;
         }
         self.contents = after;
+        self.segments.delete_obsolete();
         Ok(results)
     }
 
@@ -219,7 +236,7 @@ impl Store {
     /// Bytes that waiting records and the replay window may take together.
     fn room(&self) -> u64 {
         let free = rustix::fs::statvfs(&self.path).map_or(u64::MAX, |disk| disk.f_bavail.saturating_mul(disk.f_frsize));
-        let held = self.contents.bytes.saturating_add(self.contents.window.bytes);
+        let held = self.contents.bytes.saturating_add(self.contents.replayable().bytes);
         if free < self.disk_reserve { held.min(self.max_bytes) } else { self.max_bytes }
     }
 
@@ -279,11 +296,20 @@ impl Store {
                 contents.bytes = contents.bytes.saturating_sub(bytes);
                 contents.window.records += count;
                 contents.window.bytes += bytes;
-                self.expire(records, &mut contents.window, keep)?;
+                // Only here, so that the window loses nothing by age while the database is away.
+                if let Some(now) = keep.and_then(|keep| keep.agreed_time) {
+                    let (window_ms, segment_records) = (self.window_ms, self.segment_records);
+                    let mut window = self.window(records, contents);
+                    window.expire(now, window_ms)?;
+                    window.seal(segment_records, now)?;
+                }
             }
             CursorChange::Rewind { after, generation } => {
                 self.generation = generation;
                 let upto = contents.last_acknowledged();
+                if after < upto && contents.window.records == 0 {
+                    self.window(records, contents).unseal()?;
+                }
                 let (count, bytes) = measure(records, after.max(upto.saturating_sub(RECORDS_PER_STEP)), upto)?;
                 if count > 0 {
                     let waiting_since = if contents.records == 0 { cluster_now().0 } else { contents.oldest_at };
@@ -298,13 +324,12 @@ impl Store {
         Ok(ChangeResult::CursorMoved)
     }
 
-    /// Runs only on an acknowledgement, so the window loses nothing by age while the database is away.
-    fn expire(&self, records: &mut Records<'_>, window: &mut ReplayWindow, keep: Option<Keep>) -> Result<(), Error> {
-        let Some(now) = keep.and_then(|keep| keep.agreed_time) else { return Ok(()) };
-        let least = window.records.saturating_sub(RECORDS_PER_STEP);
-        // A record that a wrong clock dated into the future must not keep those behind it for years.
-        let is_expired = |at: u64| at.abs_diff(now) >= self.window_ms;
-        shrink_window(records, window, |window, at| window.records > least && at.is_none_or(is_expired))
+    const fn window<'a, 't>(
+        &'a mut self,
+        records: &'a mut Records<'t>,
+        contents: &'a mut SpoolContents,
+    ) -> Window<'a, 't> {
+        Window { records, kept: &mut contents.window, segments: &mut self.segments }
     }
 }
 
@@ -312,37 +337,11 @@ const fn is_known(version: u64) -> bool {
     matches!(version, VERSION | WINDOW_VERSION)
 }
 
-const fn record_bytes(value: &[u8]) -> u64 {
-    value.len().saturating_sub(HEADER_BYTES) as u64
-}
-
 /// Number and bytes of the records after `after` up to `upto`.
 fn measure(records: &Records<'_>, after: u64, upto: u64) -> Result<(u64, u64), Error> {
     let mut rows = records.range(after.min(upto).saturating_add(1)..upto.saturating_add(1))?;
     rows.try_fold((0, 0), |(count, bytes), row| Ok((count + 1, bytes + record_bytes(row?.1.value()))))
 }
-
-/// Deletes the oldest records of the window while `goes` says so of what is left, and of when the oldest was accepted.
-fn shrink_window(
-    records: &mut Records<'_>,
-    window: &mut ReplayWindow,
-    goes: impl Fn(ReplayWindow, Option<u64>) -> bool,
-) -> Result<(), Error> {
-    let mut last = None;
-    for row in records.iter()? {
-        let (sequence, value) = row?;
-        if window.records == 0 || !goes(*window, accepted_at(sequence.value(), value.value())) {
-            break;
-        }
-        window.records -= 1;
-        window.bytes = window.bytes.saturating_sub(record_bytes(value.value()));
-        last = Some(sequence.value());
-    }
-    let Some(last) = last else { return Ok(()) };
-    Ok(records.extract_from_if(..=last, |_, _| true)?.try_for_each(|deleted| deleted.map(drop))?)
-}
-
-type Records<'t> = redb::Table<'t, u64, &'static [u8]>;
 
 /// Fails where the table does not begin and end with the records that `contents` counts.
 fn check_no_gaps(records: &Records<'_>, contents: &SpoolContents) -> Result<(), Error> {

@@ -102,7 +102,7 @@ pub fn refuse_outside(visible: &State, state: &State, area: &Selector, entry: &E
         }
         Entry::SubmitBatch { batch, .. } | Entry::SubmitPausedBatch { batch, .. } => {
             let is_inside = |id: &&MeterId| {
-                let meter = visible.registry.meters.get(*id);
+                let meter = visible.registry.meters.get(id);
                 // Such a telegram may be for any meter of the line.
                 let is_free = matches!(batch.action, Action::Raw(_));
                 meter.is_some_and(|meter| !is_free || sees_whole_line(visible, state, meter.line))

@@ -50,7 +50,7 @@ impl Admin {
     /// All lines that are down or have silent meters.
     pub(super) async fn line_faults(&self, state: &State) -> BTreeMap<LineId, LineFault> {
         let members: Vec<NodeId> = state.membership.members.keys().copied().collect();
-        let ask = |node: NodeId| async move { (node, self.status.ask_silent_meters(node, SilentMeters::All).await) };
+        let ask = |node: NodeId| async move { (node, self.status.ask_silent_meters(node, SilentMeters::None).await) };
         let (mut faults, mut no_answer) = (BTreeMap::new(), BTreeSet::new());
         for (node, reply) in join_all(members.into_iter().map(ask)).await {
             let Ok(reply) = reply else {

@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use imbl::ordmap::DiffItem;
 use protocol::meter::LineId;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::{Line, Meter, Meters, PLACES, Registry};
@@ -59,14 +58,8 @@ impl PlaceIndex {
     fn update(&mut self, registry: &Registry) {
         let before = std::mem::replace(&mut self.meters, registry.meters.clone());
         for change in before.diff(&registry.meters) {
-            match change {
-                DiffItem::Add(_, meter) => self.count(meter, 1),
-                DiffItem::Remove(_, meter) => self.count(meter, -1),
-                DiffItem::Update { old: (_, old), new: (_, new) } => {
-                    self.count(old, -1);
-                    self.count(new, 1);
-                }
-            }
+            change.old.into_iter().for_each(|old| self.count(old, -1));
+            change.new.into_iter().for_each(|new| self.count(new, 1));
         }
     }
 

@@ -5,10 +5,11 @@
 //! ```
 
 use std::fs::File;
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Read as _, Write};
 use std::path::Path;
 
 use age::secrecy::SecretString;
+use age::stream::StreamWriter;
 use bytes::Buf as _;
 use raft_store::Applied;
 use raft_store::codec::{self, CodecError, STATE_LIMIT};
@@ -61,11 +62,18 @@ impl Backup {
     }
 
     pub fn encode(&self) -> Result<Vec<u8>, BackupError> {
-        let numbers = [self.created_at.0, self.position.term, self.position.index].map(u64::to_le_bytes);
-        let mut bytes = codec::encode_state(&self.state)?;
-        bytes.splice(..0, [MAGIC, &VERSION.to_le_bytes(), numbers.as_flattened()].concat());
-        bytes.extend(Sha256::digest(&bytes));
+        let mut bytes = Vec::new();
+        self.write_to(&mut bytes)?;
         Ok(bytes)
+    }
+
+    /// Does not hold the bytes in memory.
+    pub fn write_to(&self, out: &mut dyn Write) -> io::Result<()> {
+        let numbers = [self.created_at.0, self.position.term, self.position.index].map(u64::to_le_bytes);
+        let mut hashing = Hashing { out, hash: Sha256::new() };
+        hashing.write_all(&[MAGIC, &VERSION.to_le_bytes(), numbers.as_flattened()].concat())?;
+        codec::write_state(&self.state, &mut hashing)?;
+        hashing.out.write_all(&hashing.hash.finalize())
     }
 
     /// Also checks the invariants of the state.
@@ -89,6 +97,22 @@ impl Backup {
     }
 }
 
+struct Hashing<'a> {
+    out: &'a mut dyn Write,
+    hash: Sha256,
+}
+
+impl Write for Hashing<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.hash.update(bytes);
+        self.out.write_all(bytes).map(|()| bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.out.flush()
+    }
+}
+
 pub fn is_encrypted(bytes: &[u8]) -> bool {
     bytes.starts_with(AGE_MAGIC)
 }
@@ -98,10 +122,11 @@ fn secret(passphrase: &str) -> SecretString {
     SecretString::from(passphrase.trim_start_matches('\u{feff}'))
 }
 
-fn encrypt(bytes: &[u8], passphrase: &str) -> io::Result<Vec<u8>> {
+fn encrypting<W: Write>(out: W, passphrase: &str) -> io::Result<StreamWriter<W>> {
     let mut recipient = age::scrypt::Recipient::new(secret(passphrase));
     recipient.set_work_factor(WORK_FACTOR);
-    age::encrypt(&recipient, bytes).map_err(io::Error::other)
+    let recipients = std::iter::once::<&dyn age::Recipient>(&recipient);
+    age::Encryptor::with_recipients(recipients).map_err(io::Error::other)?.wrap_output(out)
 }
 
 pub fn decrypt(bytes: &[u8], passphrase: &str) -> Result<Vec<u8>, BackupError> {
@@ -125,12 +150,21 @@ pub fn read(path: &Path) -> Result<Vec<u8>, BackupError> {
 }
 
 /// Writes a new file with mode 0600. It gets its name only once it is whole and on the disk, and never replaces another file.
-pub fn write(path: &Path, bytes: &[u8], passphrase: Option<&str>) -> io::Result<()> {
+pub fn write(
+    path: &Path,
+    passphrase: Option<&str>,
+    fill: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+) -> io::Result<()> {
     let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let encrypted = passphrase.map(|passphrase| encrypt(bytes, passphrase)).transpose()?;
     // The error would name a temporary file that the operator has never heard of.
     let mut draft = tempfile::NamedTempFile::new_in(dir).map_err(|error| io::Error::from(error.kind()))?;
-    draft.as_file_mut().write_all(encrypted.as_deref().unwrap_or(bytes))?;
+    if let Some(passphrase) = passphrase {
+        let mut out = encrypting(draft.as_file_mut(), passphrase)?;
+        fill(&mut out)?;
+        out.finish()?;
+    } else {
+        fill(draft.as_file_mut())?;
+    }
     draft.as_file().sync_all()?;
     draft.persist_noclobber(path)?;
     File::open(dir)?.sync_all()

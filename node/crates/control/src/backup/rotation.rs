@@ -122,7 +122,7 @@ impl Folder {
         DirBuilder::new().recursive(true).mode(0o700).create(&self.dir)?;
         let time = Timestamp::from_millisecond(now.cast_signed()).map_err(io::Error::other)?;
         let path = self.dir.join(format!("{}{}", self.prefix, time.strftime(NAME_END)));
-        file::write(&path, &backup.encode()?, self.settings.passphrase.get())?;
+        file::write(&path, self.settings.passphrase.get(), |out| backup.write_to(out))?;
         tracing::info!(path = %path.display(), "backup written");
         for (_, old) in self.list_until(now)?.into_iter().rev().skip(self.settings.keep) {
             fs::remove_file(old)?;

@@ -25,6 +25,7 @@ pub(super) async fn run(cluster: Cluster, status: LeaderStatus, config: Arc<Conf
             let text = format!("readings cannot be archived, and stay in the database: {error}");
             status.event(coded!(event::DayNotArchived { error }), text);
         }
+        status.change_retention(|retention| retention.archive_error.clone_from(&error));
         last_error = error;
     }
 }

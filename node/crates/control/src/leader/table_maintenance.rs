@@ -11,7 +11,6 @@ use base::clock::Moment;
 use base::config::Config;
 use cluster::Cluster;
 use mysql::{Clocks, DatabaseError, PlantZone, Retention, Session, SessionPurpose};
-use protocol::api::admin::RetentionStatus;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::coded;
 use raft_store::state::UnixMillis;
@@ -28,6 +27,10 @@ const MAINTENANCE_EVERY: Duration = Duration::from_secs(10);
 const PARTITIONS_EVERY: Duration = Duration::from_secs(3600);
 /// Ticks that are left out after a change of partitions that failed: whoever uses the table has to wait behind such a change.
 const TICKS_BETWEEN_TRIES: u32 = 6;
+/// From so many meters on, open slots are counted in advance. Fewer are counted within a second when somebody asks.
+const LARGE_PLANT: usize = 100_000;
+/// From the end of one such count to the next.
+const OPEN_SLOTS_EVERY: Duration = Duration::from_secs(60);
 
 #[derive(Debug)]
 pub(super) struct TableMaintenance {
@@ -35,6 +38,7 @@ pub(super) struct TableMaintenance {
     leader_status: LeaderStatus,
     config: Arc<Config>,
     partitioned_at: Option<Moment>,
+    open_slots_counted_at: Option<Moment>,
     /// Before partitions are changed again.
     ticks_left: u32,
     is_failing: bool,
@@ -49,6 +53,7 @@ impl TableMaintenance {
             leader_status,
             config,
             partitioned_at: None,
+            open_slots_counted_at: None,
             ticks_left: 0,
             is_failing: false,
             held: Vec::new(),
@@ -100,22 +105,30 @@ impl TableMaintenance {
         partitioned
     }
 
+    async fn count_open_slots(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
+        let is_recent = self.open_slots_counted_at.is_some_and(|at| Moment::now().since(at) < OPEN_SLOTS_EVERY);
+        if is_recent || self.cluster.state().state.registry.meters.len() < LARGE_PLANT {
+            return Ok(());
+        }
+        let counted = mysql::count_open_slots(session).await;
+        self.open_slots_counted_at = Some(Moment::now());
+        counted
+    }
+
     async fn guard_retention(&mut self, session: &mut Session, clocks: Clocks) -> Result<(), DatabaseError> {
         let approved = self.cluster.state().state.database.approved_deletions.clone();
-        let (mut held, mut status) = (Vec::new(), RetentionStatus::default());
+        let (mut held, mut deletions) = (Vec::new(), Vec::new());
         for retention in Retention::ALL {
             if let Some(deletion) = retention.held(session, &self.config.ledger, clocks.reached(), &approved).await? {
                 held.push(retention);
-                status.held.push(deletion);
+                deletions.push(deletion);
             }
         }
         if held != self.held {
             (self.held, self.partitioned_at) = (held, None);
         }
-        if clocks.agreed().is_none() {
-            status.clock_ahead_ms = clocks.database.cast_signed() - clocks.cluster.cast_signed();
-        }
-        self.leader_status.set_retention(status);
+        let ahead_ms = clocks.agreed().map_or(clocks.database.cast_signed() - clocks.cluster.cast_signed(), |_| 0);
+        self.leader_status.change_retention(|status| (status.held, status.clock_ahead_ms) = (deletions, ahead_ms));
         Ok(())
     }
 
@@ -136,12 +149,13 @@ impl TableMaintenance {
         if self.held.contains(&Retention::Audit) { Ok(()) } else { mysql::drop_old_acts(session, now).await }
     }
 
-    async fn roll_up(&self, session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
+    async fn roll_up(&mut self, session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
         let zone = PlantZone::new(&self.cluster.applied().borrow().state.plant.calendar.zone);
         for _ in 0..MAINTENANCE_STEPS {
             let rolled = mysql::roll_up(session, &zone, now).await?;
             let emptied = !self.held.contains(&Retention::Frames) && mysql::empty_old_frames(session, now).await?;
             let forgot = mysql::forget_old_flags(session, now).await?;
+            self.count_open_slots(session).await?;
             if !rolled && !emptied && !forgot {
                 break;
             }

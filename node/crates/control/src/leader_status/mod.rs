@@ -92,8 +92,8 @@ impl LeaderStatus {
         });
     }
 
-    pub fn set_retention(&self, retention: RetentionStatus) {
-        self.with(|status| status.database.retention = Some(retention));
+    pub fn change_retention(&self, change: impl FnOnce(&mut RetentionStatus)) {
+        self.with(|status| change(status.database.retention.get_or_insert_default()));
     }
 
     pub fn database(&self) -> DatabaseStatus {

@@ -34,6 +34,7 @@ pub enum SilentMeters {
     /// Where the line is down, it is enough to know how many they are.
     OfLinesThatAreUp,
     All,
+    None,
 }
 
 /// What is looked at, before the nodes are asked.
@@ -131,7 +132,9 @@ impl StatusSource {
         }
         let (mut all, mut after_line) = (ConditionsReply::default(), Some(0));
         while after_line.is_some() {
-            let request = ConditionsRequest { after_line, most_meters: ALL_SILENT_METERS_MAX, ..REQUEST };
+            let without_meters = listed == SilentMeters::None;
+            let request =
+                ConditionsRequest { after_line, most_meters: ALL_SILENT_METERS_MAX, without_meters, ..REQUEST };
             let reply = self.ask_node(node, request).await?;
             after_line = reply.lines.last().filter(|_| reply.lines_left > 0).map(|last| last.line);
             all.lines.extend(reply.lines);
@@ -183,5 +186,10 @@ fn beside_other_tasks<T>(work: impl FnOnce() -> T) -> T {
 }
 
 /// For all lines that are down or have silent meters.
-const REQUEST: ConditionsRequest =
-    ConditionsRequest { lines: Vec::new(), most_lines: LINES_MAX, most_meters: SILENT_METERS_MAX, after_line: None };
+const REQUEST: ConditionsRequest = ConditionsRequest {
+    lines: Vec::new(),
+    most_lines: LINES_MAX,
+    most_meters: SILENT_METERS_MAX,
+    after_line: None,
+    without_meters: false,
+};

@@ -7,6 +7,8 @@
 
 use std::ops::{Range, RangeInclusive};
 
+use super::open_totals::OpenTotals;
+use super::summary::LedgerClock;
 use crate::connection::{DatabaseError, Session, cell, millis};
 use crate::rollup::slot_total::{self, OutdatedBlock, QUARTER_MS, SlotTotal, count_slots, quarter_of};
 
@@ -22,7 +24,15 @@ pub struct PlantTotals {
 
 impl PlantTotals {
     /// Of the slots that begin within `span`, which does not reach into the future.
-    pub async fn of(session: &mut Session, span: Range<u64>) -> Result<Self, DatabaseError> {
+    pub async fn of(session: &mut Session, span: Range<u64>, clock: LedgerClock) -> Result<Self, DatabaseError> {
+        let Some(open) = OpenTotals::of(session, &span, clock).await? else { return Self::exact(session, span).await };
+        let mut all = Self::exact(session, span.start..open.from).await?;
+        all.totals.extend(open.totals);
+        Ok(all)
+    }
+
+    /// The same without what was counted in advance.
+    pub async fn exact(session: &mut Session, span: Range<u64>) -> Result<Self, DatabaseError> {
         let mut all = Self::default();
         let sql = format!("SELECT {} FROM schedule_slot WHERE slot >= ? AND slot < ?", millis("MIN(slot)"));
         let rows = session.query(&sql, vec![session.moment(span.start)?, session.moment(span.end)?]).await?;

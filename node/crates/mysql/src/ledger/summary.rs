@@ -71,11 +71,17 @@ struct CountStatement {
     values: Vec<Value>,
 }
 
+/// The database's time and the ledger's horizon, Unix ms.
+#[derive(Debug, Clone, Copy)]
+pub struct LedgerClock {
+    pub now: u64,
+    pub horizon: u64,
+}
+
 /// The moments that all statements compare with.
 #[derive(Debug, Clone)]
 struct CountMoments {
-    now_ms: u64,
-    horizon_ms: u64,
+    clock: LedgerClock,
     now: Value,
     horizon: Value,
     from: Value,
@@ -127,10 +133,10 @@ async fn count(
     let Some(moments) = moments(session, filter).await? else { return Ok(sums) };
     let mut spans = vec![(filter.from, filter.to)];
     if filter.only.is_empty() && by.iter().all(|group| matches!(group.name, "hour" | "day" | "reason")) {
-        let plant = PlantTotals::of(session, filter.from..filter.to.min(moments.now_ms + 1)).await?;
+        let plant = PlantTotals::of(session, filter.from..filter.to.min(moments.clock.now + 1), moments.clock).await?;
         for total in plant.totals {
             let names = by.iter().map(|group| total_name(&total, group, zone)).collect();
-            add(&mut sums, by, names, moments.end_class(total.ends), total.counts);
+            add(&mut sums, by, names, moments.clock.end_class(total.ends), total.counts);
         }
         spans = plant.rest;
     }
@@ -153,7 +159,7 @@ async fn count(
 }
 
 fn total_name(total: &SlotTotal, group: &Group, zone: &PlantZone) -> String {
-    let begins = zone.civil(UnixMillis(total.quarter));
+    let begins = zone.civil(UnixMillis(total.slot));
     match group.name {
         "hour" => begins.strftime("%Y-%m-%d %H:00").to_string(),
         "day" => begins.date().to_string(),
@@ -190,22 +196,28 @@ async fn statements_for(
 
 /// `None` where the ledger has not begun.
 async fn moments(session: &mut Session, filter: &SlotFilter) -> Result<Option<CountMoments>, DatabaseError> {
-    let sql = format!("SELECT {}, {} FROM ledger_horizon WHERE id = 1", millis("UTC_TIMESTAMP(3)"), millis("horizon"));
-    let rows = session.query(&sql, ()).await?;
-    let Some((now_ms, horizon_ms)) = rows.first().and_then(|row| cell(row, 0).zip(cell(row, 1))) else {
-        return Ok(None);
-    };
-    let (now, horizon) = (session.moment(now_ms)?, session.moment(horizon_ms)?);
-    let moments = CountMoments { now_ms, horizon_ms, now, horizon, from: Value::NULL, to: Value::NULL, ahead: 0 };
+    let Some(clock) = LedgerClock::read(session).await? else { return Ok(None) };
+    let (now, horizon) = (session.moment(clock.now)?, session.moment(clock.horizon)?);
+    let moments = CountMoments { clock, now, horizon, from: Value::NULL, to: Value::NULL, ahead: 0 };
     Ok(Some(moments.within((filter.from, filter.to))))
 }
 
-impl CountMoments {
-    /// As [`END_CLASS`].
-    fn end_class(&self, ends: u64) -> usize {
-        if ends > self.now_ms { 2 } else { usize::from(ends > self.horizon_ms) }
+impl LedgerClock {
+    /// `None` where the ledger has not begun.
+    pub async fn read(session: &mut Session) -> Result<Option<Self>, DatabaseError> {
+        let sql =
+            format!("SELECT {}, {} FROM ledger_horizon WHERE id = 1", millis("UTC_TIMESTAMP(3)"), millis("horizon"));
+        let rows = session.query(&sql, ()).await?;
+        Ok(rows.first().and_then(|row| Some(Self { now: cell(row, 0)?, horizon: cell(row, 1)? })))
     }
 
+    /// As [`END_CLASS`].
+    fn end_class(self, ends: u64) -> usize {
+        if ends > self.now { 2 } else { usize::from(ends > self.horizon) }
+    }
+}
+
+impl CountMoments {
     fn within(&self, (from, to): (u64, u64)) -> Self {
         let moment = |millis| moment("slot", millis).unwrap_or(Value::NULL);
         Self { from: moment(from), to: moment(to), ..self.clone() }

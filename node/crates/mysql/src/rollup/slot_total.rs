@@ -29,11 +29,11 @@ const TOTALS: Insert = Insert {
     on_duplicate: OnDuplicate::Keep,
 };
 
-/// Slots of one quarter that have the same reason.
+/// Slots that have the same reason.
 #[derive(Debug, Clone, Default)]
 pub struct SlotTotal {
-    /// When the quarter begins, Unix ms.
-    pub quarter: u64,
+    /// When they begin, or their quarter does, Unix ms.
+    pub slot: u64,
     /// Empty for slots that were not missed.
     pub reason: String,
     /// When the slots end, Unix ms; 0 where they are all closed.
@@ -43,9 +43,9 @@ pub struct SlotTotal {
 }
 
 impl SlotTotal {
-    fn from_row(row: &Row) -> Option<Self> {
+    pub fn from_row(row: &Row) -> Option<Self> {
         let counts = [cell(row, 3)?, cell(row, 4)?, cell(row, 5)?, cell(row, 6)?, cell(row, 7)?];
-        Some(Self { quarter: quarter_of(cell(row, 0)?), reason: cell(row, 1)?, ends: cell(row, 2)?, counts })
+        Some(Self { slot: cell(row, 0)?, reason: cell(row, 1)?, ends: cell(row, 2)?, counts })
     }
 }
 

@@ -101,7 +101,9 @@ pub async fn has_day_before(session: &mut Session, table: &str, moment: UnixMill
 pub async fn drop_old_days(session: &mut Session, now: UnixMillis) -> Result<usize, DatabaseError> {
     let settings = session.settings.clone();
     let mut dropped = 0;
-    for (table, retention) in [("reading", settings.retention), ("missed", settings.missed_retention)] {
+    for (table, retention) in
+        [("reading", settings.unless_archived(settings.retention)), ("missed", settings.missed_retention)]
+    {
         let Some(first_kept) = first_kept(now, retention) else { continue };
         let old = partitioned_days(session, table).await?.into_iter().filter(|day| *day < first_kept);
         for day in old.take(settings.retention_drops.saturating_sub(dropped)) {
@@ -166,7 +168,8 @@ async fn forget_some_slots(session: &mut Session, first: &Value) -> Result<(), D
 /// Empties the raw frames of some readings that were kept longer than `mysql.raw_retention` at `now`. Returns false
 /// where there is nothing left to do.
 pub async fn empty_old_frames(session: &mut Session, now: UnixMillis) -> Result<bool, DatabaseError> {
-    let Some(first_kept) = first_kept(now, session.settings.raw_retention) else { return Ok(false) };
+    let retention = session.settings.unless_archived(session.settings.raw_retention);
+    let Some(first_kept) = first_kept(now, retention) else { return Ok(false) };
     let progress = progress(session, "raw").await?;
     let from = progress.as_ref().map_or(Date::MIN, |progress| progress.day);
     let days = partitioned_days(session, "reading").await?;

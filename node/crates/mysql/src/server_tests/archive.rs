@@ -8,11 +8,12 @@ use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::{Content, Kind};
 use tempfile::TempDir;
 
+use super::galera::until;
 use super::{QUARTER, miss, reading};
-use crate::testing::TestDatabase;
+use crate::testing::{Galera, TestDatabase};
 use crate::{
-    DatabaseError, ExportQuery, PlantZone, Reader, ReadingQuery, RecordWriter, Session, SessionPurpose,
-    archive_next_day, connect, roll_up,
+    DatabaseError, ExportQuery, PlantZone, Reader, ReadingQuery, RecordWriter, Retention, Session, SessionPurpose,
+    archive_next_day, connect, drop_old_days, empty_old_frames, roll_up,
 };
 
 const DAY: u64 = 86_400_000;
@@ -188,4 +189,38 @@ async fn a_column_that_the_archive_lacks_keeps_all_days_in_the_database() {
     let before = plant.count("reading").await;
     assert!(plant.archive().await.unwrap_err().to_string().contains("the column note"));
     assert_eq!(plant.count("reading").await, before);
+}
+
+#[tokio::test]
+async fn retention_deletes_nothing_that_waits_for_the_archive() {
+    let Some(mut plant) = Plant::new().await else { return };
+    (plant.config.retention, plant.config.raw_retention) =
+        (Duration::from_millis(9 * DAY), Duration::from_millis(8 * DAY));
+    let answers = plant.answers().await.unwrap();
+    let mut session = plant.rolled_up().await;
+    let next_year = raft_store::state::UnixMillis(cluster_now().0 + 365 * DAY);
+    for retention in [Retention::Readings, Retention::Frames] {
+        assert_eq!(retention.held(&mut session, &config::Ledger::default(), next_year, &[]).await, Ok(None));
+    }
+    assert_eq!(empty_old_frames(&mut session, cluster_now()).await, Ok(false));
+    assert_eq!(drop_old_days(&mut session, cluster_now()).await, Ok(0));
+    assert_eq!(plant.archive().await.unwrap().len(), 2);
+    assert_eq!(plant.answers().await.unwrap(), answers);
+}
+
+#[tokio::test]
+async fn on_galera_archived_days_leave_every_server() {
+    let Some(mut galera) = Galera::start().await else { return };
+    let db = galera.nodes.remove(0);
+    let config = db.config();
+    let mut plant = Plant::open(db, config).await;
+    let answers = plant.answers().await.unwrap();
+    assert_eq!(plant.archive().await.unwrap().len(), 2);
+    let (other, left) = (&galera.nodes[0], plant.count("reading").await);
+    let staged = "SELECT COUNT(*) FROM information_schema.tables WHERE table_name = 'reading_archiving'";
+    until(other, "SELECT SUM(is_verified) FROM archive_file", "7").await;
+    until(other, staged, "0").await;
+    until(other, "SELECT COUNT(*) FROM reading", &left.to_string()).await;
+    plant.config.endpoints = other.config().endpoints;
+    assert_eq!(plant.answers().await.unwrap(), answers);
 }

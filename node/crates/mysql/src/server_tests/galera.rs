@@ -10,7 +10,7 @@ use crate::{DatabaseError, Session, SessionPurpose, connect, migrate};
 const LIMIT: Duration = Duration::from_secs(30);
 
 /// Waits until the changes of another server arrived.
-async fn until(node: &TestDatabase, statement: &str, expected: &str) {
+pub async fn until(node: &TestDatabase, statement: &str, expected: &str) {
     let arrived = async {
         while node.sql(statement).await.concat() != expected {
             tokio::time::sleep(Duration::from_millis(20)).await;

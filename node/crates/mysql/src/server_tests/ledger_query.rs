@@ -10,7 +10,7 @@ use super::{NINE, QUARTER, miss, reading};
 use crate::testing::TestDatabase;
 use crate::{
     DutyRow, GROUPS, Group, LedgerQuery, MeterCondition, PlantZone, Session, SessionPurpose, SlotCounts, SlotFilter,
-    SlotRow, connect, roll_up, update_last_readings,
+    SlotRow, connect, count_open_slots, roll_up, update_last_readings,
 };
 
 const HOUR: u64 = 4 * QUARTER;
@@ -188,6 +188,52 @@ async fn the_totals_of_the_plant_are_those_of_the_view_also_after_late_records()
         (counted.clone(), 3, 1),
         "no reading is looked at"
     );
+}
+
+#[tokio::test]
+async fn open_slots_that_were_counted_in_advance_are_the_ledger_of_that_moment() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let duties = [duty(1, 0, None), duty(10_000, 0, None), DutyRow { schedule: 6, ..duty(2, 0, None) }];
+    let (mut writer, mut ledger) = plant(&db, &settings(), &duties, 1).await;
+    let now = cluster_now().0;
+    let first = now / QUARTER * QUARTER - 3 * QUARTER;
+    db.sql(&format!(
+        "DELETE FROM schedule_slot; UPDATE ledger_horizon SET begins = {0}, horizon = {0}",
+        sql_time(first)
+    ))
+    .await;
+    // The last ones last longer than this test. The daily one keeps its quarter open, and the one after that is closed.
+    let long = |begin| SlotRow { end: now + HOUR, ..slot(begin) };
+    let slots =
+        [slot(first), slot(first + QUARTER), slot(first + 2 * QUARTER), long(first + 3 * QUARTER), long(now + 150_000)];
+    ledger.write_slots(7, 5, (first, now + HOUR), &slots).await.unwrap();
+    ledger.write_slots(7, 6, (first, now + HOUR), &[long(first)]).await.unwrap();
+    let records =
+        [reading(1, first, 5), miss(1, first + 2 * QUARTER, "garbled"), reading(10_000, first + 3 * QUARTER, 5)];
+    writer.write_all(&records).await.unwrap();
+    sweep(&mut ledger, &until(first + 2 * QUARTER)).await;
+    let mut session = maintenance(&db).await;
+    roll_up_all(&mut session, &PlantZone::utc()).await;
+    count_open_slots(&mut session).await.unwrap();
+    let all = (0, now + HOUR);
+    let spans = [all, (first + 1, now + 1), (first + QUARTER, now + 1), (first, first + QUARTER + 1)];
+    assert!(compare_with_view(&db, &spans, &PlantZone::utc(), 0).await > 200);
+    let counted = summary(&db, all).await;
+    assert_eq!((counted.due, counted.on_time, counted.waiting, counted.open), (9, 2, 1, 2));
+
+    writer.write_all(&[reading(2, first, 5), reading(10_000, first + 2 * QUARTER, 5)]).await.unwrap();
+    sweep(&mut ledger, &until(first + 3 * QUARTER)).await;
+    assert_eq!(summary(&db, all).await, counted, "a slot that has been closed since is not unaccounted for");
+    count_open_slots(&mut session).await.unwrap();
+    assert_eq!(summary(&db, all).await.on_time, 4);
+
+    writer.write_all(&[reading(1, first + 3 * QUARTER, 5)]).await.unwrap();
+    db.sql("UPDATE open_total SET counted_at = counted_at - INTERVAL 3 MINUTE").await;
+    assert_eq!(summary(&db, all).await.on_time, 5, "an old count is not used");
+}
+
+fn sql_time(moment: u64) -> String {
+    format!("'1970-01-01' + INTERVAL {} SECOND", moment / 1_000)
 }
 
 /// Counts slots in small parts, and does not wait for late records.

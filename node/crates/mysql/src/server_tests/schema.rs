@@ -35,7 +35,8 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
             "billing|0",
             "heat|0",
             "archive|0",
-            "totals|0"
+            "totals|0",
+            "open totals|0"
         ]
     );
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
@@ -132,6 +133,7 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
             "heat|0",
             "archive|0",
             "totals|0",
+            "open totals|0",
             "later|0"
         ]
     );

@@ -116,6 +116,10 @@ impl LineState {
         }
     }
 
+    pub(super) fn meters(&self) -> u64 {
+        self.meters.len() as u64
+    }
+
     pub(super) const fn totals(&self) -> MeterTotals {
         self.totals
     }

@@ -212,7 +212,7 @@ impl Reporter {
     /// A poll has kept the bus busy for so long. `attempt`: 1 is the first of its slot.
     pub fn polled(&self, spent: Duration, attempt: u32) {
         if let Some(line) = self.conditions.table().lines.get_mut(&self.line) {
-            line.bus_time.add(spent, attempt == 1);
+            line.bus_time.add(spent, attempt == 1, line.meters());
         }
     }
 
@@ -272,17 +272,23 @@ impl ConditionsService {
 #[tonic::async_trait]
 impl conditions_server::Conditions for ConditionsService {
     async fn bus_times(&self, _: Request<BusTimesRequest>) -> Result<Response<BusTimesReply>, Status> {
-        let table = self.conditions.table();
-        let slot_us = table.lines.iter().filter_map(|(line, state)| Some((line.0, state.bus_time.slot_us()?)));
-        Ok(Response::new(BusTimesReply { slot_us: slot_us.collect() }))
+        let mut reply = BusTimesReply::default();
+        for (line, state) in &self.conditions.table().lines {
+            reply.slot_us.extend(state.bus_time.slot_us(state.meters()).map(|us| (line.0, us)));
+            reply.provisional.extend(state.bus_time.is_provisional(state.meters()).then_some(line.0));
+        }
+        Ok(Response::new(reply))
     }
 
     async fn tell(&self, request: Request<ConditionsRequest>) -> Result<Response<ConditionsReply>, Status> {
-        let ConditionsRequest { lines, most_lines, most_meters, after_line } = request.into_inner();
+        let ConditionsRequest { lines, most_lines, most_meters, after_line, without_meters } = request.into_inner();
         let most = most_lines as usize;
         if let Some(line) = after_line {
             let (reports, is_more) = self.conditions.troubled_after(LineId(line), most, most_meters as usize);
-            let lines = reports.into_iter().map(|report| held_line(report, true, &mut { usize::MAX })).collect();
+            let lines = reports
+                .into_iter()
+                .map(|report| held_line(report, true, &mut if without_meters { 0 } else { usize::MAX }))
+                .collect();
             return Ok(Response::new(ConditionsReply { lines, silent_left: 0, lines_left: is_more.into() }));
         }
         let (reports, lines_left, silent_left) = if lines.is_empty() {

@@ -46,7 +46,8 @@ pub(super) struct MeterPlan {
     /// Attempts under which the channel failed.
     channel_failures: u32,
     not_before: u64,
-    fault: Option<(&'static str, String)>,
+    /// Boxed, because few meters have one.
+    fault: Option<Box<(&'static str, String)>>,
     has_answered: bool,
     has_failed_to_answer: bool,
 
@@ -230,14 +231,14 @@ impl MeterPlan {
             }
             ReadOutcome::ChannelFailed(detail) => {
                 self.channel_failures += 1;
-                self.fault = Some((LineFault::LineDown.name(), detail));
+                self.fault = Some(Box::new((LineFault::LineDown.name(), detail)));
             }
             ReadOutcome::TooLate { asked } => {
                 self.not_before = self.end();
                 if asked {
                     self.attempts += 1;
                     self.has_answered = true;
-                    self.fault.get_or_insert_with(|| (NO_TIME, CUT_SHORT.to_owned()));
+                    self.fault.get_or_insert_with(|| Box::new((NO_TIME, CUT_SHORT.to_owned())));
                 }
             }
         }
@@ -245,7 +246,7 @@ impl MeterPlan {
 
     fn tried(&mut self, fault: (&'static str, String), now: u64, limits: &ScheduleLimits) {
         self.attempts += 1;
-        self.fault = Some(fault);
+        self.fault = Some(Box::new(fault));
         let on_time = self.slot.map_or(0, |slot| slot.on_time_until.saturating_sub(slot.begin));
         let pause = on_time / u64::from(limits.attempts_per_slot.max(1) * 2);
         // Disturbances of a line are often over at once: the first repeat waits only for meters that were not tried
@@ -288,7 +289,7 @@ impl MeterPlan {
         blocked: Option<&(&'static str, String)>,
         limits: &ScheduleLimits,
     ) -> MissedSlot {
-        let (reason, detail) = match (&self.fault, self.throttled(limits), blocked) {
+        let (reason, detail) = match (self.fault.as_deref(), self.throttled(limits), blocked) {
             (Some((NO_TIME, _)), _, Some(blocked)) => blocked.clone(),
             (Some(fault), ..) => fault.clone(),
             (None, Some(throttle), _) => (SPOOL_PRESSURE, throttle.to_string()),

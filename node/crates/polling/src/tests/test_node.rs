@@ -182,7 +182,7 @@ impl TestCluster {
         let profile = profile.map(str::to_owned);
         let meter = self.add_meter(line, address, 3_600);
         let state = self.applied.borrow().state.clone();
-        let name = state.registry.meters[&meter].name.clone();
+        let name = state.registry.meter(meter).unwrap().name.clone();
         self.apply(&Entry::RemoveMeter { at: UnixMillis(0), name: name.clone() });
         let spec = MeterSpec {
             name: name.clone(),

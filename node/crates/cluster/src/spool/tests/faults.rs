@@ -12,11 +12,12 @@ use redb::backends::InMemoryBackend;
 use redb::{Database, StorageBackend};
 
 use super::*;
+use crate::spool::Keep;
 use crate::spool::store::Store;
 
 /// Where this variable names a folder, the test runs as the child process that fills the spool there.
 const CHILD: &str = "HEARTH_TEST_SPOOL_CHILD";
-const SLOW_RECOVERY: &str = "HEARTH_TEST_SPOOL_SLOW_RECOVERY";
+const QUICK_REPAIR: &str = "HEARTH_TEST_SPOOL_QUICK_REPAIR";
 const KILLS: u32 = 20;
 
 #[test]
@@ -33,6 +34,9 @@ fn no_record_is_lost_after_append_returned_when_the_process_is_killed() {
     }
     assert!(output.records.len() > 50, "the killed processes stored next to nothing: {}", output.records.len());
     assert!(output.acknowledged > 0, "nothing was ever acknowledged to the spool");
+    assert!(std::fs::read_dir(dir.path().join("spool.replay")).unwrap().count() > 1, "no segment was sealed");
+    let rewound = runtime().block_on(async { open(dir.path()).rewind(0, 1).await.unwrap() });
+    assert_eq!(rewound.acknowledged, 0, "the replay window has a gap");
 }
 
 fn runtime() -> tokio::runtime::Runtime {
@@ -47,7 +51,9 @@ fn print(word: &str, one: u64, two: u64) {
 }
 
 async fn append_until_killed(dir: &Path) {
-    let settings = config::Spool { fast_recovery: std::env::var_os(SLOW_RECOVERY).is_none(), ..Default::default() };
+    let quick_repair_bytes = ByteSize::b(if std::env::var_os(QUICK_REPAIR).is_some() { 0 } else { u64::MAX });
+    let settings =
+        config::Spool { quick_repair_bytes, segment_records: 10, replay_window: Duration::MAX, ..Default::default() };
     let spool = Spool::open(dir, &settings, Metrics::default()).unwrap();
     let writer = |task: u64| {
         let spool = spool.clone();
@@ -58,7 +64,8 @@ async fn append_until_killed(dir: &Path) {
                 print("stored", sequence, meter);
                 if sequence % 16 == 0 {
                     print("acknowledge", sequence - 8, 0);
-                    spool.acknowledge(spool.id(), sequence - 8).await.unwrap();
+                    let keep = Keep { generation: 1, agreed_time: Some(1) };
+                    spool.acknowledge_and_keep(spool.id(), sequence - 8, keep).await.unwrap();
                 }
             }
         })
@@ -66,12 +73,12 @@ async fn append_until_killed(dir: &Path) {
     futures::future::join_all((0..4).map(writer)).await;
 }
 
-fn start_child(dir: &Path, fast_recovery: bool) -> Child {
+fn start_child(dir: &Path, quick_repair: bool) -> Child {
     let name = "spool::tests::faults::no_record_is_lost_after_append_returned_when_the_process_is_killed";
     Command::new(std::env::current_exe().unwrap())
         .args([name, "--exact", "--nocapture"])
         .env(CHILD, dir)
-        .envs((!fast_recovery).then_some((SLOW_RECOVERY, "yes")))
+        .envs(quick_repair.then_some((QUICK_REPAIR, "yes")))
         .stdout(Stdio::piped())
         .spawn()
         .unwrap()

@@ -3,6 +3,7 @@
 
 mod faults;
 mod replay_window;
+mod segments;
 mod sorted_chunks;
 
 use std::path::Path;

@@ -7,7 +7,7 @@ use redb::ReadableDatabase as _;
 use super::*;
 use crate::spool::{Keep, SpoolLevel};
 
-async fn filled(dir: &Path, config: &config::Spool, count: u64) -> Spool {
+pub async fn filled(dir: &Path, config: &config::Spool, count: u64) -> Spool {
     let spool = Spool::open(dir, config, Metrics::default()).unwrap();
     for meter in 1..=count {
         spool.append(&record(meter)).await.unwrap();
@@ -15,11 +15,11 @@ async fn filled(dir: &Path, config: &config::Spool, count: u64) -> Spool {
     spool
 }
 
-async fn keep(spool: &Spool, upto: u64, agreed_time: Option<u64>) -> Result<(), SpoolError> {
+pub async fn keep(spool: &Spool, upto: u64, agreed_time: Option<u64>) -> Result<(), SpoolError> {
     spool.acknowledge_and_keep(spool.id(), upto, Keep { generation: 1, agreed_time }).await
 }
 
-async fn replayed(spool: &Spool) -> Vec<u64> {
+pub async fn replayed(spool: &Spool) -> Vec<u64> {
     spool.rewind(0, 1).await.unwrap();
     meters(&pull_all(spool, 0).await)
 }

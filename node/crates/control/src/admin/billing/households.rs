@@ -72,7 +72,7 @@ impl Admin {
         buildings.extend(
             registry
                 .meters
-                .range(MeterId(stored + 1)..)
+                .range(MeterId(stored + 1)..=MeterId(u64::MAX))
                 .map(|(_, meter)| Place::of(registry.labels(meter)).building_key()),
         );
         Ok(buildings)

@@ -132,14 +132,12 @@ impl Index {
                 DiffItem::Remove(id, _) => drop(self.line_texts.remove(id)),
             }
         }
-        let changed = self.meters.diff(&registry.meters).map(|meter| match meter {
-            DiffItem::Add(id, _) | DiffItem::Update { new: (id, _), .. } | DiffItem::Remove(id, _) => *id,
-        });
+        let changed = self.meters.diff(&registry.meters).map(|meter| meter.id);
         self.meter_texts.update(changed, |ids| {
             registry
                 .meters
                 .range(ids)
-                .map(|(id, meter)| (*id, meter.line, own_text(meter, meter.labels.iter().map(|(_, value)| value))))
+                .map(|(id, meter)| (id, meter.line, own_text(meter, meter.labels.iter().map(|(_, value)| value))))
         });
         self.lines = registry.lines.clone();
         self.meters = registry.meters.clone();

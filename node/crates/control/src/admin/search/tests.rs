@@ -88,7 +88,7 @@ fn after_a_change_only_the_texts_beside_it_are_written_anew() {
     const METERS: u64 = 10_000;
     let mut registry = plant().registry;
     let first = registry.meter(MeterId(1)).expect("it is there").clone();
-    let meter = |id| (MeterId(id), Meter { id: MeterId(id), name: format!("W{id:07}"), ..first.clone() });
+    let meter = |id| (MeterId(id), Arc::new(Meter { id: MeterId(id), name: format!("W{id:07}"), ..first.clone() }));
     registry.meters = (1..=METERS).map(meter).collect();
     let texts = MeterSearch::default();
     let before = texts.index(&registry);

@@ -6,7 +6,7 @@
 //! ```
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
 use protocol::meter::{LineId, MeterId};
@@ -48,13 +48,13 @@ impl Texts {
     pub fn update<T: Iterator<Item = (MeterId, LineId, String)>>(
         &mut self,
         changed: impl Iterator<Item = MeterId>,
-        texts: impl Fn(Range<MeterId>) -> T,
+        texts: impl Fn(RangeInclusive<MeterId>) -> T,
     ) {
         let parts: BTreeSet<u64> = changed.map(|meter| meter.0 / METERS_OF_PART).collect();
         for number in parts {
             let begin = number * METERS_OF_PART;
             let mut part = Part::default();
-            for (meter, line, text) in texts(MeterId(begin)..MeterId(begin + METERS_OF_PART)) {
+            for (meter, line, text) in texts(MeterId(begin)..=MeterId(begin + METERS_OF_PART - 1)) {
                 let begin = part.text.len();
                 part.text.push_str(&text);
                 part.meters.push(MeterText { meter, line, at: begin..part.text.len() });

@@ -10,7 +10,6 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use imbl::ordmap::DiffItem;
 use mysql::MarkedMeter;
 use protocol::meter::{LineId, MeterId, Quality};
 use raft_store::state::registry::Meters;
@@ -101,14 +100,8 @@ impl MeterMarks {
             return;
         }
         let known = std::mem::replace(&mut table.registry, registry.clone());
-        for change in known.diff(registry) {
-            match change {
-                DiffItem::Remove(id, _) => table.set(id.0, LineId(0), Quality(0), 0),
-                DiffItem::Update { new: (id, meter), .. } | DiffItem::Add(id, meter) if !meter.enabled => {
-                    table.set(id.0, LineId(0), Quality(0), 0);
-                }
-                DiffItem::Update { .. } | DiffItem::Add(..) => {}
-            }
+        for change in known.diff(registry).filter(|change| change.new.is_none_or(|meter| !meter.enabled)) {
+            table.set(change.id.0, LineId(0), Quality(0), 0);
         }
     }
 

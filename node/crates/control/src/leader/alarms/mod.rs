@@ -96,7 +96,7 @@ impl AlarmUpdater {
     async fn load_marks(&self) {
         if !self.config.mysql.endpoints.is_empty() {
             let (marked, mut first) = (MarkedMeters::new(&self.config.mysql), 0);
-            while self.cluster.state().state.registry.meters.range(protocol::meter::MeterId(first)..).next().is_some() {
+            while self.cluster.state().state.registry.meters.keys().next_back().is_some_and(|last| last.0 >= first) {
                 let found: Result<_, DatabaseError> = marked.among(first..first + METERS_AT_ONCE, WATCHED).await;
                 match found {
                     Ok(found) => {

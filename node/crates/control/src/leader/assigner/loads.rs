@@ -6,14 +6,14 @@
 //!   its owner's measurement --> time per poll --+     not measured yet: the mean of the other lines
 //! ```
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::time::Duration;
 
 use base::timetable::replanned_lines;
 use cluster::Cluster;
 use futures::future::join_all;
-use protocol::api::peer::BusTimesRequest;
 use protocol::api::peer::conditions_client::ConditionsClient;
+use protocol::api::peer::{BusTimesReply, BusTimesRequest};
 use protocol::meter::{LineId, NodeId};
 use raft_store::runtime::{sleep, timeout};
 use raft_store::state::State;
@@ -29,8 +29,8 @@ const POLL_MS_MIN: u64 = 25;
 const NOISE: u64 = 20;
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Microseconds for one slot of one meter, by the id of the line.
-pub type Measurements = HashMap<u64, u64>;
+/// Of each node that has answered.
+pub type Measurements = Vec<BusTimesReply>;
 
 #[derive(Debug, Default)]
 pub struct Loads {
@@ -52,14 +52,19 @@ impl Loads {
         self.state = state.clone();
     }
 
-    /// Returns whether a load has changed.
+    /// Returns whether a load has changed. A provisional measurement does not raise a known load, or the line might move on at once.
     pub fn learn(&mut self, measurements: Measurements) -> bool {
         let mut has_changed = false;
-        for (line, us) in measurements {
-            let ms = (us / 1_000).max(POLL_MS_MIN);
-            let known = self.poll_ms.entry(LineId(line)).or_default();
-            if ms.abs_diff(*known) > *known / NOISE {
-                (*known, has_changed) = (ms, true);
+        for BusTimesReply { slot_us, provisional } in measurements {
+            let provisional: HashSet<u64> = provisional.into_iter().collect();
+            for (line, us) in slot_us {
+                let ms = (us / 1_000).max(POLL_MS_MIN);
+                let stays =
+                    |known: &u64| ms.abs_diff(*known) <= known / NOISE || (ms > *known && provisional.contains(&line));
+                if !self.poll_ms.get(&LineId(line)).is_some_and(stays) {
+                    self.poll_ms.insert(LineId(line), ms);
+                    has_changed = true;
+                }
             }
         }
         has_changed
@@ -79,12 +84,12 @@ impl Loads {
 pub async fn measure(cluster: Cluster, every: Duration, measurements: mpsc::Sender<Measurements>) {
     let ask = async |node: NodeId| {
         let mut client = ConditionsClient::new(cluster.peer(node).ok()?);
-        Some(timeout(ANSWER_TIMEOUT, client.bus_times(BusTimesRequest {})).await.ok()?.ok()?.into_inner().slot_us)
+        Some(timeout(ANSWER_TIMEOUT, client.bus_times(BusTimesRequest {})).await.ok()?.ok()?.into_inner())
     };
     loop {
         sleep(every).await;
         let nodes: Vec<NodeId> = cluster.state().state.membership.members.keys().copied().collect();
-        let all = join_all(nodes.into_iter().map(&ask)).await.into_iter().flatten().flatten().collect();
+        let all = join_all(nodes.into_iter().map(&ask)).await.into_iter().flatten().collect();
         if measurements.send(all).await.is_err() {
             return;
         }
@@ -119,10 +124,15 @@ mod tests {
         let mut loads = Loads { polls_an_hour: (1..=3).map(|line| (LineId(line), 10)).collect(), ..Loads::default() };
         let shown = |loads: &Loads| loads.by_line().into_values().collect::<Vec<_>>();
         assert_eq!(shown(&loads), [250; 3]);
-        assert!(loads.learn([(1, 900_000), (2, 100_000)].into()));
+        let measured = |times: &[(u64, u64)], provisional: &[u64]| {
+            vec![BusTimesReply { slot_us: times.iter().copied().collect(), provisional: provisional.to_vec() }]
+        };
+        assert!(loads.learn(measured(&[(1, 900_000), (2, 100_000)], &[1])));
         assert_eq!(shown(&loads), [9_000, 1_000, 5_000]);
-        assert!(!loads.learn([(1, 930_000)].into()), "noise is no reason to plan again");
-        assert!(loads.learn([(3, 800)].into()));
+        assert!(!loads.learn(measured(&[(1, 930_000)], &[])), "noise is no reason to plan again");
+        assert!(loads.learn(measured(&[(3, 800)], &[])));
         assert_eq!(shown(&loads), [9_000, 1_000, 250]);
+        assert!(loads.learn(measured(&[(1, 500_000), (2, 300_000), (3, 300_000)], &[1, 2])));
+        assert_eq!(shown(&loads), [5_000, 1_000, 3_000], "the first round of a new owner only lowers a load");
     }
 }

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use mysql::LastReading;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
+use protocol::meter::MeterId;
+use raft_store::state::by_meter::ByMeter;
 
-use super::by_meter::ByMeter;
 use crate::change_marks::{ChangeLimits, mark_changes};
 use crate::leader::alarms::meter_marks::MeterMarks;
 
@@ -29,7 +30,7 @@ impl LastReadings {
     pub(super) fn unknown(&self, meters: impl Iterator<Item = u64>) -> Vec<u64> {
         let mut unknown: Vec<_> = meters.collect();
         unknown.dedup();
-        unknown.retain(|meter| self.known.get(*meter).is_none());
+        unknown.retain(|meter| self.known.get(&MeterId(*meter)).is_none());
         unknown.sort_unstable();
         unknown.dedup();
         unknown
@@ -37,12 +38,12 @@ impl LastReadings {
 
     /// `found` is what the tables have of the meters `asked`.
     pub(super) fn learn(&mut self, asked: Vec<u64>, found: Vec<(u64, LastReading)>) {
-        asked.into_iter().for_each(|meter| self.known.insert(meter, None));
-        found.into_iter().for_each(|(meter, last)| self.known.insert(meter, Some(last)));
+        asked.into_iter().for_each(|meter| self.known.insert(MeterId(meter), None));
+        found.into_iter().for_each(|(meter, last)| self.known.insert(MeterId(meter), Some(last)));
     }
 
     fn of(&self, meter: u64) -> Option<&LastReading> {
-        self.known.get(meter)?.as_ref()
+        self.known.get(&MeterId(meter))?.as_ref()
     }
 
     /// Sets the marks of all readings in `records`, which are sorted by meter and slot.
@@ -61,7 +62,9 @@ impl LastReadings {
 
     /// Whether `record` is newer than anything in the tables, so that it cannot meet another row there.
     pub(super) fn is_newer(&self, record: &SpoolRecord) -> bool {
-        self.known.get(record.meter).is_some_and(|last| last.as_ref().is_none_or(|last| record.slot > last.slot))
+        self.known
+            .get(&MeterId(record.meter))
+            .is_some_and(|last| last.as_ref().is_none_or(|last| record.slot > last.slot))
     }
 
     fn written(&mut self, record: &SpoolRecord) {
@@ -74,7 +77,7 @@ impl LastReadings {
                 marks.read(record.meter, record.line, last.quality, last.slot);
             }
             self.changed.insert(record.meter, (last.slot, last.kind));
-            self.known.insert(record.meter, Some(last));
+            self.known.insert(MeterId(record.meter), Some(last));
         }
     }
 

@@ -18,7 +18,6 @@
 //! The keys of the tables make records that come twice one row.
 
 mod batch_queue;
-mod by_meter;
 mod checkpoints;
 mod connection;
 mod database_log;

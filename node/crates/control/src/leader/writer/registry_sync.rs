@@ -121,7 +121,7 @@ impl Backlog {
             // They inherit its labels and schedule.
             meters.extend(next.registry.meters_of(line).map(|meter| meter.id.0));
         }
-        meters.extend(changed(&before.registry.meters, &next.registry.meters).map(|meter| meter.0));
+        meters.extend(before.registry.meters.diff(&next.registry.meters).map(|meter| meter.id.0));
         if !before.plant.policies.ptr_eq(&next.plant.policies) {
             let rescheduled = next.registry.meters.values().filter(|meter| !before.has_same_schedule(next, meter));
             meters.extend(rescheduled.map(|meter| meter.id.0));

@@ -41,7 +41,7 @@ const PULL_TIMEOUT: Duration = Duration::from_secs(10);
 /// A rewind reads the records that it passes. One that takes longer goes on with the next call.
 const REWIND_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// How many records wait in the spools, as the pullers last heard. The number is only shown to people; clones share it.
+/// How many records wait in each spool, as the pullers last heard; clones share it.
 #[derive(Debug, Clone, Default)]
 pub(super) struct WaitingRecords {
     by_node: Arc<Mutex<BTreeMap<NodeId, u64>>>,
@@ -54,6 +54,10 @@ impl WaitingRecords {
 
     pub(super) fn total(&self) -> u64 {
         self.with(|by_node| by_node.values().sum())
+    }
+
+    fn nodes(&self) -> usize {
+        self.with(|by_node| by_node.len())
     }
 }
 
@@ -257,7 +261,7 @@ impl SpoolPuller {
         };
         self.cursors.answered(pull, answer, Instant::now());
         if has_all && pull.kind == PullKind::InOrder {
-            sleep(self.config.mysql.pull_pause).await;
+            sleep(pause_after_pull(self.config.mysql.pull_pause, self.waiting.nodes())).await;
         }
         Ok(count)
     }
@@ -350,6 +354,11 @@ impl SpoolPuller {
         self.call(Pull { records: 0, ..self.cursors.plain_pull() }, Duration::ZERO).await?;
         Ok(())
     }
+}
+
+/// One pause for every ten nodes, up to four: the leader's work then stays the same from ten nodes to forty.
+fn pause_after_pull(pause: Duration, nodes: usize) -> Duration {
+    pause * nodes.clamp(10, 40) as u32 / 10
 }
 
 async fn within<T>(

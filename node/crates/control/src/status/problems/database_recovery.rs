@@ -1,4 +1,4 @@
-//! A database that went back, and deletions that wait (docs/operate/database-recovery.md).
+//! A database that went back, and deletions that wait for a person or for the archive (docs/operate/database-recovery.md).
 
 use protocol::api::admin::{Deletion, Problem, StatusReply};
 use protocol::coded;
@@ -12,7 +12,8 @@ use crate::status::names::utc_text;
 
 pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> impl Iterator<Item = Problem> {
     let retention = reply.database.as_ref().and_then(|database| database.retention.clone()).unwrap_or_default();
-    [rollback(&view.applied.state), clock(retention.clock_ahead_ms), held(&retention.held)].into_iter().flatten()
+    let of_retention = [clock(retention.clock_ahead_ms), held(&retention.held), archive(&retention.archive_error)];
+    rollback(&view.applied.state).into_iter().chain(of_retention.into_iter().flatten())
 }
 
 fn rollback(state: &State) -> Option<Problem> {
@@ -71,4 +72,10 @@ fn held(deletions: &[Deletion]) -> Option<Problem> {
         ),
         "check the clocks and these settings; if they are right, run `hearth database approve-deletion`",
     ))
+}
+
+fn archive(error: &str) -> Option<Problem> {
+    let what = format!("readings cannot be archived, so the database keeps growing: {error}");
+    let remedy = "run `hearth doctor` on the leader; it is tried again";
+    (!error.is_empty()).then(|| warning(coded!(problem::ArchiveFailing { error }), what, remedy))
 }
