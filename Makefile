@@ -121,6 +121,10 @@ test-mysql: needs-compiler ## the tests of the database, the writer, the ledger,
 	HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --lib -- server_tests:: leader::writer:: leader::ledger:: --skip galera
 	HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --test suite -- releases::data::format_1_is_named billing::runs heat::figures
 
+.PHONY: test-long
+test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, and a demo with a long outage of the database (about 4 minutes)
+	$(CARGO) test --workspace --test suite --locked -- measurements:: demo:: --ignored
+
 .PHONY: test-libreoffice
 test-libreoffice: needs-compiler needs-mariadb needs-libreoffice ## every kind of XLSX and CSV export, opened by LibreOffice (about 1 minute)
 	$(CARGO) test --workspace --test suite --locked libreoffice:: -- --ignored
@@ -254,7 +258,7 @@ bench-city: needs-mariadb release ## a million meters read every 15 minutes, the
 	$(TARGET)/release/chaos city $(ARGS)
 
 .PHONY: bench-nodes
-bench-nodes: needs-mariadb release ## from 3 nodes to 50 and back, with 100,000 meters being read (about 20 minutes, 12 GB, more than two cores; ARGS="--nodes 30")
+bench-nodes: needs-mariadb release ## from 3 nodes to 50 and back, with 100,000 meters being read (about 15 minutes, 6 GB; ARGS="--nodes 30")
 	$(TARGET)/release/chaos nodes $(ARGS)
 
 .PHONY: bench-archive

@@ -226,6 +226,7 @@ fn on_a_terminal_there_is_a_screen_that_quits_on_q() {
 }
 
 #[test]
+#[ignore = "takes long, and runs alone: make test-long"]
 fn a_database_away_for_many_slots_and_a_leader_killed_meanwhile_lose_and_double_nothing() {
     let _alone = alone();
     let Some(hearth) = hearth() else { return };

@@ -22,6 +22,7 @@ fn failover(hearth: &Path, lines: &str) -> Output {
 }
 
 #[test]
+#[ignore = "takes long, and runs alone: make test-long"]
 fn a_killed_leader_and_a_killed_follower_are_survived_and_timed() {
     let _alone = alone();
     let Some(hearth) = hearth() else { return };
@@ -64,6 +65,7 @@ fn efficiency(hearth: &Path, meters: &str) -> Output {
 }
 
 #[test]
+#[ignore = "takes long, and runs alone: make test-long"]
 fn a_busy_line_is_accounted_for_and_dead_meters_make_no_live_one_late() {
     let _alone = alone();
     let Some(hearth) = hearth() else { return };
@@ -96,6 +98,7 @@ fn search(hearth: &Path, meters: &str) -> Output {
 }
 
 #[test]
+#[ignore = "takes long, and runs alone: make test-long"]
 fn every_meter_is_found_once_and_probes_and_time_are_told() {
     let _alone = alone();
     let Some(hearth) = hearth() else { return };
