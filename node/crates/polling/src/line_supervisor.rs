@@ -192,7 +192,11 @@ impl LineSupervisor {
         match self.running.get(&line) {
             Some(running) if running.epoch == epoch => running.tell_to_end(),
             Some(running) => running.cancel.cancel(),
-            None => self.releases.add(line, epoch, left.map(|schedule| schedule.read_slots()).unwrap_or_default()),
+            None => {
+                // A line that has to go before its task began passes on what its owner before had read.
+                let schedule = left.or_else(|| self.handed_over(line, epoch));
+                self.releases.add(line, epoch, schedule.map(|schedule| schedule.read_slots()).unwrap_or_default());
+            }
         }
     }
 

@@ -179,7 +179,8 @@ impl Schedule {
 
     /// The meters that were read in the slot that is open.
     pub(super) fn read_slots(&self) -> ReadSlots {
-        self.plans.iter().filter_map(|(id, plan)| Some((*id, plan.read_slot()?))).collect()
+        let read_here = self.plans.iter().filter_map(|(id, plan)| Some((*id, plan.read_slot()?)));
+        read_here.chain(self.read_before.iter().copied()).collect()
     }
 
     /// Sets the line's meters. Open slots that nobody will read now are returned as missed, except those of meters that

@@ -9,13 +9,14 @@ use base::config::Config;
 use base::metrics::Metrics;
 use cluster::lease::NodeLease;
 use protocol::meter::{Address, Epoch};
-use raft_store::state::Entry;
 use raft_store::state::assignment::Phase;
 use raft_store::state::registry::{Endpoint, LineSpec, Parity};
+use raft_store::state::{Entry, UnixMillis};
 
 use super::field::{Field, RequestKind, SimMeter};
 use super::test_node::{ME, OTHER, TestNode, is_reading, is_release, reason, soon};
 use crate::dialin::ConnectedUnits;
+use crate::handover::Handover;
 use crate::transport::Link;
 use crate::watchdog::{OpenChannels, Watchdog};
 
@@ -62,6 +63,21 @@ async fn what_the_owner_before_had_read_is_not_read_again_in_its_slot() {
     node.record(|r| is_reading(r) && r.meter == second.0).await;
     let reads = field.requests.borrow().iter().filter(|r| r.kind == RequestKind::Read).count();
     assert_eq!(reads, 2, "{:?}", field.requests.borrow());
+}
+
+#[tokio::test]
+async fn a_line_that_has_to_go_before_its_task_began_passes_on_what_was_read() {
+    let mut node = TestNode::new(|_| {}).with_lease();
+    let field = Field::new([(1, SimMeter::new(10))]);
+    let line = node.cluster.add_line(field.serve_tcp(0), |_| {});
+    let read = vec![(node.cluster.add_meter(line, Address::MbusPrimary(1), 86_400), UnixMillis(86_400_000))];
+    node.cluster.assign(line, OTHER);
+    node.cluster.handovers.keep(vec![Handover { line, epoch: Epoch(1), read: read.clone() }]);
+    node.cluster.assign(line, ME);
+    node.cluster.revoke(line, None);
+    node.start();
+    node.cluster.proposed(is_release).await;
+    assert_eq!(node.cluster.handovers.take(line, Epoch(3)), Some(read));
 }
 
 #[tokio::test]

@@ -10,28 +10,25 @@
 //! A node that stops keeps what it knows in the file `handover` for its next start. Whatever is lost here means that a
 //! meter is read twice in a slot.
 
+mod broadcast;
+
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
 
+use broadcast::Broadcast;
 use cluster::Cluster;
-use futures::future::join_all;
 use prost::Message as _;
 use protocol::api::peer::handover_client::HandoverClient;
 use protocol::api::peer::handover_server::Handover as HandoverApi;
 use protocol::api::peer::{HandedLine, HandedSlot, HandoverReply, HandoverRequest};
 use protocol::meter::{Epoch, LineId, MeterId, NodeId};
 use raft_store::state::UnixMillis;
-use tokio::time::{Instant, timeout};
+use raft_store::state::assignment::Phase;
 use tonic::{Code, Request, Response, Status};
 
 /// Lines remembered, at most. The meters of further lines are read again.
 const LINES_KEPT: usize = 500_000;
-/// For a node to answer: the line is not released before.
-const ANSWER_LIMIT: Duration = Duration::from_secs(1);
-/// A node that did not answer is left out for so long, or every line would wait for it.
-const UNANSWERED_PAUSE: Duration = Duration::from_secs(5);
 
 /// The meters that were read, each with the beginning of its slot.
 pub type ReadSlots = Vec<(MeterId, UnixMillis)>;
@@ -49,8 +46,7 @@ pub struct Handover {
 #[derive(Debug, Clone, Default)]
 pub struct Handovers {
     kept: Arc<Mutex<BTreeMap<LineId, (Epoch, ReadSlots)>>>,
-    /// Nodes that did not answer, and when.
-    unanswered: Arc<Mutex<BTreeMap<NodeId, Instant>>>,
+    broadcast: Broadcast,
 }
 
 impl Handovers {
@@ -86,35 +82,33 @@ impl Handovers {
         }
     }
 
-    /// Tells every node, since nobody knows yet who owns the lines next. Keeps it here too.
+    /// Tells every node, since the next owners are not always known yet. Keeps it here too.
     pub async fn tell(&self, cluster: &Cluster, handovers: Vec<Handover>) {
+        let state = cluster.state().state;
+        let next_owner = |handover: &Handover| match state.assignment.lines.get(&handover.line)?.phase {
+            Phase::Revoking { to, .. } => to,
+            Phase::Held { .. } | Phase::Orphan => None,
+        };
+        let next_owners = handovers.iter().filter_map(next_owner).collect();
         let request = to_message(&handovers);
         self.keep(handovers);
-        let state = cluster.state().state;
-        let others =
-            state.membership.members.keys().copied().filter(|node| *node != cluster.node() && !self.is_left_out(*node));
-        join_all(others.map(|node| self.tell_node(cluster, node, request.clone()))).await;
+        let others = state.membership.members.keys().copied().filter(|node| *node != cluster.node());
+        let calls = others.map(|node| (node, tell_node(cluster.clone(), node, request.clone())));
+        self.broadcast.send(calls.collect(), &next_owners).await;
     }
+}
 
-    fn is_left_out(&self, node: NodeId) -> bool {
-        let unanswered = self.unanswered.lock().unwrap_or_else(PoisonError::into_inner);
-        unanswered.get(&node).is_some_and(|at| at.elapsed() < UNANSWERED_PAUSE)
-    }
-
-    async fn tell_node(&self, cluster: &Cluster, node: NodeId, request: HandoverRequest) {
-        let Ok(peer) = cluster.peer(node) else { return };
-        let mut client = HandoverClient::new(peer);
-        match timeout(ANSWER_LIMIT, client.tell(request)).await {
-            Ok(Ok(_)) => {}
-            // A node of an earlier release.
-            Ok(Err(status)) if status.code() == Code::Unimplemented => {}
-            Ok(Err(status)) => {
+async fn tell_node(cluster: Cluster, node: NodeId, request: HandoverRequest) {
+    let Ok(peer) = cluster.peer(node) else { return };
+    let mut client = HandoverClient::new(peer);
+    // The first attempt may find the connection to a process that has been restarted since.
+    for _ in 0..2 {
+        match client.tell(request.clone()).await {
+            // A node of an earlier release does not implement the call.
+            Err(status) if status.code() != Code::Unimplemented => {
                 tracing::debug!(%node, %status, "not told which meters were read");
             }
-            Err(_) => {
-                tracing::debug!(%node, "did not answer when told which meters were read");
-                self.unanswered.lock().unwrap_or_else(PoisonError::into_inner).insert(node, Instant::now());
-            }
+            _ => return,
         }
     }
 }
