@@ -22,6 +22,8 @@ pub const SCENARIO: Scenario = Scenario {
 
 /// Long enough for lines to move, and to move back, after their meters were read.
 const INTERVAL_S: u32 = 10;
+/// A request that arrives this soon after an unread slot has ended was sent for that slot.
+const TRANSIT_MS: i64 = 1_000;
 
 async fn run(setup: &Setup, checks: &mut Checks) -> Result<()> {
     let balanced = "\n[assigner]\nimbalance_for = \"500ms\"\n".to_owned();
@@ -73,7 +75,9 @@ fn reads(events: &[Event]) -> (usize, usize) {
             Event::Request(request) => drop(asked.insert(request.id, request.at.wall / 1_000)),
             Event::Answer(answer) if answer.kind == AnswerKind::Reading && !answer.repeat => {
                 let at = asked.get(&answer.request).copied().unwrap_or_default();
-                *slots.entry((&answer.meter, facts.slot(&answer.meter, at).begin)).or_default() += 1;
+                let slot_at = |moment| (&answer.meter, facts.slot(&answer.meter, moment).begin);
+                let sent_in = Some(slot_at(at - TRANSIT_MS)).filter(|slot| !slots.contains_key(slot));
+                *slots.entry(sent_in.unwrap_or_else(|| slot_at(at))).or_default() += 1;
             }
             _ => {}
         }
