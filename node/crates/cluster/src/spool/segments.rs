@@ -8,7 +8,7 @@
 //! ```
 //!
 //! A record is durable in its new place before it leaves the old one. So a crash can leave a segment twice, but never lose it, and
-//! opening keeps exactly the segments that lead up to the first record of the spool's file.
+//! the window has exactly the segments that lead up to the first record of the spool's file.
 
 use std::collections::VecDeque;
 use std::fs::{self, File};
@@ -54,6 +54,8 @@ pub(super) struct Segments {
     /// Oldest first, without a gap.
     segments: VecDeque<Segment>,
     size: ReplayWindow,
+    /// Of another spool, or before a gap. They stay until they expire: a file that was forgotten in a move may still come.
+    unconnected: Vec<Segment>,
     /// To be deleted after the next commit.
     obsolete: Vec<Segment>,
     is_failing: bool,
@@ -68,15 +70,24 @@ impl Segments {
             entries => entries?.flatten().filter_map(|entry| Segment::named(entry.file_name().to_str()?)).collect(),
         };
         found.sort_unstable_by_key(|segment| segment.first);
-        let size = ReplayWindow::default();
-        let mut all = Self { folder, spool, segments: VecDeque::new(), size, obsolete: Vec::new(), is_failing: false };
+        let (segments, size, unconnected, obsolete) = Default::default();
+        let mut all = Self { folder, spool, segments, size, unconnected, obsolete, is_failing: false };
         for segment in found.into_iter().rev() {
             if segment.spool == spool && segment.first.checked_add(segment.size.records) == Some(end) {
                 (end, all.size) = (segment.first, all.size.plus(segment.size));
                 all.segments.push_front(segment);
+            } else if segment.spool != spool || segment.first.saturating_add(segment.size.records) < end {
+                all.unconnected.push(segment);
             } else {
                 all.obsolete.push(segment);
             }
+        }
+        if !all.unconnected.is_empty() {
+            tracing::warn!(
+                files = all.unconnected.len(),
+                folder = %all.folder.display(),
+                "these files do not continue spool.redb and cannot be replayed: if the spool was moved, move all its files"
+            );
         }
         Ok(all)
     }
@@ -132,13 +143,15 @@ impl Segments {
         });
         if let Err(error) = &values {
             tracing::error!(%error, file = %path.display(), "these and older records cannot be replayed");
-            self.drop_oldest_while(|_, _| true);
+            self.obsolete.extend(self.segments.drain(..));
+            self.size = ReplayWindow::default();
         }
         Some((segment.first, values.ok()?))
     }
 
     /// `goes` is told the size of all that are left, and when the oldest was sealed.
     pub(super) fn drop_oldest_while(&mut self, goes: impl Fn(ReplayWindow, u64) -> bool) {
+        self.obsolete.extend(self.unconnected.extract_if(.., |segment| goes(self.size, segment.sealed_at)));
         while let Some(oldest) = self.segments.front().copied().filter(|oldest| goes(self.size, oldest.sealed_at)) {
             self.segments.pop_front();
             self.give_up(oldest);

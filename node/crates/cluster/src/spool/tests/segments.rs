@@ -56,7 +56,7 @@ async fn segments_expire_oldest_first_and_the_file_only_after_them() {
 }
 
 #[tokio::test]
-async fn a_segment_that_a_crash_has_left_twice_and_those_of_another_spool_are_deleted() {
+async fn a_segment_that_a_crash_has_left_twice_is_deleted() {
     let dir = tempfile::tempdir().unwrap();
     let spool = sealed(dir.path()).await;
     let newest = files(dir.path()).remove(1);
@@ -64,10 +64,35 @@ async fn a_segment_that_a_crash_has_left_twice_and_those_of_another_spool_are_de
     spool.rewind(5, 1).await.unwrap();
     spool.close().await;
     fs::write(&newest, &bytes).unwrap();
-    fs::write(newest.with_file_name("7-00000000000000000001-3-60-2003.v1"), bytes).unwrap();
     let spool = filled(dir.path(), &settings(), 0).await;
     assert_eq!(replayed(&spool).await, [1, 2, 3, 4, 5, 6, 7, 8]);
     assert_eq!(files(dir.path()).len(), 0);
+}
+
+#[tokio::test]
+async fn segments_outlast_a_start_without_a_file_that_was_forgotten_in_a_move() {
+    for is_segment in [false, true] {
+        let dir = tempfile::tempdir().unwrap();
+        sealed(dir.path()).await.close().await;
+        let forgotten = if is_segment { files(dir.path()).remove(1) } else { dir.path().join("spool.redb") };
+        fs::rename(&forgotten, dir.path().join("elsewhere")).unwrap();
+        let spool = filled(dir.path(), &settings(), 0).await;
+        keep(&spool, 0, Some(NOW + 10)).await.unwrap();
+        spool.close().await;
+        fs::rename(dir.path().join("elsewhere"), forgotten).unwrap();
+        assert_eq!(replayed(&filled(dir.path(), &settings(), 0).await).await, [1, 2, 3, 4, 5, 6, 7, 8]);
+    }
+}
+
+#[tokio::test]
+async fn segments_of_another_spool_expire() {
+    let dir = tempfile::tempdir().unwrap();
+    sealed(dir.path()).await.close().await;
+    fs::remove_file(dir.path().join("spool.redb")).unwrap();
+    let spool = filled(dir.path(), &settings(), 1).await;
+    keep(&spool, 1, Some(NOW + 10_005)).await.unwrap();
+    assert_eq!(files(dir.path()).len(), 1);
+    assert_eq!(replayed(&spool).await, [0; 0], "the other spool's records are not replayed");
 }
 
 #[tokio::test]
