@@ -59,7 +59,7 @@ impl Default for Limits {
     fn default() -> Self {
         Self {
             file_bytes: 64 << 20,
-            cache_bytes: 16 << 20,
+            cache_bytes: 4 << 20,
             cache_entries: 100_000,
             queue_bytes: 64 << 20,
             read_bytes: 8 << 20,
