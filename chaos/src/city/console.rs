@@ -20,8 +20,8 @@ const DAY_MS: u64 = 86_400_000;
 /// From one round of all pages to the next.
 const EVERY: Duration = Duration::from_secs(10);
 
-/// Makes the call of a page; whether it was answered.
-type Call = Box<dyn Fn() -> BoxFuture<'static, bool> + Send + Sync>;
+/// Makes the call of a page.
+type Call = Box<dyn Fn() -> BoxFuture<'static, Result<(), tonic::Status>> + Send + Sync>;
 
 /// How long each call of each page took, ms; `None`: it failed.
 #[derive(Debug, Clone, Default, Serialize)]
@@ -34,7 +34,7 @@ macro_rules! call {
         let (client, request) = ($client, $request);
         Box::new(move || {
             let (mut client, request) = (client.clone(), Clone::clone(&request));
-            async move { client.$method(request).await.is_ok() }.boxed()
+            async move { client.$method(request).await.map(drop) }.boxed()
         }) as Call
     }};
 }
@@ -64,7 +64,8 @@ impl Pages {
     pub async fn open_once(&self, times: &mut Times) {
         for (page, call) in &self.0 {
             let began = Instant::now();
-            let took = call().await.then(|| began.elapsed().as_millis() as u64);
+            let answered = call().await.inspect_err(|status| eprintln!("chaos: the call for {page} failed: {status}"));
+            let took = answered.ok().map(|()| began.elapsed().as_millis() as u64);
             times.0.entry(page).or_default().push(took);
         }
     }
