@@ -12,8 +12,9 @@ const SETTINGS: &str = "[backup]\nevery = \"1s\"\nkeep = 2\n[archive]\nevery = \
 const TOOLS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../.tools/s3/bin");
 const SECRET: &str = "a secret/with+signs";
 
-/// Archives November, with a kill of the node when its first file is begun.
-async fn archive_november(place: &str) -> Option<Office> {
+/// Archives November, with a kill of the node when its first file is begun. `obstacle` is a file that keeps the archive from being
+/// written until the status has said so.
+async fn archive_november(place: &str, obstacle: Option<&Path>) -> Option<Office> {
     let meters = ["good,Elm,1,1,", "jump,Elm,1,2,"].map(str::to_owned);
     let mut office = Office::open_with(&meters, &format!("{SETTINGS}{place}")).await?;
     let partition = |day: jiff::civil::Date| {
@@ -39,6 +40,12 @@ async fn archive_november(place: &str) -> Option<Office> {
     assert_eq!(before.each_ref().map(|text| text.lines().count() > 5), [true; 3], "{before:?}");
 
     office.roll_up().await;
+    if let Some(obstacle) = obstacle {
+        until_failing_is(&office, true).await;
+        assert_eq!(answers(&office), before);
+        std::fs::remove_file(obstacle).expect("it is removed");
+        until_failing_is(&office, false).await;
+    }
     office.until("SELECT COUNT(*) > 0 FROM archive_file").await;
     office.node.kill();
     office.node.start();
@@ -52,6 +59,11 @@ async fn archive_november(place: &str) -> Option<Office> {
     Some(office)
 }
 
+async fn until_failing_is(office: &Office, expected: bool) {
+    let is_failing = || office.admin.json("status")["problems"].to_string().contains("archive-failing");
+    eventually("the status tells how the archive is", || async { (is_failing() == expected).then_some(()) }).await;
+}
+
 /// Waits until the archive has had a backup that it has deleted since.
 async fn until_backups_rotate(folder: &Path) {
     let names = || std::fs::read_dir(folder).into_iter().flatten().flatten().map(|file| file.file_name());
@@ -62,9 +74,11 @@ async fn until_backups_rotate(folder: &Path) {
 }
 
 #[tokio::test]
-async fn exports_and_evidence_are_the_same_from_a_folder() {
+async fn exports_and_evidence_are_the_same_from_a_folder_that_fails_at_first() {
     let dir = tempfile::tempdir().expect("a scratch directory");
-    let Some(_office) = archive_november(&format!("url = \"{}\"\n", dir.path().display())).await else { return };
+    let (place, obstacle) = (format!("url = \"{}\"\n", dir.path().display()), dir.path().join("readings"));
+    std::fs::write(&obstacle, "").expect("it is written");
+    let Some(_office) = archive_november(&place, Some(&obstacle)).await else { return };
     until_backups_rotate(&dir.path().join("backups")).await;
 }
 
@@ -98,7 +112,7 @@ async fn exports_and_evidence_are_the_same_from_s3() {
         "url = \"s3://heating/hearth\"\nendpoint = \"http://{address}\"\naccess_key_id = \"hearth\"\nsecret_key_file = \"{}\"\n",
         secret.display()
     );
-    let _office = archive_november(&place).await.expect("a database");
+    let _office = archive_november(&place, None).await.expect("a database");
     // MinIO keeps each object as a folder of its name.
     until_backups_rotate(&data.join("heating/hearth/backups")).await;
 }
@@ -107,7 +121,7 @@ async fn exports_and_evidence_are_the_same_from_s3() {
 #[ignore = "needs DuckDB: make test-s3"]
 async fn duckdb_runs_the_query_of_the_manual() {
     let dir = tempfile::tempdir().expect("a scratch directory");
-    let _office = archive_november(&format!("url = \"{}\"\n", dir.path().display())).await.expect("a database");
+    let _office = archive_november(&format!("url = \"{}\"\n", dir.path().display()), None).await.expect("a database");
     let page =
         std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/operate/archive.md")).expect("the page");
     let query = page.split("```sql").nth(1).and_then(|rest| rest.split("```").next()).expect("a query");
