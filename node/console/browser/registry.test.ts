@@ -7,13 +7,6 @@ const visitor = visits();
 const POLLED = "line-001-m001";
 const MBUS = "line-001-m002";
 
-/** In a small window the meter's buttons come last, and its charts push them out of sight while puppeteer waits for them there. */
-async function logIn(path: string): Promise<Page> {
-  const page = await visitor.logIn(path);
-  await page.setViewport({ width: 1280, height: 1400 });
-  return page;
-}
-
 async function fill(page: Page, button: string, fields?: Record<string, string>): Promise<void> {
   await page.waitForSelector("dialog", { hidden: true });
   await press(page, button);
@@ -21,7 +14,7 @@ async function fill(page: Page, button: string, fields?: Record<string, string>)
 }
 
 test("a line and a meter are added, changed, exchanged and removed, and the meter's page names its household", async () => {
-  const page = await logIn("/lines");
+  const page = await visitor.logIn("/lines");
   await fill(page, "Add line…", { name: "cellar", endpoint: "dialin://CELLAR", station: "Mill", building: "7" });
   await page.waitForFunction(() => location.pathname === "/lines/cellar");
   await shows(page, "dialin://CELLAR");
@@ -61,7 +54,7 @@ test("a line and a meter are added, changed, exchanged and removed, and the mete
 });
 
 test("a meter is told another address, after one that no meter can have, and is read there", async () => {
-  const page = await logIn(`/meters/${MBUS}`);
+  const page = await visitor.logIn(`/meters/${MBUS}`);
   await fill(page, "Set address…", { address: "999", reason: "order 4712" });
   await reads(page, "dialog [role=alert]", "999");
   await send(page, { address: "77" });
@@ -73,7 +66,7 @@ test("a meter is told another address, after one that no meter can have, and is 
 
 test("a removed meter keeps a page with its last values", async () => {
   await expect.poll(() => visitor.demo.hearth("reading", "list", POLLED), { timeout: 30_000 }).toContain(POLLED);
-  const page = await logIn(`/meters/${POLLED}`);
+  const page = await visitor.logIn(`/meters/${POLLED}`);
   await fill(page, "Remove…");
   await shows(page, "This meter was removed");
   expect(await textOf(page, ".vals")).toMatch(/Energy[\d,.]+kWh.*Volume/);

@@ -85,7 +85,19 @@ export async function send(page: Page, fields: Record<string, string> = {}): Pro
   await page.locator("dialog .row.end :is(.main, .risk)").click();
 }
 
-export const press = (page: Page, text: string, within = "main") => page.locator(`${within} :is(a, button):not([inert] *)::-p-text(${text})`).click();
+/** Finds and clicks in one step: answers that arrive between two steps move the button from under the pointer. */
+export async function press(page: Page, text: string, within = "main"): Promise<void> {
+  const button = page.locator(`${within} :is(a, button):not([inert] *, :disabled, [aria-disabled])::-p-text(${text})`);
+  const click = (found: Element) => {
+    found.scrollIntoView({ block: "center", inline: "center" });
+    const { x, y, width, height } = found.getClientRects()[0] ?? new DOMRect();
+    // The locator tries again.
+    if (!found.contains(document.elementFromPoint(x + width / 2, y + height / 2))) throw new Error("hidden or covered");
+    (found as HTMLElement).focus();
+    found.dispatchEvent(new MouseEvent("click", { bubbles: true, cancelable: true }));
+  };
+  await button.map(click).wait();
+}
 
 /** Waits for a text, which may go over several elements. Where it does not come, the error says what is there instead. */
 export async function reads(page: Page, selector: string, text: string): Promise<void> {
