@@ -96,7 +96,11 @@ export async function press(page: Page, text: string, within = "main"): Promise<
     (found as HTMLElement).focus();
     found.dispatchEvent(new MouseEvent("click", { bubbles: true, cancelable: true }));
   };
-  await button.map(click).wait();
+  try {
+    await button.map(click).wait();
+  } catch (cause) {
+    throw new Error(`"${text}" in ${within} is missing, disabled or covered`, { cause });
+  }
 }
 
 /** Waits for a text, which may go over several elements. Where it does not come, the error says what is there instead. */
