@@ -166,3 +166,17 @@ fn with_nobody_to_settle_them_the_oldest_ended_duties_are_forgotten() {
     let ended = &state.plant.duties.ended;
     assert_eq!((ended.len(), ended.contains_key(&0), ended[&kept].meter), (ENDED_KEPT, false, MeterId(2)));
 }
+
+#[test]
+fn ended_duties_are_forgotten_up_to_any_number_and_no_further() {
+    let mut state = plant();
+    done(&mut state, &Entry::SetMeterEnabled { at: at(30), name: "m1".to_owned(), enabled: false });
+    let one = state.plant.duties.ended[&0].clone();
+    state.plant.duties.ended = (5..300_u64).map(|number| (number, one.clone())).collect();
+    state.plant.duties.next_ended = 300;
+    for upto in (0..=300).chain([u64::MAX]) {
+        let mut state = state.clone();
+        run(&mut state, &Entry::ForgetEndedDuties { upto });
+        assert!(state.plant.duties.ended.keys().copied().eq((5..300).filter(|number| *number > upto)), "{upto}");
+    }
+}

@@ -7,6 +7,7 @@
 //!
 //! Ended duties are kept until the ledger in the database has them.
 
+use std::ops::Bound;
 use std::sync::Arc;
 
 use imbl::OrdMap;
@@ -98,13 +99,15 @@ impl Duties {
 
     fn keep(&mut self, mut ended: EndedDuty) {
         // Most changes end many duties of one schedule: it is kept once.
-        if let Some(last) = self.ended.values().next_back().filter(|last| last.schedule == ended.schedule) {
+        if let Some((_, last)) = self.ended.get_max().filter(|(_, last)| last.schedule == ended.schedule) {
             ended.schedule = Arc::clone(&last.schedule);
         }
         self.ended.insert(self.next_ended, ended);
         self.next_ended += 1;
-        if self.ended.len() > ENDED_KEPT {
-            self.ended = self.ended.without_min().1;
+        if self.ended.len() > ENDED_KEPT
+            && let Some(&(oldest, _)) = self.ended.get_min()
+        {
+            self.ended.remove(&oldest);
         }
     }
 
@@ -128,7 +131,9 @@ impl Duties {
     /// Forgets ended duties up to and including `upto`, which the ledger has. How many these were.
     pub(in crate::state) fn forget_ended(&mut self, upto: u64) -> u32 {
         let before = self.ended.len();
-        self.ended = self.ended.split_lookup(&upto).2;
+        // `OrdMap::split` builds both halves anew, which holds up the log for seconds after a policy for a million meters.
+        let later = self.ended.range((Bound::Excluded(upto), Bound::Unbounded));
+        self.ended = later.map(|(number, duty)| (*number, duty.clone())).collect();
         u32::try_from(before - self.ended.len()).unwrap_or(u32::MAX)
     }
 
