@@ -16,6 +16,7 @@ mod plant_totals;
 mod query;
 mod summary;
 mod sweep;
+mod unaccounted;
 
 use base::config;
 use mysql_async::{Row, Value};
@@ -119,6 +120,7 @@ pub struct Ledger {
     session: Session,
     settings: config::Ledger,
     cluster: String,
+    unfinished: Option<sweep::Sweep>,
 }
 
 impl Ledger {
@@ -138,7 +140,7 @@ impl Ledger {
         let begin_anew = "UPDATE ledger_horizon SET cluster = ?, applied = 0, begins = ?, horizon = ? \
                           WHERE id = 1 AND cluster <> ?";
         session.execute_with(begin_anew, vec![cluster.into(), now.clone(), now, cluster.into()]).await?;
-        let mut ledger = Self { session, settings: settings.clone(), cluster: cluster.to_owned() };
+        let mut ledger = Self { session, settings: settings.clone(), cluster: cluster.to_owned(), unfinished: None };
         let state = ledger.state("").await?.ok_or_else(|| ledger.unexpected("ledger_horizon"))?;
         Ok((ledger, state))
     }

@@ -16,6 +16,7 @@
 //!   rollup       days and months of each meter; the slots of past days, counted
 //!   schema       migrations, partitions made ahead and dropped, giving the database to another cluster
 //!   selection    which meters a question is about
+//!   duty_pages   ranges of meters that bound a statement about due slots
 //!   connection   sessions, errors, statements of many rows
 //! ```
 //!
@@ -27,6 +28,7 @@ mod archive;
 mod bills;
 mod clocks;
 mod connection;
+mod duty_pages;
 mod examine;
 mod flagged;
 mod ledger;

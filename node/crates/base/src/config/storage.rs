@@ -224,7 +224,7 @@ settings! {
         batch_rows: usize = 5_000,
         /// The most moments of schedules listed or dropped at one look.
         slots_per_look: usize = 50_000,
-        /// The most moments closed in one transaction; those that end together stay together.
+        /// The most moments closed in one sweep; those that end together stay together.
         moments_per_sweep: u32 = 4,
         /// How long one statement may take, also of a console's question.
         statement_timeout: Duration = Duration::from_secs(25),

@@ -254,7 +254,8 @@ fn waiting(span: (u64, u64), first_meter: u64) -> UnreadPart {
     let sql = "SELECT v.meter_id, v.line_id, v.model, v.schedule_id, v.node_id, v.outcome AS reason, 1 AS slots, \
                v.slot AS first, v.slot AS last \
                FROM slot_ledger v WHERE v.slot >= ? AND v.slot < ? AND v.meter_id >= ? \
-               AND v.ends > (SELECT horizon FROM ledger_horizon WHERE id = 1) AND v.outcome = 'waiting'";
+               AND v.ends > (SELECT horizon FROM ledger_horizon WHERE id = 1) AND v.ends <= UTC_TIMESTAMP(3) \
+               AND v.outcome = 'waiting'";
     UnreadPart { sql: sql.to_owned(), values: span_values(span, first_meter) }
 }
 

@@ -4,15 +4,19 @@
 //! ```text
 //!   horizon     next slots' ends        limit
 //!   ---|---------------|-----------------|-->      1  due, over by then, neither read nor missed: missed from now on
-//!      `------------------> one transaction        2  where a reading was written meanwhile: the missed row is deleted
+//!      `---------------> one sweep                 2  where a reading was written meanwhile: the missed row is deleted
 //!                                                  3  the horizon moves
 //! ```
+//!
+//! A transaction takes steps 1 and 2 for one page of meters. That of the last page takes step 3.
 
 use mysql_async::{Row, Value};
 use raft_store::planted::Bug;
 
+use super::unaccounted::UnaccountedSlots;
 use super::{Ledger, LedgerError};
 use crate::connection::{Insert, OnDuplicate, cell, if_table_exists, millis};
+use crate::duty_pages::SLOTS_PER_COUNT;
 use crate::write::MISSED_BUT_READ;
 
 /// How far a sweep may go. Moments are Unix ms.
@@ -43,59 +47,66 @@ const MISSED: Insert = Insert {
     on_duplicate: OnDuplicate::Keep,
 };
 
-/// How far a sweep came that takes several transactions: behind this horizon it looked at the meters before this one.
-#[derive(Clone, Copy, Default)]
-struct SweepPosition {
+/// A sweep that is under way. Moments are Unix ms.
+#[derive(Debug)]
+pub(super) struct Sweep {
     horizon: u64,
-    meter: u64,
-}
-
-#[derive(Default)]
-struct PartResult {
-    horizon: u64,
-    missed: Vec<(u64, u64)>,
-    /// Where the next transaction goes on; `None` once the horizon was moved.
-    next: Option<SweepPosition>,
+    next_horizon: u64,
+    left: UnaccountedSlots,
 }
 
 impl Ledger {
-    /// Closes the slots that end at the next few moments within `limits`, and moves the horizon past them.
+    /// Closes the slots that end at the next few moments within `limits`, and moves the horizon past them. Returns early once
+    /// `batch_rows` are missed; the next call goes on from there.
     pub async fn sweep(&mut self, known: u64, limits: &SweepLimits) -> Result<SweepResult, LedgerError> {
-        let (mut result, mut next) = (SweepResult::default(), Some(SweepPosition::default()));
-        while let Some(position) = next {
+        let mut missed = Vec::new();
+        loop {
             self.session.begin().await?;
-            let part = self.sweep_part(known, limits, position).await;
-            let part = self.session.end_transaction(part).await?;
-            result.horizon = part.horizon;
-            result.missed.extend(part.missed);
-            next = part.next;
+            let page = self.sweep_page(known, limits).await;
+            // Kept only after the commit: a page that was rolled back must not count as done.
+            let (page, unfinished) = self.session.end_transaction(page).await?;
+            self.unfinished = unfinished;
+            missed.extend(page.missed);
+            if self.unfinished.is_none() || missed.len() >= self.settings.batch_rows {
+                return Ok(SweepResult { horizon: page.horizon, missed });
+            }
         }
-        Ok(result)
     }
 
-    async fn sweep_part(
+    async fn sweep_page(
         &mut self,
         known: u64,
         limits: &SweepLimits,
-        position: SweepPosition,
-    ) -> Result<PartResult, LedgerError> {
+    ) -> Result<(SweepResult, Option<Sweep>), LedgerError> {
+        let unfinished = self.unfinished.take();
         let horizon = self.lock(known).await?.horizon;
         if limits.limit <= horizon {
-            return Ok(PartResult { horizon, ..PartResult::default() });
+            return Ok((SweepResult { horizon, missed: Vec::new() }, None));
         }
-        // Where another leader moved the horizon meanwhile, no meter was looked at yet behind it.
-        let first_meter = if position.horizon == horizon { position.meter } else { 0 };
-        let next_horizon = self.next_horizon(horizon, limits.limit).await?;
-        let unaccounted = self.unaccounted_slots(horizon, next_horizon, first_meter).await?;
+        // Another leader may have moved the horizon, and a node that returns with old records moves the limit back.
+        let mut sweep = match unfinished.filter(|sweep| sweep.horizon == horizon && sweep.next_horizon <= limits.limit)
+        {
+            Some(sweep) => sweep,
+            None => self.begin_sweep(horizon, limits.limit).await?,
+        };
+        let mut unaccounted = sweep.left.next(&mut self.session, &slot_columns()).await?;
+        let key = |row: &Row| cell::<u64>(row, 0).zip(cell::<u64>(row, 3));
+        // The order in which the writer locks rows.
+        unaccounted.sort_by_cached_key(key);
         self.insert_missed(&unaccounted, limits).await?;
-        let missed = unaccounted.iter().filter_map(|row| Some((cell(row, 0)?, cell(row, 3)?))).collect();
-        if unaccounted.len() >= self.settings.batch_rows {
-            let meter = unaccounted.last().and_then(|row| cell(row, 0)).unwrap_or_default();
-            return Ok(PartResult { horizon, missed, next: Some(SweepPosition { horizon, meter }) });
+        let missed = unaccounted.iter().filter_map(key).collect();
+        if !sweep.left.is_done() {
+            return Ok((SweepResult { horizon, missed }, Some(sweep)));
         }
-        let to = self.session.moment(next_horizon)?;
+        let to = self.session.moment(sweep.next_horizon)?;
         self.session.execute_with("UPDATE ledger_horizon SET horizon = ? WHERE id = 1", vec![to]).await?;
-        Ok(PartResult { horizon: next_horizon, missed, next: None })
+        Ok((SweepResult { horizon: sweep.next_horizon, missed }, None))
+    }
+
+    async fn begin_sweep(&mut self, horizon: u64, limit: u64) -> Result<Sweep, LedgerError> {
+        let next_horizon = self.next_horizon(horizon, limit).await?;
+        let left = UnaccountedSlots::find(&mut self.session, (horizon, next_horizon), self.settings.batch_rows).await?;
+        Ok(Sweep { horizon, next_horizon, left })
     }
 
     /// The last of the next few moments at which slots end; `limit` where none does before it.
@@ -109,27 +120,6 @@ impl Ledger {
         let span = vec![self.session.moment(horizon)?, self.session.moment(limit)?];
         let rows = self.session.query(&sql, span).await?;
         Ok(rows.first().and_then(|row| cell::<Option<u64>>(row, 0)).flatten().unwrap_or(limit))
-    }
-
-    /// Slots that ended after `from` and by `to`, were due, and have neither a reading nor a missed row. The query goes
-    /// from the slots to the meters that were due then, and only looks up what is there.
-    async fn unaccounted_slots(&mut self, from: u64, to: u64, first_meter: u64) -> Result<Vec<Row>, LedgerError> {
-        let sql = format!(
-            "SELECT STRAIGHT_JOIN d.meter_id, s.slot, d.line_id, {}, {}, {} \
-             FROM schedule_slot s \
-             JOIN duty d ON d.schedule_id = s.schedule_id AND d.due_from <= s.slot \
-               AND (d.due_until IS NULL OR s.slot < d.due_until) \
-             LEFT JOIN reading r ON r.meter_id = d.meter_id AND r.slot = s.slot AND r.kind = 1 \
-             LEFT JOIN missed x ON x.meter_id = d.meter_id AND x.slot = s.slot AND x.kind = 1 \
-             WHERE s.ends > ? AND s.ends <= ? AND r.meter_id IS NULL AND x.meter_id IS NULL AND d.meter_id >= ? \
-             ORDER BY d.meter_id, s.slot LIMIT {}",
-            millis("s.slot"),
-            millis("s.ends"),
-            millis("d.due_until"),
-            self.settings.batch_rows
-        );
-        let values = vec![self.session.moment(from)?, self.session.moment(to)?, first_meter.into()];
-        Ok(self.session.query(&sql, values).await?)
     }
 
     async fn insert_missed(&mut self, unaccounted: &[Row], limits: &SweepLimits) -> Result<(), LedgerError> {
@@ -147,10 +137,13 @@ impl Ledger {
 
     /// How many due slots that ended after `from` and by `to`, Unix ms, have neither a reading nor a missed row.
     pub async fn count_unaccounted(&mut self, from: u64, to: u64) -> Result<u64, LedgerError> {
-        let sql = "SELECT COUNT(*) FROM slot_ledger WHERE outcome = 'unaccounted' AND ends > ? AND ends <= ?";
-        let span = vec![self.session.moment(from)?, self.session.moment(to)?];
-        let rows = self.session.query(sql, span).await?;
-        rows.first().and_then(|row| cell(row, 0)).ok_or_else(|| self.unexpected("slot_ledger").into())
+        let mut left = UnaccountedSlots::find(&mut self.session, (from, to), SLOTS_PER_COUNT).await?;
+        let mut count = 0;
+        while !left.is_done() {
+            let rows = left.next(&mut self.session, "COUNT(*)").await?;
+            count += rows.first().and_then(|row| cell::<u64>(row, 0)).ok_or_else(|| self.unexpected("duty"))?;
+        }
+        Ok(count)
     }
 
     /// Deletes some of the slots and duties that were over before `before`, Unix ms, and of the days whose readings
@@ -197,7 +190,11 @@ impl Ledger {
     }
 }
 
-/// The row of `missed` for a row of [`Ledger::unaccounted_slots`].
+fn slot_columns() -> String {
+    format!("d.meter_id, s.slot, d.line_id, {}", ["s.slot", "s.ends", "d.due_until"].map(millis).join(", "))
+}
+
+/// The row of `missed` for a row of [`slot_columns`].
 fn missed_row(row: &Row, limits: &SweepLimits, now: &Value) -> Option<Vec<Value>> {
     let (reason, detail) = reason(cell(row, 3)?, cell(row, 4)?, cell(row, 5)?, limits);
     let mut values = vec![row.as_ref(0)?.clone(), row.as_ref(1)?.clone(), Value::UInt(1)];

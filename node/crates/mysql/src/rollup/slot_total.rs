@@ -18,10 +18,14 @@ use super::PlantZone;
 use super::requests::random_number;
 use super::slot_tally::{BACKFILLED, LATE, ON_TIME, is_closed};
 use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, if_table_exists, millis};
+use crate::duty_pages::{DutyPage, DutyPages, SLOTS_PER_COUNT};
 
 pub const QUARTER_MS: u64 = 15 * 60_000;
 /// Meter ids in a block. A late record has one block counted again.
 const BLOCK: u64 = 10_000;
+/// Other maintenance waits for a step.
+const BLOCKS_PER_STEP: usize = 10;
+const BEGUN_SLOTS: &str = "FROM schedule_slot WHERE slot >= ? AND slot < ?";
 
 const TOTALS: Insert = Insert {
     table: "slot_total",
@@ -72,31 +76,46 @@ pub async fn count_slots(
     span: Range<u64>,
     blocks: RangeInclusive<u64>,
 ) -> Result<Vec<SlotTotal>, DatabaseError> {
-    let (from, to) = (session.moment(span.start)?, session.moment(span.end)?);
-    let slots = "SELECT * FROM schedule_slot WHERE slot >= ? AND slot < ?";
-    if session.query(&format!("{slots} LIMIT 1"), vec![from.clone(), to.clone()]).await?.is_empty() {
-        return Ok(Vec::new());
+    let span = [session.moment(span.start)?, session.moment(span.end)?];
+    let sql = format!("SELECT COUNT(*) {BEGUN_SLOTS} GROUP BY schedule_id ORDER BY 1 DESC LIMIT 1");
+    let rows = session.query(&sql, span.to_vec()).await?;
+    let Some(slots_per_duty) = rows.first().and_then(|row| cell::<usize>(row, 0)) else { return Ok(Vec::new()) };
+    let meters = blocks.start() * BLOCK..=blocks.end().saturating_mul(BLOCK).saturating_add(BLOCK - 1);
+    let mut pages = DutyPages::new(None, meters, SLOTS_PER_COUNT / slots_per_duty);
+    let mut sums = BTreeMap::new();
+    while let Some(page) = pages.next(session).await? {
+        for total in count_page(session, &span, page).await? {
+            add(sums.entry((total.slot, total.ends, total.reason)).or_default(), total.counts);
+        }
     }
+    Ok(sums.into_iter().map(|((slot, ends, reason), counts)| SlotTotal { slot, reason, ends, counts }).collect())
+}
+
+fn add(sums: &mut [u64; 5], counts: [u64; 5]) {
+    sums.iter_mut().zip(counts).for_each(|(sum, count)| *sum += count);
+}
+
+async fn count_page(
+    session: &mut Session,
+    span: &[Value; 2],
+    DutyPage { table, condition }: DutyPage,
+) -> Result<Vec<SlotTotal>, DatabaseError> {
     // The limit keeps the slots a small table of their own. The bounds of `r` and `x` leave out the partitions of other days.
     let sql = format!(
         "SELECT STRAIGHT_JOIN {}, COALESCE(x.reason, ''), {}, COUNT(*), CAST(COALESCE({ON_TIME}, 0) AS UNSIGNED), \
          CAST(COALESCE({LATE}, 0) AS UNSIGNED), CAST(COALESCE({BACKFILLED}, 0) AS UNSIGNED), COUNT(x.meter_id) \
-         FROM duty d FORCE INDEX (PRIMARY) JOIN ({slots} LIMIT {}) s ON s.schedule_id = d.schedule_id \
+         FROM {table} JOIN (SELECT * {BEGUN_SLOTS} LIMIT {}) s ON s.schedule_id = d.schedule_id \
            AND d.due_from <= s.slot AND (d.due_until IS NULL OR s.slot < d.due_until) \
          LEFT JOIN reading r FORCE INDEX (PRIMARY) ON r.meter_id = d.meter_id AND r.slot = s.slot AND r.kind = 1 \
            AND r.slot >= ? AND r.slot < ? \
          LEFT JOIN missed x FORCE INDEX (PRIMARY) ON r.meter_id IS NULL AND x.meter_id = d.meter_id AND x.slot = s.slot \
            AND x.kind = 1 AND x.slot >= ? AND x.slot < ? \
-         WHERE d.meter_id BETWEEN ? AND ? GROUP BY s.slot, s.ends, x.reason",
+         WHERE {condition} GROUP BY s.slot, s.ends, x.reason",
         millis("s.slot"),
         millis("s.ends"),
         u32::MAX
     );
-    let mut values: Vec<Value> = [from, to].into_iter().cycle().take(6).collect();
-    values.extend(
-        [blocks.start() * BLOCK, blocks.end().saturating_mul(BLOCK).saturating_add(BLOCK - 1)].map(Value::from),
-    );
-    totals(session, &sql, values).await
+    totals(session, &sql, span.iter().cycle().take(6).cloned().collect()).await
 }
 
 /// The quarters that the table has, from the first to the end of the last.
@@ -160,13 +179,13 @@ pub async fn forget_after(session: &mut Session, horizon: u64) -> Result<(), Dat
     if_table_exists(session.execute_with("DELETE FROM slot_total WHERE begins >= ?", first).await).map(drop)
 }
 
-/// Counts the outdated blocks of one quarter, or adds the next quarter. Returns false where there was nothing to do.
+/// Counts some outdated blocks of one quarter, or adds the next quarter. Returns false where there was nothing to do.
 pub async fn total(session: &mut Session, zone: &PlantZone) -> Result<bool, DatabaseError> {
     let Some(outdated) = if_table_exists(outdated_blocks(session).await)? else { return Ok(false) };
     for blocks in outdated.chunk_by(|one, next| one.quarter == next.quarter) {
         let quarter = blocks.first().map_or(0, |block| block.quarter);
         if is_closed(session, quarter, quarter + QUARTER_MS).await? {
-            for block in blocks {
+            for block in blocks.iter().take(BLOCKS_PER_STEP) {
                 count_block(session, *block).await?;
             }
             return Ok(true);
@@ -179,8 +198,7 @@ async fn count_block(session: &mut Session, block: OutdatedBlock) -> Result<(), 
     let counted = count_slots(session, block.quarter..block.quarter + QUARTER_MS, block.block..=block.block).await?;
     let mut by_reason = BTreeMap::from([(String::new(), [0; 5])]);
     for total in counted {
-        let sums = by_reason.entry(total.reason).or_default();
-        sums.iter_mut().zip(total.counts).for_each(|(sum, count)| *sum += count);
+        add(by_reason.entry(total.reason).or_default(), total.counts);
     }
     let key = vec![session.moment(block.quarter)?, block.block.into()];
     let rows = by_reason.into_iter().map(|(reason, counts)| total_row(&key, reason, 0, counts)).collect();

@@ -7,6 +7,7 @@ mod connection;
 mod export;
 mod galera;
 mod ledger;
+mod ledger_pages;
 mod ledger_query;
 mod read;
 mod recovery;

@@ -42,7 +42,7 @@ use crate::leader_status::recent_slots::{EndedSlot, Outcome};
 
 /// Rows of `duty` that are in memory at once.
 const DUTIES_AT_ONCE: usize = 10_000;
-/// The most such transactions at one look.
+/// The most sweeps, or parts of a large one, at one look.
 const SWEEPS_PER_LOOK: u32 = 100;
 /// How far back from the horizon closed slots are counted once more.
 const CHECK_SPAN: Duration = Duration::from_secs(3600);
