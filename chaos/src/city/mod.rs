@@ -1,13 +1,15 @@
 //! The real job: three nodes read a city with the console open, and lose their leader once.
 //!
 //! ```text
-//!   dense load | import, catch-up | first half | kill, restart, catch-up | second half | check of all rows | all meters silent
+//!   dense load | import, catch-up | first half | kill, restart, catch-up | second half | check of all rows | all meters silent | outage
 //! ```
 //!
 //! Latency, CPU and pages are those of the two halves. Memory is the peak from the import to the end of the second half.
 
 mod console;
+mod every_minute;
 pub mod growth;
+mod outage;
 mod report;
 
 use std::collections::BTreeMap;
@@ -18,14 +20,12 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use clap::Args;
 use console::{Pages, Times};
-use protocol::api::admin::{RemovePolicyRequest, SchedulePolicy, SetPolicyRequest};
 pub use report::Report;
 use report::{Failover, Silence};
 use tokio::time::{Instant, sleep};
 
 use crate::clock::Stamp;
 use crate::programs::{Node, peak_bytes};
-use crate::random::secret;
 use crate::steady::plant::Plant;
 use crate::steady::rig::Rig;
 use crate::steady::usage::{self, Usage};
@@ -49,6 +49,9 @@ pub struct Options {
     /// Seconds of the dense load that CPU time is compared with; 0: it is not
     #[arg(long, default_value_t = 60)]
     pub dense_seconds: u64,
+    /// For how many slots all nodes are down at the end; 0: they are not
+    #[arg(long, default_value_t = 4)]
+    pub outage_slots: u32,
     /// The buffer pool of the private server, MiB
     #[arg(long, default_value_t = 4096)]
     pub pool_mib: u32,
@@ -85,6 +88,10 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
         failover,
         pages,
         silence: silence(&rig).await.inspect_err(|error| eprintln!("chaos: {error:#}")).ok(),
+        outage: match options.outage_slots {
+            0 => None,
+            slots => Some(outage::run(&mut rig, slots).await.map_err(|error| format!("{error:#}"))),
+        },
     })
 }
 
@@ -139,10 +146,8 @@ async fn fail_over(rig: &mut Rig) -> Result<Failover> {
 /// The field has ended. A meter is silent once it has missed a slot, so a policy gives all of them one of a minute.
 async fn silence(rig: &Rig) -> Result<Silence> {
     let node = follower(rig).await?;
-    let (name, selector, schedule) = ("silence".to_owned(), "name=*".to_owned(), "every 1m".to_owned());
-    let policy = Some(SchedulePolicy { name: name.clone(), selector, schedule, ..SchedulePolicy::default() });
     let began = Instant::now();
-    node.plant().set_policy(SetPolicyRequest { policy, dry_run: false, key: secret()? }).await.context("a policy")?;
+    every_minute::begin(node).await?;
     let policy_s = began.elapsed().as_secs_f64();
     loop {
         let counts = rig.status().await?.nodes.into_iter().filter_map(|node| node.report?.meters);
@@ -152,10 +157,7 @@ async fn silence(rig: &Rig) -> Result<Silence> {
         ensure!(began.elapsed() < SILENCE_LIMIT, "not all meters are silent after {SILENCE_LIMIT:?}");
         sleep(LOOK_EVERY).await;
     }
-    node.plant()
-        .remove_policy(RemovePolicyRequest { name, dry_run: false, key: secret()? })
-        .await
-        .context("a policy")?;
+    every_minute::end(node).await?;
     rig.until_calm().await?;
     let (pages, mut times) = (Pages::daily(node), Times::default());
     for _ in 0..5 {

@@ -1,10 +1,12 @@
-//! What a city's run has measured. It is *kept* if every slot was read, once and in time; the aims of speed and memory are only told.
+//! What a city's run has measured. It is *kept* if every slot was read, once and in time, and those of the outage are recorded.
+//! The aims of speed and memory are only told.
 
 use std::collections::BTreeMap;
 
 use serde::Serialize;
 
 use super::console::Times;
+use super::outage::Outage;
 use crate::steady::check::Counts;
 use crate::steady::report::Latency;
 
@@ -26,6 +28,7 @@ pub struct Report {
     pub(super) failover: Failover,
     pub(super) pages: Times,
     pub(super) silence: Option<Silence>,
+    pub(super) outage: Option<Result<Outage, String>>,
 }
 
 /// Seconds from the kill until others hold all lines, from the restart until the node knows all meters, and from the kill until the
@@ -49,7 +52,13 @@ impl Report {
     fn failures(&self) -> Vec<String> {
         let is_late = self.latency.p99_ms > P99_MS_MAX || self.latency.samples == 0;
         let late = is_late.then(|| format!("p99 of {} samples is above {P99_MS_MAX} ms", self.latency.samples));
-        self.counts.faults_and_misses().into_iter().chain(late).collect()
+        let outage = self.outage.as_ref().and_then(|outage| match outage {
+            Ok(Outage { due, recorded, .. }) => {
+                (recorded != due).then(|| format!("the outage had {due} slots, and {recorded} are recorded"))
+            }
+            Err(error) => Some(format!("the outage: {error}")),
+        });
+        self.counts.faults_and_misses().into_iter().chain(late).chain(outage).collect()
     }
 
     pub fn is_kept(&self) -> bool {
@@ -89,6 +98,11 @@ impl Report {
         if let Some(Silence { policy_s, pages, peak }) = &self.silence {
             lines.push(format!("all silent   a policy for all took {policy_s:.1} s; peak {} MB", peak / MB));
             lines.extend(pages.table());
+        }
+        if let Some(Ok(Outage { due, recorded, closed_s })) = &self.outage {
+            lines.push(format!(
+                "outage       {recorded} of {due} slots recorded as missed, {closed_s:.0} s after the start"
+            ));
         }
         let verdict =
             |is_reached: Option<bool>| is_reached.map_or("not measured", |it| if it { "reached" } else { "MISSED" });

@@ -3,6 +3,7 @@
 //! Nothing looks through the whole table while the load runs.
 
 use std::collections::HashMap;
+use std::ops::Range;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
@@ -114,6 +115,14 @@ impl Database {
             each(read(&row)?);
         }
         Ok(())
+    }
+
+    /// How many marks there are of the slots that began within `slots`, Unix ms.
+    pub async fn count_marks(&mut self, slots: Range<i64>) -> Result<u64> {
+        let [from, to] = [slots.start, slots.end].map(|ms| Civil::of(Stamp { mono: 0, wall: ms * 1000 }));
+        let count =
+            format!("SELECT COUNT(*) FROM missed WHERE slot >= '{from}' AND slot < '{to}' AND kind = {SCHEDULED}");
+        Ok(within(self.conn.query_first(count)).await?.unwrap_or(0))
     }
 
     /// Every mark.
