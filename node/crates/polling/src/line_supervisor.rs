@@ -195,7 +195,7 @@ impl LineSupervisor {
             None => {
                 // A line that has to go before its task began passes on what its owner before had read.
                 let schedule = left.or_else(|| self.handed_over(line, epoch));
-                self.releases.add(line, epoch, schedule.map(|schedule| schedule.read_slots()).unwrap_or_default());
+                self.releases.add(line, epoch, schedule.map(|schedule| schedule.progress()).unwrap_or_default());
             }
         }
     }
@@ -229,8 +229,8 @@ impl LineSupervisor {
 
     /// A schedule that knows what the line's owner before had read.
     fn handed_over(&self, line: LineId, epoch: Epoch) -> TaskResult {
-        let read = self.context.handovers.take(line, epoch)?;
-        Some(Schedule::handed_over(line, (&self.context.config.polling).into(), read))
+        let progress = self.context.handovers.take(line, epoch)?;
+        Some(Schedule::handed_over(line, (&self.context.config.polling).into(), progress))
     }
 
     /// Lines that are taken at one moment do not all start at that moment.

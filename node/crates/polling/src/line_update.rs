@@ -51,7 +51,7 @@ impl ScheduledMeter {
 
 /// The first slot that a meter is asked for. It is due from the next one on, but whoever registered it wants to see it
 /// answer. So the slot that was open then is asked for as well, unless it is a freeze, whose moment is over.
-fn first_slot(due: UnixMillis, table: &Timetable) -> UnixMillis {
+pub(super) fn first_slot(due: UnixMillis, table: &Timetable) -> UnixMillis {
     let open = table.at(due.0).filter(|slot| slot.freeze.is_none());
     open.map_or(due, |slot| UnixMillis(slot.begin))
 }

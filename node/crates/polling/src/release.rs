@@ -16,7 +16,7 @@ use raft_store::state::{Entry, State};
 use tokio::time::Instant;
 
 use super::proposer::{ProposalResult, Proposer};
-use crate::handover::{Handover, ReadSlots};
+use crate::handover::{Handover, LineProgress};
 
 /// The most lines in one entry that releases them.
 const LINES_PER_ENTRY: usize = 2_000;
@@ -36,7 +36,7 @@ struct PendingRelease {
     epoch: Epoch,
     /// When it is proposed (again).
     propose_at: Instant,
-    read: ReadSlots,
+    progress: LineProgress,
 }
 
 impl Releases {
@@ -44,11 +44,11 @@ impl Releases {
         Self { node, proposer, retry_pause, waiting: BTreeMap::new(), under_way: None }
     }
 
-    /// Releases `line`, whose channel is closed. `read`: what its next owner need not read again.
-    pub(super) fn add(&mut self, line: LineId, epoch: Epoch, read: ReadSlots) {
+    /// Releases `line`, whose channel is closed.
+    pub(super) fn add(&mut self, line: LineId, epoch: Epoch, progress: LineProgress) {
         let is_known = self.waiting.get(&line).is_some_and(|pending| pending.epoch == epoch);
         if !is_known {
-            self.waiting.insert(line, PendingRelease { epoch, propose_at: Instant::now(), read });
+            self.waiting.insert(line, PendingRelease { epoch, propose_at: Instant::now(), progress });
         }
     }
 
@@ -89,12 +89,12 @@ impl Releases {
         let due = self.waiting.iter_mut().filter(|(_, pending)| pending.propose_at <= now).take(LINES_PER_ENTRY);
         let handovers = due.map(|(line, pending)| {
             pending.propose_at = now + self.retry_pause;
-            Handover { line: *line, epoch: pending.epoch, read: pending.read.clone() }
+            Handover { line: *line, epoch: pending.epoch, progress: pending.progress.clone() }
         });
         let mut handovers: Vec<_> = handovers.collect();
         let lines = handovers.iter().map(|handover| (handover.line, handover.epoch)).collect();
         let entry = Entry::ReleaseLines { at: cluster_now(), node: self.node, lines };
-        handovers.retain(|handover| !handover.read.is_empty());
+        handovers.retain(|handover| handover.progress != LineProgress::default());
         let proposer = self.proposer.clone();
         self.under_way = Some(async move { proposer.propose_after(handovers, entry).await }.boxed());
     }

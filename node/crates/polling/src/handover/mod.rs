@@ -1,27 +1,30 @@
-//! Which meters a line's owner has read in the slots that are still open, told before the line gets its next owner: the
-//! next owner does not read them again.
+//! How far a line's owner has come, told before the line gets its next owner. That one reads no meter again in its slot, and
+//! does read a slot that was due by a schedule which has changed since.
 //!
 //! ```text
-//!   owner of epoch n --tells every node: line, epoch, meters read--> owner of epoch n + 1 takes it, others forget it
+//!   owner of epoch n --tells every node: line, epoch, progress-----> owner of epoch n + 1 takes it, others forget it
 //!      |
 //!      +-- then releases the line
 //! ```
 //!
 //! A node that stops keeps what it knows in the file `handover` for its next start. Whatever is lost here means that a
-//! meter is read twice in a slot.
+//! meter is read twice in a slot, or misses the last slot of its former schedule.
 
 mod broadcast;
+mod message;
 
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use base::timetable::Slot;
 use broadcast::Broadcast;
 use cluster::Cluster;
+use message::{from_message, to_message};
 use prost::Message as _;
 use protocol::api::peer::handover_client::HandoverClient;
 use protocol::api::peer::handover_server::Handover as HandoverApi;
-use protocol::api::peer::{HandedLine, HandedSlot, HandoverReply, HandoverRequest};
+use protocol::api::peer::{HandoverReply, HandoverRequest};
 use protocol::meter::{Epoch, LineId, MeterId, NodeId};
 use raft_store::state::UnixMillis;
 use raft_store::state::assignment::Phase;
@@ -30,8 +33,13 @@ use tonic::{Code, Request, Response, Status};
 /// Lines remembered, at most. The meters of further lines are read again.
 const LINES_KEPT: usize = 500_000;
 
-/// The meters that were read, each with the beginning of its slot.
-pub type ReadSlots = Vec<(MeterId, UnixMillis)>;
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct LineProgress {
+    /// The meters that were read, each with the beginning of its slot.
+    pub read: Vec<(MeterId, UnixMillis)>,
+    /// The first due slot in which each meter was not read. It need not have begun.
+    pub unread: Vec<(MeterId, Slot)>,
+}
 
 /// What an owner tells when it releases a line.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -39,39 +47,39 @@ pub struct Handover {
     pub line: LineId,
     /// Of the ownership that ends.
     pub epoch: Epoch,
-    pub read: ReadSlots,
+    pub progress: LineProgress,
 }
 
 /// What this node was told; clones share it.
 #[derive(Debug, Clone, Default)]
 pub struct Handovers {
-    kept: Arc<Mutex<BTreeMap<LineId, (Epoch, ReadSlots)>>>,
+    kept: Arc<Mutex<BTreeMap<LineId, (Epoch, LineProgress)>>>,
     broadcast: Broadcast,
 }
 
 impl Handovers {
-    fn kept(&self) -> MutexGuard<'_, BTreeMap<LineId, (Epoch, ReadSlots)>> {
+    fn kept(&self) -> MutexGuard<'_, BTreeMap<LineId, (Epoch, LineProgress)>> {
         self.kept.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Keeps for each line what the latest ownership told.
     pub fn keep(&self, handovers: Vec<Handover>) {
         let mut kept = self.kept();
-        for Handover { line, epoch, read } in handovers {
+        for Handover { line, epoch, progress } in handovers {
             let is_newer = kept.get(&line).map_or(kept.len() < LINES_KEPT, |(known, _)| *known <= epoch);
             if is_newer {
-                kept.insert(line, (epoch, read));
+                kept.insert(line, (epoch, progress));
             }
         }
     }
 
     /// What the owner just before `epoch` has read. Entries of `epoch` and later stay: a node that has just started
     /// applies old ownerships from the log.
-    pub fn take(&self, line: LineId, epoch: Epoch) -> Option<ReadSlots> {
+    pub fn take(&self, line: LineId, epoch: Epoch) -> Option<LineProgress> {
         let mut kept = self.kept();
         kept.get(&line).filter(|(known, _)| *known < epoch)?;
-        let (told_by, read) = kept.remove(&line)?;
-        (told_by.0 + 1 == epoch.0).then_some(read)
+        let (told_by, progress) = kept.remove(&line)?;
+        (told_by.0 + 1 == epoch.0).then_some(progress)
     }
 
     /// Another node owns `line` under `epoch`: what earlier owners told is of no use here.
@@ -133,31 +141,6 @@ impl HandoverApi for HandoverService {
     }
 }
 
-fn to_message(handovers: &[Handover]) -> HandoverRequest {
-    HandoverRequest { lines: handovers.iter().map(line).collect() }
-}
-
-/// Most meters of a line share their slot: it is written once for all of them.
-fn line(Handover { line, epoch, read }: &Handover) -> HandedLine {
-    let mut slots: Vec<HandedSlot> = Vec::new();
-    for (meter, slot) in read {
-        match slots.iter_mut().find(|known| known.slot == slot.0) {
-            Some(known) => known.meters.push(meter.0),
-            None => slots.push(HandedSlot { slot: slot.0, meters: vec![meter.0] }),
-        }
-    }
-    HandedLine { line: line.0, epoch: epoch.0, slots }
-}
-
-fn from_message(message: HandoverRequest) -> Vec<Handover> {
-    let meters = |HandedSlot { slot, meters }| meters.into_iter().map(move |meter| (MeterId(meter), UnixMillis(slot)));
-    let line = |HandedLine { line, epoch, slots }| {
-        let read = slots.into_iter().flat_map(meters).collect();
-        Handover { line: LineId(line), epoch: Epoch(epoch), read }
-    };
-    message.lines.into_iter().map(line).collect()
-}
-
 /// The file that a stopping node writes into its data directory:
 /// ```text
 ///   `hhov`   version u32   crc32c u32 of the payload   payload: HandoverRequest of peer.proto        little-endian
@@ -184,10 +167,10 @@ impl Handovers {
 
     pub fn save(&self, data_dir: &Path) {
         let (path, written) = (data_dir.join(FILE_NAME), data_dir.join("handover.tmp"));
-        let handover = |(line, (epoch, read)): (&LineId, &(Epoch, ReadSlots))| Handover {
+        let handover = |(line, (epoch, progress)): (&LineId, &(Epoch, LineProgress))| Handover {
             line: *line,
             epoch: *epoch,
-            read: read.clone(),
+            progress: progress.clone(),
         };
         let kept: Vec<Handover> = self.kept().iter().map(handover).collect();
         let saved = std::fs::write(&written, encode(&kept)).and_then(|()| std::fs::rename(&written, &path));
@@ -215,11 +198,13 @@ fn decode(bytes: &[u8]) -> Option<Vec<Handover>> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test fails by panicking")]
 mod tests {
+    use raft_store::state::plant::schedule::{Freeze, Priority};
+
     use super::*;
 
     fn handover(line: u64, epoch: u64, meters: &[u64]) -> Handover {
         let read = meters.iter().map(|meter| (MeterId(*meter), UnixMillis(900_000))).collect();
-        Handover { line: LineId(line), epoch: Epoch(epoch), read }
+        Handover { line: LineId(line), epoch: Epoch(epoch), progress: LineProgress { read, unread: Vec::new() } }
     }
 
     #[test]
@@ -229,7 +214,7 @@ mod tests {
         // What an older ownership told comes late, and changes nothing.
         handovers.keep(vec![handover(1, 3, &[9])]);
         assert_eq!(handovers.take(LineId(1), Epoch(4)), None, "the log is applied again after a start");
-        assert_eq!(handovers.take(LineId(1), Epoch(5)), Some(handover(1, 4, &[7]).read));
+        assert_eq!(handovers.take(LineId(1), Epoch(5)), Some(handover(1, 4, &[7]).progress));
         assert_eq!(handovers.take(LineId(1), Epoch(5)), None, "it can be taken once");
         assert_eq!(handovers.take(LineId(2), Epoch(6)), None, "there was another owner between them");
     }
@@ -248,6 +233,18 @@ mod tests {
     const GOLDEN: &str = "68686f760100000013a58afb0a0f080110041a0908a0f736120307ac02";
 
     #[test]
+    fn unread_slots_keep_their_times_priority_and_freeze() {
+        let slot =
+            Slot { begin: 10, end: 30, on_time_until: 20, priority: Priority::High, freeze: Some(Freeze::Month) };
+        let mut told = vec![handover(1, 4, &[])];
+        told[0].progress.unread = vec![(MeterId(7), slot), (MeterId(8), slot)];
+        let hex: String = encode(&told)[12..].iter().map(|byte| format!("{byte:02x}")).collect();
+        assert_eq!(hex, "0a1408011004220e080a101e18142003280232020708");
+        told[0].progress.unread.push((MeterId(9), Slot { priority: Priority::Low, freeze: None, ..slot }));
+        assert_eq!(decode(&encode(&told)), Some(told));
+    }
+
+    #[test]
     fn what_was_saved_is_loaded_and_a_damaged_file_is_ignored() {
         let dir = tempfile::tempdir().unwrap();
         let before = Handovers::default();
@@ -257,7 +254,7 @@ mod tests {
         let mut bytes = std::fs::read(&path).unwrap();
         let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
         assert_eq!(hex, GOLDEN);
-        assert_eq!(Handovers::load(dir.path()).take(LineId(1), Epoch(5)), Some(handover(1, 4, &[7, 300]).read));
+        assert_eq!(Handovers::load(dir.path()).take(LineId(1), Epoch(5)), Some(handover(1, 4, &[7, 300]).progress));
         for at in 0..bytes.len() {
             bytes[at] ^= 4;
             assert_eq!(decode(&bytes), None, "byte {at}");

@@ -79,6 +79,10 @@ impl MeterPlan {
     /// The plan of a meter that the line's owner before had read in `slot`.
     pub(super) fn read_before(scheduled: &ScheduledMeter, slot: UnixMillis, now: u64, slots: &mut SlotLookup) -> Self {
         let mut plan = Self::from(scheduled, scheduled.since.0.max(slot.0), now, slots);
+        if plan.begin() != slot.0 {
+            // It may be of an earlier timetable, and have begun within a slot that is due by this one.
+            plan = Self::from(scheduled, scheduled.since.max(slot.min(scheduled.due_since)).0, now, slots);
+        }
         plan.has_ever_answered = true;
         plan.is_read = plan.begin() == slot.0;
         plan.has_answered = plan.is_read;
@@ -109,21 +113,62 @@ impl MeterPlan {
     }
 
     /// The plan by another timetable. If both have the same slot open, it stays read or unread. Another slot that
-    /// is due and unread is read first, until the middle of the first due slot of the new timetable.
+    /// is due and unread is read first.
     pub(super) fn replaced(&self, scheduled: &ScheduledMeter, now: u64, slots: &mut SlotLookup) -> Self {
-        let opens_from = self.opens_from.max(scheduled.since.0);
-        let mut next = Self::from(scheduled, opens_from, now, slots);
-        let is_due = self.is_carried_over || self.begin() >= self.due_since;
-        if is_due && self.is_open(now) && next.begin() != self.begin() {
-            let first_due = slots.after(&next.table, next.due_since.max(now).saturating_sub(1));
-            let end = first_due.map_or(u64::MAX, |slot| slot.begin.midpoint(slot.end)).min(self.end());
-            let slot = self.slot.map(|slot| Slot { end, ..slot });
+        // The change reaches a line some time after its moment. Slots that began since are due by the new timetable alone.
+        let changed_at = if scheduled.due_since.0 > self.due_since { scheduled.due_since.0 } else { u64::MAX };
+        let mut next = Self::from(scheduled, self.opens_from.min(changed_at).max(scheduled.since.0), now, slots);
+        let is_left_over =
+            |slot: &Slot| self.is_due() && self.is_open(now) && slot.begin < changed_at && !next.has(slot);
+        if let Some(slot) = self.slot.filter(is_left_over) {
+            let (slot, opens_from) = (Some(next.shortened(slot, now, slots)), next.opens_from.max(slot.begin + 1));
             let Self { table, due_since, .. } = next;
             return Self { table, slot, opens_from, due_since, is_carried_over: true, ..self.clone() };
         }
         next.is_read = self.is_read && next.begin() == self.begin();
         next.slot_number = self.slot_number;
-        next
+        // The next slot of this plan may have begun while the line was busy.
+        next.preceded_by(self.unread_slot(slots), now, slots)
+    }
+
+    /// Reads `unread` first, if it is open and was due before the meter got this timetable.
+    pub(super) fn preceded_by(self, unread: Option<Slot>, now: u64, slots: &mut SlotLookup) -> Self {
+        let is_left_over =
+            |slot: &Slot| slot.begin < self.due_since && (slot.begin..slot.end).contains(&now) && !self.has(slot);
+        let Some(slot) = unread.filter(is_left_over) else { return self };
+        Self {
+            slot: Some(self.shortened(slot, now, slots)),
+            opens_from: self.opens_from.max(slot.begin + 1),
+            is_carried_over: true,
+            is_read: false,
+            has_answered: false,
+            ..self
+        }
+    }
+
+    /// A slot of an earlier timetable leaves the first due slot of this one half of its time. Its read is spread over no more.
+    fn shortened(&self, slot: Slot, now: u64, slots: &mut SlotLookup) -> Slot {
+        let first_due = self.unread_slot(slots);
+        let end = first_due.map_or(u64::MAX, |first| first.begin.max(now).midpoint(first.end)).min(slot.end);
+        Slot { end, on_time_until: slot.on_time_until.min(end), ..slot }
+    }
+
+    /// Whether its own slot stands for `slot`. One that only begins with it may be over much sooner.
+    fn has(&self, slot: &Slot) -> bool {
+        self.begin() == slot.begin && (self.is_due() || self.end() == slot.end)
+    }
+
+    fn is_due(&self) -> bool {
+        self.is_carried_over || self.begin() >= self.due_since
+    }
+
+    /// The first due slot in which the meter was not read.
+    pub(super) fn unread_slot(&self, slots: &mut SlotLookup) -> Option<Slot> {
+        let slot = self.slot?;
+        if self.is_due() && !self.is_read {
+            return Some(slot);
+        }
+        slots.after(&self.table, slot.begin.max(self.due_since.saturating_sub(1)))
     }
 
     /// Whether a wrong clock had dated the meter's duty too late, which is corrected now.
@@ -265,7 +310,7 @@ impl MeterPlan {
         slots: &mut SlotLookup,
     ) -> Option<MissedSlot> {
         let slot = self.slot?;
-        let is_missed = !self.is_read && (self.is_carried_over || slot.begin >= self.due_since || self.fault.is_some());
+        let is_missed = !self.is_read && (self.is_due() || self.fault.is_some());
         let miss = is_missed.then(|| self.miss(meter, blocked, limits));
         self.update_silence(last_answer_at >= slot.begin, limits);
         if std::mem::take(&mut self.is_carried_over) {

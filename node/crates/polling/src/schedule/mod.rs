@@ -28,7 +28,7 @@ use raft_store::state::UnixMillis;
 
 use super::line_update::ScheduledMeter;
 use super::millis;
-use crate::handover::ReadSlots;
+use crate::handover::LineProgress;
 
 /// The most slots that are closed at once; further ones are closed at the next look.
 const CLOSED_AT_ONCE: usize = 1_000;
@@ -149,8 +149,8 @@ pub(super) struct Schedule {
     silent_wait_until: u64,
     /// When any meter of the line answered last.
     last_answer_at: u64,
-    /// What the owner before had read, until the meters are known.
-    read_before: ReadSlots,
+    /// How far the owner before had come, until the meters are known.
+    handed: LineProgress,
 }
 
 /// A slot that was handed over and begins later than this was named by a wrong clock: its meter must not wait for it.
@@ -158,7 +158,7 @@ const HANDED_AHEAD_MS: u64 = 60_000;
 
 impl Schedule {
     /// Without meters.
-    pub(super) const fn new(line: LineId, limits: ScheduleLimits) -> Self {
+    pub(super) fn new(line: LineId, limits: ScheduleLimits) -> Self {
         Self {
             line,
             limits,
@@ -168,19 +168,22 @@ impl Schedule {
             silent_asked_at: 0,
             silent_wait_until: 0,
             last_answer_at: 0,
-            read_before: Vec::new(),
+            handed: LineProgress::default(),
         }
     }
 
-    /// For a line whose owner before had read these meters in these slots.
-    pub(super) fn handed_over(line: LineId, limits: ScheduleLimits, read_before: ReadSlots) -> Self {
-        Self { read_before, ..Self::new(line, limits) }
+    /// For a line whose owner before had come so far.
+    pub(super) fn handed_over(line: LineId, limits: ScheduleLimits, handed: LineProgress) -> Self {
+        Self { handed, ..Self::new(line, limits) }
     }
 
-    /// The meters that were read in the slot that is open.
-    pub(super) fn read_slots(&self) -> ReadSlots {
-        let read_here = self.plans.iter().filter_map(|(id, plan)| Some((*id, plan.read_slot()?)));
-        read_here.chain(self.read_before.iter().copied()).collect()
+    pub(super) fn progress(&self) -> LineProgress {
+        let (mut progress, mut slots) = (self.handed.clone(), SlotLookup::default());
+        for (id, plan) in &self.plans {
+            progress.read.extend(plan.read_slot().map(|slot| (*id, slot)));
+            progress.unread.extend(plan.unread_slot(&mut slots).map(|slot| (*id, slot)));
+        }
+        progress
     }
 
     /// Sets the line's meters. Open slots that nobody will read now are returned as missed, except those of meters that
@@ -188,7 +191,8 @@ impl Schedule {
     pub(super) fn set_meters(&mut self, meters: &[ScheduledMeter], now: UnixMillis) -> Vec<MissedSlot> {
         let mut before = std::mem::take(&mut self.plans);
         let (mut misses, mut slots) = (Vec::new(), SlotLookup::default());
-        let read_before: BTreeMap<_, _> = std::mem::take(&mut self.read_before).into_iter().collect();
+        let LineProgress { read, unread } = std::mem::take(&mut self.handed);
+        let (read_before, unread) = (BTreeMap::from_iter(read), BTreeMap::from_iter(unread));
         let mut plans = Vec::with_capacity(meters.len());
         for scheduled in meters {
             let id = scheduled.meter.id;
@@ -197,7 +201,7 @@ impl Schedule {
             }
             let (plan, lost) = replan(scheduled, before.remove(&id), now.0, &mut slots);
             misses.extend(lost.map(|plan| MissedSlot { reason: DISABLED, ..plan.miss(id, None, &self.limits) }));
-            plans.extend(plan.map(|plan| (id, plan)));
+            plans.extend(plan.map(|plan| (id, plan.preceded_by(unread.get(&id).copied(), now.0, &mut slots))));
         }
         // A map that is built at once has full nodes.
         self.plans = plans.into_iter().collect();

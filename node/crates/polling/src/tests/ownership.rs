@@ -16,7 +16,7 @@ use raft_store::state::{Entry, UnixMillis};
 use super::field::{Field, RequestKind, SimMeter};
 use super::test_node::{ME, OTHER, TestNode, is_reading, is_release, reason, soon};
 use crate::dialin::ConnectedUnits;
-use crate::handover::Handover;
+use crate::handover::{Handover, LineProgress};
 use crate::transport::Link;
 use crate::watchdog::{OpenChannels, Watchdog};
 
@@ -71,13 +71,14 @@ async fn a_line_that_has_to_go_before_its_task_began_passes_on_what_was_read() {
     let field = Field::new([(1, SimMeter::new(10))]);
     let line = node.cluster.add_line(field.serve_tcp(0), |_| {});
     let read = vec![(node.cluster.add_meter(line, Address::MbusPrimary(1), 86_400), UnixMillis(86_400_000))];
+    let progress = LineProgress { read, unread: Vec::new() };
     node.cluster.assign(line, OTHER);
-    node.cluster.handovers.keep(vec![Handover { line, epoch: Epoch(1), read: read.clone() }]);
+    node.cluster.handovers.keep(vec![Handover { line, epoch: Epoch(1), progress: progress.clone() }]);
     node.cluster.assign(line, ME);
     node.cluster.revoke(line, None);
     node.start();
     node.cluster.proposed(is_release).await;
-    assert_eq!(node.cluster.handovers.take(line, Epoch(3)), Some(read));
+    assert_eq!(node.cluster.handovers.take(line, Epoch(3)), Some(progress));
 }
 
 #[tokio::test]

@@ -268,8 +268,9 @@ fn of_a_thousand_lines_no_more_than_a_few_begin_in_the_same_second() {
 #[test]
 fn what_the_owner_before_had_read_is_passed_on_before_and_after_the_meters_are_known() {
     let read = vec![(MeterId(1), UnixMillis(START / 60_000 * 60_000))];
-    let mut schedule = Schedule::handed_over(LineId(1), at_once(), read.clone());
-    assert_eq!(schedule.read_slots(), read);
+    let mut schedule =
+        Schedule::handed_over(LineId(1), at_once(), LineProgress { read: read.clone(), unread: Vec::new() });
+    assert_eq!(schedule.progress().read, read);
     assert_eq!(schedule.set_meters(&[meter(1, 60, 0), meter(2, 60, 0)], UnixMillis(START)), []);
-    assert_eq!(schedule.read_slots(), read);
+    assert_eq!(schedule.progress().read, read);
 }
