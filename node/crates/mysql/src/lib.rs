@@ -16,6 +16,7 @@
 //!   rollup       days and months of each meter; the slots of past days, counted
 //!   schema       migrations, partitions made ahead and dropped, giving the database to another cluster
 //!   selection    which meters a question is about
+//!   begun_slots  due slots with their outcomes, page by page
 //!   duty_pages   ranges of meters that bound a statement about due slots
 //!   connection   sessions, errors, statements of many rows
 //! ```
@@ -25,6 +26,7 @@
 
 mod analysis;
 mod archive;
+mod begun_slots;
 mod bills;
 mod clocks;
 mod connection;

@@ -21,6 +21,8 @@ use crate::archive::ArchiveReader;
 
 /// How long table maintenance waits for a lock before it gives way; others wait behind it meanwhile.
 const MAINTENANCE_LOCK_WAIT: Duration = Duration::from_secs(2);
+/// The server ends a query so long after the session has given it up.
+const ABANDONED_QUERY_GRACE: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SessionPurpose {
@@ -138,7 +140,21 @@ impl Session {
         };
         session.prepare(purpose).await?;
         session.look_at_server(purpose).await?;
+        if purpose == SessionPurpose::Read {
+            session.limit_queries().await?;
+        }
         Ok(session)
+    }
+
+    /// A server goes on with a query whose client has left, so the retries of a slow one would pile up on it.
+    async fn limit_queries(&mut self) -> Result<(), DatabaseError> {
+        let limit = self.settings.statement_timeout.saturating_add(ABANDONED_QUERY_GRACE);
+        let limit_ms = u32::try_from(limit.as_millis()).unwrap_or(u32::MAX);
+        let sql = match self.server {
+            ServerKind::MariaDb => format!("SET SESSION max_statement_time = {}", limit_ms.div_ceil(1_000)),
+            ServerKind::MySql => format!("SET SESSION max_execution_time = {limit_ms}"),
+        };
+        self.execute(&sql).await
     }
 
     async fn prepare(&mut self, purpose: SessionPurpose) -> Result<(), DatabaseError> {

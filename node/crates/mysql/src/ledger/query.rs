@@ -3,8 +3,10 @@
 
 use base::config;
 use mysql_async::{Row, Value};
+use protocol::meter::Quality;
 
 use super::counted_days::{CountedDays, DayRange};
+use crate::begun_slots::BegunSlots;
 use crate::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, cell, millis, moment};
 use crate::selection::{self, MeterCondition};
 
@@ -120,18 +122,25 @@ impl LedgerQuery {
         (from, to): (u64, u64),
         meters: (u64, u64),
     ) -> Result<Vec<LedgerSlot>, DatabaseError> {
-        let sql = format!(
-            "SELECT meter_id, {}, outcome FROM slot_ledger WHERE slot >= ? AND slot < ? AND meter_id >= ? AND meter_id < ? \
-             AND outcome IN ('on-time', 'late', 'backfilled', 'missed')",
-            millis("slot")
+        let columns = format!(
+            "d.meter_id, {}, CASE WHEN r.meter_id IS NULL THEN 'missed' WHEN (r.quality & {}) <> 0 THEN 'backfilled' \
+             WHEN r.read_at <= s.on_time_until THEN 'on-time' ELSE 'late' END",
+            millis("s.slot"),
+            Quality::BACKFILLED.0
         );
         let query = async |session: &mut Session| {
-            let values = vec![session.moment(from)?, session.moment(to)?, meters.0.into(), meters.1.into()];
             let slot =
                 |row: &Row| Some(LedgerSlot { meter: cell(row, 0)?, slot: cell(row, 1)?, outcome: cell(row, 2)? });
-            let rows = session.query(&sql, values).await?;
-            let slots = rows.iter().map(slot).collect::<Option<_>>();
-            slots.ok_or_else(|| session.unexpected("view", "slot_ledger"))
+            let mut slots = BegunSlots::find(session, from..to, meters.0..=meters.1.saturating_sub(1)).await?;
+            let mut ended = Vec::new();
+            while let Some(rows) =
+                slots.next(session, &columns, "AND COALESCE(r.meter_id, x.meter_id) IS NOT NULL").await?
+            {
+                for row in &rows {
+                    ended.push(slot(row).ok_or_else(|| session.unexpected("table", "duty"))?);
+                }
+            }
+            Ok(ended)
         };
         self.connection.run(query).await
     }

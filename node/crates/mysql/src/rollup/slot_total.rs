@@ -17,15 +17,14 @@ use raft_store::state::UnixMillis;
 use super::PlantZone;
 use super::requests::random_number;
 use super::slot_tally::{BACKFILLED, LATE, ON_TIME, is_closed};
+use crate::begun_slots::BegunSlots;
 use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, if_table_exists, millis};
-use crate::duty_pages::{DutyPage, DutyPages, SLOTS_PER_COUNT};
 
 pub const QUARTER_MS: u64 = 15 * 60_000;
 /// Meter ids in a block. A late record has one block counted again.
 const BLOCK: u64 = 10_000;
 /// Other maintenance waits for a step.
 const BLOCKS_PER_STEP: usize = 10;
-const BEGUN_SLOTS: &str = "FROM schedule_slot WHERE slot >= ? AND slot < ?";
 
 const TOTALS: Insert = Insert {
     table: "slot_total",
@@ -65,8 +64,7 @@ pub const fn quarter_of(moment: u64) -> u64 {
     moment - moment % QUARTER_MS
 }
 
-async fn totals(session: &mut Session, sql: &str, values: Vec<Value>) -> Result<Vec<SlotTotal>, DatabaseError> {
-    let rows = session.query(sql, values).await?;
+fn totals(session: &Session, rows: &[Row]) -> Result<Vec<SlotTotal>, DatabaseError> {
     rows.iter().map(SlotTotal::from_row).collect::<Option<_>>().ok_or_else(|| session.unexpected("table", "slot_total"))
 }
 
@@ -76,15 +74,16 @@ pub async fn count_slots(
     span: Range<u64>,
     blocks: RangeInclusive<u64>,
 ) -> Result<Vec<SlotTotal>, DatabaseError> {
-    let span = [session.moment(span.start)?, session.moment(span.end)?];
-    let sql = format!("SELECT COUNT(*) {BEGUN_SLOTS} GROUP BY schedule_id ORDER BY 1 DESC LIMIT 1");
-    let rows = session.query(&sql, span.to_vec()).await?;
-    let Some(slots_per_duty) = rows.first().and_then(|row| cell::<usize>(row, 0)) else { return Ok(Vec::new()) };
+    let columns = format!(
+        "{}, COALESCE(x.reason, ''), {}, COUNT(*), CAST(COALESCE({ON_TIME}, 0) AS UNSIGNED), \
+         CAST(COALESCE({LATE}, 0) AS UNSIGNED), CAST(COALESCE({BACKFILLED}, 0) AS UNSIGNED), COUNT(x.meter_id)",
+        millis("s.slot"),
+        millis("s.ends")
+    );
     let meters = blocks.start() * BLOCK..=blocks.end().saturating_mul(BLOCK).saturating_add(BLOCK - 1);
-    let mut pages = DutyPages::new(None, meters, SLOTS_PER_COUNT / slots_per_duty);
-    let mut sums = BTreeMap::new();
-    while let Some(page) = pages.next(session).await? {
-        for total in count_page(session, &span, page).await? {
+    let (mut slots, mut sums) = (BegunSlots::find(session, span, meters).await?, BTreeMap::new());
+    while let Some(rows) = slots.next(session, &columns, "GROUP BY s.slot, s.ends, x.reason").await? {
+        for total in totals(session, &rows)? {
             add(sums.entry((total.slot, total.ends, total.reason)).or_default(), total.counts);
         }
     }
@@ -93,29 +92,6 @@ pub async fn count_slots(
 
 fn add(sums: &mut [u64; 5], counts: [u64; 5]) {
     sums.iter_mut().zip(counts).for_each(|(sum, count)| *sum += count);
-}
-
-async fn count_page(
-    session: &mut Session,
-    span: &[Value; 2],
-    DutyPage { table, condition }: DutyPage,
-) -> Result<Vec<SlotTotal>, DatabaseError> {
-    // The limit keeps the slots a small table of their own. The bounds of `r` and `x` leave out the partitions of other days.
-    let sql = format!(
-        "SELECT STRAIGHT_JOIN {}, COALESCE(x.reason, ''), {}, COUNT(*), CAST(COALESCE({ON_TIME}, 0) AS UNSIGNED), \
-         CAST(COALESCE({LATE}, 0) AS UNSIGNED), CAST(COALESCE({BACKFILLED}, 0) AS UNSIGNED), COUNT(x.meter_id) \
-         FROM {table} JOIN (SELECT * {BEGUN_SLOTS} LIMIT {}) s ON s.schedule_id = d.schedule_id \
-           AND d.due_from <= s.slot AND (d.due_until IS NULL OR s.slot < d.due_until) \
-         LEFT JOIN reading r FORCE INDEX (PRIMARY) ON r.meter_id = d.meter_id AND r.slot = s.slot AND r.kind = 1 \
-           AND r.slot >= ? AND r.slot < ? \
-         LEFT JOIN missed x FORCE INDEX (PRIMARY) ON r.meter_id IS NULL AND x.meter_id = d.meter_id AND x.slot = s.slot \
-           AND x.kind = 1 AND x.slot >= ? AND x.slot < ? \
-         WHERE {condition} GROUP BY s.slot, s.ends, x.reason",
-        millis("s.slot"),
-        millis("s.ends"),
-        u32::MAX
-    );
-    totals(session, &sql, span.iter().cycle().take(6).cloned().collect()).await
 }
 
 /// The quarters that the table has, from the first to the end of the last.
@@ -136,7 +112,8 @@ pub async fn counted(session: &mut Session, span: Range<u64>) -> Result<Vec<Slot
         millis("t.begins"),
         sums.join(", ")
     );
-    totals(session, &sql, vec![session.moment(span.start)?, session.moment(span.end)?]).await
+    let rows = session.query(&sql, vec![session.moment(span.start)?, session.moment(span.end)?]).await?;
+    totals(session, &rows)
 }
 
 /// In the order of quarters and blocks.

@@ -126,6 +126,18 @@ async fn a_connection_is_never_used_again_after_a_statement_that_took_too_long()
     assert!(matches!(after, Err(DatabaseError::Lost(_))), "a late answer would be taken for this one's: {after:?}");
 }
 
+#[tokio::test]
+async fn the_server_ends_a_query_that_outlasts_its_reader_s_timeout() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let rows: Vec<_> = (0..100).map(|n| format!("({n})")).collect();
+    db.sql(&format!("CREATE TABLE t (n INT); INSERT INTO t VALUES {}", rows.join(","))).await;
+    let config = config::Mysql { statement_timeout: Duration::from_secs(2), ..db.config() };
+    let mut session = connect(&config, SessionPurpose::Read).await.unwrap();
+    let endless = "SELECT SUM(a.n + b.n + c.n + d.n + e.n) FROM t a, t b, t c, t d, t e";
+    let error = session.query_within(Duration::from_secs(60), endless, ()).await.unwrap_err();
+    assert!(error.to_string().contains("interrupted"), "{error}");
+}
+
 /// A certificate authority, and files with what it signed.
 struct Authority {
     dir: tempfile::TempDir,

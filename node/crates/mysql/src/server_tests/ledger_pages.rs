@@ -8,7 +8,7 @@ use crate::connection::cell;
 use crate::duty_pages::SLOTS_PER_COUNT;
 use crate::rollup::slot_total::count_slots;
 use crate::testing::TestDatabase;
-use crate::{DutyRow, Ledger};
+use crate::{DutyRow, Ledger, LedgerQuery};
 
 const UNACCOUNTED: &str = "SELECT COUNT(*) FROM slot_ledger WHERE outcome = 'unaccounted'";
 
@@ -92,4 +92,7 @@ async fn counts_of_more_slots_than_one_statement_takes_add_up() {
     let counts: Vec<_> = totals.iter().map(|total| (total.reason.as_str(), total.counts)).collect();
     let of_nine = vec![("", [meters - 2, 2, 0, 0, 0]), ("garbled", [2, 0, 0, 0, 2])];
     assert_eq!(counts, [of_nine, vec![("", [meters, 0, 0, 0, 0]); 49]].concat());
+    let query = LedgerQuery::new(&db.config(), &settings());
+    let ended = query.ended_slots((NINE, end), (2, meters)).await.unwrap();
+    assert_eq!(Vec::from_iter(ended.iter().map(|slot| slot.meter)), [2, meters - 1]);
 }

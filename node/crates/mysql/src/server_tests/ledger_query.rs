@@ -96,6 +96,15 @@ async fn counts_are_those_of_the_view_in_every_grouping() {
     db.sql("INSERT INTO missed SELECT meter_id, slot, 1, 'garbled', '', 1, slot, 1, 3, 1, NULL, '' FROM reading WHERE meter_id = 1").await;
     db.sql("DELETE FROM missed WHERE meter_id = 5 AND slot = '2026-11-23 09:15:00'").await;
 
+    let query = LedgerQuery::new(&db.config(), &settings());
+    let mut ended = query.ended_slots((NINE, now), (0, 10)).await.unwrap();
+    ended.sort_by_key(|slot| (slot.meter, slot.slot));
+    let of_view = "SELECT meter_id, outcome FROM slot_ledger WHERE node_id IS NOT NULL ORDER BY meter_id, slot";
+    assert_eq!(
+        Vec::from_iter(ended.iter().map(|slot| format!("{}|{}", slot.meter, slot.outcome))),
+        db.sql(of_view).await
+    );
+
     let spans = [(NINE, now + 1), (NINE + QUARTER, NINE + 4 * QUARTER), (NINE + 60_000, NINE + 2 * QUARTER), (0, NINE)];
     assert!(compare_with_view(&db, &spans, &PlantZone::utc(), 0).await > 200);
     let shanghai = PlantZone::new("Asia/Shanghai");
