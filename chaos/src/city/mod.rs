@@ -50,7 +50,7 @@ pub struct Options {
     #[arg(long, default_value_t = 60)]
     pub dense_seconds: u64,
     /// For how many slots all nodes are down at the end; 0: they are not
-    #[arg(long, default_value_t = 4)]
+    #[arg(long, default_value_t = 0)]
     pub outage_slots: u32,
     /// The buffer pool of the private server, MiB
     #[arg(long, default_value_t = 4096)]

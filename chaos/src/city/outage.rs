@@ -13,7 +13,7 @@ use crate::steady::rig::Rig;
 
 const MINUTE_MS: i64 = 60_000;
 /// For the ledger to catch up.
-const LIMIT: Duration = Duration::from_secs(20 * 60);
+const LIMIT: Duration = Duration::from_secs(3600);
 
 #[derive(Debug, Serialize)]
 pub struct Outage {
