@@ -7,7 +7,7 @@ use std::ops::{Range, RangeInclusive};
 use mysql_async::{Row, Value};
 
 use crate::connection::{DatabaseError, Session, cell};
-use crate::duty_pages::{DutyPage, DutyPages, SLOTS_PER_COUNT};
+use crate::duty_pages::{DutyPage, DutyPages, ROWS_PER_QUERY};
 
 const SLOTS: &str = "FROM schedule_slot WHERE slot >= ? AND slot < ?";
 
@@ -29,7 +29,7 @@ impl BegunSlots {
         let span = [session.moment(span.start)?, session.moment(span.end)?];
         let sql = format!("SELECT COUNT(*) {SLOTS} GROUP BY schedule_id ORDER BY 1 DESC LIMIT 1");
         let slots_per_duty = session.query(&sql, span.to_vec()).await?.first().and_then(|row| cell::<usize>(row, 0));
-        Ok(Self { span, pages: slots_per_duty.map(|slots| DutyPages::new(None, meters, SLOTS_PER_COUNT / slots)) })
+        Ok(Self { span, pages: slots_per_duty.map(|slots| DutyPages::new(None, meters, ROWS_PER_QUERY / slots)) })
     }
 
     /// Selects `columns` of the duties `d`, slots `s`, readings `r` and missed slots `x` of the next page. `tail` follows the

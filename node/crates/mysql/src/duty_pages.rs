@@ -6,8 +6,8 @@ use std::ops::RangeInclusive;
 
 use crate::connection::{DatabaseError, Session, cell};
 
-/// The slots that one statement counts.
-pub const SLOTS_PER_COUNT: usize = 100_000;
+/// The slots or duties that one query looks at.
+pub const ROWS_PER_QUERY: usize = 100_000;
 
 /// The ranges that are left, in ascending order.
 #[derive(Debug)]

@@ -27,6 +27,7 @@ pub use sweep::SweepLimits;
 
 use super::clocks::{CLOCK_TOLERANCE_MS, Clocks};
 use super::connection::{self, DatabaseError, Insert, OnDuplicate, Session, SessionPurpose, cell, millis};
+use super::duty_pages::{DutyPage, DutyPages, ROWS_PER_QUERY};
 use super::rollup::slot_total;
 
 #[derive(Debug, thiserror::Error)]
@@ -220,20 +221,33 @@ impl Ledger {
     /// Up to when slots are written, for every schedule by which some meter is or was due.
     pub async fn generated_slots(&mut self) -> Result<Vec<GeneratedSlots>, LedgerError> {
         let sql = format!(
-            "SELECT s.schedule_id, COALESCE({}, {}), MAX(d.due_until IS NULL), {} \
-             FROM ledger_horizon h JOIN schedule s JOIN duty d ON d.schedule_id = s.schedule_id WHERE h.id = 1 \
-             GROUP BY s.schedule_id, s.made_to, h.horizon",
+            "SELECT s.schedule_id, COALESCE({}, {}) FROM ledger_horizon h JOIN schedule s WHERE h.id = 1 ORDER BY s.schedule_id",
             millis("s.made_to"),
-            millis("h.horizon"),
-            millis("MAX(d.due_until)")
+            millis("h.horizon")
         );
-        let rows = self.session.query(&sql, ()).await?;
-        let generated = |row: &Row| {
-            let (is_due, until): (u64, Option<u64>) = (cell(row, 2)?, cell(row, 3)?);
-            let needed_until = until.filter(|_| is_due == 0);
-            Some(GeneratedSlots { schedule: cell(row, 0)?, to: cell(row, 1)?, needed_until })
-        };
-        rows.iter().map(generated).collect::<Option<_>>().ok_or_else(|| self.unexpected("schedule").into())
+        let mut generated = Vec::new();
+        for row in self.session.query(&sql, ()).await? {
+            let (schedule, to) = cell(&row, 0).zip(cell(&row, 1)).ok_or_else(|| self.unexpected("schedule"))?;
+            generated.extend(self.generated_slots_of(schedule, to).await?);
+        }
+        Ok(generated)
+    }
+
+    /// `None` for a schedule without duties. Each change of policy adds a duty for every meter, so they are read in pages.
+    async fn generated_slots_of(&mut self, schedule: u64, to: u64) -> Result<Option<GeneratedSlots>, LedgerError> {
+        let (mut pages, mut needed_until) = (DutyPages::new(Some(schedule), 0..=u64::MAX, ROWS_PER_QUERY), None);
+        while let Some(DutyPage { table, condition }) = pages.next(&mut self.session).await? {
+            let last_end = millis("MAX(d.due_until)");
+            let sql = format!("SELECT COUNT(*) - COUNT(d.due_until), {last_end} FROM {table} WHERE {condition}");
+            let rows = self.session.query(&sql, ()).await?;
+            let found = rows.first().and_then(|row| cell::<u64>(row, 0).zip(cell::<Option<u64>>(row, 1)));
+            let (open, until) = found.ok_or_else(|| self.unexpected("duty"))?;
+            if open > 0 {
+                return Ok(Some(GeneratedSlots { schedule, to, needed_until: None }));
+            }
+            needed_until = needed_until.max(until);
+        }
+        Ok(needed_until.is_some().then_some(GeneratedSlots { schedule, to, needed_until }))
     }
 
     /// Writes `slots`, which are all slots of a schedule that begin from `from` on and before `to`. A slot that is

@@ -16,7 +16,7 @@ use raft_store::planted::Bug;
 use super::unaccounted::UnaccountedSlots;
 use super::{Ledger, LedgerError};
 use crate::connection::{Insert, OnDuplicate, cell, if_table_exists, millis};
-use crate::duty_pages::SLOTS_PER_COUNT;
+use crate::duty_pages::ROWS_PER_QUERY;
 use crate::write::MISSED_BUT_READ;
 
 /// How far a sweep may go. Moments are Unix ms.
@@ -137,7 +137,7 @@ impl Ledger {
 
     /// How many due slots that ended after `from` and by `to`, Unix ms, have neither a reading nor a missed row.
     pub async fn count_unaccounted(&mut self, from: u64, to: u64) -> Result<u64, LedgerError> {
-        let mut left = UnaccountedSlots::find(&mut self.session, (from, to), SLOTS_PER_COUNT).await?;
+        let mut left = UnaccountedSlots::find(&mut self.session, (from, to), ROWS_PER_QUERY).await?;
         let mut count = 0;
         while !left.is_done() {
             let rows = left.next(&mut self.session, "COUNT(*)").await?;

@@ -5,9 +5,9 @@ use base::config;
 use super::ledger::{duty, plant, settings, slot, sweep, until};
 use super::{NINE, QUARTER, miss, reading};
 use crate::connection::cell;
-use crate::duty_pages::SLOTS_PER_COUNT;
+use crate::duty_pages::ROWS_PER_QUERY;
 use crate::rollup::slot_total::count_slots;
-use crate::testing::TestDatabase;
+use crate::testing::{TestDatabase, numbers};
 use crate::{DutyRow, Ledger, LedgerQuery};
 
 const UNACCOUNTED: &str = "SELECT COUNT(*) FROM slot_ledger WHERE outcome = 'unaccounted'";
@@ -80,7 +80,7 @@ async fn a_page_that_failed_is_swept_again() {
 #[tokio::test]
 async fn counts_of_more_slots_than_one_statement_takes_add_up() {
     let Some(db) = TestDatabase::shared().await else { return };
-    let (meters, end) = (SLOTS_PER_COUNT as u64 / 50 + 10, NINE + 50 * QUARTER);
+    let (meters, end) = (ROWS_PER_QUERY as u64 / 50 + 10, NINE + 50 * QUARTER);
     let (mut writer, mut ledger) = plant(&db, &settings(), &duties(meters), 50).await;
     let (first, last) = (
         [reading(1, NINE, 5), miss(2, NINE, "garbled")],
@@ -95,4 +95,17 @@ async fn counts_of_more_slots_than_one_statement_takes_add_up() {
     let query = LedgerQuery::new(&db.config(), &settings());
     let ended = query.ended_slots((NINE, end), (2, meters)).await.unwrap();
     assert_eq!(Vec::from_iter(ended.iter().map(|slot| slot.meter)), [2, meters - 1]);
+}
+
+#[tokio::test]
+async fn a_schedule_is_needed_as_long_as_a_duty_on_any_page_lasts() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let last = ROWS_PER_QUERY as u64 + 1;
+    let (_, mut ledger) = plant(&db, &settings(), &[duty(1, 0, Some(NINE + 999))], 1).await;
+    db.sql(&format!("INSERT INTO duty SELECT n + 1, '2026-01-01', '2026-02-01', 5, 3, '' FROM {} t", numbers(last)))
+        .await;
+    let mut needed = async || Vec::from_iter(ledger.generated_slots().await.unwrap().iter().map(|it| it.needed_until));
+    assert_eq!(needed().await, [Some(NINE + 999)]);
+    db.sql(&format!("UPDATE duty SET due_until = NULL WHERE meter_id = {last}")).await;
+    assert_eq!(needed().await, [None]);
 }
