@@ -291,8 +291,8 @@ bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,
 	$(TARGET)/release/chaos billing --seconds-max 60 --mb-max 500 --ratio-max 12 $(ARGS)
 
 .PHONY: bench-heat
-bench-heat: needs-mariadb release ## 100,000 meters with 60 days: the heat analysis, its pages, and planted faults (about 15 minutes; ARGS="--meters 10000")
-	$(TARGET)/release/chaos heat --seconds-max 120 --page-ms-max 1000 $(or $(ARGS),--found-percent-min 95)
+bench-heat: needs-mariadb release ## 100,000 meters with 60 days: the heat analysis, its pages, and planted faults (about 15 minutes)
+	$(TARGET)/release/chaos heat --seconds-max 120 --page-ms-max 1000 --found-percent-min 95 $(ARGS)
 
 .PHONY: bench-search
 bench-search: release ## a line of 2400 bit/s searched for 250 secondary addresses: probes, time, all found (about 10 minutes)
