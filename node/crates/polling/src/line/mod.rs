@@ -208,7 +208,6 @@ impl LineTask {
 
     /// Does one thing, or returns how long there is nothing to do.
     async fn step(&mut self) -> Option<Duration> {
-        self.take_meters().await;
         if self.permit.check(Duration::ZERO, None) == Err(Denied::NoLease) {
             self.schedule.block("no-lease", String::new());
             self.condition.lease_lost();
@@ -218,6 +217,7 @@ impl LineTask {
             self.condition.lease_kept();
         }
         let full_for_reads = self.follow_spool_pressure();
+        self.take_meters().await;
         self.close_slots().await;
         // Asked again: to store the missed slots may have taken long.
         let may_speak = self.permit.check(Duration::ZERO, None);
@@ -257,7 +257,8 @@ impl LineTask {
         let here: BTreeSet<MeterId> = meters.iter().map(|scheduled| scheduled.meter.id).collect();
         self.history.keep(|meter| here.contains(&meter));
         self.without_data.retain(|meter| here.contains(meter));
-        let misses = self.schedule.set_meters(&meters, cluster_now());
+        let now = self.prepare_to_close_slots();
+        let misses = self.schedule.set_meters(&meters, now);
         self.condition.set_meters(meters.iter().map(|scheduled| &*scheduled.meter));
         self.meters = meters;
         self.store_misses(misses).await;
@@ -290,12 +291,18 @@ impl LineTask {
         (pressure.level > SpoolLevel::Everything && settings.when_full == WhenFull::SlowDown).then_some(pressure)
     }
 
-    async fn close_slots(&mut self) {
+    /// Tells the schedule of pushed readings and stalls up to the returned moment: they decide how a slot ends.
+    fn prepare_to_close_slots(&mut self) -> UnixMillis {
         self.take_pushed_slots();
         let now = cluster_now();
         if let Some(end) = self.context.stalls.last_ended(now) {
             self.schedule.stalled_until(end);
         }
+        now
+    }
+
+    async fn close_slots(&mut self) {
+        let now = self.prepare_to_close_slots();
         let misses = self.schedule.close_slots(now);
         self.is_pushed_to &= misses.is_empty();
         self.store_misses(misses).await;

@@ -127,8 +127,7 @@ impl MeterPlan {
         }
         next.is_read = self.is_read && next.begin() == self.begin();
         next.slot_number = self.slot_number;
-        // The next slot of this plan may have begun while the line was busy.
-        next.preceded_by(self.unread_slot(slots), now, slots)
+        next
     }
 
     /// Reads `unread` first, if it is open and was due before the meter got this timetable.

@@ -30,7 +30,7 @@ use super::line_update::ScheduledMeter;
 use super::millis;
 use crate::handover::LineProgress;
 
-/// The most slots that are closed at once; further ones are closed at the next look.
+/// The most slots that are closed at once, unless the line has more meters; further ones are closed at the next look.
 const CLOSED_AT_ONCE: usize = 1_000;
 
 /// What a schedule keeps to: the settings of `[polling]`, and how much less is read while the spool fills up.
@@ -189,8 +189,10 @@ impl Schedule {
     /// Sets the line's meters. Open slots that nobody will read now are returned as missed, except those of meters that
     /// left the line: their new line reads them.
     pub(super) fn set_meters(&mut self, meters: &[ScheduledMeter], now: UnixMillis) -> Vec<MissedSlot> {
-        let mut before = std::mem::take(&mut self.plans);
-        let (mut misses, mut slots) = (Vec::new(), SlotLookup::default());
+        // A slot may have ended while the line was busy, and the next one have begun before the schedule changed.
+        let changed_at: BTreeMap<_, _> = meters.iter().map(|one| (one.meter.id, one.due_since.min(now).0)).collect();
+        let mut misses = self.close_until(|meter| changed_at.get(&meter).copied().unwrap_or(0));
+        let (mut before, mut slots) = (std::mem::take(&mut self.plans), SlotLookup::default());
         let LineProgress { read, unread } = std::mem::take(&mut self.handed);
         let (read_before, unread) = (BTreeMap::from_iter(read), BTreeMap::from_iter(unread));
         let mut plans = Vec::with_capacity(meters.len());
@@ -232,10 +234,14 @@ impl Schedule {
 
     /// Ends the slots that are over: the oldest of each meter first, and not too many at once.
     pub(super) fn close_slots(&mut self, now: UnixMillis) -> Vec<MissedSlot> {
+        self.close_until(|_| now.0)
+    }
+
+    fn close_until(&mut self, moment: impl Fn(MeterId) -> u64) -> Vec<MissedSlot> {
         let (mut misses, mut slots) = (Vec::new(), SlotLookup::default());
-        let mut left = CLOSED_AT_ONCE;
+        let mut left = CLOSED_AT_ONCE.max(self.plans.len());
         for (meter, plan) in &mut self.plans {
-            while plan.end() <= now.0 && left > 0 {
+            while plan.end() <= moment(*meter) && left > 0 {
                 // A line that had the second half of the slot and did not get to a meter lacks time.
                 let outage = self.outage.as_ref().filter(|(end, _)| *end > plan.begin().midpoint(plan.end()));
                 let blocked = self.blocked.as_ref().or(outage.map(|(_, why)| why));

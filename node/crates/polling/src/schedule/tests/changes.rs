@@ -49,6 +49,17 @@ fn a_slot_that_began_while_the_line_was_busy_is_read_although_the_schedule_has_c
 }
 
 #[test]
+fn a_slot_that_ended_unread_just_before_a_change_does_not_cost_the_next_one() {
+    let mut schedule = fresh(at_once(), &[due_since(EVE, "every 10s")], EVE);
+    schedule.block("line-busy", String::new());
+    let (changed, now) = (due_since(EVE + 10_100, "every 20s"), UnixMillis(EVE + 10_300));
+    let missed = schedule.set_meters(std::slice::from_ref(&changed), now);
+    assert_eq!(missed.iter().map(|miss| (miss.slot.0, miss.reason)).collect::<Vec<_>>(), [(EVE, "line-busy")]);
+    schedule.unblock(now);
+    assert_eq!(read_due(&mut schedule, &changed, now.0), [EVE + 10_000]);
+}
+
+#[test]
 fn a_due_slot_does_not_end_with_a_shorter_one_that_began_at_the_same_moment() {
     let mut schedule = fresh(at_once(), &[due_since(MIDNIGHT, "every 1h")], MIDNIGHT);
     let changed = due_since(MIDNIGHT + 59_900, "every 1m");
