@@ -14,7 +14,7 @@ use crate::support::{CHAOS, alone, hearth};
 /// On the line of a steady load.
 const METERS: usize = 10;
 /// Of a note of an answer.
-const NOTE_BYTES: u64 = 39;
+const NOTE_BYTES: u64 = 47;
 
 fn failover(hearth: &Path, lines: &str) -> Output {
     let args = ["failover", "--runs", "1", "--meters", "24", "--json", "--lines", lines];

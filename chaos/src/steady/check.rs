@@ -3,7 +3,7 @@
 //! The judge's rules, on notes instead of a ledger. A reading is *accepted* unless it was in flight. A scheduled row
 //! *holds* the reading of its meter that has its volume and all other values; it is *wrong* where there is none, or where
 //! that one was not given within its slot, widened by the clocks' tolerance; it is *doubled* where an earlier row holds the same.
-//! An accepted reading is *missing* where no row holds it, none is there for the slot its moment lies in, and none
+//! An accepted reading is *missing* where no row holds it, none is there for the slot of its request or of its answer, and none
 //! holds one that the same meter gave shortly after; where that slot, or the one before, has a mark by which the line carried
 //! nothing usable, it is *denied*. A slot that was over at the end with neither row nor mark, after its meter's first, is
 //! *unaccounted*: told, and no verdict.
@@ -116,7 +116,7 @@ impl Book {
         let Some(readings) = self.readings.get_mut(given.meter as usize) else { return };
         match readings.last_mut() {
             Some(last) if last.given.volume == given.volume => {
-                (last.given.at, last.is_in_flight) = (given.at, false);
+                (last.given.asked_ms, last.given.at, last.is_in_flight) = (given.asked_ms, given.at, false);
             }
             _ => readings.push(Kept { given, is_in_flight: false, is_held: false }),
         }
@@ -206,7 +206,8 @@ impl Book {
             let slot = self.plant.slot_ms(meter, moment);
             let after =
                 readings.iter().skip(place + 1).take_while(|later| later.given.at.wall / 1000 <= moment + repeated);
-            if rows.contains(&slot) || after.into_iter().any(|later| later.is_held) {
+            let has_row = rows.contains(&slot) || rows.contains(&self.plant.slot_ms(meter, kept.given.asked_ms));
+            if has_row || after.into_iter().any(|later| later.is_held) {
                 continue;
             }
             let earlier = self.plant.slot_ms(meter, moment - repeated);
@@ -240,7 +241,7 @@ mod tests {
 
     fn given(second: i64, volume: i64) -> Note {
         let at = Stamp { mono: second * 1_000_000, wall: second * 1_000_000 };
-        Note::Given(Given::new(2, at, &values(volume)))
+        Note::Given(Given::new(2, second * 1000, at, &values(volume)))
     }
 
     fn row(slot_s: i64, volume: i64) -> Row {
@@ -278,6 +279,15 @@ mod tests {
         assert_eq!(judged(&[given(12, 10), given(14, 20)], &[row(2, 20)], &[]).missing, 0);
         let counts = judged(&[given(3, 10)], &[], &[mark(2, "no-answer")]);
         assert_eq!((counts.missing, counts.denied, counts.missed.get("no-answer")), (0, 1, Some(&1)));
+    }
+
+    #[test]
+    fn a_second_reading_that_is_answered_after_the_end_of_its_slot_is_not_missing() {
+        let at = Stamp { mono: 12_050_000, wall: 12_050_000 };
+        for (asked_ms, missing) in [(11_999, 0), (12_000, 1)] {
+            let notes = [given(3, 10), Note::Given(Given::new(2, asked_ms, at, &values(20)))];
+            assert_eq!(judged(&notes, &[row(2, 10)], &[]).missing, missing);
+        }
     }
 
     #[test]

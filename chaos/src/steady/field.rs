@@ -126,7 +126,7 @@ async fn connection(mut stream: TcpStream, peer: SocketAddr, line: Rc<Line>, not
                 }
                 let at = Stamp::now();
                 if stream.write_all(&reply.bytes).await.is_ok() {
-                    notes.borrow_mut().answered(number, line.numbers.get(&meter).copied(), at, &reply);
+                    notes.borrow_mut().answered(number, line.numbers.get(&meter).copied(), heard.at, at, &reply);
                 }
             }
         }
@@ -153,9 +153,9 @@ impl Notes {
         self.connections
     }
 
-    fn answered(&mut self, connection: u64, meter: Option<u32>, at: Stamp, reply: &Reply) {
+    fn answered(&mut self, connection: u64, meter: Option<u32>, asked: Stamp, at: Stamp, reply: &Reply) {
         let (Some(meter), Some(values), AnswerKind::Reading) = (meter, &reply.values, reply.kind) else { return };
-        let given = Given::new(meter, at, values);
+        let given = Given::new(meter, asked.wall / 1000, at, values);
         self.last.insert(connection, given);
         self.write(Note::Given(given));
         if self.plant.is_sampled(meter) {

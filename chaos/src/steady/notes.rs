@@ -1,12 +1,12 @@
 //! What the meters of a steady load note of their answers, in a file.
 //!
 //! ```text
-//!   kind 1   meter(4) mono(8) wall(8) volume(8) said(2) digest(8)     an answer: its last byte goes out at that moment
-//!   kind 2   meter(4) mono(8) wall(8) volume(8)   0       0           that one was the last its speaker got
-//!   kind 3     0      mono(8) wall(8)   0         0       0           nothing is answered after
+//!   kind 1   meter(4) mono(8) wall(8) asked(8) volume(8) said(2) digest(8)   an answer: its last byte goes out at that moment
+//!   kind 2   meter(4) mono(8) wall(8)   0      volume(8)   0       0         that one was the last its speaker got
+//!   kind 3     0      mono(8) wall(8)   0        0         0       0         nothing is answered after
 //! ```
 //!
-//! A note takes 39 bytes where the ledger of a field takes a thousand, and no text is made while the load runs: the
+//! A note takes 47 bytes where the ledger of a field takes a thousand, and no text is made while the load runs: the
 //! meters share their processors with what is measured. The numbers are little-endian; the file does not outlive its run.
 //!
 //! A file that was cut, or has no end, is refused.
@@ -23,7 +23,7 @@ use crate::random::mix;
 
 /// The name of the file within the field's directory.
 pub const FILE_NAME: &str = "answers";
-const BYTES: usize = 39;
+const BYTES: usize = 47;
 /// In a digest, a column that holds nothing.
 const NOTHING: u64 = 0x6E6F_7468_696E_6721;
 
@@ -53,6 +53,8 @@ pub struct Given {
     pub meter: u32,
     /// Taken before the last byte was handed to the system.
     pub at: Stamp,
+    /// When the request arrived, Unix ms.
+    pub asked_ms: i64,
     /// Millilitres: no two readings of a meter share it, and it only rises.
     pub volume: i64,
     /// Which columns the answer speaks of, a bit each.
@@ -63,10 +65,17 @@ pub struct Given {
 
 impl Given {
     /// Of an answer with these values.
-    pub fn new(meter: u32, at: Stamp, values: &Values) -> Self {
+    pub fn new(meter: u32, asked_ms: i64, at: Stamp, values: &Values) -> Self {
         let columns = columns(values);
         let said = (0..).zip(columns).filter(|(_, value)| value.is_some()).map(|(place, _)| 1 << place).sum();
-        Self { meter, at, volume: values.volume_millilitre.unwrap_or(0), said, digest: digest(&columns, said) }
+        Self {
+            meter,
+            at,
+            asked_ms,
+            volume: values.volume_millilitre.unwrap_or(0),
+            said,
+            digest: digest(&columns, said),
+        }
     }
 
     /// Whether a row holds exactly what was said.
@@ -143,17 +152,17 @@ pub fn read(dir: &Path, mut each: impl FnMut(Note)) -> Result<()> {
 }
 
 fn encode(note: Note) -> Vec<u8> {
-    let empty = Given { meter: 0, at: Stamp::default(), volume: 0, said: 0, digest: 0 };
+    let empty = Given { meter: 0, at: Stamp::default(), asked_ms: 0, volume: 0, said: 0, digest: 0 };
     let (kind, given) = match note {
         Note::Given(given) => (1_u8, given),
         Note::InFlight { meter, volume } => (2, Given { meter, volume, ..empty }),
         Note::End(at) => (3, Given { at, ..empty }),
     };
-    let Given { meter, at, volume, said, digest } = given;
+    let Given { meter, at, asked_ms, volume, said, digest } = given;
     let mut bytes = Vec::with_capacity(BYTES);
     bytes.push(kind);
     bytes.extend(meter.to_le_bytes());
-    bytes.extend([at.mono, at.wall, volume].iter().flat_map(|number| number.to_le_bytes()));
+    bytes.extend([at.mono, at.wall, asked_ms, volume].iter().flat_map(|number| number.to_le_bytes()));
     bytes.extend(said.to_le_bytes());
     bytes.extend(digest.to_le_bytes());
     bytes
@@ -165,13 +174,14 @@ fn decode(bytes: &[u8; BYTES]) -> Result<Note> {
     let meter = u32::from_le_bytes(take(&mut rest)?);
     let mono = i64::from_le_bytes(take(&mut rest)?);
     let wall = i64::from_le_bytes(take(&mut rest)?);
+    let asked_ms = i64::from_le_bytes(take(&mut rest)?);
     let volume = i64::from_le_bytes(take(&mut rest)?);
     let said = u16::from_le_bytes(take(&mut rest)?);
     let digest = u64::from_le_bytes(take(&mut rest)?);
     let at = Stamp { mono, wall };
     ensure!((1..=3).contains(&kind), "kind {kind} of a note: nobody knows it");
     Ok(match kind {
-        1 => Note::Given(Given { meter, at, volume, said, digest }),
+        1 => Note::Given(Given { meter, at, asked_ms, volume, said, digest }),
         2 => Note::InFlight { meter, volume },
         _ => Note::End(at),
     })
@@ -196,7 +206,7 @@ mod tests {
         let dir = tempfile::tempdir().expect("a scratch directory");
         let mut writer = Writer::create(dir.path()).expect("a file");
         let at = Stamp { mono: 1 << 40, wall: -3 };
-        let notes = [Note::Given(Given::new(4_000_000_000, at, &values())), Note::InFlight { meter: 2, volume: 7 }];
+        let notes = [Note::Given(Given::new(4_000_000_000, 5, at, &values())), Note::InFlight { meter: 2, volume: 7 }];
         notes.iter().for_each(|note| writer.write(*note).expect("written"));
         writer.file.flush().expect("flushed");
         assert!(read(dir.path(), |_| {}).expect_err("refused").to_string().contains("no end"));
@@ -208,7 +218,7 @@ mod tests {
 
     #[test]
     fn a_row_that_lacks_or_changes_what_was_said_does_not_hold_it_and_other_columns_do_not_matter() {
-        let given = Given::new(1, Stamp::default(), &values());
+        let given = Given::new(1, 0, Stamp::default(), &values());
         let row = columns(&Values { power_milliwatt: Some(1), ..values() });
         assert!(given.is_in(&row));
         assert!(!given.is_in(&columns(&Values { energy_joule: Some(-4), ..values() })));
