@@ -143,7 +143,10 @@ async fn archived_rows(
 ) -> Result<Vec<ReadingRow>, DatabaseError> {
     let (Some(meters), Some(from)) = (&query.meters, query.from) else { return Ok(Vec::new()) };
     let (from, to, mut rows) = (from.max(oldest.unwrap_or(0)), query.to.unwrap_or(u64::MAX), Vec::new());
-    for ((begin, end), _) in archived_days(session).await?.into_iter().rev() {
+    // The spans leave no gap: the partition that is moving may have readings of any earlier day.
+    let mut ends: Vec<u64> = archived_days(session).await?.into_iter().map(|((_, end), _)| end).collect();
+    while let Some(end) = ends.pop() {
+        let begin = ends.last().copied().unwrap_or(0);
         if rows.len() < query.limit as usize && begin < to && from < end {
             let readings = archived(session, &ArchiveQuery::of(meters, (begin.max(from), end.min(to)))).await?;
             let is_marked = |row: &ReadingRow| query.marks.is_none_or(|marks| row.quality & marks.0 != 0);

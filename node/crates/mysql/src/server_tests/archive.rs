@@ -76,7 +76,7 @@ impl Plant {
 
     /// Everything that exports, bills, the heat analysis and lists take from the readings.
     async fn answers(&self) -> Result<String, DatabaseError> {
-        let (reader, all) = (Reader::new(self.config.clone()), (self.first - DAY, self.first + 9 * DAY));
+        let (reader, all) = (Reader::new(self.config.clone()), (self.first - 9 * DAY, self.first + 9 * DAY));
         let mut exported = Vec::new();
         for (meters, from) in [(None, None), (Some(vec![5, 1, 2]), Some(self.first + QUARTER)), (Some(vec![2]), None)] {
             let mut export =
@@ -85,8 +85,10 @@ impl Plant {
                 exported.extend(rows);
             }
         }
-        let listed = ReadingQuery { meters: Some(vec![1, 5]), from: Some(all.0), limit: 33, ..ReadingQuery::default() };
-        let (listed, mut store) = (reader.list(&listed).await?, reader.billing().await?);
+        let newest =
+            |limit| ReadingQuery { meters: Some(vec![1, 5]), from: Some(all.0), limit, ..ReadingQuery::default() };
+        let listed = [reader.list(&newest(33)).await?, reader.list(&newest(100)).await?];
+        let mut store = reader.billing().await?;
         let registers = store.readings(Counter::Energy, &METERS, all).await?;
         let slots = Vec::from_iter(registers.iter().map(|register| (register.meter, register.at)));
         let (telegrams, samples) =
@@ -147,6 +149,24 @@ async fn a_day_whose_files_cannot_be_written_stays_readable_and_is_archived_late
     assert_eq!(plant.archive().await.unwrap().len(), 2);
     assert_eq!((plant.files().len(), plant.count("archive_file").await), (7, 7));
     assert_eq!(plant.answers().await.unwrap(), answers);
+}
+
+#[tokio::test]
+async fn a_partition_of_several_days_stays_readable_while_it_waits_for_the_archive() {
+    let Some(mut plant) = Plant::new().await else { return };
+    // Before the first partition's day, and then before all archived days.
+    for days_before in [1, 3] {
+        plant.writer.write_all(&[reading(1, plant.first - days_before * DAY, 777_777)]).await.unwrap();
+        let answers = plant.answers().await.unwrap();
+        let last = plant.db.sql("SELECT COALESCE(MAX(attempt), 0) FROM archive_file").await.concat();
+        plant.db.sql(&format!("ALTER TABLE archive_file ADD CONSTRAINT no_more CHECK (attempt <= {last})")).await;
+        plant.archive().await.unwrap_err();
+        assert_eq!(plant.count("reading_archiving WHERE energy_joule = 777777").await, 1);
+        assert_eq!(plant.answers().await.unwrap(), answers);
+        plant.db.sql("ALTER TABLE archive_file DROP CONSTRAINT no_more").await;
+        plant.archive().await.unwrap();
+        assert_eq!(plant.answers().await.unwrap(), answers);
+    }
 }
 
 #[tokio::test]
