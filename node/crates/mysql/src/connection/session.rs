@@ -140,21 +140,29 @@ impl Session {
         };
         session.prepare(purpose).await?;
         session.look_at_server(purpose).await?;
-        if purpose == SessionPurpose::Read {
-            session.limit_queries().await?;
-        }
+        session.set_server_limit(Some(config.statement_timeout)).await?;
         Ok(session)
     }
 
-    /// A server goes on with a query whose client has left, so the retries of a slow one would pile up on it.
-    async fn limit_queries(&mut self) -> Result<(), DatabaseError> {
-        let limit = self.settings.statement_timeout.saturating_add(ABANDONED_QUERY_GRACE);
-        let limit_ms = u32::try_from(limit.as_millis()).unwrap_or(u32::MAX);
-        let sql = match self.server {
-            ServerKind::MariaDb => format!("SET SESSION max_statement_time = {}", limit_ms.div_ceil(1_000)),
-            ServerKind::MySql => format!("SET SESSION max_execution_time = {limit_ms}"),
+    /// A server goes on with a statement whose client has left, so the retries of a slow one would pile up on it. MySQL limits only
+    /// SELECT. `None`: the server's default.
+    async fn set_server_limit(&mut self, limit: Option<Duration>) -> Result<(), DatabaseError> {
+        let (variable, unit_ms) = match self.server {
+            ServerKind::MariaDb => ("max_statement_time", 1_000),
+            ServerKind::MySql => ("max_execution_time", 1),
         };
-        self.execute(&sql).await
+        let value = limit.map_or("DEFAULT".to_owned(), |limit| {
+            let limit_ms = limit.saturating_add(ABANDONED_QUERY_GRACE).as_millis();
+            u32::try_from(limit_ms).unwrap_or(u32::MAX).div_ceil(unit_ms).to_string()
+        });
+        self.execute(&format!("SET SESSION {variable} = {value}")).await
+    }
+
+    /// What was done before stays done if this fails. The next statement finds the connection given up.
+    async fn restore_server_limit(&mut self) {
+        if self.set_server_limit(Some(self.settings.statement_timeout)).await.is_err() {
+            self.conn = None;
+        }
     }
 
     async fn prepare(&mut self, purpose: SessionPurpose) -> Result<(), DatabaseError> {
@@ -273,10 +281,13 @@ impl Session {
         self.execute_bytes(sql.as_bytes().to_vec()).await
     }
 
-    /// For a statement that changes tables, which may take `mysql.migrate_timeout`.
+    /// For a statement that changes tables, which may take `mysql.migrate_timeout`. The server finishes one that takes longer.
     pub async fn execute_slow(&mut self, sql: &str) -> Result<(), DatabaseError> {
         let sql = sql.to_owned();
-        self.with_limit(self.settings.migrate_timeout, |conn| conn.query_drop(sql)).await
+        self.set_server_limit(None).await?;
+        let done = self.with_limit(self.settings.migrate_timeout, |conn| conn.query_drop(sql)).await;
+        self.restore_server_limit().await;
+        done
     }
 
     pub async fn execute_with(&mut self, sql: &str, values: Vec<Value>) -> Result<(), DatabaseError> {
@@ -290,7 +301,8 @@ impl Session {
     }
 
     pub async fn query(&mut self, sql: &str, values: impl Into<Params>) -> Result<Vec<Row>, DatabaseError> {
-        self.query_within(self.settings.statement_timeout, sql, values).await
+        let (sql, values) = (sql.to_owned(), values.into());
+        self.with_limit(self.settings.statement_timeout, |conn| conn.exec(sql, values)).await
     }
 
     pub async fn query_within(
@@ -300,7 +312,10 @@ impl Session {
         values: impl Into<Params>,
     ) -> Result<Vec<Row>, DatabaseError> {
         let (sql, values) = (sql.to_owned(), values.into());
-        self.with_limit(limit, |conn| conn.exec(sql, values)).await
+        self.set_server_limit(Some(limit)).await?;
+        let rows = self.with_limit(limit, |conn| conn.exec(sql, values)).await;
+        self.restore_server_limit().await;
+        rows
     }
 
     /// For a query whose text is hardly ever the same twice: preparing it would be in vain.

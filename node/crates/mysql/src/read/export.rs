@@ -20,7 +20,7 @@ use base::config;
 use super::Reader;
 use super::export_page::{ExportPage, ExportedRow};
 use super::export_spans::{ExportQuery, ExportSpan, spans};
-use crate::connection::{self, DatabaseError, ServerKind, Session, SessionPurpose, SharedConnection};
+use crate::connection::{self, DatabaseError, Session, SessionPurpose, SharedConnection};
 use crate::write::SlotKey;
 
 /// An export that is running.
@@ -55,7 +55,7 @@ impl Reader {
     /// Begins an export.
     pub async fn export(&self, query: ExportQuery) -> Result<Export, DatabaseError> {
         let settings = Arc::clone(self.connection.settings());
-        let mut session = connect(&self.connection).await?;
+        let mut session = self.connection.connect().await?;
         let spans = spans(&mut session, &query).await?;
         let groups: Vec<_> = match query.meters {
             None => vec![None],
@@ -77,18 +77,6 @@ impl Reader {
             returned_of_span: 0,
         })
     }
-}
-
-async fn connect(servers: &SharedConnection) -> Result<Session, DatabaseError> {
-    let mut session = servers.connect().await?;
-    // The server ends a query by itself whose answer nobody waits for any more.
-    let limit = session.settings.statement_timeout;
-    let set = match session.server() {
-        ServerKind::MariaDb => format!("SET SESSION max_statement_time = {}", limit.as_secs().max(1)),
-        ServerKind::MySql => format!("SET SESSION max_execution_time = {}", limit.as_millis().max(1)),
-    };
-    session.execute(&set).await?;
-    Ok(session)
 }
 
 impl Export {
@@ -165,7 +153,7 @@ impl Export {
                 Err(DatabaseError::Lost(_) | DatabaseError::Retry(_)) if failed < self.settings.retries => {
                     failed += 1;
                     tokio::time::sleep(self.settings.retry_min.saturating_mul(failed)).await;
-                    match connect(&self.servers).await {
+                    match self.servers.connect().await {
                         Ok(session) => self.session = session,
                         Err(error) if failed == self.settings.retries => return Err(error),
                         Err(error) => tracing::debug!(%error, "an export has no connection"),

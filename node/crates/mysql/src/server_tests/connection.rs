@@ -127,15 +127,47 @@ async fn a_connection_is_never_used_again_after_a_statement_that_took_too_long()
 }
 
 #[tokio::test]
-async fn the_server_ends_a_query_that_outlasts_its_reader_s_timeout() {
+async fn the_server_ends_a_query_that_a_session_of_any_purpose_has_abandoned() {
     let Some(db) = TestDatabase::shared().await else { return };
     let rows: Vec<_> = (0..100).map(|n| format!("({n})")).collect();
     db.sql(&format!("CREATE TABLE t (n INT); INSERT INTO t VALUES {}", rows.join(","))).await;
     let config = config::Mysql { statement_timeout: Duration::from_secs(2), ..db.config() };
-    let mut session = connect(&config, SessionPurpose::Read).await.unwrap();
-    let endless = "SELECT SUM(a.n + b.n + c.n + d.n + e.n) FROM t a, t b, t c, t d, t e";
-    let error = session.query_within(Duration::from_secs(60), endless, ()).await.unwrap_err();
-    assert!(error.to_string().contains("interrupted"), "{error}");
+    let abandon = async |purpose, slow_statement: Option<&str>| {
+        let mut session = connect(&config, purpose).await.unwrap();
+        if let Some(sql) = slow_statement {
+            let _ = session.execute_slow(sql).await;
+        }
+        let running = format!("SELECT info FROM information_schema.processlist WHERE id = {}", session.id().unwrap());
+        let endless = "SELECT SUM(a.n + b.n + c.n + d.n + e.n + f.n) FROM t a, t b, t c, t d, t e, t f";
+        session.query(endless, ()).await.unwrap_err();
+        let abandoned = Instant::now();
+        while db.sql(&running).await == [endless] {
+            assert!(abandoned.elapsed() < Duration::from_secs(30), "{purpose:?} after {slow_statement:?} still runs");
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    };
+    tokio::join!(
+        abandon(SessionPurpose::Read, None),
+        abandon(SessionPurpose::Write, None),
+        abandon(SessionPurpose::Maintain, None),
+        abandon(SessionPurpose::Maintain, Some("DO 1")),
+        abandon(SessionPurpose::Maintain, Some("DROP TABLE absent")),
+    );
+}
+
+#[tokio::test]
+async fn slow_statements_may_outlast_the_statement_timeout() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let config = config::Mysql { statement_timeout: Duration::from_secs(2), ..db.config() };
+    let open = async || connect(&config, SessionPurpose::Maintain).await.unwrap();
+    let (mut changing, mut asking) = (open().await, open().await);
+    let (changed, rows) = tokio::join!(
+        changing.execute_slow("CREATE TABLE t AS SELECT SLEEP(4) AS interrupted"),
+        asking.query_within(Duration::from_secs(60), "SELECT SLEEP(4) AS interrupted", ()),
+    );
+    changed.unwrap();
+    assert_eq!(db.sql("SELECT interrupted FROM t").await, ["0"]);
+    assert_eq!(rows.unwrap()[0].get("interrupted"), Some(0));
 }
 
 /// A certificate authority, and files with what it signed.
