@@ -16,9 +16,10 @@ use mysql_async::prelude::Queryable as _;
 use plant::{Plant, connect};
 use protocol::api::admin::{DraftRunRequest, ImportFileRequest, RunTotals};
 use serde::Serialize;
-use tokio::time::{interval, sleep};
+use tokio::time::{interval, sleep, timeout};
 
 use crate::programs::{Cluster, LOOK_EVERY, MariaDb, Node};
+use crate::town::analysis::until_idle;
 
 /// For anything that is waited for.
 const LIMIT: Duration = Duration::from_secs(600);
@@ -116,6 +117,8 @@ async fn prepare(cluster: &Cluster, meters: u32, url: String) -> Result<Plant> {
         bail!("import of households: row {}: {}", error.row, error.message);
     }
     billing.set_tariff(plant.tariff()).await.context("the tariff")?;
+    // Beside statements that fill whole partitions, its queries would scan all rows newer than their snapshot, once for each meter.
+    timeout(LIMIT, until_idle(&mut node(cluster)?.heat())).await.context("the analysis of the new meters")??;
     plant.store_readings().await?;
     Ok(plant)
 }

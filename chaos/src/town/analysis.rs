@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use protocol::api::admin::heat_client::HeatClient;
-use protocol::api::admin::{AnalyseRequest, GetAnalysisRequest};
+use protocol::api::admin::{AnalyseRequest, Analysis, GetAnalysisRequest};
 use tokio::time::sleep;
 
 use super::{DAY_S, Town, date};
@@ -16,8 +16,8 @@ impl Town {
     /// Returns when the days from `from` to yesterday are analysed, and nothing waits.
     pub async fn until_analysed(&self, heat: &mut HeatClient<Console>, from: i64) -> Result<()> {
         loop {
-            let analysis = heat.get_analysis(GetAnalysisRequest::default()).await.context("the analysis")?.into_inner();
-            if analysis.waiting == 0 && analysis.last_day >= date(self.today - DAY_S) {
+            let analysis = until_idle(heat).await?;
+            if analysis.last_day >= date(self.today - DAY_S) {
                 if analysis.first_day <= date(from) {
                     return Ok(());
                 }
@@ -26,6 +26,17 @@ impl Town {
             }
             sleep(LOOK_EVERY).await;
         }
+    }
+}
+
+/// Returns when nothing waits for the analysis.
+pub async fn until_idle(heat: &mut HeatClient<Console>) -> Result<Analysis> {
+    loop {
+        let analysis = heat.get_analysis(GetAnalysisRequest::default()).await.context("the analysis")?.into_inner();
+        if analysis.waiting == 0 {
+            return Ok(analysis);
+        }
+        sleep(LOOK_EVERY).await;
     }
 }
 
