@@ -8,7 +8,6 @@ use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::{Content, Kind};
 use tempfile::TempDir;
 
-use super::galera::until;
 use super::{QUARTER, miss, reading};
 use crate::testing::{Galera, TestDatabase};
 use crate::{
@@ -238,9 +237,9 @@ async fn on_galera_archived_days_leave_every_server() {
     assert_eq!(plant.archive().await.unwrap().len(), 2);
     let (other, left) = (&galera.nodes[0], plant.count("reading").await);
     let staged = "SELECT COUNT(*) FROM information_schema.tables WHERE table_name = 'reading_archiving'";
-    until(other, "SELECT SUM(is_verified) FROM archive_file", "7").await;
-    until(other, staged, "0").await;
-    until(other, "SELECT COUNT(*) FROM reading", &left.to_string()).await;
+    other.until("SELECT SUM(is_verified) FROM archive_file", "7").await;
+    other.until(staged, "0").await;
+    other.until("SELECT COUNT(*) FROM reading", &left.to_string()).await;
     plant.config.endpoints = other.config().endpoints;
     assert_eq!(plant.answers().await.unwrap(), answers);
 }

@@ -9,16 +9,6 @@ use crate::{DatabaseError, Session, SessionPurpose, connect, migrate};
 
 const LIMIT: Duration = Duration::from_secs(30);
 
-/// Waits until the changes of another server arrived.
-pub async fn until(node: &TestDatabase, statement: &str, expected: &str) {
-    let arrived = async {
-        while node.sql(statement).await.concat() != expected {
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
-    };
-    assert!(tokio::time::timeout(LIMIT, arrived).await.is_ok(), "{statement}: not {expected}");
-}
-
 /// Tries again where that may help, as a leader does.
 async fn migrate_with_retries(node: &TestDatabase) {
     let migrated = async {
@@ -43,14 +33,17 @@ async fn two_leaders_at_two_galera_nodes_migrate_once_and_write_all_rows_in_spit
 async fn migrate_at_once(one: &TestDatabase, two: &TestDatabase, three: &TestDatabase) {
     tokio::join!(migrate_with_retries(one), migrate_with_retries(two));
     let left = "SELECT COUNT(*), SUM(statements - done) FROM hearth_migration WHERE version > 0";
-    until(three, left, &format!("{}|0", crate::schema::MIGRATIONS.len())).await;
+    three.until(left, &format!("{}|0", crate::schema::MIGRATIONS.len())).await;
     let days = "SELECT COUNT(*) FROM information_schema.partitions \
                 WHERE table_schema = DATABASE() AND table_name = 'reading'";
+    // The last schema changes may still be on their way.
+    two.sql("CREATE TABLE last_change (id INT PRIMARY KEY)").await;
+    one.until("SELECT COUNT(*) FROM last_change", "0").await;
     let expected = one.sql(days).await.concat();
     assert!(expected.parse::<u32>().unwrap() > 10, "{expected}");
     for node in [two, three] {
-        until(node, days, &expected).await;
-        until(node, left, &one.sql(left).await.concat()).await;
+        node.until(days, &expected).await;
+        node.until(left, &one.sql(left).await.concat()).await;
     }
 }
 
@@ -73,25 +66,25 @@ async fn lock(one: &TestDatabase, two: &TestDatabase) {
     let (mut first, mut second) = (one.session().await, two.session().await);
     let is_held = "SELECT name <> '' FROM hearth_migration WHERE version = 0";
     // The lock of the migration may have been released at the other server.
-    until(one, is_held, "0").await;
+    one.until(is_held, "0").await;
     let lock = take_lock(&mut first).await;
-    until(two, is_held, "1").await;
+    two.until(is_held, "1").await;
     let error = SchemaLock::take(&mut second).await.unwrap_err();
     assert!(error.to_string().contains("another node is changing the tables"), "{error}");
     migrate(&mut second).await.expect("where nothing is to be done nobody waits for the lock");
     lock.renew(&mut first).await.unwrap();
     lock.release(&mut first, Ok(())).await.unwrap();
-    until(two, is_held, "0").await;
+    two.until(is_held, "0").await;
     take_lock(&mut second).await.release(&mut second, Ok(())).await.unwrap();
 
     let brief = config::Mysql { migrate_timeout: Duration::from_secs(1), ..one.config() };
     let mut dead = connect(&brief, SessionPurpose::Write).await.unwrap();
     let lost_lock = take_lock(&mut dead).await;
     let has_expired = "SELECT changed_at < UTC_TIMESTAMP(3) AND name <> '' FROM hearth_migration WHERE version = 0";
-    until(two, has_expired, "1").await;
+    two.until(has_expired, "1").await;
     // A dead holder does not keep it for ever.
     let lock = take_lock(&mut second).await;
-    until(one, has_expired, "0").await;
+    one.until(has_expired, "0").await;
     lost_lock.renew(&mut dead).await.expect_err("another node holds it now");
     lock.release(&mut second, Ok(())).await.unwrap();
 }
@@ -122,7 +115,7 @@ async fn conflict(one: &TestDatabase, two: &TestDatabase, three: &TestDatabase) 
         }
     }
     println!("{conflicts} batches were tried again");
-    until(three, "SELECT COUNT(*), COUNT(DISTINCT meter_id, slot) FROM reading", "10000|10000").await;
+    three.until("SELECT COUNT(*), COUNT(DISTINCT meter_id, slot) FROM reading", "10000|10000").await;
 }
 
 async fn write_in_parts(one: &TestDatabase, three: &TestDatabase) {
@@ -135,5 +128,5 @@ async fn write_in_parts(one: &TestDatabase, three: &TestDatabase) {
         assert_eq!((written.rows, written.rejected.len()), (2_000, 0));
         one.sql("SET GLOBAL wsrep_max_ws_rows = DEFAULT, wsrep_max_ws_size = DEFAULT").await;
     }
-    until(three, "SELECT COUNT(*) FROM reading", "14000").await;
+    three.until("SELECT COUNT(*) FROM reading", "14000").await;
 }

@@ -139,6 +139,13 @@ impl OwnServer {
     }
 }
 
+impl TestDatabase {
+    /// Waits until the changes of another Galera server have arrived.
+    pub async fn until(&self, statement: &str, expected: &str) {
+        self.server.until(&self.name, statement, expected).await;
+    }
+}
+
 impl Server {
     fn of(own: OwnServer) -> Self {
         Self { url: own.url(), own: Some(own) }
@@ -148,16 +155,19 @@ impl Server {
         self.until("", "SHOW STATUS LIKE 'wsrep_local_state_comment'", SYNCED).await;
     }
 
-    /// Errors are no answer: a server that receives changes it missed closes all connections.
+    /// Errors are no answer: a server that receives changes it missed closes all connections, and a replicated schema change aborts
+    /// the queries in its way.
     async fn until(&self, database: &str, statement: &str, expected: &str) {
+        let mut answer = None;
         let says = async {
-            while !self.try_sql(database, statement).await.is_ok_and(|said| said.concat() == expected) {
+            while !matches!(answer.insert(self.try_sql(database, statement).await), Ok(rows) if rows.concat() == expected)
+            {
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
         };
         if tokio::time::timeout(START_LIMIT, says).await.is_err() {
             let log = std::fs::read_to_string(self.own.as_ref().unwrap().dir.path().join("log"));
-            panic!("{statement} does not become {expected}: {}", log.unwrap());
+            panic!("{}\n{statement} gives {answer:?}, not {expected}", log.unwrap());
         }
     }
 }

@@ -211,8 +211,7 @@ async fn refusal_of(server: &TestDatabase) -> String {
 
 /// A Galera node applies a little later what another one committed.
 async fn until_stored(server: &TestDatabase, records: &[SpoolRecord]) {
-    let count = [records.len().to_string()];
-    until("the server has all rows", async || server.sql("SELECT COUNT(*) FROM reading").await == count).await;
+    server.until("SELECT COUNT(*) FROM reading", &records.len().to_string()).await;
     assert_stored(server, records).await;
 }
 
