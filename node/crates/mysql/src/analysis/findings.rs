@@ -101,11 +101,16 @@ fn known_kinds() -> String {
 }
 
 impl BillingStore {
-    async fn findings_where(&mut self, condition: &str, evidence: &str) -> Result<Vec<StoredFinding>, DatabaseError> {
+    async fn findings_where(
+        &mut self,
+        index: &str,
+        condition: &str,
+        evidence: &str,
+    ) -> Result<Vec<StoredFinding>, DatabaseError> {
         let [opened, closed] = ["opened_at", "closed_at"].map(millis);
         let sql = format!(
             "SELECT finding_id, meter_id, kind, CAST(since_day AS CHAR), CAST(last_day AS CHAR), cost_joule, water_millilitre, \
-             value, expected, {opened}, {closed}, {evidence} FROM finding WHERE kind IN ({}) AND {condition}",
+             value, expected, {opened}, {closed}, {evidence} FROM finding FORCE INDEX ({index}) WHERE kind IN ({}) AND {condition}",
             known_kinds()
         );
         self.select(&sql, Vec::new(), StoredFinding::of).await
@@ -113,18 +118,18 @@ impl BillingStore {
 
     /// With its evidence.
     pub async fn finding(&mut self, id: u64) -> Result<Option<StoredFinding>, DatabaseError> {
-        Ok(self.findings_where(&format!("finding_id = {id}"), "evidence").await?.pop())
+        Ok(self.findings_where("PRIMARY", &format!("finding_id = {id}"), "evidence").await?.pop())
     }
 
     /// In the order of `ids`.
     pub async fn findings(&mut self, ids: &[u64]) -> Result<Vec<StoredFinding>, DatabaseError> {
-        let found = self.findings_where(&format!("finding_id IN ({})", list(ids)), "'[]'").await?;
+        let found = self.findings_where("PRIMARY", &format!("finding_id IN ({})", list(ids)), "'[]'").await?;
         let mut by_id: BTreeMap<_, _> = found.into_iter().map(|finding| (finding.id, finding)).collect();
         Ok(ids.iter().filter_map(|id| by_id.remove(id)).collect())
     }
 
     pub async fn open_findings_of(&mut self, meters: &[u64]) -> Result<Vec<StoredFinding>, DatabaseError> {
-        self.findings_where(&format!("meter_id IN ({}) AND is_open = 1", list(meters)), "'[]'").await
+        self.findings_where("by_meter", &format!("meter_id IN ({}) AND is_open = 1", list(meters)), "'[]'").await
     }
 
     /// Open ones by their cost, then closed ones by the time of closing.

@@ -47,15 +47,18 @@ pub enum Places<'a> {
 
 impl BillingStore {
     pub async fn heat_places(&mut self, places: Places<'_>) -> Result<Vec<Place>, DatabaseError> {
-        let (condition, values) = match places {
-            Places::WithIds(ids) => (format!("place_id IN ({})", list(ids)), Vec::new()),
-            Places::Within(ids) => (format!("parent_id IN ({}) AND depth <= {BUILDING}", list(ids)), Vec::new()),
+        let (index, condition, values) = match places {
+            Places::WithIds(ids) => ("PRIMARY", format!("place_id IN ({})", list(ids)), Vec::new()),
+            Places::Within(ids) => {
+                ("by_parent", format!("parent_id IN ({}) AND depth <= {BUILDING}", list(ids)), Vec::new())
+            }
             Places::Selected(depth, conditions) => {
                 let (selected, values) = MeterCondition::together(conditions);
-                (format!("depth = {depth} AND {selected}"), values)
+                ("by_depth", format!("depth = {depth} AND {selected}"), values)
             }
         };
-        self.select(&format!("SELECT {LEVELS} FROM heat_place m WHERE {condition}"), values, |row| place(row, 0)).await
+        let sql = format!("SELECT {LEVELS} FROM heat_place m FORCE INDEX ({index}) WHERE {condition}");
+        self.select(&sql, values, |row| place(row, 0)).await
     }
 
     /// In the order of meters.
@@ -64,9 +67,10 @@ impl BillingStore {
             Members::OfMeters(ids) => ("meter_id", ids),
             Members::OfSites(ids) => ("site_id", ids),
         };
+        // With stale statistics MySQL scans this table, even with FORCE INDEX. MariaDB does not, and ignores the hint.
         let sql = format!(
-            "SELECT h.meter_id, {LEVELS} FROM heat_meter h STRAIGHT_JOIN heat_place m ON m.place_id = h.place_id \
-             WHERE h.{column} IN ({}) ORDER BY h.meter_id",
+            "SELECT /*+ SET_VAR(eq_range_index_dive_limit = 0) */ h.meter_id, {LEVELS} FROM heat_meter h \
+             STRAIGHT_JOIN heat_place m ON m.place_id = h.place_id WHERE h.{column} IN ({}) ORDER BY h.meter_id",
             list(ids)
         );
         self.select(&sql, Vec::new(), |row| Some(Member { meter: cell(row, 0)?, place: place(row, 1)? })).await

@@ -120,13 +120,14 @@ impl Change {
     }
 }
 
-fn query(condition: &str) -> String {
+fn query(index: Option<&str>, condition: &str) -> String {
     let [entered, withdrawn, from, to] = ["e.entered_at", "e.withdrawn_at", "e.from_at", "e.to_at"].map(millis);
     format!(
         "SELECT e.edit_id, e.kind, e.meter_id, COALESCE(m.name, ''), e.counter, e.what, e.what_code, CAST(e.what_parameters AS CHAR), \
          e.author, e.reason, {entered}, COALESCE({withdrawn}, 0), COALESCE(e.withdrawn_by, ''), COALESCE(e.withdrawn_reason, ''), \
          {from}, {to}, CAST(e.from_day AS CHAR), CAST(e.to_day AS CHAR), e.device, e.value, e.other_value, CAST(e.labels AS CHAR) \
-         FROM billing_edit e LEFT JOIN meter m ON m.meter_id = e.meter_id WHERE {condition}"
+         FROM billing_edit e {} LEFT JOIN meter m ON m.meter_id = e.meter_id WHERE {condition}",
+        index.map(|index| format!("FORCE INDEX ({index})")).unwrap_or_default()
     )
 }
 
@@ -213,7 +214,7 @@ impl BillingStore {
     }
 
     pub async fn edit(&mut self, id: u64) -> Result<Option<StoredEdit>, DatabaseError> {
-        Ok(self.select(&query("e.edit_id = ?"), vec![id.into()], edit).await?.pop())
+        Ok(self.select(&query(None, "e.edit_id = ?"), vec![id.into()], edit).await?.pop())
     }
 
     /// The meters that an import has readings of.
@@ -226,7 +227,10 @@ impl BillingStore {
 
     /// Those that are not withdrawn, the oldest first; without imports.
     pub async fn edits_in_effect(&mut self, meters: &[u64]) -> Result<Vec<StoredEdit>, DatabaseError> {
-        let sql = query(&format!("e.meter_id IN ({}) AND e.withdrawn_at IS NULL ORDER BY e.edit_id", list(meters)));
+        let sql = query(
+            Some("by_meter"),
+            &format!("e.meter_id IN ({}) AND e.withdrawn_at IS NULL ORDER BY e.edit_id", list(meters)),
+        );
         self.select_if_there(&sql, Vec::new(), edit).await
     }
 
@@ -243,7 +247,7 @@ impl BillingStore {
                  AND EXISTS (SELECT 1 FROM imported_reading r WHERE r.edit_id = e.edit_id AND r.meter_id IN ({meters})))"
             )
         });
-        let sql = query(&format!("{of_meters} AND e.edit_id < ? ORDER BY e.edit_id DESC LIMIT {limit}"));
+        let sql = query(None, &format!("{of_meters} AND e.edit_id < ? ORDER BY e.edit_id DESC LIMIT {limit}"));
         self.select_if_there(&sql, vec![before.unwrap_or(u64::MAX).into()], |row| Some(edit(row)?.message)).await
     }
 }

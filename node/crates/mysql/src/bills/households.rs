@@ -81,17 +81,18 @@ impl BillingStore {
     }
 
     pub async fn households_at(&mut self, places: &[PlaceKey]) -> Result<Households, DatabaseError> {
-        self.households(&format!("place_key IN ({})", key_list(places))).await
+        self.households("by_place", "place_key", places).await
     }
 
     pub async fn households_in(&mut self, buildings: &[PlaceKey]) -> Result<Households, DatabaseError> {
-        self.households(&format!("building_key IN ({})", key_list(buildings))).await
+        self.households("by_building", "building_key", buildings).await
     }
 
-    async fn households(&mut self, condition: &str) -> Result<Households, DatabaseError> {
+    async fn households(&mut self, index: &str, column: &str, keys: &[PlaceKey]) -> Result<Households, DatabaseError> {
         let sql = format!(
             "SELECT region, station, community, building, unit, household, CAST(from_day AS CHAR), account, name, \
-             CAST(area_m2 AS CHAR), cancels FROM household_entry WHERE {condition} ORDER BY entry_id"
+             CAST(area_m2 AS CHAR), cancels FROM household_entry FORCE INDEX ({index}) WHERE {column} IN ({}) ORDER BY entry_id",
+            key_list(keys)
         );
         Ok(billing::households(self.select_if_there(&sql, Vec::new(), entry).await?))
     }

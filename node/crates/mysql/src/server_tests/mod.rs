@@ -9,6 +9,7 @@ mod galera;
 mod ledger;
 mod ledger_pages;
 mod ledger_query;
+mod lookups;
 mod read;
 mod recovery;
 mod registry_tables;

@@ -1,0 +1,50 @@
+//! Query plans after an import, while the statistics are still those of the empty table.
+//!
+//! Each query has its own hint: `eq_range_index_dive_limit = 0` for the whole session slows down joins with `reading`.
+
+use crate::connection::cell;
+use crate::testing::{TestDatabase, numbers};
+use crate::{BillingStore, Members, Places, Reader};
+
+const ROWS: u64 = 5_000;
+
+async fn rows_read(store: &mut BillingStore) -> u64 {
+    let rows = store.session.query_text("SHOW SESSION STATUS LIKE 'Handler_read%'".to_owned()).await.unwrap();
+    rows.iter().map(|row| cell::<u64>(row, 1).unwrap()).sum()
+}
+
+async fn scans<T>(store: &mut BillingStore, lookup: impl AsyncFnOnce(&mut BillingStore) -> T) -> bool {
+    let before = rows_read(store).await;
+    lookup(store).await;
+    rows_read(store).await - before >= ROWS
+}
+
+#[tokio::test]
+async fn batches_of_keys_are_looked_up_without_a_scan_whatever_the_statistics() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    db.migrated().await;
+    let ids = Vec::from_iter(ROWS + 1..=ROWS + 500);
+    let keys = Vec::from_iter(ids.iter().map(|id| u128::from(*id).to_le_bytes()));
+    for (table, columns, values) in [
+        ("household_entry", "place_key, building_key", "n, n"),
+        ("billing_edit", "meter_id, what_parameters", "n, '{}'"),
+        ("heat_place", "place_id, parent_id", "n, n"),
+        ("heat_meter", "meter_id, place_id, site_id", "n, n, n"),
+        ("finding", "meter_id, is_open, evidence", "n, 1, '[]'"),
+    ] {
+        db.sql(&format!("ALTER TABLE {table} STATS_AUTO_RECALC = 0")).await;
+        db.sql(&format!("INSERT IGNORE INTO {table} ({columns}) SELECT {values} FROM {} t", numbers(ROWS))).await;
+        assert_eq!(db.sql(&format!("SELECT COUNT(*) FROM {table}")).await, [ROWS.to_string()], "{table}");
+    }
+    let store = &mut Reader::new(db.config()).billing().await.unwrap();
+    let lookups = [
+        ("households", scans(store, async |it| it.households_at(&keys).await.unwrap()).await),
+        ("buildings", scans(store, async |it| it.households_in(&keys).await.unwrap()).await),
+        ("edits", scans(store, async |it| it.edits_in_effect(&ids).await.unwrap()).await),
+        ("places", scans(store, async |it| it.heat_places(Places::Within(&ids)).await.unwrap()).await),
+        ("sites", scans(store, async |it| it.members(Members::OfSites(&ids)).await.unwrap()).await),
+        ("members", scans(store, async |it| it.members(Members::OfMeters(&ids)).await.unwrap()).await),
+        ("findings", scans(store, async |it| it.open_findings_of(&ids).await.unwrap()).await),
+    ];
+    assert!(lookups.iter().all(|(_, scans)| !scans), "{lookups:?}");
+}
