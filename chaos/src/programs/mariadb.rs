@@ -117,6 +117,11 @@ impl MariaDb {
         format!("mysql://root@127.0.0.1:{}", self.address.port())
     }
 
+    /// The database `hearth` as another user than the nodes: a restored or recovered cluster ends all connections of its own.
+    pub fn observer_url(&self) -> String {
+        format!("{}/{NAME}", self.root_url())
+    }
+
     /// Where it listens.
     pub const fn address(&self) -> SocketAddr {
         self.address

@@ -113,7 +113,8 @@ impl Site {
 
     /// A connection to hearth's tables.
     pub async fn database(&self) -> Result<Conn> {
-        Conn::new(Opts::from_url(&self.database_url)?).await.context("the database")
+        let url = self.mariadb.as_ref().map_or_else(|| self.database_url.clone(), MariaDb::observer_url);
+        Conn::new(Opts::from_url(&url)?).await.context("the database")
     }
 
     /// A connection to the site's own server, for what only an administrator may do.

@@ -34,7 +34,7 @@ impl Database {
     /// Hearth's tables on the primary, once no fault has it.
     pub async fn url(&self) -> String {
         let [primary, _] = &*self.servers.lock().await;
-        primary.url()
+        primary.observer_url()
     }
 
     pub async fn query<T: FromRow + Send + 'static>(&self, sql: &str) -> Result<Vec<T>> {
