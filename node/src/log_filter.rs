@@ -4,12 +4,14 @@ use tracing_subscriber::EnvFilter;
 
 /// `openraft::raft` holds only the calls into the consensus: their callers get every error, and it would log one for each message
 /// that comes while the node stops.
-const DEFAULT: &str = "info,openraft=error,openraft::raft=off,raft_log=warn,chunked_wal=warn";
+pub const DEFAULT: &str = "info,openraft=error,openraft::raft=off,raft_log=warn,chunked_wal=warn";
+/// For `hearth up`, whose link has to stay in view.
+pub const QUIET: &str = "warn,openraft=error,openraft::raft=off";
 const CRATES: [&str; 7] = ["base", "security", "lists", "cluster", "mysql", "polling", "control"];
 
-pub fn from_environment() -> EnvFilter {
+pub fn from_environment(default: &str) -> EnvFilter {
     let given = std::env::var("HEARTH_LOG").ok().and_then(|filter| EnvFilter::try_new(with_crates(&filter)).ok());
-    given.unwrap_or_else(|| EnvFilter::new(DEFAULT))
+    given.unwrap_or_else(|| EnvFilter::new(default))
 }
 
 /// `hearth::MODULE` names that module in whichever crate it is: the target of `hearth::spool` is `hearth_cluster::spool`.

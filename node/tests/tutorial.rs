@@ -51,7 +51,8 @@ async fn four_commands_bring_the_first_meter_into_the_database() {
     server.ask("mysql", &format!("DROP DATABASE hearth; {account}")).expect("the page's statements run");
     let url = DATABASE.replace("db.example:3306", &format!("127.0.0.1:{}", server.port));
     let gateway = format!("127.0.0.1:{}", field::serve([1]));
-    let commands = lines_of("Read your first meter", "hearth ");
+    let sections = ["Start with a database server", "Read a meter from the command line"];
+    let commands = sections.map(|heading| lines_of(heading, "hearth ")).concat();
     let commands: Vec<_> =
         commands.iter().map(|line| line.replace(DATABASE, &url).replace(GATEWAY, &gateway)).collect();
     let [init, serve, add_line, scan] = &<[String; 4]>::try_from(commands).expect("four commands");

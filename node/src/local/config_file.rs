@@ -70,7 +70,7 @@ fn init(args: &Init, out: Out) -> Result<(), Failure> {
 }
 
 pub(super) fn data_dir_beside(file: &Path) -> PathBuf {
-    file.parent().unwrap_or_else(|| Path::new("/")).join("hearth-data")
+    file.parent().unwrap_or_else(|| Path::new("/")).join(base::config::DATA_DIR)
 }
 
 fn refused(path: &Path, error: &std::io::Error) -> Failure {
@@ -137,7 +137,7 @@ fn text(file: &Path, changed: &[ChangedSetting], unusual: &[String]) -> String {
 /// What can be used, and is mostly not meant so.
 pub(super) fn unusual(file: &Path, config: &Config) -> Vec<String> {
     let mut found = config.deprecated.clone();
-    if config.node.listen.ip().is_loopback() {
+    if config.node.listen.ip().is_loopback() && !config.mysql.builtin {
         found.push(format!(
             "node.listen = {} can be reached only from this machine: write the address of this server, so that other nodes can join",
             config.node.listen

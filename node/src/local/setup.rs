@@ -20,6 +20,9 @@ use security::token::Token;
 
 use super::{config_file, first_config};
 
+pub(super) const CLUSTER_NAME: &str = "hearth";
+pub(super) const ADMIN: &str = "admin";
+
 #[derive(Debug, clap::Args)]
 pub struct Init {
     /// Configuration file of the node
@@ -33,7 +36,7 @@ pub struct Init {
     #[arg(long, value_name = "IP:PORT")]
     listen: Option<SocketAddr>,
     /// Display name of the cluster
-    #[arg(long, default_value = "hearth")]
+    #[arg(long, default_value = CLUSTER_NAME)]
     cluster_name: String,
     #[command(flatten)]
     access: BootstrapArgs,
@@ -43,7 +46,7 @@ pub struct Init {
 #[derive(Debug, clap::Args)]
 pub(super) struct BootstrapArgs {
     /// Name of the first administrator, as whom you are logged in
-    #[arg(long, value_name = "USER", default_value = "admin")]
+    #[arg(long, value_name = "USER", default_value = ADMIN)]
     admin: String,
     /// PEM certificate of your own certificate authority (CA); by default the cluster creates one
     #[arg(long, value_name = "FILE", requires = "authority_key")]
@@ -51,6 +54,12 @@ pub(super) struct BootstrapArgs {
     /// PEM private key of that CA. Every node stores a copy
     #[arg(long, value_name = "FILE", requires = "authority")]
     authority_key: Option<PathBuf>,
+}
+
+impl Default for BootstrapArgs {
+    fn default() -> Self {
+        Self { admin: ADMIN.to_owned(), authority: None, authority_key: None }
+    }
 }
 
 impl BootstrapArgs {
@@ -80,19 +89,14 @@ pub async fn init(args: &Init) -> anyhow::Result<()> {
         first_config::write(&args.config, args.database.as_deref(), args.listen).await?;
     } else if !args.config.exists() {
         bail!(
-            "{} does not exist: have it written with --database URL, or name another file with --config",
+            "{} does not exist: have it written with --database URL, or name another file with --config. Without a database \
+             server, use `hearth up`",
             args.config.display()
         );
     }
     let config = config_file::load(&args.config)?;
     let data_dir = &config.node.data_dir;
-    Identity::refuse_taken(data_dir)?;
-    let (founding, token) = args.access.create(&args.cluster_name)?;
-    let identity =
-        Identity { cluster_id: random_id()?, cluster_name: args.cluster_name.clone(), node: 1, founder: true };
-    write_keys(data_dir, &config, &identity, &founding)?;
-    // The node exists from here on.
-    identity.create(data_dir)?;
+    let (identity, founding, token) = create_cluster(&config, &args.access, &args.cluster_name)?;
     hand_over(data_dir)?;
     println!(
         "cluster {} ({}) has its first node in {}",
@@ -103,6 +107,22 @@ pub async fn init(args: &Init) -> anyhow::Result<()> {
     keep_context(&args.access, &config, &identity, &founding.authority(), &token);
     eprintln!("next: hearth serve --config {}", args.config.display());
     Ok(())
+}
+
+/// Writes the data directory of its first node.
+pub(super) fn create_cluster(
+    config: &Config,
+    access: &BootstrapArgs,
+    name: &str,
+) -> anyhow::Result<(Identity, Founding, Token)> {
+    let data_dir = &config.node.data_dir;
+    Identity::refuse_taken(data_dir)?;
+    let (founding, token) = access.create(name)?;
+    let identity = Identity { cluster_id: random_id()?, cluster_name: name.to_owned(), node: 1, founder: true };
+    write_keys(data_dir, config, &identity, &founding)?;
+    // The node exists from here on.
+    identity.create(data_dir)?;
+    Ok((identity, founding, token))
 }
 
 fn read(path: &Path) -> anyhow::Result<String> {
@@ -117,10 +137,8 @@ pub(super) fn keep_context(
     authority: &Authority,
     token: &Token,
 ) {
-    let listen = config.node.listen;
-    let local = if listen.ip().is_unspecified() { format!("127.0.0.1:{}", listen.port()) } else { listen.to_string() };
     let context = Context {
-        at: vec![local],
+        at: vec![config.local_address()],
         cluster: identity.cluster_id.clone(),
         user: args.admin.clone(),
         token: Secret(token.reveal()),

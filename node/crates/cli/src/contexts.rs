@@ -123,6 +123,15 @@ impl Contexts {
         })
     }
 
+    /// A context of this cluster: the one in use, if that is one.
+    pub(super) fn of_cluster(&self, cluster: &str) -> Option<(&String, &Context)> {
+        self.context
+            .get_key_value(&self.current)
+            .into_iter()
+            .chain(&self.context)
+            .find(|(_, known)| known.cluster == cluster)
+    }
+
     /// Whether a context has this cluster with this authority.
     pub fn knows(cluster: &str, authority: &str) -> bool {
         let known = |all: Self| {

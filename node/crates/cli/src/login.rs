@@ -52,7 +52,10 @@ pub struct Args {
 
 pub async fn run(args: Args, at: &[String], out: Out) -> Result<(), Failure> {
     let (context, cluster_name) = match &args.node {
-        Some(config) => by_node(config, args.user.as_deref().unwrap_or("admin"), at).await?,
+        Some(config) => {
+            let config = Config::load(config).map_err(anyhow::Error::from)?;
+            by_node(&config, args.user.as_deref().unwrap_or("admin"), at).await?
+        }
         None => by_person(&args, at).await?,
     };
     let user = context.user.clone();
@@ -99,19 +102,45 @@ pub fn read_password(file: Option<&Path>, question: &str) -> Result<String, Fail
     secret::read("the password", "--password-file", file, question)
 }
 
-async fn by_node(config: &Path, user: &str, at: &[String]) -> Result<(Context, String), Failure> {
-    let config = Config::load(config).map_err(anyhow::Error::from)?;
+fn node_files(config: &Config) -> Result<(Identity, Credentials), Failure> {
     let identity = Identity::load(&config.node.data_dir).map_err(anyhow::Error::from)?;
     let credentials = Credentials::load(&config.node.data_dir).map_err(|error| {
         Failure::Refused(format!("{error}: only root and the node's own user can log in by the node's certificate"))
     })?;
-    let listen = config.node.listen;
-    let local = if listen.ip().is_unspecified() { format!("127.0.0.1:{}", listen.port()) } else { listen.to_string() };
-    let at = if at.is_empty() { vec![local] } else { at.to_vec() };
-    let first = at.first().cloned().unwrap_or_default();
-    let server = certificate::cluster_name(&identity.cluster_id);
+    Ok((identity, credentials))
+}
+
+/// A connection to `at` that shows the certificate of the node with this configuration, and so may do everything.
+pub async fn node_session(config: &Config, at: &str) -> Result<Session, Failure> {
+    let (identity, credentials) = node_files(config)?;
+    Session::connect(at, Trust::Node(credentials), certificate::cluster_name(&identity.cluster_id)).await
+}
+
+/// Makes the cluster of a node on this machine the current context. If no context has a valid token for it, logs in as `user`, who has
+/// to exist. Returns the name of the context.
+pub async fn use_local(config: &Config, user: &str) -> Result<String, Failure> {
+    let (identity, _) = node_files(config)?;
+    let local = config.local_address();
+    if let Some((name, known)) = Contexts::load()?.of_cluster(&identity.cluster_id) {
+        let at = if known.at.contains(&local) { known.at.clone() } else { vec![local.clone()] };
+        let context = Context { at, ..known.clone() };
+        if Session::open(&Login::of(context.clone(), vec![local.clone()])).await.is_ok() {
+            return Contexts::keep_as(name, context);
+        }
+    }
+    let users = node_session(config, &local).await?.access().list_users(api::ListUsersRequest {}).await;
+    if !users.map_err(Failure::of_read)?.into_inner().users.iter().any(|known| known.name == user) {
+        return Err(Failure::Refused(format!("use `hearth login USER --at {local}`")));
+    }
+    let (context, cluster_name) = by_node(config, user, &[]).await?;
+    Contexts::keep(&cluster_name, context)
+}
+
+async fn by_node(config: &Config, user: &str, at: &[String]) -> Result<(Context, String), Failure> {
+    let (identity, credentials) = node_files(config)?;
+    let at = if at.is_empty() { vec![config.local_address()] } else { at.to_vec() };
     let authority = credentials.present().authorities.clone();
-    let mut access = Session::connect(&first, Trust::Node(credentials), server).await?.access();
+    let mut access = node_session(config, at.first().map_or("", String::as_str)).await?.access();
     let users = access.list_users(api::ListUsersRequest {}).await.map_err(Failure::of_read)?.into_inner().users;
     match users.iter().find(|known| known.name == user) {
         None => {

@@ -9,6 +9,7 @@ use mysql::{ServerFacts, SessionPurpose};
 
 use super::Finding;
 use crate::format1::database::{Tables, tables};
+use crate::local::builtin;
 
 /// Rows of many readings go to the server in statements of this size.
 const PACKET: ByteSize = ByteSize::mib(16);
@@ -19,6 +20,18 @@ const SLOW_ANSWER: Duration = Duration::from_millis(20);
 const SLOW_COMMIT: Duration = Duration::from_millis(50);
 
 pub(super) async fn examine(config: &Config) -> Vec<Finding> {
+    if config.mysql.builtin && !config.builtin_dir().exists() {
+        return vec![match mariadb::check_installed() {
+            Ok(()) => {
+                Finding::ok("database", "MariaDB is installed; the node creates the built-in database when it starts")
+            }
+            Err(error) => Finding::problem("database", error.to_string(), ""),
+        }];
+    }
+    let _builtin = match builtin::ensure_running(config) {
+        Ok(running) => running,
+        Err(error) => return vec![Finding::problem("database", error.to_string(), "")],
+    };
     let (mut findings, mut read_only, mut has_primary) = (Vec::new(), Vec::new(), false);
     for endpoint in &config.mysql.endpoints {
         let settings = config::Mysql { endpoints: vec![endpoint.clone()], ..config.mysql.clone() };
@@ -65,19 +78,27 @@ async fn examine_server(settings: &config::Mysql, config: &Config) -> Result<Vec
         findings.push(Finding::problem("database", text, mysql::OTHER_CLUSTER));
     }
     if tables(&mut session).await? == Tables::Format1 {
-        let text = format!("{endpoint} has the tables of release 4dc8e1c");
+        let text = format!("{endpoint} has the tables of release 0.1.0");
         findings.push(Finding::problem(
             "database",
             text,
             "run `hearth convert --config FILE`: see docs/operate/upgrade.md",
         ));
     }
-    findings.extend(judge(&endpoint, &mysql::examine(&mut session).await?));
-    findings.push(super::growth::judge(mysql::growth(&mut session, base::clock::wall_now()).await?, settings));
+    let (facts, growth) =
+        (mysql::examine(&mut session).await?, mysql::growth(&mut session, base::clock::wall_now()).await?);
+    // The built-in database begins small, and needs no more memory than it has tables.
+    let pool = if settings.builtin { POOL.min(ByteSize::b(growth.bytes)) } else { POOL };
+    let mut judged = judge(&endpoint, &facts, pool);
+    for finding in judged.iter_mut().skip(1).filter(|_| settings.builtin) {
+        finding.remedy += &format!(", in {}", config.builtin_dir().join(mariadb::OPTIONS_FILE).display());
+    }
+    findings.extend(judged);
+    findings.push(super::growth::judge(growth, settings));
     Ok(findings)
 }
 
-fn judge(endpoint: &str, facts: &ServerFacts) -> Vec<Finding> {
+fn judge(endpoint: &str, facts: &ServerFacts, least_pool: ByteSize) -> Vec<Finding> {
     let ServerFacts { version, round_trip, commit, .. } = facts;
     let speed = format!("answers in {round_trip:.1?}, commits in {commit:.1?}");
     let mut findings = vec![if *round_trip > SLOW_ANSWER || *commit > SLOW_COMMIT {
@@ -98,7 +119,7 @@ fn judge(endpoint: &str, facts: &ServerFacts) -> Vec<Finding> {
     warn(packet < PACKET, format!("max_allowed_packet is {packet}: rows go in small portions"), "set it to 64M");
     let pool = ByteSize::b(facts.pool_bytes);
     let text = format!("innodb_buffer_pool_size is {pool}: large tables do not fit into it");
-    warn(pool < POOL, text, "give it half of the server's memory or more");
+    warn(pool < least_pool, text, "give it half of the server's memory or more");
     let text =
         "innodb_flush_log_at_trx_commit is not 1: readings can be lost when the server loses its power".to_owned();
     warn(!facts.is_durable, text, "set it to 1");
@@ -124,7 +145,8 @@ mod tests {
             round_trip: Duration::from_micros(200),
             commit: Duration::from_millis(2),
         };
-        let levels = |facts: &ServerFacts| judge("db", facts).iter().map(|finding| finding.level).collect::<Vec<_>>();
+        let levels =
+            |facts: &ServerFacts| judge("db", facts, POOL).iter().map(|finding| finding.level).collect::<Vec<_>>();
         assert_eq!(levels(&good), [Level::Ok]);
         let poor = ServerFacts {
             clock_ahead_ms: -9_000,

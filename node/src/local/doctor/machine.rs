@@ -126,7 +126,7 @@ fn disk(config: &Config) -> Vec<Finding> {
 
 /// The folder, or the nearest above it that exists.
 fn existing(dir: &Path) -> PathBuf {
-    dir.ancestors().find(|dir| dir.is_dir()).unwrap_or_else(|| Path::new("/")).to_owned()
+    dir.ancestors().find(|dir| dir.is_dir()).unwrap_or_else(|| Path::new(".")).to_owned()
 }
 
 /// The middle one of several.

@@ -34,9 +34,6 @@ impl Config {
         if self.node.name.trim().is_empty() {
             return Err(WrongSetting::new("node.name", "\"\"", "has to name the node"));
         }
-        if self.node.data_dir.as_os_str().is_empty() {
-            return Err(WrongSetting::new("node.data_dir", "\"\"", "has to name the folder for what the node keeps"));
-        }
         if self.node.listen.ip().is_unspecified() && self.node.advertise.is_none() {
             let remedy =
                 "is every address of this machine: node.advertise has to say by which one other nodes reach it";

@@ -9,7 +9,7 @@ const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/refer
 
 const HEAD: &str = "# Settings
 
-A node reads one TOML file, which `--config` names. Only `node.name` and `node.data_dir` are required. A key that is
+A node reads one TOML file, which `--config` names. Only `node.name` is required. A key that is
 unknown, has the wrong unit or contradicts another stops the start with an error that names it. Durations are written as `30s`,
 `15m` or `2h 30m`, sizes as `256 MiB`.
 

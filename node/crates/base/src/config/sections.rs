@@ -121,7 +121,8 @@ pub fn changed_settings(config: &Config) -> Vec<ChangedSetting> {
             let default = default.first().and_then(|section| section.get(key));
             let key_in_file = format!("{}.{key}", section.name());
             let is_section = SECTIONS.iter().any(|section| section.name() == key_in_file);
-            if default != Some(value) && !is_section {
+            let is_derived = config.mysql.builtin && key_in_file == "mysql.endpoints";
+            if default != Some(value) && !is_section && !is_derived {
                 changed.push(ChangedSetting {
                     key: key_in_file,
                     value: without_passwords(&value_text(value).unwrap_or_default()),
