@@ -3,6 +3,7 @@
 //! ```text
 //!   analysis     day summaries of meters, sums of places and findings; what has to be analysed
 //!   bills        edits, households, tariffs and billing runs; the registers that bills are made from
+//!   dump         the whole database, to a file and back, or to another server
 //!   examine      what a server is like, for people who set it up
 //!   recovery     what a restored cluster learns from its database
 //!   redecode     stored telegrams, and the rows that change when they are decoded again
@@ -30,6 +31,7 @@ mod begun_slots;
 mod bills;
 mod clocks;
 mod connection;
+pub mod dump;
 mod duty_pages;
 mod examine;
 mod flagged;

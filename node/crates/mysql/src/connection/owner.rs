@@ -8,13 +8,21 @@
 //!
 //! A cluster numbers its meters from 1, so rows of two clusters can never share a table.
 
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep};
+
 use super::error::{DatabaseError, NO_SUCH_TABLE};
 use super::session::Session;
 use super::values::cell;
 
-/// Follows the id of a cluster that was recovered or restored. Former members of release d6fe9fb know nothing of recoveries, but
+/// Follows the id of a cluster that was recovered or restored. Former members of release 0.1.1 know nothing of recoveries, but
 /// then take the database for another cluster's.
 const RECOVERED: &str = "-recovered";
+/// A condition for [`end_other_connections`].
+pub const SAME_USER: &str = "user = SUBSTRING_INDEX(USER(), '@', 1)";
+/// Whether connections have ended.
+const LOOK_EVERY: Duration = Duration::from_millis(20);
 
 /// The cluster that owns a database.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,18 +59,34 @@ pub async fn fence_former_members(session: &mut Session) -> Result<(), DatabaseE
     }
     let fence = "UPDATE database_owner SET cluster = CONCAT(cluster, ?) WHERE id = 1 AND cluster = ?";
     session.execute_with(fence, vec![RECOVERED.into(), this.into()]).await?;
-    end_other_connections(session, "user = SUBSTRING_INDEX(USER(), '@', 1)").await
+    end_other_connections(session, SAME_USER).await.map(drop)
 }
 
 /// Those to this database that meet `condition`. They checked the owner before it changed, and do so again when they connect anew.
-pub async fn end_other_connections(session: &mut Session, condition: &str) -> Result<(), DatabaseError> {
+/// Returns their ids.
+pub async fn end_other_connections(session: &mut Session, condition: &str) -> Result<Vec<u64>, DatabaseError> {
     let sql = format!(
         "SELECT id FROM information_schema.processlist WHERE db = DATABASE() AND id <> CONNECTION_ID() AND {condition}"
     );
     let rows = session.query(&sql, ()).await?;
-    for id in rows.iter().filter_map(|row| cell::<u64>(row, 0)) {
+    let ids: Vec<u64> = rows.iter().filter_map(|row| cell(row, 0)).collect();
+    for id in &ids {
         // It may have ended by itself.
         let _ = session.execute(&format!("KILL {id}")).await;
+    }
+    Ok(ids)
+}
+
+/// The same, and waits until they have ended: a statement may still commit after it was killed.
+pub async fn disconnect_others(session: &mut Session, condition: &str) -> Result<(), DatabaseError> {
+    let deadline = Instant::now() + session.settings.migrate_timeout;
+    for id in end_other_connections(session, condition).await? {
+        while !session.query("SELECT 1 FROM information_schema.processlist WHERE id = ?", (id,)).await?.is_empty() {
+            if Instant::now() > deadline {
+                return Err(DatabaseError::Retry(session.fault(format!("connection {id} does not end"))));
+            }
+            sleep(LOOK_EVERY).await;
+        }
     }
     Ok(())
 }

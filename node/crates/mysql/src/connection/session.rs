@@ -16,7 +16,8 @@ use tokio::time::timeout;
 
 use super::error::{CHECK_TABLES, DatabaseError, Fault};
 use super::insert_method::{InsertMethod, ServerKind};
-use super::{tls, values};
+use super::row_stream::RowStream;
+use super::{socket, tls, values};
 use crate::archive::ArchiveReader;
 
 /// How long table maintenance waits for a lock before it gives way; others wait behind it meanwhile.
@@ -98,6 +99,9 @@ pub fn parse_url(url: &str) -> Result<Opts, DatabaseError> {
 
 /// `host:port/database`, without user and password.
 pub fn endpoint_of(opts: &Opts) -> String {
+    if socket::is_builtin(opts) {
+        return socket::BUILTIN_ENDPOINT.to_owned();
+    }
     format!("{}:{}/{}", opts.ip_or_hostname(), opts.tcp_port(), opts.db_name().unwrap_or(""))
 }
 
@@ -114,11 +118,16 @@ impl Session {
         let endpoint: Arc<str> = Arc::from(endpoint_of(&opts));
         let limit = config.connect_timeout;
         let own_password = opts.pass().map(str::to_owned);
+        // The built-in database has neither password nor TLS. The settings may have them for the server that it moves to.
+        let (is_builtin, short_path) = (socket::is_builtin(&opts), socket::short_path(&opts));
         let mut opts = OptsBuilder::from_opts(opts).prefer_socket(false).tcp_nodelay(true);
-        if let (None, Some(password)) = (own_password, config.password.get()) {
+        if let Some((path, _)) = &short_path {
+            opts = opts.socket(Some(path.as_str()));
+        }
+        if let (None, Some(password), false) = (own_password, config.password.get(), is_builtin) {
             opts = opts.pass(Some(password));
         }
-        if let Some(tls) = tls::options(config) {
+        if let Some(tls) = tls::options(config).filter(|_| !is_builtin) {
             opts = opts.ssl_opts(tls);
         }
         let conn = match timeout(limit, Conn::new(opts)).await {
@@ -147,15 +156,20 @@ impl Session {
     /// A server goes on with a statement whose client has left, so the retries of a slow one would pile up on it. MySQL limits only
     /// SELECT. `None`: the server's default.
     async fn set_server_limit(&mut self, limit: Option<Duration>) -> Result<(), DatabaseError> {
-        let (variable, unit_ms) = match self.server {
-            ServerKind::MariaDb => ("max_statement_time", 1_000),
-            ServerKind::MySql => ("max_execution_time", 1),
-        };
+        let (variable, unit_ms) = self.server_limit();
         let value = limit.map_or("DEFAULT".to_owned(), |limit| {
             let limit_ms = limit.saturating_add(ABANDONED_QUERY_GRACE).as_millis();
             u32::try_from(limit_ms).unwrap_or(u32::MAX).div_ceil(unit_ms).to_string()
         });
         self.execute(&format!("SET SESSION {variable} = {value}")).await
+    }
+
+    /// The variable that limits statements, and its unit in milliseconds.
+    const fn server_limit(&self) -> (&'static str, u32) {
+        match self.server {
+            ServerKind::MariaDb => ("max_statement_time", 1_000),
+            ServerKind::MySql => ("max_execution_time", 1),
+        }
     }
 
     /// What was done before stays done if this fails. The next statement finds the connection given up.
@@ -323,6 +337,19 @@ impl Session {
         self.with_limit(self.settings.statement_timeout, |conn| conn.query(sql)).await
     }
 
+    /// For a query that may take hours. From here on the server limits no statement of this session.
+    pub(crate) async fn stream(&mut self, sql: String) -> Result<RowStream<'_>, DatabaseError> {
+        let limit = self.settings.migrate_timeout;
+        let ((variable, _), patience) = (self.server_limit(), limit.as_secs().max(1));
+        self.execute(&format!("SET SESSION {variable} = 0, net_write_timeout = {patience}")).await?;
+        let given_up = self.given_up();
+        RowStream::begin(self.conn.as_mut().ok_or(given_up)?, sql, Arc::clone(&self.endpoint), limit).await
+    }
+
+    fn given_up(&self) -> DatabaseError {
+        DatabaseError::Lost(self.fault("connection given up earlier"))
+    }
+
     /// Executes `sql` once for each of `rows`, which have to fit into one packet together.
     pub async fn execute_for_each(&mut self, sql: &str, rows: Vec<Vec<Value>>) -> Result<(), DatabaseError> {
         let sql = sql.to_owned();
@@ -351,8 +378,7 @@ impl Session {
         ask: impl for<'c> FnOnce(&'c mut Conn) -> BoxFuture<'c, mysql_async::Result<T>>,
     ) -> Result<T, DatabaseError> {
         // Taken out, so that it is dropped with this future wherever that stops.
-        let mut conn =
-            self.conn.take().ok_or_else(|| DatabaseError::Lost(self.fault("connection given up earlier")))?;
+        let mut conn = self.conn.take().ok_or_else(|| self.given_up())?;
         match timeout(limit, ask(&mut conn)).await {
             Ok(Ok(answer)) => {
                 self.conn = Some(conn);
@@ -379,7 +405,12 @@ fn takes_writes(read_only: &str) -> bool {
 fn unreachable(error: DatabaseError) -> DatabaseError {
     match error {
         DatabaseError::Lost(mut fault) => {
-            fault.text = format!("cannot be reached: {}: check that it runs, and mysql.endpoints", fault.text);
+            let remedy = if *fault.endpoint == *socket::BUILTIN_ENDPOINT {
+                "the node starts it: see the node's log, and database/mariadb.log in its data directory"
+            } else {
+                "check that it runs, and mysql.endpoints"
+            };
+            fault.text = format!("cannot be reached: {}: {remedy}", fault.text);
             DatabaseError::Lost(fault)
         }
         other => other,

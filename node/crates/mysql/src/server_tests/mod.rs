@@ -4,6 +4,7 @@ mod analysis;
 mod archive;
 mod bills;
 mod connection;
+mod dump;
 mod export;
 mod galera;
 mod ledger;

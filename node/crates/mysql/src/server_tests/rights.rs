@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// The statement that docs/operate/database.md names, for this database and user.
-fn documented_grant(database: &str, user: &str) -> String {
+pub fn documented_grant(database: &str, user: &str) -> String {
     let page =
         std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/operate/database.md")).unwrap();
     let grant = page.lines().find(|line| line.trim_start().starts_with("GRANT SELECT")).expect("the page has a GRANT");

@@ -1,0 +1,149 @@
+//! The tables, columns, partitions and views of a database. Durable as JSON (docs/develop/formats.md): fields are only added.
+
+use serde::{Deserialize, Serialize};
+
+use super::{MARKER, quoted};
+use crate::connection::{DatabaseError, Session, cell};
+
+pub const MIGRATION_TABLE: &str = "hearth_migration";
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Layout {
+    /// How many migrations were applied.
+    pub migrations: usize,
+    pub tables: Vec<Table>,
+    pub views: Vec<View>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Table {
+    pub name: String,
+    /// From `SHOW CREATE TABLE`, for the tables and columns that no migration makes.
+    pub definition: String,
+    /// Without generated ones.
+    pub columns: Vec<Column>,
+    /// Empty unless it is partitioned by `RANGE COLUMNS`.
+    pub partitions: Vec<Partition>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Column {
+    pub name: String,
+    pub kind: Kind,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Kind {
+    /// Also numbers and times: both servers write them alike.
+    Text,
+    Bytes,
+    Json,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Partition {
+    pub name: String,
+    /// As SQL.
+    pub less_than: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct View {
+    pub name: String,
+    /// What follows `CREATE VIEW`.
+    pub definition: String,
+}
+
+impl Kind {
+    fn of(data_type: &str) -> Self {
+        match data_type {
+            // MariaDB's JSON is another name for LONGTEXT.
+            "json" | "longtext" => Self::Json,
+            "binary" | "varbinary" | "bit" | "tinyblob" | "blob" | "mediumblob" | "longblob" => Self::Bytes,
+            _ => Self::Text,
+        }
+    }
+}
+
+impl Layout {
+    pub async fn read(session: &mut Session) -> Result<Self, DatabaseError> {
+        let mut layout = Self { migrations: applied_migrations(session).await?, tables: Vec::new(), views: Vec::new() };
+        for (name, is_view) in objects(session).await? {
+            if is_view {
+                let definition = show_create(session, "VIEW", &name).await?;
+                let definition = definition.split_once(" VIEW ").map_or("", |(_, rest)| rest).to_owned();
+                layout.views.push(View { name, definition });
+            } else {
+                layout.tables.push(Table::read(session, name).await?);
+            }
+        }
+        Ok(layout)
+    }
+}
+
+impl Table {
+    pub async fn read(session: &mut Session, name: String) -> Result<Self, DatabaseError> {
+        let columns = "SELECT column_name, data_type FROM information_schema.columns WHERE table_schema = DATABASE() \
+                       AND table_name = ? AND COALESCE(generation_expression, '') = '' ORDER BY ordinal_position";
+        let columns = pairs(session, columns, &name).await?;
+        let columns = columns.into_iter().map(|(name, data_type)| Column { name, kind: Kind::of(&data_type) });
+        let partitions = "SELECT partition_name, partition_description FROM information_schema.partitions \
+                          WHERE table_schema = DATABASE() AND table_name = ? AND partition_method = 'RANGE COLUMNS' \
+                          AND subpartition_name IS NULL ORDER BY partition_ordinal_position";
+        let partitions = pairs(session, partitions, &name).await?;
+        let partitions = partitions.into_iter().map(|(name, less_than)| Partition { name, less_than }).collect();
+        let definition = show_create(session, "TABLE", &name).await?;
+        Ok(Self { name, definition, columns: columns.collect(), partitions })
+    }
+
+    /// The number that its next row gets. It lies above those of deleted rows, which must not be given again.
+    pub fn auto_increment(&self) -> Option<u64> {
+        let options = self.definition.lines().find(|line| line.starts_with(") ENGINE="))?;
+        options.split(' ').find_map(|option| option.strip_prefix("AUTO_INCREMENT=")?.parse().ok())
+    }
+
+    pub fn column_definition(&self, column: &str) -> Option<&str> {
+        let name = quoted(column);
+        self.definition
+            .lines()
+            .map(str::trim)
+            .find(|line| line.starts_with(&name))
+            .map(|line| line.trim_end_matches(','))
+    }
+
+    pub fn column_list(&self) -> String {
+        self.columns.iter().map(|column| quoted(&column.name)).collect::<Vec<_>>().join(", ")
+    }
+}
+
+/// The names of all tables and views but the marker of a copy, each with whether it is a view.
+pub async fn objects(session: &mut Session) -> Result<Vec<(String, bool)>, DatabaseError> {
+    let sql = "SELECT table_name, table_type FROM information_schema.tables \
+               WHERE table_schema = DATABASE() AND table_name <> ?";
+    let objects = pairs(session, sql, MARKER).await?;
+    let mut objects: Vec<_> = objects.into_iter().map(|(name, kind)| (name, kind == "VIEW")).collect();
+    objects.sort_unstable();
+    Ok(objects)
+}
+
+async fn applied_migrations(session: &mut Session) -> Result<usize, DatabaseError> {
+    let sql = format!("SELECT done = statements FROM {MIGRATION_TABLE} WHERE version > 0");
+    let rows = session.query_text(sql).await?;
+    if rows.iter().all(|row| cell(row, 0) == Some(true)) {
+        Ok(rows.len())
+    } else {
+        Err(DatabaseError::Retry(session.fault("its tables are being migrated")))
+    }
+}
+
+async fn show_create(session: &mut Session, kind: &str, name: &str) -> Result<String, DatabaseError> {
+    let rows = session.query_text(format!("SHOW CREATE {kind} {}", quoted(name))).await?;
+    rows.first().and_then(|row| cell(row, 1)).ok_or_else(|| session.unexpected("the definition of", name))
+}
+
+async fn pairs(session: &mut Session, sql: &str, table: &str) -> Result<Vec<(String, String)>, DatabaseError> {
+    let rows = session.query(sql, (table,)).await?;
+    let pairs = rows.iter().map(|row| cell(row, 0).zip(cell(row, 1))).collect::<Option<_>>();
+    pairs.ok_or_else(|| session.unexpected("the definition of", table))
+}

@@ -1,0 +1,192 @@
+//! The database that a copy is written to. Only one that is empty is taken, or an earlier copy that no cluster has used.
+//!
+//! ```text
+//!   empty --> marker, with the cluster's id --> tables and rows --> marker gets the checkpoint --> zz_checkpoint --> no marker
+//!             |------------- a cluster holds it as partly restored ----------------------------|  a cluster changes the checkpoint
+//! ```
+
+use base::config;
+
+use super::layout::{Layout, MIGRATION_TABLE, Partition, Table, objects};
+use super::rows::{Batch, Digest, Part};
+use super::{MARKER, quoted, requirements};
+use crate::connection::checkpoint::CHECKPOINT_TABLES;
+use crate::connection::{
+    DatabaseError, SAME_USER, Session, SessionPurpose, cell, connect, create_database, disconnect_others,
+    if_table_exists, owner,
+};
+use crate::schema::{MIGRATIONS, migrate_to};
+
+/// Gets its row last.
+pub const LAST_TABLE: &str = CHECKPOINT_TABLES[1];
+const NAME_EMPTY: &str = "name an empty database";
+
+#[derive(Debug)]
+pub struct Target {
+    pub session: Session,
+    cluster: String,
+    is_resumed: bool,
+}
+
+impl Target {
+    /// Changes nothing, but creates a database that does not exist.
+    pub async fn check(settings: &config::Mysql, cluster: &str) -> Result<Self, DatabaseError> {
+        create_database(settings).await?;
+        let mut session = connect(settings, SessionPurpose::Write).await?;
+        requirements::check(&mut session).await?;
+        let is_resumed = refuse_other_data(&mut session, cluster).await?;
+        Ok(Self { session, cluster: cluster.to_owned(), is_resumed })
+    }
+
+    pub async fn claim(&mut self) -> Result<(), DatabaseError> {
+        let session = &mut self.session;
+        if self.is_resumed {
+            // The server may still run a statement of the copy that was interrupted.
+            disconnect_others(session, SAME_USER).await?;
+        }
+        let columns = "id TINYINT PRIMARY KEY, cluster VARCHAR(64) NOT NULL, checkpoint BIGINT UNSIGNED NOT NULL";
+        session.execute_slow(&format!("CREATE TABLE IF NOT EXISTS {MARKER} ({columns}) ENGINE=InnoDB")).await?;
+        let claim = format!("INSERT IGNORE INTO {MARKER} VALUES (1, ?, 0)");
+        session.execute_with(&claim, vec![self.cluster.as_str().into()]).await?;
+        refuse_other_data(session, &self.cluster).await?;
+        if_table_exists(session.execute(&format!("DELETE FROM {LAST_TABLE}")).await).map(drop)
+    }
+
+    /// Comes before the rows of [`LAST_TABLE`].
+    pub async fn announce_checkpoint(&mut self, number: u64) -> Result<(), DatabaseError> {
+        self.session.execute(&format!("UPDATE {MARKER} SET checkpoint = {number}")).await
+    }
+
+    /// Gives it the tables, columns and partitions of `layout`. Returns the tables whose rows may have changed by that.
+    pub async fn make_tables<'l>(&mut self, layout: &'l Layout) -> Result<Vec<&'l str>, DatabaseError> {
+        let Some(migrations) = MIGRATIONS.get(..layout.migrations) else {
+            let (theirs, ours) = (layout.migrations, MIGRATIONS.len());
+            let fault = self.session.fault(format!("the copy has {theirs} migrations, and this release knows {ours}"));
+            return Err(DatabaseError::Refused { fault, remedy: "use the release that wrote it, or a later one" });
+        };
+        migrate_to(&mut self.session, migrations).await?;
+        let present = objects(&mut self.session).await?.into_iter().filter(|(_, is_view)| !is_view);
+        let present: Vec<String> = present.map(|(name, _)| name).collect();
+        for surplus in present.iter().filter(|name| layout.tables.iter().all(|table| table.name != **name)) {
+            self.session.execute_slow(&format!("DROP TABLE {}", quoted(surplus))).await?;
+        }
+        let mut changed = Vec::new();
+        for table in &layout.tables {
+            let statements = if present.contains(&table.name) {
+                alterations(&Table::read(&mut self.session, table.name.clone()).await?, table)
+            } else {
+                vec![table.definition.clone()]
+            };
+            for statement in &statements {
+                self.session.execute_slow(statement).await.map_err(|error| in_table(table, error))?;
+            }
+            changed.extend((!statements.is_empty()).then_some(table.name.as_str()));
+        }
+        Ok(changed)
+    }
+
+    /// Creates the views that no migration makes, and returns those that the server refuses.
+    pub async fn make_views(&mut self, layout: &Layout) -> Result<Vec<String>, DatabaseError> {
+        let present = objects(&mut self.session).await?;
+        let mut missing: Vec<_> =
+            layout.views.iter().filter(|view| present.iter().all(|(name, _)| *name != view.name)).collect();
+        // A view may read one that comes later.
+        loop {
+            let (tried, mut refusals) = (std::mem::take(&mut missing), Vec::new());
+            for view in &tried {
+                match self.session.execute_slow(&format!("CREATE VIEW {}", view.definition)).await {
+                    Ok(()) => continue,
+                    Err(error) if error.ends_connection() => return Err(error),
+                    Err(error) => refusals.push(format!("{}: {}", view.name, error.fault().text)),
+                }
+                missing.push(*view);
+            }
+            if missing.len() == tried.len() {
+                return Ok(refusals);
+            }
+        }
+    }
+
+    /// Without its rows, the migrations would be applied again after an interruption. They are overwritten instead.
+    pub async fn clear(&mut self, part: Part<'_>) -> Result<(), DatabaseError> {
+        let (from, limit) = (part.sql(), self.session.settings.batch_rows);
+        while part.table.name != MIGRATION_TABLE
+            && !self.session.query_text(format!("SELECT 1 FROM {from} LIMIT 1")).await?.is_empty()
+        {
+            self.session.execute(&format!("DELETE FROM {from} LIMIT {limit}")).await?;
+        }
+        Ok(())
+    }
+
+    pub async fn write(&mut self, table: &Table, batch: &Batch) -> Result<(), DatabaseError> {
+        self.session.execute_bytes(batch.statement(table)).await.map_err(|error| in_table(table, error))
+    }
+
+    /// Reads `part` back.
+    pub async fn verify(&mut self, part: Part<'_>, written: Digest) -> Result<(), DatabaseError> {
+        let found = part.digest(&mut self.session).await?;
+        if found == written {
+            return Ok(());
+        }
+        let text = format!("the {} rows of {} are not the {} that were written", found.rows, part.sql(), written.rows);
+        let remedy = "see that no other program and no trigger changes this database";
+        Err(DatabaseError::Refused { fault: self.session.fault(text), remedy })
+    }
+
+    pub async fn continue_numbers(&mut self, layout: &Layout) -> Result<(), DatabaseError> {
+        for table in &layout.tables {
+            if let Some(next) = table.auto_increment() {
+                self.session
+                    .execute_slow(&format!("ALTER TABLE {} AUTO_INCREMENT = {next}", quoted(&table.name)))
+                    .await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// From now on the database is not taken for a copy that may be overwritten.
+pub async fn remove_copy_marker(session: &mut Session) -> Result<(), DatabaseError> {
+    session.execute_slow(&format!("DROP TABLE IF EXISTS {MARKER}")).await
+}
+
+/// Returns whether it has an earlier copy for `cluster`.
+async fn refuse_other_data(session: &mut Session, cluster: &str) -> Result<bool, DatabaseError> {
+    let marker = if_table_exists(session.query_text(format!("SELECT cluster, checkpoint FROM {MARKER}")).await)?;
+    let marker = marker.unwrap_or_default().first().and_then(|row| cell::<String>(row, 0).zip(cell::<u64>(row, 1)));
+    let stored = if_table_exists(session.query_text(format!("SELECT number FROM {LAST_TABLE}")).await)?;
+    let stored = stored.unwrap_or_default().first().and_then(|row| cell::<u64>(row, 0));
+    let objects = objects(session).await?;
+    let text = match (marker, objects.first()) {
+        (Some((other, _)), _) if other != cluster => format!("it is being filled for cluster {other}"),
+        (Some((_, copied)), _) if stored.is_none_or(|stored| stored == copied) => return Ok(true),
+        (_, None) => return Ok(false),
+        (_, Some((first, _))) => match owner(session).await? {
+            Some(owner) => format!("it is not empty: it has the data of {owner}"),
+            None => format!("it is not empty: it has {} tables or views, such as {first}", objects.len()),
+        },
+    };
+    Err(DatabaseError::Refused { fault: session.fault(text), remedy: NAME_EMPTY })
+}
+
+fn in_table(table: &Table, mut error: DatabaseError) -> DatabaseError {
+    error.fault_mut().text.insert_str(0, &format!("table {}: ", table.name));
+    error
+}
+
+/// The statements that give `present` the columns and partitions of `wanted`. The rows of a surplus partition are dropped with it.
+fn alterations(present: &Table, wanted: &Table) -> Vec<String> {
+    let own_columns = wanted.columns.iter().filter(|column| present.columns.iter().all(|it| it.name != column.name));
+    let own_columns = own_columns.filter_map(|column| wanted.column_definition(&column.name));
+    let mut changes: Vec<String> = own_columns.map(|column| format!("ADD COLUMN {column}")).collect();
+    let surplus = present.partitions.iter().filter(|partition| !wanted.partitions.contains(partition));
+    changes.extend(surplus.map(|partition| format!("DROP PARTITION {}", quoted(&partition.name))));
+    let definition = |it: &Partition| format!("PARTITION {} VALUES LESS THAN ({})", quoted(&it.name), it.less_than);
+    for run in wanted.partitions.split_inclusive(|partition| present.partitions.contains(partition)) {
+        if let [_, .., last] = run {
+            let into = run.iter().map(definition).collect::<Vec<_>>().join(", ");
+            changes.push(format!("REORGANIZE PARTITION {} INTO ({into})", quoted(&last.name)));
+        }
+    }
+    changes.iter().map(|change| format!("ALTER TABLE {} {change}", quoted(&wanted.name))).collect()
+}
