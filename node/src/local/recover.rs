@@ -44,6 +44,7 @@ pub struct Args {
 pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
     let config = config_file::load(&args.config)?;
     if args.from_database {
+        let _database = super::builtin::ensure_running(&config)?;
         return from_database(args, &config, reason, out).await;
     }
     let node = match Identity::load(&config.node.data_dir) {
@@ -54,7 +55,7 @@ pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
         loaded => loaded.map_err(anyhow::Error::from)?.node_id(),
     };
     let saved = restore::read_own(&config).map_err(anyhow::Error::from)?;
-    if !args.approval.ask(&saved, &config, Some(node), out).await? {
+    if !args.approval.ask(&saved, None, &config, Some(node), out).await? {
         return Ok(());
     }
     let original = restore::keep_original(&config).map_err(anyhow::Error::from)?;

@@ -7,12 +7,13 @@ use cli::format::utc_time;
 use cli::output::Out;
 use control::backup::file::Backup;
 use control::backup::restore;
+use mysql::dump::Contents;
 use protocol::codes::counted;
 use protocol::meter::NodeId;
 use raft_store::state::record::Act;
 use serde_json::json;
 
-pub const FORMER_MEMBERS: &str = "keep former members off until they join again. Those of release d6fe9fb do not stop by themselves: \
+pub const FORMER_MEMBERS: &str = "keep former members off until they join again. Those of release 0.1.1 do not stop by themselves: \
     the database refuses them, but a quorum of them polls meters and sends commands (docs/operate/disaster-recovery.md)";
 
 #[derive(Debug, clap::Args)]
@@ -39,11 +40,12 @@ impl Approval {
     pub async fn ask(
         &self,
         saved: &Backup,
+        database: Option<&Contents>,
         config: &Config,
         survivor: Option<NodeId>,
         out: Out,
     ) -> Result<bool, Failure> {
-        show(saved, out)?;
+        show(saved, database, out)?;
         restore::refuse_running_members(&saved.state, config).await.map_err(anyhow::Error::from)?;
         let former = saved.state.membership.members.keys().filter(|node| Some(**node) != survivor).count();
         if former > 0 {
@@ -62,7 +64,8 @@ fn open_commands(saved: &Backup) -> u64 {
     saved.state.commands.open.values().map(|open| open.len() as u64).sum()
 }
 
-pub fn show(saved: &Backup, out: Out) -> Result<(), Failure> {
+/// `database` is the dump in the backup.
+pub fn show(saved: &Backup, database: Option<&Contents>, out: Out) -> Result<(), Failure> {
     let Backup { created_at, position, state } = saved;
     let (cluster, commands) = (&state.membership, open_commands(saved));
     let [lines, meters, users] =
@@ -74,6 +77,7 @@ pub fn show(saved: &Backup, out: Out) -> Result<(), Failure> {
             "cluster_id": cluster.cluster_id, "cluster_name": cluster.cluster_name, "at": created_at.0,
             "term": position.term, "applied_index": position.index, "feature_level": state.level.0,
             "nodes": nodes.collect::<Vec<_>>(), "lines": lines, "meters": meters, "users": users, "open_commands": commands,
+            "database_tables": database.map(|it| it.tables), "database_rows": database.map(|it| it.rows),
         })
     };
     let text = || {
@@ -88,6 +92,9 @@ pub fn show(saved: &Backup, out: Out) -> Result<(), Failure> {
             ),
             format!("contents  {}", contents.map(|(number, noun)| counted(number, noun)).join(", ")),
         ];
+        rows.extend(
+            database.map(|it| format!("database  {} in {}", counted(it.rows, "row"), counted(it.tables, "table"))),
+        );
         rows.extend(
             cluster.members.iter().map(|(id, node)| format!("node {:<4} {} at {}", id.0, node.name, node.address)),
         );
@@ -105,6 +112,9 @@ pub fn act(config: &Config, what: String, reason: &str) -> Act {
 
 pub fn say_next(node: u64, config: &Config) {
     eprintln!("{} is node {node}, the only voter", config.node.name);
+    if config.mysql.builtin {
+        return eprintln!("next: hearth up --config {}, or start the service", config.file.display());
+    }
     eprintln!(
         "next: hearth serve --config {}; then add nodes with `hearth token create --for node`",
         config.file.display()

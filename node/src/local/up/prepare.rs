@@ -110,6 +110,9 @@ fn change(file: &Path, section: &str, key: &str, value: &toml::Value) -> anyhow:
 /// A new cluster must not take over the log or the readings of a node that has lost its identity.
 fn refuse_remains(config: &Config) -> anyhow::Result<()> {
     let data_dir = &config.node.data_dir;
+    if data_dir.join(crate::local::builtin_restore::DRAFT).exists() {
+        bail!("{} has a restore that did not end: repeat `hearth backup restore`", data_dir.display());
+    }
     if [config.builtin_dir(), data_dir.join(cluster::consensus::FOLDER)].iter().any(|part| part.exists()) {
         bail!(
             "{} has a node's data, but no {}: put that file back, see docs/operate/disaster-recovery.md, or begin anew in an empty folder",

@@ -3,9 +3,9 @@
 //! Old files are deleted by count and never by age, only after a new one is on the disk, and only those with this node's name.
 
 use std::fs::{self, DirBuilder};
-use std::io;
+use std::io::{self, BufWriter, Write};
 use std::os::unix::fs::DirBuilderExt as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,10 +13,12 @@ use archive::{Store, StoreError};
 use base::clock::cluster_now;
 use base::config::{self, Config};
 use base::metrics::Metrics;
+use bytesize::ByteSize;
 use cluster::Cluster;
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
+use raft_store::state::level::FeatureLevel;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
@@ -25,6 +27,8 @@ use super::file::{self, Backup, BackupError};
 const CHECK_EVERY: Duration = Duration::from_secs(60);
 /// While the node is out of touch: its state may be stale, and must not displace better backups.
 const RETRY_EVERY: Duration = Duration::from_secs(1);
+/// A backup with a database leaves this much of its disk free: the spool and the database may be on the same.
+const DISK_RESERVE: ByteSize = ByteSize::mib(256);
 const ARCHIVE_FOLDER: &str = "backups";
 const NAME_END: &str = "%Y%m%dT%H%M%SZ.backup";
 
@@ -37,12 +41,17 @@ pub async fn run(cluster: Cluster, config: Arc<Config>, metrics: Metrics) {
         dir: config.node.data_dir.join(&config.backup.dir),
         prefix,
         settings: config.backup.clone(),
+        database: config.mysql.clone(),
     });
     let mut copied = None;
     loop {
         let is_in_touch = !cluster.lease().remaining().is_zero();
         let backup = Backup::of(&cluster.state(), cluster_now());
-        let is_current = is_in_touch && !backup.state.access.authorities.is_empty();
+        let is_just_restored = backup.state.recovery.unverified.is_some_and(|unverified| unverified.is_restored);
+        let awaits_database = config.mysql.uses_builtin()
+            && config.feature_level() >= FeatureLevel::RECOVERY
+            && (backup.state.database.checkpoint.number == 0 || is_just_restored);
+        let is_current = is_in_touch && !backup.state.access.authorities.is_empty() && !awaits_database;
         let (now, writing) = (backup.created_at.0, Arc::clone(&folder));
         let step = spawn_blocking(move || {
             let failed = is_current.then(|| writing.add_if_due(&backup).err()).flatten();
@@ -89,6 +98,27 @@ struct Folder {
     dir: PathBuf,
     prefix: String,
     settings: config::Backup,
+    database: config::Mysql,
+}
+
+/// Fails before less than `reserve` bytes are free in `dir`.
+struct KeepingReserve<'a> {
+    out: &'a mut dyn Write,
+    dir: &'a Path,
+    reserve: ByteSize,
+}
+
+impl Write for KeepingReserve<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if base::disk::free_bytes(self.dir).is_some_and(|free| free < self.reserve.as_u64()) {
+            return Err(io::Error::other(format!("it would leave less than {} of its disk free", self.reserve)));
+        }
+        self.out.write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.out.flush()
+    }
 }
 
 impl Folder {
@@ -114,6 +144,14 @@ impl Folder {
         self.list_until(now).ok()?.pop().map(|(at, _)| at)
     }
 
+    /// Of backups during which the node was killed.
+    fn remove_drafts(&self) -> io::Result<()> {
+        let prefix = file::draft_prefix(&self.prefix);
+        let mut drafts =
+            fs::read_dir(&self.dir)?.flatten().filter(|it| it.file_name().to_string_lossy().starts_with(&prefix));
+        drafts.try_for_each(|draft| fs::remove_file(draft.path()))
+    }
+
     fn add_if_due(&self, backup: &Backup) -> Result<(), BackupError> {
         let now = backup.created_at.0;
         if self.newest(now).is_some_and(|newest| Duration::from_millis(now - newest) < self.settings.every) {
@@ -122,7 +160,12 @@ impl Folder {
         DirBuilder::new().recursive(true).mode(0o700).create(&self.dir)?;
         let time = Timestamp::from_millisecond(now.cast_signed()).map_err(io::Error::other)?;
         let path = self.dir.join(format!("{}{}", self.prefix, time.strftime(NAME_END)));
-        file::write(&path, self.settings.passphrase.get(), |out| backup.write_to(out))?;
+        self.remove_drafts()?;
+        file::write(&path, self.settings.passphrase.get(), |out| {
+            let reserve = if self.database.uses_builtin() { DISK_RESERVE } else { ByteSize(0) };
+            let mut out = BufWriter::new(KeepingReserve { out, dir: &self.dir, reserve });
+            backup.write_with(&self.database, &mut out).and_then(|()| out.flush())
+        })?;
         tracing::info!(path = %path.display(), "backup written");
         for (_, old) in self.list_until(now)?.into_iter().rev().skip(self.settings.keep) {
             fs::remove_file(old)?;
@@ -143,11 +186,16 @@ mod tests {
     /// The hours of the backups that are left after the node was asked at each of `hours`, and the number of all files.
     fn left_after(hours: &[u64]) -> (Vec<u64>, usize) {
         let dir = tempfile::tempdir().expect("a folder");
-        for foreign in ["node11-19700101T000000Z.backup", "node1-before-upgrade.backup"] {
-            fs::write(dir.path().join(foreign), "").expect("a file");
+        for other in ["node11-19700101T000000Z.backup", "node1-before-upgrade.backup", ".node1-draft"] {
+            fs::write(dir.path().join(other), "").expect("a file");
         }
         let settings = config::Backup { keep: 3, ..config::Backup::default() };
-        let folder = Folder { dir: dir.path().to_owned(), prefix: "node1-".to_owned(), settings };
+        let folder = Folder {
+            dir: dir.path().to_owned(),
+            prefix: "node1-".to_owned(),
+            settings,
+            database: config::Mysql::default(),
+        };
         for hour in hours {
             folder.add_if_due(&Backup::of(&Applied::default(), UnixMillis(hour * HOUR))).expect("written");
         }
