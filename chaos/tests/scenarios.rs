@@ -48,6 +48,7 @@ scenarios! {
     silent_meters,
     damaged_spool,
     database_owner,
+    database_moved,
     quorum_lost,
     backup_restored,
     folder_restored,

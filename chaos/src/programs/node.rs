@@ -123,7 +123,7 @@ impl Node {
     }
 
     /// `hearth COMMAND --config .. MORE`; `command` may be several words.
-    fn program(&self, command: &str, more: &[&str]) -> Program {
+    pub fn program(&self, command: &str, more: &[&str]) -> Program {
         let limit = self.open_files.map(|files| format!("ulimit -n {files} && exec \"$0\" \"$@\""));
         let limit = limit.into_iter().flat_map(|script| ["sh".to_owned(), "-c".to_owned(), script]);
         let mut words = self.enter.iter().cloned().chain(limit).map(OsString::from).collect::<Vec<_>>();

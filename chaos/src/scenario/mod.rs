@@ -12,6 +12,7 @@
 
 mod checks;
 mod damaged_spool;
+mod database_moved;
 mod database_owner;
 mod few_descriptors;
 mod leader_clock_off;
@@ -47,6 +48,7 @@ pub const ALL: &[Scenario] = &[
     silent_meters::SCENARIO,
     damaged_spool::SCENARIO,
     database_owner::SCENARIO,
+    database_moved::SCENARIO,
     quorum_lost::SCENARIO,
     restored::FROM_BACKUP,
     restored::FROM_COPY,

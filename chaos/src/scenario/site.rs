@@ -22,7 +22,7 @@ pub const PATIENCE: Duration = Duration::from_secs(60);
 /// From look to look.
 pub const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// Memory of the private database server, MiB.
-const POOL_MIB: u32 = 64;
+pub const POOL_MIB: u32 = 64;
 
 /// What a site is made of.
 #[derive(Debug, Clone)]
@@ -86,6 +86,22 @@ impl Site {
 
     /// The same, with a database that is there already.
     pub async fn start_at(setup: &Setup, plan: &SitePlan, database_url: String) -> Result<Self> {
+        let setting = format!("endpoints = [\"{database_url}\"]");
+        Self::start_storing(setup, plan, database_url, &setting).await
+    }
+
+    /// Like [`Self::start`], for one node with its built-in database.
+    pub async fn start_builtin(setup: &Setup, plan: &SitePlan) -> Result<Self> {
+        let socket = std::path::absolute(setup.dir.join("node-1/data/database/mariadb.sock"))?;
+        let url = format!("mysql://root@localhost/hearth?socket={}", socket.display());
+        let site = Self::start_storing(setup, plan, url, "builtin = true").await?;
+        site.import().await?;
+        site.until_stored(1).await?;
+        Ok(site)
+    }
+
+    /// `setting` is the line of `[mysql]` that names the database.
+    async fn start_storing(setup: &Setup, plan: &SitePlan, database_url: String, setting: &str) -> Result<Self> {
         let field = setup.dir.join("field");
         let SitePlan { lines, meters, interval_s, silent, .. } = *plan;
         let numbers = Numbers {
@@ -102,8 +118,7 @@ impl Site {
         };
         let config = generate::config(&numbers)?;
         let field = Field::open(&config).await?;
-        let settings: Vec<String> =
-            plan.nodes.iter().map(|more| format!("{more}\n[mysql]\nendpoints = [\"{database_url}\"]\n")).collect();
+        let settings: Vec<String> = plan.nodes.iter().map(|more| format!("{more}\n[mysql]\n{setting}\n")).collect();
         let enters = plan.enter.iter().cloned().chain(std::iter::repeat(Vec::new()));
         let host = |((number, _), enter)| Ok(Host { enter, ..Host::here(number)? });
         let hosts = (1..).zip(&settings).zip(enters).map(host).collect::<Result<_>>()?;

@@ -1,4 +1,5 @@
-//! `hearth database`: decisions about the database. Taking over that of a cluster that is gone runs on the machine of a node.
+//! `hearth database`: decisions about the database. Moving it, and taking over that of a cluster that is gone, run on the machine of a
+//! node.
 
 use std::path::PathBuf;
 
@@ -9,8 +10,15 @@ use cli::confirm::confirm;
 use cli::failure::Failure;
 use mysql::{DatabaseError, Owner, SessionPurpose, TakeOverResult};
 
+use super::{builtin, database_move};
+
 #[derive(Debug, clap::Subcommand)]
 pub enum Command {
+    /// Move the built-in database to a MySQL or MariaDB server, while meters are read
+    ///
+    /// Run it on the node's machine. It copies and verifies everything, and then changes the configuration file; the running node
+    /// follows. If it is interrupted, the node keeps its built-in database, and the same command continues the move.
+    Move(database_move::Args),
     /// Use the database of a cluster that is gone for good; its tables are renamed and kept
     ///
     /// A new cluster numbers its meters from 1 again. So that readings of two meters are never mixed, the new cluster begins
@@ -33,6 +41,7 @@ pub struct TakeOver {
 
 pub fn run(command: Command, global: &cli::Global, out: cli::output::Out) -> Result<(), Failure> {
     match command {
+        Command::Move(args) => cli::with_runtime(database_move::run(&args, out)),
         Command::TakeOver(args) => cli::with_runtime(take_over(args)),
         Command::Decide(decision) => {
             cli::with_session(global, async |session| cli::database::run(decision, session, out).await)
@@ -48,6 +57,7 @@ async fn take_over(TakeOver { config, yes }: TakeOver) -> Result<(), Failure> {
     }
     let ClusterName { id: cluster, name } = identity.cluster();
     let this = Owner { cluster, name };
+    let _database = builtin::ensure_running(&config)?;
     // Connects without saying which cluster this is: a database that belongs to another one would refuse that.
     let mut session = mysql::connect(&config.mysql, SessionPurpose::Write).await.map_err(refused)?;
     let endpoint = session.endpoint().to_owned();

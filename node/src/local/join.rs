@@ -64,6 +64,12 @@ pub fn join(args: &Join) -> anyhow::Result<()> {
     };
     let data_dir = &config.node.data_dir;
     Identity::refuse_taken(data_dir)?;
+    if config.mysql.builtin {
+        bail!(
+            "{} has mysql.builtin, and all nodes use one database: name the cluster's, or add --take-settings",
+            args.config.display()
+        );
+    }
     let token = JoinToken::parse(&args.token)?;
     if let Some(wanted) = &args.cluster_id {
         eprintln!("warning: --cluster-id is deprecated: the token names the cluster");

@@ -2,13 +2,18 @@
 
 pub mod backup;
 pub mod bench;
+mod builtin;
+mod builtin_restore;
 pub mod config_file;
 pub mod convert;
 pub mod database;
+mod database_move;
 pub mod doctor;
 mod first_config;
 pub mod join;
+pub mod read;
 pub mod recover;
 mod saved_state;
 pub mod serve;
 pub mod setup;
+pub mod up;

@@ -1,14 +1,17 @@
 //! `hearth serve`: runs a node until SIGTERM or Ctrl-C.
 
-use std::path::PathBuf;
+use std::fs::{File, TryLockError};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, Weak};
 
 use anyhow::Context as _;
-use base::config::Config;
+use base::config::{Config, DatabaseMove};
 use cli::failure::Failure;
 use tokio::runtime::Builder;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
+use super::builtin;
 use crate::{daemon, log_filter};
 
 /// These threads serve the port, the consensus and the heartbeats, and nothing else: so no long work can delay an election.
@@ -16,7 +19,8 @@ const CONSENSUS_THREADS: usize = 3;
 
 /// Run this node until SIGTERM or Ctrl-C
 ///
-/// Before it exits, it hands over its lines and its leadership, and drains its spool. HEARTH_LOG sets the log filter.
+/// Before it exits, it hands over its lines and its leadership, and drains its spool. It also runs the built-in database, if
+/// the configuration has one. HEARTH_LOG sets the log filter.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// Configuration file of the node
@@ -38,27 +42,57 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     if args.profiles.is_some() {
         config.node.profiles.clone_from(&args.profiles);
     }
-    let filter = log_filter::from_environment();
-    tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).with_ansi(false).init();
-    raft_store::planted::announce().map_err(anyhow::Error::msg)?;
+    start_log(log_filter::DEFAULT)?;
     if args.accept_unauthenticated_access {
         tracing::warn!("--accept-unauthenticated-access is deprecated and has no effect: every client has to log in");
     }
+    // Only for `hearth up` to see: a second node is refused by the locks of the log and of the spool.
+    let _lock = lock_identity(&config.node.data_dir);
+    run_node(config, args.stop_with_stdin, async {})
+}
+
+/// `default` is the filter unless HEARTH_LOG has one.
+pub(super) fn start_log(default: &str) -> anyhow::Result<()> {
+    let filter = log_filter::from_environment(default);
+    tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).with_ansi(false).init();
+    raft_store::planted::announce().map_err(anyhow::Error::msg)
+}
+
+/// The lock says that the node runs. `None`: another process has it.
+pub(super) fn lock_identity(data_dir: &Path) -> std::io::Result<Option<File>> {
+    let file = File::open(data_dir.join(base::identity::FILE))?;
+    match file.try_lock() {
+        Ok(()) => Ok(Some(file)),
+        Err(TryLockError::WouldBlock) => Ok(None),
+        Err(TryLockError::Error(error)) => Err(error),
+    }
+}
+
+/// Runs the node until it is told to stop, and `beside` along with it.
+pub(super) fn run_node(
+    config: Config,
+    with_stdin: bool,
+    beside: impl Future<Output = ()> + Send + 'static,
+) -> Result<(), Failure> {
     for warning in &config.deprecated {
         tracing::warn!("{warning}");
     }
+    // Dropped last: the node drains its spool into it.
+    let database = Arc::new(Mutex::new(builtin::start_for_node(&config)?));
+    let until_moved = stop_when_moved(config.mysql.database_move.clone(), Arc::downgrade(&database));
     let runtime = Builder::new_multi_thread().enable_all().build().context("the runtime cannot start")?;
     let urgent =
         Builder::new_multi_thread().worker_threads(CONSENSUS_THREADS).thread_name("consensus").enable_all().build();
     let urgent = urgent.context("the runtime cannot start")?;
     let for_consensus = urgent.handle().clone();
-    let with_stdin = args.stop_with_stdin;
     let result = runtime.block_on(async move {
         let stop = CancellationToken::new();
         stop_on_signals(&stop)?;
         if with_stdin {
             stop_with_stdin(&stop);
         }
+        tokio::spawn(beside);
+        tokio::spawn(until_moved);
         daemon::run(config, for_consensus, stop).await.map_err(|error| match error {
             error if error.is_expelled() => Failure::Removed(error.to_string()),
             error => Failure::from(anyhow::Error::from(error)),
@@ -68,6 +102,13 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     runtime.shutdown_background();
     urgent.shutdown_background();
     result
+}
+
+async fn stop_when_moved(database_move: DatabaseMove, database: Weak<Mutex<Option<mariadb::Server>>>) {
+    database_move.completed().await;
+    tracing::info!("the database was moved to a server: the built-in one stops");
+    let server = database.upgrade().and_then(|database| database.lock().ok()?.take());
+    tokio::task::spawn_blocking(|| drop(server));
 }
 
 fn stop_on_signals(stop: &CancellationToken) -> anyhow::Result<()> {

@@ -4,5 +4,5 @@ mod archive;
 mod charges;
 mod estimates;
 mod faults;
-mod office;
+pub mod office;
 mod runs;

@@ -1,7 +1,7 @@
 //! One node with its database, meters with made-up histories, and the command line of an administrator or another user.
 
 use std::os::unix::fs::PermissionsExt as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 use jiff::ToSpan as _;
@@ -66,6 +66,11 @@ pub struct Clerk {
 }
 
 impl Clerk {
+    /// The first administrator of `node`, working in `dir`.
+    pub fn admin(dir: &Path, node: &Node) -> Self {
+        Self { dir: dir.to_owned(), at: node.address(), contexts: access::contexts() }
+    }
+
     pub fn command(&self, line: &str) -> Command {
         let mut command = hearth();
         for (place, part) in line.split('\'').enumerate() {
@@ -167,7 +172,7 @@ impl Office {
         // The made-up past is rolled up only when a test asks for it.
         let settings = format!("[mysql]\nendpoints = [\"{}\"]\nrollup_grace = \"10000days\"\n{more}", server.url());
         let node = cluster(dir.path(), 1, &settings).await.remove(0);
-        let admin = Clerk { dir: dir.path().to_owned(), at: node.address(), contexts: access::contexts() };
+        let admin = Clerk::admin(dir.path(), &node);
         admin.run(&format!("calendar set --zone {ZONE} --yes"));
         admin.write("lines.csv", "name,endpoint\nnowhere,tcp://127.0.0.1:1\n");
         admin.run("line import lines.csv");

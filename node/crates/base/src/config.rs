@@ -48,12 +48,14 @@ macro_rules! settings {
 mod alarms;
 mod archive;
 mod backup;
+pub mod builtin;
 mod check;
 mod cloud;
 mod clouds_file;
 mod cluster;
 mod common;
 mod console;
+mod database_move;
 mod database_url;
 mod deprecated;
 mod dialin;
@@ -79,14 +81,19 @@ pub use clouds_file::CloudOptions;
 pub use cluster::{Assigner, Lease, Membership, Raft};
 pub use common::CommonSettings;
 pub use console::{Access, Admin, Commands, Survey, Trace};
+pub use database_move::{DatabaseMove, MoveLock, Obstacle, Pause};
+pub use database_url::database_url;
 pub use dialin::DialIn;
 pub use lines::{Backfill, Polling, Sanity, Units};
 pub use openid::{OpenId, is_protected};
 use raft_store::state::level::FeatureLevel;
 pub use sections::{ChangedSetting, changed_settings};
 use serde::{Deserialize, Serialize};
-pub use storage::{ClusterName, Ledger, Mysql, Spool, WhenFull};
+pub use storage::{ClusterName, Ledger, Mysql, Spool, WhenFull, password_variable};
 pub use template::template;
+
+/// The data directory, beside a configuration file that names none.
+pub const DATA_DIR: &str = "hearth-data";
 
 /// All settings of a node, by the sections of its file.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -128,7 +135,7 @@ settings! {
     pub struct Node {
         /// The node's name, unique in the cluster. Required.
         name: String = String::new(),
-        /// The data directory. Required.
+        /// The data directory; by default `hearth-data` beside this file.
         data_dir: PathBuf = PathBuf::new(),
         /// The address and port on which the node serves other nodes, the web console and the API.
         listen: SocketAddr = SocketAddr::from(([127, 0, 0, 1], 7400)),
@@ -180,8 +187,12 @@ impl Config {
                 return Err(ConfigError::Malformed { path, error });
             }
         };
+        if config.node.data_dir.as_os_str().is_empty() {
+            config.node.data_dir = path.with_file_name(DATA_DIR);
+        }
         config.mysql.endpoints.iter_mut().for_each(|url| *url = database_url::with_encoded_login(url));
         let secrets = |config: &mut Self| {
+            config.use_builtin()?;
             config.mysql.read_password()?;
             config.archive.read_secret()?;
             config.mysql.archive = config.archive.clone();
@@ -190,7 +201,11 @@ impl Config {
             config.access.openid.read_secret()
         };
         match config.check().and_then(|()| secrets(&mut config)) {
-            Ok(()) => Ok(Self { file: path, ..config }),
+            Ok(()) => {
+                config.file = path;
+                config.mysql.database_move = DatabaseMove::watching(&config);
+                Ok(config)
+            }
             Err(wrong) => Err(ConfigError::Wrong { path, wrong }),
         }
     }
@@ -212,6 +227,12 @@ impl Config {
     /// The highest feature level that this node accepts.
     pub fn feature_level(&self) -> FeatureLevel {
         self.node.max_feature_level.map_or(FeatureLevel::NEWEST, FeatureLevel::reported).min(FeatureLevel::NEWEST)
+    }
+
+    /// Where programs on this machine reach the node, `host:port`.
+    pub fn local_address(&self) -> String {
+        let listen = self.node.listen;
+        if listen.ip().is_unspecified() { format!("127.0.0.1:{}", listen.port()) } else { listen.to_string() }
     }
 
     /// Where others reach this node, `host:port`.

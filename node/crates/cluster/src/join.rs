@@ -8,8 +8,9 @@
 //! ```
 
 use base::clock::{cluster_now, wall_now};
-use base::config::CommonSettings;
+use base::config::{CommonSettings, Config};
 use protocol::api::peer as messages;
+use protocol::coded;
 use raft_store::state::access::{self, AccessChange};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::membership::NewNode;
@@ -61,6 +62,7 @@ pub(super) async fn admit(
         return Err(Status::unavailable("the cluster is just being created: ask again"));
     }
     let token = known_token(state, &token)?;
+    refuse_builtin_database(&cluster.config)?;
     refuse_older(state, &name, feature_level)?;
     let invalid = |error: TlsError| Status::invalid_argument(error.to_string());
     let request = CertificateRequest::parse(&certificate_request).map_err(invalid)?;
@@ -98,6 +100,11 @@ pub(super) async fn admit(
         authorities: state.access.trusted(),
         settings,
     })
+}
+
+/// For every way by which a cluster gets another node.
+pub fn refuse_builtin_database(config: &Config) -> Result<(), Status> {
+    if config.mysql.uses_builtin() { Err(coded!(error::DatabaseBuiltIn).failed_precondition()) } else { Ok(()) }
 }
 
 fn refuse_older(state: &State, name: &str, reported: u32) -> Result<(), Status> {

@@ -2,12 +2,14 @@
 //!
 //! ```text
 //!   session         one connection, with a time limit on every answer
+//!   row_stream      the rows of a query one by one
 //!   error           errors, sorted by what they ask for: to try again, another endpoint, a person ..
 //!   statement       INSERT and DELETE of many rows
 //!   insert_method   how rows go to a server
 //!   values          values and moments as the tables have them
 //!   owner           the one cluster whose database this is
 //!   checkpoint      whether the database has what the cluster wrote
+//!   socket          Unix sockets, and the built-in database
 //!   tls             encryption and certificates
 //! ```
 
@@ -16,7 +18,9 @@ mod error;
 mod insert_method;
 mod locks;
 mod owner;
+mod row_stream;
 mod session;
+mod socket;
 mod statement;
 mod tls;
 mod values;
@@ -26,7 +30,11 @@ use std::sync::Arc;
 use base::config;
 pub use error::{DatabaseError, Fault, NO_SUCH_TABLE, OTHER_CLUSTER, if_table_exists};
 pub use insert_method::{InsertMethod, ServerKind};
-pub use owner::{Owner, claim, end_other_connections, fence_former_members, owner, refuse_foreign_tables, table_names};
+pub use owner::{
+    Owner, SAME_USER, claim, disconnect_others, end_other_connections, fence_former_members, owner,
+    refuse_foreign_tables, table_names,
+};
+pub use row_stream::RowStream;
 pub use session::{LoadResult, Session, SessionPurpose};
 pub use statement::{Delete, Insert, OnDuplicate, StatementRow};
 pub use tls::TlsFileError;
@@ -51,9 +59,9 @@ pub fn check(config: &config::Mysql) -> Result<(), SettingsError> {
 /// Connects to the first endpoint, in the order of the settings, that answers and serves `purpose`. Where none does,
 /// the error is the one that most needs a person, and names what the other endpoints said.
 pub async fn connect(config: &config::Mysql, purpose: SessionPurpose) -> Result<Session, DatabaseError> {
-    let mut errors = Vec::new();
+    let (config, mut errors) = (config.current().await, Vec::new());
     for url in &config.endpoints {
-        match open(url, config, purpose).await {
+        match open(url, &config, purpose).await {
             Ok(session) => return Ok(session),
             Err(error) => errors.push(error),
         }
@@ -83,13 +91,15 @@ pub async fn connect_to(
     config: &config::Mysql,
     purpose: SessionPurpose,
 ) -> Result<Session, DatabaseError> {
+    let config = config.current().await;
     let names_it = |url: &&String| session::parse_url(url).is_ok_and(|opts| session::endpoint_of(&opts) == endpoint);
     let url = config.endpoints.iter().find(names_it).ok_or_else(|| most_urgent(Vec::new()))?;
-    open(url, config, purpose).await
+    open(url, &config, purpose).await
 }
 
 async fn open(url: &str, config: &config::Mysql, purpose: SessionPurpose) -> Result<Session, DatabaseError> {
     let mut session = Session::open(url, config, purpose).await?;
+    config.database_move.check().map_err(|obstacle| DatabaseError::Lost(session.fault(obstacle.to_string())))?;
     owner::refuse_other_cluster(&mut session).await?;
     Ok(session)
 }
@@ -139,8 +149,9 @@ impl SharedConnection {
     /// A new connection to the server that takes writes; failing that, to a read-only one that has the last checkpoint.
     pub async fn connect(&self) -> Result<Session, DatabaseError> {
         let (mut read_only, mut errors) = (None, Vec::new());
-        for url in &self.settings.endpoints {
-            match open(url, &self.settings, SessionPurpose::Read).await {
+        let settings = self.settings.current().await;
+        for url in &settings.endpoints {
+            match open(url, &settings, SessionPurpose::Read).await {
                 Ok(mut session) => match self.is_primary(&mut session).await {
                     Ok(true) => return Ok(session),
                     Ok(false) => read_only = read_only.or(Some(session)),

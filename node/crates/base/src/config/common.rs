@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use toml::{Table, Value};
 
-use super::storage::PASSWORD_VARIABLE;
+use super::storage::password_variable;
 use super::{CloudOptions, ConfigError, WrongSetting};
 
 /// Settings whose value is the path of a file, beside those that end in `_file`.
@@ -48,7 +48,7 @@ impl CommonSettings {
             name.clone_into(value);
             Ok(())
         })?;
-        if let Ok(password) = std::env::var(PASSWORD_VARIABLE) {
+        if let Some(password) = password_variable() {
             let name = "mysql-password".to_owned();
             let mysql = settings.entry("mysql").or_insert_with(|| Table::new().into());
             mysql.as_table_mut().map(|mysql| mysql.insert("password_file".to_owned(), name.clone().into()));

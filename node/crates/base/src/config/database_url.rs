@@ -2,6 +2,13 @@
 
 use url::Url;
 
+/// Reads one that a person has typed. The error does not repeat it: in a wrong URL nobody can tell where the password is.
+pub fn database_url(text: &str) -> Result<Url, String> {
+    let is_whole = |url: &Url| url.scheme() == "mysql" && url.has_host() && url.path().len() > 1;
+    let url = Url::parse(&with_encoded_login(text)).ok().filter(is_whole);
+    url.ok_or_else(|| "the URL of a database is mysql://USER:PASSWORD@HOST:PORT/DATABASE".to_owned())
+}
+
 /// The URL with those characters of its login percent-encoded. One that is right already stays as it is, and so does every `%`.
 pub(super) fn with_encoded_login(text: &str) -> String {
     let is_sound = Url::parse(text).is_ok_and(|url| {

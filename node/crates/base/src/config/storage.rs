@@ -7,7 +7,7 @@ use bytesize::ByteSize;
 use serde::{Deserialize, Serialize};
 
 use super::check::{WrongSetting, at_least_one};
-use super::{Archive, days};
+use super::{Archive, DatabaseMove, days};
 
 settings! {
     /// The node's own store of readings that are not yet in the database.
@@ -98,11 +98,19 @@ impl std::fmt::Debug for Password {
 }
 
 /// The environment variable with the password of the database.
-pub(super) const PASSWORD_VARIABLE: &str = "HEARTH_MYSQL_PASSWORD";
+const PASSWORD_VARIABLE: &str = "HEARTH_MYSQL_PASSWORD";
+
+/// The password of the database in the environment.
+pub fn password_variable() -> Option<String> {
+    std::env::var(PASSWORD_VARIABLE).ok()
+}
 
 settings! {
     /// The database that readings go to.
     pub struct Mysql {
+        /// Use the built-in database in place of `endpoints`: the node runs the machine's MariaDB in its data directory. For a
+        /// cluster of one node (docs/operate/database.md).
+        builtin: bool = false,
         /// The servers, each `mysql://user:password@host:port/database`; the first that works is used. Without one, readings
         /// stay in the spools.
         endpoints: Vec<String> = Vec::new(),
@@ -160,6 +168,8 @@ settings! {
     fixed {
         /// The cluster that the tables have to belong to.
         cluster: ClusterName = ClusterName::default(),
+        /// Tells a running node that its built-in database is moved to a server.
+        database_move: DatabaseMove = DatabaseMove::default(),
         /// For endpoints without a password of their own.
         password: Password = Password::default(),
         /// The section `[archive]`: where the readings are that have left the tables.
@@ -264,7 +274,7 @@ impl Mysql {
 
     /// Takes the password from the environment, or else from its file.
     pub(super) fn read_password(&mut self) -> Result<(), WrongSetting> {
-        if let Ok(password) = std::env::var(PASSWORD_VARIABLE) {
+        if let Some(password) = password_variable() {
             self.password = Password(Some(password));
         } else if let Some(path) = &self.password_file {
             self.password = Password::read("mysql.password_file", path)?;

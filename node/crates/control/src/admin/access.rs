@@ -5,7 +5,7 @@ mod openid;
 mod passwords;
 
 use base::clock::{cluster_now, wall_now};
-use cluster::join::new_join_token;
+use cluster::join::{new_join_token, refuse_builtin_database};
 pub use logins::Logins;
 use protocol::api::admin as api;
 use protocol::api::admin::access_server::Access;
@@ -32,7 +32,6 @@ const JOIN_MS: u64 = 3_600_000;
 /// The most nodes that one token lets in.
 const JOIN_USES_MAX: u32 = 1_000;
 
-#[tonic::async_trait]
 impl Access for Admin {
     async fn login(&self, request: Request<api::LoginRequest>) -> Result<Response<api::LoginReply>, Status> {
         let address = Caller::of(&request).address.map(|address| address.ip());
@@ -200,6 +199,7 @@ impl Access for Admin {
     ) -> Result<Response<api::CreateJoinTokenReply>, Status> {
         let made_by = Caller::of(&request).user().map(|user| user.name.clone()).unwrap_or_default();
         let api::CreateJoinTokenRequest { uses, valid_ms } = request.into_inner();
+        refuse_builtin_database(&self.config)?;
         if uses > JOIN_USES_MAX {
             return Err(coded!(error::JoinUsesTooMany { uses, most: JOIN_USES_MAX }).invalid_argument());
         }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use base::clock::cluster_now;
 use cluster::cloud::names::launches;
 use cluster::cloud::{Finding, OpenStack};
+use cluster::join::refuse_builtin_database;
 use protocol::api::admin as api;
 use protocol::api::admin::fleet_server::Fleet;
 use protocol::coded;
@@ -22,7 +23,6 @@ const LAUNCHED_MAX: u32 = 50;
 const FIRST_LOOK_ATTEMPTS: u32 = 50;
 const FIRST_LOOK_PAUSE: Duration = Duration::from_millis(200);
 
-#[tonic::async_trait]
 impl Fleet for Admin {
     async fn get(&self, _: Request<api::GetFleetRequest>) -> Result<Response<api::FleetReply>, Status> {
         self.with_timeout(async { self.fleet().await }).await
@@ -94,6 +94,7 @@ impl Fleet for Admin {
 
 impl Admin {
     fn require_cloud(&self) -> Result<(), Status> {
+        refuse_builtin_database(&self.config)?;
         if self.config.cloud.is_on() { Ok(()) } else { Err(coded!(error::NoCloud).failed_precondition()) }
     }
 
