@@ -174,6 +174,7 @@ async fn a_line_that_is_down_does_not_exist_or_is_being_scanned_is_told() {
         "{}",
         complaint(&output)
     );
+    assert!(complaint(&output).contains("hint: tcp://127.0.0.1:"), "{}", complaint(&output));
     for (args, told) in [
         (["--from", "9", "--to", "3"], "begin with the lower address"),
         (["--mask", "12", "--method", "secondary"], "8 digits of the identification"),

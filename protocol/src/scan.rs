@@ -57,6 +57,8 @@ pub struct Progress {
     pub left: u32,
     /// Meters seen.
     pub seen: u32,
+    /// Whether any byte came that is not the echo of a probe.
+    pub has_heard: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -78,6 +80,9 @@ pub struct Scan {
     seen: u32,
     news: Vec<Sighting>,
     is_complete: bool,
+    /// What a level converter may still echo of the last probe.
+    echo: VecDeque<u8>,
+    has_heard: bool,
 }
 
 impl Scan {
@@ -93,7 +98,8 @@ impl Scan {
             Method::Modbus => Prober::Modbus(UnitScan::new(plan.units.clone(), timing, framing)),
         });
         let (most_probes, news) = (plan.most_probes, Vec::new());
-        Self { probers: probers.collect(), most_probes, probes: 0, seen: 0, news, is_complete: true }
+        let (echo, has_heard) = (VecDeque::new(), false);
+        Self { probers: probers.collect(), most_probes, probes: 0, seen: 0, news, is_complete: true, echo, has_heard }
     }
 
     /// What to do next.
@@ -109,6 +115,10 @@ impl Scan {
             match step {
                 Step::Done => self.finish_prober(),
                 Step::Rest if self.progress().probes >= self.most_probes => self.cut_short(),
+                Step::Send(bytes) => {
+                    self.echo = bytes.clone().into();
+                    return Step::Send(bytes);
+                }
                 step => return step,
             }
         }
@@ -116,6 +126,7 @@ impl Scan {
 
     /// Bytes came, `waited` after the last ones were sent or came.
     pub fn handle_bytes(&mut self, bytes: &[u8], waited: Duration) {
+        self.has_heard |= bytes.iter().any(|byte| self.echo.pop_front() != Some(*byte));
         match self.probers.front_mut() {
             Some(Prober::Primary(prober)) => prober.handle_bytes(bytes, waited),
             Some(Prober::Secondary(prober)) => prober.handle_bytes(bytes, waited),
@@ -147,7 +158,8 @@ impl Scan {
         let made = self.probers.front().map_or(0, |prober| prober.probes().0);
         let left = self.probers.iter().fold(0_u32, |left, prober| left.saturating_add(prober.probes().1));
         let probes = self.probes.saturating_add(made);
-        Progress { probes, left: left.min(self.most_probes.saturating_sub(probes)), seen: self.seen }
+        let left = left.min(self.most_probes.saturating_sub(probes));
+        Progress { probes, left, seen: self.seen, has_heard: self.has_heard }
     }
 
     /// Whether everything that was planned was looked at; said once the scan is over.

@@ -7,7 +7,7 @@ use tonic::{Code, Status};
 
 use super::Message;
 use super::stored::shortened;
-use crate::api::admin::RowError;
+use crate::api::admin::{Advice, RowError};
 
 const CODE: &str = "hearth-code";
 const PARAMETERS: &str = "hearth-parameters-bin";
@@ -63,5 +63,11 @@ impl From<&Status> for Message {
 impl From<Message> for RowError {
     fn from(Message { code, parameters, text }: Message) -> Self {
         Self { message: text, code, parameters, ..Self::default() }
+    }
+}
+
+impl From<Message> for Advice {
+    fn from(Message { code, parameters, text }: Message) -> Self {
+        Self { text, code, parameters }
     }
 }

@@ -38,6 +38,7 @@ pub async fn show(meters: Vec<String>, session: &Session, out: Out) -> Result<()
                 command.meter,
                 format!("{} {}", command.state, command.detail).trim_end()
             );
+            command.advice.iter().for_each(|advice| eprintln!("hint: {}", advice.text));
         }
     }
     out.show(|| json::list("readings", &readings), || reading::readings_table(&readings))?;

@@ -267,6 +267,11 @@ impl FullAnswers {
                 history: vec![api::Transition { at: 5, state: text("running"), detail: text("d"), node: 6, epoch: 7 }],
                 asked_by: text("li"),
                 batch: 8,
+                advice: Some(api::Advice {
+                    text: text("t"),
+                    code: text("no-data"),
+                    parameters: [(text("address"), text("5"))].into(),
+                }),
             },
             batch: api::Batch {
                 id: 1,

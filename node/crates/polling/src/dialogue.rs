@@ -15,7 +15,7 @@ use std::io;
 use std::time::Duration;
 
 use protocol::dialin::{HeartbeatFilter, Pattern};
-use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, Step, Timing};
+use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, Step, Target, Timing};
 use protocol::scan::{Scan, Step as ScanStep};
 use protocol::wake_up::WakeUp;
 use raft_store::planted::Bug;
@@ -23,7 +23,7 @@ use raft_store::state::UnixMillis;
 use tokio::time::Instant;
 
 use super::miss_evidence::LastAnswer;
-use super::permit::{Denied, Permit};
+use super::permit::{Denied, Permission};
 use super::transport::Channel;
 use crate::planted::with_right_checksum;
 use crate::trace::LineTrace;
@@ -55,7 +55,7 @@ impl From<io::Error> for Stop {
 /// What a dialogue has to keep to, and who hears it.
 #[derive(Debug)]
 pub(super) struct DialogueRules<'a> {
-    pub(super) permit: &'a Permit,
+    pub(super) permit: &'a dyn Permission,
     pub(super) timing: Timing,
     /// Nothing is sent that would not be over by then.
     pub(super) deadline: Option<UnixMillis>,
@@ -94,6 +94,8 @@ enum Received<'a> {
     Nothing,
 }
 
+/// How long one exchange may take, whatever the meter does.
+pub(super) const EXCHANGE_LIMIT: Duration = Duration::from_secs(60);
 /// How often a dialogue that hears nothing more is polled until it ends, at most: twice for each repeat at each stage.
 const MAX_POLLS: usize = 4_096;
 /// How much of a wake-up sequence is written at once, and how long before the last piece has left.
@@ -117,6 +119,19 @@ impl<'a> LineDialogue<'a> {
         }
     }
 
+    /// Wakes the meter if its profile says so, and carries the exchange through. Returns the bytes that were heard last, too.
+    pub(super) async fn ask(
+        &mut self,
+        target: &Target,
+        exchange: &mut Exchange,
+    ) -> Result<(Answer, Vec<u8>), Interrupted> {
+        if let Some(wake_up) = target.catalogue.wake_up(&target.address, target.profile.as_deref()) {
+            self.wake_up(wake_up).await?;
+        }
+        let answer = self.exchange(exchange).await?;
+        Ok((answer, self.take_last_answer()))
+    }
+
     /// Carries an exchange with a meter through to its end.
     pub(super) async fn exchange(&mut self, exchange: &mut Exchange) -> Result<Answer, Interrupted> {
         let unit_messages = self.channel.unit_messages();
@@ -131,7 +146,7 @@ impl<'a> LineDialogue<'a> {
 
     /// Sends a wake-up sequence, and pauses after it. It goes out in pieces, because the lease has to cover each write.
     pub(super) async fn wake_up(&mut self, wake_up: WakeUp) -> Result<(), Interrupted> {
-        let limit = self.rules.permit.margin;
+        let limit = self.rules.permit.margin();
         let former = match wake_up.parity {
             true => None,
             false => self.channel.switch_parity_off(limit).await.map_err(Interrupted::LineDown)?,
@@ -268,7 +283,7 @@ impl<'a> LineDialogue<'a> {
         self.channel.drain(|stale| trace.received(stale))?;
         // Draining takes its time where a line babbles.
         permit.check(duration, *deadline).map_err(denied)?;
-        self.channel.write(bytes, left.min(permit.margin)).await?;
+        self.channel.write(bytes, left.min(permit.margin())).await?;
         trace.sent(bytes);
         self.last_answer.question_asked();
         (self.has_asked, self.has_heard) = (true, false);

@@ -15,6 +15,7 @@ mod command_queue;
 pub mod condition;
 pub mod dialin;
 mod dialogue;
+mod exchanges;
 pub mod handover;
 mod history;
 mod line;
@@ -35,6 +36,7 @@ pub mod scan;
 mod schedule;
 mod spool_writer;
 mod stalls;
+pub mod standalone;
 #[cfg(test)]
 mod tests;
 pub mod trace;

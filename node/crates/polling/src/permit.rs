@@ -50,3 +50,20 @@ impl Permit {
         }
     }
 }
+
+/// What a dialogue asks before every write. On a node it is always a [`Permit`].
+pub(crate) trait Permission: std::fmt::Debug + Sync {
+    fn check(&self, duration: Duration, deadline: Option<UnixMillis>) -> Result<(), Denied>;
+    /// What a transmission may take beyond the time of its bytes.
+    fn margin(&self) -> Duration;
+}
+
+impl Permission for Permit {
+    fn check(&self, duration: Duration, deadline: Option<UnixMillis>) -> Result<(), Denied> {
+        Permit::check(self, duration, deadline)
+    }
+
+    fn margin(&self) -> Duration {
+        self.margin
+    }
+}

@@ -15,7 +15,7 @@ use crate::{completion, first_reading};
 pub struct AddLine {
     /// Name of the new line
     name: String,
-    /// HOST:PORT of a transparent TCP gateway, or any endpoint of `hearth line import`, such as serial:///dev/ttyUSB0
+    /// HOST:PORT of a transparent TCP gateway, a serial port such as /dev/ttyUSB0, or any endpoint of `hearth line import`
     endpoint: String,
     /// More columns of `hearth line import`, such as baud=9600 station=S1
     #[arg(value_name = "COLUMN=VALUE")]
@@ -39,10 +39,19 @@ pub struct AddMeter {
     read: bool,
 }
 
+fn line_list(name: &str, endpoint: &str, columns: Vec<String>) -> Result<List<LineSpec>, Failure> {
+    let usual = if endpoint.starts_with('/') { "serial://" } else { "tcp://" };
+    let scheme = if endpoint.contains("://") { "" } else { usual };
+    changed_rows(&[name.to_owned()], &[vec![format!("endpoint={scheme}{endpoint}")], columns].concat())
+}
+
+/// The line that `hearth line add` would make of these arguments.
+pub(crate) fn given_line(name: &str, endpoint: &str, columns: Vec<String>) -> Result<LineSpec, Failure> {
+    Ok(line_list(name, endpoint, columns)?.rows.pop().map(|row| row.item).unwrap_or_default())
+}
+
 pub async fn add_line(args: AddLine, session: &Session, out: Out) -> Result<(), Failure> {
-    let scheme = if args.endpoint.contains("://") || args.endpoint.starts_with('/') { "" } else { "tcp://" };
-    let columns = [vec![format!("endpoint={scheme}{}", args.endpoint)], args.columns].concat();
-    let reply = create(changed_rows::<LineSpec>(&[args.name], &columns)?, session, out).await?;
+    let reply = create(line_list(&args.name, &args.endpoint, args.columns)?, session, out).await?;
     show_import(&reply, out)
 }
 

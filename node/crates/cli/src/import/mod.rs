@@ -15,6 +15,7 @@ mod tests;
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
+pub(crate) use add::given_line;
 pub use add::{AddLine, AddMeter, add_line, add_meter, register};
 pub use file::read_meter_names;
 pub(crate) use file::{FileArgs, read_bytes, with_option};

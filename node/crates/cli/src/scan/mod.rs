@@ -1,31 +1,27 @@
 //! `hearth scan`: finds the meters on a line, and registers the new ones or writes them to an import file.
 
-mod found;
+pub(crate) mod found;
+pub(crate) mod progress;
 #[cfg(test)]
 mod tests;
 
-use std::io::{IsTerminal as _, Write as _};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use found::{FoundMeter, RegisteredMeters};
+use discovery::found::{FoundMeter, RegisteredMeters, has_tried, import_rows, merge};
+use progress::Progress;
 use protocol::api::admin as api;
 use protocol::scan::Method;
-use tokio::time::Instant;
 
 use super::client::Session;
 use super::completion;
 use super::confirm::confirm;
 use super::failure::Failure;
-use super::format::duration;
 use super::output::Out;
-use super::{first_reading, import, meter};
+use super::{first_reading, import, json, meter};
 
-/// Between two lines of progress, where stderr is not a terminal.
-const PROGRESS_LINE_INTERVAL: Duration = Duration::from_secs(10);
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
-/// After this long without a report the progress says that the scan is waiting.
-const WAITING_AFTER: Duration = Duration::from_secs(3);
 
 pub const AFTER_HELP: &str = "\
 Methods:
@@ -47,6 +43,28 @@ pub struct Args {
     /// Name of the line
     #[arg(add = completion::lines())]
     line: String,
+    #[command(flatten)]
+    search: Search,
+    /// Write the meters that are not registered to this file, for `hearth meter import`
+    #[arg(long, value_name = "FILE")]
+    import_file: Option<PathBuf>,
+    /// Register the meters that are not registered yet, each named after its line and its address or serial number
+    #[arg(long, conflicts_with = "import_file")]
+    register: bool,
+    /// Read the newly registered meters now, and show what the database has stored
+    #[arg(long, requires = "register")]
+    read: bool,
+    /// Deprecated: seconds between readings, in the import file
+    #[arg(long, hide = true)]
+    interval: Option<u32>,
+    /// Overwrite the import file without asking
+    #[arg(long, short)]
+    yes: bool,
+}
+
+// What a scan looks for. Clap would take a doc comment for the help of the command.
+#[derive(Debug, Default, PartialEq, Eq, clap::Args)]
+pub(crate) struct Search {
     /// How to search: primary, secondary, cjt188 or modbus; may be given several times
     #[arg(long = "method", value_name = "METHOD")]
     methods: Vec<Method>,
@@ -65,25 +83,27 @@ pub struct Args {
     /// Maximum number of probes; 20,000 by default
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     limit: u32,
-    /// Write the meters that are not registered to this file, for `hearth meter import`
-    #[arg(long, value_name = "FILE")]
-    import_file: Option<PathBuf>,
-    /// Register the meters that are not registered yet, each named after its line and its address or serial number
-    #[arg(long, conflicts_with = "import_file")]
-    register: bool,
-    /// Read the newly registered meters now, and show what the database has stored
-    #[arg(long, requires = "register")]
-    read: bool,
-    /// Deprecated: seconds between readings, in the import file
-    #[arg(long, hide = true)]
-    interval: Option<u32>,
-    /// Overwrite the import file without asking
-    #[arg(long, short)]
-    yes: bool,
+}
+
+impl Search {
+    /// With the methods of `otherwise` if none is given.
+    pub(crate) fn request(&self, line: &str, otherwise: &[Method]) -> api::ScanLineRequest {
+        let methods = if self.methods.is_empty() { otherwise } else { &self.methods };
+        api::ScanLineRequest {
+            name: line.to_owned(),
+            methods: methods.iter().map(|method| method.name().to_owned()).collect(),
+            from: self.from.map(u32::from),
+            to: self.to.map(u32::from),
+            mask: self.mask.to_ascii_uppercase(),
+            probes: self.limit,
+            hex_digits: self.hex_digits,
+        }
+    }
 }
 
 #[derive(Debug, Default)]
 struct ScanResult {
+    advice: Vec<api::Advice>,
     found: Vec<api::FoundMeter>,
     probes: u32,
     is_complete: bool,
@@ -101,11 +121,16 @@ pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure
     let result = scan(args, session).await?;
     let meters = meter::list(session, args.line.clone(), String::new(), String::new()).await?;
     let registered = RegisteredMeters::new(&meters, &args.line);
-    let found = found::merge(&result.found, &registered);
+    let found = merge(&result.found, &registered);
     if args.read {
         eprintln!("{}", found::table(&found));
     } else {
-        out.show(|| found::json(&args.line, &found, result.probes, result.is_complete), || found::table(&found))?;
+        let mut answer = found::json(&args.line, &found, result.probes, result.is_complete);
+        // With a second list, CSV would not have a row for each meter.
+        if let Some(fields) = answer.as_object_mut().filter(|_| !out.is_csv()) {
+            fields.insert("advice".to_owned(), json::message(&result.advice));
+        }
+        out.show(|| answer, || found::table(&found))?;
     }
     if let Some(path) = &args.import_file {
         write_import_file(path, args, &new_meters(args, session, &found).await?)?;
@@ -135,15 +160,7 @@ fn meters_text(count: usize) -> String {
 }
 
 async fn scan(args: &Args, session: &Session) -> Result<ScanResult, Failure> {
-    let request = api::ScanLineRequest {
-        name: args.line.clone(),
-        methods: args.methods.iter().map(|method| method.name().to_owned()).collect(),
-        from: args.from.map(u32::from),
-        to: args.to.map(u32::from),
-        mask: args.mask.to_ascii_uppercase(),
-        probes: args.limit,
-        hex_digits: args.hex_digits,
-    };
+    let request = args.search.request(&args.line, &[]);
     let mut reports = session.lines().scan(request).await.map_err(Failure::of_read)?.into_inner();
     let (mut result, mut progress) = (ScanResult::default(), Progress::new());
     loop {
@@ -160,16 +177,20 @@ async fn scan(args: &Args, session: &Session) -> Result<ScanResult, Failure> {
         };
         match report {
             Ok(Some(report)) => {
-                result.probes = report.probes;
+                result.probes = result.probes.max(report.probes);
+                result.advice.clone_from(&report.advice);
                 result.found.extend(report.found.iter().cloned());
-                progress.update(&report, found::merge(&result.found, &RegisteredMeters::default()).len());
+                progress.update(&report, merge(&result.found, &RegisteredMeters::default()).len());
                 if report.over {
                     result.is_complete = report.complete;
                     break;
                 }
             }
             Ok(None) => break,
-            Err(status) if result.probes == 0 => return Err(Failure::of_read(status)),
+            Err(status) if result.probes == 0 => {
+                progress.clear();
+                return Err(Failure::of_read(status));
+            }
             Err(status) => {
                 result.error = Some(Failure::of_read(status));
                 break;
@@ -183,7 +204,8 @@ async fn scan(args: &Args, session: &Session) -> Result<ScanResult, Failure> {
 async fn new_meters(args: &Args, session: &Session, found: &[FoundMeter]) -> Result<Vec<api::MeterSpec>, Failure> {
     // Names for new meters begin with the line's name: only such names can be taken.
     let named_alike = meter::list(session, String::new(), String::new(), format!("{}-", args.line)).await?;
-    Ok(found::import_rows(found, &args.line, &named_alike))
+    let taken: BTreeSet<_> = named_alike.into_iter().filter_map(|meter| meter.spec).map(|spec| spec.name).collect();
+    Ok(import_rows(found, &args.line, |name| taken.contains(name)))
 }
 
 /// A meter that is registered twice is billed twice.
@@ -193,8 +215,8 @@ fn certainly_new(
     args: &Args,
     is_complete: bool,
 ) -> Vec<FoundMeter> {
-    let by_primary = is_complete && (args.methods.is_empty() || args.methods.contains(&Method::Primary));
-    let tried = |primary| by_primary && (args.from.unwrap_or(1)..=args.to.unwrap_or(u8::MAX)).contains(&primary);
+    let request = args.search.request(&args.line, &[]);
+    let tried = |primary| has_tried(&request, is_complete, primary);
     let is_certain = |meter: &&FoundMeter| {
         let Some((address, name)) = meter.import_address().zip(registered.possibly(meter, tried)) else { return true };
         eprintln!(
@@ -233,71 +255,4 @@ fn write_import_file(path: &Path, args: &Args, rows: &[api::MeterSpec]) -> Resul
         eprintln!("Modbus meters do not say what their registers mean: add their profile to the file, and enable them");
     }
     Ok(())
-}
-
-/// One line on stderr. On a terminal it is replaced, elsewhere written again from time to time.
-#[derive(Debug)]
-struct Progress {
-    started: Instant,
-    last_report: Instant,
-    last_written: Instant,
-    is_terminal: bool,
-    text: String,
-    /// Why the scan is waiting, as the node says.
-    waiting_for: String,
-}
-
-impl Progress {
-    fn new() -> Self {
-        let now = Instant::now();
-        Self {
-            started: now,
-            last_report: now,
-            last_written: now,
-            is_terminal: std::io::stderr().is_terminal(),
-            text: "starting".to_owned(),
-            waiting_for: String::new(),
-        }
-    }
-
-    fn update(&mut self, report: &api::ScanReport, found: usize) {
-        self.last_report = Instant::now();
-        self.text = progress_text(report, found, self.started.elapsed());
-        self.waiting_for.clone_from(&report.waiting);
-        self.show();
-    }
-
-    fn clear(&self) {
-        if self.is_terminal {
-            eprint!("\r\x1b[K");
-        }
-    }
-
-    fn show(&mut self) {
-        let silence = self.last_report.elapsed();
-        let waiting = if silence < WAITING_AFTER {
-            String::new()
-        } else {
-            let reason = if self.waiting_for.is_empty() { "no report from the line" } else { &self.waiting_for };
-            format!(", waiting for {}: {reason}", time_text(silence))
-        };
-        if self.is_terminal {
-            eprint!("\r\x1b[K{}{waiting}", self.text);
-            let _ = std::io::stderr().flush();
-        } else if self.last_written.elapsed() >= PROGRESS_LINE_INTERVAL {
-            self.last_written = Instant::now();
-            eprintln!("{}{waiting}", self.text);
-        }
-    }
-}
-
-fn time_text(time: Duration) -> String {
-    duration(u64::try_from(time.as_millis()).unwrap_or(u64::MAX))
-}
-
-fn progress_text(report: &api::ScanReport, found: usize, elapsed: Duration) -> String {
-    let api::ScanReport { probes, left, .. } = report;
-    let time_left = (*probes > 0 && *left > 0).then(|| format!(", {} left", time_text(elapsed / *probes * *left)));
-    let all = probes.saturating_add(*left);
-    format!("{probes} of about {all} questions, {found} found{}", time_left.unwrap_or_default())
 }

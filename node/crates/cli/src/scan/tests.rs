@@ -43,10 +43,10 @@ fn all() -> Vec<api::FoundMeter> {
 
 #[test]
 fn a_meter_found_in_two_ways_is_one_row_and_a_registered_one_has_its_name() {
-    let meters = found::merge(&all(), &RegisteredMeters::new(&[registered("old", "17")], "L1"));
+    let meters = merge(&all(), &RegisteredMeters::new(&[registered("old", "17")], "L1"));
     assert_eq!(meters.len(), 6);
     assert_eq!((meters[1].primary.as_deref(), meters[1].registered.as_deref()), (Some("17"), Some("old")));
-    let elsewhere = found::merge(&all(), &RegisteredMeters::new(&[registered("old", "17")], "L2"));
+    let elsewhere = merge(&all(), &RegisteredMeters::new(&[registered("old", "17")], "L2"));
     assert_eq!(elsewhere[1].registered, None, "a meter of another line is another meter");
     let table = found::table(&meters);
     for shown in [
@@ -65,7 +65,7 @@ fn a_meter_found_in_two_ways_is_one_row_and_a_registered_one_has_its_name() {
 fn meters_that_differ_only_in_their_fabrication_number_are_two_rows() {
     let twins = [format!("{ONE}-00123456"), format!("{ONE}-70123456")];
     let seen: Vec<_> = twins.iter().map(|address| found("secondary", address, address, "")).collect();
-    let meters = found::merge(&seen, &RegisteredMeters::new(&[registered("old", &twins[1])], "L1"));
+    let meters = merge(&seen, &RegisteredMeters::new(&[registered("old", &twins[1])], "L1"));
     assert_eq!(
         meters.iter().map(|meter| meter.import_address()).collect::<Vec<_>>(),
         [Some(&*twins[0]), Some(&*twins[1])]
@@ -77,19 +77,19 @@ fn meters_that_differ_only_in_their_fabrication_number_are_two_rows() {
 #[test]
 fn meters_with_the_same_secondary_address_are_one_row_that_cannot_be_imported() {
     let three = [found("secondary", ONE, ONE, ""), found("secondary", ONE, ONE, ""), found("secondary", ONE, ONE, "")];
-    let meters = found::merge(&three, &RegisteredMeters::default());
+    let meters = merge(&three, &RegisteredMeters::default());
     assert_eq!((meters.len(), meters[0].fault.as_str(), meters[0].import_address()), (1, "collision", None));
     assert!(found::table(&meters).contains("several meters have this address"));
     // One of them has a primary address of its own.
-    let meters = found::merge(&[&three[..], &[found("primary", "17", ONE, "")]].concat(), &RegisteredMeters::default());
+    let meters = merge(&[&three[..], &[found("primary", "17", ONE, "")]].concat(), &RegisteredMeters::default());
     assert_eq!((meters.len(), meters[1].import_address()), (2, Some("17")));
 }
 
 #[test]
 fn the_import_file_has_a_name_for_each_fabrication_number() {
     let [one, other] = ["-00000041", "-00000042"].map(|number| found("secondary", &format!("{ONE}{number}"), ONE, ""));
-    let meters = found::merge(&[one, other], &RegisteredMeters::default());
-    let rows = found::import_rows(&meters, "L1", &[]);
+    let meters = merge(&[one, other], &RegisteredMeters::default());
+    let rows = import_rows(&meters, "L1", |_| false);
     let shown: Vec<_> = rows.iter().map(|row| (row.name.as_str(), row.address.as_str())).collect();
     let expected =
         [("L1-12345678-00000041", "123456782C2D0104-00000041"), ("L1-12345678-00000042", "123456782C2D0104-00000042")];
@@ -99,7 +99,7 @@ fn the_import_file_has_a_name_for_each_fabrication_number() {
 
 #[test]
 fn json_has_every_field_of_every_meter() {
-    let meters = found::merge(&all(), &RegisteredMeters::default());
+    let meters = merge(&all(), &RegisteredMeters::default());
     let json = found::json("L1", &meters, 300, true);
     assert_eq!((&json["line"], &json["probes"], &json["complete"]), (&"L1".into(), &300.into(), &true.into()));
     let meter = &json["meters"][1];
@@ -113,8 +113,8 @@ fn json_has_every_field_of_every_meter() {
 fn the_import_file_can_be_imported_and_has_only_new_meters_that_can_be_read() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let path = dir.path().join("meters.csv");
-    let meters = found::merge(&all(), &RegisteredMeters::new(&[registered("old", "17")], "L1"));
-    let rows = found::import_rows(&meters, "L1", &[registered("L1-87654321", "9")]);
+    let meters = merge(&all(), &RegisteredMeters::new(&[registered("old", "17")], "L1"));
+    let rows = import_rows(&meters, "L1", |name| name == "L1-87654321");
     found::write_import_file(&path, &rows, Some(60)).expect("written");
     let with_interval = std::fs::read_to_string(&path).expect("read");
     assert!(with_interval.contains(",interval_s\n") && with_interval.ends_with(",60\n"), "{with_interval}");
@@ -137,19 +137,18 @@ fn the_import_file_can_be_imported_and_has_only_new_meters_that_can_be_read() {
 #[test]
 fn progress_shows_questions_meters_and_the_time_left() {
     let report = api::ScanReport { probes: 100, left: 150, ..api::ScanReport::default() };
-    let shown = progress_text(&report, 4, std::time::Duration::from_secs(30));
+    let shown = progress::progress_text(&report, 4, std::time::Duration::from_secs(30));
     assert_eq!(shown, "100 of about 250 questions, 4 found, 45 s left");
 }
 
 #[test]
 fn a_meter_that_is_registered_under_another_form_of_its_address_is_not_new() {
-    let is_known = |address| {
-        found::merge(&all(), &RegisteredMeters::new(&[registered("old", address)], "L1"))[1].registered.is_some()
-    };
+    let is_known =
+        |address| merge(&all(), &RegisteredMeters::new(&[registered("old", address)], "L1"))[1].registered.is_some();
     assert!(is_known("12345678FFFFFFFF") && is_known("123456782C2DFF04") && is_known("123456782C2D0104-00000007"));
     assert!(!is_known("12345679FFFFFFFF") && !is_known("123456782C2EFFFF") && !is_known("12"));
 
-    let by_secondary = &found::merge(&[found("secondary", ONE, ONE, "")], &RegisteredMeters::default())[0];
+    let by_secondary = &merge(&[found("secondary", ONE, ONE, "")], &RegisteredMeters::default())[0];
     let at = |address| RegisteredMeters::new(&[registered("old", address)], "L1");
     assert_eq!(at("17").possibly(by_secondary, |primary| primary < 10), Some("old"));
     assert_eq!(at("17").possibly(by_secondary, |_| true), None);

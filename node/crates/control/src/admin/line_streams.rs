@@ -28,6 +28,7 @@ use super::Admin;
 use super::client_stream::StreamSender;
 use super::errors::cluster_error;
 use super::line_owner::LineOwner;
+use super::scanned::Sightings;
 
 /// A trace ends when its line has had no owner for this long.
 const FOLLOW_LIMIT: Duration = Duration::from_secs(60);
@@ -161,6 +162,7 @@ impl Admin {
         let (name, methods) = (&request.name, request.methods.join(" "));
         tracing::info!(line = %name, %caller, %methods, owner = %node, "a scan is asked for");
         let mut client = SurveyClient::new(self.cluster.peer(node).map_err(cluster_error)?);
+        let mut sightings = Sightings::new(line, request);
         let request =
             SurveyRequest { line: line.0, epoch: epoch.0, caller: caller.to_owned(), wanted: Some(request.clone()) };
         let mut applied = self.cluster.applied();
@@ -172,10 +174,11 @@ impl Admin {
                     return Err(coded!(error::ScanMoved { line: name, node }).aborted());
                 }
             };
-            let Some(report) = report else {
+            let Some(mut report) = report else {
                 return Err(coded!(error::ScanEnded { node }).aborted());
             };
             *has_begun |= report.probes > 0;
+            sightings.complete(&mut report, &self.state());
             let is_over = report.over;
             if sender.send(report).await.is_err() || is_over {
                 return Ok(());

@@ -22,17 +22,17 @@ use base::clock::cluster_now;
 use base::config::WhenFull;
 use cluster::spool::{Pressure, SpoolLevel};
 use futures::future::join_all;
-use protocol::exchange::{LineFault, PendingRequests, Timing};
+use protocol::exchange::{LineFault, Timing};
 use protocol::meter::{Epoch, LineId, MeterId};
-use protocol::modbus::Framing;
 use raft_store::state::UnixMillis;
-use raft_store::state::registry::{Endpoint, LineSpec};
+use raft_store::state::registry::LineSpec;
 use scan::LineScan;
 use tasks::FreezeRequest;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::command_queue::CommandQueue;
+use super::exchanges::Exchanges;
 use super::history::HistoryMatcher;
 use super::line_update::{LineUpdate, ScheduledMeter};
 use super::miss_evidence::MissEvidence;
@@ -83,7 +83,7 @@ pub(super) struct LineTask {
     permit: Permit,
     spool: SpoolWriter,
     timing: Timing,
-    framing: Framing,
+    exchanges: Exchanges,
     updates: watch::Receiver<LineUpdate>,
     link: Link,
     meters: Arc<Vec<ScheduledMeter>>,
@@ -103,11 +103,6 @@ pub(super) struct LineTask {
     /// they had as much time as that took.
     polls_are_next: bool,
     polls_until: Instant,
-    /// The Modbus TCP transaction before that of the last dialogue's first request.
-    transaction: u16,
-    /// Requests whose replies may still come, dated from `started_at`.
-    pending: PendingRequests,
-    started_at: Instant,
     /// Meters that last acknowledged and sent no data.
     without_data: BTreeSet<MeterId>,
     /// Whether the line's unit has pushed a reading since a slot was last missed. It need not stay connected.
@@ -135,7 +130,7 @@ impl LineTask {
                 when_full: config.spool.when_full,
             },
             timing,
-            framing: if matches!(spec.endpoint, Endpoint::ModbusTcp { .. }) { Framing::Tcp } else { Framing::Rtu },
+            exchanges: Exchanges::new(&spec.endpoint),
             updates,
             link: Link::new(spec, Arc::clone(config), metrics.clone(), open_channels, units),
             meters: Arc::default(),
@@ -151,9 +146,6 @@ impl LineTask {
             start_after,
             polls_are_next: false,
             polls_until: Instant::now(),
-            transaction: 0,
-            pending: PendingRequests::default(),
-            started_at: Instant::now(),
             without_data: BTreeSet::new(),
             is_pushed_to: false,
             context,
@@ -194,7 +186,7 @@ impl LineTask {
             // An error means that the task must end, which its loop sees.
             _ = self.updates.changed() => {}
             reply = self.commands.next_reply() => self.commands.handle_reply(reply),
-            order = self.scan.ordered() => self.scan.begin(order, self.timing, self.framing),
+            order = self.scan.ordered() => self.begin_scan(order),
             () = self.link.wanted_closed() => self.link.close(),
             () = tokio::time::sleep(wait) => {}
         }
@@ -399,7 +391,7 @@ impl LineTask {
                 if self.link.is_of_unit() {
                     self.scan.wait_for_unit(&down.why);
                 } else {
-                    self.scan.fail(|| format!("line-down: {}", down.why));
+                    self.scan.line_down(down.kind, &down.why);
                 }
                 if self.link.is_down() && !self.is_pushed_to {
                     self.condition.down(down.code, &down.why);

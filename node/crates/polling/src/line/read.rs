@@ -1,12 +1,8 @@
 //! One exchange with one meter of a line, with its answer checked.
-//!
-//! A reply without the main register is no reading. An M-Bus meter may stand in the middle of its sequence of telegrams, so it
-//! is read once more after an application reset.
 
 use base::clock::cluster_now;
 use protocol::exchange::{Answer, Exchange, LineFault, Target};
-use protocol::meter::{MeterId, Quality};
-use protocol::modbus::Framing;
+use protocol::meter::MeterId;
 use raft_store::planted::Bug;
 use raft_store::state::UnixMillis;
 use raft_store::state::registry::Meter;
@@ -14,13 +10,10 @@ use tokio::time::Instant;
 
 use super::LineTask;
 use crate::dialogue::Interrupted;
-use crate::millis;
+use crate::exchanges::{Answered, after_second_read, second_read};
 use crate::miss_evidence::HeardInstead;
 use crate::trace::Purpose;
 use crate::validate::check;
-
-/// The most requests of one dialogue over Modbus TCP: so far apart are the numbers of two dialogues' first requests.
-const MAX_TRANSACTIONS: u16 = 1_024;
 
 /// Who is asked, why, and until when.
 pub(super) struct MeterRequest {
@@ -30,8 +23,7 @@ pub(super) struct MeterRequest {
     pub(super) deadline: Option<UnixMillis>,
 }
 
-/// With a lost answer comes what was heard instead.
-type Exchanged = Result<(Answer, HeardInstead), Interrupted>;
+type Exchanged = Result<Answered, Interrupted>;
 
 impl LineTask {
     pub(super) fn target(&self, meter: MeterId) -> Option<Target> {
@@ -47,22 +39,15 @@ impl LineTask {
 
     /// Reads the meter's current values. A reading that it returns has the main register.
     pub(super) async fn read(&mut self, request: &MeterRequest) -> Exchanged {
-        let first = self.exchange(request, Exchange::read(&request.target)).await?;
-        let mut reading = match first {
+        let first = match self.exchange(request, Exchange::read(&request.target)).await? {
             (Answer::Reading(reading), _) if reading.lacks_main_register => reading,
             other => return Ok(other),
         };
-        // A meter that marks a value as invalid has sent its current values.
-        let may_be_stuck = !reading.quality.has(Quality::INVALID_VALUE);
-        if let Some(again) = Exchange::read_after_reset(&request.target).filter(|_| may_be_stuck)
-            && let Ok((Answer::Reading(second), heard)) = self.exchange(request, again).await
-        {
-            if !second.lacks_main_register {
-                return Ok((Answer::Reading(second), heard));
-            }
-            reading = second;
-        }
-        Ok((Answer::Lost(LineFault::NoMainRegister), HeardInstead::without_main_register(reading)))
+        let second = match second_read(&first, &request.target) {
+            Some(again) => self.exchange(request, again).await.ok(),
+            None => None,
+        };
+        Ok(after_second_read(first, second))
     }
 
     /// Carries `exchange` through.
@@ -112,35 +97,12 @@ impl LineTask {
     /// The answer, and the bytes that were heard last.
     async fn converse(&mut self, request: &MeterRequest, exchange: Exchange) -> Result<(Answer, Vec<u8>), Interrupted> {
         let MeterRequest { target, purpose, deadline, .. } = request;
-        let wake_up = target.catalogue.wake_up(&target.address, target.profile.as_deref());
-        let mut exchange = self.framed(exchange);
-        if Bug::LateResponseAccepted.is_planted() {
-            self.pending = Default::default();
-        }
-        exchange.begin(&mut self.pending, millis(self.started_at.elapsed()));
+        let mut exchange = self.exchanges.begin(exchange);
         let result = match self.begin_dialogue(*deadline, *purpose).await {
-            Ok((mut dialogue, commands)) => {
-                let exchange = async {
-                    if let Some(wake_up) = wake_up {
-                        dialogue.wake_up(wake_up).await?;
-                    }
-                    let answer = dialogue.exchange(&mut exchange).await?;
-                    Ok((answer, dialogue.take_last_answer()))
-                };
-                commands.go_on_beside(exchange).await
-            }
+            Ok((mut dialogue, commands)) => commands.go_on_beside(dialogue.ask(target, &mut exchange)).await,
             Err(interrupted) => Err(interrupted),
         };
-        exchange.end(&mut self.pending, millis(self.started_at.elapsed()));
+        self.exchanges.end(exchange);
         result
-    }
-
-    /// The exchange in the frames that the line's channel carries.
-    fn framed(&mut self, exchange: Exchange) -> Exchange {
-        if self.framing == Framing::Rtu {
-            return exchange;
-        }
-        self.transaction = self.transaction.wrapping_add(MAX_TRANSACTIONS);
-        exchange.over_modbus_tcp(self.transaction)
     }
 }

@@ -8,16 +8,20 @@
 //!
 //! A turn begins only if its update has room in the queue: a slow reader delays the scan, never the line.
 
+use std::io::ErrorKind;
+use std::sync::Arc;
 use std::time::Duration;
 
-use protocol::exchange::Timing;
-use protocol::modbus::Framing;
+use discovery::advice::ScanAdvice;
 use protocol::scan::Scan;
+use raft_store::state::registry::LineSpec;
 use tokio::time::Instant;
 
 use super::LineTask;
+use crate::dialogue::Interrupted;
 use crate::scan::{ScanError, ScanInbox, ScanOrder, ScanUpdate};
 use crate::trace::Purpose;
+use crate::transport::channel_advice;
 
 /// Why a scan stands still.
 const LINE_IS_BUSY: &str = "polls and commands of the line go first";
@@ -35,6 +39,8 @@ pub(super) struct LineScan {
 struct RunningScan {
     order: ScanOrder,
     scan: Scan,
+    line: Arc<LineSpec>,
+    advice: ScanAdvice,
     until: Instant,
     /// Until when the line's unit has to call again; `None` while it is connected.
     unit_until: Option<Instant>,
@@ -53,12 +59,6 @@ impl LineScan {
             None => self.inbox.next().await,
             Some(_) => std::future::pending().await,
         }
-    }
-
-    pub(super) fn begin(&mut self, order: ScanOrder, timing: Timing, framing: Framing) {
-        let scan = Scan::new(&order.plan, timing, framing);
-        let until = Instant::now() + order.longest;
-        self.running = Some(Box::new(RunningScan { order, scan, until, unit_until: None, has_said_waiting: false }));
     }
 
     pub(super) const fn is_running(&self) -> bool {
@@ -94,13 +94,22 @@ impl LineScan {
         if running.order.updates.capacity() > 1 {
             running.has_said_waiting = true;
             let (progress, waiting) = (running.scan.progress(), Some(why()));
-            let _ = running.order.updates.try_send(Ok(ScanUpdate { progress, waiting, ..ScanUpdate::default() }));
+            let advice = running.advice.current(&running.line, progress, false);
+            let update = ScanUpdate { progress, waiting, advice, ..ScanUpdate::default() };
+            let _ = running.order.updates.try_send(Ok(update));
         }
     }
 
     /// The scan cannot go on.
     pub(super) fn fail(&mut self, why: impl FnOnce() -> String) {
         self.end(|| ScanError::Failed(why()));
+    }
+
+    /// The line's channel cannot be opened, or has failed.
+    pub(super) fn line_down(&mut self, kind: ErrorKind, why: &str) {
+        let Some(running) = &self.running else { return };
+        let advice = channel_advice(&running.line.endpoint, kind, why);
+        self.end(|| ScanError::LineDown { why: why.to_owned(), advice: Box::new(advice) });
     }
 
     /// The line goes to another node.
@@ -121,8 +130,8 @@ impl LineScan {
         running.unit_until = None;
         let is_late = Instant::now() >= running.until;
         let over = (!goes_on || is_late).then(|| running.scan.is_complete() && !goes_on);
-        let (news, progress) = (running.scan.take_news(), running.scan.progress());
-        let _ = running.order.updates.try_send(Ok(ScanUpdate { progress, news, waiting: None, over }));
+        let update = ScanUpdate::after_turn(&mut running.scan, &mut running.advice, &running.line, over);
+        let _ = running.order.updates.try_send(Ok(update));
         if over.is_some() {
             self.running = None;
         }
@@ -130,6 +139,20 @@ impl LineScan {
 }
 
 impl LineTask {
+    pub(super) fn begin_scan(&mut self, order: ScanOrder) {
+        // Whoever scans may just have repaired the line.
+        self.link.end_pause();
+        self.scan.running = Some(Box::new(RunningScan {
+            scan: Scan::new(&order.plan, self.timing, self.exchanges.framing),
+            line: self.link.spec(),
+            advice: ScanAdvice::default(),
+            until: Instant::now() + order.longest,
+            order,
+            unit_until: None,
+            has_said_waiting: false,
+        }));
+    }
+
     /// Gives the line's scan one turn.
     pub(super) async fn scan_turn(&mut self) {
         // Nothing else looks at the scan while the turn lasts.
@@ -144,7 +167,10 @@ impl LineTask {
         match result {
             Ok(goes_on) => self.scan.turn_ended(goes_on),
             Err(interrupted) => {
-                self.scan.fail(|| interrupted.to_string());
+                match &interrupted {
+                    Interrupted::LineDown(error) => self.scan.line_down(error.kind(), &error.to_string()),
+                    Interrupted::Denied { .. } => self.scan.fail(|| interrupted.to_string()),
+                }
                 self.dialogue_interrupted(&interrupted).await;
             }
         }

@@ -30,7 +30,7 @@ use tokio::time::Instant;
 use super::read::MeterRequest;
 use super::{LineTask, NextTask, update_commands};
 use crate::command_queue::CommandQueue;
-use crate::dialogue::{DialogueRules, Interrupted, LineDialogue};
+use crate::dialogue::{DialogueRules, EXCHANGE_LIMIT, Interrupted, LineDialogue};
 use crate::line_update::LineUpdate;
 use crate::missing_freezes::BackfillResult;
 use crate::permit::Denied;
@@ -42,8 +42,6 @@ use crate::transport::longest_answer;
 use crate::validate::{meant, shown};
 use crate::{LineContext, millis};
 
-/// How long one exchange may take, whatever the meter does.
-const EXCHANGE_LIMIT: Duration = Duration::from_secs(60);
 /// The questions of the longest dialogue about a freeze: what the meter shows now, when it settles, what it kept.
 const FREEZE_QUESTIONS: u32 = 3;
 
@@ -114,7 +112,7 @@ impl LineTask {
         let channel = link.open().await.map_err(|down| Interrupted::LineDown(io::Error::other(down.why)))?;
         let limit = EXCHANGE_LIMIT;
         let trace = context.traces.of_line(held.line, purpose);
-        let rules = DialogueRules { permit, timing: *timing, deadline, limit, trace };
+        let rules = DialogueRules { permit: &*permit, timing: *timing, deadline, limit, trace };
         Ok((LineDialogue::new(channel, rules), CommandUpdates { commands, updates, context, timing }))
     }
 

@@ -15,10 +15,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use base::config;
+use discovery::advice::ScanAdvice;
 use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::{Epoch, LineId};
-use protocol::scan::{Plan, Progress, Sighting};
+use protocol::scan::{Plan, Progress, Scan, Sighting};
+use raft_store::state::registry::LineSpec;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
 /// What the task of a line reports about its scan.
@@ -31,6 +33,18 @@ pub struct ScanUpdate {
     pub waiting: Option<String>,
     /// `Some`: the scan is over; `true`: no probe was left out.
     pub over: Option<bool>,
+    /// What to try, by all that was seen so far.
+    pub advice: Vec<Message>,
+}
+
+impl ScanUpdate {
+    pub(crate) fn after_turn(scan: &mut Scan, advice: &mut ScanAdvice, line: &LineSpec, over: Option<bool>) -> Self {
+        let (news, progress) = (scan.take_news(), scan.progress());
+        advice.add(line, &news);
+        // A scan that was cut short has not shown that nobody is there.
+        let advice = advice.current(line, progress, over == Some(true));
+        Self { progress, news, waiting: None, over, advice }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -40,6 +54,7 @@ pub enum ScanError {
     Busy,
     TooMany(usize),
     Released,
+    LineDown { why: String, advice: Box<Message> },
     Failed(String),
 }
 
@@ -50,6 +65,7 @@ impl ScanError {
             Self::Busy => coded!(error::ScanUnderWay),
             Self::TooMany(most) => coded!(error::ScansTooMany { most }),
             Self::Released => coded!(error::ScanLineMoves),
+            Self::LineDown { why, .. } => Message::uncoded(format!("line-down: {why}")),
             Self::Failed(why) => Message::uncoded(why),
         }
     }

@@ -30,7 +30,6 @@ impl ScanService {
     }
 }
 
-#[tonic::async_trait]
 impl Survey for ScanService {
     type ScanStream = BoxStream<'static, Result<ScanReport, Status>>;
 
@@ -42,25 +41,35 @@ impl Survey for ScanService {
         let reports = self.requests.ask(LineId(line), Epoch(epoch), plan)?;
         tracing::info!(line = %wanted.name, %caller, %methods, "a scan begins");
         let (node, profiles) = (self.node, self.profiles.clone());
-        let reports = stream::unfold(Some(reports), move |reports| next_message(reports, node, profiles.clone()));
-        Ok(Response::new(reports.boxed()))
+        let reports = stream::unfold(Some(reports), move |reports| next_messages(reports, node, profiles.clone()));
+        Ok(Response::new(reports.flat_map(stream::iter).boxed()))
     }
 }
 
 /// The stream of a line that is served here no more ends with an error that says so.
-async fn next_message(
+async fn next_messages(
     reports: Option<ScanUpdates>,
     node: NodeId,
     profiles: Catalogue,
-) -> Option<(Result<ScanReport, Status>, Option<ScanUpdates>)> {
+) -> Option<(Vec<Result<ScanReport, Status>>, Option<ScanUpdates>)> {
     let mut reports = reports?;
     Some(match reports.recv().await {
         Some(Ok(report)) => {
             let goes_on = report.over.is_none().then_some(reports);
-            (Ok(report_message(report, node, &profiles)), goes_on)
+            (vec![Ok(report_message(report, node, &profiles))], goes_on)
         }
-        Some(Err(error)) => (Err(error.into()), None),
-        None => (Err(coded!(error::ScanLineGone { node }).aborted()), None),
+        Some(Err(error)) => {
+            let last_report = match &error {
+                ScanError::LineDown { advice, .. } => Some(ScanReport {
+                    advice: vec![Message::clone(advice).into()],
+                    node: node.0,
+                    ..ScanReport::default()
+                }),
+                _ => None,
+            };
+            (last_report.map(Ok).into_iter().chain([Err(error.into())]).collect(), None)
+        }
+        None => (vec![Err(coded!(error::ScanLineGone { node }).aborted())], None),
     })
 }
 
@@ -69,14 +78,14 @@ impl From<ScanError> for Status {
         let message = error.message();
         match error {
             ScanError::NotHere(_) | ScanError::Released => message.aborted(),
-            ScanError::Busy | ScanError::Failed(_) => message.failed_precondition(),
+            ScanError::Busy | ScanError::LineDown { .. } | ScanError::Failed(_) => message.failed_precondition(),
             ScanError::TooMany(_) => message.resource_exhausted(),
         }
     }
 }
 
 /// The plan of a scan that makes at most `most` probes.
-fn plan(asked: &ScanLineRequest, most: u32) -> Result<Plan, Message> {
+pub(crate) fn plan(asked: &ScanLineRequest, most: u32) -> Result<Plan, Message> {
     let methods: Vec<Method> = asked.methods.iter().map(|word| word.parse()).collect::<Result<_, _>>()?;
     if methods.is_empty() {
         return Err(coded!(error::ScanMethodsEmpty));
@@ -109,7 +118,7 @@ fn selection(mask: &str) -> Result<Selection, Message> {
     Ok(Selection { id, manufacturer, version: (bits >> 8) as u8, medium: bits as u8 })
 }
 
-fn report_message(report: ScanUpdate, node: NodeId, profiles: &Catalogue) -> ScanReport {
+pub(crate) fn report_message(report: ScanUpdate, node: NodeId, profiles: &Catalogue) -> ScanReport {
     ScanReport {
         probes: report.progress.probes,
         left: report.progress.left,
@@ -118,6 +127,9 @@ fn report_message(report: ScanUpdate, node: NodeId, profiles: &Catalogue) -> Sca
         over: report.over.is_some(),
         complete: report.over.unwrap_or_default(),
         node: node.0,
+        advice: report.advice.into_iter().map(Into::into).collect(),
+        // The node that the client asks adds them.
+        meters: Vec::new(),
     }
 }
 

@@ -6,6 +6,7 @@
 //!      +-- close ------+                +-- cannot be opened: the line is down; logged and counted once
 //! ```
 
+use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -36,6 +37,7 @@ pub(crate) struct ChannelDown {
     pub(crate) why: String,
     /// The code of that error.
     pub(crate) code: &'static str,
+    pub(crate) kind: ErrorKind,
     /// When it is worth trying again.
     pub(crate) until: Instant,
 }
@@ -55,6 +57,7 @@ pub(crate) struct Link {
     retry_at: Instant,
     last_error: String,
     code: &'static str,
+    kind: ErrorKind,
     is_down: bool,
     /// Whether the last error was a refusal of the port, and no answer came since.
     was_refused: bool,
@@ -94,6 +97,7 @@ impl Link {
             retry_at,
             last_error: String::new(),
             code: "",
+            kind: ErrorKind::Other,
             is_down: false,
             was_refused: false,
             has_recovered: false,
@@ -113,8 +117,14 @@ impl Link {
                 return Err(self.as_down());
             }
             self.wait_for_permit().await?;
-            match Channel::open(&self.spec, &self.config.polling, &self.open_channels, &self.units, self.was_refused)
-                .await
+            match Channel::open(
+                &self.spec,
+                &self.config.polling,
+                &self.open_channels,
+                Some(&self.units),
+                self.was_refused,
+            )
+            .await
             {
                 Ok(channel) => self.opened(channel),
                 Err(error) => {
@@ -136,7 +146,13 @@ impl Link {
         let take = || permits.clone().take(descriptors(&self.spec.endpoint)).boxed();
         let Ok(permit) = timeout(PERMIT_WAIT, self.pending_permit.0.get_or_insert_with(take)).await else {
             let why = "waits for its turn: more lines than the node's limit of open files allows at once".to_owned();
-            return Err(ChannelDown { why, code: "waits-for-turn", until: Instant::now(), ..self.as_down() });
+            return Err(ChannelDown {
+                why,
+                code: "waits-for-turn",
+                kind: ErrorKind::Other,
+                until: Instant::now(),
+                ..self.as_down()
+            });
         };
         (self.channel_permit, self.pending_permit) = (Some(permit), PendingPermit::default());
         Ok(())
@@ -192,6 +208,7 @@ impl Link {
             endpoint: spec.endpoint.to_string(),
             why: last_error.clone(),
             code,
+            kind: self.kind,
             until: *retry_at,
         }
     }
@@ -206,6 +223,15 @@ impl Link {
     /// The channel carried an answer: the next pause is short again.
     pub(crate) fn worked(&mut self) {
         (self.pause, self.was_refused) = (RECONNECT_MIN, false);
+    }
+
+    /// The channel may be opened again at once.
+    pub(crate) fn end_pause(&mut self) {
+        self.retry_at = Instant::now();
+    }
+
+    pub(crate) fn spec(&self) -> Arc<LineSpec> {
+        Arc::clone(&self.spec)
     }
 
     /// Whether the channel could not be opened the last time.
@@ -240,8 +266,8 @@ impl Link {
     }
 
     fn note_failure(&mut self, error: &std::io::Error) {
-        (self.last_error, self.code) = (error.to_string(), channel_code(error));
-        self.was_refused = error.kind() == std::io::ErrorKind::ConnectionRefused;
+        (self.last_error, self.code, self.kind) = (error.to_string(), channel_code(error), error.kind());
+        self.was_refused = error.kind() == ErrorKind::ConnectionRefused;
         self.retry_at = Instant::now() + jittered(self.pause);
         self.pause = (self.pause * 2).min(self.config.polling.reconnect_max);
     }

@@ -15,6 +15,7 @@ use std::time::Duration;
 
 use base::config;
 pub(super) use link::Link;
+use protocol::codes::Message;
 use protocol::dialin::Pattern;
 use protocol::exchange::Timing;
 use raft_store::state::registry::{Endpoint, LineSpec};
@@ -67,6 +68,11 @@ pub(super) fn longest_answer(timing: &Timing) -> Duration {
     mbus.max(cjt188) + timing.extra + timing.characters(LONGEST_FRAME)
 }
 
+/// What to try where a channel has failed with an `error` of this `kind`.
+pub(super) fn channel_advice(endpoint: &Endpoint, kind: io::ErrorKind, error: &str) -> Message {
+    discovery::advice::of_channel(endpoint, kind, error, open::serial_adapters)
+}
+
 #[derive(Debug)]
 enum ChannelKind {
     Gateway(TcpStream),
@@ -88,11 +94,11 @@ pub(super) struct Channel {
 }
 
 impl Channel {
-    async fn open(
+    pub(super) async fn open(
         spec: &LineSpec,
         settings: &config::Polling,
         open_channels: &OpenChannels,
-        units: &ConnectedUnits,
+        units: Option<&ConnectedUnits>,
         was_refused: bool,
     ) -> io::Result<Self> {
         let limit = settings.connect_timeout;
@@ -119,7 +125,7 @@ impl Channel {
                 (ChannelKind::Serial(port, second), cut_handle)
             }
             Endpoint::DialIn { unit: id } => {
-                let unit = units.attach(id).ok_or_else(|| not_connected(id))?;
+                let unit = units.and_then(|units| units.attach(id)).ok_or_else(|| not_connected(id))?;
                 let cut_handle = CutHandle::Socket(unit.descriptor()?);
                 (ChannelKind::Unit(unit, Vec::new()), cut_handle)
             }

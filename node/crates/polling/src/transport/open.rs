@@ -71,3 +71,13 @@ pub(super) fn serial_port(path: &str, baud: u32, parity: Parity) -> io::Result<(
     tcflow(&second, Action::OOn)?;
     Ok((port, CutHandle::Serial(second)))
 }
+
+/// The serial adapters of this machine. `ttyS` is left out: those exist whether or not there is a port.
+pub(super) fn serial_adapters() -> Vec<String> {
+    let is_adapter = |name: &String| ["ttyUSB", "ttyACM", "ttyAMA"].iter().any(|kind| name.starts_with(kind));
+    let names =
+        std::fs::read_dir("/dev").into_iter().flatten().flatten().flat_map(|entry| entry.file_name().into_string());
+    let mut paths: Vec<_> = names.filter(is_adapter).map(|name| format!("/dev/{name}")).collect();
+    paths.sort();
+    paths
+}

@@ -2,12 +2,14 @@
 
 use std::collections::HashMap;
 
+use discovery::advice;
 use mysql::{CommandRow, StoredCommand};
 use protocol::api::admin as api;
-use protocol::meter::CommandId;
+use protocol::codes::Message;
+use protocol::meter::{Action, CommandId};
 use raft_store::state::State;
 use raft_store::state::batch::Batch;
-use raft_store::state::command::{Command, Phase};
+use raft_store::state::command::{Command, Outcome, Phase};
 
 use crate::status::names::meter_name;
 
@@ -33,6 +35,22 @@ pub(super) fn command_message(state: &State, command: &Command) -> api::Command 
         history: history(command),
         asked_by: batch.map(|(_, batch)| batch.asked_by.clone()).unwrap_or_default(),
         batch: batch.filter(|(_, batch)| batch.count > 1).map_or(0, |(first, _)| first.0),
+        advice: read_advice(state, command).map(Into::into),
+    }
+}
+
+/// What to try after a read that has failed, by what the meter and its line are set to now.
+fn read_advice(state: &State, command: &Command) -> Option<Message> {
+    let (Action::ReadNow, Phase::Ended { outcome, .. }) = (&command.request.action, &command.phase) else {
+        return None;
+    };
+    let meter = state.registry.meter(command.request.meter)?;
+    match outcome {
+        Outcome::Failed(detail) => {
+            advice::of_failed_read(&state.registry.lines.get(&meter.line)?.spec, &meter.address, detail)
+        }
+        Outcome::Refused { text, .. } => Some(advice::of_refusal(&meter.address, text)),
+        _ => None,
     }
 }
 
@@ -90,6 +108,7 @@ pub(super) fn stored_message(stored: StoredCommand) -> api::Command {
         history,
         asked_by: command.asked_by,
         batch: command.batch,
+        advice: None,
     }
 }
 

@@ -71,6 +71,12 @@ impl Listed for api::LineSpec {
     }
 }
 
+/// The line that an import would make of this row, or what is wrong with the row.
+pub fn checked_line(row: api::LineSpec) -> Result<LineSpec, String> {
+    let text = |FieldFault { column, message }| format!("{column}: {message}");
+    line_row(row).map_err(|faults| faults.into_iter().map(text).collect::<Vec<_>>().join("; "))
+}
+
 fn line_row(row: api::LineSpec) -> Result<LineSpec, Vec<FieldFault>> {
     let mut faults = RowFaults::default();
     let no_endpoint = Endpoint::Serial { path: String::new() };

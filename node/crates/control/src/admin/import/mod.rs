@@ -20,7 +20,7 @@ use base::config;
 use cluster::capacity::{LineLoads, Load};
 use faults::row_warning;
 pub use fields::{METER_FIELDS, idempotency_key, name, schedule, selector};
-pub use lines::line_message;
+pub use lines::{checked_line, line_message};
 pub use meters::{SOURCES, meter_message, schedule_source};
 pub(super) use plan::Listed;
 use plan::Plan;
