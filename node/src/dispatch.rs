@@ -11,7 +11,7 @@ use cli::{
     token, top, user, with_runtime, with_session,
 };
 
-use crate::local::{backup, bench, config_file, convert, database, doctor, join, recover, serve, setup};
+use crate::local::{backup, bench, config_file, convert, database, doctor, join, read, recover, serve, setup, up};
 use crate::watch;
 
 const AFTER_HELP: &str = "\
@@ -44,6 +44,7 @@ pub struct Cli {
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
+    Up(up::Args),
     /// Write or check the configuration file of a node; needs no cluster
     #[command(subcommand)]
     Config(config_file::Command),
@@ -75,7 +76,7 @@ pub enum Command {
     /// Show or rotate the certificate authority (CA)
     #[command(subcommand)]
     Authority(authority::Command),
-    /// Resume after a database restore, approve a large deletion, or take over a database
+    /// Move the built-in database to a server, resume after a restore, approve a large deletion, or take over a database
     #[command(subcommand)]
     Database(database::Command),
     /// Run a demo cluster with simulated meters on this machine
@@ -139,6 +140,9 @@ pub enum Command {
     /// Discover the meters on a line
     #[command(after_long_help = scan::AFTER_HELP)]
     Scan(scan::Args),
+    /// Scan a line or read one meter, and show the values; needs no cluster
+    #[command(after_long_help = cli::read::AFTER_HELP)]
+    Read(cli::read::Args),
     /// Decode a telegram; needs no cluster
     Decode(decode::Args),
     Completions(completion::Completions),
@@ -180,6 +184,7 @@ fn run_command(cli: Cli) -> Result<(), Failure> {
 pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
     let global = &cli.global;
     match cli.command {
+        Command::Up(args) => up::run(&args),
         Command::Config(command) => config_file::run(command, out),
         Command::Doctor(args) => with_runtime(doctor::run(args, out)),
         Command::Init(args) => with_runtime(async { Ok(setup::init(&args).await?) }),
@@ -227,6 +232,7 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::Tariff(command) => with_session(global, async |session| tariff::run(command, session, out).await),
         Command::Command(command) => with_runtime(command::run(command, &global.login()?, out)),
         Command::Scan(args) => with_session(global, async |session| scan::run(&args, session, out).await),
+        Command::Read(args) => with_runtime(read::run(&args, out)),
         Command::Completions(args) => completion::write_completions(&args),
         Command::Man(args) => completion::write_manual(&args, Cli::command()),
         Command::Bench(args) => Ok(bench::run(&args)?),

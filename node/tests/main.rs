@@ -22,6 +22,7 @@ mod export;
 mod feature_level;
 mod field;
 mod harness;
+mod growth;
 mod heat;
 mod interop;
 mod libreoffice;
@@ -31,11 +32,13 @@ mod monitoring;
 mod openid;
 mod places;
 mod profiles;
+mod read;
 mod releases;
 mod reports;
 mod server;
-#[path = "../../.ci/skip.rs"]
-mod skip;
 mod strangers;
 mod tutorial;
+mod up;
 mod valve_rules;
+
+use test_support::skip;
