@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** Built by `make programs`. */
-const HEARTH = process.env.HEARTH_BIN ?? new URL("../../../target/debug/hearth", import.meta.url).pathname;
+export const HEARTH = process.env.HEARTH_BIN ?? new URL("../../../target/debug/hearth", import.meta.url).pathname;
 const SIZE = ["--lines", "3", "--meters", "12", "--serial", "1", "--dialin", "0", "--interval-s", "5", "--history-days", "0"];
 /** Two buildings with main meters, households and a past. */
 export const TOWN = ["--lines", "2", "--meters", "16", "--serial", "0", "--dialin", "0", "--history-days", "30"];

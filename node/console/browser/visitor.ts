@@ -10,20 +10,23 @@ import { Demo, PASSWORD, USER } from "./demo";
 const CHROMIUM = process.env.CHROMIUM ?? "/usr/bin/chromium";
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
-export interface Visitor {
-  demo: Demo;
+export interface Browsing<Cluster> {
+  demo: Cluster;
   /** A browser of its own, with nobody logged in. */
   newPage(): Promise<Page>;
+}
+
+export interface Visitor extends Browsing<Demo> {
   logIn(path: string, user?: string): Promise<Page>;
 }
 
 /** Starts both before the tests of a file, and stops them afterwards. What the browser complains about fails a test. */
-export function visits(script?: string, settings?: string, size?: readonly string[]): Visitor {
+export function browses<Cluster extends { stop(): Promise<void> }>(start: () => Promise<Cluster>): Browsing<Cluster> {
   let browser: Browser;
   let complaints: string[] = [];
-  const visitor = {} as Visitor;
+  const visitor = {} as Browsing<Cluster>;
   beforeAll(async () => {
-    visitor.demo = await Demo.start(script, settings, size);
+    visitor.demo = await start();
     browser = await puppeteer.launch({ executablePath: CHROMIUM, acceptInsecureCerts: true, args: ["--no-sandbox", "--disable-background-networking"] });
   });
   afterAll(async () => {
@@ -47,6 +50,12 @@ export function visits(script?: string, settings?: string, size?: readonly strin
     await page.emulateMediaFeatures([{ name: "prefers-reduced-motion", value: "reduce" }]);
     return page;
   };
+  return visitor;
+}
+
+/** At the console of a demo. */
+export function visits(script?: string, settings?: string, size?: readonly string[]): Visitor {
+  const visitor = browses(() => Demo.start(script, settings, size)) as Visitor;
   visitor.logIn = async (path, user = USER) => {
     const page = await visitor.newPage();
     await page.goto(visitor.demo.address + path);
@@ -72,16 +81,21 @@ export async function isLoaded(page: Page): Promise<void> {
   await page.waitForFunction(() => document.querySelector("main h1") && !document.querySelector("main [inert]"));
 }
 
-/** Fills the fields of the open dialog by their names, and sends it. */
-export async function send(page: Page, fields: Record<string, string> = {}): Promise<void> {
-  await page.waitForSelector("dialog form");
+/** Fills fields by their names. */
+export async function fill(page: Page, within: string, fields: Record<string, string>): Promise<void> {
   for (const [name, value] of Object.entries(fields)) {
     // In one step: puppeteer empties a field without an event, so the page may put the old text back before it types.
-    await (await page.waitForSelector(`dialog [name=${name}]`))?.evaluate((field, value) => {
+    await (await page.waitForSelector(`${within} [name=${name}]`))?.evaluate((field, value) => {
       (field as HTMLInputElement).value = value;
       for (const event of ["input", "change"]) field.dispatchEvent(new Event(event, { bubbles: true }));
     }, value);
   }
+}
+
+/** Fills the fields of the open dialog, and sends it. */
+export async function send(page: Page, fields: Record<string, string> = {}): Promise<void> {
+  await page.waitForSelector("dialog form");
+  await fill(page, "dialog", fields);
   await page.locator("dialog .row.end :is(.main, .risk)").click();
 }
 

@@ -18,6 +18,7 @@ import { Plant } from "./pages/plant/Plant";
 import { Reports } from "./pages/reports/Reports";
 import { Schedules } from "./pages/schedules/Schedules";
 import { Settings } from "./pages/settings/Settings";
+import { Setup } from "./pages/setup/Setup";
 import { Today } from "./pages/today/Today";
 import { Users } from "./pages/users/Users";
 
@@ -62,6 +63,7 @@ export const MENU: readonly Page[] = [
 /** Reached from other pages. */
 const INNER: readonly Page[] = [
   { path: "/meters", title: ["Meter", "热表"], View: Meter, under: at.plant() },
+  { path: at.setup(), title: ["Find meters", "搜索热表"], View: Setup, under: at.lines() },
   { path: at.explain({}), title: ["Explanation", "计费依据"], View: Explain, under: at.billing() },
 ];
 

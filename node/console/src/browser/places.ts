@@ -24,6 +24,8 @@ export const at = {
   meter: (meter: string) => `/meters/${name(meter)}`,
   lines: (by?: string) => where("/lines", { by }),
   line: (line: string) => `/lines/${name(line)}`,
+  /** The steps to the first reading; without a line, for a new one. */
+  setup: (line?: string, step?: "values") => where("/setup", { line, step }),
   nodes: () => "/nodes",
   alarms: () => "/alarms",
   commands: () => "/commands",

@@ -23,6 +23,10 @@ export const TERMS: Readonly<Record<string, string>> = {
   new: "新建",
   on: "开启",
   off: "关闭",
+  // parities
+  even: "偶校验",
+  odd: "奇校验",
+  none: "无校验",
   // fields of a schedule as cron writes them
   minute: "分钟",
   hour: "小时",

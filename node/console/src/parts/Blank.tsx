@@ -19,7 +19,7 @@ export function Blank({ title, children, next, small }: Props) {
     <div class="blank">
       <h1 class="h1">{title}</h1>
       <p>{children}</p>
-      {next && <div class="row">{next}</div>}
+      {next && <div class="row wrap">{next}</div>}
       {small && <span class="mono">{small}</span>}
     </div>
   );

@@ -1,4 +1,4 @@
-// Adds or changes one line or meter: an import of one row, after a dry run.
+// Adds or changes one line or meter, or adds several: an import after a dry run.
 import { useRef } from "preact/hooks";
 import type { ImportReply } from "../api/generated/admin_pb";
 import { capital } from "../codes/problems";
@@ -26,8 +26,10 @@ function sound(reply: ImportReply): ImportReply {
 export function useImportOne(): (row: Row) => Promise<() => Promise<unknown>> {
   const warned = useRef("");
   return async ({ name, isNew, send }) => {
-    const { created, warnings, plan } = sound(await send({ dryRun: true }));
+    const { created, changes, warnings, plan } = sound(await send({ dryRun: true }));
     // An import would silently overwrite the one, and bring back the other.
+    const overwritten = changes.find((change) => isNew && !change.created);
+    if (overwritten) throw new Error(w.taken(overwritten.name));
     if (isNew !== created > 0) throw new Error(isNew ? w.taken(name) : w.gone(name));
     const warning = warnings.map((warning) => capital(rowText(warning))).join(" · ");
     if (warning && warning !== warned.current) {

@@ -104,6 +104,33 @@ export const REASONS: Table = {
   "not-listed": [{ en: "is not listed", zh: "未列出" }],
 };
 
+export const ADVICES: Table = {
+  "connection-refused": [{ zh: "{endpoint} 拒绝连接：请检查端口号，确认网关工作在服务器模式，且没有被其他程序连接" }],
+  "connection-closed": [{ zh: "{endpoint} 断开了连接：多数网关同时只接受一个连接，请关闭其他程序，并检查端口号" }],
+  "host-unknown": [{ zh: "无法解析主机名 {host}：请检查拼写，或改用网关的 IP 地址" }],
+  "gateway-unreachable": [{ zh: "无法连接 {endpoint}：请检查地址、网关的供电和网线，以及沿途的防火墙" }],
+  "port-missing": [{ zh: "串口 {path} 不存在：请把转换器插到运行 hearth 的机器上，通常显示为 /dev/ttyUSB0" }],
+  "port-other": [{ zh: "串口 {path} 不存在：请尝试 {ports}" }],
+  "port-denied": [{ zh: "hearth 无权打开 {path}：请把运行它的用户加入串口所属的组（通常用 `sudo usermod -aG dialout 用户名`），重新登录后再启动 hearth" }],
+  "port-busy": [{ zh: "{path} 被其他程序占用：请先关闭该程序，可用 `fuser {path}` 查看" }],
+  "line-failed": [{ zh: "{endpoint} 无法使用：{error}" }],
+  "silent-port": [{ zh: "在 {baud} bit/s、{parity|term}下没有热表应答：请尝试其他波特率（多数热表为 2400，也有 9600 或 300）或校验位（多数为偶校验），并检查总线的供电和接线" }],
+  "silent-gateway": [{ zh: "{endpoint} 下没有热表应答：请在网关上设置透传模式以及热表的波特率和校验位（多数为 2400 bit/s、偶校验）；检查端口号、总线的供电和接线；网络较慢时请增加附加应答时间" }],
+  "garbled-port": [{ zh: "在 {baud} bit/s、{parity|term}下收到了数据，但不是有效报文：请尝试其他波特率（多数热表为 2400，也有 9600 或 300）或校验位（多数为偶校验），并断开总线上的其他主站" }],
+  "garbled-gateway": [{ zh: "收到了来自 {endpoint} 的数据，但不是有效报文：请在网关上设置热表的波特率和校验位（多数为 2400 bit/s、偶校验）；telnet 模式的网关需使用 rfc2217://，Modbus TCP 服务器需使用 modbus-tcp://" }],
+  "meter-silent": [{ zh: "{dialect} 地址 {address} 没有热表应答：请核对地址和协议，或搜索该线路；若其他热表也无应答，请检查波特率、校验位和接线" }],
+  "answer-broken": [{ zh: "一级地址 {address} 的应答有误：请检查波特率、校验位和接线；若多块热表使用该地址，请改用二级地址（表上的 8 位表号）" }],
+  "collision": [{ zh: "地址 {address} 有多块热表同时应答：请改用二级地址（表上的 8 位表号），或逐块接入；若只有一块表，请检查波特率、校验位和接线" }],
+  "address-shared": [{ zh: "地址 {address} 有多块热表同时应答：请逐块接入，并分别设置不同的地址；若只有一块表，请检查波特率、校验位和接线" }],
+  "cjt188-several": [{ zh: "CJ/T 188 热表只有单独接在线路上才能被搜索到，而现在似乎有多块同时应答：请输入每块表上印的地址；若只有一块表，请检查波特率和校验位" }],
+  "no-data": [{ zh: "地址 {address} 的热表有确认，但不发送数据：部分电池供电的热表限制抄读次数，请稍后再试" }],
+  "late-answer": [{ zh: "地址 {address} 的热表应答过慢：请增加附加应答时间（extra_answer_ms），例如 1000 毫秒，并确认线路的波特率与网关一致" }],
+  "wrong-meter": [{ zh: "在地址 {address} 应答的是另一块表：请搜索该线路，核对各表的地址" }],
+  "wrong-transaction": [{ zh: "{endpoint} 应答的事务标识符不符：请升级网关固件，或改用透传模式和 tcp://" }],
+  "profile-wrong": [{ zh: "地址 {address} 的热表有应答，但无法解析出计量值：请选择其型号对应的配置，或编写新的配置" }],
+  "meter-refuses": [{ zh: "地址 {address} 的热表拒绝应答（{reason}）：请稍后再试，并确认所选配置与其型号相符" }],
+};
+
 export const ALARMS: Table = {
   "meters-report-error": [{ when: {"line": [""]}, zh: "{lines} 条线路上 {meters} 块热表（例如 {meter}）：{error|flag}" }, { zh: "线路 {line} 上 {meters} 块热表（例如 {meter}）：{error|flag}", remedyZh: "按热表说明书处理" }],
   "readings-doubtful": [{ when: {"line": [""]}, zh: "{lines} 条线路上 {meters} 块热表（例如 {meter}）：{mark|flag}" }, { zh: "线路 {line} 上 {meters} 块热表（例如 {meter}）：{mark|flag}", remedyZh: "查看这些读数并核对热表" }],
@@ -275,6 +302,7 @@ export const ERRORS: Table = {
   "deletion-in-future": [{ zh: "before = {before} 是将来的时间：请发送状态中 database.retention.held 列出的内容" }],
   "spool-not-replayed": [{ zh: "数据库已回退，节点 {node} 尚未重放缓存：请等待、启动该节点，或在它不再恢复时将其移除" }],
   "no-database": [{ zh: "mysql.endpoints 中没有配置数据库" }],
+  "database-built-in": [{ zh: "使用内置数据库的集群只能有一个节点：请先用 `hearth database move URL` 将数据库迁移到 MySQL 或 MariaDB 服务器" }],
   "no-cloud": [{ zh: "没有配置云平台：请在每个节点上设置 cloud.clouds_file、image、flavor 和 network" }],
   "launch-count-wrong": [{ zh: "一次可新增 1 至 {most} 台云主机，不能是 {count} 台" }],
   "node-not-on-cloud": [{ zh: "节点 {node}（{name}）不在 hearth 创建的云主机上：请先移出其线路，停机后再移除" }],

@@ -14,12 +14,11 @@ import { Facts } from "../../parts/Facts";
 import { condition, placeOf } from "./condition";
 import { EditLine } from "./EditLine";
 import { LineMeters } from "./LineMeters";
-import { Scan } from "./Scan";
 import { Trace } from "./Trace";
 import { w } from "./words";
 
 export function LinePanel({ line }: { line: Line }) {
-  const [open, setOpen] = useState<"scan" | "edit" | "remove">();
+  const [open, setOpen] = useState<"edit" | "remove">();
   const close = () => setOpen(undefined);
   const name = line.spec?.name ?? "";
   return (
@@ -35,7 +34,7 @@ export function LinePanel({ line }: { line: Line }) {
         <About line={line} />
         <LineMeters line={name} count={line.meters} />
         <div class="row wrap acts">
-          <Act call={Lines.method.scan} onClick={() => setOpen("scan")}>
+          <Act call={Lines.method.scan} onClick={() => go(at.setup(name))}>
             {w.look}
           </Act>
           <AddMeter line={name} />
@@ -48,7 +47,6 @@ export function LinePanel({ line }: { line: Line }) {
         </div>
       </div>
       <Trace name={name} />
-      {open === "scan" && <Scan name={name} onClose={close} />}
       {open === "edit" && line.spec && <EditLine spec={line.spec} onClose={close} />}
       {open === "remove" && (
         <Ask

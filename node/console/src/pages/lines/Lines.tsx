@@ -50,6 +50,9 @@ export function Lines({ name }: { name?: string }) {
             ["node", w.node],
           ]}
         />
+        <a class="btn" href={at.setup()}>
+          {w.find}
+        </a>
         <AddLine />
         <a class="btn" href={at.import("lines")}>
           {w.import}
@@ -111,7 +114,10 @@ function AddLine() {
 function Empty() {
   const next = (
     <>
-      <a class="btn main" href={at.import("lines")}>
+      <a class="btn main" href={at.setup()}>
+        {w.find}
+      </a>
+      <a class="btn" href={at.import("lines")}>
         {w.import}
       </a>
       <AddLine />

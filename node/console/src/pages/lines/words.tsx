@@ -71,15 +71,7 @@ export const w = words({
 
   // looking for meters
   look: ["Scan for meters", "搜索热表"],
-  lookTitle: (line: string) => [`Scan for meters on ${line}`, `在 ${line} 上搜索热表`],
-  lookText: ["Polling continues; the scan uses idle time.", "搜索利用抄读的间隙进行，不影响抄表。"],
-  asked: (n: number, left: number) => [`${number(n)} addresses probed, about ${number(left)} to go`, `已搜索 ${number(n)} 个地址，约剩 ${number(left)} 个`],
-  over: (n: number) => [`Done: ${counted(n, "meter")} found`, `完成：找到 ${number(n)} 块热表`],
-  address: ["Address", "地址"],
-  dialect: ["Protocol", "协议"],
-  model: ["Model", "型号"],
-  takeList: ["Import file:", "可导入的清单："],
-  close: ["Close", "关闭"],
+  find: ["Find meters", "搜索热表"],
 
   // editing
   add: ["Add line…", "添加线路…"],

@@ -21,7 +21,7 @@ import { Slots, weekBegins } from "./Slots";
 import { Top } from "./Top";
 import { isOpen } from "./valve";
 import { ValvePanel } from "./ValvePanel";
-import { Values } from "./Values";
+import { Values } from "../../parts/Values";
 
 const METER_EVERY_MS = 30_000;
 const SLOTS_EVERY_MS = 60_000;

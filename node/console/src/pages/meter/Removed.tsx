@@ -7,7 +7,7 @@ import { Head } from "../../parts/Head";
 import { HeatSummary } from "../../parts/heat/Summaries";
 import { Consumption } from "./Consumption";
 import { newestReading } from "./calls";
-import { Values } from "./Values";
+import { Values } from "../../parts/Values";
 import { w } from "./words";
 import { dayAndTime } from "../../format/time";
 

@@ -13,13 +13,8 @@ export const w = words({
 
   // values
   energy: ["Energy", "热量"],
-  cooling: ["Cooling energy", "冷量"],
-  volume: ["Volume", "累计流量"],
   power: ["Power", "功率"],
   flow: ["Flow", "流量"],
-  supply: ["Supply", "供水"],
-  return: ["Return", "回水"],
-  difference: ["Difference", "温差"],
   temperature: ["Temperature", "温度"],
   supplyEnd: ["supply", "供水"],
   returnEnd: ["return", "回水"],

@@ -47,7 +47,10 @@ export function Plant() {
 function Empty() {
   const next = (
     <>
-      <a class="btn main" href={at.import("meters")}>
+      <a class="btn main" href={at.setup()}>
+        {w.emptyFind}
+      </a>
+      <a class="btn" href={at.import("meters")}>
         {w.import}
       </a>
       <AddMeter />

@@ -17,6 +17,7 @@ export const w = words({
 
   // empty
   emptyTitle: ["No meters yet", "还没有热表"],
+  emptyFind: ["Find meters", "搜索热表"],
   emptyText: [
     "Locations are labels of meters and lines, such as station and building. They appear here with the first import.",
     "位置来自热表和线路的标签，例如换热站和楼栋。导入后会显示在这里。",

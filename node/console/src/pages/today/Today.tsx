@@ -68,9 +68,14 @@ function Day({ status, past, isPastKnown = true }: DayProps) {
 
 function Empty() {
   const next = (
-    <a class="btn main" href={at.import("lines")}>
-      {w.emptyNext}
-    </a>
+    <>
+      <a class="btn main" href={at.setup()}>
+        {w.emptyFind}
+      </a>
+      <a class="btn" href={at.import("lines")}>
+        {w.emptyImport}
+      </a>
+    </>
   );
   return (
     <Blank title={w.emptyTitle} next={next}>

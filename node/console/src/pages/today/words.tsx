@@ -80,10 +80,11 @@ export const w = words({
   nothing: ["Nothing", "无"],
 
   // no meters yet
-  emptyTitle: ["No meter is due yet", "还没有需要抄读的热表"],
+  emptyTitle: ["Read your first meter", "抄读第一块热表"],
   emptyText: [
-    "Import lines first. Then import their meters, or scan a line to find them.",
-    "先导入线路，再导入热表；也可以扫描线路自动发现。",
+    "Say where the gateway or serial port is, and hearth finds the meters on it. If you have lists of lines and meters, import them.",
+    "告诉 hearth 网关或串口在哪里，它会搜索上面的热表。如果已有线路和热表的清单，也可以直接导入。",
   ],
-  emptyNext: ["Import lines", "导入线路"],
+  emptyFind: ["Find meters", "搜索热表"],
+  emptyImport: ["Import lists", "导入清单"],
 });

@@ -1,8 +1,19 @@
 // What the meter said last.
-import type { Reading } from "../../api/generated/admin_pb";
-import { type Quantity, decimalsOf, measured, unitOf } from "../../parts/measured";
-import { number } from "../../format/number";
-import { w } from "./words";
+import type { Reading } from "../api/generated/admin_pb";
+import { number } from "../format/number";
+import { words } from "../language/words";
+import { type Quantity, decimalsOf, measured, unitOf } from "./measured";
+
+const w = words({
+  energy: ["Energy", "热量"],
+  cooling: ["Cooling energy", "冷量"],
+  volume: ["Volume", "累计流量"],
+  power: ["Power", "功率"],
+  flow: ["Flow", "流量"],
+  supply: ["Supply", "供水"],
+  return: ["Return", "回水"],
+  difference: ["Difference", "温差"],
+});
 
 const SHOWN: readonly (readonly [Quantity, "energy" | "cooling" | "volume" | "power" | "flow" | "supply" | "return" | "difference"])[] = [
   ["energy", "energy"],

@@ -1,0 +1,67 @@
+// What a first user has: `hearth up` in an empty folder, and a gateway with simulated meters behind it.
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { HEARTH } from "./demo";
+
+/** Its meters hear the master only at 9600 bit/s with even parity. */
+const FIELD = `
+dir = "field"
+[[line]]
+name = "cellar"
+kind = "rfc2217"
+baud = 9600
+[[line.meter]]
+name = "left"
+dialect = "mbus"
+address = "123456780D130104"
+[[line.meter]]
+name = "right"
+dialect = "mbus"
+address = "876543210D130104"
+`;
+
+export class EmptyPlant {
+  private readonly outer = mkdtempSync(join(tmpdir(), "hearth-console-"));
+  private readonly processes: ChildProcess[] = [];
+  /** What `hearth up` prints: it logs in. */
+  link = "";
+  /** HOST:PORT */
+  gateway = "";
+
+  static async start(): Promise<EmptyPlant> {
+    const plant = new EmptyPlant();
+    const { outer } = plant;
+    writeFileSync(join(outer, "field.toml"), FIELD);
+    mkdirSync(join(outer, "plant"));
+    try {
+      [plant.link] = await Promise.all([
+        plant.firstLine(join(outer, "plant"), HEARTH, "up", "--listen", "127.0.0.1:0", "--stop-with-stdin"),
+        plant.firstLine(outer, join(dirname(HEARTH), "chaos"), "field", "--config", "field.toml"),
+      ]);
+    } catch (error) {
+      await plant.stop();
+      throw error;
+    }
+    plant.gateway = /rfc2217:\/\/([^,]+)/.exec(readFileSync(join(outer, "field/lines.csv"), "utf8"))![1]!;
+    return plant;
+  }
+
+  private firstLine(cwd: string, program: string, ...args: string[]): Promise<string> {
+    const child = spawn(program, args, { cwd, env: { ...process.env, HEARTH_CONTEXTS: join(this.outer, "contexts.toml") } });
+    this.processes.push(child);
+    let complaints = "";
+    child.stderr.on("data", (more: Buffer) => (complaints += more.toString()));
+    return new Promise((resolve, reject) => {
+      child.stdout.once("data", (line: Buffer) => resolve(line.toString().trim()));
+      child.once("error", reject).once("exit", (code) => reject(new Error(`${program} ended with ${code}:\n${complaints}`)));
+    });
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.processes.map((child) => child.kill("SIGTERM") && once(child, "exit")));
+    rmSync(this.outer, { recursive: true, force: true });
+  }
+}

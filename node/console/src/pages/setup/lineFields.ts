@@ -1,0 +1,31 @@
+// A line as the fields of its form, and back.
+import type { LineSpec } from "../../api/generated/admin_pb";
+
+export const SCHEMES = ["tcp", "serial", "rfc2217", "udp", "modbus-tcp", "dialin"] as const;
+export type Scheme = (typeof SCHEMES)[number];
+
+export interface LineFields {
+  name: string;
+  scheme: string;
+  address: string;
+  baud: string;
+  parity: string;
+  extraAnswerMs: string;
+  /** Of the scan; empty: the cluster chooses. */
+  methods: string;
+}
+
+/** The columns of an import that the form has. The line's others stay as they are. */
+export const COLUMNS = ["name", "endpoint", "baud", "parity", "extra_answer_ms"];
+
+export function fieldsOf({ name = "", endpoint = "tcp://", baud = 2400, parity = "even", extraAnswerMs = 0 }: Partial<LineSpec>): LineFields {
+  const [scheme = "", address = ""] = endpoint.split("://");
+  return { name, scheme, address, baud: String(baud), parity, extraAnswerMs: String(extraAnswerMs), methods: "" };
+}
+
+/** A whole endpoint or the path of a device may be pasted, whatever connection is chosen. */
+export function specOf(fields: LineFields) {
+  const address = fields.address.trim();
+  const endpoint = address.includes("://") ? address : `${address.startsWith("/") ? "serial" : fields.scheme}://${address}`;
+  return { name: fields.name.trim(), endpoint, baud: Number(fields.baud), parity: fields.parity, extraAnswerMs: Number(fields.extraAnswerMs) };
+}
