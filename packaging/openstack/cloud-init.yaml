@@ -22,7 +22,7 @@ write_files:
       export HEARTH_JOIN_TOKEN
       if ! command -v hearth >/dev/null; then
           /usr/lib/apt/apt-helper download-file "$PACKAGE" /run/hearth/hearth.deb || exit 1
-          apt-get install -y /run/hearth/hearth.deb || exit 1
+          apt-get install -y --no-install-recommends /run/hearth/hearth.deb || exit 1
       fi
       [ -e /etc/hearth/hearth.toml ] || dpkg-reconfigure hearth
       # 20 minutes, because the peers may be new servers, too.

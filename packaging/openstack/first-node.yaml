@@ -23,7 +23,7 @@ write_files:
       export HOME=/root
       if ! command -v hearth >/dev/null; then
           /usr/lib/apt/apt-helper download-file "$PACKAGE" /run/hearth/hearth.deb
-          apt-get install -y /run/hearth/hearth.deb
+          apt-get install -y --no-install-recommends /run/hearth/hearth.deb
       fi
       umask 027
       {

@@ -74,7 +74,7 @@ fn install(package: &str) -> String {
         "if ! command -v hearth >/dev/null; then\n    \
              command -v curl >/dev/null || {{ apt-get update && apt-get install -y curl; }}\n    \
              curl -fsSL --retry 5 -o /tmp/hearth.deb '{package}'\n    \
-             apt-get install -y /tmp/hearth.deb\n\
+             apt-get install -y --no-install-recommends /tmp/hearth.deb\n\
          fi\n"
     )
 }
