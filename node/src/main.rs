@@ -9,9 +9,10 @@ mod log_filter;
 mod watch;
 
 /// The allocator of the C library keeps what an import or a snapshot has freed. Its options are in `.cargo/config.toml`.
+#[cfg(feature = "jemalloc")]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 fn main() -> std::process::ExitCode {
-    dispatch::run()
+    mariadb::exec_if_child().unwrap_or_else(dispatch::run)
 }

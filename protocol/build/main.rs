@@ -3,6 +3,8 @@
 
 mod catalogue;
 mod generate;
+#[cfg(feature = "api")]
+mod services;
 #[path = "../src/codes/template.rs"]
 mod template;
 
@@ -47,11 +49,13 @@ fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
     std::fs::write(out.join("callers.rs"), callers(&compiler.descriptor_pool())?)?;
     let mut files = compiler.file_descriptor_set();
     files.file.retain(|file| file.package().starts_with("hearth."));
-    let builder = tonic_prost_build::configure()
-        .build_transport(false)
-        .bytes(".hearth.peer.v1.NumberedRecord.record")
+    let mut config = prost_build::Config::new();
+    config
+        .service_generator(Box::new(services::Services))
+        .bytes([".hearth.peer.v1.NumberedRecord.record"])
         .include_file("hearth.rs");
-    json(builder).compile_fds(files)?;
+    json(&mut config);
+    config.compile_fds(files)?;
     Ok(())
 }
 
@@ -75,7 +79,7 @@ fn callers(pool: &protox::prost_reflect::DescriptorPool) -> Result<String, Box<d
 
 /// Lets the console's messages be written as JSON: with serde, and where its own form would not do, with a helper of `src/api.rs`.
 #[cfg(feature = "api")]
-fn json(builder: tonic_prost_build::Builder) -> tonic_prost_build::Builder {
+fn json(config: &mut prost_build::Config) {
     const CONSOLE: &str = ".hearth.admin.v1";
     /// Generated as numbers.
     const ENUMS: [(&str, &str); 7] = [
@@ -121,10 +125,10 @@ fn json(builder: tonic_prost_build::Builder) -> tonic_prost_build::Builder {
     let never_null = NEVER_NULL.map(|field| (field, helper("or_empty")));
     let left_out = LEFT_OUT.map(|field| (field, "skip".to_owned()));
     let fields = enums.into_iter().chain(bytes).chain(never_null).chain(left_out);
-    let builder = builder
+    config
         .type_attribute(CONSOLE, "#[derive(::serde::Serialize)]")
         .enum_attribute(CONSOLE, "#[serde(rename_all = \"snake_case\")]");
-    fields.fold(builder, |builder, (field, attribute)| {
-        builder.field_attribute(format!("{CONSOLE}.{field}"), format!("#[serde({attribute})]"))
-    })
+    for (field, attribute) in fields {
+        config.field_attribute(format!("{CONSOLE}.{field}"), format!("#[serde({attribute})]"));
+    }
 }

@@ -1,6 +1,10 @@
 //! The generated gRPC modules, and how their messages are written as JSON. What each message means is said in `proto/`.
 #![allow(missing_docs, unreachable_pub, clippy::all, clippy::pedantic)]
 
+pub mod client;
+mod method;
+mod server;
+
 mod generated {
     include!(concat!(env!("OUT_DIR"), "/hearth.rs"));
 }

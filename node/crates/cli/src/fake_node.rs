@@ -55,7 +55,6 @@ fn no_answer<T>() -> Result<Response<T>, Status> {
     Err(Status::unimplemented("no answer was prepared"))
 }
 
-#[tonic::async_trait]
 impl Cluster for FakeNode {
     type WatchStatusStream = Answers<api::StatusReply>;
 
@@ -87,7 +86,6 @@ impl Cluster for FakeNode {
     }
 }
 
-#[tonic::async_trait]
 impl Commands for FakeNode {
     type WatchStream = Answers<api::Command>;
 
@@ -140,7 +138,6 @@ impl Commands for FakeNode {
     }
 }
 
-#[tonic::async_trait]
 impl Readings for FakeNode {
     type WatchStream = Answers<api::Reading>;
     type ExportStream = Answers<api::ExportPart>;

@@ -262,7 +262,6 @@ fn stopped(error: impl ToString) -> Status {
     Status::unavailable(format!("the consensus has stopped: {}", error.to_string()))
 }
 
-#[tonic::async_trait]
 impl raft_server::Raft for RaftService {
     async fn append(
         &self,

@@ -108,7 +108,6 @@ const fn speaks_for(entry: &Entry) -> Option<NodeId> {
     }
 }
 
-#[tonic::async_trait]
 impl cluster_server::Cluster for ClusterService {
     async fn join(&self, request: Request<messages::JoinRequest>) -> Result<Response<messages::JoinReply>, Status> {
         let caller = Caller::of(&request);

@@ -214,7 +214,6 @@ impl TraceService {
     }
 }
 
-#[tonic::async_trait]
 impl Trace for TraceService {
     type ListenStream = BoxStream<'static, Result<TracePiece, Status>>;
 

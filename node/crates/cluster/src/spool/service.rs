@@ -53,7 +53,6 @@ impl SpoolService {
     }
 }
 
-#[tonic::async_trait]
 impl SpoolApi for SpoolService {
     async fn pull(&self, request: Request<PullRequest>) -> Result<Response<PullReply>, Status> {
         let pulled = self.pull_within_bounds(request.get_ref()).await?;

@@ -10,7 +10,6 @@ use tonic::{Request, Response, Status};
 use super::Admin;
 use super::page::rows;
 
-#[tonic::async_trait]
 impl Audit for Admin {
     async fn list(&self, request: Request<api::ListActsRequest>) -> Result<Response<api::ListActsReply>, Status> {
         let request = request.into_inner();

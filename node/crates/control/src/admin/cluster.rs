@@ -30,7 +30,6 @@ const DEFAULT_STATUS_PER_SECOND: u32 = 2;
 /// A watcher gets the same status again after this time, and so knows that nothing changed, and that it is still connected.
 const SAME_STATUS_AFTER: Duration = Duration::from_secs(2);
 
-#[tonic::async_trait]
 impl Cluster for Admin {
     type WatchStatusStream = ClientStream<api::StatusReply>;
 

@@ -13,7 +13,6 @@ use tonic::{Request, Response, Status};
 use super::Admin;
 use crate::status::names::utc_text;
 
-#[tonic::async_trait]
 impl Database for Admin {
     async fn resume(
         &self,

@@ -21,7 +21,6 @@ const GROUPS_MAX: u32 = 10_000;
 const DAY_MS: u64 = 24 * 3600 * 1000;
 const GROUP_LEVELS_MAX: usize = 3;
 
-#[tonic::async_trait]
 impl Ledger for Admin {
     async fn summary(
         &self,

@@ -28,7 +28,6 @@ use super::line_owner::LineOwner;
 use super::line_streams::scan_methods;
 use super::names::find_line;
 
-#[tonic::async_trait]
 impl Lines for Admin {
     type WatchStream = ClientStream<api::Line>;
     type TraceStream = ClientStream<api::TracePiece>;

@@ -26,7 +26,6 @@ const PARTS_QUEUED: usize = 4;
 /// One file is read at a time, so that the limits of a file are those of the node.
 pub(super) static READER: Semaphore = Semaphore::const_new(1);
 
-#[tonic::async_trait]
 impl Lists for Admin {
     type ExportStream = ClientStream<api::ListPart>;
 

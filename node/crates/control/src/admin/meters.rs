@@ -30,7 +30,6 @@ const SORTED_METERS_MAX: u32 = 20_000;
 const SERIAL_DIGITS_MIN: usize = 6;
 const SERIAL_TIMEOUT: Duration = Duration::from_secs(5);
 
-#[tonic::async_trait]
 impl Meters for Admin {
     async fn import(&self, request: Request<api::ImportMetersRequest>) -> Result<Response<api::ImportReply>, Status> {
         let api::ImportMetersRequest { meters, options, .. } = request.into_inner();

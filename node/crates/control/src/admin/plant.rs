@@ -27,7 +27,6 @@ use super::{Admin, run_blocking};
 /// Meters with a schedule of their own that an answer names, at most.
 const OWN_SCHEDULES_SHOWN: usize = 3;
 
-#[tonic::async_trait]
 impl Plant for Admin {
     async fn get_calendar(&self, _: Request<api::GetCalendarRequest>) -> Result<Response<api::Calendar>, Status> {
         self.with_timeout(async { Ok(calendar_message(&self.read().await?.state.plant.calendar)) }).await

@@ -34,7 +34,6 @@ use crate::status::names::meter_name;
 /// The most meters whose newest readings the database finds fast.
 const LISTED_METERS_MAX: usize = 10_000;
 
-#[tonic::async_trait]
 impl Readings for Admin {
     type WatchStream = ClientStream<api::Reading>;
     type ExportStream = ClientStream<api::ExportPart>;

@@ -22,7 +22,6 @@ use crate::bills::{Calculator, PAGE_METERS, show_in};
 const QUEUE: usize = 4;
 const PART_GROUPS: usize = 2_000;
 
-#[tonic::async_trait]
 impl Reports for Admin {
     type BillStream = ClientStream<api::BillPart>;
 

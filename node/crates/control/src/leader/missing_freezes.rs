@@ -40,7 +40,6 @@ impl MissingFreezeService {
     }
 }
 
-#[tonic::async_trait]
 impl History for MissingFreezeService {
     async fn missing(&self, request: Request<MissingRequest>) -> Result<Response<MissingReply>, Status> {
         let MissingRequest { meters, since } = request.into_inner();

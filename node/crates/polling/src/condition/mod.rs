@@ -269,7 +269,6 @@ impl ConditionsService {
     }
 }
 
-#[tonic::async_trait]
 impl conditions_server::Conditions for ConditionsService {
     async fn bus_times(&self, _: Request<BusTimesRequest>) -> Result<Response<BusTimesReply>, Status> {
         let mut reply = BusTimesReply::default();

@@ -133,7 +133,6 @@ impl HandoverService {
     }
 }
 
-#[tonic::async_trait]
 impl HandoverApi for HandoverService {
     async fn tell(&self, request: Request<HandoverRequest>) -> Result<Response<HandoverReply>, Status> {
         self.handovers.keep(from_message(request.into_inner()));

@@ -34,7 +34,6 @@ const NUMBERS_MAX: usize = 1_000;
 const THINGS: [&str; 10] =
     ["meter", "line", "node", "gateway", "profile", "reason", "error", "mark", "channel", "requires"];
 
-#[tonic::async_trait]
 impl Alarms for Admin {
     async fn list(&self, request: Request<api::ListAlarmsRequest>) -> Result<Response<api::ListAlarmsReply>, Status> {
         let request = request.into_inner();

@@ -26,7 +26,6 @@ use super::client_stream::ClientStream;
 
 type Answer<T> = Result<Response<T>, Status>;
 
-#[tonic::async_trait]
 impl Billing for Admin {
     type DraftRunStream = ClientStream<api::DraftProgress>;
     type ExportRunStream = ClientStream<api::ListPart>;

@@ -45,7 +45,6 @@ use super::page::rows;
 /// The longest name of a person.
 const PERSON_CHARS_MAX: usize = 128;
 
-#[tonic::async_trait]
 impl Commands for Admin {
     type WatchStream = ClientStream<api::Command>;
 

@@ -22,7 +22,6 @@ fn failed(error: DatabaseError) -> Status {
     if error.is_missing_table() { coded!(error::HeatNotReady).failed_precondition() } else { database_error(error) }
 }
 
-#[tonic::async_trait]
 impl Heat for Admin {
     type ExportFindingsStream = ClientStream<api::ListPart>;
 

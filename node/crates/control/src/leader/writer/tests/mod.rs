@@ -121,7 +121,6 @@ impl FakeSpool {
     }
 }
 
-#[tonic::async_trait]
 impl spool_server::Spool for FakeSpoolService {
     async fn pull(&self, request: Request<PullRequest>) -> Result<Response<PullReply>, Status> {
         let PullRequest { after, max_records, .. } = request.into_inner();
