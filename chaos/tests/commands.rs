@@ -9,7 +9,7 @@ use chaos::programs::{CONTEXTS_VARIABLE, Cluster};
 use serde_json::Value;
 
 use crate::common::config;
-use crate::support::{beside_others, hearth};
+use crate::support::hearth;
 
 const HELD_LIMIT: Duration = Duration::from_secs(30);
 /// Five M-Bus meters on one line, two of CJ/T 188 on another, all with valves.
@@ -77,7 +77,6 @@ fn state(batch: &Value, name: &str) -> u64 {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_command_for_many_meters_touches_exactly_those_that_were_shown() {
-    let _beside_others = beside_others();
     let Some(hearth) = hearth() else { return };
     let dir = tempfile::tempdir().unwrap();
     let scene = TestPlant::start(hearth, dir.path()).await;
@@ -119,7 +118,6 @@ async fn one_command_for_many_meters_touches_exactly_those_that_were_shown() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_meter_gets_a_new_time_and_a_new_address_and_is_asked_there_from_then_on() {
-    let _beside_others = beside_others();
     let Some(hearth) = hearth() else { return };
     let dir = tempfile::tempdir().unwrap();
     let scene = TestPlant::start(hearth, dir.path()).await;

@@ -10,7 +10,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
 use rustix::termios::{Winsize, tcsetwinsize};
 
-use crate::support::{CHAOS, alone, hearth};
+use crate::support::{CHAOS, hearth};
 
 const SMALL: [&str; 8] = ["--nodes", "1", "--lines", "2", "--meters", "4", "--serial", "1"];
 /// How long the database is away, seconds; more by `HEARTH_OUTAGE_S`.
@@ -71,7 +71,6 @@ fn valve(dir: &Path, meter: &str) -> Option<String> {
 
 #[test]
 fn a_cluster_that_grows_loses_nodes_leader_and_database_loses_doubles_and_garbles_no_reading() {
-    let _alone = alone();
     let Some(hearth) = hearth() else { return };
     let outer = tempfile::tempdir().expect("a directory");
     let dir = outer.path().join("demo");
@@ -92,7 +91,6 @@ fn a_cluster_that_grows_loses_nodes_leader_and_database_loses_doubles_and_garble
 
 #[test]
 fn the_past_of_the_town_gives_findings_although_the_database_stops_while_it_is_loaded() {
-    let _alone = alone();
     let Some(hearth) = hearth() else { return };
     let outer = tempfile::tempdir().expect("a directory");
     let (dir, script) = (outer.path().join("demo"), outer.path().join("script"));
@@ -107,7 +105,6 @@ fn the_past_of_the_town_gives_findings_although_the_database_stops_while_it_is_l
 
 #[test]
 fn a_failing_step_ends_the_demo_with_its_name_and_code_1_and_leaves_nothing() {
-    let _alone = alone();
     let Some(hearth) = hearth() else { return };
     let outer = tempfile::tempdir().expect("a directory");
     let (dir, script) = (outer.path().join("demo"), outer.path().join("script"));
@@ -165,7 +162,6 @@ fn started(hearth: &Path, dir: &Path, word: &str) -> (std::process::Child, BufRe
 
 #[test]
 fn a_demo_that_is_killed_takes_its_processes_with_it() {
-    let _alone = alone();
     let Some(hearth) = hearth() else { return };
     let outer = tempfile::tempdir().expect("a directory");
     let dir = outer.path().join("demo");
@@ -178,7 +174,6 @@ fn a_demo_that_is_killed_takes_its_processes_with_it() {
 
 #[test]
 fn a_demo_that_is_asked_to_end_judges_what_it_has_and_leaves_nothing() {
-    let _alone = alone();
     let Some(hearth) = hearth() else { return };
     let outer = tempfile::tempdir().expect("a directory");
     let dir = outer.path().join("demo");
@@ -194,7 +189,6 @@ fn a_demo_that_is_asked_to_end_judges_what_it_has_and_leaves_nothing() {
 
 #[test]
 fn on_a_terminal_there_is_a_screen_that_quits_on_q() {
-    let _alone = alone();
     let Some(hearth) = hearth() else { return };
     let master = openpt(OpenptFlags::RDWR | OpenptFlags::NOCTTY).expect("a terminal");
     grantpt(&master).and_then(|()| unlockpt(&master)).expect("a terminal");
@@ -228,7 +222,6 @@ fn on_a_terminal_there_is_a_screen_that_quits_on_q() {
 #[test]
 #[ignore = "takes long, and runs alone: make test-long"]
 fn a_database_away_for_many_slots_and_a_leader_killed_meanwhile_lose_and_double_nothing() {
-    let _alone = alone();
     let Some(hearth) = hearth() else { return };
     let outer = tempfile::tempdir().expect("a directory");
     let (dir, script) = (outer.path().join("demo"), outer.path().join("script"));

@@ -16,7 +16,7 @@ use chaos::ledger::{self, AnswerKind, Event, Speaker};
 use chaos::programs::{Cluster, LOOK_EVERY, MariaDb, Node, node_address};
 use protocol::api::admin::{DrainRequest, Line, StatusReply};
 
-use crate::support::{alone, hearth, mariadb};
+use crate::support::{hearth, mariadb};
 
 const NODES: u8 = 3;
 /// How units register, and what a node's port for them is told.
@@ -220,7 +220,6 @@ fn tell(what: &str, waits: &[Duration]) {
 
 #[tokio::test]
 async fn lines_follow_their_units_past_a_killed_and_a_draining_node_and_nothing_is_lost_or_said_twice() {
-    let _alone = alone();
     let Some(hearth) = hearth() else { return };
     let dir = tempfile::tempdir().unwrap();
     let server = mariadb(&dir.path().join("database")).await;

@@ -10,7 +10,7 @@ use chaos::suite::schedule::Schedule;
 use serde_json::Value;
 
 use crate::skip::require;
-use crate::support::{CHAOS, beside_others, hearth};
+use crate::support::{CHAOS, hearth};
 
 fn chaos(line: &str, dir: &Path, planted_bug: Option<&str>) -> (Option<i32>, Value) {
     let mut command = Command::new(CHAOS);
@@ -34,7 +34,6 @@ fn has_programs() -> Option<()> {
 /// Without root, the faults that need it are left out.
 #[test]
 fn a_minute_of_faults_breaks_no_promise_and_exercises_every_one() {
-    let _turn = beside_others();
     let Some(()) = has_programs() else { return };
     let dir = tempfile::tempdir().unwrap().keep();
     let (code, summary) = chaos(
@@ -53,7 +52,6 @@ fn a_minute_of_faults_breaks_no_promise_and_exercises_every_one() {
 
 #[test]
 fn on_the_loopback_a_planted_bug_is_found_and_the_faults_that_need_root_are_listed() {
-    let _turn = beside_others();
     let Some(()) = has_programs() else { return };
     let dir = tempfile::tempdir().unwrap();
     let (code, summary) = chaos("run --minutes 0.1 --loopback --faults cut-peers", dir.path(), Some("key-forgotten"));

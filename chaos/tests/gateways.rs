@@ -17,7 +17,7 @@ use tokio::process::{Child, Command};
 use tokio::time::{sleep, timeout};
 
 use crate::common::{config, end, said};
-use crate::support::{beside_others, hearth, mariadb};
+use crate::support::{hearth, mariadb};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 const SER2NET: &str = "/usr/sbin/ser2net";
@@ -69,7 +69,6 @@ async fn energies(hearth: &Path, cluster: &Cluster, meters: usize) -> BTreeMap<S
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_meter_with_ff_in_its_telegrams_is_read_through_ser2net_and_simulated_telnet_and_udp_gateways() {
-    let _beside_others = beside_others();
     let Some(hearth) = hearth() else { return };
     let Some(()) = crate::skip::require("ser2net", Path::new(SER2NET).exists()) else { return };
     let dir = tempfile::tempdir().unwrap();

@@ -14,7 +14,7 @@ use mysql_async::prelude::Queryable;
 use serde_json::Value;
 
 use crate::common::{config, end, field};
-use crate::support::{beside_others, hearth, mariadb};
+use crate::support::{hearth, mariadb};
 
 /// Longer than a line remembers an unanswered request.
 const ROWS_WITHIN: Duration = Duration::from_secs(180);
@@ -118,7 +118,6 @@ const INSTALLED: [(&str, &str, &str, Result<&str, &str>); 23] = [
 
 #[tokio::test]
 async fn each_installation_gives_its_right_values_or_says_why_not() {
-    let _beside_others = beside_others();
     let dir = tempfile::tempdir().unwrap();
     let port = chaos::programs::node_address(1).unwrap();
     let Some(mut plant) =
@@ -172,7 +171,6 @@ column = [{ quantity = "energy", record = "energy", tariff = 2 }]
 
 #[tokio::test]
 async fn stored_telegrams_are_decoded_again_after_a_preview_and_the_audit_log_says_so() {
-    let _beside_others = beside_others();
     let dir = tempfile::tempdir().unwrap();
     let Some(mut plant) = Plant::start(dir.path(), "").await else { return };
     std::fs::create_dir(dir.path().join("profiles")).unwrap();

@@ -2,11 +2,8 @@
 //!
 //! Those of `interop` are left out by `cargo test`: `make interop` installs the foreign programs that they need.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test fails by panicking")]
-#![allow(clippy::await_holding_lock, reason = "a test holds its turn on the machine, and has a runtime of its own")]
 
 mod common;
-#[path = "../../.ci/skip.rs"]
-mod skip;
 mod support;
 
 mod commands;
@@ -29,3 +26,5 @@ mod rolling_upgrade;
 mod sanity;
 mod scan;
 mod scenarios;
+
+use test_support::skip;

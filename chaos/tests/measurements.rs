@@ -9,7 +9,7 @@ use std::time::Duration;
 use protocol::cjt188::frame::{ANYONE, Frame, Scanner, control};
 use serde_json::Value;
 
-use crate::support::{CHAOS, alone, hearth};
+use crate::support::{CHAOS, hearth};
 
 /// On the line of a steady load.
 const METERS: usize = 10;
@@ -24,7 +24,6 @@ fn failover(hearth: &Path, lines: &str) -> Output {
 #[test]
 #[ignore = "takes long, and runs alone: make test-long"]
 fn a_killed_leader_and_a_killed_follower_are_survived_and_timed() {
-    let _alone = alone();
     let Some(hearth) = hearth() else { return };
     let output = failover(&hearth, "6");
     let said = String::from_utf8_lossy(&output.stderr);
@@ -67,7 +66,6 @@ fn efficiency(hearth: &Path, meters: &str) -> Output {
 #[test]
 #[ignore = "takes long, and runs alone: make test-long"]
 fn a_busy_line_is_accounted_for_and_dead_meters_make_no_live_one_late() {
-    let _alone = alone();
     let Some(hearth) = hearth() else { return };
     let output = efficiency(&hearth, "10");
     let said = String::from_utf8_lossy(&output.stderr);
@@ -100,7 +98,6 @@ fn search(hearth: &Path, meters: &str) -> Output {
 #[test]
 #[ignore = "takes long, and runs alone: make test-long"]
 fn every_meter_is_found_once_and_probes_and_time_are_told() {
-    let _alone = alone();
     let Some(hearth) = hearth() else { return };
     let output = search(&hearth, "8");
     let said = String::from_utf8_lossy(&output.stderr);

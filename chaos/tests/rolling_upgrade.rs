@@ -1,4 +1,4 @@
-//! Three nodes of the last release are upgraded one by one while they read meters. `make test-upgrade` builds that release.
+//! Three nodes of an earlier release are upgraded one by one while they read meters. `make test-upgrade` builds the releases.
 
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
@@ -18,7 +18,6 @@ const LOOK_EVERY: Duration = Duration::from_millis(250);
 const SETTINGS: &str = "\n[assigner]\nimbalance_for = \"500ms\"\n[alarms]\nopen_after = \"2s\"\n";
 const NODES: [&str; 3] = ["node-1", "node-2", "node-3"];
 const METERS: u32 = 90;
-const OLD_LEVEL: u32 = 2;
 const NEW_LEVEL: u32 = 5;
 
 struct Upgrade {
@@ -38,6 +37,7 @@ async fn a_rolling_upgrade_with_an_alarm_and_a_rollback_misses_no_slot() {
     let mut upgrade = Upgrade::start(&dir, &old).await;
     // The slot in which the meters were imported may have ended before they could be read.
     let began = Stamp::now().wall / 1_000;
+    let old_level: u32 = std::env::var("HEARTH_RELEASED_LEVEL").expect("the old program's level").parse().unwrap();
 
     upgrade.restart("node-1", &new).await;
     upgrade.lead("node-1").await;
@@ -45,7 +45,7 @@ async fn a_rolling_upgrade_with_an_alarm_and_a_rollback_misses_no_slot() {
     upgrade.commit_everywhere("after-the-alarm").await;
     upgrade.restart("node-2", &new).await;
     upgrade.lead("node-1").await;
-    assert_eq!(upgrade.until("a status", |_| true).await.feature_level, OLD_LEVEL);
+    assert_eq!(upgrade.until("a status", |_| true).await.feature_level, old_level);
 
     // The node that has led, and written the database, as the new release does both as the old one again.
     upgrade.restart("node-1", &old).await;
@@ -78,7 +78,7 @@ async fn a_rolling_upgrade_with_an_alarm_and_a_rollback_misses_no_slot() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "make test-upgrade builds the release that it needs"]
-async fn the_database_refuses_a_quorum_of_former_members_that_run_the_last_release() {
+async fn the_database_refuses_a_quorum_of_former_members_of_release_0_1_1() {
     let old = PathBuf::from(std::env::var_os("HEARTH_RELEASED").expect("HEARTH_RELEASED names the old program"));
     let new = crate::support::hearth().expect("hearth is built");
     let dir = tempfile::tempdir().unwrap();

@@ -6,7 +6,7 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use crate::common::{config, field};
-use crate::support::{beside_others, hearth, mariadb};
+use crate::support::{hearth, mariadb};
 use chaos::programs::{CONTEXTS_VARIABLE, Cluster};
 use mysql_async::Conn;
 use mysql_async::prelude::Queryable;
@@ -42,7 +42,6 @@ async fn rows(conn: &mut Conn, ask: &str) -> BTreeMap<String, (String, String)> 
 
 #[tokio::test]
 async fn a_clock_that_is_off_and_a_frame_that_is_damaged_stand_in_the_tables_with_their_bytes() {
-    let _beside_others = beside_others();
     let dir = tempfile::tempdir().unwrap();
     let (Some(hearth), Some(server)) = (hearth(), mariadb(&dir.path().join("database")).await) else { return };
     let mut conn = Conn::from_url(server.url()).await.unwrap();

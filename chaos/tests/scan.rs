@@ -10,7 +10,7 @@ use chaos::programs::{CONTEXTS_VARIABLE, Cluster};
 use serde_json::Value;
 
 use crate::common::config;
-use crate::support::{beside_others, hearth};
+use crate::support::hearth;
 
 const HELD_LIMIT: Duration = Duration::from_secs(30);
 const MODBUS_PROFILE: &str = "modbus-onicon-system-10";
@@ -106,7 +106,6 @@ fn told<'a>(meters: &'a [Value], key: &str) -> Vec<&'a str> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_search_finds_everybody_with_their_model_and_two_of_one_address_by_their_fabrication_numbers() {
-    let _beside_others = beside_others();
     let Some(hearth) = hearth() else { return };
     let dir = tempfile::tempdir().unwrap();
     let twin = |name: &str, number: &str, fault: &str| {
@@ -144,7 +143,6 @@ async fn a_search_finds_everybody_with_their_model_and_two_of_one_address_by_the
 
 #[tokio::test(flavor = "multi_thread")]
 async fn modbus_slaves_are_found_in_the_frames_of_their_line_and_a_trace_tells_these_in_words() {
-    let _beside_others = beside_others();
     let Some(hearth) = hearth() else { return };
     let dir = tempfile::tempdir().unwrap();
     let lines = line("rtu", "tcp") + &slaves(&[1, 2, 3, 9]) + &line("mbap", "modbus-tcp") + &slaves(&[1, 2, 4, 6, 8]);
@@ -165,7 +163,6 @@ async fn modbus_slaves_are_found_in_the_frames_of_their_line_and_a_trace_tells_t
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cjt188_meter_alone_on_its_line_tells_its_address_and_its_model() {
-    let _beside_others = beside_others();
     let Some(hearth) = hearth() else { return };
     let dir = tempfile::tempdir().unwrap();
     let lines = line("flat", "tcp") + &meter("alone", "cjt188", "11110000000042", "");

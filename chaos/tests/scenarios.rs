@@ -5,7 +5,7 @@ use std::process::Command;
 use chaos::programs::{find, has_faketime};
 
 use crate::skip::require;
-use crate::support::{CHAOS, alone, beside_others, hearth};
+use crate::support::{CHAOS, hearth};
 
 fn has_programs(scenario: &str) -> Option<()> {
     match scenario {
@@ -16,9 +16,6 @@ fn has_programs(scenario: &str) -> Option<()> {
 }
 
 fn play(name: &str) {
-    // This one measures fractions of a second.
-    let is_timed = name == "short-cuts";
-    let _turn = (is_timed.then(alone), (!is_timed).then(beside_others));
     let Some(hearth) = has_programs(name).and_then(|()| hearth()) else { return };
     let output = Command::new(CHAOS).args(["scenario", "run", name, "--hearth"]).arg(hearth).output().unwrap();
     let (report, said) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));

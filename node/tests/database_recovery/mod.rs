@@ -42,7 +42,7 @@ impl Dump {
 }
 
 #[tokio::test]
-async fn a_lagging_replica_is_promoted_while_the_leader_dies_and_no_reading_is_lost() {
+async fn a_lagging_replica_is_promoted_while_the_leader_dies_and_no_reading_is_lost_on_mysql() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let start = |name, options| Server::start_with(&dir.path().join(name), Kind::MySql, options);
     let Some(primary) = start("primary", &["--server-id=1", "--log-bin=binlog"]) else { return };
@@ -90,7 +90,7 @@ async fn a_lagging_replica_is_promoted_while_the_leader_dies_and_no_reading_is_l
 }
 
 #[tokio::test]
-async fn an_older_dump_is_loaded_at_once_slowly_or_out_of_order_and_no_reading_is_lost() {
+async fn an_older_dump_is_loaded_at_once_slowly_or_out_of_order_and_no_reading_is_lost_on_mysql() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some(server) = Server::start_with(&dir.path().join("db"), Kind::MySql, &[]) else { return };
     let plant = Plant::start(dir.path(), 3, &[&server], "").await;
@@ -115,7 +115,7 @@ async fn an_older_dump_is_loaded_at_once_slowly_or_out_of_order_and_no_reading_i
 }
 
 #[tokio::test]
-async fn an_emptied_database_stays_empty_until_a_dump_is_loaded_or_a_person_resumes() {
+async fn an_emptied_database_stays_empty_until_a_dump_is_loaded_or_a_person_resumes_on_mysql() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some(server) = Server::start_with(&dir.path().join("db"), Kind::MySql, &[]) else { return };
     let mut plant = Plant::start(dir.path(), 1, &[&server], "").await;

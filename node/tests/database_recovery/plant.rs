@@ -16,10 +16,9 @@ use crate::field;
 use crate::harness::{Node, cluster, complaint, eventually, run};
 use crate::server::Server;
 
-/// A quick ledger, and a leader that stays while database servers keep the machine busy.
+/// A quick ledger, and limits that hold while database servers keep the machine busy.
 const TIMING: &str = "[ledger]\nevery = '500ms'\ngrace = '8s'\n[raft]\npropose_timeout = '5s'\n\
-                            heartbeat = '300ms'\nelection_min = '1s'\nelection_max = '1500ms'\n\
-                            [lease]\nclock_warning = '2s'\nclock_limit = '3s'\n";
+                      [lease]\nclock_warning = '2s'\nclock_limit = '3s'\n";
 /// Most of the replay window is in segments. A test's own settings go on in this section.
 const SPOOL: &str = "[spool]\nsegment_records = 2\n";
 

@@ -4,10 +4,8 @@ pub mod access;
 pub mod http2;
 
 use std::future::Future;
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
-use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::{Duration, Instant};
 
 use protocol::api::admin::cluster_client::ClusterClient;
@@ -19,12 +17,16 @@ use protocol::api::admin::{
 };
 
 use access::Console;
+pub use test_support::ports::free_port;
 use tonic::transport::Channel;
 
 /// Whatever a test waits for comes within this, or the test has failed.
 pub const PATIENCE: Duration = Duration::from_secs(60);
-/// From look to look.
-const LOOK: Duration = Duration::from_millis(25);
+/// From look to look: a tenth of the wait so far, within these. A look often starts a process or a TLS session.
+const LOOK_MIN: Duration = Duration::from_millis(25);
+const LOOK_MAX: Duration = Duration::from_millis(400);
+/// With the default timing three idle debug nodes take half a CPU, and a busy machine makes them elect. The chaos tests keep it.
+const RAFT: &str = "[raft]\nheartbeat = \"400ms\"\nelection_min = \"1200ms\"\nelection_max = \"1800ms\"\n";
 
 /// The binary under test.
 pub fn hearth() -> Command {
@@ -53,19 +55,8 @@ pub async fn eventually<T, F: Future<Output = Option<T>>>(what: &str, mut probe:
             return found;
         }
         assert!(began.elapsed() < PATIENCE, "{what}: not within {PATIENCE:?}");
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep((began.elapsed() / 10).clamp(LOOK_MIN, LOOK_MAX)).await;
     }
-}
-
-/// A port nobody uses now and nobody else in this process was given, below those the system gives to outgoing
-/// connections: while a node is down, a peer that tries to reach it could be given its very port.
-pub fn free_port() -> u16 {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    let (first, count) = (20_000, 6_000);
-    let offset = (std::process::id() % 97 * 61) as u16;
-    let candidates = std::iter::repeat_with(|| first + (NEXT.fetch_add(1, Ordering::Relaxed) + offset) % count);
-    let free = |port: &u16| TcpListener::bind(("127.0.0.1", *port)).is_ok();
-    candidates.take(usize::from(count)).find(free).expect("loopback has a free port")
 }
 
 /// A node: its files, and its process while it runs.
@@ -97,10 +88,14 @@ impl Node {
 
     fn write_config(&self) {
         let (name, port, dir) = (&self.name, self.port, self.data_dir.display());
+        let extra = match self.extra.split_once("[raft]\n") {
+            Some((_, after)) if after.contains("election_min") => self.extra.clone(),
+            Some((before, after)) => format!("{before}{RAFT}{after}"),
+            None => format!("{}\n{RAFT}", self.extra),
+        };
         let text = format!(
             "[node]\nname = \"{name}\"\ndata_dir = \"{dir}\"\nlisten = \"127.0.0.1:{port}\"\n\n\
-             [membership]\nstable_for = \"500ms\"\n\n{}\n",
-            self.extra
+             [membership]\nstable_for = \"500ms\"\n\n{extra}\n"
         );
         std::fs::write(&self.config, text).expect("the configuration can be written");
     }

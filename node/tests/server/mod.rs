@@ -1,25 +1,15 @@
 //! A MariaDB or MySQL server of a test's own: on loopback, with its files in the test's folder, gone when the test is.
 
-#[path = "../../crates/mysql/src/testing/kind.rs"]
-mod kind;
+use std::path::Path;
+use std::process::Command;
 
-use std::path::{Path, PathBuf};
-use std::process::{Child, Command};
-use std::time::{Duration, Instant};
-
-pub use kind::Kind;
-
-use crate::harness::free_port;
-use crate::skip;
-
-const START_LIMIT: Duration = Duration::from_secs(60);
+use test_support::database;
+pub use test_support::database::Kind;
 
 /// It has an empty database `hearth`, and is killed when it is dropped.
 pub struct Server {
     pub port: u16,
-    kind: Kind,
-    dir: PathBuf,
-    process: Child,
+    server: database::Server,
 }
 
 impl Server {
@@ -31,17 +21,12 @@ impl Server {
     /// With more options, such as `--server-id=2`. Its binary log begins after `hearth` is made, so that one such server can
     /// replicate another from the start.
     pub fn start_with(dir: &Path, kind: Kind, options: &[&str]) -> Option<Self> {
-        kind.initialize(dir)?;
-        let port = free_port();
-        let process = kind.server(dir, port).args(options).spawn().expect("the server starts");
-        let mut server = Self { port, kind, dir: dir.to_owned(), process };
-        let began = Instant::now();
-        while server.ask("mysql", "SET sql_log_bin = 0; CREATE DATABASE IF NOT EXISTS hearth").is_none() {
-            let runs = server.process.try_wait().expect("it can be asked").is_none();
-            let log = || std::fs::read_to_string(dir.join("log")).unwrap_or_default();
-            assert!(runs && began.elapsed() < START_LIMIT, "the server does not start: {}", log());
-            std::thread::sleep(Duration::from_millis(50));
-        }
+        kind.require()?;
+        let mut server = database::Server::plan(kind, dir).expect("a port is free");
+        server.options.extend(options.iter().map(Into::into));
+        server.install().and_then(|()| server.start_blocking()).expect("the server starts");
+        let server = Self { port: server.address().port(), server };
+        server.ask("mysql", "SET sql_log_bin = 0; CREATE DATABASE hearth").expect("the database is made");
         Some(server)
     }
 
@@ -64,16 +49,6 @@ impl Server {
 
     /// A client program that connects as root, by its name for each kind: `client("mariadb-dump", "mysqldump")`.
     pub fn client(&self, mariadb: &str, mysql: &str) -> Command {
-        let mut command = Command::new(self.kind.program(mariadb, mysql).expect("the client is installed"));
-        command.args(["--no-defaults", "--user=root", "--default-character-set=utf8mb4"]);
-        command.arg(format!("--socket={}", self.dir.join("socket").display()));
-        command
-    }
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        let _ = self.process.kill();
-        let _ = self.process.wait();
+        self.server.client(mariadb, mysql).expect("the client is installed")
     }
 }

@@ -12,7 +12,7 @@ pub async fn inject(injection: &Injection<'_>) -> Result<()> {
     injection.begin();
     match injection.step.fault {
         Fault::DatabaseKill => {
-            primary.kill().await?;
+            primary.kill();
             injection.last().await;
             primary.start().await
         }
@@ -29,9 +29,9 @@ pub async fn inject(injection: &Injection<'_>) -> Result<()> {
         }
         // A copy is what a replica has that stopped replicating at that moment.
         Fault::DatabaseReplica => {
-            primary.copy_to(replica).await?;
+            primary.copy_to(replica)?;
             injection.last().await;
-            primary.kill().await?;
+            primary.kill();
             std::mem::swap(primary, replica);
             primary.start().await
         }

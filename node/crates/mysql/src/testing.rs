@@ -6,30 +6,24 @@
 //! server, tests that have to stop it or change its settings are not applicable.
 #![allow(clippy::unwrap_used, clippy::panic)]
 
-use std::net::TcpListener;
 use std::path::PathBuf;
-use std::process::Child;
-use std::sync::atomic::{AtomicU16, AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, Weak};
-use std::time::Duration;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
 use base::config;
 use mysql_async::prelude::Queryable;
 use mysql_async::{Conn, Opts, Row};
 use tempfile::TempDir;
+use test_support::database;
 
 use super::connection::{InsertMethod, ServerKind};
 use super::{RecordWriter, Session, SessionPurpose, connect, migrate};
 
 mod galera;
-mod kind;
-#[path = "../../../../.ci/skip.rs"]
-pub mod skip;
 
 pub use galera::Galera;
-pub use kind::Kind;
-
-const START_LIMIT: Duration = Duration::from_secs(60);
+pub use test_support::database::Kind;
+pub use test_support::skip;
 
 const NAMED_SERVER: &str = "HEARTH_TEST_DATABASE";
 
@@ -40,14 +34,10 @@ struct Server {
     own: Option<OwnServer>,
 }
 
-/// The files and the process of our own server, which ends when this is dropped.
+/// The process and the files of our own server, which ends when this is dropped.
 struct OwnServer {
+    server: Arc<Mutex<database::Server>>,
     dir: TempDir,
-    port: u16,
-    args: Vec<String>,
-    /// A folder of programs that the server may call.
-    programs: Option<PathBuf>,
-    process: Mutex<Option<Child>>,
 }
 
 /// A database that was empty when the test began.
@@ -94,12 +84,12 @@ impl TestDatabase {
 
     /// Kills the server, as a crash would.
     pub fn stop(&self) {
-        self.server.own.as_ref().unwrap().stop();
+        self.server.own.as_ref().unwrap().server().kill();
     }
 
     /// The folder with the files of its tables, on a server of its own.
     pub fn files(&self) -> PathBuf {
-        self.server.own.as_ref().unwrap().dir.path().join("data").join(&self.name)
+        self.server.own.as_ref().unwrap().server().data().join(&self.name)
     }
 
     /// All methods by which rows can go to the server.
@@ -149,7 +139,7 @@ impl TestDatabase {
 
     /// The port of its server, which is our own.
     pub fn port(&self) -> u16 {
-        self.server.own.as_ref().unwrap().port
+        self.server.own.as_ref().unwrap().server().address().port()
     }
 
     pub fn name(&self) -> &str {
@@ -184,8 +174,16 @@ impl Server {
             let url = url.trim_end_matches('/').to_owned();
             return Some(Self { url, own: None });
         }
-        let own = OwnServer::start(args).await?;
-        Some(Self { url: own.url(), own: Some(own) })
+        Kind::chosen().require()?;
+        let own = OwnServer::plan(args);
+        own.server().install().unwrap();
+        own.resume().await;
+        Some(Self::of(own))
+    }
+
+    fn of(own: OwnServer) -> Self {
+        let url = own.server().root_url();
+        Self { url, own: Some(own) }
     }
 
     fn database_url(&self, database: &str) -> String {
@@ -223,61 +221,20 @@ impl Drop for TestDatabase {
 }
 
 impl OwnServer {
-    async fn start(args: Vec<String>) -> Option<Self> {
-        let server = Self::install(args)?;
-        server.resume().await;
-        Some(server)
-    }
-
-    /// Makes its files without starting it.
-    fn install(args: Vec<String>) -> Option<Self> {
+    fn plan(args: Vec<String>) -> Self {
         let dir = tempfile::tempdir().unwrap();
-        Kind::chosen().initialize(dir.path())?;
-        Some(Self { dir, port: free_port(), args, programs: None, process: Mutex::new(None) })
+        let mut server = database::Server::plan(Kind::chosen(), dir.path()).unwrap();
+        server.options.extend(args.into_iter().map(Into::into));
+        Self { server: Arc::new(Mutex::new(server)), dir }
     }
 
-    fn stop(&self) {
-        if let Some(mut process) = self.process.lock().unwrap().take() {
-            process.kill().unwrap();
-            process.wait().unwrap();
-        }
+    fn server(&self) -> MutexGuard<'_, database::Server> {
+        self.server.lock().unwrap()
     }
 
     async fn resume(&self) {
-        self.resume_with(&[]).await;
-    }
-
-    /// Starts it, this time with more arguments.
-    async fn resume_with(&self, more: &[&str]) {
-        let dir = self.dir.path();
-        let mut command = Kind::chosen().server(dir, self.port);
-        if let Some(programs) = &self.programs {
-            let path = std::env::var("PATH").unwrap_or_default();
-            command.env("PATH", format!("{}:{path}", programs.display()));
-        }
-        let process = command.args(&self.args).args(more).spawn().unwrap();
-        *self.process.lock().unwrap() = Some(process);
-        let opts = Opts::from_url(&format!("{}/mysql?prefer_socket=false", self.url())).unwrap();
-        let up = async {
-            while Conn::new(opts.clone()).await.is_err() {
-                let ended = self.process.lock().unwrap().as_mut().unwrap().try_wait().unwrap();
-                assert_eq!(ended, None, "{}", std::fs::read_to_string(dir.join("log")).unwrap());
-                tokio::time::sleep(Duration::from_millis(20)).await;
-            }
-        };
-        if tokio::time::timeout(START_LIMIT, up).await.is_err() {
-            panic!("the server does not start: {}", std::fs::read_to_string(dir.join("log")).unwrap());
-        }
-    }
-
-    fn url(&self) -> String {
-        format!("mysql://root@127.0.0.1:{}", self.port)
-    }
-}
-
-impl Drop for OwnServer {
-    fn drop(&mut self) {
-        self.stop();
+        let server = Arc::clone(&self.server);
+        tokio::task::spawn_blocking(move || server.lock().unwrap().start_blocking()).await.unwrap().unwrap();
     }
 }
 
@@ -292,14 +249,4 @@ fn text(value: &mysql_async::Value) -> String {
         mysql_async::Value::Bytes(bytes) => String::from_utf8_lossy(bytes).into_owned(),
         other => other.as_sql(true),
     }
-}
-
-/// A free port that no other test of this process was given. It lies below the ports that the system gives to outgoing
-/// connections: otherwise a client that tries to reach a stopped server again and again could be given the server's own
-/// port, and connect to itself.
-fn free_port() -> u16 {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    let offset = (std::process::id() % 97 * 61) as u16;
-    let candidates = std::iter::repeat_with(|| 26_000 + (NEXT.fetch_add(1, Ordering::Relaxed) + offset) % 6_000);
-    candidates.take(6_000).find(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok()).unwrap()
 }

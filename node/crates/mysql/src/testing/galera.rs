@@ -13,11 +13,12 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tempfile::TempDir;
+use test_support::ports::free_port;
 
-use super::{Kind, NAMED_SERVER, OwnServer, START_LIMIT, Server, TestDatabase, free_port};
+use super::{Kind, NAMED_SERVER, OwnServer, Server, TestDatabase};
 
 const NODES: usize = 3;
+const START_LIMIT: Duration = Duration::from_secs(60);
 const PROVIDERS: [&str; 2] = ["/usr/lib/galera/libgalera_smm.so", "/usr/lib64/galera-4/libgalera_smm.so"];
 /// The configured way to send all data to a server that joins. None has to be sent.
 const TRANSFER_METHOD: &str = "in_place";
@@ -69,19 +70,21 @@ async fn start() -> Option<Vec<Server>> {
     let provider = provider()?;
     let ports: Vec<_> = std::iter::repeat_with(Ports::free).take(NODES).collect();
     let args = |node: usize| args(provider, &ports, node);
-    let mut first = OwnServer::install(args(0))?;
+    Kind::MariaDb.require()?;
+    let first = OwnServer::plan([args(0), vec!["--wsrep-new-cluster".to_owned()]].concat());
     let programs = first.dir.path().join("programs");
     std::fs::create_dir(&programs).unwrap();
-    first.programs = Some(programs);
-    first.resume_with(&["--wsrep-new-cluster"]).await;
+    first.server().programs = Some(programs);
+    first.server().install().unwrap();
+    first.resume().await;
     let mut first = Server::of(first);
     first.until_in_step().await;
-    first.sql("", "SHUTDOWN").await;
     let own = first.own.as_mut().unwrap();
-    own.process.lock().unwrap().take().unwrap().wait().unwrap();
+    Arc::get_mut(&mut own.server).unwrap().get_mut().unwrap().stop().await.unwrap();
     own.write_method();
     let others: Vec<_> = (1..NODES).map(|node| own.copy(args(node))).collect();
-    own.resume_with(&["--wsrep-new-cluster"]).await;
+    own.resume().await;
+    own.server().options.pop();
     first.until_in_step().await;
     let mut servers = vec![first];
     for other in others {
@@ -116,24 +119,22 @@ impl Ports {
 impl OwnServer {
     /// Another server with the same files.
     fn copy(&self, args: Vec<String>) -> Self {
-        let dir = TempDir::new().unwrap();
-        let data = dir.path().join("data");
-        let copied = std::process::Command::new("cp").arg("-a").arg(self.dir.path().join("data")).arg(&data).status();
-        assert!(copied.unwrap().success());
-        let process = std::sync::Mutex::new(None);
-        Self { dir, port: free_port(), args, programs: self.programs.clone(), process }
+        let copy = Self::plan(args);
+        copy.server().copy_from(&self.server()).unwrap();
+        copy.server().programs.clone_from(&self.server().programs);
+        copy
     }
 
     /// Writes the program that a server calls to send all data, or to receive it. It only says that this was done.
     fn write_method(&self) {
-        let state = std::fs::read_to_string(self.dir.path().join("data/grastate.dat")).unwrap();
+        let state = std::fs::read_to_string(self.server().data().join("grastate.dat")).unwrap();
         let value = |name: &str| state.lines().find_map(|line| line.strip_prefix(name)).unwrap().trim();
         let position = format!("{}:{}", value("uuid:"), value("seqno:"));
         let script = format!(
             "#!/bin/sh\ncase \"$*\" in\n*joiner*) echo \"ready $4\"; echo \"{position} 0\" ;;\n\
              *donor*) echo \"done {position}\" ;;\nesac\n"
         );
-        let path = self.programs.as_ref().unwrap().join(format!("wsrep_sst_{TRANSFER_METHOD}"));
+        let path = self.server().programs.as_ref().unwrap().join(format!("wsrep_sst_{TRANSFER_METHOD}"));
         std::fs::write(&path, script).unwrap();
         std::fs::set_permissions(&path, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
     }
@@ -147,10 +148,6 @@ impl TestDatabase {
 }
 
 impl Server {
-    fn of(own: OwnServer) -> Self {
-        Self { url: own.url(), own: Some(own) }
-    }
-
     async fn until_in_step(&self) {
         self.until("", "SHOW STATUS LIKE 'wsrep_local_state_comment'", SYNCED).await;
     }
@@ -166,8 +163,8 @@ impl Server {
             }
         };
         if tokio::time::timeout(START_LIMIT, says).await.is_err() {
-            let log = std::fs::read_to_string(self.own.as_ref().unwrap().dir.path().join("log"));
-            panic!("{}\n{statement} gives {answer:?}, not {expected}", log.unwrap());
+            let log = self.own.as_ref().unwrap().server().log_tail();
+            panic!("{statement} gives {answer:?}, not {expected}{log}");
         }
     }
 }

@@ -1,7 +1,6 @@
 //! What a test does without a program that it needs: it fails, unless `HEARTH_TEST_SKIP` names the program or is `all`.
 //!
-//! The tests of every crate include this file. The script `skip` beside it applies the rule to whole stages, and counts.
-#![allow(dead_code, reason = "each crate uses a part")]
+//! The script `.ci/skip` applies the rule to whole stages, and counts.
 
 use std::io::Write as _;
 
