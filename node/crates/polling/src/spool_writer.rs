@@ -102,7 +102,8 @@ impl SpoolWriter {
             if self.when_full == WhenFull::SlowDown && is_no_room(&error) && is_reading(&record) {
                 return StoreResult::NoRoom(error);
             }
-            if !std::mem::replace(&mut is_logged, true) {
+            // An ending line waits for none of its records, and a message for each could fill what is left of the disk.
+            if !self.updates.borrow().must_end && !std::mem::replace(&mut is_logged, true) {
                 tracing::error!(line = %self.held.line, %error, "a record cannot be made durable: the line waits");
             }
             let mut updates = self.updates.clone();
