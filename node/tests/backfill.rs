@@ -10,7 +10,7 @@ use std::net::TcpListener;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::harness::{Node, complaint, eventually, free_port, run};
+use crate::harness::{Node, eventually, free_port, run};
 use crate::server::Server;
 use jiff::{Timestamp, ToSpan, Zoned, tz::TimeZone};
 use protocol::api::peer::ProposeRequest;
@@ -187,7 +187,13 @@ async fn freezes_that_a_line_was_down_over_come_from_the_meters_months_and_are_c
         let sql = format!("SELECT COUNT(*) FROM slot_ledger WHERE freeze_of = 2 AND outcome = '{outcome}'");
         server.sql(&sql).and_then(|text| text.trim().parse::<usize>().ok()).unwrap_or(0)
     };
-    let all_missed = || async { Some(months("missed")).filter(|missed| *missed >= 2) };
+    let from = words.replace(' ', "T") + "Z";
+    let total = |name: &str| {
+        let counted = run(&["ledger", "--from", &from, "-o", "json", "--at", &node.address()]);
+        serde_json::from_slice::<serde_json::Value>(&counted.stdout).ok()?.get("total")?.get(name)?.as_u64()
+    };
+    // The ledger closes the past in steps: until the last one, slots are unaccounted and more freezes may be missed.
+    let all_missed = || async { (total("unaccounted")? == 0).then(|| months("missed")).filter(|missed| *missed >= 2) };
     let missed = eventually("the freezes are missed while the line is down", all_missed).await;
 
     serve(port);
@@ -204,10 +210,5 @@ async fn freezes_that_a_line_was_down_over_come_from_the_meters_months_and_are_c
     let marks = "SELECT COUNT(*) FROM missed x JOIN reading r USING (meter_id, slot, kind)";
     assert_eq!(server.sql(marks).as_deref(), Some("0\n"), "no mark stands beside a reading");
 
-    let from = words.replace(' ', "T") + "Z";
-    let counted = run(&["ledger", "--from", &from, "-o", "json", "--at", &node.address()]);
-    assert!(counted.status.success(), "{}", complaint(&counted));
-    let counted: serde_json::Value = serde_json::from_slice(&counted.stdout).expect("JSON");
-    let number = |name: &str| counted.get("total")?.get(name)?.as_u64();
-    assert_eq!((number("backfilled"), number("unaccounted")), (Some(missed as u64), Some(0)), "{counted}");
+    assert_eq!((total("backfilled"), total("unaccounted")), (Some(missed as u64), Some(0)));
 }
