@@ -45,7 +45,7 @@ impl Database {
         let tables = tables(&mut session).await?;
         ensure!(
             tables != Tables::Format1 || text(&mut session, IS_COMPLETE).await?.is_some(),
-            "database {} lacks migrations of release 4dc8e1c: run that release until it writes readings, then convert",
+            "database {} lacks migrations of release 0.1.0: run that release until it writes readings, then convert",
             session.endpoint()
         );
         let cluster = text(&mut session, "SELECT cluster FROM ledger_horizon WHERE id = 1").await?;

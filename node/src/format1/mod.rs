@@ -1,4 +1,4 @@
-//! Converts what release 4dc8e1c stored (format 1). Only `hearth convert` and `hearth doctor` use this module.
+//! Converts what release 0.1.0 stored (format 1). Only `hearth convert` and `hearth doctor` use this module.
 //!
 //! ```text
 //!   folder      prepares the new files beside the old ones, then exchanges them

@@ -1,4 +1,4 @@
-//! `hearth convert`: converts a stopped node of release 4dc8e1c, and gives its cluster the keys that it did not have.
+//! `hearth convert`: converts a stopped node of release 0.1.0, and gives its cluster the keys that it did not have.
 
 use std::fs::File;
 use std::os::unix::fs::MetadataExt as _;
@@ -17,7 +17,7 @@ use crate::format1::database::{Database, Tables};
 use crate::format1::raft::OldStore;
 use crate::format1::{folder, spool};
 
-/// Convert the data directory, the spool and the database of release 4dc8e1c
+/// Convert the data directory, the spool and the database of release 0.1.0
 ///
 /// Stop all nodes first. All ids stay the same, and the original files are kept in the folder format1 of the data directory. The
 /// cluster gets a certificate authority and a first administrator, as with `hearth init`. After an interruption, run it again.

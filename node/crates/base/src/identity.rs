@@ -50,7 +50,7 @@ pub enum IdentityError {
     #[error("{path} is of version {version}, and this release knows {VERSION}: start the release that wrote it")]
     Version { path: PathBuf, version: i64 },
     #[error(
-        "{path} is of release 4dc8e1c: stop all nodes, then run `hearth convert --config FILE`, which keeps all data (docs/operate/upgrade.md)"
+        "{path} is of release 0.1.0: stop all nodes, then run `hearth convert --config FILE`, which keeps all data (docs/operate/upgrade.md)"
     )]
     Format1 { path: PathBuf, identity: Identity },
     #[error("the conversion of {dir} was interrupted: run `hearth convert` again, as before")]

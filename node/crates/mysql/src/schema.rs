@@ -54,7 +54,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
 ];
 
-/// Of migration 1 of release 4dc8e1c, which numbered its migrations differently.
+/// Of migration 1 of release 0.1.0, which numbered its migrations differently.
 const FORMAT_1_CHECKSUM: &str = "fe344da386cf44ab";
 /// Error numbers of a statement that was done before: a column or key exists, or the one to be dropped does not.
 const DONE_BEFORE: [u16; 3] = [1060, 1061, 1091];
@@ -148,7 +148,7 @@ async fn apply(
     let (applied, done) = applied(session, version).await?;
     if applied == FORMAT_1_CHECKSUM {
         let remedy = "run `hearth convert --config FILE` on a node: see docs/operate/upgrade.md";
-        return Err(refused(session, "its tables are of release 4dc8e1c".to_owned(), remedy));
+        return Err(refused(session, "its tables are of release 0.1.0".to_owned(), remedy));
     }
     if applied != checksum {
         let remedy = "its text differs from the one applied here: run the release that applied it, or a later one";

@@ -1,4 +1,4 @@
-//! Settings of release 4dc8e1c that are fixed limits now. A file that has them is accepted, with a warning for each.
+//! Settings of release 0.1.0 that are fixed limits now. A file that has them is accepted, with a warning for each.
 
 use std::time::Duration;
 

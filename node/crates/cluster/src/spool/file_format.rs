@@ -78,7 +78,7 @@ impl Meta {
         let damaged = || Error::Corrupted("the numbers in its table meta are not as written".to_owned());
         let numbers = numbers(table)?;
         if numbers.iter().map(|(name, _)| name).eq(["bytes", "next", "spool", "version"]) {
-            let text = "it is of release 4dc8e1c: run `hearth convert` on the data directory that it belongs to";
+            let text = "it is of release 0.1.0: run `hearth convert` on the data directory that it belongs to";
             return Err(Error::Io(std::io::Error::other(text)));
         }
         Self::from_numbers(&numbers).ok_or_else(damaged)

@@ -278,7 +278,7 @@ async fn tables_without_an_owner_belong_to_the_cluster_whose_ledger_they_hold() 
 }
 
 #[tokio::test]
-async fn a_fenced_database_serves_its_cluster_and_is_another_clusters_to_release_d6fe9fb() {
+async fn a_fenced_database_serves_its_cluster_and_is_another_clusters_to_release_0_1_1() {
     let Some(db) = TestDatabase::shared().await else { return };
     let (mut former, mut recovered) = (migrated_by(&db, "one").await.unwrap(), migrated_by(&db, "one").await.unwrap());
     crate::fence_former_members(&mut recovered.session).await.unwrap();
