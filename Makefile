@@ -21,32 +21,65 @@ FUZZ_SECONDS ?= 600
 HEARTH_FRAMES ?= ../shared/frames
 # Fails for a program that cannot be installed, unless HEARTH_TEST_SKIP allows to skip its tests.
 SKIP = bash .ci/skip
-BUILD_PROGRAMS = build --locked -p node -p chaos
-# Building the tests builds the programs, too. Their dependencies have other features, so both ways would compile hearth twice.
-test-upgrade console-browser smoke: BUILD_PROGRAMS = test --workspace --locked --test suite --no-run
+# Debug builds leave out jemalloc, which takes two CPU minutes to compile.
+DEBUG = --locked --no-default-features
+# A first build is a tenth faster without incremental state. Set CARGO_INCREMENTAL=1 to run what you edit.
+BUILD = CARGO_INCREMENTAL=$${CARGO_INCREMENTAL-0} $(CARGO) build $(DEBUG) -p node -p chaos
+# Clippy is the compiler of the tests, so its lints need no pass of their own. Whatever tests use is built this one way: another
+# choice of packages selects other features of their dependencies, and compiles everything again.
+LINTED = RUSTC_WORKSPACE_WRAPPER=clippy-driver $(CARGO)
+TEST = $(LINTED) test --workspace $(DEBUG)
+# Tests with real processes mostly wait, so more of them run than there are CPUs.
+THREADS ?= $(shell echo $$((4 * $$(nproc))))
+# announce FILE,WHAT,MINUTES: says what a first build takes. The minutes are those of two cores (docs/develop/benchmarks.md).
+announce = @[ -e $(1) ] || echo "Compiling $(2) and some 500 libraries. The first time takes about $(3) minutes on two cores." >&2
 
 .PHONY: help
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## (.*)/  make \1|\2/' | column -t -s '|'
 
+# The folder in which `make run` keeps its plant.
+DIR ?= plant
+
+.PHONY: run
+run: needs-mariadb needs-compiler ## installs what is missing, builds hearth, and runs `hearth up` in the folder plant (DIR names another)
+	$(call announce,$(TARGET)/debug/hearth,hearth,5)
+	$(BUILD) --bin hearth
+	hearth=$$(realpath $(TARGET)/debug/hearth) && mkdir -p "$(DIR)" && cd "$(DIR)" && exec "$$hearth" up $(ARGS)
+
 .PHONY: demo
 demo: needs-mariadb programs ## a cluster with 800 simulated meters on this machine, to look at and to break
 	$(TARGET)/debug/hearth demo $(ARGS)
 
+.PHONY: quick
+quick: fmt clippy ## format, clippy and the tests that start no process
+	$(TEST) --quiet --lib --bins --test library -- $(addprefix --skip ,$(DATABASE_TESTS))
+
 .PHONY: test
-test: ## installs what is missing and runs everything CI runs; HEARTH_TEST_SKIP=mysql,chromium or all: go on without these
-	@bash .ci/test
+test: ## installs what is missing; format, lints, types, all library and node tests, the simulation, and one fault scenario
+	@bash .ci/stages test needs-compiler 'clippy | tools fmt links lint' 'test-node | test-libraries console-check test-scenario'
+
+.PHONY: test-slow
+test-slow: ## what CI runs after `make test`: faults, browser, MySQL, interop, fuzzing, licences, rustdoc; HEARTH_TEST_SKIP=mysql goes on without it
+	@bash .ci/stages test-slow 'build-tests tools-slow' \
+	    'test-chaos | conformance interop test-mysql console-browser | in-idle-time' 'test-alone' 'smoke | fuzz-short'
 
 .PHONY: check
-check: tools fmt links lint clippy deny doc console-check tests conformance ## format, lints, licences, documentation and all tests; edits nothing
+check: tools tools-slow fmt links lint clippy deny doc console-check tests conformance
 
 .PHONY: fmt
 fmt:
 	$(CARGO) fmt --all --check
 
+# Cargo repeats the warnings of what it need not compile again.
 .PHONY: clippy
-clippy:
-	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings
+clippy: build-tests ## builds all tests, and fails on a warning of clippy
+	@! $(TEST) --no-run --message-format short 2>&1 | grep -E '(^|: )warning'
+
+# Only a CPU that no test wants compiles these.
+.PHONY: in-idle-time
+in-idle-time:
+	@$$(chrt --idle 0 true 2>/dev/null && echo chrt --idle 0 || echo nice -n 19) $(MAKE) deny fuzz-build doc
 
 LINT_PYTHON = "$(CURDIR)/.tools/lint/bin/python" -B
 
@@ -67,16 +100,18 @@ lint-fix: needs-lint needs-shellcheck console-modules ## formats those files, an
 deny: needs-deny
 	$(DENY) check licenses bans sources
 
+# In a directory of its own, whose lock holds up no test.
 .PHONY: doc
 doc:
-	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --workspace --no-deps --document-private-items --locked
+	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --workspace $(DEBUG) --no-deps --document-private-items --target-dir $(TARGET)/rustdoc
 
 # Of the whole workspace, so that it shares its dependencies with the tests.
-MESSAGES = $(CARGO) run --quiet --locked --example descriptors
+EXAMPLE = $(LINTED) run --quiet $(DEBUG) --profile test --example
+MESSAGES = $(EXAMPLE) descriptors
 
 .PHONY: codes
 codes: ## writes the console's table of codes and docs/reference/codes.md from protocol/codes
-	$(CARGO) run --quiet --locked --example codes
+	$(EXAMPLE) codes
 
 .PHONY: console
 console: console-modules codes ## builds node/console/dist, the web console: after each change of its sources or of the API
@@ -92,7 +127,7 @@ console-check: console-modules ## the tests of the web console, and whether node
 	    { echo "node/console/dist is of older sources: run make console, and commit what it writes"; exit 1; }
 
 .PHONY: console-browser
-console-browser: console-modules programs ## the web console in a real browser, on a real cluster (about 3 minutes)
+console-browser: console-modules build-tests ## the web console in a real browser, on a real cluster (about 3 minutes)
 	$(WITH_NODE) && $(SKIP) run "all browser tests" mariadb chromium -- npm --prefix node/console run --silent test:browser
 
 .PHONY: console-modules
@@ -101,16 +136,42 @@ console-modules: needs-console
 
 .PHONY: build-tests
 build-tests: needs-compiler
-	$(CARGO) test --workspace --locked --no-run
+	$(call announce,$(TARGET)/debug/examples/codes,hearth with its tests,12)
+	$(TEST) --no-run
+
+# Those of the libraries' tests that start a database.
+DATABASE_TESTS = server_tests:: leader::writer:: leader::ledger::
+# The one test that measures fractions of a second.
+ALONE = scenarios::short_cuts
 
 .PHONY: tests
-tests:
-	$(CARGO) test --workspace --locked
+tests: ## the Rust tests whose name contains ONLY: make tests ONLY=billing::runs
+	$(TEST) -- --test-threads $(THREADS) $(ONLY)
+
+.PHONY: test-node
+test-node:
+	$(TEST) --test suite -- --test-threads $(THREADS) --skip on_mysql
+
+.PHONY: test-libraries
+test-libraries:
+	$(TEST) --lib --bins --test library --test simulation --bench decode -- --test-threads $(THREADS)
+
+.PHONY: test-scenario
+test-scenario:
+	$(TEST) --test chaos -- scenarios::leader_killed
+
+.PHONY: test-chaos
+test-chaos:
+	$(TEST) --test chaos -- --test-threads $(THREADS) --skip $(ALONE) --skip scenarios::leader_killed
+
+.PHONY: test-alone
+test-alone:
+	$(TEST) --test chaos -- --test-threads 1 $(ALONE)
 
 .PHONY: conformance
 conformance: needs-compiler ## the tests on telegrams of real meters, if their folder is there: HEARTH_FRAMES names it
 	@if [ -d "$(HEARTH_FRAMES)" ]; then \
-	    HEARTH_FRAMES="$$(realpath "$(HEARTH_FRAMES)")" $(CARGO) test --workspace --locked --test suite conformance -- --ignored; \
+	    HEARTH_FRAMES="$$(realpath "$(HEARTH_FRAMES)")" $(TEST) --test library --test suite --test chaos conformance -- --ignored; \
 	else \
 	    $(SKIP) record "not run" "no corpus in $(HEARTH_FRAMES) (HEARTH_FRAMES)" "the conformance tests"; \
 	fi
@@ -118,33 +179,42 @@ conformance: needs-compiler ## the tests on telegrams of real meters, if their f
 .PHONY: test-mysql
 test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 2 minutes)
 	@$(SKIP) install mysql
-	HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --lib -- server_tests:: leader::writer:: leader::ledger:: --skip galera
-	HEARTH_TEST_SERVER=mysql $(CARGO) test --workspace --locked --test suite -- releases::data::format_1_is_named billing::runs heat::figures
+	HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(THREADS) $(DATABASE_TESTS) --skip galera
+	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(THREADS) on_mysql releases::data::format_1_is_named billing::runs heat::figures
 
 .PHONY: test-long
 test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, and a demo with a long outage of the database (about 4 minutes)
-	$(CARGO) test --workspace --test suite --locked -- measurements:: demo:: --ignored
+	$(TEST) --test chaos -- --test-threads 1 measurements:: demo:: --ignored
 
 .PHONY: test-libreoffice
 test-libreoffice: needs-compiler needs-mariadb needs-libreoffice ## every kind of XLSX and CSV export, opened by LibreOffice (about 1 minute)
-	$(CARGO) test --workspace --test suite --locked libreoffice:: -- --ignored
+	$(TEST) --test suite libreoffice:: -- --ignored
 
 .PHONY: test-s3
 test-s3: needs-compiler needs-mariadb needs-s3 ## the archive in a real S3 server, and read by DuckDB (about 1 minute)
-	$(CARGO) test --workspace --test suite --locked billing::archive:: -- --ignored
+	$(TEST) --test suite billing::archive:: -- --ignored
 
 .PHONY: test-upgrade
-test-upgrade: needs-mariadb programs ## builds the last release from the git history, and upgrades three of its nodes under load
-	bash .ci/test-upgrade
+test-upgrade: needs-mariadb build-tests ## builds earlier releases from the git history, and upgrades three nodes of each under load
+	bash .ci/test-upgrade env $(TEST) --test chaos
 
 .PHONY: interop
 interop: needs-compiler ## simulated meters read by foreign masters, and a foreign slave read by us; fetches both into .tools
 	@$(SKIP) install interop
-	$(CARGO) test --workspace --test suite --locked interop:: -- --ignored --nocapture
+	$(TEST) --test suite --test chaos interop:: -- --ignored --nocapture
+
+.PHONY: release-hearth
+release-hearth: needs-compiler
+	$(call announce,$(TARGET)/release/hearth,an optimised hearth,18)
+	$(CARGO) build --release --locked -p node -p chaos --bin hearth
 
 .PHONY: release
-release: needs-compiler ## target/release/hearth, and the simulated meters beside it
+release: release-hearth ## target/release/hearth, and the simulated meters beside it
 	$(CARGO) build --release --locked -p node -p chaos
+
+.PHONY: dist
+dist: needs-dist release-hearth ## target/dist: an archive of the stripped hearth, its debug symbols apart, and their checksums
+	bash packaging/dist release
 
 .PHONY: pictures
 pictures: needs-mariadb needs-chromium console-modules programs ## the pictures of the README, taken from the demo (about 3 minutes)
@@ -159,7 +229,7 @@ deb-test: needs-packaging programs ## the package in a fresh Debian: install, ru
 	bash packaging/test
 
 .PHONY: install-test
-install-test: needs-mariadb needs-packaging programs ## the demo and a meter, after `cargo install --git` and from the packages (about 10 minutes; needs root)
+install-test: needs-mariadb needs-packaging needs-dist programs ## `hearth up` and a meter: from the archive, the packages and `cargo install --git` (about 10 minutes; needs root)
 	bash packaging/install-test
 
 .PHONY: image
@@ -187,12 +257,14 @@ openstack-down: ## stops it, and the servers in it
 	@bash chaos/openstack/down
 
 .PHONY: programs
-programs: needs-compiler ## target/debug/hearth, and the simulated meters beside it: built in half the time of a release, and slower
-	$(CARGO) $(BUILD_PROGRAMS)
+programs: needs-compiler ## target/debug/hearth, and the simulated meters beside it: built in a third of the time of a release, and slower
+	$(call announce,$(TARGET)/debug/chaos,hearth,6)
+	$(BUILD)
 
 .PHONY: smoke
-smoke: programs ## a short demo
-	$(SKIP) run "the short demo" mariadb -- $(TARGET)/debug/hearth demo --exit-after 20s
+smoke: build-tests ## a short demo; its logs and its ledger stay in target/smoke
+	rm -rf $(TARGET)/smoke
+	$(SKIP) run "the short demo" mariadb -- $(TARGET)/debug/hearth demo --exit-after 20s --keep $(TARGET)/smoke
 
 .PHONY: scenarios
 scenarios: needs-mariadb needs-chaos programs ## every named fault on real processes, with what has to hold (about 7 minutes)
@@ -200,7 +272,7 @@ scenarios: needs-mariadb needs-chaos programs ## every named fault on real proce
 
 .PHONY: simulate
 simulate: needs-compiler ## the consensus and the lease in virtual time, with 10,000 seeds (SEEDS and FIRST_SEED say otherwise); SEED=17 replays one
-	SEED="$(SEED)" SEEDS="$(SEEDS)" FIRST_SEED="$(FIRST_SEED)" $(CARGO) test --workspace --locked --test simulation -- --ignored --nocapture
+	SEED="$(SEED)" SEEDS="$(SEEDS)" FIRST_SEED="$(FIRST_SEED)" $(TEST) --test simulation -- --ignored --nocapture
 
 .PHONY: chaos
 chaos: needs-mariadb needs-chaos release ## the pinned schedules, then random faults with several seeds and mixed versions (about 3.5 hours; SEEDS="7" MINUTES=5; as root for all faults)
@@ -311,8 +383,12 @@ audit: needs-deny ## known vulnerabilities of what we depend on; needs the netwo
 	$(DENY) check advisories
 
 .PHONY: tools
-tools: needs-compiler needs-deny needs-fuzz needs-lint needs-shellcheck needs-console ## installs what the tests and the demo need: by apt, and into .tools
-	@$(SKIP) install mariadb mysql galera faketime iproute chaos openid mosquitto ser2net chromium interop
+tools: needs-compiler needs-lint needs-shellcheck needs-console ## installs what `make test` needs: by apt, and into .tools
+	@$(SKIP) install mariadb galera faketime openid mosquitto
+
+.PHONY: tools-slow
+tools-slow: tools needs-deny needs-fuzz
+	@$(SKIP) install mysql iproute chaos ser2net chromium interop
 
 needs-%:
 	@bash .ci/need $*
