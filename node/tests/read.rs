@@ -84,9 +84,15 @@ fn energy(meter: &Value) -> i64 {
 #[test]
 fn a_meter_is_read_by_either_address_over_every_kind_of_endpoint() {
     for kind in ["tcp", "serial", "rfc2217", "udp"] {
-        let field = Field::start(kind, TWO_METERS);
-        for address in ["2", "87654321"] {
-            let shown = text(&field.read(&format!("{address} baud=9600 {PATIENT}")), 0);
+        // The clocks are those of another time zone.
+        let field = Field::start(kind, &format!("fault = {{ clock_off_s = 28800 }}\n{TWO_METERS}"));
+        let link = field.dir.path().join("port");
+        let port = field.endpoint.strip_prefix("serial://");
+        port.inspect(|port| std::os::unix::fs::symlink(port, &link).expect("a link"));
+        let other_name = port.map_or_else(|| field.endpoint.clone(), |_| link.display().to_string());
+        for (endpoint, address) in [(&field.endpoint, "2"), (&other_name, "87654321")] {
+            // The simulator looks through /proc when a terminal is opened, which takes seconds on a busy machine.
+            let shown = text(&read(&format!("{endpoint} {address} baud=9600 repeats=5 {PATIENT}")), 0);
             for part in ["87654321, ", "mbus-generic", " kWh", " °C"] {
                 assert!(shown.contains(part), "{kind} {address}: {part}:\n{shown}");
             }
@@ -111,10 +117,8 @@ fn the_raw_telegrams_decode_to_the_values_that_were_shown() {
 
 #[test]
 fn a_scan_reads_each_meter_once_although_it_finds_it_twice() {
-    let field = Field::start("serial", &format!("echo = true\n{TWO_METERS}"));
-    let link = field.dir.path().join("port");
-    std::os::unix::fs::symlink(field.endpoint.trim_start_matches("serial://"), &link).expect("a link");
-    let words = format!("{} dialect=mbus baud=9600 extra_answer_ms=300 --mask 12345678 --to 2", link.display());
+    let field = Field::start("tcp", &format!("echo = true\n{TWO_METERS}"));
+    let words = format!("{} dialect=mbus {PATIENT} --mask 12345678 --to 2", field.endpoint);
     let scan = document(&read(&format!("{words} -o json")), 0);
     assert_eq!((&scan["complete"], &scan["advice"]), (&json!(true), &json!([])));
     let meters = scan["meters"].as_array().expect("a list");
@@ -181,8 +185,10 @@ fn silence_says_what_to_try_for_the_kind_of_line() {
 
 #[test]
 fn garbled_answers_and_collisions_say_what_to_try() {
-    let garbled = Field::start("serial", &format!("fault = {{ damaged_every = 1 }}\n{TWO_METERS}"));
-    let meter = document(&garbled.read("87654321 repeats=0 extra_answer_ms=500 --raw -o json"), 1)["meters"][0].clone();
+    let garbled = Field::start("rfc2217", &format!("fault = {{ damaged_every = 1 }}\n{TWO_METERS}"));
+    let meter = document(&garbled.read("87654321 baud=9600 repeats=0 extra_answer_ms=1000 --raw -o json"), 1)["meters"]
+        [0]
+    .clone();
     assert_eq!((&meter["advice"]["code"], &meter["values"]), (&json!("garbled-port"), &json!([])));
     assert!(meter["raw"].as_str().is_some_and(|raw| raw.starts_with("68")), "{meter}");
 

@@ -32,7 +32,7 @@ async fn scan_and_read(
     plan: Option<ScanPlan>,
     results: &mut Results,
 ) -> Result<(), Failure> {
-    let mut line = StandaloneLine::open(spec, request.catalogue.clone(), "UTC").await.map_err(unusable)?;
+    let mut line = StandaloneLine::open(spec, request.catalogue.clone()).await.map_err(unusable)?;
     let Some(plan) = plan else { return read_found(&mut line, request, results).await };
     let mut scan = line.begin_scan(&plan);
     loop {

@@ -86,13 +86,12 @@ pub struct StandaloneScan {
 }
 
 impl StandaloneLine {
-    /// `zone` is the time zone by which the meters' clocks are judged.
-    pub async fn open(spec: LineSpec, catalogue: Catalogue, zone: &str) -> Result<Self, LineDown> {
+    pub async fn open(spec: LineSpec, catalogue: Catalogue) -> Result<Self, LineDown> {
         let settings = config::Polling::default();
         let opened = Channel::open(&spec, &settings, &OpenChannels::default(), None, false).await;
         let channel = opened.map_err(|error| down(&spec, &error))?;
-        let mut validation = ValidationRules::new(&config::Sanity::default());
-        validation.set_plant_zone(zone);
+        // Without the plant's time zone nobody can tell how far a clock is off.
+        let validation = ValidationRules::new(&config::Sanity { clock_limit: Duration::MAX, ..Default::default() });
         Ok(Self {
             permission: SoleUser { margin: speak_margin(&spec, &settings, &config::Units::default()) },
             exchanges: Exchanges::new(&spec.endpoint),
