@@ -23,6 +23,7 @@ pub const SCENARIO: Scenario = Scenario {
 
 const NODE: &str = "node-1";
 const METERS: u32 = 8;
+const WAITING: &str = "SELECT id FROM information_schema.processlist WHERE state LIKE 'Waiting for table%'";
 
 async fn run(setup: &Setup, checks: &mut Checks) -> Result<()> {
     let plan = SitePlan { nodes: vec![String::new()], lines: 2, meters: METERS, ..SitePlan::default() };
@@ -109,8 +110,9 @@ impl Move {
         let mut blocker = connect(server).await?;
         blocker.query_drop("LOCK TABLES zz_checkpoint WRITE").await?;
         pause.unlock()?;
-        const WAITING: &str = "SELECT id FROM information_schema.processlist WHERE state LIKE 'Waiting for table%'";
+        let wait = Wait::until("the move waits for the locked table");
         while blocker.query_first::<u64, _>(WAITING).await?.is_none() {
+            ensure!(command.ended().is_none(), "the move ended early{}", command.log_tail());
             wait.pause().await?;
         }
         Ok(Paused { command, blocker })

@@ -7,8 +7,8 @@ use std::process::Stdio;
 use super::plant::{Database, Plant, assert_same};
 use crate::harness::{Node, complaint, eventually, hearth};
 
-fn backups(node: &Node) -> Vec<PathBuf> {
-    let files = std::fs::read_dir(node.data_dir.join("backups")).into_iter().flatten().flatten();
+fn backups(dir: &Path) -> Vec<PathBuf> {
+    let files = std::fs::read_dir(dir).into_iter().flatten().flatten();
     let mut files: Vec<_> =
         files.map(|file| file.path()).filter(|path| path.extension() == Some("backup".as_ref())).collect();
     files.sort();
@@ -31,17 +31,22 @@ async fn a_scheduled_backup_outlasts_failed_ones_and_restores_the_whole_plant_in
     let scratch = tempfile::tempdir().expect("a scratch directory");
     let (dir, empty) = (scratch.path(), scratch.path().join("new"));
     std::fs::write(dir.join("passphrase"), "a passphrase\n").expect("written");
-    let settings = format!("[backup]\nevery = '5s'\nkeep = 1\npassphrase_file = {:?}\n", dir.join("passphrase"));
+    // While a file is in the place of their folder, no time is spent on backups.
+    let saved = dir.join("saved");
+    std::fs::write(&saved, "").expect("written");
+    let passphrase = dir.join("passphrase");
+    let settings = format!("[backup]\nevery = '3s'\nkeep = 1\ndir = {saved:?}\npassphrase_file = {passphrase:?}\n");
     let mut plant = Plant::start(dir, &settings).await;
     let database = plant.database();
     let (contents, readings) = (database.contents().await, database.readings().await);
-    let now = base::clock::wall_now().0;
-    eventually("a backup", async || (plant.node.status(false).await?.backup_at > now).then_some(())).await;
+    std::fs::remove_file(&saved).expect("removed");
+    eventually("a backup", async || (plant.node.status(false).await?.backup_at > 0).then_some(())).await;
 
+    until_problem(&plant.node, "backup-failed", false).await;
     database.sql("RENAME TABLE zz_checkpoint TO lost").await;
     until_problem(&plant.node, "backup-failed", true).await;
     plant.node.kill();
-    let [backup] = backups(&plant.node).try_into().expect("the last good one");
+    let [backup] = backups(&saved).try_into().expect("the last good one");
     assert!(std::fs::read(&backup).expect("a file").starts_with(b"age-encryption.org/v1"));
 
     std::fs::create_dir(&empty).expect("a folder");

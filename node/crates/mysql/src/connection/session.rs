@@ -45,6 +45,8 @@ pub struct Session {
     is_galera: bool,
     insert_method: InsertMethod,
     packet_bytes: usize,
+    /// Whether the server limits none of its statements.
+    is_unlimited: bool,
     pub(super) holds_lock: bool,
     pub(crate) archive: ArchiveReader,
 }
@@ -144,6 +146,7 @@ impl Session {
             is_galera: false,
             insert_method: InsertMethod::of(server, false),
             packet_bytes: 0,
+            is_unlimited: false,
             holds_lock: false,
             archive: ArchiveReader::default(),
         };
@@ -156,6 +159,7 @@ impl Session {
     /// A server goes on with a statement whose client has left, so the retries of a slow one would pile up on it. MySQL limits only
     /// SELECT. `None`: the server's default.
     async fn set_server_limit(&mut self, limit: Option<Duration>) -> Result<(), DatabaseError> {
+        self.is_unlimited = false;
         let (variable, unit_ms) = self.server_limit();
         let value = limit.map_or("DEFAULT".to_owned(), |limit| {
             let limit_ms = limit.saturating_add(ABANDONED_QUERY_GRACE).as_millis();
@@ -341,7 +345,10 @@ impl Session {
     pub(crate) async fn stream(&mut self, sql: String) -> Result<RowStream<'_>, DatabaseError> {
         let limit = self.settings.migrate_timeout;
         let ((variable, _), patience) = (self.server_limit(), limit.as_secs().max(1));
-        self.execute(&format!("SET SESSION {variable} = 0, net_write_timeout = {patience}")).await?;
+        if !self.is_unlimited {
+            self.execute(&format!("SET SESSION {variable} = 0, net_write_timeout = {patience}")).await?;
+            self.is_unlimited = true;
+        }
         let given_up = self.given_up();
         RowStream::begin(self.conn.as_mut().ok_or(given_up)?, sql, Arc::clone(&self.endpoint), limit).await
     }

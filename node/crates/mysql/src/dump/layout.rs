@@ -1,5 +1,7 @@
 //! The tables, columns, partitions and views of a database. Durable as JSON (docs/develop/formats.md): fields are only added.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::{MARKER, quoted};
@@ -68,35 +70,43 @@ impl Kind {
 
 impl Layout {
     pub async fn read(session: &mut Session) -> Result<Self, DatabaseError> {
-        let mut layout = Self { migrations: applied_migrations(session).await?, tables: Vec::new(), views: Vec::new() };
-        for (name, is_view) in objects(session).await? {
-            if is_view {
-                let definition = show_create(session, "VIEW", &name).await?;
-                let definition = definition.split_once(" VIEW ").map_or("", |(_, rest)| rest).to_owned();
-                layout.views.push(View { name, definition });
-            } else {
-                layout.tables.push(Table::read(session, name).await?);
-            }
+        let (migrations, mut tables) = (applied_migrations(session).await?, tables(session).await?);
+        for table in &mut tables {
+            table.definition = show_create(session, "TABLE", &table.name).await?;
         }
-        Ok(layout)
+        let mut views = Vec::new();
+        for (name, _) in objects(session).await?.into_iter().filter(|(_, is_view)| *is_view) {
+            let definition = show_create(session, "VIEW", &name).await?;
+            let definition = definition.split_once(" VIEW ").map_or("", |(_, rest)| rest).to_owned();
+            views.push(View { name, definition });
+        }
+        Ok(Self { migrations, tables, views })
     }
 }
 
-impl Table {
-    pub async fn read(session: &mut Session, name: String) -> Result<Self, DatabaseError> {
-        let columns = "SELECT column_name, data_type FROM information_schema.columns WHERE table_schema = DATABASE() \
-                       AND table_name = ? AND COALESCE(generation_expression, '') = '' ORDER BY ordinal_position";
-        let columns = pairs(session, columns, &name).await?;
-        let columns = columns.into_iter().map(|(name, data_type)| Column { name, kind: Kind::of(&data_type) });
-        let partitions = "SELECT partition_name, partition_description FROM information_schema.partitions \
-                          WHERE table_schema = DATABASE() AND table_name = ? AND partition_method = 'RANGE COLUMNS' \
-                          AND subpartition_name IS NULL ORDER BY partition_ordinal_position";
-        let partitions = pairs(session, partitions, &name).await?;
-        let partitions = partitions.into_iter().map(|(name, less_than)| Partition { name, less_than }).collect();
-        let definition = show_create(session, "TABLE", &name).await?;
-        Ok(Self { name, definition, columns: columns.collect(), partitions })
-    }
+/// All tables, without their definitions.
+pub async fn tables(session: &mut Session) -> Result<Vec<Table>, DatabaseError> {
+    let columns = "SELECT table_name, column_name, data_type FROM information_schema.columns \
+                   WHERE table_schema = DATABASE() AND COALESCE(generation_expression, '') = '' ORDER BY ordinal_position";
+    let partitions = "SELECT table_name, partition_name, partition_description FROM information_schema.partitions \
+                      WHERE table_schema = DATABASE() AND partition_method = 'RANGE COLUMNS' \
+                      AND subpartition_name IS NULL ORDER BY partition_ordinal_position";
+    let (mut columns, mut partitions) = (by_table(session, columns).await?, by_table(session, partitions).await?);
+    let names = objects(session).await?.into_iter().filter(|(_, is_view)| !is_view);
+    let table = |(name, _)| {
+        let (columns, partitions) =
+            (columns.remove(&name).into_iter().flatten(), partitions.remove(&name).into_iter().flatten());
+        Table {
+            name,
+            definition: String::new(),
+            columns: columns.map(|(name, data_type)| Column { name, kind: Kind::of(&data_type) }).collect(),
+            partitions: partitions.map(|(name, less_than)| Partition { name, less_than }).collect(),
+        }
+    };
+    Ok(names.map(table).collect())
+}
 
+impl Table {
     /// The number that its next row gets. It lies above those of deleted rows, which must not be given again.
     pub fn auto_increment(&self) -> Option<u64> {
         let options = self.definition.lines().find(|line| line.starts_with(") ENGINE="))?;
@@ -119,12 +129,9 @@ impl Table {
 
 /// The names of all tables and views but the marker of a copy, each with whether it is a view.
 pub async fn objects(session: &mut Session) -> Result<Vec<(String, bool)>, DatabaseError> {
-    let sql = "SELECT table_name, table_type FROM information_schema.tables \
-               WHERE table_schema = DATABASE() AND table_name <> ?";
-    let objects = pairs(session, sql, MARKER).await?;
-    let mut objects: Vec<_> = objects.into_iter().map(|(name, kind)| (name, kind == "VIEW")).collect();
-    objects.sort_unstable();
-    Ok(objects)
+    let sql = "SELECT table_name, table_type, '' FROM information_schema.tables WHERE table_schema = DATABASE()";
+    let objects = by_table(session, sql).await?.into_iter().filter(|(name, _)| name != MARKER);
+    Ok(objects.map(|(name, kinds)| (name, kinds.iter().any(|(kind, _)| kind == "VIEW"))).collect())
 }
 
 async fn applied_migrations(session: &mut Session) -> Result<usize, DatabaseError> {
@@ -142,8 +149,13 @@ async fn show_create(session: &mut Session, kind: &str, name: &str) -> Result<St
     rows.first().and_then(|row| cell(row, 1)).ok_or_else(|| session.unexpected("the definition of", name))
 }
 
-async fn pairs(session: &mut Session, sql: &str, table: &str) -> Result<Vec<(String, String)>, DatabaseError> {
-    let rows = session.query(sql, (table,)).await?;
-    let pairs = rows.iter().map(|row| cell(row, 0).zip(cell(row, 1))).collect::<Option<_>>();
-    pairs.ok_or_else(|| session.unexpected("the definition of", table))
+/// The second and third column of `sql`, by the first.
+async fn by_table(session: &mut Session, sql: &str) -> Result<BTreeMap<String, Vec<(String, String)>>, DatabaseError> {
+    let mut found = BTreeMap::<_, Vec<_>>::new();
+    for row in session.query_text(sql.to_owned()).await? {
+        let (table, one, other): (String, _, _) =
+            mysql_async::from_row_opt(row).map_err(|_| session.unexpected("the schema", "information_schema"))?;
+        found.entry(table).or_default().push((one, other));
+    }
+    Ok(found)
 }

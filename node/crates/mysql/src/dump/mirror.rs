@@ -78,20 +78,25 @@ impl Mirror {
         if held.rows > 0 && part.digest(&mut self.source).await? == held {
             progress(&part.table.name, held.rows);
         } else {
-            held = self.replace(part, progress).await?;
+            held = self.replace(part, held, progress).await?;
         }
         self.held.insert(key, held);
         Ok(held.rows)
     }
 
-    async fn replace(&mut self, part: Part<'_>, progress: Progress<'_>) -> Result<Digest, DatabaseError> {
-        self.target.clear(part).await?;
+    async fn replace(&mut self, part: Part<'_>, held: Digest, progress: Progress<'_>) -> Result<Digest, DatabaseError> {
+        if held.rows > 0 {
+            self.target.clear(part).await?;
+        }
         let (mut batches, mut written) = (part.read(&mut self.source).await?, Digest::default());
         while let Some(batch) = batches.next().await? {
             self.target.write(part.table, &batch).await?;
             written.add(part.table, &batch);
             progress(&part.table.name, batch.rows(part.table));
         }
-        self.target.verify(part, written).await.map(|()| written)
+        if held.rows + written.rows > 0 {
+            self.target.verify(part, written).await?;
+        }
+        Ok(written)
     }
 }

@@ -7,7 +7,7 @@
 
 use base::config;
 
-use super::layout::{Layout, MIGRATION_TABLE, Partition, Table, objects};
+use super::layout::{Layout, MIGRATION_TABLE, Partition, Table, objects, tables};
 use super::rows::{Batch, Digest, Part};
 use super::{MARKER, quoted, requirements};
 use crate::connection::checkpoint::CHECKPOINT_TABLES;
@@ -65,17 +65,15 @@ impl Target {
             return Err(DatabaseError::Refused { fault, remedy: "use the release that wrote it, or a later one" });
         };
         migrate_to(&mut self.session, migrations).await?;
-        let present = objects(&mut self.session).await?.into_iter().filter(|(_, is_view)| !is_view);
-        let present: Vec<String> = present.map(|(name, _)| name).collect();
-        for surplus in present.iter().filter(|name| layout.tables.iter().all(|table| table.name != **name)) {
-            self.session.execute_slow(&format!("DROP TABLE {}", quoted(surplus))).await?;
+        let present = tables(&mut self.session).await?;
+        for surplus in present.iter().filter(|it| layout.tables.iter().all(|table| table.name != it.name)) {
+            self.session.execute_slow(&format!("DROP TABLE {}", quoted(&surplus.name))).await?;
         }
         let mut changed = Vec::new();
         for table in &layout.tables {
-            let statements = if present.contains(&table.name) {
-                alterations(&Table::read(&mut self.session, table.name.clone()).await?, table)
-            } else {
-                vec![table.definition.clone()]
+            let statements = match present.iter().find(|it| it.name == table.name) {
+                Some(present) => alterations(present, table),
+                None => vec![table.definition.clone()],
             };
             for statement in &statements {
                 self.session.execute_slow(statement).await.map_err(|error| in_table(table, error))?;
