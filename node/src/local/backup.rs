@@ -212,7 +212,7 @@ pub async fn restore(args: &Restore, reason: &str, out: Out) -> Result<(), Failu
     Identity::refuse_taken(&config.node.data_dir).map_err(anyhow::Error::from)?;
     match (database.is_some(), config.mysql.builtin) {
         (true, false) => {
-            eprintln!("warning: the database in the backup is not restored, because mysql.builtin is not set")
+            eprintln!("warning: the database in the backup is not restored, because mysql.builtin is not set");
         }
         (false, true) => eprintln!("warning: mysql.builtin is set, and this backup has no database"),
         _ => {}
