@@ -27,10 +27,13 @@ DEBUG = --locked --no-default-features
 BUILD = CARGO_INCREMENTAL=$${CARGO_INCREMENTAL-0} $(CARGO) build $(DEBUG) -p node -p chaos
 # Clippy is the compiler of the tests, so its lints need no pass of their own. Whatever tests use is built this one way: another
 # choice of packages selects other features of their dependencies, and compiles everything again.
-LINTED = RUSTC_WORKSPACE_WRAPPER=clippy-driver $(CARGO)
-TEST = $(LINTED) test --workspace $(DEBUG)
+# With the true commit in its version, hearth would be compiled again after every commit.
+LINTED = HEARTH_COMMIT=test-build RUSTC_WORKSPACE_WRAPPER=clippy-driver $(CARGO)
+TEST = $(LINTED) test --workspace $(DEBUG) --no-fail-fast
 # Tests with real processes mostly wait, so more of them run than there are CPUs.
-THREADS ?= $(shell echo $$((4 * $$(nproc))))
+THREADS ?= $(shell echo $$((3 * $$(nproc))))
+# For tests that compute, or whose nodes keep the default heartbeat.
+FEW_THREADS = $(shell echo $$((($(THREADS) + 1) / 2)))
 # announce FILE,WHAT,MINUTES: says what a first build takes. The minutes are those of two cores (docs/develop/benchmarks.md).
 announce = @[ -e $(1) ] || echo "Compiling $(2) and some 500 libraries. The first time takes about $(3) minutes on two cores." >&2
 
@@ -52,8 +55,8 @@ demo: needs-mariadb programs ## a cluster with 800 simulated meters on this mach
 	$(TARGET)/debug/hearth demo $(ARGS)
 
 .PHONY: quick
-quick: fmt clippy ## format, clippy and the tests that start no process
-	$(TEST) --quiet --lib --bins --test library -- $(addprefix --skip ,$(DATABASE_TESTS))
+quick: fmt ## format, and the unit tests that start no database; shows the warnings of clippy
+	PROPTEST_CASES=32 $(TEST) --quiet --lib --bins -- $(addprefix --skip ,$(DATABASE_TESTS))
 
 .PHONY: test
 test: ## installs what is missing; format, lints, types, all library and node tests, the simulation, and one fault scenario
@@ -154,7 +157,7 @@ test-node:
 
 .PHONY: test-libraries
 test-libraries:
-	$(TEST) --lib --bins --test library --test simulation --bench decode -- --test-threads $(THREADS)
+	$(TEST) --lib --bins --test library --test simulation --bench decode -- --test-threads $(FEW_THREADS)
 
 .PHONY: test-scenario
 test-scenario:
@@ -162,7 +165,7 @@ test-scenario:
 
 .PHONY: test-chaos
 test-chaos:
-	$(TEST) --test chaos -- --test-threads $(THREADS) --skip $(ALONE) --skip scenarios::leader_killed
+	$(TEST) --test chaos -- --test-threads $(FEW_THREADS) --skip $(ALONE) --skip scenarios::leader_killed
 
 .PHONY: test-alone
 test-alone:
@@ -179,8 +182,8 @@ conformance: needs-compiler ## the tests on telegrams of real meters, if their f
 .PHONY: test-mysql
 test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 2 minutes)
 	@$(SKIP) install mysql
-	HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(THREADS) $(DATABASE_TESTS) --skip galera
-	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(THREADS) on_mysql releases::data::format_1_is_named billing::runs heat::figures
+	HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS) --skip galera
+	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named billing::runs heat::figures
 
 .PHONY: test-long
 test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, and a demo with a long outage of the database (about 4 minutes)

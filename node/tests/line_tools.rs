@@ -186,8 +186,8 @@ async fn a_line_that_is_down_does_not_exist_or_is_being_scanned_is_told() {
 
     add_line(&nodes, dir.path(), field::serve([1]), 300).await;
     let mut first = start(&["scan", "L1", "--method", "primary", "--at", &at]);
-    // Nothing else speaks on the line: the first row is of the scan.
-    let row = run(&["line", "trace", "L1", "--count", "1", "--at", &at]);
+    // Nothing else speaks on the line: the rows are of the scan. The trace may begin amid the meter's answers.
+    let row = run(&["line", "trace", "L1", "--count", "5", "--at", &at]);
     let row = String::from_utf8_lossy(&row.stdout).into_owned();
     assert!(row.contains("-> scan") && row.contains("SND_NKE to"), "{row}");
     let output = run(&["scan", "L1", "--to", "1", "--at", &at]);

@@ -20,8 +20,8 @@ use access::Console;
 pub use test_support::ports::free_port;
 use tonic::transport::Channel;
 
-/// Whatever a test waits for comes within this, or the test has failed.
-pub const PATIENCE: Duration = Duration::from_secs(60);
+/// Whatever a test waits for comes within this, or the test has failed. Beside other tests, one may get a tenth of a CPU.
+pub const PATIENCE: Duration = Duration::from_secs(240);
 /// From look to look: a tenth of the wait so far, within these. A look often starts a process or a TLS session.
 const LOOK_MIN: Duration = Duration::from_millis(25);
 const LOOK_MAX: Duration = Duration::from_millis(400);
@@ -91,7 +91,7 @@ impl Node {
         let extra = match self.extra.split_once("[raft]\n") {
             Some((_, after)) if after.contains("election_min") => self.extra.clone(),
             Some((before, after)) => format!("{before}{RAFT}{after}"),
-            None => format!("{}\n{RAFT}", self.extra),
+            None => format!("{RAFT}\n{}", self.extra),
         };
         let text = format!(
             "[node]\nname = \"{name}\"\ndata_dir = \"{dir}\"\nlisten = \"127.0.0.1:{port}\"\n\n\

@@ -52,10 +52,10 @@ async fn the_database_is_restarted_when_it_is_killed_and_ends_when_hearth_is_kil
     let Some(mut folder) = Folder::empty() else { return };
     let link = folder.up().await;
     folder.add_meter("before").await;
-    let [first] = folder.servers()[..] else { panic!("one server runs") };
+    let [first] = folder.servers().try_into().expect("one server runs");
     kill_process(first, Signal::KILL).expect("it runs");
     folder.add_meter("after").await;
-    let [second] = folder.servers()[..] else { panic!("one server runs") };
+    let [second] = folder.servers().try_into().expect("one server runs");
     assert!(first != second && folder.log().contains("is restarted"));
 
     // Not even one that hangs is left behind.

@@ -35,6 +35,8 @@ async fn a_dump_is_taken_and_loaded_with_the_documented_grants_and_counts_only_o
     load(&mut &bytes[..bytes.len() - 1], &target, &|_, _| ()).await.unwrap_err();
     require_checkpoint(&mut session, 7).await.unwrap_err();
     load(&mut bytes.as_slice(), &target, &|_, _| ()).await.unwrap();
+    // A load that continues another ends the other connections of its user.
+    let mut session = connect(&target, SessionPurpose::Read).await.unwrap();
     require_checkpoint(&mut session, 7).await.unwrap();
     let view = "SELECT * FROM reading_kwh ORDER BY meter_id";
     let (found, expected) = (to.sql(view).await, from.sql(view).await);

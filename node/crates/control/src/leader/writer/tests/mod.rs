@@ -60,7 +60,7 @@ pub(super) fn reading(meter: u64, slot: u64) -> SpoolRecord {
 }
 
 const CENTURY: Duration = Duration::from_secs(100 * 365 * 86_400);
-const LIMIT: Duration = Duration::from_secs(60);
+const LIMIT: Duration = Duration::from_secs(240);
 
 fn config(mysql: config::Mysql) -> Arc<Config> {
     let config: Config = toml::from_str("[node]\nname = \"a\"\ndata_dir = \"/nowhere\"").unwrap();
