@@ -273,6 +273,7 @@ async fn a_terminal_is_read_like_a_serial_port_and_names_its_holders() {
         assert_eq!(String::from_utf8(output.unwrap().unwrap().stdout).unwrap().trim(), "e5");
     }
     let events = end(field).await;
+    assert!(std::fs::symlink_metadata(&link).is_err(), "its name would lead to the next terminal of that number");
     let speakers: Vec<_> = requests(&events).iter().map(|request| request.speaker.clone()).collect();
     assert_eq!(speakers.len(), 2);
     for speaker in &speakers {

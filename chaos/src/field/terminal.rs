@@ -36,9 +36,22 @@ use crate::ledger::{Event, Holder, Speaker};
 /// The meters' end of a pseudo-terminal.
 #[derive(Debug)]
 pub struct Terminal {
+    link: Link,
     master: Arc<AsyncFd<OwnedFd>>,
     holders: Arc<Holders>,
     number: usize,
+}
+
+/// The name of a terminal, which ends with it. The kernel gives the number of a closed terminal to the next one that anybody opens,
+/// and a node that outlives its field would speak there.
+#[derive(Debug)]
+struct Link(PathBuf);
+
+impl Drop for Link {
+    fn drop(&mut self) {
+        // Its folder may be gone already.
+        let _ = fs::remove_file(&self.0);
+    }
 }
 
 /// Opens a terminal for a line, reachable under `link`.
@@ -47,12 +60,12 @@ pub fn open(line: &str, link: &Path, holders: &Arc<Holders>) -> Result<Terminal>
     replace_link(&path, link).with_context(|| format!("line {line}: link {}", link.display()))?;
     let number = holders.watch(line, &path, slave)?;
     let master = Arc::new(waited_on(master).with_context(|| format!("line {line}: pseudo-terminal"))?);
-    Ok(Terminal { master, holders: Arc::clone(holders), number })
+    Ok(Terminal { link: Link(link.to_owned()), master, holders: Arc::clone(holders), number })
 }
 
 /// Serves a line on its terminal until the field stops.
 pub async fn serve(line: Arc<Line>, terminal: Terminal) {
-    let Terminal { master, holders, number } = terminal;
+    let Terminal { link: _link, master, holders, number } = terminal;
     let output = TerminalOutput { master: Arc::clone(&master), holders: Arc::clone(&holders), number };
     line.serve(TerminalInput { master, holders, number }, output).await;
 }
@@ -200,13 +213,16 @@ impl Holders {
         }
     }
 
-    /// Who could be speaking on a terminal at this moment.
+    /// Who could have sent the bytes that have just come on a terminal.
     pub fn speaker(&self, terminal: usize) -> Speaker {
         let mut state = self.state();
         self.refresh(&mut state);
-        let held = state.terminals.get(terminal).map(|terminal| terminal.held.clone()).unwrap_or_default();
-        let holders = held.into_iter().filter(|(pid, _)| is_running(*pid));
-        Speaker::Pty { holders: holders.map(|(pid, connection)| Holder { pid, connection }).collect() }
+        // The kernel tells of an open before the descriptor is in /proc, so the look that followed may have been too early.
+        if state.running_holders(terminal).is_empty() {
+            state.is_outdated = true;
+            self.refresh(&mut state);
+        }
+        Speaker::Pty { holders: state.running_holders(terminal) }
     }
 
     /// Whether anybody would take bytes.
@@ -254,6 +270,11 @@ impl Holders {
 }
 
 impl State {
+    fn running_holders(&self, terminal: usize) -> Vec<Holder> {
+        let held = self.terminals.get(terminal).into_iter().flat_map(|terminal| terminal.held.clone());
+        held.filter(|(pid, _)| is_running(*pid)).map(|(pid, connection)| Holder { pid, connection }).collect()
+    }
+
     fn paths(&self) -> Vec<PathBuf> {
         self.terminals.iter().map(|terminal| terminal.path.clone()).collect()
     }
