@@ -65,7 +65,7 @@ test: ## installs what is missing; format, lints, types, all library and node te
 .PHONY: test-slow
 test-slow: ## what CI runs after `make test`: faults, browser, MySQL, interop, fuzzing, licences, rustdoc; HEARTH_TEST_SKIP=mysql goes on without it
 	@bash .ci/stages test-slow 'build-tests tools-slow' \
-	    'test-chaos | conformance interop test-mysql console-browser | in-idle-time' 'test-alone' 'smoke | fuzz-short'
+	    'test-chaos | conformance test-mysql' 'interop console-browser | in-idle-time' test-alone 'smoke | fuzz-short'
 
 .PHONY: check
 check: tools tools-slow fmt links lint clippy deny doc console-check tests conformance
@@ -79,7 +79,7 @@ fmt:
 clippy: build-tests ## builds all tests, and fails on a warning of clippy
 	@! $(TEST) --no-run --message-format short 2>&1 | grep -E '(^|: )warning'
 
-# Only a CPU that no test wants compiles these.
+# Only a CPU that no test wants compiles these. `doc` is last, because it locks the directory of the tests.
 .PHONY: in-idle-time
 in-idle-time:
 	@$$(chrt --idle 0 true 2>/dev/null && echo chrt --idle 0 || echo nice -n 19) $(MAKE) deny fuzz-build doc
@@ -103,10 +103,10 @@ lint-fix: needs-lint needs-shellcheck console-modules ## formats those files, an
 deny: needs-deny
 	$(DENY) check licenses bans sources
 
-# In a directory of its own, whose lock holds up no test.
+# With the profile of the tests, whose macros and build scripts it can use.
 .PHONY: doc
 doc:
-	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --workspace $(DEBUG) --no-deps --document-private-items --target-dir $(TARGET)/rustdoc
+	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --workspace $(DEBUG) --no-deps --document-private-items --profile test
 
 # Of the whole workspace, so that it shares its dependencies with the tests.
 EXAMPLE = $(LINTED) run --quiet $(DEBUG) --profile test --example
@@ -296,6 +296,9 @@ openstack-faults: needs-mariadb needs-openstack programs ## what can go wrong wi
 .PHONY: fuzz
 fuzz: needs-compiler needs-fuzz ## what must hold of any bytes, 10 minutes for each target (FUZZ_SECONDS says otherwise)
 	@bash .ci/fuzz $(FUZZ_SECONDS)
+
+# For five seconds of fuzzing, full optimisation costs more than it gains.
+fuzz-build fuzz-short: export CARGO_PROFILE_RELEASE_OPT_LEVEL = 1
 
 .PHONY: fuzz-build
 fuzz-build: needs-compiler needs-fuzz
