@@ -297,9 +297,6 @@ openstack-faults: needs-mariadb needs-openstack programs ## what can go wrong wi
 fuzz: needs-compiler needs-fuzz ## what must hold of any bytes, 10 minutes for each target (FUZZ_SECONDS says otherwise)
 	@bash .ci/fuzz $(FUZZ_SECONDS)
 
-# For five seconds of fuzzing, full optimisation costs more than it gains.
-fuzz-build fuzz-short: export CARGO_PROFILE_RELEASE_OPT_LEVEL = 1
-
 .PHONY: fuzz-build
 fuzz-build: needs-compiler needs-fuzz
 	@bash .ci/fuzz 0
