@@ -60,7 +60,7 @@ quick: fmt ## format, and the unit tests that start no database; shows the warni
 
 .PHONY: test
 test: ## installs what is missing; format, lints, types, all library and node tests, the simulation, and one fault scenario
-	@bash .ci/stages test needs-compiler 'clippy | tools fmt links lint' 'test-node | test-libraries console-check test-scenario'
+	@bash .ci/stages test needs-compiler 'clippy | tools fmt links lint' 'test-node test-scenario | test-libraries console-check'
 
 .PHONY: test-slow
 test-slow: ## what CI runs after `make test`: faults, browser, MySQL, interop, fuzzing, licences, rustdoc; HEARTH_TEST_SKIP=mysql goes on without it
@@ -106,7 +106,7 @@ deny: needs-deny
 # With the profile of the tests, whose macros and build scripts it can use.
 .PHONY: doc
 doc:
-	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --workspace $(DEBUG) --no-deps --document-private-items --profile test
+	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --workspace $(DEBUG) --no-deps --document-private-items --profile test --keep-going
 
 # Of the whole workspace, so that it shares its dependencies with the tests.
 EXAMPLE = $(LINTED) run --quiet $(DEBUG) --profile test --example

@@ -22,6 +22,8 @@ use tonic::transport::Channel;
 
 /// Whatever a test waits for comes within this, or the test has failed. Beside other tests, one may get a tenth of a CPU.
 pub const PATIENCE: Duration = Duration::from_secs(240);
+/// For one status. Its digest of a large state takes seconds on a busy machine, and calls that are given up pile up in the node.
+const STATUS_LIMIT: Duration = Duration::from_secs(30);
 /// From look to look: a tenth of the wait so far, within these. A look often starts a process or a TLS session.
 const LOOK_MIN: Duration = Duration::from_millis(25);
 const LOOK_MAX: Duration = Duration::from_millis(400);
@@ -236,7 +238,7 @@ impl Node {
     pub async fn status(&self, local: bool) -> Option<StatusReply> {
         let mut client = ClusterClient::new(self.channel());
         let request = StatusRequest { local, digest: true };
-        let reply = tokio::time::timeout(Duration::from_secs(2), client.status(request)).await;
+        let reply = tokio::time::timeout(STATUS_LIMIT, client.status(request)).await;
         Some(reply.ok()?.ok()?.into_inner())
     }
 
