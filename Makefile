@@ -34,8 +34,8 @@ TEST = $(LINTED) test --workspace $(DEBUG) --no-fail-fast
 THREADS ?= $(shell echo $$((3 * $$(nproc))))
 # For tests that compute, or whose nodes keep the default heartbeat.
 FEW_THREADS = $(shell echo $$((($(THREADS) + 1) / 2)))
-# announce FILE,WHAT,MINUTES: says what a first build takes. The minutes are those of two cores (docs/develop/benchmarks.md).
-announce = @[ -e $(1) ] || echo "Compiling $(2) and some 500 libraries. The first time takes about $(3) minutes on two cores." >&2
+# announce FILE,WHAT,TIME: says what a first build takes on two cores.
+announce = @[ -e $(1) ] || echo "Compiling $(2) and some 500 libraries. The first time takes $(3) on two cores." >&2
 
 .PHONY: help
 help: ## this list
@@ -46,7 +46,7 @@ DIR ?= plant
 
 .PHONY: run
 run: needs-mariadb needs-compiler ## installs what is missing, builds hearth, and runs `hearth up` in the folder plant (DIR names another)
-	$(call announce,$(TARGET)/debug/hearth,hearth,5)
+	$(call announce,$(TARGET)/debug/hearth,hearth,about 9 minutes)
 	$(BUILD) --bin hearth
 	hearth=$$(realpath $(TARGET)/debug/hearth) && mkdir -p "$(DIR)" && cd "$(DIR)" && exec "$$hearth" up $(ARGS)
 
@@ -139,7 +139,7 @@ console-modules: needs-console
 
 .PHONY: build-tests
 build-tests: needs-compiler
-	$(call announce,$(TARGET)/debug/examples/codes,hearth with its tests,12)
+	$(call announce,$(TARGET)/debug/examples/codes,hearth with its tests,about 15 minutes)
 	$(TEST) --no-run
 
 # Those of the libraries' tests that start a database.
@@ -208,7 +208,7 @@ interop: needs-compiler ## simulated meters read by foreign masters, and a forei
 
 .PHONY: release-hearth
 release-hearth: needs-compiler
-	$(call announce,$(TARGET)/release/hearth,an optimised hearth,18)
+	$(call announce,$(TARGET)/release/hearth,an optimised hearth,up to 35 minutes)
 	$(CARGO) build --release --locked -p node -p chaos --bin hearth
 
 .PHONY: release
@@ -260,8 +260,8 @@ openstack-down: ## stops it, and the servers in it
 	@bash chaos/openstack/down
 
 .PHONY: programs
-programs: needs-compiler ## target/debug/hearth, and the simulated meters beside it: built in a third of the time of a release, and slower
-	$(call announce,$(TARGET)/debug/chaos,hearth,6)
+programs: needs-compiler ## target/debug/hearth, and the simulated meters beside it: built much sooner than a release, and slower
+	$(call announce,$(TARGET)/debug/chaos,hearth,about 9 minutes)
 	$(BUILD)
 
 .PHONY: smoke
