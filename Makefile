@@ -23,14 +23,14 @@ HEARTH_FRAMES ?= ../shared/frames
 SKIP = bash .ci/skip
 # Debug builds leave out jemalloc, which takes two CPU minutes to compile.
 DEBUG = --locked --no-default-features
-# A first build is a tenth faster without incremental state. Set CARGO_INCREMENTAL=1 to run what you edit.
+# A first build has no use for incremental state. Set CARGO_INCREMENTAL=1 to run what you edit.
 BUILD = CARGO_INCREMENTAL=$${CARGO_INCREMENTAL-0} $(CARGO) build $(DEBUG) -p node -p chaos
 # Clippy is the compiler of the tests, so its lints need no pass of their own. Whatever tests use is built this one way: another
 # choice of packages selects other features of their dependencies, and compiles everything again.
 # With the true commit in its version, hearth would be compiled again after every commit.
 LINTED = HEARTH_COMMIT=test-build RUSTC_WORKSPACE_WRAPPER=clippy-driver $(CARGO)
 TEST = $(LINTED) test --workspace $(DEBUG) --no-fail-fast
-# Tests with real processes mostly wait, so more of them run than there are CPUs.
+# Tests with real processes wait for leases and elections, so more of them run than there are CPUs.
 THREADS ?= $(shell echo $$((3 * $$(nproc))))
 # For tests that compute, or whose nodes keep the default heartbeat.
 FEW_THREADS = $(shell echo $$((($(THREADS) + 1) / 2)))
@@ -130,7 +130,7 @@ console-check: console-modules ## the tests of the web console, and whether node
 	    { echo "node/console/dist is of older sources: run make console, and commit what it writes"; exit 1; }
 
 .PHONY: console-browser
-console-browser: console-modules build-tests ## the web console in a real browser, on a real cluster (about 3 minutes)
+console-browser: console-modules build-tests ## the web console in a real browser, on a real cluster (about 7 minutes)
 	$(WITH_NODE) && $(SKIP) run "all browser tests" mariadb chromium -- npm --prefix node/console run --silent test:browser
 
 .PHONY: console-modules
@@ -208,7 +208,7 @@ interop: needs-compiler ## simulated meters read by foreign masters, and a forei
 
 .PHONY: release-hearth
 release-hearth: needs-compiler
-	$(call announce,$(TARGET)/release/hearth,an optimised hearth,up to 35 minutes)
+	$(call announce,$(TARGET)/release/hearth,an optimised hearth,far longer than a debug build)
 	$(CARGO) build --release --locked -p node -p chaos --bin hearth
 
 .PHONY: release
