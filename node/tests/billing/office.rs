@@ -221,7 +221,9 @@ impl Office {
 
     /// Has the leader make the days of all readings, and take the past for done.
     pub async fn roll_up(&self) {
-        self.sql(&format!("REPLACE INTO keeper_progress VALUES ('rolled', UTC_DATE(), 0, '{ZONE}'); {REQUEST_DAYS}"));
+        // In one transaction: the archive takes a day that is done and has no request, and nothing would roll it up.
+        let done = format!("REPLACE INTO keeper_progress VALUES ('rolled', UTC_DATE(), 0, '{ZONE}')");
+        self.sql(&format!("BEGIN; {done}; {REQUEST_DAYS}; COMMIT"));
         self.until("SELECT COUNT(*) = 0 FROM rollup_due WHERE span = 1").await;
     }
 
