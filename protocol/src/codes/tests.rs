@@ -101,7 +101,7 @@ fn no_entry_hides_the_stored_text_of_a_later_one() {
 fn released_codes_keep_their_parameters_and_their_stored_text_is_still_recovered() {
     let lines: Vec<_> =
         include_str!("../../codes/released.tsv").lines().filter(|line| !line.starts_with('#')).collect();
-    assert!(lines.len() >= 401);
+    assert!(lines.len() >= 712);
     for line in lines {
         let mut cells = line.split('\t');
         let [subject, code, parameters, text] = [(); 4].map(|()| cells.next().unwrap_or_default());

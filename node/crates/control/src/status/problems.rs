@@ -99,7 +99,8 @@ fn voters_alive(reply: &StatusReply) -> Option<Problem> {
     let alive = voters.iter().filter(|node| node.health() == NodeHealth::Alive).count();
     let (all, needed) = (voters.len(), voters.len() / 2 + 1);
     if all == 1 {
-        let remedy = "add two nodes with `hearth join`: three voters survive the loss of one";
+        let remedy = "add two nodes with `hearth join`: three voters survive the loss of one. \
+                      A plant of `hearth up` first needs `hearth database move`";
         return (alive == 1)
             .then(|| warning(coded!(problem::OneVoter), "there is one voter: the cluster stops when it does", remedy));
     }
