@@ -290,10 +290,12 @@ impl raft_server::Raft for RaftService {
             // Also a caller that went away ends the stream: that is not worth a warning.
             std::future::ready(read.inspect_err(|error| tracing::debug!(%error, "append stream ended")).ok())
         });
-        let results = self.raft.stream_append(requests);
+        // A leader with nothing to say keeps its stream open for ever. The library reads the requests in a task of its
+        // own, so both directions have to end before the connection can close.
+        let stop = || self.stopped.clone().cancelled_owned();
+        let results = self.raft.stream_append(requests.take_until(stop()));
         let replies = results.map(|result| result.map(raft_messages::append_reply).map_err(stopped));
-        // A leader with nothing to say keeps its stream open for ever.
-        Ok(Response::new(Box::pin(replies.take_until(self.stopped.clone().cancelled_owned()))))
+        Ok(Response::new(Box::pin(replies.take_until(stop()))))
     }
 
     async fn vote(&self, request: Request<messages::VoteRequest>) -> Result<Response<messages::VoteReply>, Status> {
