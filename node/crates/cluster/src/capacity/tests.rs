@@ -1,7 +1,7 @@
 #![allow(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing, reason = "a test fails by panicking")]
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use base::timetable::Zone;
 use protocol::meter::{Address, LineId, MeterId};
@@ -235,23 +235,12 @@ fn a_measured_read_time_replaces_the_estimate_and_small_changes_do_not_count() {
     assert_eq!(measured.read_ms(LineId(1), ReadMethod::MbusSecondary), None);
 }
 
-/// Compares durations only with each other: the machine may be busy.
 #[test]
-fn an_update_costs_as_much_as_what_changed() {
-    let mut state = town(300, 100);
+fn an_update_looks_only_at_the_lines_that_changed() {
+    let mut state = town(30, 10);
     let mut line_loads = LineLoads::new(ALL, MeasuredReadTimes::default());
-    let took = |line_loads: &mut LineLoads, state: &State| {
-        let begun = Instant::now();
-        line_loads.update(state, NOW);
-        begun.elapsed()
-    };
-    let first = took(&mut line_loads, &state);
-    let same = took(&mut line_loads, &state);
+    assert_eq!(line_loads.changed(&state).len(), 30);
+    assert_eq!(line_loads.changed(&state), BTreeSet::new());
     state.registry.change_meter(MeterId(7_000), |meter| meter.enabled = false);
-    let one = took(&mut line_loads, &state);
-    println!(
-        "{} meters: first look {first:?}, nothing changed {same:?}, one meter {one:?}",
-        state.registry.meters.len()
-    );
-    assert!(same * 20 < first && one * 5 < first, "{first:?}, {same:?}, {one:?}");
+    assert_eq!(line_loads.changed(&state).len(), 1);
 }
