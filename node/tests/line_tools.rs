@@ -92,11 +92,12 @@ async fn a_polled_line_is_scanned_and_traced_and_misses_no_slot() {
     let nodes = cluster(dir.path(), 2, "").await;
     // Patient: whoever answers late on a busy machine is not missed.
     let owner = add_line(&nodes, dir.path(), field::serve(1..=12), 150).await;
-    let polled: String = (1..=6).map(|n| format!("M{n},L1,mbus,{n},1\n")).collect();
-    let by_secondary = format!("M7,L1,mbus,{:08X}15930104,1\n", field::id(7));
+    // A slot is much shorter than the scan, and longer than a busy machine stalls a process.
+    let polled: String = (1..=6).map(|n| format!("M{n},L1,mbus,{n},6\n")).collect();
+    let by_secondary = format!("M7,L1,mbus,{:08X}15930104,6\n", field::id(7));
     add_meters(&nodes, dir.path(), &(polled + &by_secondary));
     let before =
-        eventually("meters are read", || async { Some(slots(&nodes[0]).await).filter(|(read, _)| *read > 7) }).await;
+        eventually("meters are read", || async { Some(slots(&nodes[0]).await).filter(|(read, _)| *read >= 7) }).await;
     // Asked of the node that does not own the line.
     let at = nodes[1 - owner].address();
     let (path, args) = (dir.path().join("trace"), ["line", "trace", "L1", "--for", "5m", "-o", "json", "--at", &at]);
@@ -109,8 +110,9 @@ async fn a_polled_line_is_scanned_and_traced_and_misses_no_slot() {
     primaries.sort_unstable();
     assert_eq!(primaries, (1..=12).collect::<Vec<_>>());
     assert_eq!(addresses(&scan, "known").len(), 7, "{scan:#}");
-    let after = slots(&nodes[0]).await;
-    assert!(after.0 > before.0 && after.1 == before.1, "read and missed: {before:?}, then {after:?}");
+    let more = || async { Some(slots(&nodes[0]).await).filter(|(read, _)| *read >= before.0 + 14) };
+    let after = eventually("the trace has a whole round", more).await;
+    assert_eq!(after.1, before.1, "read and missed: {before:?}, then {after:?}");
 
     // For as long as the scan took, however busy the machine is.
     trace.kill().and_then(|()| trace.wait()).expect("it runs");
