@@ -357,6 +357,10 @@ bench-efficiency: release ## 60 meters on lines of 300, 2400 and 9600 bit/s: how
 bench-estimation: needs-compiler ## errors of estimates on real substations: make bench-estimation DATA=FOLDER (docs/develop/benchmarks.md)
 	$(CARGO) run --quiet --release --locked -p hearth-vee --example gaps -- $(DATA)
 
+.PHONY: bench-bills
+bench-bills: needs-compiler ## damaged and clean histories through the high/low check: make bench-bills DATA=FOLDER SEED=1 (docs/develop/benchmarks.md)
+	DATA="$$(realpath "$(DATA)")" SEED="$(SEED)" $(CARGO) test --quiet --release --locked -p hearth-corroboration -- --ignored --nocapture
+
 .PHONY: bench-findings
 bench-findings: needs-compiler ## false findings and planted faults in real series: make bench-findings DATA=FOLDER (docs/develop/benchmarks.md)
 	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- $(DATA) $(ARGS)

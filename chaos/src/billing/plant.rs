@@ -143,6 +143,8 @@ impl Plant {
     pub async fn store_readings(&self) -> Result<()> {
         let mut conn = connect(&self.url).await?;
         conn.query_drop("REPLACE INTO keeper_progress VALUES ('rolled', UTC_DATE(), 0, 'UTC')").await?;
+        // As if this release had rolled them up.
+        conn.query_drop("UPDATE hearth_migration SET changed_at = '2000-01-01'").await?;
         let days = (0..=LAST_DAY).map(|day| [day, day + 1].map(|day| self.date(day).to_owned()));
         split_first_partition(&mut conn, days).await?;
         tokio::try_join!(self.store_days(), self.store_telegrams())?;

@@ -2,7 +2,9 @@
 
 mod archive;
 mod charges;
+mod corroboration;
 mod estimates;
 mod faults;
 pub mod office;
+mod reconciliation;
 mod runs;

@@ -4,6 +4,7 @@
 mod action;
 mod address;
 mod civil;
+mod dating;
 mod quality;
 mod reading;
 mod shape;
@@ -14,6 +15,7 @@ use std::str::FromStr;
 pub use action::{Action, RAW_MAX};
 pub use address::Address;
 pub use civil::CivilTime;
+pub use dating::{PUNCTUAL_MS, booked_at, true_at};
 pub use quality::Quality;
 pub use reading::{Frozen, Kept, Measurement, Quantity, Reading, SetDay, ValveState};
 pub use shape::Shape;

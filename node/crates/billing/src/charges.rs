@@ -2,11 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 
+use crate::balance::balances;
 use crate::days::Days;
 use crate::households::Households;
 use crate::place::Place;
@@ -16,17 +18,26 @@ use crate::usage::{Slice, Terms, usage};
 
 const PERIODS_DECIMALS: u32 = 6;
 
-/// `rows` and `households` are of one building.
-pub fn statements(terms: Terms<'_>, rows: &[api::BillRow], households: &Households) -> Vec<api::Statement> {
+/// `rows` and `households` are of one building. A place that nobody pays for has a statement only to show its problem.
+pub fn statements(
+    terms: Terms<'_>,
+    rows: &[api::BillRow],
+    households: &Households,
+) -> (Vec<api::Statement>, Vec<api::Balance>) {
     let mut by_place = BTreeMap::<Place, Vec<&api::BillRow>>::new();
     for row in rows {
         by_place.entry(Place::of(&row.labels)).or_default().push(row);
     }
     let mut by_account = BTreeMap::<(&Place, &str), Vec<Slice<'_>>>::new();
-    for slice in usage(terms, &by_place, households) {
+    let slices = usage(terms, &by_place, households);
+    let balances = balances(terms, &slices);
+    for mut slice in slices.into_iter().filter(|slice| slice.is_charged() || !slice.problems.is_empty()) {
+        if !slice.is_charged() {
+            (slice.tariff, slice.joules) = (None, BTreeMap::new());
+        }
         by_account.entry((slice.place, slice.account)).or_default().push(slice);
     }
-    by_account.values().filter_map(|slices| statement(terms, slices)).collect()
+    (by_account.values().filter_map(|slices| statement(terms, slices)).collect(), balances)
 }
 
 fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<api::Statement> {
@@ -40,12 +51,14 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<api::Statement> {
     let currencies: BTreeSet<&str> =
         slices.iter().filter_map(|slice| Some(slice.tariff?.message.currency.as_str())).collect();
     problems.extend((currencies.len() > 1).then(|| coded!(remark::CurrenciesDiffer)));
-    let charges: Vec<_> = slices.chunk_by(|one, next| one.tariff == next.tariff).flat_map(charges).collect();
-    let kwh =
-        |counter| slices.iter().filter_map(|slice| slice.kwh.get(&counter)).sum::<Decimal>().normalize().to_string();
+    let key = first.place.statement_key(first.account);
+    let issued: Vec<_> = terms.issued.iter().filter(|other| other.key == key).collect();
+    let charges: Vec<_> =
+        slices.chunk_by(|one, next| one.tariff == next.tariff).flat_map(|slices| charges(slices, &issued)).collect();
+    let kwh = |counter| slices.iter().map(|slice| slice.kwh(counter)).sum::<Decimal>().normalize().to_string();
     let currency = currencies.first();
     Some(api::Statement {
-        key: first.place.statement_key(first.account),
+        key,
         place: first.place.labels(),
         path: first.place.path(),
         account: first.account.to_owned(),
@@ -80,7 +93,7 @@ pub fn remark(Message { code, parameters, text }: Message) -> api::BillRemark {
 /// A plant without any tariff bills consumption only.
 fn problem(terms: Terms<'_>, slice: &Slice<'_>) -> Option<Message> {
     let Some(tariff) = slice.tariff else {
-        let is_unpaid = !terms.tariffs.0.is_empty() && slice.kwh.values().any(|kwh| !kwh.is_zero());
+        let is_unpaid = !terms.tariffs.0.is_empty() && slice.joules.values().any(|joules| !joules.is_zero());
         return is_unpaid.then(|| coded!(remark::NoTariff { from: slice.days.from, to: slice.days.to }));
     };
     let needs_area = tariff.area_price.or(tariff.cap).is_some();
@@ -96,8 +109,9 @@ fn sum(charges: &[api::Charge]) -> Decimal {
     charges.iter().map(|charge| number(&charge.amount)).sum()
 }
 
-/// `slices` have one tariff, whose cap holds for them together.
-fn charges(slices: &[Slice<'_>]) -> Vec<api::Charge> {
+/// `slices` have one tariff. Its cap holds for them and the `issued` statements of its term together, so that the runs of a term add
+/// up to what one run would charge.
+fn charges(slices: &[Slice<'_>], issued: &[&api::Statement]) -> Vec<api::Charge> {
     let Some((tariff, first, last)) =
         slices.first().zip(slices.last()).and_then(|(first, last)| Some((first.tariff?, first, last)))
     else {
@@ -108,7 +122,7 @@ fn charges(slices: &[Slice<'_>]) -> Vec<api::Charge> {
         let by_area =
             |item, price: Option<Decimal>| Some(by_time(tariff, item, slice.days, (slice.area?, "m2"), price?));
         let by_energy = |item, counter, price: Option<Decimal>| {
-            let quantity = tariff.unit.of_kwh(*slice.kwh.get(&counter)?);
+            let quantity = tariff.unit.amount(*slice.joules.get(&counter)?);
             Some(charge(tariff, item, slice.days, (quantity, tariff.unit.name()), price?, quantity * price?))
         };
         charges.extend(tariff.fixed.map(|price| by_time(tariff, "fixed", slice.days, (Decimal::ONE, ""), price)));
@@ -117,22 +131,73 @@ fn charges(slices: &[Slice<'_>]) -> Vec<api::Charge> {
         charges.extend(by_energy("cooling", Counter::CoolingEnergy, tariff.cooling_price));
         caps.extend(by_area("cap", tariff.cap));
     }
-    let excess = sum(&charges) - sum(&caps);
-    if let Some(cap) = caps.pop().filter(|_| excess > Decimal::ZERO) {
-        let amount = money(-excess, &tariff.message.currency).to_string();
-        let periods = shown_periods(tariff, Days { from: first.days.from, to: last.days.to });
-        charges.push(api::Charge { from: first.days.from.to_string(), periods, amount, ..cap });
+    let Some(cap) = caps.last() else { return charges };
+    let days = Days { from: first.days.from, to: last.days.to };
+    let before = Capped::of(tariff, days.from, issued);
+    let most = sum(&caps) + money(before.most, &tariff.message.currency);
+    let amount = -(sum(&charges) + before.charged - most).max(Decimal::ZERO) - before.taken_off;
+    if !amount.is_zero() {
+        let amount = money(amount, &tariff.message.currency).to_string();
+        let periods = shown_periods(tariff.periods(days).times(Decimal::ONE) + before.periods);
+        charges.push(api::Charge { from: days.from.to_string(), periods, amount, ..cap.clone() });
     }
     charges
 }
 
-fn shown_periods(tariff: &Tariff, days: Days) -> String {
-    rounded(tariff.periods(days).times(Decimal::ONE), PERIODS_DECIMALS).normalize().to_string()
+/// What issued statements have under a tariff in one of its terms.
+#[derive(Debug, Default)]
+struct Capped {
+    charged: Decimal,
+    /// Negative.
+    taken_off: Decimal,
+    /// The share of the cap for their days, and that of the term.
+    most: Decimal,
+    periods: Decimal,
+}
+
+impl Capped {
+    fn of(tariff: &Tariff, day: Date, issued: &[&api::Statement]) -> Self {
+        let (term, mut capped) = (tariff.term_of(day), Self::default());
+        for statement in issued {
+            let own = statement.charges.iter().filter(|charge| charge.tariff == tariff.name());
+            let dated = own.filter_map(|charge| Some((charge, Days::parse(&charge.from, &charge.to).ok()?)));
+            let dated: Vec<_> = dated.filter(|(_, days)| tariff.days.contains(days.from)).collect();
+            // A cap that it shared with another term cannot be taken apart.
+            if dated.iter().any(|(_, days)| days.from < term.from || term.to < days.to) {
+                continue;
+            }
+            let mut areas = BTreeMap::<Days, Decimal>::new();
+            for (charge, days) in dated {
+                if charge.item == "cap" {
+                    capped.taken_off += number(&charge.amount);
+                    continue;
+                }
+                capped.charged += number(&charge.amount);
+                let area = areas.entry(days).or_insert_with(|| number(&statement.area));
+                if charge.item == "area" {
+                    *area = number(&charge.quantity);
+                }
+            }
+            for (days, area) in areas {
+                capped.most += tariff.periods(days).times(area * tariff.cap.unwrap_or_default());
+                capped.periods += tariff.periods(days).times(Decimal::ONE);
+            }
+        }
+        capped
+    }
+}
+
+fn shown_periods(periods: Decimal) -> String {
+    rounded(periods, PERIODS_DECIMALS).normalize().to_string()
 }
 
 fn by_time(tariff: &Tariff, item: &str, days: Days, quantity: (Decimal, &str), price: Decimal) -> api::Charge {
     let charge = charge(tariff, item, days, quantity, price, tariff.periods(days).times(quantity.0 * price));
-    api::Charge { periods: shown_periods(tariff, days), per: tariff.message.per.clone(), ..charge }
+    api::Charge {
+        periods: shown_periods(tariff.periods(days).times(Decimal::ONE)),
+        per: tariff.message.per.clone(),
+        ..charge
+    }
 }
 
 fn charge(

@@ -1,14 +1,17 @@
-//! The sums of a bill's rows, by a place or another label.
+//! The sums of a bill's rows, by a place or another label. Each sum counts heat once.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use protocol::api::admin as api;
 use raft_store::state::registry::PLACES;
+use rust_decimal::Decimal;
 use vee::Status;
 
 use crate::charges::number;
+use crate::nesting::{Metered, nest};
 use crate::place::Place;
-use crate::units::Unit;
+use crate::units::{Counter, Unit};
 
 /// What rows are summed up by besides their labels.
 pub const ROW_FIELDS: [&str; 2] = ["account", "line"];
@@ -18,22 +21,33 @@ pub struct Groups {
     /// Empty: no groups.
     by: String,
     unit: Unit,
-    groups: BTreeMap<Vec<u8>, api::BillGroup>,
-    sum: api::BillGroup,
+    counter: Counter,
+    groups: BTreeMap<Vec<u8>, Sum>,
+    sum: Sum,
+}
+
+/// Its amounts are kept by place until it is known which of them a main meter has counted, too.
+#[derive(Debug, Clone, Default)]
+struct Sum {
+    group: api::BillGroup,
+    places: BTreeMap<Arc<Place>, (Metered, Decimal)>,
 }
 
 impl Groups {
-    pub fn new(by: &str, unit: Unit) -> Self {
-        Self { by: by.to_owned(), unit, groups: BTreeMap::new(), sum: api::BillGroup::default() }
+    pub fn new(by: &str, unit: Unit, counter: Counter) -> Self {
+        Self { by: by.to_owned(), unit, counter, groups: BTreeMap::new(), sum: Sum::default() }
     }
 
     /// Counts `row`, which is shown in the unit already, and tells it its group.
     pub fn add(&mut self, row: &mut api::BillRow) {
-        count(&mut self.sum, row);
+        let place = Arc::new(Place::of(&row.labels));
+        self.sum.add(&place, row);
         if !self.by.is_empty() {
             let (key, name) = self.group_of(row);
             row.group.clone_from(&name);
-            count(self.groups.entry(key).or_insert_with(|| api::BillGroup { name, ..Default::default() }), row);
+            let sum = self.groups.entry(key).or_default();
+            sum.group.name = name;
+            sum.add(&place, row);
         }
     }
 
@@ -53,22 +67,33 @@ impl Groups {
 
     /// The groups in order, and the sum of all rows.
     pub fn finish(self) -> (Vec<api::BillGroup>, api::BillGroup) {
-        let unit = self.unit;
-        let shown = |group: api::BillGroup| api::BillGroup {
-            unit: unit.name().to_owned(),
-            used_in_unit: number(&group.used_in_unit).normalize().to_string(),
-            ..group
-        };
-        (self.groups.into_values().map(shown).collect(), shown(self.sum))
+        let finished = |sum: Sum| sum.finish(self.unit, self.counter);
+        (self.groups.into_values().map(finished).collect(), finished(self.sum))
     }
 }
 
-fn count(group: &mut api::BillGroup, row: &api::BillRow) {
-    group.rows += 1;
-    group.used = group.used.saturating_add(row.used.unwrap_or(0));
-    // Of the rounded amounts, so that a spreadsheet gets the same sum.
-    group.used_in_unit = (number(&group.used_in_unit) + number(&row.used_in_unit)).to_string();
-    group.to_check += u64::from(!row.remarks.is_empty());
-    group.missing += u64::from(row.used.is_none());
-    group.held += u64::from(row.status == Status::Held.name());
+impl Sum {
+    fn add(&mut self, place: &Arc<Place>, row: &api::BillRow) {
+        let (metered, in_unit) = self.places.entry(Arc::clone(place)).or_default();
+        metered.add(row);
+        // Of the rounded amounts, so that a spreadsheet gets the same sum.
+        *in_unit += number(&row.used_in_unit);
+        self.group.rows += 1;
+        self.group.to_check += u64::from(!row.remarks.is_empty());
+        self.group.missing += u64::from(row.used.is_none());
+        self.group.held += u64::from(row.status == Status::Held.name());
+    }
+
+    fn finish(self, unit: Unit, counter: Counter) -> api::BillGroup {
+        let nested = nest(&self.places.iter().map(|(place, (metered, _))| (&**place, *metered)).collect(), counter);
+        let counting = || {
+            self.places.values().zip(nested.values()).filter(|(_, nested)| nested.counts).map(|(amounts, _)| amounts)
+        };
+        api::BillGroup {
+            unit: unit.name().to_owned(),
+            used: counting().fold(0, |sum, (metered, _)| sum.saturating_add(metered.amount)),
+            used_in_unit: counting().map(|(_, in_unit)| in_unit).sum::<Decimal>().normalize().to_string(),
+            ..self.group
+        }
+    }
 }

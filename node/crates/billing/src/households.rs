@@ -107,6 +107,12 @@ impl Household {
         self.tenancies.iter().rfind(|tenancy| tenancy.from <= Some(day))
     }
 
+    /// When the account of `day` took over from another one, or from a vacancy.
+    pub fn moved_in(&self, day: Date) -> Option<Date> {
+        let mut pairs = self.tenancies.iter().zip(self.tenancies.iter().skip(1));
+        pairs.rfind(|(one, next)| one.account != next.account && next.from <= Some(day))?.1.from
+    }
+
     /// The first area that is known also holds for the time before.
     pub fn area_on(&self, day: Date) -> Option<Decimal> {
         self.on(day).and_then(|tenancy| tenancy.area).or_else(|| self.tenancies.iter().find_map(|tenancy| tenancy.area))

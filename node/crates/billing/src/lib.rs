@@ -3,16 +3,20 @@
 //! ```text
 //!   assignments, households, tariffs --> slices of a period, for each of which a meter gets a row
 //!   rows of a building --> usage: own meters, or a share of the building's --> charges --> statements
+//!                            `--> reconciliation: one payer for each joule --> balance
 //! ```
 
 mod allocation;
 mod assignments;
+mod balance;
 mod charges;
 mod days;
 mod groups;
 mod households;
 mod input;
+mod nesting;
 mod place;
+mod reconciliation;
 mod tariffs;
 #[cfg(test)]
 mod tests;
@@ -20,6 +24,7 @@ mod units;
 mod usage;
 
 pub use assignments::{Assignments, is_move};
+pub use balance::sum_balances;
 pub use charges::{compare, number, remark, statements};
 pub use days::Days;
 pub use groups::{Groups, ROW_FIELDS};

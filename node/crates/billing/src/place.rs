@@ -103,6 +103,17 @@ impl Place {
         Some(self.top(self.depth().checked_sub(1)?))
     }
 
+    /// Whether it is below `outer`. Nothing is within the place that has no label.
+    pub fn is_within(&self, outer: &Self) -> bool {
+        let depth = outer.depth();
+        depth > 0 && self.depth() > depth && self.0.iter().zip(&outer.0).take(depth).all(|(own, outer)| own == outer)
+    }
+
+    /// Whether it is above the buildings, as a station is.
+    pub fn is_network(&self) -> bool {
+        (1..BUILDING).contains(&self.depth())
+    }
+
     /// Itself, and every place above it.
     pub fn lineage(&self) -> impl Iterator<Item = Self> + use<> {
         std::iter::successors(Some(self.clone()), Self::parent)

@@ -107,6 +107,7 @@ impl Tariff {
                 per: PERS.iter().filter(|(_, other)| *other == per).map(|(name, _)| *name).collect(),
                 unit: unit.name().to_owned(),
                 allocation: given.allocation.to_ascii_lowercase(),
+                homes: None,
                 ..given.clone()
             },
             days,
@@ -118,6 +119,16 @@ impl Tariff {
 
     pub(crate) fn name(&self) -> &str {
         &self.message.name
+    }
+
+    /// The month, year or term that `day` is in, as far as this tariff covers it.
+    pub(crate) fn term_of(&self, day: Date) -> Days {
+        let (from, to) = match self.per {
+            Per::Month => (day.first_of_month(), day.first_of_month().saturating_add(1.month())),
+            Per::Year => (day.first_of_year(), day.first_of_year().saturating_add(1.year())),
+            Per::Term => return self.days,
+        };
+        Days { from: from.max(self.days.from), to: to.min(self.days.to) }
     }
 
     /// Each day counts as its share of its own month or year.
@@ -171,6 +182,14 @@ impl Tariffs {
         let (amount, currency) =
             (tariff.unit.amount(joules).checked_mul(tariff.heat_price?)?, &tariff.message.currency);
         Some((money(amount, currency), currency))
+    }
+
+    /// Whether a cap makes the charges of `period` depend on those of a run for `other`.
+    pub fn share_a_cap(&self, period: Days, other: Days) -> bool {
+        let overlaps = |one: Days, other: Days| one.from < other.to && other.from < one.to;
+        let mut capped = self.0.iter().filter(|tariff| tariff.cap.is_some() && overlaps(tariff.days, period));
+        !overlaps(period, other)
+            && capped.any(|tariff| overlaps(tariff.term_of(period.from.max(tariff.days.from)), other))
     }
 
     pub(crate) fn dates(&self) -> impl Iterator<Item = Date> {

@@ -7,6 +7,8 @@ use super::*;
 use crate::days::tests::days;
 use crate::place::tests::place;
 
+mod reconciliation;
+
 const KWH: i64 = 3_600_000;
 
 /// A building in a period, whose meters use the same every day.
@@ -17,6 +19,7 @@ struct Building {
     /// With joules a day.
     meters: Vec<(Place, i64)>,
     is_whole: bool,
+    issued: Vec<api::Statement>,
 }
 
 fn tariff() -> api::Tariff {
@@ -32,6 +35,7 @@ impl Building {
             entries: Vec::new(),
             meters: Vec::new(),
             is_whole: true,
+            issued: Vec::new(),
         }
     }
 
@@ -54,11 +58,23 @@ impl Building {
     }
 
     fn statements(&self) -> Vec<api::Statement> {
+        self.charged().0
+    }
+
+    /// Metered, billed, losses, vacant and not billed, and the meters of that.
+    fn balance(&self) -> String {
+        let api::Balance { metered_kwh, billed_kwh, losses_kwh, vacant_kwh, not_billed_kwh, not_billed_meters, .. } =
+            self.charged().1.remove(0);
+        [vec![metered_kwh, billed_kwh, losses_kwh, vacant_kwh, not_billed_kwh], not_billed_meters].concat().join(" ")
+    }
+
+    fn charged(&self) -> (Vec<api::Statement>, Vec<api::Balance>) {
         let (households, mut rows) = (households(self.entries.clone()), Vec::new());
         for (meter_id, (place, daily)) in (1..).zip(&self.meters) {
             rows.extend(self.tariffs.slices(self.period, place, households.get(place)).into_iter().map(|days| {
                 api::BillRow {
                     meter_id,
+                    meter: format!("m{meter_id}"),
                     labels: place.labels(),
                     from: days.from.to_string(),
                     to: days.to.to_string(),
@@ -68,7 +84,13 @@ impl Building {
             }));
         }
         statements(
-            Terms { period: self.period, tariffs: &self.tariffs, has_whole_buildings: self.is_whole },
+            Terms {
+                period: self.period,
+                tariffs: &self.tariffs,
+                has_whole_buildings: self.is_whole,
+                issued: &self.issued,
+                below: &[],
+            },
             &rows,
             &households,
         )
@@ -131,13 +153,13 @@ fn the_meter_of_a_building_is_shared_exactly_and_not_charged_itself() {
     let by = |allocation: &str| {
         let tariff = api::Tariff { heat_price: "1".into(), allocation: allocation.into(), ..tariff() };
         let homes = Building::november(&[tariff]).home("1", Some(50), Some(1)).home("2", Some(50), Some(2));
-        homes.home("3", Some(50), Some(4)).main("", 100 * KWH / 30).main("1", KWH)
+        homes.home("3", Some(50), Some(4)).main("", 1_000 * KWH / 30).main("1", 8 * KWH)
     };
     assert_eq!(by("").billed(), ["A1 30 30.00", "A2 60 60.00", "A3 120 120.00"]);
-    assert_eq!(by("area").billed(), ["A1 33.334 33.33", "A2 33.333 33.33", "A3 33.333 33.33"]);
-    assert_eq!(by("meters").billed(), ["A1 14.286 14.29", "A2 28.571 28.57", "A3 57.143 57.14"]);
+    assert_eq!(by("area").billed(), ["A1 333.334 333.33", "A2 333.333 333.33", "A3 333.333 333.33"]);
+    assert_eq!(by("meters").billed(), ["A1 142.857 142.86", "A2 285.714 285.71", "A3 571.429 571.43"]);
     let moved = by("area").home("4", Some(50), None).moving_in("4", 7, "B").billed();
-    assert_eq!(moved[2..], ["A3 25 25.00", "A4 5 5.00", "B 20 20.00"]);
+    assert_eq!(moved[2..], ["A3 250 250.00", "A4 50 50.00", "B 200 200.00"]);
 }
 
 #[test]
@@ -185,14 +207,19 @@ fn a_correction_takes_back_what_a_former_account_was_charged() {
 #[test]
 fn places_with_the_same_number_are_added_up_apart_and_other_labels_together() {
     let sums = |by| {
-        let mut groups = Groups::new(by, Unit::KWH);
+        let mut groups = Groups::new(by, Unit::KWH, Counter::Energy);
         for (building, flat, kwh) in [("10", "401", 1), ("9", "401", 2), ("9", "401", 4), ("9", "", 8)] {
             let mut labels = place(building, "", flat).labels();
             labels.insert("riser".into(), "east".into());
-            groups.add(&mut api::BillRow { labels, used_in_unit: kwh.to_string(), ..Default::default() });
+            groups.add(&mut api::BillRow {
+                labels,
+                used: Some(kwh * KWH),
+                used_in_unit: kwh.to_string(),
+                ..Default::default()
+            });
         }
         groups.finish().0.iter().map(|group| format!("{}: {}", group.name, group.used_in_unit)).collect::<Vec<_>>()
     };
     assert_eq!(sums("household"), [": 8", "Elm / 9 / 401: 6", "Elm / 10 / 401: 1"]);
-    assert_eq!(sums("riser"), ["east: 15"]);
+    assert_eq!(sums("riser"), ["east: 9"], "the main meter of building 9 has counted its flat");
 }

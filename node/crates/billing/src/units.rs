@@ -9,6 +9,8 @@ use crate::input;
 
 const WATT_HOUR: i64 = 3_600;
 const LITRE: i64 = 1_000;
+/// Of the international steam table.
+const MEGACALORIE: i64 = 4_186_800;
 /// No register shows more, J or mL: a thousand times as much would not fit into 64 bits.
 const VALUE_MAX: i64 = 9_000_000_000_000_000;
 const DECIMALS_MAX: u32 = 9;
@@ -44,24 +46,47 @@ pub struct Unit {
     name: &'static str,
     /// In joules or millilitres.
     size: i64,
-    /// Amounts are rounded to this many joules or millilitres, whatever their unit.
-    step: i64,
+    /// Amounts have at most so many: to the Wh, the kcal or the litre. GJ and MJ go to 100 J, which shows whole Wh exactly.
+    decimals: u32,
 }
 
 impl Unit {
-    pub const KWH: Self = Self::energy("kWh", 3_600_000);
-    pub const M3: Self = Self { name: "m3", size: 1_000_000, step: LITRE };
-    const ENERGY: [Self; 5] = [
+    pub const KWH: Self = Self::new("kWh", 1_000 * WATT_HOUR, 3);
+    pub const M3: Self = Self::new("m3", 1_000 * LITRE, 3);
+    const GJ: Self = Self::new("GJ", 1_000_000_000, 7);
+    const GCAL: Self = Self::new("Gcal", 1_000 * MEGACALORIE, 6);
+    const ENERGY: [Self; 6] = [
         Self::KWH,
-        Self::energy("MWh", 3_600_000_000),
-        Self::energy("GJ", 1_000_000_000),
-        Self::energy("MJ", 1_000_000),
-        Self::energy("Wh", WATT_HOUR),
+        Self::new("MWh", 1_000_000 * WATT_HOUR, 6),
+        Self::GJ,
+        Self::new("MJ", 1_000_000, 4),
+        Self::new("Wh", WATT_HOUR, 0),
+        Self::GCAL,
     ];
-    const VOLUME: [Self; 2] = [Self::M3, Self { name: "L", size: LITRE, step: LITRE }];
+    const VOLUME: [Self; 2] = [Self::M3, Self::new("L", LITRE, 0)];
 
-    const fn energy(name: &'static str, size: i64) -> Self {
-        Self { name, size, step: WATT_HOUR }
+    const fn new(name: &'static str, size: i64, decimals: u32) -> Self {
+        Self { name, size, decimals }
+    }
+
+    /// The unit in which an energy register counts, if the `joules` that it showed fit only one.
+    pub fn of_register(joules: &[i64]) -> Option<Self> {
+        let fits = |step: i64| joules.iter().all(|value| value % step == 0);
+        match (fits(WATT_HOUR), fits(1_000_000), fits(MEGACALORIE)) {
+            (_, false, true) => Some(Self::GCAL),
+            (true, false, false) => Some(Self::KWH),
+            (false, ..) if fits(1_000) => Some(Self::GJ),
+            _ => None,
+        }
+    }
+
+    /// kWh, MJ or Mcal, whichever is of its family: a thousandth of that is the step in which heat is shared.
+    pub(crate) const fn sharing(self) -> Self {
+        match self.name.as_bytes() {
+            [.., b'J'] => Self::new("MJ", 1_000_000, 3),
+            [.., b'l'] => Self::new("Mcal", MEGACALORIE, 3),
+            _ => Self::KWH,
+        }
     }
 
     /// kWh or m3 for an empty name.
@@ -79,14 +104,14 @@ impl Unit {
         self.name
     }
 
-    /// Joules or millilitres in this unit, to the nearest Wh or litre.
-    pub fn amount(self, value: i64) -> Decimal {
-        let steps = rounded(Decimal::from(value) / Decimal::from(self.step), 0);
-        (steps * Decimal::from(self.step) / Decimal::from(self.size)).normalize()
+    /// Joules or millilitres in this unit.
+    pub fn amount(self, value: impl Into<Decimal>) -> Decimal {
+        rounded(value.into() / Decimal::from(self.size), self.decimals).normalize()
     }
 
-    pub(crate) fn of_kwh(self, kwh: Decimal) -> Decimal {
-        (kwh * Decimal::from(Self::KWH.size) / Decimal::from(self.size)).normalize()
+    /// The opposite, without rounding.
+    pub(crate) fn exact(self, amount: Decimal) -> Decimal {
+        amount * Decimal::from(self.size)
     }
 
     /// Empty for `None`.
@@ -117,12 +142,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_amount_is_rounded_to_the_watt_hour_in_every_unit() {
+    fn whole_watt_hours_are_exact_in_every_unit() {
         let texts = [3_600_000, 1_000_000, -1, -5_400_000].map(|joules| Unit::KWH.text(Some(joules)));
         assert_eq!(texts, ["1", "0.278", "0", "-1.5"]);
         let shown = |name| Unit::named(name, Counter::Energy).expect("known").text(Some(10_800_003_600));
         assert_eq!(["gj", "MWh", ""].map(shown), ["10.8000036", "3.000001", "3000.001"]);
         assert_eq!(Unit::KWH.showing(Counter::Volume).text(Some(1_500_400)), "1.5");
+    }
+
+    #[test]
+    fn a_register_keeps_its_unit() {
+        assert_eq!([Unit::GJ.text(Some(12_340_000_000)), Unit::GCAL.text(Some(5_233_500_000))], ["12.34", "1.25"]);
+        let unit = |values: [i64; 2]| Unit::of_register(&values).map(Unit::name);
+        assert_eq!(unit([12_340_000_000, 13_040_000_000]), Some("GJ"));
+        assert_eq!(unit([3_600_000, 7_200_000]), Some("kWh"));
+        assert_eq!(unit([5_233_500_000, 8_373_600_000]), Some("Gcal"));
+        assert_eq!(unit([900_000_000, 1_800_000_000]), None, "250 kWh is 0.9 GJ");
     }
 
     #[test]

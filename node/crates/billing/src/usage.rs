@@ -13,6 +13,7 @@ use crate::allocation::allocate;
 use crate::days::Days;
 use crate::households::Households;
 use crate::place::{BUILDING, Place, UNIT};
+use crate::reconciliation;
 use crate::tariffs::{Allocation, Tariff, Tariffs};
 use crate::units::{Counter, Unit};
 
@@ -26,6 +27,10 @@ pub struct Terms<'a> {
     pub tariffs: &'a Tariffs,
     /// Whether the run has every meter and home of its buildings.
     pub has_whole_buildings: bool,
+    /// The building's statements in the issued runs that [share a cap](Tariffs::share_a_cap) with this one.
+    pub issued: &'a [api::Statement],
+    /// For a place above the buildings: the sums of the balances below it.
+    pub below: &'a [api::Balance],
 }
 
 /// A part of the period in which a place has one account, one area and one tariff.
@@ -37,17 +42,25 @@ pub(crate) struct Slice<'a> {
     pub name: &'a str,
     pub area: Option<Decimal>,
     pub tariff: Option<&'a Tariff>,
-    /// By register; only those that it has.
-    pub kwh: BTreeMap<Counter, Decimal>,
+    /// Somebody has said who has it on these days, or that it is vacant.
+    pub is_entered: bool,
+    /// Of its own meters.
+    pub rows: Vec<&'a api::BillRow>,
+    /// What it is billed for, by register; only those that it has.
+    pub joules: BTreeMap<Counter, Decimal>,
     pub status: Status,
     pub meters: BTreeSet<u64>,
     pub shares: Vec<api::Share>,
     pub problems: Vec<Message>,
     /// It gives or takes a share of a building's meter.
-    is_shared: bool,
+    pub is_shared: bool,
+    /// It stands as a main meter, and the data say that it is none.
+    pub is_doubted: bool,
+    /// It has no account, and a customer above it pays for its heat.
+    pub is_covered: bool,
 }
 
-/// The slices that somebody has to pay for, in the order of places and time.
+/// All slices, in the order of places and time.
 pub(crate) fn usage<'a>(
     terms: Terms<'a>,
     rows: &'a BTreeMap<Place, Vec<&api::BillRow>>,
@@ -56,6 +69,7 @@ pub(crate) fn usage<'a>(
     let places: BTreeSet<&Place> = rows.keys().chain(households.keys()).collect();
     let of_place = |place: &'a Place| slices(terms, place, rows.get(place).map_or(&[], Vec::as_slice), households);
     let mut slices: Vec<Slice<'a>> = places.into_iter().flat_map(of_place).collect();
+    reconciliation::check_main_meters(terms, &mut slices);
     // Only the outermost meter is shared: that of a unit is a part of the building's.
     let scope = |place: &Place| {
         Some(place.top(BUILDING)).filter(|building| rows.contains_key(building)).unwrap_or_else(|| place.top(UNIT))
@@ -72,8 +86,8 @@ pub(crate) fn usage<'a>(
             }
         }
     }
-    slices.retain(Slice::is_charged);
-    for slice in slices.iter_mut().filter(|slice| !slice.is_shared && slice.meters.is_empty()) {
+    reconciliation::check_payers(terms, &mut slices);
+    for slice in slices.iter_mut().filter(|slice| slice.is_charged() && !slice.is_shared && slice.meters.is_empty()) {
         let metered = slice.tariff.filter(|tariff| tariff.heat_price.or(tariff.cooling_price).is_some());
         slice.problems.extend(metered.map(|tariff| coded!(remark::HomeMeterMissing { tariff: tariff.name() })));
     }
@@ -83,13 +97,13 @@ pub(crate) fn usage<'a>(
 fn slices<'a>(
     terms: Terms<'a>,
     place: &'a Place,
-    rows: &[&api::BillRow],
+    rows: &[&'a api::BillRow],
     households: &'a Households,
 ) -> Vec<Slice<'a>> {
     let household = households.get(place);
     let day = |text: &str| text.parse::<Date>().unwrap_or_default();
     let slice = |days: Days| {
-        let rows: Vec<_> = rows.iter().filter(|row| days.contains(day(&row.from))).collect();
+        let rows: Vec<_> = rows.iter().copied().filter(|row| days.contains(day(&row.from))).collect();
         let tenancy = household.and_then(|household| household.on(days.from));
         // A home that only its meters speak of exists while they are there.
         let metered = || {
@@ -99,9 +113,9 @@ fn slices<'a>(
             })
         };
         let days = tenancy.map(|_| days).or_else(metered)?;
-        let mut kwh = BTreeMap::<Counter, Decimal>::new();
+        let mut joules = BTreeMap::<Counter, Decimal>::new();
         for row in &rows {
-            *kwh.entry(Counter::named(&row.counter).ok()?).or_default() += Unit::KWH.amount(row.used.unwrap_or(0));
+            *joules.entry(Counter::named(&row.counter).ok()?).or_default() += Decimal::from(row.used.unwrap_or(0));
         }
         Some(Slice {
             place,
@@ -110,12 +124,16 @@ fn slices<'a>(
             name: household.and_then(|household| household.on(days.to.yesterday().ok()?)).map_or("", |last| &last.name),
             area: household.and_then(|household| household.area_on(days.from)),
             tariff: terms.tariffs.on(place, days.from),
-            kwh,
+            is_entered: tenancy.is_some(),
+            joules,
             status: rows.iter().filter_map(|row| Status::named(&row.status)).max().unwrap_or(Status::Measured),
             meters: rows.iter().map(|row| row.meter_id).collect(),
             shares: Vec::new(),
             problems: Vec::new(),
             is_shared: false,
+            is_doubted: false,
+            is_covered: false,
+            rows,
         })
     };
     terms.tariffs.slices(terms.period, place, household).into_iter().filter_map(slice).collect()
@@ -123,20 +141,25 @@ fn slices<'a>(
 
 impl Slice<'_> {
     /// A building is charged as a whole only if it has an account. A vacant home is charged while it has a meter or a share.
-    fn is_charged(&self) -> bool {
-        if self.place.is_home() {
+    pub fn is_charged(&self) -> bool {
+        if self.is_covered {
+            false
+        } else if self.place.is_home() {
             !self.account.is_empty() || !self.meters.is_empty() || !self.problems.is_empty()
         } else {
             !self.account.is_empty() && !self.is_shared
         }
     }
 
+    /// What it is billed for, to the Wh.
+    pub fn kwh(&self, counter: Counter) -> Decimal {
+        Unit::KWH.amount(self.joules.get(&counter).copied().unwrap_or_default())
+    }
+
     fn weight(&self, by: Allocation, counter: Counter) -> Decimal {
         match by {
             Allocation::Area => self.area.unwrap_or_default() * Decimal::from(self.days.count()),
-            Allocation::Meters | Allocation::None => {
-                self.kwh.get(&counter).copied().unwrap_or_default().max(Decimal::ZERO)
-            }
+            Allocation::Meters | Allocation::None => self.kwh(counter).max(Decimal::ZERO),
         }
     }
 
@@ -161,6 +184,9 @@ fn share(terms: Terms<'_>, tariff: &Tariff, (scope, days): (&Place, Days), membe
     }
     homes.iter_mut().chain(&mut mains).for_each(|slice| slice.is_shared = true);
     mains.retain(|main| main.place == scope && !main.meters.is_empty());
+    if mains.iter().any(|main| main.is_doubted) {
+        return;
+    }
     let missing = if terms.has_whole_buildings {
         mains.is_empty().then(|| coded!(remark::BuildingMeterMissing { tariff: tariff.name() }))
     } else {
@@ -175,8 +201,9 @@ fn share(terms: Terms<'_>, tariff: &Tariff, (scope, days): (&Place, Days), membe
     }
     for counter in CHARGED.into_iter().filter(|counter| *counter == Counter::Energy || tariff.cooling_price.is_some()) {
         if let Some(amount) =
-            mains.iter().filter_map(|main| main.kwh.get(&counter).copied()).reduce(|sum, kwh| sum + kwh)
+            mains.iter().filter_map(|main| main.joules.get(&counter).copied()).reduce(|sum, joules| sum + joules)
         {
+            reconciliation::check_shared(tariff, counter, &mut mains, &homes);
             share_amount(tariff, (counter, days), amount, &mut homes);
         }
     }
@@ -191,21 +218,22 @@ fn share(terms: Terms<'_>, tariff: &Tariff, (scope, days): (&Place, Days), membe
 
 fn share_amount(tariff: &Tariff, (counter, days): (Counter, Days), amount: Decimal, homes: &mut [&mut Slice<'_>]) {
     let weights: Vec<Decimal> = homes.iter().map(|home| home.weight(tariff.allocation, counter)).collect();
-    let Some(shares) = allocate(amount, &weights) else {
+    let unit = tariff.unit.sharing();
+    let Some(shares) = allocate(unit.amount(amount), &weights) else {
         return homes.iter_mut().for_each(|home| home.problems.push(coded!(remark::NothingToShareBy)));
     };
     let all: Decimal = weights.iter().sum();
     for ((home, weight), share) in homes.iter_mut().zip(&weights).zip(shares) {
-        home.kwh.insert(counter, share);
+        home.joules.insert(counter, unit.exact(share));
         home.shares.extend((!weight.is_zero()).then(|| api::Share {
             counter: counter.name().to_owned(),
             from: days.from.to_string(),
             to: days.to.to_string(),
             by: tariff.message.allocation.clone(),
-            building_kwh: amount.normalize().to_string(),
+            building_kwh: Unit::KWH.amount(amount).to_string(),
             weight: weight.normalize().to_string(),
             all_weights: all.normalize().to_string(),
-            share_kwh: share.to_string(),
+            share_kwh: Unit::KWH.amount(unit.exact(share)).to_string(),
         }));
     }
 }

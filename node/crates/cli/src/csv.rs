@@ -84,6 +84,7 @@ fn example(list: &str) -> Option<Value> {
         "edits" => json::message(&api::Edit { what: Some(api::BillRemark::default()), ..Default::default() }),
         "runs" => json::message(&api::Run::default()),
         "statements" => json::message(&api::Statement::default()),
+        "balances" => json::message(&api::Balance::default()),
         "tariffs" => json::message(&api::Tariff::default()),
         "tenancies" => household::tenancy_json(&api::Household::default(), &api::Tenancy::default()),
         "run_rows" => json::message(&api::RunRow { row: Some(api::BillRow::default()), ..Default::default() }),

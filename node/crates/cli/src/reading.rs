@@ -126,6 +126,9 @@ pub(super) fn content(reading: &api::Reading) -> String {
     if !reading.valve.is_empty() {
         parts.push(format!("valve={}", reading.valve));
     }
+    if reading.booked_at > reading.slot {
+        parts.push(format!("read late, at {} UTC", utc_time(reading.booked_at)));
+    }
     if !reading.doubts.is_empty() {
         parts.push(format!("doubts={}", reading.doubts.join("+")));
     }

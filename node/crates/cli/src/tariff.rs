@@ -101,6 +101,7 @@ impl From<Set> for api::Tariff {
             unit: set.unit,
             cap: set.cap.unwrap_or_default(),
             allocation: set.allocation.unwrap_or_default(),
+            homes: None,
         }
     }
 }
@@ -111,6 +112,12 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             let tariff = session.billing().set_tariff(api::Tariff::from(*set)).await;
             let tariff = tariff.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&tariff), || tariffs_table(std::slice::from_ref(&tariff)))?;
+            if tariff.homes == Some(0) && !tariff.selector.is_empty() {
+                eprintln!(
+                    "hearth: warning: {} selects no home: compare it with `hearth household list`",
+                    tariff.selector
+                );
+            }
         }
         Command::List => {
             let tariffs = list(session).await?;
@@ -138,8 +145,14 @@ fn tariffs_table(tariffs: &[api::Tariff]) -> String {
         let price = |price: &str, per: &str| with_unit(price, &format!("{currency}/{per}"));
         let [area, cap] = [&tariff.area_price, &tariff.cap].map(|value| price(value, &format!("m2/{per}")));
         let [heat, cooling] = [&tariff.heat_price, &tariff.cooling_price].map(|value| price(value, &unit));
-        [name, from, to, selector, price(&tariff.fixed, &per), area, heat, cooling, cap, allocation]
+        let homes = tariff.homes.map(crate::format::count).unwrap_or_default();
+        [name, from, to, selector, homes, price(&tariff.fixed, &per), area, heat, cooling, cap, allocation]
     };
-    let header = ["NAME", "FROM", "TO", "FOR", "FIXED", "AREA", "HEAT", "COOLING", "CAP", "ALLOCATION"];
-    sparse_table(header, &[], &["FOR", "FIXED", "AREA", "COOLING", "CAP", "ALLOCATION"], tariffs.iter().map(cells))
+    let header = ["NAME", "FROM", "TO", "FOR", "HOMES", "FIXED", "AREA", "HEAT", "COOLING", "CAP", "ALLOCATION"];
+    sparse_table(
+        header,
+        &["HOMES"],
+        &["FOR", "HOMES", "FIXED", "AREA", "COOLING", "CAP", "ALLOCATION"],
+        tariffs.iter().map(cells),
+    )
 }

@@ -516,6 +516,7 @@ fn full_reading() -> api::Reading {
         slot: 2,
         kind: text("scheduled"),
         read_at: 3,
+        booked_at: 2,
         node: 4,
         values: vec![api::Value { quantity: text("energy"), value: -5, unit: text("J") }],
         meter_time: text("2026-11-23T10:00:01"),

@@ -19,7 +19,7 @@ use base::config;
 use mysql::LastReading;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledReading};
-use protocol::meter::{Quality, Quantity, Shape};
+use protocol::meter::{Quality, Quantity, Shape, true_at};
 
 const MILLIS_PER_HOUR: i128 = 3_600_000;
 /// A counter may move by a whole step (a GJ, a MWh, ten m3) between two readings however close they are.
@@ -123,5 +123,5 @@ fn value(reading: &SpooledReading, wanted: Quantity) -> Option<i64> {
 
 /// When the counters showed these values, Unix ms.
 fn moment(quality: u32, slot: u64, read_at: u64) -> i128 {
-    i128::from(if Quality(quality).has(Quality::BACKFILLED) { slot } else { read_at })
+    true_at(Quality(quality), slot, read_at).into()
 }

@@ -73,9 +73,11 @@ impl Sums {
     /// One day of a place, from the sums of its `own` meters and those of the places directly `below` it. `area` is in 0.01 m2.
     ///
     /// Own meters are main meters: they have counted the heat below them already. Only on a day for which they have no figure do
-    /// the places below count.
+    /// the places below count. Meters with half of that heat or less are no main meters, and both count: a coarse display shows a
+    /// day as nothing, or as more than half.
     pub fn of_place(own: Self, below: Self, area: Option<i64>) -> Self {
-        let sums = if own.meter_days > 0 { own } else { below };
+        let is_beside = own.energy > 0 && own.energy <= below.energy / 2;
+        let sums = if own.meter_days == 0 || is_beside { own + below } else { own };
         match area.filter(|area| *area > 0 && sums.meter_days > 0 && sums.area_days == 0) {
             Some(area) => Self { energy_with_area: sums.energy, area_days: area, ..sums },
             None => sums,
@@ -164,6 +166,7 @@ mod tests {
         let homes = meter(40, 1_000, 70, 40) + meter(50, 1_000, 70, 40);
         assert_eq!(Sums::of_place(meter(100, 2_000, 70, 40), homes, None).energy, 100 * KWH);
         assert_eq!(Sums::of_place(Sums::of(&DaySummary::default()), homes, None).energy, 90 * KWH);
+        assert_eq!(Sums::of_place(meter(45, 1_000, 70, 40), homes, None).energy, 135 * KWH, "a flat without its label");
     }
 
     #[test]

@@ -10,6 +10,7 @@
 //!
 //! Nothing here commits. Dropping the store rolls back what was begun.
 
+mod balances;
 mod contents;
 mod edits;
 pub(crate) mod households;

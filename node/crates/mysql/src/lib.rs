@@ -35,6 +35,7 @@ pub mod dump;
 mod duty_pages;
 mod examine;
 mod flagged;
+mod late;
 mod ledger;
 mod read;
 pub mod recovery;

@@ -75,6 +75,10 @@ async fn day_rows(
         let (meter, sample) = sample.ok_or_else(|| session.unexpected("table", "reading"))?;
         samples.entry(meter).or_default().push(sample);
     }
+    let late = samples
+        .iter()
+        .flat_map(|(meter, samples)| day::late_slots(samples).into_iter().map(|(slot, at)| (*meter, slot, at)));
+    crate::late::note(session, late.collect()).await?;
     let row = |(meter, samples): (u64, Vec<_>)| (meter, day::row(meter, requests.day, (begin, end), &samples));
     Ok(samples.into_iter().map(row).collect())
 }

@@ -37,6 +37,8 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (8, "archive", include_str!("../../../../migrations/0008_archive.sql")),
     (9, "totals", include_str!("../../../../migrations/0009_totals.sql")),
     (10, "open totals", include_str!("../../../../migrations/0010_open_totals.sql")),
+    (11, "balances", include_str!("../../../../migrations/0011_balances.sql")),
+    (12, "late readings", include_str!("../../../../migrations/0012_late_readings.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -52,6 +54,9 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
+    FeatureLevel::RECOVERY,
+    // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::NEWEST,
 ];
 
 /// Of migration 1 of release 0.1.0, which numbered its migrations differently.

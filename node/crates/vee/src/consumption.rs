@@ -73,7 +73,10 @@ pub enum Remark {
 impl Remark {
     pub const fn status(self) -> Status {
         match self {
-            Self::Event { event: Event::UnitChange | Event::Jump | Event::Frozen | Event::OtherRegister, .. }
+            Self::Event {
+                event: Event::UnitChange | Event::Jump | Event::Frozen | Event::OtherRegister | Event::Excess,
+                ..
+            }
             | Self::Unmeasured { method: None, .. }
             | Self::Silent { is_long: true, .. }
             | Self::Silent { method: None, .. }

@@ -50,6 +50,8 @@ pub enum Event {
     Frozen,
     /// For a while another register counted, under the same serial number or none.
     OtherRegister,
+    /// A second calculation found the rise too large for this meter.
+    Excess,
 }
 
 /// A good reading.
@@ -116,7 +118,7 @@ impl History {
         let steps = self.points.iter().skip(self.after(at).saturating_sub(1)).take(2);
         let mut events = steps.filter_map(|point| point.event);
         self.reading_at(at).is_some()
-            && !events.any(|event| matches!(event, Event::Jump | Event::UnitChange | Event::Reset))
+            && !events.any(|event| matches!(event, Event::Jump | Event::UnitChange | Event::Reset | Event::Excess))
     }
 
     /// The place of the first point after `at`.

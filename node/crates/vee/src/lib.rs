@@ -10,6 +10,7 @@
 
 mod consumption;
 mod degree_days;
+mod device;
 mod editing;
 mod estimation;
 mod history;
@@ -17,9 +18,11 @@ mod plausibility;
 #[cfg(test)]
 mod tests;
 mod validation;
+mod verdicts;
 
 pub use consumption::{Boundary, Part, Remark, Status, consumption};
 pub use degree_days::DegreeDays;
+pub use device::is_same_device;
 pub use editing::{Edits, Exchange};
 pub use estimation::{Estimator, Method};
 pub use history::{Event, History, Reading, Source};

@@ -11,6 +11,8 @@ const LIKELY_FACTOR: f64 = 3.0;
 /// A large rise is a habit if the register makes so many others like it within this time before or after it.
 const RECURRENCES: usize = 2;
 const RECURS_WITHIN: u64 = 15 * DAY;
+/// Any register may fall back by this part of what is always plausible in an hour.
+const IDLE_FALL_DIVISOR: i64 = 10;
 const STALE_MAX: u64 = 7 * DAY;
 const DAY_HOURS: f64 = (DAY / HOUR) as f64;
 
@@ -105,8 +107,9 @@ impl Plausibility {
             let is_small = rise as f64 <= self.limits.floor_per_hour as f64 * hours(earlier, later);
             return is_small || rise <= self.most(earlier, later);
         }
-        let tolerated = self.usual_per_hour(earlier, later).unwrap_or(0.0) as i64;
-        later.value != 0 && rise.saturating_neg() <= tolerated.max(self.resolution)
+        let usual = self.usual_per_hour(earlier, later).unwrap_or(0.0) as i64;
+        let idle = (self.limits.floor_per_hour / IDLE_FALL_DIVISOR).min(later.value);
+        later.value != 0 && rise.saturating_neg() <= usual.max(self.resolution).max(idle)
     }
 
     /// The most that the meter has probably used between the two. Tighter than `most`, because it decides what is billed where the

@@ -5,6 +5,7 @@
 //!                                                             --> it does not: rollover, reset, unit change or jump
 //! ```
 
+use crate::device::is_same_device;
 use crate::history::{Event, History, Point, Reading, Source, Tail};
 use crate::plausibility::{Limits, Plausibility};
 use crate::{DAY, HOUR};
@@ -34,13 +35,20 @@ impl History {
 }
 
 /// A reading without a serial number belongs to the device before it.
-fn devices(readings: &[Reading]) -> Vec<&[Reading]> {
+fn devices<'r>(readings: &'r [Reading]) -> Vec<&'r [Reading]> {
     let (mut devices, mut rest) = (Vec::new(), readings);
     while !rest.is_empty() {
         let installed = rest.iter().skip(1).position(|reading| reading.source == Source::Installed);
         let (same, _) = rest.split_at(installed.map_or(rest.len(), |place| place + 1));
-        let named = same.iter().find(|reading| !reading.device.is_empty()).map(|reading| &reading.device);
-        let is_other = |reading: &Reading| !reading.device.is_empty() && Some(&reading.device) != named;
+        // In full where one reading has it so: two makers may use the same number.
+        let mut named = "";
+        let is_other = |reading: &'r Reading| {
+            let is_same = is_same_device(named, &reading.device);
+            if is_same && reading.device.len() > named.len() {
+                named = &reading.device;
+            }
+            !is_same
+        };
         let (device, others) = rest.split_at(same.iter().position(is_other).unwrap_or(same.len()));
         devices.push(device);
         rest = others;

@@ -9,6 +9,7 @@ import { period } from "../../format/days";
 import { dayAndTime } from "../../format/time";
 import { Answered } from "../../parts/Answered";
 import { Head } from "../../parts/Head";
+import { Balances } from "./Balances";
 import { RUN } from "./example";
 import { Review } from "./Review";
 import { RunActs } from "./RunActs";
@@ -66,7 +67,7 @@ function Known({ run, onChange }: Props) {
   );
 }
 
-type Shown = "review" | "problems" | "changed" | "statements" | "rows";
+type Shown = "review" | "problems" | "changed" | "statements" | "rows" | "balance";
 
 function Lists({ run, onChange }: Props) {
   const { held = 0, problems = 0, changed = 0 } = run.totals ?? {};
@@ -78,6 +79,7 @@ function Lists({ run, onChange }: Props) {
     ["changed", w.changesTab(changed), run.corrects > 0],
     ["statements", w.statements, true],
     ["rows", w.rows, true],
+    ["balance", w.balance, Boolean(run.totals?.balances.length)],
   ];
   const offered = tabs.filter(([, , isOffered]) => isOffered);
   const shown = offered.find(([tab]) => tab === asked<string>("show", ""))?.[0] ?? first;
@@ -92,7 +94,8 @@ function Lists({ run, onChange }: Props) {
       </nav>
       {shown === "review" && <Review run={run} onChange={onChange} />}
       {shown === "rows" && <RunRows run={run} />}
-      {shown !== "review" && shown !== "rows" && <Statements key={shown} run={run} only={shown === "statements" ? "" : shown} />}
+      {shown === "balance" && <Balances run={run} />}
+      {shown !== "review" && shown !== "rows" && shown !== "balance" && <Statements key={shown} run={run} only={shown === "statements" ? "" : shown} />}
     </>
   );
 }

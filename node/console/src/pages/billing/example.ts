@@ -1,5 +1,6 @@
 import {
   ExplanationSchema,
+  ListBalancesReplySchema,
   ListEditsReplySchema,
   ListHouseholdsReplySchema,
   ListRunRowsReplySchema,
@@ -23,6 +24,10 @@ export const RUN = RUNS.runs[0]!;
 export const ROWS = message(ListRunRowsReplySchema, { rows: some(row), total: 5 });
 export const STATEMENTS = message(ListStatementsReplySchema, {
   statements: some((key) => ({ key: `${key}`, heatKwh: "812.5", amount: "130.00", currency: "EUR", status: "measured", ...home })),
+  total: 5,
+});
+export const BALANCES = message(ListBalancesReplySchema, {
+  balances: some((building) => ({ path: `Elm / ${building}`, counter: "energy", meteredKwh: "21500", billedKwh: "19500", lossesKwh: "2000" })),
   total: 5,
 });
 export const EXPLANATION = message(ExplanationSchema, { meters: [{ meter: "line-001-m001", counter: "energy", unit: "kWh", rows: [row(1)] }] });

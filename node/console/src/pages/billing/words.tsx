@@ -100,6 +100,19 @@ export const w = words({
   previous: ["Previous", "上一页"],
   next: ["Next", "下一页"],
 
+  // balances
+  balance: ["Balance", "热量平衡"],
+  findBuilding: ["Find a building", "查找楼栋"],
+  building: ["Building", "楼栋"],
+  allBuildings: ["Total", "合计"],
+  noPlace: ["No place", "无位置"],
+  meteredKwh: ["Metered, kWh", "计量，kWh"],
+  billedKwh: ["Billed", "已计费"],
+  lossesKwh: ["Losses", "损耗"],
+  vacantKwh: ["Vacant", "空置"],
+  notBilledKwh: ["Not billed", "未计费"],
+  notBilledMeters: (names: string) => [`not billed: ${names}`, `未计费：${names}`],
+
   // issuing and discarding
   issue: ["Issue…", "出账…"],
   issueTitle: (id: number) => [`Issue run ${id}?`, `批次 ${id} 出账？`],

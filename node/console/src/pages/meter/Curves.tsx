@@ -1,4 +1,5 @@
 // The charts, and how far back they go. What draws them is loaded with the first meter that somebody opens.
+import { bookedAt } from "./bookedAt";
 import type { ComponentType } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
@@ -53,7 +54,8 @@ export function Curves({ meter, readings, span }: Props) {
   const hours = useSeries(meter, span, from, span === "day" ? "hour" : undefined).steps;
   // Days stand for the readings of a long span; also of a shorter one with more readings than can be listed.
   const isLong = span === "year" || (span === "month" && (readings?.length ?? 0) >= MOST);
-  const newest = readings?.findLast((reading) => !reading.missed)?.slot;
+  const last = readings?.findLast((reading) => !reading.missed);
+  const newest = last && bookedAt(last);
   const means = useMemo(() => steps && dailyMeans(steps, now(), newest), [steps, newest]);
   const used = useMemo(() => (span === "day" ? hourlyUse(hours ?? []) : dailyUse(steps ?? [])), [hours, steps, span, energyUnit.value]);
   const shown = isLong ? means : readings;

@@ -16,7 +16,7 @@ import { ProfileField } from "../../parts/ProfileField";
 import { w } from "./words";
 
 const COLUMNS = ["name", "address", "profile", "identity"];
-const UNITS = ["kWh", "MWh", "GJ", "MJ"];
+const UNITS = ["kWh", "MWh", "GJ", "MJ", "Gcal"];
 
 interface Props {
   spec: MeterSpec;

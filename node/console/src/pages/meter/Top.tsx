@@ -1,4 +1,5 @@
 // Where the meter is, whether it is read, and what can be done with it.
+import { bookedAt } from "./bookedAt";
 import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import type { Failure } from "../../api/failure";
@@ -113,7 +114,7 @@ function answer(meter: Meter, readings: readonly Reading[]) {
   const first = readings[read ? readings.lastIndexOf(read) + 1 : 0]!;
   return (
     <>
-      <b class="bad">{w.silent(when(first.slot), missedName(last.missed))}</b> {read && w.old(when(read.slot))}
+      <b class="bad">{w.silent(when(first.slot), missedName(last.missed))}</b> {read && w.old(when(bookedAt(read)))}
     </>
   );
 }

@@ -15,7 +15,7 @@ import "./reports.css";
 
 type What = "bill" | "readings";
 const COUNTERS = ["energy", "cooling_energy", "volume"] as const;
-const UNITS = ["kWh", "MWh", "GJ"];
+const UNITS = ["kWh", "MWh", "GJ", "Gcal"];
 const GROUPS = ["household", "building", "community", "station", "account", "line"] as const;
 
 export function Reports() {

@@ -10,7 +10,7 @@ use crate::failure::Failure;
 
 pub const COUNTERS: [&str; 3] = ["energy", "cooling_energy", "volume"];
 /// In which energy is shown and priced.
-pub const UNITS: [&str; 3] = ["kWh", "MWh", "GJ"];
+pub const UNITS: [&str; 4] = ["kWh", "MWh", "GJ", "Gcal"];
 
 /// Of a run or an edit. In a request, 0 would mean none.
 pub fn number() -> RangedU64ValueParser {
@@ -47,7 +47,7 @@ impl Period {
     }
 }
 
-fn month(text: &str) -> Result<(Date, Date), String> {
+pub fn month(text: &str) -> Result<(Date, Date), String> {
     let days = |first: Date| Some((first, first.last_of_month().tomorrow().ok()?));
     format!("{text}-01").parse().ok().and_then(days).ok_or_else(|| "write year and month, such as 2026-11".to_owned())
 }

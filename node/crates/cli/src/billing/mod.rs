@@ -52,6 +52,8 @@ pub enum Command {
     Rows(review::Rows),
     /// List a run's statements: what each account owes
     Statements(review::Statements),
+    /// Show what became of each building's heat: metered = billed + losses + vacant + not billed
+    Balance(review::Balance),
     /// Decide a row of a draft: accept its amount, or set another
     #[command(after_long_help = review::SETTLE_HELP)]
     Settle(review::Settle),
@@ -82,6 +84,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         Command::Show(args) => runs::show(&runs::get(args.run, session).await?, session, out).await,
         Command::Rows(args) => review::rows(args, session, out).await,
         Command::Statements(args) => review::statements(args, session, out).await,
+        Command::Balance(args) => review::balance(args, session, out).await,
         Command::Settle(args) => review::settle(args, session, out).await,
         Command::Issue(args) => runs::issue(args, session, out).await,
         Command::Discard(args) => runs::discard(args, session, out).await,

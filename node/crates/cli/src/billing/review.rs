@@ -1,10 +1,10 @@
-//! The review of a run: `hearth billing rows|statements|settle`.
+//! The review of a run: `hearth billing rows|statements|balance|settle`.
 
 use protocol::api::admin as api;
 
 use super::args::{self, COUNTERS, UNITS};
 use super::runs;
-use super::text::{rows_table, statements_table};
+use super::text::{balances_table, rows_table, statements_table};
 use crate::client::{PAGE_ROWS, Session, all_offsets};
 use crate::failure::Failure;
 use crate::output::Out;
@@ -53,6 +53,18 @@ pub struct Statements {
 }
 
 #[derive(Debug, clap::Args)]
+pub struct Balance {
+    #[command(flatten)]
+    run: args::Run,
+    /// Only buildings with this text in their place
+    #[arg(value_name = "TEXT", default_value = "", hide_default_value = true)]
+    search: String,
+    /// Maximum number of buildings; all if absent
+    #[arg(long)]
+    limit: Option<usize>,
+}
+
+#[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("action").required(true).args(["accept", "amount", "recalculate"]))]
 pub struct Settle {
     #[command(flatten)]
@@ -69,7 +81,7 @@ pub struct Settle {
     /// Only take the meter's new readings and edits into the draft
     #[arg(long)]
     recalculate: bool,
-    /// Unit of --amount: Wh, kWh, MWh, MJ, GJ, L or m3; kWh or m3 if absent
+    /// Unit of --amount: Wh, kWh, MWh, MJ, GJ, Gcal, L or m3; kWh or m3 if absent
     #[arg(long, conflicts_with_all = ["accept", "recalculate"])]
     unit: Option<String>,
     /// The row's register
@@ -113,6 +125,17 @@ pub async fn statements(args: Statements, session: &Session, out: Out) -> Result
         eprintln!("next: resolve the problems, and calculate it again: hearth billing draft {run}");
     }
     Ok(())
+}
+
+pub async fn balance(args: Balance, session: &Session, out: Out) -> Result<(), Failure> {
+    let Balance { run: args::Run { run }, search, limit } = args;
+    let balances = all_offsets(limit, "balances", async |offset| {
+        let request = api::ListBalancesRequest { run, search: search.clone(), offset, limit: PAGE_ROWS };
+        let page = session.billing().list_balances(request).await.map_err(Failure::of_read)?.into_inner();
+        Ok((page.balances, page.total))
+    });
+    let balances = balances.await?;
+    out.show(|| json::list("balances", &balances), || balances_table(&balances))
 }
 
 pub async fn settle(args: Settle, session: &Session, out: Out) -> Result<(), Failure> {

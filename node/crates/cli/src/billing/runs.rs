@@ -178,6 +178,14 @@ fn run_in_words(run: &api::Run) -> String {
     format!("run {} ({})", run.id, joined(&[period, statements, money(&totals.amounts, str::to_owned)]))
 }
 
+fn balance_text(balance: &api::Balance) -> String {
+    let api::Balance { metered_kwh, billed_kwh, losses_kwh, vacant_kwh, not_billed_kwh, .. } = balance;
+    let of = if balance.counter == "energy" { "heat" } else { "cooling" };
+    format!(
+        "{metered_kwh} kWh of {of} = {billed_kwh} billed + {losses_kwh} losses + {vacant_kwh} vacant + {not_billed_kwh} not billed"
+    )
+}
+
 fn run_text(run: &api::Run, zone: &Zone) -> String {
     let totals = run.totals.clone().unwrap_or_default();
     let by = |user: &str, at: u64| {
@@ -207,6 +215,7 @@ fn run_text(run: &api::Run, zone: &Zone) -> String {
         ("statements", format!("{statements}: {problems} with a problem{changed}")),
         ("heat", with_unit(&totals.heat_kwh, "kWh")),
         ("cooling", if totals.cooling_kwh == "0" { String::new() } else { with_unit(&totals.cooling_kwh, "kWh") }),
+        ("metered", totals.balances.iter().map(balance_text).collect::<Vec<_>>().join("\n           ")),
         ("amount", money(&totals.amounts, str::to_owned)),
         ("difference", joined(&difference)),
     ];

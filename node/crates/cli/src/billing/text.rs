@@ -90,6 +90,19 @@ pub fn statements_table(statements: &[api::Statement], is_wide: bool) -> String 
     sparse_table(header, &numbers, &optional, statements.iter().map(cells))
 }
 
+pub fn balances_table(balances: &[api::Balance]) -> String {
+    let numbers @ [metered, billed, losses, vacant, not_billed] =
+        ["METERED (kWh)", "BILLED", "LOSSES", "VACANT", "NOT BILLED"];
+    let cells = |balance: &api::Balance| {
+        let api::Balance { counter, metered_kwh, billed_kwh, losses_kwh, vacant_kwh, not_billed_kwh, .. } =
+            balance.clone();
+        let meters = balance.not_billed_meters.join(", ");
+        [or_dash(&balance.path), counter, metered_kwh, billed_kwh, losses_kwh, vacant_kwh, not_billed_kwh, meters]
+    };
+    let header = ["PLACE", "OF", metered, billed, losses, vacant, not_billed, "METERS NOT BILLED"];
+    sparse_table(header, &numbers, &["METERS NOT BILLED"], balances.iter().map(cells))
+}
+
 pub fn what(edit: &api::Edit) -> &str {
     edit.what.as_ref().map_or(&edit.kind, |what| &what.text)
 }

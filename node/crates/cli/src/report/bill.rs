@@ -8,12 +8,13 @@
 use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 
+use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::codes::counted;
 use raft_store::state::registry::PLACES;
 use serde_json::{Value, json};
 
-use crate::billing::args::{COUNTERS, UNITS};
+use crate::billing::args::{COUNTERS, UNITS, month};
 use crate::billing::text::{minute, or_dash, remarks, sparse_table};
 use crate::client::Session;
 use crate::failure::Failure;
@@ -32,7 +33,7 @@ A row has a status, and remarks that say why:
   measured    from the meter's own readings; false zeros and spikes are ignored
   manual      from a reading that was entered by hand, or settled
   estimated   readings are missing: from neighbours, from degree days, or linear
-  held        a person has to review it; its amount leaves out what is implausible, and is in the sums
+  held        a person has to review it; a remark says why. Its amount is in the sums
 
 This report is calculated anew each time, and has no charges. `hearth billing draft` makes a run that is stored, and `hearth billing
 explain` shows the readings behind a row.
@@ -41,7 +42,7 @@ With -o json and -o csv, begin, end and used are joules or millilitres; begin_in
 --by, JSON has the list groups, and each row of CSV has its group and that group's total.
 
 Examples:
-  hearth report bill --from 2025-11-15 --to 2026-03-16 --for building=12
+  hearth report bill --month 2026-11 --for building=12
   hearth report bill heat.xlsx --from 2025-11-15 --to 2026-03-16 --by building --unit GJ
   hearth report bill water.csv --from 2026-01-01 --to 2026-02-01 --of volume";
 
@@ -49,12 +50,15 @@ Examples:
 pub struct Args {
     /// File to write, ending with .xlsx or .csv; the screen if absent
     file: Option<PathBuf>,
+    /// The month, such as 2026-11; short for --from and --to
+    #[arg(long, value_name = "MONTH", value_parser = month, conflicts_with_all = ["from", "to"])]
+    month: Option<(Date, Date)>,
     /// First day
-    #[arg(long, value_name = "DATE", value_parser = parse_moment)]
-    from: Moment,
+    #[arg(long, value_name = "DATE", value_parser = parse_moment, required_unless_present = "month")]
+    from: Option<Moment>,
     /// The day after the last one
-    #[arg(long, value_name = "DATE", value_parser = parse_moment)]
-    to: Moment,
+    #[arg(long, value_name = "DATE", value_parser = parse_moment, required_unless_present = "month")]
+    to: Option<Moment>,
     /// Only meters that match this selector, such as station=S1,building=12*
     #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
     selector: String,
@@ -86,9 +90,10 @@ pub struct Bill {
 pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure> {
     args.file.as_deref().map(table_file::is_xlsx).transpose()?;
     let zone = Zone::of_plant(session).await?;
+    let (first, end) = args.month.map(|(first, end)| (Moment::Local(first.into()), Moment::Local(end.into()))).unzip();
     let request = api::BillRequest {
-        from: zone.unix_ms("--from", Some(args.from))?,
-        to: zone.unix_ms("--to", Some(args.to))?,
+        from: zone.unix_ms("--from", args.from.or(first))?,
+        to: zone.unix_ms("--to", args.to.or(end))?,
         selector: args.selector.clone(),
         counter: args.of.clone(),
         by: args.by.clone(),

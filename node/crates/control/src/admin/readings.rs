@@ -16,7 +16,7 @@ use protocol::api::admin::readings_server::Readings;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use protocol::coded;
-use protocol::meter::{MeterId, NodeId, Quality, Quantity, ValveState};
+use protocol::meter::{MeterId, NodeId, Quality, Quantity, ValveState, booked_at};
 use raft_store::state::State;
 use security::caller::Caller;
 use tonic::{Request, Response, Status};
@@ -195,6 +195,7 @@ fn stored_reading(row: ReadingRow) -> api::Reading {
         slot: row.slot,
         kind: kind(i32::from(row.kind)).to_owned(),
         read_at: row.at,
+        booked_at: if row.missed.is_some() { row.slot } else { booked_at(Quality(row.quality), row.slot, row.at) },
         node: row.node,
         values: row.values.into_iter().map(|(quantity, value)| value_message(quantity, value)).collect(),
         meter_time: row.meter_time,
@@ -215,6 +216,7 @@ pub(super) fn committed_reading(state: &State, record: &SpoolRecord) -> api::Rea
         slot: record.slot,
         kind: kind(record.kind).to_owned(),
         read_at: record.at,
+        booked_at: record.slot,
         node: record.node,
         ..api::Reading::default()
     };
@@ -233,6 +235,7 @@ fn with_values(common: api::Reading, reading: &SpooledReading) -> api::Reading {
         meter_time: reading.meter_time.clone(),
         valve: valve(reading.valve).to_owned(),
         quality: reading.quality,
+        booked_at: booked_at(Quality(reading.quality), common.slot, common.read_at),
         raw: reading.raw.clone(),
         doubts: Quality(reading.quality).words(),
         identity: reading.identity.clone(),

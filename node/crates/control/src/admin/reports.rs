@@ -39,7 +39,7 @@ impl Reports for Admin {
             let mut store = self.billing_store().await?;
             check_group(&mut store, &state, &request.by).await?;
             let calculator = self.calculator(&mut store, period, selector).await?;
-            let report = Report { store, calculator, counter, unit, groups: Groups::new(&request.by, unit) };
+            let report = Report { store, calculator, counter, unit, groups: Groups::new(&request.by, unit, counter) };
             Ok(self.stream(None, QUEUE, self.config.admin.export_patience, move |sender| report.send(sender)))
         })
         .await

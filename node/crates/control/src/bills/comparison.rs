@@ -58,11 +58,11 @@ async fn heat_in(
     let meters = calculator.meters(store, &Vec::from_iter(ids)).await?;
     let meters: Vec<_> = meters.iter().filter(|meter| meter.has(Counter::Energy)).collect();
     let mut counted = BTreeMap::<String, Option<Decimal>>::new();
-    for (row, part) in
+    for (row, calculated) in
         calculator.bills(store, &meters, Counter::Energy, &[]).await?.into_iter().flat_map(|bill| bill.rows)
     {
         let is_whole = row.status != Status::Held.name()
-            && !part.remarks.iter().any(|remark| matches!(remark, Remark::FirstRead { .. }));
+            && !calculated.part.remarks.iter().any(|remark| matches!(remark, Remark::FirstRead { .. }));
         let sum = counted.entry(Place::of(&row.labels).statement_key(&row.account)).or_insert(Some(Decimal::ZERO));
         *sum = sum.zip(row.used.filter(|_| is_whole)).map(|(sum, used)| sum + Unit::KWH.amount(used));
     }

@@ -45,7 +45,7 @@ impl Calculator {
         let gaps: Vec<_> = meters.iter().zip(&registers).map(gaps).collect();
         let with_gaps = meters.iter().zip(&registers).zip(&gaps).filter(|(_, ends)| !ends.is_empty());
         let wanted: Vec<_> = with_gaps.map(|((meter, registers), ends)| (*meter, registers, ends)).collect();
-        let near = Neighbours::load(store, &loader, &wanted, self.period).await?;
+        let near = Neighbours::load(store, self, counter, &wanted).await?;
         let weather = (counter == Counter::Energy).then_some(&self.weather);
         let daily = |(meter, registers): (&&Meter, Registers)| {
             let neighbours = near.of(meter);

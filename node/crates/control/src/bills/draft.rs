@@ -1,8 +1,9 @@
 //! The contents of a billing run: first the rows of its meters with their evidence, then the statements of its buildings.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{BUILDING, CHARGED, Counter, Households, Place, PlaceKey, Terms, Unit};
+use billing::{BUILDING, CHARGED, Counter, Days, Households, Place, PlaceKey, Tariffs, Terms, Unit};
 use mysql::{BillingStore, DatabaseError, MeterCondition};
 use protocol::api::admin as api;
 use protocol::coded;
@@ -19,6 +20,15 @@ pub struct Draft {
     corrects: u64,
     /// The issued runs that end where this one begins.
     before: Vec<api::Run>,
+    /// The issued runs that share a cap with this one.
+    capped: Vec<u64>,
+}
+
+/// Of some buildings.
+#[derive(Debug, Default)]
+pub struct Charged {
+    pub statements: Vec<api::Statement>,
+    pub balances: Vec<api::Balance>,
 }
 
 impl Calculator {
@@ -30,11 +40,14 @@ impl Calculator {
     ) -> Result<Vec<api::RunRow>, DatabaseError> {
         let (unit, mut rows, mut polled) = (Unit::KWH.showing(counter), Vec::new(), BTreeSet::new());
         for MeterBill { meter, registers, rows: parts, .. } in bills {
-            for (row, part) in parts {
-                let times = part.evidence(&registers.history);
+            for (row, calculated) in parts {
+                let times = calculated.part.evidence(&registers.history);
                 let readings: Vec<_> = times.into_iter().flat_map(|at| registers.judged((at, at), unit)).collect();
                 polled.extend(
-                    readings.iter().filter(|reading| reading.source == "polled").map(|reading| (*meter, reading.at)),
+                    readings
+                        .iter()
+                        .filter(|reading| reading.source == "polled")
+                        .map(|reading| (*meter, registers.slot_of(reading.at))),
                 );
                 let mut row = row.clone();
                 show_in(&mut row, unit);
@@ -60,8 +73,11 @@ impl Calculator {
 impl Draft {
     pub async fn new(store: &mut BillingStore, calculator: Calculator, run: &api::Run) -> Result<Self, DatabaseError> {
         let mut before = store.runs().await?;
-        before.retain(|other| other.state == "issued" && other.corrected_by == 0 && other.to == run.from);
-        Ok(Self { calculator, run: run.id, corrects: run.corrects, before })
+        before.retain(|other| other.state == "issued" && other.corrected_by == 0);
+        let capped =
+            before.iter().filter(|other| share_a_cap(&calculator.tariffs, run, other)).map(|other| other.id).collect();
+        before.retain(|other| other.to == run.from);
+        Ok(Self { calculator, run: run.id, corrects: run.corrects, before, capped })
     }
 
     pub async fn rows(&self, store: &mut BillingStore, ids: &[u64]) -> Result<Vec<api::RunRow>, DatabaseError> {
@@ -106,17 +122,20 @@ impl Draft {
         Ok(buildings.into_iter().map(|(_, key)| key).filter(|key| seen.insert(*key)).collect())
     }
 
-    /// From the stored rows.
-    pub async fn statements(
+    /// From the stored rows. `below` is for a [network](Place::is_network), and empty for buildings.
+    pub async fn charged(
         &self,
         store: &mut BillingStore,
         buildings: &[PlaceKey],
-    ) -> Result<Vec<api::Statement>, DatabaseError> {
+        below: &[api::Balance],
+    ) -> Result<Charged, DatabaseError> {
         let Calculator { period, tariffs, selector, .. } = &self.calculator;
         let terms = Terms {
             period: *period,
             tariffs,
             has_whole_buildings: self.selected_levels().is_some_and(|levels| levels <= BUILDING),
+            issued: &[],
+            below,
         };
         let (mut by_building, mut metered) =
             (BTreeMap::<PlaceKey, (Vec<api::BillRow>, Households)>::new(), BTreeSet::new());
@@ -130,13 +149,69 @@ impl Draft {
                 by_building.entry(place.building_key()).or_default().1.insert(place, household);
             }
         }
-        let mut statements: Vec<_> =
-            by_building.values().flat_map(|(rows, households)| billing::statements(terms, rows, households)).collect();
-        if self.corrects != 0 {
-            billing::compare(&mut statements, store.statements_of_buildings(self.corrects, buildings).await?);
+        let mut issued = BTreeMap::<PlaceKey, Vec<api::Statement>>::new();
+        for run in &self.capped {
+            for statement in store.statements_of_buildings(*run, buildings).await? {
+                issued.entry(Place::of(&statement.place).building_key()).or_default().push(statement);
+            }
         }
-        Ok(statements)
+        let mut charged = Charged::default();
+        for (building, (rows, households)) in &by_building {
+            let terms = Terms { issued: issued.get(building).map_or(&[], Vec::as_slice), ..terms };
+            let (statements, balances) = billing::statements(terms, rows, households);
+            charged.statements.extend(statements);
+            charged.balances.extend(balances);
+        }
+        if self.corrects != 0 {
+            billing::compare(&mut charged.statements, store.statements_of_buildings(self.corrects, buildings).await?);
+        }
+        Ok(charged)
     }
+
+    /// Stores the statements and balances of `buildings` in place of those that they have.
+    pub async fn replace(
+        &self,
+        store: &mut BillingStore,
+        buildings: &[PlaceKey],
+        below: &[api::Balance],
+    ) -> Result<Charged, DatabaseError> {
+        let charged = self.charged(store, buildings, below).await?;
+        store.delete_statements(self.run, buildings).await?;
+        charged.store(store, self.run).await?;
+        Ok(charged)
+    }
+
+    /// The meter of a station or a community is compared with the buildings below it, once their balances are stored.
+    pub async fn reconcile_networks(&self, store: &mut BillingStore) -> Result<(), DatabaseError> {
+        let placed = |balance: api::Balance| (Place::of(&balance.place), balance);
+        let mut balances: Vec<_> = store.balances(self.run).await?.into_iter().map(placed).collect();
+        let networks: BTreeSet<_> = balances
+            .iter()
+            .filter(|(place, _)| place.is_network())
+            .map(|(place, _)| (Reverse(place.depth()), place.clone()))
+            .collect();
+        for (_, network) in networks {
+            let within = balances.iter().filter(|(place, _)| place.is_within(&network));
+            let below = billing::sum_balances(within.map(|(_, balance)| balance));
+            let charged = self.replace(store, &[network.building_key()], &below).await?;
+            balances.retain(|(place, _)| *place != network);
+            balances.extend(charged.balances.into_iter().map(placed));
+        }
+        Ok(())
+    }
+}
+
+impl Charged {
+    pub async fn store(&self, store: &mut BillingStore, run: u64) -> Result<(), DatabaseError> {
+        store.add_statements(run, &self.statements).await?;
+        store.add_balances(run, &self.balances).await
+    }
+}
+
+/// Whether the charges of `run` depend on those of `other`.
+pub fn share_a_cap(tariffs: &Tariffs, run: &api::Run, other: &api::Run) -> bool {
+    let [period, other] = [run, other].map(|run| Days::parse(&run.from, &run.to).ok());
+    period.zip(other).is_some_and(|(period, other)| tariffs.share_a_cap(period, other))
 }
 
 fn compare(rows: &mut [api::RunRow], corrected: Vec<api::RunRow>) {

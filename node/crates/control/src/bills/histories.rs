@@ -4,12 +4,14 @@
 //!   the first and last reading of every day of the period, and of some around it
 //!       --> where that leaves an end open: days further away
 //!       --> where a register fell, the device changed or a reading was voided: all readings of that day
+//!   a reading of each earlier month, which shows the meter's habits and an old change of unit
 //! ```
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use base::config::Sanity;
 use billing::{Counter, Days, Unit};
+use corroboration::{Burst, Series};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use mysql::{BillingStore, Change, DatabaseError, PlantZone, Register, StoredEdit};
@@ -25,7 +27,7 @@ const CUBIC_METRE: i64 = 1_000_000;
 /// Days on both sides of the period that show what is usual for a meter, and whether a change lasts.
 pub(super) const NEAR_DAYS: i64 = 14;
 /// How far from an end of the period a reading is looked for, days.
-const FAR_DAYS: i64 = 400;
+pub(super) const FAR_DAYS: i64 = 400;
 /// A silent meter is estimated from so long a time before its last reading, ms.
 const REFERENCE_MS: u64 = 11 * 86_400_000;
 
@@ -56,9 +58,19 @@ pub struct Registers {
     edits: Edits,
     /// The quality flags and the edit of the readings that have any.
     origins: BTreeMap<(u64, Source), (u32, u64)>,
+    /// The slots of late readings, by their times.
+    slots: BTreeMap<u64, u64>,
+    /// Of energy: the history with the months before it, and the rises that were left out of it.
+    pub(super) series: Series,
+    pub(super) bursts: Vec<Burst>,
 }
 
 impl Registers {
+    /// The key of the polled reading of this time.
+    pub(super) fn slot_of(&self, at: u64) -> u64 {
+        self.slots.get(&at).copied().unwrap_or(at)
+    }
+
     /// The quality flags of the polled reading of this time.
     pub(super) fn flags_at(&self, at: u64) -> u32 {
         self.origins.get(&(at, Source::Polled)).map_or(0, |(flags, _)| *flags)
@@ -104,6 +116,8 @@ impl Registers {
 struct Loaded<'a> {
     days: Days,
     registers: Vec<Register>,
+    /// About one reading a month, in the order of time.
+    months: Vec<Reading>,
     edits: &'a [StoredEdit],
     validated: Registers,
 }
@@ -135,10 +149,11 @@ impl<'a> Loader<'a> {
         let near = widened(period, NEAR_DAYS);
         let mut all =
             self.load(store, meters.iter().map(|meter| (meter.place.id, meter.edits.as_slice())), near).await?;
+        self.add_months(store, &mut all, period).await?;
         let mut further = BTreeMap::<Days, Vec<u64>>::new();
         for (meter, loaded) in meters.iter().zip(all.values_mut()) {
             loaded.validated = self.validate(loaded);
-            loaded.days = self.needed(meter, &loaded.validated.history, period);
+            loaded.days = self.needed(meter, loaded, period);
             for more in
                 [Days::new(loaded.days.from, near.from), Days::new(near.to, loaded.days.to)].into_iter().flatten()
             {
@@ -157,7 +172,8 @@ impl<'a> Loader<'a> {
         extended.extend(single.iter().map(|register| register.meter));
         add(&mut all, single);
         let validated = |(meter, loaded): (u64, Loaded<'_>)| {
-            if extended.contains(&meter) { self.validate(&loaded) } else { loaded.validated }
+            let validated = if extended.contains(&meter) { self.validate(&loaded) } else { loaded.validated };
+            self.screened(validated, &loaded.months)
         };
         Ok(all.into_iter().map(validated).collect())
     }
@@ -168,14 +184,43 @@ impl<'a> Loader<'a> {
         store: &mut BillingStore,
         meters: &[(u64, BTreeSet<Date>)],
         days: Days,
-    ) -> Result<BTreeMap<u64, History>, DatabaseError> {
+    ) -> Result<BTreeMap<u64, Registers>, DatabaseError> {
         let ids: Vec<u64> = meters.iter().map(|(meter, _)| *meter).collect();
         let edits = by_meter(store.edits_in_effect(&ids).await?, |edit| edit.message.meter_id);
         let with_edits = ids.iter().map(|meter| (*meter, edits.get(meter).map_or(&[][..], Vec::as_slice)));
         let mut all = self.load(store, with_edits, days).await?;
         let single = meters.iter().flat_map(|(meter, days)| days.iter().map(|day| (*meter, *day)));
         add(&mut all, store.readings_of_days(self.counter, single.collect(), self.zone).await?);
-        Ok(all.iter().map(|(meter, loaded)| (*meter, self.validate(loaded).history)).collect())
+        self.add_months(store, &mut all, days).await?;
+        Ok(all.iter().map(|(meter, loaded)| (*meter, self.screened(self.validate(loaded), &loaded.months))).collect())
+    }
+
+    async fn add_months(
+        &self,
+        store: &mut BillingStore,
+        all: &mut BTreeMap<u64, Loaded<'_>>,
+        period: Days,
+    ) -> Result<(), DatabaseError> {
+        if self.counter == Counter::Volume {
+            return Ok(());
+        }
+        let earlier = Days { from: widened(period, FAR_DAYS).from, to: period.from };
+        let ids: Vec<u64> = all.keys().copied().collect();
+        let mut months =
+            by_meter(store.monthly_registers(self.counter, &ids, earlier).await?, |register| register.meter);
+        for (meter, loaded) in all {
+            let registers = months.remove(meter).unwrap_or_default();
+            let Registers { readings, edits, .. } = self.edited(&registers, loaded.edits, earlier);
+            loaded.months = readings.into_iter().filter(|reading| !edits.voids(reading)).collect();
+        }
+        Ok(())
+    }
+
+    fn screened(&self, mut registers: Registers, months: &[Reading]) -> Registers {
+        if self.counter != Counter::Volume {
+            (registers.series, registers.bursts) = corroboration::screen(&mut registers.history, months);
+        }
+        registers
     }
 
     async fn load<'e>(
@@ -186,7 +231,10 @@ impl<'a> Loader<'a> {
     ) -> Result<BTreeMap<u64, Loaded<'e>>, DatabaseError> {
         let mut all = BTreeMap::new();
         for (meter, edits) in meters {
-            all.insert(meter, Loaded { days, registers: Vec::new(), edits, validated: Registers::default() });
+            all.insert(
+                meter,
+                Loaded { days, registers: Vec::new(), months: Vec::new(), edits, validated: Registers::default() },
+            );
         }
         let ids: Vec<u64> = all.keys().copied().collect();
         add(&mut all, store.registers(self.counter, &ids, days, self.zone).await?);
@@ -194,7 +242,8 @@ impl<'a> Loader<'a> {
     }
 
     /// The days that a meter needs, by what those near the period show.
-    fn needed(&self, meter: &Meter, near: &History, period: Days) -> Days {
+    fn needed(&self, meter: &Meter, loaded: &Loaded<'_>, period: Days) -> Days {
+        let near = &loaded.validated.history;
         let (mut days, far) = (widened(period, NEAR_DAYS), widened(period, FAR_DAYS));
         let [from, to] = [period.from, period.to].map(|day| self.zone.bounds(day).0);
         // Zeros at the beginning may be false ones that have lasted.
@@ -208,8 +257,9 @@ impl<'a> Loader<'a> {
             days.to = far.to;
         }
         // Every later period is in the wrong unit, too.
-        let changed =
-            meter.facts.unit_changed.map(|month| widened(Days { from: month, to: month }, 2 * NEAR_DAYS).from);
+        let rescaled = corroboration::rescaled_at(near, &loaded.months).map(|at| self.zone.day_of(UnixMillis(at)));
+        let changed = meter.facts.unit_changed.into_iter().chain(rescaled).min();
+        let changed = changed.map(|day| widened(Days { from: day, to: day }, 2 * NEAR_DAYS).from);
         Days { from: changed.map_or(days.from, |changed| changed.min(days.from)), ..days }
     }
 
@@ -224,10 +274,16 @@ impl<'a> Loader<'a> {
     }
 
     fn validate(&self, loaded: &Loaded<'_>) -> Registers {
-        let span = self.zone.bounds(loaded.days.from).0..self.zone.bounds(loaded.days.to).0;
+        let edited = self.edited(&loaded.registers, loaded.edits, loaded.days);
+        Registers { history: History::edited(&edited.readings, &edited.edits, self.limits), ..edited }
+    }
+
+    /// Without a history.
+    fn edited(&self, registers: &[Register], stored: &[StoredEdit], days: Days) -> Registers {
+        let span = self.zone.bounds(days.from).0..self.zone.bounds(days.to).0;
         let (mut edits, mut origins, mut readings) = (Edits::default(), BTreeMap::new(), Vec::new());
         // Of two edits for one time, the newer counts.
-        for StoredEdit { change, message } in edits_of(loaded.edits, self.counter).rev() {
+        for StoredEdit { change, message } in edits_of(stored, self.counter).rev() {
             match *change {
                 Change::Reading { at, value } | Change::Correction { at, value } if span.contains(&at) => {
                     readings.push(Reading { at, value, source: Source::Manual, ..Reading::default() });
@@ -240,8 +296,17 @@ impl<'a> Loader<'a> {
                 _ => {}
             }
         }
-        for register in &loaded.registers {
-            let reading = reading(register);
+        let mut slots = BTreeMap::new();
+        for register in registers {
+            let mut reading = reading(register);
+            // An edit may name a late reading by its slot.
+            let is_corrected =
+                |edit: &StoredEdit| matches!(edit.change, Change::Correction { at, .. } if at == register.slot);
+            let is_voided = || edits.voids(&Reading { at: register.slot, ..Reading::default() });
+            if register.at != register.slot && (is_voided() || edits_of(stored, self.counter).any(is_corrected)) {
+                reading.at = register.slot;
+            }
+            slots.extend((reading.at != register.slot).then_some((reading.at, register.slot)));
             if register.quality != 0 || register.edit != 0 {
                 origins.entry((reading.at, reading.source)).or_insert((register.quality, register.edit));
             }
@@ -249,7 +314,7 @@ impl<'a> Loader<'a> {
         }
         let mut readings = edits.with_exchanges(readings);
         readings.dedup_by_key(|reading| (reading.at, reading.source));
-        Registers { history: History::edited(&readings, &edits, self.limits), readings, edits, origins }
+        Registers { readings, edits, origins, slots, ..Registers::default() }
     }
 }
 

@@ -23,10 +23,10 @@ impl Calculator {
     ) -> Result<Vec<api::SeriesCounter>, DatabaseError> {
         let days = self.period.from.series(jiff::Span::new().days(1)).take_while(|day| *day < self.period.to).collect();
         let loader = Loader::new(&self.zone, counter, &self.sanity);
-        let history = loader.within(store, &[(meter, days)], widened(self.period, NEAR_DAYS)).await?.remove(&meter);
+        let registers = loader.within(store, &[(meter, days)], widened(self.period, NEAR_DAYS)).await?.remove(&meter);
         // Hours are counted from the plant's midnight: some zones are half an hour off.
         let first = from - from.saturating_sub(self.span(self.period).0) % HOUR_MS;
-        Ok(hours(&history.unwrap_or_default(), (first, to)))
+        Ok(hours(&registers.unwrap_or_default().history, (first, to)))
     }
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use billing::{Assignments, Counter, Days, Labels, Place};
+use jiff::civil::Date;
 use mysql::{BillingStore, Change, DatabaseError, MeterCondition, MeterFacts, MeterPlace, StoredEdit};
 use protocol::meter::MeterId;
 use raft_store::state::plant::Selector;
@@ -29,6 +30,17 @@ pub(super) struct Stretch {
     pub labels: Labels,
     pub account: String,
     pub is_selected: bool,
+    pub occupancy: Occupancy,
+}
+
+/// What the household's entries say of a stretch.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Occupancy {
+    /// m2
+    pub area: Option<f64>,
+    pub is_vacant: bool,
+    /// When the account, or the vacancy, began.
+    pub since: Option<Date>,
 }
 
 impl Meter {
@@ -89,7 +101,13 @@ impl Calculator {
             let assignments = Assignments { changes: changes.collect(), corrections: corrections.collect() };
             let stretch = |(days, labels): (Days, &Labels)| {
                 let is_selected = selector.selects_by(|name| labels.get(name).map(String::as_str));
-                Stretch { days, labels: labels.clone(), account: String::new(), is_selected }
+                Stretch {
+                    days,
+                    labels: labels.clone(),
+                    account: String::new(),
+                    is_selected,
+                    occupancy: Occupancy::default(),
+                }
             };
             let stretches = assignments.during(self.period, &place.labels).into_iter().map(stretch).collect();
             let in_service = self.state.registry.meters.get(&MeterId(place.id)).is_some_and(|meter| meter.enabled);
@@ -114,9 +132,14 @@ impl Calculator {
                 let place = Place::of(&stretch.labels);
                 let household = households.get(&place);
                 meter.stretches.extend(self.tariffs.slices(stretch.days, &place, household).into_iter().map(|days| {
-                    let account =
-                        household.and_then(|household| household.on(days.from)).map(|tenancy| tenancy.account.clone());
-                    Stretch { days, account: account.unwrap_or_default(), ..stretch.clone() }
+                    let tenancy = household.and_then(|household| household.on(days.from));
+                    let occupancy = Occupancy {
+                        area: household.and_then(|household| household.area_on(days.from)?.try_into().ok()),
+                        is_vacant: tenancy.is_some_and(|tenancy| tenancy.account.is_empty()),
+                        since: household.and_then(|household| household.moved_in(days.from)),
+                    };
+                    let account = tenancy.map(|tenancy| tenancy.account.clone()).unwrap_or_default();
+                    Stretch { days, account, occupancy, ..stretch.clone() }
                 }));
             }
         }

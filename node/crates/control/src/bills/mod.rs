@@ -4,6 +4,7 @@
 //!   meters      the period of each, cut where its labels, account or tariff change --+
 //!   histories   its readings and edits, validated by `vee` --------------------------+--> rows --> draft: statements, by `billing`
 //!   neighbours  the histories of meters near it, where it has a gap -----------------+
+//!   witnesses   what `corroboration` compares each row with -------------------------+
 //! ```
 
 mod comparison;
@@ -13,15 +14,18 @@ mod histories;
 mod hours;
 mod meters;
 mod neighbours;
+mod remarks;
 mod rows;
+mod witnesses;
 
 use std::sync::Arc;
 
 use base::config::Sanity;
 use billing::{Counter, Days, Tariffs};
 pub use comparison::{Comparison, comparisons};
+use corroboration::Season;
 pub use days::DailyUse;
-pub use draft::Draft;
+pub use draft::{Draft, share_a_cap};
 use histories::Loader;
 pub use histories::Registers;
 use jiff::civil::Date;
@@ -32,6 +36,7 @@ use raft_store::state::State;
 use raft_store::state::plant::Selector;
 pub use rows::show_in;
 use vee::{DegreeDays, Estimator, History, Part};
+use witnesses::Panels;
 
 /// Meters that are calculated together.
 pub const PAGE_METERS: usize = 500;
@@ -47,6 +52,9 @@ pub struct Calculator {
     sanity: Sanity,
     tariffs: Tariffs,
     weather: DegreeDays,
+    /// The same temperatures, for the range of a row.
+    season: Season,
+    panels: Panels,
 }
 
 /// One register of one meter in the period.
@@ -55,8 +63,15 @@ pub struct MeterBill {
     pub meter: u64,
     pub name: String,
     pub registers: Registers,
-    /// Each with the part that it was made from.
-    pub rows: Vec<(api::BillRow, Part)>,
+    /// Each with what it was made from.
+    pub rows: Vec<(api::BillRow, Calculated)>,
+}
+
+/// A row before any settlement.
+#[derive(Debug)]
+pub struct Calculated {
+    pub part: Part,
+    pub is_held: bool,
 }
 
 impl Calculator {
@@ -69,8 +84,10 @@ impl Calculator {
     ) -> Result<Self, DatabaseError> {
         let zone = PlantZone::new(&state.plant.calendar.zone);
         let day = |(day, mean): (Date, i32)| (zone.bounds(day).0, zone.bounds(day).1, f64::from(mean) / 1_000.0);
-        let weather = DegreeDays::new(store.outdoor_days().await?.into_iter().map(day));
-        Ok(Self { period, selector, state, sanity: sanity.clone(), tariffs: store.tariffs().await?, weather, zone })
+        let days: Vec<_> = store.outdoor_days().await?.into_iter().map(day).collect();
+        let season = Season::of_weather(&days.iter().map(|(begin, _, mean)| (*begin, *mean)).collect::<Vec<_>>());
+        let (weather, tariffs, panels) = (DegreeDays::new(days), store.tariffs().await?, Panels::default());
+        Ok(Self { period, selector, state, sanity: sanity.clone(), tariffs, weather, season, panels, zone })
     }
 
     /// Unix ms.
@@ -78,7 +95,7 @@ impl Calculator {
         (self.zone.bounds(days.from).0, self.zone.bounds(days.to).0)
     }
 
-    /// Rows are also cut at each of `cuts`.
+    /// Rows are also cut at each of `cuts`. They are then the steps of a series, and get no range.
     pub async fn bills(
         &self,
         store: &mut BillingStore,
@@ -101,15 +118,24 @@ impl Calculator {
             all.iter().map(|(_, pieces, _)| neighbours::gap_ends(pieces.iter().map(|piece| &piece.part))).collect();
         let with_gaps = all.iter().zip(&gaps).filter(|(_, ends)| !ends.is_empty());
         let wanted: Vec<_> = with_gaps.map(|((meter, _, registers), ends)| (*meter, registers, ends)).collect();
-        let near = neighbours::Neighbours::load(store, &loader, &wanted, self.period).await?;
+        let near = neighbours::Neighbours::load(store, self, counter, &wanted).await?;
         for ((meter, estimated, registers), _) in all.iter_mut().zip(&gaps).filter(|(_, ends)| !ends.is_empty()) {
             *estimated = pieces(meter, &registers.history, &near.of(meter));
         }
         let unread = all.iter().filter(|(_, pieces, _)| pieces.iter().any(|piece| piece.part.used.is_none()));
         let unread: Vec<u64> = unread.map(|(meter, ..)| meter.place.id).collect();
         let first_due = store.first_due(&unread).await?;
+        let rows: Vec<_> =
+            all.iter().flat_map(|(meter, pieces, _)| pieces.iter().map(|piece| (*meter, piece.days))).collect();
+        let witnesses = if cuts.is_empty() { self.witnesses(store, counter, &rows).await? } else { None };
         let bill = |(meter, pieces, registers): (&Meter, _, Registers)| {
-            let rows = self.rows(meter, counter, pieces, &registers, first_due.get(&meter.place.id).copied());
+            let rows = self.rows(
+                (meter, &registers),
+                counter,
+                pieces,
+                witnesses.as_ref(),
+                first_due.get(&meter.place.id).copied(),
+            );
             MeterBill { meter: meter.place.id, name: meter.place.name.clone(), registers, rows }
         };
         Ok(all.into_iter().map(bill).collect())

@@ -1,17 +1,17 @@
-//! The meters from which the gaps of another one are estimated.
+//! The meters from which the gaps of another one are estimated. One whose own row is in doubt is left out.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{BUILDING, Days, Place};
+use billing::{BUILDING, Counter, Days, Place};
 use jiff::civil::Date;
 use mysql::{BillingStore, DatabaseError};
 use raft_store::state::UnixMillis;
 use vee::{History, Part, Remark};
 
-use super::PAGE_METERS;
 use super::histories::{Loader, Registers, widened};
 use super::meters::Meter;
+use super::{Calculator, PAGE_METERS};
 
 /// So many of the nearest meters, and as many of the nearest on other lines: those of one line fall silent together.
 const NEAREST: usize = 8;
@@ -45,11 +45,12 @@ impl Neighbours {
     /// Each of `meters` comes with its [`gap_ends`]. On those days every reading of its neighbours counts, not only the first and last.
     pub async fn load(
         store: &mut BillingStore,
-        loader: &Loader<'_>,
+        calculator: &Calculator,
+        counter: Counter,
         meters: &[(&Meter, &Registers, &BTreeSet<u64>)],
-        period: Days,
     ) -> Result<Self, DatabaseError> {
-        let (mut neighbours, mut days) = (Self::default(), period);
+        let loader = Loader::new(&calculator.zone, counter, &calculator.sanity);
+        let (mut neighbours, mut days) = (Self::default(), calculator.period);
         let mut single = BTreeMap::<u64, BTreeSet<Date>>::new();
         for (meter, registers, ends) in meters {
             if let Some((first, last)) = registers.history.ends() {
@@ -69,7 +70,10 @@ impl Neighbours {
             near.iter().for_each(|other| single.entry(*other).or_default().extend(&gap_days));
         }
         for page in Vec::from_iter(single).chunks(PAGE_METERS) {
-            neighbours.histories.extend(loader.within(store, page, widened(days, MARGIN_DAYS)).await?);
+            let all = loader.within(store, page, widened(days, MARGIN_DAYS)).await?;
+            let doubtful = calculator.doubtful(store, counter, &all).await?;
+            let good = all.into_iter().filter(|(meter, _)| !doubtful.contains(meter));
+            neighbours.histories.extend(good.map(|(meter, registers)| (meter, registers.history)));
         }
         Ok(neighbours)
     }

@@ -37,6 +37,7 @@ pub const REMARKS: &Words = &[
     ("register-reset", "the display began again from zero", "读数曾清零"),
     ("unit-changed", "the unit of the display changed", "计量单位曾改变"),
     ("register-jumped", "a jump of the display is not billed", "读数跳变部分未计费"),
+    ("rise-left-out", "a jump of the display is not billed", "读数跳变部分未计费"),
     ("register-frozen", "the meter stood still with an error", "热表故障期间停走"),
     ("settled", "the amount was set after a review", "用量经复核确定"),
 ];

@@ -9,6 +9,7 @@ use mysql_async::Row;
 use crate::archive::{ArchiveQuery, archived, quantities};
 use crate::bills::BillingStore;
 use crate::connection::{DatabaseError, cell, millis};
+use crate::late;
 use crate::read::places::list;
 
 /// Rows of one query, so that neither its time nor the node's memory depends on how often meters are read.
@@ -18,9 +19,12 @@ const THINNED_MS: u64 = 15 * 60_000;
 /// In the column `valve`.
 const CLOSED: u8 = 2;
 
-fn sample(row: &Row) -> Option<(u64, Sample)> {
+/// A sample with its meter and its slot.
+type Keyed = ((u64, u64), Sample);
+
+fn sample(row: &Row) -> Option<Keyed> {
     let sample = Sample {
-        at: cell(row, 1)?,
+        at: late::booked(row, [8, 1, 9])?,
         energy: cell(row, 2)?,
         volume: cell(row, 3)?,
         flow: cell(row, 4)?,
@@ -28,14 +32,14 @@ fn sample(row: &Row) -> Option<(u64, Sample)> {
         return_: cell(row, 6)?,
         is_closed: cell::<Option<u8>>(row, 7)? == Some(CLOSED),
     };
-    Some((cell(row, 0)?, sample))
+    Some(((cell(row, 0)?, cell(row, 1)?), sample))
 }
 
-fn archived_sample(reading: &Reading) -> (u64, Sample) {
-    let (meter, at, _) = reading.key();
+fn archived_sample(reading: &Reading) -> Keyed {
+    let ((meter, slot, _), at) = (reading.key(), late::archived(reading));
     let [energy, _, volume, _, flow, supply, return_, ..] = quantities(reading);
     (
-        meter,
+        (meter, slot),
         Sample { at, energy, volume, flow, supply, return_, is_closed: reading.unsigned("valve") == u64::from(CLOSED) },
     )
 }
@@ -60,30 +64,28 @@ impl BillingStore {
                 Some((meter, at)) => self.sample_page(&[meter], (at + 1, to)).await?,
                 None => self.sample_page(meters, (from, to)).await?,
             };
-            let last = page.last().filter(|_| page.len() == PAGE_ROWS).map(|(meter, sample)| (*meter, sample.at));
+            let last = page.last().filter(|_| page.len() == PAGE_ROWS).map(|(key, _)| *key);
             if unfinished.is_none() {
                 let done = last.map_or(meters.len(), |(last, _)| meters.partition_point(|meter| *meter <= last));
                 meters = meters.split_at(done).1;
             }
             unfinished = last;
-            for (meter, sample) in page {
+            for ((meter, _), sample) in page {
                 let kept = all.entry(meter).or_default();
                 kept.extend(kept.last().is_none_or(|last| !is_redundant(last, &sample)).then_some(sample));
             }
         }
+        all.values_mut().for_each(|samples| samples.sort_by_key(|sample| sample.at));
         Ok(all)
     }
 
-    async fn sample_page(
-        &mut self,
-        meters: &[u64],
-        (from, to): (u64, u64),
-    ) -> Result<Vec<(u64, Sample)>, DatabaseError> {
+    async fn sample_page(&mut self, meters: &[u64], (from, to): (u64, u64)) -> Result<Vec<Keyed>, DatabaseError> {
         let sql = format!(
             "SELECT meter_id, {}, energy_joule, volume_millilitre, flow_millilitre_per_hour, supply_milli_celsius, \
-             return_milli_celsius, valve FROM reading FORCE INDEX (PRIMARY) \
+             return_milli_celsius, valve, quality, {} FROM reading FORCE INDEX (PRIMARY) \
              WHERE meter_id IN ({}) AND slot >= ? AND slot < ? ORDER BY meter_id, slot, kind LIMIT {PAGE_ROWS}",
             millis("slot"),
+            millis("read_at"),
             list(meters)
         );
         let bounds = vec![self.session.moment(from)?, self.session.moment(to)?];
@@ -92,7 +94,7 @@ impl BillingStore {
         let archived = archived(&mut self.session, &query).await?.iter().map(archived_sample).collect::<Vec<_>>();
         // Not `merged`: a page that is full has to stay so.
         let mut page = [archived, stored].concat();
-        page.sort_by_key(|(meter, sample)| (*meter, sample.at));
+        page.sort_by_key(|(key, _)| *key);
         page.truncate(PAGE_ROWS);
         Ok(page)
     }

@@ -5,6 +5,7 @@ use mysql_async::Value;
 use prost::Message as _;
 use protocol::api::admin as api;
 
+use super::balances::BALANCES;
 use super::{BillingStore, Page, containing, key_list, message_cell};
 use crate::connection::{DatabaseError, Insert, OnDuplicate, cell};
 use crate::read::places::list;
@@ -130,10 +131,10 @@ impl BillingStore {
         STATEMENTS.insert(&mut self.session, statements.iter().map(values).collect()).await
     }
 
-    /// Deletes some of the rows and statements. Returns false once there were none.
+    /// Deletes some of the rows, statements and balances. Returns false once there were none.
     pub async fn delete_some_contents(&mut self, run: u64) -> Result<bool, DatabaseError> {
         let mut were_any = false;
-        for table in [ROWS.table, STATEMENTS.table] {
+        for table in [ROWS.table, STATEMENTS.table, BALANCES.table] {
             // A DELETE that finds nothing would lock the gap into which another run is being written.
             if self.number(&format!("SELECT 1 FROM {table} WHERE run_id = ? LIMIT 1"), vec![run.into()]).await? == 1 {
                 self.session.execute(&format!("DELETE FROM {table} WHERE run_id = {run} LIMIT {DELETE_ROWS}")).await?;
@@ -147,10 +148,13 @@ impl BillingStore {
         self.session.execute(&format!("DELETE FROM billing_row WHERE run_id = {run} AND meter_id = {meter}")).await
     }
 
+    /// With their balances.
     pub async fn delete_statements(&mut self, run: u64, buildings: &[PlaceKey]) -> Result<(), DatabaseError> {
-        let sql =
-            format!("DELETE FROM billing_statement WHERE run_id = {run} AND building_key IN ({})", key_list(buildings));
-        self.session.execute(&sql).await
+        for table in [STATEMENTS.table, BALANCES.table] {
+            let sql = format!("DELETE FROM {table} WHERE run_id = {run} AND building_key IN ({})", key_list(buildings));
+            self.session.execute(&sql).await?;
+        }
+        Ok(())
     }
 
     async fn messages<T: prost::Message + Default>(
@@ -276,7 +280,7 @@ impl BillingStore {
         self.find((STATEMENTS.table, "account, name, place"), run, (filter, search), page).await
     }
 
-    async fn find<T: prost::Message + Default>(
+    pub(super) async fn find<T: prost::Message + Default>(
         &mut self,
         (table, searched): (&str, &str),
         run: u64,

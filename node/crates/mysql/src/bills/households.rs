@@ -109,6 +109,17 @@ impl BillingStore {
         self.select(&sql, values, |row| Some((cell(row, 0)?, cell(row, 1)?))).await
     }
 
+    /// The homes, by their entries or their meters, and the customers with a whole building, for which all conditions hold.
+    pub async fn count_homes(&mut self, conditions: &[MeterCondition]) -> Result<u64, DatabaseError> {
+        let ((selected, values), levels) =
+            (MeterCondition::together(conditions), raft_store::state::registry::PLACES.join(", "));
+        let sql = format!(
+            "SELECT COUNT(*) FROM (SELECT {levels} FROM household_entry m WHERE {selected} \
+             UNION SELECT {levels} FROM meter m WHERE household <> '' AND removed_at IS NULL AND {selected}) homes"
+        );
+        self.number(&sql, [values.clone(), values].concat()).await
+    }
+
     /// A page of the places that have or had an entry, in their order, and the number of all.
     pub async fn find_households(
         &mut self,

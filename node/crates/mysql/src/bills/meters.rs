@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{Counter, Labels, Place};
+use billing::{Counter, Days, Labels, Place};
 use jiff::civil::Date;
 use mysql_async::Value;
 use protocol::meter::Quality;
@@ -11,6 +11,9 @@ use super::{BillingStore, day_cell, day_value, json_cell};
 use crate::connection::{DatabaseError, cell, millis};
 use crate::read::places::{MeterPlace, list, places};
 use crate::selection::MeterCondition;
+
+/// With fewer readings a day, their temperatures say little about the water between them.
+const INTERVALS_MIN: u32 = 8;
 
 /// What the whole past of a meter says.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -133,6 +136,54 @@ impl BillingStore {
             list(meters)
         );
         Ok(self.select(&sql, Vec::new(), |row| Some((cell(row, 0)?, cell(row, 1)?))).await?.into_iter().collect())
+    }
+
+    /// At most `most` meters from all over `station`, or else from all over the plant. They do not depend on what a bill selects.
+    pub async fn sample_of_station(&mut self, station: &str, most: usize) -> Result<Vec<u64>, DatabaseError> {
+        let sql = |circle| {
+            format!(
+                "SELECT meter_id FROM meter WHERE {circle} AND removed_at IS NULL ORDER BY CRC32(meter_id), meter_id LIMIT {most}"
+            )
+        };
+        let mut sample: Vec<u64> = self.select(&sql("station = ?"), vec![station.into()], |row| cell(row, 0)).await?;
+        if sample.len() < most {
+            sample = self.select(&sql("TRUE"), Vec::new(), |row| cell(row, 0)).await?;
+        }
+        sample.sort_unstable();
+        Ok(sample)
+    }
+
+    /// What flowed through each meter in `days`, if the heat analysis has measured all of them: mL, and the joules that this gave
+    /// off by its temperatures, where those were read often enough.
+    pub async fn water(
+        &mut self,
+        meters: &[u64],
+        days: Days,
+    ) -> Result<BTreeMap<u64, (f64, Option<f64>)>, DatabaseError> {
+        let known = |column| {
+            format!(
+                "COALESCE(SUM(IF(implied_energy_joule IS NOT NULL AND intervals >= {INTERVALS_MIN}, {column}, 0)), 0)"
+            )
+        };
+        let sums =
+            ["SUM(volume_millilitre)".to_owned(), known("counted_volume_millilitre"), known("implied_energy_joule")];
+        let sql = format!(
+            "SELECT meter_id, {} FROM heat_meter_day FORCE INDEX (PRIMARY) WHERE meter_id IN ({}) AND day >= ? AND day < ? GROUP BY meter_id \
+             HAVING COUNT(volume_millilitre) = {} AND SUM(volume_millilitre) > 10 * SUM(estimated_volume_millilitre)",
+            sums.map(|sum| format!("CAST({sum} AS CHAR)")).join(", "),
+            list(meters),
+            days.count()
+        );
+        let read = |row: &_| {
+            let [all, known, joules] = [1, 2, 3].map(|index| cell::<String>(row, index)?.parse::<f64>().ok());
+            let (all, known, joules) = (all?, known?, joules?);
+            Some((cell(row, 0)?, (all, (known > all / 2.0).then(|| joules * all / known))))
+        };
+        Ok(self
+            .select_if_there(&sql, vec![day_value(days.from), day_value(days.to)], read)
+            .await?
+            .into_iter()
+            .collect())
     }
 
     /// At most `most` meters from the building of `place`, then from ever wider places around it; none of the line `not_of_line`.

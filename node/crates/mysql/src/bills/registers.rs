@@ -18,6 +18,7 @@ use raft_store::state::UnixMillis;
 use super::{BillingStore, day_cell, day_value};
 use crate::archive::{ArchiveQuery, archived, merged};
 use crate::connection::{DatabaseError, cell, millis};
+use crate::late;
 use crate::read::places::list;
 use crate::rollup::{PlantZone, RollupSpan};
 use crate::schema::progress;
@@ -26,8 +27,10 @@ use crate::schema::progress;
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Register {
     pub meter: u64,
-    /// Unix ms.
+    /// When it is booked, Unix ms.
     pub at: u64,
+    /// The key of its reading. It is before `at` where that was late.
+    pub slot: u64,
     pub value: i64,
     /// Of the device that answered; empty where it did not say.
     pub identity: String,
@@ -47,12 +50,18 @@ const fn unit(counter: Counter) -> &'static str {
 /// The meter is in the first column, and moment, value, identity and quality in these.
 fn register(row: &Row, [at, value, identity, quality]: [usize; 4]) -> Option<Register> {
     let (meter, at, value) = (cell(row, 0)?, cell(row, at)?, cell(row, value)?);
-    Some(Register { meter, at, value, identity: cell(row, identity)?, quality: cell(row, quality)?, edit: 0 })
+    Some(Register { meter, at, slot: at, value, identity: cell(row, identity)?, quality: cell(row, quality)?, edit: 0 })
+}
+
+/// The same for a row of `reading` that begins with meter, slot, value, identity, quality and `read_at`.
+fn polled(row: &Row) -> Option<Register> {
+    Some(Register { at: late::booked(row, [4, 1, 5])?, ..register(row, [1, 2, 3, 4])? })
 }
 
 fn archived_register(reading: &Reading, column: &str) -> Option<Register> {
-    let ((meter, at, _), quality) = (reading.key(), reading.unsigned("quality") as u32);
-    Some(Register { meter, at, value: reading.number(column)?, identity: reading.text("identity"), quality, edit: 0 })
+    let ((meter, slot, _), quality) = (reading.key(), reading.unsigned("quality") as u32);
+    let (at, value, identity) = (late::archived(reading), reading.number(column)?, reading.text("identity"));
+    Some(Register { meter, at, slot, value, identity, quality, edit: 0 })
 }
 
 impl BillingStore {
@@ -69,7 +78,7 @@ impl BillingStore {
         }
         // In this order no day is missed that is summed up meanwhile.
         let mut registers = self.days_not_summed_up(counter, meters, days, zone).await?;
-        registers.extend(self.summed_up_days(counter, meters, days).await?);
+        registers.extend(self.summed_up_days(counter, meters, days, zone).await?);
         let sql = format!(
             "SELECT r.meter_id, {}, r.value, r.identity, 0, r.edit_id FROM imported_reading r \
              STRAIGHT_JOIN billing_edit e ON e.edit_id = r.edit_id AND e.withdrawn_at IS NULL \
@@ -90,11 +99,12 @@ impl BillingStore {
         counter: Counter,
         meters: &[u64],
         days: Days,
+        zone: &PlantZone,
     ) -> Result<Vec<Register>, DatabaseError> {
         let (name, unit) = (counter.name(), unit(counter));
         let last_slot = if counter == Counter::Energy { "COALESCE(energy_last_slot, last_slot)" } else { "last_slot" };
         let sql = format!(
-            "SELECT meter_id, {}, {name}_first_{unit}, identity_first, doubts, {}, {name}_last_{unit}, identity_last \
+            "SELECT meter_id, {}, {name}_first_{unit}, identity_first, doubts, {}, {name}_last_{unit}, identity_last, readings \
              FROM reading_day FORCE INDEX (PRIMARY) WHERE meter_id IN ({}) AND day >= ? AND day < ? AND {name}_last_{unit} IS NOT NULL",
             millis("first_slot"),
             millis(last_slot),
@@ -103,10 +113,50 @@ impl BillingStore {
         let both = |row: &Row| {
             let first = register(row, [1, 2, 3, 4])?;
             let last = if cell::<u64>(row, 5)? == first.at { None } else { Some(register(row, [5, 6, 7, 4])?) };
-            Some([Some(first), last])
+            Some((first, last, cell::<u64>(row, 8)? < late::HOURLY))
         };
         let found = self.select(&sql, vec![day_value(days.from), day_value(days.to)], both).await?;
-        Ok(found.into_iter().flatten().flatten().collect())
+        let mut sparse: Vec<u64> =
+            found.iter().filter(|(.., is_sparse)| *is_sparse).map(|(first, ..)| first.meter).collect();
+        sparse.dedup();
+        let late =
+            late::times(&mut self.session, meters, &sparse, (zone.bounds(days.from).0, zone.bounds(days.to).0)).await?;
+        let booked =
+            |read: Register| Register { at: late.get(&(read.meter, read.slot)).copied().unwrap_or(read.slot), ..read };
+        Ok(found.into_iter().flat_map(|(first, last, _)| [Some(first), last]).flatten().map(booked).collect())
+    }
+
+    /// A value for each month that begins in `days`: the last polled one and the first imported one. Not in order.
+    pub async fn monthly_registers(
+        &mut self,
+        counter: Counter,
+        meters: &[u64],
+        days: Days,
+    ) -> Result<Vec<Register>, DatabaseError> {
+        let (name, meters) = (counter.name(), list(meters));
+        let column = format!("{name}_last_{}", unit(counter));
+        let at =
+            if counter == Counter::Energy { "energy_last_slot" } else { "CAST(month + INTERVAL 1 MONTH AS DATETIME)" };
+        let polled = format!(
+            "SELECT meter_id, {}, {column}, identity_last, 0 FROM reading_month FORCE INDEX (PRIMARY) \
+             WHERE meter_id IN ({meters}) AND month >= ? AND month < ? AND {column} IS NOT NULL AND {at} IS NOT NULL",
+            millis(at)
+        );
+        let imported = format!(
+            "SELECT r.meter_id, {}, r.value, r.identity, 0 FROM (SELECT i.meter_id, MIN(i.at) AS at FROM imported_reading i \
+             STRAIGHT_JOIN billing_edit e ON e.edit_id = i.edit_id AND e.withdrawn_at IS NULL \
+             WHERE i.meter_id IN ({meters}) AND i.counter = '{name}' AND i.at >= ? AND i.at < ? \
+             GROUP BY i.meter_id, EXTRACT(YEAR_MONTH FROM i.at)) f \
+             STRAIGHT_JOIN imported_reading r ON r.meter_id = f.meter_id AND r.counter = '{name}' AND r.at = f.at \
+             STRAIGHT_JOIN billing_edit e ON e.edit_id = r.edit_id AND e.withdrawn_at IS NULL ORDER BY r.edit_id DESC",
+            millis("r.at")
+        );
+        let mut registers = Vec::new();
+        for sql in [polled, imported] {
+            let bounds = vec![day_value(days.from), day_value(days.to)];
+            registers.extend(self.select_if_there(&sql, bounds, |row| register(row, [1, 2, 3, 4])).await?);
+        }
+        Ok(registers)
     }
 
     /// The days that have not been requested for a rollup yet, and those that wait for one: the same values as afterwards.
@@ -130,7 +180,7 @@ impl BillingStore {
         if open < days.to {
             readings.extend(self.readings(counter, meters, (zone.bounds(open).0, zone.bounds(days.to).0)).await?);
         }
-        let day = |register: &Register| (register.meter, zone.day_of(UnixMillis(register.at)));
+        let day = |register: &Register| (register.meter, zone.day_of(UnixMillis(register.slot)));
         let ends = readings.chunk_by(|one, next| day(one) == day(next)).flat_map(|day| {
             let quality = day.iter().fold(0, |flags, register| flags | register.quality);
             [day.first(), day.last()]
@@ -157,7 +207,7 @@ impl BillingStore {
         Ok(readings)
     }
 
-    /// Every polled reading from the first moment up to before the second, by meter and time.
+    /// Every polled reading with a slot from the first moment up to before the second, by meter and slot.
     pub async fn readings(
         &mut self,
         counter: Counter,
@@ -166,16 +216,17 @@ impl BillingStore {
     ) -> Result<Vec<Register>, DatabaseError> {
         let column = format!("{}_{}", counter.name(), unit(counter));
         let sql = format!(
-            "SELECT meter_id, {}, {column}, identity, quality FROM reading FORCE INDEX (PRIMARY) \
+            "SELECT meter_id, {}, {column}, identity, quality, {} FROM reading FORCE INDEX (PRIMARY) \
              WHERE meter_id IN ({}) AND slot >= ? AND slot < ? AND {column} IS NOT NULL ORDER BY meter_id, slot, kind",
             millis("slot"),
+            millis("read_at"),
             list(meters)
         );
         let bounds = vec![self.session.moment(from)?, self.session.moment(to)?];
-        let stored = self.select(&sql, bounds, |row| register(row, [1, 2, 3, 4])).await?;
+        let stored = self.select(&sql, bounds, polled).await?;
         let archived = archived(&mut self.session, &ArchiveQuery::of(meters, (from, to))).await?;
         let archived = archived.iter().filter_map(|reading| archived_register(reading, &column)).collect();
-        Ok(merged(archived, stored, |register| (register.meter, register.at)))
+        Ok(merged(archived, stored, |register| (register.meter, register.slot)))
     }
 
     /// The readings of these meters and slots that are still kept, each with its telegram.
@@ -190,13 +241,14 @@ impl BillingStore {
         // One slot at a time, so that each query looks into one partition.
         for (slot, meters) in by_slot {
             let sql = format!(
-                "SELECT meter_id, {slot}, {column}, identity, quality, raw FROM reading FORCE INDEX (PRIMARY) \
+                "SELECT meter_id, {slot}, {column}, identity, quality, {}, raw FROM reading FORCE INDEX (PRIMARY) \
                  WHERE meter_id IN ({}) AND slot = {} AND {column} IS NOT NULL",
+                millis("read_at"),
                 list(&meters),
                 self.session.moment(slot)?.as_sql(false)
             );
             let rows = self.session.query_text(sql).await?;
-            let stored = rows.iter().filter_map(|row| Some((register(row, [1, 2, 3, 4])?, cell(row, 5)?))).collect();
+            let stored = rows.iter().filter_map(|row| Some((polled(row)?, cell(row, 6)?))).collect();
             let archived = archived(&mut self.session, &ArchiveQuery::of(&meters, (slot, slot + 1))).await?;
             let telegram = |it: &Reading| Some((archived_register(it, &column)?, it.bytes("raw").to_vec()));
             found

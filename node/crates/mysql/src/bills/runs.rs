@@ -128,6 +128,11 @@ impl BillingStore {
                 totals.differences.extend(in_currency(difference));
             }
         }
+        totals.balances = billing::sum_balances(&self.balances(run.id).await?);
+        for balance in &totals.balances {
+            let is_heat = balance.counter == billing::Counter::Energy.name();
+            add(if is_heat { &mut totals.heat_kwh } else { &mut totals.cooling_kwh }, -number(&balance.repeated_kwh));
+        }
         Ok(totals)
     }
 

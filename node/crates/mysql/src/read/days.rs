@@ -7,6 +7,7 @@ use mysql_async::Row;
 
 use super::Reader;
 use crate::connection::{DatabaseError, Session, cell, millis};
+use crate::late;
 
 /// Days that one question may answer: 30 years.
 const DAYS_MAX: u32 = 11_000;
@@ -47,7 +48,15 @@ impl Reader {
             let [from, to] = [from, to].map(|day| day.to_string());
             let rows = session.query(&sql, (meter, to, meter, from.clone(), from)).await?;
             let days: Option<Vec<_>> = rows.iter().rev().map(day).collect();
-            days.ok_or_else(|| session.unexpected("table", "reading_day"))
+            let mut days = days.ok_or_else(|| session.unexpected("table", "reading_day"))?;
+            let slots = || days.iter().flat_map(|day| day.read_at);
+            let span = (slots().min().unwrap_or(0), slots().max().unwrap_or(0) + 1);
+            let sparse = Vec::from_iter(days.iter().any(|day| day.readings < late::HOURLY).then_some(meter));
+            let late = late::times(session, &[meter], &sparse, span).await?;
+            for at in days.iter_mut().flat_map(|day| &mut day.read_at) {
+                *at = late.get(&(meter, *at)).copied().unwrap_or(*at);
+            }
+            Ok(days)
         };
         self.connection.run(query).await
     }

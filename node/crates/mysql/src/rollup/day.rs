@@ -3,6 +3,8 @@
 //! Counters are the first and the last the meter gave, in the order of slots, never a sum. A mean is the exact sum over
 //! the count, rounded half away from zero. What no reading had is NULL.
 
+use std::collections::BTreeMap;
+
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
 
@@ -49,6 +51,7 @@ pub const DAYS: Insert = Insert {
 #[derive(Debug, Clone, Default)]
 pub struct ReadingSample {
     slot: u64,
+    booked_at: u64,
     /// Energy, cooling energy, volume.
     counters: [Option<i64>; 3],
     /// Supply, return, difference, flow.
@@ -64,9 +67,10 @@ impl ReadingSample {
         format!(
             "SELECT meter_id, CAST({} AS SIGNED), energy_joule, cooling_energy_joule, volume_millilitre, \
              supply_milli_celsius, return_milli_celsius, difference_millikelvin, flow_millilitre_per_hour, \
-             power_milliwatt, quality, identity \
+             power_milliwatt, quality, identity, {} \
              FROM reading WHERE slot >= ? AND slot < ? AND meter_id IN ({meters}) ORDER BY meter_id, slot, kind",
-            millis("slot")
+            millis("slot"),
+            millis("read_at")
         )
     }
 
@@ -74,6 +78,7 @@ impl ReadingSample {
     pub fn from_row(row: &Row) -> Option<(u64, Self)> {
         let sample = Self {
             slot: cell(row, 1)?,
+            booked_at: crate::late::booked(row, [10, 1, 12])?,
             counters: [cell(row, 2)?, cell(row, 3)?, cell(row, 4)?],
             averaged: [cell(row, 5)?, cell(row, 6)?, cell(row, 7)?, cell(row, 8)?],
             power: cell(row, 9)?,
@@ -96,8 +101,7 @@ pub fn row(meter: u64, day: Date, (begin, end): (u64, u64), samples: &[ReadingSa
     for counter in &counters {
         values.extend([counter.first().copied().into(), counter.last().copied().into()]);
     }
-    let has_energy = |sample: &&ReadingSample| matches!(sample.counters, [Some(_), ..]);
-    values.push(slot(samples.iter().rev().find(has_energy)));
+    values.push(slot(last_with_energy(samples)));
     for index in 0..4 {
         let present = present(samples, |sample| sample.averaged.get(index).copied().flatten());
         values.extend([present.iter().min().copied().into(), present.iter().max().copied().into()]);
@@ -112,6 +116,16 @@ pub fn row(meter: u64, day: Date, (begin, end): (u64, u64), samples: &[ReadingSa
     values.push(samples.iter().fold(0, |doubts, sample| doubts | sample.quality).into());
     values.push((longest_gap(begin, end, samples) / 1000).into());
     values
+}
+
+fn last_with_energy(samples: &[ReadingSample]) -> Option<&ReadingSample> {
+    samples.iter().rev().find(|sample| matches!(sample.counters, [Some(_), ..]))
+}
+
+/// Those of the slots in the day's row that were read late, each with its true time.
+pub fn late_slots(samples: &[ReadingSample]) -> BTreeMap<u64, u64> {
+    let named = [samples.first(), last_with_energy(samples), samples.last()].into_iter().flatten();
+    named.filter(|sample| sample.booked_at != sample.slot).map(|sample| (sample.slot, sample.booked_at)).collect()
 }
 
 fn present(samples: &[ReadingSample], value: impl Fn(&ReadingSample) -> Option<i64>) -> Vec<i64> {

@@ -15,7 +15,7 @@ import type { Changes } from "./changes";
 import { w } from "./words";
 
 const unitsOf = (counter: string): [string, string][] =>
-  (counter === "volume" ? ["m3", "L"] : ["kWh", "MWh", "GJ", "MJ", "Wh"]).map((unit) => [unit, unitName(unit)]);
+  (counter === "volume" ? ["m3", "L"] : ["kWh", "MWh", "GJ", "MJ", "Gcal", "Wh"]).map((unit) => [unit, unitName(unit)]);
 
 interface Common {
   changes: Changes;

@@ -37,7 +37,7 @@ export function SetTariff({ known, all, onClose }: Props) {
       <div class="fields of-three ask">
         <Input label={w.heatPrice} kind="decimal" {...field("heatPrice")} />
         <Input label={w.coolingPrice} kind="decimal" {...field("coolingPrice")} />
-        <Select label={w.perUnit} among={["kWh", "MWh", "GJ"]} {...field("unit")} />
+        <Select label={w.perUnit} among={["kWh", "MWh", "GJ", "Gcal"]} {...field("unit")} />
         <Input label={w.fixed} kind="decimal" {...field("fixed")} />
         <Input label={w.areaPrice} kind="decimal" {...field("areaPrice")} />
         <Input label={w.capPrice} kind="decimal" {...field("cap")} />

@@ -100,6 +100,7 @@ function TariffTable({ tariffs, onOpen }: { tariffs: readonly Tariff[]; onOpen: 
                 <span class="med">{tariff.name}</span>
                 <span class="under">{period(tariff)}</span>
                 <span class="under">{tariff.selector || w.allHomes}</span>
+                {tariff.homes !== undefined && <span class={tariff.homes || !tariff.selector ? "under" : "under bad"}>{w.selectsHomes(tariff.homes)}</span>}
               </td>
               <td class="own">
                 <Prices tariff={tariff} />

@@ -56,6 +56,7 @@ export const w = words({
   removeText: ["Issued runs do not change. Drafts have to be calculated again.", "已出账的批次不受影响，草稿需要重新计算。"],
   tariff: ["Tariff", "价格"],
   whichHomes: ["Homes; empty: all", "适用范围；留空为全部"],
+  selectsHomes: (homes: number) => [`selects ${counted(homes, "home")}`, `适用于 ${number(homes)} 户`],
   allHomes: ["all homes", "全部住户"],
   lastOpen: ["Last day; empty: open", "截止日；留空为长期"],
   currency: ["Currency", "货币"],

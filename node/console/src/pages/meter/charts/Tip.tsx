@@ -1,4 +1,5 @@
 // The hair through all charts, and what was read there.
+import { bookedAt } from "../bookedAt";
 import type { Reading } from "../../../api/generated/admin_pb";
 import { statusName } from "../../../codes/bills";
 import { missedName } from "../../../codes/missed";
@@ -26,7 +27,7 @@ const HALF = 150;
 function near(readings: readonly Reading[], moment: number): Reading | undefined {
   let best: Reading | undefined;
   for (const reading of readings) {
-    if (!best || Math.abs(reading.slot - moment) < Math.abs(best.slot - moment)) best = reading;
+    if (!best || Math.abs(bookedAt(reading) - moment) < Math.abs(bookedAt(best) - moment)) best = reading;
   }
   return best;
 }
@@ -44,8 +45,8 @@ function usedText({ from, amount, status = "measured" }: Used): string {
 function readText(reading: Reading, isOfDays: boolean): string {
   const water = [said(reading, "supply_temp"), said(reading, "return_temp")].filter(Boolean).join(" → ");
   const values = [said(reading, "power"), said(reading, "flow"), water].filter(Boolean).join("   ");
-  const day = when(reading.slot);
-  const time = isOfDays ? dayName(reading.slot) : day.includes(":") ? day : `${day} ${clock(reading.slot)}`;
+  const day = when(bookedAt(reading));
+  const time = isOfDays ? dayName(bookedAt(reading)) : day.includes(":") ? day : `${day} ${clock(bookedAt(reading))}`;
   const text = reading.missed ? (isOfDays ? w.gapDays(1) : w.missedAs(missedName(reading.missed))) : values;
   return text && `${time}   ${text}`;
 }
@@ -56,7 +57,7 @@ export function Tip({ readings, isOfDays, days, moment, x, width }: Props) {
   const reading = near(used ? readings.filter(({ slot }) => slot >= used.from && slot < used.to) : readings, moment);
   const lines = [reading && readText(reading, isOfDays), used && usedText(used)].filter(Boolean);
   if (!lines.length) return null;
-  const left = Math.round(x(reading?.slot ?? moment));
+  const left = Math.round(x(reading ? bookedAt(reading) : moment));
   return (
     <>
       <i class="hair-line" style={{ left: `${left}px` }} />

@@ -1,4 +1,5 @@
 // Which curves there are, and their points. Where a slot was missed, or a meter was not due, its line is broken.
+import { bookedAt } from "../bookedAt";
 import type { Reading } from "../../../api/generated/admin_pb";
 import { type Quantity, measured, unitOf } from "../../../parts/measured";
 import { w } from "../words";
@@ -51,7 +52,7 @@ const BROKEN = 2.5;
 
 /** The distance that most readings have to the next one. */
 function usualDistance(readings: readonly Reading[]): number {
-  const distances = readings.slice(1).map((reading, index) => reading.slot - readings[index]!.slot);
+  const distances = readings.slice(1).map((reading, index) => bookedAt(reading) - bookedAt(readings[index]!));
   return distances.sort((a, b) => a - b)[distances.length >> 1] ?? Infinity;
 }
 
@@ -64,8 +65,8 @@ export function points(readings: readonly Reading[], quantities: readonly Quanti
   };
   for (const reading of readings) {
     const last = found.at.at(-1);
-    if (last !== undefined && reading.slot - last > limit) put(last + 1, () => null);
-    put(reading.slot, (quantity) => (reading.missed ? null : (measured(reading, quantity) ?? null)));
+    if (last !== undefined && bookedAt(reading) - last > limit) put(last + 1, () => null);
+    put(bookedAt(reading), (quantity) => (reading.missed ? null : (measured(reading, quantity) ?? null)));
   }
   return found;
 }

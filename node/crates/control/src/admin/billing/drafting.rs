@@ -18,7 +18,7 @@ use super::runs::{check_complete, check_correctable, check_open};
 use super::shared::{Store, failed};
 use crate::admin::Admin;
 use crate::admin::client_stream::{ClientStream, StreamSender};
-use crate::bills::{Draft, PAGE_METERS};
+use crate::bills::{Calculated, Draft, PAGE_METERS};
 
 /// Buildings that are charged together.
 const PAGE_BUILDINGS: usize = 25;
@@ -132,13 +132,14 @@ impl Admin {
         }
         let buildings = draft.buildings(store).await.map_err(failed)?;
         for (pages, page) in (1..).zip(buildings.chunks(PAGE_BUILDINGS)) {
-            let statements = draft.statements(store, page).await.map_err(failed)?;
+            let charged = draft.charged(store, page, &[]).await.map_err(failed)?;
             self.go_on(store, &run).await?;
-            store.add_statements(id, &statements).await.map_err(failed)?;
+            charged.store(store, id).await.map_err(failed)?;
             store.commit().await.map_err(failed)?;
             let _ = sender.send(progress("buildings", pages * PAGE_BUILDINGS, buildings.len())).await;
         }
         self.go_on(store, &run).await?;
+        draft.reconcile_networks(store).await.map_err(failed)?;
         (run.totals, run.state) = (Some(store.totals(&run).await.map_err(failed)?), "draft".to_owned());
         store.update_run(&run).await.map_err(failed)?;
         store.commit().await.map_err(failed)?;
@@ -211,9 +212,10 @@ impl Admin {
             .filter(|(other, _)| (&other.from, &other.to) == (&row.from, &row.to))
             .zip(0..);
         let changed = || coded!(error::RunStale { run: request.run }).failed_precondition();
-        let ((current, part), device) = same_days.find(|((other, _), _)| other.part == row.part).ok_or_else(changed)?;
+        let ((current, Calculated { part, is_held }), device) =
+            same_days.find(|((other, _), _)| other.part == row.part).ok_or_else(changed)?;
         // Otherwise an estimate that late readings have replaced would be billed in their place.
-        if action == Action::Accept && current.used != row.used && part.status() != vee::Status::Held {
+        if action == Action::Accept && current.used != row.used && !is_held {
             return Err(changed());
         }
         let before = part.used.map_or_else(|| "nothing".to_owned(), |used| shown(used, unit));
@@ -246,7 +248,6 @@ async fn recalculate(
     store.add_rows(run, &rows, now).await?;
     let places = stored.iter().chain(rows.iter().filter_map(|row| row.row.as_ref()));
     let buildings = Vec::from_iter(places.map(|row| Place::of(&row.labels).building_key()).collect::<BTreeSet<_>>());
-    let statements = draft.statements(store, &buildings).await?;
-    store.delete_statements(run, &buildings).await?;
-    store.add_statements(run, &statements).await
+    draft.replace(store, &buildings, &[]).await?;
+    draft.reconcile_networks(store).await
 }

@@ -13,7 +13,7 @@ use tonic::Status;
 use super::shared::{everything, failed, page};
 use crate::admin::Admin;
 use crate::admin::errors::not_found;
-use crate::bills::Registers;
+use crate::bills::{MeterBill, Registers};
 
 /// 1971-01-01. An earlier time is one in seconds, or none.
 const EARLIEST_MS: u64 = 31_536_000_000;
@@ -45,16 +45,37 @@ impl Admin {
         store.begin().await.map_err(failed)?;
         let edit = store.add_edit((id, Some(counter)), &change, &act, &author).await.map_err(failed)?;
         store.request_analysis_of_edit((edit.id, id), &change, &self.zone()).await.map_err(failed)?;
-        let is_unfit = match change {
+        let warnings = match change {
             Change::Reading { at, .. } | Change::Correction { at, .. } => {
-                !self.registers(&mut store, id, counter, (at, at)).await?.history.fits(at)
+                self.warnings(&mut store, id, counter, at).await?
             }
-            _ => false,
+            _ => Vec::new(),
         };
         self.record_and_commit(&mut store, act).await?;
-        let warning =
-            is_unfit.then(|| coded!(remark::ManualReadingUnfit { day: self.zone().day_of(UnixMillis(request.at)) }));
-        Ok(api::EditReadingsReply { edit: Some(edit), warnings: warning.into_iter().map(billing::remark).collect() })
+        Ok(api::EditReadingsReply { edit: Some(edit), warnings })
+    }
+
+    /// Why the value of this time may be a typing error: it does not continue the others, or what was used up to it is out of range.
+    async fn warnings(
+        &self,
+        store: &mut BillingStore,
+        meter: u64,
+        counter: Counter,
+        at: u64,
+    ) -> Result<Vec<api::BillRemark>, Status> {
+        let (history, day) =
+            (self.registers(store, meter, counter, (at, at)).await?.history, |at| self.zone().day_of(UnixMillis(at)));
+        if !history.fits(at) {
+            return Ok(vec![billing::remark(coded!(remark::ManualReadingUnfit { day: day(at) }))]);
+        }
+        let before = history.readings_from(0).take_while(|reading| reading.at < at).last();
+        let Some(days) = before.and_then(|before| Days::new(day(before.at), day(at)).ok()) else {
+            return Ok(Vec::new());
+        };
+        let rows = self.bill(store, meter, counter, days).await?.into_iter().flat_map(|bill| bill.rows);
+        let is_of_range =
+            |remark: &api::BillRemark| remark.code.ends_with("outside-range") || remark.code.starts_with("expected-by");
+        Ok(rows.flat_map(|(row, _)| row.remarks).filter(is_of_range).collect())
     }
 
     /// With its text for the audit log.
@@ -133,11 +154,20 @@ impl Admin {
         (from, to): (u64, u64),
     ) -> Result<Registers, Status> {
         let [from, last] = [from, to.max(from)].map(|at| self.zone().day_of(UnixMillis(at)));
-        let calculator =
-            self.calculator(store, Days { from, to: last.tomorrow().unwrap_or(last) }, everything()).await?;
+        let bill = self.bill(store, meter, counter, Days { from, to: last.tomorrow().unwrap_or(last) }).await?;
+        Ok(bill.map(|bill| bill.registers).unwrap_or_default())
+    }
+
+    async fn bill(
+        &self,
+        store: &mut BillingStore,
+        meter: u64,
+        counter: Counter,
+        days: Days,
+    ) -> Result<Option<MeterBill>, Status> {
+        let calculator = self.calculator(store, days, everything()).await?;
         let meters = calculator.meters(store, &[meter]).await.map_err(failed)?;
-        let mut bills = calculator.bills(store, &Vec::from_iter(&meters), counter, &[]).await.map_err(failed)?;
-        Ok(bills.pop().map(|bill| bill.registers).unwrap_or_default())
+        Ok(calculator.bills(store, &Vec::from_iter(&meters), counter, &[]).await.map_err(failed)?.pop())
     }
 
     /// The time and value of the first reading in `span`, both ends included.

@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::io::Seek as _;
 use std::sync::Arc;
 
-use billing::{Days, Decimal, Place, Unit};
+use billing::{Counter, Days, Decimal, Place, Unit};
 use lists::billing_export::Language;
 use lists::billing_export::pages::{self, Earlier, Pages, Printed};
 use lists::billing_export::tables::{self, RunTable};
@@ -20,7 +20,7 @@ use super::runs::{check_complete, show_run_row};
 use super::shared::{Store, failed};
 use crate::admin::client_stream::{ClientStream, StreamSender};
 use crate::admin::{Admin, run_blocking};
-use crate::bills::{Comparison, comparisons};
+use crate::bills::{Comparison, comparisons, show_in};
 
 const PAGE_ROWS: u32 = 500;
 const PART_BYTES: usize = 256 << 10;
@@ -209,7 +209,10 @@ impl Export {
                 let rows = statement.meter_ids.iter().filter_map(|meter| by_meter.get(meter)).flatten();
 
                 pages.page(&Printed {
-                    rows: rows.filter(|row| is_behind(row, &statement)).cloned().collect(),
+                    rows: rows
+                        .filter(|row| is_behind(row, &statement))
+                        .map(|row| as_displayed(row, &statement))
+                        .collect(),
                     period_before: earlier(calculator.period.before(), compared.period_before),
                     year_before: earlier(calculator.period.a_year_earlier(), compared.year_before),
                     average_kwh: compared.average_home.filter(|_| Place::of(&statement.place).is_home()),
@@ -222,6 +225,16 @@ impl Export {
 
         self.send(pages::END.as_bytes()).await
     }
+}
+
+/// In the unit of the meter's display, or else in that of the price.
+fn as_displayed(row: &api::BillRow, statement: &api::Statement) -> api::BillRow {
+    let priced = statement.charges.iter().find(|charge| matches!(charge.item.as_str(), "heat" | "cooling"));
+    let priced = priced.map(|charge| charge.unit.as_str()).filter(|unit| !unit.ends_with("Wh"));
+    let name = Some(row.register_unit.as_str()).filter(|unit| !unit.is_empty()).or(priced);
+    let mut row = row.clone();
+    show_in(&mut row, name.and_then(|name| Unit::named(name, Counter::Energy).ok()).unwrap_or(Unit::KWH));
+    row
 }
 
 fn earlier(period: Days, heat_kwh: Option<Decimal>) -> Option<Earlier> {

@@ -91,6 +91,10 @@ impl Billing for Admin {
         self.with_timeout(self.statements(request.into_inner())).await
     }
 
+    async fn list_balances(&self, request: Request<api::ListBalancesRequest>) -> Answer<api::ListBalancesReply> {
+        self.with_timeout(self.balances(request.into_inner())).await
+    }
+
     async fn settle_row(&self, request: Request<api::SettleRowRequest>) -> Answer<api::Run> {
         self.with_timeout(self.settle(request.into_inner())).await
     }

@@ -10,7 +10,7 @@ use tonic::Status;
 
 use super::shared::{failed, page};
 use crate::admin::Admin;
-use crate::bills::{Calculator, show_in};
+use crate::bills::{Calculator, share_a_cap, show_in};
 
 const STATEMENT_FILTERS: [(&str, StatementFilter); 3] =
     [("", StatementFilter::All), ("problems", StatementFilter::Problems), ("changed", StatementFilter::Changed)];
@@ -117,6 +117,14 @@ impl Admin {
         Ok(api::ListStatementsReply { statements, total })
     }
 
+    pub(super) async fn balances(&self, request: api::ListBalancesRequest) -> Result<api::ListBalancesReply, Status> {
+        let mut store = self.billing_store().await?;
+        let run = self.visible_run(&mut store, request.run).await?;
+        check_complete(&run)?;
+        let found = store.find_balances(run.id, &request.search, page(request.offset, request.limit)).await;
+        found.map(|(balances, total)| api::ListBalancesReply { balances, total }).map_err(failed)
+    }
+
     pub(super) async fn issue(&self, request: api::RunRequest) -> Result<api::Run, Status> {
         self.refuse_during_replay()?;
         let mut store = self.billing_store().await?;
@@ -170,7 +178,9 @@ impl Admin {
 /// Why a draft cannot be issued.
 async fn obstacle(store: &mut BillingStore, run: &api::Run) -> Result<Option<Message>, mysql::DatabaseError> {
     let api::RunTotals { rows, statements, held, problems, .. } = run.totals.clone().unwrap_or_default();
+    let (tariffs, mut has_new_cap) = (store.tariffs().await?, false);
     for other in store.runs().await? {
+        has_new_cap |= other.issued_at > run.drafted_at && share_a_cap(&tariffs, run, &other);
         let counts = other.state == "issued" && other.corrected_by == 0 && other.id != run.corrects;
         if counts
             && !raft_store::planted::Bug::BillOverlap.is_planted()
@@ -181,7 +191,7 @@ async fn obstacle(store: &mut BillingStore, run: &api::Run) -> Result<Option<Mes
             return Ok(Some(coded!(error::RunOverlaps { what, other: other.id })));
         }
     }
-    Ok(if store.is_stale(run).await? {
+    Ok(if has_new_cap || store.is_stale(run).await? {
         Some(coded!(error::RunStale { run: run.id }))
     } else if held + problems > 0 {
         Some(coded!(error::RunNotReviewed { run: run.id, held, problems }))

@@ -1,7 +1,7 @@
 //! Setting and listing tariffs. Everybody sees all of them; a user with an area changes only those within it.
 
 use billing::Tariff;
-use mysql::BillingStore;
+use mysql::{BillingStore, MeterCondition};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -14,6 +14,11 @@ use crate::admin::Admin;
 async fn stored(store: &mut BillingStore, name: &str, from: &str) -> Result<Option<Tariff>, Status> {
     let tariffs = store.tariffs().await.map_err(failed)?;
     Ok(tariffs.0.into_iter().find(|tariff| tariff.message.name == name && tariff.message.from == from))
+}
+
+async fn with_homes(store: &mut BillingStore, tariff: Tariff) -> Result<api::Tariff, Status> {
+    let homes = store.count_homes(&MeterCondition::all_of(&tariff.selector)).await.map_err(failed)?;
+    Ok(api::Tariff { homes: Some(homes), ..tariff.message })
 }
 
 impl Admin {
@@ -33,6 +38,7 @@ impl Admin {
             unit,
             cap,
             allocation,
+            homes: _,
         } = &tariff.message;
         let values = [
             ("to", to),
@@ -78,12 +84,18 @@ impl Admin {
         store.begin().await.map_err(failed)?;
         store.add_tariff_entry(&tariff, removes, &self.author()).await.map_err(failed)?;
         self.record_and_commit(store, act).await?;
-        Ok(tariff.message)
+        with_homes(store, tariff).await
     }
 
     pub(super) async fn tariffs(&self) -> Result<api::ListTariffsReply, Status> {
-        let tariffs = self.billing_store().await?.tariffs().await.map_err(failed)?;
-        let mut tariffs: Vec<_> = tariffs.0.into_iter().map(|tariff| tariff.message).collect();
+        let (mut store, mut tariffs) = (self.billing_store().await?, Vec::new());
+        for tariff in store.tariffs().await.map_err(failed)?.0 {
+            let same = tariffs.iter().find(|other: &&api::Tariff| other.selector == tariff.message.selector);
+            tariffs.push(match same {
+                Some(same) => api::Tariff { homes: same.homes, ..tariff.message },
+                None => with_homes(&mut store, tariff).await?,
+            });
+        }
         tariffs.sort_by(|one, other| (&one.name, &one.from).cmp(&(&other.name, &other.from)));
         Ok(api::ListTariffsReply { tariffs })
     }

@@ -1,0 +1,183 @@
+//! The problems that keep the meters of a building from adding up: each joule has to have one payer, or be known to have none.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+use rust_decimal::prelude::ToPrimitive as _;
+use vee::Status;
+
+use crate::charges::number;
+use crate::nesting::{Metered, Nested, Role, nest};
+use crate::place::Place;
+use crate::tariffs::{Allocation, Tariff};
+use crate::units::{Counter, Unit};
+use crate::usage::{CHARGED, Slice, Terms};
+
+/// With the value yes, it says that a meter is one of several main meters.
+const MAIN_LABEL: &str = "main";
+/// Two meters of which one took the other's place may both have been read for so long, ms.
+const HANDOVER: u64 = 2 * 86_400_000;
+/// A main meter that is shared may have so many times the homes' heat, and so many kWh more.
+const LOSSES_FACTOR: i64 = 3;
+const LOSSES_KWH: i64 = 2_000;
+/// Meters that a text names.
+const NAMED: usize = 5;
+
+/// Of the places that have this register. What is below a network is in other buildings.
+pub(crate) fn nested<'a>(
+    terms: Terms<'_>,
+    slices: &[Slice<'a>],
+    counter: Counter,
+) -> BTreeMap<&'a Place, (Metered, Nested)> {
+    let mut places = BTreeMap::<&Place, Metered>::new();
+    for slice in slices {
+        slice.rows_of(counter).for_each(|row| places.entry(slice.place).or_default().add(row));
+    }
+    let below = terms.below.iter().find(|balance| balance.counter == counter.name());
+    let below = below.and_then(|balance| Unit::KWH.exact(number(&balance.metered_kwh)).to_i64());
+    let whole = |((place, metered), nested): ((&&'a Place, &Metered), Nested)| {
+        let role = below.map(|below| metered.role(below, counter));
+        (*place, (*metered, role.map_or(nested, |role| Nested { role, below, counts: role != Role::Partial })))
+    };
+    places.iter().zip(nest(&places, counter).into_values()).map(whole).collect()
+}
+
+impl<'a> Slice<'a> {
+    pub fn rows_of(&self, counter: Counter) -> impl Iterator<Item = &'a api::BillRow> {
+        self.rows.iter().copied().filter(move |row| Counter::named(&row.counter) == Ok(counter))
+    }
+
+    /// Without any tariff, somebody else prices the statements.
+    pub fn is_priced(&self, counter: Counter) -> bool {
+        let price = |tariff: &Tariff| if counter == Counter::Energy { tariff.heat_price } else { tariff.cooling_price };
+        self.tariff.is_none_or(|tariff| price(tariff).is_some())
+    }
+
+    /// Whether it is a customer with a main meter, whose statement has the heat of `inner`.
+    pub fn includes(&self, inner: &Self, counter: Counter) -> bool {
+        let has_meter =
+            !self.account.is_empty() && !self.is_shared && !self.is_doubted && self.joules.contains_key(&counter);
+        has_meter
+            && inner.place.is_within(self.place)
+            && self.days.from < inner.days.to
+            && inner.days.from < self.days.to
+    }
+}
+
+fn names<'a>(rows: impl Iterator<Item = &'a api::BillRow>) -> String {
+    let names = BTreeSet::from_iter(rows.map(|row| row.meter.as_str()));
+    let more = (names.len() > NAMED).then_some("...");
+    names.into_iter().take(NAMED).chain(more).collect::<Vec<_>>().join(", ")
+}
+
+/// Whether two of them counted at the same time, and nobody has said that this is right.
+fn are_rivals(rows: &[&api::BillRow]) -> bool {
+    let together = |one: &api::BillRow, other: &api::BillRow| match (one.end_at, other.end_at) {
+        (0, _) | (_, 0) => one.from < other.to && other.from < one.to,
+        _ => one.end_at.min(other.end_at) > one.begin_at.max(other.begin_at) + HANDOVER,
+    };
+    let is_declared = |row: &api::BillRow| row.labels.get(MAIN_LABEL).is_some_and(|value| value == "yes");
+    let has_rival =
+        |row: &api::BillRow| rows.iter().any(|other| other.meter_id != row.meter_id && together(row, other));
+    rows.iter().any(|row| !is_declared(row) && has_rival(row))
+}
+
+/// Doubts the meters that stand as main meters and cannot be.
+pub(crate) fn check_main_meters(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
+    if slices.iter().all(|slice| slice.place.is_home()) {
+        return;
+    }
+    for counter in CHARGED {
+        for (place, (metered, nested)) in
+            nested(terms, slices, counter).into_iter().filter(|(place, _)| !place.is_home())
+        {
+            let rows: Vec<_> =
+                slices.iter().filter(|slice| slice.place == place).flat_map(|slice| slice.rows_of(counter)).collect();
+            let meters = names(rows.iter().copied());
+            let problem = if slices.iter().any(|slice| slice.place.is_within(place)) && are_rivals(&rows) {
+                coded!(remark::MainMetersSeveral { meters })
+            } else if nested.role == Role::Contradicted {
+                let [main, homes] =
+                    [metered.amount, nested.below.unwrap_or(0)].map(|joules| Unit::KWH.amount(joules).round());
+                coded!(remark::HomesAboveMain { meters, main, homes })
+            } else {
+                continue;
+            };
+            for slice in slices.iter_mut().filter(|slice| slice.place == place && !slice.rows.is_empty()) {
+                slice.is_doubted = true;
+                slice.problems.push(problem.clone());
+            }
+        }
+    }
+}
+
+/// The homes pay for all that `mains` counted, so their own meters have to bear it out, unless a person has.
+pub(crate) fn check_shared(tariff: &Tariff, counter: Counter, mains: &mut [&mut Slice<'_>], homes: &[&mut Slice<'_>]) {
+    let sum = |slices: &[&mut Slice<'_>]| slices.iter().map(|slice| slice.kwh(counter)).sum::<Decimal>().round();
+    let (main, homes) = (sum(mains), sum(homes));
+    let is_settled =
+        || mains.iter().flat_map(|main| main.rows_of(counter)).all(|row| row.status == Status::Manual.name());
+    let most = homes * Decimal::from(LOSSES_FACTOR) + Decimal::from(LOSSES_KWH);
+    if tariff.allocation == Allocation::Meters && !homes.is_zero() && main > most && !is_settled() {
+        let meters = names(mains.iter().flat_map(|main| main.rows_of(counter)));
+        mains.iter_mut().for_each(|slice| slice.problems.push(coded!(remark::MainAboveHomes { meters, main, homes })));
+    }
+}
+
+/// After the main meters are shared.
+pub(crate) fn check_payers(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
+    let outer: Vec<&Slice<'_>> = slices.iter().filter(|slice| !slice.place.is_home()).collect();
+    let judged = |slice: &Slice<'_>| {
+        let is_paid =
+            |counter: &Counter| outer.iter().any(|outer| outer.includes(slice, *counter) && outer.is_priced(*counter));
+        let is_covered = slice.account.is_empty() && !slice.joules.is_empty() && slice.joules.keys().all(is_paid);
+        (
+            is_covered,
+            if slice.account.is_empty() {
+                unpaid(terms, slice, slices).filter(|_| !is_covered)
+            } else {
+                twice(terms, slice, slices)
+            },
+        )
+    };
+    let judged: Vec<_> = slices.iter().map(judged).collect();
+    for (slice, (is_covered, problem)) in slices.iter_mut().zip(judged) {
+        slice.is_covered = is_covered;
+        slice.problems.extend(problem);
+    }
+}
+
+fn twice(terms: Terms<'_>, slice: &Slice<'_>, all: &[Slice<'_>]) -> Option<Message> {
+    let again = |counter: Counter| {
+        let inner = all
+            .iter()
+            .filter(|inner| !inner.account.is_empty() && inner.is_priced(counter) && slice.includes(inner, counter));
+        let below = terms
+            .below
+            .iter()
+            .filter(|balance| balance.counter == counter.name() && slice.joules.contains_key(&counter));
+        inner.map(|inner| inner.kwh(counter)).chain(below.map(|balance| number(&balance.billed_kwh))).sum::<Decimal>()
+    };
+    let priced =
+        CHARGED.into_iter().filter(|counter| !slice.place.is_home() && !slice.is_doubted && slice.is_priced(*counter));
+    let amount = priced.map(again).sum::<Decimal>().round();
+    (amount > Decimal::ZERO).then(|| coded!(remark::HeatBilledTwice { amount }))
+}
+
+/// A plant without any tariff has no payers.
+fn unpaid(terms: Terms<'_>, slice: &Slice<'_>, all: &[Slice<'_>]) -> Option<Message> {
+    if slice.is_entered || terms.tariffs.0.is_empty() || slice.joules.values().all(Decimal::is_zero) {
+        return None;
+    }
+    let meters = names(slice.rows.iter().copied());
+    if slice.place.is_home() {
+        return Some(coded!(remark::HomeUnknown { meters, from: slice.days.from, to: slice.days.to }));
+    }
+    // The places below it may be in other runs.
+    let may_be_main = !terms.has_whole_buildings && slice.place.depth() > 0;
+    let is_main = !terms.below.is_empty() || all.iter().any(|inner| inner.place.is_within(slice.place));
+    (!may_be_main && !is_main).then(|| coded!(remark::MeterUnpaid { meters }))
+}

@@ -1,0 +1,126 @@
+//! What validation and corroboration say of a row, in words.
+
+use corroboration::{Basis, Burst, Doubt};
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::meter::Quality;
+use raft_store::state::UnixMillis;
+use vee::{Event, Method, Part, Remark, Status};
+
+use super::Calculator;
+use super::histories::Registers;
+use super::witnesses::Judgement;
+
+/// Flags of a reading at a boundary that are worth a remark, although validation has accepted it.
+const DOUBTS: Quality = Quality::IMPLAUSIBLE.with(Quality::JUMP).with(Quality::UNIT_CHANGED);
+
+fn whole(kwh: f64) -> i64 {
+    kwh.round() as i64
+}
+
+/// Its name in a row, and its remark.
+pub(super) fn basis(basis: Basis) -> (&'static str, Message) {
+    match basis {
+        Basis::Neighbours => ("neighbours", coded!(remark::ExpectedByNeighbours)),
+        Basis::Weather => ("weather", coded!(remark::ExpectedByWeather)),
+        Basis::History => ("history", coded!(remark::ExpectedByHistory)),
+        Basis::Water => ("water", coded!(remark::ExpectedByWater)),
+        Basis::Area => ("area", coded!(remark::ExpectedByArea)),
+        Basis::Capacity => ("capacity", coded!(remark::ExpectedByCapacity)),
+    }
+}
+
+impl Calculator {
+    pub(super) fn remarks(&self, part: &Part, registers: &Registers, judgement: &Judgement) -> Vec<Message> {
+        let read = [part.begin, part.end].into_iter().filter_map(|end| registers.history.reading_at(end?.at));
+        let polled = read.filter(|reading| !reading.source.is_manual());
+        let doubts = polled.fold(0, |flags, reading| flags | registers.flags_at(reading.at)) & DOUBTS.0;
+        let mut messages: Vec<_> = part.remarks.iter().map(|remark| self.message(*remark, &registers.bursts)).collect();
+        messages.extend(part.remarks.iter().filter_map(|remark| method(*remark)).max().map(method_message));
+        messages.extend((doubts != 0).then(|| coded!(remark::Doubtful { flags: Quality(doubts).words().join(", ") })));
+        messages.extend(
+            judgement
+                .faults
+                .iter()
+                .map(|fault| coded!(remark::FindingOpen { kind: fault.kind.name(), day: fault.since })),
+        );
+        if let Some(verdict) = judgement.verdict {
+            let day = |at| self.zone.day_of(UnixMillis(at));
+            let is_row =
+                |doubt: &Doubt| part.begin.zip(part.end).is_some_and(|(begin, end)| doubt.span == (begin.at, end.at));
+            match verdict.doubt {
+                Some(doubt) => {
+                    let [amount, low, high] = [doubt.kwh, doubt.range.low, doubt.range.high].map(whole);
+                    messages.push(if is_row(&doubt) {
+                        coded!(remark::OutsideRange { amount, low, high })
+                    } else {
+                        coded!(remark::DayOutsideRange {
+                            amount,
+                            high,
+                            before: day(doubt.span.0),
+                            after: day(doubt.span.1)
+                        })
+                    });
+                    messages.push(basis(doubt.range.basis).1);
+                }
+                None if verdict.range.basis == Basis::Capacity && part.status() != Status::Held => {
+                    messages.push(coded!(remark::Uncorroborated));
+                }
+                None => {}
+            }
+            messages.extend(verdict.still_since.map(|at| coded!(remark::StandsStill { day: day(at) })));
+        }
+        messages.dedup();
+        messages
+    }
+
+    fn message(&self, remark: Remark, bursts: &[Burst]) -> Message {
+        let day = |at| self.zone.day_of(UnixMillis(at));
+        match remark {
+            Remark::Interpolated { before, after, .. } => {
+                coded!(remark::Estimated { before: day(before), after: day(after) })
+            }
+            Remark::Unmeasured { before, after, .. } => {
+                coded!(remark::Unmeasured { before: day(before), after: day(after) })
+            }
+            Remark::Silent { since: at, .. } | Remark::Ended { at } => coded!(remark::LastRead { day: day(at) }),
+            Remark::FirstRead { at } => coded!(remark::FirstRead { day: day(at) }),
+            Remark::Outliers { count, first } => coded!(remark::OutliersIgnored { readings: count, day: day(first) }),
+            Remark::WentBack { .. } => coded!(remark::RegisterBack),
+            Remark::Unconfirmed { since } => coded!(remark::Unconfirmed { day: day(since) }),
+            Remark::NeverRead => coded!(remark::NeverRead),
+            Remark::Manual { at } => coded!(remark::ManualReading { day: day(at) }),
+            Remark::ManualUnfit { at } => coded!(remark::ManualReadingUnfit { day: day(at) }),
+            Remark::ExchangeRecorded { at } => coded!(remark::ExchangeRecorded { day: day(at) }),
+            Remark::Voided { first } => coded!(remark::ReadingsVoided { day: day(first) }),
+            Remark::Event { event: Event::Exchange, .. } => coded!(remark::Exchanged),
+            Remark::Event { event: Event::Rollover, at } => coded!(remark::RolledOver { day: day(at) }),
+            Remark::Event { event: Event::Reset, at } => coded!(remark::RegisterReset { day: day(at) }),
+            Remark::Event { event: Event::UnitChange, at } => coded!(remark::UnitChanged { day: day(at) }),
+            Remark::Event { event: Event::Jump, at } => coded!(remark::RegisterJumped { day: day(at) }),
+            Remark::Event { event: Event::Excess, at } => {
+                let burst = bursts.iter().find(|burst| burst.span.1 == at);
+                let (amount, high) = burst.map(|burst| (whole(burst.kwh), whole(burst.high))).unwrap_or_default();
+                coded!(remark::RiseLeftOut { amount, high, day: day(at) })
+            }
+            Remark::Event { event: Event::Frozen, .. } => coded!(remark::RegisterFrozen),
+            Remark::Event { event: Event::OtherRegister, at } => coded!(remark::OtherRegister { day: day(at) }),
+        }
+    }
+}
+
+const fn method(remark: Remark) -> Option<Method> {
+    match remark {
+        Remark::Interpolated { method, .. } => Some(method),
+        Remark::Unmeasured { method, .. } | Remark::Silent { method, .. } => method,
+        _ => None,
+    }
+}
+
+fn method_message(method: Method) -> Message {
+    match method {
+        Method::Neighbours => coded!(remark::ByNeighbours),
+        Method::DegreeDays => coded!(remark::ByDegreeDays),
+        Method::Linear => coded!(remark::Linear),
+    }
+}

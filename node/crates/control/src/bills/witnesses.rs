@@ -1,0 +1,222 @@
+//! Gathers what [`corroboration`] compares a row with, and asks it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use billing::{Counter, Days, Place};
+use corroboration::{Claim, KWH, Peer, Premises, Season, Verdict, Water, check};
+use heat::{Finding, Kind};
+use mysql::{BillingStore, Change, DatabaseError};
+use raft_store::state::plant::Selector;
+use vee::{Estimator, Part, Status};
+
+use super::Calculator;
+use super::histories::{FAR_DAYS, Loader, NEAR_DAYS, Registers, widened};
+use super::meters::{Meter, Stretch, by_meter, edits_of};
+
+/// The meters whose use shows the season at a station.
+const PANEL_METERS: usize = 16;
+/// The findings which say that a meter counts wrongly.
+const FAULTS: [Kind; 3] = [Kind::StuckMeter, Kind::SwappedSensors, Kind::EnergyMismatch];
+/// A shorter part has no rate to speak of, ms.
+const PART_MIN_MS: u64 = 3_600_000;
+
+#[derive(Debug, Default)]
+struct Panel {
+    season: Season,
+    /// No meter is its own witness.
+    without_member: BTreeMap<u64, Season>,
+}
+
+/// By period, register and station. A run asks for each of them on many pages.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Panels(Arc<Mutex<BTreeMap<PanelKey, Arc<Panel>>>>);
+type PanelKey = (Days, Counter, String);
+
+/// For some meters, and one register.
+#[derive(Debug)]
+pub(super) struct Witnesses {
+    counter: Counter,
+    panels: BTreeMap<String, Arc<Panel>>,
+    water: BTreeMap<(Days, u64), Water>,
+    faults: BTreeMap<u64, Vec<(u64, Finding)>>,
+}
+
+/// What they say of a row.
+#[derive(Debug, Default)]
+pub(super) struct Judgement {
+    pub verdict: Option<Verdict>,
+    pub faults: Vec<Finding>,
+}
+
+impl Judgement {
+    pub fn holds(&self) -> bool {
+        !self.faults.is_empty() || self.verdict.is_some_and(|verdict| verdict.doubt.is_some())
+    }
+}
+
+fn station(meter: &Meter) -> &str {
+    meter.place.labels.get("station").map_or("", String::as_str)
+}
+
+impl Calculator {
+    /// The calculator of the same period for meters that its selector may leave out.
+    pub(super) fn of_all_meters(&self) -> Self {
+        Self { selector: Selector::from_iter([]), ..self.clone() }
+    }
+
+    /// `None` for volume, which is not charged. `rows` are the days of the meters' rows.
+    pub(super) async fn witnesses(
+        &self,
+        store: &mut BillingStore,
+        counter: Counter,
+        rows: &[(&Meter, Days)],
+    ) -> Result<Option<Witnesses>, DatabaseError> {
+        if counter == Counter::Volume {
+            return Ok(None);
+        }
+        let mut panels = BTreeMap::new();
+        for station in rows.iter().map(|(meter, _)| station(meter)).collect::<BTreeSet<_>>() {
+            panels.insert(station.to_owned(), self.panel(store, counter, station).await?);
+        }
+        let (mut water, mut by_days) = (BTreeMap::new(), BTreeMap::<Days, Vec<u64>>::new());
+        // The water of a combined meter has carried both heat and cold.
+        let has_water = |meter: &Meter| meter.has(Counter::Volume) && !meter.has(Counter::CoolingEnergy);
+        for (meter, days) in rows.iter().filter(|(meter, _)| has_water(meter)) {
+            by_days.entry(*days).or_default().push(meter.place.id);
+        }
+        for (days, meters) in by_days {
+            for (meter, (millilitres, joules)) in store.water(&meters, days).await? {
+                water.insert(
+                    (days, meter),
+                    Water { cubic_metres: millilitres / 1e6, kwh: joules.map(|joules| joules / KWH) },
+                );
+            }
+        }
+        let ids = Vec::from_iter(rows.iter().map(|(meter, _)| meter.place.id).collect::<BTreeSet<_>>());
+        let findings = match store.open_findings_of(&ids).await {
+            Err(error) if error.is_missing_table() => Vec::new(),
+            found => found?,
+        };
+        let faults =
+            findings.into_iter().map(|open| (open.meter, open.finding)).filter(|(_, it)| FAULTS.contains(&it.kind));
+        Ok(Some(Witnesses { counter, panels, water, faults: by_meter(faults, |(meter, _)| *meter) }))
+    }
+
+    async fn panel(
+        &self,
+        store: &mut BillingStore,
+        counter: Counter,
+        station: &str,
+    ) -> Result<Arc<Panel>, DatabaseError> {
+        let (key, known) = ((self.period, counter, station.to_owned()), || {
+            self.panels.0.lock().unwrap_or_else(PoisonError::into_inner)
+        });
+        if let Some(panel) = known().get(&key) {
+            return Ok(Arc::clone(panel));
+        }
+        let ids = store.sample_of_station(station, PANEL_METERS).await?;
+        let meters = self.of_all_meters().meters(store, &ids).await?;
+        let meters: Vec<_> = meters.iter().filter(|meter| meter.has(counter)).collect();
+        let registers = Loader::new(&self.zone, counter, &self.sanity).around(store, &meters, self.period).await?;
+        let peer = |(meter, registers): (&&Meter, Registers)| {
+            let occupied = meter.stretches.first().filter(|stretch| !stretch.occupancy.is_vacant);
+            (
+                meter.place.id,
+                Peer { series: registers.series, premises: occupied.map(|stretch| self.premises(stretch)) },
+            )
+        };
+        let peers: Vec<_> = meters.iter().zip(registers).map(peer).collect();
+        let span =
+            self.span(Days { from: widened(self.period, FAR_DAYS).from, to: widened(self.period, NEAR_DAYS).to });
+        let season = |without: Option<u64>| {
+            let others = peers.iter().filter(|(meter, _)| Some(*meter) != without);
+            Season::of_peers(&others.map(|(_, peer)| peer).collect::<Vec<_>>(), span)
+        };
+        let without_member = peers.iter().map(|(meter, _)| (*meter, season(Some(*meter)))).collect();
+        let panel = Arc::new(Panel { season: season(None), without_member });
+        known().insert(key, Arc::clone(&panel));
+        Ok(panel)
+    }
+
+    fn premises(&self, stretch: &Stretch) -> Premises {
+        match Place::of(&stretch.labels) {
+            place if place.is_home() => Premises::Home(stretch.occupancy.area),
+            place if place.has_building() => Premises::Building(stretch.occupancy.area),
+            _ => Premises::Network(self.sanity.power_max_kw.into()),
+        }
+    }
+
+    pub(super) fn judge(
+        &self,
+        witnesses: &Witnesses,
+        (meter, registers): (&Meter, &Registers),
+        (stretch, days): (&Stretch, Days),
+        part: &Part,
+    ) -> Judgement {
+        let id = meter.place.id;
+        let faults = witnesses.faults.get(&id).into_iter().flatten().map(|(_, finding)| finding);
+        let faults = faults.filter(|finding| finding.since < days.to).cloned().collect();
+        let settled = edits_of(&meter.edits, witnesses.counter).filter_map(|edit| match edit.change {
+            Change::Settlement { days: settled, amount, calculated, .. }
+                if settled.to <= days.from && calculated == Some(amount) =>
+            {
+                Some(self.span(settled).0)
+            }
+            _ => None,
+        });
+        let span = part
+            .begin
+            .zip(part.end)
+            .map(|(begin, end)| (begin.at, end.at))
+            .filter(|(from, to)| from + PART_MIN_MS <= *to);
+        let verdict = span.zip(part.used).map(|(span, used)| {
+            let claim = Claim {
+                span,
+                kwh: used as f64 / KWH,
+                premises: self.premises(stretch),
+                is_vacant: stretch.occupancy.is_vacant,
+                moved_in: stretch.occupancy.since.map_or(0, |day| self.zone.bounds(day).0),
+                confirmed: settled.max(),
+            };
+            let panel = witnesses.panels.get(station(meter));
+            let (from, to) = self.span(days);
+            let is_whole = span.0.abs_diff(from).max(span.1.abs_diff(to)) <= PART_MIN_MS;
+            let witnesses = corroboration::Witnesses {
+                own: &registers.series,
+                peers: panel.map(|panel| panel.without_member.get(&id).unwrap_or(&panel.season)),
+                weather: (witnesses.counter == Counter::Energy).then_some(&self.season),
+                water: witnesses.water.get(&(days, id)).copied().filter(|_| is_whole),
+            };
+            check(&claim, &witnesses)
+        });
+        Judgement { verdict, faults }
+    }
+
+    /// Those of `all` of which a row in the period is held, or would be if nobody had settled it.
+    pub(super) async fn doubtful(
+        &self,
+        store: &mut BillingStore,
+        counter: Counter,
+        all: &BTreeMap<u64, Registers>,
+    ) -> Result<BTreeSet<u64>, DatabaseError> {
+        let meters = self.of_all_meters().meters(store, &Vec::from_iter(all.keys().copied())).await?;
+        let rows: Vec<_> =
+            meters.iter().flat_map(|meter| meter.stretches.iter().map(move |stretch| (meter, stretch.days))).collect();
+        let witnesses = self.witnesses(store, counter, &rows).await?;
+        let is_doubtful = |meter: &Meter, registers: &Registers, stretch: &Stretch| {
+            let parts =
+                vee::consumption(&registers.history, self.span(stretch.days), meter.in_service, Estimator::default());
+            parts.iter().any(|part| {
+                let judged = |witnesses| self.judge(witnesses, (meter, registers), (stretch, stretch.days), part);
+                part.status() == Status::Held || witnesses.as_ref().is_some_and(|witnesses| judged(witnesses).holds())
+            })
+        };
+        let doubtful = meters.iter().filter(|meter| {
+            let registers = all.get(&meter.place.id);
+            registers
+                .is_some_and(|registers| meter.stretches.iter().any(|stretch| is_doubtful(meter, registers, stretch)))
+        });
+        Ok(doubtful.map(|meter| meter.place.id).collect())
+    }
+}

@@ -1,0 +1,86 @@
+use vee::{Estimator, History, Reading};
+
+use crate::trial::LIMITS;
+use crate::*;
+
+const NOVEMBER: Span = (100 * DAY, 130 * DAY);
+
+fn reading(day: u64, kwh: f64) -> Reading {
+    Reading { at: day * DAY, value: (kwh * KWH) as i64, ..Reading::default() }
+}
+
+/// From two weeks before November until two weeks after it.
+fn history(daily: impl Fn(u64) -> f64) -> History {
+    let register = |day| 5_003.0 + (0..day).map(&daily).sum::<f64>();
+    History::validate((86..=144).map(|day| reading(day, register(day))).collect(), LIMITS)
+}
+
+fn claim(history: &History) -> Claim {
+    let parts = vee::consumption(history, NOVEMBER, true, Estimator::default());
+    let kwh = parts.iter().filter_map(|part| part.used).sum::<i64>() as f64 / KWH;
+    Claim { span: NOVEMBER, kwh, premises: Premises::Home(Some(80.0)), is_vacant: false, moved_in: 0, confirmed: None }
+}
+
+/// Of three homes that use the same.
+fn season(daily: impl Fn(u64) -> f64) -> Season {
+    let peer = Peer { series: Series::of(&history(daily), &[]), premises: Some(Premises::Home(Some(80.0))) };
+    Season::of_peers(&[&peer; 3], (0, 150 * DAY))
+}
+
+fn in_november(inside: f64, outside: f64) -> impl Fn(u64) -> f64 {
+    move |day| if (100..130).contains(&day) { inside } else { outside }
+}
+
+fn doubt(claim: &Claim, history: &History, peers: Option<&Season>, water: Option<Water>) -> Option<Basis> {
+    let witnesses = Witnesses { own: &Series::of(history, &[]), peers, weather: None, water };
+    check(claim, &witnesses).doubt.map(|doubt| doubt.range.basis)
+}
+
+#[test]
+fn heat_that_is_drawn_once_a_week_is_no_burst_and_no_catch_up() {
+    let mut church = history(|day| if day % 7 == 0 { 900.0 } else { 0.0 });
+    let before = church.clone();
+    assert_eq!(screen(&mut church, &[]).1, []);
+    assert_eq!(church, before);
+}
+
+#[test]
+fn a_cold_month_passes_if_the_neighbours_had_it_too() {
+    let own = history(in_november(100.0, 41.0));
+    assert_eq!(doubt(&claim(&own), &own, Some(&season(in_november(90.0, 41.0))), None), None);
+    assert_eq!(doubt(&claim(&own), &own, Some(&season(|_| 41.0)), None), Some(Basis::Neighbours));
+    let water = |kwh| Some(Water { cubic_metres: 100.0, kwh: Some(kwh) });
+    assert_eq!(doubt(&claim(&own), &own, Some(&season(|_| 41.0)), water(2_900.0)), None, "or its water");
+    assert_eq!(doubt(&claim(&own), &own, None, water(1_230.0)), Some(Basis::Water));
+}
+
+#[test]
+fn a_home_may_use_nothing_if_it_is_vacant_or_somebody_has_confirmed_it() {
+    let (own, peers) = (history(|_| 0.0), season(|_| 41.0));
+    let doubt = |claim: Claim| doubt(&claim, &own, Some(&peers), None);
+    assert_eq!(doubt(claim(&own)), Some(Basis::Area));
+    assert_eq!(doubt(Claim { is_vacant: true, ..claim(&own) }), None);
+    assert_eq!(doubt(Claim { confirmed: Some(70 * DAY), ..claim(&own) }), None);
+}
+
+#[test]
+fn a_row_with_nothing_beside_it_is_bounded_by_its_premises() {
+    let own = History::validate(vec![reading(100, 1_000.0), reading(130, 31_000.0)], LIMITS);
+    assert_eq!(doubt(&claim(&own), &own, None, None), Some(Basis::Capacity));
+    assert_eq!(doubt(&Claim { premises: Premises::Building(None), ..claim(&own) }, &own, None, None), None);
+}
+
+#[test]
+fn a_change_of_unit_months_ago_is_found_and_the_first_months_of_a_new_meter_are_not() {
+    let rescaled = |register: &dyn Fn(u64) -> f64| {
+        let near = History::validate((86..=144).map(|day| reading(day, register(day))).collect(), LIMITS);
+        rescaled_at(&near, &[0, 30, 60].map(|day| reading(day, register(day))))
+    };
+    for factor in [10.0, 0.001] {
+        assert_eq!(
+            rescaled(&|day| (5_000.0 + 30.0 * day as f64) * if day < 40 { 1.0 } else { factor }),
+            Some(30 * DAY)
+        );
+    }
+    assert_eq!(rescaled(&|day| 1.0 + 30.0 * day as f64), None);
+}

@@ -1,0 +1,70 @@
+//! The true times of the slots that `reading_day` names. The rollup notes the late ones in `late_reading`. For days from before
+//! that table, the readings themselves tell, as long as the database has them.
+
+use std::collections::BTreeMap;
+
+use mysql_async::{Row, Value};
+use protocol::meter::{PUNCTUAL_MS, Quality, booked_at};
+
+use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, millis};
+use crate::read::places::list;
+
+const MIGRATION: u32 = 12;
+const LATE: Insert =
+    Insert { table: "late_reading", columns: &["meter_id", "slot", "read_at"], on_duplicate: OnDuplicate::Keep };
+/// With so many readings a day no slot is open for longer than the hour that a bill allows at a boundary.
+pub const HOURLY: u64 = 24;
+
+/// The time at which a reading is booked, from the columns of its quality, its slot and its `read_at`.
+pub fn booked(row: &Row, [quality, slot, read_at]: [usize; 3]) -> Option<u64> {
+    Some(booked_at(Quality(cell(row, quality)?), cell(row, slot)?, cell(row, read_at)?))
+}
+
+pub fn archived(reading: &archive::Reading) -> u64 {
+    booked_at(Quality(reading.unsigned("quality") as u32), reading.key().1, reading.unsigned("read_at"))
+}
+
+/// Each with its meter, its slot and its true time. Until an upgrade is finished there is no table.
+pub async fn note(session: &mut Session, late: Vec<(u64, u64, u64)>) -> Result<(), DatabaseError> {
+    let row =
+        |(meter, slot, at): (u64, u64, u64)| Ok(vec![Value::from(meter), session.moment(slot)?, session.moment(at)?]);
+    let rows = late.into_iter().map(row).collect::<Result<_, DatabaseError>>()?;
+    LATE.insert(session, rows).await.or_else(|error| if error.is_missing_table() { Ok(()) } else { Err(error) })
+}
+
+/// By meter and slot. `sparse` are those of `meters` that have a day with fewer than [`HOURLY`] readings.
+pub async fn times(
+    session: &mut Session,
+    meters: &[u64],
+    sparse: &[u64],
+    (from, to): (u64, u64),
+) -> Result<BTreeMap<(u64, u64), u64>, DatabaseError> {
+    let sql = format!(
+        "SELECT {} FROM hearth_migration WHERE version = {MIGRATION} AND done = statements",
+        millis("changed_at")
+    );
+    let noted_since = session.query(&sql, ()).await?.first().and_then(|row| cell::<u64>(row, 0));
+    let select = |quality: &str, table: &str, meters: &[u64]| {
+        let [slot, read_at] = ["slot", "read_at"].map(millis);
+        format!(
+            "SELECT meter_id, {quality}, {slot}, {read_at} FROM {table} WHERE meter_id IN ({}) AND slot >= ? AND slot < ?",
+            list(meters)
+        )
+    };
+    let is_late = format!(" AND read_at > slot + INTERVAL {} SECOND", PUNCTUAL_MS / 1_000);
+    let unnoted = to.min(noted_since.unwrap_or(to));
+    let queries = [
+        (noted_since.is_some() && !meters.is_empty()).then(|| (select("0", "late_reading", meters), to)),
+        (from < unnoted && !sparse.is_empty())
+            .then(|| (select("quality", "reading FORCE INDEX (PRIMARY)", sparse) + &is_late, unnoted)),
+    ];
+    let mut times = BTreeMap::new();
+    for (sql, to) in queries.into_iter().flatten() {
+        let bounds = vec![session.moment(from)?, session.moment(to)?];
+        for row in session.query(&sql, bounds).await? {
+            let late = cell(&row, 0).zip(cell(&row, 2)).zip(booked(&row, [1, 2, 3]));
+            times.extend([late.ok_or_else(|| session.unexpected("table", "late_reading"))?]);
+        }
+    }
+    Ok(times)
+}
