@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use proptest::collection::btree_set;
+use proptest::prelude::*;
 use protocol::exchange::Timing;
 use protocol::mbus::frame::{Frame, Scanner, ci, control};
 use protocol::mbus::header::{Header, Status};
@@ -15,22 +17,36 @@ use protocol::meter::Address;
 const ALL: Selection = Selection { id: 0xFFFF_FFFF, manufacturer: 0xFFFF, version: 0xFF, medium: 0xFF };
 const LATENCY: Duration = Duration::from_millis(40);
 
+type Hearing = fn(Selection, Option<u32>) -> Option<(Selection, Option<u32>)>;
+
 struct Meter {
     header: Header,
     fabrication: u32,
     volume: i64,
+    extra_records: usize,
     selected: bool,
+    /// What it makes of a selection before it compares it.
+    hears: Hearing,
 }
 
 impl Meter {
     /// The meter of this identification; everything else is some function of it.
     fn new(id: u32) -> Self {
         let header = Header { id, manufacturer: 0x2C2D, version: 1, medium: 4, access: 0, status: Status(0) };
-        Self { header, fabrication: id, volume: i64::from(id % 99_999_989), selected: false }
+        Self {
+            header,
+            fabrication: id,
+            volume: i64::from(id % 99_999_989),
+            extra_records: 0,
+            selected: false,
+            hears: |selection, number| Some((selection, number)),
+        }
     }
 
     fn answer(&self) -> Vec<u8> {
-        ReplyBuilder::new(&self.header).volume_litres(self.volume).frame(0xFD).expect("fits").encode()
+        let reply =
+            (0..=self.extra_records).fold(ReplyBuilder::new(&self.header), |reply, _| reply.volume_litres(self.volume));
+        reply.frame(0xFD).expect("fits").encode()
     }
 }
 
@@ -62,8 +78,9 @@ impl Bus {
         let selection = Selection::decode(data).expect("a selection");
         let number = Selection::fabrication(data).filter(|_| self.is_enhanced);
         for meter in &mut self.meters {
-            let is_number = number.is_none_or(|mask| digits_match(mask, meter.fabrication));
-            meter.selected = selection.matches(&meter.header) && is_number;
+            meter.selected = (meter.hears)(selection, number).is_some_and(|(selection, number)| {
+                selection.matches(&meter.header) && number.is_none_or(|mask| digits_match(mask, meter.fabrication))
+            });
         }
         overlay(self.meters.iter().filter(|meter| meter.selected).map(|_| vec![0xE5]))
     }
@@ -182,6 +199,67 @@ fn twins_that_ignore_the_fabrication_number_are_told_once_as_unresolved() {
     let (found, _) = search(&mut bus, ALL, 1000);
     let unresolved: Vec<u32> = found.unresolved.iter().map(|selection| selection.id).collect();
     assert_eq!((found.meters.len(), unresolved, found.is_complete), (1, vec![0x1111_1111], true));
+}
+
+/// Devices of one identification by manufacturer, version and medium, and a neighbour. Their answers differ in length, so that no
+/// two overlay into a sound one.
+fn namesakes(devices: impl IntoIterator<Item = (u16, u8, u8)>) -> Bus {
+    let device = |(nth, (manufacturer, version, medium))| {
+        let meter = Meter::new(0x7000_0004);
+        Meter { header: Header { manufacturer, version, medium, ..meter.header }, extra_records: nth, ..meter }
+    };
+    let meters = devices.into_iter().enumerate().map(device).chain([Meter::new(0x7000_0005)]).collect();
+    Bus { meters, is_enhanced: true }
+}
+
+#[test]
+fn a_heat_and_a_cooling_device_of_one_identification_are_found_in_few_probes() {
+    let mut bus = namesakes([(0x09B4, 0x0B, 0x04), (0x09B4, 0x0B, 0x0A)]);
+    let (found, _) = search(&mut bus, ALL, 160);
+    assert_eq!((addresses(&found), found.unresolved.len(), found.is_complete), (expected(&bus), 0, true));
+}
+
+#[test]
+fn a_field_that_the_meters_do_not_compare_is_left_at_once() {
+    let mut bus = namesakes([(0x09B4, 1, 0x04), (0x09B4, 2, 0x0A)]);
+    for meter in &mut bus.meters {
+        meter.hears = |selection, _| Some((Selection { medium: 0xFF, ..selection }, None));
+    }
+    let (found, _) = search(&mut bus, ALL, 400);
+    assert_eq!((addresses(&found), found.unresolved.len(), found.is_complete), (expected(&bus), 0, true));
+}
+
+#[test]
+fn a_namesake_of_an_unheard_of_manufacturer_is_told_as_unresolved() {
+    let (found, _) = search(&mut namesakes([(0x09B4, 1, 4), (0x6B5A, 1, 4)]), ALL, 1000);
+    let left = Selection { id: 0x7000_0004, version: 1, medium: 4, ..ALL };
+    assert_eq!((found.meters.len(), found.unresolved), (2, vec![left]));
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(64))]
+
+    #[test]
+    fn devices_of_one_identification_are_found_whatever_else_differs_and_whatever_they_make_of_a_fabrication_number(
+        devices in btree_set((0..2_u8, 0..3_u8, 0..3_u8), 2..5),
+        has_own_numbers in any::<bool>(),
+        manner in 0..3,
+    ) {
+        let device = |(maker, version, medium)| (if maker == 0 { 0x09B4 } else { 0x2C2D }, version * 100, 4 + medium * 3);
+        let mut bus = namesakes(devices.into_iter().map(device));
+        for (nth, meter) in (0..).zip(&mut bus.meters) {
+            meter.fabrication = if has_own_numbers { 0x40 + nth } else { 0x40 };
+            match manner {
+                0 => meter.hears = |selection, _| Some((selection, None)),
+                1 => meter.hears = |selection, number| number.is_none().then_some((selection, None)),
+                _ => {}
+            }
+        }
+        let (found, _) = search(&mut bus, ALL, 2000);
+        prop_assert_eq!((addresses(&found), found.meters.len()), (expected(&bus), bus.meters.len()));
+        prop_assert!(found.is_complete && found.unresolved.is_empty());
+        prop_assert!(found.meters.iter().all(|(_, number)| number.is_none()));
+    }
 }
 
 #[test]

@@ -25,6 +25,7 @@ pub mod frame;
 pub mod header;
 pub mod history;
 pub mod kind;
+mod narrowing;
 pub mod octets;
 pub mod payload;
 pub(crate) mod primary_scan;

@@ -7,25 +7,21 @@
 //! ```
 //!
 //! Two answers may overlay each other into a sound frame: that is noticed by asking for its sender alone. Meters of one
-//! identification are told apart by their fabrication number. A search that needs more than the given number of probes ends, and
-//! says that it is not complete.
+//! identification are told apart by the rest of their address, or by their fabrication number. A search that needs more than the
+//! given number of probes ends, and says that it is not complete.
 
 use std::time::Duration;
 
 use super::answer_pauses::AnswerPauses;
 use super::frame::{self, Frame, ci, control};
 use super::header::Header;
+use super::narrowing::{Field, Level, Mask};
 use super::payload::{self, Payload};
 use super::selection::{Selection, digits_match};
 use super::transaction::{Heard, Transaction, Turn};
 use crate::bytes::bcd_encode;
 use crate::dialogue::{LineFault, Timing};
 use crate::probe::Pace;
-
-/// Digits of an identification, and of a fabrication number.
-const DIGITS: u8 = 8;
-/// A mask of eight any-digits.
-const ANY: u32 = 0xFFFF_FFFF;
 
 /// What a search brought.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -39,23 +35,6 @@ pub struct Found {
     pub probes: u32,
     /// Whether every branch was looked into.
     pub is_complete: bool,
-}
-
-/// One mask and how far its digits have been tried.
-#[derive(Debug, Clone)]
-struct Level {
-    mask: Mask,
-    next_digit: u8,
-    brought: bool,
-    /// Whether it has gone a digit back.
-    went_back: bool,
-}
-
-/// Whom a probe may select: digits fixed so far of the identification, then of the fabrication number.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Mask {
-    id: u32,
-    fabrication: Option<u32>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -101,6 +80,10 @@ pub struct Search {
     asking: Asking,
     current: Transaction,
     found: Found,
+    /// Meters of one identification that were found by their fabrication numbers, while others may be left.
+    twins: Vec<(Header, u32)>,
+    /// The last whole identification that was asked for a second time.
+    asked_again: Option<u32>,
     pace: Pace,
     quiet: AnswerPauses,
     doubt: Doubt,
@@ -112,8 +95,8 @@ pub struct Search {
 impl Search {
     /// A search among the meters `within` matches, of at most `most_probes` selections.
     pub fn new(within: Selection, timing: Timing, most_probes: u32) -> Self {
-        let mask = Mask { id: within.id, fabrication: None };
-        let current = Transaction::new(select(within, mask), timing);
+        let mask = Mask { selection: within, fabrication: None };
+        let current = Transaction::new(select(mask), timing);
         let found = Found { probes: 1, is_complete: true, ..Found::default() };
         let (pace, quiet, asking) = (Pace::default(), AnswerPauses::default(), Asking::Probe(mask));
         Self {
@@ -124,6 +107,8 @@ impl Search {
             asking,
             current,
             found,
+            twins: Vec::new(),
+            asked_again: None,
             pace,
             quiet,
             doubt: Doubt::None,
@@ -178,9 +163,9 @@ impl Search {
             return 1_000;
         }
         let mut width = 1_000;
-        let done = self.levels.iter().map(|level| {
+        let done = self.levels.iter().filter(|level| level.field == Field::Id).map(|level| {
             width /= 10;
-            width * u32::from(level.next_digit.clamp(1, 10) - 1)
+            width * u32::from(level.tried.clamp(1, 10) - 1)
         });
         done.sum()
     }
@@ -204,14 +189,14 @@ impl Search {
             }
             (Asking::Read(mask), heard) => match self.sender(heard) {
                 Some(header) => self.ask(Asking::Confirm(mask, header)),
-                None => self.descend(mask),
+                None => self.descend(mask, may_be_several(heard)),
             },
             (Asking::Confirm(mask, header), Heard::Ack) => self.ask(Asking::Reread(mask, header)),
             (Asking::Reread(mask, header), heard) if self.sender(heard).is_some_and(|again| is_same(again, header)) => {
                 self.keep(header, mask.fabrication.map(|mask| narrowed(mask, heard)));
                 self.advance();
             }
-            (Asking::Confirm(mask, _) | Asking::Reread(mask, _), _) => self.descend(mask),
+            (Asking::Confirm(mask, _) | Asking::Reread(mask, _), _) => self.descend(mask, true),
         }
     }
 
@@ -223,51 +208,89 @@ impl Search {
 
     fn keep(&mut self, header: Header, fabrication: Option<u32>) {
         if let Some(level) = self.levels.last_mut() {
-            level.brought = true;
+            level.heard += 1;
         }
+        match fabrication {
+            None => self.tell(header, None),
+            Some(number) if self.twins.iter().any(|(twin, own)| is_same(*twin, header) && *own == number) => {}
+            Some(number) => self.twins.push((header, number)),
+        }
+    }
+
+    fn tell(&mut self, header: Header, fabrication: Option<u32>) {
         if !self.found.meters.iter().any(|(known, number)| is_same(*known, header) && *number == fabrication) {
             self.found.meters.push((header, fabrication));
         }
     }
 
-    /// Several meters are behind `mask`: each of its next digits is tried.
-    fn descend(&mut self, mask: Mask) {
+    /// Who is behind `mask` could not be read: it is split by its next digit, or else by its next field.
+    fn descend(&mut self, mask: Mask, may_be_several: bool) {
+        let field = self.levels.last().map_or(Field::Id, |level| level.field);
         if let Some(level) = self.levels.last_mut() {
-            level.brought = true;
+            level.heard += 2;
         }
-        let mask = match mask {
-            Mask { fabrication: None, id } if free_place(id).is_none() => Mask { id, fabrication: Some(ANY) },
-            mask => mask,
-        };
-        if mask.free().is_some() {
-            self.levels.push(Level { mask, next_digit: 0, brought: false, went_back: false });
+        if let Some(ignored) = self.levels.pop_if(|level| level.asked_nobody()) {
+            self.go_behind(field, ignored.mask);
+        } else if let Some(level) = Level::of_digit(mask) {
+            self.levels.push(level);
+        } else if field == Field::Id && self.asked_again.replace(mask.selection.id) != Some(mask.selection.id) {
+            // The other fields take hundreds of probes: noise, or one meter that pauses, is ruled out first.
+            self.is_patient |= self.is_impatient();
+            return self.probe(mask);
+        } else if field == Field::Id && !may_be_several {
+            self.found.unresolved.push(mask.selection);
         } else {
-            // Two of one fabrication number, or meters that do not look at it: no digit of it will tell them apart.
-            self.levels.retain(|level| level.mask.fabrication.is_none());
-            if self.is_asked_patiently(mask) {
-                return;
-            }
+            self.go_behind(field, mask);
         }
         self.advance();
     }
 
-    /// Goes on to the next digit of the deepest level that has one.
+    /// `field` does not tell apart who is behind `mask`: the next one is tried, if there is one.
+    fn go_behind(&mut self, field: Field, mask: Mask) {
+        self.levels.retain(|level| level.field != Field::Fabrication);
+        self.twins.clear();
+        match Level::behind(field, mask.selection) {
+            Some(level) => self.levels.push(level),
+            None => self.found.unresolved.push(mask.selection),
+        }
+    }
+
+    /// Goes on to the next value of the deepest level that has one.
     fn advance(&mut self) {
-        while let Some(level) = self.levels.last_mut() {
-            let digit = level.next_digit;
-            let is_hex = digit > 10 || !level.brought || self.tries_hex;
-            if digit < 10 || (digit < 0xF && is_hex) {
-                level.next_digit += 1;
-                let mask = level.mask.with(digit);
+        while let Some(mut level) = self.levels.pop() {
+            if let Some(mask) = level.next(self.tries_hex, &self.found.meters) {
+                self.levels.push(level);
                 return self.probe(mask);
             }
-            let Some(Level { mask, brought: false, .. }) = self.levels.pop() else { continue };
-            // Someone was heard here who is behind no digit.
-            if self.is_asked_patiently(mask) {
-                return;
+            match (level.field, level.heard) {
+                // Someone was heard here who is behind no digit. That may be a meter that pauses longer than those before it:
+                // from now on nobody's pause is taken for an end.
+                (Field::Id, 0) if self.is_impatient() => {
+                    self.is_patient = true;
+                    return self.probe(level.mask);
+                }
+                // Of several, one is behind no value that was tried.
+                (Field::Id, 0) | (Field::Medium | Field::Version | Field::Manufacturer, 1) => {
+                    self.found.unresolved.push(level.mask.selection);
+                }
+                (field, 0) => self.go_behind(field, level.mask),
+                _ if level.begins_fabrication() => self.tell_twins(level.mask),
+                _ => {}
             }
         }
         self.is_over = true;
+    }
+
+    /// All fabrication numbers behind `mask` were tried. A meter keeps its number only if another has the same address.
+    fn tell_twins(&mut self, mask: Mask) {
+        let twins = std::mem::take(&mut self.twins);
+        if twins.len() < 2 {
+            return self.go_behind(Field::Fabrication, mask);
+        }
+        for (header, number) in &twins {
+            let is_shared = twins.iter().filter(|(twin, _)| is_same(*twin, *header)).count() > 1;
+            self.tell(*header, is_shared.then_some(*number));
+        }
     }
 
     /// An acknowledgement with nobody behind it was late, and meant for the probe before: both are made again, once on
@@ -275,21 +298,13 @@ impl Search {
     fn goes_back(&mut self) -> bool {
         let Some(level) = self.levels.last_mut().filter(|level| !level.went_back) else { return false };
         level.went_back = true;
-        level.next_digit = level.next_digit.saturating_sub(2);
+        level.tried = level.tried.saturating_sub(2);
         true
     }
 
-    /// Whoever is behind `mask` cannot be read. Where that may be a meter that pauses longer than those before it, it is
-    /// asked again, and from then on nobody's pause is taken for an end; else it is told as unresolved.
-    fn is_asked_patiently(&mut self, mask: Mask) -> bool {
-        let was_impatient = !self.is_patient && self.quiet.end(self.timing).is_some();
-        if was_impatient {
-            self.is_patient = true;
-            self.probe(Mask { fabrication: None, ..mask });
-        } else {
-            self.found.unresolved.push(Selection { id: mask.id, ..self.within });
-        }
-        was_impatient
+    /// Whether a pause is taken for the end of an answer.
+    fn is_impatient(&self) -> bool {
+        !self.is_patient && self.quiet.end(self.timing).is_some()
     }
 
     fn probe(&mut self, mask: Mask) {
@@ -303,10 +318,10 @@ impl Search {
 
     fn ask(&mut self, asking: Asking) {
         let frame = match asking {
-            Asking::Probe(mask) => select(self.within, mask),
+            Asking::Probe(mask) => select(mask),
             Asking::Confirm(mask, header) => {
                 let Header { id, manufacturer, version, medium, .. } = header;
-                select(Selection { id, manufacturer, version, medium }, Mask { id, ..mask })
+                select(Mask { selection: Selection { id, manufacturer, version, medium }, ..mask })
             }
             Asking::Read(_) | Asking::Reread(..) => {
                 Frame::Short { control: control::REQ_UD2 | control::FCB, address: frame::SELECTED }
@@ -318,30 +333,6 @@ impl Search {
         let timing = Timing { extra: self.pace.cut(self.timing.extra), ..self.timing };
         self.current = Transaction::new(frame, timing).with_quiet(self.quiet.end(timing).filter(|_| !self.is_patient));
     }
-}
-
-impl Mask {
-    /// The place of the first digit not fixed.
-    fn free(self) -> Option<u8> {
-        free_place(self.fabrication.unwrap_or(self.id))
-    }
-
-    /// The same with its first free digit fixed.
-    fn with(self, digit: u8) -> Self {
-        let fix = |mask: u32| match free_place(mask) {
-            Some(place) => mask & !(0xF << (4 * place)) | u32::from(digit) << (4 * place),
-            None => mask,
-        };
-        match self.fabrication {
-            Some(number) => Self { fabrication: Some(fix(number)), ..self },
-            None => Self { id: fix(self.id), ..self },
-        }
-    }
-}
-
-/// The highest place that holds an any-digit.
-pub(super) fn free_place(mask: u32) -> Option<u8> {
-    (0..DIGITS).rev().find(|place| mask >> (4 * place) & 0xF == 0xF)
 }
 
 /// The fabrication number that fits `mask` and is said in an answer; else `mask`.
@@ -357,8 +348,16 @@ fn is_same(one: Header, other: Header) -> bool {
     one.address() == other.address()
 }
 
-fn select(within: Selection, mask: Mask) -> Frame {
-    let selection = Selection { id: mask.id, ..within };
-    let data = mask.fabrication.map_or_else(|| selection.encode().to_vec(), |number| selection.encode_enhanced(number));
+/// Silence, and a sound answer without a sender, are no collision.
+fn may_be_several(heard: &Heard) -> bool {
+    match heard {
+        Heard::Lost(LineFault::Silent) => false,
+        Heard::Reply { ci, data } => payload::sender(*ci, data).is_some(),
+        _ => true,
+    }
+}
+
+fn select(Mask { selection, fabrication }: Mask) -> Frame {
+    let data = fabrication.map_or_else(|| selection.encode().to_vec(), |number| selection.encode_enhanced(number));
     Frame::Long { control: control::SND_UD, address: frame::SELECTED, ci: ci::SELECT, data }
 }
