@@ -223,6 +223,10 @@ fn a_reply_is_told_with_its_profile_and_with_what_would_be_stored() {
     let both = ("mbus-diehl-sharky-combined".into(), "energy=7200000 cooling_energy=3600000".to_owned(), Value::Null);
     assert_eq!(last(&[&heat, &cooling]), both);
     assert_eq!(last(&["--profile", "mbus-generic", &heat, &cooling]).1, "energy=7200000");
+    let (_, told) = decode(&["--profile", "mbus-generic", &frame(&[1, 6, 2, 0x81, 0x10, 6, 1])]);
+    let told: Value = serde_json::from_str(&told).expect("JSON");
+    assert_eq!(text(&told, "/stored/doubts/0"), "unread-register");
+    assert_eq!(text(&told, "/stored/unread/0"), r#"{ record = "energy", tariff = 1 } 1000 Wh"#);
     assert_eq!(last(&[&volume]).2, "no-main-register");
     assert_eq!(decode(&["--profile", "theirs", &heat]), (Some(1), String::new()));
 }

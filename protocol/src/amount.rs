@@ -5,12 +5,18 @@
 //!   945      x 1      x 10^-2    kWh    -->   34 020 000 J
 //! ```
 //!
-//! There is no binary floating point: a real32 is taken apart by its bits. A value that does not fit 64 bits is an error.
+//! There is no binary floating point: a float is taken apart by its bits. A value that does not fit 64 bits is an error.
 
 use crate::scale::Scale;
 
-/// The most binary or decimal places written out: more than a real32 and any chain of factors have.
-const MOST_SHIFT: u32 = 256;
+/// The most binary or decimal places written out: more than a float and any chain of factors have.
+const MOST_SHIFT: u32 = 1280;
+/// The binary places that a float keeps in a sum.
+pub const FLOAT_PLACES: i32 = 32;
+/// The Btu of the International Table, in 10^-8 J.
+const BTU: i128 = 105_505_585_262;
+/// The US liquid gallon, in 10^-6 mL.
+const GALLON: i128 = 3_785_411_784;
 
 /// A unit on the wire: what it measures is its dimension.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -21,22 +27,38 @@ pub enum Unit {
     Joule,
     /// Calorie of the International Table, 4.1868 J.
     Calorie,
+    /// British thermal unit of the International Table.
+    Btu,
     /// Cubic metre.
     CubicMetre,
+    /// US liquid gallon.
+    Gallon,
+    /// Cubic foot.
+    CubicFoot,
     /// Watt.
     Watt,
     /// Joule an hour.
     JoulePerHour,
+    /// Btu an hour.
+    BtuPerHour,
     /// Cubic metre an hour.
     CubicMetrePerHour,
     /// Cubic metre a minute.
     CubicMetrePerMinute,
     /// Cubic metre a second.
     CubicMetrePerSecond,
+    /// US gallon an hour.
+    GallonPerHour,
+    /// US gallon a minute.
+    GallonPerMinute,
     /// Degree Celsius.
     Celsius,
+    /// Degree Fahrenheit.
+    Fahrenheit,
     /// Kelvin, of a difference.
     Kelvin,
+    /// Degree Fahrenheit, of a difference.
+    FahrenheitDifference,
     /// Second.
     Second,
     /// Minute.
@@ -74,12 +96,16 @@ impl Unit {
     /// What it measures.
     pub const fn dimension(self) -> Dimension {
         match self {
-            Self::WattHour | Self::Joule | Self::Calorie => Dimension::Energy,
-            Self::CubicMetre => Dimension::Volume,
-            Self::Watt | Self::JoulePerHour => Dimension::Power,
-            Self::CubicMetrePerHour | Self::CubicMetrePerMinute | Self::CubicMetrePerSecond => Dimension::Flow,
-            Self::Celsius => Dimension::Temperature,
-            Self::Kelvin => Dimension::Difference,
+            Self::WattHour | Self::Joule | Self::Calorie | Self::Btu => Dimension::Energy,
+            Self::CubicMetre | Self::Gallon | Self::CubicFoot => Dimension::Volume,
+            Self::Watt | Self::JoulePerHour | Self::BtuPerHour => Dimension::Power,
+            Self::CubicMetrePerHour
+            | Self::CubicMetrePerMinute
+            | Self::CubicMetrePerSecond
+            | Self::GallonPerHour
+            | Self::GallonPerMinute => Dimension::Flow,
+            Self::Celsius | Self::Fahrenheit => Dimension::Temperature,
+            Self::Kelvin | Self::FahrenheitDifference => Dimension::Difference,
             Self::Second | Self::Minute | Self::Hour | Self::Day => Dimension::Duration,
             Self::Plain => Dimension::Plain,
         }
@@ -92,6 +118,9 @@ impl Unit {
             Self::Joule => 2,
             Self::CubicMetre => 3,
             Self::Calorie => 4,
+            Self::Btu => 5,
+            Self::Gallon => 6,
+            Self::CubicFoot => 7,
             _ => 0,
         }
     }
@@ -102,14 +131,21 @@ impl Unit {
             Self::WattHour => ("Wh", 1),
             Self::Joule => ("J", 1),
             Self::Calorie => ("cal", 1),
+            Self::Btu => ("Btu", 1),
             Self::CubicMetre => ("m3", 1),
+            Self::Gallon => ("gal", 1),
+            Self::CubicFoot => ("ft3", 1),
             Self::Watt => ("W", 1),
             Self::JoulePerHour => ("J/h", 1),
+            Self::BtuPerHour => ("Btu/h", 1),
             Self::CubicMetrePerHour => ("m3/h", 1),
             Self::CubicMetrePerMinute => ("m3/h", 60),
             Self::CubicMetrePerSecond => ("m3/h", 3600),
+            Self::GallonPerHour => ("gal/h", 1),
+            Self::GallonPerMinute => ("gal/min", 1),
             Self::Celsius => ("°C", 1),
             Self::Kelvin => ("K", 1),
+            Self::Fahrenheit | Self::FahrenheitDifference => ("°F", 1),
             Self::Second => ("s", 1),
             Self::Minute => ("s", 60),
             Self::Hour => ("s", 3600),
@@ -131,6 +167,12 @@ impl Unit {
             Self::CubicMetrePerSecond => (3_600_000_000, 1),
             Self::Minute => (60, 1),
             Self::Day => (86_400, 1),
+            Self::Btu => (BTU, 100_000_000),
+            Self::BtuPerHour => (BTU, 360_000_000),
+            Self::Gallon | Self::GallonPerHour => (GALLON, 1_000_000),
+            Self::GallonPerMinute => (60 * GALLON, 1_000_000),
+            Self::CubicFoot => (28_316_846_592, 1_000_000),
+            Self::Fahrenheit | Self::FahrenheitDifference => (5000, 9),
         }
     }
 }
@@ -168,27 +210,55 @@ impl Amount {
 
     /// The value of an IEEE 754 single (EN 13757-3 annex A, type H), by its bits; `None` for NaN and infinities.
     pub fn real32(bits: u32) -> Option<Self> {
-        let fraction = i128::from(bits & 0x007F_FFFF);
-        let (mantissa, exp2) = match (bits >> 23) & 0xFF {
-            0xFF => return None,
-            0 => (fraction, -149),
-            exponent => (fraction | 0x0080_0000, exponent as i32 - 150),
+        Self::real(bits.into(), 8, 23)
+    }
+
+    /// The same of an IEEE 754 double.
+    pub fn real64(bits: u64) -> Option<Self> {
+        Self::real(bits, 11, 52)
+    }
+
+    fn real(bits: u64, exponent_bits: i32, fraction_bits: i32) -> Option<Self> {
+        let (fraction, ones) = (i128::from(bits & ((1 << fraction_bits) - 1)), (1 << exponent_bits) - 1);
+        let (mantissa, exponent) = match (bits >> fraction_bits) as i32 & ones {
+            exponent if exponent == ones => return None,
+            0 => (fraction, 1),
+            exponent => (fraction | 1 << fraction_bits, exponent),
         };
-        let mantissa = if bits >> 31 == 1 { -mantissa } else { mantissa };
-        Some(Self { mantissa, exp2, exp10: 0, unit: Unit::Plain })
+        let mantissa = if bits >> (exponent_bits + fraction_bits) == 1 { -mantissa } else { mantissa };
+        Some(Self { mantissa, exp2: exponent - ones / 2 - fraction_bits, exp10: 0, unit: Unit::Plain })
     }
 
     /// A whole number plus the IEEE 754 single `fraction`, which is cut to 24 binary places; `None` unless it is below 2.
     pub fn with_fraction(whole: i64, fraction: u32) -> Option<Self> {
         const PLACES: i32 = 24;
-        let Self { mantissa, exp2, .. } = Self::real32(fraction)?;
-        let shift = exp2 + PLACES;
-        let part = match shift {
-            2.. => return None,
-            0..=1 => mantissa << shift,
-            _ => mantissa / (1 << (-shift).min(PLACES)),
+        let fraction = Self::real32(fraction).filter(|fraction| fraction.exp2 + PLACES < 2)?;
+        Self::whole(whole.into(), Unit::Plain).plus(fraction.cut(PLACES))
+    }
+
+    /// The same without what is behind so many binary places.
+    #[must_use]
+    pub fn cut(self, places: i32) -> Self {
+        match -places - self.exp2 {
+            ..=0 => self,
+            shift => Self { mantissa: self.mantissa / (1 << shift.min(126)), exp2: -places, ..self },
+        }
+    }
+
+    /// The sum with `other`, which is taken to be of the same unit; `None` where its digits do not fit.
+    pub fn plus(self, other: Self) -> Option<Self> {
+        let (exp2, exp10) = (self.exp2.min(other.exp2), self.exp10.min(other.exp10));
+        let aligned = |part: Self| {
+            part.mantissa
+                .checked_mul(power(2, part.exp2 - exp2)?)?
+                .checked_mul(power(10, part.exp10.checked_sub(exp10)?)?)
         };
-        Some(Self { mantissa: (i128::from(whole) << PLACES) + part, exp2: -PLACES, exp10: 0, unit: Unit::Plain })
+        Some(Self { mantissa: aligned(self)?.checked_add(aligned(other)?)?, exp2, exp10, unit: self.unit })
+    }
+
+    /// Whether it is nothing.
+    pub const fn is_zero(&self) -> bool {
+        self.mantissa == 0
     }
 
     /// The same number, ten to the `exp10` as large, of `unit`.
@@ -225,6 +295,9 @@ impl Amount {
 
     /// The amount in the fixed unit of its dimension; `None` where it does not fit 64 bits.
     pub fn fixed(&self) -> Option<Fixed> {
+        if self.unit == Unit::Fahrenheit {
+            return self.cut(FLOAT_PLACES).plus(Self::whole(-32, self.unit))?.fixed_wide();
+        }
         self.fixed_narrow().or_else(|| self.fixed_wide())
     }
 
@@ -367,6 +440,34 @@ mod tests {
     fn what_does_not_fit_sixty_four_bits_is_refused() {
         assert_eq!(fixed(i64::MAX, 0, Unit::WattHour), None);
         assert_eq!(fixed(1, 60, Unit::Joule), None);
+    }
+
+    #[test]
+    fn non_metric_units_have_their_defined_sizes() {
+        for (mantissa, exp10, unit, wanted) in [
+            (1, 8, Unit::Btu, (105_505_585_262, false)),
+            (1, 6, Unit::Gallon, (3_785_411_784, false)),
+            (1, 6, Unit::CubicFoot, (28_316_846_592, false)),
+            (12, 3, Unit::BtuPerHour, (3_516_853, true)),
+            (1, 0, Unit::GallonPerMinute, (227_125, true)),
+            (60, 0, Unit::GallonPerHour, (227_125, true)),
+            (1580, -1, Unit::Fahrenheit, (70_000, false)),
+            (-4, 1, Unit::Fahrenheit, (-40_000, false)),
+            (0, 0, Unit::Fahrenheit, (-17_778, true)),
+            (54, 0, Unit::FahrenheitDifference, (30_000, false)),
+        ] {
+            assert_eq!(fixed(mantissa, exp10, unit), Some(wanted), "{mantissa} x 10^{exp10} {unit:?}");
+        }
+        let real = |real: f32| Amount::real32(real.to_bits())?.scaled(0, Unit::Fahrenheit).fixed().map(|f| f.value);
+        assert_eq!([real(212.0), real(0.0), real(f32::MAX)], [Some(100_000), Some(-17_778), None]);
+    }
+
+    #[test]
+    fn a_real64_keeps_the_digits_that_a_real32_loses() {
+        let joule = |real: f64| Amount::real64(real.to_bits())?.scaled(3, Unit::WattHour).fixed().map(|f| f.value);
+        assert_eq!(joule(123_456_789.125), Some(444_444_440_850_000));
+        assert_eq!([joule(-0.1), joule(0.0), joule(f64::from_bits(1))], [Some(-360_000), Some(0), Some(0)]);
+        assert_eq!([joule(f64::NAN), joule(f64::INFINITY), joule(f64::MAX)], [None; 3]);
     }
 
     #[test]

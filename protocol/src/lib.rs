@@ -10,6 +10,7 @@ pub mod check;
 pub mod choice;
 pub mod cjt188;
 pub mod codes;
+pub mod decoded;
 pub mod detect;
 pub mod dialin;
 mod dialogue;

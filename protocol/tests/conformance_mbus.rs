@@ -2,10 +2,13 @@
 #![allow(clippy::panic, reason = "a test says what disagrees")]
 
 use crate::common::{bytes, converse, millionths, target, telegrams, text};
+use protocol::decoded::Decoded;
 use protocol::exchange::{Answer, Exchange};
 use protocol::mbus::frame::{Frame, Scanner};
 use protocol::mbus::payload::Payload;
-use protocol::meter::{Address, Quantity, Reading};
+use protocol::meter::{Address, Dialect, Quantity, Reading};
+use protocol::profile::Catalogue;
+use protocol::stored;
 use serde_json::Value;
 
 /// Measured: telegrams that become a reading, all of them.
@@ -125,4 +128,25 @@ fn real_meters_read_as_an_established_decoder_reads_them() {
     }
     println!("{readings} of {} read; {values} values, {clocks} clocks, {records_seen} records agree", telegrams.len());
     assert!(readings >= READINGS_FLOOR && values >= VALUES_FLOOR && clocks >= CLOCKS_FLOOR);
+}
+
+#[test]
+#[ignore = "needs the corpus: make conformance"]
+fn real_telegrams_are_flagged_only_for_registers_of_models_without_a_profile() {
+    let mut flagged = Vec::new();
+    for telegram in &telegrams("mbus.json") {
+        let decoded = stored::account(Dialect::Mbus, &bytes(text(telegram, "hex")), None, &Catalogue::builtin());
+        let Decoded { reading, unread } = decoded.expect("a reading");
+        assert!(unread.is_empty() || reading.profile == "mbus-generic", "{}: {unread:?}", reading.profile);
+        flagged.extend(unread.iter().map(|register| format!("{}: {register}", text(telegram, "name"))));
+    }
+    let expected = [
+        r#"electricity-meter-1: { record = "energy", tariff = 1 } 12520 Wh"#,
+        r#"electricity-meter-1: { record = "energy", tariff = 2 } 17744330 Wh"#,
+        r#"frame2: { record = "energy", tariff = 2, subunit = 1 } 218370 Wh"#,
+        r#"itron_cyble_m-bus_v1.4_water: { record = "volume", extension = "7F" } 0.2 m3"#,
+        r#"manual_frame3: { record = "energy", tariff = 2, subunit = 1 } 218370 Wh"#,
+        r#"nzr_dhz_5_63: { record = "energy", extension = "7F" } 1274 Wh"#,
+    ];
+    assert_eq!(flagged, expected);
 }

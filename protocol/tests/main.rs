@@ -29,3 +29,4 @@ mod services_cjt188;
 mod services_mbus;
 mod slaves_mbus;
 mod telnet;
+mod unread;

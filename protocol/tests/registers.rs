@@ -1,7 +1,10 @@
 //! The right register in the right column: by the standard, and by a profile where the standard leaves it open.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-use protocol::meter::Quantity::{CoolingEnergy, Energy, OperatingTime, Volume};
+use proptest::prelude::*;
+use protocol::meter::Quantity::{
+    CoolingEnergy, Energy, Flow, OperatingTime, ReturnTemp, SupplyTemp, TempDifference, Volume,
+};
 use protocol::meter::{Dialect, Quality, Quantity, Reading};
 use protocol::profile::Catalogue;
 use protocol::{cjt188, mbus, modbus, stored};
@@ -67,6 +70,45 @@ fn a_tariff_or_subunit_is_cooling_only_where_a_profile_says_so() {
         assert_eq!(energies(&read(maker, version, 0x0D, records)), [Some(4711), cooling], "{maker} {version:02X}");
     }
     assert_eq!(energies(&read("DME", 0x41, 0x04, &tariff)), [Some(4711), None], "a heat meter's tariff is a tariff");
+}
+
+#[test]
+fn the_cooling_of_every_multical_is_stored_and_no_other_makers_extension() {
+    let records = format!("0486FF02{COLD} 0406{HEAT}");
+    for version in [0x08, 0x19, 0x1C, 0x30, 0x34, 0x35, 0x39, 0x40] {
+        for medium in [0x04, 0x0A, 0x0B, 0x0C, 0x0D] {
+            let reading = read("KAM", version, medium, &records);
+            assert_eq!(
+                (energies(&reading), reading.quality),
+                ([Some(4711), Some(815)], Quality(0)),
+                "{}",
+                reading.profile
+            );
+        }
+    }
+    for (maker, medium) in [("ZZZ", 0x0D), ("KAM", 0x02)] {
+        let reading = read(maker, 1, medium, &records);
+        assert_eq!((energies(&reading), reading.quality), ([Some(4711), None], Quality::UNREAD_REGISTER), "{maker}");
+    }
+}
+
+#[test]
+fn non_metric_units_are_converted() {
+    let values = |records: &str| {
+        let reading = read("ZZZ", 1, 4, records);
+        assert_eq!(reading.quality, Quality::ROUNDED, "{records}");
+        [Energy, CoolingEnergy, Volume, Flow, SupplyTemp, ReturnTemp, TempDifference]
+            .map(|quantity| reading.value(quantity))
+    };
+    // 1000 gal, 10 gal/min, 158 °F, 104 °F and their difference.
+    let old = values("04FB23E8030000 01FB250A 02FB5A2C06 02FB5E1004 01FB6336");
+    assert_eq!(old, [None, None, Some(3_785_412), Some(2_271_247), Some(70_000), Some(40_000), Some(30_000)]);
+    // 2 MMBtu of heat, 1 kBtu of cooling.
+    let new = values("01863D02 0183BC3D01 04933DE8030000 02DA3D2C06 02DE3D1004 01E33D36");
+    assert_eq!(
+        new,
+        [Some(2_110_111_705), Some(1_055_056), Some(3_785_412), None, Some(70_000), Some(40_000), Some(30_000)]
+    );
 }
 
 #[test]
@@ -136,6 +178,44 @@ fn a_modbus_total_takes_its_unit_and_multiplier_from_other_registers() {
     assert_eq!(energy(1, 1), (Some(41_888_934), false));
     assert_eq!(energy(1, 2), (Some(10_555_834), false));
     assert_eq!([energy(2, 0), energy(0, 3)], [(None, true); 2], "a code that the profile lacks is not guessed");
+}
+
+/// The energy by a column with these keys, of a meter with these registers from address 0 on.
+fn total(keys: &str, registers: &[u8]) -> Result<(Option<i64>, Quality), String> {
+    let column = format!("quantity = 'energy', table = 'holding', address = 0, {keys}");
+    let text = format!("name = 'p'\ndialect = 'modbus'\nsource = 's'\ncolumn = [{{ {column} }}]");
+    let catalogue = Catalogue::with([("p.toml", text.as_str())]).map_err(|fault| fault.text)?;
+    let raw = modbus::frame::Frame { unit: 1, pdu: [&[3, registers.len() as u8], registers].concat() }.encode();
+    stored::decode(Dialect::Modbus, &raw, Some("p"), &catalogue).map(|reading| (reading.value(Energy), reading.quality))
+}
+
+#[test]
+fn a_modbus_total_is_the_sum_of_its_parts_or_absent() {
+    let real = "unit = 'kWh', type = 'u16', scale = '1000', plus = [{ address = 1, type = 'f32' }]";
+    assert_eq!(total(real, &bytes("0004 4431E000")), Ok((Some(16_961_400_000), Quality(0))));
+    assert_eq!(total(real, &bytes("0004 00000000")), Ok((Some(4000 * KWH), Quality(0))));
+    assert_eq!(total(real, &bytes("0004 7FC00000")), Ok((None, Quality::INVALID_VALUE)));
+    assert_eq!(total(real, &bytes("0004 7F7FFFFF")), Ok((None, Quality::OUT_OF_RANGE)));
+    let shared = total("unit = 'kWh', type = 'u32', plus = [{ address = 1, type = 'u16' }]", &[]);
+    assert!(shared.unwrap_err().contains("share a register"));
+}
+
+proptest! {
+    #[test]
+    fn a_modbus_total_is_the_same_however_it_is_written(wh in 0..1_000_000_000_000_u64) {
+        let parts = |divisor: u64| [wh / divisor / divisor, wh / divisor % divisor, wh % divisor].map(|part| (part as u16).to_be_bytes());
+        let three = |high, middle| format!("unit = 'Wh', type = 'u16', scale = '{high}', \
+            plus = [{{ address = 1, type = 'u16', scale = '{middle}' }}, {{ address = 2, type = 'u16' }}]");
+        let thousandths = "unit = 'kWh', type = 'u32', plus = [{ address = 2, type = 'u16', scale = '0.001' }]";
+        for (keys, registers) in [
+            (three(100_000_000_u64, 10_000), parts(10_000).concat()),
+            (three(1 << 32, 1 << 16), parts(1 << 16).concat()),
+            (thousandths.to_owned(), [&((wh / 1000) as u32).to_be_bytes()[..], &((wh % 1000) as u16).to_be_bytes()].concat()),
+            ("unit = 'Wh', type = 'f64', order = 'DCBA'".to_owned(), (wh as f64).to_le_bytes().to_vec()),
+        ] {
+            prop_assert_eq!(total(&keys, &registers), Ok((Some(wh as i64 * 3600), Quality(0))), "{}", keys);
+        }
+    }
 }
 
 #[test]

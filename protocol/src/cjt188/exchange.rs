@@ -122,7 +122,7 @@ impl Dialogue {
 
     fn read(&mut self, frame: &Frame) -> Option<Answer> {
         match reading::of_frame(frame, &self.profiles) {
-            Ok(reading) => Some(Answer::Reading(reading)),
+            Ok(decoded) => Some(Answer::Reading(decoded.reading)),
             // The next answer may be clearer: a clock moves on.
             Err(fault @ PayloadFault::Ambiguous(_)) => {
                 self.unread = Some(fault);

@@ -164,7 +164,7 @@ impl Dialogue {
         let profile = self.profiles.pick(|profile| profile.knows_seen(frame.address, Some(frame.meter_type)));
         let Some(months) = profile.months else { return Ok(Err(keeps_none(profile))) };
         let current = Current::read_as(frame, profile.rules())?;
-        let reading = reading::assemble(&current.data, profile, frame);
+        let reading = reading::assemble(&current.data, profile, frame).reading;
         let Some(clock) = reading.meter_time else {
             return Ok(Err(refused("its clock shows no date: nobody knows which months it means".to_owned())));
         };

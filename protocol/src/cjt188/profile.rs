@@ -55,6 +55,17 @@ pub struct Profile {
     /// Which field of the current data is which quantity; a field the meter's data do not have is no quantity.
     #[serde(rename = "column", deserialize_with = "columns")]
     pub columns: Vec<Column>,
+    /// The registers that are left out on purpose.
+    #[serde(rename = "skip", default)]
+    pub skips: Vec<Skip>,
+}
+
+/// A field that a profile leaves out on purpose.
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Skip {
+    /// The field.
+    pub field: HeatField,
 }
 
 /// What a model says of itself; what is absent may be anything.

@@ -14,9 +14,10 @@ use super::digits::Shown;
 use super::field::HeatField;
 use super::frame::{Frame, Scanner};
 use super::payload::{Current, Data, PayloadFault};
-use super::profile::{Column, Profile};
+use super::profile::Profile;
 use crate::amount::{Amount, Unit};
 use crate::choice::Choice;
+use crate::decoded::Decoded;
 use crate::gather::Gathering;
 use crate::main_register;
 use crate::meter::{Address, Quality, Quantity, Reading, ValveState};
@@ -25,37 +26,43 @@ use crate::meter::{Address, Quality, Quantity, Reading, ValveState};
 const FIRST_YEAR: u16 = 2000;
 /// ... and of this century.
 const LAST_YEAR: u16 = 2099;
+/// The decimals of energy and volume in the standard.
+const REGISTER_DECIMALS: u8 = 2;
 /// T of a meter that counts cold.
 pub(super) const COLD: u8 = 0x21;
 /// T of a meter that counts heat and cold.
 pub(super) const HEAT_AND_COLD: u8 = 0x22;
 
 /// The reading in a reply with current data, by the profile that fits.
-pub(super) fn of_frame(frame: &Frame, profiles: &Choice<Profile>) -> Result<Reading, PayloadFault> {
+pub(super) fn of_frame(frame: &Frame, profiles: &Choice<Profile>) -> Result<Decoded, PayloadFault> {
     let profile = profiles.pick(|profile| profile.knows_seen(frame.address, Some(frame.meter_type)));
     Current::read_as(frame, profile.rules()).map(|current| assemble(&current.data, profile, frame))
 }
 
 /// The same of a stored reply.
-pub(crate) fn of_stored(raw: &[u8], profiles: &Choice<Profile>) -> Result<Reading, String> {
+pub(crate) fn of_stored(raw: &[u8], profiles: &Choice<Profile>) -> Result<Decoded, String> {
     let frame = Scanner::new().frames_in(raw).into_iter().find(Frame::is_from_meter);
     of_frame(&frame.ok_or("no CJ/T 188 reply")?, profiles).map_err(|fault| fault.to_string())
 }
 
-pub(super) fn assemble(data: &Data, profile: &Profile, frame: &Frame) -> Reading {
+pub(super) fn assemble(data: &Data, profile: &Profile, frame: &Frame) -> Decoded {
     let mut gathering = Gathering::default();
     for column in &profile.columns {
-        if let Some(amount) = place(column.field, frame.meter_type).and_then(|field| amount(data, field, column)) {
+        if let Some(amount) =
+            place(column.field, frame.meter_type).and_then(|field| amount(data, field, column.decimals))
+        {
             gathering.put(column.quantity, amount);
         }
     }
     let (clock, status) = (data.clock(), data.status());
     let has_clock = !matches!(data, Data::Volume(..));
+    let unread = unread(data, profile, frame.meter_type);
     let doubts = [
         (status.is_battery_low(), Quality::LOW_BATTERY),
         (status.valve() == Some(ValveState::Fault), Quality::METER_ERROR),
         (has_clock && clock.is_none_or(|clock| !(FIRST_YEAR..=LAST_YEAR).contains(&clock.year)), Quality::CLOCK_OFF),
         (!is_plausible(data), Quality::IMPLAUSIBLE),
+        (!unread.is_empty(), Quality::UNREAD_REGISTER),
     ];
     doubts.into_iter().filter(|(is_so, _)| *is_so).for_each(|(_, doubt)| gathering.doubt(doubt));
     let shape = gathering.shape(&profile.name);
@@ -69,7 +76,7 @@ pub(super) fn assemble(data: &Data, profile: &Profile, frame: &Frame) -> Reading
     let identity = Address::Cjt188(profile.turned(frame.address)).to_string();
     let raw = frame.encode_after(0);
     let (profile, valve) = (profile.name.clone(), status.valve());
-    Reading {
+    let reading = Reading {
         identity,
         profile,
         measurements,
@@ -81,7 +88,21 @@ pub(super) fn assemble(data: &Data, profile: &Profile, frame: &Frame) -> Reading
         history: Vec::new(),
         raw,
         lacks_main_register,
-    }
+    };
+    Decoded { reading, unread }
+}
+
+/// The registers that have counted, and that the profile neither stores nor skips.
+fn unread(data: &Data, profile: &Profile, meter_type: u8) -> Vec<String> {
+    let named = profile.columns.iter().map(|column| column.field).chain(profile.skips.iter().map(|skip| skip.field));
+    let words = |(field, name): (HeatField, &str)| {
+        let at =
+            place(field, meter_type).filter(|at| !named.clone().any(|named| place(named, meter_type) == Some(*at)))?;
+        let counted = amount(data, at, REGISTER_DECIMALS)?.filter(|amount| !amount.is_zero())?;
+        Some(format!("{{ field = \"{name}\" }} {} {}", counted.exact(), counted.unit().base().0))
+    };
+    let registers = [(HeatField::Energy, "energy"), (HeatField::Cooling, "cooling"), (HeatField::Volume, "volume")];
+    registers.into_iter().filter_map(words).collect()
 }
 
 fn is_plausible(data: &Data) -> bool {
@@ -103,8 +124,8 @@ const fn place(field: HeatField, meter_type: u8) -> Option<HeatField> {
 }
 
 /// The amount in a place: `None` where the data have no such place, `Some(None)` where it is marked invalid.
-fn amount(data: &Data, field: HeatField, column: &Column) -> Option<Option<Amount>> {
-    let decimals = i32::from(column.decimals);
+fn amount(data: &Data, field: HeatField, decimals: u8) -> Option<Option<Amount>> {
+    let decimals = i32::from(decimals);
     match data {
         Data::Heat(heat) => Some(of_heat(heat, field, decimals)),
         Data::Water(water) => of_water(water, field).map(|shown| shown.amount(decimals)),
@@ -160,7 +181,7 @@ mod tests {
         let mut profile = sample("", "").expect("a profile");
         edit(&mut profile);
         let frame = Frame { meter_type, address: [0x11; 7], control: 0x81, data: Vec::new() };
-        assemble(data, &profile, &frame)
+        assemble(data, &profile, &frame).reading
     }
 
     fn generic(data: &Data, meter_type: u8) -> Reading {

@@ -4,9 +4,11 @@ use std::num::NonZeroU8;
 
 use serde::{Deserialize, Deserializer};
 
+use super::header::{self, Header};
+use super::payload::Payload;
 use super::record::{Function, Place, Record};
 use super::value::Value;
-use super::vif::Meaning;
+use super::vif::{Extension, Meaning};
 use crate::amount::Dimension;
 use crate::gather::Gathering;
 use crate::meter::Quantity;
@@ -38,6 +40,12 @@ pub struct Column {
     /// Whether it is the record that sums negative contributions only (VIFE 3C).
     #[serde(default)]
     pub backward: bool,
+    /// The VIFEs that tell it from the plain record.
+    #[serde(default)]
+    pub extension: Extension,
+    /// What the meter's maker may write in their place.
+    #[serde(skip)]
+    makers_extension: Option<Extension>,
     /// Which of several such records in a telegram it is, from 1; absent: the first that is valid.
     pub occurrence: Option<NonZeroU8>,
     /// Whether the maker uses records with an error code in their VIFE for something else.
@@ -64,6 +72,9 @@ const STANDARD: [(Quantity, Meaning); 9] = [
     (Quantity::ErrorFlags, Meaning::ErrorFlags),
 ];
 
+/// Kamstrup sends its cooling energy E3 as the backward energy, or with this extension of its own.
+const KAMSTRUP_COOLING: Extension = Extension::NONE.with(0xFF).with(0x02);
+
 /// What a meter measures, by the medium in its header (EN 13757-3, table "device type identification").
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Medium {
@@ -78,8 +89,9 @@ pub(super) enum Medium {
 }
 
 impl Medium {
-    pub(super) const fn of(code: u8) -> Self {
-        match code {
+    pub(super) const fn of(header: Option<Header>) -> Self {
+        let Some(header) = header else { return Self::Other };
+        match header.medium {
             0x04 | 0x0C => Self::Heat,
             0x0A | 0x0B => Self::Cooling,
             0x0D => Self::Combined,
@@ -90,14 +102,15 @@ impl Medium {
     }
 }
 
-/// The columns that the standard gives a meter of `medium` with these records. Backward energy is cooling. The plain energy
+/// The columns that the standard gives a meter with this header and these records. Backward energy is cooling. The plain energy
 /// is heat, except in a cooling meter that has no other.
-pub(super) fn standard(medium: Medium, records: &[&Record<'_>]) -> impl Iterator<Item = Column> + use<> {
-    let backward = Column { backward: true, ..Column::plain(Quantity::CoolingEnergy, Meaning::Energy) };
+pub(super) fn standard(header: Option<Header>, records: &[&Record<'_>]) -> impl Iterator<Item = Column> + use<> {
+    let backward =
+        Column { backward: true, ..Column::plain(Quantity::CoolingEnergy, Meaning::Energy) }.of_maker(header);
     let heat = Column::plain(Quantity::Energy, Meaning::Energy);
-    let energies = match medium {
+    let energies = match Medium::of(header) {
         Medium::Cooling if !records.iter().any(|record| backward.holds(record, 0)) => {
-            [None, Some(Column { backward: false, ..backward })]
+            [None, Some(Column::plain(Quantity::CoolingEnergy, Meaning::Energy))]
         }
         Medium::Electricity => [Some(heat), None],
         _ => [Some(heat), Some(backward)],
@@ -117,6 +130,8 @@ impl Column {
             subunit,
             function,
             backward,
+            extension: Extension::NONE,
+            makers_extension: None,
             occurrence,
             skip_errors,
             scale,
@@ -124,23 +139,41 @@ impl Column {
         }
     }
 
+    /// The same for the meter with this header.
+    pub(super) fn of_maker(self, header: Option<Header>) -> Self {
+        let is_kamstrup = header.is_some_and(|header| header.manufacturer == header::manufacturer(*b"KAM"));
+        let is_cooling = self.backward && self.quantity == Quantity::CoolingEnergy;
+        Self { makers_extension: (is_kamstrup && is_cooling).then_some(KAMSTRUP_COOLING), ..self }
+    }
+
+    /// Its records in `telegrams`, in their order.
+    pub(super) fn records<'r, 'a>(&'r self, telegrams: &'r [Payload<'a>]) -> impl Iterator<Item = &'r Record<'a>> {
+        let is_meant = |nth: usize| self.occurrence.is_none_or(|wanted| usize::from(wanted.get()) == nth);
+        telegrams.iter().flat_map(move |telegram| {
+            let held = telegram.records.iter().filter(|record| self.holds(record, self.storage));
+            (1..).zip(held).filter_map(move |(nth, record)| is_meant(nth).then_some(record))
+        })
+    }
+
     /// Whether `record` has its value under the storage number `storage`.
     pub(super) fn holds(&self, record: &Record<'_>, storage: u64) -> bool {
         let place = Place { storage, tariff: self.tariff, subunit: self.subunit, function: self.function };
-        let is_kind =
-            if self.backward { record.is_backward(self.record, place) } else { record.is(self.record, place) };
-        is_kind && !(self.skip_errors && record.notes.iter().any(super::vif::Note::is_error))
+        let extension = if self.backward { Extension::BACKWARD } else { self.extension };
+        (record.meaning, record.place) == (self.record, place)
+            && (record.extension == extension || Some(record.extension) == self.makers_extension)
+            && !(self.skip_errors && record.notes.iter().any(super::vif::Note::is_error))
     }
 
     /// Puts the value of one of its records into a reading.
     pub(super) fn gather(&self, record: &Record<'_>, gathering: &mut Gathering) {
         match &record.value {
-            Value::Number(amount) => {
+            // An extension may have made it a count or a duration.
+            Value::Number(amount) if Some(amount.unit().dimension()) == dimension(self.record) => {
                 let correction = Correction { scale: self.scale, offset: self.offset };
                 gathering.put_corrected(self.quantity, Some(*amount), &correction);
             }
             Value::Invalid => gathering.put(self.quantity, None),
-            Value::Time(_) | Value::Text(_) | Value::Bytes(_) | Value::Nothing => {}
+            Value::Number(_) | Value::Time(_) | Value::Text(_) | Value::Bytes(_) | Value::Nothing => {}
         }
     }
 }
@@ -151,12 +184,15 @@ impl named::Column for Column {
     }
 
     fn measures(&self) -> (Option<Dimension>, String) {
+        if self.backward && self.extension != Extension::NONE {
+            return (None, "a record with both backward and extension".to_owned());
+        }
         (dimension(self.record), format!("record \"{}\"", self.record.name()))
     }
 }
 
 /// What a record measures; nothing where it holds no amount.
-const fn dimension(record: Meaning) -> Option<Dimension> {
+pub(super) const fn dimension(record: Meaning) -> Option<Dimension> {
     Some(match record {
         Meaning::Energy => Dimension::Energy,
         Meaning::Volume => Dimension::Volume,
@@ -170,11 +206,11 @@ const fn dimension(record: Meaning) -> Option<Dimension> {
     })
 }
 
-const fn instantaneous() -> Function {
+pub(super) const fn instantaneous() -> Function {
     Function::Instantaneous
 }
 
-const fn function_name(function: Function) -> &'static str {
+pub(super) const fn function_name(function: Function) -> &'static str {
     match function {
         Function::Instantaneous => "instantaneous",
         Function::Maximum => "maximum",
@@ -183,7 +219,7 @@ const fn function_name(function: Function) -> &'static str {
     }
 }
 
-fn function<'de, D: Deserializer<'de>>(from: D) -> Result<Function, D::Error> {
+pub(super) fn function<'de, D: Deserializer<'de>>(from: D) -> Result<Function, D::Error> {
     let all = [Function::Instantaneous, Function::Maximum, Function::Minimum, Function::DuringError];
     word(from, "function", &all, function_name)
 }

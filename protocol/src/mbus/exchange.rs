@@ -362,8 +362,8 @@ impl Dialogue {
     }
 
     fn conclude(&mut self) {
-        let reading = std::mem::take(&mut self.readout).into_reading(&self.task.profiles, self.asked().0.to_string());
-        self.finish(reading.map_or(Answer::Lost(self.worst), Answer::Reading));
+        let decoded = std::mem::take(&mut self.readout).decode(&self.task.profiles, self.asked().0.to_string());
+        self.finish(decoded.map_or(Answer::Lost(self.worst), |decoded| Answer::Reading(decoded.reading)));
     }
 
     /// Ends with the telegrams that were sound, if there are any; else with `otherwise`.

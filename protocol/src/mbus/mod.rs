@@ -43,5 +43,6 @@ mod telegram;
 pub mod text;
 pub mod time;
 pub mod transaction;
+pub mod unread;
 pub mod value;
 pub mod vif;

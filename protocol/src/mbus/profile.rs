@@ -4,6 +4,7 @@
 //!   [recognise] manufacturer SEN, versions [11], media [4]   against the header of the answer, or a secondary address
 //!   standard = true                   what no column names is read by the rules of EN 13757-3
 //!   [[column]]  quantity = "energy"   record = "energy" at storage 0, tariff 0, subunit 0, instantaneous
+//!   [[skip]]    record = "volume", subunit = 1            a register that is left out on purpose
 //!   [history]   ask, back             what turns its answer to what it kept, and back to what it measures
 //! ```
 
@@ -11,10 +12,11 @@ use std::fmt;
 
 use serde::{Deserialize, Deserializer, de};
 
-use super::column::{self, Medium, meaning};
+use super::column::{self, meaning};
 use super::frame::MOST_DATA;
 use super::header::{self, Header};
 use super::record::Record;
+use super::unread::Skip;
 use super::vif::Meaning;
 use crate::meter::{Address, Kept, SetDay, ValveState};
 use crate::named::columns;
@@ -36,6 +38,9 @@ pub struct Profile {
     /// Which record is which quantity.
     #[serde(rename = "column", default, deserialize_with = "listed")]
     pub columns: Option<Vec<Column>>,
+    /// The registers that are left out on purpose.
+    #[serde(rename = "skip", default)]
+    pub skips: Vec<Skip>,
     /// Whether the model acknowledges SND_NKE; absent: it is tried.
     pub link_reset: Option<bool>,
     /// The subcode of an application reset that is sent before each read; absent: none is.
@@ -55,11 +60,11 @@ impl Profile {
         (self.columns.is_none() && !self.standard).then(|| text.to_owned())
     }
 
-    /// The columns for a meter of `medium` that sent `records`: its own, and the standard's for other quantities.
-    pub(super) fn columns_for(&self, medium: Medium, records: &[&Record<'_>]) -> Vec<Column> {
+    /// The columns for a meter that sent `header` and `records`: its own, and the standard's for other quantities.
+    pub(super) fn columns_for(&self, header: Option<Header>, records: &[&Record<'_>]) -> Vec<Column> {
         let own = self.columns.as_deref().unwrap_or_default();
         let is_free = |column: &Column| self.standard && own.iter().all(|own| own.quantity != column.quantity);
-        own.iter().copied().chain(column::standard(medium, records).filter(is_free)).collect()
+        own.iter().map(|own| own.of_maker(header)).chain(column::standard(header, records).filter(is_free)).collect()
     }
 
     /// Whether it knows the meter with this header as its model.

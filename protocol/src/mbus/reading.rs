@@ -4,34 +4,36 @@
 //!   Payload, Payload ..  +  Profile  -->  measurements, clock, valve, doubts
 //! ```
 //!
-//! Only the records of the columns become values; dated earlier ones become history.
+//! Only the records of the columns become values; dated earlier ones become history. Any other register is a doubt.
 
 use super::column::Medium;
 use super::history;
 use super::payload::Payload;
 use super::profile::{Profile, Valve};
 use super::record::{Place, Record};
+use super::unread;
 use super::value::Value;
 use super::vif::Meaning;
+use crate::decoded::Decoded;
 use crate::gather::Gathering;
 use crate::main_register;
 use crate::meter::{CivilTime, Quality, Quantity, Reading, ValveState};
 
 /// The reading in the telegrams of one answer; `asked` stands for the identity where the meter gave none.
-pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile, asked: String, raw: Vec<u8>) -> Reading {
+pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile, asked: String, raw: Vec<u8>) -> Decoded {
     let mut records: Vec<&Record<'_>> =
         Vec::with_capacity(telegrams.iter().map(|telegram| telegram.records.len()).sum());
     records.extend(telegrams.iter().flat_map(|telegram| &telegram.records));
     let mut gathering = Gathering::default();
     telegrams.iter().for_each(|telegram| gathering.doubt(telegram.status.quality()));
-    let medium =
-        telegrams.iter().find_map(|telegram| telegram.header).map_or(Medium::Other, |header| Medium::of(header.medium));
-    let columns = profile.columns_for(medium, &records);
-    for (column, telegram) in columns.iter().flat_map(|column| telegrams.iter().map(move |telegram| (column, telegram)))
-    {
-        let held = telegram.records.iter().filter(|record| column.holds(record, column.storage));
-        let is_meant = |nth: usize| column.occurrence.is_none_or(|wanted| usize::from(wanted.get()) == nth);
-        (1..).zip(held).filter(|(nth, _)| is_meant(*nth)).for_each(|(_, record)| column.gather(record, &mut gathering));
+    let header = telegrams.iter().find_map(|telegram| telegram.header);
+    let (medium, columns) = (Medium::of(header), profile.columns_for(header, &records));
+    for column in &columns {
+        column.records(telegrams).for_each(|record| column.gather(record, &mut gathering));
+    }
+    let unread = unread::registers(telegrams, &columns, &profile.skips);
+    if !unread.is_empty() {
+        gathering.doubt(Quality::UNREAD_REGISTER);
     }
     let meter_time = clock(&records, &mut gathering);
     let valve = profile.valve.as_ref().and_then(|valve| valve_state(&records, valve));
@@ -44,7 +46,7 @@ pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile, asked: Stri
     let reads = |quantity| columns.iter().any(|column| column.quantity == quantity);
     let lacks_main_register = !is_valve && main_register::is_missing(expected(medium), reads, &measurements);
     let profile = profile.name.clone();
-    Reading {
+    let reading = Reading {
         identity,
         profile,
         measurements,
@@ -56,7 +58,8 @@ pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile, asked: Stri
         history,
         raw,
         lacks_main_register,
-    }
+    };
+    Decoded { reading, unread }
 }
 
 /// One of these is the main register. A device of another medium may be a sensor.

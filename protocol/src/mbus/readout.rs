@@ -6,7 +6,8 @@ use super::profile::Profile;
 use super::reading;
 use super::telegram::{Arrival, Telegram};
 use crate::choice::Choice;
-use crate::meter::{Quality, Reading};
+use crate::decoded::Decoded;
+use crate::meter::Quality;
 
 /// The telegrams so far.
 #[derive(Debug, Clone, Default)]
@@ -26,21 +27,21 @@ impl Readout {
     }
 
     /// The reading by the profile that fits; incomplete if the last telegram announces another. `None` without a telegram.
-    pub(super) fn into_reading(self, profiles: &Choice<Profile>, asked: String) -> Option<Reading> {
+    pub(super) fn decode(self, profiles: &Choice<Profile>, asked: String) -> Option<Decoded> {
         let is_incomplete = self.telegrams.last()?.more_follow();
         let payloads: Vec<_> = self.telegrams.iter().filter_map(Telegram::payload).collect();
         let header = payloads.iter().find_map(|payload| payload.header);
         let profile = profiles.pick(|profile| header.is_some_and(|header| profile.knows(&header)));
-        let mut reading = reading::assemble(&payloads, profile, asked, self.raw);
+        let mut decoded = reading::assemble(&payloads, profile, asked, self.raw);
         if is_incomplete {
-            reading.quality = reading.quality.with(Quality::INCOMPLETE);
+            decoded.reading.quality = decoded.reading.quality.with(Quality::INCOMPLETE);
         }
-        Some(reading)
+        Some(decoded)
     }
 }
 
 /// The reading in stored frames, up to the first that cannot be read.
-pub(crate) fn of_stored(raw: &[u8], profiles: &Choice<Profile>) -> Result<Reading, String> {
+pub(crate) fn of_stored(raw: &[u8], profiles: &Choice<Profile>) -> Result<Decoded, String> {
     let (mut readout, mut formats) = (Readout::default(), Formats::new());
     for frame in Scanner::new().frames_in(raw).into_iter().filter(|frame| !frame.is_from_master()) {
         let Frame::Long { ci, data, .. } = &frame else { continue };
@@ -50,5 +51,5 @@ pub(crate) fn of_stored(raw: &[u8], profiles: &Choice<Profile>) -> Result<Readin
             None => break,
         }
     }
-    readout.into_reading(profiles, String::new()).ok_or_else(|| "no M-Bus telegram with readable records".to_owned())
+    readout.decode(profiles, String::new()).ok_or_else(|| "no M-Bus telegram with readable records".to_owned())
 }

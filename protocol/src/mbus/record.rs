@@ -11,7 +11,7 @@
 
 use super::fault::{MOST_EXTENSIONS, RecordFault};
 use super::value::{self, Value};
-use super::vif::{Meaning, Name, Note, Notes, TextPlace, Vif};
+use super::vif::{Extension, Meaning, Name, Notes, TextPlace, Vif};
 use crate::bytes::Cursor;
 
 /// The VIF whose text stands before or behind its extensions.
@@ -87,8 +87,8 @@ pub struct Record<'a> {
     pub name: Name<'a>,
     /// The unit its value shows itself in.
     pub unit: &'static str,
-    /// Whether a VIFE makes it something else than the plain quantity.
-    pub is_altered: bool,
+    /// The VIFEs that make it something else than the plain quantity.
+    pub extension: Extension,
     /// What the VIFEs say.
     pub notes: Notes,
     /// Its value.
@@ -98,19 +98,13 @@ pub struct Record<'a> {
 impl<'a> Record<'a> {
     /// The record of `value` that `vif` describes, at `place`.
     pub(super) const fn new(place: Place, vif: Vif<'a>, value: Value<'a>) -> Self {
-        let Vif { meaning, name, symbol: unit, is_altered, notes, .. } = vif;
-        Self { place, meaning, name, unit, is_altered, notes, value }
+        let Vif { meaning, name, symbol: unit, extension, notes, .. } = vif;
+        Self { place, meaning, name, unit, extension, notes, value }
     }
 
     /// Whether it is the plain quantity `meaning` at `place`.
     pub fn is(&self, meaning: Meaning, place: Place) -> bool {
-        self.meaning == meaning && self.place == place && !self.is_altered
-    }
-
-    /// Whether it is the sum of the negative contributions to `meaning` at `place`, and altered in no other way.
-    pub fn is_backward(&self, meaning: Meaning, place: Place) -> bool {
-        let mut notes = self.notes.iter().filter(|note| !note.is_error());
-        self.meaning == meaning && self.place == place && notes.next() == Some(Note::BACKWARD) && notes.next().is_none()
+        self.meaning == meaning && self.place == place && self.extension == Extension::NONE
     }
 }
 

@@ -31,9 +31,11 @@ impl Quality {
     pub const METER_CHANGED: Self = Self(1 << 11);
     /// The value is from the meter's own history, fetched after its moment.
     pub const BACKFILLED: Self = Self(1 << 12);
+    /// The answer has a register that the profile neither stores nor skips. The values that are stored are in no doubt.
+    pub const UNREAD_REGISTER: Self = Self(1 << 13);
 
     /// Every mark with its word, in the order of its bits: the word is durable.
-    pub const NAMED: [(Self, &'static str); 13] = [
+    pub const NAMED: [(Self, &'static str); 14] = [
         (Self::ROUNDED, "rounded"),
         (Self::INVALID_VALUE, "invalid-value"),
         (Self::METER_ERROR, "meter-error"),
@@ -47,6 +49,7 @@ impl Quality {
         (Self::UNIT_CHANGED, "unit-changed"),
         (Self::METER_CHANGED, "meter-changed"),
         (Self::BACKFILLED, "backfilled"),
+        (Self::UNREAD_REGISTER, "unread-register"),
     ];
 
     /// What says how a value came, and puts it in no doubt.

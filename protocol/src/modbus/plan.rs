@@ -9,10 +9,19 @@
 use super::payload::{Request, Table};
 use super::profile::Profile;
 
+/// Table, first address and the one after the last.
+type Span = (Table, u32, u32);
+
 /// The reads that fetch all a profile wants, in the order of tables and addresses.
 pub(super) fn reads(profile: &Profile) -> Vec<Request> {
-    let mut reads: Vec<(Table, u32, u32)> = vec![];
-    for (table, start, end) in wanted(profile) {
+    let request = |(table, start, end): Span| Request::Read { table, start: start as u16, count: (end - start) as u16 };
+    joined(wanted(profile), profile).into_iter().map(request).collect()
+}
+
+fn joined(mut spans: Vec<Span>, profile: &Profile) -> Vec<Span> {
+    spans.sort_unstable();
+    let mut reads: Vec<Span> = vec![];
+    for (table, start, end) in spans {
         let most = u32::from(table.most_at_once().min(profile.most));
         match reads.last_mut() {
             Some((last, first, until))
@@ -23,27 +32,20 @@ pub(super) fn reads(profile: &Profile) -> Vec<Request> {
             _ => reads.push((table, start, end)),
         }
     }
-    let request = |(table, start, end): (Table, u32, u32)| Request::Read {
-        table,
-        start: start as u16,
-        count: (end - start) as u16,
-    };
-    reads.into_iter().map(request).collect()
+    reads
 }
 
-/// Table, first address and the one after the last, in order.
-fn wanted(profile: &Profile) -> Vec<(Table, u32, u32)> {
+fn wanted(profile: &Profile) -> Vec<Span> {
     let span = |table, address, width| (table, u32::from(address), u32::from(address) + u32::from(width));
-    let columns = profile
-        .columns
-        .iter()
-        .flat_map(|column| column.spans().map(move |(address, width)| span(column.table, address, width)));
+    let columns = profile.columns.iter().flat_map(|column| {
+        let spans = column.spans().map(|(address, width)| span(column.table, address, width)).collect();
+        // Between two reads, one part of a total could carry into another.
+        if column.plus.is_empty() { spans } else { joined(spans, profile) }
+    });
     let signs = profile.valve.iter().flat_map(|valve| &valve.signs).map(|sign| span(sign.table, sign.address, 1));
     let position = profile.valve.iter().filter_map(|valve| valve.position);
     let position = position.map(|position| span(position.table, position.address, 1));
-    let mut wanted: Vec<_> = columns.chain(signs).chain(position).collect();
-    wanted.sort_unstable();
-    wanted
+    columns.chain(signs).chain(position).collect()
 }
 
 #[cfg(test)]
@@ -80,6 +82,18 @@ mod tests {
     fn no_read_is_longer_than_the_model_or_the_standard_allows() {
         assert_eq!(spans(&profile(3, 9, &[(0, "u32"), (2, "u32"), (4, "u16")])), [(0, 2), (2, 3)]);
         assert_eq!(spans(&profile(9999, 200, &[(0, "u16"), (124, "u16"), (125, "u16")])), [(0, 125), (125, 1)]);
+    }
+
+    #[test]
+    fn the_parts_of_a_total_are_read_together_where_they_can_be() {
+        let split = |most, address| {
+            let mut profile = profile(most, 0, &[(2, "u32"), (0, "u32")]);
+            let part = toml::from_str(&format!("address = {address}\ntype = 'u32'")).expect("parses");
+            profile.columns.first_mut().expect("one").plus.push(part);
+            spans(&profile)
+        };
+        assert_eq!([split(4, 4), split(125, 4)], [vec![(0, 2), (2, 4)], vec![(0, 6)]]);
+        assert_eq!(split(125, 500), [(0, 4), (500, 2)]);
     }
 
     #[test]

@@ -70,8 +70,25 @@ pub struct Column {
     pub scale_register: Option<CodeRegister<Scale>>,
     /// The address of an `f32` in the same order of bytes that is added to the whole number.
     pub fraction: Option<u16>,
+    /// Further numbers that are added, where a total is split over registers.
+    #[serde(default)]
+    pub plus: Vec<Part>,
     /// The raw number that says there is no value.
     pub absent: Option<u64>,
+}
+
+/// A part of a total: in the table, the order of bytes and the unit of its column.
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Part {
+    /// Its first address on the wire.
+    pub address: u16,
+    /// Its type.
+    #[serde(rename = "type")]
+    pub kind: Kind,
+    /// What one step is.
+    #[serde(default)]
+    pub scale: Scale,
 }
 
 impl Column {
@@ -84,6 +101,7 @@ impl Column {
         let fraction = self.fraction.map(|address| (address, Kind::F32.width()));
         std::iter::once((self.address, self.kind.width()))
             .chain(fraction)
+            .chain(self.plus.iter().map(|part| (part.address, part.kind.width())))
             .chain(codes.into_iter().flatten().map(|address| (address, 1)))
     }
 }
@@ -99,8 +117,19 @@ impl named::Column for Column {
             (None, Some(register)) => register.codes.values().map(|ScaledUnit(_, Named(_, unit))| *unit).collect(),
             _ => return (None, "a number without exactly one of unit and unit_register".to_owned()),
         };
-        if self.fraction.is_some() && self.kind == Kind::F32 {
-            return (None, "an f32 with a fraction".to_owned());
+        if self.fraction.is_some() && matches!(self.kind, Kind::F32 | Kind::F64) {
+            return (None, "a float with a fraction".to_owned());
+        }
+        let numbers: Vec<_> = self.spans().take(1 + usize::from(self.fraction.is_some()) + self.plus.len()).collect();
+        let overlap = |(nth, (start, width)): (usize, &(u16, u16))| {
+            let covers = |start: u16, width: u16, address: u16| address.checked_sub(start).is_some_and(|at| at < width);
+            numbers
+                .iter()
+                .take(nth)
+                .any(|(first, count)| covers(*start, *width, *first) || covers(*first, *count, *start))
+        };
+        if !self.plus.is_empty() && (self.table.is_bits() || numbers.iter().enumerate().any(overlap)) {
+            return (None, "a sum of bits, or of parts that share a register,".to_owned());
         }
         let unfit = units.iter().find(|unit| unit.dimension() != dimension(self.quantity));
         let unit = unfit.or(units.first()).copied().unwrap_or(Unit::Plain);

@@ -8,7 +8,7 @@ use super::payload::{Fit, Reply, Request, Table};
 use super::profile::{Column, Profile, Valve};
 use super::register::{Held, Kind, Named, Scale, amount};
 use super::{mbap, plan};
-use crate::amount::{Amount, Unit};
+use crate::amount::{Amount, FLOAT_PLACES, Unit};
 use crate::gather::Gathering;
 use crate::main_register;
 use crate::meter::{Quality, Reading, ValveState};
@@ -93,7 +93,7 @@ fn held(registers: &Registers, column: &Column) -> Option<Held> {
         None => Scale::default(),
     };
     let decoded = |scale, unit| amount(&own, column.kind, column.order, scale, unit);
-    let number = match column.fraction {
+    let mut number = match column.fraction {
         None => decoded(column.scale, Named(exponent, unit)),
         Some(address) => {
             let Held::Amount(whole) = decoded(Scale::default(), Named(0, Unit::Plain)) else { return None };
@@ -101,6 +101,16 @@ fn held(registers: &Registers, column: &Column) -> Option<Held> {
             sum.scaled(exponent, unit).times(column.scale).map_or(Held::TooLarge, Held::Amount)
         }
     };
+    for part in &column.plus {
+        let added =
+            amount(&numbers(part.address, part.kind)?, part.kind, column.order, part.scale, Named(exponent, unit));
+        number = match (number, added) {
+            (Held::Amount(sum), Held::Amount(added)) => {
+                sum.cut(FLOAT_PLACES).plus(added.cut(FLOAT_PLACES)).map_or(Held::TooLarge, Held::Amount)
+            }
+            (Held::Amount(_), fault) | (fault, _) => fault,
+        };
+    }
     let Held::Amount(number) = number else { return Some(number) };
     Some([multiplier, of_unit].into_iter().try_fold(number, Amount::times).map_or(Held::TooLarge, Held::Amount))
 }

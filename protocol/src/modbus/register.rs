@@ -32,6 +32,8 @@ pub enum Kind {
     U64,
     /// Four registers, two's complement.
     I64,
+    /// Four registers, IEEE 754 double.
+    F64,
     /// One register, four decimal digits.
     Bcd16,
     /// Two registers, eight decimal digits.
@@ -44,7 +46,7 @@ impl Kind {
         match self {
             Self::U16 | Self::I16 | Self::Bcd16 => 1,
             Self::U32 | Self::I32 | Self::F32 | Self::Bcd32 => 2,
-            Self::U64 | Self::I64 => 4,
+            Self::U64 | Self::I64 | Self::F64 => 4,
         }
     }
 }
@@ -79,8 +81,8 @@ impl Order {
 }
 
 /// The units there are.
-const UNITS: &str =
-    "Wh, kWh, MWh, J, kJ, MJ, GJ, kcal, Mcal, Gcal, L, m3, W, kW, MW, GJ/h, L/h, m3/h, L/min, L/s, °C, K, s, min, h, d";
+const UNITS: &str = "Wh, kWh, MWh, J, kJ, MJ, GJ, kcal, Mcal, Gcal, Btu, kBtu, MMBtu, L, m3, gal, ft3, W, kW, MW, GJ/h, Btu/h, kBtu/h, \
+     L/h, m3/h, L/min, L/s, gal/h, gal/min, °C, °F, K, Δ°F, s, min, h, d";
 
 /// A unit as manuals write it: ten to a power of a unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -101,18 +103,29 @@ impl Named {
             "kcal" => Self(3, Unit::Calorie),
             "Mcal" => Self(6, Unit::Calorie),
             "Gcal" => Self(9, Unit::Calorie),
+            "Btu" => Self(0, Unit::Btu),
+            "kBtu" => Self(3, Unit::Btu),
+            "MMBtu" => Self(6, Unit::Btu),
             "L" => Self(-3, Unit::CubicMetre),
             "m3" => Self(0, Unit::CubicMetre),
+            "gal" => Self(0, Unit::Gallon),
+            "ft3" => Self(0, Unit::CubicFoot),
             "W" => Self(0, Unit::Watt),
             "kW" => Self(3, Unit::Watt),
             "MW" => Self(6, Unit::Watt),
             "GJ/h" => Self(9, Unit::JoulePerHour),
+            "Btu/h" => Self(0, Unit::BtuPerHour),
+            "kBtu/h" => Self(3, Unit::BtuPerHour),
             "L/h" => Self(-3, Unit::CubicMetrePerHour),
             "m3/h" => Self(0, Unit::CubicMetrePerHour),
             "L/min" => Self(-3, Unit::CubicMetrePerMinute),
             "L/s" => Self(-3, Unit::CubicMetrePerSecond),
+            "gal/h" => Self(0, Unit::GallonPerHour),
+            "gal/min" => Self(0, Unit::GallonPerMinute),
             "°C" => Self(0, Unit::Celsius),
+            "°F" => Self(0, Unit::Fahrenheit),
             "K" => Self(0, Unit::Kelvin),
+            "Δ°F" => Self(0, Unit::FahrenheitDifference),
             "s" => Self(0, Unit::Second),
             "min" => Self(0, Unit::Minute),
             "h" => Self(0, Unit::Hour),
@@ -150,9 +163,10 @@ pub fn amount(registers: &[u16], kind: Kind, order: Order, scale: Scale, unit: N
         Kind::I16 => Some(i64::from(raw as u16 as i16)),
         Kind::I32 => Some(i64::from(raw as u32 as i32)),
         Kind::I64 => Some(raw as i64),
-        Kind::F32 => {
+        Kind::F32 | Kind::F64 => {
             let Named(exponent, unit) = unit;
-            let Some(real) = Amount::real32(raw as u32) else { return Held::Invalid };
+            let real = if kind == Kind::F32 { Amount::real32(raw as u32) } else { Amount::real64(raw) };
+            let Some(real) = real else { return Held::Invalid };
             return real.scaled(exponent, unit).times(scale).map_or(Held::TooLarge, Held::Amount);
         }
         Kind::Bcd16 | Kind::Bcd32 => {
@@ -197,7 +211,13 @@ mod tests {
     #[test]
     fn every_type_reads_the_same_number_in_each_of_the_four_orders() {
         let orders = [Order::Abcd, Order::Cdab, Order::Badc, Order::Dcba];
-        let cases: [(Kind, &str, i64, [&[u16]; 4]); 9] = [
+        let cases: [(Kind, &str, i64, [&[u16]; 4]); 10] = [
+            (
+                Kind::F64,
+                "K",
+                -68_250,
+                [&[0xC051, 0x1000, 0, 0], &[0, 0, 0x1000, 0xC051], &[0x51C0, 0x0010, 0, 0], &[0, 0, 0x0010, 0x51C0]],
+            ),
             (Kind::U16, "", 0x1234, [&[0x1234], &[0x1234], &[0x3412], &[0x3412]]),
             (Kind::I16, "", -2, [&[0xFFFE], &[0xFFFE], &[0xFEFF], &[0xFEFF]]),
             (Kind::Bcd16, "", 1234, [&[0x1234], &[0x1234], &[0x3412], &[0x3412]]),

@@ -8,6 +8,7 @@ const DOUBTS: Readonly<Record<string, Both<string>>> = {
   "out-of-range": ["Value out of range", "数值超出范围"],
   "clock-off": ["Clock is off", "时钟偏差"],
   incomplete: ["Answer incomplete", "应答不完整"],
+  "unread-register": ["Register not stored", "有累计值未保存"],
   implausible: ["Value not plausible", "数值不合理"],
   "index-back": ["Counter went back", "读数倒退"],
   jump: ["Counter jumped", "读数跳变"],

@@ -118,6 +118,7 @@ export const FLAGS: Readonly<Record<string, string>> = {
   "invalid-value": "热表标记某个值无效",
   "out-of-range": "某个值大得不合理",
   incomplete: "应答的内容没有全部读取",
+  "unread-register": "应答中有累计值未被保存",
   implausible: "数值超出此类热表的量程",
   "index-back": "累计值比以前小",
   jump: "累计值增长过快",

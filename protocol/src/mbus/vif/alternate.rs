@@ -1,6 +1,6 @@
 //! The alternate extended VIF codes, behind FB (EN 13757-3 table 12): large and non-metric units.
 //!
-//! Units that are not metric, except the calorie, keep their own symbol and fill no column.
+//! Gallons and degrees Fahrenheit are those of the first editions, whose codes later ones reserve.
 
 use super::{Meaning, Vif};
 use crate::amount::Unit;
@@ -17,13 +17,11 @@ pub(super) fn entry(code: u8) -> Vif<'static> {
         0x14..=0x17 => Vif::other("Reactive power", "var", low(code)),
         0x18 | 0x19 => Vif::other("Mass", "kg", n + 5),
         0x1A | 0x1B => Vif::other("Relative humidity", "%", n - 1),
-        0x20 => Vif::other("Volume", "ft3", 0),
-        0x21 => Vif::other("Volume", "ft3", -1),
-        0x22 => Vif::other("Volume", "gal", -1),
-        0x23 => Vif::other("Volume", "gal", 0),
-        0x24 => Vif::other("Volume flow", "gal/min", -3),
-        0x25 => Vif::other("Volume flow", "gal/min", 0),
-        0x26 => Vif::other("Volume flow", "gal/h", 0),
+        0x20 | 0x21 => Vif::new(Meaning::Volume, "Volume", Unit::CubicFoot, -n),
+        0x22 | 0x23 => Vif::new(Meaning::Volume, "Volume", Unit::Gallon, n - 1),
+        0x24 => Vif::new(Meaning::Flow, "Volume flow", Unit::GallonPerMinute, -3),
+        0x25 => Vif::new(Meaning::Flow, "Volume flow", Unit::GallonPerMinute, 0),
+        0x26 => Vif::new(Meaning::Flow, "Volume flow", Unit::GallonPerHour, 0),
         0x28 | 0x29 => Vif::new(Meaning::Power, "Power", Unit::Watt, n + 5),
         0x2A => Vif::other("Phase voltage to voltage", "°", -1),
         0x2B => Vif::other("Phase voltage to current", "°", -1),
@@ -41,13 +39,13 @@ pub(super) fn entry(code: u8) -> Vif<'static> {
 }
 
 fn temperature(code: u8) -> Vif<'static> {
-    let name = match code {
-        0x58..=0x5B => "Flow temperature",
-        0x5C..=0x5F => "Return temperature",
-        0x60..=0x63 => "Temperature difference",
-        _ => "External temperature",
+    let (meaning, name, unit) = match code {
+        0x58..=0x5B => (Meaning::FlowTemp, "Flow temperature", Unit::Fahrenheit),
+        0x5C..=0x5F => (Meaning::ReturnTemp, "Return temperature", Unit::Fahrenheit),
+        0x60..=0x63 => (Meaning::TempDifference, "Temperature difference", Unit::FahrenheitDifference),
+        _ => (Meaning::Other, "External temperature", Unit::Fahrenheit),
     };
-    Vif::other(name, "°F", low(code) - 3)
+    Vif::new(meaning, name, unit, low(code) - 3)
 }
 
 fn low(code: u8) -> i32 {

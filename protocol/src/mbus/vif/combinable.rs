@@ -5,8 +5,8 @@
 //!   70..77  x 10^(n-6)                  78..7B  a constant to add               7D  x 10^3   7E  future   7F  maker's
 //! ```
 //!
-//! Factors are applied. Whatever makes the value something else than the plain quantity marks it as altered and is noted.
-//! Constants are not added: the standard leaves open in which scale they count.
+//! Factors and non-metric units are applied. Whatever makes the value something else than the plain quantity is its extension,
+//! and is noted. Constants are not added: the standard leaves open in which scale they count.
 
 use super::note::{Note, is_error};
 use super::{Form, Vif, span_unit};
@@ -25,7 +25,7 @@ impl Vif<'_> {
     }
 
     fn alter(&mut self, code: u8) {
-        self.is_altered = true;
+        self.extension = self.extension.with(code);
         self.notes.push(Note(code));
     }
 
@@ -48,8 +48,26 @@ impl Vif<'_> {
             }
             // The sum of positive contributions alone is what a heat meter's register is.
             0x3B => self.notes.push(Note(code)),
+            0x3D => self.apply_non_metric(code),
             _ => self.alter(code),
         }
+    }
+
+    /// EN 13757-3 annex C: kBtu stand for Wh, US gallons for litres, and °F for °C and K. Of any other value the unit is not
+    /// known here.
+    fn apply_non_metric(&mut self, code: u8) {
+        let (unit, exp10) = match self.unit {
+            Unit::WattHour if self.is_primary => (Unit::Btu, 3),
+            Unit::CubicMetre if self.is_primary => (Unit::Gallon, 3),
+            Unit::Celsius => (Unit::Fahrenheit, 0),
+            Unit::Kelvin => (Unit::FahrenheitDifference, 0),
+            _ => {
+                self.symbol = "";
+                return self.alter(code);
+            }
+        };
+        (self.unit, self.symbol, self.exp10) = (unit, unit.base().0, self.exp10 + exp10);
+        self.notes.push(Note(code));
     }
 
     fn apply_limit(&mut self, code: u8) {

@@ -11,6 +11,7 @@
 
 mod alternate;
 mod combinable;
+mod extension;
 mod main;
 mod meaning;
 mod note;
@@ -23,6 +24,7 @@ use super::text::Text;
 use crate::amount::Unit;
 use crate::bytes::Cursor;
 
+pub use extension::Extension;
 pub use meaning::Meaning;
 pub use note::{Note, Notes};
 
@@ -88,8 +90,10 @@ pub struct Vif<'a> {
     pub form: Form,
     /// A VIFE says that there is no valid value.
     pub is_error: bool,
-    /// A VIFE makes it something else than the plain quantity: a limit, a rate, a backward count, a maker's own.
-    pub is_altered: bool,
+    /// The VIFEs that make it something else than the plain quantity: a limit, a rate, a backward count, a maker's own.
+    pub extension: Extension,
+    /// Whether it is of the primary table, for which alone VIFE 3D names other units.
+    is_primary: bool,
     /// What the VIFEs say.
     pub notes: Notes,
     /// Whether a plain text held characters no text has.
@@ -108,7 +112,8 @@ impl<'a> Vif<'a> {
             exp10,
             form: Form::Signed,
             is_error: false,
-            is_altered: false,
+            extension: Extension::NONE,
+            is_primary: false,
             notes: Notes::NONE,
             is_odd_text: false,
         }
@@ -166,11 +171,13 @@ impl<'a> Vif<'a> {
             }
             0x7C => Self::other("", "", 0).read_text(cursor),
             0xFC => Self::other("", "", 0).read_text_and_extensions(cursor, texts),
-            _ => primary::entry(first & 0x7F).read_extensions(first, first == 0xFF, cursor),
+            _ => {
+                Self { is_primary: true, ..primary::entry(first & 0x7F) }.read_extensions(first, first == 0xFF, cursor)
+            }
         }
     }
 
-    /// Applies the VIFEs behind `previous`, while bit 7 says that there is another; `is_makers` steps over them.
+    /// Applies the VIFEs behind `previous`, while bit 7 says that there is another; `is_makers` only keeps them.
     #[inline]
     fn read_extensions(
         mut self,
@@ -184,7 +191,9 @@ impl<'a> Vif<'a> {
                 return Ok(self);
             }
             last = cursor.byte().ok_or(RecordFault::Cut)?;
-            if !is_makers {
+            if is_makers {
+                self.extension = self.extension.with(last);
+            } else {
                 self.apply(last & 0x7F);
             }
             is_makers |= last & 0x7F == 0x7F;

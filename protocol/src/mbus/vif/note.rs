@@ -48,8 +48,10 @@ impl Notes {
 }
 
 impl Note {
-    /// The absolute value of the negative contributions only.
-    pub const BACKWARD: Self = Self(0x3C);
+    /// Whether the value is about a register, and none itself: an average, a profile, a rate, a limit, a future value.
+    pub const fn is_derived(self) -> bool {
+        matches!(self.0, 0x12..=0x14 | 0x1E..=0x39 | 0x40..=0x6F | 0x7E)
+    }
 
     /// Whether it says that the record has no valid value.
     pub const fn is_error(self) -> bool {
@@ -167,7 +169,7 @@ const fn rate(code: u8) -> &'static str {
         0x3A => "uncorrected",
         0x3B => "positive contributions only",
         0x3C => "negative contributions only",
-        0x3D => "in the other than metric unit system",
+        0x3D => "in non-metric units",
         0x3E => "at base conditions",
         _ => "as OBIS declares",
     }

@@ -121,6 +121,24 @@ fn the_alternate_table_has_the_standards_units() {
 }
 
 #[test]
+fn the_non_metric_extension_changes_the_unit_where_it_is_known() {
+    for (bytes, expected) in [
+        (&[0x80, 0x3D][..], "Energy 1 Btu"),
+        (&[0x86, 0x3D], "Energy 1000000 Btu"),
+        (&[0x83, 0xF5, 0x3D], "Energy 100 Btu"),
+        (&[0x90, 0x3D], "Volume 0.001 gal"),
+        (&[0x93, 0x3D], "Volume 1 gal"),
+        (&[0xDA, 0x3D], "Flow temperature 0.1 °F"),
+        (&[0xE1, 0x3D], "Temperature difference 0.01 °F"),
+    ] {
+        assert_eq!((step(bytes).as_str(), read(bytes).0.map(|v| v.extension)), (expected, Ok(Extension::NONE)));
+    }
+    for bytes in [&[0x8E, 0x3D][..], &[0xFB, 0x81, 0x3D], &[0xAB, 0x3D], &[0xC1, 0x3D]] {
+        assert_eq!(read(bytes).0.map(|v| (v.symbol, v.extension)), Ok(("", Extension::NON_METRIC)), "{bytes:02X?}");
+    }
+}
+
+#[test]
 fn the_main_extension_has_the_standards_units() {
     for (code, expected) in [
         (0x00, "Credit 0.001 currency"),
@@ -164,13 +182,13 @@ fn every_code_of_every_table_is_read_to_its_end() {
 #[test]
 fn a_factor_moves_the_point_and_a_limit_alters_the_meaning() {
     for n in 0..8_u8 {
-        let moved = read(&[0x86, 0x70 + n]).0.map(|v| (v.exp10, v.is_altered));
+        let moved = read(&[0x86, 0x70 + n]).0.map(|v| (v.exp10, v.extension != Extension::NONE));
         assert_eq!(moved, Ok((3 + i32::from(n) - 6, false)));
     }
-    assert_eq!(read(&[0x86, 0x7D]).0.map(|v| (v.exp10, v.is_altered)), Ok((6, false)));
-    assert!(read(&[0x86, 0x3C]).0.is_ok_and(|v| v.is_altered));
-    assert!(read(&[0x86, 0x3B]).0.is_ok_and(|v| !v.is_altered));
-    assert!(read(&[0x86, 0x7E]).0.is_ok_and(|v| v.is_altered));
+    assert_eq!(read(&[0x86, 0x7D]).0.map(|v| (v.exp10, v.extension != Extension::NONE)), Ok((6, false)));
+    assert!(read(&[0x86, 0x3C]).0.is_ok_and(|v| v.extension != Extension::NONE));
+    assert!(read(&[0x86, 0x3B]).0.is_ok_and(|v| v.extension == Extension::NONE));
+    assert!(read(&[0x86, 0x7E]).0.is_ok_and(|v| v.extension != Extension::NONE));
 }
 
 #[test]
@@ -196,7 +214,7 @@ fn errors_rates_limits_and_constants_are_said_in_words() {
         let block = [0x86, code];
         let vif = read(&block).0.expect("a block");
         assert_eq!((vif.notes.len(), vif.notes.to_string().as_str()), (1, words), "{code:02X}");
-        assert!(vif.is_altered || vif.is_error, "{code:02X}");
+        assert!(vif.extension != Extension::NONE || vif.is_error, "{code:02X}");
     }
 }
 
@@ -222,7 +240,7 @@ fn what_is_said_about_a_limit_has_its_own_unit() {
 fn nothing_behind_a_makers_own_code_is_interpreted() {
     let (vif, left) = read(&[0x86, 0xFF, 0xF7, 0x15]);
     assert_eq!(left, 0);
-    assert!(vif.is_ok_and(|v| v.is_altered && !v.is_error && v.exp10 == 3));
+    assert!(vif.is_ok_and(|v| v.extension != Extension::NONE && !v.is_error && v.exp10 == 3));
     let (vif, left) = read(&[0xFF, 0xF7, 0x15]);
     assert!(left == 0 && vif.is_ok_and(|v| !v.is_error && v.exp10 == 0));
 }

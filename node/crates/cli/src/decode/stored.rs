@@ -4,6 +4,7 @@
 //! Modbus profile. The reading is shown with the last of them.
 
 use protocol::api::admin::Value;
+use protocol::decoded::Decoded;
 use protocol::detect::Frame;
 use protocol::exchange::LineFault;
 use protocol::mbus::frame::Frame as MbusFrame;
@@ -34,45 +35,49 @@ impl<'a> StoredPreview<'a> {
 
     /// Adds `profile` and `stored` to what is `told` of a reply with values.
     pub(super) fn add(&mut self, frame: &Frame, (fields, text): &mut Told) {
-        let reading = match frame {
+        let decoded = match frame {
             Frame::Mbus(frame @ MbusFrame::Long { .. }) if !frame.is_from_master() => self.mbus(frame),
             Frame::Cjt188(frame) => self.decode(Dialect::Cjt188, &frame.encode_after(0)),
             Frame::Modbus(frame, Direction::Replies) => self.modbus(frame.encode()),
             Frame::Mbus(_) | Frame::Modbus(..) => None,
         };
-        let Some(mut reading) = reading else { return };
+        let Some(Decoded { mut reading, unread }) = decoded else { return };
         if !reading.measurements.iter().all(Measurement::is_plausible) {
             reading.quality = reading.quality.with(Quality::IMPLAUSIBLE);
         }
-        fields.extend([("profile", Json::text(&reading.profile)), ("stored", json(&reading))]);
+        fields.extend([("profile", Json::text(&reading.profile)), ("stored", json(&reading, &unread))]);
         text.push_str(&format!("\nprofile: {}\nstored:  {}", reading.profile, words(&reading)));
+        for register in unread {
+            text.push_str(&format!("\nunread:  {register}"));
+        }
     }
 
-    fn mbus(&mut self, frame: &MbusFrame) -> Option<Reading> {
+    fn mbus(&mut self, frame: &MbusFrame) -> Option<Decoded> {
         let alone = self.decode(Dialect::Mbus, &frame.encode())?;
         let earlier = std::mem::take(&mut self.replies).concat();
         let together = self.decode(Dialect::Mbus, &[earlier, frame.encode()].concat());
-        let reading = together.filter(|together| together.identity == alone.identity).unwrap_or(alone);
+        let decoded = together.filter(|together| together.reading.identity == alone.reading.identity).unwrap_or(alone);
+        let reading = &decoded.reading;
         if reading.quality.has(Quality::INCOMPLETE) && reading.raw.len() < REPLIES_MAX * frame.encode().len() {
             self.replies.push(reading.raw.clone());
         }
-        Some(reading)
+        Some(decoded)
     }
 
-    fn modbus(&mut self, reply: Vec<u8>) -> Option<Reading> {
+    fn modbus(&mut self, reply: Vec<u8>) -> Option<Decoded> {
         self.replies.push(reply);
         let mut last = (0..self.replies.len()).rev().take(REPLIES_MAX).filter_map(|first| self.replies.get(first..));
-        let reading = last.find_map(|replies| self.decode(Dialect::Modbus, &replies.concat()))?;
+        let decoded = last.find_map(|replies| self.decode(Dialect::Modbus, &replies.concat()))?;
         self.replies.clear();
-        Some(reading)
+        Some(decoded)
     }
 
-    fn decode(&self, dialect: Dialect, raw: &[u8]) -> Option<Reading> {
-        stored::decode(dialect, raw, self.profile, self.catalogue).ok()
+    fn decode(&self, dialect: Dialect, raw: &[u8]) -> Option<Decoded> {
+        stored::account(dialect, raw, self.profile, self.catalogue).ok()
     }
 }
 
-fn json(reading: &Reading) -> Json {
+fn json(reading: &Reading, unread: &[String]) -> Json {
     let value = |Measurement { quantity, value }: &Measurement| {
         let (name, unit) = (Json::text(quantity.name()), Json::text(quantity.unit()));
         Json::Object(vec![("quantity", name), ("value", Json::number(value)), ("unit", unit)])
@@ -82,6 +87,7 @@ fn json(reading: &Reading) -> Json {
         ("values", Json::list(reading.measurements.iter().map(value))),
         ("valve", Json::maybe(reading.valve.map(ValveState::name), Json::text)),
         ("doubts", Json::list(reading.quality.words().into_iter().map(Json::text))),
+        ("unread", Json::list(unread.iter().map(Json::text))),
         ("missed", Json::maybe(missed, Json::text)),
     ])
 }

@@ -159,6 +159,10 @@ const fn mark_text(mark: Quality) -> (&'static str, &'static str) {
         }
         Quality::OUT_OF_RANGE => ("a value is impossibly large", "check the meter's profile"),
         Quality::INCOMPLETE => ("the meter had more to say than was taken", "check the meter's profile"),
+        Quality::UNREAD_REGISTER => (
+            "a register is neither stored nor skipped by the profile",
+            "`hearth decode` names it: add a column or a skip to the profile",
+        ),
         Quality::IMPLAUSIBLE => ("no such meter can measure these values", "check the meter's profile and its sensors"),
         Quality::INDEX_BACK => ("a counter stands lower than before", "check whether the meter was exchanged or reset"),
         Quality::JUMP => {
