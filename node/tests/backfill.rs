@@ -21,7 +21,7 @@ use protocol::cjt188::slave::{Counts, Slave};
 use protocol::cjt188::unit::UnitCode;
 use protocol::meter::{Address, CivilTime};
 use raft_store::codec::encode_entry;
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
 use raft_store::state::{Entry, UnixMillis};
 
 const NUMBER: [u8; 7] = [0x12, 0x34, 0, 0, 0, 0, 0x07];
@@ -102,6 +102,7 @@ fn inventory(port: u16, schedule: &str, since: UnixMillis) -> [Entry; 2] {
         endpoint: Endpoint::Tcp { host: "127.0.0.1".to_owned(), port },
         baud: 9600,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 200,
         repeats: 1,
         requires: BTreeMap::new(),

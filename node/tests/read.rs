@@ -158,6 +158,26 @@ fn a_modbus_meter_is_read_by_its_profile_and_only_found_without_one() {
 }
 
 #[test]
+fn a_secondary_scan_reads_both_devices_of_one_number() {
+    let field = Field::start(
+        "tcp",
+        r#"meter = [
+            { name = "heat", dialect = "mbus", address = "7000000409B40B04" },
+            { name = "cooling", dialect = "mbus", address = "7000000409B40B0A" },
+        ]"#,
+    );
+    let scan = document(&field.read("baud=38400 extra_answer_ms=200 --method secondary --mask 70000004 -o json"), 0);
+    let addresses: Vec<_> = scan["meters"].as_array().expect("meters").iter().map(|meter| &meter["address"]).collect();
+    assert_eq!(addresses, ["7000000409B40B04", "7000000409B40B0A"]);
+}
+
+#[test]
+fn two_stop_bits_are_set_through_rfc_2217() {
+    let port = Field::start("rfc2217", TWO_METERS);
+    assert!(text(&port.read(&format!("2 stop_bits=2 {PATIENT}")), 0).contains("87654321"));
+}
+
+#[test]
 fn ctrl_c_keeps_what_was_found() {
     let field = Field::start("tcp", TWO_METERS);
     let mut command = hearth();
@@ -219,6 +239,7 @@ fn wrong_arguments_are_named_before_anything_is_sent() {
         ("127.0.0.1", "is no endpoint"),
         ("127.0.0.1:1 baud=9601", "no usual speed"),
         ("127.0.0.1:1 parity=mark", "parity"),
+        ("127.0.0.1:1 stop_bits=3", "write 1 or 2"),
         ("127.0.0.1:1 speed=9600", "use baud, parity"),
         ("127.0.0.1:1 999", "M-Bus address"),
         ("127.0.0.1:1 5 9600", "two addresses"),

@@ -22,7 +22,7 @@ pub struct Reach {
 /// How a line behaves, in the terms of its standard.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Timing {
-    /// Line speed, bit/s. One character is 11 bits (8E1, EN 13757-2).
+    /// Line speed, bit/s. One character is 11 bits (8E1, EN 13757-2): a line with longer ones counts as so much slower.
     pub baud: u32,
     /// Added to the standard's answer time: gateways and radio links may need seconds.
     pub extra: Duration,

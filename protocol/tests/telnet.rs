@@ -12,7 +12,7 @@ fn com_port(bytes: &[u8]) -> Vec<u8> {
 }
 
 fn greeted(baud: u32) -> Client {
-    let mut client = Client::new(PortSettings { baud, parity: Parity::Even });
+    let mut client = Client::new(PortSettings { baud, parity: Parity::Even, stop_bits: 1 });
     assert_eq!(client.send(&[]), b"\xFF\xFB\x00\xFF\xFD\x00\xFF\xFB\x03\xFF\xFD\x03\xFF\xFB\x2C");
     assert_eq!(client.progress(), &Progress::Unanswered);
     assert_eq!(client.receive(GREETING), b"");
@@ -44,6 +44,22 @@ fn a_setting_that_the_port_has_not_taken_is_named() {
     assert_eq!(after_answers(&[0, 0, 0x25, 0x80], 8, 3), refused("9600 baud instead of 2400"));
     assert_eq!(after_answers(&[0, 0, 0x09, 0x60], 7, 3), refused("7 data bits instead of 8"));
     assert_eq!(after_answers(&[0, 0, 0x09, 0x60], 8, 1), refused("parity none instead of even"));
+}
+
+#[test]
+fn two_stop_bits_are_asked_for_and_must_be_confirmed() {
+    let after = |stop_size: u8| {
+        let mut client = Client::new(PortSettings { baud: 2400, parity: Parity::None, stop_bits: 2 });
+        let others = [&[101, 0, 0, 0x09, 0x60][..], &[102, 8], &[103, 1]].map(com_port).concat();
+        client.receive(&[DO_COM_PORT, &others].concat());
+        assert!(client.send(&[]).ends_with(&[&[3, 1], &[4, 2], &[5, 1]].map(|bytes| com_port(bytes)).concat()));
+        assert_eq!(client.progress(), &Progress::Unconfirmed);
+        client.receive(&com_port(&[104, stop_size]));
+        client.progress().clone()
+    };
+    assert_eq!(after(2), Progress::Ready);
+    assert_eq!(after(1), Progress::Refused("1 stop bit instead of 2".to_owned()));
+    assert_eq!(after(3), Progress::Refused("1.5 stop bits instead of 2".to_owned()));
 }
 
 #[test]

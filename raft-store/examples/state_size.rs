@@ -10,7 +10,7 @@ use std::time::Instant;
 use protocol::meter::Address;
 use raft_store::codec;
 use raft_store::state::membership::Labels;
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 
 /// Meters on a line, as M-Bus has them.
@@ -49,6 +49,7 @@ fn line(number: u32) -> LineSpec {
         endpoint: Endpoint::Tcp { host: format!("gateway-{number:05}.example"), port: 10_001 },
         baud: 2400,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 0,
         repeats: 2,
         requires: Labels::new(),

@@ -23,7 +23,7 @@ use raft_store::state::plant::calendar::{Calendar, Date, MonthDay};
 use raft_store::state::record::{Act, RecordedAct};
 use raft_store::state::recovery::{LastIds, RecoveryChange};
 use raft_store::state::registry::{
-    Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate, Parity, RowFault,
+    Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate, Parity, RowFault, StopBits,
 };
 use raft_store::state::servers::ServerChange;
 use raft_store::state::valve_rules::Demands;
@@ -54,6 +54,7 @@ fn lines() -> Vec<LineSpec> {
         endpoint,
         baud: 2400,
         parity,
+        stop_bits: StopBits::One,
         extra_answer_ms: 150,
         repeats: 2,
         requires: labels(),
@@ -688,6 +689,29 @@ fn entries_of_level_5_and_states_of_version_8_stay_readable_and_are_written_the_
 }
 
 #[test]
+fn lines_with_two_stop_bits_and_states_of_version_9_stay_readable_and_are_written_the_same() {
+    let line = |(port, parity): (u16, Parity)| LineSpec {
+        parity,
+        stop_bits: StopBits::Two,
+        ..common::line_spec(parity.name(), port)
+    };
+    let lines = (91..).zip([Parity::None, Parity::Even, Parity::Odd]).map(line).collect();
+    let entries = [
+        ("raise-level 6", Entry::RaiseLevel { level: FeatureLevel::STOP_BITS, nodes: (1..9).map(NodeId).collect() }),
+        ("import-lines with two stop bits", Entry::ImportLines { at: AT, lines }),
+    ];
+    let mut state = state_with_fleet();
+    for (name, entry) in entries {
+        assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
+        common::run(&mut state, &entry);
+    }
+    assert_eq!(state.registry.line_spec("odd").map(|line| line.stop_bits), Some(StopBits::Two));
+    assert_eq!(codec::encode_state(&state).unwrap()[6], 9);
+    assert_frozen("state of level 6", &state, codec::encode_state, codec::decode_state);
+    assert_frozen("snapshot of level 6", &image(state), codec::encode_snapshot, codec::decode_snapshot);
+}
+
+#[test]
 fn a_flipped_bit_anywhere_is_refused() {
     let bytes = codec::encode_snapshot(&image(full_state())).unwrap();
     for at in 0..bytes.len() {
@@ -731,8 +755,8 @@ fn sealed(kind: Kind, version: u16, payload: &[u8]) -> Vec<u8> {
 fn a_newer_version_is_named_with_the_remedy() {
     let error = codec::decode_entry(&sealed(Kind::Entry, 2, &[])).unwrap_err();
     assert_eq!(error.to_string(), "entry version 2 is newer than 1, the newest known: upgrade this node");
-    let error = codec::decode_state(&sealed(Kind::State, 9, &[])).unwrap_err();
-    assert_eq!(error.to_string(), "state version 9 is newer than 8, the newest known: upgrade this node");
+    let error = codec::decode_state(&sealed(Kind::State, 10, &[])).unwrap_err();
+    assert_eq!(error.to_string(), "state version 10 is newer than 9, the newest known: upgrade this node");
 }
 
 #[test]

@@ -17,10 +17,10 @@ pub const SCENARIO: Scenario = Scenario {
 const RECOVER: &str = "recover --from-database --config node-1/config.toml --yes";
 const METERS: u32 = 12;
 /// Everything that a line or meter can have, on a line that no node may hold.
-const LINES: &str = "name,endpoint,baud,parity,extra_answer_ms,repeats,requires,schedule,station\n\
-                     一号,modbus-tcp://[::1]:1,300,odd,70,5,site=none,daily 00:00,S1\n\
-                     telnet,rfc2217://[::1]:2,2400,even,0,2,site=none,,S1\n\
-                     udp,udp://127.0.0.1:3,2400,even,0,2,site=none,,S1\n";
+const LINES: &str = "name,endpoint,baud,parity,extra_answer_ms,repeats,requires,schedule,station,stop_bits\n\
+                     一号,modbus-tcp://[::1]:1,300,odd,70,5,site=none,daily 00:00,S1,2\n\
+                     telnet,rfc2217://[::1]:2,2400,even,0,2,site=none,,S1,1\n\
+                     udp,udp://127.0.0.1:3,2400,even,0,2,site=none,,S1,1\n";
 const SPECIAL: &str = "name,line,dialect,address,profile,schedule,identity,station,household\n\
                        inherits,一号,modbus,1,modbus-tuf-2000m,,,,0401\n\
                        own,一号,modbus,2,modbus-tuf-2000m,daily 06:00,77,S2,\n\

@@ -7,7 +7,7 @@ use protocol::telnet::{Client, Decoder, Item, Parity, PortSettings};
 pub fn telnet(bytes: &[u8]) {
     let Some((piece, stream)) = bytes.split_first() else { return };
     let [mut whole, mut cut, mut other] =
-        [(); 3].map(|()| Client::new(PortSettings { baud: 2400, parity: Parity::Even }));
+        [(); 3].map(|()| Client::new(PortSettings { baud: 2400, parity: Parity::Even, stop_bits: 2 }));
     let data: Vec<u8> = stream.chunks(usize::from(*piece).max(1)).flat_map(|piece| cut.receive(piece)).collect();
     assert_eq!(whole.receive(stream), data);
     assert_eq!(whole.progress(), cut.progress());

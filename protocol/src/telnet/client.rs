@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   WILL COM-PORT -->
-//!                 <-- DO      baud rate, 8 data bits, parity, 1 stop bit, no flow control -->   <-- what it has set
+//!                 <-- DO      baud rate, 8 data bits, parity, stop bits, no flow control -->   <-- what it has set
 //!                 <-- DONT    plain telnet: the port stays as the server has set it
 //! ```
 
@@ -33,13 +33,15 @@ pub enum Parity {
     Even = 3,
 }
 
-/// What the server's port is set to, besides eight data bits and one stop bit.
+/// What the server's port is set to, besides eight data bits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PortSettings {
     /// Bit/s.
     pub baud: u32,
     /// Parity.
     pub parity: Parity,
+    /// 1 or 2, which are also their numbers in RFC 2217.
+    pub stop_bits: u8,
 }
 
 /// How far the negotiation is.
@@ -168,14 +170,15 @@ impl Client {
             (SET_BAUDRATE, &baud),
             (SET_DATASIZE, &[8]),
             (SET_PARITY, &parity),
-            (SET_STOPSIZE, &[1]),
+            (SET_STOPSIZE, &[self.settings.stop_bits]),
             (SET_CONTROL, &[NO_FLOW_CONTROL]),
         ];
         for (command, value) in commands {
             self.queue(&Item::Subnegotiation([&[COM_PORT, command], value].concat()));
         }
-        // Servers differ in how they answer SET-CONTROL, and a second stop bit does no harm.
+        // Servers differ in how they answer SET-CONTROL, and a second stop bit does no harm where one is enough.
         self.unconfirmed = vec![SET_BAUDRATE, SET_DATASIZE, SET_PARITY];
+        self.unconfirmed.extend((self.settings.stop_bits == 2).then_some(SET_STOPSIZE));
     }
 
     fn confirm(&mut self, subnegotiation: &[u8]) {
@@ -191,7 +194,7 @@ impl Client {
 
     /// The value 0 names no setting.
     fn difference(&self, command: u8, value: &[u8]) -> Option<String> {
-        let PortSettings { baud, parity } = self.settings;
+        let PortSettings { baud, parity, .. } = self.settings;
         let name =
             |parity: u8| ["none", "odd", "even", "mark", "space"].get(usize::from(parity) - 1).unwrap_or(&"unknown");
         match (command, value) {
@@ -204,6 +207,8 @@ impl Client {
             (SET_PARITY, [set @ 1..=u8::MAX, ..]) if *set != parity as u8 => {
                 Some(format!("parity {} instead of {}", name(*set), name(parity as u8)))
             }
+            (SET_STOPSIZE, [1, ..]) => Some("1 stop bit instead of 2".to_owned()),
+            (SET_STOPSIZE, [3, ..]) => Some("1.5 stop bits instead of 2".to_owned()),
             _ => None,
         }
     }

@@ -9,6 +9,7 @@
 //!   version 6   the same, the feature level, recovery, database checkpoints and cloud servers
 //!   version 7   the same, and the OpenID identities of users
 //!   version 8   the same, and the rules for closing valves
+//!   version 9   the same, in which a line may have two stop bits
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -57,6 +58,7 @@ fn version_6(state: &State) -> Version6 {
 
 fn version(state: &State) -> u16 {
     match () {
+        () if state.level >= FeatureLevel::STOP_BITS => 9,
         () if state.level >= FeatureLevel::VALVE_RULES => 8,
         () if state.level >= FeatureLevel::FIELD_DEVICES => 7,
         () if state.level >= FeatureLevel::RECOVERY => 6,
@@ -105,7 +107,7 @@ macro_rules! versions {
     ($($kind:ident: $type:ty = $layout:ty, $value:ident => $state:expr;)+) => {$(
         impl Versioned for $type {
             const KIND: Kind = Kind::$kind;
-            const NEWEST: u16 = 8;
+            const NEWEST: u16 = 9;
 
             fn version(&self) -> u16 {
                 let $value = self;

@@ -15,6 +15,7 @@ use super::v8_valve_rules::Demands;
 use super::{CodecError, Kind, from_bytes};
 use crate::state::plant::schedule::Schedule;
 use crate::state::plant::{self, Selector, calendar};
+use crate::state::registry::{Parity, StopBits};
 use crate::state::{self, assignment, batch, command, membership, registry};
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::Entry {
@@ -84,17 +85,54 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Refused = state:
 
 layout_struct!(NewNode = membership::NewNode { name: String, address: String, labels: List<(String, String)> });
 
-layout_struct!(LineSpec = registry::LineSpec {
+#[derive(Debug, Clone, PartialEq, Encode, Decode)]
+pub(super) struct LineSpec {
     name: String,
     endpoint: Endpoint,
     baud: u32,
-    parity: Parity,
+    character: Character,
     extra_answer_ms: u32,
     repeats: u8,
     requires: List<(String, String)>,
     labels: List<(String, String)>,
     schedule: Option<String>,
-});
+}
+
+impl HasLayout for registry::LineSpec {
+    type Layout = LineSpec;
+
+    fn to_layout(&self) -> LineSpec {
+        let Self { name, endpoint, baud, parity, stop_bits, extra_answer_ms, repeats, requires, labels, schedule } =
+            self;
+        LineSpec {
+            name: name.clone(),
+            endpoint: endpoint.to_layout(),
+            baud: *baud,
+            character: Character::of(*parity, *stop_bits),
+            extra_answer_ms: *extra_answer_ms,
+            repeats: *repeats,
+            requires: requires.to_layout(),
+            labels: labels.to_layout(),
+            schedule: schedule.to_layout(),
+        }
+    }
+
+    fn from_layout(line: LineSpec) -> Result<Self, CodecError> {
+        let (parity, stop_bits) = line.character.parts();
+        Ok(Self {
+            name: line.name,
+            endpoint: HasLayout::from_layout(line.endpoint)?,
+            baud: line.baud,
+            parity,
+            stop_bits,
+            extra_answer_ms: line.extra_answer_ms,
+            repeats: line.repeats,
+            requires: HasLayout::from_layout(line.requires)?,
+            labels: HasLayout::from_layout(line.labels)?,
+            schedule: HasLayout::from_layout(line.schedule)?,
+        })
+    }
+}
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Endpoint = registry::Endpoint {
     Tcp { host: String, port: u16 },
@@ -105,10 +143,40 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Endpoint = regis
     Udp { host: String, port: u16 },
 });
 
-layout_enum!(
-    #[derive(Debug, Clone, PartialEq, Encode, Decode)]
-    Parity = registry::Parity { None, Even, Odd }
-);
+/// Parity and stop bits in one number, so that a line with one stop bit has the bytes that every release reads.
+#[derive(Debug, Clone, Copy, PartialEq, Encode, Decode)]
+enum Character {
+    None1,
+    Even1,
+    Odd1,
+    None2,
+    Even2,
+    Odd2,
+}
+
+impl Character {
+    const fn of(parity: Parity, stop_bits: StopBits) -> Self {
+        match (parity, stop_bits) {
+            (Parity::None, StopBits::One) => Self::None1,
+            (Parity::Even, StopBits::One) => Self::Even1,
+            (Parity::Odd, StopBits::One) => Self::Odd1,
+            (Parity::None, StopBits::Two) => Self::None2,
+            (Parity::Even, StopBits::Two) => Self::Even2,
+            (Parity::Odd, StopBits::Two) => Self::Odd2,
+        }
+    }
+
+    const fn parts(self) -> (Parity, StopBits) {
+        match self {
+            Self::None1 => (Parity::None, StopBits::One),
+            Self::Even1 => (Parity::Even, StopBits::One),
+            Self::Odd1 => (Parity::Odd, StopBits::One),
+            Self::None2 => (Parity::None, StopBits::Two),
+            Self::Even2 => (Parity::Even, StopBits::Two),
+            Self::Odd2 => (Parity::Odd, StopBits::Two),
+        }
+    }
+}
 
 layout_struct!(MeterSpec = registry::MeterSpec {
     name: String,

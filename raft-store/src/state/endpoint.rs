@@ -147,12 +147,21 @@ impl Channels {
 /// Parity of a serial port.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Parity {
-    /// 8N1
+    /// No parity bit.
     None,
-    /// 8E1, the rule of EN 13757-2 and CJ/T 188.
+    /// The rule of EN 13757-2 and CJ/T 188.
     Even,
-    /// 8O1
+    /// Odd.
     Odd,
+}
+
+/// Stop bits of a serial port.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StopBits {
+    /// The rule of EN 13757-2 and CJ/T 188.
+    One = 1,
+    /// The rule of Modbus RTU without parity.
+    Two = 2,
 }
 
 /// Whether two lines at `endpoint`, which require these labels of their nodes, can be the same physical channel. A serial
@@ -176,6 +185,11 @@ impl std::fmt::Display for Endpoint {
 }
 
 impl Parity {
+    /// The bits of one character on the wire: start, data, parity and stop.
+    pub fn character_bits(self, stop_bits: StopBits) -> u32 {
+        9 + u32::from(self != Self::None) + stop_bits as u32
+    }
+
     /// The name used in files and on the command line.
     pub const fn name(self) -> &'static str {
         match self {

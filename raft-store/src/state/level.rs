@@ -7,7 +7,7 @@ use protocol::coded;
 use protocol::meter::{Action, Address, NodeId};
 
 use super::access::AccessChange;
-use super::registry::{Endpoint, LineSpec, MeterSpec, RowFault};
+use super::registry::{Endpoint, LineSpec, MeterSpec, RowFault, StopBits};
 use super::{Entry, Refused, Reply, State};
 
 /// A set of durable and wire formats. Each level includes those below it.
@@ -23,8 +23,10 @@ impl FeatureLevel {
     pub const FIELD_DEVICES: Self = Self(4);
     /// State version 8: the rules for closing valves.
     pub const VALVE_RULES: Self = Self(5);
+    /// State version 9: lines with two stop bits.
+    pub const STOP_BITS: Self = Self(6);
     /// The highest level that this release reads.
-    pub const NEWEST: Self = Self::VALVE_RULES;
+    pub const NEWEST: Self = Self::STOP_BITS;
 
     /// The level of a node that reports `number`, which is 0 if it reports none.
     pub fn reported(number: u32) -> Self {
@@ -39,7 +41,7 @@ impl FeatureLevel {
         Err(Refused::Conflict(coded!(error::FeatureLevelTooLow { what, needed, level: self })))
     }
 
-    /// Refuses `entry` if it needs more than this level, and names the first endpoint or address that does.
+    /// Refuses `entry` if it needs more than this level, and names the first value that does.
     pub fn admit(self, entry: &Entry) -> Result<(), Refused> {
         if self >= Self::NEWEST {
             return Ok(());
@@ -82,7 +84,7 @@ impl FeatureLevel {
     }
 }
 
-/// An endpoint or address in an entry that needs more than the lowest level.
+/// A line's setting or an address in an entry that needs more than the lowest level.
 struct GatedValue {
     level: FeatureLevel,
     text: String,
@@ -91,9 +93,13 @@ struct GatedValue {
 }
 
 impl GatedValue {
-    fn of_line((row, line): (usize, &LineSpec)) -> Option<Self> {
-        let (level, cell) = (FeatureLevel::of_endpoint(&line.endpoint), Some((row, "endpoint")));
-        (level > FeatureLevel::LOWEST).then(|| Self { level, text: line.endpoint.to_string(), cell })
+    fn of_line((row, line): (usize, &LineSpec)) -> impl Iterator<Item = Self> {
+        let value = |level, text, column| Self { level, text, cell: Some((row, column)) };
+        let level = FeatureLevel::of_endpoint(&line.endpoint);
+        let endpoint = (level > FeatureLevel::LOWEST).then(|| value(level, line.endpoint.to_string(), "endpoint"));
+        let stop_bits = (line.stop_bits == StopBits::Two)
+            .then(|| value(FeatureLevel::STOP_BITS, "stop_bits=2".to_owned(), "stop_bits"));
+        endpoint.into_iter().chain(stop_bits)
     }
 
     fn of_meter((row, meter): (usize, &MeterSpec)) -> Option<Self> {
@@ -132,7 +138,7 @@ impl Entry {
     /// What an update says was there before is left out: it is in the state, so the cluster has its level.
     fn gated_values(&self) -> Vec<GatedValue> {
         fn lines<'a>(rows: impl Iterator<Item = &'a LineSpec>) -> Vec<GatedValue> {
-            rows.enumerate().filter_map(GatedValue::of_line).collect()
+            rows.enumerate().flat_map(GatedValue::of_line).collect()
         }
         fn meters<'a>(rows: impl Iterator<Item = &'a MeterSpec>) -> Vec<GatedValue> {
             rows.enumerate().filter_map(GatedValue::of_meter).collect()

@@ -15,7 +15,7 @@ use super::address_rules::{address_fault, endpoint_fault};
 use super::by_meter::ByMeter;
 pub(crate) use super::endpoint::Channels;
 use super::endpoint::{self, Physical};
-pub use super::endpoint::{Endpoint, Parity};
+pub use super::endpoint::{Endpoint, Parity, StopBits};
 use super::membership::Labels;
 pub(crate) use super::meter_index::MeterIndex;
 pub use super::meter_labels::MeterLabels;
@@ -67,6 +67,8 @@ pub struct LineSpec {
     pub baud: u32,
     /// Of a serial port.
     pub parity: Parity,
+    /// Of a serial port.
+    pub stop_bits: StopBits,
     /// Added to the standard's answer time, ms.
     pub extra_answer_ms: u32,
     /// Repeats of an unanswered request, at most.

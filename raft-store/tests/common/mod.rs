@@ -16,7 +16,9 @@ use raft_store::state::membership::{Labels, NewNode};
 use raft_store::state::plant::Policy;
 use raft_store::state::plant::calendar::{Calendar, Date, MonthDay};
 use raft_store::state::plant::schedule::Schedule;
-use raft_store::state::registry::{Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate, Parity};
+use raft_store::state::registry::{
+    Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate, Parity, StopBits,
+};
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 
 /// So many cases; a case that fails is kept beside the test.
@@ -34,6 +36,7 @@ pub(crate) fn line_spec(name: &str, port: u16) -> LineSpec {
         endpoint: Endpoint::Tcp { host: "gateway.example".to_owned(), port },
         baud: 2400,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 0,
         repeats: 2,
         requires: Labels::new(),
@@ -232,6 +235,7 @@ fn lines() -> impl Strategy<Value = LineSpec> {
             endpoint,
             baud,
             parity,
+            stop_bits: StopBits::One,
             extra_answer_ms,
             repeats,
             requires,

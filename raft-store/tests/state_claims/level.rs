@@ -1,8 +1,9 @@
-//! Endpoints and addresses that older nodes cannot use wait for feature level 4.
+//! Lines and addresses that older nodes cannot use wait for their feature level.
 
 use protocol::meter::Address;
 use raft_store::state::batch::NewBatch;
 use raft_store::state::record::Act;
+use raft_store::state::registry::StopBits;
 
 use super::*;
 
@@ -23,6 +24,25 @@ const fn secondary(manufacturer: u16, version: u8, medium: u8) -> Address {
     Address::MbusSecondary { id: 0x1234_5678, manufacturer, version, medium }
 }
 
+fn entries_with(line: LineSpec) -> [Entry; 3] {
+    [
+        lines(vec![line.clone()]),
+        Entry::UpdateLines { at: AT, lines: vec![LineUpdate { before: None, after: line.clone() }] },
+        Entry::AdoptLines { at: AT, lines: vec![(LineId(50), line)] },
+    ]
+}
+
+#[test]
+fn every_entry_with_two_stop_bits_waits_for_level_6_and_names_them() {
+    for entry in entries_with(LineSpec { stop_bits: StopBits::Two, ..line_spec("new", 9) }) {
+        let words = "stop_bits=2 needs feature level 6, and the cluster is at level 5: upgrade or remove the older \
+                     nodes, and unset node.max_feature_level";
+        assert!(FeatureLevel::VALVE_RULES.admit(&entry).is_err());
+        faulty(&mut at_level(FeatureLevel::VALVE_RULES), &entry, 1, "stop_bits", words);
+        all(&mut at_level(FeatureLevel::STOP_BITS), [entry]);
+    }
+}
+
 #[test]
 fn every_entry_with_a_new_endpoint_waits_for_level_4_and_names_it() {
     let (host, port) = (|| "gw".to_owned(), 4001);
@@ -30,11 +50,7 @@ fn every_entry_with_a_new_endpoint_waits_for_level_4_and_names_it() {
         assert_eq!(Endpoint::from_display(&endpoint.to_string()).as_ref(), Some(&endpoint));
         let words = too_low(&endpoint.to_string());
         let line = LineSpec { endpoint, ..line_spec("new", 9) };
-        for entry in [
-            lines(vec![line.clone()]),
-            Entry::UpdateLines { at: AT, lines: vec![LineUpdate { before: None, after: line.clone() }] },
-            Entry::AdoptLines { at: AT, lines: vec![(LineId(50), line.clone())] },
-        ] {
+        for entry in entries_with(line) {
             let recorded = Entry::Recorded { at: AT, act: Act::default(), entry: Box::new(entry.clone()) };
             let refused = FeatureLevel::RECOVERY.admit(&recorded);
             assert!(

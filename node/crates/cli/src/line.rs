@@ -26,6 +26,7 @@ says what other headings mean. Titles, totals and unknown columns are ignored.
 
 Optional:
   baud, parity     2400 and even by default
+  stop_bits        1 or 2; 1 by default
   extra_answer_ms  milliseconds added to the protocol's response timeout
   repeats          retries of a request without a response: 0 to 5, 2 by default
   requires         labels that a node must have to hold the line: name=value;name=value
@@ -294,9 +295,10 @@ fn line_text(line: &api::Line) -> String {
         at => format!("{} UTC by {}", utc_time(at), condition.answered_by_name),
     };
     let silent = if condition.silent == 0 { String::new() } else { format!(", {} of them silent", condition.silent) };
+    let stop_bits = if spec.stop_bits == 2 { "2 stop bits" } else { "1 stop bit" };
     [
         format!("line      {} (id {})", spec.name, line.id),
-        format!("endpoint  {}, {} bit/s, parity {}", spec.endpoint, spec.baud, spec.parity),
+        format!("endpoint  {}, {} bit/s, parity {}, {stop_bits}", spec.endpoint, spec.baud, spec.parity),
         format!("answers   {} ms more than the standard, {} repeats", spec.extra_answer_ms, spec.repeats.unwrap_or(0)),
         format!("state     {state}"),
         format!("answered  {answered}"),

@@ -450,6 +450,7 @@ fn full_line() -> api::Line {
         endpoint: text("tcp://gw:4001"),
         baud: 1,
         parity: text("even"),
+        stop_bits: 2,
         extra_answer_ms: 2,
         repeats: Some(3),
         requires: pair("site", "north"),

@@ -9,7 +9,7 @@ use protocol::api::peer::raft_server::RaftServer;
 use protocol::api::peer::{LeaderViewReply, RecentSlotsReply};
 use protocol::meter::Address;
 use raft_store::state::membership::{Labels, NewNode};
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
 use raft_store::state::{Entry, Reply, UnixMillis};
 use roaring::RoaringTreemap;
 use security::tls::testing;
@@ -110,6 +110,7 @@ fn line(port: u16) -> LineSpec {
         endpoint: Endpoint::Tcp { host: "gw".to_owned(), port },
         baud: 2400,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 0,
         repeats: 2,
         requires: Labels::new(),

@@ -156,7 +156,7 @@ impl ScanAdvice {
 #[cfg(test)]
 mod tests {
     use protocol::scan::Method;
-    use raft_store::state::registry::Parity;
+    use raft_store::state::registry::{Parity, StopBits};
 
     use super::*;
 
@@ -166,6 +166,7 @@ mod tests {
             endpoint: Endpoint::from_display(endpoint).expect("an endpoint"),
             baud: 9600,
             parity: Parity::None,
+            stop_bits: StopBits::One,
             extra_answer_ms: 0,
             repeats: 2,
             requires: Default::default(),

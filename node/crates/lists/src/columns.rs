@@ -34,7 +34,7 @@ pub const HOUSEHOLD: Column = column(
 const LABELS: Column = column("labels", &["标签", "Merkmale"], &[]);
 
 #[rustfmt::skip]
-pub const LINES: [Column; 15] = [
+pub const LINES: [Column; 16] = [
     needed(column("name", &["line name", "名称", "线路名称", "Bezeichnung"], &["line", "线路", "Linie", "Leitung"])),
     needed(column("endpoint", &["端点", "通道", "连接地址", "Endpunkt"], &["gateway", "address", "网关", "网关地址", "地址", "Adresse"])),
     column("baud", &["baud rate", "波特率"], &[]),
@@ -43,6 +43,7 @@ pub const LINES: [Column; 15] = [
     column("repeats", &["retries", "重试次数", "Wiederholungen"], &[]),
     column("requires", &["节点标签", "Knotenmerkmale"], &[]),
     SCHEDULE, REGION, STATION, COMMUNITY, BUILDING, UNIT, HOUSEHOLD, LABELS,
+    column("stop_bits", &["stop bit", "停止位", "Stoppbits"], &[]),
 ];
 
 #[rustfmt::skip]

@@ -8,9 +8,9 @@ use protocol::api::admin::{LineSpec, MeterSpec};
 use raft_store::state::registry::PLACES;
 
 #[rustfmt::skip]
-pub const LINE_COLUMNS: [&str; 15] = [
+pub const LINE_COLUMNS: [&str; 16] = [
     "name", "endpoint", "baud", "parity", "extra_answer_ms", "repeats", "requires", "schedule",
-    "region", "station", "community", "building", "unit", "household", "labels",
+    "region", "station", "community", "building", "unit", "household", "labels", "stop_bits",
 ];
 #[rustfmt::skip]
 pub const METER_COLUMNS: [&str; 17] = [
@@ -30,7 +30,7 @@ pub fn line_cells(line: &LineSpec) -> Vec<String> {
         pairs(&line.requires, |_| true),
         line.schedule.clone(),
     ];
-    own.into_iter().chain(label_cells(&line.labels)).collect()
+    own.into_iter().chain(label_cells(&line.labels)).chain([number(line.stop_bits)]).collect()
 }
 
 /// In the order of [`METER_COLUMNS`].

@@ -30,6 +30,7 @@ pub(super) fn read_line(row: &mut Row<'_>) -> LineSpec {
         endpoint: endpoint(&row.take("endpoint", Cell::code)),
         baud: row.take("baud", |cell| cell.whole_number(&["bit/s", "bps", "Bd"])).unwrap_or_default(),
         parity: row.word("parity", PARITIES),
+        stop_bits: row.take("stop_bits", |cell| cell.whole_number(&["位"])).unwrap_or_default(),
         extra_answer_ms: row.take("extra_answer_ms", |cell| cell.whole_number(&["ms", "毫秒"])).unwrap_or_default(),
         repeats: row.take("repeats", |cell| cell.whole_number(&["次"])),
         requires: row.take("requires", pairs),

@@ -35,6 +35,7 @@ use mysql_async::Value;
 use prost::Message;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
+pub(crate) use registry_tables::parity_cell;
 pub use registry_tables::{CommandRow, LineRow, MeterRow, RegistryChanges, registered_ids, update_registry};
 use rows::RecordRow;
 pub use rows::{QUANTITIES, SlotKey};

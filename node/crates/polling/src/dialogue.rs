@@ -151,7 +151,11 @@ impl<'a> LineDialogue<'a> {
             true => None,
             false => self.channel.switch_parity_off(limit).await.map_err(Interrupted::LineDown)?,
         };
-        let sent = self.send_run(wake_up, if former.is_some() { 10 } else { 11 }).await;
+        let character = match former {
+            Some(_) => self.channel.bare_character,
+            None => Duration::from_secs(11) / self.rules.timing.baud.max(1),
+        };
+        let sent = self.send_run(wake_up, character).await;
         // Nothing is owed to the sequence.
         self.has_asked = false;
         // An adapter may still hold the last characters, so the parity changes after the pause.
@@ -166,9 +170,8 @@ impl<'a> LineDialogue<'a> {
         }
     }
 
-    /// Keeps the line busy with characters of `bits` bits, and returns when the last has left.
-    async fn send_run(&mut self, WakeUp { byte, duration, .. }: WakeUp, bits: u32) -> Result<(), Stop> {
-        let character = Duration::from_secs(bits.into()) / self.rules.timing.baud.max(1);
+    /// Keeps the line busy with characters that take this long, and returns when the last has left.
+    async fn send_run(&mut self, WakeUp { byte, duration, .. }: WakeUp, character: Duration) -> Result<(), Stop> {
         let count = |span: Duration| span.as_nanos().div_ceil(character.as_nanos().max(1)) as usize;
         let mut busy_until = Instant::now();
         for piece in vec![byte; count(duration)].chunks(count(WAKE_UP_PIECE)) {

@@ -275,8 +275,18 @@ impl LineSupervisor {
 /// A change of labels or of the schedule leaves the channel open: closing it would cost slots, and the memory of unanswered
 /// requests.
 fn needs_new_channel(before: &LineSpec, now: &LineSpec) -> bool {
-    let LineSpec { name, endpoint, baud, parity, extra_answer_ms, repeats, requires: _, labels: _, schedule: _ } =
-        before;
-    (name, endpoint, baud, parity, extra_answer_ms, repeats)
-        != (&now.name, &now.endpoint, &now.baud, &now.parity, &now.extra_answer_ms, &now.repeats)
+    let LineSpec {
+        name,
+        endpoint,
+        baud,
+        parity,
+        stop_bits,
+        extra_answer_ms,
+        repeats,
+        requires: _,
+        labels: _,
+        schedule: _,
+    } = before;
+    (name, endpoint, baud, parity, stop_bits, extra_answer_ms, repeats)
+        != (&now.name, &now.endpoint, &now.baud, &now.parity, &now.stop_bits, &now.extra_answer_ms, &now.repeats)
 }

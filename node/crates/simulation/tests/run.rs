@@ -10,7 +10,7 @@ use protocol::meter::{Action, Address, MeterId, NodeId};
 use raft_store::runtime::sleep;
 use raft_store::state::command::Request;
 use raft_store::state::membership::{Labels, NewNode};
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
 use raft_store::state::{Entry, Reply, UnixMillis};
 use raft_store::types;
 use security::tls::testing::CLUSTER;
@@ -101,6 +101,7 @@ fn line(number: u64) -> LineSpec {
         endpoint: Endpoint::Tcp { host: "127.0.0.1".to_owned(), port: number as u16 },
         baud: 2400,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 0,
         repeats: 2,
         requires: Labels::new(),

@@ -25,7 +25,7 @@ const meters: Kind = {
 };
 
 const lines: Kind = {
-  columns: ["name", "endpoint", "baud", "parity", "extra_answer_ms", "repeats", "requires", "schedule", ...LABELS],
+  columns: ["name", "endpoint", "baud", "parity", "extra_answer_ms", "repeats", "requires", "schedule", ...LABELS, "stop_bits"],
   needed: ["name", "endpoint"],
   call: Lines.method.import,
   import: (rows, options, reason = "") => api.lines.import({ lines: rows.map((row) => row.line ?? {}), options }, because(reason)),

@@ -116,6 +116,7 @@ export const columnsOf = words({
   identity: ["serial number that the meter must report", "热表应答中应有的表号"],
   baud: ["default: 2400", "空则为 2400"],
   parity: ["even, odd or none", "even、odd 或 none"],
+  stop_bits: ["1 or 2; default: 1", "1 或 2，空则为 1"],
   extra_answer_ms: ["added to the response timeout", "允许热表多用的应答时间（毫秒）"],
   repeats: ["retries of a request without a response", "无应答时的重试次数"],
   requires: ["labels that its node must have", "节点必须具有的标签"],

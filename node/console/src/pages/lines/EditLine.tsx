@@ -10,11 +10,12 @@ import { LabelFields } from "../../parts/LabelFields";
 import { LABEL_COLUMNS, labelForm, labelsOf } from "../../parts/labelForm";
 import { w } from "./words";
 
-const COLUMNS = ["name", "endpoint", "baud", "parity", "extra_answer_ms", "repeats", "schedule", ...LABEL_COLUMNS];
+const COLUMNS = ["name", "endpoint", "baud", "parity", "stop_bits", "extra_answer_ms", "repeats", "schedule", ...LABEL_COLUMNS];
 const PARITIES = ["even", "none", "odd"] as const;
+const STOP_BITS = ["1", "2"];
 
-function filled({ name = "", endpoint = "", baud, parity, extraAnswerMs = 0, repeats = 2, schedule = "", labels = {} }: Partial<LineSpec>) {
-  const numbers = { baud: String(baud || 2400), extraAnswerMs: String(extraAnswerMs), repeats: String(repeats) };
+function filled({ name = "", endpoint = "", baud, parity, stopBits, extraAnswerMs = 0, repeats = 2, schedule = "", labels = {} }: Partial<LineSpec>) {
+  const numbers = { baud: String(baud || 2400), stopBits: String(stopBits || 1), extraAnswerMs: String(extraAnswerMs), repeats: String(repeats) };
   return { name, endpoint, parity: parity || "even", schedule, ...numbers, ...labelForm(labels) };
 }
 
@@ -24,7 +25,7 @@ export function EditLine({ spec, onClose }: { spec?: LineSpec; onClose: () => vo
   const check = useImportOne();
   const save = async (reason: string) => {
     const name = form.name.trim();
-    const numbers = { baud: Number(form.baud), extraAnswerMs: Number(form.extraAnswerMs), repeats: Number(form.repeats) };
+    const numbers = { baud: Number(form.baud), stopBits: Number(form.stopBits), extraAnswerMs: Number(form.extraAnswerMs), repeats: Number(form.repeats) };
     const lines = [{ name, endpoint: form.endpoint.trim(), parity: form.parity, schedule: form.schedule.trim(), labels: labelsOf(form), ...numbers }];
     const apply = await check({ name, isNew: !spec, send: (options) => api.lines.import({ lines, options: { columns: COLUMNS, ...options } }, because(reason)) });
     await apply();
@@ -37,6 +38,7 @@ export function EditLine({ spec, onClose }: { spec?: LineSpec; onClose: () => vo
       <div class="fields ask">
         <Input label={w.baud} kind="number" min="1" required {...field("baud")} />
         <Select label={w.parity} among={PARITIES.map((parity) => [parity, w[`${parity}Parity`]])} {...field("parity")} />
+        <Select label={w.stopBits} among={STOP_BITS} {...field("stopBits")} />
         <Input label={w.extra} kind="number" min="0" required {...field("extraAnswerMs")} />
         <Input label={w.repeats} kind="number" min="0" required {...field("repeats")} />
       </div>

@@ -87,6 +87,7 @@ export const w = words({
   leave: ["Cancel", "取消"],
   baud: ["Baud rate", "波特率"],
   parity: ["Parity", "校验位"],
+  stopBits: ["Stop bits", "停止位"],
   extra: ["Extra response timeout, ms", "附加应答时间（毫秒）"],
   repeats: ["Retries", "重试次数"],
   schedule: ["Schedule of its meters; empty: the plant's", "热表的抄表计划；留空则按热网的计划"],

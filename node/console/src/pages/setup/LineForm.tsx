@@ -13,6 +13,7 @@ import { w } from "./words";
 
 const BAUDS = ["300", "600", "1200", "2400", "4800", "9600", "19200", "38400", "57600", "115200"];
 const PARITIES = ["even", "none", "odd"] as const;
+const STOP_BITS = ["1", "2"];
 const EXAMPLES: Readonly<Record<string, string>> = { serial: "/dev/ttyUSB0", "modbus-tcp": "192.168.1.50:502", dialin: "12345678" };
 
 interface Props {
@@ -69,6 +70,7 @@ export function LineForm({ spec, draft, change, onSaved }: Props) {
         <Input label={w.lineName} required disabled={Boolean(spec)} {...field("name")} />
         <Select label={w.baud} among={BAUDS} {...field("baud")} />
         <Select label={w.parity} among={PARITIES.map((parity) => [parity, w[`${parity}Parity`]])} {...field("parity")} />
+        <Select label={w.stopBits} among={STOP_BITS} {...field("stopBits")} />
         <Input label={w.extra} kind="number" min="0" required {...field("extraAnswerMs")} />
         <Select label={w.protocol} among={methods} {...field("methods")} />
       </div>

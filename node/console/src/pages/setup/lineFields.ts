@@ -10,22 +10,24 @@ export interface LineFields {
   address: string;
   baud: string;
   parity: string;
+  stopBits: string;
   extraAnswerMs: string;
   /** Of the scan; empty: the cluster chooses. */
   methods: string;
 }
 
 /** The columns of an import that the form has. The line's others stay as they are. */
-export const COLUMNS = ["name", "endpoint", "baud", "parity", "extra_answer_ms"];
+export const COLUMNS = ["name", "endpoint", "baud", "parity", "stop_bits", "extra_answer_ms"];
 
-export function fieldsOf({ name = "", endpoint = "tcp://", baud = 2400, parity = "even", extraAnswerMs = 0 }: Partial<LineSpec>): LineFields {
+export function fieldsOf({ name = "", endpoint = "tcp://", baud = 2400, parity = "even", stopBits, extraAnswerMs = 0 }: Partial<LineSpec>): LineFields {
   const [scheme = "", address = ""] = endpoint.split("://");
-  return { name, scheme, address, baud: String(baud), parity, extraAnswerMs: String(extraAnswerMs), methods: "" };
+  return { name, scheme, address, baud: String(baud), parity, stopBits: String(stopBits || 1), extraAnswerMs: String(extraAnswerMs), methods: "" };
 }
 
 /** A whole endpoint or the path of a device may be pasted, whatever connection is chosen. */
 export function specOf(fields: LineFields) {
   const address = fields.address.trim();
   const endpoint = address.includes("://") ? address : `${address.startsWith("/") ? "serial" : fields.scheme}://${address}`;
-  return { name: fields.name.trim(), endpoint, baud: Number(fields.baud), parity: fields.parity, extraAnswerMs: Number(fields.extraAnswerMs) };
+  const numbers = { baud: Number(fields.baud), stopBits: Number(fields.stopBits), extraAnswerMs: Number(fields.extraAnswerMs) };
+  return { name: fields.name.trim(), endpoint, parity: fields.parity, ...numbers };
 }

@@ -19,6 +19,7 @@ export const w = words({
   lineName: ["Name of the line", "线路名称"],
   baud: ["Baud rate", "波特率"],
   parity: ["Parity", "校验位"],
+  stopBits: ["Stop bits", "停止位"],
   evenParity: ["even", "偶校验"],
   noneParity: ["none", "无校验"],
   oddParity: ["odd", "奇校验"],

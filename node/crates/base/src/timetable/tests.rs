@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use protocol::meter::{Address, LineId};
 use raft_store::state::plant::calendar::{Calendar, MonthDay};
 use raft_store::state::plant::schedule::{Freeze, Priority};
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 
 use super::{Slot, Timetable, Timetables, Zone, replanned_lines};
@@ -143,6 +143,7 @@ fn plant(meters: u8, schedules: &[&str]) -> State {
         endpoint: Endpoint::Serial { path: "/dev/ttyS0".to_owned() },
         baud: 2_400,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 0,
         repeats: 2,
         requires: std::collections::BTreeMap::new(),

@@ -48,6 +48,7 @@ fn what_an_export_writes_is_read_back_unchanged() {
         endpoint: "tcp://gw:1".to_owned(),
         baud: 9600,
         parity: "none".to_owned(),
+        stop_bits: 2,
         extra_answer_ms: 100,
         repeats: Some(0),
         requires: labels(&[("site", "north")]),

@@ -16,7 +16,7 @@ use crate::import::given_line;
 use crate::scan::Search;
 
 /// Of `hearth line add`.
-const LINE_COLUMNS: [&str; 4] = ["baud", "parity", "extra_answer_ms", "repeats"];
+const LINE_COLUMNS: [&str; 5] = ["baud", "parity", "stop_bits", "extra_answer_ms", "repeats"];
 /// Of `hearth meter add`.
 const METER_COLUMNS: [&str; 2] = ["dialect", "profile"];
 /// No other dialect has addresses of this length.
@@ -26,6 +26,7 @@ pub const AFTER_HELP: &str = "\
 Columns, as for `hearth line add` and `hearth meter add`:
   baud=2400          300 to 115200 bit/s. Behind a transparent gateway, the speed that is set on the gateway
   parity=even        even, odd or none
+  stop_bits=1        1 or 2
   extra_answer_ms=0  added to the response timeout, for slow gateways and networks
   repeats=2          retries of a request that gets no response
   dialect=mbus       mbus, cjt188 or modbus. Without it a scan looks for M-Bus and CJ/T 188 meters

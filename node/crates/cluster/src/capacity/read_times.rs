@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use protocol::meter::{Address, LineId};
-use raft_store::state::registry::{LineSpec, Parity};
+use raft_store::state::registry::LineSpec;
 use tokio::sync::watch;
 
 /// How a meter is asked for its values.
@@ -99,7 +99,7 @@ impl ReadMethod {
 
 impl ReadTraffic {
     fn duration_ms(&self, spec: &LineSpec) -> u64 {
-        let bits = if spec.parity == Parity::None { 10 } else { 11 };
+        let bits = u64::from(spec.parity.character_bits(spec.stop_bits));
         let bytes_ms = (self.bytes_sent + self.bytes_received) * bits * 1_000 / u64::from(spec.baud.max(1));
         let extra_ms = u64::from(spec.extra_answer_ms) * EXTRA_USED_PERCENT / 100;
         bytes_ms + self.requests * (self.answer_delay_ms + extra_ms) + BETWEEN_MS

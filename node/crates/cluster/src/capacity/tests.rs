@@ -8,7 +8,7 @@ use protocol::meter::{Address, LineId, MeterId};
 use raft_store::state::State;
 use raft_store::state::membership::Labels;
 use raft_store::state::plant::calendar::Calendar;
-use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity};
+use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity, StopBits};
 
 use super::load::SpanKind;
 use super::*;
@@ -24,6 +24,7 @@ fn spec(baud: u32) -> LineSpec {
         endpoint: Endpoint::Serial { path: "/dev/ttyS0".to_owned() },
         baud,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 0,
         repeats: 2,
         requires: Labels::new(),

@@ -4,7 +4,7 @@ use protocol::meter::{Action, Address, CommandId, Epoch, LineId, MeterId, NodeId
 use raft_store::state::assignment::{Move, Revocation};
 use raft_store::state::command::{Outcome, Request};
 use raft_store::state::membership::{Labels, NewNode};
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 
 pub fn newcomer(name: &str, labels: &[(&str, &str)]) -> NewNode {
@@ -18,6 +18,7 @@ pub fn line(name: &str, requires: Labels) -> LineSpec {
         endpoint: Endpoint::Tcp { host: format!("gw-{name}"), port: 4001 },
         baud: 2400,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 0,
         repeats: 2,
         requires,

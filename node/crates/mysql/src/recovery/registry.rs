@@ -5,10 +5,11 @@ use mysql_async::prelude::FromValue;
 use protocol::meter::{Address, LineId};
 use raft_store::state::membership::Labels;
 use raft_store::state::plant::schedule::Schedule;
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, PLACES, Parity, Registry};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, PLACES, Parity, Registry, StopBits};
 
 use super::PAGE_ROWS;
 use crate::connection::{DatabaseError, Session};
+use crate::write::parity_cell;
 
 /// A line or meter that was not removed.
 #[derive(Debug)]
@@ -47,12 +48,16 @@ async fn page<Spec>(
 }
 
 fn line(row: &Row) -> Option<LineSpec> {
-    let parity = text(row, "parity")?;
+    let cell = text(row, "parity")?;
+    let with_stop_bits = |parity| [(parity, StopBits::One), (parity, StopBits::Two)];
+    let mut known = [Parity::None, Parity::Even, Parity::Odd].into_iter().flat_map(with_stop_bits);
+    let (parity, stop_bits) = known.find(|(parity, stop_bits)| parity_cell(*parity, *stop_bits) == cell)?;
     Some(LineSpec {
         name: get(row, "name")?,
         endpoint: Endpoint::from_display(&text(row, "endpoint")?)?,
         baud: get(row, "baud")?,
-        parity: [Parity::None, Parity::Even, Parity::Odd].into_iter().find(|known| known.name() == parity)?,
+        parity,
+        stop_bits,
         extra_answer_ms: get(row, "extra_answer_ms")?,
         repeats: get(row, "repeats")?,
         requires: object(row, "requires")?,

@@ -8,7 +8,7 @@ use protocol::meter::CommandId;
 use raft_store::state::batch::Batch;
 use raft_store::state::command::{Command, Phase, Start};
 use raft_store::state::plant::Plant;
-use raft_store::state::registry::{Line, LineSpec, Meter, PLACES, Registry};
+use raft_store::state::registry::{Line, LineSpec, Meter, PLACES, Parity, Registry, StopBits};
 use roaring::RoaringTreemap;
 
 use super::meter_history::keep_former_labels;
@@ -31,6 +31,7 @@ pub struct LineRow {
     pub name: String,
     pub endpoint: String,
     pub baud: u32,
+    /// See [`parity_cell`].
     pub parity: String,
     pub extra_answer_ms: u32,
     pub repeats: u8,
@@ -260,6 +261,14 @@ impl PlantLabels {
     }
 }
 
+/// The column `parity`, which also tells of a second stop bit: `none`, or `none,2`.
+pub fn parity_cell(parity: Parity, stop_bits: StopBits) -> String {
+    match stop_bits {
+        StopBits::One => parity.name().to_owned(),
+        StopBits::Two => format!("{},2", parity.name()),
+    }
+}
+
 impl LineRow {
     pub fn of(line: &Line) -> Self {
         let LineSpec { labels, schedule, .. } = &line.spec;
@@ -268,7 +277,7 @@ impl LineRow {
             name: line.spec.name.clone(),
             endpoint: line.spec.endpoint.to_string(),
             baud: line.spec.baud,
-            parity: line.spec.parity.name().to_owned(),
+            parity: parity_cell(line.spec.parity, line.spec.stop_bits),
             extra_answer_ms: line.spec.extra_answer_ms,
             repeats: line.spec.repeats,
             requires: serde_json::to_string(&line.spec.requires).ok().filter(|_| !line.spec.requires.is_empty()),

@@ -10,7 +10,7 @@ use base::metrics::Metrics;
 use cluster::lease::NodeLease;
 use protocol::meter::{Address, Epoch};
 use raft_store::state::assignment::Phase;
-use raft_store::state::registry::{Endpoint, LineSpec, Parity};
+use raft_store::state::registry::{Endpoint, LineSpec, Parity, StopBits};
 use raft_store::state::{Entry, UnixMillis};
 
 use super::field::{Field, RequestKind, SimMeter};
@@ -250,6 +250,7 @@ fn link(endpoint: Endpoint, open_channels: &OpenChannels) -> Link {
         endpoint,
         baud: 9_600,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 0,
         repeats: 0,
         requires: std::collections::BTreeMap::new(),

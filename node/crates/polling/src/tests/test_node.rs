@@ -19,7 +19,7 @@ use protocol::profile::Catalogue;
 use raft_store::state::assignment::{Move, Revocation};
 use raft_store::state::command::{Outcome, Phase, Request};
 use raft_store::state::membership::NewNode;
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
 use raft_store::state::{Entry, LogPosition, Reply, UnixMillis, apply};
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
@@ -127,6 +127,7 @@ impl TestCluster {
             endpoint,
             baud: 115_200,
             parity: Parity::Even,
+            stop_bits: StopBits::One,
             extra_answer_ms: 100,
             repeats: 0,
             requires: std::collections::BTreeMap::new(),

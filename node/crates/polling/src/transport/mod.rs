@@ -18,7 +18,7 @@ pub(super) use link::Link;
 use protocol::codes::Message;
 use protocol::dialin::Pattern;
 use protocol::exchange::Timing;
-use raft_store::state::registry::{Endpoint, LineSpec};
+use raft_store::state::registry::{Endpoint, LineSpec, Parity};
 use rustix::io::Errno;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -45,7 +45,11 @@ const GAP_BITS: u64 = 33;
 /// A line's behaviour in the terms of its standard.
 pub(super) fn timing(spec: &LineSpec) -> Timing {
     let extra = Duration::from_millis(u64::from(spec.extra_answer_ms));
-    Timing { baud: spec.baud, extra, repeats: spec.repeats }
+    Timing {
+        baud: spec.baud.saturating_mul(11) / spec.parity.character_bits(spec.stop_bits).max(11),
+        extra,
+        repeats: spec.repeats,
+    }
 }
 
 /// What a transmission on this channel may take beyond the time of its bytes.
@@ -91,6 +95,8 @@ pub(super) struct Channel {
     registration: Registration,
     buffer: [u8; BUFFER],
     gap_allowance: Duration,
+    /// The time of a character while the parity is switched off.
+    pub(super) bare_character: Duration,
 }
 
 impl Channel {
@@ -120,7 +126,7 @@ impl Channel {
                 (ChannelKind::Udp(gateway), cut_handle)
             }
             Endpoint::Serial { path } => {
-                let (port, cut_handle) = open::serial_port(path, spec.baud, spec.parity)?;
+                let (port, cut_handle) = open::serial_port(path, spec)?;
                 let second = cut_handle.descriptor().try_clone()?;
                 (ChannelKind::Serial(port, second), cut_handle)
             }
@@ -137,7 +143,8 @@ impl Channel {
             ChannelKind::Udp(gateway) if was_refused => gateway.probe(REFUSAL_WAIT + timing(spec).extra).await?,
             _ => {}
         }
-        Ok(Self { kind, registration, buffer: [0; BUFFER], gap_allowance: settings.gap_allowance })
+        let bare_character = Duration::from_secs(Parity::None.character_bits(spec.stop_bits).into()) / spec.baud.max(1);
+        Ok(Self { kind, registration, buffer: [0; BUFFER], gap_allowance: settings.gap_allowance, bare_character })
     }
 
     fn check_not_cut(&self) -> io::Result<()> {
@@ -277,6 +284,10 @@ fn late(what: &str, limit: Duration) -> io::Error {
 
 #[cfg(test)]
 mod tests {
+    use raft_store::state::registry::StopBits;
+    use rustix::pty;
+    use rustix::termios::{ControlModes, tcgetattr};
+
     use super::*;
 
     #[test]
@@ -285,5 +296,33 @@ mod tests {
         let expected = Duration::from_micros(500_000 + 137_500 + 1_196_250);
         assert_eq!(longest_answer(&timing), expected);
         assert_eq!(longest_answer(&timing).as_millis(), 1_833);
+    }
+
+    fn line(endpoint: Endpoint, parity: Parity, stop_bits: StopBits) -> LineSpec {
+        let (requires, labels) = ([].into(), [].into());
+        let (name, baud, extra_answer_ms, repeats, schedule) = ("l".to_owned(), 1200, 0, 2, None);
+        LineSpec { name, endpoint, baud, parity, stop_bits, extra_answer_ms, repeats, requires, labels, schedule }
+    }
+
+    #[test]
+    fn characters_of_twelve_bits_get_their_time() {
+        let hundred = |parity, stop_bits| {
+            timing(&line(Endpoint::DialIn { unit: "1".to_owned() }, parity, stop_bits)).characters(100).as_millis()
+        };
+        assert_eq!([hundred(Parity::Even, StopBits::One), hundred(Parity::None, StopBits::Two)], [916; 2]);
+        assert_eq!(hundred(Parity::Even, StopBits::Two), 1_000);
+    }
+
+    #[tokio::test]
+    async fn a_serial_port_gets_the_stop_bits_of_its_line() {
+        for (stop_bits, has_two) in [(StopBits::One, false), (StopBits::Two, true)] {
+            let master = pty::openpt(pty::OpenptFlags::RDWR | pty::OpenptFlags::NOCTTY).expect("a terminal");
+            pty::unlockpt(&master).expect("unlocked");
+            let path = pty::ptsname(&master, Vec::new()).expect("its name").to_string_lossy().into_owned();
+            let spec = line(Endpoint::Serial { path: path.clone() }, Parity::None, stop_bits);
+            let (_port, second) = open::serial_port(&path, &spec).expect("it opens");
+            let modes = tcgetattr(second.descriptor()).expect("its settings").control_modes;
+            assert_eq!(modes.contains(ControlModes::CSTOPB), has_two);
+        }
     }
 }

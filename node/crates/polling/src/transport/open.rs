@@ -6,12 +6,12 @@ use std::net::{IpAddr, SocketAddr};
 use std::os::fd::AsFd;
 
 use base::config;
-use raft_store::state::registry::Parity;
+use raft_store::state::registry::{LineSpec, Parity, StopBits};
 use rustix::fs::{Mode, OFlags};
 use rustix::net::sockopt::set_tcp_user_timeout;
 use rustix::termios::{Action, QueueSelector, tcflow, tcflush};
 use tokio::net::{TcpSocket, TcpStream, lookup_host};
-use tokio_serial::{DataBits, FlowControl, SerialPortBuilderExt, SerialStream, StopBits};
+use tokio_serial::{DataBits, FlowControl, SerialPortBuilderExt, SerialStream};
 
 use crate::millis;
 use crate::watchdog::CutHandle;
@@ -50,17 +50,20 @@ fn prepare(stream: TcpStream, settings: &config::Polling) -> io::Result<(TcpStre
     Ok((stream, cut_handle))
 }
 
-/// Opens a serial port for this process alone, with eight data bits and one stop bit. What an earlier channel left in
+/// Opens a serial port for this process alone, with eight data bits. What an earlier channel left in
 /// the port's queues is thrown away.
-pub(super) fn serial_port(path: &str, baud: u32, parity: Parity) -> io::Result<(SerialStream, CutHandle)> {
+pub(super) fn serial_port(path: &str, spec: &LineSpec) -> io::Result<(SerialStream, CutHandle)> {
     // First the second descriptor: once the port is exclusive it cannot be opened again.
     let second =
         rustix::fs::open(path, OFlags::RDWR | OFlags::NOCTTY | OFlags::NONBLOCK | OFlags::CLOEXEC, Mode::empty())?;
-    let mut port = tokio_serial::new(path, baud)
+    let mut port = tokio_serial::new(path, spec.baud)
         .data_bits(DataBits::Eight)
-        .stop_bits(StopBits::One)
+        .stop_bits(match spec.stop_bits {
+            StopBits::One => tokio_serial::StopBits::One,
+            StopBits::Two => tokio_serial::StopBits::Two,
+        })
         .flow_control(FlowControl::None)
-        .parity(match parity {
+        .parity(match spec.parity {
             Parity::None => tokio_serial::Parity::None,
             Parity::Even => tokio_serial::Parity::Even,
             Parity::Odd => tokio_serial::Parity::Odd,

@@ -29,7 +29,11 @@ impl TelnetStream {
             Parity::Even => telnet::Parity::Even,
             Parity::Odd => telnet::Parity::Odd,
         };
-        Self { stream, client: Client::new(PortSettings { baud: spec.baud, parity }), data: Vec::new() }
+        Self {
+            stream,
+            client: Client::new(PortSettings { baud: spec.baud, parity, stop_bits: spec.stop_bits as u8 }),
+            data: Vec::new(),
+        }
     }
 
     /// Sets up the server's port. A server that speaks telnet and confirms nothing within `limit` is used as it is.

@@ -160,6 +160,7 @@ pub(super) mod tests {
             ("endpoint-wrong", LineSpec { endpoint: text(""), ..line("l") }),
             ("baud-unusual", LineSpec { baud: 7, ..line("l") }),
             ("parity-wrong", LineSpec { parity: text("mark"), ..line("l") }),
+            ("stop-bits-wrong", LineSpec { stop_bits: 3, ..line("l") }),
             ("answer-time-too-long", LineSpec { extra_answer_ms: 60_001, ..line("l") }),
             ("repeats-too-many", LineSpec { repeats: Some(6), ..line("l") }),
             ("dial-in-with-labels", LineSpec { endpoint: text("dialin://1"), ..requires("site", "n") }),

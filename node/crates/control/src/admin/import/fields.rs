@@ -12,7 +12,7 @@ use protocol::codes::escaped;
 use raft_store::state::membership::Labels;
 use raft_store::state::plant::Selector;
 use raft_store::state::plant::schedule::Schedule;
-use raft_store::state::registry::{Endpoint, Parity};
+use raft_store::state::registry::{Endpoint, Parity, StopBits};
 use tonic::Status;
 
 const NAME_CHARACTERS_MAX: usize = 128;
@@ -165,6 +165,15 @@ pub fn parity(word: &str) -> Result<Parity, Message> {
         "none" => Ok(Parity::None),
         "odd" => Ok(Parity::Odd),
         _ => Err(coded!(row::ParityWrong { text: word })),
+    }
+}
+
+/// 1 or 2; 0 is the default.
+pub fn stop_bits(bits: u32) -> Result<StopBits, Message> {
+    match bits {
+        0 | 1 => Ok(StopBits::One),
+        2 => Ok(StopBits::Two),
+        _ => Err(coded!(row::StopBitsWrong { bits })),
     }
 }
 

@@ -12,7 +12,7 @@ use protocol::profile::Catalogue;
 use raft_store::state::assignment::{Ownership, Phase};
 use raft_store::state::membership::Labels;
 use raft_store::state::plant::schedule::Schedule;
-use raft_store::state::registry::{Endpoint, Line, LineSpec, LineUpdate, Parity};
+use raft_store::state::registry::{Endpoint, Line, LineSpec, LineUpdate, Parity, StopBits};
 use raft_store::state::{Entry, State, UnixMillis};
 
 use super::faults::{FieldFault, RowFaults};
@@ -86,6 +86,7 @@ fn line_row(row: api::LineSpec) -> Result<LineSpec, Vec<FieldFault>> {
         name,
         baud: faults.take("baud", fields::baud(row.baud)),
         parity: faults.take_or("parity", fields::parity(&row.parity), Parity::Even),
+        stop_bits: faults.take_or("stop_bits", fields::stop_bits(row.stop_bits), StopBits::One),
         extra_answer_ms: faults.take("extra_answer_ms", extra_answer(row.extra_answer_ms)),
         repeats: faults.take("repeats", repeats(row.repeats)),
         requires: faults.take("requires", requires(row.requires, &endpoint)),
@@ -186,6 +187,7 @@ fn spec_message(spec: &LineSpec) -> api::LineSpec {
         endpoint: fields::endpoint_text(&spec.endpoint),
         baud: spec.baud,
         parity: spec.parity.name().to_owned(),
+        stop_bits: spec.stop_bits as u32,
         extra_answer_ms: spec.extra_answer_ms,
         repeats: Some(spec.repeats.into()),
         requires: spec.requires.clone().into_iter().collect(),
@@ -215,6 +217,7 @@ mod tests {
     fn a_row_with_only_name_and_endpoint_gets_the_documented_defaults() {
         let spec = spec(row()).expect("a valid row");
         assert_eq!((spec.baud, spec.parity, spec.repeats, spec.extra_answer_ms), (2400, Parity::Even, 2, 0));
+        assert_eq!(spec.stop_bits, StopBits::One);
     }
 
     #[test]
@@ -224,6 +227,7 @@ mod tests {
             endpoint: "gw".to_owned(),
             baud: 7,
             parity: "m".to_owned(),
+            stop_bits: 3,
             repeats: Some(6),
             extra_answer_ms: 60_001,
             requires: [(String::new(), "v".to_owned())].into(),
@@ -231,8 +235,18 @@ mod tests {
             labels: [("line".to_owned(), "v".to_owned())].into(),
         };
         let columns: Vec<_> = spec(bad).expect_err("a bad row").iter().map(|fault| fault.column).collect();
-        let wanted =
-            ["name", "endpoint", "baud", "parity", "extra_answer_ms", "repeats", "requires", "schedule", "labels"];
+        let wanted = [
+            "name",
+            "endpoint",
+            "baud",
+            "parity",
+            "stop_bits",
+            "extra_answer_ms",
+            "repeats",
+            "requires",
+            "schedule",
+            "labels",
+        ];
         assert_eq!(columns, wanted);
     }
 
@@ -273,6 +287,7 @@ mod tests {
             requires: [("site".to_owned(), "n".to_owned())].into(),
             labels: [("station".to_owned(), "S1".to_owned())].into(),
             schedule: "every 15m in season; daily 00:00".to_owned(),
+            stop_bits: 2,
             ..row()
         };
         let imported = spec(row).expect("a valid row");

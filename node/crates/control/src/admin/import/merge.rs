@@ -31,6 +31,7 @@ pub(super) fn merge_line(row: LineSpec, known: LineSpec, given: &GivenColumns) -
         endpoint: given.choose("endpoint", row.endpoint, known.endpoint),
         baud: given.choose("baud", row.baud, known.baud),
         parity: given.choose("parity", row.parity, known.parity),
+        stop_bits: given.choose("stop_bits", row.stop_bits, known.stop_bits),
         extra_answer_ms: given.choose("extra_answer_ms", row.extra_answer_ms, known.extra_answer_ms),
         repeats: given.choose("repeats", row.repeats, known.repeats),
         requires: given.choose("requires", row.requires, known.requires),

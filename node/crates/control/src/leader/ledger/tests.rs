@@ -8,7 +8,7 @@ use protocol::api::admin::NodeReport;
 use protocol::meter::{Address, NodeId};
 use raft_store::state::membership::{Labels, NewNode};
 use raft_store::state::plant::calendar::Calendar;
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
 use raft_store::state::{LogPosition, Reply, UnixMillis, apply};
 
 use super::*;
@@ -51,6 +51,7 @@ fn line(name: &str, port: u16) -> LineSpec {
         endpoint: Endpoint::Tcp { host: "gw".to_owned(), port },
         baud: 2400,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 0,
         repeats: 2,
         requires: Labels::new(),

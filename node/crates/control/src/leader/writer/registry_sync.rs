@@ -192,7 +192,7 @@ mod tests {
 
     use protocol::meter::Address;
     use raft_store::state::plant::Policy;
-    use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
+    use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
     use raft_store::state::{Entry, LogPosition, Reply, UnixMillis, apply};
 
     use super::*;
@@ -210,6 +210,7 @@ mod tests {
             endpoint: Endpoint::Tcp { host: format!("gw-{name}"), port: 4001 },
             baud: 2400,
             parity: Parity::Even,
+            stop_bits: StopBits::One,
             extra_answer_ms: 0,
             repeats: 2,
             requires: [].into(),

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use protocol::meter::Address;
 use raft_store::state::membership::NewNode;
 use raft_store::state::plant::Policy;
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity};
+use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
 use raft_store::state::{Entry, LogPosition, UnixMillis, apply};
 
 use super::*;
@@ -32,6 +32,7 @@ fn line(n: usize, requires: Labels) -> LineSpec {
         endpoint: Endpoint::Tcp { host: "gw".into(), port: u16::try_from(n).expect("few lines") },
         baud: 2400,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 0,
         repeats: 2,
         requires,

@@ -7,7 +7,7 @@ use base::config::Mysql;
 use mysql::CommandRow;
 use prost::Message as _;
 use protocol::meter::{Address, LineId, MeterId};
-use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity};
+use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity, StopBits};
 
 use super::*;
 use crate::leader::archive::{ArchiveError, ArchiveRows};
@@ -187,6 +187,7 @@ fn line(id: u64, name: &str) -> Line {
         endpoint: Endpoint::Tcp { host: "gw".to_owned(), port: 4001 },
         baud: 2400,
         parity: Parity::Even,
+        stop_bits: StopBits::One,
         extra_answer_ms: 0,
         repeats: 2,
         requires: BTreeMap::new(),
