@@ -172,9 +172,9 @@ fn a_secondary_scan_reads_both_devices_of_one_number() {
 }
 
 #[test]
-fn two_stop_bits_are_set_through_rfc_2217() {
+fn a_meter_is_read_through_an_rfc_2217_server_that_confirms_two_stop_bits() {
     let port = Field::start("rfc2217", TWO_METERS);
-    assert!(text(&port.read(&format!("2 stop_bits=2 {PATIENT}")), 0).contains("87654321"));
+    assert!(text(&port.read(&format!("2 baud=9600 stop_bits=2 {PATIENT}")), 0).contains("87654321"));
 }
 
 #[test]
