@@ -8,16 +8,17 @@ use crate::{DAY, Span, days};
 
 /// A month may have so many times more or less than its meter's other periods predict.
 const ABOVE_OWN: f64 = 1.6;
-const BELOW_OWN: f64 = 1.7;
+const BELOW_OWN: f64 = 1.8;
 /// The same for volume and temperatures.
 const BESIDE_WATER: f64 = 1.5;
 /// The same for the median home of the same floor area.
-const BESIDE_HOMES: f64 = 5.0;
+const ABOVE_HOMES: f64 = 4.5;
+const BELOW_HOMES: f64 = 9.0;
 /// A home of unknown size is taken to have so many m2, and its range is so much wider.
 const USUAL_AREA: f64 = 80.0;
 const SIZE_UNKNOWN: f64 = 1.6;
 /// The own range is so much wider if the water agrees, or it is that of another tenant.
-const LENIENCE: f64 = 2.0;
+const LENIENCE: f64 = 1.5;
 /// A smaller difference holds no row.
 const SLACK_KWH: f64 = 150.0;
 const MONTH_DAYS: f64 = 28.0;
@@ -110,6 +111,14 @@ pub struct Verdict {
     pub doubt: Option<Doubt>,
     /// The register has not moved since this time, although heat was expected.
     pub still_since: Option<u64>,
+    /// That is half of the row or more.
+    pub is_stuck: bool,
+}
+
+impl Verdict {
+    pub const fn holds(&self) -> bool {
+        self.is_stuck || self.doubt.is_some()
+    }
 }
 
 impl Range {
@@ -171,11 +180,9 @@ pub fn check(claim: &Claim, witnesses: &Witnesses<'_>) -> Verdict {
     let range = broken.or_else(|| ranges().skip(1).min_by(narrowest).map(bounded)).unwrap_or(capacity);
     let doubt = broken.map(|range| Doubt { span: claim.span, kwh: claim.kwh, range });
     let own_days = own.zip(season).filter(|_| !water_agrees).map(|(own, (season, _))| (own, season));
-    Verdict {
-        range,
-        doubt: doubt.or_else(|| doubtful_day(claim, witnesses.own, own_days)),
-        still_since: own.filter(|own| own.low > 0.0).and_then(|_| still_since(claim.span, witnesses.own)),
-    }
+    let still_since = still_since(claim, witnesses.own, season.map(|(season, _)| season));
+    let is_stuck = still_since.is_some_and(|since| days((since, claim.span.1)) >= (length / 2.0).max(ABSENCE_DAYS));
+    Verdict { range, doubt: doubt.or_else(|| doubtful_day(claim, witnesses.own, own_days)), still_since, is_stuck }
 }
 
 /// Shorter times differ more from their mean.
@@ -212,8 +219,8 @@ fn homes_range(claim: &Claim, peers: Option<&Season>, slack: f64) -> Option<Rang
     let (area, length) = (claim.premises.home_area().filter(|_| claim.confirmed.is_none())?, days(claim.span));
     let usual = peers?.per_area(claim.span)? * area * length;
     let low = if claim.is_vacant || length <= ABSENCE_DAYS { 0.0 } else { usual };
-    let factor = BESIDE_HOMES * if claim.premises == Premises::Home(None) { SIZE_UNKNOWN } else { 1.0 };
-    let range = Range::around(low, usual, (factor, factor), slack, Basis::Area);
+    let unknown = if claim.premises == Premises::Home(None) { SIZE_UNKNOWN } else { 1.0 };
+    let range = Range::around(low, usual, (BELOW_HOMES * unknown, ABOVE_HOMES * unknown), slack, Basis::Area);
     // Homes differ most in what they use besides heating.
     Some(Range { low: if usual > 2.0 * slack { range.low } else { 0.0 }, high: range.high + slack, ..range })
 }
@@ -237,7 +244,12 @@ fn within(row: Span, series: &Series) -> impl Iterator<Item = &Step> {
     series.recent().iter().filter(move |step| step.span.0 + DAY / 4 >= row.0 && step.span.1 <= row.1 + DAY / 4)
 }
 
-fn still_since(row: Span, series: &Series) -> Option<u64> {
+/// Only if it counted briskly in the week before, and the season has not ended with that week.
+fn still_since(claim: &Claim, series: &Series, season: Option<&Season>) -> Option<u64> {
     let since = series.recent().iter().rev().take_while(|step| step.kwh == 0.0).last()?.span.0;
-    (series.resolution == 0.0 && days((since, row.1)) >= STILL_DAYS).then_some(since)
+    let (before, still) = ((since.saturating_sub(7 * DAY), since), (since, claim.span.1));
+    let ratio = season.and_then(|season| Some(season.level(still)? / season.level(before)?)).unwrap_or(1.0);
+    let missing = series.rate(before)? * ratio.min(1.0) * days(still);
+    let is_due = !claim.is_vacant && days(still) >= STILL_DAYS && ratio > 0.5;
+    (is_due && missing > SLACK_KWH + 2.0 * series.resolution).then_some(since)
 }

@@ -34,33 +34,46 @@ pub(crate) fn own_rates(series: &Series, row: Span, since: u64, season: Option<&
     let is_outside =
         |step: &&Step| step.span.0 + DAY / 4 >= since && (step.span.1 <= inside.0 || step.span.0 >= inside.1);
     let periods = join(series.steps.iter().filter(is_outside).copied(), PERIOD, PERIOD_MIN);
-    let votes: Vec<(Rates, f64)> = periods.iter().map(|period| vote(period, row, season, series.resolution)).collect();
-    let low = weighted_quantile(votes.iter().map(|(rates, weight)| (rates.low, *weight)), 1.0 - MAJORITY)?;
-    let high = weighted_quantile(votes.iter().map(|(rates, weight)| (rates.high, *weight)), MAJORITY)?;
-    Some(Rates { low, high })
+    let votes: Vec<Vote> = periods.iter().map(|period| vote(period, row, season, series.resolution)).collect();
+    let bound = |of: fn(&Vote) -> Option<f64>, share| {
+        weighted_quantile(votes.iter().filter_map(|vote| Some((of(vote)?, vote.weight))), share)
+    };
+    let (low, high) = (bound(|vote| vote.low, 1.0 - MAJORITY), bound(|vote| vote.high, MAJORITY));
+    let high = high.unwrap_or(f64::INFINITY);
+    (!votes.is_empty()).then_some(Rates { low: low.unwrap_or(0.0).min(high), high })
 }
 
-fn vote(period: &Step, row: Span, season: Option<&Season>, resolution: f64) -> (Rates, f64) {
+/// A period abstains on a bound about which it says nothing.
+struct Vote {
+    low: Option<f64>,
+    high: Option<f64>,
+    weight: f64,
+}
+
+fn vote(period: &Step, row: Span, season: Option<&Season>, resolution: f64) -> Vote {
     let apart = period.span.0.midpoint(period.span.1).abs_diff(row.0.midpoint(row.1)) as f64 / DAY as f64;
     let ratio = season.and_then(|season| Some(season.level(row)? / season.level(period.span)?));
     let (least, most, unlikeness) = match ratio {
         Some(ratio) => {
             let (one, other) = (ratio.powf(RESPONSE.0), ratio.powf(RESPONSE.1));
-            let least = if ratio * UNLIKE < 1.0 { 0.0 } else { one.min(other) };
-            (least, if ratio > UNLIKE { f64::INFINITY } else { one.max(other) }, ratio.ln().abs())
+            (
+                (ratio * UNLIKE >= 1.0).then(|| one.min(other)),
+                (ratio <= UNLIKE).then(|| one.max(other)),
+                ratio.ln().abs(),
+            )
         }
         None => {
             let in_year = apart % YEAR_DAYS;
             let lengths = (days(row) - period.days()).abs() / 2.0;
             // No year is like the one before.
             let drift = in_year.min(YEAR_DAYS - in_year).max(lengths).max(DRIFT_DAYS / 2.0) / DRIFT_DAYS;
-            ((-drift).exp(), drift.exp(), drift)
+            (Some((-drift).exp()), Some(drift.exp()), drift)
         }
     };
     let rate = |kwh: f64| kwh.max(0.0) / period.days();
-    let high = if most.is_finite() { rate(period.kwh + resolution) * most } else { most };
     let weight = (-LIKENESS * unlikeness).exp() * period.days().min(31.0) * (1.0 + (-apart / 60.0).exp());
-    (Rates { low: rate(period.kwh - resolution) * least, high }, weight)
+    let (low, high) = (rate(period.kwh - resolution), rate(period.kwh + resolution));
+    Vote { low: least.map(|least| low * least), high: most.map(|most| high * most), weight }
 }
 
 fn weighted_quantile(votes: impl Iterator<Item = (f64, f64)>, share: f64) -> Option<f64> {

@@ -101,7 +101,9 @@ fn catch_ups(series: &Series) -> Vec<Span> {
 }
 
 fn bursts(series: &Series) -> Vec<Burst> {
-    let Some(habit) = Habit::of(series) else { return Vec::new() };
+    let Some(habit) = Habit::of(series) else {
+        return Vec::new();
+    };
     let is_high = |step: &Step| step.kwh > habit.high(step);
     let mut runs = series.recent().chunk_by(|one, next| is_high(one) == is_high(next));
     // Nothing says yet whether the last one lasts.

@@ -78,7 +78,9 @@ impl Series {
 
 /// Those of `months` that are no zeros and precede `history`, and then its first reading.
 pub(crate) fn before<'a>(history: &'a History, months: &'a [Reading]) -> Vec<&'a Reading> {
-    let Some((first, _)) = history.ends() else { return Vec::new() };
+    let Some((first, _)) = history.ends() else {
+        return Vec::new();
+    };
     months.iter().filter(|month| month.at < first.at && month.value != 0).chain([first]).collect()
 }
 

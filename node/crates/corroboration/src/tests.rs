@@ -28,7 +28,9 @@ fn season(daily: impl Fn(u64) -> f64) -> Season {
 }
 
 fn in_november(inside: f64, outside: f64) -> impl Fn(u64) -> f64 {
-    move |day| if (100..130).contains(&day) { inside } else { outside }
+    move |day| {
+        if (100..130).contains(&day) { inside } else { outside }
+    }
 }
 
 fn doubt(claim: &Claim, history: &History, peers: Option<&Season>, water: Option<Water>) -> Option<Basis> {

@@ -56,7 +56,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
-    FeatureLevel::NEWEST,
+    FeatureLevel::STOP_BITS,
 ];
 
 /// Of migration 1 of release 0.1.0, which numbered its migrations differently.

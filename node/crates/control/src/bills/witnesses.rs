@@ -51,7 +51,7 @@ pub(super) struct Judgement {
 
 impl Judgement {
     pub fn holds(&self) -> bool {
-        !self.faults.is_empty() || self.verdict.is_some_and(|verdict| verdict.doubt.is_some())
+        !self.faults.is_empty() || self.verdict.is_some_and(|verdict| verdict.holds())
     }
 }
 

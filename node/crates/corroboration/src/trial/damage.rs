@@ -5,6 +5,9 @@ use super::{MONTH, Random, Truth};
 /// Between units, and between the values of a pulse.
 const FACTORS: [f64; 5] = [3.6, 10.0, 100.0, 277.78, 1_000.0];
 
+/// The meter has never shown anything else.
+const UNIT_OF_ALL: &str = "unit of all";
+
 pub(super) struct Damaged {
     /// Days and kWh.
     pub readings: Vec<(usize, f64)>,
@@ -40,18 +43,22 @@ impl Damaged {
     /// Once or several times, from two months before the row's `first` day until today.
     pub fn damaged(mut self, other: &Truth, (first, today): (usize, usize), random: &mut Random) -> Self {
         let times = if random.chance(0.6) { 1 } else { 2 + random.below(5) };
+        let mut is_all_wrong = false;
         for _ in 0..times {
             let earliest = first.saturating_sub(if random.chance(0.3) { 2 * MONTH } else { 3 });
             self.damage(other, earliest + random.below(today - earliest), random);
+            is_all_wrong |= self.kind == UNIT_OF_ALL;
         }
         if times > 1 {
-            self.kind = "several";
+            self.kind = if is_all_wrong { UNIT_OF_ALL } else { "several" };
         }
         self
     }
 
     fn damage(&mut self, other: &Truth, day: usize, random: &mut Random) {
-        let Some(&(begin, shown)) = self.readings.iter().find(|(read, _)| *read >= day) else { return };
+        let Some(&(begin, shown)) = self.readings.iter().find(|(read, _)| *read >= day) else {
+            return;
+        };
         let length = [1, 2 + random.below(40), usize::MAX / 2].get(random.below(3)).copied().expect("a length");
         let is_hit = |day: usize| (begin..begin + length).contains(&day);
         let mut change = |new: &mut dyn FnMut(usize, f64) -> (usize, f64)| {
@@ -82,7 +89,7 @@ impl Damaged {
                 let later = self.readings.iter_mut().filter(|(day, _)| *day >= begin);
                 (later.for_each(|(_, kwh)| *kwh = (shown + (*kwh - shown) * factor).max(0.0)), "pulse value")
             }
-            17 => (self.readings.iter_mut().for_each(|(_, kwh)| *kwh *= factor), "unit of all"),
+            17 => (self.readings.iter_mut().for_each(|(_, kwh)| *kwh *= factor), UNIT_OF_ALL),
             _ => {
                 change(&mut |day, kwh| (day, other.register.get(day).copied().unwrap_or(kwh)));
                 let water = self.by_water.iter_mut().zip(&other.by_water).skip(begin).take(length);

@@ -230,7 +230,7 @@ impl Case<'_> {
             let verdict =
                 check(&claim, &Witnesses { own: &own, peers: Some(self.season), weather: Some(self.weather), water });
             billed.kwh += claim.kwh;
-            billed.is_held |= is_held(&parts) || verdict.doubt.is_some();
+            billed.is_held |= is_held(&parts) || verdict.holds();
         }
         billed
     }
