@@ -18,8 +18,15 @@ impl Town {
     pub async fn enter(&self, mut billing: BillingClient<Console>, from: i64) -> Result<()> {
         for (kind, csv) in [("households", self.households()), ("weather", self.weather(from))] {
             let (kind, file_name) = (kind.to_owned(), format!("{kind}.csv"));
-            let request =
-                ImportFileRequest { kind, file: csv.into(), file_name: file_name.clone(), ..Default::default() };
+            // The town has winter all year, which hearth takes for a wrong unit unless it is told.
+            let temperature_unit = "C".to_owned();
+            let request = ImportFileRequest {
+                kind,
+                file: csv.into(),
+                file_name: file_name.clone(),
+                temperature_unit,
+                ..Default::default()
+            };
             let imported = billing.import_file(request).await.with_context(|| file_name.clone())?.into_inner();
             if let Some(error) = imported.errors.first() {
                 bail!("{file_name}: row {}: {}", error.row, error.message);

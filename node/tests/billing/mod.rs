@@ -4,5 +4,6 @@ mod archive;
 mod charges;
 mod estimates;
 mod faults;
+mod imports;
 pub mod office;
 mod runs;

@@ -18,7 +18,7 @@ use super::{json, node, trace};
 
 const IMPORT_HELP: &str = "\
 The list is CSV, XLSX, XLS or ODS. A row of headings names the columns, in any order and case, also in Chinese or German; --column
-says what other headings mean. Titles, totals and unknown columns are ignored.
+says what other headings mean. Titles, totals and harmless columns are ignored.
 
   name             required; a name that exists changes that line, another one creates a line
   endpoint         required for a new line: tcp://HOST:PORT, rfc2217://HOST:PORT (telnet), udp://HOST:PORT,

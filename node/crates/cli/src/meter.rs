@@ -16,7 +16,7 @@ use super::output::{Out, table};
 
 const IMPORT_HELP: &str = "\
 The list is CSV, XLSX, XLS or ODS. A row of headings names the columns, in any order and case, also in Chinese or German; --column
-says what other headings mean. Titles, totals and unknown columns are ignored.
+says what other headings mean. Titles, totals and harmless columns are ignored.
 
   name             required; a name that exists changes that meter, another one creates a meter
 

@@ -1,6 +1,19 @@
 //! The headings by which the columns of lists are known, in English, Chinese and German. `docs/reference/lists.md` has them, too.
 
-use crate::table::Column;
+use crate::table::{Column, has_word, key, words};
+
+/// That a meter is gone or switched off, or that its values are to be multiplied. As [`key`] writes them.
+const CHANGES: &str = "removed removal dismantled active inactive enabled factor multiplier ausbau ausgebaut aktiv faktor 拆除 拆表 启用 倍率";
+
+/// Whether an unread heading may change what a row means, or has a word for a column that is `lacking`, as `interval (min)` has.
+pub fn may_matter(heading: &str, lacking: &[&Column]) -> bool {
+    let words = words(heading);
+    let is_named = |column: &&Column| {
+        let own = column.name.trim_end_matches("_s").trim_end_matches("_ms");
+        column.headings.iter().chain([&own]).any(|name| words.contains(&key(name)))
+    };
+    has_word(heading, CHANGES) || lacking.iter().any(is_named)
+}
 
 const fn column(name: &'static str, headings: &'static [&'static str], fallbacks: &'static [&'static str]) -> Column {
     Column::new(name, headings, fallbacks)

@@ -26,7 +26,7 @@ use protocol::codes::Message;
 use rows::Row;
 
 use crate::import_columns::{line_cells, meter_cells};
-use crate::table::{Cell, Column, Limits, Table};
+use crate::table::{Cell, Choices, Column, Limits, Refusal, Table};
 
 /// Of a file on the command line.
 pub const FILE_LIMITS: Limits =
@@ -94,6 +94,17 @@ pub struct ListRow<T> {
 
 /// What a user has changed of a file in the console, by sheet and row: the cells by column, or `None` to leave the row out.
 pub type Edits = HashMap<(String, u32), Option<HashMap<String, String>>>;
+
+/// A list of lines or meters. Its unread columns are ignored, unless one may say what the list lacks.
+#[expect(clippy::result_large_err, reason = "called once for a file")]
+pub fn read(bytes: &[u8], columns: &[Column], choices: &Choices, limits: Limits) -> Result<Table, Refusal> {
+    let mut table = table::read(bytes, columns, choices, limits)?;
+    let lacking: Vec<_> = columns.iter().filter(|column| !table.columns.contains(&column.name)).collect();
+    match table.check_unread(|unread| !columns::may_matter(unread.heading, &lacking)) {
+        Ok(()) => Ok(table),
+        Err(message) => Err(Refusal { message, outline: table.outline }),
+    }
+}
 
 /// The rows of a table that was read with `T::COLUMNS`, each with its cells.
 pub fn rows<'a, T: Listed>(

@@ -125,3 +125,23 @@ fn of_a_workbook_with_lines_and_meters_each_import_takes_its_own_sheet() {
         assert_eq!(table.rows().map(|row| row.cell("name").displayed()).collect::<Vec<_>>(), [name]);
     }
 }
+
+#[test]
+fn a_list_is_read_block_by_block_and_a_column_that_may_matter_stops_it() {
+    let meters = items::<MeterSpec>("name,line,address\nM1,L1,1\naddress,name,line\n2,M2,L2");
+    let read: Vec<_> = meters.iter().map(|meter| format!("{} {} {}", meter.name, meter.line, meter.address)).collect();
+    assert_eq!(read, ["M1 L1 1", "M2 L2 2"]);
+    let open = |heading: &str, choices: &Choices| {
+        let file = format!("name,address,{heading}\nM1,1,15");
+        let read = super::read(file.as_bytes(), MeterSpec::COLUMNS, choices, FILE_LIMITS);
+        read.err().map(|refusal| Vec::from_iter(refusal.outline.unexplained))
+    };
+    for heading in ["Interval (min)", "Building/Unit", "Ausbaudatum"] {
+        assert_eq!(open(heading, &Choices::default()), Some(vec![heading.to_owned()]));
+        assert_eq!(
+            open(heading, &Choices { columns: vec![(heading.to_owned(), String::new())], ..Choices::default() }),
+            None
+        );
+    }
+    assert_eq!(open("Meter size", &Choices::default()), None);
+}

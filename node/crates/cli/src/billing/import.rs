@@ -17,13 +17,14 @@ use crate::{completion, json, progress};
 
 pub const AFTER_HELP: &str = "\
 The file is CSV, XLSX, XLS or ODS, of at most 32 MiB. All of it is stored, or nothing. --dry-run shows the first rows as they were
-understood; --column says what a heading means. docs/reference/billing-files.md lists the columns.
+understood, and the range of all. A column that is not read and may change what a row means stops the import: --column says what its
+heading means, or ignores it. docs/reference/billing-files.md lists the columns.
 
 Examples:
   hearth billing import readings history.xlsx --dry-run
   hearth billing import readings history.csv --energy-unit GJ --column 'Device=meter' --reason 'from the old system'
   hearth billing import households households.xlsx
-  hearth billing import weather temperatures.csv";
+  hearth billing import weather temperatures.csv --temperature-unit F --decimal-mark point";
 
 /// What a node accepts.
 const FILE_MIB_MAX: usize = 32;
@@ -35,10 +36,10 @@ pub enum Command {
     Readings {
         #[command(flatten)]
         file: File,
-        /// Unit of energy where the heading names none: Wh, kWh, MWh, MJ or GJ
+        /// Unit of energy where the file names none: Wh, kWh, MWh, MJ, GJ, Mcal or Gcal
         #[arg(long, value_name = "UNIT", default_value = "", hide_default_value = true)]
         energy_unit: String,
-        /// Unit of volume where the heading names none: L or m3
+        /// Unit of volume where the file names none: L or m3
         #[arg(long, value_name = "UNIT", default_value = "", hide_default_value = true)]
         volume_unit: String,
         /// Time zone of times without an offset, such as UTC; the plant's if absent
@@ -48,7 +49,7 @@ pub enum Command {
         #[arg(long, default_value = "", hide_default_value = true, add = completion::meters())]
         meter: String,
     },
-    /// Import accounts, names, floor areas and move-in dates
+    /// Import accounts, names, floor areas, and the days of moving in and out
     #[command(after_long_help = AFTER_HELP)]
     Households(File),
     /// Import outdoor temperatures, for estimates from degree days
@@ -59,6 +60,9 @@ pub enum Command {
         /// Time zone of times without an offset, such as UTC; the plant's if absent
         #[arg(long, default_value = "", hide_default_value = true)]
         zone: String,
+        /// Unit of the temperatures: C, F, K or 0.1C; if absent, that of the file or C, and they have to fit the season
+        #[arg(long, value_name = "UNIT", default_value = "", hide_default_value = true)]
+        temperature_unit: String,
     },
 }
 
@@ -69,6 +73,9 @@ pub struct File {
     /// Only show how the file is understood, and what would be stored
     #[arg(long)]
     dry_run: bool,
+    /// Whether 4,138 is four (comma) or four thousand (point); if absent, the other numbers have to tell
+    #[arg(long, value_name = "MARK", value_parser = ["point", "comma"])]
+    decimal_mark: Option<String>,
     #[command(flatten)]
     reading: FileArgs,
 }
@@ -81,9 +88,11 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             ("readings", "register value", file, request)
         }
         Command::Households(file) => ("households", "household", file, base),
-        Command::Weather { file, zone } => ("weather", "day", file, api::ImportFileRequest { zone, ..base }),
+        Command::Weather { file, zone, temperature_unit } => {
+            ("weather", "day", file, api::ImportFileRequest { zone, temperature_unit, ..base })
+        }
     };
-    let File { file: path, dry_run, reading } = file;
+    let File { file: path, dry_run, decimal_mark, reading } = file;
     // Meanwhile this thread has to answer the node's pings, or the node closes the connection.
     let (name, file) = tokio::task::spawn_blocking(move || read_bytes(&path)).await.map_err(anyhow::Error::from)??;
     if file.len() > FILE_MIB_MAX << 20 {
@@ -98,6 +107,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         sheets: choices.sheets,
         columns: choices.columns.into_iter().collect(),
         dry_run,
+        decimal_mark: decimal_mark.unwrap_or_default(),
         ..request
     };
     let bar = progress::bar(0, "{spinner} the node reads the file, {elapsed}");
@@ -122,14 +132,15 @@ fn text(reply: &api::ImportFileReply, item: &str, dry_run: bool) -> String {
         return faults_table(reply);
     }
     let (rows, stored) = (counted(reply.rows, "row"), counted(reply.stored, item));
+    let ranges: String = reply.ranges.iter().map(|range| format!("{}\n", range.message)).collect();
     if dry_run {
         let header: Vec<_> = reply.preview_columns.clone();
         let preview = table_of(&header, &[], reply.preview.iter().map(|row| row.cells.clone()));
-        return format!("{preview}\n\n{rows} read: {stored} would be stored");
+        return format!("{preview}\n\n{ranges}{rows} read: {stored} would be stored");
     }
     match reply.edit {
-        0 => format!("{rows} read: {stored} stored"),
-        edit => format!("{rows} read: {stored} stored as edit {edit}"),
+        0 => format!("{ranges}{rows} read: {stored} stored"),
+        edit => format!("{ranges}{rows} read: {stored} stored as edit {edit}"),
     }
 }
 

@@ -17,7 +17,7 @@ const QUIET_BYTES_MAX: usize = 2 << 20;
 
 #[derive(Debug, Clone, Default, clap::Args)]
 pub struct FileArgs {
-    /// Read the cells below HEADING as COLUMN, such as 'Serial no.=address'; without COLUMN they are ignored. May be repeated
+    /// Read the cells below HEADING as COLUMN, such as 'Serial no.=address'; without COLUMN they are ignored, and '*=' ignores all that are not read. May be repeated
     #[arg(long = "column", value_name = "HEADING=COLUMN", value_parser = mapping)]
     columns: Vec<(String, String)>,
     /// Read only this sheet, even if it is hidden; all visible ones with the headings if absent. May be repeated
@@ -71,7 +71,7 @@ pub(super) struct List<T> {
 
 pub(super) fn read_list<T: Listed>(path: &Path, args: &FileArgs) -> Result<List<T>, Failure> {
     let (name, bytes) = read_bytes(path)?;
-    let table = table::read(&bytes, T::COLUMNS, &args.choices(), FILE_LIMITS);
+    let table = lists::read(&bytes, T::COLUMNS, &args.choices(), FILE_LIMITS);
     let located = |message: &Message| format!("{name}: {}", with_option(&message.code, &message.text));
     let table = table.map_err(|refusal| Failure::Refused(located(&refusal.message)))?;
     for note in &table.notes {
@@ -88,6 +88,14 @@ pub fn with_option(code: &str, message: &str) -> String {
         "key-column-missing" | "columns-ignored" | "headings-ambiguous" => {
             "--column HEADING=COLUMN says what a heading means"
         }
+        "columns-unexplained" => "--column HEADING=COLUMN reads one, --column HEADING= ignores one, --column '*=' all",
+        "heading-addition-unknown" | "value-column-missing" => "--column HEADING=COLUMN",
+        "stations-differ" | "days-differ" | "quantity-unknown" => "--column HEADING= ignores a column",
+        "decimal-ambiguous" => "--decimal-mark point or comma",
+        "temperature-unit-doubtful" | "temperature-unit-mentioned" | "temperature-series-odd" => {
+            "--temperature-unit C, F, K or 0.1C"
+        }
+        "time-zone-unknown" => "--zone NAME",
         "sheets-differ" | "sheets-all-hidden" | "sheets-hidden" => "--sheet NAME reads one sheet",
         "encoding-guessed" | "encoding-unknown" | "encoding-wrong" => "--encoding NAME reads another encoding",
         _ => return message.to_owned(),

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use encoding_rs::Encoding;
 use lists::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
-use lists::table::{self, Choices, Outline, Refusal, Table};
+use lists::table::{Choices, Outline, Refusal, Table};
 use lists::{Edits, Listed, UPLOAD_LIMITS};
 use protocol::api::admin as api;
 use protocol::api::admin::lists_server::Lists;
@@ -97,7 +97,7 @@ fn read(request: &api::ReadListRequest) -> Result<api::ReadListReply, Status> {
     let choices = choices(&request.encoding, &request.sheets, &request.columns)?;
     let read = |is_lines| {
         let columns = if is_lines { api::LineSpec::COLUMNS } else { api::MeterSpec::COLUMNS };
-        (is_lines, table::read(&request.file, columns, &choices, UPLOAD_LIMITS))
+        (is_lines, lists::read(&request.file, columns, &choices, UPLOAD_LIMITS))
     };
     let count = |read: &Result<Table, Refusal>, is_known: bool| {
         let outline = read.as_ref().map_or_else(|refusal| &refusal.outline, |table| &table.outline);
@@ -145,15 +145,11 @@ fn reply<T: Listed>(
 }
 
 fn outline_reply<T: Listed>(outline: &Outline) -> api::ReadListReply {
-    let heading = |(text, column): &(String, Option<&str>)| api::ListHeading {
-        text: text.clone(),
-        column: column.unwrap_or_default().to_owned(),
-    };
     api::ReadListReply {
         kind: format!("{}s", T::NOUN),
         encoding: outline.encoding.map(|encoding| encoding.name().to_ascii_lowercase()).unwrap_or_default(),
         sheets: outline.sheets.iter().map(|(name, read)| api::ListSheet { name: name.clone(), read: *read }).collect(),
-        headings: outline.headings.iter().map(heading).collect(),
+        headings: outline.list_headings(),
         ..Default::default()
     }
 }

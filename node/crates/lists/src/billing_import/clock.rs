@@ -7,7 +7,7 @@ use protocol::coded;
 use protocol::codes::Message;
 
 use super::Options;
-use crate::table::{Fit, Moment, Row, Table, Times, fold_all, qualifier, shortened};
+use crate::table::{Fit, Moment, Row, Table, Times, fold_all, is_time_format, qualifier, shortened};
 
 const COLUMNS: [&str; 2] = ["time", "day"];
 /// What a heading calls the zone of the request.
@@ -63,9 +63,9 @@ pub struct When {
 
 pub struct Clock<'a> {
     times: [Times<'a>; 2],
-    /// By sheet.
+    /// By block.
     zones: Vec<TimeZone>,
-    /// Whether a sheet is read in the zone of the request.
+    /// Whether a block is read in the zone of the request.
     has_default_zone: bool,
     now: Timestamp,
 }
@@ -91,12 +91,27 @@ impl<'a> Clock<'a> {
         self.has_default_zone
     }
 
+    /// Whether the row has something that is written as a time or a day.
+    pub fn is_in(&self, row: Row<'_>) -> bool {
+        self.times
+            .iter()
+            .zip(COLUMNS)
+            .any(|(times, column)| times.read(row.cell(column)).is_ok_and(|time| time.is_some()))
+    }
+
     /// An error has its column.
     pub fn read(&self, row: Row<'_>) -> Result<When, (&'static str, Message)> {
         let [times, days] = &self.times;
         let time = times.read(row.cell("time")).map_err(|message| ("time", message))?;
         let (column, moment) = match time {
-            Some(time) if time.day.is_some() => ("time", time),
+            Some(time) if time.day.is_some() => {
+                // They may be in two zones.
+                let day = days.read(row.cell("day")).ok().flatten().and_then(|day| day.day);
+                match day.zip(time.day).filter(|(day, own)| day.duration_since(*own).as_hours().abs() > 24) {
+                    Some((day, time)) => return Err(("day", coded!(file::DaysDiffer { day, time }))),
+                    None => ("time", time),
+                }
+            }
             _ => match (days.read(row.cell("day")).map_err(|message| ("day", message))?, time) {
                 (Some(day), Some(time)) => ("day", Moment { day: day.day, ..time }),
                 (Some(day), None) => ("day", day),
@@ -106,8 +121,11 @@ impl<'a> Clock<'a> {
             },
         };
         let local = moment.local().ok_or_else(|| (column, row.cell(column).no_time()))?;
-        let of_sheet = || self.zones.get(row.sheet_index()).cloned().unwrap_or(TimeZone::UTC);
-        let zone = moment.offset.map_or_else(of_sheet, TimeZone::fixed);
+        let of_block = self.zones.get(row.block()).cloned().unwrap_or(TimeZone::UTC);
+        let unknown = || (column, coded!(file::TimeZoneUnknown { text: shortened(&row.cell(column).displayed()) }));
+        let lettered = moment.letters.map(|letters| lettered_offset(&of_block, local, &letters).ok_or_else(unknown));
+        let offset = lettered.transpose()?.or(moment.offset);
+        let zone = offset.map_or(of_block, TimeZone::fixed);
         let ambiguous = zone.to_ambiguous_timestamp(local);
         let shift = match ambiguous.offset() {
             AmbiguousOffset::Unambiguous { .. } => Shift::None,
@@ -117,19 +135,27 @@ impl<'a> Clock<'a> {
         let is_past = |at: &Timestamp| local >= EARLIEST && at.duration_since(self.now) <= FUTURE_MAX;
         let at = ambiguous.compatible().ok().filter(is_past);
         let at = at.ok_or_else(|| (column, coded!(file::TimeNotPast { text: shown(local) })))?;
-        Ok(When { local, has_offset: moment.offset.is_some(), zone, at, shift })
+        Ok(When { local, has_offset: offset.is_some(), zone, at, shift })
     }
+}
+
+/// `CST` is in Shanghai and in Chicago, so it counts only where the zone has these letters at that time.
+fn lettered_offset(zone: &TimeZone, local: DateTime, letters: &str) -> Option<Offset> {
+    let both = [zone.to_ambiguous_timestamp(local).earlier(), zone.to_ambiguous_timestamp(local).later()];
+    let mut offsets = both.into_iter().flatten().map(|at| zone.to_offset_info(at));
+    offsets.find(|offset| offset.abbreviation().eq_ignore_ascii_case(letters)).map(|offset| offset.offset())
 }
 
 /// Other additions, such as `(yyyy-mm-dd)`, say nothing about the zone.
 fn named_zone(heading: &str) -> Result<Option<TimeZone>, Message> {
     let Some(text) = qualifier(heading, fit) else { return Ok(None) };
     let upper = text.to_uppercase();
-    let is_format = upper.contains("YY") || upper.contains("JJ") || upper.contains("HH") || upper.contains("ISO");
     let is_abbreviation = (3..=4).contains(&text.len()) && text == upper && text.is_ascii();
     let is_meant = is_abbreviation || text.contains('/') || upper.starts_with("UTC") || upper.starts_with("GMT");
     match zone(text) {
-        None if is_meant && !is_format => Err(coded!(file::HeadingZoneUnknown { heading: shortened(heading) })),
+        None if is_meant && !is_time_format(text) => {
+            Err(coded!(file::HeadingZoneUnknown { heading: shortened(heading) }))
+        }
         zone => Ok(zone),
     }
 }

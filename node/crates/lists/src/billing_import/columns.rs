@@ -1,60 +1,73 @@
 //! The headings of files of readings, households and weather, in English, Chinese and German. `docs/reference/billing-files.md`
 //! has them, too.
 
+use super::weather::Scale;
 use super::{clock, units};
 use crate::columns::{BUILDING, COMMUNITY, HOUSEHOLD, REGION, STATION, UNIT};
 use crate::table::{Column, Fit};
 
+const ANY_UNIT: &[&str] = &["unit", "units", "unit of measurement", "UoM", "单位", "Einheit", "Maßeinheit"];
 #[rustfmt::skip]
 const TIME: Column = Column::new(
     "time",
-    &["timestamp", "date time", "date and time", "read at", "reading time", "时间", "抄表时间", "采集时间", "读数时间", "日期时间", "Zeit", "Uhrzeit", "Zeitpunkt", "Zeitstempel", "Ablesezeit", "Ablesezeitpunkt", "Datum/Uhrzeit"],
-    &["slot", "hour", "时刻"],
-).needed().qualified(clock::fit);
+    &["timestamp", "date time", "date and time", "read at", "reading time", "时间", "抄表时间", "采集时间", "读数时间", "日期时间", "Zeit", "Uhrzeit", "Zeitpunkt", "Zeitstempel", "Ablesezeit", "Ablesezeitpunkt", "Datum/Uhrzeit", "MESS_DATUM"],
+    &["slot", "hour", "last changed", "时刻"],
+).needed().sparse().qualified(clock::fit);
 #[rustfmt::skip]
 const DAY: Column = Column::new(
     "day",
-    &["date", "reading date", "read date", "日期", "抄表日期", "Datum", "Tag", "Ablesedatum", "Stichtag"],
+    &["date", "reading date", "read date", "日期", "抄表日期", "Datum", "Tag", "Ablesedatum", "Stichtag", "YYYYMMDD"],
     &[],
-).key().qualified(clock::fit);
+).key().sparse().qualified(clock::fit);
 
 #[rustfmt::skip]
-pub const READINGS: [Column; 9] = [
+pub const READINGS: [Column; 11] = [
     TIME,
     DAY,
     Column::new(
         "meter",
         &["meter name", "热表", "热表名称", "表名", "仪表名称", "Zähler", "Zählername"],
         &["name", "meter ID", "meter no.", "meter number", "station", "substation", "名称", "表号", "热表编号", "换热站", "Zählernummer", "Zähler-Nr.", "Bezeichnung"],
-    ),
+    ).sparse(),
     Column::new(
         "energy",
-        &["heat", "heat energy", "heating energy", "热量", "累计热量", "累积热量", "热量读数", "Energie", "Wärme", "Wärmemenge", "Wärmeenergie"],
+        &["heat", "heating", "heat energy", "heating energy", "热量", "累计热量", "累积热量", "热量读数", "Energie", "Wärme", "Wärmemenge", "Wärmeenergie"],
         &["reading", "meter reading", "register", "value", "读数", "表底", "Zählerstand", "Stand", "Wert"],
-    ).qualified(units::fit),
+    ).sparse().qualified(units::fit).with_unit_in("energy_unit"),
     Column::new(
         "cooling_energy",
         &["cooling", "冷量", "累计冷量", "累积冷量", "Kälte", "Kältemenge", "Kälteenergie"],
         &[],
-    ).qualified(units::fit),
-    Column::new("volume", &["体积", "累计流量", "累积流量", "累计体积", "Volumen"], &[]).qualified(units::fit),
-    Column::new("energy_unit", &["热量单位", "Energieeinheit"], &["unit", "单位", "Einheit"]),
-    Column::new("volume_unit", &["体积单位", "流量单位", "Volumeneinheit"], &[]),
+    ).sparse().qualified(units::fit).with_unit_in("cooling_unit"),
+    Column::new(
+        "volume",
+        &["体积", "累计流量", "累积流量", "累计体积", "Volumen"],
+        &[],
+    ).sparse().qualified(units::fit).with_unit_in("volume_unit"),
+    Column::new("energy_unit", &["热量单位", "Energieeinheit"], ANY_UNIT).sparse(),
+    Column::new("cooling_unit", &["冷量单位", "Kälteeinheit"], &[]).sparse(),
+    Column::new("volume_unit", &["体积单位", "流量单位", "Volumeneinheit"], &[]).sparse(),
+    Column::new("quantity", &["measurand", "物理量", "数据项", "Messgröße", "Größe"], &["medium", "parameter", "介质"]).sparse(),
     Column::new(
         "serial",
         &["serial number", "serial no.", "identity", "序列号", "出厂编号", "应答表号", "Seriennummer", "Fabriknummer", "Gerätenummer"],
         &[],
-    ),
+    ).sparse(),
 ];
 
 #[rustfmt::skip]
-pub const HOUSEHOLDS: [Column; 10] = [
+pub const HOUSEHOLDS: [Column; 11] = [
     REGION.key(), STATION.key(), COMMUNITY.key(), BUILDING.key(), UNIT.key(), HOUSEHOLD.key(),
     Column::new(
         "from",
-        &["move-in", "move-in day", "move-in date", "valid from", "since", "入住日期", "起始日期", "开始日期", "生效日期", "ab", "Einzug", "Einzugsdatum", "gültig ab", "Mietbeginn"],
+        &["move-in", "move-in day", "move-in date", "date (move-in)", "moved in", "valid from", "since", "start date", "入住日期", "起始日期", "开始日期", "生效日期", "ab", "Einzug", "Einzugsdatum", "gültig ab", "Mietbeginn"],
         &["date", "day", "start", "日期", "Datum", "von"],
     ),
+    Column::new(
+        "to",
+        &["move-out", "move-out day", "move-out date", "date (move-out)", "moved out", "last day", "valid to", "until", "end date", "迁出日期", "退租日期", "搬出日期", "结束日期", "截止日期", "bis", "Auszug", "Auszugsdatum", "gültig bis", "Mietende"],
+        &["end", "Ende"],
+    ).sparse(),
     Column::new(
         "account",
         &["account no.", "account number", "customer no.", "customer number", "账号", "账户", "用户编号", "客户编号", "缴费号", "Konto", "Kundennummer", "Kunden-Nr.", "Vertragskonto"],
@@ -73,12 +86,14 @@ pub const HOUSEHOLDS: [Column; 10] = [
 ];
 
 #[rustfmt::skip]
-pub const WEATHER: [Column; 3] = [
+pub const WEATHER: [Column; 5] = [
     TIME,
     DAY,
     Column::new(
         "temperature",
         &["outdoor", "outdoor temperature", "outdoor temp", "outside temperature", "air temperature", "mean temperature", "室外温度", "气温", "平均气温", "日平均气温", "Außentemperatur", "Lufttemperatur", "Tagesmittel"],
         &["temp", "mean", "tavg", "温度", "Temperatur"],
-    ).qualified(|unit| units::is_temperature(unit).then_some(Fit::Good)),
+    ).qualified(|unit| Scale::named(unit).map(|_| Fit::Good)).with_unit_in("temperature_unit"),
+    Column::new("temperature_unit", &["温度单位", "Temperatureinheit"], ANY_UNIT).sparse(),
+    Column::new("station", &["station ID", "STATIONS_ID", "STN", "entity ID", "站号", "区站号"], &["station name", "sensor", "站点", "Wetterstation"]).sparse(),
 ];

@@ -2,6 +2,7 @@
 
 mod clock;
 mod columns;
+mod harmless;
 pub mod households;
 pub mod readings;
 #[cfg(test)]
@@ -9,13 +10,14 @@ mod tests;
 mod units;
 pub mod weather;
 
+use harmless::Subject;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use protocol::api::admin::{ImportFileReply, PreviewRow, RowError};
 use protocol::coded;
 use protocol::codes::Message;
 
-use crate::table::{self, Choices, Column, Limits, Row, Table};
+use crate::table::{self, Choices, Column, Limits, Mark, Marks, Row, Table, shortened};
 
 pub const LIMITS: Limits = Limits { file_mib: 32, unpacked_mib: 512, rows: 1_000_000, cells: 8_000_000, text_mib: 128 };
 /// Errors that are kept; all are counted.
@@ -29,6 +31,25 @@ pub struct Options {
     pub zone: TimeZone,
     /// Nothing was measured later.
     pub now: Timestamp,
+    /// `None`: the numbers of the file tell.
+    pub decimal_mark: Option<Mark>,
+}
+
+impl Options {
+    /// Whether the user has said which heading means the column.
+    fn has_chosen(&self, column: &str) -> bool {
+        self.choices.columns.iter().any(|(_, chosen)| table::key(chosen) == table::key(column))
+    }
+
+    /// `others` are the columns whose numbers are written like those of the one that is read.
+    fn marks<'a>(&self, others: &'a [&'a str]) -> Marks<'a> {
+        self.decimal_mark.map_or(Marks::Shown { others, is_measured: harmless::is_measured }, Marks::Given)
+    }
+}
+
+/// As a request names it; `None` for an empty text.
+pub fn decimal_mark(text: &str) -> Result<Option<Mark>, Message> {
+    billing::choice("decimal mark", text, &[("", None), ("point", Some(Mark::Point)), ("comma", Some(Mark::Comma))])
 }
 
 /// What a file has. With any error, there are no items.
@@ -82,7 +103,21 @@ impl Report {
 
     /// `stored` counts only without errors.
     pub fn reply(self, stored: usize) -> ImportFileReply {
-        ImportFileReply { stored: if self.has_errors() { 0 } else { stored as u64 }, ..self.0 }
+        if self.has_errors() {
+            ImportFileReply { ranges: Vec::new(), ..self.0 }
+        } else {
+            ImportFileReply { stored: stored as u64, ..self.0 }
+        }
+    }
+
+    /// The user has to say whether `heading` means `column`. It is `shown` with what makes it doubtful.
+    fn doubt(&mut self, heading: &str, shown: &str, column: &str) {
+        self.error(Origin::default(), "", coded!(file::HeadingAdditionUnknown { heading: shortened(shown), column }));
+        self.0.headings.iter_mut().for_each(|listed| listed.unexplained |= listed.text == heading);
+    }
+
+    fn range(&mut self, message: Message) {
+        self.0.ranges.push(message.into());
     }
 
     fn note(&mut self, origin: impl Into<Origin>, column: &str, message: Message) {
@@ -134,6 +169,8 @@ struct Format {
     /// A file has one of them at least.
     values: &'static [&'static str],
     preview: &'static [&'static str],
+    /// What its rows are about. `None`: hearth has written it, and all that it does not read is harmless.
+    subject: fn(&Table) -> Option<Subject>,
 }
 
 impl Format {
@@ -145,9 +182,12 @@ impl Format {
         read: impl FnOnce(&Table, &mut Report) -> Result<Vec<T>, Message>,
     ) -> Import<T> {
         let preview_columns = self.preview.iter().map(|name| (*name).to_owned()).collect();
-        let mut report = Report(ImportFileReply { preview_columns, ..ImportFileReply::default() });
-        let table = self.table(bytes, &options.choices, &mut report);
-        let items = table.and_then(|table| read(&table, &mut report)).and_then(|items| {
+        let known_columns = self.columns.iter().map(|column| column.name.to_owned()).collect();
+        let mut report = Report(ImportFileReply { preview_columns, known_columns, ..ImportFileReply::default() });
+        let items = self.table(bytes, &options.choices, &mut report).and_then(|table| {
+            let items = read(&table, &mut report)?;
+            // Only now: an addition that is a wrong unit or zone has a better message.
+            table.doubtful.iter().for_each(|(heading, column)| report.doubt(heading, heading, column));
             if items.is_empty() && !report.has_errors() { Err(coded!(file::ValuesMissing)) } else { Ok(items) }
         });
         let items = items.map_err(|message| report.error(Origin::default(), "", message)).ok();
@@ -155,22 +195,30 @@ impl Format {
     }
 
     fn table(&self, bytes: &[u8], choices: &Choices, report: &mut Report) -> Result<Table, Message> {
-        let table = table::read(bytes, self.columns, choices, LIMITS).map_err(|refusal| refusal.message)?;
+        let mut table = table::read(bytes, self.columns, choices, LIMITS).map_err(|refusal| {
+            report.0.headings = refusal.outline.list_headings();
+            refusal.message
+        })?;
+        let is_harmless = |subject| move |column: &table::Unread<'_>| harmless::is_harmless(column, subject);
+        let unread = (self.subject)(&table).map_or(Ok(()), |subject| table.check_unread(is_harmless(subject)));
+        report.0.headings = table.outline.list_headings();
         if !self.values.iter().any(|column| table.columns.contains(column)) {
             return Err(coded!(file::ValueColumnMissing {
                 columns: self.values.join(", "),
                 headings: table.all_headings()
             }));
         }
+        unread.unwrap_or_else(|message| report.error(Origin::default(), "", message));
         report.0.rows = table.len() as u64;
         table.notes.iter().for_each(|note| report.note(Origin::default(), "", note.clone()));
         Ok(table)
     }
 }
 
-/// Checks the unit in the headings of a column that has only one.
-fn check_heading_units(table: &Table, column: &Column, is_unit: fn(&str) -> bool, unit: &str) -> Result<(), Message> {
-    let is_wrong = |heading: &&str| column.qualifier(heading).is_some_and(|named| !is_unit(named));
-    let wrong = table.heading_rows().filter_map(|row| row.heading(column.name)).find(is_wrong);
-    wrong.map_or(Ok(()), |heading| Err(units::unknown(heading, column.name, unit)))
+/// The least and the most.
+fn extremes<T: Ord + Copy>(values: impl IntoIterator<Item = T>) -> Option<(T, T)> {
+    values
+        .into_iter()
+        .map(|value| (value, value))
+        .reduce(|(least, most), (value, _)| (least.min(value), most.max(value)))
 }

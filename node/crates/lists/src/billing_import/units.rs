@@ -1,31 +1,73 @@
-//! The units that headings and cells name.
+//! The units of registers and areas that headings and cells name.
 
-use billing::{Counter, Unit};
+use billing::{Counter, Decimal, Unit};
 use protocol::coded;
 use protocol::codes::Message;
 
-use crate::table::{Fit, key, shortened};
+use crate::table::{Fit, key, shortened, words};
 
 /// Each unit with its other spellings, as [`key`] writes them.
-const SPELLINGS: [(&str, &[&str]); 7] = [
+const SPELLINGS: [(&str, &[&str]); 9] = [
     ("kWh", &["千瓦时", "度"]),
     ("MWh", &["兆瓦时"]),
     ("GJ", &["吉焦"]),
     ("MJ", &["兆焦"]),
     ("Wh", &["瓦时"]),
+    ("Gcal", &["吉卡", "гкал"]),
+    ("Mcal", &["兆卡", "мкал"]),
     ("m3", &["m³", "㎥", "cbm", "立方米"]),
-    ("L", &["liter", "litre", "升"]),
+    ("L", &["liter", "liters", "litre", "litres", "升"]),
 ];
-/// A heading with one of them is refused, and not read in the unit of the request.
-const FOREIGN: [&str; 13] = ["j", "kj", "gwh", "kcal", "mcal", "gcal", "btu", "mmbtu", "kw", "mw", "ml", "gal", "t"];
+/// A value in one of them is refused, and not read in the unit of the request.
+const FOREIGN: [&str; 14] =
+    ["j", "kj", "gwh", "kcal", "btu", "kbtu", "mbtu", "mmbtu", "therm", "kw", "mw", "ml", "gal", "t"];
 const SQUARE_METRES: [&str; 7] = ["m2", "m²", "㎡", "qm", "sqm", "平方米", "平米"];
-const CELSIUS: [&str; 6] = ["c", "degc", "celsius", "℃", "摄氏度", "度"];
-const OTHER_TEMPERATURES: [&str; 6] = ["f", "degf", "fahrenheit", "℉", "k", "kelvin"];
+/// The calorie of the international steam tables.
+const JOULES_A_CALORIE: Decimal = Decimal::from_parts(41_868, 0, 0, false, 4);
 
+/// A unit in which a file has a register.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct FileUnit {
+    pub name: &'static str,
+    /// It is `factor` times this one.
+    base: Unit,
+    factor: Decimal,
+}
+
+impl FileUnit {
+    pub fn written(text: &str, counter: Counter) -> Option<Self> {
+        let name = name(text)?;
+        let (base, factor) = match name {
+            "Gcal" => ("GJ", JOULES_A_CALORIE),
+            "Mcal" => ("MJ", JOULES_A_CALORIE),
+            name => (name, Decimal::ONE),
+        };
+        Some(Self { name, base: Unit::named(base, counter).ok()?, factor })
+    }
+
+    /// As a request names it; `None` for an empty text.
+    pub fn given(text: &str, counter: Counter) -> Result<Option<Self>, Message> {
+        let wrong = || coded!(error::BillingValueWrong { field: "unit", text, choices: choices(counter) });
+        (!text.is_empty()).then(|| Self::written(text, counter).ok_or_else(wrong)).transpose()
+    }
+
+    /// J or mL. `None` if it is negative, or more than any register shows.
+    pub fn value(self, amount: Decimal) -> Option<i64> {
+        self.base.value(amount.checked_mul(self.factor)?)
+    }
+}
+
+/// Of a register.
 fn name(text: &str) -> Option<&'static str> {
     let text = key(text);
     let is_it = |(name, others): &&(&str, &[&str])| name.eq_ignore_ascii_case(&text) || others.contains(&text.as_str());
     SPELLINGS.iter().find(is_it).map(|(name, _)| *name)
+}
+
+/// The units of registers among the words of a text. `L` and `M3` are mostly a name there.
+pub fn mentioned(text: &str) -> impl Iterator<Item = &'static str> {
+    let is_meant = |word: &String| word.len() > 1 && word != "度" && (word != "m3" || !text.contains("M3"));
+    words(text).into_iter().filter(is_meant).filter_map(|word| name(&word)).collect::<Vec<_>>().into_iter()
 }
 
 /// Whether it is meant as the unit of a register.
@@ -33,25 +75,13 @@ pub fn fit(text: &str) -> Option<Fit> {
     (name(text).is_some() || FOREIGN.contains(&key(text).as_str())).then_some(Fit::Good)
 }
 
-pub fn of_register(text: &str, counter: Counter) -> Option<Unit> {
-    Unit::named(name(text)?, counter).ok()
-}
-
 pub fn choices(counter: Counter) -> String {
     let names = SPELLINGS.iter().map(|(name, _)| *name);
-    names.filter(|name| Unit::named(name, counter).is_ok()).collect::<Vec<_>>().join(", ")
+    names.filter(|name| FileUnit::written(name, counter).is_some()).collect::<Vec<_>>().join(", ")
 }
 
 pub fn is_square_metres(text: &str) -> bool {
     SQUARE_METRES.contains(&key(text).as_str())
-}
-
-pub fn is_celsius(text: &str) -> bool {
-    CELSIUS.contains(&key(text).as_str()) || text == "°"
-}
-
-pub fn is_temperature(text: &str) -> bool {
-    is_celsius(text) || OTHER_TEMPERATURES.contains(&key(text).as_str())
 }
 
 /// `text` is the heading or the cell that has the unit.

@@ -5,8 +5,9 @@ use std::borrow::Cow;
 use protocol::coded;
 use protocol::codes::Message;
 
-use super::grid::Kind;
+use super::grid::{Entry, Kind, Sheet};
 use super::text::{Damage, fold, fold_all, formula_text, is_digits, shortened, unescape};
+use super::{decimal, time};
 
 /// Spreadsheets keep 15 digits of a number.
 const EXACT_BELOW: f64 = 1e15;
@@ -21,7 +22,31 @@ pub struct Cell<'a> {
     pub(super) value: &'a str,
 }
 
+/// What a cell looks like, whatever its column means.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Form {
+    /// A day or a time of day.
+    Time,
+    Number,
+    Text,
+}
+
 impl<'a> Cell<'a> {
+    pub(super) fn of(sheet: &'a Sheet, entry: &Entry) -> Self {
+        Self { kind: entry.kind, displayed: sheet.displayed(entry), value: sheet.value(entry) }
+    }
+
+    pub fn form(self) -> Form {
+        let text = fold_all(self.displayed);
+        match self.kind {
+            Kind::Date => Form::Time,
+            _ if time::parse(&text).is_some() => Form::Time,
+            Kind::Number => Form::Number,
+            _ if decimal::parse(&text).is_some() => Form::Number,
+            _ => Form::Text,
+        }
+    }
+
     /// What somebody has typed into hearth: no spreadsheet has touched it.
     pub fn literal(text: &'a str) -> Self {
         Self { kind: Kind::Literal, displayed: text.trim(), value: "" }

@@ -14,6 +14,10 @@ pub struct Column {
     pub is_key: bool,
     /// Knows the words that may follow its heading, as in `energy_kwh`.
     pub qualifiers: Option<Qualifiers>,
+    /// A part of a file may lack it, and then has empty cells.
+    pub is_sparse: bool,
+    /// The column that a heading such as `Unit` means when it stands to the right of this one.
+    pub unit_column: Option<&'static str>,
 }
 
 pub type Qualifiers = fn(&str) -> Option<Fit>;
@@ -31,7 +35,16 @@ impl Column {
         headings: &'static [&'static str],
         fallbacks: &'static [&'static str],
     ) -> Self {
-        Self { name, headings, fallbacks, is_needed: false, is_key: false, qualifiers: None }
+        Self {
+            name,
+            headings,
+            fallbacks,
+            is_needed: false,
+            is_key: false,
+            qualifiers: None,
+            is_sparse: false,
+            unit_column: None,
+        }
     }
 
     pub const fn needed(self) -> Self {
@@ -46,13 +59,17 @@ impl Column {
         Self { qualifiers: Some(qualifiers), ..self }
     }
 
-    pub fn qualifier<'h>(&self, heading: &'h str) -> Option<&'h str> {
-        qualifier(heading, self.qualifiers?)
+    pub const fn sparse(self) -> Self {
+        Self { is_sparse: true, ..self }
+    }
+
+    pub const fn with_unit_in(self, column: &'static str) -> Self {
+        Self { unit_column: Some(column), ..self }
     }
 }
 
-const OPENING: [char; 4] = ['(', '（', '[', '【'];
-const CLOSING: [char; 4] = [')', '）', ']', '】'];
+pub(super) const OPENING: [char; 4] = ['(', '（', '[', '【'];
+pub(super) const CLOSING: [char; 4] = [')', '）', ']', '】'];
 
 /// The longest known word with which a heading ends; else what it has in brackets.
 pub fn qualifier(heading: &str, qualifiers: Qualifiers) -> Option<&str> {

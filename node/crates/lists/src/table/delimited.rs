@@ -47,6 +47,13 @@ fn likely_separator(text: &str, is_heading: &dyn Fn(&str) -> bool) -> char {
     SEPARATORS.into_iter().rev().max_by_key(score).unwrap_or(',')
 }
 
+/// The cells that a text would be with each separator that it has. A comma and a space are those of a sentence.
+pub fn other_splits(text: &str) -> impl Iterator<Item = Vec<&str>> {
+    let is_used = |separator: &char| text.contains(*separator) && (*separator != ',' || !text.contains(", "));
+    let cells = |separator| text.split(separator).map(|cell: &str| cell.trim_matches([' ', '"'])).collect();
+    SEPARATORS.into_iter().filter(is_used).map(cells)
+}
+
 struct Field<'a> {
     row: u32,
     column: u32,

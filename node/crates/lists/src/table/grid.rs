@@ -3,6 +3,8 @@
 //! Only filled cells take memory, and each is counted against the [`Limits`] before it is stored: a cell at XFD1048576 costs as
 //! much as one at A1.
 
+use std::ops::Range;
+
 use protocol::coded;
 use protocol::codes::Message;
 
@@ -201,6 +203,15 @@ impl Sheet {
     /// Those that are not empty.
     pub fn rows(&self) -> impl Iterator<Item = &[Entry]> {
         self.entries.chunk_by(|one, other| one.row == other.row)
+    }
+
+    /// Those of `rows` that are not empty, each with its place among the entries.
+    pub fn rows_within(&self, rows: Range<u32>) -> impl Iterator<Item = (Range<usize>, &[Entry])> {
+        let [mut start, end] = [rows.start, rows.end].map(|row| self.entries.partition_point(|entry| entry.row < row));
+        self.entries.get(start..end).unwrap_or_default().chunk_by(|one, other| one.row == other.row).map(move |row| {
+            start += row.len();
+            (start - row.len()..start, row)
+        })
     }
 
     pub fn displayed(&self, entry: &Entry) -> &str {

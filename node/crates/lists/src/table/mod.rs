@@ -1,12 +1,13 @@
 //! Reads a table from a file as people save it: CSV, XLSX, XLS or ODS. The caller says which [`Column`]s there may be.
 //!
 //! ```text
-//!   bytes --> file: sheets of filled cells --> layout: headings and records of each --> Table --> Row --> Cell
+//!   bytes --> file: sheets of filled cells --> blocks: headings and records --> Table --> Row --> Cell
 //! ```
 //!
 //! What is left out is named in a note. What is damaged or ambiguous is refused. Messages about a file follow its name.
 
 mod biff;
+mod blocks;
 mod cell;
 mod column;
 mod decimal;
@@ -18,31 +19,39 @@ mod layout;
 mod number_format;
 mod numbers;
 mod ods;
+mod row;
 #[cfg(test)]
 mod tests;
 mod text;
 mod time;
 mod times;
+mod unread;
 #[cfg(test)]
 mod value_tests;
 mod xlsx;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use std::sync::Arc;
 
-pub use cell::Cell;
+use blocks::Blocks;
+pub use cell::{Cell, Form};
 pub use column::{Column, Fit, qualifier};
+pub use decimal::Mark;
 use encoding_rs::Encoding;
 pub use grid::Limits;
-use grid::{Entry, Merged, Sheet, column_letters};
-use headings::Headings;
-pub use headings::key;
+use grid::{Sheet, column_letters};
+use headings::{ALL_OTHERS, Headings};
+pub use headings::{has_word, is_time_format, key, words};
 use layout::Layout;
-pub use numbers::Numbers;
+pub use numbers::{Marks, Numbers, is_absent};
+use protocol::api::admin::ListHeading;
 use protocol::coded;
 use protocol::codes::Message;
+pub use row::Row;
 pub use text::{escape_for_import, escape_formula, fold, fold_all, shortened};
 pub use times::{Moment, Times};
+pub use unread::Unread;
 
 /// Names that one note lists.
 const NAMED_MAX: usize = 20;
@@ -53,7 +62,7 @@ pub struct Choices {
     pub encoding: Option<&'static Encoding>,
     /// Empty: all that are visible and have the table.
     pub sheets: Vec<String>,
-    /// A heading and the name of its column; an empty name ignores it.
+    /// A heading and the name of its column; an empty name ignores it. The heading `*` stands for all that are not read.
     pub columns: Vec<(String, String)>,
 }
 
@@ -66,6 +75,19 @@ pub struct Outline {
     pub sheets: Vec<(String, bool)>,
     /// Each with its column, unless it is ignored.
     pub headings: Vec<(String, Option<&'static str>)>,
+    /// The headings that the user has to decide on.
+    pub unexplained: BTreeSet<String>,
+}
+
+impl Outline {
+    pub fn list_headings(&self) -> Vec<ListHeading> {
+        let heading = |(text, column): &(String, Option<&str>)| ListHeading {
+            text: text.clone(),
+            column: column.unwrap_or_default().to_owned(),
+            unexplained: self.unexplained.contains(text),
+        };
+        self.headings.iter().map(heading).collect()
+    }
 }
 
 /// Why a file cannot be read as a table.
@@ -75,35 +97,38 @@ pub struct Refusal {
     pub outline: Outline,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Table {
     pub outline: Outline,
     /// What was ignored or guessed.
     pub notes: Vec<Message>,
     /// Those that the file has.
     pub columns: Vec<&'static str>,
+    /// Headings that are read though they may mean something else, each with its column.
+    pub doubtful: BTreeSet<(String, &'static str)>,
     parts: Vec<Part>,
 }
 
-/// The records of one sheet.
+/// The records of one block.
 #[derive(Debug)]
 struct Part {
-    sheet: Sheet,
-    /// In the order of the columns of the table.
-    positions: Vec<u32>,
-    /// In the same order.
-    headings: Vec<String>,
+    sheet: Arc<Sheet>,
+    /// The column of the sheet and its heading, in the order of the columns of the table.
+    places: Vec<Option<(u32, String)>>,
     /// Its position among the parts.
     index: usize,
+    /// The records of the parts before it.
+    before: usize,
     last_column: u32,
-    /// Columns within the table that have cells and no heading.
-    unnamed: BTreeSet<u32>,
+    /// By the column of the sheet.
+    unread: BTreeMap<u32, unread::Heading>,
     records: Vec<Range<usize>>,
+    asides: Vec<Range<usize>>,
 }
 
 #[expect(clippy::result_large_err, reason = "called once for a file")]
 pub fn read(bytes: &[u8], columns: &[Column], choices: &Choices, limits: Limits) -> Result<Table, Refusal> {
-    let mut table = Table { outline: Outline::default(), notes: Vec::new(), columns: Vec::new(), parts: Vec::new() };
+    let mut table = Table::default();
     match table.fill(bytes, columns, choices, limits) {
         Ok(()) => Ok(table),
         Err(message) => Err(Refusal { message, outline: table.outline }),
@@ -136,23 +161,12 @@ impl Table {
         self.outline.encoding = file.encoding;
         self.notes.extend(file.note);
         let sheets = self.chosen_sheets(file.sheets, &choices.sheets)?;
-        let sheets = sheets.into_iter().map(|sheet| (Layout::find(&sheet, &headings), sheet)).collect();
+        let sheets = sheets.into_iter().map(|sheet| Blocks::find(sheet, &headings)).collect();
         let sheets = self.sheets_with_table(sheets, columns, choices)?;
-        let needed = columns.iter().filter(|column| column.is_needed);
-        let is_complete = needed.filter(|column| self.columns.contains(&column.name)).count() > 1;
         let mut left_out = Vec::new();
-        for (layout, sheet) in sheets {
-            let body = layout.body(&sheet, &headings, is_complete);
-            let of_sheet = if sheet.name.is_empty() { String::new() } else { format!("{}!", sheet.name) };
-            left_out.extend(body.left_out.iter().map(|(row, text)| format!("{of_sheet}{row} \"{text}\"")));
-            let (positions, last_column): (Vec<_>, _) =
-                (layout.positions().into_values().collect(), layout.last_column());
-            let (headings, index) =
-                (positions.iter().map(|column| layout.heading(*column)).collect(), self.parts.len());
-            let entries = body.records.iter().filter_map(|range| sheet.entries().get(range.clone())).flatten();
-            let is_unnamed = |column: &u32| *column < last_column && !layout.headings.contains_key(column);
-            let unnamed = entries.map(|entry| entry.column).filter(is_unnamed).collect();
-            self.parts.push(Part { sheet, positions, headings, index, last_column, unnamed, records: body.records });
+        for blocks in sheets {
+            blocks.check_top(&headings)?;
+            self.add_parts(blocks, columns, &headings, &mut left_out);
         }
         self.note_ignored_columns();
         if !left_out.is_empty() {
@@ -161,6 +175,40 @@ impl Table {
         match (self.len(), limits.rows) {
             (rows, most) if rows <= most => Ok(()),
             (rows, most) => Err(coded!(file::LimitRows { rows, most })),
+        }
+    }
+
+    fn add_parts(&mut self, blocks: Blocks, columns: &[Column], headings: &Headings<'_>, left_out: &mut Vec<String>) {
+        let is_complete =
+            columns.iter().filter(|column| column.is_needed && self.columns.contains(&column.name)).count() > 1;
+        let (sheet, layouts) = (Arc::new(blocks.sheet), blocks.layouts);
+        let top = sheet.rows_within(0..layouts.first().map_or(0, |first| first.first_row));
+        let mut titles: Vec<_> = top.map(|(range, _)| range).collect();
+        let ends = layouts.iter().skip(1).map(|next| next.first_row).chain([u32::MAX]);
+        for (layout, end) in layouts.iter().zip(ends) {
+            let mut body = layout.body(&sheet, end, is_complete);
+            left_out.extend(
+                body.left_out.iter().map(|(row, text)| format!("{} \"{text}\"", crate::place(&sheet.name, *row))),
+            );
+            let doubtful =
+                layout.doubtful(headings).filter_map(|(text, at)| Some((text.to_owned(), columns.get(at)?.name)));
+            self.doubtful.extend(doubtful);
+            let positions = layout.positions();
+            let place = |name: &&str| {
+                let column = *positions.get(&columns.iter().position(|column| column.name == *name)?)?;
+                Some((column, layout.heading(column)))
+            };
+            body.asides.append(&mut titles);
+            self.parts.push(Part {
+                sheet: Arc::clone(&sheet),
+                places: self.columns.iter().map(place).collect(),
+                index: self.parts.len(),
+                before: self.len(),
+                last_column: layout.last_column(),
+                unread: unread::headings(&sheet, layout, &body.records, headings),
+                records: body.records,
+                asides: body.asides,
+            });
         }
     }
 
@@ -190,10 +238,10 @@ impl Table {
     /// The sheet with the most columns says which the table has. Another one has the same, or is clearly about something else.
     fn sheets_with_table(
         &mut self,
-        sheets: Vec<(Layout, Sheet)>,
+        sheets: Vec<Blocks>,
         columns: &[Column],
         choices: &Choices,
-    ) -> Result<Vec<(Layout, Sheet)>, Message> {
+    ) -> Result<Vec<Blocks>, Message> {
         let found =
             |layout: &Layout| layout.positions().into_keys().filter_map(|at| columns.get(at)).collect::<Vec<_>>();
         let names = |layout: &Layout| found(layout).iter().map(|column| column.name).collect::<Vec<_>>();
@@ -208,51 +256,60 @@ impl Table {
         let score = |layout: &Layout| {
             (layout.has_key(), needed(layout), sure(layout), found(layout).len(), layout.headings.len())
         };
+        let firm = |layout: &Layout| {
+            found(layout).iter().filter(|column| !column.is_sparse).map(|column| column.name).collect::<Vec<_>>()
+        };
         let best =
-            sheets.iter().rev().max_by_key(|(layout, _)| score(layout)).ok_or_else(|| coded!(file::FileEmpty))?;
-        let (best, best_name) = (best.0.clone(), best.1.name.clone());
-        self.columns = names(&best);
+            sheets.iter().rev().max_by_key(|blocks| score(&blocks.main)).ok_or_else(|| coded!(file::FileEmpty))?;
+        let (best, best_name) = (best.main.clone(), best.sheet.name.clone());
         let is_complete = needed(&best) == columns.iter().filter(|column| column.is_needed).count();
         let is_other = |layout: &Layout| {
-            let is_unlike = found(layout).len() == 1
-                || is_complete && (needed(layout) == 1 || sure(layout) == 0 && sure(&best) > 0);
-            let is_fragment = is_unlike && names(layout) != self.columns;
+            let is_unlike = is_complete && (needed(layout) == 1 || sure(layout) == 0 && sure(&best) > 0);
+            let is_fragment =
+                found(layout).len() == 1 && names(layout) != names(&best) || is_unlike && firm(layout) != firm(&best);
             best.has_key() && choices.sheets.is_empty() && (!layout.has_key() || is_fragment)
         };
-        let (others, sheets): (Vec<_>, Vec<_>) = sheets.into_iter().partition(|(layout, _)| is_other(layout));
+        let (others, sheets): (Vec<_>, Vec<_>) = sheets.into_iter().partition(|blocks| is_other(&blocks.main));
         self.describe(&sheets, columns);
-        if let Some((heading, _)) = choices
-            .columns
-            .iter()
-            .find(|(chosen, _)| !self.outline.headings.iter().any(|(heading, _)| key(heading) == key(chosen)))
-        {
+        let is_missing = |(chosen, column): &&(String, String)| {
+            let is_there = self.outline.headings.iter().any(|(heading, _)| key(heading) == key(chosen));
+            !is_there && (chosen != ALL_OTHERS || !column.is_empty())
+        };
+        if let Some((heading, _)) = choices.columns.iter().find(is_missing) {
             return Err(coded!(file::HeadingMissing { heading: quoted(heading), headings: self.all_headings() }));
         }
         if let Some(first) = columns.first().filter(|_| !best.has_key()) {
             return Err(coded!(file::KeyColumnMissing { column: first.name, headings: self.all_headings() }));
         }
-        for (layout, sheet) in &sheets {
-            layout.check_unambiguous(columns)?;
-            if names(layout) != self.columns {
-                let one = format!("\"{best_name}\" ({})", self.columns.join(", "));
-                let other = format!("\"{}\" ({})", sheet.name, names(layout).join(", "));
+        for Blocks { sheet, main, layouts } in &sheets {
+            layouts.iter().try_for_each(|layout| layout.check_unambiguous(columns))?;
+            if firm(main) != firm(&best) || !main.has_key() {
+                let one = format!("\"{best_name}\" ({})", names(&best).join(", "));
+                let other = format!("\"{}\" ({})", sheet.name, names(main).join(", "));
                 return Err(coded!(file::SheetsDiffer { one, other }));
             }
+            if let Some(block) = layouts.iter().find(|block| firm(block) != firm(main)) {
+                let [one, other] = [main, block].map(|layout| names(layout).join(", "));
+                let [first, row] = [main, block].map(|layout| crate::place(&sheet.name, layout.first_row + 1));
+                return Err(coded!(file::BlocksDiffer { one, first, other, row }));
+            }
         }
+        let is_read = |name: &&str| self.outline.headings.iter().any(|(_, column)| *column == Some(*name));
+        self.columns = columns.iter().map(|column| column.name).filter(is_read).collect();
         if !others.is_empty() {
-            let names = listed(others.iter().map(|(_, sheet)| quoted(&sheet.name)));
+            let names = listed(others.iter().map(|blocks| quoted(&blocks.sheet.name)));
             self.notes.push(coded!(file::SheetsIgnored { sheets: names }));
         }
         Ok(sheets)
     }
 
-    fn describe(&mut self, sheets: &[(Layout, Sheet)], columns: &[Column]) {
+    fn describe(&mut self, sheets: &[Blocks], columns: &[Column]) {
         for (name, is_read) in &mut self.outline.sheets {
-            *is_read = sheets.iter().any(|(_, sheet)| sheet.name == *name);
+            *is_read = sheets.iter().any(|blocks| blocks.sheet.name == *name);
         }
         let mut seen = BTreeSet::new();
-        for (layout, _) in sheets {
-            let read: BTreeMap<_, _> = layout.positions().into_iter().map(|(at, column)| (column, at)).collect();
+        for layout in sheets.iter().flat_map(|blocks| &blocks.layouts) {
+            let read = layout.read();
             for (column, (heading, _)) in &layout.headings {
                 let name = read.get(column).and_then(|at| columns.get(*at)).map(|column| column.name);
                 if seen.insert((heading, name)) {
@@ -268,9 +325,12 @@ impl Table {
 
     fn note_ignored_columns(&mut self) {
         let ignored = self.outline.headings.iter().filter(|(_, column)| column.is_none());
-        let unnamed: BTreeSet<_> = self.parts.iter().flat_map(|part| &part.unnamed).collect();
+        let unread = self.parts.iter().flat_map(|part| &part.unread);
+        let unnamed: BTreeSet<_> =
+            unread.filter(|(_, heading)| !heading.is_written).map(|(column, _)| *column).collect();
         let names =
-            listed(ignored.map(|(heading, _)| quoted(heading)).chain(unnamed.into_iter().copied().map(column_letters)));
+            listed(ignored.map(|(heading, _)| quoted(heading)).chain(unnamed.iter().copied().map(column_letters)));
+        self.outline.headings.extend(unnamed.into_iter().map(|column| (column_letters(column), None)));
         if !names.is_empty() {
             self.notes.push(coded!(file::ColumnsIgnored { columns: names }));
         }
@@ -279,7 +339,7 @@ impl Table {
     /// The number of its records.
     #[expect(clippy::len_without_is_empty, reason = "nobody asks whether it is empty")]
     pub fn len(&self) -> usize {
-        self.parts.iter().map(|part| part.records.len()).sum()
+        self.parts.last().map_or(0, |part| part.before + part.records.len())
     }
 
     pub fn rows(&self) -> impl Iterator<Item = Row<'_>> {
@@ -287,86 +347,22 @@ impl Table {
     }
 
     /// By its position among the [`Self::rows`].
-    pub fn row(&self, mut position: usize) -> Option<Row<'_>> {
-        for part in &self.parts {
-            match part.records.get(position) {
-                Some(range) => return self.row_of(part, range),
-                None => position -= part.records.len(),
-            }
-        }
-        None
+    pub fn row(&self, position: usize) -> Option<Row<'_>> {
+        let part = self.parts.get(self.parts.partition_point(|part| part.before + part.records.len() <= position))?;
+        self.row_of(part, part.records.get(position - part.before)?)
     }
 
-    /// For each sheet a row without cells, which knows the headings.
+    /// The titles and notes, which are no records.
+    pub fn asides(&self) -> impl Iterator<Item = Row<'_>> {
+        self.parts.iter().flat_map(move |part| part.asides.iter().filter_map(move |range| self.row_of(part, range)))
+    }
+
+    /// For each block a row without cells, which knows the headings.
     pub fn heading_rows(&self) -> impl Iterator<Item = Row<'_>> {
         self.parts.iter().map(|part| Row { columns: &self.columns, part, entries: &[] })
     }
 
     fn row_of<'a>(&'a self, part: &'a Part, entries: &Range<usize>) -> Option<Row<'a>> {
         Some(Row { columns: &self.columns, part, entries: part.sheet.entries().get(entries.clone())? })
-    }
-}
-
-/// One record.
-#[derive(Debug, Clone, Copy)]
-pub struct Row<'a> {
-    columns: &'a [&'static str],
-    part: &'a Part,
-    entries: &'a [Entry],
-}
-
-impl<'a> Row<'a> {
-    /// Empty for a CSV file.
-    pub fn sheet(self) -> &'a str {
-        &self.part.sheet.name
-    }
-
-    /// Among the sheets that are read.
-    pub const fn sheet_index(self) -> usize {
-        self.part.index
-    }
-
-    /// As its sheet has it, with the unit from a row of units.
-    pub fn heading(self, column: &str) -> Option<&'a str> {
-        self.part.headings.get(self.columns.iter().position(|name| *name == column)?).map(String::as_str)
-    }
-
-    /// As a spreadsheet counts.
-    pub fn number(self) -> u32 {
-        self.entries.first().map_or(0, |entry| entry.row.saturating_add(1))
-    }
-
-    /// An empty one where the file has no such column.
-    pub fn cell(self, column: &str) -> Cell<'a> {
-        let position = self.columns.iter().position(|name| *name == column).and_then(|at| self.part.positions.get(at));
-        let entry = position.and_then(|position| self.entries.iter().find(|entry| entry.column == *position));
-        entry.map_or_else(|| Cell::literal(""), |entry| self.cell_of(entry))
-    }
-
-    fn cell_of(self, entry: &Entry) -> Cell<'a> {
-        Cell { kind: entry.kind, displayed: self.part.sheet.displayed(entry), value: self.part.sheet.value(entry) }
-    }
-
-    /// Cells that do not belong to exactly one column: the column or its letters, and the message.
-    pub fn misplaced(self) -> Vec<(String, Message)> {
-        let place = |entry: &Entry| format!("{}{}", column_letters(entry.column), self.number());
-        let shown = |entry: &Entry| shortened(&self.cell_of(entry).displayed());
-        let read = self.columns.iter().zip(&self.part.positions);
-        let merged = read.filter_map(|(column, position)| {
-            let entry =
-                self.entries.iter().find(|entry| entry.column == *position && entry.merged == Merged::Beside)?;
-            Some(((*column).to_owned(), coded!(file::CellMerged { cell: place(entry), text: shown(entry) })))
-        });
-        let stray =
-            self.entries.iter().find(|entry| entry.column > self.part.last_column && entry.merged == Merged::No);
-        let stray = stray.map(|entry| {
-            let (cell, text) = (place(entry), shown(entry));
-            let message = match self.sheet() {
-                "" => coded!(file::CellSurplus { cell, text }),
-                _ => coded!(file::CellStray { cell, text }),
-            };
-            (column_letters(entry.column), message)
-        });
-        merged.chain(stray).collect()
     }
 }

@@ -9,28 +9,42 @@ use protocol::codes::Message;
 use super::decimal::{self, Mark, Written};
 use super::grid::Kind;
 use super::text::{Damage, fold_all, shortened};
-use super::{Cell, Table, unanimous};
+use super::{Cell, Table, Unread, unanimous};
 
 /// What programs and people write for a value that is not there, in lower case.
-const ABSENT: [&str; 11] = ["", "-", "--", "/", "na", "n/a", "nan", "null", "none", "\\n", "无"];
+#[rustfmt::skip]
+const ABSENT: [&str; 27] = [
+    "", "-", "--", "---", "/", "na", "n/a", "n.a.", "n/v", "k.a.", "nan", "null", "nil", "none", "\\n", "unavailable", "unknown", "undefined",
+    "missing", "no data", "no value", "kein wert", "unbekannt", "无", "无数据", "未知", "缺测",
+];
+
+/// Where the decimal mark comes from.
+#[derive(Debug, Clone, Copy)]
+pub enum Marks<'a> {
+    /// The user has said it.
+    Given(Mark),
+    /// The writer of the file uses it. The column itself shows if a spreadsheet has saved it with another one.
+    Usual(Mark),
+    /// From the column itself, else from the `others`, else from those that are not read and whose heading `is_measured`: a version
+    /// or a flat `1.2` says nothing about numbers.
+    Shown { others: &'a [&'a str], is_measured: fn(&str) -> bool },
+}
 
 #[derive(Debug)]
 pub struct Numbers<'a> {
     table: &'a Table,
     column: &'a str,
-    /// Asked where the column itself does not show its decimal mark.
-    others: &'a [&'a str],
+    marks: Marks<'a>,
     mark: OnceCell<Option<Mark>>,
 }
 
-impl<'a> Numbers<'a> {
-    pub const fn new(table: &'a Table, column: &'a str, others: &'a [&'a str]) -> Self {
-        Self { table, column, others, mark: OnceCell::new() }
-    }
+pub fn is_absent(text: &str) -> bool {
+    ABSENT.contains(&fold_all(text).to_lowercase().as_str())
+}
 
-    /// For a file whose writer is known.
-    pub fn with_decimal_point(self) -> Self {
-        Self { mark: Some(Mark::Point).into(), ..self }
+impl<'a> Numbers<'a> {
+    pub const fn new(table: &'a Table, column: &'a str, marks: Marks<'a>) -> Self {
+        Self { table, column, marks, mark: OnceCell::new() }
     }
 
     /// The number, and what follows it, such as a unit. `None` where the cell has no value.
@@ -45,7 +59,10 @@ impl<'a> Numbers<'a> {
         let (digits, suffix) = split_suffix(&text);
         let number = match decimal::parse(digits) {
             _ if cell.kind == Kind::Number => cell.value.parse().ok(),
-            _ if ABSENT.contains(&text.to_lowercase().as_str()) => return Ok(None),
+            None if is_absent(&text) => return Ok(None),
+            Some(Written::Sure(_, Some(mark))) if matches!(self.marks, Marks::Given(given) if given != mark) => {
+                return Err(coded!(file::DecimalMarkDiffers { text: shortened(digits) }));
+            }
             Some(Written::Sure(plain, _)) => plain.parse().ok(),
             Some(Written::Ambiguous { mark, decimal, whole }) => match self.mark() {
                 Some(used) => if used == mark { decimal } else { whole }.parse().ok(),
@@ -61,19 +78,26 @@ impl<'a> Numbers<'a> {
     }
 
     fn mark(&self) -> Option<Mark> {
-        let marks = |column: &'a str| {
-            let cells = self.table.rows().map(move |row| row.cell(column));
-            cells.filter(|cell| matches!(cell.kind, Kind::Untyped | Kind::Text)).filter_map(
-                |cell| match decimal::parse(split_suffix(&folded(cell)).0)? {
-                    Written::Sure(_, mark) => mark,
-                    Written::Ambiguous { .. } => None,
-                },
-            )
-        };
-        *self.mark.get_or_init(|| match marks(self.column).next() {
-            Some(_) => unanimous(marks(self.column)),
-            None => unanimous(self.others.iter().flat_map(|column| marks(column))),
+        let marks = |column: &'a str| self.table.rows().filter_map(move |row| shown_mark(row.cell(column)));
+        *self.mark.get_or_init(|| match self.marks {
+            Marks::Given(mark) => Some(mark),
+            _ if marks(self.column).next().is_some() => unanimous(marks(self.column)),
+            Marks::Usual(mark) => Some(mark),
+            Marks::Shown { others, .. } if others.iter().any(|column| marks(column).next().is_some()) => {
+                unanimous(others.iter().flat_map(|column| marks(column)))
+            }
+            Marks::Shown { is_measured, .. } => {
+                let measured: Vec<_> = self.table.unread().filter(|column| is_measured(column.heading)).collect();
+                unanimous(measured.iter().flat_map(Unread::cells).filter_map(shown_mark))
+            }
         })
+    }
+}
+
+fn shown_mark(cell: Cell<'_>) -> Option<Mark> {
+    match decimal::parse(split_suffix(&folded(cell)).0)? {
+        Written::Sure(_, mark) if matches!(cell.kind, Kind::Untyped | Kind::Text) => mark,
+        _ => None,
     }
 }
 

@@ -3,7 +3,7 @@
 //! ```text
 //!   2026-11-01   2026/11/1   2026年11月1日   20261101   01.11.2026   1 Nov 2026   Nov 1, 2026   13/11/2026
 //!   14:30   14:30:05.25   2:30 PM   下午2:30   14时30分   24:00   T143005
-//!   Z   UTC   +01:00   +0100   GMT+8
+//!   Z   UTC   +01:00   +0100   GMT+8   CEST
 //! ```
 
 use jiff::SignedDuration;
@@ -17,6 +17,12 @@ const BYTES_MAX: usize = 80;
 const MONTHS: [&[&str]; 12] = [
     &["january", "januar"], &["february", "februar"], &["march", "märz", "mrz"], &["april"], &["may", "mai"], &["june", "juni"],
     &["july", "juli"], &["august"], &["september"], &["october", "oktober"], &["november"], &["december", "dezember"],
+];
+
+/// The letters that have one meaning all over the world, and their hours.
+#[rustfmt::skip]
+const ZONES: [(&str, i8); 10] = [
+    ("wet", 0), ("west", 1), ("cet", 1), ("cest", 2), ("mez", 1), ("mesz", 2), ("eet", 2), ("eest", 3), ("msk", 3), ("hkt", 8),
 ];
 
 /// Of the numbers before the year, as in `13/11/2026`.
@@ -37,23 +43,35 @@ pub enum Day {
 }
 
 /// It has a day, a time of day, or both.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Written {
     pub day: Option<Day>,
     /// Since midnight, up to 24 hours.
     pub clock: Option<SignedDuration>,
     pub offset: Option<Offset>,
+    /// In place of an offset, such as `cst`: only a zone tells what they mean.
+    pub letters: Option<String>,
 }
 
 pub fn parse(text: &str) -> Option<Written> {
     let text = (text.len() <= BYTES_MAX).then(|| text.to_lowercase())?;
+    let text = if is_compact_hour(&text) { text + "00" } else { text };
     let mut rest = Text(&text);
     let day = rest.attempt(Text::day);
     rest.skip(&[' ', ',', '_']);
     rest.eat("t");
     let clock = rest.attempt(|rest| rest.clock(day.is_some()));
     let offset = clock.and_then(|_| rest.attempt(Text::offset));
-    (rest.0.trim().is_empty() && (day.is_some() || clock.is_some())).then_some(Written { day, clock, offset })
+    let letters = clock.filter(|_| offset.is_none()).and_then(|_| rest.attempt(Text::letters));
+    let hours =
+        ZONES.iter().find(|(name, _)| Some(*name) == letters).and_then(|(_, hours)| Offset::from_hours(*hours).ok());
+    let (offset, letters) = (offset.or(hours), letters.filter(|_| hours.is_none()).map(str::to_owned));
+    (rest.0.trim().is_empty() && (day.is_some() || clock.is_some())).then_some(Written { day, clock, offset, letters })
+}
+
+/// `2026110114`. A Unix time has ten digits as well, but before 2032 they do not begin with a year from 1971 on.
+fn is_compact_hour(text: &str) -> bool {
+    text.len() == 10 && text.bytes().all(|byte| byte.is_ascii_digit()) && ("1971".."2200").contains(&text)
 }
 
 /// What is left to read.
@@ -123,7 +141,6 @@ impl<'a> Text<'a> {
         Date::new(year, month, day).ok()
     }
 
-    /// Ten digits may be a Unix time as well, and are not read.
     fn compact_day(&mut self) -> Option<Date> {
         let all = self.0;
         let digits = Some(self.digits()).filter(|digits| matches!(digits.len(), 8 | 12 | 14))?;
@@ -185,6 +202,10 @@ impl<'a> Text<'a> {
         self.one_of(&[".", ","])?;
         let digits = Some(self.digits()).filter(|digits| !digits.is_empty())?;
         format!("{digits:0<3.3}").parse().ok()
+    }
+
+    fn letters(&mut self) -> Option<&'a str> {
+        Some(self.take(|c| c.is_ascii_alphabetic())).filter(|letters| (3..=5).contains(&letters.len()))
     }
 
     fn offset(&mut self) -> Option<Offset> {

@@ -19,17 +19,19 @@ const SECONDS_A_DAY: i64 = 86_400;
 const LAST_DAY_ZERO: i64 = 1_463;
 
 /// It has a day, a time of day, or both.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Moment {
     pub day: Option<Date>,
     /// Since midnight, up to 24 hours.
     pub clock: Option<SignedDuration>,
     pub offset: Option<Offset>,
+    /// In place of an offset, in lower case.
+    pub letters: Option<String>,
 }
 
 impl Moment {
     /// A day alone is its midnight. `None` without a day.
-    pub fn local(self) -> Option<DateTime> {
+    pub fn local(&self) -> Option<DateTime> {
         DateTime::from(self.day?).checked_add(self.clock.unwrap_or_default()).ok()
     }
 }
@@ -53,7 +55,7 @@ impl<'a> Times<'a> {
             Kind::Untyped | Kind::Text | Kind::Literal if cell.displayed.is_empty() => return Ok(None),
             _ => {}
         }
-        let Written { day, clock, offset } = written(cell).ok_or_else(|| cell.no_time())?;
+        let Written { day, clock, offset, letters } = written(cell).ok_or_else(|| cell.no_time())?;
         let day = day.map(|day| match day {
             Day::Sure(day, _) => Ok(day),
             Day::Ambiguous { day_first: one, month_first: other } => match self.order() {
@@ -61,7 +63,7 @@ impl<'a> Times<'a> {
                 None => Err(coded!(file::DateAmbiguous { text: shortened(cell.displayed), one, other })),
             },
         });
-        Ok(Some(Moment { day: day.transpose()?, clock, offset }))
+        Ok(Some(Moment { day: day.transpose()?, clock, offset, letters }))
     }
 
     fn order(&self) -> Option<Order> {
@@ -95,6 +97,6 @@ fn written(cell: Cell<'_>) -> Option<Written> {
     Some(Written {
         day: day.map(|day| Day::Sure(day, None)),
         clock: Some(SignedDuration::from_secs(clock)),
-        offset: None,
+        ..Written::default()
     })
 }

@@ -18,7 +18,7 @@ fn table(rows: &[&str]) -> Table {
 /// Of the column `a`; an error is its code.
 fn numbers(rows: &[&str]) -> Vec<String> {
     let table = table(rows);
-    let numbers = Numbers::new(&table, "a", &["b"]);
+    let numbers = Numbers::new(&table, "a", Marks::Shown { others: &["b"], is_measured: |_| false });
     let shown = |read: Option<(Decimal, String)>| read.map(|(number, unit)| format!("{}{unit}", number.normalize()));
     table
         .rows()
@@ -81,7 +81,7 @@ fn a_time_is_read_in_every_spelling_that_has_one_meaning() {
     #[rustfmt::skip]
     let days = [
         "2026-11-01", "2026/11/1", "2026.11.1", "2026年11月1日", "２０２６／１１／０１", "01.11.2026", "1. 11. 2026", "20261101", "1 Nov 2026",
-        "01-Nov-2026", "November 1, 2026", "1. November 2026", "31.10.2026 24:00", "2026-11-01 12:00 AM", "'2026-11-01",
+        "01-Nov-2026", "November 1, 2026", "1. November 2026", "31.10.2026 24:00", "2026-11-01 12:00 AM", "'2026-11-01", "2026110100",
     ];
     for text in days {
         assert_eq!(times(&[text]), ["2026-11-01T00:00:00"], "{text}");
@@ -102,7 +102,7 @@ fn a_time_is_read_in_every_spelling_that_has_one_meaning() {
     #[rustfmt::skip]
     let wrong = [
         "2026-11-31", "2026-11", "01.11.26", "11.13.2026", "46327", "1793491200", "2026-11-01 24:01", "2026-11-01 14:60", "2026-11-01 14",
-        "2026-11-01 14:30 CET", "2026-11-01 13:00 PM", "2026-11-01 14:30+25:00", "2026-11/01",
+        "2026-11-01 14:30 or so", "1701010100", "2026-11-01 13:00 PM", "2026-11-01 14:30+25:00", "2026-11/01",
     ];
     for text in wrong {
         assert_eq!(times(&[text]), ["time-unreadable"], "{text}");

@@ -3,11 +3,12 @@
 use std::cell::{Cell, OnceCell};
 
 use base::clock::cluster_now;
-use billing::{Counter, HouseholdEntry, Unit};
+use billing::{Households, Place};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use lists::billing_import::readings::{Defaults, History};
-use lists::billing_import::{Import, Options, households, readings, weather};
+use lists::billing_import::weather::Scale;
+use lists::billing_import::{Import, Options, decimal_mark, households, readings, weather};
 use lists::table::{Choices, shortened};
 use mysql::{Change, ImportedReading, Request};
 use protocol::api::admin as api;
@@ -64,15 +65,6 @@ fn act(request: &api::ImportFileRequest, rows: u64) -> Message {
     })
 }
 
-fn defaults(request: &api::ImportFileRequest) -> Result<Defaults, Message> {
-    let unit = |name: &str, counter| (!name.is_empty()).then(|| Unit::named(name, counter)).transpose();
-    Ok(Defaults {
-        meter: request.meter.trim().to_owned(),
-        energy_unit: unit(&request.energy_unit, Counter::Energy)?,
-        volume_unit: unit(&request.volume_unit, Counter::Volume)?,
-    })
-}
-
 impl Admin {
     pub(super) fn time_zone(&self) -> TimeZone {
         TimeZone::get(self.zone().name()).unwrap_or(TimeZone::UTC)
@@ -87,8 +79,7 @@ impl Admin {
         }
         let kind = billing::choice("kind", &request.kind, &KINDS).map_err(Message::invalid_argument)?;
         let choices = choices(&request.encoding, &request.sheets, &request.columns)?;
-        let upload =
-            Upload { options: self.options(choices, &request.zone)?, bytes: std::mem::take(&mut request.file) };
+        let upload = Upload { options: self.options(choices, &request)?, bytes: std::mem::take(&mut request.file) };
         match kind {
             Kind::Readings => self.import_readings(upload, &request).await,
             Kind::Households => self.import_households(upload, &request).await,
@@ -96,12 +87,18 @@ impl Admin {
         }
     }
 
-    fn options(&self, choices: Choices, zone: &str) -> Result<Options, Status> {
+    fn options(&self, choices: Choices, request: &api::ImportFileRequest) -> Result<Options, Status> {
+        let zone = &request.zone;
         let expected = "an IANA name, such as Europe/Berlin or UTC";
         let unknown = |_| coded!(error::TextWrong { kind: "time zone", text: zone, expected }).invalid_argument();
         let zone = if zone.is_empty() { self.time_zone() } else { TimeZone::get(zone).map_err(unknown)? };
         let now = Timestamp::from_millisecond(cluster_now().0 as i64).unwrap_or(Timestamp::MAX);
-        Ok(Options { choices, zone, now })
+        Ok(Options {
+            choices,
+            zone,
+            now,
+            decimal_mark: decimal_mark(&request.decimal_mark).map_err(Message::invalid_argument)?,
+        })
     }
 
     async fn import_readings(
@@ -110,7 +107,8 @@ impl Admin {
         request: &api::ImportFileRequest,
     ) -> Result<api::ImportFileReply, Status> {
         let author = if request.dry_run { self.author() } else { self.author_with_reason()? };
-        let defaults = defaults(request).map_err(Message::invalid_argument)?;
+        let defaults = Defaults::new(&request.meter, &request.energy_unit, &request.volume_unit)
+            .map_err(Message::invalid_argument)?;
         let (admin, state, runtime) = (self.clone(), self.read().await?.state, Handle::current());
         let read = move |bytes: &[u8], options: &Options| {
             let (lookups, failure) = (Cell::new(0), OnceCell::new());
@@ -157,13 +155,18 @@ impl Admin {
         request: &api::ImportFileRequest,
     ) -> Result<api::ImportFileReply, Status> {
         let metered = self.metered_buildings(&mut *self.billing_store().await?).await?;
-        let admin = self.clone();
+        let (admin, runtime) = (self.clone(), Handle::current());
         let read = move |bytes: &[u8], options: &Options| {
-            let check = |request: &api::SetHouseholdRequest| {
-                let entry = HouseholdEntry::parse(request)?;
-                admin.household_fault(&entry, &metered).map_or(Ok(entry), Err)
+            let failure = OnceCell::new();
+            let stored = |places: &[&Place]| {
+                runtime
+                    .block_on(admin.stored_households(places))
+                    .map_err(|error| failure.set(error))
+                    .unwrap_or_default()
             };
-            Ok(households::read(bytes, options, &check))
+            let plant = households::Plant { fault: &|entry| admin.household_fault(entry, &metered), stored: &stored };
+            let import = households::read(bytes, options, &plant);
+            failure.into_inner().map_or(Ok(import), Err)
         };
         let (Import { items, report }, _permit) = upload.read(read).await?;
         let reply = report.reply(items.len());
@@ -179,15 +182,25 @@ impl Admin {
         Ok(reply)
     }
 
+    async fn stored_households(&self, places: &[&Place]) -> Result<Households, Status> {
+        let (mut store, mut households) = (self.billing_store().await?, Households::new());
+        for batch in places.chunks(BATCH_ROWS) {
+            let keys: Vec<_> = batch.iter().map(|place| place.key()).collect();
+            households.extend(store.households_at(&keys).await.map_err(failed)?);
+        }
+        Ok(households)
+    }
+
     async fn import_weather(
         &self,
         upload: Upload,
         request: &api::ImportFileRequest,
     ) -> Result<api::ImportFileReply, Status> {
         self.check_whole_plant(&act(request, 0))?;
-        let plant = self.time_zone();
+        let (plant, unit) =
+            (self.time_zone(), Scale::given(&request.temperature_unit).map_err(Message::invalid_argument)?);
         let (Import { items, report }, _permit) =
-            upload.read(move |bytes, options| Ok(weather::read(bytes, options, &plant))).await?;
+            upload.read(move |bytes, options| Ok(weather::read(bytes, options, unit, &plant))).await?;
         let reply = report.reply(items.len());
         if request.dry_run || reply.error_count > 0 {
             return Ok(reply);

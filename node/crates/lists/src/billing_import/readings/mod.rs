@@ -1,36 +1,62 @@
 //! A file of past readings, as the values of each meter's registers. Zeros are kept: validation finds the false ones.
 
+mod ranges;
 mod register;
+mod serials;
 mod series;
+mod titles;
 
+use std::borrow::Cow;
 use std::collections::HashMap;
 use std::sync::Arc;
 
 use billing::{Counter, Unit};
 use protocol::coded;
 use protocol::codes::Message;
-use register::Register;
+use register::{Register, Shown};
 use series::Found;
+use titles::Titles;
 
 use super::clock::{Clock, zone_name};
 use super::columns::READINGS;
+use super::harmless::{Subject, is_measured};
+use super::units::FileUnit;
 use super::{Format, Import, Options, Origin, Report, Tally};
-use crate::table::{Row, Table, fold, shortened};
+use crate::table::{Mark, Marks, Row, Table, fold, key, shortened};
 
 const REGISTERS: [&str; 3] = ["energy", "cooling_energy", "volume"];
 const FORMAT: Format = Format {
     columns: &READINGS,
     values: &REGISTERS,
-    preview: &["meter", "time", "counter", "value", "unit", "serial"],
+    preview: &["meter", "time", "counter", "value", "unit", "serial", "written"],
+    subject: |table| {
+        let subject = if table.columns.contains(&"meter") { Subject::Named } else { Subject::OneMeter };
+        (!is_export(table)).then_some(subject)
+    },
 };
+/// The heading by which a file of `hearth reading export` is known.
+const EXPORTED_TIME: &str = "read_at [UTC]";
+/// Elvaco's gateways write their own number below it.
+const GATEWAY_SERIAL: &str = "#serial-number";
 
 /// What the request says of things that a file may leave out.
 #[derive(Debug, Clone, Default)]
 pub struct Defaults {
     /// Empty: none.
-    pub meter: String,
-    pub energy_unit: Option<Unit>,
-    pub volume_unit: Option<Unit>,
+    meter: String,
+    energy_unit: Option<FileUnit>,
+    volume_unit: Option<FileUnit>,
+}
+
+impl Defaults {
+    /// Each may be empty.
+    pub fn new(meter: &str, energy_unit: &str, volume_unit: &str) -> Result<Self, Message> {
+        Ok(Self {
+            meter: meter.trim().to_owned(),
+            energy_unit: FileUnit::given(energy_unit, Counter::Energy)?,
+            volume_unit: FileUnit::given(volume_unit, Counter::Volume)?,
+        })
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -52,7 +78,24 @@ pub struct Value {
     pub serial: Option<Arc<String>>,
 }
 
-/// In the order in which the meters appear. `find_meter` is asked once for each name.
+fn is_export(table: &Table) -> bool {
+    table.heading_rows().all(|row| row.heading("time") == Some(EXPORTED_TIME))
+}
+
+/// The register that a text means, as a heading would.
+fn counter_named(text: &str) -> Option<Counter> {
+    static NAMES: std::sync::LazyLock<HashMap<String, Counter>> = std::sync::LazyLock::new(|| {
+        let names = |counter: Counter| {
+            let column = READINGS.into_iter().filter(move |column| column.name == counter.name());
+            let headings = column.flat_map(|column| column.headings.iter().copied().chain([column.name]));
+            headings.map(move |heading| (key(heading), counter))
+        };
+        Counter::ALL.into_iter().flat_map(names).collect()
+    });
+    NAMES.get(&key(text)).copied()
+}
+
+/// In the order in which the meters appear. `find_meter` is asked once for each spelling of a name.
 pub fn read(
     bytes: &[u8],
     options: &Options,
@@ -64,8 +107,14 @@ pub fn read(
             return Err(coded!(file::MeterColumnMissing { headings: table.all_headings() }));
         }
         let counters = Counter::ALL.into_iter().filter(|counter| table.columns.contains(&counter.name()));
+        let marks = match options.decimal_mark {
+            None if is_export(table) => Marks::Usual(Mark::Point),
+            _ => options.marks(&REGISTERS),
+        };
         let mut reader = Reader {
-            registers: counters.map(|counter| Register::new(table, counter, defaults)).collect::<Result<_, _>>()?,
+            registers: counters
+                .map(|counter| Register::new(table, counter, marks, defaults))
+                .collect::<Result<_, _>>()?,
             clock: Clock::new(table, options)?,
             given_meter: &defaults.meter,
             find_meter,
@@ -74,9 +123,12 @@ pub fn read(
             positions: HashMap::new(),
             has_local_times: false,
             empty: Tally::NONE,
+            other_quantities: Tally::NONE,
+            titles: Titles::new(table),
+            previewed: Vec::new(),
         };
         (0..).zip(table.rows()).for_each(|(record, row)| reader.row(record, row, report).unwrap_or_default());
-        Ok(reader.finish(table, options, report))
+        Ok(reader.finish(table, options, defaults, report))
     })
 }
 
@@ -87,36 +139,59 @@ struct Reader<'a> {
     find_meter: &'a dyn Fn(&str) -> Result<u64, Message>,
     /// The position in `meters` of each name; `None` after an error.
     names: HashMap<&'a str, Option<usize>>,
-    meters: Vec<(u64, &'a str, Vec<Found>)>,
+    meters: Vec<(u64, Cow<'a, str>, Vec<Found>)>,
     /// By id: a meter may have several spellings.
     positions: HashMap<u64, usize>,
     has_local_times: bool,
     empty: Tally<Row<'a>>,
+    other_quantities: Tally<Row<'a>>,
+    titles: Titles<'a>,
+    /// Of each row of the preview: the position of its meter, and its own among the values of that.
+    previewed: Vec<(usize, usize)>,
 }
 
 impl<'a> Reader<'a> {
     /// `None` after an error.
     fn row(&mut self, record: u32, row: Row<'a>, report: &mut Report) -> Option<()> {
         report.check_cells(row).then_some(())?;
-        let read = |register: &Register<'_>| report.check(row, register.counter.name(), register.read(row));
+        let text = row.cell("quantity").displayed();
+        let quantity = if text.is_empty() { None } else { counter_named(&text) };
+        if quantity.is_none() && !text.is_empty() {
+            if !is_measured(&text) {
+                return report.check(row, "quantity", Err(coded!(file::QuantityUnknown { text: shortened(&text) })));
+            }
+            self.other_quantities.add(row);
+            return Some(());
+        }
+        let read = |register: &Register<'_>| {
+            let counter = quantity.filter(|_| register.counter == Counter::Energy).unwrap_or(register.counter);
+            report.check(row, register.counter.name(), register.read(row, counter))
+        };
         let values: Vec<_> = self.registers.iter().map(read).collect();
         if values.iter().all(|value| *value == Some(None)) {
             self.empty.add(row);
+            if !self.clock.is_in(row) {
+                self.titles.add(row);
+            }
             return Some(());
         }
         let when = self.clock.read(row).map_err(|(column, message)| report.error(row, column, message));
         let serial = row.cell("serial").code().and_then(|serial| billing::text("serial", &serial));
         let (position, serial) = (self.meter(row, report), report.check(row, "serial", serial));
-        let (when, serial, (_, name, found)) = (when.ok()?, serial?, self.meters.get_mut(position?)?);
+        let (when, serial, position) = (when.ok()?, serial?, position?);
+        let (_, name, found) = self.meters.get_mut(position)?;
         self.has_local_times |= !when.has_offset;
         let last = found.last().and_then(|last| last.serial.clone()).filter(|last| **last == serial);
         let shared = last.or_else(|| (!serial.is_empty()).then(|| Arc::new(serial.clone())));
-        for (register, value) in self.registers.iter().zip(values) {
-            let Some((value, unit)) = value? else { continue };
-            let (counter, at) = (register.counter, when.at.as_millisecond());
+        for value in values {
+            let Some(Shown { counter, value, amount, unit }) = value? else { continue };
+            let (at, shown) = (when.at.as_millisecond(), Unit::KWH.showing(counter));
+            self.titles.add_value(row, unit);
             report.preview(|| {
+                self.previewed.push((position, found.len()));
                 let time = when.at.to_zoned(when.zone.clone()).strftime("%Y-%m-%d %H:%M:%S%:z").to_string();
-                [name, time.as_str(), counter.name(), &unit.text(Some(value)), unit.name(), &serial].map(str::to_owned)
+                let (value, written) = (shown.text(Some(value)), format!("{} {}", amount.normalize(), unit.name));
+                [&**name, time.as_str(), counter.name(), &value, shown.name(), &serial, &written].map(str::to_owned)
             });
             found.push(Found { counter, at, value, serial: shared.clone(), record, shift: when.shift });
         }
@@ -131,11 +206,13 @@ impl<'a> Reader<'a> {
             name => name,
         };
         *self.names.entry(name).or_insert_with(|| {
-            let id = match self.given_meter {
-                meter if meter.is_empty() || fold(meter) == fold(name) => (self.find_meter)(name),
+            let find = |name: Cow<'a, str>| Ok(((self.find_meter)(&name)?, name));
+            let found = match self.given_meter {
+                meter if meter.is_empty() || fold(meter) == fold(name) => find(name.into())
+                    .or_else(|missing: Message| if fold(name) == name { Err(missing) } else { find(fold(name)) }),
                 meter => Err(coded!(file::MeterDiffers { text: shortened(name), meter: shortened(meter) })),
             };
-            let id = report.check(row, "meter", id)?;
+            let (id, name) = report.check(row, "meter", found)?;
             Some(*self.positions.entry(id).or_insert_with(|| {
                 self.meters.push((id, name, Vec::new()));
                 self.meters.len() - 1
@@ -143,16 +220,50 @@ impl<'a> Reader<'a> {
         })
     }
 
-    fn finish(self, table: &Table, options: &Options, report: &mut Report) -> Vec<History> {
+    fn settle_serials(&mut self, table: &Table, options: &Options, report: &mut Report) {
+        self.meters.iter_mut().for_each(|(.., found)| serials::unify(found));
+        let mut ignored = serials::shared(self.meters.iter().map(|(.., found)| found.as_slice()));
+        if !options.has_chosen("serial")
+            && table.heading_rows().any(|row| row.heading("serial") == Some(GATEWAY_SERIAL))
+        {
+            ignored.extend(self.meters.iter().flat_map(|(.., found)| found).filter_map(|found| found.serial.clone()));
+        }
+        let Some(serial) = ignored.first() else { return };
+        report.note(Origin::default(), "serial", coded!(file::SerialsIgnored { serials: ignored.len(), serial }));
+        for found in self.meters.iter_mut().flat_map(|(.., found)| found) {
+            found.serial.take_if(|serial| ignored.contains(serial));
+        }
+    }
+
+    fn finish(mut self, table: &Table, options: &Options, defaults: &Defaults, report: &mut Report) -> Vec<History> {
         if self.has_local_times && self.clock.has_default_zone() {
             report.note(Origin::default(), "", coded!(file::TimesLocal { zone: zone_name(&options.zone) }));
         }
         report.note_empty_rows(self.empty);
+        if let Some(first) = self.other_quantities.first {
+            let (rows, text) = (self.other_quantities.count, shortened(&first.cell("quantity").displayed()));
+            report.note(first, "quantity", coded!(file::QuantitiesIgnored { rows, text }));
+        }
+        self.titles.check(table, options, defaults, report);
+        self.settle_serials(table, options, report);
+        for ((meter, position), row) in self.previewed.iter().zip(&mut report.0.preview) {
+            let serial =
+                self.meters.get(*meter).and_then(|(.., found)| found.get(*position)?.serial.as_deref().cloned());
+            let cells = FORMAT.preview.iter().zip(&mut row.cells);
+            cells
+                .filter(|(column, _)| **column == "serial")
+                .for_each(|(_, cell)| *cell = serial.clone().unwrap_or_default());
+        }
+        let (names, is_export): (Vec<_>, _) =
+            (self.meters.iter().map(|(_, name, _)| name.to_string()).collect(), is_export(table));
         let mut series = series::Series::new(table, &self.clock, report);
-        let history =
-            |(meter_id, name, found): (u64, &str, _)| History { meter_id, values: series.ordered(name, found) };
-        let histories = self.meters.into_iter().map(history).collect();
+        let history = |(meter_id, name, found): (u64, Cow<'_, str>, _)| History {
+            meter_id,
+            values: series.ordered(&name, found, is_export),
+        };
+        let histories: Vec<_> = self.meters.into_iter().map(history).collect();
         series.finish();
+        ranges::report(&histories, &names, &options.zone, report);
         histories
     }
 }

@@ -1,47 +1,46 @@
-//! The column of one register. Its unit stands in the heading, behind the number, or in a column of units; else it is the request's.
+//! A column of register values. Its unit stands in the heading, behind the number, or in a column of units; else it is the request's.
 
-use billing::{Counter, Unit};
+use billing::{Counter, Decimal};
 use protocol::coded;
 use protocol::codes::Message;
 
-use super::{Defaults, REGISTERS};
-use crate::billing_import::units;
-use crate::table::{Numbers, Row, Table, qualifier, shortened};
+use super::Defaults;
+use crate::billing_import::units::{self, FileUnit};
+use crate::table::{Marks, Numbers, Row, Table, qualifier, shortened};
 
-/// The heading by which a file of `hearth reading export` is known.
-const EXPORTED_TIME: &str = "read_at [UTC]";
+/// What a cell has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Shown {
+    pub counter: Counter,
+    /// J or mL
+    pub value: i64,
+    pub amount: Decimal,
+    pub unit: FileUnit,
+}
 
 pub struct Register<'a> {
+    /// That of the column. A row may name another one for the column `energy`.
     pub counter: Counter,
     numbers: Numbers<'a>,
-    unit_column: &'static str,
-    /// By sheet.
-    heading_units: Vec<Option<Unit>>,
-    default_unit: Option<Unit>,
+    /// By block.
+    heading_units: Vec<Option<&'a str>>,
+    defaults: &'a Defaults,
 }
 
 impl<'a> Register<'a> {
-    pub fn new(table: &'a Table, counter: Counter, defaults: &Defaults) -> Result<Self, Message> {
-        let (unit_column, default_unit) = match counter {
-            Counter::Volume => ("volume_unit", defaults.volume_unit),
-            Counter::Energy | Counter::CoolingEnergy => ("energy_unit", defaults.energy_unit),
-        };
-        let mut numbers = Numbers::new(table, counter.name(), &REGISTERS);
-        if table.heading_rows().all(|row| row.heading("time") == Some(EXPORTED_TIME)) {
-            numbers = numbers.with_decimal_point();
+    pub fn new(table: &'a Table, counter: Counter, marks: Marks<'a>, defaults: &'a Defaults) -> Result<Self, Message> {
+        let mut heading_units = Vec::new();
+        for heading in table.heading_rows().map(|row| row.heading(counter.name()).unwrap_or_default()) {
+            let text = qualifier(heading, units::fit);
+            text.map(|text| unit(text, counter, heading)).transpose()?;
+            heading_units.push(text);
         }
-        let mut register = Self { counter, numbers, unit_column, heading_units: Vec::new(), default_unit };
-        for row in table.heading_rows() {
-            let heading = row.heading(counter.name()).unwrap_or_default();
-            register
-                .heading_units
-                .push(qualifier(heading, units::fit).map(|unit| register.unit(unit, heading)).transpose()?);
-        }
+        let register = Self { counter, numbers: Numbers::new(table, counter.name(), marks), heading_units, defaults };
         // Said once, and not for each row.
-        let first = table.rows().find_map(|row| register.read(row).transpose());
+        let first = table.rows().find_map(|row| Some((row, register.read(row, counter).transpose()?)));
         match first {
-            Some(Err(message))
-                if message.code == register.no_unit("").code && !table.columns.contains(&unit_column) =>
+            Some((row, Err(message)))
+                if message.code == no_unit("", counter).code && register.unit_column(row, false).is_none() =>
             {
                 Err(message)
             }
@@ -49,35 +48,54 @@ impl<'a> Register<'a> {
         }
     }
 
-    /// `within` is the heading or the cell that has it.
-    fn unit(&self, text: &str, within: &str) -> Result<Unit, Message> {
-        let unknown = || units::unknown(within, self.counter.name(), &units::choices(self.counter));
-        units::of_register(text, self.counter).ok_or_else(unknown)
+    /// `energy_unit` is any column `Unit`, and so also serves a register that has no unit of its own.
+    fn unit_column(&self, row: Row<'_>, has_unit: bool) -> Option<&'static str> {
+        let own = match self.counter {
+            Counter::Energy => "energy_unit",
+            Counter::CoolingEnergy => "cooling_unit",
+            Counter::Volume => "volume_unit",
+        };
+        let is_first =
+            Counter::ALL.into_iter().find(|counter| row.heading(counter.name()).is_some()) == Some(self.counter);
+        let shared = Some("energy_unit").filter(|_| is_first || self.counter == Counter::CoolingEnergy && !has_unit);
+        [Some(own), shared].into_iter().flatten().find(|column| row.heading(column).is_some())
     }
 
-    fn no_unit(&self, heading: &str) -> Message {
-        coded!(file::UnitMissing { heading: shortened(heading), units: units::choices(self.counter) })
-    }
-
-    /// J or mL, and the unit in which it is written. `None` where the row has no value.
-    pub fn read(&self, row: Row<'_>) -> Result<Option<(i64, Unit)>, Message> {
-        let cell = row.cell(self.counter.name());
+    /// As a value of `counter`. `None` where the row has none.
+    pub fn read(&self, row: Row<'_>, counter: Counter) -> Result<Option<Shown>, Message> {
+        let (cell, heading) = (row.cell(self.counter.name()), row.heading(self.counter.name()).unwrap_or_default());
         let Some((amount, suffix)) = self.numbers.read(cell)? else { return Ok(None) };
-        let behind = (!suffix.is_empty()).then(|| self.unit(&suffix, &cell.displayed())).transpose()?;
-        let above = self.heading_units.get(row.sheet_index()).copied().flatten();
-        let beside = match row.cell(self.unit_column).displayed().as_ref() {
-            "" => None,
+        let behind = (!suffix.is_empty()).then(|| unit(&suffix, counter, &cell.displayed())).transpose()?;
+        let above = self.heading_units.get(row.block()).copied().flatten();
+        let above = above.map(|text| unit(text, counter, heading)).transpose()?;
+        let has_unit = above.or(behind).is_some();
+        let beside = match self.unit_column(row, has_unit).map(|column| row.cell(column).displayed()).as_deref() {
+            None | Some("") => None,
             // `unit` is the entrance of a building, too.
-            text if above.or(behind).is_some() => units::of_register(text, self.counter),
-            text => Some(self.unit(text, text)?),
+            Some(text)
+                if has_unit
+                    && (text.len() == 1 || units::fit(text).is_none() && units::mentioned(text).next().is_none()) =>
+            {
+                FileUnit::written(text, counter)
+            }
+            Some(text) => Some(unit(text, counter, text)?),
         };
         let mut named = [above, behind, beside].into_iter().flatten();
-        let unit = named.next().or(self.default_unit);
-        let unit = unit.ok_or_else(|| self.no_unit(row.heading(self.counter.name()).unwrap_or_default()))?;
+        let default = if counter == Counter::Volume { self.defaults.volume_unit } else { self.defaults.energy_unit };
+        let unit = named.next().or(default).ok_or_else(|| no_unit(heading, counter))?;
         if let Some(other) = named.find(|other| *other != unit) {
-            return Err(coded!(file::UnitsDiffer { one: unit.name(), other: other.name() }));
+            return Err(coded!(file::UnitsDiffer { one: unit.name, other: other.name }));
         }
-        let out_of_range = || coded!(file::RegisterOutOfRange { text: amount, unit: unit.name() });
-        Ok(Some((unit.value(amount).ok_or_else(out_of_range)?, unit)))
+        let out_of_range = || coded!(file::RegisterOutOfRange { text: amount, unit: unit.name });
+        Ok(Some(Shown { counter, value: unit.value(amount).ok_or_else(out_of_range)?, amount, unit }))
     }
+}
+
+/// `within` is the heading or the cell that has it.
+fn unit(text: &str, counter: Counter, within: &str) -> Result<FileUnit, Message> {
+    FileUnit::written(text, counter).ok_or_else(|| units::unknown(within, counter.name(), &units::choices(counter)))
+}
+
+fn no_unit(heading: &str, counter: Counter) -> Message {
+    coded!(file::UnitMissing { heading: shortened(heading), units: units::choices(counter) })
 }

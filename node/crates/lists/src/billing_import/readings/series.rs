@@ -1,4 +1,5 @@
-//! Puts the values of a meter into the order of time, one for each moment, also where summer time begins and ends.
+//! Puts the values of a meter into the order of time, one for each moment, also where summer time begins and ends, and
+//! where the meter was exchanged.
 
 use std::sync::Arc;
 
@@ -9,6 +10,9 @@ use super::Value;
 use crate::billing_import::clock::{Clock, Shift, When, shown, zone_name};
 use crate::billing_import::{Origin, Report, Tally};
 use crate::table::{Row, Table};
+
+/// The first value of a new device follows the last one of the old device so much later, ms.
+const EXCHANGE: i64 = 1_000;
 
 #[derive(Debug, Clone)]
 pub struct Found {
@@ -44,10 +48,13 @@ impl<'a> Series<'a> {
         Self { table, clock, report, repeated: Tally::NONE, skipped: Tally::NONE, ignored: 0 }
     }
 
-    pub fn ordered(&mut self, meter: &str, mut found: Vec<Found>) -> Vec<Value> {
+    /// `is_trusted`: these are register values, whatever they look like.
+    pub fn ordered(&mut self, meter: &str, mut found: Vec<Found>, is_trusted: bool) -> Vec<Value> {
         let order = |found: &Found| (found.counter, found.at, found.shift == Shift::Skipped, found.record);
         found.sort_unstable_by_key(order);
         found.chunk_by_mut(Found::is_at).for_each(|same| self.part_repeated(same));
+        found.sort_unstable_by_key(order);
+        found.chunk_by_mut(is_same_register).for_each(part_exchanges);
         found.sort_unstable_by_key(order);
         found.dedup_by(|next, kept| {
             let is_same = next.is_at(kept);
@@ -59,6 +66,10 @@ impl<'a> Series<'a> {
             }
             is_same
         });
+        found
+            .chunk_by(is_same_register)
+            .filter(|_| !is_trusted)
+            .for_each(|register| self.check_steady(meter, register));
         found.into_iter().map(|Found { counter, at, value, serial, .. }| Value { counter, at, value, serial }).collect()
     }
 
@@ -79,6 +90,25 @@ impl<'a> Series<'a> {
                     }
                 }
             }
+        }
+    }
+
+    /// Validation copes with a few false values. A series that keeps going back is consumption, or two series.
+    fn check_steady(&mut self, meter: &str, register: &[Found]) {
+        let shown = || register.iter().filter(|found| found.value > 0);
+        let (mut steps, mut falls) = (0, Tally::NONE);
+        for (one, next) in shown().zip(shown().skip(1)).filter(|(one, next)| one.serial == next.serial) {
+            steps += 1;
+            if next.value < one.value - one.value / 100 {
+                falls.add(next);
+            }
+        }
+        let is_unsteady = falls.count >= 3 && falls.count * 4 > steps || falls.count == 2 && steps == 2;
+        if let Some((first, row)) =
+            falls.first.filter(|_| is_unsteady).and_then(|first| Some((first, self.table.row(first.record as usize)?)))
+        {
+            let message = coded!(file::RegisterUnsteady { meter, falls: falls.count, steps });
+            self.report.error(row, first.counter.name(), message);
         }
     }
 
@@ -110,6 +140,28 @@ impl<'a> Series<'a> {
                 "time",
                 coded!(file::TimesSkipped { time, zone, moved: self.skipped.count - ignored, ignored }),
             );
+        }
+    }
+}
+
+fn is_same_register(one: &Found, other: &Found) -> bool {
+    one.counter == other.counter
+}
+
+/// Of two devices at one time, the old one is that of the values before. Without any, it is not that of the values after, or else it
+/// shows more.
+fn part_exchanges(register: &mut [Found]) {
+    let mut moments = register.chunk_by_mut(Found::is_at).peekable();
+    let mut before = None;
+    while let Some(same) = moments.next() {
+        let devices = || same.iter().filter(|found| found.serial.is_some());
+        let after = moments.peek().and_then(|next| next.first()?.serial.clone());
+        let old = devices().max_by_key(|found| (found.serial == before, found.serial != after, found.value));
+        let Some(old) = old.map(|old| old.serial.clone()) else { continue };
+        before.clone_from(&old);
+        for new in same.iter_mut().filter(|found| found.serial.is_some() && found.serial != old) {
+            new.at += EXCHANGE;
+            before.clone_from(&new.serial);
         }
     }
 }

@@ -1,6 +1,9 @@
 //! Files of readings, households and weather, as other systems and people write them.
 
-use billing::{Counter, Unit};
+mod accounting;
+mod series;
+
+use billing::{Counter, HouseholdEntry, Unit};
 use rust_xlsxwriter::{Format as CellFormat, Workbook};
 
 use super::readings::Defaults;
@@ -11,7 +14,8 @@ fn berlin() -> TimeZone {
 }
 
 fn options() -> Options {
-    Options { choices: Choices::default(), zone: berlin(), now: "2027-01-01T00:00Z".parse().expect("a time") }
+    let now = "2027-01-01T00:00Z".parse().expect("a time");
+    Options { choices: Choices::default(), zone: berlin(), now, decimal_mark: None }
 }
 
 fn remarks(all: &[RowError]) -> Vec<String> {
@@ -25,22 +29,32 @@ fn lines<T>(import: &Import<T>, line: impl Fn(&T) -> Vec<String>) -> Vec<String>
 }
 
 /// The meters are M1 to M9.
-fn import_readings(file: impl AsRef<[u8]>, defaults: &Defaults) -> Import<readings::History> {
-    let id = |name: &str| table::fold(name).strip_prefix('M')?.parse().ok();
+fn import_with(file: impl AsRef<[u8]>, options: &Options, defaults: &Defaults) -> Import<readings::History> {
+    let id = |name: &str| name.strip_prefix('M')?.parse().ok();
     let find = |name: &str| id(name).ok_or_else(|| coded!(error::NotFound { kind: "meter", name }));
-    readings::read(file.as_ref(), &options(), defaults, &find)
+    readings::read(file.as_ref(), options, defaults, &find)
 }
 
-fn readings_with(file: impl AsRef<[u8]>, defaults: &Defaults) -> Vec<String> {
-    lines(&import_readings(file, defaults), |history| {
+fn import_readings(file: impl AsRef<[u8]>, defaults: &Defaults) -> Import<readings::History> {
+    import_with(file, &options(), defaults)
+}
+
+fn values(import: &Import<readings::History>) -> Vec<String> {
+    lines(import, |history| {
         let line = |value: &readings::Value| {
             let at = Timestamp::from_millisecond(value.at).expect("a time").strftime("%m-%d %H:%M");
             let (unit, serial) =
                 (Unit::KWH.showing(value.counter), value.serial.as_deref().cloned().unwrap_or_default());
-            format!("{} {at} {} {} {serial}", history.meter_id, unit.amount(value.value), unit.name()).trim().to_owned()
+            let cooling = if value.counter == Counter::CoolingEnergy { " cooling" } else { "" };
+            let (meter, amount) = (history.meter_id, unit.amount(value.value));
+            format!("{meter} {at} {amount} {}{cooling} {serial}", unit.name()).trim().to_owned()
         };
         history.values.iter().map(line).collect()
     })
+}
+
+fn readings_with(file: impl AsRef<[u8]>, defaults: &Defaults) -> Vec<String> {
+    values(&import_readings(file, defaults))
 }
 
 fn readings(file: impl AsRef<[u8]>) -> Vec<String> {
@@ -48,22 +62,29 @@ fn readings(file: impl AsRef<[u8]>) -> Vec<String> {
 }
 
 fn of_m1() -> Defaults {
-    Defaults { meter: "M1".to_owned(), ..Defaults::default() }
+    Defaults::new("M1", "", "").expect("no units")
+}
+
+fn import_weather(file: &str, unit: &str) -> Import<weather::DayMean> {
+    weather::read(file.as_bytes(), &options(), weather::Scale::given(unit).expect("a unit"), &berlin())
+}
+
+fn weather_in(file: &str, unit: &str) -> Vec<String> {
+    lines(&import_weather(file, unit), |mean| vec![format!("{} {}", mean.day, mean.milli_celsius)])
 }
 
 fn weather(file: &str) -> Vec<String> {
-    lines(&weather::read(file.as_bytes(), &options(), &berlin()), |mean| {
-        vec![format!("{} {}", mean.day, mean.milli_celsius)]
-    })
+    weather_in(file, "")
+}
+
+fn import_households(file: &str, stored: &[HouseholdEntry]) -> Import<HouseholdEntry> {
+    let plant = households::Plant { fault: &|_| None, stored: &|_| billing::households(stored.to_vec()) };
+    households::read(file.as_bytes(), &options(), &plant)
 }
 
 fn households(file: &str) -> Vec<String> {
-    lines(&households::read(file.as_bytes(), &options(), &|request| Ok(request.clone())), |request| {
-        let place: std::collections::BTreeMap<_, _> = request.place.iter().collect();
-        vec![
-            format!("{place:?} {} {:?}", request.from, [&request.account, &request.name, &request.area])
-                .replace('"', ""),
-        ]
+    lines(&import_households(file, &[]), |HouseholdEntry { place, from, account, name, area, .. }| {
+        vec![format!("{} {from:?} {account:?} {name:?} {area:?}", place.path()).replace('"', "")]
     })
 }
 
@@ -138,17 +159,25 @@ fn the_date_and_time_cells_of_an_ods_file_are_read_by_their_values() {
 
 #[test]
 fn a_unit_is_never_guessed() {
-    let in_mwh = Defaults { energy_unit: Unit::named("MWh", Counter::Energy).ok(), ..of_m1() };
+    let in_mwh = Defaults::new("M1", "MWh", "").expect("a unit");
     let read =
         |heading: &str, cell: &str, defaults| readings_with(format!("time_utc,{heading}\n2026-11-01,{cell}"), defaults);
     assert_eq!(read("energy", "2", &in_mwh), ["1 11-01 00:00 2000 kWh"]);
     assert_eq!(read("energy_kwh", "2", &in_mwh), ["1 11-01 00:00 2 kWh"]);
     assert_eq!(read("energy (kWh) total", "2", &in_mwh), ["1 11-01 00:00 2 kWh"]);
-    for heading in ["energy_gcal", "energy [10 kWh]", "energy (kWh/d)", "Zählerstand [m3]"] {
+    for heading in ["energy_btu", "energy [10 kWh]", "energy (kWh/d)", "Zählerstand [m3]"] {
         assert_eq!(read(heading, "2", &in_mwh), ["0  unit-unknown"], "{heading}");
     }
     assert_eq!(read("energy_kwh,unit", "2,GJ", &in_mwh), ["2 energy units-differ"]);
-    assert_eq!(read("energy,unit", "2,Gcal", &in_mwh), ["2 energy unit-unknown"]);
+    assert_eq!(read("energy_kwh,unit", "2,Gcal", &in_mwh), ["2 energy units-differ"]);
+    assert_eq!(read("energy_kwh,unit", "2,x10 kWh", &in_mwh), ["2 energy unit-unknown"]);
+    assert_eq!(read("energy_kwh,unit", "2,BTU", &in_mwh), ["2 energy unit-unknown"]);
+    assert_eq!(read("energy,unit", "2,therm", &in_mwh), ["2 energy unit-unknown"]);
+    let in_gcal = Defaults::new("M1", "gcal", "").expect("a unit");
+    for (heading, defaults) in [("energy [Gcal]", &in_mwh), ("energy", &in_gcal)] {
+        assert_eq!(read(heading, "12.5", defaults), read("energy [GJ]", "52.3350", defaults));
+    }
+    assert_eq!(read("energy [Mcal]", "1000", &in_mwh), ["1 11-01 00:00 1163 kWh"]);
     assert_eq!(readings_with("time,energy\n2026-11-01,2\n2026-11-02,3", &of_m1()), ["0  unit-missing"]);
 }
 
@@ -173,7 +202,10 @@ fn every_wrong_reading_is_named_and_nothing_is_imported() {
     ];
     assert_eq!(readings(file), expected);
     let twice = import_readings(file, &Defaults::default()).report.0.errors.pop().expect("an error").message;
-    assert_eq!(twice, "meter M1 has 2 kWh at 2026-11-01 00:00:00 here, and 1 kWh in row 2: keep one of them");
+    assert!(
+        twice.starts_with("meter M1 has 2 kWh at 2026-11-01 00:00:00 here, and 1 kWh in row 2: keep one"),
+        "{twice}"
+    );
     assert_eq!(readings("time,energy_kwh\n2026-11-01,1"), ["0  meter-column-missing"]);
     assert_eq!(readings("meter,time,consumption\nM1,2026-11-01,1"), ["0  value-column-missing"]);
     assert_eq!(readings("meter,time,energy_kwh\n"), ["0  values-missing"]);
@@ -215,18 +247,15 @@ fn households_are_the_same_in_every_language_and_an_empty_cell_changes_nothing()
         "楼栋,房号,入住日期,用户编号,姓名,采暖面积（㎡）\n３,0401,2026年11月15日,007,Li,85.50\n3,0402,,空置,,",
         "Gebäude;Wohnung;Einzug;Kundennummer;Mieter;Wohnfläche\n3;0401;15.11.2026;007;Li;85,5 m²\n3;0402;;Leerstand;;\n3;0402;;leer;;",
     ];
-    let expected = [
-        "{building: 3, household: 0401} 2026-11-15 [Some(007), Some(Li), Some(85.5)]",
-        "{building: 3, household: 0402}  [Some(), None, None]",
-    ];
+    let expected = ["3 / 0401 Some(2026-11-15) Some(007) Some(Li) Some(85.5)", "3 / 0402 None Some() None None"];
     for file in files {
         assert_eq!(households(file), expected, "{file}");
     }
     let wrong = "household,from,account,area\n1,,a,\n1,,b,\n,,c,\n2,soon,1.2E+15,big\n3,,,900 sqft";
     #[rustfmt::skip]
     let expected = [
-        "3 from household-twice", "4 household household-place-missing", "5 account cell-exponent", "5 from time-unreadable",
-        "5 area decimal-unreadable", "6 area unit-unknown",
+        "4 household household-place-missing", "5 account cell-exponent", "5 from time-unreadable",
+        "5 area decimal-unreadable", "6 area unit-unknown", "3 from household-twice",
     ];
     assert_eq!(households(wrong), expected);
     assert_eq!(households("household,area (ft2)\n1,900"), ["0  unit-unknown"]);
@@ -239,7 +268,7 @@ fn the_temperatures_of_a_day_of_the_plant_are_averaged() {
         ["2026-11-01 -3500", "2026-11-03 4000"]
     );
     assert_eq!(
-        weather("time_utc,气温℃\n2026-11-01 22:00,1\n2026-11-01 23:00,2\n2026-11-02 00:00,2.5"),
+        weather("time_utc,气温℃\n2026-11-01 11:00,1\n2026-11-01 23:00,2\n2026-11-02 11:00,2.5"),
         ["2026-11-01 1000", "2026-11-02 2250"]
     );
     assert_eq!(weather("day [Asia/Shanghai],temperature\n2026-11-01,1"), ["2026-11-01 1000"]);
@@ -251,9 +280,9 @@ fn a_rare_implausible_temperature_and_a_begun_day_are_left_out_and_a_wrong_unit_
         |hour: u32| format!("2026-11-{:02} {}:00,{}\n", 1 + hour / 24, hour % 24, if hour == 30 { 112 } else { 5 });
     let file = format!("time,outdoor_c\n{}", (0..=72).map(row).collect::<String>());
     assert_eq!(weather(&file), ["2026-11-01 5000", "2026-11-02 5000", "2026-11-03 5000"]);
-    let notes = weather::read(file.as_bytes(), &options(), &berlin()).report.0.notes;
-    assert_eq!(remarks(&notes), ["32 temperature temperatures-ignored", "0  times-local", "0  days-incomplete"]);
-    assert_eq!(weather("day,temperature\n2026-11-01,278.15"), ["2 temperature temperature-implausible"]);
-    assert_eq!(weather("day,temperature_f\n2026-11-01,41"), ["0  unit-unknown"]);
-    assert_eq!(weather("day,temperature\n2026-11-01,41 °F"), ["2 temperature unit-unknown"]);
+    let notes = import_weather(&file, "").report.0.notes;
+    assert_eq!(remarks(&notes), ["0  times-local", "32 temperature temperatures-ignored", "0  days-incomplete"]);
+    assert_eq!(weather("day,temperature\n2026-11-01,2000"), ["2 temperature temperature-implausible"]);
+    assert_eq!(weather("day,temperature [°R]\n2026-11-01,41"), ["0  unit-unknown"]);
+    assert_eq!(weather("day,temperature\n2026-11-01,41 %"), ["2 temperature decimal-unreadable"]);
 }

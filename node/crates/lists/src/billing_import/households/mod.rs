@@ -1,0 +1,169 @@
+//! A file of households, as the entries that set them.
+
+mod move_outs;
+
+use std::collections::{BTreeSet, HashMap};
+
+use billing::{HouseholdEntry, Households, Place};
+use jiff::civil::Date;
+use move_outs::MoveOut;
+use protocol::api::admin::SetHouseholdRequest;
+use protocol::coded;
+use protocol::codes::Message;
+use raft_store::state::registry::PLACES;
+
+use super::columns::HOUSEHOLDS;
+use super::harmless::Subject;
+use super::{Format, Import, Options, Origin, Report, Tally, extremes, units};
+use crate::table::{Cell, Fit, Numbers, Row, Table, Times, is_absent, key, qualifier};
+
+const FORMAT: Format = Format {
+    columns: &HOUSEHOLDS,
+    values: &["account", "name", "area", "to"],
+    preview: &["place", "from", "account", "name", "area_m2"],
+    subject: |_| Some(Subject::Named),
+};
+/// In place of an account, as [`key`] writes them. An empty cell leaves the account as it is.
+const VACANT: [&str; 4] = ["vacant", "空置", "leer", "leerstand"];
+/// Other systems write a day as late as this for a tenancy without an end.
+const OPEN_FROM_YEAR: i16 = 2099;
+
+/// What the caller knows of the plant.
+pub struct Plant<'a> {
+    /// Why an entry cannot be made.
+    pub fault: &'a dyn Fn(&HouseholdEntry) -> Option<Message>,
+    /// What is stored of these places. Asked once, and only for a file with move-outs.
+    pub stored: &'a dyn Fn(&[&Place]) -> Households,
+}
+
+/// In the order of the file, and then the vacancies after its move-outs. No two have the same place and day.
+pub fn read(bytes: &[u8], options: &Options, plant: &Plant<'_>) -> Import<HouseholdEntry> {
+    FORMAT.read(bytes, options, |table, report| {
+        let mut rows = rows(table, options, plant, report)?;
+        let ended: BTreeSet<_> =
+            rows.iter().filter(|(.., to)| to.is_some()).map(|(_, entry, _)| &entry.place).collect();
+        let stored = if ended.is_empty() { Households::new() } else { (plant.stored)(&Vec::from_iter(ended)) };
+        let mut ends = Vec::new();
+        for (row, entry, to) in &mut rows {
+            let end = to.map(|to| MoveOut::new(entry, to, &stored)).transpose();
+            ends.extend(report.check(*row, "to", end).flatten().flatten().map(|end| (*row, end)));
+        }
+        let (mut entries, mut known) = (Vec::new(), HashMap::new());
+        for (row, entry, _) in rows.into_iter().filter(|(_, entry, _)| has_values(entry)) {
+            let (first, position) = *known.entry((entry.place.clone(), entry.from)).or_insert((row, entries.len()));
+            match entries.get(position) {
+                Some(earlier) if *earlier == entry => {}
+                Some(_) => {
+                    report.error(
+                        row,
+                        "from",
+                        coded!(file::HouseholdTwice { path: entry.place.path(), row: Origin::from(first) }),
+                    );
+                }
+                None => entries.push(entry),
+            }
+        }
+        move_outs::add_vacancies(&mut entries, &ends, &stored, report);
+        describe(&entries, ends.len(), report);
+        Ok(entries)
+    })
+}
+
+const fn has_values(entry: &HouseholdEntry) -> bool {
+    entry.account.is_some() || entry.name.is_some() || entry.area.is_some()
+}
+
+/// A row with its entry and its last day.
+type Tenancy<'a> = (Row<'a>, HouseholdEntry, Option<Date>);
+
+fn rows<'a>(
+    table: &'a Table,
+    options: &Options,
+    plant: &Plant<'_>,
+    report: &mut Report,
+) -> Result<Vec<Tenancy<'a>>, Message> {
+    let unit = |heading| qualifier(heading, |unit| units::is_square_metres(unit).then_some(Fit::Good));
+    let mut headings = table.heading_rows().filter_map(|row| row.heading("area"));
+    if let Some(heading) = headings.find(|heading| unit(heading).is_some_and(|unit| !units::is_square_metres(unit))) {
+        return Err(units::unknown(heading, "area", "m2"));
+    }
+    let (days, last_days) = (Times::new(table, "from"), Times::new(table, "to"));
+    let (areas, mut rows, mut empty) = (Numbers::new(table, "area", options.marks(&[])), Vec::new(), Tally::NONE);
+    for row in table.rows() {
+        let Some(request) = request(row, &days, &areas, report) else { continue };
+        let Some(to) = report.check(row, "to", day(&last_days, row.cell("to"))) else { continue };
+        let to = to.filter(|to| to.year() < OPEN_FROM_YEAR);
+        let is_empty = [&request.account, &request.name, &request.area] == [&None; 3];
+        // A move-out alone sets nothing, like an entry that cancels.
+        let entry = HouseholdEntry::parse(&SetHouseholdRequest { cancel: is_empty, ..request.clone() });
+        let entry = entry.map(|entry| HouseholdEntry { cancels: false, ..entry });
+        match entry.and_then(|entry| (plant.fault)(&entry).map_or(Ok(entry), Err)) {
+            _ if is_empty && to.is_none() => empty.add(row),
+            _ if request.place.is_empty() => report.error(row, "household", coded!(file::HouseholdPlaceMissing)),
+            Ok(entry) => rows.push((row, entry, to)),
+            Err(message) => report.error(row, message.parameter("field").unwrap_or("household"), message.clone()),
+        }
+    }
+    report.note_empty_rows(empty);
+    Ok(rows)
+}
+
+fn describe(entries: &[HouseholdEntry], ends: usize, report: &mut Report) {
+    for HouseholdEntry { place, from, account, name, area, .. } in entries {
+        report.preview(|| {
+            let account = account.as_deref().map(|account| if account.is_empty() { "(vacant)" } else { account });
+            let [from, area] = [from.map(|from| from.to_string()), area.map(|area| area.to_string())];
+            [Some(place.path()), from, account.map(str::to_owned), name.clone(), area].map(Option::unwrap_or_default)
+        });
+    }
+    let homes = entries.iter().map(|entry| &entry.place).collect::<BTreeSet<_>>().len();
+    let accounts = entries.iter().filter_map(|entry| entry.account.as_deref()).filter(|account| !account.is_empty());
+    report.range(coded!(file::RangeOfHouseholds { homes, accounts: accounts.collect::<BTreeSet<_>>().len(), ends }));
+    if let Some((first, last)) = extremes(entries.iter().filter_map(|entry| entry.from)) {
+        report.range(coded!(file::RangeOfDays { first, last }));
+    }
+    if let Some((least, most)) = extremes(entries.iter().filter_map(|entry| entry.area)) {
+        report.range(coded!(file::RangeOfAreas { least, most }));
+    }
+}
+
+/// `None` after an error.
+fn request(row: Row<'_>, days: &Times<'_>, areas: &Numbers<'_>, report: &mut Report) -> Option<SetHouseholdRequest> {
+    report.check_cells(row).then_some(())?;
+    let mut text = |column| report.check(row, column, row.cell(column).text());
+    let (place, account, name) = (PLACES.map(&mut text), text("account"), text("name"));
+    let from = report.check(row, "from", day(days, row.cell("from")));
+    let area = report.check(row, "area", area(areas, row.cell("area")));
+    let place = PLACES.iter().zip(place).map(|(label, text)| Some(((*label).to_owned(), text?)));
+    let present = |text: String| (!text.is_empty()).then_some(text);
+    Some(SetHouseholdRequest {
+        place: place.filter(|label| label.as_ref().is_none_or(|(_, text)| !text.is_empty())).collect::<Option<_>>()?,
+        from: from?.map(|from| from.to_string()).unwrap_or_default(),
+        account: present(account?).map(|text| if VACANT.contains(&key(&text).as_str()) { String::new() } else { text }),
+        name: present(name?),
+        area: area?,
+        cancel: false,
+    })
+}
+
+fn day(days: &Times<'_>, cell: Cell<'_>) -> Result<Option<Date>, Message> {
+    let Some(moment) = days.read(cell).or_else(|wrong| if is_dash(cell) { Ok(None) } else { Err(wrong) })? else {
+        return Ok(None);
+    };
+    Ok(Some(moment.local().ok_or_else(|| cell.no_time())?.date()))
+}
+
+/// Not `unknown`: a move on an unknown day is still a move.
+fn is_dash(cell: Cell<'_>) -> bool {
+    let text = cell.displayed();
+    !text.is_empty() && is_absent(&text) && (!text.contains(char::is_alphabetic) || text.eq_ignore_ascii_case("null"))
+}
+
+fn area(areas: &Numbers<'_>, cell: Cell<'_>) -> Result<Option<String>, Message> {
+    match areas.read(cell)? {
+        Some((_, unit)) if !unit.is_empty() && !units::is_square_metres(&unit) => {
+            Err(units::unknown(&cell.displayed(), "area", "m2"))
+        }
+        read => Ok(read.map(|(area, _)| area.normalize().to_string())),
+    }
+}

@@ -1,0 +1,74 @@
+//! Which serial numbers are those of one device, and which are not those of a meter at all.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+
+use super::series::Found;
+
+/// The digits of the number that is printed on an M-Bus meter.
+const PRINTED: usize = 8;
+/// With the manufacturer, the version and the medium behind them, in hex.
+const SECONDARY_ADDRESS: usize = 16;
+
+/// Capitals and digits.
+fn plain(serial: &str) -> String {
+    serial.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_uppercase).collect()
+}
+
+/// Spreadsheets drop the zeros with which a number begins.
+fn unpadded(text: &str) -> String {
+    text.trim_start_matches('0').to_owned()
+}
+
+/// `71234567` of `712345672C2D3504`, `71234567-KAM`, `KAM 71234567` or `6KAM0171234567`.
+fn printed(plain: &str) -> Option<&str> {
+    let is_number = |text: &&str| text.bytes().all(|byte| byte.is_ascii_digit());
+    let has_maker = |text: &str| text.as_bytes().windows(3).any(|three| three.iter().all(u8::is_ascii_alphabetic));
+    let (begin, rest) = plain.split_at_checked(PRINTED)?;
+    let is_followed = plain.len() == SECONDARY_ADDRESS || rest.get(..3).is_some_and(has_maker);
+    let (before, end) = plain.split_at_checked(plain.len() - PRINTED)?;
+    Some(begin)
+        .filter(|_| is_followed)
+        .filter(is_number)
+        .or_else(|| Some(end).filter(|_| has_maker(before)).filter(is_number))
+}
+
+/// Gives each device of a meter the longest of its spellings. Zeros and dashes alone are no serial number.
+pub fn unify(found: &mut [Found]) {
+    let mut spellings: Vec<_> = found.iter().filter_map(|found| found.serial.clone()).collect();
+    spellings.dedup();
+    spellings.sort_by_cached_key(|serial| (std::cmp::Reverse(plain(serial).len()), Arc::clone(serial)));
+    let (mut devices, mut unified) = (HashMap::<String, Arc<String>>::new(), HashMap::new());
+    for serial in spellings {
+        let plain = plain(&serial);
+        let (whole, number) = (unpadded(&plain), printed(&plain).map(unpadded));
+        // Two long numbers of digits alone may differ only at their end.
+        let short = number.as_ref().filter(|_| plain.contains(char::is_alphabetic));
+        let known = devices.get(&whole).or_else(|| devices.get(short?));
+        let device = Arc::clone(known.unwrap_or(&serial));
+        unified.insert(serial, (!whole.is_empty()).then(|| Arc::clone(&device)));
+        for name in [Some(whole), number].into_iter().flatten() {
+            devices.entry(name).or_insert_with(|| Arc::clone(&device));
+        }
+    }
+    for found in found {
+        found.serial = found.serial.take().and_then(|serial| unified.get(&serial)?.clone());
+    }
+}
+
+/// Those that several meters have for one register at one time. A device that was moved has its times one after the other.
+pub fn shared<'a>(meters: impl Iterator<Item = &'a [Found]>) -> BTreeSet<Arc<String>> {
+    let mut spans = BTreeMap::<_, BTreeMap<usize, (i64, i64)>>::new();
+    for (meter, found) in meters.enumerate().flat_map(|(meter, found)| found.iter().map(move |found| (meter, found))) {
+        let Some(serial) = &found.serial else { continue };
+        let (first, last) =
+            spans.entry((serial, found.counter)).or_default().entry(meter).or_insert((found.at, found.at));
+        (*first, *last) = (found.at.min(*first), found.at.max(*last));
+    }
+    let overlap = |spans: &BTreeMap<usize, (i64, i64)>| {
+        let mut spans: Vec<_> = spans.values().collect();
+        spans.sort_unstable();
+        spans.iter().zip(spans.iter().skip(1)).any(|(one, next)| next.0 < one.1 || one == next)
+    };
+    spans.into_iter().filter(|(_, spans)| overlap(spans)).map(|((serial, _), _)| Arc::clone(serial)).collect()
+}
