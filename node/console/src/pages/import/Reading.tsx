@@ -1,13 +1,11 @@
 // How a node has read the file: what it ignored or guessed, and the choices that correct it.
 import type { ReadListReply } from "../../api/generated/admin_pb";
 import { rowText } from "../../codes/rows";
+import { HeadingMenus } from "../../parts/HeadingMenus";
 import { ENCODINGS } from "../../parts/tableFiles";
 import { type Draft, show } from "./draft";
 import { KINDS } from "./kinds";
 import { w } from "./words";
-
-/** A sheet may have thousands. */
-const HEADINGS_SHOWN = 100;
 
 interface Props {
   draft: Draft;
@@ -15,7 +13,7 @@ interface Props {
 }
 
 export function Reading({ draft, list }: Props) {
-  const { refusal, notes, headings, sheets } = list;
+  const { refusal, notes, sheets } = list;
   const isEncoding = [refusal, ...notes].some((note) => note?.code.startsWith("encoding-")) || draft.encoding !== "";
   return (
     <>
@@ -35,7 +33,7 @@ export function Reading({ draft, list }: Props) {
       )}
       {isEncoding && <Encoding draft={draft} list={list} />}
       {(sheets.length > 1 || sheets.some((sheet) => !sheet.read)) && <Sheets draft={draft} list={list} />}
-      {headings.length > 0 && <Headings draft={draft} list={list} />}
+      <Headings draft={draft} list={list} />
     </>
   );
 }
@@ -70,29 +68,16 @@ function Sheets({ draft, list }: Props) {
 }
 
 function Headings({ draft, list }: Props) {
-  const choose = (heading: string, column: string) => {
-    // A column has one heading: another one that was chosen for it is free again.
-    const others = Object.entries(draft.columns).filter(([, chosen]) => !column || chosen !== column);
-    show({ ...draft, columns: { ...Object.fromEntries(others), [heading]: column } });
-  };
-  const lacksNeeded = KINDS[draft.what].needed.some((name) => !list.columns.includes(name));
-  const isOpen = (lacksNeeded && list.headings.some((heading) => !heading.column)) || list.refusal !== undefined || Object.keys(draft.columns).length > 0;
+  const { needed, columns } = KINDS[draft.what];
+  const lacksNeeded = needed.some((name) => !list.columns.includes(name));
+  const isOpen = (lacksNeeded && list.headings.some((heading) => !heading.column)) || list.refusal !== undefined;
   return (
-    <details class="import-note" open={isOpen}>
-      <summary>{w.headings}</summary>
-      <div class="import-headings">
-        {list.headings.slice(0, HEADINGS_SHOWN).map(({ text, column }) => (
-          <label key={`${text} ${column}`}>
-            <span class="small dim">{text}</span>
-            <select class="in" aria-label={w.columnOf(text)} value={column} onChange={(event) => choose(text, event.currentTarget.value)}>
-              <option value="">{w.ignored}</option>
-              {KINDS[draft.what].columns.map((name) => (
-                <option key={name}>{name}</option>
-              ))}
-            </select>
-          </label>
-        ))}
-      </div>
-    </details>
+    <HeadingMenus
+      headings={list.headings}
+      columns={columns}
+      chosen={draft.columns}
+      isOpen={isOpen}
+      onChoose={(chosen) => show({ ...draft, columns: chosen })}
+    />
   );
 }

@@ -3,10 +3,7 @@ import { words } from "../../language/words";
 
 export const w = words({
   title: ["Import", "导入"],
-  before: [
-    "The file is compared with the current data, row by row. Nothing changes until you confirm.",
-    "逐行与现有数据比较，确认之前不做任何更改。",
-  ],
+  before: ["The file is compared with the current data, row by row. Nothing changes until you confirm.", "逐行与现有数据比较，确认之前不做任何更改。"],
   what: ["File contents", "清单内容"],
   meters: ["Meters", "热表"],
   lines: ["Lines", "线路"],
@@ -19,10 +16,7 @@ export const w = words({
     "也可以把文件拖到这里。支持电子表格保存的 XLSX、XLS、ODS 和 CSV，最大 32 MiB、200,000 行。",
   ],
   present: ["Export the current list", "导出现有清单"],
-  presentText: [
-    "Edit it in a spreadsheet and import it again. Only the differences are applied.",
-    "在电子表格中修改后重新导入，只会更改有差异的内容。",
-  ],
+  presentText: ["Edit it in a spreadsheet and import it again. Only the differences are applied.", "在电子表格中修改后重新导入，只会更改有差异的内容。"],
   columns: ["Columns", "列"],
   columnsText: [
     "Headings can be in any order, in English, Chinese or German. Missing columns keep their values; an empty cell clears the value.",
@@ -43,9 +37,6 @@ export const w = words({
   readAs: ["Encoding", "编码"],
   about: (file: string, text: string) => [`${file}: ${text}.`, `${file}：${text}。`],
   sheets: ["Sheets", "工作表"],
-  headings: ["Column mapping", "列名对应"],
-  columnOf: (heading: string) => [`Column of ${heading}`, `“${heading}”对应的列`],
-  ignored: ["(ignored)", "（忽略）"],
   checked: (done: number, all: number) => [`${number(done)} of ${number(all)} rows checked`, `已检查 ${number(done)} 行，共 ${number(all)} 行`],
   imported: (done: number, all: number) => [`${number(done)} of ${number(all)} rows imported`, `已导入 ${number(done)} 行，共 ${number(all)} 行`],
 
@@ -60,10 +51,7 @@ export const w = words({
     `A file is imported only if all rows are valid. Fix ${rows === 1 ? "this row" : `these ${number(rows)} rows`} here, or in the file.`,
     `文件只能整体导入。请在此处或文件中修正这 ${number(rows)} 行。`,
   ],
-  takeAll: (cells: number) => [
-    `Restore leading zeros in ${counted(cells, "cell")}`,
-    `恢复 ${number(cells)} 个单元格开头的 0`,
-  ],
+  takeAll: (cells: number) => [`Restore leading zeros in ${counted(cells, "cell")}`, `恢复 ${number(cells)} 个单元格开头的 0`],
 
   row: ["Row", "行"],
   meter: ["Meter", "热表"],
@@ -93,10 +81,7 @@ export const w = words({
   doneText: (file: string) => [`${file} is imported.`, `${file} 已导入。`],
 
   // faults of cells
-  zeros: (before: string) => [
-    `The current value is ${before}. Spreadsheets remove leading zeros.`,
-    `现有内容为 ${before}。电子表格会去掉开头的 0。`,
-  ],
+  zeros: (before: string) => [`The current value is ${before}. Spreadsheets remove leading zeros.`, `现有内容为 ${before}。电子表格会去掉开头的 0。`],
   stopped: (rows: number, row: string, text: string) => [
     `Row ${row}: ${text}. ${rows ? `The first ${number(rows)} rows are imported.` : "Nothing was changed."}`,
     `第 ${row} 行：${text}。${rows ? `前 ${number(rows)} 行已导入。` : "未做任何更改。"}`,
@@ -107,9 +92,15 @@ export const w = words({
 export const columnsOf = words({
   name: ["updated if it exists, otherwise created", "已存在则更改，否则新建"],
   line: ["name of the meter's line", "所在线路"],
-  endpoint: ["tcp://HOST:PORT, rfc2217://HOST:PORT, udp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT", "tcp://HOST:PORT、rfc2217://HOST:PORT、udp://HOST:PORT、modbus-tcp://HOST:PORT、serial:///dev/NAME 或 dialin://UNIT"],
+  endpoint: [
+    "tcp://HOST:PORT, rfc2217://HOST:PORT, udp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://UNIT",
+    "tcp://HOST:PORT、rfc2217://HOST:PORT、udp://HOST:PORT、modbus-tcp://HOST:PORT、serial:///dev/NAME 或 dialin://UNIT",
+  ],
   dialect: ["protocol: mbus, cjt188 or modbus", "mbus、cjt188 或 modbus"],
-  address: ["0 to 250, 8 or 16 digits, up to 14 digits for CJ/T 188, 1 to 247 for Modbus", "M-Bus 为 0–250、8 位或 16 位，CJ/T 188 至多 14 位，Modbus 为 1–247"],
+  address: [
+    "0 to 250, 8 or 16 digits, up to 14 digits for CJ/T 188, 1 to 247 for Modbus",
+    "M-Bus 为 0–250、8 位或 16 位，CJ/T 188 至多 14 位，Modbus 为 1–247",
+  ],
   profile: ["meter model; required for Modbus", "型号，仅 Modbus 需要"],
   schedule: ["when it is read: every 15m in season; daily 00:00", "抄读时间：every 15m in season; daily 00:00"],
   disabled: ["true: it is not read", "true 表示不抄读"],

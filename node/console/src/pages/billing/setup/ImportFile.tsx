@@ -11,6 +11,7 @@ import { Act } from "../../../parts/Act";
 import { Ask } from "../../../parts/Ask";
 import { Input, Select, useForm } from "../../../parts/Field";
 import { Head } from "../../../parts/Head";
+import { HeadingMenus } from "../../../parts/HeadingMenus";
 import { ENCODINGS, TABLE_FILES } from "../../../parts/tableFiles";
 import { useSettled } from "../../../parts/useSettled";
 import { w as billing } from "../words";
@@ -34,14 +35,10 @@ interface Chosen {
   refusal?: string;
 }
 
-/** `Zähler=meter, Note=` */
-function columnsOf(text: string): Record<string, string> {
-  const pairs = text.split(/[,，]/).filter((pair) => pair.trim());
-  return Object.fromEntries(pairs.map((pair) => pair.split("=").map((side) => side.trim())).map(([heading, column = ""]) => [heading, column]));
-}
+const CHOICES = { kind: "readings", energyUnit: "", volumeUnit: "", temperatureUnit: "", decimalMark: "", zone: "", meter: "", encoding: "", sheet: "" };
 
 export function ImportFile() {
-  const [form, field] = useForm({ kind: "readings", energyUnit: "", volumeUnit: "", zone: "", meter: "", encoding: "", sheet: "", columns: "" });
+  const [form, field] = useForm(CHOICES);
   const [file, setFile] = useState<Chosen>({ turn: 0, name: "" });
   const input = useRef<HTMLInputElement>(null);
   const choose = async (picker: HTMLInputElement) => {
@@ -56,11 +53,16 @@ export function ImportFile() {
   };
   const kind = form.kind as Kind;
   const typed = useSettled(form);
+  // What was said of headings holds for one table.
+  const table = JSON.stringify([file.turn, kind, form.encoding, typed.sheet]);
+  const [mapping, setMapping] = useState({ table, columns: {} });
   const options = {
     kind,
     encoding: form.encoding,
     sheets: typed.sheet ? [typed.sheet] : [],
-    columns: columnsOf(typed.columns),
+    columns: mapping.table === table ? mapping.columns : {},
+    decimalMark: form.decimalMark,
+    ...(kind === "weather" && { temperatureUnit: form.temperatureUnit }),
     ...(kind !== "households" && { zone: typed.zone.trim() }),
     ...(kind === "readings" && { energyUnit: form.energyUnit, volumeUnit: form.volumeUnit, meter: typed.meter.trim() }),
   };
@@ -80,20 +82,35 @@ export function ImportFile() {
           <div class="row wrap billing-import">
             {kind === "readings" && (
               <>
-                <Select label={w.energyUnit} among={[["", w.asHeading], "kWh", "MWh", "GJ", "MJ", "Wh"]} {...field("energyUnit")} />
+                <Select label={w.energyUnit} among={[["", w.asHeading], "kWh", "MWh", "GJ", "MJ", "Wh", "Gcal", "Mcal"]} {...field("energyUnit")} />
                 <Select label={w.volumeUnit} among={[["", w.asHeading], ["m3", unitName("m3")], "L"]} {...field("volumeUnit")} />
                 <Input label={w.onlyMeter} {...field("meter")} />
               </>
             )}
+            {kind === "weather" && (
+              <Select label={w.temperatureUnit} among={[["", w.asHeading], ["C", "°C"], ["F", "°F"], "K", ["0.1C", "0.1 °C"]]} {...field("temperatureUnit")} />
+            )}
+            <Select
+              label={w.decimalMark}
+              among={[
+                ["", w.detected],
+                ["point", "1234.5"],
+                ["comma", "1234,5"],
+              ]}
+              {...field("decimalMark")}
+            />
             {kind !== "households" && <Input label={w.zone} placeholder={plantZone.value} {...field("zone")} />}
             <Select label={w.encoding} among={[["", w.detected], ...ENCODINGS]} {...field("encoding")} />
             <Input label={w.sheet} {...field("sheet")} />
-            <Input label={w.columns} {...field("columns")} />
           </div>
         </details>
         {file.refusal && <Refused text={file.refusal} />}
         {file.bytes ? (
-          <Checked key={`${file.turn} ${JSON.stringify(options)}`} request={{ ...options, file: file.bytes, fileName: file.name }} />
+          <Checked
+            key={`${file.turn} ${JSON.stringify(options)}`}
+            request={{ ...options, file: file.bytes, fileName: file.name }}
+            onColumns={(columns) => setMapping({ table, columns })}
+          />
         ) : (
           <>
             <p class="small dim">{w[`${kind}Has`]}</p>
@@ -113,7 +130,7 @@ function Refused({ text }: { text: string }) {
   );
 }
 
-function Checked({ request }: { request: Request }) {
+function Checked({ request, onColumns }: { request: Request; onColumns: (columns: Record<string, string>) => void }) {
   const dryRun = useAnswer((options) => api.billing.importFile({ ...request, dryRun: true }, options), []);
   const [imported, setImported] = useState<ImportFileReply>();
   const [isAsking, setAsking] = useState(false);
@@ -136,6 +153,16 @@ function Checked({ request }: { request: Request }) {
       </div>
       <Findings of={reply.errors} look="miss" more={reply.errorCount - reply.errors.length} />
       <Findings of={reply.notes} look="late" more={0} />
+      {!imported && (
+        <HeadingMenus headings={reply.headings} columns={reply.knownColumns} chosen={request.columns ?? {}} isOpen={isWrong} onChoose={onColumns} />
+      )}
+      {reply.ranges.length > 0 && (
+        <ul aria-label={w.ranges}>
+          {reply.ranges.map((range) => (
+            <li key={range.message}>{rowText(range)}</li>
+          ))}
+        </ul>
+      )}
       {reply.preview.length > 0 && <Preview reply={reply} />}
       {isAsking && (
         <Ask
