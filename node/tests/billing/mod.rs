@@ -5,6 +5,7 @@ mod charges;
 mod corroboration;
 mod estimates;
 mod faults;
+mod imports;
 pub mod office;
 mod reconciliation;
 mod runs;
