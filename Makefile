@@ -208,7 +208,7 @@ interop: needs-compiler ## simulated meters read by foreign masters, and a forei
 
 .PHONY: release-hearth
 release-hearth: needs-compiler
-	$(call announce,$(TARGET)/release/hearth,an optimised hearth,far longer than a debug build)
+	$(call announce,$(TARGET)/release/hearth,an optimised hearth,about 50 CPU minutes, so half an hour or more)
 	$(CARGO) build --release --locked -p node -p chaos --bin hearth
 
 .PHONY: release

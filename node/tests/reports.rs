@@ -54,10 +54,10 @@ async fn a_bill_has_every_household_also_where_a_meter_was_exchanged_or_removed(
         .collect();
     let exchanged = "[String(\"exchanged\")]".to_owned();
     let expected = [
-        ("M0", Some(1_800_000_000), "[]".to_owned()),
+        ("M0", Some(1_800_000_000), "[String(\"uncorroborated\")]".to_owned()),
         ("M1", Some(396_000_000), exchanged.clone()),
         ("M1", Some(360_000_000), exchanged),
-        ("old", Some(36_000_000), "[String(\"last-read\")]".to_owned()),
+        ("old", Some(36_000_000), "[String(\"last-read\"), String(\"uncorroborated\")]".to_owned()),
     ];
     assert_eq!(seen, expected, "{bill:#}");
     assert_eq!(rows.last().map(|row| &row["labels"]["household"]), Some(&Value::from("701")));
@@ -67,7 +67,7 @@ async fn a_bill_has_every_household_also_where_a_meter_was_exchanged_or_removed(
     let args = [&["report", "bill", file, "--by", "building", "--at", &at][..], &JANUARY].concat();
     let output = run(&args);
     assert!(
-        output.status.success() && complaint(&output).contains("4 rows: 720 kWh used; 3 to check"),
+        output.status.success() && complaint(&output).contains("4 rows: 720 kWh used; 4 to check"),
         "{}",
         complaint(&output)
     );

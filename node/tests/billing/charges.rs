@@ -64,7 +64,10 @@ async fn charges_follow_the_tariff_and_shares_add_up_exactly() {
     shares_add_up_to_the_meter_of_the_building(clerk);
     charges_split_at_a_move_and_at_a_new_price(clerk);
     let run = draft(clerk, "Other");
-    assert_eq!(statements(clerk, &run, "heat_kwh problems"), ["30|no-tariff", "60|no-tariff", "90|no-tariff"]);
+    assert_eq!(
+        statements(clerk, &run, "heat_kwh problems"),
+        [30, 60, 90].map(|kwh| format!("{kwh}|home-unknown no-tariff"))
+    );
     clerk.says(&format!("billing rows {run} --limit 2"), &["other-2", "the first 2 of 3 rows"]);
 }
 
@@ -74,6 +77,10 @@ fn a_two_part_tariff_has_a_cap_and_needs_the_area(clerk: &Clerk) {
     clerk.is_refused(&format!("billing issue {run} --yes"), "1 statement with a problem");
     clerk.run("household set community=Term,building=1,household=2 --area 90");
     clerk.run(&format!("billing draft {run}"));
+    // A whole term's heat in one month is far above that of the other homes.
+    for meter in ["term-1", "term-2"] {
+        clerk.run(&format!("billing settle {run} {meter} --accept --reason 'a short term'"));
+    }
     // 90 m2 at 12 and 6,000 kWh at 0.16. The other would pay 2,520, and 90 m2 at 24 are less.
     assert_eq!(statements(clerk, &run, "account amount currency"), ["T-1|2040.00|CNY", "T-2|2160.00|CNY"]);
     let explained = clerk.json(&format!("billing explain --account T-2 --run {run}"));

@@ -20,6 +20,9 @@ fn cases() -> Vec<(&'static str, History, &'static str)> {
     in_gap.retain(|(day, _)| !(9..=18).contains(day));
     let monthly = |values: [i64; 4]| [-61, -31, 0, 30].into_iter().zip(values).collect();
     vec![
+        ("good-1", with_rises(20, &[]), "600|measured|"),
+        ("good-2", with_rises(40, &[]), "1200|measured|"),
+        ("good-3", with_rises(60, &[]), "1800|measured|"),
         ("alike", with_rises(40, &[(6, 5_000), (11, 5_000), (17, 5_000)]), "1200|held|rise-left-out"),
         ("unlike", with_rises(40, &[(6, 2_000), (11, 5_000), (17, 9_000)]), "1200|held|rise-left-out"),
         ("million", with_rises(45, &million), "1350|held|rise-left-out"),
@@ -29,17 +32,14 @@ fn cases() -> Vec<(&'static str, History, &'static str)> {
         ("empty", with_rises(0, &[(12, 1_100)]), "0|held|rise-left-out"),
         ("tenfold", days(|day| (5_000 + 30 * day) * if day < 12 { 1 } else { 10 }), "900|held|unit-changed"),
         ("typo", monthly([20_100, 21_300, 22_500, 33_700]), "11200|held|outside-range"),
-        ("last", monthly([2_700, 3_900, 5_140, 63_400]), "1200|held|unconfirmed"),
-        ("new", days(|day| if day < 33 { 0 } else { 40 * (day - 20) }), "400|estimated|outliers-ignored"),
+        ("last", monthly([2_700, 3_900, 5_140, 63_400]), "58260|held|outside-range"),
+        ("new", days(|day| if day < 33 { 0 } else { 40 * (day - 20) }), "400|held|outliers-ignored"),
         ("woken", days(|day| if day < 4 { 0 } else { 40 * (day + 5) }), "1200|estimated|outliers-ignored"),
         ("stale", days(|day| 5_000 + 40 * if day < 35 { day.min(10) } else { day }), "1200|estimated|outliers-ignored"),
         ("frozen", days(|day| 5_000 + 40 * day.min(10)), "400|held|stands-still"),
         ("silent", days(|day| 5_000 + 40 * day).into_iter().take(66).collect(), "1200|estimated|by-neighbours"),
         ("back", days(|day| if day < 9 { 5_000 } else { 4_997 }), "-3|measured|register-back"),
         ("typed", vec![(-61, 20_500), (-31, 21_300), (0, 22_300)], ""),
-        ("good-1", with_rises(20, &[]), "600|measured|"),
-        ("good-2", with_rises(40, &[]), "1200|measured|"),
-        ("good-3", with_rises(60, &[]), "1800|measured|"),
     ]
 }
 
@@ -57,7 +57,7 @@ const MONTH: &str = "--month 2025-11";
 async fn a_wrong_row_is_put_right_or_held_and_feeds_no_estimate() {
     let cases = cases();
     let meters = (1..).zip(&cases).map(|(flat, (name, ..))| format!("{name},Elm,1,{flat},"));
-    // The empty ones are no homes: they would have to be declared vacant.
+    // It uses nothing, which a home would have to explain.
     let meters: Vec<_> =
         meters.map(|meter| if meter.starts_with("back") { "back,Elm,2,,".to_owned() } else { meter }).collect();
     let Some(office) = Office::open(&meters).await else { return };
@@ -101,7 +101,12 @@ async fn a_late_reading_is_dated_by_when_it_was_read() {
     let clerk = &office.admin;
     let mut readings = daily(-20..=30, |day| 5_000 + 96 * day);
     readings[30] = Reading { joules: reading(10, 5_000 + 96 * 10 + 92).joules, ..readings[30] };
-    office.store(&[("late", readings), ("first", daily(0..=10, |day| 100 + 10 * day))]);
+    // The former system has the number that is printed on the device.
+    let first =
+        daily(3..=10, |day| 100 + 10 * day).into_iter().map(|read| Reading { device: "712345672C2D3504", ..read });
+    office.store(&[("late", readings), ("first", first.collect())]);
+    clerk.write("history.csv", "meter,time,energy [kWh],serial\nfirst,2025-11-01,100,71234567\n");
+    clerk.run("billing import readings history.csv --reason 'the former system'");
     office.sql(
         "UPDATE reading SET read_at = slot + INTERVAL 23 HOUR WHERE slot = '2025-11-10 23:00' AND energy_joule > 1e10",
     );

@@ -83,7 +83,7 @@ fn a_gap_of_hours_follows_the_hours_of_a_neighbour(office: &Office) {
         "rows",
         "used_in_unit remarks",
     );
-    assert_eq!(rows, ["60|estimated by-neighbours"], "42 kWh would be linear");
+    assert_eq!(rows, ["60|estimated by-neighbours uncorroborated"], "42 kWh would be linear");
 
     // 10:00 to 14:30 of the next day in the plant's zone, with a false zero at 13:00.
     office.sql("UPDATE reading SET energy_joule = 0 WHERE slot = '2026-01-02 12:00:00'");

@@ -68,10 +68,18 @@ impl Fixture {
         assert!(output.status.code() == Some(1) && said.contains(saying), "hearth {args}: {said}");
     }
 
-    /// Every fact of the release is still one: additions pass, removals and changes fail.
+    /// Every fact of the release is still one: additions and wider text columns pass, removals and other changes fail.
     pub fn assert_kept(&self, what: &str, then: &BTreeSet<String>, now: &BTreeSet<String>) {
         assert!(!then.is_empty(), "the fixture of {} has no {what}", self.release);
-        let lost: Vec<_> = then.difference(now).collect();
+        let width = |fact: &str| {
+            let (column, width) = fact.strip_suffix(')')?.rsplit_once("\tvarchar(")?;
+            Some((column.to_owned(), width.parse::<u32>().ok()?))
+        };
+        let is_widened = |old: &str| {
+            let mut pairs = now.iter().filter_map(|new| width(old).zip(width(new)));
+            pairs.any(|(old, new)| old.0 == new.0 && old.1 < new.1)
+        };
+        let lost: Vec<_> = then.difference(now).filter(|old| !is_widened(old)).collect();
         assert!(lost.is_empty(), "{what}: removed or changed since {}: {lost:#?}", self.release);
     }
 }

@@ -29,6 +29,7 @@ pub(crate) struct Rates {
 
 /// The periods outside `row` that begin at `since` or later. `None` without any.
 pub(crate) fn own_rates(series: &Series, row: Span, since: u64, season: Option<&Season>) -> Option<Rates> {
+    let since = since.max(series.counts_since);
     // The hours around a boundary belong to either side.
     let inside = (row.0 + DAY / 4, row.1.saturating_sub(DAY / 4));
     let is_outside =

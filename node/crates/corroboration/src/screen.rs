@@ -108,8 +108,13 @@ fn bursts(series: &Series) -> Vec<Burst> {
     let mut runs = series.recent().chunk_by(|one, next| is_high(one) == is_high(next));
     // Nothing says yet whether the last one lasts.
     runs.next_back();
-    let high = runs.filter(|run| run.len() < LEVEL_STEPS).flatten().filter(|step| is_high(step));
-    high.map(|step| Burst { span: step.span, kwh: step.kwh, high: habit.high(step) }).collect()
+    let burst = |run: &[Step]| {
+        let whole =
+            Step { span: (run.first()?.span.0, run.last()?.span.1), kwh: run.iter().map(|step| step.kwh).sum() };
+        Some(Burst { span: whole.span, kwh: whole.kwh, high: habit.high(&whole) })
+    };
+    let high = runs.filter(|run| run.len() < LEVEL_STEPS && run.iter().all(is_high));
+    high.flat_map(|run| run.chunk_by(|one, next| one.span.1 == next.span.0)).filter_map(burst).collect()
 }
 
 /// The time of the first of `months` after which the register may have gone on in another unit: it moved by several times its
@@ -122,7 +127,7 @@ pub fn rescaled_at(history: &History, months: &[Reading]) -> Option<u64> {
     let mut found = None;
     for (place, (one, next)) in readings.iter().zip(readings.iter().skip(1)).enumerate() {
         let is_sudden = readings.get(place + 2).is_some_and(|after| rate(one, next) > 3.0 * rate(next, after));
-        if !vee::is_same_device(&one.device, &next.device) {
+        if !vee::serial::is_same_device(&one.device, &next.device) {
             found = None;
         } else if next.value / FACTOR > one.value && is_sudden || next.value < one.value / FACTOR {
             found = found.or(Some(one.at));

@@ -36,6 +36,8 @@ pub struct Series {
     pub(crate) earlier: usize,
     /// One step of a coarse display; otherwise 0.
     pub(crate) resolution: f64,
+    /// Until then the register of a new meter showed zero, which is no habit.
+    pub(crate) counts_since: u64,
 }
 
 impl Series {
@@ -44,17 +46,20 @@ impl Series {
     pub fn of(history: &History, months: &[Reading]) -> Self {
         let months = before(history, months);
         let pairs = months.iter().zip(months.iter().skip(1));
-        let rising =
-            pairs.filter(|(one, next)| one.value <= next.value && vee::is_same_device(&one.device, &next.device));
+        let rising = pairs
+            .filter(|(one, next)| one.value <= next.value && vee::serial::is_same_device(&one.device, &next.device));
         let mut steps = joined(rising.map(|(one, next)| (one.at, next.at, next.value - one.value)), STEP_MIN);
         let earlier = steps.len();
         steps.extend(joined(history.measured_steps(), STEP_MIN));
+        let zeros = history.readings_from(0).take_while(|read| read.value == 0);
+        let counts_since = zeros.last().map_or(0, |read| read.at);
         let mut values: Vec<i64> = months.into_iter().chain(history.readings_from(0)).map(|read| read.value).collect();
         values.dedup();
         let divides = |step: &i64| values.len() >= ROUND_VALUES && values.iter().all(|value| value % step == 0);
         Self {
             steps,
             earlier,
+            counts_since,
             resolution: DISPLAY_STEPS.into_iter().find(divides).map_or(0.0, |step| step as f64 / KWH),
         }
     }

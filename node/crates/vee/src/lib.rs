@@ -10,11 +10,11 @@
 
 mod consumption;
 mod degree_days;
-mod device;
 mod editing;
 mod estimation;
 mod history;
 mod plausibility;
+pub mod serial;
 #[cfg(test)]
 mod tests;
 mod validation;
@@ -22,7 +22,6 @@ mod verdicts;
 
 pub use consumption::{Boundary, Part, Remark, Status, consumption};
 pub use degree_days::DegreeDays;
-pub use device::is_same_device;
 pub use editing::{Edits, Exchange};
 pub use estimation::{Estimator, Method};
 pub use history::{Event, History, Reading, Source};

@@ -5,9 +5,9 @@
 //!                                                             --> it does not: rollover, reset, unit change or jump
 //! ```
 
-use crate::device::is_same_device;
 use crate::history::{Event, History, Point, Reading, Source, Tail};
 use crate::plausibility::{Limits, Plausibility};
+use crate::serial::is_same_device;
 use crate::{DAY, HOUR};
 
 /// The meter is taken to have used nothing during an exchange or a reset that took no longer than this.

@@ -4,7 +4,7 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { BillRemark, BillRow, ListPartSchema, RowError } from "./admin_pb";
+import type { BillRemark, BillRow, ListHeading, ListPartSchema, RowError } from "./admin_pb";
 import { file_admin } from "./admin_pb";
 import { file_rules } from "./rules_pb";
 import type { Message } from "@bufbuild/protobuf";
@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file billing.proto.
  */
 export const file_billing: GenFile = /*@__PURE__*/
-  fileDesc("Cg1iaWxsaW5nLnByb3RvEg9oZWFydGguYWRtaW4udjEioAEKE0VkaXRSZWFkaW5nc1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDAoEa2luZBgCIAEoCRIPCgdjb3VudGVyGAMgASgJEgoKAmF0GAQgASgEEg0KBXVudGlsGAUgASgEEg0KBXZhbHVlGAYgASgJEhMKC2ZpcnN0X3ZhbHVlGAcgASgJEgwKBHVuaXQYCCABKAkSDgoGc2VyaWFsGAkgASgJImcKEUVkaXRSZWFkaW5nc1JlcGx5EiMKBGVkaXQYASABKAsyFS5oZWFydGguYWRtaW4udjEuRWRpdBItCgh3YXJuaW5ncxgCIAMoCzIbLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVtYXJrIvcBCgRFZGl0EgoKAmlkGAEgASgEEgwKBGtpbmQYAiABKAkSEAoIbWV0ZXJfaWQYAyABKAQSDQoFbWV0ZXIYBCABKAkSDwoHY291bnRlchgFIAEoCRIpCgR3aGF0GAYgASgLMhsuaGVhcnRoLmFkbWluLnYxLkJpbGxSZW1hcmsSDgoGYXV0aG9yGAcgASgJEg4KBnJlYXNvbhgIIAEoCRISCgplbnRlcmVkX2F0GAkgASgEEhQKDHdpdGhkcmF3bl9hdBgKIAEoBBIUCgx3aXRoZHJhd25fYnkYCyABKAkSGAoQd2l0aGRyYXduX3JlYXNvbhgMIAEoCSIhChNXaXRoZHJhd0VkaXRSZXF1ZXN0EgoKAmlkGAEgASgEIkAKEExpc3RFZGl0c1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDgoGYmVmb3JlGAIgASgEEg0KBWxpbWl0GAMgASgNIjYKDkxpc3RFZGl0c1JlcGx5EiQKBWVkaXRzGAEgAygLMhUuaGVhcnRoLmFkbWluLnYxLkVkaXQirgIKEUltcG9ydEZpbGVSZXF1ZXN0EgwKBGtpbmQYASABKAkSDAoEZmlsZRgCIAEoDBIRCglmaWxlX25hbWUYAyABKAkSEAoIZW5jb2RpbmcYBCABKAkSDgoGc2hlZXRzGAUgAygJEkAKB2NvbHVtbnMYBiADKAsyLy5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcXVlc3QuQ29sdW1uc0VudHJ5Eg8KB2RyeV9ydW4YByABKAgSEwoLZW5lcmd5X3VuaXQYCCABKAkSEwoLdm9sdW1lX3VuaXQYCSABKAkSDAoEem9uZRgKIAEoCRINCgVtZXRlchgLIAEoCRouCgxDb2x1bW5zRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASLuAQoPSW1wb3J0RmlsZVJlcGx5EgwKBHJvd3MYASABKAQSDgoGc3RvcmVkGAIgASgEEikKBmVycm9ycxgDIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchITCgtlcnJvcl9jb3VudBgEIAEoBBIoCgVub3RlcxgFIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchIMCgRlZGl0GAYgASgEEhcKD3ByZXZpZXdfY29sdW1ucxgHIAMoCRIsCgdwcmV2aWV3GAggAygLMhsuaGVhcnRoLmFkbWluLnYxLlByZXZpZXdSb3ciGwoKUHJldmlld1JvdxINCgVjZWxscxgBIAMoCSKtAQoSQXNzaWduTWV0ZXJSZXF1ZXN0Eg0KBW1ldGVyGAEgASgJEgwKBGZyb20YAiABKAkSCgoCdG8YAyABKAkSPwoGbGFiZWxzGAQgAygLMi8uaGVhcnRoLmFkbWluLnYxLkFzc2lnbk1ldGVyUmVxdWVzdC5MYWJlbHNFbnRyeRotCgtMYWJlbHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIvsBChNTZXRIb3VzZWhvbGRSZXF1ZXN0Ej4KBXBsYWNlGAEgAygLMi8uaGVhcnRoLmFkbWluLnYxLlNldEhvdXNlaG9sZFJlcXVlc3QuUGxhY2VFbnRyeRIMCgRmcm9tGAIgASgJEhQKB2FjY291bnQYAyABKAlIAIgBARIRCgRuYW1lGAQgASgJSAGIAQESEQoEYXJlYRgFIAEoCUgCiAEBEg4KBmNhbmNlbBgGIAEoCBosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCCgoIX2FjY291bnRCBwoFX25hbWVCBwoFX2FyZWEiqgEKCUhvdXNlaG9sZBI0CgVwbGFjZRgBIAMoCzIlLmhlYXJ0aC5hZG1pbi52MS5Ib3VzZWhvbGQuUGxhY2VFbnRyeRIMCgRwYXRoGAIgASgJEisKCXRlbmFuY2llcxgDIAMoCzIYLmhlYXJ0aC5hZG1pbi52MS5UZW5hbmN5GiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJQCgdUZW5hbmN5EgwKBGZyb20YASABKAkSCgoCdG8YAiABKAkSDwoHYWNjb3VudBgDIAEoCRIMCgRuYW1lGAQgASgJEgwKBGFyZWEYBSABKAkiWAoVTGlzdEhvdXNlaG9sZHNSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg4KBnNlYXJjaBgCIAEoCRIOCgZvZmZzZXQYAyABKA0SDQoFbGltaXQYBCABKA0iVAoTTGlzdEhvdXNlaG9sZHNSZXBseRIuCgpob3VzZWhvbGRzGAEgAygLMhouaGVhcnRoLmFkbWluLnYxLkhvdXNlaG9sZBINCgV0b3RhbBgCIAEoBCLeAQoGVGFyaWZmEgwKBG5hbWUYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIQCghzZWxlY3RvchgEIAEoCRIQCghjdXJyZW5jeRgFIAEoCRILCgNwZXIYBiABKAkSDQoFZml4ZWQYByABKAkSEgoKYXJlYV9wcmljZRgIIAEoCRISCgpoZWF0X3ByaWNlGAkgASgJEhUKDWNvb2xpbmdfcHJpY2UYCiABKAkSDAoEdW5pdBgLIAEoCRILCgNjYXAYDCABKAkSEgoKYWxsb2NhdGlvbhgNIAEoCSIxChNSZW1vdmVUYXJpZmZSZXF1ZXN0EgwKBG5hbWUYASABKAkSDAoEZnJvbRgCIAEoCSIUChJMaXN0VGFyaWZmc1JlcXVlc3QiPAoQTGlzdFRhcmlmZnNSZXBseRIoCgd0YXJpZmZzGAEgAygLMhcuaGVhcnRoLmFkbWluLnYxLlRhcmlmZiJcCg9EcmFmdFJ1blJlcXVlc3QSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCRIQCghzZWxlY3RvchgDIAEoCRILCgNydW4YBCABKAQSEAoIY29ycmVjdHMYBSABKAQiagoNRHJhZnRQcm9ncmVzcxIKCgJpZBgBIAEoBBINCgVwaGFzZRgCIAEoCRIMCgRkb25lGAMgASgEEg0KBXRvdGFsGAQgASgEEiEKA3J1bhgFIAEoCzIULmhlYXJ0aC5hZG1pbi52MS5SdW4iKgoKUnVuUmVxdWVzdBILCgNydW4YASABKAQSDwoHdmVyc2lvbhgCIAEoBCIRCg9MaXN0UnVuc1JlcXVlc3QiMwoNTGlzdFJ1bnNSZXBseRIiCgRydW5zGAEgAygLMhQuaGVhcnRoLmFkbWluLnYxLlJ1biL/AQoDUnVuEgoKAmlkGAEgASgEEgwKBGZyb20YAiABKAkSCgoCdG8YAyABKAkSEAoIc2VsZWN0b3IYBCABKAkSDQoFc3RhdGUYBSABKAkSDwoHdmVyc2lvbhgGIAEoBBIQCghjb3JyZWN0cxgHIAEoBBIUCgxjb3JyZWN0ZWRfYnkYCCABKAQSEgoKZHJhZnRlZF9ieRgJIAEoCRISCgpkcmFmdGVkX2F0GAogASgEEhEKCWlzc3VlZF9ieRgLIAEoCRIRCglpc3N1ZWRfYXQYDCABKAQSKgoGdG90YWxzGA0gASgLMhouaGVhcnRoLmFkbWluLnYxLlJ1blRvdGFscyK3AwoJUnVuVG90YWxzEgwKBHJvd3MYASABKAQSEAoIbWVhc3VyZWQYAiABKAQSDgoGbWFudWFsGAMgASgEEhEKCWVzdGltYXRlZBgEIAEoBBIMCgRoZWxkGAUgASgEEhIKCnN0YXRlbWVudHMYBiABKAQSEAoIcHJvYmxlbXMYByABKAQSDwoHY2hhbmdlZBgIIAEoBBIQCghoZWF0X2t3aBgJIAEoCRITCgtjb29saW5nX2t3aBgKIAEoCRI4CgdhbW91bnRzGAsgAygLMicuaGVhcnRoLmFkbWluLnYxLlJ1blRvdGFscy5BbW91bnRzRW50cnkSGwoTaGVhdF9kaWZmZXJlbmNlX2t3aBgMIAEoCRJACgtkaWZmZXJlbmNlcxgNIAMoCzIrLmhlYXJ0aC5hZG1pbi52MS5SdW5Ub3RhbHMuRGlmZmVyZW5jZXNFbnRyeRouCgxBbW91bnRzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ARoyChBEaWZmZXJlbmNlc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEibgoSTGlzdFJ1blJvd3NSZXF1ZXN0EgsKA3J1bhgBIAEoBBIOCgZzdGF0dXMYAiABKAkSDgoGc2VhcmNoGAMgASgJEg4KBm9mZnNldBgEIAEoDRINCgVsaW1pdBgFIAEoDRIMCgR1bml0GAYgASgJIkgKEExpc3RSdW5Sb3dzUmVwbHkSJQoEcm93cxgBIAMoCzIXLmhlYXJ0aC5hZG1pbi52MS5SdW5Sb3cSDQoFdG90YWwYAiABKAQivQEKBlJ1blJvdxIlCgNyb3cYASABKAsyGC5oZWFydGguYWRtaW4udjEuQmlsbFJvdxIuCghyZWFkaW5ncxgCIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVhZGluZxIPCgdjaGFuZ2VkGAMgASgIEhoKDXByZXZpb3VzX3VzZWQYBCABKBJIAIgBARIdChVwcmV2aW91c191c2VkX2luX3VuaXQYBSABKAlCEAoOX3ByZXZpb3VzX3VzZWQinAEKC0JpbGxSZWFkaW5nEgoKAmF0GAEgASgEEg0KBXZhbHVlGAIgASgSEhUKDXZhbHVlX2luX3VuaXQYAyABKAkSEAoIaWRlbnRpdHkYBCABKAkSDgoGc291cmNlGAUgASgJEgwKBGVkaXQYBiABKAQSDwoHdmVyZGljdBgHIAEoCRINCgVmbGFncxgIIAMoCRILCgNyYXcYCSABKAwifgoQU2V0dGxlUm93UmVxdWVzdBILCgNydW4YASABKAQSEAoIbWV0ZXJfaWQYAiABKAQSDwoHY291bnRlchgDIAEoCRIMCgRwYXJ0GAQgASgNEg4KBmFjdGlvbhgFIAEoCRIOCgZhbW91bnQYBiABKAkSDAoEdW5pdBgHIAEoCSJhChVMaXN0U3RhdGVtZW50c1JlcXVlc3QSCwoDcnVuGAEgASgEEgwKBG9ubHkYAiABKAkSDgoGc2VhcmNoGAMgASgJEg4KBm9mZnNldBgEIAEoDRINCgVsaW1pdBgFIAEoDSJUChNMaXN0U3RhdGVtZW50c1JlcGx5Ei4KCnN0YXRlbWVudHMYASADKAsyGi5oZWFydGguYWRtaW4udjEuU3RhdGVtZW50Eg0KBXRvdGFsGAIgASgEIsIECglTdGF0ZW1lbnQSCwoDa2V5GAEgASgJEjQKBXBsYWNlGAIgAygLMiUuaGVhcnRoLmFkbWluLnYxLlN0YXRlbWVudC5QbGFjZUVudHJ5EgwKBHBhdGgYAyABKAkSDwoHYWNjb3VudBgEIAEoCRIMCgRuYW1lGAUgASgJEgwKBGZyb20YBiABKAkSCgoCdG8YByABKAkSDAoEZGF5cxgIIAEoDRIMCgRhcmVhGAkgASgJEhAKCGhlYXRfa3doGAogASgJEhMKC2Nvb2xpbmdfa3doGAsgASgJEg4KBnN0YXR1cxgMIAEoCRIoCgdjaGFyZ2VzGA0gAygLMhcuaGVhcnRoLmFkbWluLnYxLkNoYXJnZRIQCghjdXJyZW5jeRgOIAEoCRIOCgZhbW91bnQYDyABKAkSLQoIcHJvYmxlbXMYECADKAsyGy5oZWFydGguYWRtaW4udjEuQmlsbFJlbWFyaxIRCgltZXRlcl9pZHMYESADKAQSDwoHY2hhbmdlZBgSIAEoCBIZChFwcmV2aW91c19oZWF0X2t3aBgTIAEoCRIXCg9wcmV2aW91c19hbW91bnQYFCABKAkSGwoTaGVhdF9kaWZmZXJlbmNlX2t3aBgVIAEoCRISCgpkaWZmZXJlbmNlGBYgASgJEiYKBnNoYXJlcxgXIAMoCzIWLmhlYXJ0aC5hZG1pbi52MS5TaGFyZRosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEinQEKBkNoYXJnZRIMCgRpdGVtGAEgASgJEg4KBnRhcmlmZhgCIAEoCRIMCgRmcm9tGAMgASgJEgoKAnRvGAQgASgJEhAKCHF1YW50aXR5GAUgASgJEgwKBHVuaXQYBiABKAkSDQoFcHJpY2UYByABKAkSDwoHcGVyaW9kcxgIIAEoCRILCgNwZXIYCSABKAkSDgoGYW1vdW50GAogASgJIowBCgVTaGFyZRIPCgdjb3VudGVyGAEgASgJEgwKBGZyb20YAiABKAkSCgoCdG8YAyABKAkSCgoCYnkYBCABKAkSFAoMYnVpbGRpbmdfa3doGAUgASgJEg4KBndlaWdodBgGIAEoCRITCgthbGxfd2VpZ2h0cxgHIAEoCRIRCglzaGFyZV9rd2gYCCABKAkifgoURXhwbGFpbkFtb3VudFJlcXVlc3QSCwoDcnVuGAEgASgEEg0KBW1ldGVyGAIgASgJEhEKCXN0YXRlbWVudBgDIAEoCRIMCgRmcm9tGAQgASgJEgoKAnRvGAUgASgJEg8KB2NvdW50ZXIYBiABKAkSDAoEdW5pdBgHIAEoCSJwCgtFeHBsYW5hdGlvbhIuCgpzdGF0ZW1lbnRzGAEgAygLMhouaGVhcnRoLmFkbWluLnYxLlN0YXRlbWVudBIxCgZtZXRlcnMYAiADKAsyIS5oZWFydGguYWRtaW4udjEuTWV0ZXJFeHBsYW5hdGlvbiLMAQoQTWV0ZXJFeHBsYW5hdGlvbhIQCghtZXRlcl9pZBgBIAEoBBINCgVtZXRlchgCIAEoCRIPCgdjb3VudGVyGAMgASgJEgwKBHVuaXQYBCABKAkSJQoEcm93cxgFIAMoCzIXLmhlYXJ0aC5hZG1pbi52MS5SdW5Sb3cSKwoFY3VydmUYBiADKAsyHC5oZWFydGguYWRtaW4udjEuQmlsbFJlYWRpbmcSJAoFZWRpdHMYByADKAsyFS5oZWFydGguYWRtaW4udjEuRWRpdCJ8ChBFeHBvcnRSdW5SZXF1ZXN0EgsKA3J1bhgBIAEoBBIOCgZmb3JtYXQYAiABKAkSDQoFdGFibGUYAyABKAkSEAoIbGFuZ3VhZ2UYBCABKAkSEQoJc3RhdGVtZW50GAUgASgJEhcKD2J5dGVfb3JkZXJfbWFyaxgGIAEoCDKqDQoHQmlsbGluZxJeCgxFZGl0UmVhZGluZ3MSJC5oZWFydGguYWRtaW4udjEuRWRpdFJlYWRpbmdzUmVxdWVzdBoiLmhlYXJ0aC5hZG1pbi52MS5FZGl0UmVhZGluZ3NSZXBseSIEgM4YAxJRCgxXaXRoZHJhd0VkaXQSJC5oZWFydGguYWRtaW4udjEuV2l0aGRyYXdFZGl0UmVxdWVzdBoVLmhlYXJ0aC5hZG1pbi52MS5FZGl0IgSAzhgDElUKCUxpc3RFZGl0cxIhLmhlYXJ0aC5hZG1pbi52MS5MaXN0RWRpdHNSZXF1ZXN0Gh8uaGVhcnRoLmFkbWluLnYxLkxpc3RFZGl0c1JlcGx5IgSAzhgCElgKCkltcG9ydEZpbGUSIi5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcXVlc3QaIC5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcGx5IgSAzhgEEk8KC0Fzc2lnbk1ldGVyEiMuaGVhcnRoLmFkbWluLnYxLkFzc2lnbk1ldGVyUmVxdWVzdBoVLmhlYXJ0aC5hZG1pbi52MS5FZGl0IgSAzhgEElYKDFNldEhvdXNlaG9sZBIkLmhlYXJ0aC5hZG1pbi52MS5TZXRIb3VzZWhvbGRSZXF1ZXN0GhouaGVhcnRoLmFkbWluLnYxLkhvdXNlaG9sZCIEgM4YBBJkCg5MaXN0SG91c2Vob2xkcxImLmhlYXJ0aC5hZG1pbi52MS5MaXN0SG91c2Vob2xkc1JlcXVlc3QaJC5oZWFydGguYWRtaW4udjEuTGlzdEhvdXNlaG9sZHNSZXBseSIEgM4YAhJDCglTZXRUYXJpZmYSFy5oZWFydGguYWRtaW4udjEuVGFyaWZmGhcuaGVhcnRoLmFkbWluLnYxLlRhcmlmZiIEgM4YBBJTCgxSZW1vdmVUYXJpZmYSJC5oZWFydGguYWRtaW4udjEuUmVtb3ZlVGFyaWZmUmVxdWVzdBoXLmhlYXJ0aC5hZG1pbi52MS5UYXJpZmYiBIDOGAQSWwoLTGlzdFRhcmlmZnMSIy5oZWFydGguYWRtaW4udjEuTGlzdFRhcmlmZnNSZXF1ZXN0GiEuaGVhcnRoLmFkbWluLnYxLkxpc3RUYXJpZmZzUmVwbHkiBIDOGAISVAoIRHJhZnRSdW4SIC5oZWFydGguYWRtaW4udjEuRHJhZnRSdW5SZXF1ZXN0Gh4uaGVhcnRoLmFkbWluLnYxLkRyYWZ0UHJvZ3Jlc3MiBIDOGAMwARJSCghMaXN0UnVucxIgLmhlYXJ0aC5hZG1pbi52MS5MaXN0UnVuc1JlcXVlc3QaHi5oZWFydGguYWRtaW4udjEuTGlzdFJ1bnNSZXBseSIEgM4YAhJBCgZHZXRSdW4SGy5oZWFydGguYWRtaW4udjEuUnVuUmVxdWVzdBoULmhlYXJ0aC5hZG1pbi52MS5SdW4iBIDOGAISWwoLTGlzdFJ1blJvd3MSIy5oZWFydGguYWRtaW4udjEuTGlzdFJ1blJvd3NSZXF1ZXN0GiEuaGVhcnRoLmFkbWluLnYxLkxpc3RSdW5Sb3dzUmVwbHkiBIDOGAISZAoOTGlzdFN0YXRlbWVudHMSJi5oZWFydGguYWRtaW4udjEuTGlzdFN0YXRlbWVudHNSZXF1ZXN0GiQuaGVhcnRoLmFkbWluLnYxLkxpc3RTdGF0ZW1lbnRzUmVwbHkiBIDOGAISSgoJU2V0dGxlUm93EiEuaGVhcnRoLmFkbWluLnYxLlNldHRsZVJvd1JlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgDEkMKCElzc3VlUnVuEhsuaGVhcnRoLmFkbWluLnYxLlJ1blJlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgEEkUKCkRpc2NhcmRSdW4SGy5oZWFydGguYWRtaW4udjEuUnVuUmVxdWVzdBoULmhlYXJ0aC5hZG1pbi52MS5SdW4iBIDOGAMSWgoNRXhwbGFpbkFtb3VudBIlLmhlYXJ0aC5hZG1pbi52MS5FeHBsYWluQW1vdW50UmVxdWVzdBocLmhlYXJ0aC5hZG1pbi52MS5FeHBsYW5hdGlvbiIEgM4YAhJRCglFeHBvcnRSdW4SIS5oZWFydGguYWRtaW4udjEuRXhwb3J0UnVuUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5MaXN0UGFydCIEgM4YAjABYgZwcm90bzM", [file_admin, file_rules]);
+  fileDesc("Cg1iaWxsaW5nLnByb3RvEg9oZWFydGguYWRtaW4udjEioAEKE0VkaXRSZWFkaW5nc1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDAoEa2luZBgCIAEoCRIPCgdjb3VudGVyGAMgASgJEgoKAmF0GAQgASgEEg0KBXVudGlsGAUgASgEEg0KBXZhbHVlGAYgASgJEhMKC2ZpcnN0X3ZhbHVlGAcgASgJEgwKBHVuaXQYCCABKAkSDgoGc2VyaWFsGAkgASgJImcKEUVkaXRSZWFkaW5nc1JlcGx5EiMKBGVkaXQYASABKAsyFS5oZWFydGguYWRtaW4udjEuRWRpdBItCgh3YXJuaW5ncxgCIAMoCzIbLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVtYXJrIvcBCgRFZGl0EgoKAmlkGAEgASgEEgwKBGtpbmQYAiABKAkSEAoIbWV0ZXJfaWQYAyABKAQSDQoFbWV0ZXIYBCABKAkSDwoHY291bnRlchgFIAEoCRIpCgR3aGF0GAYgASgLMhsuaGVhcnRoLmFkbWluLnYxLkJpbGxSZW1hcmsSDgoGYXV0aG9yGAcgASgJEg4KBnJlYXNvbhgIIAEoCRISCgplbnRlcmVkX2F0GAkgASgEEhQKDHdpdGhkcmF3bl9hdBgKIAEoBBIUCgx3aXRoZHJhd25fYnkYCyABKAkSGAoQd2l0aGRyYXduX3JlYXNvbhgMIAEoCSIhChNXaXRoZHJhd0VkaXRSZXF1ZXN0EgoKAmlkGAEgASgEIkAKEExpc3RFZGl0c1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDgoGYmVmb3JlGAIgASgEEg0KBWxpbWl0GAMgASgNIjYKDkxpc3RFZGl0c1JlcGx5EiQKBWVkaXRzGAEgAygLMhUuaGVhcnRoLmFkbWluLnYxLkVkaXQi3gIKEUltcG9ydEZpbGVSZXF1ZXN0EgwKBGtpbmQYASABKAkSDAoEZmlsZRgCIAEoDBIRCglmaWxlX25hbWUYAyABKAkSEAoIZW5jb2RpbmcYBCABKAkSDgoGc2hlZXRzGAUgAygJEkAKB2NvbHVtbnMYBiADKAsyLy5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcXVlc3QuQ29sdW1uc0VudHJ5Eg8KB2RyeV9ydW4YByABKAgSEwoLZW5lcmd5X3VuaXQYCCABKAkSEwoLdm9sdW1lX3VuaXQYCSABKAkSDAoEem9uZRgKIAEoCRINCgVtZXRlchgLIAEoCRIUCgxkZWNpbWFsX21hcmsYDCABKAkSGAoQdGVtcGVyYXR1cmVfdW5pdBgNIAEoCRouCgxDb2x1bW5zRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASLgAgoPSW1wb3J0RmlsZVJlcGx5EgwKBHJvd3MYASABKAQSDgoGc3RvcmVkGAIgASgEEikKBmVycm9ycxgDIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchITCgtlcnJvcl9jb3VudBgEIAEoBBIoCgVub3RlcxgFIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchIMCgRlZGl0GAYgASgEEhcKD3ByZXZpZXdfY29sdW1ucxgHIAMoCRIsCgdwcmV2aWV3GAggAygLMhsuaGVhcnRoLmFkbWluLnYxLlByZXZpZXdSb3cSKQoGcmFuZ2VzGAkgAygLMhkuaGVhcnRoLmFkbWluLnYxLlJvd0Vycm9yEi4KCGhlYWRpbmdzGAogAygLMhwuaGVhcnRoLmFkbWluLnYxLkxpc3RIZWFkaW5nEhUKDWtub3duX2NvbHVtbnMYCyADKAkiGwoKUHJldmlld1JvdxINCgVjZWxscxgBIAMoCSKtAQoSQXNzaWduTWV0ZXJSZXF1ZXN0Eg0KBW1ldGVyGAEgASgJEgwKBGZyb20YAiABKAkSCgoCdG8YAyABKAkSPwoGbGFiZWxzGAQgAygLMi8uaGVhcnRoLmFkbWluLnYxLkFzc2lnbk1ldGVyUmVxdWVzdC5MYWJlbHNFbnRyeRotCgtMYWJlbHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIvsBChNTZXRIb3VzZWhvbGRSZXF1ZXN0Ej4KBXBsYWNlGAEgAygLMi8uaGVhcnRoLmFkbWluLnYxLlNldEhvdXNlaG9sZFJlcXVlc3QuUGxhY2VFbnRyeRIMCgRmcm9tGAIgASgJEhQKB2FjY291bnQYAyABKAlIAIgBARIRCgRuYW1lGAQgASgJSAGIAQESEQoEYXJlYRgFIAEoCUgCiAEBEg4KBmNhbmNlbBgGIAEoCBosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCCgoIX2FjY291bnRCBwoFX25hbWVCBwoFX2FyZWEiqgEKCUhvdXNlaG9sZBI0CgVwbGFjZRgBIAMoCzIlLmhlYXJ0aC5hZG1pbi52MS5Ib3VzZWhvbGQuUGxhY2VFbnRyeRIMCgRwYXRoGAIgASgJEisKCXRlbmFuY2llcxgDIAMoCzIYLmhlYXJ0aC5hZG1pbi52MS5UZW5hbmN5GiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJQCgdUZW5hbmN5EgwKBGZyb20YASABKAkSCgoCdG8YAiABKAkSDwoHYWNjb3VudBgDIAEoCRIMCgRuYW1lGAQgASgJEgwKBGFyZWEYBSABKAkiWAoVTGlzdEhvdXNlaG9sZHNSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg4KBnNlYXJjaBgCIAEoCRIOCgZvZmZzZXQYAyABKA0SDQoFbGltaXQYBCABKA0iVAoTTGlzdEhvdXNlaG9sZHNSZXBseRIuCgpob3VzZWhvbGRzGAEgAygLMhouaGVhcnRoLmFkbWluLnYxLkhvdXNlaG9sZBINCgV0b3RhbBgCIAEoBCL8AQoGVGFyaWZmEgwKBG5hbWUYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIQCghzZWxlY3RvchgEIAEoCRIQCghjdXJyZW5jeRgFIAEoCRILCgNwZXIYBiABKAkSDQoFZml4ZWQYByABKAkSEgoKYXJlYV9wcmljZRgIIAEoCRISCgpoZWF0X3ByaWNlGAkgASgJEhUKDWNvb2xpbmdfcHJpY2UYCiABKAkSDAoEdW5pdBgLIAEoCRILCgNjYXAYDCABKAkSEgoKYWxsb2NhdGlvbhgNIAEoCRISCgVob21lcxgOIAEoBEgAiAEBQggKBl9ob21lcyIxChNSZW1vdmVUYXJpZmZSZXF1ZXN0EgwKBG5hbWUYASABKAkSDAoEZnJvbRgCIAEoCSIUChJMaXN0VGFyaWZmc1JlcXVlc3QiPAoQTGlzdFRhcmlmZnNSZXBseRIoCgd0YXJpZmZzGAEgAygLMhcuaGVhcnRoLmFkbWluLnYxLlRhcmlmZiJcCg9EcmFmdFJ1blJlcXVlc3QSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCRIQCghzZWxlY3RvchgDIAEoCRILCgNydW4YBCABKAQSEAoIY29ycmVjdHMYBSABKAQiagoNRHJhZnRQcm9ncmVzcxIKCgJpZBgBIAEoBBINCgVwaGFzZRgCIAEoCRIMCgRkb25lGAMgASgEEg0KBXRvdGFsGAQgASgEEiEKA3J1bhgFIAEoCzIULmhlYXJ0aC5hZG1pbi52MS5SdW4iKgoKUnVuUmVxdWVzdBILCgNydW4YASABKAQSDwoHdmVyc2lvbhgCIAEoBCIRCg9MaXN0UnVuc1JlcXVlc3QiMwoNTGlzdFJ1bnNSZXBseRIiCgRydW5zGAEgAygLMhQuaGVhcnRoLmFkbWluLnYxLlJ1biL/AQoDUnVuEgoKAmlkGAEgASgEEgwKBGZyb20YAiABKAkSCgoCdG8YAyABKAkSEAoIc2VsZWN0b3IYBCABKAkSDQoFc3RhdGUYBSABKAkSDwoHdmVyc2lvbhgGIAEoBBIQCghjb3JyZWN0cxgHIAEoBBIUCgxjb3JyZWN0ZWRfYnkYCCABKAQSEgoKZHJhZnRlZF9ieRgJIAEoCRISCgpkcmFmdGVkX2F0GAogASgEEhEKCWlzc3VlZF9ieRgLIAEoCRIRCglpc3N1ZWRfYXQYDCABKAQSKgoGdG90YWxzGA0gASgLMhouaGVhcnRoLmFkbWluLnYxLlJ1blRvdGFscyLjAwoJUnVuVG90YWxzEgwKBHJvd3MYASABKAQSEAoIbWVhc3VyZWQYAiABKAQSDgoGbWFudWFsGAMgASgEEhEKCWVzdGltYXRlZBgEIAEoBBIMCgRoZWxkGAUgASgEEhIKCnN0YXRlbWVudHMYBiABKAQSEAoIcHJvYmxlbXMYByABKAQSDwoHY2hhbmdlZBgIIAEoBBIQCghoZWF0X2t3aBgJIAEoCRITCgtjb29saW5nX2t3aBgKIAEoCRI4CgdhbW91bnRzGAsgAygLMicuaGVhcnRoLmFkbWluLnYxLlJ1blRvdGFscy5BbW91bnRzRW50cnkSGwoTaGVhdF9kaWZmZXJlbmNlX2t3aBgMIAEoCRJACgtkaWZmZXJlbmNlcxgNIAMoCzIrLmhlYXJ0aC5hZG1pbi52MS5SdW5Ub3RhbHMuRGlmZmVyZW5jZXNFbnRyeRIqCghiYWxhbmNlcxgOIAMoCzIYLmhlYXJ0aC5hZG1pbi52MS5CYWxhbmNlGi4KDEFtb3VudHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBGjIKEERpZmZlcmVuY2VzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASKkAgoHQmFsYW5jZRIyCgVwbGFjZRgBIAMoCzIjLmhlYXJ0aC5hZG1pbi52MS5CYWxhbmNlLlBsYWNlRW50cnkSDAoEcGF0aBgCIAEoCRIPCgdjb3VudGVyGAMgASgJEhMKC21ldGVyZWRfa3doGAQgASgJEhIKCmJpbGxlZF9rd2gYBSABKAkSEgoKbG9zc2VzX2t3aBgGIAEoCRISCgp2YWNhbnRfa3doGAcgASgJEhYKDm5vdF9iaWxsZWRfa3doGAggASgJEhkKEW5vdF9iaWxsZWRfbWV0ZXJzGAkgAygJEhQKDHJlcGVhdGVkX2t3aBgKIAEoCRosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEiUQoTTGlzdEJhbGFuY2VzUmVxdWVzdBILCgNydW4YASABKAQSDgoGc2VhcmNoGAIgASgJEg4KBm9mZnNldBgDIAEoDRINCgVsaW1pdBgEIAEoDSJOChFMaXN0QmFsYW5jZXNSZXBseRIqCghiYWxhbmNlcxgBIAMoCzIYLmhlYXJ0aC5hZG1pbi52MS5CYWxhbmNlEg0KBXRvdGFsGAIgASgEIm4KEkxpc3RSdW5Sb3dzUmVxdWVzdBILCgNydW4YASABKAQSDgoGc3RhdHVzGAIgASgJEg4KBnNlYXJjaBgDIAEoCRIOCgZvZmZzZXQYBCABKA0SDQoFbGltaXQYBSABKA0SDAoEdW5pdBgGIAEoCSJIChBMaXN0UnVuUm93c1JlcGx5EiUKBHJvd3MYASADKAsyFy5oZWFydGguYWRtaW4udjEuUnVuUm93Eg0KBXRvdGFsGAIgASgEIr0BCgZSdW5Sb3cSJQoDcm93GAEgASgLMhguaGVhcnRoLmFkbWluLnYxLkJpbGxSb3cSLgoIcmVhZGluZ3MYAiADKAsyHC5oZWFydGguYWRtaW4udjEuQmlsbFJlYWRpbmcSDwoHY2hhbmdlZBgDIAEoCBIaCg1wcmV2aW91c191c2VkGAQgASgSSACIAQESHQoVcHJldmlvdXNfdXNlZF9pbl91bml0GAUgASgJQhAKDl9wcmV2aW91c191c2VkIpwBCgtCaWxsUmVhZGluZxIKCgJhdBgBIAEoBBINCgV2YWx1ZRgCIAEoEhIVCg12YWx1ZV9pbl91bml0GAMgASgJEhAKCGlkZW50aXR5GAQgASgJEg4KBnNvdXJjZRgFIAEoCRIMCgRlZGl0GAYgASgEEg8KB3ZlcmRpY3QYByABKAkSDQoFZmxhZ3MYCCADKAkSCwoDcmF3GAkgASgMIn4KEFNldHRsZVJvd1JlcXVlc3QSCwoDcnVuGAEgASgEEhAKCG1ldGVyX2lkGAIgASgEEg8KB2NvdW50ZXIYAyABKAkSDAoEcGFydBgEIAEoDRIOCgZhY3Rpb24YBSABKAkSDgoGYW1vdW50GAYgASgJEgwKBHVuaXQYByABKAkiYQoVTGlzdFN0YXRlbWVudHNSZXF1ZXN0EgsKA3J1bhgBIAEoBBIMCgRvbmx5GAIgASgJEg4KBnNlYXJjaBgDIAEoCRIOCgZvZmZzZXQYBCABKA0SDQoFbGltaXQYBSABKA0iVAoTTGlzdFN0YXRlbWVudHNSZXBseRIuCgpzdGF0ZW1lbnRzGAEgAygLMhouaGVhcnRoLmFkbWluLnYxLlN0YXRlbWVudBINCgV0b3RhbBgCIAEoBCLCBAoJU3RhdGVtZW50EgsKA2tleRgBIAEoCRI0CgVwbGFjZRgCIAMoCzIlLmhlYXJ0aC5hZG1pbi52MS5TdGF0ZW1lbnQuUGxhY2VFbnRyeRIMCgRwYXRoGAMgASgJEg8KB2FjY291bnQYBCABKAkSDAoEbmFtZRgFIAEoCRIMCgRmcm9tGAYgASgJEgoKAnRvGAcgASgJEgwKBGRheXMYCCABKA0SDAoEYXJlYRgJIAEoCRIQCghoZWF0X2t3aBgKIAEoCRITCgtjb29saW5nX2t3aBgLIAEoCRIOCgZzdGF0dXMYDCABKAkSKAoHY2hhcmdlcxgNIAMoCzIXLmhlYXJ0aC5hZG1pbi52MS5DaGFyZ2USEAoIY3VycmVuY3kYDiABKAkSDgoGYW1vdW50GA8gASgJEi0KCHByb2JsZW1zGBAgAygLMhsuaGVhcnRoLmFkbWluLnYxLkJpbGxSZW1hcmsSEQoJbWV0ZXJfaWRzGBEgAygEEg8KB2NoYW5nZWQYEiABKAgSGQoRcHJldmlvdXNfaGVhdF9rd2gYEyABKAkSFwoPcHJldmlvdXNfYW1vdW50GBQgASgJEhsKE2hlYXRfZGlmZmVyZW5jZV9rd2gYFSABKAkSEgoKZGlmZmVyZW5jZRgWIAEoCRImCgZzaGFyZXMYFyADKAsyFi5oZWFydGguYWRtaW4udjEuU2hhcmUaLAoKUGxhY2VFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIp0BCgZDaGFyZ2USDAoEaXRlbRgBIAEoCRIOCgZ0YXJpZmYYAiABKAkSDAoEZnJvbRgDIAEoCRIKCgJ0bxgEIAEoCRIQCghxdWFudGl0eRgFIAEoCRIMCgR1bml0GAYgASgJEg0KBXByaWNlGAcgASgJEg8KB3BlcmlvZHMYCCABKAkSCwoDcGVyGAkgASgJEg4KBmFtb3VudBgKIAEoCSKMAQoFU2hhcmUSDwoHY291bnRlchgBIAEoCRIMCgRmcm9tGAIgASgJEgoKAnRvGAMgASgJEgoKAmJ5GAQgASgJEhQKDGJ1aWxkaW5nX2t3aBgFIAEoCRIOCgZ3ZWlnaHQYBiABKAkSEwoLYWxsX3dlaWdodHMYByABKAkSEQoJc2hhcmVfa3doGAggASgJIn4KFEV4cGxhaW5BbW91bnRSZXF1ZXN0EgsKA3J1bhgBIAEoBBINCgVtZXRlchgCIAEoCRIRCglzdGF0ZW1lbnQYAyABKAkSDAoEZnJvbRgEIAEoCRIKCgJ0bxgFIAEoCRIPCgdjb3VudGVyGAYgASgJEgwKBHVuaXQYByABKAkicAoLRXhwbGFuYXRpb24SLgoKc3RhdGVtZW50cxgBIAMoCzIaLmhlYXJ0aC5hZG1pbi52MS5TdGF0ZW1lbnQSMQoGbWV0ZXJzGAIgAygLMiEuaGVhcnRoLmFkbWluLnYxLk1ldGVyRXhwbGFuYXRpb24izAEKEE1ldGVyRXhwbGFuYXRpb24SEAoIbWV0ZXJfaWQYASABKAQSDQoFbWV0ZXIYAiABKAkSDwoHY291bnRlchgDIAEoCRIMCgR1bml0GAQgASgJEiUKBHJvd3MYBSADKAsyFy5oZWFydGguYWRtaW4udjEuUnVuUm93EisKBWN1cnZlGAYgAygLMhwuaGVhcnRoLmFkbWluLnYxLkJpbGxSZWFkaW5nEiQKBWVkaXRzGAcgAygLMhUuaGVhcnRoLmFkbWluLnYxLkVkaXQifAoQRXhwb3J0UnVuUmVxdWVzdBILCgNydW4YASABKAQSDgoGZm9ybWF0GAIgASgJEg0KBXRhYmxlGAMgASgJEhAKCGxhbmd1YWdlGAQgASgJEhEKCXN0YXRlbWVudBgFIAEoCRIXCg9ieXRlX29yZGVyX21hcmsYBiABKAgyig4KB0JpbGxpbmcSXgoMRWRpdFJlYWRpbmdzEiQuaGVhcnRoLmFkbWluLnYxLkVkaXRSZWFkaW5nc1JlcXVlc3QaIi5oZWFydGguYWRtaW4udjEuRWRpdFJlYWRpbmdzUmVwbHkiBIDOGAMSUQoMV2l0aGRyYXdFZGl0EiQuaGVhcnRoLmFkbWluLnYxLldpdGhkcmF3RWRpdFJlcXVlc3QaFS5oZWFydGguYWRtaW4udjEuRWRpdCIEgM4YAxJVCglMaXN0RWRpdHMSIS5oZWFydGguYWRtaW4udjEuTGlzdEVkaXRzUmVxdWVzdBofLmhlYXJ0aC5hZG1pbi52MS5MaXN0RWRpdHNSZXBseSIEgM4YAhJYCgpJbXBvcnRGaWxlEiIuaGVhcnRoLmFkbWluLnYxLkltcG9ydEZpbGVSZXF1ZXN0GiAuaGVhcnRoLmFkbWluLnYxLkltcG9ydEZpbGVSZXBseSIEgM4YBBJPCgtBc3NpZ25NZXRlchIjLmhlYXJ0aC5hZG1pbi52MS5Bc3NpZ25NZXRlclJlcXVlc3QaFS5oZWFydGguYWRtaW4udjEuRWRpdCIEgM4YBBJWCgxTZXRIb3VzZWhvbGQSJC5oZWFydGguYWRtaW4udjEuU2V0SG91c2Vob2xkUmVxdWVzdBoaLmhlYXJ0aC5hZG1pbi52MS5Ib3VzZWhvbGQiBIDOGAQSZAoOTGlzdEhvdXNlaG9sZHMSJi5oZWFydGguYWRtaW4udjEuTGlzdEhvdXNlaG9sZHNSZXF1ZXN0GiQuaGVhcnRoLmFkbWluLnYxLkxpc3RIb3VzZWhvbGRzUmVwbHkiBIDOGAISQwoJU2V0VGFyaWZmEhcuaGVhcnRoLmFkbWluLnYxLlRhcmlmZhoXLmhlYXJ0aC5hZG1pbi52MS5UYXJpZmYiBIDOGAQSUwoMUmVtb3ZlVGFyaWZmEiQuaGVhcnRoLmFkbWluLnYxLlJlbW92ZVRhcmlmZlJlcXVlc3QaFy5oZWFydGguYWRtaW4udjEuVGFyaWZmIgSAzhgEElsKC0xpc3RUYXJpZmZzEiMuaGVhcnRoLmFkbWluLnYxLkxpc3RUYXJpZmZzUmVxdWVzdBohLmhlYXJ0aC5hZG1pbi52MS5MaXN0VGFyaWZmc1JlcGx5IgSAzhgCElQKCERyYWZ0UnVuEiAuaGVhcnRoLmFkbWluLnYxLkRyYWZ0UnVuUmVxdWVzdBoeLmhlYXJ0aC5hZG1pbi52MS5EcmFmdFByb2dyZXNzIgSAzhgDMAESUgoITGlzdFJ1bnMSIC5oZWFydGguYWRtaW4udjEuTGlzdFJ1bnNSZXF1ZXN0Gh4uaGVhcnRoLmFkbWluLnYxLkxpc3RSdW5zUmVwbHkiBIDOGAISQQoGR2V0UnVuEhsuaGVhcnRoLmFkbWluLnYxLlJ1blJlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgCElsKC0xpc3RSdW5Sb3dzEiMuaGVhcnRoLmFkbWluLnYxLkxpc3RSdW5Sb3dzUmVxdWVzdBohLmhlYXJ0aC5hZG1pbi52MS5MaXN0UnVuUm93c1JlcGx5IgSAzhgCEmQKDkxpc3RTdGF0ZW1lbnRzEiYuaGVhcnRoLmFkbWluLnYxLkxpc3RTdGF0ZW1lbnRzUmVxdWVzdBokLmhlYXJ0aC5hZG1pbi52MS5MaXN0U3RhdGVtZW50c1JlcGx5IgSAzhgCEl4KDExpc3RCYWxhbmNlcxIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0QmFsYW5jZXNSZXF1ZXN0GiIuaGVhcnRoLmFkbWluLnYxLkxpc3RCYWxhbmNlc1JlcGx5IgSAzhgCEkoKCVNldHRsZVJvdxIhLmhlYXJ0aC5hZG1pbi52MS5TZXR0bGVSb3dSZXF1ZXN0GhQuaGVhcnRoLmFkbWluLnYxLlJ1biIEgM4YAxJDCghJc3N1ZVJ1bhIbLmhlYXJ0aC5hZG1pbi52MS5SdW5SZXF1ZXN0GhQuaGVhcnRoLmFkbWluLnYxLlJ1biIEgM4YBBJFCgpEaXNjYXJkUnVuEhsuaGVhcnRoLmFkbWluLnYxLlJ1blJlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgDEloKDUV4cGxhaW5BbW91bnQSJS5oZWFydGguYWRtaW4udjEuRXhwbGFpbkFtb3VudFJlcXVlc3QaHC5oZWFydGguYWRtaW4udjEuRXhwbGFuYXRpb24iBIDOGAISUQoJRXhwb3J0UnVuEiEuaGVhcnRoLmFkbWluLnYxLkV4cG9ydFJ1blJlcXVlc3QaGS5oZWFydGguYWRtaW4udjEuTGlzdFBhcnQiBIDOGAIwAWIGcHJvdG8z", [file_admin, file_rules]);
 
 /**
  * @generated from message hearth.admin.v1.EditReadingsRequest
@@ -285,6 +285,16 @@ export type ImportFileRequest = Message<"hearth.admin.v1.ImportFileRequest"> & {
    * @generated from field: string meter = 11;
    */
   meter: string;
+
+  /**
+   * @generated from field: string decimal_mark = 12;
+   */
+  decimalMark: string;
+
+  /**
+   * @generated from field: string temperature_unit = 13;
+   */
+  temperatureUnit: string;
 };
 
 /**
@@ -337,6 +347,21 @@ export type ImportFileReply = Message<"hearth.admin.v1.ImportFileReply"> & {
    * @generated from field: repeated hearth.admin.v1.PreviewRow preview = 8;
    */
   preview: PreviewRow[];
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.RowError ranges = 9;
+   */
+  ranges: RowError[];
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.ListHeading headings = 10;
+   */
+  headings: ListHeading[];
+
+  /**
+   * @generated from field: repeated string known_columns = 11;
+   */
+  knownColumns: string[];
 };
 
 /**
@@ -623,6 +648,11 @@ export type Tariff = Message<"hearth.admin.v1.Tariff"> & {
    * @generated from field: string allocation = 13;
    */
   allocation: string;
+
+  /**
+   * @generated from field: optional uint64 homes = 14;
+   */
+  homes?: number | undefined;
 };
 
 /**
@@ -955,6 +985,11 @@ export type RunTotals = Message<"hearth.admin.v1.RunTotals"> & {
    * @generated from field: map<string, string> differences = 13;
    */
   differences: { [key: string]: string };
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.Balance balances = 14;
+   */
+  balances: Balance[];
 };
 
 /**
@@ -963,6 +998,122 @@ export type RunTotals = Message<"hearth.admin.v1.RunTotals"> & {
  */
 export const RunTotalsSchema: GenMessage<RunTotals> = /*@__PURE__*/
   messageDesc(file_billing, 25);
+
+/**
+ * @generated from message hearth.admin.v1.Balance
+ */
+export type Balance = Message<"hearth.admin.v1.Balance"> & {
+  /**
+   * @generated from field: map<string, string> place = 1;
+   */
+  place: { [key: string]: string };
+
+  /**
+   * @generated from field: string path = 2;
+   */
+  path: string;
+
+  /**
+   * @generated from field: string counter = 3;
+   */
+  counter: string;
+
+  /**
+   * @generated from field: string metered_kwh = 4;
+   */
+  meteredKwh: string;
+
+  /**
+   * @generated from field: string billed_kwh = 5;
+   */
+  billedKwh: string;
+
+  /**
+   * @generated from field: string losses_kwh = 6;
+   */
+  lossesKwh: string;
+
+  /**
+   * @generated from field: string vacant_kwh = 7;
+   */
+  vacantKwh: string;
+
+  /**
+   * @generated from field: string not_billed_kwh = 8;
+   */
+  notBilledKwh: string;
+
+  /**
+   * @generated from field: repeated string not_billed_meters = 9;
+   */
+  notBilledMeters: string[];
+
+  /**
+   * @generated from field: string repeated_kwh = 10;
+   */
+  repeatedKwh: string;
+};
+
+/**
+ * Describes the message hearth.admin.v1.Balance.
+ * Use `create(BalanceSchema)` to create a new message.
+ */
+export const BalanceSchema: GenMessage<Balance> = /*@__PURE__*/
+  messageDesc(file_billing, 26);
+
+/**
+ * @generated from message hearth.admin.v1.ListBalancesRequest
+ */
+export type ListBalancesRequest = Message<"hearth.admin.v1.ListBalancesRequest"> & {
+  /**
+   * @generated from field: uint64 run = 1;
+   */
+  run: number;
+
+  /**
+   * @generated from field: string search = 2;
+   */
+  search: string;
+
+  /**
+   * @generated from field: uint32 offset = 3;
+   */
+  offset: number;
+
+  /**
+   * @generated from field: uint32 limit = 4;
+   */
+  limit: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.ListBalancesRequest.
+ * Use `create(ListBalancesRequestSchema)` to create a new message.
+ */
+export const ListBalancesRequestSchema: GenMessage<ListBalancesRequest> = /*@__PURE__*/
+  messageDesc(file_billing, 27);
+
+/**
+ * @generated from message hearth.admin.v1.ListBalancesReply
+ */
+export type ListBalancesReply = Message<"hearth.admin.v1.ListBalancesReply"> & {
+  /**
+   * @generated from field: repeated hearth.admin.v1.Balance balances = 1;
+   */
+  balances: Balance[];
+
+  /**
+   * @generated from field: uint64 total = 2;
+   */
+  total: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.ListBalancesReply.
+ * Use `create(ListBalancesReplySchema)` to create a new message.
+ */
+export const ListBalancesReplySchema: GenMessage<ListBalancesReply> = /*@__PURE__*/
+  messageDesc(file_billing, 28);
 
 /**
  * @generated from message hearth.admin.v1.ListRunRowsRequest
@@ -1004,7 +1155,7 @@ export type ListRunRowsRequest = Message<"hearth.admin.v1.ListRunRowsRequest"> &
  * Use `create(ListRunRowsRequestSchema)` to create a new message.
  */
 export const ListRunRowsRequestSchema: GenMessage<ListRunRowsRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 26);
+  messageDesc(file_billing, 29);
 
 /**
  * @generated from message hearth.admin.v1.ListRunRowsReply
@@ -1026,7 +1177,7 @@ export type ListRunRowsReply = Message<"hearth.admin.v1.ListRunRowsReply"> & {
  * Use `create(ListRunRowsReplySchema)` to create a new message.
  */
 export const ListRunRowsReplySchema: GenMessage<ListRunRowsReply> = /*@__PURE__*/
-  messageDesc(file_billing, 27);
+  messageDesc(file_billing, 30);
 
 /**
  * @generated from message hearth.admin.v1.RunRow
@@ -1063,7 +1214,7 @@ export type RunRow = Message<"hearth.admin.v1.RunRow"> & {
  * Use `create(RunRowSchema)` to create a new message.
  */
 export const RunRowSchema: GenMessage<RunRow> = /*@__PURE__*/
-  messageDesc(file_billing, 28);
+  messageDesc(file_billing, 31);
 
 /**
  * @generated from message hearth.admin.v1.BillReading
@@ -1120,7 +1271,7 @@ export type BillReading = Message<"hearth.admin.v1.BillReading"> & {
  * Use `create(BillReadingSchema)` to create a new message.
  */
 export const BillReadingSchema: GenMessage<BillReading> = /*@__PURE__*/
-  messageDesc(file_billing, 29);
+  messageDesc(file_billing, 32);
 
 /**
  * @generated from message hearth.admin.v1.SettleRowRequest
@@ -1167,7 +1318,7 @@ export type SettleRowRequest = Message<"hearth.admin.v1.SettleRowRequest"> & {
  * Use `create(SettleRowRequestSchema)` to create a new message.
  */
 export const SettleRowRequestSchema: GenMessage<SettleRowRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 30);
+  messageDesc(file_billing, 33);
 
 /**
  * @generated from message hearth.admin.v1.ListStatementsRequest
@@ -1204,7 +1355,7 @@ export type ListStatementsRequest = Message<"hearth.admin.v1.ListStatementsReque
  * Use `create(ListStatementsRequestSchema)` to create a new message.
  */
 export const ListStatementsRequestSchema: GenMessage<ListStatementsRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 31);
+  messageDesc(file_billing, 34);
 
 /**
  * @generated from message hearth.admin.v1.ListStatementsReply
@@ -1226,7 +1377,7 @@ export type ListStatementsReply = Message<"hearth.admin.v1.ListStatementsReply">
  * Use `create(ListStatementsReplySchema)` to create a new message.
  */
 export const ListStatementsReplySchema: GenMessage<ListStatementsReply> = /*@__PURE__*/
-  messageDesc(file_billing, 32);
+  messageDesc(file_billing, 35);
 
 /**
  * @generated from message hearth.admin.v1.Statement
@@ -1353,7 +1504,7 @@ export type Statement = Message<"hearth.admin.v1.Statement"> & {
  * Use `create(StatementSchema)` to create a new message.
  */
 export const StatementSchema: GenMessage<Statement> = /*@__PURE__*/
-  messageDesc(file_billing, 33);
+  messageDesc(file_billing, 36);
 
 /**
  * @generated from message hearth.admin.v1.Charge
@@ -1415,7 +1566,7 @@ export type Charge = Message<"hearth.admin.v1.Charge"> & {
  * Use `create(ChargeSchema)` to create a new message.
  */
 export const ChargeSchema: GenMessage<Charge> = /*@__PURE__*/
-  messageDesc(file_billing, 34);
+  messageDesc(file_billing, 37);
 
 /**
  * @generated from message hearth.admin.v1.Share
@@ -1467,7 +1618,7 @@ export type Share = Message<"hearth.admin.v1.Share"> & {
  * Use `create(ShareSchema)` to create a new message.
  */
 export const ShareSchema: GenMessage<Share> = /*@__PURE__*/
-  messageDesc(file_billing, 35);
+  messageDesc(file_billing, 38);
 
 /**
  * @generated from message hearth.admin.v1.ExplainAmountRequest
@@ -1514,7 +1665,7 @@ export type ExplainAmountRequest = Message<"hearth.admin.v1.ExplainAmountRequest
  * Use `create(ExplainAmountRequestSchema)` to create a new message.
  */
 export const ExplainAmountRequestSchema: GenMessage<ExplainAmountRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 36);
+  messageDesc(file_billing, 39);
 
 /**
  * @generated from message hearth.admin.v1.Explanation
@@ -1536,7 +1687,7 @@ export type Explanation = Message<"hearth.admin.v1.Explanation"> & {
  * Use `create(ExplanationSchema)` to create a new message.
  */
 export const ExplanationSchema: GenMessage<Explanation> = /*@__PURE__*/
-  messageDesc(file_billing, 37);
+  messageDesc(file_billing, 40);
 
 /**
  * @generated from message hearth.admin.v1.MeterExplanation
@@ -1583,7 +1734,7 @@ export type MeterExplanation = Message<"hearth.admin.v1.MeterExplanation"> & {
  * Use `create(MeterExplanationSchema)` to create a new message.
  */
 export const MeterExplanationSchema: GenMessage<MeterExplanation> = /*@__PURE__*/
-  messageDesc(file_billing, 38);
+  messageDesc(file_billing, 41);
 
 /**
  * @generated from message hearth.admin.v1.ExportRunRequest
@@ -1625,7 +1776,7 @@ export type ExportRunRequest = Message<"hearth.admin.v1.ExportRunRequest"> & {
  * Use `create(ExportRunRequestSchema)` to create a new message.
  */
 export const ExportRunRequestSchema: GenMessage<ExportRunRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 39);
+  messageDesc(file_billing, 42);
 
 /**
  * @generated from service hearth.admin.v1.Billing
@@ -1750,6 +1901,14 @@ export const Billing: GenService<{
     methodKind: "unary";
     input: typeof ListStatementsRequestSchema;
     output: typeof ListStatementsReplySchema;
+  },
+  /**
+   * @generated from rpc hearth.admin.v1.Billing.ListBalances
+   */
+  listBalances: {
+    methodKind: "unary";
+    input: typeof ListBalancesRequestSchema;
+    output: typeof ListBalancesReplySchema;
   },
   /**
    * @generated from rpc hearth.admin.v1.Billing.SettleRow

@@ -15,7 +15,7 @@ interface Props {
 }
 
 export function SetTariff({ known, all, onClose }: Props) {
-  const { $typeName, $unknown, to, ...first } = known ?? message(TariffSchema, { currency: all[0]?.currency });
+  const { $typeName, $unknown, homes, to, ...first } = known ?? message(TariffSchema, { currency: all[0]?.currency });
   const [{ last, ...form }, field] = useForm({ ...first, unit: first.unit || "kWh", per: first.per || "month", last: dayBefore(to) });
   const save = async (reason: string) => {
     const tariff = Object.fromEntries(Object.entries(form).map(([name, text]) => [name, text.trim()])) as typeof form;

@@ -3,34 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use vee::serial::{plain, printed};
+
 use super::series::Found;
-
-/// The digits of the number that is printed on an M-Bus meter.
-const PRINTED: usize = 8;
-/// With the manufacturer, the version and the medium behind them, in hex.
-const SECONDARY_ADDRESS: usize = 16;
-
-/// Capitals and digits.
-fn plain(serial: &str) -> String {
-    serial.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_uppercase).collect()
-}
 
 /// Spreadsheets drop the zeros with which a number begins.
 fn unpadded(text: &str) -> String {
     text.trim_start_matches('0').to_owned()
-}
-
-/// `71234567` of `712345672C2D3504`, `71234567-KAM`, `KAM 71234567` or `6KAM0171234567`.
-fn printed(plain: &str) -> Option<&str> {
-    let is_number = |text: &&str| text.bytes().all(|byte| byte.is_ascii_digit());
-    let has_maker = |text: &str| text.as_bytes().windows(3).any(|three| three.iter().all(u8::is_ascii_alphabetic));
-    let (begin, rest) = plain.split_at_checked(PRINTED)?;
-    let is_followed = plain.len() == SECONDARY_ADDRESS || rest.get(..3).is_some_and(has_maker);
-    let (before, end) = plain.split_at_checked(plain.len() - PRINTED)?;
-    Some(begin)
-        .filter(|_| is_followed)
-        .filter(is_number)
-        .or_else(|| Some(end).filter(|_| has_maker(before)).filter(is_number))
 }
 
 /// Gives each device of a meter the longest of its spellings. Zeros and dashes alone are no serial number.

@@ -1,0 +1,62 @@
+//! Whether two serial numbers name one device. People and other systems write the number that is printed on it. A meter on M-Bus
+//! names itself with that number, and then its manufacturer, version and medium: 71234567 2C2D 35 04.
+
+/// The digits of the number that is printed on an M-Bus meter.
+const PRINTED: usize = 8;
+/// With the manufacturer, the version and the medium behind them, in hex.
+const SECONDARY_ADDRESS: usize = 16;
+
+/// Capitals and digits.
+pub fn plain(serial: &str) -> String {
+    serial.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_uppercase).collect()
+}
+
+/// `71234567` of `712345672C2D3504`, `71234567-KAM`, `KAM 71234567` or `6KAM0171234567`.
+pub fn printed(plain: &str) -> Option<&str> {
+    let is_number = |text: &&str| text.bytes().all(|byte| byte.is_ascii_digit());
+    let has_maker = |text: &str| text.as_bytes().windows(3).any(|three| three.iter().all(u8::is_ascii_alphabetic));
+    let (begin, rest) = plain.split_at_checked(PRINTED)?;
+    let is_followed = plain.len() == SECONDARY_ADDRESS || rest.get(..3).is_some_and(has_maker);
+    let (before, end) = plain.split_at_checked(plain.len() - PRINTED)?;
+    Some(begin)
+        .filter(|_| is_followed)
+        .filter(is_number)
+        .or_else(|| Some(end).filter(|_| has_maker(before)).filter(is_number))
+}
+
+/// An empty serial number says nothing, and fits any. Two whole secondary addresses have to agree in full.
+pub fn is_same_device(one: &str, other: &str) -> bool {
+    if one == other || one.is_empty() || other.is_empty() {
+        return true;
+    }
+    let (one, other) = (plain(one), plain(other));
+    let is_equal = |one: &str, other: &str| one.trim_start_matches('0') == other.trim_start_matches('0');
+    let are_whole = one.len() == SECONDARY_ADDRESS && other.len() == SECONDARY_ADDRESS;
+    is_equal(&one, &other) || !are_whole && is_equal(printed(&one).unwrap_or(&one), printed(&other).unwrap_or(&other))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_device_is_one_however_its_number_is_written() {
+        let spellings = [
+            "01234567",
+            "1234567",
+            "0123 4567",
+            "KAM-01234567",
+            "6KAM0101234567",
+            "012345672C2D3504",
+            "012345672c2d3504",
+            "",
+        ];
+        for one in spellings {
+            assert!(spellings.iter().all(|other| is_same_device(one, other)), "{one}");
+        }
+        let others = [("A", "B"), ("A1", "B1"), ("1234567", "1234568"), ("012345672C2D3504", "0123456711A53504")];
+        for (one, other) in others {
+            assert!(!is_same_device(one, other), "{one} {other}");
+        }
+    }
+}
