@@ -48,11 +48,11 @@ fn heat_that_is_drawn_once_a_week_is_no_burst_and_no_catch_up() {
 
 #[test]
 fn a_cold_month_passes_if_the_neighbours_had_it_too() {
-    let own = history(in_november(100.0, 41.0));
+    let own = history(in_november(91.0, 41.0));
     assert_eq!(doubt(&claim(&own), &own, Some(&season(in_november(90.0, 41.0))), None), None);
     assert_eq!(doubt(&claim(&own), &own, Some(&season(|_| 41.0)), None), Some(Basis::Neighbours));
     let water = |kwh| Some(Water { cubic_metres: 100.0, kwh: Some(kwh) });
-    assert_eq!(doubt(&claim(&own), &own, Some(&season(|_| 41.0)), water(2_900.0)), None, "or its water");
+    assert_eq!(doubt(&claim(&own), &own, Some(&season(|_| 41.0)), water(2_700.0)), None, "or its water");
     assert_eq!(doubt(&claim(&own), &own, None, water(1_230.0)), Some(Basis::Water));
 }
 

@@ -36,7 +36,9 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
             "heat|0",
             "archive|0",
             "totals|0",
-            "open totals|0"
+            "open totals|0",
+            "balances|0",
+            "late readings|0",
         ]
     );
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
@@ -134,6 +136,8 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
             "archive|0",
             "totals|0",
             "open totals|0",
+            "balances|0",
+            "late readings|0",
             "later|0"
         ]
     );
