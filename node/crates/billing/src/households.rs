@@ -107,10 +107,11 @@ impl Household {
         self.tenancies.iter().rfind(|tenancy| tenancy.from <= Some(day))
     }
 
-    /// When the account of `day` took over from another one, or from a vacancy.
-    pub fn moved_in(&self, day: Date) -> Option<Date> {
-        let mut pairs = self.tenancies.iter().zip(self.tenancies.iter().skip(1));
-        pairs.rfind(|(one, next)| one.account != next.account && next.from <= Some(day))?.1.from
+    /// The days on which the account of `day`, or the vacancy, began and ended; `None` where that is open.
+    pub fn tenancy_of(&self, day: Date) -> (Option<Date>, Option<Date>) {
+        let pairs = self.tenancies.iter().zip(self.tenancies.iter().skip(1));
+        let moves = pairs.filter(|(one, next)| one.account != next.account).filter_map(|(_, next)| next.from);
+        (moves.clone().rfind(|moved| *moved <= day), moves.clone().find(|moved| *moved > day))
     }
 
     /// The first area that is known also holds for the time before.

@@ -53,8 +53,8 @@ pub struct Claim {
     pub premises: Premises,
     /// It may use nothing.
     pub is_vacant: bool,
-    /// When the tenancy began. Earlier periods show other people's habits.
-    pub moved_in: u64,
+    /// Of the tenancy or the vacancy. Other periods show other people's habits.
+    pub tenancy: Span,
     /// The begin of the last earlier row whose amount a person has confirmed. It outranks earlier periods and other homes.
     pub confirmed: Option<u64>,
 }
@@ -202,11 +202,11 @@ fn water_range(Water { cubic_metres, kwh }: Water, slack: f64) -> Range {
 }
 
 fn own_range(claim: &Claim, own: &Series, season: Option<(&Season, Basis)>, water_agrees: bool) -> Option<Range> {
-    let rates = |since| own_rates(own, claim.span, since, season.map(|(season, _)| season));
-    let alike = rates(claim.moved_in.max(claim.confirmed.unwrap_or(0)));
+    let rates = |within| own_rates(own, claim.span, within, season.map(|(season, _)| season));
+    let alike = rates((claim.tenancy.0.max(claim.confirmed.unwrap_or(0)), claim.tenancy.1));
     let length = days(claim.span);
     let lenience = spread(length) * if water_agrees || alike.is_none() { LENIENCE } else { 1.0 };
-    let rates = alike.or_else(|| rates(0))?;
+    let rates = alike.or_else(|| rates((0, u64::MAX)))?;
     let low = if claim.is_vacant || length <= ABSENCE_DAYS { 0.0 } else { rates.low * length };
     let (factors, slack) = ((BELOW_OWN * lenience, ABOVE_OWN * lenience), SLACK_KWH + own.resolution);
     let range =

@@ -27,13 +27,16 @@ pub(crate) struct Rates {
     pub high: f64,
 }
 
-/// The periods outside `row` that begin at `since` or later. `None` without any.
-pub(crate) fn own_rates(series: &Series, row: Span, since: u64, season: Option<&Season>) -> Option<Rates> {
+/// The periods outside `row` between `since` and `until`. `None` without any.
+pub(crate) fn own_rates(series: &Series, row: Span, (since, until): Span, season: Option<&Season>) -> Option<Rates> {
     let since = since.max(series.counts_since);
     // The hours around a boundary belong to either side.
     let inside = (row.0 + DAY / 4, row.1.saturating_sub(DAY / 4));
-    let is_outside =
-        |step: &&Step| step.span.0 + DAY / 4 >= since && (step.span.1 <= inside.0 || step.span.0 >= inside.1);
+    let is_outside = |step: &&Step| {
+        step.span.0 + DAY / 4 >= since
+            && step.span.1 <= until.saturating_add(DAY / 4)
+            && (step.span.1 <= inside.0 || step.span.0 >= inside.1)
+    };
     let periods = join(series.steps.iter().filter(is_outside).copied(), PERIOD, PERIOD_MIN);
     let votes: Vec<Vote> = periods.iter().map(|period| vote(period, row, season, series.resolution)).collect();
     let bound = |of: fn(&Vote) -> Option<f64>, share| {

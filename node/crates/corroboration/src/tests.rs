@@ -18,7 +18,14 @@ fn history(daily: impl Fn(u64) -> f64) -> History {
 fn claim(history: &History) -> Claim {
     let parts = vee::consumption(history, NOVEMBER, true, Estimator::default());
     let kwh = parts.iter().filter_map(|part| part.used).sum::<i64>() as f64 / KWH;
-    Claim { span: NOVEMBER, kwh, premises: Premises::Home(Some(80.0)), is_vacant: false, moved_in: 0, confirmed: None }
+    Claim {
+        span: NOVEMBER,
+        kwh,
+        premises: Premises::Home(Some(80.0)),
+        is_vacant: false,
+        tenancy: (0, u64::MAX),
+        confirmed: None,
+    }
 }
 
 /// Of three homes that use the same.
@@ -85,4 +92,12 @@ fn a_change_of_unit_months_ago_is_found_and_the_first_months_of_a_new_meter_are_
         );
     }
     assert_eq!(rescaled(&|day| 1.0 + 30.0 * day as f64), None);
+}
+
+#[test]
+fn a_tenant_is_not_compared_with_the_vacancy_after_them() {
+    let (own, peers) = (history(|day| if day < 121 { 41.0 } else { 0.0 }), season(|_| 41.0));
+    let claim = Claim { span: (91 * DAY, 121 * DAY), kwh: 1_230.0, ..claim(&own) };
+    assert_eq!(doubt(&claim, &own, Some(&peers), None), Some(Basis::Neighbours));
+    assert_eq!(doubt(&Claim { tenancy: (0, 121 * DAY), ..claim }, &own, Some(&peers), None), None);
 }

@@ -39,8 +39,8 @@ pub(super) struct Occupancy {
     /// m2
     pub area: Option<f64>,
     pub is_vacant: bool,
-    /// When the account, or the vacancy, began.
-    pub since: Option<Date>,
+    /// When the account, or the vacancy, began and ended.
+    pub tenancy: (Option<Date>, Option<Date>),
 }
 
 impl Meter {
@@ -136,7 +136,7 @@ impl Calculator {
                     let occupancy = Occupancy {
                         area: household.and_then(|household| household.area_on(days.from)?.try_into().ok()),
                         is_vacant: tenancy.is_some_and(|tenancy| tenancy.account.is_empty()),
-                        since: household.and_then(|household| household.moved_in(days.from)),
+                        tenancy: household.map(|household| household.tenancy_of(days.from)).unwrap_or_default(),
                     };
                     let account = tenancy.map(|tenancy| tenancy.account.clone()).unwrap_or_default();
                     Stretch { days, account, occupancy, ..stretch.clone() }

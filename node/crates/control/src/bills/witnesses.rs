@@ -171,12 +171,13 @@ impl Calculator {
             .map(|(begin, end)| (begin.at, end.at))
             .filter(|(from, to)| from + PART_MIN_MS <= *to);
         let verdict = span.zip(part.used).map(|(span, used)| {
+            let ((moved_in, moved_out), midnight) = (stretch.occupancy.tenancy, |day| self.zone.bounds(day).0);
             let claim = Claim {
                 span,
                 kwh: used as f64 / KWH,
                 premises: self.premises(stretch),
                 is_vacant: stretch.occupancy.is_vacant,
-                moved_in: stretch.occupancy.since.map_or(0, |day| self.zone.bounds(day).0),
+                tenancy: (moved_in.map_or(0, midnight), moved_out.map_or(u64::MAX, midnight)),
                 confirmed: settled.max(),
             };
             let panel = witnesses.panels.get(station(meter));

@@ -222,7 +222,10 @@ impl Case<'_> {
                 kwh: kwh(&parts),
                 premises: self.truth.premises,
                 is_vacant,
-                moved_in: at(moved_in),
+                tenancy: (
+                    at(moved_in),
+                    self.truth.moves.iter().find(|(day, _)| *day > from).map_or(u64::MAX, |(day, _)| at(*day)),
+                ),
                 confirmed: None,
             };
             let water = damaged.by_water.get(from..to).map(|days| days.iter().sum::<f64>());
