@@ -206,6 +206,9 @@ async fn open_slots_that_were_counted_in_advance_are_the_ledger_of_that_moment()
     let (mut writer, mut ledger) = plant(&db, &settings(), &duties, 1).await;
     let now = cluster_now().0;
     let first = now / QUARTER * QUARTER - 3 * QUARTER;
+    // A day that is over is not taken from the count, so no midnight may lie among these slots.
+    let (zone, ahead) =
+        if (4..20).contains(&(now / HOUR % 24)) { (PlantZone::utc(), 0) } else { (PlantZone::new("Asia/Shanghai"), 8) };
     db.sql(&format!(
         "DELETE FROM schedule_slot; UPDATE ledger_horizon SET begins = {0}, horizon = {0}",
         sql_time(first)
@@ -222,23 +225,23 @@ async fn open_slots_that_were_counted_in_advance_are_the_ledger_of_that_moment()
     writer.write_all(&records).await.unwrap();
     sweep(&mut ledger, &until(first + 2 * QUARTER)).await;
     let mut session = maintenance(&db).await;
-    roll_up_all(&mut session, &PlantZone::utc()).await;
+    roll_up_all(&mut session, &zone).await;
     count_open_slots(&mut session).await.unwrap();
     let all = (0, now + HOUR);
     let spans = [all, (first + 1, now + 1), (first + QUARTER, now + 1), (first, first + QUARTER + 1)];
-    assert!(compare_with_view(&db, &spans, &PlantZone::utc(), 0).await > 200);
-    let counted = summary(&db, all).await;
+    assert!(compare_with_view(&db, &spans, &zone, ahead).await > 200);
+    let counted = summary_in(&db, all, &zone).await;
     assert_eq!((counted.due, counted.on_time, counted.waiting, counted.open), (9, 2, 1, 2));
 
     writer.write_all(&[reading(2, first, 5), reading(10_000, first + 2 * QUARTER, 5)]).await.unwrap();
     sweep(&mut ledger, &until(first + 3 * QUARTER)).await;
-    assert_eq!(summary(&db, all).await, counted, "a slot that has been closed since is not unaccounted for");
+    assert_eq!(summary_in(&db, all, &zone).await, counted, "a slot that has been closed since is not unaccounted for");
     count_open_slots(&mut session).await.unwrap();
-    assert_eq!(summary(&db, all).await.on_time, 4);
+    assert_eq!(summary_in(&db, all, &zone).await.on_time, 4);
 
     writer.write_all(&[reading(1, first + 3 * QUARTER, 5)]).await.unwrap();
     db.sql("UPDATE open_total SET counted_at = counted_at - INTERVAL 3 MINUTE").await;
-    assert_eq!(summary(&db, all).await.on_time, 5, "an old count is not used");
+    assert_eq!(summary_in(&db, all, &zone).await.on_time, 5, "an old count is not used");
 }
 
 fn sql_time(moment: u64) -> String {
@@ -255,10 +258,13 @@ async fn roll_up_all(session: &mut Session, zone: &PlantZone) {
     while roll_up(session, zone, cluster_now()).await.unwrap() {}
 }
 
-async fn summary(db: &TestDatabase, (from, to): (u64, u64)) -> SlotCounts {
+async fn summary(db: &TestDatabase, span: (u64, u64)) -> SlotCounts {
+    summary_in(db, span, &PlantZone::utc()).await
+}
+
+async fn summary_in(db: &TestDatabase, (from, to): (u64, u64), zone: &PlantZone) -> SlotCounts {
     let ledger_query = LedgerQuery::new(&db.config(), &settings());
-    let counts =
-        ledger_query.summary(&SlotFilter { from, to, only: Vec::new() }, &[], &PlantZone::utc(), 1).await.unwrap();
+    let counts = ledger_query.summary(&SlotFilter { from, to, only: Vec::new() }, &[], zone, 1).await.unwrap();
     counts.into_iter().next().unwrap()
 }
 
