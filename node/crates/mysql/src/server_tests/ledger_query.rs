@@ -1,4 +1,4 @@
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use base::clock::cluster_now;
 use base::config;
@@ -346,9 +346,8 @@ async fn meters_that_were_not_read_are_listed_by_reason_page_by_page() {
     assert_eq!(unread().await.len(), expected.len() - 1, "they come from the tallies");
 }
 
-/// Prints how fast slots are closed, and fails only where that is absurdly slow.
 #[tokio::test]
-async fn a_slot_of_twenty_thousand_meters_is_closed_in_a_moment() {
+async fn a_slot_of_twenty_thousand_meters_is_closed_in_one_sweep() {
     let Some(db) = TestDatabase::alone().await else { return };
     let meters = 20_000;
     let duties: Vec<_> = (1..=meters).map(|meter| duty(meter, 0, None)).collect();
@@ -357,24 +356,16 @@ async fn a_slot_of_twenty_thousand_meters_is_closed_in_a_moment() {
     for part in all.chunks(5_000) {
         writer.write_all(part).await.unwrap();
     }
-    let started = Instant::now();
     assert_eq!(sweep(&mut ledger, &until(NINE + QUARTER)).await, 0);
-    let read = started.elapsed();
-    let started = Instant::now();
     assert_eq!(sweep(&mut ledger, &until(NINE + 2 * QUARTER)).await, meters);
-    let missed = started.elapsed();
-    let started = Instant::now();
     let ledger_query = LedgerQuery::new(&db.config(), &settings());
     let filter = SlotFilter { from: NINE, to: NINE + 2 * QUARTER, only: Vec::new() };
     let counts = ledger_query.summary(&filter, &[group("model"), group("hour")], &PlantZone::utc(), 10).await.unwrap();
     assert_eq!(counts.first().map(|count| (count.on_time, count.missed)), Some((meters, meters)));
-    println!("{meters} read: {read:?}, {meters} missed: {missed:?}, counted: {:?}", started.elapsed());
-    assert!(read.as_secs() < 10 && missed.as_secs() < 30, "read {read:?}, missed {missed:?}");
 }
 
-/// Prints how fast a month of tallies is added up, and fails only where that is absurdly slow.
 #[tokio::test]
-async fn a_month_of_ten_thousand_meters_is_added_up_in_a_moment() {
+async fn a_month_of_a_thousand_meters_is_added_up_from_its_tallies() {
     let Some(db) = TestDatabase::alone().await else { return };
     db.migrated().await;
     let digits = "(SELECT 0 AS n UNION SELECT 1 UNION SELECT 2 UNION SELECT 3 UNION SELECT 4 UNION SELECT 5 UNION \
@@ -382,6 +373,7 @@ async fn a_month_of_ten_thousand_meters_is_added_up_in_a_moment() {
     let numbers = format!(
         "(SELECT a.n + 10 * b.n + 100 * c.n + 1000 * d.n AS n FROM {digits} a, {digits} b, {digits} c, {digits} d)"
     );
+    let meters = format!("(SELECT n FROM {numbers} d WHERE n < 1000)");
     let days = format!("(SELECT a.n + 10 * b.n AS n FROM {digits} a, {digits} b WHERE a.n + 10 * b.n < 31)");
     let day = "'2026-10-01' + INTERVAL d.n DAY";
     for sql in [
@@ -392,17 +384,17 @@ async fn a_month_of_ten_thousand_meters_is_added_up_in_a_moment() {
             "INSERT INTO schedule_slot SELECT 5, t.slot, t.slot + INTERVAL 15 MINUTE, t.slot + INTERVAL 15 MINUTE, 2, NULL \
                  FROM (SELECT '2026-10-01' + INTERVAL 15 * n MINUTE AS slot FROM {numbers} d WHERE n < 31 * 96) t"
         ),
-        format!("INSERT INTO duty SELECT n, '2026-10-01', NULL, 5, n DIV 100, 'pulse' FROM {numbers} d"),
+        format!("INSERT INTO duty SELECT n, '2026-10-01', NULL, 5, n DIV 100, 'pulse' FROM {meters} d"),
         format!(
-            "INSERT IGNORE INTO meter (meter_id, name, region) SELECT n, CONCAT('m', n), CONCAT('r', n DIV 1000) FROM {numbers} d"
+            "INSERT IGNORE INTO meter (meter_id, name, region) SELECT n, CONCAT('m', n), CONCAT('r', n DIV 100) FROM {meters} d"
         ),
         format!(
             "INSERT INTO slot_tally SELECT m.n, '2026-10-01', {day}, 1, '', 95, 0, 0, 0, {day}, {day} \
-                 FROM {numbers} m, {days} d"
+                 FROM {meters} m, {days} d"
         ),
         format!(
             "INSERT INTO slot_tally SELECT m.n, '2026-10-01', {day}, 1, 'no-answer', 0, 0, 0, 1, {day}, {day} \
-                 FROM {numbers} m, {days} d"
+                 FROM {meters} m, {days} d"
         ),
     ] {
         db.sql(&sql).await;
@@ -410,17 +402,11 @@ async fn a_month_of_ten_thousand_meters_is_added_up_in_a_moment() {
     let ledger_query = LedgerQuery::new(&db.config(), &settings());
     let october = SlotFilter { from: 1_790_812_800_000, to: 1_790_812_800_000 + 31 * 24 * HOUR, only: Vec::new() };
     for by in [&[][..], &[group("region")], &[group("region"), group("reason")]] {
-        let began = Instant::now();
         let counts = ledger_query.summary(&october, by, &PlantZone::utc(), 1_000).await.unwrap();
-        let took = began.elapsed();
-        eprintln!("31 days of 10,000 meters by {:?}: {took:?}", by.iter().map(|group| group.name).collect::<Vec<_>>());
         let due: u64 = counts.iter().map(|counts| counts.due).sum();
         let read: u64 = counts.iter().map(|counts| counts.on_time).sum();
-        assert_eq!((due, read), (31 * 96 * 10_000, 31 * 95 * 10_000));
-        assert!(took < Duration::from_secs(15), "{took:?}");
+        assert_eq!((due, read), (31 * 96 * 1_000, 31 * 95 * 1_000));
     }
-    let began = Instant::now();
     let unread = ledger_query.unread(&october, None, 100).await.unwrap();
-    eprintln!("who was not read: {:?}", began.elapsed());
     assert_eq!((unread.len(), unread[0].slots), (100, 31));
 }

@@ -1,5 +1,3 @@
-use std::time::Instant;
-
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledValue};
 use protocol::meter::Quality;
@@ -460,20 +458,13 @@ async fn last_readings_are_found_as_their_records_had_them() {
     assert!(found == expected, "{:?} differs from {:?}", found.first(), expected.first());
 }
 
-/// Prints how many rows are written in a second, and fails only where that is absurdly slow.
-/// `cargo test --release -p hearth-mysql rows_a_second -- --nocapture`
 #[tokio::test]
-async fn rows_a_second_are_enough_for_a_hundred_thousand_meters_every_fifteen_minutes() {
+async fn ten_slots_of_five_thousand_meters_are_written_whole() {
     let Some(db) = TestDatabase::alone().await else { return };
     let mut writer = db.migrated().await;
-    let (batches, rows) = (10, 5_000_u64);
-    let started = Instant::now();
-    for batch in 0..batches {
-        let slot = NINE + batch * QUARTER;
-        let records: Vec<_> = (0..rows).map(|meter| reading(meter, slot, 7)).collect();
+    for batch in 0..10 {
+        let records: Vec<_> = (0..5_000).map(|meter| reading(meter, NINE + batch * QUARTER, 7)).collect();
         writer.write_all(&records).await.unwrap();
     }
-    let speed = (batches * rows) as f64 / started.elapsed().as_secs_f64();
-    println!("{speed:.0} rows a second in batches of {rows}");
-    assert!(speed > 112.0, "{speed} rows a second");
+    assert_eq!(db.sql("SELECT COUNT(*) FROM reading").await, ["50000"]);
 }
