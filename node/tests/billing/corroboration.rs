@@ -82,12 +82,20 @@ async fn a_wrong_row_is_put_right_or_held_and_feeds_no_estimate() {
         .says("reading enter typed 32500 --time 2025-12-01 --reason 'on site'", &["10200 kWh is outside the expected"]);
     check(clerk, MONTH, "typed", "10200|held|outside-range");
 
+    let early = pick(&clerk.json(&format!("billing draft {MONTH} --for name=good-1")), "id");
     office.sql(
         "INSERT INTO finding (meter_id, kind, is_open, since_day, last_day, cost_joule, water_millilitre, value, expected, opened_at, evidence) \
          SELECT meter_id, 'stuck-meter', 1, '2025-11-24', UTC_DATE(), 0, 0, 0, 0, UTC_TIMESTAMP(), '[]' FROM meter WHERE name = 'good-1'",
     );
     check(clerk, MONTH, "good-1", "600|held|finding-open");
     check(clerk, "--month 2025-10", "good-1", "620|measured|");
+    clerk.is_refused(&format!("billing issue {early} --yes"), "draft it again");
+
+    let run = pick(&clerk.json(&format!("billing draft {MONTH} --for name=typed")), "id");
+    clerk.run(&format!("billing settle {run} typed --amount 1200 --reason 'a typing error'"));
+    check(clerk, MONTH, "typed", "1200|manual|settled");
+    clerk.run("reading enter typed 27300 --time 2025-12-01 --reason 'read again'");
+    check(clerk, MONTH, "typed", "5000|held|outside-range");
 
     let run = pick(&clerk.json(&format!("billing draft {MONTH} --for name=typo")), "id");
     clerk.is_refused(&format!("billing issue {run} --yes"), "1 held row");

@@ -43,6 +43,7 @@ async fn a_run_is_issued_once_each_meter_has_one_payer() {
     clerk.run("household set community=Elm,building=2,household=1 --account ''");
     clerk.run("meter assign lost community=Elm building=3 --to 2025-12-01 --reason 'found'");
     clerk.run("household set community=Elm,building=3 --account B");
+    clerk.is_refused("household set community=Elm --account C", "household");
     clerk.run("billing draft 1");
     assert_eq!(problems(), [""; 0]);
     let balances = clerk.list("billing balance 1 Elm", "balances", BALANCE);

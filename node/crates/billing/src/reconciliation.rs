@@ -7,7 +7,6 @@ use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 use rust_decimal::prelude::ToPrimitive as _;
-use vee::Status;
 
 use crate::charges::number;
 use crate::nesting::{Metered, Nested, Role, nest};
@@ -18,8 +17,9 @@ use crate::usage::{CHARGED, Slice, Terms};
 
 /// With the value yes, it says that a meter is one of several main meters.
 const MAIN_LABEL: &str = "main";
-/// Two meters of which one took the other's place may both have been read for so long, ms.
-const HANDOVER: u64 = 2 * 86_400_000;
+/// Two meters of which one took the other's place may both have been read for so long, ms, but for half of a run at most.
+const HANDOVER: u64 = 2 * DAY;
+const DAY: u64 = 86_400_000;
 /// A main meter that is shared may have so many times the homes' heat, and so many kWh more.
 const LOSSES_FACTOR: i64 = 3;
 const LOSSES_KWH: i64 = 2_000;
@@ -74,10 +74,11 @@ fn names<'a>(rows: impl Iterator<Item = &'a api::BillRow>) -> String {
 }
 
 /// Whether two of them counted at the same time, and nobody has said that this is right.
-fn are_rivals(rows: &[&api::BillRow]) -> bool {
+fn are_rivals(terms: Terms<'_>, rows: &[&api::BillRow]) -> bool {
+    let handover = HANDOVER.min(u64::from(terms.period.count().unsigned_abs()) * DAY / 2);
     let together = |one: &api::BillRow, other: &api::BillRow| match (one.end_at, other.end_at) {
         (0, _) | (_, 0) => one.from < other.to && other.from < one.to,
-        _ => one.end_at.min(other.end_at) > one.begin_at.max(other.begin_at) + HANDOVER,
+        _ => one.end_at.min(other.end_at) > one.begin_at.max(other.begin_at) + handover,
     };
     let is_declared = |row: &api::BillRow| row.labels.get(MAIN_LABEL).is_some_and(|value| value == "yes");
     let has_rival =
@@ -97,7 +98,7 @@ pub(crate) fn check_main_meters(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
             let rows: Vec<_> =
                 slices.iter().filter(|slice| slice.place == place).flat_map(|slice| slice.rows_of(counter)).collect();
             let meters = names(rows.iter().copied());
-            let problem = if slices.iter().any(|slice| slice.place.is_within(place)) && are_rivals(&rows) {
+            let problem = if slices.iter().any(|slice| slice.place.is_within(place)) && are_rivals(terms, &rows) {
                 coded!(remark::MainMetersSeveral { meters })
             } else if nested.role == Role::Contradicted {
                 let [main, homes] =
@@ -118,8 +119,12 @@ pub(crate) fn check_main_meters(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
 pub(crate) fn check_shared(tariff: &Tariff, counter: Counter, mains: &mut [&mut Slice<'_>], homes: &[&mut Slice<'_>]) {
     let sum = |slices: &[&mut Slice<'_>]| slices.iter().map(|slice| slice.kwh(counter)).sum::<Decimal>().round();
     let (main, homes) = (sum(mains), sum(homes));
-    let is_settled =
-        || mains.iter().flat_map(|main| main.rows_of(counter)).all(|row| row.status == Status::Manual.name());
+    let is_settled = || {
+        mains
+            .iter()
+            .flat_map(|main| main.rows_of(counter))
+            .all(|row| row.remarks.iter().any(|remark| remark.code == "settled"))
+    };
     let most = homes * Decimal::from(LOSSES_FACTOR) + Decimal::from(LOSSES_KWH);
     if tariff.allocation == Allocation::Meters && !homes.is_zero() && main > most && !is_settled() {
         let meters = names(mains.iter().flat_map(|main| main.rows_of(counter)));
@@ -139,7 +144,7 @@ pub(crate) fn check_payers(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
             if slice.account.is_empty() {
                 unpaid(terms, slice, slices).filter(|_| !is_covered)
             } else {
-                twice(terms, slice, slices)
+                twice(slice, slices)
             },
         )
     };
@@ -150,16 +155,12 @@ pub(crate) fn check_payers(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
     }
 }
 
-fn twice(terms: Terms<'_>, slice: &Slice<'_>, all: &[Slice<'_>]) -> Option<Message> {
+fn twice(slice: &Slice<'_>, all: &[Slice<'_>]) -> Option<Message> {
     let again = |counter: Counter| {
         let inner = all
             .iter()
             .filter(|inner| !inner.account.is_empty() && inner.is_priced(counter) && slice.includes(inner, counter));
-        let below = terms
-            .below
-            .iter()
-            .filter(|balance| balance.counter == counter.name() && slice.joules.contains_key(&counter));
-        inner.map(|inner| inner.kwh(counter)).chain(below.map(|balance| number(&balance.billed_kwh))).sum::<Decimal>()
+        inner.map(|inner| inner.kwh(counter)).sum::<Decimal>()
     };
     let priced =
         CHARGED.into_iter().filter(|counter| !slice.place.is_home() && !slice.is_doubted && slice.is_priced(*counter));

@@ -20,6 +20,8 @@ struct Building {
     meters: Vec<(Place, i64)>,
     is_whole: bool,
     issued: Vec<api::Statement>,
+    /// Of what all rows have.
+    row: api::BillRow,
 }
 
 fn tariff() -> api::Tariff {
@@ -36,6 +38,7 @@ impl Building {
             meters: Vec::new(),
             is_whole: true,
             issued: Vec::new(),
+            row: api::BillRow::default(),
         }
     }
 
@@ -79,7 +82,7 @@ impl Building {
                     from: days.from.to_string(),
                     to: days.to.to_string(),
                     used: Some(daily * i64::from(days.count())),
-                    ..Default::default()
+                    ..self.row.clone()
                 }
             }));
         }

@@ -1,18 +1,20 @@
 //! The high/low check: a second calculation, which says what a meter can be expected to have counted. No I/O and no clock.
 //!
-//! `vee` asks whether each reading continues the one before it. This crate takes its amounts as claims, and knows nothing of how
+//! `vee` asks whether each reading continues the one before it. This crate takes its amounts as given, and knows nothing of how
 //! a register fails.
 //!
 //! ```text
 //!   history, earlier months --> screen: single days --> Series --+
-//!   other meters' series, or temperatures --> Season ------------+--> check: the range of a row
+//!   other meters' series, or temperatures --> Season ------------+--> range: one for each --> check
 //!   volume and temperatures, floor area -------------------------+
 //! ```
 //!
 //! Amounts are kWh, and times are Unix milliseconds.
 
 mod check;
-mod own_range;
+mod own_rates;
+mod range;
+mod row;
 mod screen;
 mod season;
 mod series;
@@ -21,7 +23,9 @@ mod tests;
 #[cfg(test)]
 mod trial;
 
-pub use check::{Basis, Claim, Doubt, Premises, Range, Verdict, Water, Witnesses, check};
+pub use check::{Doubt, Verdict, check};
+pub use range::{Basis, Range};
+pub use row::{Premises, References, Row, Water};
 pub use screen::{Burst, rescaled_at, screen};
 pub use season::{Peer, Season};
 pub use series::Series;

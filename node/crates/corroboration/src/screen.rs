@@ -18,11 +18,16 @@ const HABIT_SHARE: f64 = 0.88;
 const ABOVE_HABIT: f64 = 4.0;
 /// A day may also take so many times the mean of the meter's cold months.
 const ABOVE_COLD_MONTHS: f64 = 2.5;
+/// The quantile of the months that is a cold one. Of fewer months, one or two may be the jump that is to be found.
+const COLD_SHARE: f64 = 0.8;
+const COLD_MONTHS_MIN: usize = 4;
 const DAY_SLACK_KWH: f64 = 100.0;
 /// So many high steps in a row are a new level.
 const LEVEL_STEPS: usize = 5;
 /// A catch-up has the heat of so many ordinary days at least. Heating a cold house up takes less.
 const CATCH_UP_DAYS: f64 = 3.0;
+/// It also has so many times the ordinary amount of its own step, and so many kWh more.
+const CATCH_UP_FACTOR: f64 = 1.8;
 const CATCH_UP_KWH: f64 = 50.0;
 /// The days of a standstill may have been colder than those around it.
 const CATCH_UP_MARGIN: f64 = 1.4;
@@ -40,18 +45,17 @@ pub struct Burst {
 
 /// The most that a step may have.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Habit {
+pub(crate) struct DailyLimit {
     rate: f64,
     slack: f64,
 }
 
-impl Habit {
+impl DailyLimit {
     pub fn of(series: &Series) -> Option<Self> {
         let recent = Some(series.recent()).filter(|recent| recent.len() >= HABIT_STEPS)?;
         let habit = quantile(recent.iter().map(Step::rate), HABIT_SHARE)?;
-        let cold = quantile(series.steps.iter().take(series.earlier).map(Step::rate), 0.8).unwrap_or(0.0);
-        // One or two months may be the jump that is to be found.
-        let cold = if series.earlier > 3 { cold } else { 0.0 };
+        let cold = quantile(series.steps.iter().take(series.earlier).map(Step::rate), COLD_SHARE).unwrap_or(0.0);
+        let cold = if series.earlier >= COLD_MONTHS_MIN { cold } else { 0.0 };
         let rate = (habit * ABOVE_HABIT).max(cold * ABOVE_COLD_MONTHS);
         Some(Self { rate, slack: DAY_SLACK_KWH + 2.0 * series.resolution })
     }
@@ -91,7 +95,7 @@ fn catch_ups(series: &Series) -> Vec<Span> {
         };
         let sides = [ordinary(&mut after.iter().skip(1)), ordinary(&mut before.iter().rev().skip(still.len()))];
         let rate = sides.into_iter().flatten().reduce(f64::max)?;
-        let least = (CATCH_UP_DAYS * rate).max(rate * step.days() * 1.8 + CATCH_UP_KWH + series.resolution);
+        let least = (CATCH_UP_DAYS * rate).max(rate * step.days() * CATCH_UP_FACTOR + CATCH_UP_KWH + series.resolution);
         let wanted = step.kwh / rate;
         let misfit = |from: &u64| (days((*from, step.span.1)) - wanted).abs();
         let from = still.iter().map(|still| still.span.0).min_by(|one, other| misfit(one).total_cmp(&misfit(other)))?;
@@ -101,7 +105,7 @@ fn catch_ups(series: &Series) -> Vec<Span> {
 }
 
 fn bursts(series: &Series) -> Vec<Burst> {
-    let Some(habit) = Habit::of(series) else {
+    let Some(habit) = DailyLimit::of(series) else {
         return Vec::new();
     };
     let is_high = |step: &Step| step.kwh > habit.high(step);
@@ -121,12 +125,14 @@ fn bursts(series: &Series) -> Vec<Burst> {
 /// whole value, and much faster than afterwards. The history has to be validated from there.
 pub fn rescaled_at(history: &History, months: &[Reading]) -> Option<u64> {
     const FACTOR: i64 = 5;
+    const SUDDEN: f64 = 3.0;
+    const WEEK: u64 = 7 * DAY;
     let mut readings = before(history, months);
-    readings.extend(history.readings_from(readings.last()?.at + 7 * DAY).next());
+    readings.extend(history.readings_from(readings.last()?.at + WEEK).next());
     let rate = |one: &Reading, next: &Reading| (next.value - one.value) as f64 / days((one.at, next.at));
     let mut found = None;
     for (place, (one, next)) in readings.iter().zip(readings.iter().skip(1)).enumerate() {
-        let is_sudden = readings.get(place + 2).is_some_and(|after| rate(one, next) > 3.0 * rate(next, after));
+        let is_sudden = readings.get(place + 2).is_some_and(|after| rate(one, next) > SUDDEN * rate(next, after));
         if !vee::serial::is_same_device(&one.device, &next.device) {
             found = None;
         } else if next.value / FACTOR > one.value && is_sudden || next.value < one.value / FACTOR {

@@ -1,13 +1,17 @@
 //! How much heat each day called for, on any scale: by what other meters used, or by the outdoor temperature.
 
-use crate::check::Premises;
-use crate::series::Series;
+use crate::row::Premises;
+use crate::series::{KNOWN_SHARE, Series};
 use crate::{DAY, Span, quantile};
 
 /// Fewer meters have no majority.
 const PEERS_MIN: usize = 3;
 /// The part of the mean that every day is given, so that two summer days compare as equals.
-const FLOOR: f64 = 0.015;
+const FLOOR: f64 = 0.006;
+/// The quantile of the days that stands for that mean.
+const COLD_SHARE: f64 = 0.75;
+/// Of estimating the meters' sizes from the index, and the index from their sizes.
+const ROUNDS: usize = 3;
 /// Days that are colder than this need heating, °C.
 const HEATING_LIMIT: f64 = 16.0;
 /// Degree days of hot water and losses.
@@ -28,6 +32,8 @@ pub struct Season {
     totals: Vec<(f64, f64)>,
     /// The same days in kWh/m2 of the median home.
     per_area: Vec<(f64, f64)>,
+    /// The same days in kWh of the building that used least, and of the one that used most.
+    buildings: [Vec<(f64, f64)>; 2],
 }
 
 fn totals(days: impl Iterator<Item = Option<f64>>) -> Vec<(f64, f64)> {
@@ -61,7 +67,7 @@ impl Season {
         };
         // A meter's size is its use against the index on the days that it has, so meters may come and go.
         let mut index = vec![Some(1.0); days().count()];
-        for _ in 0..3 {
+        for _ in 0..ROUNDS {
             let size = |rates: &Vec<Option<f64>>| {
                 let both = rates.iter().zip(&index).filter_map(|(rate, index)| rate.zip(*index));
                 let (own, all) = both.fold((0.0, 0.0), |sums, (rate, index)| (sums.0 + rate, sums.1 + index));
@@ -69,10 +75,18 @@ impl Season {
             };
             index = by_day(&rates.iter().map(size).collect::<Vec<_>>());
         }
-        let floor = FLOOR * quantile(index.iter().flatten().copied(), 0.75).unwrap_or(0.0);
+        let floor = FLOOR * quantile(index.iter().flatten().copied(), COLD_SHARE).unwrap_or(0.0);
         let index = index.into_iter().map(|day| day.map(|day| day.max(0.0) + floor).filter(|day| *day > 0.0));
         let areas: Vec<_> = peers.iter().map(|peer| peer.premises?.home_area()).collect();
-        Self { begin, totals: totals(index), per_area: totals(by_day(&areas).into_iter()) }
+        let is_building = |peer: &Peer| matches!(peer.premises, Some(Premises::Building(_)));
+        let buildings = [f64::min, f64::max].map(|extreme| {
+            totals((0..days().count()).map(|day| {
+                let of_buildings = rates.iter().zip(peers).filter(|(_, peer)| is_building(peer));
+                let known: Vec<f64> = of_buildings.filter_map(|(rates, _)| *rates.get(day)?).collect();
+                known.iter().copied().reduce(extreme).filter(|_| known.len() >= PEERS_MIN)
+            }))
+        });
+        Self { begin, totals: totals(index), per_area: totals(by_day(&areas).into_iter()), buildings }
     }
 
     /// Each day with its begin and its mean outdoor temperature in °C, in the order of time.
@@ -82,7 +96,7 @@ impl Season {
             days.resize(((at - begin + DAY / 2) / DAY) as usize, None);
             days.push(Some((HEATING_LIMIT - mean).max(0.0) + BASE_LOAD));
         }
-        Self { begin, totals: totals(days.into_iter()), per_area: Vec::new() }
+        Self { begin, totals: totals(days.into_iter()), ..Self::default() }
     }
 
     /// The mean of the days of `span`, if most of them are known.
@@ -95,11 +109,17 @@ impl Season {
         self.mean(&self.per_area, span)
     }
 
+    /// kWh a day: the least and the most.
+    pub(crate) fn of_buildings(&self, span: Span) -> Option<[f64; 2]> {
+        let [least, most] = &self.buildings;
+        Some([self.mean(least, span)?, self.mean(most, span)?])
+    }
+
     fn mean(&self, totals: &[(f64, f64)], span: Span) -> Option<f64> {
         let day = |at: u64| ((at + DAY / 2).saturating_sub(self.begin) / DAY) as usize;
         let last = totals.len().checked_sub(1)?;
         let (first, end) = (totals.get(day(span.0).min(last))?, totals.get(day(span.1).min(last))?);
         let known = end.1 - first.1;
-        (known > 0.7 * crate::days(span)).then(|| (end.0 - first.0) / known)
+        (known > KNOWN_SHARE * crate::days(span)).then(|| (end.0 - first.0) / known)
     }
 }

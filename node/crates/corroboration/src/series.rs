@@ -1,15 +1,27 @@
 //! What a meter is said to have used, in steps of a day or longer.
 
-use vee::{History, Reading};
+use vee::{History, Reading, Source};
 
-use crate::{DAY, KWH, Span, days};
+use crate::{DAY, KWH, Span, days, quantile};
 
+/// A reading this close to a boundary belongs to either side.
+pub(crate) const BOUNDARY: u64 = DAY / 4;
 /// Shorter steps are joined.
 const STEP_MIN: u64 = DAY / 6 * 5;
 /// The steps of coarse displays, J: 1 MWh, 1 GJ, 100 kWh, 0.1 GJ.
 const DISPLAY_STEPS: [i64; 4] = [3_600_000_000, 1_000_000_000, 360_000_000, 100_000_000];
 /// Fewer different values may be round by chance.
 const ROUND_VALUES: usize = 3;
+/// A register may fall back by so much.
+pub(crate) const FALL_KWH: f64 = 20.0;
+/// One that falls by this factor has begun anew.
+const RESTART: i64 = 50;
+/// A rate is known if this share of its time is.
+pub(crate) const KNOWN_SHARE: f64 = 0.7;
+/// A step is a gap if it is so many times as long as the meter's usual one.
+const GAP: f64 = 1.35;
+/// A month is a discontinuity if it has so many times the rate of the next highest, and so many kWh more.
+const LEAP: (f64, f64) = (2.5, 500.0);
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Step {
@@ -20,6 +32,10 @@ pub(crate) struct Step {
 impl Step {
     pub fn days(&self) -> f64 {
         days(self.span)
+    }
+
+    pub fn days_within(&self, (from, to): Span) -> f64 {
+        days((self.span.0.max(from), self.span.1.min(to)))
     }
 
     /// kWh a day.
@@ -38,6 +54,8 @@ pub struct Series {
     pub(crate) resolution: f64,
     /// Until then the register of a new meter showed zero, which is no habit.
     pub(crate) counts_since: u64,
+    /// The times in which the register of one device fell or leapt, in their order.
+    pub(crate) discontinuities: Vec<Span>,
 }
 
 impl Series {
@@ -45,12 +63,16 @@ impl Series {
     /// rests on them rests on a majority.
     pub fn of(history: &History, months: &[Reading]) -> Self {
         let months = before(history, months);
-        let pairs = months.iter().zip(months.iter().skip(1));
-        let rising = pairs
-            .filter(|(one, next)| one.value <= next.value && vee::serial::is_same_device(&one.device, &next.device));
-        let mut steps = joined(rising.map(|(one, next)| (one.at, next.at, next.value - one.value)), STEP_MIN);
+        let (rising, fallen): (Vec<_>, Vec<_>) = rises(&months).partition(|(.., joules)| *joules >= 0);
+        let mut steps = joined(rising.into_iter(), STEP_MIN);
         let earlier = steps.len();
         steps.extend(joined(history.measured_steps(), STEP_MIN));
+        let measured: Vec<u64> = history.measured_steps().filter(|step| step.2 >= 0).map(|step| step.0).collect();
+        let readings: Vec<_> = history.readings_from(0).collect();
+        let unmeasured = rises(&readings).filter(|(from, ..)| measured.binary_search(from).is_err());
+        let broken = fallen.into_iter().chain(unmeasured).filter(|(.., joules)| joules.abs() as f64 > FALL_KWH * KWH);
+        let mut discontinuities: Vec<Span> = broken.map(|(from, to, _)| (from, to)).chain(leap(&steps)).collect();
+        discontinuities.sort_unstable();
         let zeros = history.readings_from(0).take_while(|read| read.value == 0);
         let counts_since = zeros.last().map_or(0, |read| read.at);
         let mut values: Vec<i64> = months.into_iter().chain(history.readings_from(0)).map(|read| read.value).collect();
@@ -60,6 +82,7 @@ impl Series {
             steps,
             earlier,
             counts_since,
+            discontinuities,
             resolution: DISPLAY_STEPS.into_iter().find(divides).map_or(0.0, |step| step as f64 / KWH),
         }
     }
@@ -69,16 +92,45 @@ impl Series {
         self.steps.get(self.earlier..).unwrap_or_default()
     }
 
+    /// Those of the validated history that lie within `span`.
+    pub(crate) fn within(&self, (from, to): Span) -> impl Iterator<Item = &Step> {
+        self.recent().iter().filter(move |step| step.span.0 + BOUNDARY >= from && step.span.1 <= to + BOUNDARY)
+    }
+
     /// kWh a day, if most of `span` was measured.
     pub(crate) fn rate(&self, (from, to): Span) -> Option<f64> {
         let (mut kwh, mut known) = (0.0, 0.0);
         let steps = self.steps.iter().skip(self.steps.partition_point(|step| step.span.1 <= from));
         for step in steps.take_while(|step| step.span.0 < to) {
-            let shared = days((step.span.0.max(from), step.span.1.min(to)));
+            let shared = step.days_within((from, to));
             (kwh, known) = (kwh + step.rate() * shared, known + shared);
         }
-        (known > 0.7 * days((from, to))).then(|| kwh / known)
+        (known > KNOWN_SHARE * days((from, to))).then(|| kwh / known)
     }
+
+    /// The share of `span` in which the meter was read as often as usual.
+    pub(crate) fn coverage(&self, span: Span) -> f64 {
+        let usual = quantile(self.recent().iter().map(Step::days), 0.5).unwrap_or(0.0);
+        let regular = self.recent().iter().filter(|step| step.days() <= usual * GAP);
+        regular.map(|step| step.days_within(span)).sum::<f64>() / days(span)
+    }
+}
+
+/// Between each two readings of one register: their times, and the difference.
+fn rises<'a>(readings: &'a [&Reading]) -> impl Iterator<Item = (u64, u64, i64)> + 'a {
+    let pairs = readings.iter().zip(readings.iter().skip(1));
+    let same = pairs.filter(|(one, next)| {
+        let is_new = next.source == Source::Installed || next.value < one.value / RESTART;
+        !is_new && vee::serial::is_same_device(&one.device, &next.device)
+    });
+    same.map(|(one, next)| (one.at, next.at, next.value.saturating_sub(one.value)))
+}
+
+/// The step that is far above all others.
+fn leap(steps: &[Step]) -> Option<Span> {
+    let highest = steps.iter().max_by(|one, other| one.rate().total_cmp(&other.rate()))?;
+    let next = steps.iter().filter(|step| *step != highest).map(Step::rate).reduce(f64::max)?;
+    (highest.kwh > next * highest.days() * LEAP.0 + LEAP.1).then_some(highest.span)
 }
 
 /// Those of `months` that are no zeros and precede `history`, and then its first reading.

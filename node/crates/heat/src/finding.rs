@@ -36,6 +36,8 @@ pub enum Measure {
 }
 
 impl Kind {
+    /// Those which say that a meter counts wrongly.
+    pub const MISCOUNTING: [Self; 3] = [Self::StuckMeter, Self::SwappedSensors, Self::EnergyMismatch];
     pub const ALL: [Self; 8] = [
         Self::PoorCooling,
         Self::SwappedSensors,

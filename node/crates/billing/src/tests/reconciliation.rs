@@ -64,6 +64,23 @@ fn a_flat_without_its_label_is_not_taken_for_the_main_meter() {
 }
 
 #[test]
+fn only_a_settlement_lets_a_shared_main_meter_be_far_above_its_homes() {
+    let mut building = priced("meters").two_homes().main("", 1_000 * KWH);
+    building.row.status = "manual".into();
+    assert_eq!(building.billed()[0], "0 main-above-homes", "a reading was typed");
+    building.row.remarks.push(api::BillRemark { code: "settled".into(), ..Default::default() });
+    assert_eq!(building.billed(), ["A1 15000 15000.00", "A2 15000 15000.00"]);
+}
+
+#[test]
+fn two_main_meters_are_noticed_in_a_run_of_one_day() {
+    let mut building = priced("area").two_homes().main("", 100 * KWH).main("", 45 * KWH);
+    building.period = days("2026-11-01", "2026-11-02");
+    (building.row.begin_at, building.row.end_at) = (1_793_491_200_000, 1_793_577_600_000);
+    assert_eq!(building.billed()[0], "0 main-meters-several");
+}
+
+#[test]
 fn gigajoules_are_billed_to_the_cent() {
     let in_gj = |allocation: &str| api::Tariff {
         heat_price: "44.45".into(),

@@ -4,7 +4,7 @@
 //!   meters      the period of each, cut where its labels, account or tariff change --+
 //!   histories   its readings and edits, validated by `vee` --------------------------+--> rows --> draft: statements, by `billing`
 //!   neighbours  the histories of meters near it, where it has a gap -----------------+
-//!   witnesses   what `corroboration` compares each row with -------------------------+
+//!   references  what `corroboration` compares each row with -------------------------+
 //! ```
 
 mod comparison;
@@ -14,9 +14,9 @@ mod histories;
 mod hours;
 mod meters;
 mod neighbours;
+mod references;
 mod remarks;
 mod rows;
-mod witnesses;
 
 use std::sync::Arc;
 
@@ -34,9 +34,9 @@ use mysql::{BillingStore, DatabaseError, PlantZone};
 use protocol::api::admin as api;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
-pub use rows::show_in;
+use references::PeerGroups;
+pub use rows::{is_as_reviewed, show_in};
 use vee::{DegreeDays, Estimator, History, Part};
-use witnesses::Panels;
 
 /// Meters that are calculated together.
 pub const PAGE_METERS: usize = 500;
@@ -54,7 +54,7 @@ pub struct Calculator {
     weather: DegreeDays,
     /// The same temperatures, for the range of a row.
     season: Season,
-    panels: Panels,
+    peer_groups: PeerGroups,
 }
 
 /// One register of one meter in the period.
@@ -86,8 +86,8 @@ impl Calculator {
         let day = |(day, mean): (Date, i32)| (zone.bounds(day).0, zone.bounds(day).1, f64::from(mean) / 1_000.0);
         let days: Vec<_> = store.outdoor_days().await?.into_iter().map(day).collect();
         let season = Season::of_weather(&days.iter().map(|(begin, _, mean)| (*begin, *mean)).collect::<Vec<_>>());
-        let (weather, tariffs, panels) = (DegreeDays::new(days), store.tariffs().await?, Panels::default());
-        Ok(Self { period, selector, state, sanity: sanity.clone(), tariffs, weather, season, panels, zone })
+        let (weather, tariffs, peer_groups) = (DegreeDays::new(days), store.tariffs().await?, PeerGroups::default());
+        Ok(Self { period, selector, state, sanity: sanity.clone(), tariffs, weather, season, peer_groups, zone })
     }
 
     /// Unix ms.
@@ -127,13 +127,13 @@ impl Calculator {
         let first_due = store.first_due(&unread).await?;
         let rows: Vec<_> =
             all.iter().flat_map(|(meter, pieces, _)| pieces.iter().map(|piece| (*meter, piece.days))).collect();
-        let witnesses = if cuts.is_empty() { self.witnesses(store, counter, &rows).await? } else { None };
+        let references = if cuts.is_empty() { self.references(store, counter, &rows).await? } else { None };
         let bill = |(meter, pieces, registers): (&Meter, _, Registers)| {
             let rows = self.rows(
                 (meter, &registers),
                 counter,
                 pieces,
-                witnesses.as_ref(),
+                references.as_ref(),
                 first_due.get(&meter.place.id).copied(),
             );
             MeterBill { meter: meter.place.id, name: meter.place.name.clone(), registers, rows }

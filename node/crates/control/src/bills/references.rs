@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use billing::{Counter, Days, Place};
-use corroboration::{Claim, KWH, Peer, Premises, Season, Verdict, Water, check};
+use corroboration::{KWH, Peer, Premises, Row, Season, Verdict, Water, check};
 use heat::{Finding, Kind};
 use mysql::{BillingStore, Change, DatabaseError};
 use raft_store::state::plant::Selector;
@@ -15,41 +15,39 @@ use super::histories::{FAR_DAYS, Loader, NEAR_DAYS, Registers, widened};
 use super::meters::{Meter, Stretch, by_meter, edits_of};
 
 /// The meters whose use shows the season at a station.
-const PANEL_METERS: usize = 16;
-/// The findings which say that a meter counts wrongly.
-const FAULTS: [Kind; 3] = [Kind::StuckMeter, Kind::SwappedSensors, Kind::EnergyMismatch];
+const PEERS: usize = 16;
 /// A shorter part has no rate to speak of, ms.
 const PART_MIN_MS: u64 = 3_600_000;
 
 #[derive(Debug, Default)]
-struct Panel {
+struct PeerGroup {
     season: Season,
-    /// No meter is its own witness.
+    /// No meter is its own reference.
     without_member: BTreeMap<u64, Season>,
 }
 
 /// By period, register and station. A run asks for each of them on many pages.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Panels(Arc<Mutex<BTreeMap<PanelKey, Arc<Panel>>>>);
-type PanelKey = (Days, Counter, String);
+pub(super) struct PeerGroups(Arc<Mutex<BTreeMap<PeerGroupKey, Arc<PeerGroup>>>>);
+type PeerGroupKey = (Days, Counter, String);
 
 /// For some meters, and one register.
 #[derive(Debug)]
-pub(super) struct Witnesses {
+pub(super) struct References {
     counter: Counter,
-    panels: BTreeMap<String, Arc<Panel>>,
+    peer_groups: BTreeMap<String, Arc<PeerGroup>>,
     water: BTreeMap<(Days, u64), Water>,
     faults: BTreeMap<u64, Vec<(u64, Finding)>>,
 }
 
-/// What they say of a row.
+/// What the references say of a row.
 #[derive(Debug, Default)]
-pub(super) struct Judgement {
+pub(super) struct Checked {
     pub verdict: Option<Verdict>,
     pub faults: Vec<Finding>,
 }
 
-impl Judgement {
+impl Checked {
     pub fn holds(&self) -> bool {
         !self.faults.is_empty() || self.verdict.is_some_and(|verdict| verdict.holds())
     }
@@ -66,18 +64,18 @@ impl Calculator {
     }
 
     /// `None` for volume, which is not charged. `rows` are the days of the meters' rows.
-    pub(super) async fn witnesses(
+    pub(super) async fn references(
         &self,
         store: &mut BillingStore,
         counter: Counter,
         rows: &[(&Meter, Days)],
-    ) -> Result<Option<Witnesses>, DatabaseError> {
+    ) -> Result<Option<References>, DatabaseError> {
         if counter == Counter::Volume {
             return Ok(None);
         }
-        let mut panels = BTreeMap::new();
+        let mut peer_groups = BTreeMap::new();
         for station in rows.iter().map(|(meter, _)| station(meter)).collect::<BTreeSet<_>>() {
-            panels.insert(station.to_owned(), self.panel(store, counter, station).await?);
+            peer_groups.insert(station.to_owned(), self.peer_group(store, counter, station).await?);
         }
         let (mut water, mut by_days) = (BTreeMap::new(), BTreeMap::<Days, Vec<u64>>::new());
         // The water of a combined meter has carried both heat and cold.
@@ -98,24 +96,26 @@ impl Calculator {
             Err(error) if error.is_missing_table() => Vec::new(),
             found => found?,
         };
-        let faults =
-            findings.into_iter().map(|open| (open.meter, open.finding)).filter(|(_, it)| FAULTS.contains(&it.kind));
-        Ok(Some(Witnesses { counter, panels, water, faults: by_meter(faults, |(meter, _)| *meter) }))
+        let faults = findings
+            .into_iter()
+            .map(|open| (open.meter, open.finding))
+            .filter(|(_, it)| Kind::MISCOUNTING.contains(&it.kind));
+        Ok(Some(References { counter, peer_groups, water, faults: by_meter(faults, |(meter, _)| *meter) }))
     }
 
-    async fn panel(
+    async fn peer_group(
         &self,
         store: &mut BillingStore,
         counter: Counter,
         station: &str,
-    ) -> Result<Arc<Panel>, DatabaseError> {
+    ) -> Result<Arc<PeerGroup>, DatabaseError> {
         let (key, known) = ((self.period, counter, station.to_owned()), || {
-            self.panels.0.lock().unwrap_or_else(PoisonError::into_inner)
+            self.peer_groups.0.lock().unwrap_or_else(PoisonError::into_inner)
         });
-        if let Some(panel) = known().get(&key) {
-            return Ok(Arc::clone(panel));
+        if let Some(peer_group) = known().get(&key) {
+            return Ok(Arc::clone(peer_group));
         }
-        let ids = store.sample_of_station(station, PANEL_METERS).await?;
+        let ids = store.sample_of_station(station, PEERS).await?;
         let meters = self.of_all_meters().meters(store, &ids).await?;
         let meters: Vec<_> = meters.iter().filter(|meter| meter.has(counter)).collect();
         let registers = Loader::new(&self.zone, counter, &self.sanity).around(store, &meters, self.period).await?;
@@ -134,9 +134,9 @@ impl Calculator {
             Season::of_peers(&others.map(|(_, peer)| peer).collect::<Vec<_>>(), span)
         };
         let without_member = peers.iter().map(|(meter, _)| (*meter, season(Some(*meter)))).collect();
-        let panel = Arc::new(Panel { season: season(None), without_member });
-        known().insert(key, Arc::clone(&panel));
-        Ok(panel)
+        let peer_group = Arc::new(PeerGroup { season: season(None), without_member });
+        known().insert(key, Arc::clone(&peer_group));
+        Ok(peer_group)
     }
 
     fn premises(&self, stretch: &Stretch) -> Premises {
@@ -149,19 +149,19 @@ impl Calculator {
 
     pub(super) fn judge(
         &self,
-        witnesses: &Witnesses,
+        references: &References,
         (meter, registers): (&Meter, &Registers),
         (stretch, days): (&Stretch, Days),
         part: &Part,
-    ) -> Judgement {
+    ) -> Checked {
         let id = meter.place.id;
-        let faults = witnesses.faults.get(&id).into_iter().flatten().map(|(_, finding)| finding);
+        let faults = references.faults.get(&id).into_iter().flatten().map(|(_, finding)| finding);
         let faults = faults.filter(|finding| finding.since < days.to).cloned().collect();
-        let settled = edits_of(&meter.edits, witnesses.counter).filter_map(|edit| match edit.change {
+        let settled = edits_of(&meter.edits, references.counter).filter_map(|edit| match edit.change {
             Change::Settlement { days: settled, amount, calculated, .. }
                 if settled.to <= days.from && calculated == Some(amount) =>
             {
-                Some(self.span(settled).0)
+                Some((self.span(settled), amount as f64 / KWH))
             }
             _ => None,
         });
@@ -172,26 +172,26 @@ impl Calculator {
             .filter(|(from, to)| from + PART_MIN_MS <= *to);
         let verdict = span.zip(part.used).map(|(span, used)| {
             let ((moved_in, moved_out), midnight) = (stretch.occupancy.tenancy, |day| self.zone.bounds(day).0);
-            let claim = Claim {
+            let row = Row {
                 span,
                 kwh: used as f64 / KWH,
                 premises: self.premises(stretch),
                 is_vacant: stretch.occupancy.is_vacant,
                 tenancy: (moved_in.map_or(0, midnight), moved_out.map_or(u64::MAX, midnight)),
-                confirmed: settled.max(),
+                confirmed: settled.max_by_key(|(span, _)| *span),
             };
-            let panel = witnesses.panels.get(station(meter));
+            let peer_group = references.peer_groups.get(station(meter));
             let (from, to) = self.span(days);
             let is_whole = span.0.abs_diff(from).max(span.1.abs_diff(to)) <= PART_MIN_MS;
-            let witnesses = corroboration::Witnesses {
+            let references = corroboration::References {
                 own: &registers.series,
-                peers: panel.map(|panel| panel.without_member.get(&id).unwrap_or(&panel.season)),
-                weather: (witnesses.counter == Counter::Energy).then_some(&self.season),
-                water: witnesses.water.get(&(days, id)).copied().filter(|_| is_whole),
+                peers: peer_group.map(|peer_group| peer_group.without_member.get(&id).unwrap_or(&peer_group.season)),
+                weather: (references.counter == Counter::Energy).then_some(&self.season),
+                water: references.water.get(&(days, id)).copied().filter(|_| is_whole),
             };
-            check(&claim, &witnesses)
+            check(&row, &references)
         });
-        Judgement { verdict, faults }
+        Checked { verdict, faults }
     }
 
     /// Those of `all` of which a row in the period is held, or would be if nobody had settled it.
@@ -204,13 +204,14 @@ impl Calculator {
         let meters = self.of_all_meters().meters(store, &Vec::from_iter(all.keys().copied())).await?;
         let rows: Vec<_> =
             meters.iter().flat_map(|meter| meter.stretches.iter().map(move |stretch| (meter, stretch.days))).collect();
-        let witnesses = self.witnesses(store, counter, &rows).await?;
+        let references = self.references(store, counter, &rows).await?;
         let is_doubtful = |meter: &Meter, registers: &Registers, stretch: &Stretch| {
             let parts =
                 vee::consumption(&registers.history, self.span(stretch.days), meter.in_service, Estimator::default());
             parts.iter().any(|part| {
-                let judged = |witnesses| self.judge(witnesses, (meter, registers), (stretch, stretch.days), part);
-                part.status() == Status::Held || witnesses.as_ref().is_some_and(|witnesses| judged(witnesses).holds())
+                let judged = |references| self.judge(references, (meter, registers), (stretch, stretch.days), part);
+                part.status() == Status::Held
+                    || references.as_ref().is_some_and(|references| judged(references).holds())
             })
         };
         let doubtful = meters.iter().filter(|meter| {

@@ -9,7 +9,7 @@ use vee::{Event, Method, Part, Remark, Status};
 
 use super::Calculator;
 use super::histories::Registers;
-use super::witnesses::Judgement;
+use super::references::Checked;
 
 /// Flags of a reading at a boundary that are worth a remark, although validation has accepted it.
 const DOUBTS: Quality = Quality::IMPLAUSIBLE.with(Quality::JUMP).with(Quality::UNIT_CHANGED);
@@ -26,12 +26,13 @@ pub(super) fn basis(basis: Basis) -> (&'static str, Message) {
         Basis::History => ("history", coded!(remark::ExpectedByHistory)),
         Basis::Water => ("water", coded!(remark::ExpectedByWater)),
         Basis::Area => ("area", coded!(remark::ExpectedByArea)),
+        Basis::Buildings => ("buildings", coded!(remark::ExpectedByBuildings)),
         Basis::Capacity => ("capacity", coded!(remark::ExpectedByCapacity)),
     }
 }
 
 impl Calculator {
-    pub(super) fn remarks(&self, part: &Part, registers: &Registers, judgement: &Judgement) -> Vec<Message> {
+    pub(super) fn remarks(&self, part: &Part, registers: &Registers, checked: &Checked) -> Vec<Message> {
         let read = [part.begin, part.end].into_iter().filter_map(|end| registers.history.reading_at(end?.at));
         let polled = read.filter(|reading| !reading.source.is_manual());
         let doubts = polled.fold(0, |flags, reading| flags | registers.flags_at(reading.at)) & DOUBTS.0;
@@ -39,29 +40,30 @@ impl Calculator {
         messages.extend(part.remarks.iter().filter_map(|remark| method(*remark)).max().map(method_message));
         messages.extend((doubts != 0).then(|| coded!(remark::Doubtful { flags: Quality(doubts).words().join(", ") })));
         messages.extend(
-            judgement
+            checked
                 .faults
                 .iter()
                 .map(|fault| coded!(remark::FindingOpen { kind: fault.kind.name(), day: fault.since })),
         );
-        if let Some(verdict) = judgement.verdict {
+        if let Some(verdict) = checked.verdict {
             let day = |at| self.zone.day_of(UnixMillis(at));
             let is_row =
                 |doubt: &Doubt| part.begin.zip(part.end).is_some_and(|(begin, end)| doubt.span == (begin.at, end.at));
             match verdict.doubt {
                 Some(doubt) => {
                     let [amount, low, high] = [doubt.kwh, doubt.range.low, doubt.range.high].map(whole);
+                    let (before, after) = (day(doubt.span.0), day(doubt.span.1));
                     messages.push(if is_row(&doubt) {
                         coded!(remark::OutsideRange { amount, low, high })
+                    } else if doubt.kwh < doubt.range.low {
+                        coded!(remark::DaysBelowRange { amount, low, before, after })
                     } else {
-                        coded!(remark::DayOutsideRange {
-                            amount,
-                            high,
-                            before: day(doubt.span.0),
-                            after: day(doubt.span.1)
-                        })
+                        coded!(remark::DayOutsideRange { amount, high, before, after })
                     });
                     messages.push(basis(doubt.range.basis).1);
+                }
+                None if verdict.is_unsupported && part.status() != Status::Held => {
+                    messages.push(coded!(remark::Unsupported));
                 }
                 None if verdict.range.basis == Basis::Capacity && part.status() != Status::Held => {
                     messages.push(coded!(remark::Uncorroborated));

@@ -11,8 +11,10 @@ use vee::{Estimator, History, Part, Status};
 
 use super::histories::Registers;
 use super::meters::{Meter, Stretch, edits_of};
-use super::witnesses::{Judgement, Witnesses};
+use super::references::{Checked, References};
 use super::{Calculated, Calculator, remarks};
+
+const DRIFT_DIVISOR: u64 = 10;
 
 /// What becomes a row.
 pub(super) struct Piece<'a> {
@@ -67,7 +69,7 @@ impl Calculator {
         (meter, registers): (&Meter, &Registers),
         counter: Counter,
         pieces: Vec<Piece<'_>>,
-        witnesses: Option<&Witnesses>,
+        references: Option<&References>,
         first_due: Option<u64>,
     ) -> Vec<(api::BillRow, Calculated)> {
         let first_read = registers.history.ends().map(|(first, _)| first.at);
@@ -80,10 +82,11 @@ impl Calculator {
         let unit = Unit::of_register(&values.map(|read| read.value).collect::<Vec<_>>())
             .filter(|_| counter != Counter::Volume);
         let row = |(number, piece): (u32, Piece<'_>)| {
-            let judge = |witnesses| self.judge(witnesses, (meter, registers), (piece.stretch, piece.days), &piece.part);
-            let judgement = witnesses.map(judge).unwrap_or_default();
-            let is_held = piece.part.status() == Status::Held || judgement.holds();
-            let row = self.row((meter, registers), counter, &piece, &judgement, is_held);
+            let judge =
+                |references| self.judge(references, (meter, registers), (piece.stretch, piece.days), &piece.part);
+            let checked = references.map(judge).unwrap_or_default();
+            let is_held = piece.part.status() == Status::Held || checked.holds();
+            let row = self.row((meter, registers), counter, &piece, &checked, is_held);
             let register_unit = unit.map_or("", Unit::name).to_owned();
             (api::BillRow { part: number, register_unit, ..row }, Calculated { part: piece.part, is_held })
         };
@@ -95,7 +98,7 @@ impl Calculator {
         (meter, registers): (&Meter, &Registers),
         counter: Counter,
         piece: &Piece<'_>,
-        judgement: &Judgement,
+        checked: &Checked,
         is_held: bool,
     ) -> api::BillRow {
         let Piece { stretch, days, part, .. } = piece;
@@ -106,8 +109,8 @@ impl Calculator {
             (None, false) => part.status(),
         };
         let first = note.or(is_held.then(|| coded!(remark::Held)));
-        let messages = first.into_iter().chain(self.remarks(part, registers, judgement));
-        let range = judgement.verdict.map(|verdict| verdict.range);
+        let messages = first.into_iter().chain(self.remarks(part, registers, checked));
+        let range = checked.verdict.map(|verdict| verdict.range);
         let joules = |kwh: f64| (kwh.round() * KWH) as i64;
         api::BillRow {
             meter_id: meter.place.id,
@@ -136,11 +139,17 @@ impl Calculator {
     }
 }
 
-/// A settlement gives way once later readings tell another amount that needs no review.
+/// Whether what a person has seen of a row still holds. The estimate of a held row may drift by a tenth.
+pub fn is_as_reviewed(reviewed: Option<i64>, calculated: Option<i64>, is_held: bool) -> bool {
+    let is_near = |(one, other): (i64, i64)| one.abs_diff(other) <= one.unsigned_abs() / DRIFT_DIVISOR;
+    reviewed == calculated || is_held && reviewed.zip(calculated).is_some_and(is_near)
+}
+
+/// A settlement gives way once later readings tell another amount.
 fn settlement(meter: &Meter, counter: Counter, piece: &Piece<'_>, is_held: bool) -> Option<(i64, Message)> {
     edits_of(&meter.edits, counter).rev().find_map(|edit| match edit.change {
         Change::Settlement { days, device, amount, calculated }
-            if (days, device) == (piece.days, piece.device) && (is_held || piece.part.used == calculated) =>
+            if (days, device) == (piece.days, piece.device) && is_as_reviewed(calculated, piece.part.used, is_held) =>
         {
             Some((amount, coded!(remark::Settled { user: edit.message.author, reason: edit.message.reason })))
         }

@@ -6,7 +6,7 @@ use super::{MONTH, Random, Truth};
 const FACTORS: [f64; 5] = [3.6, 10.0, 100.0, 277.78, 1_000.0];
 
 /// The meter has never shown anything else.
-const UNIT_OF_ALL: &str = "unit of all";
+pub(super) const UNIT_OF_ALL: &str = "unit of all";
 
 pub(super) struct Damaged {
     /// Days and kWh.

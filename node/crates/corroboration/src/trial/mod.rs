@@ -118,13 +118,24 @@ struct Tally {
     wrong: u32,
     /// Those that validation alone would issue.
     wrong_after_validation: u32,
+    /// Of meters that have never shown a true value. The aim is for the others.
+    always_wrong: u32,
     /// By the damage that they had.
     issued: BTreeMap<&'static str, u32>,
 }
 
 impl Tally {
-    fn stopped(&self) -> f64 {
-        100.0 - 100.0 * f64::from(self.issued.values().sum::<u32>()) / f64::from(self.wrong)
+    /// Per cent: of the rows of meters that once were right, of the others, and of all.
+    fn stopped(&self) -> [f64; 3] {
+        let (all, always) =
+            (self.issued.values().sum::<u32>(), self.issued.get(damage::UNIT_OF_ALL).map_or(0, |rows| *rows));
+        [(all - always, self.wrong - self.always_wrong), (always, self.always_wrong), (all, self.wrong)]
+            .map(|(issued, wrong)| 100.0 - 100.0 * f64::from(issued) / f64::from(wrong))
+    }
+
+    fn meets_the_aim(&self) -> bool {
+        let [stopped, ..] = self.stopped();
+        stopped >= 99.5 && self.held() <= 1.0
     }
 
     fn held(&self) -> f64 {
@@ -177,9 +188,10 @@ impl Tally {
         let billed = case.bill(damaged);
         let passes_validation = billed.by_validation.is_some_and(is_wrong);
         self.wrong_after_validation += u32::from(passes_validation);
-        self.wrong += u32::from(
-            is_wrong(billed.kwh) || passes_validation || is_wrong(nearest(case.first + MONTH) - nearest(case.first)),
-        );
+        let was_wrong =
+            is_wrong(billed.kwh) || passes_validation || is_wrong(nearest(case.first + MONTH) - nearest(case.first));
+        self.wrong += u32::from(was_wrong);
+        self.always_wrong += u32::from(was_wrong && damaged.kind == damage::UNIT_OF_ALL);
         if is_wrong(billed.kwh) && !billed.is_held {
             *self.issued.entry(damaged.kind).or_default() += 1;
         }
@@ -217,7 +229,7 @@ impl Case<'_> {
             let parts = vee::consumption(&history, (at(from), at(to)), true, estimator);
             let (moved_in, is_vacant) =
                 self.truth.moves.iter().rfind(|(day, _)| *day <= from).copied().unwrap_or_default();
-            let claim = Claim {
+            let row = Row {
                 span: (at(from), at(to)),
                 kwh: kwh(&parts),
                 premises: self.truth.premises,
@@ -231,8 +243,8 @@ impl Case<'_> {
             let water = damaged.by_water.get(from..to).map(|days| days.iter().sum::<f64>());
             let water = water.map(|kwh| Water { cubic_metres: kwh / 35.0, kwh: Some(kwh) });
             let verdict =
-                check(&claim, &Witnesses { own: &own, peers: Some(self.season), weather: Some(self.weather), water });
-            billed.kwh += claim.kwh;
+                check(&row, &References { own: &own, peers: Some(self.season), weather: Some(self.weather), water });
+            billed.kwh += row.kwh;
             billed.is_held |= is_held(&parts) || verdict.holds();
         }
         billed
@@ -251,7 +263,9 @@ fn of_flats(seed: u64, plants: usize) -> Tally {
 #[test]
 fn damaged_rows_of_flats_are_stopped_and_clean_ones_pass() {
     let tally = of_flats(7, 2);
-    assert!(tally.wrong > 500 && tally.stopped() >= 97.0 && tally.held() <= 1.0, "{tally:?}");
+    // A thousand rows cannot show 99.5 %: one of them is a tenth of a per cent.
+    let [once_right, _, all] = tally.stopped();
+    assert!(tally.wrong > 1_000 && once_right >= 99.0 && all >= 98.0 && tally.held() <= 1.0, "{tally:?}");
 }
 
 #[test]
@@ -269,14 +283,13 @@ fn the_trial_at_length() {
         ("Aalborg", of_real(real::house(folder.as_ref()), 100)),
         ("Niš", of_real(real::substations(folder.as_ref()), 200)),
     ];
-    println!("SERIES   WRONG  PAST VALIDATION  STOPPED %  CLEAN  HELD %  ISSUED, BY DAMAGE");
+    println!(
+        "SERIES   WRONG  PAST VALIDATION  ALWAYS WRONG  STOPPED %: ONCE RIGHT, ALWAYS WRONG, ALL  CLEAN  HELD %  ISSUED"
+    );
     for (name, tally) in &tallies {
-        let Tally { wrong, wrong_after_validation: past, clean, issued, .. } = tally;
-        println!(
-            "{name:<7} {wrong:>6} {past:>16} {:>10.2} {clean:>6} {:>7.2}  {issued:?}",
-            tally.stopped(),
-            tally.held()
-        );
+        let Tally { wrong, wrong_after_validation: past, always_wrong: always, clean, issued, .. } = tally;
+        let (stopped, held) = (tally.stopped(), tally.held());
+        println!("{name:<7} {wrong:>6} {past:>16} {always:>13}  {stopped:>11.2?} {clean:>7} {held:>7.2}  {issued:?}");
     }
-    assert!(tallies.iter().all(|(_, tally)| tally.stopped() >= 99.5 && tally.held() <= 1.0), "an aim is missed");
+    assert!(tallies.iter().all(|(_, tally)| tally.meets_the_aim()), "an aim is missed");
 }

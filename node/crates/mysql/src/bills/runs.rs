@@ -136,9 +136,11 @@ impl BillingStore {
         Ok(totals)
     }
 
-    /// Whether people have changed something that the run was calculated from. Readings that arrive later do not count.
+    /// Whether people have changed something that the run was calculated from, or a finding would hold one of its rows now.
+    /// Readings that arrive later do not count.
     pub async fn is_stale(&mut self, run: &api::Run) -> Result<bool, DatabaseError> {
         let (id, drafted) = (run.id, self.session.moment(run.drafted_at)?.as_sql(false));
+        let faults = heat::Kind::MISCOUNTING.map(heat::Kind::name).join("', '");
         let changed = "COALESCE(e.withdrawn_at, e.entered_at)";
         let in_run =
             |table| format!("EXISTS (SELECT 1 FROM {table} WHERE run_id = {id} AND building_key = h.building_key)");
@@ -151,6 +153,11 @@ impl BillingStore {
                 "household_entry h WHERE entered_at > {drafted} AND ({} OR {})",
                 in_run("billing_row"),
                 in_run("billing_statement")
+            ),
+            format!(
+                "finding f STRAIGHT_JOIN billing_row r ON r.run_id = {id} AND r.meter_id = f.meter_id \
+                 WHERE f.is_open = 1 AND f.kind IN ('{faults}') AND f.since_day < r.to_day AND r.status <> 'held' \
+                 AND (r.status <> 'manual' OR f.opened_at > r.calculated_at)"
             ),
             format!("tariff_entry WHERE entered_at > {drafted}"),
             format!("outdoor_day WHERE entered_at > {drafted}"),

@@ -18,7 +18,7 @@ use super::runs::{check_complete, check_correctable, check_open};
 use super::shared::{Store, failed};
 use crate::admin::Admin;
 use crate::admin::client_stream::{ClientStream, StreamSender};
-use crate::bills::{Calculated, Draft, PAGE_METERS};
+use crate::bills::{Calculated, Draft, PAGE_METERS, is_as_reviewed};
 
 /// Buildings that are charged together.
 const PAGE_BUILDINGS: usize = 25;
@@ -215,7 +215,7 @@ impl Admin {
         let ((current, Calculated { part, is_held }), device) =
             same_days.find(|((other, _), _)| other.part == row.part).ok_or_else(changed)?;
         // Otherwise an estimate that late readings have replaced would be billed in their place.
-        if action == Action::Accept && current.used != row.used && !is_held {
+        if action == Action::Accept && !is_as_reviewed(row.used, current.used, *is_held) {
             return Err(changed());
         }
         let before = part.used.map_or_else(|| "nothing".to_owned(), |used| shown(used, unit));
