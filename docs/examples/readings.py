@@ -22,7 +22,8 @@ class Hearth:
 
     def __init__(self, address: str, ca: bytes, token: str) -> None:
         tls, bearer = grpc.ssl_channel_credentials(ca), grpc.access_token_call_credentials(token)
-        self.channel = grpc.secure_channel(address, grpc.composite_channel_credentials(tls, bearer))
+        any_size = [("grpc.max_receive_message_length", -1)]
+        self.channel = grpc.secure_channel(address, grpc.composite_channel_credentials(tls, bearer), any_size)
         self.pool = DescriptorPool(ProtoReflectionDescriptorDatabase(self.channel))
 
     def call(self, service: str, name: str, **fields: object) -> Any:

@@ -96,8 +96,8 @@ pub enum DaemonError {
     #[error("{0}: restore the data directory from a backup, or remove it and join again as a new node")]
     Credentials(#[from] TlsError),
     #[error(
-        "node {node} was removed from the cluster, and stops: to come back as a new node, move {data_dir} away and run \
-         `hearth join` again"
+        "node {node} was removed from the cluster, and stops: to come back as a new node, move {data_dir} away, run \
+         `hearth join` again, and carry over its spool (docs/operate/disaster-recovery.md)"
     )]
     Removed { node: NodeId, data_dir: String },
     #[error(
@@ -110,6 +110,12 @@ pub enum DaemonError {
          back as a new node, move {data_dir} away and run `hearth join` (docs/operate/disaster-recovery.md)"
     )]
     Superseded { node: NodeId, data_dir: String },
+    #[error(
+        "node {node} lacks {entries} entries that it has acknowledged, so {data_dir} is an older copy or its disk has lost writes: \
+         remove the node and join again, or start it once with --accept-lost-entries while all other voters run \
+         (docs/operate/disaster-recovery.md)"
+    )]
+    LostEntries { node: NodeId, entries: u64, data_dir: String },
     #[error("{part} failed: {reason}")]
     Failed { part: &'static str, reason: String },
 }
@@ -129,7 +135,10 @@ impl DaemonError {
 
     /// Whether this process must not act for its node any more, not even to release lines: they are not its own.
     pub const fn is_expelled(&self) -> bool {
-        matches!(self, Self::Removed { .. } | Self::Duplicate { .. } | Self::Superseded { .. })
+        matches!(
+            self,
+            Self::Removed { .. } | Self::Duplicate { .. } | Self::Superseded { .. } | Self::LostEntries { .. }
+        )
     }
 }
 
@@ -214,6 +223,13 @@ impl Node {
         let spool = Spool::open(&config.node.data_dir, &config.spool, metrics.clone())?;
 
         let cluster = start_consensus(&config, &identity, &credentials, &urgent, metrics.clone()).await?;
+        if let entries @ 1.. = cluster.lost_entries().await {
+            let (node, data_dir) = (cluster.node(), config.node.data_dir.display().to_string());
+            if !config.node.accepts_lost_entries {
+                return Err(DaemonError::LostEntries { node, entries, data_dir });
+            }
+            tracing::warn!(entries, "this node has lost entries that it had acknowledged: the leader sends them again");
+        }
         certificate_renewal::renew(&cluster, &credentials, &cluster.state().state.access.authorities)?;
         let read_times = MeasuredReadTimes::default();
         let shared = Shared {
@@ -275,6 +291,7 @@ impl Node {
             tokio::spawn(cluster.clone().follow_members(stop.clone())),
             spawn_until(&stop, backup::rotation::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             spawn_until(&stop, control::valve_rules::replicate(cluster.clone(), Arc::clone(&config))),
+            spawn_until(&stop, control::journal::run(cluster.clone(), Arc::clone(&config))),
             spawn_until(&stop, self_check::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             spawn_until(&stop, quorum_alarm::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             tokio::spawn(cluster.refusals().clone().record(cluster.clone(), stop.clone())),

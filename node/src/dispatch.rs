@@ -11,7 +11,9 @@ use cli::{
     token, top, user, with_runtime, with_session,
 };
 
-use crate::local::{backup, bench, config_file, convert, database, doctor, join, read, recover, serve, setup, up};
+use crate::local::{
+    archive, backup, bench, config_file, convert, database, doctor, join, read, recover, serve, setup, up,
+};
 use crate::watch;
 
 const AFTER_HELP: &str = "\
@@ -21,7 +23,7 @@ Exit codes:
   2  usage error
   3  the cluster cannot be reached or has no leader, or its database cannot be read; nothing was changed
   4  the outcome of the change is unknown: check before you retry
-  78 `hearth serve`: this node was removed from its cluster, was left out by a recovery, or is a clone
+  78 `hearth serve`: this node was removed from its cluster, was left out by a recovery, is a clone, or has lost log entries
 
 Output:
   Results go to stdout, everything else to stderr.
@@ -76,7 +78,10 @@ pub enum Command {
     /// Show or rotate the certificate authority (CA)
     #[command(subcommand)]
     Authority(authority::Command),
-    /// Move the built-in database to a server, resume after a restore, approve a large deletion, or take over a database
+    /// Verify the archive of old readings
+    #[command(subcommand)]
+    Archive(archive::Command),
+    /// Dump, restore, move or take over the database; resume after a restore, accept a loss, approve a large deletion
     #[command(subcommand)]
     Database(database::Command),
     /// Run a demo cluster with simulated meters on this machine
@@ -206,6 +211,7 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::Authority(command) => {
             with_session(global, async |session| authority::run(command, session, out).await)
         }
+        Command::Archive(command) => with_runtime(archive::run(command, out)),
         Command::Database(command) => database::run(command, global, out),
         Command::Demo(args) => Ok(demo::run(args)?),
         Command::Status(args) => with_runtime(status::run(args, &global.login()?, out)),

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use crate::harness::{Node, eventually, free_port, run};
 use crate::server::Server;
-use jiff::{Timestamp, ToSpan, Zoned, tz::TimeZone};
+use jiff::{Timestamp, ToSpan, ZonedDateTime, tz::TimeZone};
 use protocol::api::peer::ProposeRequest;
 use protocol::api::peer::cluster_client::ClusterClient;
 use protocol::cjt188::body::{Heat, Shown, Status, Total};
@@ -36,8 +36,8 @@ const WEEKS: i64 = 10;
 const SETTINGS: &str = "[polling]\nspread_percent = 0\nreconnect_max = \"300ms\"\n\n\
                         [ledger]\nevery = \"500ms\"\n\n[backfill]\nask_every = \"500ms\"\n";
 
-fn now() -> Zoned {
-    Timestamp::now().to_zoned(TimeZone::UTC)
+fn now() -> ZonedDateTime {
+    Timestamp::now().to_zoned_datetime(TimeZone::UTC)
 }
 
 /// The first, or the second where the first is about to come: no month ends while the test runs.
@@ -45,7 +45,7 @@ fn settlement_day() -> u8 {
     if now().day() == now().days_in_month() { 2 } else { 1 }
 }
 
-fn civil(time: &Zoned) -> CivilTime {
+fn civil(time: &ZonedDateTime) -> CivilTime {
     let small = |n: i8| n.unsigned_abs();
     let (year, month, day) = (time.year().unsigned_abs(), small(time.month()), small(time.day()));
     let (hour, minute, second) = (small(time.hour()), small(time.minute()), small(time.second()));

@@ -80,3 +80,20 @@ async fn a_node_writes_backups_by_itself_and_the_status_tells_their_age_or_their
         typed(dir, &nodes[0], &format!("backup verify saved/{}", name.display())).expect("intact").contains("1 user")
     );
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_former_member_exits_when_it_finds_the_restored_cluster_at_an_old_address() {
+    let scratch = tempfile::tempdir().expect("a scratch directory");
+    let dir = scratch.path();
+    let mut nodes = cluster(dir, 3, "").await;
+    typed(dir, &nodes[0], "backup create b").expect("created");
+    assert!(nodes[1].stop().success());
+    nodes.iter_mut().for_each(Node::kill);
+    std::fs::remove_dir_all(&nodes[0].data_dir).expect("it is there");
+    let restore = format!("backup restore b --config {} --yes", nodes[0].config.display());
+    typed(dir, &nodes[0], &restore).expect("restored");
+    nodes[0].start();
+    nodes[0].ready().await;
+    nodes[1].start();
+    assert_eq!(eventually("it stops", || std::future::ready(nodes[1].ended())).await.code(), Some(78));
+}

@@ -156,6 +156,47 @@ async fn a_node_that_was_removed_says_so_when_it_is_started_and_how_to_come_back
 }
 
 #[tokio::test]
+async fn a_voter_that_has_lost_entries_starts_only_on_a_persons_word() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let mut nodes = cluster(dir.path(), 3, "").await;
+    let leading = leader(&nodes[0].ready().await, &nodes);
+    let (back, older) = ((leading + 1) % 3, dir.path().join("older"));
+    nodes[back].kill();
+    assert!(
+        std::process::Command::new("cp")
+            .arg("-a")
+            .arg(&nodes[back].data_dir)
+            .arg(&older)
+            .status()
+            .expect("cp")
+            .success()
+    );
+    nodes[back].start();
+    import_lines(&nodes[leading], 3).await;
+    let has_lines = async |node: &Node| (node.status(true).await?.lines?.held == 3).then_some(());
+    eventually("it has newer entries", || has_lines(&nodes[back])).await;
+    nodes[back].kill();
+    std::fs::remove_dir_all(&nodes[back].data_dir)
+        .and_then(|()| std::fs::rename(&older, &nodes[back].data_dir))
+        .expect("it goes back");
+    nodes[back].start();
+    assert_eq!(eventually("it stops", || std::future::ready(nodes[back].ended())).await.code(), Some(78));
+    assert!(std::fs::read_to_string(nodes[back].log()).expect("its log").contains("entries that it has acknowledged"));
+    nodes[back].start_with(&["--accept-lost-entries"]);
+    eventually("it is caught up", || has_lines(&nodes[back])).await;
+}
+
+#[tokio::test]
+async fn a_leader_that_is_asked_to_hand_over_to_itself_goes_on_leading() {
+    use protocol::api::admin::{TransferLeaderRequest, cluster_client::ClusterClient};
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let nodes = cluster(dir.path(), 1, "").await;
+    let reply = ClusterClient::new(nodes[0].channel()).transfer_leader(TransferLeaderRequest { to: 1 }).await;
+    assert_eq!(reply.expect("it answers").into_inner().leader, 1);
+    import_lines(&nodes[0], 1).await;
+}
+
+#[tokio::test]
 async fn systemd_and_load_balancers_are_told_whether_a_node_works() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let node = Node::new(dir.path(), "n1", "");

@@ -57,6 +57,8 @@ bugs! {
     RevocationCached = "revocation-cached",
     /// A billing run is issued although it shares days with an issued one.
     BillOverlap = "bill-overlap",
+    /// Changes of billing data are kept only in the database.
+    JournalSkipped = "journal-skipped",
     /// Consumption is counted from zero instead of from the register's first value.
     BillFromZero = "bill-from-zero",
     /// The status shows silent nodes as alive, and an unreachable database as working.

@@ -48,6 +48,14 @@ impl openraft::Instant for Instant {
     fn now() -> Self {
         now()
     }
+
+    fn checked_add(&self, span: Duration) -> Option<Self> {
+        self.0.checked_add(span).map(Self)
+    }
+
+    fn checked_sub(&self, span: Duration) -> Option<Self> {
+        self.0.checked_sub(span).map(Self)
+    }
 }
 
 impl Add<Duration> for Instant {

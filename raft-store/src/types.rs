@@ -109,6 +109,7 @@ impl fmt::Display for state::Entry {
             Self::ChangeDatabase { .. } => "change-database",
             Self::ChangeServers { .. } => "change-servers",
             Self::SetValveRules { .. } => "set-valve-rules",
+            Self::ChangeInventory { .. } => "change-inventory",
             Self::SetNodeAddress { .. } => "set-node-address",
             Self::SetDraining { .. } => "set-draining",
             Self::RemoveNode { .. } => "remove-node",

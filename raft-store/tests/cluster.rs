@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory};
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse};
+use openraft::raft::{AppendEntriesRequest, AppendResult, SnapshotResponse, VoteRequest, VoteResponse};
 use openraft::{Config, RaftNetworkV2, SnapshotPolicy};
 use raft_store::state::{Entry, Reply, UnixMillis};
 use raft_store::types::{Node, TypeConfig, Vote};
@@ -55,7 +55,7 @@ impl RaftNetworkV2<TypeConfig> for Wire {
         &mut self,
         request: AppendEntriesRequest<TypeConfig>,
         _: RPCOption,
-    ) -> Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>> {
+    ) -> Result<AppendResult<TypeConfig>, RPCError<TypeConfig>> {
         Ok(self.peer()?.append_entries(request).await.map_err(cut)?)
     }
 

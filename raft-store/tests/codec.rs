@@ -16,6 +16,7 @@ use raft_store::state::command::{Outcome, Request};
 use raft_store::state::database::{Checkpoint, DatabaseChange};
 use raft_store::state::fleet::{FleetChange, FleetRules};
 use raft_store::state::identity::Identity;
+use raft_store::state::inventory::{Count, InventoryChange, IssuedRun, JournalEntry, Missing, Undelivered};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::membership::NewNode;
 use raft_store::state::plant::Policy;
@@ -689,22 +690,39 @@ fn entries_of_level_5_and_states_of_version_8_stay_readable_and_are_written_the_
 }
 
 #[test]
-fn lines_with_two_stop_bits_and_states_of_version_9_stay_readable_and_are_written_the_same() {
+fn entries_of_level_6_and_states_of_version_9_stay_readable_and_are_written_the_same() {
     let line = |(port, parity): (u16, Parity)| LineSpec {
         parity,
         stop_bits: StopBits::Two,
         ..common::line_spec(parity.name(), port)
     };
     let lines = (91..).zip([Parity::None, Parity::Even, Parity::Odd]).map(line).collect();
+    let inventory = |change| Entry::ChangeInventory { term: None, change };
+    let run = IssuedRun { from: "2026-11-01".into(), to: "2026-12-01".into(), rows: 3, statements: 2, is_lost: false };
+    let entry = JournalEntry { at: AT, node: NodeId(2), file: 77, what: "issue".into(), run: 4, is_lost: false };
+    let missing = vec![Missing { what: "run 4".into(), run: 4, is_awaited: true }];
+    let (runs, counts) = (vec![(1, run.clone())], vec![("edits".to_owned(), Count { upto: 9, rows: 8 })]);
+    let records = Some(Undelivered { records: 28, since: AT });
     let entries = [
-        ("raise-level 6", Entry::RaiseLevel { level: FeatureLevel::STOP_BITS, nodes: (1..9).map(NodeId).collect() }),
+        ("raise-level 6", Entry::RaiseLevel { level: FeatureLevel::INVENTORY, nodes: (1..9).map(NodeId).collect() }),
         ("import-lines with two stop bits", Entry::ImportLines { at: AT, lines }),
+        ("change-inventory number-run", inventory(InventoryChange::NumberRun { above: 3 })),
+        ("change-inventory journal", inventory(InventoryChange::Journal { number: 5, entry, run: Some(run) })),
+        ("change-inventory lost", inventory(InventoryChange::Lost { number: 5 })),
+        ("change-inventory accept-loss", inventory(InventoryChange::AcceptLoss(missing.clone()))),
+        ("change-inventory compared", inventory(InventoryChange::Compared { rollback: 1, missing, runs, counts })),
+        (
+            "change-inventory archive",
+            inventory(InventoryChange::ArchiveCompared { is_marked: true, faults: vec!["a".into()] }),
+        ),
+        ("change-inventory undelivered", inventory(InventoryChange::Undelivered { node: NodeId(2), records })),
     ];
     let mut state = state_with_fleet();
     for (name, entry) in entries {
         assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
         common::run(&mut state, &entry);
     }
+    assert_eq!((state.inventory.runs.len(), state.inventory.undelivered.len()), (2, 1));
     assert_eq!(state.registry.line_spec("odd").map(|line| line.stop_bits), Some(StopBits::Two));
     assert_eq!(codec::encode_state(&state).unwrap()[6], 9);
     assert_frozen("state of level 6", &state, codec::encode_state, codec::decode_state);

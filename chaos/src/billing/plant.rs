@@ -23,6 +23,10 @@ const BUILDINGS_IN_A_COMMUNITY: u32 = 25;
 const FIRST_DAY: u32 = 15;
 const END_DAY: u32 = 45;
 const LAST_DAY: u32 = 60;
+/// Before day 0, so that the high/low check has a year to compare with.
+const EARLIER_MONTHS: u32 = 13;
+/// The register on day 0.
+const FIRST_KWH: u32 = 50_000;
 /// Of each hundred meters, one answers with a false zero once, and one is silent after `SILENT_AFTER_DAY`.
 const WITH_ZERO: u32 = 3;
 const SILENT: u32 = 7;
@@ -139,7 +143,7 @@ impl Plant {
         Truth { heat_kwh, cents: 100 * sum(area) + 10 * heat_kwh, silent: sum(|meter| (meter % 100 == SILENT).into()) }
     }
 
-    /// Fills `reading` and `reading_day` as the leader would have, with a partition for each day.
+    /// Fills `reading` and the rollups as the leader would have, with a partition for each day.
     pub async fn store_readings(&self) -> Result<()> {
         let mut conn = connect(&self.url).await?;
         conn.query_drop("REPLACE INTO keeper_progress VALUES ('rolled', UTC_DATE(), 0, 'UTC')").await?;
@@ -159,7 +163,7 @@ impl Plant {
     fn readings(&self, days: (u32, u32), meters: &str) -> String {
         let ((first, last), begin) = (days, self.date(0));
         let is_zero = format!("(n % 100 = {WITH_ZERO} AND seq = {FIRST_DAY} + 1 + n DIV 100 % 28)");
-        let kwh = format!("IF({is_zero}, 0, 5000 + (1 + n % 9) * (8 * seq + seq % 7))");
+        let kwh = format!("IF({is_zero}, 0, {FIRST_KWH} + (1 + n % 9) * (8 * seq + seq % 7))");
         format!(
             "(SELECT meter_id, line_id, CAST(10000000 + n AS CHAR) AS identity, '{begin}' + INTERVAL seq DAY AS slot, \
              {kwh} * 3600000 AS joules, {kwh} * 40000 AS millilitres, 256 * {is_zero} AS quality \
@@ -186,6 +190,20 @@ impl Plant {
         Ok(())
     }
 
+    fn insert_months(&self, meters: &str) -> String {
+        let begin = self.date(0);
+        let kwh = format!("({FIRST_KWH} + (1 + n % 9) * 8 * DATEDIFF(last, '{begin}'))");
+        format!(
+            "INSERT INTO reading_month (meter_id, month, days, readings, energy_last_joule, energy_last_slot, \
+             volume_last_millilitre, identity_before, identity_last, steps_back, doubts) \
+             SELECT meter_id, DATE_FORMAT(last, '%Y-%m-01'), DAY(last), DAY(last), {kwh} * 3600000, last, {kwh} * 40000, \
+             10000000 + n, 10000000 + n, 0, 0 \
+             FROM (SELECT meter_id, CAST(SUBSTRING(name, 2) AS SIGNED) AS n FROM meter WHERE {meters}) meters, \
+             (SELECT LAST_DAY('{begin}' - INTERVAL seq MONTH) AS last FROM seq_1_to_{EARLIER_MONTHS}) months \
+             ORDER BY meter_id, last"
+        )
+    }
+
     async fn store_days(&self) -> Result<()> {
         let mut conn = connect(&self.url).await?;
         let last_id: u32 = conn.query_first("SELECT MAX(meter_id) FROM meter").await?.context("no meters")?;
@@ -200,6 +218,7 @@ impl Plant {
                 self.readings((0, LAST_DAY), &meters)
             );
             conn.query_drop(insert).await.context("table reading_day")?;
+            conn.query_drop(self.insert_months(&meters)).await.context("table reading_month")?;
         }
         Ok(())
     }

@@ -147,7 +147,10 @@ async fn shrink(rig: &mut Rig) -> Result<()> {
         sleep(LOOK_EVERY).await;
     };
     for node in added.into_iter().rev() {
-        cluster.remove(RemoveRequest { node: node.id, key: secret()? }).await.context("a removal")?;
+        cluster
+            .remove(RemoveRequest { node: node.id, key: secret()?, accept_loss: false })
+            .await
+            .context("a removal")?;
         let process = rig.cluster.node(&node.name)?;
         if process.ended().is_none() {
             process.kill().await?;

@@ -46,6 +46,7 @@ pub const BUGS: &[Bug] = &[
     bug("bill-from-zero", "true-bill", &[Kill]),
     bug("late-response-accepted", "true-values", &[LateReplies]),
     bug("bill-overlap", "issued-bills", DATABASE),
+    bug("journal-skipped", "issued-bills", &[DatabaseReplica]),
     bug("nondeterministic-apply", "same-state", &[Kill]),
     bug("log-not-synced", "linearizable", &[PowerLossAll]),
     bug("stale-read", "linearizable", PARTITIONS),

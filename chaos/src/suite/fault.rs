@@ -53,6 +53,8 @@ pub enum Fault {
     DatabaseReadOnly,
     /// The database server is replaced by a replica that lags by the step's length
     DatabaseReplica,
+    /// A dump from the beginning of the step is restored
+    DatabaseDump,
     /// Another node joins, and is drained and removed again
     Join,
     /// A node is drained, and resumed
@@ -117,7 +119,7 @@ impl Fault {
             }
             ClockJump => Group::Clock,
             DiskFull | FsyncError | FlipSpool | FlipLog => Group::Disk,
-            DatabaseKill | DatabaseFreeze | DatabaseReadOnly | DatabaseReplica => Group::Database,
+            DatabaseKill | DatabaseFreeze | DatabaseReadOnly | DatabaseReplica | DatabaseDump => Group::Database,
             Join | Drain | Remove | TransferLeader | RotateAuthority | Restore | Recover | SwitchVersion => {
                 Group::Operator
             }
@@ -158,6 +160,11 @@ impl Fault {
     /// Whether it takes the replicated state back in time.
     pub const fn reverts_state(self) -> bool {
         matches!(self, Self::Restore | Self::Recover)
+    }
+
+    /// Whether it takes the database back in time.
+    pub const fn reverts_database(self) -> bool {
+        matches!(self, Self::DatabaseReplica | Self::DatabaseDump)
     }
 
     /// Whether bytes between a node and the meters can be lost or held up.

@@ -102,6 +102,14 @@ pub(super) fn machine_name() -> String {
     if name.is_empty() { "node-1".to_owned() } else { name }
 }
 
+/// With the cluster of the node's data directory.
+pub(super) fn load_of_member(path: &Path) -> Result<Config, Failure> {
+    let mut config = load(path)?;
+    config.mysql.cluster =
+        base::identity::Identity::load(&config.node.data_dir).map_err(anyhow::Error::from)?.cluster();
+    Ok(config)
+}
+
 /// Reads a configuration file, and warns of its deprecated settings.
 pub(super) fn load(file: &Path) -> anyhow::Result<Config> {
     let config = Config::load(file)?;

@@ -1,5 +1,4 @@
-//! `hearth database`: decisions about the database. Moving it, and taking over that of a cluster that is gone, run on the machine of a
-//! node.
+//! `hearth database`: decisions about the database. Dumping, restoring, moving and taking it over run on the machine of a node.
 
 use std::path::PathBuf;
 
@@ -10,10 +9,18 @@ use cli::confirm::confirm;
 use cli::failure::Failure;
 use mysql::{DatabaseError, Owner, SessionPurpose, TakeOverResult};
 
-use super::{builtin, database_move};
+use super::{builtin, database_dump, database_move};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Command {
+    /// Write the whole database to a file, while the cluster runs
+    ///
+    /// An earlier dump of that name is replaced only when the new one is whole. The file has names and consumption, and is not encrypted.
+    Dump(database_dump::Args),
+    /// Replace the database by a dump of `hearth database dump`; the nodes may run, and put back what is newer
+    ///
+    /// If it is interrupted, the nodes wait, and the same command begins again.
+    Restore(database_dump::Restore),
     /// Move the built-in database to a MySQL or MariaDB server, while meters are read
     ///
     /// Run it on the node's machine. It copies and verifies everything, and then changes the configuration file; the running node
@@ -41,6 +48,8 @@ pub struct TakeOver {
 
 pub fn run(command: Command, global: &cli::Global, out: cli::output::Out) -> Result<(), Failure> {
     match command {
+        Command::Dump(args) => cli::with_runtime(database_dump::dump(args, out)),
+        Command::Restore(args) => cli::with_runtime(database_dump::restore(args, out)),
         Command::Move(args) => cli::with_runtime(database_move::run(&args, out)),
         Command::TakeOver(args) => cli::with_runtime(take_over(args)),
         Command::Decide(decision) => {
@@ -86,7 +95,7 @@ fn suffix() -> String {
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "the shape that map_err takes")]
-fn refused(error: DatabaseError) -> Failure {
+pub(super) fn refused(error: DatabaseError) -> Failure {
     match error {
         DatabaseError::Lost(_) => Failure::Unreachable(error.to_string()),
         _ => Failure::Refused(error.to_string()),

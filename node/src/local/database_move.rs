@@ -12,7 +12,6 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use base::config::{Config, DatabaseMove, MoveLock, Mysql, database_url, password_variable};
-use base::identity::Identity;
 use cli::failure::Failure;
 use cli::output::Out;
 use cli::{progress, secret};
@@ -68,8 +67,7 @@ impl Args {
 }
 
 pub async fn run(args: &Args, out: Out) -> Result<(), Failure> {
-    let mut config = config_file::load(&args.config)?;
-    config.mysql.cluster = Identity::load(&config.node.data_dir).map_err(anyhow::Error::from)?.cluster();
+    let config = config_file::load_of_member(&args.config)?;
     if !config.mysql.builtin {
         return moved_before(args, &config, out).await;
     }

@@ -1,5 +1,6 @@
 //! The commands that run on a node's own machine: they use its configuration file, its data directory or its database.
 
+pub mod archive;
 pub mod backup;
 pub mod bench;
 mod builtin;
@@ -7,6 +8,7 @@ mod builtin_restore;
 pub mod config_file;
 pub mod convert;
 pub mod database;
+mod database_dump;
 mod database_move;
 pub mod doctor;
 mod first_config;

@@ -32,6 +32,9 @@ pub struct Args {
     /// Stop when standard input is closed: for programs that start nodes, and end without stopping them
     #[arg(long, hide = true)]
     stop_with_stdin: bool,
+    /// Start although this node has lost log entries that it had acknowledged; all other voters have to run until it has caught up
+    #[arg(long)]
+    accept_lost_entries: bool,
     /// Deprecated, and without effect
     #[arg(long, hide = true)]
     accept_unauthenticated_access: bool,
@@ -42,6 +45,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     if args.profiles.is_some() {
         config.node.profiles.clone_from(&args.profiles);
     }
+    config.node.accepts_lost_entries = args.accept_lost_entries;
     start_log(log_filter::DEFAULT)?;
     if args.accept_unauthenticated_access {
         tracing::warn!("--accept-unauthenticated-access is deprecated and has no effect: every client has to log in");

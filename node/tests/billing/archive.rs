@@ -1,5 +1,6 @@
 //! A month moves to the archive, and nothing that people take out of hearth changes.
 
+use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
@@ -8,21 +9,28 @@ use jiff::ToSpan as _;
 use super::office::{NOVEMBER, Office, Reading, daily, reading};
 use crate::harness::{complaint, eventually, free_port, run};
 
-const SETTINGS: &str = "[backup]\nevery = \"1s\"\nkeep = 2\n[archive]\nevery = \"200ms\"\nbackups = true\n";
+const ARCHIVE: &str = "[archive]\nevery = '200ms'\n";
 const TOOLS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../.tools/s3/bin");
 const SECRET: &str = "a secret/with+signs";
 
-/// Archives November, with a kill of the node when its first file is begun. `obstacle` is a file that keeps the archive from being
-/// written until the status has said so.
-async fn archive_november(place: &str, obstacle: Option<&Path>) -> Option<Office> {
-    let meters = ["good,Elm,1,1,", "jump,Elm,1,2,"].map(str::to_owned);
-    let mut office = Office::open_with(&meters, &format!("{SETTINGS}{place}")).await?;
+/// With partitions for the last months of 2025.
+async fn with_old_days(settings: &str) -> Option<Office> {
+    let office = Office::open_with(&["good,Elm,1,1,", "jump,Elm,1,2,"].map(str::to_owned), settings).await?;
     let partition = |day: jiff::civil::Date| {
         format!("PARTITION {} VALUES LESS THAN ('{}'), ", day.strftime("p%Y%m%d"), day + 1.day())
     };
     let days: String = jiff::civil::date(2025, 11, 1).series(15.days()).take(4).map(partition).collect();
     let rest = "PARTITION p_future VALUES LESS THAN (MAXVALUE)";
     office.sql(&format!("ALTER TABLE reading PARTITION BY RANGE COLUMNS (slot) ({days}{rest})"));
+    Some(office)
+}
+
+/// Archives November, with a kill of the node when its first file is begun. `obstacle` is a file that keeps the archive from being
+/// written until the status has said so.
+async fn archive_november(place: &str, obstacle: Option<&Path>) -> Option<Office> {
+    let passphrase = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/billing/passphrase.txt");
+    let backups = format!("[backup]\nevery = '4s'\nkeep = 2\npassphrase_file = {passphrase:?}\n");
+    let mut office = with_old_days(&format!("{backups}{ARCHIVE}backups = true\n{place}")).await?;
     let jumping = |day| 3_000 + 20 * day + if day > 12 { 800_000 } else { 0 };
     office.store(&[("good", daily(-15..=45, |day| 3_000 + 20 * day)), ("jump", daily(-15..=45, jumping))]);
     let answers = |office: &Office| {
@@ -41,10 +49,10 @@ async fn archive_november(place: &str, obstacle: Option<&Path>) -> Option<Office
 
     office.roll_up().await;
     if let Some(obstacle) = obstacle {
-        until_failing_is(&office, true).await;
+        office.problem("archive-failing").await;
         assert_eq!(answers(&office), before);
         std::fs::remove_file(obstacle).expect("it is removed");
-        until_failing_is(&office, false).await;
+        office.until_gone("archive-failing").await;
     }
     office.until("SELECT COUNT(*) > 0 FROM archive_file").await;
     office.node.kill();
@@ -57,11 +65,6 @@ async fn archive_november(place: &str, obstacle: Option<&Path>) -> Option<Office
     let said = String::from_utf8_lossy(&doctor.stdout);
     assert!(said.contains("can be written, read and listed") && said.contains("growth"), "{said}");
     Some(office)
-}
-
-async fn until_failing_is(office: &Office, expected: bool) {
-    let is_failing = || office.admin.json("status")["problems"].to_string().contains("archive-failing");
-    eventually("the status tells how the archive is", || async { (is_failing() == expected).then_some(()) }).await;
 }
 
 /// Waits until the archive has had a backup that it has deleted since.
@@ -80,6 +83,67 @@ async fn exports_and_evidence_are_the_same_from_a_folder_that_fails_at_first() {
     std::fs::write(&obstacle, "").expect("it is written");
     let Some(_office) = archive_november(&place, Some(&obstacle)).await else { return };
     until_backups_rotate(&dir.path().join("backups")).await;
+    let is_private = |file: &std::fs::DirEntry| {
+        file.metadata().is_ok_and(|file| file.mode() & 0o777 == 0o600)
+            && std::fs::read(file.path()).is_ok_and(|bytes| bytes.starts_with(b"age-"))
+    };
+    let all_private =
+        || std::fs::read_dir(dir.path().join("backups")).expect("a folder").flatten().all(|file| is_private(&file));
+    eventually("the backups are encrypted and private", async || all_private().then_some(())).await;
+}
+
+#[tokio::test]
+async fn archived_days_outlast_an_empty_mount_point_and_an_older_dump_and_a_damaged_file_is_named() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let [folder, share] = ["archive", "share"].map(|name| dir.path().join(name));
+    std::fs::create_dir(&folder).expect("it is made");
+    let Some(office) = with_old_days(&format!("compare_every = '500ms'\n{ARCHIVE}url = {folder:?}\n")).await else {
+        return;
+    };
+    office.on_its_machine("database dump empty.dump").expect("it is dumped");
+    eventually("the archive is marked", async || folder.join("hearth-cluster").exists().then_some(())).await;
+    office.store(&[("good", daily(-15..=45, |day| 3_000 + 20 * day))]);
+    let answers = || {
+        office.admin.run(&format!("reading export readings.csv {NOVEMBER} --force"));
+        let billed =
+            office.admin.list(&format!("report bill {NOVEMBER} --for name=good"), "rows", "used_in_unit status");
+        (office.admin.read("readings.csv").lines().count(), billed)
+    };
+    let whole = (31, vec!["600|measured".to_owned()]);
+    let archived = "SELECT (SELECT COUNT(*) FROM reading) = 0 AND MIN(is_verified) FROM archive_file";
+
+    std::fs::rename(&folder, &share).and_then(|()| std::fs::create_dir(&folder)).expect("it is unmounted");
+    office.roll_up().await;
+    eventually("the status names the mark", async || {
+        office.problem("archive-failing").await.contains("hearth-cluster").then_some(())
+    })
+    .await;
+    assert_eq!(
+        (std::fs::read_dir(&folder).expect("a folder").count(), office.sql("SELECT COUNT(*) FROM reading")),
+        (0, "61".to_owned())
+    );
+    std::fs::rename(&share, &folder).expect("it is mounted");
+    office.until(&archived.replace("MIN(is_verified)", "SUM(readings * is_verified) = 61")).await;
+
+    office.on_its_machine("database restore empty.dump --yes").expect("it is restored");
+    office.problem("database-rolled-back").await;
+    assert_eq!(answers(), whole);
+    office.roll_up().await;
+    office.until(archived).await;
+    assert_eq!(answers(), whole);
+    assert!(office.on_its_machine("archive verify").is_ok_and(|text| text.contains("0 missing or damaged")));
+
+    let path = office.sql("SELECT MIN(path) FROM archive_file WHERE day = '2025-11-10'");
+    let mut bytes = std::fs::read(folder.join(&path)).expect("it is there");
+    bytes[40] ^= 1;
+    std::fs::write(folder.join(&path), bytes).expect("it is written");
+    assert!(office.problem("archive-damaged").await.contains(&format!("{path} is damaged")));
+    assert!(office.on_its_machine("archive verify").is_err_and(|text| text.contains(&path)));
+    std::fs::remove_file(folder.join(&path)).expect("it is there");
+    assert!(office.on_its_machine("doctor").is_err_and(|text| text.contains(&format!("{path} is missing"))));
+    office.on_its_machine("archive verify --accept-loss --yes").expect("it is given up");
+    office.until_gone("archive-damaged").await;
+    assert_eq!(answers(), whole, "the day was archived twice");
 }
 
 /// An S3 server on loopback, with the bucket `heating`.

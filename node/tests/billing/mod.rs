@@ -8,4 +8,5 @@ mod faults;
 mod imports;
 pub mod office;
 mod reconciliation;
+mod restore;
 mod runs;

@@ -15,6 +15,8 @@ use crate::server::Server;
 
 const ZONE: &str = "Europe/Berlin";
 pub const NOVEMBER: &str = "--from 2025-11-01 --to 2025-12-01";
+/// Those of docs/operate/database.md.
+const GRANTS: &str = "SELECT, INSERT, UPDATE, DELETE, CREATE, ALTER, DROP, INDEX, CREATE VIEW, SHOW VIEW";
 /// Readings of one statement: it has to fit into one argument of the client.
 const INSERT_ROWS: usize = 500;
 /// Once the past is rolled up, its readings count as late ones.
@@ -50,7 +52,7 @@ impl Reading {
 
     fn values(self, meter_id: &str) -> String {
         let zone = jiff::tz::TimeZoneDatabase::bundled().get(ZONE).expect("a zone");
-        let midnight = (jiff::civil::date(2025, 11, 1) + self.day.days()).to_zoned(zone).expect("a moment");
+        let midnight = (jiff::civil::date(2025, 11, 1) + self.day.days()).to_zoned_datetime(zone).expect("a moment");
         let slot = midnight.timestamp() + self.minutes.minutes();
         let [slot, read_at] = [slot, slot + 3.seconds()].map(|at| at.strftime("%F %T").to_string());
         let (Self { joules, device, .. }, quality, raw) = (self, self.quality.0, self.telegram());
@@ -169,8 +171,14 @@ impl Office {
     pub async fn open_with(meters: &[String], more: &str) -> Option<Self> {
         let dir = tempfile::tempdir().expect("a scratch directory");
         let server = Server::start(&dir.path().join("database"))?;
+        server
+            .sql(&format!("CREATE USER hearth@'127.0.0.1'; GRANT {GRANTS} ON hearth.* TO hearth@'127.0.0.1'"))
+            .expect("a user");
         // The made-up past is rolled up only when a test asks for it.
-        let settings = format!("[mysql]\nendpoints = [\"{}\"]\nrollup_grace = \"10000days\"\n{more}", server.url());
+        let settings = format!(
+            "[mysql]\nendpoints = [\"{}\"]\nrollup_grace = \"10000days\"\n{more}",
+            server.url().replace("root@", "hearth@")
+        );
         let node = cluster(dir.path(), 1, &settings).await.remove(0);
         let admin = Clerk::admin(dir.path(), &node);
         admin.run(&format!("calendar set --zone {ZONE} --yes"));
@@ -192,6 +200,37 @@ impl Office {
         let is_writing =
             || async { (self.node.status(false).await?.database?.state() == DatabaseState::Ok).then_some(()) };
         eventually("the node writes to its database", is_writing).await;
+    }
+
+    /// Runs a command that takes the node's configuration. Returns its stdout, or else its stderr.
+    pub fn on_its_machine(&self, line: &str) -> Result<String, String> {
+        let mut command = hearth();
+        let output =
+            command.args(line.split(' ')).arg("--config").arg(&self.node.config).current_dir(&self.admin.dir).output();
+        let output = output.expect("hearth runs");
+        let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
+        if output.status.success() { Ok(stdout) } else { Err(stdout + &complaint(&output)) }
+    }
+
+    async fn problem_now(&self, code: &str) -> Option<Option<String>> {
+        Some(
+            self.node
+                .status(false)
+                .await?
+                .problems
+                .into_iter()
+                .find(|problem| problem.code == code)
+                .map(|problem| problem.what),
+        )
+    }
+
+    /// Waits until the status has it, and returns its text.
+    pub async fn problem(&self, code: &str) -> String {
+        eventually(code, async || self.problem_now(code).await?).await
+    }
+
+    pub async fn until_gone(&self, code: &str) {
+        eventually(&format!("no more {code}"), async || self.problem_now(code).await?.is_none().then_some(())).await;
     }
 
     #[track_caller]

@@ -113,7 +113,7 @@ async fn a_machine_whose_spool_is_not_empty_stays_until_a_person_gives_it_up() {
 
     let question = complaint(&run(&["node", "remove", "test-1", "--at", &at]));
     assert!(question.contains("not yet in the database"), "{question}");
-    succeeds(&["node", "remove", "test-1", "--yes", "--at", &at]);
+    succeeds(&["node", "remove", "test-1", "--yes", "--accept-loss", "--at", &at]);
     eventually("the machine goes", || async { (cloud.counts() == [0, 0, 0]).then_some(()) }).await;
 }
 

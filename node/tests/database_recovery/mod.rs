@@ -6,8 +6,8 @@ mod retention;
 use std::io::Write as _;
 use std::process::Stdio;
 
-use protocol::api::admin::CancelCommandRequest;
 use protocol::api::admin::problem::Severity;
+use protocol::api::admin::{CancelCommandRequest, Node, Problem, StatusReply};
 
 use crate::harness::{complaint, eventually, run};
 use crate::server::{Kind, Server};
@@ -65,9 +65,7 @@ async fn a_lagging_replica_is_promoted_while_the_leader_dies_and_no_reading_is_l
     value(&replica, "RESET REPLICA ALL; SET GLOBAL read_only = OFF");
 
     let dead = (leader + 1).to_string();
-    let waits = |problem: &protocol::api::admin::Problem| {
-        problem.code == "database-replaying" && problem.parameters["nodes"] == dead
-    };
+    let waits = |problem: &Problem| problem.code == "database-replaying" && problem.parameters["nodes"] == dead;
     plant.status("only the dead node is awaited", |status| status.problems.into_iter().find(waits)).await;
     assert_eq!(plant.answer("status").await.status.code(), Some(1));
     for command in ["database acknowledge", "report bill --from 2025-01-01 --to 2025-02-01"] {
@@ -167,6 +165,35 @@ async fn what_has_left_the_replay_window_is_counted_and_marked_with_its_true_rea
             status.problems.into_iter().find(|problem| problem.what.contains("marked database-rollback"))
         })
         .await;
+}
+
+#[tokio::test]
+async fn a_node_with_undelivered_readings_is_removed_only_on_a_persons_word_also_by_a_later_leader() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(server) = Server::start(&dir.path().join("db")) else { return };
+    let mut plant = Plant::start(dir.path(), 3, &[&server], "").await;
+    value(&server, "SET GLOBAL read_only = ON");
+    // Its oldest record is not on its way any more.
+    let with_backlog = |status: StatusReply| {
+        let waits = |node: &&Node| node.report.as_ref().is_some_and(|report| report.spool_records >= 4);
+        status.nodes.iter().filter(|node| node.id != status.leader).find(waits).map(|node| node.id)
+    };
+    let node = plant.status("a follower has a backlog", with_backlog).await;
+    plant.run(&format!("node drain {node}")).await;
+    let draining = |problem: &Problem| problem.code == "node-draining" && problem.remedy.contains("spool");
+    plant.status("it is told to go on", |status| status.problems.into_iter().find(draining)).await;
+    let remove = format!("node remove {node} --yes");
+    assert!(complaint(&plant.answer(&remove).await).contains("in its spool that the database lacks"));
+    plant.nodes[node as usize - 1].kill();
+    plant.run("node transfer-leader").await;
+    assert!(complaint(&plant.answer(&remove).await).contains("in its spool that the database lacks"));
+    plant.run(&format!("{remove} --accept-loss")).await;
+    value(&server, "SET GLOBAL read_only = OFF");
+    until(
+        &server,
+        "SELECT COUNT(*) FROM audit WHERE what REGEXP '^give up [0-9]+ records in its spool, and remove node'",
+    )
+    .await;
 }
 
 #[tokio::test]

@@ -78,7 +78,8 @@ async fn move_to(kind: Kind) {
     assert_eq!(plant.node.config.metadata().expect("a file").permissions().mode() & 0o777, 0o600);
     admin.says("billing statements 1", &["Ada", "48.00"]);
     admin.run("billing correct 1");
-    assert_eq!(target.sql("SELECT MAX(run_id) FROM billing_run").await, ["'41'"]);
+    admin.run("tariff set later --from 2030-01-01 --currency EUR --heat-price 0.2");
+    assert_eq!(target.sql("SELECT MAX(entry_id) FROM tariff_entry").await, ["'41'"]);
     admin.says(&command, &["already"]);
     admin.is_refused(&command.replace("/hearth ", "/other "), "has no built-in database");
 

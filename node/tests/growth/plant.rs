@@ -16,7 +16,7 @@ const ODDITIES: &str = r#"
         x'00275C0A0D1AFF', '{"zz":1,"a":"é\\"","quantity_99":-9007199254740993}');
     INSERT INTO reading (meter_id, slot, kind, read_at, node_id, line_id, epoch, quality, attempts, identity, raw)
     SELECT 999, '2026-01-02' + INTERVAL seq SECOND, 2, '2026-01-02', 1, 1, 1, 0, 1, '', REPEAT(UNHEX(MD5(seq)), 40) FROM seq_1_to_800;
-    ALTER TABLE billing_run AUTO_INCREMENT = 41;
+    ALTER TABLE tariff_entry AUTO_INCREMENT = 41;
     ALTER TABLE outdoor_day ADD COLUMN note VARCHAR(20) NULL;
     INSERT INTO outdoor_day VALUES ('2025-11-01', 5000, '2025-11-02', 'fog');
     CREATE TABLE like_the_archivers LIKE reading;

@@ -206,6 +206,12 @@ impl Node {
         }
     }
 
+    /// By its name, such as STOP.
+    pub fn signal(&self, signal: &str) {
+        let process = self.process.as_ref().expect("it runs").id().to_string();
+        assert!(Command::new("bash").args(["-c", "kill -s $0 $1", signal, &process]).status().expect("bash").success());
+    }
+
     /// Asks the node to stop and waits until it has.
     pub fn stop(&mut self) -> std::process::ExitStatus {
         let mut child = self.process.take().expect("it runs");

@@ -1,6 +1,6 @@
 //! The API, the command line, the JSON keys and the settings, each as a set of facts that may only grow.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use prost::Message as _;
 use prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
@@ -21,6 +21,29 @@ fn every_call_field_and_enum_value_is_unchanged() {
         };
         then.retain(|fact| fixture.release != FORMAT_1 || is_promised(fact));
         fixture.assert_kept("API", &then, &api(protocol::api::DESCRIPTORS));
+    }
+}
+
+/// A column is named after its field, and would otherwise stand between the older ones.
+#[test]
+fn every_field_that_an_answer_has_gained_is_appended_in_csv() {
+    let fields = |descriptors: &[u8]| -> BTreeMap<String, BTreeSet<String>> {
+        let files = FileDescriptorSet::decode(descriptors).expect("descriptors").file.into_iter();
+        let messages = files.filter(|file| file.package() == "hearth.admin.v1").flat_map(|file| file.message_type);
+        // The command line prints neither of these.
+        let printed = messages.filter(|message| !message.name().ends_with("Request") && message.name() != "ScanReport");
+        printed
+            .map(|it| (it.name().to_owned(), it.field.iter().map(|field| field.name().to_owned()).collect()))
+            .collect()
+    };
+    let released = fields(&std::fs::read(Fixture::of("efceca59").path("descriptors.bin")).expect("descriptors"));
+    assert!(released.len() > 100);
+    for (message, now) in fields(protocol::api::DESCRIPTORS) {
+        let Some(then) = released.get(&message) else { continue };
+        let appended =
+            cli::csv::ADDED_FIELDS.into_iter().filter(|(older, added)| then.contains(*older) && now.contains(*added));
+        let appended: BTreeSet<_> = appended.map(|(_, added)| added.to_owned()).collect();
+        assert_eq!(appended, &now - then, "{message}: append its new fields, and no other, to ADDED_FIELDS");
     }
 }
 

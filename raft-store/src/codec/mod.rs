@@ -22,6 +22,7 @@ mod v6_recovery;
 mod v6_servers;
 mod v7_identities;
 mod v8_valve_rules;
+mod v9_inventory;
 
 use std::io::{self, BufWriter, Write};
 

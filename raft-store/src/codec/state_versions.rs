@@ -9,7 +9,7 @@
 //!   version 6   the same, the feature level, recovery, database checkpoints and cloud servers
 //!   version 7   the same, and the OpenID identities of users
 //!   version 8   the same, and the rules for closing valves
-//!   version 9   the same, in which a line may have two stop bits
+//!   version 9   the same, and the inventory; a line may have two stop bits
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -31,6 +31,7 @@ use super::v6_recovery::Recovery;
 use super::v6_servers::Servers;
 use super::v7_identities::Identities;
 use super::v8_valve_rules::ValveRules;
+use super::v9_inventory::Inventory;
 use super::{CodecError, Kind, Versioned, from_bytes, v1_raft, v1_state, write_layout};
 use crate::state::level::FeatureLevel;
 use crate::state::{State, access, alarms, batch, fleet, record};
@@ -52,13 +53,16 @@ type Batches = List<(u64, Batch)>;
 /// What version 6 adds; the number is the feature level.
 type Version6 = (u32, Recovery, Database, Servers);
 
+/// What version 6 and each later one add.
+type Added = (Version6, Option<Identities>, Option<ValveRules>, Option<Inventory>);
+
 fn version_6(state: &State) -> Version6 {
     (state.level.to_layout(), state.recovery.to_layout(), state.database.to_layout(), state.servers.to_layout())
 }
 
 fn version(state: &State) -> u16 {
     match () {
-        () if state.level >= FeatureLevel::STOP_BITS => 9,
+        () if state.level >= FeatureLevel::INVENTORY => 9,
         () if state.level >= FeatureLevel::VALVE_RULES => 8,
         () if state.level >= FeatureLevel::FIELD_DEVICES => 7,
         () if state.level >= FeatureLevel::RECOVERY => 6,
@@ -78,7 +82,7 @@ fn complete(
     access: Option<(Access, Record)>,
     alarms: Option<Alarms>,
     fleet: Option<Fleet>,
-    added: Option<(Version6, Option<Identities>, Option<ValveRules>)>,
+    added: Option<Added>,
 ) -> Result<(), CodecError> {
     let batches: OrdMap<CommandId, batch::Batch> = HasLayout::from_layout(batches)?;
     state.commands.batches = batches;
@@ -91,11 +95,12 @@ fn complete(
     if let Some(fleet) = fleet {
         state.fleet = HasLayout::from_layout(fleet)?;
     }
-    if let Some(((level, recovery, database, servers), identities, valve_rules)) = added {
+    if let Some(((level, recovery, database, servers), identities, valve_rules, inventory)) = added {
         (state.level, state.recovery) = HasLayout::from_layout((level, recovery))?;
         (state.database, state.servers) = HasLayout::from_layout((database, servers))?;
         state.access.identities = identities.map(HasLayout::from_layout).transpose()?.unwrap_or_default();
         state.valve_rules = valve_rules.map(HasLayout::from_layout).transpose()?.unwrap_or_default();
+        state.inventory = inventory.map(HasLayout::from_layout).transpose()?.unwrap_or_default();
     }
     if version(state) == written {
         return Ok(());
@@ -132,7 +137,8 @@ macro_rules! versions {
                                 let version_7 = (version_5, version_6(&$state), $state.access.identities.to_layout());
                                 match version {
                                     7 => write_layout(out, version_7),
-                                    _ => write_layout(out, (version_7, $state.valve_rules.to_layout())),
+                                    8 => write_layout(out, (version_7, $state.valve_rules.to_layout())),
+                                    _ => write_layout(out, (version_7, $state.valve_rules.to_layout(), $state.inventory.to_layout())),
                                 }
                             }
                         }
@@ -163,15 +169,20 @@ macro_rules! versions {
                     }
                     6 => {
                         let (read, added) = from_bytes::<(Version5, Version6)>(Self::KIND, payload)?;
-                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some((added, None, None)))
+                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some((added, None, None, None)))
                     }
                     7 => {
                         let (read, added, last) = from_bytes::<Version7>(Self::KIND, payload)?;
-                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some((added, Some(last), None)))
+                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some((added, Some(last), None, None)))
+                    }
+                    8 => {
+                        let ((read, added, users), rules) = from_bytes::<(Version7, ValveRules)>(Self::KIND, payload)?;
+                        let added = (added, Some(users), Some(rules), None);
+                        (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some(added))
                     }
                     _ => {
-                        let ((read, added, users), rules) = from_bytes::<(Version7, ValveRules)>(Self::KIND, payload)?;
-                        let added = (added, Some(users), Some(rules));
+                        let ((read, added, users), rules, inventory) = from_bytes::<(Version7, ValveRules, Inventory)>(Self::KIND, payload)?;
+                        let added = (added, Some(users), Some(rules), Some(inventory));
                         (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some(added))
                     }
                 };

@@ -12,6 +12,7 @@ use super::v6_database::DatabaseChange;
 use super::v6_recovery::RecoveryChange;
 use super::v6_servers::ServerChange;
 use super::v8_valve_rules::Demands;
+use super::v9_inventory::InventoryChange;
 use super::{CodecError, Kind, from_bytes};
 use crate::state::plant::schedule::Schedule;
 use crate::state::plant::{self, Selector, calendar};
@@ -63,6 +64,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     ChangeDatabase { at: u64, term: Option<u64>, change: DatabaseChange },
     ChangeServers { at: u64, term: Option<u64>, change: ServerChange },
     SetValveRules { node: Option<u64>, demands: Demands },
+    ChangeInventory { term: Option<u64>, change: InventoryChange },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {

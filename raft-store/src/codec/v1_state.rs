@@ -50,6 +50,7 @@ impl HasLayout for state::State {
             database: _,
             servers: _,
             valve_rules: _,
+            inventory: _,
         } = self;
         State {
             membership: membership.to_layout(),

@@ -14,6 +14,7 @@ use super::batch::NewBatch;
 use super::command::{Outcome, Request};
 use super::database::DatabaseChange;
 use super::fleet::FleetChange;
+use super::inventory::InventoryChange;
 use super::level::FeatureLevel;
 use super::membership::NewNode;
 use super::plant::Policy;
@@ -371,6 +372,13 @@ pub enum Entry {
         node: Option<NodeId>,
         /// In place of what the same source demanded before.
         demands: Demands,
+    },
+    /// Changes the inventory.
+    ChangeInventory {
+        /// The term of the leader that found this; `None`: any node may propose it.
+        term: Option<u64>,
+        /// The change.
+        change: InventoryChange,
     },
 }
 

@@ -23,10 +23,10 @@ impl FeatureLevel {
     pub const FIELD_DEVICES: Self = Self(4);
     /// State version 8: the rules for closing valves.
     pub const VALVE_RULES: Self = Self(5);
-    /// State version 9: lines with two stop bits.
-    pub const STOP_BITS: Self = Self(6);
+    /// State version 9: the inventory, and lines with two stop bits.
+    pub const INVENTORY: Self = Self(6);
     /// The highest level that this release reads.
-    pub const NEWEST: Self = Self::STOP_BITS;
+    pub const NEWEST: Self = Self::INVENTORY;
 
     /// The level of a node that reports `number`, which is 0 if it reports none.
     pub fn reported(number: u32) -> Self {
@@ -98,7 +98,7 @@ impl GatedValue {
         let level = FeatureLevel::of_endpoint(&line.endpoint);
         let endpoint = (level > FeatureLevel::LOWEST).then(|| value(level, line.endpoint.to_string(), "endpoint"));
         let stop_bits = (line.stop_bits == StopBits::Two)
-            .then(|| value(FeatureLevel::STOP_BITS, "stop_bits=2".to_owned(), "stop_bits"));
+            .then(|| value(FeatureLevel::INVENTORY, "stop_bits=2".to_owned(), "stop_bits"));
         endpoint.into_iter().chain(stop_bits)
     }
 
@@ -162,6 +162,7 @@ impl Entry {
     fn level_of_kind(&self) -> FeatureLevel {
         match self {
             Self::Recorded { entry, .. } => entry.level_of_kind(),
+            Self::ChangeInventory { .. } => FeatureLevel::INVENTORY,
             Self::SetValveRules { .. } => FeatureLevel::VALVE_RULES,
             Self::ChangeAccess { change: AccessChange::SetOpenIdUser { .. }, .. } => FeatureLevel::FIELD_DEVICES,
             Self::ChangeRecovery { .. }

@@ -17,6 +17,7 @@
 //!                  +-- valve_rules  what closing a valve needs
 //!                  +-- level        the newest formats that all nodes read
 //!                  +-- database     what the cluster has written to its database
+//!                  +-- inventory    what has to be in the database, the archive and the spools
 //!                  +-- recovery     whether this state may be older than the database
 //! ```
 //!
@@ -36,6 +37,7 @@ mod endpoint;
 mod entry;
 pub mod fleet;
 pub mod identity;
+pub mod inventory;
 pub mod level;
 pub mod membership;
 mod meter_index;
@@ -58,6 +60,7 @@ use command::{Commands, Outcome, Request};
 use database::Database;
 pub use entry::{Entry, Refused, Reply};
 use fleet::Fleet;
+use inventory::Inventory;
 use level::FeatureLevel;
 use membership::{Membership, NewNode};
 use plant::Plant;
@@ -132,6 +135,8 @@ pub struct State {
     pub servers: Servers,
     /// What closing a valve needs.
     pub valve_rules: ValveRules,
+    /// What has to be in the database, the archive and the spools.
+    pub inventory: Inventory,
 }
 
 /// Carries out one entry.
@@ -219,6 +224,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::RaiseLevel { level, nodes } => state.raise_level(*level, nodes).into(),
         Entry::ChangeRecovery { term, .. }
         | Entry::ChangeDatabase { term: Some(term), .. }
+        | Entry::ChangeInventory { term: Some(term), .. }
         | Entry::ChangeServers { term: Some(term), .. }
             if *term != position.term =>
         {
@@ -230,6 +236,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::ChangeDatabase { at, change, .. } => state.database.change(*at, change).into(),
         Entry::ChangeServers { at, change, .. } => state.change_servers(*at, change).into(),
         Entry::SetValveRules { node, demands } => state.set_valve_rules(*node, *demands),
+        Entry::ChangeInventory { change, .. } => state.change_inventory(change).into(),
     }
 }
 
@@ -269,7 +276,9 @@ impl State {
             return Err(Refused::Conflict(coded!(error::NodeHoldsLines { node, lines: held })));
         }
         self.presence.forget_node(node);
-        self.membership.remove(node)
+        self.membership.remove(node).inspect(|_| {
+            self.inventory.undelivered.remove(&node);
+        })
     }
 
     fn import_lines(&mut self, at: UnixMillis, rows: &[LineSpec]) -> Reply {

@@ -39,7 +39,7 @@ fn every_entry_with_two_stop_bits_waits_for_level_6_and_names_them() {
                      nodes, and unset node.max_feature_level";
         assert!(FeatureLevel::VALVE_RULES.admit(&entry).is_err());
         faulty(&mut at_level(FeatureLevel::VALVE_RULES), &entry, 1, "stop_bits", words);
-        all(&mut at_level(FeatureLevel::STOP_BITS), [entry]);
+        all(&mut at_level(FeatureLevel::INVENTORY), [entry]);
     }
 }
 

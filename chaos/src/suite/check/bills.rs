@@ -9,7 +9,7 @@ use crate::suite::history::{BillAmount, Span};
 pub fn issued(evidence: &Evidence, findings: &mut Findings) {
     let bills = &evidence.history.bills;
     let Some(at_end) = &bills.issued_at_end else { return };
-    for run in bills.issued.iter().filter(|run| !evidence.may_be_lost_with_primary(Span::at(run.issued_at))) {
+    for run in bills.issued.iter().filter(|run| !evidence.may_be_lost_with_journal(Span::at(run.issued_at))) {
         findings.expect(at_end.contains(run), run.issued_at, || {
             format!("{run:?} was issued; now it is {:?}", at_end.iter().find(|now| now.id == run.id))
         });

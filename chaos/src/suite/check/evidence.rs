@@ -103,7 +103,19 @@ impl<'a> Evidence<'a> {
     /// Whether something that only the database had from some time of `span` on was lost with a primary. The leader may write
     /// it up to a minute late.
     pub(super) fn may_be_lost_with_primary(&self, span: Span) -> bool {
-        let mut replacements = self.history.faults.iter().filter(|injected| injected.fault == Fault::DatabaseReplica);
+        let mut replacements = self.history.faults.iter().filter(|injected| injected.fault.reverts_database());
+        replacements.any(|injected| self.episode_until(injected.episode, injected.span.to).meets(span))
+    }
+
+    /// The same for what a node also keeps: only if its disk may have gone in the same episode, or it was of an earlier release.
+    pub(super) fn may_be_lost_with_journal(&self, span: Span) -> bool {
+        let of =
+            |kinds: &'static [Fault]| self.history.faults.iter().filter(|injected| kinds.contains(&injected.fault));
+        let takes_disk = |episode| {
+            of(&[Fault::Remove, Fault::FlipLog, Fault::Restore, Fault::Recover]).any(|other| other.episode == episode)
+        };
+        let mut replacements = of(&[Fault::DatabaseReplica, Fault::DatabaseDump])
+            .filter(|injected| self.history.has_mixed_versions || takes_disk(injected.episode));
         replacements.any(|injected| self.episode_until(injected.episode, injected.span.to).meets(span))
     }
 

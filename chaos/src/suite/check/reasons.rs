@@ -160,7 +160,7 @@ impl Slot<'_> {
     /// The database went back behind the slot, and a node or its spool was gone: the leader cannot know what that had.
     fn may_be_lost_in_rollback(&self) -> bool {
         let faults = &self.evidence.history.faults;
-        let mut replicas = faults.iter().filter(|injected| injected.fault == Fault::DatabaseReplica);
+        let mut replicas = faults.iter().filter(|injected| injected.fault.reverts_database());
         replicas.any(|replica| {
             let around = replica.span.widened(30_000, 30_000);
             let loses_spool = |fault: Fault| {

@@ -15,9 +15,9 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
         if !is_alone || span.to - span.from < LASTING || history.has_stalled(*span) {
             continue;
         }
-        // A replica shows only once it has taken over.
+        // A replica or a dump shows only once it has taken over.
         let healed = history.episodes.get(injected.episode).and_then(|episode| episode.healed).unwrap_or(span.to);
-        let shown = if *fault == Fault::DatabaseReplica { Span::new(span.to, healed + 2_000) } else { *span };
+        let shown = if fault.reverts_database() { Span::new(span.to, healed + 2_000) } else { *span };
         let statuses: Vec<_> = history.statuses.iter().filter(|status| shown.has(status.at)).collect();
         let Some((codes, subject)) = signs(injected, &statuses) else { continue };
         let names = |(code, named): &(String, String)| {
@@ -53,7 +53,9 @@ fn signs<'a>(
         Fault::CutDatabase if is_leader => (&["database-unreachable", "database-stalled"], None),
         Fault::DatabaseKill | Fault::DatabaseFreeze => (&["database-unreachable", "database-stalled"], None),
         Fault::DatabaseReadOnly => (&["database-refuses", "database-unreachable"], None),
-        Fault::DatabaseReplica => (&["database-replaying", "database-rolled-back"], None),
+        Fault::DatabaseReplica | Fault::DatabaseDump => {
+            (&["database-replaying", "database-comparing", "database-rolled-back"], None)
+        }
         Fault::Drain => (&["node-draining"], target),
         Fault::SilentLine => (&["line-silent"], target),
         _ => return None,

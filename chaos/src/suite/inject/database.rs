@@ -1,12 +1,16 @@
 //! Faults of the database server.
 
-use anyhow::{Result, bail};
+use anyhow::{Context as _, Result, bail};
 
 use super::Injection;
 use crate::suite::fault::Fault;
+use crate::suite::retry::retry;
 use crate::suite::testbed::Database;
 
 pub async fn inject(injection: &Injection<'_>) -> Result<()> {
+    if injection.step.fault == Fault::DatabaseDump {
+        return restore_dump(injection).await;
+    }
     let mut servers = injection.bed.database.servers.lock().await;
     let [primary, replica] = &mut *servers;
     injection.begin();
@@ -37,4 +41,17 @@ pub async fn inject(injection: &Injection<'_>) -> Result<()> {
         }
         other => bail!("{other} is no fault of the database"),
     }
+}
+
+/// On the machine of the first node, as the manual says.
+async fn restore_dump(injection: &Injection<'_>) -> Result<()> {
+    let bed = injection.bed;
+    // Every fault that takes both takes the machine first.
+    let machine = bed.servers.first().context("a cluster without nodes")?.machine.lock().await;
+    let _servers = bed.database.servers.lock().await;
+    let file = bed.dir.join("database.dump").display().to_string();
+    injection.begin();
+    retry("the dump", async || machine.node.command("database dump", &[&file]).await).await?;
+    injection.last().await;
+    retry("the restore", async || machine.node.command("database restore", &[&file, "--yes"]).await).await.map(drop)
 }

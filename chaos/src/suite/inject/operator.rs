@@ -90,7 +90,11 @@ pub async fn remove(bed: &Testbed, server: &Server) -> Result<()> {
     bed.api.list(&server.name, false);
     retry("the removal", async || {
         if until(bed, "a status", |_| true).await?.members.iter().any(|node| node.name == server.name) {
-            bed.api.hearth(&["node", "remove", &server.name, "--yes"]).await?;
+            // Its spool is empty, or is carried over to its successor.
+            let remove = ["node", "remove", &server.name, "--yes"];
+            if bed.api.hearth(&remove).await.is_err() {
+                bed.api.hearth(&[&remove[..], &["--accept-loss"]].concat()).await?;
+            }
         }
         Ok(())
     })

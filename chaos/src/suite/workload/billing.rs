@@ -74,7 +74,7 @@ async fn bill(client: &mut Client<'_>, period: Span) -> Result<(), Status> {
         ..Default::default()
     };
     let run = api.call(&client.any_node(), async |console| draft(console, request).await).await?;
-    let request = RunRequest { run, version: 0 };
+    let request = RunRequest { run, ..Default::default() };
     let run =
         api.call(&client.any_node(), async |console| BillingClient::new(console).issue_run(request).await).await?;
     let run = api.call(&client.any_node(), async |console| with_amounts(console, &run).await).await?;
@@ -111,6 +111,11 @@ fn amount(row: BillRow) -> BillAmount {
 pub async fn issued_runs(bed: &Testbed) -> Result<()> {
     let mut random = Random::new(bed.seed);
     let runs = retry("the list of billing runs", async || {
+        // What is given up here is missing from the list, and so is judged.
+        let problems = bed.recorder.with(|history| history.statuses.last().map(|status| status.problems.clone()));
+        if problems.unwrap_or_default().iter().any(|(code, _)| code == "data-missing") {
+            let _ = bed.api.hearth(&["database", "accept-loss", "--yes"]).await;
+        }
         let (node, mut runs) = (bed.api.any_node(&mut random), Vec::new());
         let listed = bed
             .api

@@ -1,10 +1,17 @@
 //! The folder or bucket of `archive.url`. A file appears whole or not at all, and is durable once it was put.
+//!
+//! Nothing is written or deleted without the mark of the cluster: a share that is not mounted looks like an empty archive.
 
+use std::collections::BTreeMap;
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 use base::config::{self, ArchivePlace};
 use bytes::Bytes;
+use futures::TryStreamExt as _;
 use object_store::aws::AmazonS3Builder;
 use object_store::client::{HttpClient, HttpConnector};
 use object_store::local::LocalFileSystem;
@@ -12,6 +19,8 @@ use object_store::path::Path;
 use object_store::prefix::PrefixStore;
 use object_store::{ClientOptions, ObjectStore, ObjectStoreExt as _, RetryConfig};
 
+/// The file with the id of the cluster.
+const MARK: &str = "hearth-cluster";
 /// A person may be waiting for an export, and the leader tries again by itself.
 const RETRY_FOR: Duration = Duration::from_secs(10);
 const RETRIES: usize = 3;
@@ -22,6 +31,8 @@ const REQUEST_LIMIT: Duration = Duration::from_secs(120);
 pub enum StoreError {
     #[error("archive.url is not set on this node")]
     NotSet,
+    #[error("archive {url}: it lacks the file {MARK}, so it may not be mounted")]
+    Unmarked { url: String },
     #[error("archive {url}: {cause}")]
     Failed { url: String, cause: String },
 }
@@ -30,6 +41,9 @@ pub enum StoreError {
 #[derive(Debug, Clone)]
 pub struct Store {
     url: String,
+    cluster: String,
+    /// `None` for a bucket.
+    folder: Option<PathBuf>,
     files: Arc<dyn ObjectStore>,
 }
 
@@ -45,17 +59,47 @@ impl HttpConnector for Connector {
 
 impl Store {
     /// A folder has to exist: one that is missing may be a share that is not mounted.
-    pub fn open(settings: &config::Archive) -> Result<Self, StoreError> {
+    pub fn open(settings: &config::Archive, cluster: &str) -> Result<Self, StoreError> {
         let url = settings.url.clone().unwrap_or_default();
-        let files = match settings.place().ok_or(StoreError::NotSet)? {
-            ArchivePlace::Folder(path) => folder(path),
-            ArchivePlace::Bucket { name, prefix } => bucket(settings, name, prefix),
+        let (files, folder) = match settings.place().ok_or(StoreError::NotSet)? {
+            ArchivePlace::Folder(path) => (folder(path), Some(path.to_owned())),
+            ArchivePlace::Bucket { name, prefix } => (bucket(settings, name, prefix), None),
         };
         let files = files.map_err(|cause| StoreError::Failed { url: url.clone(), cause })?;
-        Ok(Self { url, files })
+        Ok(Self { url, cluster: cluster.to_owned(), folder, files })
+    }
+
+    pub async fn require_mark(&self) -> Result<(), StoreError> {
+        let read = async { self.files.get(&Path::from(MARK)).await?.bytes().await };
+        match read.await.as_deref().map(String::from_utf8_lossy) {
+            Ok(cluster) if cluster.trim() == self.cluster => Ok(()),
+            Ok(other) => Err(self.failed(format!("it belongs to cluster {}", other.trim()))),
+            Err(object_store::Error::NotFound { .. }) => Err(StoreError::Unmarked { url: self.url.clone() }),
+            Err(error) => Err(self.failed(error)),
+        }
+    }
+
+    /// Refuses the archive of another cluster.
+    pub async fn mark(&self) -> Result<(), StoreError> {
+        match self.require_mark().await {
+            Err(StoreError::Unmarked { .. }) => self.write(MARK, format!("{}\n", self.cluster).into()).await,
+            checked => checked,
+        }
     }
 
     pub async fn put(&self, path: &str, bytes: Bytes) -> Result<(), StoreError> {
+        self.require_mark().await?;
+        self.write(path, bytes).await
+    }
+
+    /// In a folder, only its owner may read the file.
+    pub async fn put_private(&self, path: &str, bytes: Bytes) -> Result<(), StoreError> {
+        self.put(path, bytes).await?;
+        let restrict = |folder: &PathBuf| std::fs::set_permissions(folder.join(path), Permissions::from_mode(0o600));
+        self.folder.as_ref().map_or(Ok(()), restrict).map_err(|error| self.failed(format!("{path}: {error}")))
+    }
+
+    async fn write(&self, path: &str, bytes: Bytes) -> Result<(), StoreError> {
         self.files.put(&Path::from(path), bytes.into()).await.map(drop).map_err(|error| self.failed(error))
     }
 
@@ -66,6 +110,7 @@ impl Store {
 
     /// A file that is not there is no error.
     pub async fn delete(&self, path: &str) -> Result<(), StoreError> {
+        self.require_mark().await?;
         match self.files.delete(&Path::from(path)).await {
             Ok(()) | Err(object_store::Error::NotFound { .. }) => Ok(()),
             Err(error) => Err(self.failed(error)),
@@ -77,6 +122,12 @@ impl Store {
         let listed = self.files.list_with_delimiter(Some(&Path::from(folder))).await;
         let files = listed.map_err(|error| self.failed(error))?.objects;
         Ok(files.iter().filter_map(|file| Some(file.location.filename()?.to_owned())).collect())
+    }
+
+    /// The bytes of each file below `folder`, by its path.
+    pub async fn sizes(&self, folder: &str) -> Result<BTreeMap<String, u64>, StoreError> {
+        let files = self.files.list(Some(&Path::from(folder))).map_ok(|file| (file.location.to_string(), file.size));
+        files.try_collect().await.map_err(|error| self.failed(error))
     }
 
     /// An error about this archive.
@@ -103,9 +154,14 @@ fn bucket(settings: &config::Archive, name: &str, prefix: &str) -> Result<Arc<dy
         .with_access_key_id(settings.access_key_id.clone().unwrap_or_default())
         .with_secret_access_key(settings.secret_key.get().unwrap_or_default().trim())
         .with_retry(RetryConfig { max_retries: RETRIES, retry_timeout: RETRY_FOR, ..RetryConfig::default() })
+        // Some services lack it.
+        .with_disable_bulk_delete(true)
+        .with_virtual_hosted_style_request(settings.virtual_hosted)
         .with_http_connector(Connector(HttpClient::new(client)));
     if let Some(endpoint) = &settings.endpoint {
-        builder = builder.with_endpoint(endpoint.trim_end_matches('/'));
+        // The library takes an endpoint as it is.
+        let host = if settings.virtual_hosted { format!("://{name}.") } else { "://".to_owned() };
+        builder = builder.with_endpoint(endpoint.trim_end_matches('/').replacen("://", &host, 1));
     }
     let files = builder.build().map_err(|error| error.to_string())?;
     Ok(Arc::new(PrefixStore::new(files, prefix)))

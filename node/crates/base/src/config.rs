@@ -153,6 +153,10 @@ settings! {
         /// The `host:port` of the other nodes. Needed only when a majority of the nodes gets new addresses at the same time.
         peers: Vec<String> = Vec::new(),
     }
+    fixed {
+        /// From `hearth serve --accept-lost-entries`.
+        accepts_lost_entries: bool = false,
+    }
 }
 
 const fn days(days: u64) -> Duration {

@@ -28,11 +28,33 @@ const FIRST_BILL_COLUMNS: [&str; 13] = [
     "begin", "meter", "meter_id", "line", "begin_at", "end", "end_at", "identity", "labels", "part", "remarks",
     "removed", "used",
 ];
+/// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
+/// Their columns come last, in this order. Only append.
+pub const ADDED_FIELDS: [(&str, &str); 14] = [
+    ("baud", "stop_bits"),
+    ("read_at", "booked_at"),
+    ("begin_at", "expected_by"),
+    ("begin_at", "expected_high"),
+    ("begin_at", "expected_low"),
+    ("begin_at", "register_unit"),
+    ("history", "advice"),
+    ("heat_price", "homes"),
+    ("statements", "balances"),
+    ("preview", "headings"),
+    ("preview", "known_columns"),
+    ("preview", "ranges"),
+    ("column", "unexplained"),
+    ("probes", "advice"),
+];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];
 
-/// Column and value.
-type Cells = Vec<(String, String)>;
+/// Column, value, and the place of its field among those that were added.
+type Cells = Vec<(String, String, Option<usize>)>;
+
+fn added(fields: &Map<String, Value>, name: &str) -> Option<usize> {
+    ADDED_FIELDS.iter().position(|(older, added)| *added == name && fields.contains_key(*older))
+}
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct CsvTable {
@@ -43,7 +65,7 @@ pub struct CsvTable {
 pub fn answer_table(value: &Value) -> CsvTable {
     let Value::Object(fields) = value else { return item_table(value) };
     // The history of a command belongs to that one command: it is no list of answers.
-    let lists = fields.iter().filter(|(name, _)| *name != "history");
+    let lists = fields.iter().filter(|(name, _)| *name != "history" && added(fields, name).is_none());
     let mut lists = lists.filter_map(|(name, value)| Some((name, value.as_array()?)));
     let (list, is_only) = (lists.next_back(), lists.all(|(name, _)| name == "by"));
     let Some((name, items)) = list.filter(|(_, items)| is_only && items.iter().all(Value::is_object)) else {
@@ -96,8 +118,8 @@ fn example(list: &str) -> Option<Value> {
 /// The cells of a group. Its names stand in the columns that it is grouped `by`.
 fn group_cells(item: &Value, by: Option<&Value>) -> Cells {
     let (Some(Value::Array(by)), Some(Value::Array(names))) = (by, item.get("names")) else { return cells(item) };
-    let names = by.iter().zip(names).map(|(by, name)| (cell(by), cell(name)));
-    let counts = cells(item).into_iter().filter(|(column, _)| column != "names");
+    let names = by.iter().zip(names).map(|(by, name)| (cell(by), cell(name), None));
+    let counts = cells(item).into_iter().filter(|(column, ..)| column != "names");
     names.chain(counts).collect()
 }
 
@@ -105,28 +127,29 @@ fn cells(value: &Value) -> Cells {
     let mut cells = Vec::new();
     match value {
         Value::Object(fields) => add_cells(fields, "", &mut cells),
-        other => cells.push(("value".to_owned(), cell(other))),
+        other => cells.push(("value".to_owned(), cell(other), None)),
     }
     // The sort is stable: all other columns stay in the order of their names.
     let first = if value.get("begin_at").is_some() { FIRST_BILL_COLUMNS.as_slice() } else { FIRST_COLUMNS.as_slice() };
-    cells.sort_by_key(|(column, _)| first.iter().position(|first| first == column).unwrap_or(first.len()));
+    cells.sort_by_key(|(column, ..)| first.iter().position(|first| first == column).unwrap_or(first.len()));
     cells
 }
 
 fn add_cells(fields: &Map<String, Value>, prefix: &str, cells: &mut Cells) {
     for (name, value) in fields {
-        let column = format!("{prefix}{name}");
+        let (column, first) = (format!("{prefix}{name}"), cells.len());
         match value {
-            Value::Object(pairs) if LABELS.contains(&name.as_str()) => cells.push((column, labels_cell(pairs))),
+            Value::Object(pairs) if LABELS.contains(&name.as_str()) => cells.push((column, labels_cell(pairs), None)),
             Value::Object(inner) => add_cells(inner, &format!("{column}."), cells),
             Value::Array(values) if name == "values" => add_quantities(values, cells),
             Value::Array(items) if items.iter().all(|item| !item.is_object() && !item.is_array()) => {
                 // Marks are joined as in the other outputs: low-battery+jump.
                 let separator = if name == "doubts" { "+" } else { ";" };
-                cells.push((column, items.iter().map(cell).collect::<Vec<_>>().join(separator)));
+                cells.push((column, items.iter().map(cell).collect::<Vec<_>>().join(separator), None));
             }
-            other => cells.push((column, cell(other))),
+            other => cells.push((column, cell(other), None)),
         }
+        cells.iter_mut().skip(first).for_each(|(.., place)| *place = added(fields, name).max(*place));
     }
 }
 
@@ -137,7 +160,7 @@ fn add_quantities(values: &[Value], cells: &mut Cells) {
         let value = values.iter().find(is_it).and_then(|value| value.get("value"));
         let unit = quantity.unit();
         let column = if unit.is_empty() { quantity.name().to_owned() } else { format!("{} [{unit}]", quantity.name()) };
-        cells.push((column, value.map(cell).unwrap_or_default()));
+        cells.push((column, value.map(cell).unwrap_or_default(), None));
     }
 }
 
@@ -157,17 +180,22 @@ fn cell(value: &Value) -> String {
 /// The columns are those of all rows together; cells that a row lacks are empty.
 fn table(rows: Vec<Cells>) -> CsvTable {
     let mut columns: Vec<String> = Vec::new();
-    for (column, _) in rows.iter().flatten() {
+    let mut all: Vec<_> = rows.iter().flatten().collect();
+    all.sort_by_key(|(.., place)| *place);
+    for (column, ..) in all {
         if !columns.contains(column) {
             columns.push(column.clone());
         }
     }
-    let rows = rows.into_iter().map(|row| arrange(&columns, row)).collect();
+    let rows = rows
+        .into_iter()
+        .map(|row| arrange(&columns, row.into_iter().map(|(column, value, _)| (column, value)).collect()))
+        .collect();
     CsvTable { columns, rows }
 }
 
 /// The row's values in the order of `columns`. If it has a column twice, the first counts.
-fn arrange(columns: &[String], row: Cells) -> Vec<String> {
+fn arrange(columns: &[String], row: Vec<(String, String)>) -> Vec<String> {
     let mut cells: BTreeMap<_, _> = row.into_iter().rev().collect();
     columns.iter().map(|column| cells.remove(column).unwrap_or_default()).collect()
 }
@@ -196,6 +224,14 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn added_fields_come_last_and_an_added_list_changes_no_shape() {
+        let answer = json!({ "total": 1, "lines": [{ "baud": 2400, "stop_bits": 2, "tag": "" }] });
+        assert_eq!(answer_table(&answer).columns, ["baud", "tag", "total", "stop_bits"]);
+        let answer = json!({ "preview": [{ "cells": ["a"] }], "ranges": [] });
+        assert_eq!(answer_table(&answer).columns, ["cells", "ranges"]);
+    }
 
     fn lines(value: &Value) -> Vec<String> {
         answer_table(value).text(true).split_terminator("\r\n").map(str::to_owned).collect()

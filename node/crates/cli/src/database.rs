@@ -24,6 +24,12 @@ pub enum Decision {
     },
     /// Clear a database rollback from the status, after its replay
     Acknowledge,
+    /// Give up the issued runs and other data that the status reports as missing, so that billing and exports go on
+    AcceptLoss {
+        /// Give them up without asking
+        #[arg(long, short)]
+        yes: bool,
+    },
     /// Approve the large retention deletion that the status reports
     ApproveDeletion {
         /// Approve without asking
@@ -34,7 +40,8 @@ pub enum Decision {
 
 pub async fn run(decision: Decision, session: &Session, out: Out) -> Result<(), Failure> {
     let mut client = DatabaseClient::new(session.console());
-    let database = session.status(false).await?.database.unwrap_or_default();
+    let api::StatusReply { database, problems, .. } = session.status(false).await?;
+    let database = database.unwrap_or_default();
     let (reply, text) = match decision {
         Decision::Resume { yes } => {
             if database.state() != State::Ok && !database.is_held && !database.error.is_empty() {
@@ -49,6 +56,15 @@ pub async fn run(decision: Decision, session: &Session, out: Out) -> Result<(), 
             let reply =
                 client.acknowledge_rollback(api::AcknowledgeRollbackRequest {}).await.map_err(Failure::of_change)?;
             (json::message(reply.get_ref()), "the rollback is acknowledged")
+        }
+        Decision::AcceptLoss { yes } => {
+            let missing = problems.into_iter().find(|problem| problem.code == "data-missing");
+            let what = missing.and_then(|mut problem| problem.parameters.remove("what")).unwrap_or_default();
+            if !what.is_empty() {
+                confirm(&what, "be given up", yes)?;
+            }
+            let reply = client.accept_loss(api::AcceptLossRequest { what }).await.map_err(Failure::of_change)?;
+            (json::message(reply.get_ref()), "the loss is accepted")
         }
         Decision::ApproveDeletion { yes } => {
             let deletions = database.retention.unwrap_or_default().held;

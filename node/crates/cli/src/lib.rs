@@ -15,7 +15,7 @@ pub mod confirm;
 pub mod context;
 mod context_add;
 pub mod contexts;
-mod csv;
+pub mod csv;
 pub mod database;
 pub mod decode;
 pub mod demo;

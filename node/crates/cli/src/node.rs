@@ -37,6 +37,9 @@ pub enum Command {
         /// Id or name of the node
         #[arg(add = completion::nodes())]
         node: String,
+        /// Also if its spool has readings that are not in the database: they are lost, and the audit log has their number
+        #[arg(long)]
+        accept_loss: bool,
         /// Remove it without asking
         #[arg(long, short)]
         yes: bool,
@@ -97,10 +100,10 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             eprintln!("{} may hold lines again", node_name(node));
             Ok(())
         }
-        Command::Remove { node, yes } => {
+        Command::Remove { node, accept_loss, yes } => {
             let node = find(&status, &node)?;
             confirm(&node_in_words(node), REMOVAL, yes)?;
-            cluster.remove(api::RemoveRequest { node: node.id, key }).await.map_err(Failure::of_change)?;
+            cluster.remove(api::RemoveRequest { node: node.id, key, accept_loss }).await.map_err(Failure::of_change)?;
             eprintln!("{} is removed", node_name(node));
             Ok(())
         }

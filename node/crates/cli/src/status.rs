@@ -17,6 +17,7 @@ use super::output::{Out, table};
 /// Before another node is asked, where the connection was lost while watching.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 const EVENTS_MAX: usize = 5;
+const NO_PROBLEM: &str = "nothing is wrong";
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -33,7 +34,11 @@ pub async fn run(args: Args, login: &Login, out: Out) -> Result<(), Failure> {
             if is_critical(&status) { Err(Failure::Reported) } else { Ok(()) }
         }
         Err(failure @ Failure::Unreachable(_)) if !args.local => {
-            show(&session.status(true).await?, out)?;
+            let status = session.status(true).await?;
+            // The node may still take a dead leader for alive.
+            let text =
+                || screen(&status).replace(NO_PROBLEM, "no leader answers: this is what one node knows by itself");
+            out.show(|| json::message(&status), text)?;
             Err(failure)
         }
         Err(failure) => Err(failure),
@@ -264,7 +269,7 @@ fn events(status: &api::StatusReply) -> String {
 
 fn problems(status: &api::StatusReply) -> String {
     if status.problems.is_empty() {
-        return "nothing is wrong".to_owned();
+        return NO_PROBLEM.to_owned();
     }
     let lines: Vec<_> = status.problems.iter().map(problem).collect();
     format!("PROBLEMS\n{}", lines.join("\n"))

@@ -107,7 +107,7 @@ pub fn settings(cluster: &str, config: &config::Raft) -> Result<openraft::Config
         enable_pre_vote: Some(true),
         // A leader that was killed starts again as a follower: another may have been elected meanwhile.
         enable_leader_restore: Some(false),
-        // A follower that was restored from an older copy is caught up like any that is behind.
+        // A voter that has lost entries starts only on a person's word (`Cluster::lost_entries`), and is then caught up.
         allow_log_reversion: Some(true),
         ..openraft::Config::default()
     };
@@ -263,7 +263,7 @@ impl Consensus {
             |(node, upto): (u64, Option<raft_store::types::LogId>)| (NodeId(node), upto.map_or(0, |id| id.index));
         Votes {
             voters: nodes(&mut membership.voter_ids()),
-            learners: nodes(&mut membership.learner_ids()),
+            learners: nodes(&mut membership.non_write_voter_ids()),
             last: metrics.last_log_index.unwrap_or(0),
             followed: metrics.replication.unwrap_or_default().into_iter().map(known).collect(),
         }
@@ -322,7 +322,11 @@ fn write_error(error: WriteError) -> ProposeError {
     }
 }
 
-type MembershipError = openraft::errors::ChangeMembershipError<raft_store::types::CommittedLeaderId, u64>;
+type MembershipError = openraft::errors::ChangeMembershipError<
+    raft_store::types::CommittedLeaderId,
+    u64,
+    <TypeConfig as openraft::RaftTypeConfig>::ErrorSource,
+>;
 
 /// For people: the library's own text shows its types.
 const fn membership_error(error: &MembershipError) -> &'static str {

@@ -1,7 +1,7 @@
 //! Keeps this node in touch with the others when addresses change, and finds out when it must not run.
 //!
 //! ```text
-//!   Hello to the other members      refused: this node was removed, or left out by a recovery
+//!   Hello to the other members      refused: this node was removed, or left out by a recovery or restore
 //!   Hello to its own address        another process answers: this node is a clone
 //!   no lease: probe node.peers      which member listens there now?
 //!   registered elsewhere            announce the present address
@@ -32,7 +32,19 @@ impl Cluster {
             incarnation: self.incarnation,
             caller_address: self.address_of(caller).unwrap_or_default(),
             applied,
+            caller_acknowledged: self.consensus.votes().followed.get(&caller).map_or(0, |index| applied.min(*index)),
         }
+    }
+
+    /// How many committed entries this voter has acknowledged to the present leader, and lacks. Ask before the leader can reach it.
+    pub async fn lost_entries(&self) -> u64 {
+        let others = self.members().into_iter().filter(|node| *node != self.node).collect();
+        let acknowledged =
+            self.greet(others).await.unwrap_or_default().iter().map(|reply| reply.caller_acknowledged).max();
+        // It knows its log once it answers.
+        let votes = self.consensus.answers().await.then(|| self.consensus.votes());
+        let as_voter = votes.filter(|votes| !votes.learners.contains(&self.node));
+        acknowledged.zip(as_voter).map_or(0, |(acknowledged, votes)| acknowledged.saturating_sub(votes.last))
     }
 
     /// Runs until this node has to stop, and says why.
@@ -72,11 +84,28 @@ impl Cluster {
     }
 
     async fn greet(&self, nodes: Vec<NodeId>) -> Result<Vec<HelloReply>, FencingReason> {
-        let replies = join_all(nodes.into_iter().map(|node| self.hello(self.peer(node).ok()))).await;
+        let replies = join_all(nodes.into_iter().map(|node| self.hello_member(node))).await;
         if replies.iter().any(|reply| reply.as_ref().is_err_and(|status| status.code() == Code::NotFound)) {
             return Err(FencingReason::Removed);
         }
         Ok(replies.into_iter().flatten().collect())
+    }
+
+    async fn hello_member(&self, member: NodeId) -> Result<HelloReply, Status> {
+        match self.hello(self.peer(member).ok()).await {
+            Err(status) if !matches!(status.code(), Code::NotFound | Code::DeadlineExceeded) => {
+                Err(self.refusal_at_address_of(member).await.unwrap_or(status))
+            }
+            answered => answered,
+        }
+    }
+
+    /// A restored cluster may listen at a member's address, under a new id.
+    async fn refusal_at_address_of(&self, member: NodeId) -> Option<Status> {
+        let address = self.address_of(member)?;
+        let node = timeout(HELLO_TIMEOUT, probe(&address)).await.ok()?.ok()?.name.node;
+        let refusal = self.hello(self.peers.connect(node, &address).ok()).await.err()?;
+        (refusal.code() == Code::NotFound).then_some(refusal)
     }
 
     async fn hello(&self, peer: Option<Peer>) -> Result<HelloReply, Status> {

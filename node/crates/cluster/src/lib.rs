@@ -322,6 +322,9 @@ impl Cluster {
     /// node answers no heartbeat any more, whether it succeeds or not.
     pub async fn hand_over_leadership(&self, to: Option<NodeId>) -> Result<NodeId, ProposeError> {
         let to = self.next_leader(to)?;
+        if to == self.node {
+            return Ok(to);
+        }
         self.heartbeats.end_term();
         self.consensus.transfer_leadership(to).await?;
         let mut leadership = self.leadership();

@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use futures::StreamExt as _;
 use openraft::errors::ClientWriteError;
+use openraft::raft::WriteOption;
 use raft_store::Raft;
 use raft_store::runtime::{spawn, timeout};
 use raft_store::state::{Entry, Reply};
@@ -66,7 +67,7 @@ async fn write(raft: Raft, mut queue: mpsc::Receiver<(Entry, Answer)>, limit: Du
             continue;
         }
         let (entries, answers): (Vec<Entry>, Vec<Answer>) = together.drain(..).unzip();
-        match raft.client_write_many(entries).await {
+        match raft.client_write_many(entries, WriteOption::default()).await {
             Ok(mut results) => {
                 let answer_all = async move {
                     for answer in answers {

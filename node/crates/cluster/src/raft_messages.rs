@@ -1,7 +1,7 @@
 //! The consensus library's types as messages of peer.proto, and back.
 
 use openraft::raft::{
-    AppendEntriesRequest, StreamAppendError, StreamAppendResult, TransferLeaderRequest, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendError, AppendResult, TransferLeaderRequest, VoteRequest, VoteResponse,
 };
 use protocol::api::peer as messages;
 use raft_store::codec::{CodecError, decode_payload, encode_payload};
@@ -63,22 +63,22 @@ pub fn read_append(message: messages::AppendRequest) -> Result<AppendEntriesRequ
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "it stands in map")]
-pub fn append_reply(result: StreamAppendResult<TypeConfig>) -> messages::AppendReply {
+pub fn append_reply(result: AppendResult<TypeConfig>) -> messages::AppendReply {
     use messages::append_reply::Result as Outcome;
     let outcome = match result {
         Ok(upto) => Outcome::Taken(messages::Taken { upto: upto.map(to_position) }),
-        Err(StreamAppendError::Conflict(at)) => Outcome::Conflict(to_position(at)),
-        Err(StreamAppendError::HigherVote(ref vote)) => Outcome::Higher(ballot(vote)),
+        Err(AppendError::Conflict { log_id: at, hint: _ }) => Outcome::Conflict(to_position(at)),
+        Err(AppendError::HigherVote(ref vote)) => Outcome::Higher(ballot(vote)),
     };
     messages::AppendReply { result: Some(outcome) }
 }
 
-pub fn read_append_reply(message: messages::AppendReply) -> Result<StreamAppendResult<TypeConfig>, MessageError> {
+pub fn read_append_reply(message: messages::AppendReply) -> Result<AppendResult<TypeConfig>, MessageError> {
     use messages::append_reply::Result as Outcome;
     Ok(match message.result.ok_or(MessageError::Absent("result"))? {
         Outcome::Taken(taken) => Ok(taken.upto.map(from_position)),
-        Outcome::Conflict(at) => Err(StreamAppendError::Conflict(from_position(at))),
-        Outcome::Higher(ballot) => Err(StreamAppendError::HigherVote(vote(Some(ballot))?)),
+        Outcome::Conflict(at) => Err(AppendError::Conflict { log_id: from_position(at), hint: None }),
+        Outcome::Higher(ballot) => Err(AppendError::HigherVote(vote(Some(ballot))?)),
     })
 }
 
@@ -86,13 +86,15 @@ pub fn vote_request(request: &VoteRequest<TypeConfig>) -> messages::VoteRequest 
     messages::VoteRequest {
         ballot: Some(ballot(&request.vote)),
         last: request.last_log_id.map(to_position),
-        leadership_transfer: request.leadership_transfer,
+        leadership_transfer: request.leadership_transfer_from.is_some(),
     }
 }
 
-pub fn read_vote_request(message: messages::VoteRequest) -> Result<VoteRequest<TypeConfig>, MessageError> {
-    let mut request = VoteRequest::new(vote(message.ballot)?, message.last.map(from_position));
-    request.leadership_transfer = message.leadership_transfer;
+/// The leader that has asked for a transfer is that of the term before the candidate's. `own` is the receiver's vote, which names it.
+pub fn read_vote_request(message: messages::VoteRequest, own: Vote) -> Result<VoteRequest<TypeConfig>, MessageError> {
+    let mut request = VoteRequest::<TypeConfig>::new(vote(message.ballot)?, message.last.map(from_position));
+    let is_its_leader = own.leader_id.term + 1 == request.vote.leader_id.term;
+    request.leadership_transfer_from = (message.leadership_transfer && is_its_leader).then_some(own);
     Ok(request)
 }
 

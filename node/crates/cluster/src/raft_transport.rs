@@ -11,12 +11,13 @@ use std::time::Duration;
 
 use futures::{Stream, StreamExt};
 use openraft::OptionalSend;
+use openraft::async_runtime::WatchReceiver as _;
 use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendError, StreamAppendResult,
-    TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderError, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use protocol::api::peer as messages;
 use protocol::api::peer::raft_client::RaftClient;
@@ -133,25 +134,19 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         &mut self,
         rpc: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<TypeConfig>, Failed> {
-        let last = rpc.entries.last().map(|entry| entry.log_id).or(rpc.prev_log_id);
+    ) -> Result<AppendResult<TypeConfig>, Failed> {
         let request =
             raft_messages::append(rpc).map_err(|error| RPCError::Network(NetworkError::from_string(error)))?;
         let mut client = self.client()?;
         let reply = Self::call(option.soft_ttl(), client.append(request)).await?;
-        Ok(match raft_messages::read_append_reply(reply).map_err(unreachable)? {
-            Ok(upto) if upto == last => AppendEntriesResponse::Success,
-            Ok(upto) => AppendEntriesResponse::PartialSuccess(upto),
-            Err(StreamAppendError::Conflict(_)) => AppendEntriesResponse::Conflict,
-            Err(StreamAppendError::HigherVote(vote)) => AppendEntriesResponse::HigherVote(vote),
-        })
+        raft_messages::read_append_reply(reply).map_err(unreachable)
     }
 
     fn stream_append<'s, S>(
         &'s mut self,
         input: S,
         option: RPCOption,
-    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<TypeConfig>, Failed>>, Failed>>
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<AppendResult<TypeConfig>, Failed>>, Failed>>
     where
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + OptionalSend + Unpin + 'static,
     {
@@ -245,6 +240,10 @@ impl RaftService {
     pub const fn new(raft: Raft, stopped: CancellationToken) -> Self {
         Self { raft, stopped }
     }
+
+    fn own_vote(&self) -> Vote {
+        self.raft.metrics().borrow_watched().vote
+    }
 }
 
 /// A node votes for nobody, and takes entries from nobody, but the node that asks.
@@ -269,10 +268,7 @@ impl raft_server::Raft for RaftService {
     ) -> Result<Response<messages::AppendReply>, Status> {
         refuse_other_ballot(&Caller::of(&request), request.get_ref().ballot.as_ref())?;
         let request = raft_messages::read_append(request.into_inner()).map_err(malformed)?;
-        let previous = request.prev_log_id;
-        let last = request.entries.last().map(|entry| entry.log_id).or(previous);
-        let response: AppendEntriesResponse<_> = self.raft.append_entries(request).await.map_err(stopped)?;
-        Ok(Response::new(raft_messages::append_reply(response.into_stream_result(previous, last))))
+        Ok(Response::new(raft_messages::append_reply(self.raft.append_entries(request).await.map_err(stopped)?)))
     }
 
     type AppendStreamStream = Pin<Box<dyn Stream<Item = Result<messages::AppendReply, Status>> + Send>>;
@@ -300,14 +296,14 @@ impl raft_server::Raft for RaftService {
 
     async fn vote(&self, request: Request<messages::VoteRequest>) -> Result<Response<messages::VoteReply>, Status> {
         refuse_other_ballot(&Caller::of(&request), request.get_ref().ballot.as_ref())?;
-        let request = raft_messages::read_vote_request(request.into_inner()).map_err(malformed)?;
+        let request = raft_messages::read_vote_request(request.into_inner(), self.own_vote()).map_err(malformed)?;
         let response = self.raft.vote(request).await.map_err(stopped)?;
         Ok(Response::new(raft_messages::vote_reply(&response)))
     }
 
     async fn pre_vote(&self, request: Request<messages::VoteRequest>) -> Result<Response<messages::VoteReply>, Status> {
         refuse_other_ballot(&Caller::of(&request), request.get_ref().ballot.as_ref())?;
-        let request = raft_messages::read_vote_request(request.into_inner()).map_err(malformed)?;
+        let request = raft_messages::read_vote_request(request.into_inner(), self.own_vote()).map_err(malformed)?;
         let response = self.raft.pre_vote(request).await.map_err(stopped)?;
         Ok(Response::new(raft_messages::vote_reply(&response)))
     }

@@ -5,6 +5,7 @@ mod analysis;
 pub mod backup;
 mod bills;
 pub mod change_marks;
+pub mod journal;
 pub mod leader;
 pub mod leader_status;
 pub mod notify;

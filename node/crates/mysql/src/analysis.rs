@@ -19,12 +19,3 @@ pub use findings::{FindingFilter, StoredFinding};
 pub use places::{Member, Members, Places};
 pub use progress::AnalysedDays;
 pub use requests::{Request, Requests, Step};
-
-use crate::bills::BillingStore;
-use crate::connection::Session;
-
-impl From<Session> for BillingStore {
-    fn from(session: Session) -> Self {
-        Self { session }
-    }
-}

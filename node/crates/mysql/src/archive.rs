@@ -8,20 +8,29 @@
 //! in which rows move, so they miss none. A late reading for an archived day lands in the first partition, and follows from there.
 
 mod catalogue;
+mod comparison;
+mod mark;
 mod moving;
 mod reading;
 mod rows;
+mod staging;
+mod taking_back;
 mod writing;
 
 use archive::StoreError;
+pub use comparison::{ArchiveComparison, FileFault, compare_archive};
+pub use mark::{give_up_files, mark_archive};
 pub use moving::{ArchivedDay, archive_next_day};
 pub use reading::{ArchiveQuery, ArchiveReader, archived, archived_days, merged};
 pub use rows::{meter_time, quantities};
+pub use taking_back::take_back_files;
 
 use crate::connection::{DatabaseError, Session};
 
 /// Has the rows of the day that is moving.
-const STAGING: &str = "reading_archiving";
+pub const STAGING: &str = "reading_archiving";
+/// Of the archive.
+const FOLDER: &str = "readings";
 const DAY_MS: u64 = 86_400_000;
 
 fn unusable(session: &Session, error: &StoreError) -> DatabaseError {

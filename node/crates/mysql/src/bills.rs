@@ -5,6 +5,7 @@
 //!   registers    what they showed: polled and imported readings, and telegrams
 //!   edits        what people have said about them
 //!   households   accounts and floor areas          tariffs   prices, and outdoor temperatures
+//!   journal      what a change has written, to be kept outside the database
 //!   runs         the states of billing runs        contents  their rows and statements
 //! ```
 //!
@@ -14,6 +15,7 @@ mod balances;
 mod contents;
 mod edits;
 pub(crate) mod households;
+mod journal;
 mod meters;
 mod registers;
 mod runs;
@@ -34,6 +36,8 @@ use super::read::Reader;
 #[derive(Debug)]
 pub struct BillingStore {
     pub(crate) session: Session,
+    /// The rows of the open transaction that have to last: tables and conditions.
+    kept: Vec<(&'static str, String)>,
 }
 
 /// Who makes a change, and why.
@@ -52,7 +56,13 @@ pub struct Page {
 impl Reader {
     /// A new connection, to the server that takes writes if there is one.
     pub async fn billing(&self) -> Result<BillingStore, DatabaseError> {
-        Ok(BillingStore { session: self.connection.connect().await? })
+        self.connection.connect().await.map(BillingStore::from)
+    }
+}
+
+impl From<Session> for BillingStore {
+    fn from(session: Session) -> Self {
+        Self { session, kept: Vec::new() }
     }
 }
 
@@ -74,6 +84,7 @@ impl BillingStore {
     }
 
     pub async fn commit(&mut self) -> Result<(), DatabaseError> {
+        self.kept.clear();
         self.session.end_transaction(Ok(())).await
     }
 

@@ -8,6 +8,7 @@
 //! The target gets its tables and views from the migrations and not from the source, whose definitions suit only its own kind of
 //! server and name its own users.
 
+mod excerpt;
 mod file;
 mod layout;
 mod mirror;
@@ -16,7 +17,8 @@ mod rows;
 mod snapshot;
 mod target;
 
-pub use file::{Dump, DumpError, load, verify};
+pub(crate) use excerpt::{excerpt, write_excerpt};
+pub use file::{Dump, DumpError, is_dump, load, restore, verify};
 pub use mirror::Mirror;
 pub use target::remove_copy_marker;
 

@@ -35,6 +35,7 @@ pub mod dump;
 mod duty_pages;
 mod examine;
 mod flagged;
+pub mod inventory;
 mod late;
 mod ledger;
 mod read;
@@ -50,7 +51,10 @@ mod server_tests;
 pub mod testing;
 mod write;
 
-pub use self::archive::{ArchivedDay, archive_next_day};
+pub use self::archive::{
+    ArchiveComparison, ArchivedDay, FileFault, archive_next_day, compare_archive, give_up_files, mark_archive,
+    take_back_files,
+};
 pub use analysis::{
     AnalysedDays, FindingFilter, HeatDay, Member, Members, PlaceDay, Places, Request, Requests, Step, StoredFinding,
 };
@@ -58,7 +62,7 @@ pub use bills::{
     Author, BillingStore, Change, ImportedReading, MeterFacts, Page, Register, RowFilter, StatementFilter, StoredEdit,
 };
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
-pub use connection::checkpoint::{SampleRow, SpoolPosition, StoredCheckpoint, inspect, require_checkpoint};
+pub use connection::checkpoint::{LoadWatch, SampleRow, SpoolPosition, StoredCheckpoint, inspect, require_checkpoint};
 pub use connection::{
     DatabaseError, ExpectedCheckpoint, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError,
     check, connect, create_database, fence_former_members, owner,
@@ -77,8 +81,8 @@ pub use redecode::{Correction, SlotSpan, StoredRecord, TelegramStore};
 pub use retention::Retention;
 pub use rollup::{PlantZone, roll_up};
 pub use schema::{
-    TakeOverResult, create_checkpoint_tables, drop_old_days, empty_old_frames, make_partitions, migrate, migrate_for,
-    take_over,
+    TakeOverResult, create_checkpoint_tables, drop_old_days, empty_old_frames, has_views, make_partitions, make_views,
+    migrate, migrate_for, take_over,
 };
 pub use selection::MeterCondition;
 pub use write::{

@@ -12,6 +12,7 @@ pub mod lock;
 pub mod partitions;
 mod progress;
 mod take_over;
+mod views;
 
 use base::clock::cluster_now;
 pub use lock::SchemaLock;
@@ -21,6 +22,7 @@ pub use progress::{progress, set_progress};
 use raft_store::state::UnixMillis;
 use raft_store::state::level::FeatureLevel;
 pub use take_over::{TakeOverResult, take_over};
+pub use views::{created_view, has_views, make_views};
 
 use super::connection::checkpoint::CHECKPOINT_MIGRATION;
 use super::connection::{DatabaseError, Session, claim, refuse_foreign_tables};
@@ -39,6 +41,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (10, "open totals", include_str!("../../../../migrations/0010_open_totals.sql")),
     (11, "balances", include_str!("../../../../migrations/0011_balances.sql")),
     (12, "late readings", include_str!("../../../../migrations/0012_late_readings.sql")),
+    (13, "journal", include_str!("../../../../migrations/0013_journal.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -56,7 +59,8 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
-    FeatureLevel::STOP_BITS,
+    FeatureLevel::INVENTORY,
+    FeatureLevel::INVENTORY,
 ];
 
 /// Of migration 1 of release 0.1.0, which numbered its migrations differently.

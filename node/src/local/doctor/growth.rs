@@ -2,8 +2,9 @@
 
 use archive::{Store, StoreError};
 use base::config::{self, Config};
+use base::identity::Identity;
 use bytesize::ByteSize;
-use mysql::Growth;
+use mysql::{ArchiveComparison, Growth, SessionPurpose};
 
 use super::Finding;
 
@@ -27,17 +28,39 @@ pub(super) fn judge(Growth { bytes, daily }: Growth, settings: &config::Mysql) -
 
 pub(super) async fn examine_archive(config: &Config) -> Option<Finding> {
     let url = config.archive.url.as_ref()?;
-    Some(match try_archive(&config.archive).await {
-        Ok(()) => Finding::ok("archive", format!("{url} can be written, read and listed")),
-        Err(error) => {
-            let remedy = "check [archive] in the settings: see docs/operate/archive.md";
-            Finding::problem("archive", error.to_string().trim_start_matches("archive "), remedy)
+    let remedy = "check [archive] in the settings: see docs/operate/archive.md";
+    let mut settings = config.mysql.clone();
+    settings.cluster = Identity::load(&config.node.data_dir).map(|own| own.cluster()).unwrap_or_default();
+    let (tried, compared) = (try_archive(&settings).await, compare(&settings).await);
+    Some(match (tried, compared.as_ref().and_then(|compared| compared.faults.first())) {
+        (_, Some(fault)) => {
+            let remedy = "mount the archive, or restore its files; `hearth archive verify` names all";
+            Finding::problem("archive", format!("{url}: {fault}"), remedy)
         }
+        (Ok(()), None) if compared.as_ref().is_some_and(|compared| !compared.unlisted.is_empty()) => Finding::problem(
+            "archive",
+            format!("{url} has files that the database does not list"),
+            "run `hearth archive verify`",
+        ),
+        (Ok(()), None) => Finding::ok("archive", format!("{url} can be written, read and listed")),
+        (Err(StoreError::Unmarked { .. }), None) => Finding::warning(
+            "archive",
+            format!("{url} has no mark of this cluster, so nothing is written to it"),
+            "see that it is mounted; the leader marks a new archive when it starts",
+        ),
+        (Err(error), None) => Finding::problem("archive", error.to_string().trim_start_matches("archive "), remedy),
     })
 }
 
-async fn try_archive(settings: &config::Archive) -> Result<(), StoreError> {
-    let (store, path) = (Store::open(settings)?, format!("doctor-{}", std::process::id()));
+/// `None` where the database cannot tell, which other findings say.
+async fn compare(settings: &config::Mysql) -> Option<ArchiveComparison> {
+    let mut session = mysql::connect(settings, SessionPurpose::Read).await.ok()?;
+    mysql::compare_archive(&mut session, |_, _| false).await.ok()
+}
+
+async fn try_archive(settings: &config::Mysql) -> Result<(), StoreError> {
+    let (store, path) =
+        (Store::open(&settings.archive, &settings.cluster.id)?, format!("doctor-{}", std::process::id()));
     store.put(&path, "hearth".into()).await?;
     let tried = store.get(&path).await.and(store.names("backups").await);
     store.delete(&path).await.and(tried.map(drop))

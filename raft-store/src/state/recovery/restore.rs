@@ -26,6 +26,7 @@ impl State {
         self.membership.next_node = new_id + 1;
         // They may have been used up or revoked since.
         self.access.join_tokens.clear();
+        self.inventory.undelivered.clear();
         self.presence = Presence::default();
         self.assignment.orphan_all(at, "the cluster was restored");
         let last_command = self.commands.next_command;

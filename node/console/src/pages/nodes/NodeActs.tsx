@@ -83,9 +83,9 @@ export function RemoveDialog({ node, onClose }: DialogProps) {
       sub={w.removeText}
       facts={[left ? [w.lost, <b class="bad">{w.lostReadings(left)}</b>] : undefined]}
       leave={w.leave}
-      act={w.removeAct(node.name)}
+      act={left ? w.giveUpAct(node.name) : w.removeAct(node.name)}
       isRisky
-      onAct={(reason) => api.cluster.remove({ node: node.id }, because(reason))}
+      onAct={(reason) => api.cluster.remove({ node: node.id, acceptLoss: Boolean(left) }, because(reason))}
       onClose={onClose}
     />
   );

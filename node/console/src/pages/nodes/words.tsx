@@ -61,6 +61,7 @@ export const w = words({
   lost: ["Data lost", "将丢失"],
   lostReadings: (n: number) => [`${counted(n, "reading")} not yet in the database`, `${number(n)} 条尚未入库的读数`],
   removeAct: (node: string) => [`Remove ${node}`, `移除 ${node}`],
+  giveUpAct: (node: string) => [`Remove ${node}, and lose them`, `移除 ${node} 并放弃这些读数`],
 
   // adding
   add: ["Add a node", "添加节点"],

@@ -17,11 +17,13 @@ settings! {
     pub struct Archive {
         /// A folder that all nodes share, or `s3://BUCKET/PREFIX`. Without it, readings stay in the database.
         url: Option<String> = None,
-        /// How long readings stay in the database, in whole days.
+        /// How long readings stay in the database, in whole days; at least 7.
         #[serde(with = "humantime_serde")]
         after: Duration = days(90),
         /// The address of the S3 service; absent: Amazon's.
         endpoint: Option<String> = None,
+        /// Address the bucket as `BUCKET.HOST`, as Aliyun OSS, Huawei OBS and Tencent COS require; otherwise as `HOST/BUCKET`.
+        virtual_hosted: bool = false,
         /// The region of the bucket.
         region: String = "us-east-1".to_owned(),
         /// The access key for the bucket.
@@ -30,7 +32,7 @@ settings! {
         secret_key_file: Option<PathBuf> = None,
         /// A PEM file with the certificate authorities that may have signed the service's certificate; absent: the public ones.
         authority_file: Option<PathBuf> = None,
-        /// Also keep the automatic backups there.
+        /// Also keep the automatic backups there. It needs `backup.passphrase_file`.
         backups: bool = false,
     }
     unlisted {

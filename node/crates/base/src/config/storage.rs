@@ -164,6 +164,9 @@ settings! {
         gather_rows: usize = 240_000,
         /// Rows that an export reads at once.
         export_page_rows: usize = 5_000,
+        /// How often the leader compares the database with the inventory while nothing is missing.
+        #[serde(with = "humantime_serde")]
+        compare_every: Duration = Duration::from_secs(3_600),
     }
     fixed {
         /// The cluster that the tables have to belong to.

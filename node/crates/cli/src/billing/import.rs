@@ -93,10 +93,16 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         }
     };
     let File { file: path, dry_run, decimal_mark, reading } = file;
+    let too_large = |name: &dyn std::fmt::Display| {
+        Failure::Refused(format!("{name} is larger than {FILE_MIB_MAX} MiB: split it into several files"))
+    };
+    if path.metadata().is_ok_and(|file| file.len() > (FILE_MIB_MAX as u64) << 20) {
+        return Err(too_large(&path.display()));
+    }
     // Meanwhile this thread has to answer the node's pings, or the node closes the connection.
     let (name, file) = tokio::task::spawn_blocking(move || read_bytes(&path)).await.map_err(anyhow::Error::from)??;
     if file.len() > FILE_MIB_MAX << 20 {
-        return Err(Failure::Refused(format!("{name} is larger than {FILE_MIB_MAX} MiB: split it into several files")));
+        return Err(too_large(&name));
     }
     let choices = reading.choices();
     let request = api::ImportFileRequest {

@@ -44,6 +44,9 @@ pub struct Issue {
     /// Issue it only if it still has the version that was reviewed, as `hearth billing show` printed it
     #[arg(long, value_name = "VERSION", value_parser = args::number())]
     if_version: Option<u64>,
+    /// Issue it although an issued run that is lost has some of its days
+    #[arg(long)]
+    bill_again: bool,
     /// Issue it without asking
     #[arg(long, short)]
     yes: bool,
@@ -97,7 +100,7 @@ async fn calculate(request: api::DraftRunRequest, session: &Session) -> Result<a
 }
 
 pub async fn get(run: u64, session: &Session) -> Result<api::Run, Failure> {
-    let reply = session.billing().get_run(api::RunRequest { run, version: 0 }).await;
+    let reply = session.billing().get_run(api::RunRequest { run, ..Default::default() }).await;
     reply.map(tonic::Response::into_inner).map_err(Failure::of_read)
 }
 
@@ -108,7 +111,7 @@ pub async fn list(session: &Session, out: Out) -> Result<(), Failure> {
 
 pub async fn issue(args: Issue, session: &Session, out: Out) -> Result<(), Failure> {
     let run = get(args.run.run, session).await?;
-    let mut request = api::RunRequest { run: run.id, version: run.version };
+    let mut request = api::RunRequest { run: run.id, version: run.version, bill_again: args.bill_again };
     // The node refuses a version with something left to review, and says why: there is nothing to ask.
     if run.totals.as_ref().is_none_or(is_reviewed) {
         confirm(&run_in_words(&run), "be issued, after which it cannot change", args.yes)?;
@@ -120,7 +123,7 @@ pub async fn issue(args: Issue, session: &Session, out: Out) -> Result<(), Failu
 pub async fn discard(args: Discard, session: &Session, out: Out) -> Result<(), Failure> {
     let run = get(args.run.run, session).await?;
     confirm(&run_in_words(&run), "be discarded", args.yes)?;
-    let request = api::RunRequest { run: run.id, version: 0 };
+    let request = api::RunRequest { run: run.id, ..Default::default() };
     show(&session.billing().discard_run(request).await.map_err(Failure::of_change)?.into_inner(), session, out).await
 }
 

@@ -10,6 +10,7 @@ use protocol::codes::Message;
 use protocol::meter::{Action, CommandId, LineId, MeterId};
 use raft_store::state::access::AccessChange;
 use raft_store::state::alarms::AlarmChange;
+use raft_store::state::inventory::InventoryChange;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::{Line, LineUpdate, MeterUpdate, Registry};
 use raft_store::state::{Entry, State};
@@ -124,7 +125,8 @@ pub fn refuse_outside(visible: &State, state: &State, area: &Selector, entry: &E
         }
         Entry::ChangeAccess { change, .. } if is_about_own_account(change) => Ok(()),
         // The audit log of what the user did without an entry, which was checked there.
-        Entry::RecordActs { .. } => Ok(()),
+        Entry::RecordActs { .. }
+        | Entry::ChangeInventory { change: InventoryChange::Journal { .. } | InventoryChange::NumberRun { .. }, .. } => Ok(()),
         Entry::Recorded { entry, .. } => refuse_outside(visible, state, area, entry),
         Entry::SetCalendar { .. }
         | Entry::SetPolicy { .. }
@@ -135,6 +137,7 @@ pub fn refuse_outside(visible: &State, state: &State, area: &Selector, entry: &E
         | Entry::RevokeLines { .. }
         | Entry::ChangeFleet { .. }
         | Entry::ChangeDatabase { .. }
+        | Entry::ChangeInventory { .. }
         // No call of a user proposes the rest.
         | Entry::CreateCluster { .. }
         | Entry::AddNode { .. }

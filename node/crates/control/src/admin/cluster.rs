@@ -68,7 +68,8 @@ impl Cluster for Admin {
     }
 
     async fn remove(&self, request: Request<api::RemoveRequest>) -> Result<Response<api::RemoveReply>, Status> {
-        let node = NodeId(request.into_inner().node);
+        let api::RemoveRequest { node, accept_loss, .. } = request.into_inner();
+        let node = NodeId(node);
         self.with_timeout(async {
             let applied = self.read().await?;
             let leader_view = self.leader_view().await?;
@@ -76,7 +77,19 @@ impl Cluster for Admin {
             if let Some(text) = why_not_removable(&applied.state, &leader_view, leader, node) {
                 return Err(text.failed_precondition());
             }
-            self.propose(Entry::RemoveNode { node }).await.map(|_| api::RemoveReply {})
+            let (records, member) =
+                (undelivered(&applied.state, &leader_view, node), applied.state.membership.members.get(&node));
+            let Some(member) = member.filter(|_| records > 0) else {
+                return self.propose(Entry::RemoveNode { node }).await.map(|_| api::RemoveReply {});
+            };
+            if !accept_loss {
+                return Err(coded!(error::NodeHasRecords { node, name: member.name, records }).failed_precondition());
+            }
+            let act = self.act(coded!(act::RecordsGivenUp { node: format!("{node} ({})", member.name), records }).text);
+            let entry = Box::new(Entry::RemoveNode { node });
+            self.propose(Entry::Recorded { at: base::clock::cluster_now(), act, entry })
+                .await
+                .map(|_| api::RemoveReply {})
         })
         .await
     }
@@ -239,6 +252,13 @@ fn why_not_removable(
     let health = leader_view.nodes.iter().find(|heard| heard.node == node.0).map(HeardNode::health);
     let is_alive = matches!(health, Some(api::NodeHealth::Alive | api::NodeHealth::Suspect));
     (is_alive && !member.draining).then(|| coded!(error::NodeIsAlive { node, name: member.name }))
+}
+
+/// By the node's last report, or else by what an earlier leader has noted.
+fn undelivered(state: &State, leader_view: &LeaderViewReply, node: NodeId) -> u64 {
+    let report = leader_view.nodes.iter().find(|heard| heard.node == node.0).and_then(|heard| heard.report.as_ref());
+    let noted = || state.inventory.undelivered.get(&node).map_or(0, |noted| noted.records);
+    report.map_or_else(noted, |report| report.spool_records)
 }
 
 /// In hexadecimal. The state is encoded for it, which would hold up other calls for too long.

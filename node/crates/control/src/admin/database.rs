@@ -7,6 +7,7 @@ use protocol::api::admin::database_server::Database;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::database::DatabaseChange;
+use raft_store::state::inventory::InventoryChange;
 use raft_store::state::{Entry, UnixMillis};
 use tonic::{Request, Response, Status};
 
@@ -29,8 +30,29 @@ impl Database for Admin {
         let Some(rollback) = state.database.unacknowledged_rollback() else {
             return Err(coded!(error::NoRollback).failed_precondition());
         };
-        self.refuse_during_replay()?;
+        self.require_replayed()?;
         self.change_database(DatabaseChange::Acknowledge { rollback: rollback.number }).await
+    }
+
+    async fn accept_loss(
+        &self,
+        request: Request<api::AcceptLossRequest>,
+    ) -> Result<Response<api::AcceptLossReply>, Status> {
+        self.with_timeout(async {
+            let inventory = &self.read().await?.state.inventory;
+            if let Some(awaited) = inventory.missing.iter().find(|missing| missing.is_awaited) {
+                return Err(coded!(error::LossAwaited { what: awaited.what }).failed_precondition());
+            }
+            if inventory.missing.is_empty() {
+                return Err(coded!(error::NothingMissing).failed_precondition());
+            }
+            if request.into_inner().what != inventory.missing_text() {
+                return Err(coded!(error::DataMissing { what: inventory.missing_text() }).aborted());
+            }
+            let change = InventoryChange::AcceptLoss(inventory.missing.clone());
+            self.propose(Entry::ChangeInventory { term: None, change }).await.map(|_| api::AcceptLossReply {})
+        })
+        .await
     }
 
     async fn approve_deletion(
@@ -59,8 +81,13 @@ impl Database for Admin {
 }
 
 impl Admin {
-    /// For what must not be made of a database that still lacks readings.
-    pub(super) fn refuse_during_replay(&self) -> Result<(), Status> {
+    /// For what must not be made of a database that still lacks something.
+    pub(super) fn require_whole_database(&self) -> Result<(), Status> {
+        self.require_replayed()?;
+        self.cluster.state().state.require_whole_database().map_err(|refused| refused.message().failed_precondition())
+    }
+
+    fn require_replayed(&self) -> Result<(), Status> {
         let state = self.cluster.state().state;
         let awaited = state.database.rollback.as_ref().and_then(|rollback| rollback.awaited(&state.membership).next());
         awaited.map_or(Ok(()), |node| Err(coded!(error::SpoolNotReplayed { node }).failed_precondition()))

@@ -40,7 +40,7 @@ impl Admin {
         let settings = &self.config.admin;
         let permit = self.export_permit()?;
         let state = self.read().await?.state;
-        self.refuse_during_replay()?;
+        self.require_whole_database()?;
         let meters = self.asked_meters(&state, &AskedMeters::from(&request)).await?;
         let query = query(&state, &request, meters)?;
         let export = self.reader.export(query).await.map_err(database_error)?;

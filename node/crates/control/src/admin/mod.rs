@@ -306,10 +306,14 @@ impl Admin {
         Err(why.permission_denied())
     }
 
+    fn act(&self, what: String) -> Act {
+        let (by, from) = (self.caller.name(), self.caller.address.map(|address| address.ip().to_string()));
+        Act { by, from: from.unwrap_or_default(), what, reason: self.caller.reason.clone() }
+    }
+
     /// Records something that was done without an entry.
     async fn record(&self, what: Message, result: Option<Message>) -> Result<(), Status> {
-        let (by, from) = (self.caller.name(), self.caller.address.map(|address| address.ip().to_string()));
-        let act = Act { by, from: from.unwrap_or_default(), what: what.text, reason: self.caller.reason.clone() };
+        let act = self.act(what.text);
         let act =
             RecordedAct { at: cluster_now(), act, is_done: true, result: result.unwrap_or_default().text, times: 1 };
         self.propose(Entry::RecordActs { acts: vec![act] }).await.map(|_| ())

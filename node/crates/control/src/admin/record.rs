@@ -11,6 +11,7 @@ use protocol::codes::counted;
 use protocol::meter::{CommandId, NodeId};
 use raft_store::state::access::{AccessChange, Role};
 use raft_store::state::batch::NewBatch;
+use raft_store::state::inventory::InventoryChange;
 use raft_store::state::plant::{Policy, Selector};
 use raft_store::state::record::Act;
 use raft_store::state::{Entry, State};
@@ -114,6 +115,11 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
         },
         Entry::ChangeFleet { changes, .. } => super::fleet::act(state, changes),
         Entry::SetValveRules { demands, .. } => crate::valve_rules::act(*demands),
+        Entry::ChangeInventory { change: InventoryChange::AcceptLoss(_), .. } => {
+            coded!(act::LossAccepted { what: state.inventory.missing_text() })
+        }
+        // The first step of drafting a run.
+        Entry::ChangeInventory { change: InventoryChange::NumberRun { .. }, .. } => return Audited::Elsewhere,
         // The first step of removing a line, and the audit log itself.
         Entry::RevokeLines { .. } | Entry::RecordActs { .. } | Entry::Recorded { .. } => return Audited::Elsewhere,
         Entry::CreateCluster { .. }
@@ -135,6 +141,7 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
         | Entry::ForgetCommands { .. }
         | Entry::ForgetActs { .. }
         | Entry::RaiseLevel { .. }
+        | Entry::ChangeInventory { .. }
         | Entry::ChangeRecovery { .. }
         | Entry::ChangeServers { .. } => return Audited::NotForUsers,
     })

@@ -32,7 +32,7 @@ impl Admin {
     ) -> Result<ClientStream<api::RedecodedMeter>, Status> {
         let permit = self.export_permit()?;
         let state = self.read().await?.state;
-        self.refuse_during_replay()?;
+        self.require_whole_database()?;
         let (from, to) = span(request.from, request.to)?;
         let meters = self.redecoded_meters(&state, &request).await?;
         let redecode = Redecode {

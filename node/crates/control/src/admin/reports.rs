@@ -29,7 +29,7 @@ impl Reports for Admin {
         let request = request.into_inner();
         self.with_timeout(async {
             let state = self.read().await?.state;
-            self.refuse_during_replay()?;
+            self.require_whole_database()?;
             let period =
                 days(&request, &PlantZone::new(&state.plant.calendar.zone)).map_err(Message::invalid_argument)?;
             self.check_over(period)?;

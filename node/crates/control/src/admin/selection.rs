@@ -100,8 +100,16 @@ impl Admin {
         let mut meters: Option<BTreeSet<u64>> = None;
         if !asked.names.is_empty() {
             let mut named = BTreeSet::new();
+            let inside = match self.area() {
+                Some(area) => Some(self.meters_ever_selected(state, area).await?),
+                None => None,
+            };
             for name in &asked.names {
-                named.extend(self.meters_ever_named(state, name).await?);
+                let found = self.meters_ever_named(state, name).await?;
+                if inside.as_ref().is_some_and(|inside| inside.is_disjoint(&found)) {
+                    return Err(not_found("meter", name));
+                }
+                named.extend(found);
             }
             meters = Some(named);
         }

@@ -76,13 +76,20 @@ pub async fn run(cluster: Cluster, config: Arc<Config>, metrics: Metrics) {
 async fn copy_to_archive(config: &Config, prefix: &str, newest: Option<&(u64, PathBuf)>) -> Result<(), String> {
     let Some((_, path)) = newest else { return Ok(()) };
     let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    if config.backup.passphrase.get().is_none() {
+        return Err("archive.backups needs backup.passphrase_file: a backup has the cluster's keys".to_owned());
+    }
     let copy = async {
-        let store = Store::open(&config.archive)?;
+        let store = Store::open(&config.archive, &config.mysql.cluster.id)?;
         let mut names = store.names(ARCHIVE_FOLDER).await?;
         if !names.contains(&name) {
             let bytes =
                 tokio::fs::read(path).await.map_err(|error| store.failed(format!("{}: {error}", path.display())))?;
-            store.put(&format!("{ARCHIVE_FOLDER}/{name}"), bytes.into()).await?;
+            // It is from before the passphrase was set.
+            if !file::is_encrypted(&bytes) {
+                return Ok(());
+            }
+            store.put_private(&format!("{ARCHIVE_FOLDER}/{name}"), bytes.into()).await?;
         }
         names.retain(|other| other.starts_with(prefix) && *other < name);
         names.sort_unstable();

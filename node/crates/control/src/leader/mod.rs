@@ -10,6 +10,7 @@
 //!   heat             days of meters, sums of places, findings and their alarms    heat_analyser
 //!   ended commands   replicated state --> archive --> database              command_archiver
 //!   audit log        replicated state --> archive --> database              record_archiver
+//!   inventory        what has to be in the database and the spools          inventory, undelivered
 //!   restores         highest ids --> database --> a state that is behind    progress_marks, reconcile
 //!
 //!   late commands    ended at their deadline                                command_expiry
@@ -31,6 +32,7 @@ mod command_expiry;
 mod feature_level;
 mod fleet;
 mod heat_analyser;
+mod inventory;
 mod leadership_transfer;
 mod ledger;
 mod membership;
@@ -41,6 +43,7 @@ mod reading_archiver;
 mod reconcile;
 mod record_archiver;
 mod table_maintenance;
+mod undelivered;
 mod writer;
 
 use std::sync::Arc;
@@ -148,7 +151,10 @@ impl Leader {
         tasks.spawn(record_archiver::RecordArchiver::new(cluster(), archive).run(stop()));
         tasks.spawn(ledger::LedgerUpdater::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(table_maintenance::TableMaintenance::new(cluster(), status(), config()).run(stop()));
-        tasks.spawn(reading_archiver::run(cluster(), status(), config(), stop()));
+        let archived = Arc::new(tokio::sync::Notify::new());
+        tasks.spawn(reading_archiver::run(cluster(), status(), config(), Arc::clone(&archived), stop()));
+        tasks.spawn(inventory::Comparison::new(cluster(), status(), config()).run(archived, stop()));
+        tasks.spawn(undelivered::run(cluster(), stop()));
         tasks.spawn(heat_analyser::HeatAnalyser::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(membership::Membership::new(cluster(), status(), config()).run(stop()));

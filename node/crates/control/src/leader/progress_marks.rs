@@ -80,7 +80,11 @@ impl MarkWriter {
     async fn write(&mut self) -> Result<(), DatabaseError> {
         let mut session = match self.session.take() {
             Some(session) => session,
-            None => mysql::connect(&self.config.mysql, SessionPurpose::Write).await?,
+            None => {
+                let mut session = mysql::connect(&self.config.mysql, SessionPurpose::Write).await?;
+                mysql::require_checkpoint(&mut session, self.cluster.state().state.database.checkpoint.number).await?;
+                session
+            }
         };
         let applied = self.cluster.state();
         if raise_marks(&mut session, &applied).await? > applied.state.recovery.generation {

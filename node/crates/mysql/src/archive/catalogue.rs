@@ -5,6 +5,7 @@
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
 
+use super::FOLDER;
 use crate::bills::{day_cell, day_value};
 use crate::connection::{DatabaseError, Session, cell, if_table_exists};
 
@@ -18,6 +19,23 @@ pub struct ArchiveFile {
     pub bytes: u64,
     pub crc32c: u32,
     pub attempt: u64,
+}
+
+impl ArchiveFile {
+    pub fn path(day: Date, attempt: u64, number: u32, crc32c: u32) -> String {
+        format!("{FOLDER}/day={day}/{attempt}-{number:05}-{crc32c:08x}.parquet")
+    }
+
+    /// With what its path says. Files of release 0.2.0 have no checksum in theirs, and get 0.
+    pub fn named(path: &str) -> Option<Self> {
+        let (day, name) =
+            path.strip_prefix(FOLDER)?.strip_prefix("/day=")?.strip_suffix(".parquet")?.split_once('/')?;
+        let mut parts = name.split('-');
+        let (attempt, _number) = (parts.next()?.parse().ok()?, parts.next()?);
+        let crc32c = parts.next().map_or(Some(0), |digits| u32::from_str_radix(digits, 16).ok())?;
+        let (path, day) = (path.to_owned(), day.parse().ok()?);
+        Some(Self { path, day, first_meter: 0, last_meter: 0, readings: 0, bytes: 0, crc32c, attempt })
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,11 +76,19 @@ pub async fn files(
     files.ok_or_else(|| session.unexpected("table", "archive_file"))
 }
 
-/// Comes before the file is put, so that an attempt that fails leaves no file that nobody knows.
-pub async fn add_unverified(session: &mut Session, file: &ArchiveFile) -> Result<(), DatabaseError> {
-    let sql = "INSERT INTO archive_file (path, day, first_meter, last_meter, readings, bytes, crc32c, attempt, is_verified) \
-               VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0)";
-    let numbers = [file.first_meter, file.last_meter, file.readings, file.bytes, file.crc32c.into(), file.attempt];
+/// A new file is added before it is put, so that an attempt that fails leaves no file that nobody knows.
+pub async fn add(session: &mut Session, file: &ArchiveFile, is_verified: bool) -> Result<(), DatabaseError> {
+    let sql = "REPLACE INTO archive_file (path, day, first_meter, last_meter, readings, bytes, crc32c, attempt, is_verified) \
+               VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
+    let numbers = [
+        file.first_meter,
+        file.last_meter,
+        file.readings,
+        file.bytes,
+        file.crc32c.into(),
+        file.attempt,
+        is_verified.into(),
+    ];
     let values = [file.path.as_str().into(), day_value(file.day)].into_iter().chain(numbers.map(Value::from));
     session.execute_with(sql, values.collect()).await
 }

@@ -9,7 +9,7 @@ use jiff::civil::Date;
 use raft_store::state::UnixMillis;
 
 use super::catalogue::{self, ArchiveState};
-use super::{STAGING, rows, unusable, writing};
+use super::{STAGING, mark, rows, staging, unusable, writing};
 use crate::bills::day_value;
 use crate::connection::{DatabaseError, Session, cell, if_table_exists};
 use crate::rollup::RollupSpan;
@@ -23,10 +23,11 @@ pub struct ArchivedDay {
     pub readings: u64,
 }
 
-/// `None` if no day is due at `now`.
+/// `None` if no day is due at `now`. The archive has to be [marked](super::mark_archive).
 pub async fn archive_next_day(session: &mut Session, now: UnixMillis) -> Result<Option<ArchivedDay>, DatabaseError> {
     let Some(first_kept) = first_kept(now, session.settings.archive.after) else { return Ok(None) };
-    let store = Store::open(&session.settings.archive).map_err(|error| unusable(session, &error))?;
+    let store = mark::open(session)?;
+    store.require_mark().await.map_err(|error| unusable(session, &error))?;
     let lock = SchemaLock::take(session).await?;
     let begun = begin(session, first_kept, now).await;
     lock.release(session, begun.clone().map(drop)).await?;
@@ -34,6 +35,7 @@ pub async fn archive_next_day(session: &mut Session, now: UnixMillis) -> Result<
     delete_unverified(session, &store, state.attempt).await?;
     let readings = writing::write_staged(session, &store, state.attempt).await?;
     let staged = count_staged(session).await?;
+    store.require_mark().await.map_err(|error| unusable(session, &error))?;
     let lock = SchemaLock::take(session).await?;
     let completed = complete(session, state, readings, staged).await;
     lock.release(session, completed).await?;
@@ -73,11 +75,8 @@ async fn begin(
     let next = day.saturating_add(1.day());
     let state = ArchiveState { attempt, before_day: last.map_or(next, |last| last.before_day.max(next)) };
     catalogue::set_state(session, state).await?;
-    session.execute_slow(&format!("CREATE TABLE {STAGING} LIKE reading")).await?;
-    session.execute_slow(&format!("ALTER TABLE {STAGING} REMOVE PARTITIONING")).await?;
     retire_readings(session, day).await?;
-    let partition = partition_name(day);
-    session.execute_slow(&format!("ALTER TABLE reading EXCHANGE PARTITION {partition} WITH TABLE {STAGING}")).await?;
+    staging::stage(session, &partition_name(day)).await?;
     Ok(Some(state))
 }
 

@@ -92,11 +92,11 @@ pub struct ArchiveReader {
 impl ArchiveReader {
     async fn select(
         &mut self,
-        settings: &base::config::Archive,
+        settings: &base::config::Mysql,
         file: &ArchiveFile,
         wanted: Wanted,
     ) -> Result<Vec<Reading>, StoreError> {
-        let store = self.store.clone().map_or_else(|| Store::open(settings), Ok)?;
+        let store = self.store.clone().map_or_else(|| Store::open(&settings.archive, &settings.cluster.id), Ok)?;
         self.store = Some(store.clone());
         let kept = self.files.iter().position(|(path, _)| *path == file.path).and_then(|at| self.files.remove(at));
         let bytes = match kept {
@@ -129,7 +129,7 @@ pub async fn archived(session: &mut Session, query: &ArchiveQuery<'_>) -> Result
         if found.len() >= wanted.limit && found.last_key_value().is_some_and(|(key, _)| key.0 < file.first_meter) {
             break;
         }
-        let readings = session.archive.select(&session.settings.archive, &file, wanted.clone()).await;
+        let readings = session.archive.select(&session.settings, &file, wanted.clone()).await;
         for reading in readings.map_err(|error| unusable(session, &error))? {
             if found.get(&reading.key()).is_none_or(|(attempt, _)| file.attempt < *attempt) {
                 found.insert(reading.key(), (file.attempt, reading));

@@ -1,13 +1,15 @@
 //! Rows of the table that is being archived, as the archive has them.
 
-use archive::{COLUMNS, Field, Kind, Reading};
+use std::sync::LazyLock;
+
+use archive::{COLUMNS, Column, Field, Kind, Reading};
 use jiff::Timestamp;
 use mysql_async::prelude::FromValue as _;
 use mysql_async::{Row, Value};
 
 use super::STAGING;
 use super::reading::ArchiveQuery;
-use crate::connection::{DatabaseError, Session, cell, millis};
+use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, millis};
 use crate::read::places::list;
 use crate::write::QUANTITIES;
 
@@ -51,6 +53,26 @@ fn reading(row: Row) -> Option<Reading> {
         };
     }
     Some(reading)
+}
+
+/// Writes those that the table `reading` lacks.
+pub async fn insert(session: &mut Session, readings: &[Reading]) -> Result<(), DatabaseError> {
+    static NAMES: LazyLock<Vec<&str>> =
+        LazyLock::new(|| COLUMNS.iter().map(|column| column.name).filter(|name| *name != "meter").collect());
+    let value = |(field, column): (&Field, Column)| match (field, column.kind) {
+        (Field::Null, _) => Value::NULL,
+        (Field::Bytes(bytes), _) => Value::Bytes(bytes.clone()),
+        (Field::Number(ms), Kind::Moment | Kind::CivilTime) => {
+            Timestamp::from_millisecond(*ms).ok().map(|time| time.strftime("%F %T%.3f").to_string()).into()
+        }
+        (Field::Number(number), _) if QUANTITIES.contains(&column.name) => Value::Int(*number),
+        (Field::Number(number), _) => Value::UInt(number.cast_unsigned()),
+    };
+    let row = |reading: &Reading| -> Vec<Value> {
+        reading.0.iter().zip(COLUMNS).filter(|(_, column)| column.name != "meter").map(value).collect()
+    };
+    let insert = Insert { table: "reading", columns: NAMES.as_slice(), on_duplicate: OnDuplicate::Keep };
+    insert.insert(session, readings.iter().map(row).collect()).await
 }
 
 /// A column that somebody has added to `reading` would be lost.

@@ -81,9 +81,10 @@ async fn store_file(
 ) -> Result<(), DatabaseError> {
     let bytes = writer.finish().map_err(|error| unusable(session, &store.failed(error)))?;
     let day = PlantZone::utc().day_of(UnixMillis(day * DAY_MS));
-    let (path, crc32c) = (format!("readings/day={day}/{attempt}-{number:05}.parquet"), crc32c::crc32c(&bytes));
+    let crc32c = crc32c::crc32c(&bytes);
+    let path = ArchiveFile::path(day, attempt, number, crc32c);
     let file = ArchiveFile { path, day, first_meter, last_meter, readings, bytes: bytes.len() as u64, crc32c, attempt };
-    catalogue::add_unverified(session, &file).await?;
+    catalogue::add(session, &file, false).await?;
     put_and_verify(store, &file, bytes, digest.finish()).await.map_err(|error| unusable(session, &error))
 }
 

@@ -177,6 +177,7 @@ impl BillingStore {
                    VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, UTC_TIMESTAMP(3))";
         self.session.execute_with(sql, values).await?;
         let id = self.last_id().await?;
+        self.keep("billing_edit", format!("edit_id = {id}"));
         let added = self.edit(id).await?.ok_or_else(|| self.session.unexpected("table", "billing_edit"))?;
         Ok(added.message)
     }
@@ -198,6 +199,7 @@ impl BillingStore {
             let rows = readings.iter().map(row).collect::<Result<_, DatabaseError>>()?;
             IMPORTED.insert(&mut self.session, rows).await?;
         }
+        self.keep("imported_reading", format!("edit_id = {edit}"));
         // A draft that began meanwhile has not seen them.
         self.session
             .execute_with("UPDATE billing_edit SET entered_at = UTC_TIMESTAMP(3) WHERE edit_id = ?", vec![edit.into()])
@@ -206,6 +208,7 @@ impl BillingStore {
 
     /// Does nothing to an edit that is withdrawn already.
     pub async fn withdraw(&mut self, edit: u64, author: &Author) -> Result<(), DatabaseError> {
+        self.keep("billing_edit", format!("edit_id = {edit}"));
         let sql = "UPDATE billing_edit SET withdrawn_at = UTC_TIMESTAMP(3), withdrawn_by = ?, withdrawn_reason = ? \
                    WHERE edit_id = ? AND withdrawn_at IS NULL";
         self.session

@@ -65,6 +65,7 @@ impl BillingStore {
         self.request_analysis(with_area.map(|entry| Request::sums(&entry.place, None)).collect()).await?;
         for entries in entries.chunks(ENTRY_ROWS) {
             let now = self.now().await.and_then(|now| self.session.moment(now))?;
+            self.keep("household_entry", format!("entered_at = {}", now.as_sql(false)));
             let row = |entry: &HouseholdEntry| {
                 let HouseholdEntry { place, from, account, name, area, cancels } = entry;
                 let mut values: Vec<Value> =

@@ -44,20 +44,36 @@ fn run(row: &Row) -> Option<api::Run> {
 }
 
 impl BillingStore {
-    /// In the state drafting.
-    pub async fn add_run(&mut self, period: Days, selector: &str, corrects: u64) -> Result<u64, DatabaseError> {
-        let sql = "INSERT INTO billing_run (from_day, to_day, selector, state, version, corrects, drafted_by, drafted_at, totals) \
-                   VALUES (?, ?, ?, 'drafting', 0, ?, '', UTC_TIMESTAMP(3), '')";
-        self.session
-            .execute_with(sql, vec![day_value(period.from), day_value(period.to), selector.into(), corrects.into()])
-            .await?;
-        self.last_id().await
+    /// In the state drafting. Without a number `id`, it gets the table's next.
+    pub async fn add_run(
+        &mut self,
+        id: Option<u64>,
+        period: Days,
+        selector: &str,
+        corrects: u64,
+    ) -> Result<u64, DatabaseError> {
+        let sql = "INSERT INTO billing_run (run_id, from_day, to_day, selector, state, version, corrects, drafted_by, drafted_at, totals) \
+                   VALUES (?, ?, ?, ?, 'drafting', 0, ?, '', UTC_TIMESTAMP(3), '')";
+        let values = vec![id.into(), day_value(period.from), day_value(period.to), selector.into(), corrects.into()];
+        self.session.execute_with(sql, values).await?;
+        match id {
+            Some(id) => Ok(id),
+            None => self.last_id().await,
+        }
+    }
+
+    /// 0 without any.
+    pub async fn last_run(&mut self) -> Result<u64, DatabaseError> {
+        self.number("SELECT COALESCE(MAX(run_id), 0) FROM billing_run", Vec::new()).await
     }
 
     /// Stores all that can change of a run.
     pub async fn update_run(&mut self, run: &api::Run) -> Result<(), DatabaseError> {
         let sql = "UPDATE billing_run SET state = ?, version = ?, drafted_by = ?, drafted_at = ?, issued_by = ?, issued_at = ?, totals = ? \
                    WHERE run_id = ? AND state <> 'issued'";
+        if run.state == "issued" {
+            self.keep_run(run.id);
+        }
         let issued_at = if run.issued_at == 0 { Value::NULL } else { self.session.moment(run.issued_at)? };
         let totals = run.totals.as_ref().map(api::RunTotals::encode_to_vec).unwrap_or_default();
         let mut values = vec![run.state.as_str().into(), run.version.into(), run.drafted_by.as_str().into()];

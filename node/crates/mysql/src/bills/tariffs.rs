@@ -29,7 +29,10 @@ impl BillingStore {
             author.name.as_str().into(),
             author.reason.as_str().into(),
         ]);
-        self.session.execute_with(sql, values).await
+        self.session.execute_with(sql, values).await?;
+        let id = self.last_id().await?;
+        self.keep("tariff_entry", format!("entry_id = {id}"));
+        Ok(())
     }
 
     pub async fn tariffs(&mut self) -> Result<Tariffs, DatabaseError> {
@@ -41,6 +44,7 @@ impl BillingStore {
     /// The mean outdoor temperature of each day, in thousandths of °C.
     pub async fn set_outdoor_days(&mut self, days: &[(Date, i32)]) -> Result<(), DatabaseError> {
         let now = self.now().await.and_then(|now| self.session.moment(now))?;
+        self.keep("outdoor_day", format!("entered_at = {}", now.as_sql(false)));
         let row = |(day, mean): &(Date, i32)| vec![day_value(*day), Value::from(mean), now.clone()];
         OUTDOOR.insert(&mut self.session, days.iter().map(row).collect()).await
     }

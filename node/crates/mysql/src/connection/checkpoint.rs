@@ -108,6 +108,43 @@ impl Inspection {
     }
 }
 
+/// Notices the load of a dump that has the database's present checkpoint, by which the first and the last table would agree all along.
+#[derive(Debug, Default)]
+pub struct LoadWatch {
+    /// The server, and when its first table was created.
+    seen: Option<(String, String)>,
+}
+
+impl LoadWatch {
+    /// Once the first table was created anew and the last one not yet, this empties the last: all nodes then wait for the end of the load.
+    pub async fn look(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
+        let Some([first, last]) = creation_times(session).await? else { return Ok(()) };
+        let is_new = self.seen.as_ref().is_some_and(|(server, seen)| server == session.endpoint() && *seen != first);
+        if is_new && first > last {
+            session.begin().await?;
+            let emptied = async {
+                // It also keeps the load from replacing the table meanwhile.
+                session.execute(&format!("DELETE FROM {}", CHECKPOINT_TABLES[1])).await?;
+                creation_times(session).await
+            };
+            match emptied.await {
+                Ok(Some([_, still])) if still == last => session.end_transaction(Ok::<_, DatabaseError>(())).await?,
+                other => session.roll_back().await.and(other.map(drop))?,
+            }
+        }
+        self.seen = Some((session.endpoint().to_owned(), first));
+        Ok(())
+    }
+}
+
+async fn creation_times(session: &mut Session) -> Result<Option<[String; 2]>, DatabaseError> {
+    let [first, last] = CHECKPOINT_TABLES.map(|table| {
+        format!("(SELECT CAST(create_time AS CHAR) FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = '{table}')")
+    });
+    let rows = session.query_text(format!("SELECT {first}, {last}")).await?;
+    Ok(rows.first().and_then(|row| Some([cell::<Option<String>>(row, 0)??, cell::<Option<String>>(row, 1)??])))
+}
+
 /// Refuses a database that lacks checkpoint `expected`, which is 0 before the cluster's first one.
 pub async fn require_checkpoint(session: &mut Session, expected: u64) -> Result<(), DatabaseError> {
     if expected == 0 { Ok(()) } else { inspect(session).await?.at_least(expected, session).map(drop) }

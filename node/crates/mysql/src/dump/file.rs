@@ -41,6 +41,8 @@ pub enum DumpError {
         "the dump has version {0}, and this release reads {VERSION}: use the release that wrote it, or a later one"
     )]
     Version(u32),
+    #[error("the dump is of cluster {0}, and this node is of another: use a dump of this cluster")]
+    OtherCluster(String),
 }
 
 impl From<io::Error> for DumpError {
@@ -54,21 +56,21 @@ fn damaged(what: &str) -> DumpError {
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-struct Head {
-    cluster: String,
-    checkpoint: u64,
-    layout: Layout,
+pub(super) struct Head {
+    pub cluster: String,
+    pub checkpoint: u64,
+    pub layout: Layout,
 }
 
 #[derive(Debug)]
-struct Frame {
+pub(super) struct Frame {
     kind: u8,
     table: u32,
     payload: Vec<u8>,
 }
 
 impl Frame {
-    fn head(head: &Head) -> Self {
+    pub fn head(head: &Head) -> Self {
         Self {
             kind: HEAD,
             table: 0,
@@ -76,11 +78,15 @@ impl Frame {
         }
     }
 
-    fn end(rows: u64) -> Self {
+    pub fn rows(table: u32, batch: Batch) -> Self {
+        Self { kind: ROWS, table, payload: batch.into_bytes() }
+    }
+
+    pub fn end(rows: u64) -> Self {
         Self { kind: END, table: 0, payload: rows.to_le_bytes().to_vec() }
     }
 
-    fn write_to(&self, out: &mut dyn Write) -> io::Result<()> {
+    pub fn write_to(&self, out: &mut dyn Write) -> io::Result<()> {
         let mut deflated = Vec::new();
         DeflateEncoder::new(self.payload.as_slice(), Compression::new(3)).read_to_end(&mut deflated)?;
         let length = u32::try_from(deflated.len()).map_err(io::Error::other)?;
@@ -101,6 +107,11 @@ impl Frame {
         DeflateDecoder::new(deflated.as_slice()).take(PAYLOAD_LIMIT).read_to_end(&mut payload)?;
         Ok(Self { kind, table: u32::from_le_bytes(table), payload })
     }
+}
+
+/// What comes before the first frame.
+pub(super) fn start() -> Vec<u8> {
+    [&MAGIC[..], &VERSION.to_le_bytes()].concat()
 }
 
 fn array<const N: usize>(input: &mut dyn Read) -> io::Result<[u8; N]> {
@@ -130,7 +141,7 @@ impl Dump {
 
     /// Blocks its thread. An error of the database is the cause of the returned one.
     pub fn write_to(mut self, out: &mut dyn Write) -> io::Result<()> {
-        out.write_all(&[&MAGIC[..], &VERSION.to_le_bytes()].concat())?;
+        out.write_all(&start())?;
         loop {
             let frame = self.0.blocking_recv().ok_or_else(|| io::Error::other("the dump was interrupted"))?;
             let frame = frame.map_err(io::Error::other)?;
@@ -154,7 +165,7 @@ async fn send_frames(settings: &config::Mysql, expected: u64, frames: &Frames) -
             let mut batches = part.read(&mut session).await?;
             while let Some(batch) = batches.next().await? {
                 rows += batch.rows(table);
-                let _ = frames.send(Ok(Frame { kind: ROWS, table: index, payload: batch.into_bytes() })).await;
+                let _ = frames.send(Ok(Frame::rows(index, batch))).await;
             }
         }
     }
@@ -162,7 +173,7 @@ async fn send_frames(settings: &config::Mysql, expected: u64, frames: &Frames) -
     Ok(Frame::end(rows))
 }
 
-fn read_head(input: &mut dyn Read) -> Result<Head, DumpError> {
+pub(super) fn read_head(input: &mut dyn Read) -> Result<Head, DumpError> {
     if array(input)? != *MAGIC {
         return Err(damaged("it does not begin like a dump"));
     }
@@ -175,7 +186,7 @@ fn read_head(input: &mut dyn Read) -> Result<Head, DumpError> {
 }
 
 /// The next batch, whose rows are added to `rows`; `None` at the end.
-fn read_batch<'l>(
+pub(super) fn read_batch<'l>(
     input: &mut dyn Read,
     layout: &'l Layout,
     rows: &mut u64,
@@ -189,6 +200,11 @@ fn read_batch<'l>(
     let (table, batch) = found.ok_or_else(|| damaged("a frame has no rows of a known table"))?;
     *rows += batch.rows(table);
     Ok(Some((table, batch)))
+}
+
+/// By its beginning.
+pub fn is_dump(input: &mut dyn Read) -> bool {
+    array(input).is_ok_and(|magic| magic == *MAGIC)
 }
 
 /// Reads a whole dump, and needs no database.
@@ -205,9 +221,39 @@ pub async fn load(
     settings: &config::Mysql,
     progress: Progress<'_>,
 ) -> Result<Contents, DumpError> {
-    let Head { cluster, checkpoint, layout } = read_head(input)?;
-    let mut target = Target::check(settings, &cluster).await?;
+    let head = read_head(input)?;
+    let mut target = Target::check(settings, &head.cluster, false).await?;
     target.claim().await?;
+    fill(target, head, input, progress).await
+}
+
+/// The same, in place of all that the database has of the dump's cluster, whose nodes may run meanwhile. Tables and views that neither
+/// the dump nor a migration names stay.
+pub async fn restore(
+    input: &mut dyn Read,
+    settings: &config::Mysql,
+    progress: Progress<'_>,
+) -> Result<Contents, DumpError> {
+    let head = read_head(input)?;
+    if ![head.cluster.as_str(), ""].contains(&settings.cluster.id.as_str()) {
+        return Err(DumpError::OtherCluster(head.cluster));
+    }
+    if head.checkpoint == 0 {
+        return Err(damaged("it has no checkpoint"));
+    }
+    let mut target = Target::check(settings, &head.cluster, true).await?;
+    target.migrations(&head.layout)?;
+    target.claim().await?;
+    fill(target, head, input, progress).await
+}
+
+async fn fill(
+    mut target: Target,
+    Head { checkpoint, layout, .. }: Head,
+    input: &mut dyn Read,
+    progress: Progress<'_>,
+) -> Result<Contents, DumpError> {
+    target.drop_tables(&layout).await?;
     target.make_tables(&layout).await?;
     let refused_views = target.make_views(&layout).await?;
     let mut written = std::collections::BTreeMap::<&str, Digest>::new();

@@ -84,10 +84,16 @@ impl Layout {
     }
 }
 
+fn columns_query(condition: &str) -> String {
+    format!(
+        "SELECT table_name, column_name, data_type FROM information_schema.columns \
+         WHERE table_schema = DATABASE() AND {condition} AND COALESCE(generation_expression, '') = '' ORDER BY ordinal_position"
+    )
+}
+
 /// All tables, without their definitions.
 pub async fn tables(session: &mut Session) -> Result<Vec<Table>, DatabaseError> {
-    let columns = "SELECT table_name, column_name, data_type FROM information_schema.columns \
-                   WHERE table_schema = DATABASE() AND COALESCE(generation_expression, '') = '' ORDER BY ordinal_position";
+    let columns = &columns_query("TRUE");
     let partitions = "SELECT table_name, partition_name, partition_description FROM information_schema.partitions \
                       WHERE table_schema = DATABASE() AND partition_method = 'RANGE COLUMNS' \
                       AND subpartition_name IS NULL ORDER BY partition_ordinal_position";
@@ -95,18 +101,25 @@ pub async fn tables(session: &mut Session) -> Result<Vec<Table>, DatabaseError> 
     let names = objects(session).await?.into_iter().filter(|(_, is_view)| !is_view);
     let table = |(name, _)| {
         let (columns, partitions) =
-            (columns.remove(&name).into_iter().flatten(), partitions.remove(&name).into_iter().flatten());
-        Table {
-            name,
-            definition: String::new(),
-            columns: columns.map(|(name, data_type)| Column { name, kind: Kind::of(&data_type) }).collect(),
-            partitions: partitions.map(|(name, less_than)| Partition { name, less_than }).collect(),
-        }
+            (columns.remove(&name).unwrap_or_default(), partitions.remove(&name).into_iter().flatten());
+        let partitions = partitions.map(|(name, less_than)| Partition { name, less_than }).collect();
+        Table { partitions, ..Table::with_columns(name, columns) }
     };
     Ok(names.map(table).collect())
 }
 
 impl Table {
+    /// Without its definition and its partitions.
+    pub async fn columns_of(session: &mut Session, name: &str) -> Result<Self, DatabaseError> {
+        let found = by_table(session, &columns_query(&format!("table_name = '{name}'"))).await?.remove(name);
+        Ok(Self::with_columns(name.to_owned(), found.unwrap_or_default()))
+    }
+
+    fn with_columns(name: String, columns: Vec<(String, String)>) -> Self {
+        let columns = columns.into_iter().map(|(name, data_type)| Column { name, kind: Kind::of(&data_type) });
+        Self { name, definition: String::new(), columns: columns.collect(), partitions: Vec::new() }
+    }
+
     /// The number that its next row gets. It lies above those of deleted rows, which must not be given again.
     pub fn auto_increment(&self) -> Option<u64> {
         let options = self.definition.lines().find(|line| line.starts_with(") ENGINE="))?;

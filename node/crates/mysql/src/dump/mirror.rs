@@ -22,7 +22,11 @@ impl Mirror {
     /// Refuses a target that cannot be used, or has other data than an earlier copy for the cluster of `source`.
     pub async fn open(source: &config::Mysql, target: &config::Mysql) -> Result<Self, DatabaseError> {
         let session = connect(source, SessionPurpose::Read).await?;
-        Ok(Self { source: session, target: Target::check(target, &source.cluster.id).await?, held: BTreeMap::new() })
+        Ok(Self {
+            source: session,
+            target: Target::check(target, &source.cluster.id, false).await?,
+            held: BTreeMap::new(),
+        })
     }
 
     /// `host:port/database`
@@ -50,6 +54,7 @@ impl Mirror {
     async fn pass(&mut self, is_last: bool, progress: Progress<'_>) -> Result<Contents, DatabaseError> {
         let (layout, checkpoint) = snapshot::begin(&mut self.source, 0).await?;
         let changed = self.target.make_tables(&layout).await?;
+        self.target.drop_surplus(&layout).await?;
         self.held.retain(|(table, _), _| !changed.contains(&table.as_str()));
         let refused_views = self.target.make_views(&layout).await?;
         let (last, others): (Vec<_>, Vec<_>) = layout.tables.iter().partition(|table| table.name == LAST_TABLE);

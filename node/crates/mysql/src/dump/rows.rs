@@ -49,6 +49,15 @@ impl<'t> Part<'t> {
         Ok(Batches(session.stream(format!("SELECT {} FROM {}", self.table.column_list(), self.sql())).await?))
     }
 
+    pub async fn read_where<'s>(
+        table: &Table,
+        condition: &str,
+        session: &'s mut Session,
+    ) -> Result<Batches<'s>, DatabaseError> {
+        let sql = format!("SELECT {} FROM {} WHERE {condition}", table.column_list(), quoted(&table.name));
+        Ok(Batches(session.stream(sql).await?))
+    }
+
     pub async fn digest(&self, session: &mut Session) -> Result<Digest, DatabaseError> {
         let (mut batches, mut digest) = (self.read(session).await?, Digest::default());
         while let Some(batch) = batches.next().await? {

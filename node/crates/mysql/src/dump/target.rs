@@ -1,4 +1,5 @@
-//! The database that a copy is written to. Only one that is empty is taken, or an earlier copy that no cluster has used.
+//! The database that a copy is written to. Only one that is empty is taken, or an earlier copy that no cluster has used. A
+//! restore also takes the cluster's own.
 //!
 //! ```text
 //!   empty --> marker, with the cluster's id --> tables and rows --> marker gets the checkpoint --> zz_checkpoint --> no marker
@@ -10,12 +11,13 @@ use base::config;
 use super::layout::{Layout, MIGRATION_TABLE, Partition, Table, objects, tables};
 use super::rows::{Batch, Digest, Part};
 use super::{MARKER, quoted, requirements};
+use crate::archive::STAGING;
 use crate::connection::checkpoint::CHECKPOINT_TABLES;
 use crate::connection::{
     DatabaseError, SAME_USER, Session, SessionPurpose, cell, connect, create_database, disconnect_others,
     if_table_exists, owner,
 };
-use crate::schema::{MIGRATIONS, migrate_to};
+use crate::schema::{MIGRATIONS, created_table, created_view, migrate_to, statements};
 
 /// Gets its row last.
 pub const LAST_TABLE: &str = CHECKPOINT_TABLES[1];
@@ -26,16 +28,17 @@ pub struct Target {
     pub session: Session,
     cluster: String,
     is_resumed: bool,
+    replaces_own: bool,
 }
 
 impl Target {
     /// Changes nothing, but creates a database that does not exist.
-    pub async fn check(settings: &config::Mysql, cluster: &str) -> Result<Self, DatabaseError> {
+    pub async fn check(settings: &config::Mysql, cluster: &str, replaces_own: bool) -> Result<Self, DatabaseError> {
         create_database(settings).await?;
         let mut session = connect(settings, SessionPurpose::Write).await?;
         requirements::check(&mut session).await?;
-        let is_resumed = refuse_other_data(&mut session, cluster).await?;
-        Ok(Self { session, cluster: cluster.to_owned(), is_resumed })
+        let is_resumed = refuse_other_data(&mut session, cluster, replaces_own).await?;
+        Ok(Self { session, cluster: cluster.to_owned(), is_resumed, replaces_own })
     }
 
     pub async fn claim(&mut self) -> Result<(), DatabaseError> {
@@ -48,8 +51,47 @@ impl Target {
         session.execute_slow(&format!("CREATE TABLE IF NOT EXISTS {MARKER} ({columns}) ENGINE=InnoDB")).await?;
         let claim = format!("INSERT IGNORE INTO {MARKER} VALUES (1, ?, 0)");
         session.execute_with(&claim, vec![self.cluster.as_str().into()]).await?;
-        refuse_other_data(session, &self.cluster).await?;
-        if_table_exists(session.execute(&format!("DELETE FROM {LAST_TABLE}")).await).map(drop)
+        refuse_other_data(session, &self.cluster, self.replaces_own).await?;
+        if_table_exists(session.execute(&format!("DELETE FROM {LAST_TABLE}")).await)?;
+        // Nodes check the checkpoint when they connect again.
+        if self.replaces_own { disconnect_others(session, SAME_USER).await } else { Ok(()) }
+    }
+
+    /// Drops the tables and views of `layout` and of all migrations.
+    pub async fn drop_tables(&mut self, layout: &Layout) -> Result<(), DatabaseError> {
+        let made: Vec<String> = MIGRATIONS.iter().flat_map(|(_, _, text)| statements(text)).collect();
+        let made = made
+            .iter()
+            .filter_map(|statement| created_table(statement).map(|(name, _)| name).or(created_view(statement)));
+        let dumped = layout.tables.iter().map(|table| &table.name).chain(layout.views.iter().map(|view| &view.name));
+        let names: Vec<&str> = made.chain(dumped.map(String::as_str)).chain([MIGRATION_TABLE, STAGING]).collect();
+        for (name, is_view) in
+            objects(&mut self.session).await?.into_iter().filter(|(name, _)| names.contains(&name.as_str()))
+        {
+            self.session
+                .execute_slow(&format!("DROP {} {}", if is_view { "VIEW" } else { "TABLE" }, quoted(&name)))
+                .await?;
+        }
+        Ok(())
+    }
+
+    /// Drops the tables that `layout` lacks.
+    pub async fn drop_surplus(&mut self, layout: &Layout) -> Result<(), DatabaseError> {
+        let is_surplus =
+            |(name, is_view): &(String, bool)| !is_view && layout.tables.iter().all(|table| table.name != *name);
+        for (surplus, _) in objects(&mut self.session).await?.into_iter().filter(is_surplus) {
+            self.session.execute_slow(&format!("DROP TABLE {}", quoted(&surplus))).await?;
+        }
+        Ok(())
+    }
+
+    /// Refuses the layout of a later release.
+    pub fn migrations(&self, layout: &Layout) -> Result<&'static [(u32, &'static str, &'static str)], DatabaseError> {
+        MIGRATIONS.get(..layout.migrations).ok_or_else(|| {
+            let (theirs, ours) = (layout.migrations, MIGRATIONS.len());
+            let fault = self.session.fault(format!("the copy has {theirs} migrations, and this release knows {ours}"));
+            DatabaseError::Refused { fault, remedy: "use the release that wrote it, or a later one" }
+        })
     }
 
     /// Comes before the rows of [`LAST_TABLE`].
@@ -59,16 +101,9 @@ impl Target {
 
     /// Gives it the tables, columns and partitions of `layout`. Returns the tables whose rows may have changed by that.
     pub async fn make_tables<'l>(&mut self, layout: &'l Layout) -> Result<Vec<&'l str>, DatabaseError> {
-        let Some(migrations) = MIGRATIONS.get(..layout.migrations) else {
-            let (theirs, ours) = (layout.migrations, MIGRATIONS.len());
-            let fault = self.session.fault(format!("the copy has {theirs} migrations, and this release knows {ours}"));
-            return Err(DatabaseError::Refused { fault, remedy: "use the release that wrote it, or a later one" });
-        };
+        let migrations = self.migrations(layout)?;
         migrate_to(&mut self.session, migrations).await?;
         let present = tables(&mut self.session).await?;
-        for surplus in present.iter().filter(|it| layout.tables.iter().all(|table| table.name != it.name)) {
-            self.session.execute_slow(&format!("DROP TABLE {}", quoted(&surplus.name))).await?;
-        }
         let mut changed = Vec::new();
         for table in &layout.tables {
             let statements = match present.iter().find(|it| it.name == table.name) {
@@ -149,7 +184,7 @@ pub async fn remove_copy_marker(session: &mut Session) -> Result<(), DatabaseErr
 }
 
 /// Returns whether it has an earlier copy for `cluster`.
-async fn refuse_other_data(session: &mut Session, cluster: &str) -> Result<bool, DatabaseError> {
+async fn refuse_other_data(session: &mut Session, cluster: &str, replaces_own: bool) -> Result<bool, DatabaseError> {
     let marker = if_table_exists(session.query_text(format!("SELECT cluster, checkpoint FROM {MARKER}")).await)?;
     let marker = marker.unwrap_or_default().first().and_then(|row| cell::<String>(row, 0).zip(cell::<u64>(row, 1)));
     let stored = if_table_exists(session.query_text(format!("SELECT number FROM {LAST_TABLE}")).await)?;
@@ -157,9 +192,12 @@ async fn refuse_other_data(session: &mut Session, cluster: &str) -> Result<bool,
     let objects = objects(session).await?;
     let text = match (marker, objects.first()) {
         (Some((other, _)), _) if other != cluster => format!("it is being filled for cluster {other}"),
-        (Some((_, copied)), _) if stored.is_none_or(|stored| stored == copied) => return Ok(true),
+        (Some((_, copied)), _) if replaces_own || stored.is_none_or(|stored| stored == copied) => return Ok(true),
         (_, None) => return Ok(false),
         (_, Some((first, _))) => match owner(session).await? {
+            Some(owner) if replaces_own && owner.cluster == cluster => return Ok(false),
+            // Another tool has loaded a dump in part.
+            None if replaces_own && objects.iter().any(|(name, _)| name == CHECKPOINT_TABLES[0]) => return Ok(false),
             Some(owner) => format!("it is not empty: it has the data of {owner}"),
             None => format!("it is not empty: it has {} tables or views, such as {first}", objects.len()),
         },

@@ -67,6 +67,7 @@ impl Plant {
     /// How many readings each step has moved.
     pub async fn archive(&self) -> Result<Vec<u64>, DatabaseError> {
         let (mut session, mut moved) = (self.rolled_up().await, Vec::new());
+        crate::mark_archive(&mut session, false).await?;
         while let Some(day) = archive_next_day(&mut session, cluster_now()).await? {
             moved.push(day.readings);
         }
@@ -117,6 +118,7 @@ async fn old_days_leave_the_database_once_they_are_rolled_up_and_no_answer_chang
     let Some(plant) = Plant::new().await else { return };
     let (answers, before) = (plant.answers().await.unwrap(), plant.count("reading").await);
     let mut session = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
+    crate::mark_archive(&mut session, false).await.unwrap();
     assert_eq!(archive_next_day(&mut session, cluster_now()).await, Ok(None), "nothing is rolled up yet");
     let moved = plant.archive().await.unwrap();
     assert_eq!((moved.len(), moved.iter().sum::<u64>() + plant.count("reading").await), (2, before));
@@ -242,4 +244,44 @@ async fn on_galera_archived_days_leave_every_server() {
     other.until("SELECT COUNT(*) FROM reading", &left.to_string()).await;
     plant.config.endpoints = other.config().endpoints;
     assert_eq!(plant.answers().await.unwrap(), answers);
+}
+
+#[tokio::test]
+async fn a_table_that_has_gained_a_column_is_archived() {
+    let Some(plant) = Plant::new().await else { return };
+    let answers = plant.answers().await.unwrap();
+    plant.db.sql("ALTER TABLE reading ADD COLUMN own INT").await;
+    plant.db.sql("ALTER TABLE reading DROP COLUMN own").await;
+    let before = plant.count("reading").await;
+    let moved = plant.archive().await.unwrap();
+    assert_eq!((moved.len(), moved.iter().sum::<u64>() + plant.count("reading").await), (2, before));
+    assert_eq!(plant.answers().await.unwrap(), answers);
+}
+
+#[tokio::test]
+async fn files_that_the_database_does_not_know_come_back_with_every_value_and_their_rollups() {
+    let Some(plant) = Plant::new().await else { return };
+    let answers = plant.answers().await.unwrap();
+    plant.archive().await.unwrap();
+    for table in ["archive_file", "archive_state", "reading_day", "keeper_progress WHERE duty = 'kept'"] {
+        plant.db.sql(&format!("DELETE FROM {table}")).await;
+    }
+    let mut session = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
+    let unlisted = crate::compare_archive(&mut session, |_, _| true).await.unwrap().unlisted;
+    let (damaged, sound) =
+        (plant.dir.path().join(&unlisted[0]), std::fs::read(plant.dir.path().join(&unlisted[0])).unwrap());
+    std::fs::write(&damaged, sound.iter().enumerate().map(|(at, byte)| byte ^ u8::from(at == 99)).collect::<Vec<_>>())
+        .unwrap();
+    assert_eq!(crate::take_back_files(&mut session, &unlisted).await.unwrap().len(), 1);
+    std::fs::write(&damaged, sound).unwrap();
+    assert_eq!(crate::take_back_files(&mut session, &unlisted).await, Ok(Vec::new()));
+    // Unlike a dump, this table has one partition for these days, so an export has them in another order.
+    let lines = |text: &str| {
+        let mut lines = Vec::from_iter(text.lines().map(str::to_owned));
+        lines.sort_unstable();
+        lines
+    };
+    assert_eq!((lines(&plant.answers().await.unwrap()), plant.count("archive_file").await), (lines(&answers), 7));
+    plant.archive().await.unwrap();
+    assert_eq!((plant.answers().await.unwrap(), plant.count("reading_day").await), (answers, 6));
 }

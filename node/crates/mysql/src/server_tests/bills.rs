@@ -64,5 +64,5 @@ async fn bills_need_no_table_of_billing_while_nodes_of_the_last_release_run() {
     assert_eq!(store.meters(&[1]).await.unwrap()[0].labels["household"], "402");
     assert_eq!(store.registers(Counter::Energy, &[1], days, &PlantZone::utc()).await.unwrap(), []);
     assert!(store.meter_facts(&[1]).await.unwrap().is_empty() && store.edits_in_effect(&[1]).await.unwrap().is_empty());
-    assert!(store.add_run(days, "", 0).await.unwrap_err().is_missing_table());
+    assert!(store.add_run(None, days, "", 0).await.unwrap_err().is_missing_table());
 }

@@ -332,3 +332,11 @@ async fn the_documented_queries_give_right_answers() {
         assert_eq!(db.sql(&documented_query(title)).await, expected, "{title}");
     }
 }
+
+#[tokio::test]
+async fn the_documented_sums_leave_out_main_meters() {
+    let Some(db) = small_plant().await else { return };
+    db.sql("UPDATE meter SET household = '' WHERE meter_id = 1").await;
+    assert!(db.sql(&documented_query("Peak load of a station by hour")).await.is_empty());
+    assert_eq!(db.sql(&documented_query("Consumption by month and building")).await, ["2026-03|C2|B2|NULL|1"]);
+}

@@ -42,7 +42,7 @@ impl Admin {
         request: api::DraftRunRequest,
     ) -> Result<ClientStream<api::DraftProgress>, Status> {
         let permit = self.export_permit()?;
-        self.refuse_during_replay()?;
+        self.require_whole_database()?;
         let mut store = self.billing_store().await?;
         let id = self.run_to_draft(&mut store, &request).await?;
         let run = self.visible_run(&mut store, id).await?;
@@ -88,8 +88,9 @@ impl Admin {
         if period.count() > DAYS_MAX {
             return Err(coded!(error::BillSpanTooLong { days: period.count(), most: DAYS_MAX }).invalid_argument());
         }
+        let number = self.number_run(store).await?;
         store.begin().await.map_err(failed)?;
-        store.add_run(period, &selector, request.corrects).await.map_err(failed)
+        store.add_run(number, period, &selector, request.corrects).await.map_err(failed)
     }
 
     /// Begins a transaction, unless somebody else has taken the run over.
@@ -152,7 +153,7 @@ impl Admin {
     pub(super) async fn settle(&self, request: api::SettleRowRequest) -> Result<api::Run, Status> {
         let action = billing::choice("action", &request.action, &ACTIONS).map_err(Message::invalid_argument)?;
         let counter = Counter::named(&request.counter).map_err(Message::invalid_argument)?;
-        self.refuse_during_replay()?;
+        self.require_whole_database()?;
         let mut store = self.billing_store().await?;
         let mut run = self.locked_run(&mut store, request.run).await?;
         check_open(&run).and_then(|()| check_complete(&run))?;

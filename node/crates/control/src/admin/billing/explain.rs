@@ -34,7 +34,7 @@ impl Admin {
         let period = Days::parse(&request.from, &request.to).map_err(Message::invalid_argument)?;
         let counter = Counter::named(&request.counter).map_err(Message::invalid_argument)?;
         self.check_over(period)?;
-        self.refuse_during_replay()?;
+        self.require_whole_database()?;
         let id = self.edited_meter(&request.meter).await?;
         let mut store = self.billing_store().await?;
         let calculator = self.calculator(&mut store, period, self.area().cloned().unwrap_or_else(everything)).await?;

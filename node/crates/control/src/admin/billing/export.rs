@@ -67,6 +67,7 @@ impl Admin {
         let language =
             billing::choice("language", &request.language, &Language::ALL).map_err(Message::invalid_argument)?;
         let permit = self.export_permit()?;
+        self.require_whole_database()?;
         let mut store = self.billing_store().await?;
         // One snapshot, so that a file never mixes two versions of a draft.
         store.begin_export().await.map_err(failed)?;

@@ -1,11 +1,12 @@
 //! The service Billing. Its data are in the database, not in the replicated state.
 //!
 //! ```text
-//!   a change:   begin --> write --> entry in the audit log --> commit
+//!   a change:   begin --> write --> file in the journal --> entry in the inventory and the audit log --> commit
 //! ```
 //!
 //! So no change takes effect without its entry. An error on the way drops the connection, and with it the transaction.
 
+mod commit;
 mod drafting;
 mod edits;
 mod explain;

@@ -12,6 +12,8 @@ use super::shared::{failed, page};
 use crate::admin::Admin;
 use crate::bills::{Calculator, share_a_cap, show_in};
 
+/// A reading so long after midnight is still the value at that boundary.
+const BOUNDARY_MS: u64 = 3_600_000;
 const STATEMENT_FILTERS: [(&str, StatementFilter); 3] =
     [("", StatementFilter::All), ("problems", StatementFilter::Problems), ("changed", StatementFilter::Changed)];
 
@@ -126,7 +128,7 @@ impl Admin {
     }
 
     pub(super) async fn issue(&self, request: api::RunRequest) -> Result<api::Run, Status> {
-        self.refuse_during_replay()?;
+        self.require_whole_database()?;
         let mut store = self.billing_store().await?;
         // All of them, so that two runs for the same days are not issued at once.
         store.lock_runs(None).await.map_err(failed)?;
@@ -138,6 +140,7 @@ impl Admin {
         if run.corrects != 0 {
             check_correctable(&self.visible_run(&mut store, run.corrects).await?)?;
         }
+        self.check_inventory(&run, request.bill_again).map_err(Message::failed_precondition)?;
         if let Some(obstacle) = obstacle(&mut store, &run).await.map_err(failed)? {
             return Err(obstacle.failed_precondition());
         }
@@ -145,12 +148,24 @@ impl Admin {
         let run = api::Run { state: "issued".to_owned(), issued_by: self.caller.name(), issued_at, ..run };
         store.update_run(&run).await.map_err(failed)?;
         let statements = run.totals.as_ref().map_or(0, |totals| totals.statements);
-        self.record_and_commit(
-            &mut store,
-            coded!(act::BillingRunIssued { run: run.id, from: run.from, to: run.to, statements }),
-        )
-        .await?;
+        let act = coded!(act::BillingRunIssued { run: run.id, from: run.from, to: run.to, statements });
+        self.commit(&mut store, act, Some(&run)).await?;
         Ok(run)
+    }
+
+    /// What the database cannot know against issuing `run`.
+    fn check_inventory(&self, run: &api::Run, bills_again: bool) -> Result<(), Message> {
+        let inventory = &self.cluster.state().state.inventory;
+        if inventory.runs.contains_key(&run.id) {
+            return Err(coded!(error::RunNumberUsed { run: run.id }));
+        }
+        let mut lost = inventory.runs.iter().filter(|(_, other)| other.is_lost && !bills_again);
+        if let Some((other, lost)) = lost.find(|(_, other)| other.from < run.to && run.from < other.to) {
+            return Err(coded!(error::RunDaysWereBilled { other, from: lost.from, to: lost.to }));
+        }
+        let end = self.zone().bounds(Days::parse(&run.from, &run.to)?.to).0;
+        let waiting = inventory.undelivered.iter().find(|(_, records)| records.since.0 < end + BOUNDARY_MS);
+        waiting.map_or(Ok(()), |(node, _)| Err(coded!(error::RunReadingsUndelivered { node })))
     }
 
     /// If it is interrupted, repeating it deletes the rest.

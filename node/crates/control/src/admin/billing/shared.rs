@@ -53,12 +53,26 @@ pub(in crate::admin) fn page(offset: u32, limit: u32) -> Page {
     Page { offset, limit: if limit == 0 { PAGE_USUAL } else { limit.min(PAGE_MAX) } }
 }
 
+fn allows(pattern: &str, value: &str) -> bool {
+    pattern.strip_suffix('*').map_or(value == pattern, |start| value.starts_with(start))
+}
+
 pub(super) fn everything() -> Selector {
     Selector::from_iter([])
 }
 
 impl Admin {
+    /// Refused while the database lacks changes of billing data.
     pub(in crate::admin) async fn billing_store(&self) -> Result<Store, Status> {
+        let mut store = self.store().await?;
+        let expected = self.cluster.state().state.inventory.last_change;
+        if expected > 0 && store.last_change(expected).await.map_err(failed)? < expected {
+            return Err(coded!(error::BillingDataBehind).unavailable());
+        }
+        Ok(store)
+    }
+
+    pub(in crate::admin) async fn store(&self) -> Result<Store, Status> {
         if self.config.mysql.endpoints.is_empty() {
             return Err(coded!(error::NoDatabase).failed_precondition());
         }
@@ -102,11 +116,17 @@ impl Admin {
     /// Whether all that `selector` selects is in the caller's area.
     pub(super) fn covers(&self, selector: &Selector) -> bool {
         let is_implied = |(name, wanted): (&str, &str)| {
-            let implies =
-                |value: &str| wanted.strip_suffix('*').map_or(value == wanted, |start| value.starts_with(start));
-            selector.terms().any(|(other, value)| other == name && implies(value))
+            selector.terms().any(|(other, value)| other == name && allows(wanted, value))
         };
         self.area().is_none_or(|area| area.terms().all(is_implied))
+    }
+
+    /// Whether nothing that `selector` selects can be in the caller's area.
+    pub(super) fn excludes(&self, selector: &Selector) -> bool {
+        let contradicts = |(name, wanted): (&str, &str)| {
+            selector.terms().any(|(other, value)| other == name && !allows(wanted, value) && !allows(value, wanted))
+        };
+        self.area().is_some_and(|area| area.terms().any(contradicts))
     }
 
     /// Records that the caller may not do `act` to `what`, and says so.
@@ -139,18 +159,5 @@ impl Admin {
         Some(self.author())
             .filter(|author| !author.reason.is_empty())
             .ok_or_else(|| coded!(error::EditReasonNeeded).invalid_argument())
-    }
-
-    /// Ends the transaction in which `act` was done.
-    pub(in crate::admin) async fn record_and_commit(
-        &self,
-        store: &mut BillingStore,
-        act: Message,
-    ) -> Result<(), Status> {
-        self.record(act.clone(), None).await?;
-        let Err(error) = store.commit().await else { return Ok(()) };
-        let unknown = coded!(error::OutcomeUnknown { error });
-        self.record(act, Some(unknown.clone())).await?;
-        Err(unknown.status(tonic::Code::Unknown))
     }
 }

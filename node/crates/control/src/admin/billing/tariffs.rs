@@ -89,7 +89,9 @@ impl Admin {
 
     pub(super) async fn tariffs(&self) -> Result<api::ListTariffsReply, Status> {
         let (mut store, mut tariffs) = (self.billing_store().await?, Vec::new());
-        for tariff in store.tariffs().await.map_err(failed)?.0 {
+        for tariff in
+            store.tariffs().await.map_err(failed)?.0.into_iter().filter(|tariff| !self.excludes(&tariff.selector))
+        {
             let same = tariffs.iter().find(|other: &&api::Tariff| other.selector == tariff.message.selector);
             tariffs.push(match same {
                 Some(same) => api::Tariff { homes: same.homes, ..tariff.message },

@@ -88,7 +88,7 @@ impl Admin {
         let (asked, selected) =
             (selection::selector(&state, &request.selector)?, self.billed_meters(&state, &request.selector)?);
         let meter = if request.meter.is_empty() { None } else { Some(self.edited_meter(&request.meter).await?) };
-        let store = &mut *self.billing_store().await?;
+        let store = &mut *self.store().await?;
         let (unit, analysis) = (progress::unit(store, &request.unit).await?, progress::analysis(store).await?);
         let analysed_to = analysis.last_day.parse().and_then(Date::tomorrow).unwrap_or_else(|_| self.today());
         let period = period(&request, analysed_to).map_err(Message::invalid_argument)?;

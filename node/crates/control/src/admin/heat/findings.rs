@@ -76,7 +76,7 @@ impl Admin {
     pub(super) async fn findings(&self, request: api::ListFindingsRequest) -> Result<api::ListFindingsReply, Status> {
         let state = self.read().await?.state;
         let asked = self.asked_findings(&state, &request).await?;
-        let store = &mut *self.billing_store().await?;
+        let store = &mut *self.store().await?;
         let (unit, analysis) = (progress::unit(store, &request.unit).await?, progress::analysis(store).await?);
         let (kinds, total) = asked.count(store).await?;
         let ranked = asked.ranked(store, page(request.offset, request.limit)).await?;
@@ -86,7 +86,7 @@ impl Admin {
 
     pub(super) async fn finding(&self, id: u64, unit: &str) -> Result<api::Finding, Status> {
         let (state, missing) = (self.read().await?.state, || not_found("finding", &id.to_string()));
-        let store = &mut *self.billing_store().await?;
+        let store = &mut *self.store().await?;
         let unit = progress::unit(store, unit).await?;
         let stored = store.finding(id).await.map_err(failed)?.ok_or_else(missing)?;
         let mut conditions = self.conditions(None);

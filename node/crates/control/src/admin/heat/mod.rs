@@ -38,7 +38,7 @@ impl Heat for Admin {
     }
 
     async fn get_analysis(&self, _: Request<api::GetAnalysisRequest>) -> Answer<api::Analysis> {
-        self.with_timeout(async { progress::analysis(&mut *self.billing_store().await?).await }).await
+        self.with_timeout(async { progress::analysis(&mut *self.store().await?).await }).await
     }
 
     async fn analyse(&self, request: Request<api::AnalyseRequest>) -> Answer<api::Analysis> {

@@ -41,7 +41,7 @@ pub(super) async fn analysis(store: &mut BillingStore) -> Result<api::Analysis, 
 impl Admin {
     pub(super) async fn heat_settings(&self) -> Result<api::HeatSettings, Status> {
         let has_database = !self.config.mysql.endpoints.is_empty();
-        let unit = if has_database { unit(&mut *self.billing_store().await?, "").await? } else { Unit::KWH };
+        let unit = if has_database { unit(&mut *self.store().await?, "").await? } else { Unit::KWH };
         Ok(api::HeatSettings { unit: unit.name().to_owned() })
     }
 
@@ -52,7 +52,7 @@ impl Admin {
         let unit = named_unit(&settings.unit)?;
         let act = coded!(act::HeatUnitSet { unit: unit.name() });
         self.check_whole_plant(&act)?;
-        let mut store = self.billing_store().await?;
+        let mut store = self.store().await?;
         store.begin().await.map_err(failed)?;
         store.set_heat_unit(unit).await.map_err(failed)?;
         self.record_and_commit(&mut store, act).await?;
@@ -66,7 +66,7 @@ impl Admin {
             return Err(coded!(error::AnalysisDayWrong { from, earliest, latest }).invalid_argument());
         }
         let selector = self.billed_meters(&self.read().await?.state, &request.selector)?;
-        let mut store = self.billing_store().await?;
+        let mut store = self.store().await?;
         let first_day = analysis(&mut store).await?.first_day;
         let meters = store.meter_ids(&MeterCondition::all_of(&selector), 0).await.map_err(failed)?;
         let since = if from.is_some() { &request.from } else { &first_day };

@@ -15,7 +15,9 @@ use std::time::Duration;
 use base::clock::cluster_now;
 use base::metrics::Metrics;
 use cluster::ProposeError;
-use mysql::{CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, SampleRow, Session, StoredCheckpoint};
+use mysql::{
+    CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, LoadWatch, SampleRow, Session, StoredCheckpoint,
+};
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 use protocol::meter::NodeId;
@@ -41,6 +43,7 @@ pub(super) struct Checkpoints {
     last: StoredCheckpoint,
     has_unlogged_rows: bool,
     logged_at: Instant,
+    load_watch: LoadWatch,
 }
 
 /// A database that may be written to.
@@ -54,13 +57,22 @@ impl Checkpoints {
     pub(super) fn new(log: DatabaseLog) -> (Self, Generations) {
         let (generation, generations) = watch::channel(None);
         let last = StoredCheckpoint::default();
-        (Self { log, generation, last, has_unlogged_rows: false, logged_at: Instant::now() }, generations)
+        (
+            Self {
+                log,
+                generation,
+                last,
+                has_unlogged_rows: false,
+                logged_at: Instant::now(),
+                load_watch: LoadWatch::default(),
+            },
+            generations,
+        )
     }
 
-    /// Checks the database of a new connection, and changes nothing in it. Returns the feature level, and how to go on where that
-    /// level has checkpoints.
+    /// Checks the database of a new connection. Returns the feature level, and how to go on where that level has checkpoints.
     pub(super) async fn check(
-        &self,
+        &mut self,
         session: &mut Session,
         metrics: &Metrics,
     ) -> Result<(FeatureLevel, Option<CheckedDatabase>), DatabaseError> {
@@ -71,6 +83,7 @@ impl Checkpoints {
         let written = state.database.checkpoint.number.max(self.last.number);
         let is_resumed = state.database.is_resumed(cluster_now());
         let is_accepted = is_resumed || written == 0;
+        self.load_watch.look(session).await?;
         let inspection = mysql::inspect(session).await?;
         let found = if is_accepted {
             StoredCheckpoint { witness: None, ..inspection.checkpoint }
@@ -96,6 +109,7 @@ impl Checkpoints {
             mysql::create_checkpoint_tables(session).await?;
         }
         mysql::first_checkpoint(session, found, &first).await?;
+        self.load_watch.look(session).await?;
         self.last = first;
         self.begin_generation().await.map_err(|error| not_logged(session, &error))
     }
@@ -157,6 +171,7 @@ impl Checkpoints {
     ) -> Result<(), DatabaseError> {
         let spools = self.generation.borrow().as_ref().map(|generation| generation.positions().clone());
         let Some(spools) = spools else { return rows.commit(session).await };
+        self.load_watch.look(session).await?;
         let next = StoredCheckpoint { number: self.last.number + 1, at: cluster_now().0, spools, ..self.last };
         self.last = rows.commit_with(session, of_members(next, &self.log.state().membership)).await?;
         // Audit rows and commands leave the replicated state after this: only their count is left to miss them by.

@@ -5,6 +5,7 @@ use protocol::coded;
 use protocol::codes::counted;
 use raft_store::state::State;
 use raft_store::state::database::Losses;
+use raft_store::state::inventory::Inventory;
 
 use super::{critical, warning};
 use crate::status::ClusterView;
@@ -13,7 +14,32 @@ use crate::status::names::utc_text;
 pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> impl Iterator<Item = Problem> {
     let retention = reply.database.as_ref().and_then(|database| database.retention.clone()).unwrap_or_default();
     let of_retention = [clock(retention.clock_ahead_ms), held(&retention.held), archive(&retention.archive_error)];
-    rollback(&view.applied.state).into_iter().chain(of_retention.into_iter().flatten())
+    let state = &view.applied.state;
+    [rollback(state), missing(&state.inventory), archive_faults(&state.inventory)]
+        .into_iter()
+        .chain(of_retention)
+        .flatten()
+}
+
+fn missing(inventory: &Inventory) -> Option<Problem> {
+    let what = Some(inventory.missing_text()).filter(|what| !what.is_empty())?;
+    let remedy = if inventory.missing.iter().any(|missing| missing.is_awaited) {
+        "wait while the nodes put it back; start those that are down, or remove those that are gone for good"
+    } else {
+        "restore a newer dump, or mount the archive; if it is gone for good, run `hearth database accept-loss`"
+    };
+    Some(critical(
+        coded!(problem::DataMissing { what }),
+        format!("bills and exports are refused: the database lacks {what}"),
+        remedy,
+    ))
+}
+
+fn archive_faults(inventory: &Inventory) -> Option<Problem> {
+    let files = Some(inventory.archive_faults.join("; ")).filter(|files| !files.is_empty())?;
+    let remedy =
+        "mount the archive, or restore the files from a copy; `hearth archive verify` names all, and can give them up";
+    Some(critical(coded!(problem::ArchiveDamaged { files }), format!("in the archive, {files}"), remedy))
 }
 
 fn rollback(state: &State) -> Option<Problem> {
@@ -32,11 +58,16 @@ fn rollback(state: &State) -> Option<Problem> {
             "wait; start the nodes that are down, or remove those that are gone for good",
         ));
     }
+    if state.awaits_comparison() {
+        let what = format!("{happened}: it is being compared with the inventory");
+        return Some(critical(coded!(problem::DatabaseComparing), what, "wait"));
+    }
     let Losses { records, slots, audit_rows, commands } = rollback.lost;
     let coded = coded!(problem::DatabaseRolledBack { to, replayed, records, slots, audit_rows, commands });
     let what = format!("{happened}: {} replayed", counted(replayed, "record"));
     if rollback.lost == Losses::default() {
-        return Some(warning(coded, what + ", no loss found", "find out why, then run `hearth database acknowledge`"));
+        let found = if state.inventory.missing.is_empty() { ", no loss found" } else { ", no reading lost" };
+        return Some(warning(coded, what + found, "find out why, then run `hearth database acknowledge`"));
     }
     let losses = [
         (records, format!("up to {} older than the replay window", counted(records, "record"))),

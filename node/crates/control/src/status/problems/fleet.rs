@@ -49,8 +49,8 @@ fn remedy(code: &str) -> &'static str {
              nodes, or has no hearth; another server is tried"
         }
         fault::CloudReadingsLeft::CODE => {
-            "see to it that the database and the node run, and it goes on by itself; `hearth node remove` gives up the node with \
-             its readings"
+            "see to it that the database and the node run, and it goes on by itself; `hearth node remove --accept-loss` gives \
+             up the node with its readings"
         }
         fault::CloudNodeDead::CODE => {
             "hearth restarts the server from time to time; if that does not help, `hearth node remove` gives up the node with the \

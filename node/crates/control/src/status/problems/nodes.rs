@@ -159,6 +159,7 @@ fn spool_backlog(view: &ClusterView<'_>, reply: &StatusReply, node: &Node) -> Op
 fn draining(node: &Node) -> Option<Problem> {
     let name = node_text(node);
     let remedy = match node.lines_held {
+        0 if report(node).spool_records > 0 => "let it run until the database has the records of its spool".to_owned(),
         0 => format!("stop it, or let it hold lines again: `hearth node resume {}`", node.id),
         _ => format!("wait for its lines to move, or stop draining it: `hearth node resume {}`", node.id),
     };

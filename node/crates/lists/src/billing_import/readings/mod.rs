@@ -189,7 +189,7 @@ impl<'a> Reader<'a> {
             self.titles.add_value(row, unit);
             report.preview(|| {
                 self.previewed.push((position, found.len()));
-                let time = when.at.to_zoned(when.zone.clone()).strftime("%Y-%m-%d %H:%M:%S%:z").to_string();
+                let time = when.at.to_zoned_datetime(when.zone.clone()).strftime("%Y-%m-%d %H:%M:%S%:z").to_string();
                 let (value, written) = (shown.text(Some(value)), format!("{} {}", amount.normalize(), unit.name));
                 [&**name, time.as_str(), counter.name(), &value, shown.name(), &serial, &written].map(str::to_owned)
             });

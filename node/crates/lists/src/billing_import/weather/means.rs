@@ -61,7 +61,7 @@ pub fn days(samples: &[Sample], plant: &TimeZone) -> BTreeMap<Date, Day> {
         let usual = || (0..at).rev().take_while(is_recent).filter_map(gap).take_while(is_held).max();
         let span = gap(at).filter(is_held).or_else(usual).unwrap_or_default();
         let Some((next, midnight)) =
-            own.tomorrow().ok().and_then(|next| Some((next, next.to_zoned(plant.clone()).ok()?)))
+            own.tomorrow().ok().and_then(|next| Some((next, next.to_zoned_datetime(plant.clone()).ok()?)))
         else {
             continue;
         };

@@ -1,0 +1,68 @@
+//! Lists files again that were written after the database's dump.
+//!
+//! Bills rest on the rollups, which such a database lacks for the days after its dump. So the readings of those days also go back into
+//! the table, are rolled up, and are archived once more.
+
+use std::collections::BTreeSet;
+
+use archive::{Reading, read_file};
+use base::clock::cluster_now;
+use bytes::Bytes;
+use raft_store::state::UnixMillis;
+use tokio::task::spawn_blocking;
+
+use super::catalogue::{self, ArchiveFile};
+use super::comparison::FileFault;
+use super::{mark, rows, unusable};
+use crate::connection::{DatabaseError, Session};
+use crate::rollup::{PlantZone, RollupSpan, request};
+use crate::schema::progress;
+
+/// `paths` are [unlisted](super::ArchiveComparison::unlisted). Returns those that are damaged.
+pub async fn take_back_files(session: &mut Session, paths: &[String]) -> Result<Vec<FileFault>, DatabaseError> {
+    let (store, mut faults) = (mark::open(session)?, Vec::new());
+    for (path, named) in paths.iter().filter_map(|path| Some((path, ArchiveFile::named(path)?))) {
+        store.require_mark().await.map_err(|error| unusable(session, &error))?;
+        let bytes = store.get(path).await.map_err(|error| unusable(session, &error))?;
+        let Some((file, readings)) = spawn_blocking(move || read(named, bytes)).await.ok().flatten() else {
+            faults.push(FileFault { path: path.clone(), is_missing: false });
+            continue;
+        };
+        if catalogue::state(session).await?.is_none_or(|state| state.before_day <= file.day) {
+            put_back(session, &readings).await?;
+        }
+        catalogue::add(session, &file, true).await?;
+        tracing::info!(path, "a file of the archive is listed again");
+    }
+    Ok(faults)
+}
+
+/// `None` if it is damaged.
+fn read(named: ArchiveFile, bytes: Bytes) -> Option<(ArchiveFile, Vec<Reading>)> {
+    let (crc32c, size, mut readings) = (crc32c::crc32c(&bytes), bytes.len() as u64, Vec::new());
+    if ![0, crc32c].contains(&named.crc32c) {
+        return None;
+    }
+    let take = |group: Vec<Reading>| {
+        readings.extend(group);
+        true
+    };
+    read_file(bytes, |_| true, take).ok()?;
+    let (first_meter, last_meter) = (readings.first()?.key().0, readings.last()?.key().0);
+    Some((
+        ArchiveFile { first_meter, last_meter, readings: readings.len() as u64, bytes: size, crc32c, ..named },
+        readings,
+    ))
+}
+
+async fn put_back(session: &mut Session, readings: &[Reading]) -> Result<(), DatabaseError> {
+    for readings in readings.chunks(session.settings.batch_rows) {
+        rows::insert(session, readings).await?;
+    }
+    // Days that are not rolled up yet will be, for all meters.
+    let Some(rolled) = progress(session, "rolled").await? else { return Ok(()) };
+    let zone = PlantZone::new(&rolled.zone);
+    let days = readings.iter().map(Reading::key).map(|(meter, slot, _)| (zone.day_of(UnixMillis(slot)), meter));
+    let days: BTreeSet<_> = days.filter(|(day, _)| *day <= rolled.day).collect();
+    request(session, RollupSpan::Day, days, cluster_now()).await
+}

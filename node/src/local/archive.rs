@@ -1,0 +1,71 @@
+//! `hearth archive`: works on the archive and its list of files, with a node's configuration.
+
+use std::path::PathBuf;
+
+use cli::confirm::confirm;
+use cli::failure::Failure;
+use cli::output::Out;
+use mysql::{ArchiveComparison, SessionPurpose};
+use protocol::codes::counted;
+use serde_json::json;
+
+use super::database::refused;
+use super::{builtin, config_file};
+
+#[derive(Debug, clap::Subcommand)]
+pub enum Command {
+    /// Read every file and compare its checksum; list the files again that a restored database does not know
+    Verify(Verify),
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Verify {
+    /// Configuration file of a node
+    #[arg(long, value_name = "FILE", default_value = "hearth.toml")]
+    config: PathBuf,
+    /// Give up the files that are missing or damaged, and use the archive as it is, also an empty one
+    #[arg(long)]
+    accept_loss: bool,
+    /// Give them up without asking
+    #[arg(long, short, requires = "accept_loss")]
+    yes: bool,
+}
+
+pub async fn run(Command::Verify(args): Command, out: Out) -> Result<(), Failure> {
+    let config = config_file::load_of_member(&args.config)?;
+    if config.archive.url.is_none() {
+        return Err(Failure::Refused(format!("{} has no archive.url: there is no archive", args.config.display())));
+    }
+    let _database = builtin::ensure_running(&config)?;
+    let session = &mut mysql::connect(&config.mysql, SessionPurpose::Maintain).await.map_err(refused)?;
+    mysql::require_checkpoint(session, 1).await.map_err(refused)?;
+    let marked = mysql::mark_archive(session, true).await;
+    let ArchiveComparison { listed, mut faults, unlisted } =
+        mysql::compare_archive(session, |_, _| true).await.map_err(refused)?;
+    faults.iter().for_each(|fault| eprintln!("{fault}"));
+    let sound = listed - faults.len();
+    if args.accept_loss {
+        let files = counted(faults.len() as u64, "file");
+        confirm(&files, "be given up, and exports and bills go on without their readings", args.yes)?;
+        let paths: Vec<_> = faults.iter().map(|fault| fault.path.as_str()).collect();
+        mysql::give_up_files(session, &paths).await.map_err(refused)?;
+        faults.clear();
+    } else {
+        marked.map_err(refused)?;
+    }
+    let damaged = mysql::take_back_files(session, &unlisted).await.map_err(refused)?;
+    damaged.iter().for_each(|fault| eprintln!("{fault}, and is in no list: restore or delete it"));
+    let taken_back = unlisted.len() - damaged.len();
+    faults.extend(damaged);
+    let paths: Vec<_> = faults.iter().map(|fault| &fault.path).collect();
+    out.show(
+        || json!({ "sound": sound, "taken_back": taken_back, "faulty": paths }),
+        || format!("{sound} sound, {taken_back} listed again, {} missing or damaged", paths.len()),
+    )?;
+    if faults.is_empty() {
+        return Ok(());
+    }
+    Err(Failure::Refused(
+        "restore these files from a copy; if there is none, run this again with --accept-loss".to_owned(),
+    ))
+}

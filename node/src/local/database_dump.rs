@@ -1,0 +1,108 @@
+//! `hearth database dump` and `restore`: the whole database in one file, with the rights that a node has.
+
+use std::fs::File;
+use std::io::{BufReader, BufWriter};
+use std::path::{Path, PathBuf};
+
+use anyhow::Context as _;
+use base::config::Config;
+use base::identity::Identity;
+use cli::confirm::confirm;
+use cli::failure::Failure;
+use cli::output::Out;
+use mysql::dump::{self, Contents, Dump, DumpError};
+use protocol::codes::counted;
+use serde_json::json;
+
+use super::database::refused;
+use super::database_move::{rows_progress, warn_of_views};
+use super::{builtin, config_file};
+
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// The dump
+    file: PathBuf,
+    /// Configuration file of a node
+    #[arg(long, value_name = "FILE", default_value = "hearth.toml")]
+    config: PathBuf,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Restore {
+    #[command(flatten)]
+    args: Args,
+    /// Restore it without asking
+    #[arg(long, short)]
+    yes: bool,
+}
+
+impl Args {
+    /// A machine without a data directory belongs to no cluster: it restores before `hearth recover --from-database`.
+    fn settings(&self) -> Result<Config, Failure> {
+        let mut config = config_file::load(&self.config)?;
+        config.mysql.cluster = Identity::load(&config.node.data_dir).map(|own| own.cluster()).unwrap_or_default();
+        if config.mysql.endpoints.is_empty() {
+            return Err(Failure::Refused(format!("{} names no database: set mysql.endpoints", self.config.display())));
+        }
+        Ok(config)
+    }
+
+    fn failure(&self, error: DumpError) -> Failure {
+        match error {
+            DumpError::Database(error) => refused(error),
+            error => Failure::Refused(format!("{}: {error}", self.file.display())),
+        }
+    }
+
+    fn open(&self) -> Result<BufReader<File>, Failure> {
+        Ok(BufReader::new(File::open(&self.file).with_context(|| self.file.display().to_string())?))
+    }
+
+    fn show(&self, Contents { tables, rows, .. }: &Contents, what: &str, out: Out) -> Result<(), Failure> {
+        let text =
+            format!("{} in {} are {what} {}", counted(*rows, "row"), counted(*tables, "table"), self.file.display());
+        out.show(|| json!({ "file": self.file, "tables": tables, "rows": rows }), || text.clone())
+    }
+}
+
+pub async fn dump(args: Args, out: Out) -> Result<(), Failure> {
+    let config = config_file::load_of_member(&args.config)?;
+    if args.file.exists() && !dump::is_dump(&mut args.open()?) {
+        return Err(Failure::Refused(format!(
+            "{} exists, and is no dump of hearth: name another file",
+            args.file.display()
+        )));
+    }
+    let _database = builtin::ensure_running(&config)?;
+    let (dump, path) = (Dump::start(config.mysql, 0), args.file.clone());
+    let written = tokio::task::spawn_blocking(move || write(dump, &path)).await.map_err(anyhow::Error::from)?;
+    let contents = written.with_context(|| format!("{} is left as it was", args.file.display()))?;
+    args.show(&contents, "dumped to", out)
+}
+
+/// The file takes the place of an earlier one only when it is on the disk, and has been read back.
+fn write(dump: Dump, path: &Path) -> anyhow::Result<Contents> {
+    let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let draft = tempfile::NamedTempFile::with_prefix_in(".hearth-dump", dir)
+        .map_err(|error| std::io::Error::from(error.kind()))?;
+    let mut out = BufWriter::new(draft.as_file());
+    dump.write_to(&mut out)?;
+    out.into_inner().map_err(std::io::IntoInnerError::into_error)?.sync_all()?;
+    let contents = dump::verify(&mut BufReader::new(draft.reopen()?))?;
+    draft.persist(path)?;
+    File::open(dir)?.sync_all()?;
+    Ok(contents)
+}
+
+pub async fn restore(Restore { args, yes }: Restore, out: Out) -> Result<(), Failure> {
+    let config = args.settings()?;
+    dump::verify(&mut args.open()?).map_err(|error| args.failure(error))?;
+    confirm("hearth's tables", &format!("be replaced by those of {}", args.file.display()), yes)?;
+    let _database = builtin::ensure_running(&config)?;
+    let restored = dump::restore(&mut args.open()?, &config.mysql, &rows_progress()).await;
+    let contents = restored.map_err(|error| args.failure(error))?;
+    warn_of_views(&contents);
+    args.show(&contents, "restored from", out)?;
+    eprintln!("the nodes now put back what is newer: see `hearth status`");
+    Ok(())
+}
