@@ -202,6 +202,19 @@ struct Node {
     removed: CancellationToken,
 }
 
+/// Before the node answers the leader, which would catch it up.
+async fn refuse_lost_entries(shared: &Shared) -> Result<(), DaemonError> {
+    let (cluster, settings) = (&shared.cluster, &shared.config.node);
+    let entries @ 1.. = cluster.lost_entries().await else { return Ok(()) };
+    if settings.accepts_lost_entries {
+        tracing::warn!(entries, "this node has lost entries that it had acknowledged: the leader sends them again");
+        return Ok(());
+    }
+    // A clone lacks entries, too.
+    cluster.check_identity().await.map_err(|why| DaemonError::expelled(why, shared))?;
+    Err(DaemonError::LostEntries { node: cluster.node(), entries, data_dir: settings.data_dir.display().to_string() })
+}
+
 impl Node {
     async fn start(mut config: Config, urgent: Handle) -> Result<Self, DaemonError> {
         let address = config.node.listen;
@@ -223,13 +236,6 @@ impl Node {
         let spool = Spool::open(&config.node.data_dir, &config.spool, metrics.clone())?;
 
         let cluster = start_consensus(&config, &identity, &credentials, &urgent, metrics.clone()).await?;
-        if let entries @ 1.. = cluster.lost_entries().await {
-            let (node, data_dir) = (cluster.node(), config.node.data_dir.display().to_string());
-            if !config.node.accepts_lost_entries {
-                return Err(DaemonError::LostEntries { node, entries, data_dir });
-            }
-            tracing::warn!(entries, "this node has lost entries that it had acknowledged: the leader sends them again");
-        }
         certificate_renewal::renew(&cluster, &credentials, &cluster.state().state.access.authorities)?;
         let read_times = MeasuredReadTimes::default();
         let shared = Shared {
@@ -250,6 +256,7 @@ impl Node {
             metrics,
             config,
         };
+        refuse_lost_entries(&shared).await?;
         let server = server::serve(listener, &identity, &shared, &urgent);
         shared.cluster.check_identity().await.map_err(|why| DaemonError::expelled(why, &shared))?;
         if identity.founder {

@@ -59,6 +59,8 @@ bugs! {
     BillOverlap = "bill-overlap",
     /// Changes of billing data are kept only in the database.
     JournalSkipped = "journal-skipped",
+    /// An archive without a mark is taken for this cluster's.
+    ArchiveMarkIgnored = "archive-mark-ignored",
     /// Consumption is counted from zero instead of from the register's first value.
     BillFromZero = "bill-from-zero",
     /// The status shows silent nodes as alive, and an unreachable database as working.

@@ -175,10 +175,15 @@ impl Node {
 
     /// Starts it serving; gives its command line.
     pub fn start(&mut self) -> Result<String> {
+        self.start_with(&[])
+    }
+
+    /// The same, with these flags.
+    pub fn start_with(&mut self, flags: &[&str]) -> Result<String> {
         if let Some(running) = &self.process {
             bail!("{} runs already, pid {}", self.name, running.pid());
         }
-        let program = self.program("serve", &[]);
+        let program = self.program("serve", flags);
         self.process = Some(program.start()?);
         Ok(program.command_line("hearth"))
     }

@@ -42,7 +42,7 @@ async fn clone_and_roll_back(setup: &Setup, site: &mut Site, checks: &mut Checks
     let follower = site.cluster.node(&name)?;
     follower.stop().await?;
     copy(&clone.data_dir(), &follower.data_dir()).await?;
-    follower.start()?;
+    follower.start_with(&["--accept-lost-entries"])?;
     until_caught_up(site, &name).await?;
     until_read(site, METERS.into()).await?;
     let ended = site.cluster.ended();

@@ -3,7 +3,7 @@
 use anyhow::{Context, Result};
 use mysql_async::prelude::Queryable as _;
 
-use super::operator::{hearth, list, move_away, refused, until_read};
+use super::operator::{Wait, hearth, list, move_away, refused, until_read};
 use super::{Checks, Scenario, Setup, Site, SitePlan};
 
 /// See the claim.
@@ -31,9 +31,13 @@ async fn run(setup: &Setup, checks: &mut Checks) -> Result<()> {
     let mut site = Site::start(setup, &plan).await?;
     std::fs::write(setup.dir.join("lines.csv"), LINES)?;
     std::fs::write(setup.dir.join("meters.csv"), SPECIAL)?;
+    hearth(setup, &site, "line import lines.csv").await?;
+    hearth(setup, &site, "meter import meters.csv").await?;
+    let wait = Wait::until("the database has the meter that is then removed");
+    while site.number("SELECT COUNT(*) FROM meter WHERE name = 'removed'").await.ok().flatten() != Some(1) {
+        wait.pause().await?;
+    }
     for line in [
-        "line import lines.csv",
-        "meter import meters.csv",
         "meter remove removed --yes",
         "meter disable own",
         "calendar set --zone Africa/Abidjan --season 11-15..03-15 --yes",

@@ -47,6 +47,7 @@ pub const BUGS: &[Bug] = &[
     bug("late-response-accepted", "true-values", &[LateReplies]),
     bug("bill-overlap", "issued-bills", DATABASE),
     bug("journal-skipped", "issued-bills", &[DatabaseReplica]),
+    bug("archive-mark-ignored", "whole-archive", &[ArchiveUnmounted]),
     bug("nondeterministic-apply", "same-state", &[Kill]),
     bug("log-not-synced", "linearizable", &[PowerLossAll]),
     bug("stale-read", "linearizable", PARTITIONS),

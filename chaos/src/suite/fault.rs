@@ -55,6 +55,8 @@ pub enum Fault {
     DatabaseReplica,
     /// A dump from the beginning of the step is restored
     DatabaseDump,
+    /// An empty folder takes the place of the archive
+    ArchiveUnmounted,
     /// Another node joins, and is drained and removed again
     Join,
     /// A node is drained, and resumed
@@ -119,7 +121,9 @@ impl Fault {
             }
             ClockJump => Group::Clock,
             DiskFull | FsyncError | FlipSpool | FlipLog => Group::Disk,
-            DatabaseKill | DatabaseFreeze | DatabaseReadOnly | DatabaseReplica | DatabaseDump => Group::Database,
+            DatabaseKill | DatabaseFreeze | DatabaseReadOnly | DatabaseReplica | DatabaseDump | ArchiveUnmounted => {
+                Group::Database
+            }
             Join | Drain | Remove | TransferLeader | RotateAuthority | Restore | Recover | SwitchVersion => {
                 Group::Operator
             }

@@ -14,6 +14,10 @@ use crate::judge::database::Tables;
 
 pub type Ms = i64;
 
+pub const DAY: Ms = 86_400_000;
+/// Of each day that is archived.
+pub const READINGS_A_DAY: u32 = 10;
+
 pub fn now() -> Ms {
     Stamp::now().wall / 1_000
 }
@@ -78,6 +82,8 @@ pub struct History {
     pub imports: Vec<Import>,
     pub token_uses: Vec<TokenUse>,
     pub bills: Bills,
+    #[serde(default)]
+    pub archive: Archive,
 
     pub tables: Tables,
     /// The slots that ended by then are closed.
@@ -88,6 +94,24 @@ pub struct History {
     pub command_rows: Vec<(u64, String)>,
     /// The table `audit`: what was done.
     pub audit_rows: Vec<String>,
+}
+
+/// Days are counted from 1970.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Archive {
+    /// When each was first seen in the list of files.
+    pub days: BTreeMap<Ms, Ms>,
+    /// Those that succeeded.
+    pub exports: Vec<ArchiveExport>,
+    /// Why none succeeded after the last fault.
+    pub error_at_end: Option<String>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ArchiveExport {
+    pub span: Span,
+    /// By day.
+    pub rows: BTreeMap<Ms, u32>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]

@@ -57,9 +57,13 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
     let ended = now();
     bed.recorder.with(|history| history.span.to = ended);
     note(until_closed(bed, ended).await);
+    if has_billing {
+        note(workload::until_all_archived(bed).await);
+    }
     read_tables(bed).await?;
     if has_billing && bed.recorder.with(|history| history.unfinished.is_empty()) {
         note(workload::issued_runs(bed).await);
+        workload::export_at_end(bed).await;
         if bed.programs.can_meet(Need::Faketime) {
             note(workload::bill_the_run(bed).await);
         }

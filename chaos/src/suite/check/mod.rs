@@ -1,5 +1,6 @@
 //! The checkers: one for each promise, a pure function from the evidence of a run to violations.
 
+mod archive;
 mod bills;
 mod commands;
 mod evidence;
@@ -40,7 +41,7 @@ const fn timed(name: &'static str, claim: &'static str, check: fn(&Evidence, &mu
 }
 
 /// Those of the guarantees page, in its order, and then the others.
-pub const PROMISES: [Promise; 17] = [
+pub const PROMISES: [Promise; 18] = [
     safety("one-sender", "Only one node transmits on a line at a time", sender::check),
     safety("stored-once", "Every accepted reading is stored exactly once", readings::stored_once),
     safety("true-values", "Every stored value is what that meter said in that slot", readings::true_values),
@@ -51,6 +52,7 @@ pub const PROMISES: [Promise; 17] = [
         commands::outcomes,
     ),
     safety("issued-bills", "An issued bill never changes, and no day is billed twice", bills::issued),
+    safety("whole-archive", "An export has every archived day, or fails", archive::whole),
     safety("same-state", "Nodes that have applied the same entry hold the same state", state::check),
     safety("linearizable", "Reads are linearizable, and a resubmitted command is queued once", linearizability::check),
     safety("restore", "A restored cluster reuses no id and repeats no old command", records::restore),

@@ -56,6 +56,7 @@ fn signs<'a>(
         Fault::DatabaseReplica | Fault::DatabaseDump => {
             (&["database-replaying", "database-comparing", "database-rolled-back"], None)
         }
+        Fault::ArchiveUnmounted => (&["archive-failing", "archive-damaged"], None),
         Fault::Drain => (&["node-draining"], target),
         Fault::SilentLine => (&["line-silent"], target),
         _ => return None,

@@ -1,16 +1,22 @@
-//! Faults of the database server.
+//! Faults of the database server and the archive.
 
 use anyhow::{Context as _, Result, bail};
 
 use super::Injection;
 use crate::suite::fault::Fault;
+use crate::suite::history::now;
 use crate::suite::retry::retry;
 use crate::suite::testbed::Database;
 
 pub async fn inject(injection: &Injection<'_>) -> Result<()> {
-    if injection.step.fault == Fault::DatabaseDump {
-        return restore_dump(injection).await;
+    match injection.step.fault {
+        Fault::DatabaseDump => restore_dump(injection).await,
+        Fault::ArchiveUnmounted => unmount_archive(injection).await,
+        _ => strike_server(injection).await,
     }
+}
+
+async fn strike_server(injection: &Injection<'_>) -> Result<()> {
     let mut servers = injection.bed.database.servers.lock().await;
     let [primary, replica] = &mut *servers;
     injection.begin();
@@ -54,4 +60,16 @@ async fn restore_dump(injection: &Injection<'_>) -> Result<()> {
     retry("the dump", async || machine.node.command("database dump", &[&file]).await).await?;
     injection.last().await;
     retry("the restore", async || machine.node.command("database restore", &[&file, "--yes"]).await).await.map(drop)
+}
+
+/// What is written to the mount point meanwhile is hidden afterwards.
+async fn unmount_archive(injection: &Injection<'_>) -> Result<()> {
+    let archive = injection.bed.archive.lock().await;
+    let (share, hidden) = (archive.with_extension("share"), archive.with_extension(format!("hidden-{}", now())));
+    injection.begin();
+    std::fs::rename(&*archive, &share)?;
+    std::fs::create_dir_all(&*archive)?;
+    injection.last().await;
+    std::fs::rename(&*archive, hidden)?;
+    Ok(std::fs::rename(share, &*archive)?)
 }

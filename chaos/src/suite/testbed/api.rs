@@ -65,10 +65,28 @@ impl Api {
         node: &str,
         call: impl AsyncFnOnce(Console) -> Result<Response<T>, Status>,
     ) -> Result<T, Status> {
+        self.call_within(CALL_LIMIT, node, call).await
+    }
+
+    /// The same, for a report or an export, which a busy machine takes longer to answer.
+    pub async fn call_patiently<T>(
+        &self,
+        node: &str,
+        call: impl AsyncFnOnce(Console) -> Result<Response<T>, Status>,
+    ) -> Result<T, Status> {
+        self.call_within(COMMAND_LIMIT, node, call).await
+    }
+
+    async fn call_within<T>(
+        &self,
+        limit: Duration,
+        node: &str,
+        call: impl AsyncFnOnce(Console) -> Result<Response<T>, Status>,
+    ) -> Result<T, Status> {
         let known = self.connections.borrow().get(node).cloned();
         let console = known.map_or_else(|| self.connect(node, None), Ok)?;
         self.connections.borrow_mut().insert(node.to_owned(), console.clone());
-        let answer = within_limit(call(console)).await;
+        let answer = within(limit, call(console)).await;
         // The connection may be dead, or of a certificate authority that has been replaced.
         if answer
             .as_ref()
@@ -86,7 +104,7 @@ impl Api {
         node: &str,
         call: impl AsyncFnOnce(Console) -> Result<Response<T>, Status>,
     ) -> Result<T, Status> {
-        within_limit(call(self.connect(node, Some(token))?)).await
+        within(CALL_LIMIT, call(self.connect(node, Some(token))?)).await
     }
 
     fn connect(&self, node: &str, token: Option<&str>) -> Result<Console, Status> {
@@ -112,7 +130,7 @@ impl Api {
     }
 }
 
-async fn within_limit<T>(call: impl Future<Output = Result<Response<T>, Status>>) -> Result<T, Status> {
-    let answer = timeout(CALL_LIMIT, call).await.map_err(|_| Status::deadline_exceeded("no answer in time"))?;
+async fn within<T>(limit: Duration, call: impl Future<Output = Result<Response<T>, Status>>) -> Result<T, Status> {
+    let answer = timeout(limit, call).await.map_err(|_| Status::deadline_exceeded("no answer in time"))?;
     answer.map(Response::into_inner)
 }

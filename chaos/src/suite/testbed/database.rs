@@ -18,6 +18,7 @@ const QUERY_LIMIT: Duration = Duration::from_secs(20);
 pub struct Database {
     /// Of both servers, for the nodes.
     pub urls: [String; 2],
+    observer_urls: [String; 2],
     /// The primary first. Held by the fault that has them; another one waits.
     pub servers: Mutex<[MariaDb; 2]>,
 }
@@ -28,7 +29,8 @@ impl Database {
         let replica = primary.plan_replica(&dir.join("database-2"))?;
         primary.install().await?;
         primary.start().await?;
-        Ok(Self { urls: [primary.url(), replica.url()], servers: Mutex::new([primary, replica]) })
+        let observer_urls = [primary.observer_url(), replica.observer_url()];
+        Ok(Self { urls: [primary.url(), replica.url()], observer_urls, servers: Mutex::new([primary, replica]) })
     }
 
     /// Hearth's tables on the primary, once no fault has it.
@@ -39,6 +41,15 @@ impl Database {
 
     pub async fn query<T: FromRow + Send + 'static>(&self, sql: &str) -> Result<Vec<T>> {
         query(&self.url().await, sql).await
+    }
+
+    /// On the server that runs, whatever fault has it.
+    pub async fn query_at_once<T: FromRow + Send + 'static>(&self, sql: &str) -> Result<Vec<T>> {
+        let [first, second] = &self.observer_urls;
+        match query(first, sql).await {
+            Err(_) => query(second, sql).await,
+            rows => rows,
+        }
     }
 
     /// Runs a statement on a server as its administrator.

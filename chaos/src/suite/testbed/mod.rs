@@ -76,6 +76,8 @@ pub struct Testbed {
     pub one_slow_link: Mutex<()>,
     /// An operator changes the members one at a time.
     pub one_operator: Mutex<()>,
+    /// The folder of the archive. Held by the fault that has it.
+    pub archive: Mutex<PathBuf>,
 }
 
 impl Testbed {
@@ -83,8 +85,10 @@ impl Testbed {
     pub async fn start(schedule: &Schedule, programs: &Programs, dir: &Path) -> Result<(Self, Field)> {
         let count = schedule.nodes + 1;
         let network = if network::is_own() { Some(Network::make(count).await?) } else { None };
-        let volatile = dir.join("volatile");
-        std::fs::create_dir_all(&volatile).with_context(|| volatile.display().to_string())?;
+        let (volatile, archive) = (dir.join("volatile"), std::path::absolute(dir.join("archive"))?);
+        for folder in [&volatile, &archive] {
+            std::fs::create_dir_all(folder).with_context(|| folder.display().to_string())?;
+        }
         if network.is_some() {
             // In memory, the speed of the machine's disk plays no part. libfaketime leaves files in /dev/shm when it is killed.
             for folder in [&volatile, Path::new("/dev/shm")] {
@@ -102,8 +106,10 @@ impl Testbed {
             address => Ok(SocketAddr::new(address.ip(), DTU_PORT)),
         };
         let listeners: Vec<_> = hosts.iter().map(listener).collect::<Result<_>>()?;
-        let settings: Vec<_> =
-            listeners.iter().map(|listener| settings(&database, *listener, schedule.mixed_versions)).collect();
+        let settings: Vec<_> = listeners
+            .iter()
+            .map(|listener| settings(&database, &archive, *listener, schedule.mixed_versions))
+            .collect();
 
         let has_clocks = schedule.steps().any(|step| step.fault == Fault::ClockJump);
         let (mut disks, mut clocks) = (Vec::new(), Vec::new());
@@ -148,6 +154,7 @@ impl Testbed {
             one_wrong_clock: Mutex::default(),
             one_slow_link: Mutex::default(),
             one_operator: Mutex::default(),
+            archive: Mutex::new(archive),
         };
         Ok((testbed, field))
     }
@@ -182,9 +189,14 @@ impl Testbed {
 
 /// Leases and elections have their default times. What takes minutes by default takes seconds here: closing slots, giving up on
 /// a valve, moving an ended command to the database, sealing a segment of the replay window, and asking a silent meter again.
-fn settings(database: &Database, dtu_listener: SocketAddr, has_mixed_versions: bool) -> String {
+fn settings(database: &Database, archive: &Path, dtu_listener: SocketAddr, has_mixed_versions: bool) -> String {
     // The last release does not know these.
-    let newer = if has_mixed_versions { "" } else { "keep_ended = \"3s\"\n\n[spool]\nsegment_records = 50\n" };
+    let newer = format!(
+        "keep_ended = \"3s\"\n\n[spool]\nsegment_records = 50\n\n\
+         [archive]\nurl = \"{}\"\nafter = \"7days\"\nevery = \"2s\"\n",
+        archive.display()
+    );
+    let newer = if has_mixed_versions { "" } else { &newer };
     format!(
         "silent_probe_slots = 4\n\n\
          [mysql]\nendpoints = {:?}\nconnect_timeout = \"1s\"\n\n\

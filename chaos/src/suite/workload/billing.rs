@@ -19,12 +19,11 @@ use crate::field::Field;
 use crate::field::calendar::Civil;
 use crate::programs::{Console, WallClock};
 use crate::random::Random;
-use crate::suite::history::{BillAmount, BillingRun, Ms, Span, now};
+use crate::suite::history::{BillAmount, BillingRun, DAY, Ms, Span, now};
 use crate::suite::plant::{self, HOMES, HOMES_LINE};
 use crate::suite::retry::retry;
 use crate::suite::testbed::Testbed;
 
-const DAY: Ms = 86_400_000;
 /// Days that have readings. Once all are billed, every further run has to be refused.
 const PAST_DAYS: Ms = 200;
 const DAY_EVERY: Ms = 6_000;
@@ -168,7 +167,7 @@ pub async fn bill_the_run(bed: &Testbed) -> Result<()> {
         let ask = async || {
             Ok(bed
                 .api
-                .call(&bed.api.any_node(&mut random), async |console| report(console, request.clone()).await)
+                .call_patiently(&bed.api.any_node(&mut random), async |console| report(console, request.clone()).await)
                 .await?)
         };
         let amounts = retry("the bill of the run", ask).await?;

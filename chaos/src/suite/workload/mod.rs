@@ -1,5 +1,6 @@
 //! The clients that use the cluster while faults are injected. Each records what it asked, and what it was told.
 
+mod archive;
 mod billing;
 mod commands;
 mod imports;
@@ -13,6 +14,7 @@ use futures::future::join_all;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
+pub use archive::{export_at_end, until_all_archived};
 pub use billing::{bill_the_run, issued_runs};
 pub use commands::ask_for_outcomes;
 pub use registers::USER_REGISTER;
@@ -47,12 +49,13 @@ impl Client<'_> {
     }
 }
 
-/// Gives the cluster what the clients need. The last release has no billing.
+/// Gives the cluster what the clients need. The last release has no billing and no archive.
 pub async fn prepare(bed: &Testbed, field: &Field, has_billing: bool) -> Result<()> {
     registers::prepare(bed).await?;
     tokens::prepare(bed).await?;
     if has_billing {
         billing::prepare(bed, field).await?;
+        archive::prepare(bed).await?;
     }
     Ok(())
 }
@@ -73,5 +76,6 @@ pub async fn run(bed: &Testbed, length: Duration, stop: &CancellationToken) {
         imports::change_schedules(client(5, 0)),
         tokens::run(client(6, 0)),
         join_all((0..BILLING_CLIENTS).map(|number| billing::run(client(7, number)))),
+        archive::run(client(8, 0), length),
     );
 }

@@ -1,6 +1,7 @@
 //! Decides whether an archive without a mark is this cluster's.
 
 use archive::{Store, StoreError};
+use raft_store::planted::Bug;
 
 use super::{catalogue, unusable};
 use crate::connection::{DatabaseError, Session};
@@ -21,7 +22,7 @@ pub async fn mark_archive(session: &mut Session, was_marked: bool) -> Result<(),
     let present = store.sizes(super::FOLDER).await.map_err(|error| unusable(session, &error))?;
     let is_ours =
         if listed.is_empty() { !was_marked } else { listed.iter().any(|file| present.contains_key(&file.path)) };
-    let marked = if is_ours { store.mark().await } else { Err(unmarked) };
+    let marked = if is_ours || Bug::ArchiveMarkIgnored.is_planted() { store.mark().await } else { Err(unmarked) };
     marked.map_err(|error| unusable(session, &error))
 }
 

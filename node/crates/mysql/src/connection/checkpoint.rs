@@ -135,6 +135,16 @@ impl LoadWatch {
         self.seen = Some((session.endpoint().to_owned(), first));
         Ok(())
     }
+
+    /// For a transaction that has locked the first table, and is about to write to it. The next connection looks again.
+    pub(crate) async fn require_same_table(&self, session: &mut Session) -> Result<(), DatabaseError> {
+        match self.seen.as_ref().zip(creation_times(session).await?) {
+            Some(((_, seen), [first, _])) if *seen != first => {
+                Err(DatabaseError::Lost(session.fault("its tables are being replaced")))
+            }
+            _ => Ok(()),
+        }
+    }
 }
 
 async fn creation_times(session: &mut Session) -> Result<Option<[String; 2]>, DatabaseError> {

@@ -45,9 +45,9 @@ async fn no_checkpoint_commits_after_any_part_of_the_database_went_back() {
         writer.write_all(&[reading(1, NINE, 5)]).await.unwrap();
         let (session, rows) = (&mut writer.session, CheckpointRows::Latest(&[]));
         first_checkpoint(session, None, &numbered(5)).await.unwrap();
-        rows.commit_with(session, numbered(6)).await.unwrap();
+        rows.commit_with(session, numbered(6), &crate::LoadWatch::default()).await.unwrap();
         db.sql(fault).await;
-        assert!(rows.commit_with(session, numbered(7)).await.is_err(), "{fault}");
+        assert!(rows.commit_with(session, numbered(7), &crate::LoadWatch::default()).await.is_err(), "{fault}");
         assert!(require_checkpoint(session, 6).await.is_err(), "{fault}");
         assert_eq!(inspect(session).await.unwrap().flaw.is_some(), is_held, "{fault}");
     }
@@ -68,7 +68,10 @@ async fn a_checkpoint_counts_each_audit_row_once_whatever_its_id() {
     first_checkpoint(&mut session, None, &last).await.unwrap();
     for acts in [[1, 70], [70, 9000]] {
         last.number += 1;
-        last = CheckpointRows::Acts(&acts.map(act)).commit_with(&mut session, last).await.unwrap();
+        last = CheckpointRows::Acts(&acts.map(act))
+            .commit_with(&mut session, last, &crate::LoadWatch::default())
+            .await
+            .unwrap();
     }
     let stored = r#"{"audit_rows":3,"command_rows":0,"spools":{"2":{"spool":18446744073709551615,"upto":9}},"next_node":0,"witness":null}"#;
     assert_eq!(db.sql("SELECT contents FROM zz_checkpoint").await, [stored]);

@@ -3,7 +3,7 @@
 use super::audit::{ActRow, write_acts};
 use super::last_readings::update_last_readings;
 use super::registry_tables::{CommandRow, write_commands};
-use crate::connection::checkpoint::{CHECKPOINT_TABLES, StoredCheckpoint, inspect_in_transaction};
+use crate::connection::checkpoint::{CHECKPOINT_TABLES, LoadWatch, StoredCheckpoint, inspect_in_transaction};
 use crate::connection::{DatabaseError, Session};
 use crate::schema::lock::count;
 
@@ -29,6 +29,7 @@ impl CheckpointRows<'_> {
         self,
         session: &mut Session,
         mut next: StoredCheckpoint,
+        watch: &LoadWatch,
     ) -> Result<StoredCheckpoint, DatabaseError> {
         session.begin().await?;
         let written = async {
@@ -36,6 +37,7 @@ impl CheckpointRows<'_> {
             if found.number + 1 != next.number {
                 return Err(changed(session, found.number, next.number - 1));
             }
+            watch.require_same_table(session).await?;
             match self {
                 Self::Latest(_) => {}
                 Self::Acts(acts) => {

@@ -171,9 +171,8 @@ impl Checkpoints {
     ) -> Result<(), DatabaseError> {
         let spools = self.generation.borrow().as_ref().map(|generation| generation.positions().clone());
         let Some(spools) = spools else { return rows.commit(session).await };
-        self.load_watch.look(session).await?;
         let next = StoredCheckpoint { number: self.last.number + 1, at: cluster_now().0, spools, ..self.last };
-        self.last = rows.commit_with(session, of_members(next, &self.log.state().membership)).await?;
+        self.last = rows.commit_with(session, of_members(next, &self.log.state().membership), &self.load_watch).await?;
         // Audit rows and commands leave the replicated state after this: only their count is left to miss them by.
         if !matches!(rows, CheckpointRows::Latest(_)) {
             return self.log_last().await.map_err(|error| not_logged(session, &error));
