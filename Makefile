@@ -144,8 +144,8 @@ build-tests: needs-compiler
 
 # Those of the libraries' tests that start a database.
 DATABASE_TESTS = server_tests:: leader::writer:: leader::ledger::
-# The one test that measures fractions of a second.
-ALONE = scenarios::short_cuts
+# Tests that measure fractions of a second, or that an election on a busy machine would fail.
+ALONE = scenarios::short_cuts scenarios::many_lines
 
 .PHONY: tests
 tests: ## the Rust tests whose name contains ONLY: make tests ONLY=billing::runs
@@ -165,7 +165,7 @@ test-scenario:
 
 .PHONY: test-chaos
 test-chaos:
-	$(TEST) --test chaos -- --test-threads $(FEW_THREADS) --skip $(ALONE) --skip scenarios::leader_killed
+	$(TEST) --test chaos -- --test-threads $(FEW_THREADS) $(ALONE:%=--skip %) --skip scenarios::leader_killed
 
 .PHONY: test-alone
 test-alone:

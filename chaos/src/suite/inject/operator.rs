@@ -29,6 +29,8 @@ pub async fn inject(injection: &Injection<'_>) -> Result<()> {
             retire(bed, server, &mut *server.machine.lock().await).await
         }
         Fault::Remove => {
+            // Of two voters, none may stop.
+            until_all_vote(bed).await?;
             let server = injection.server()?;
             let mut machine = server.machine.lock().await;
             retire(bed, server, &mut machine).await?;
