@@ -98,6 +98,10 @@ async fn what_cannot_be_put_back_is_named_and_its_days_are_billed_again_only_on_
     clerk.is_refused("billing issue 2 --yes", "run 1 was issued for 2025-11-01");
     clerk.says("billing issue 2 --yes --bill-again", &["30.00 EUR"]);
 
+    // The comparison that misses the statement also counts the other rows anew.
+    office.sql("DELETE FROM billing_statement WHERE run_id = 2");
+    office.until("SELECT COUNT(*) FROM billing_statement WHERE run_id = 2").await;
+    office.until_gone("data-missing").await;
     office.sql("DELETE FROM tariff_entry");
     assert!(office.problem("data-missing").await.contains("1 tariff change"));
 }

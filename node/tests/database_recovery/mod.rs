@@ -185,7 +185,8 @@ async fn a_node_with_undelivered_readings_is_removed_only_on_a_persons_word_also
     let remove = format!("node remove {node} --yes");
     assert!(complaint(&plant.answer(&remove).await).contains("in its spool that the database lacks"));
     plant.nodes[node as usize - 1].kill();
-    plant.run("node transfer-leader").await;
+    let third = |status: StatusReply| (1..=3).find(|id| ![node, status.leader].contains(id));
+    plant.run(&format!("node transfer-leader {}", plant.status("the third node", third).await)).await;
     assert!(complaint(&plant.answer(&remove).await).contains("in its spool that the database lacks"));
     plant.run(&format!("{remove} --accept-loss")).await;
     value(&server, "SET GLOBAL read_only = OFF");
