@@ -1,4 +1,4 @@
-//! The tables of the heat analysis. They are read and written on the connection of a [`BillingStore`], since the analysis takes
+//! The tables of the heat analysis. They are read and written on the connection of a `BillingStore`, since the analysis takes
 //! its consumption from the bills.
 //!
 //! ```text
