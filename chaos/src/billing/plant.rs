@@ -57,8 +57,9 @@ const fn curve(day: u32) -> u32 {
     8 * day + day % 7
 }
 
+/// With the floor areas, no home is so far from the others that its row is held.
 const fn scale(meter: u32) -> u32 {
-    1 + meter % 9
+    4 + meter % 9
 }
 
 /// m2
@@ -163,7 +164,7 @@ impl Plant {
     fn readings(&self, days: (u32, u32), meters: &str) -> String {
         let ((first, last), begin) = (days, self.date(0));
         let is_zero = format!("(n % 100 = {WITH_ZERO} AND seq = {FIRST_DAY} + 1 + n DIV 100 % 28)");
-        let kwh = format!("IF({is_zero}, 0, {FIRST_KWH} + (1 + n % 9) * (8 * seq + seq % 7))");
+        let kwh = format!("IF({is_zero}, 0, {FIRST_KWH} + (4 + n % 9) * (8 * seq + seq % 7))");
         format!(
             "(SELECT meter_id, line_id, CAST(10000000 + n AS CHAR) AS identity, '{begin}' + INTERVAL seq DAY AS slot, \
              {kwh} * 3600000 AS joules, {kwh} * 40000 AS millilitres, 256 * {is_zero} AS quality \
@@ -192,7 +193,7 @@ impl Plant {
 
     fn insert_months(&self, meters: &str) -> String {
         let begin = self.date(0);
-        let kwh = format!("({FIRST_KWH} + (1 + n % 9) * 8 * DATEDIFF(last, '{begin}'))");
+        let kwh = format!("({FIRST_KWH} + (4 + n % 9) * 8 * DATEDIFF(last, '{begin}'))");
         format!(
             "INSERT INTO reading_month (meter_id, month, days, readings, energy_last_joule, energy_last_slot, \
              volume_last_millilitre, identity_before, identity_last, steps_back, doubts) \
