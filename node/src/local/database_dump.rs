@@ -18,6 +18,8 @@ use super::database::refused;
 use super::database_move::{rows_progress, warn_of_views};
 use super::{builtin, config_file};
 
+const ATTEMPTS: u32 = 5;
+
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// The dump
@@ -74,10 +76,22 @@ pub async fn dump(args: Args, out: Out) -> Result<(), Failure> {
         )));
     }
     let _database = builtin::ensure_running(&config)?;
-    let (dump, path) = (Dump::start(config.mysql, 0), args.file.clone());
-    let written = tokio::task::spawn_blocking(move || write(dump, &path)).await.map_err(anyhow::Error::from)?;
+    let mut attempts = 1..ATTEMPTS;
+    let written = loop {
+        let (dump, path) = (Dump::start(config.mysql.clone(), 0), args.file.clone());
+        match tokio::task::spawn_blocking(move || write(dump, &path)).await.map_err(anyhow::Error::from)? {
+            Err(error) if is_transient(&error) && attempts.next().is_some() => eprintln!("{error}: beginning again"),
+            written => break written,
+        }
+    };
     let contents = written.with_context(|| format!("{} is left as it was", args.file.display()))?;
     args.show(&contents, "dumped to", out)
+}
+
+/// As when the leader has changed the partitions of a table meanwhile.
+fn is_transient(error: &anyhow::Error) -> bool {
+    let cause = error.downcast_ref::<std::io::Error>().and_then(std::io::Error::get_ref);
+    matches!(cause.and_then(|cause| cause.downcast_ref()), Some(mysql::DatabaseError::Retry(_)))
 }
 
 /// The file takes the place of an earlier one only when it is on the disk, and has been read back.

@@ -34,7 +34,10 @@ pub struct Target {
 impl Target {
     /// Changes nothing, but creates a database that does not exist.
     pub async fn check(settings: &config::Mysql, cluster: &str, replaces_own: bool) -> Result<Self, DatabaseError> {
-        create_database(settings).await?;
+        // The first endpoint may be down, and another one the primary.
+        if connect(settings, SessionPurpose::Write).await.is_err() {
+            create_database(settings).await?;
+        }
         let mut session = connect(settings, SessionPurpose::Write).await?;
         requirements::check(&mut session).await?;
         let is_resumed = refuse_other_data(&mut session, cluster, replaces_own).await?;
