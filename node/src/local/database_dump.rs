@@ -98,7 +98,7 @@ fn is_transient(error: &anyhow::Error) -> bool {
 fn write(dump: Dump, path: &Path) -> anyhow::Result<Contents> {
     let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let draft = tempfile::NamedTempFile::with_prefix_in(".hearth-dump", dir)
-        .map_err(|error| std::io::Error::from(error.kind()))?;
+        .with_context(|| format!("no file can be created in the folder {}", dir.display()))?;
     let mut out = BufWriter::new(draft.as_file());
     dump.write_to(&mut out)?;
     out.into_inner().map_err(std::io::IntoInnerError::into_error)?.sync_all()?;

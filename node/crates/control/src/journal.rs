@@ -30,9 +30,9 @@ const RETRY_EVERY: Duration = Duration::from_secs(2);
 const TIDY_EVERY: Duration = Duration::from_secs(3_600);
 
 #[derive(Debug, Clone)]
-pub struct Files(PathBuf);
+pub struct JournalFiles(PathBuf);
 
-impl Files {
+impl JournalFiles {
     pub fn of(config: &Config) -> Self {
         Self(config.node.data_dir.join(FOLDER))
     }
@@ -83,7 +83,7 @@ fn is_awaited(state: &State) -> bool {
 }
 
 pub async fn run(cluster: Cluster, config: Arc<Config>) {
-    let (files, mut applied) = (Files::of(&config), cluster.applied());
+    let (files, mut applied) = (JournalFiles::of(&config), cluster.applied());
     loop {
         let waited = timeout(TIDY_EVERY, applied.wait_for(|applied| is_awaited(&applied.state))).await;
         let failed = match waited.map(|waited| waited.is_ok()) {
@@ -102,7 +102,7 @@ pub async fn run(cluster: Cluster, config: Arc<Config>) {
     }
 }
 
-async fn put_back(cluster: &Cluster, config: &Config, files: &Files) -> anyhow::Result<()> {
+async fn put_back(cluster: &Cluster, config: &Config, files: &JournalFiles) -> anyhow::Result<()> {
     let mut store = BillingStore::from(mysql::connect(&config.mysql, SessionPurpose::Write).await?);
     let mut put = Vec::new();
     while let state = cluster.state().state

@@ -1,6 +1,6 @@
 //! Whether the amount of a row lies in the range that everything else expects.
 
-use crate::range::{Basis, Own, Range, SLACK_KWH};
+use crate::range::{Basis, OwnHistory, Range, SLACK_KWH};
 use crate::row::{ABSENCE_DAYS, Premises, References, Row};
 use crate::screen::DailyLimit;
 use crate::series::{FALL_KWH, Step};
@@ -53,7 +53,7 @@ pub fn check(row: &Row, references: &References<'_>) -> Verdict {
     let seasons = [(references.peers, Basis::Neighbours), (references.weather, Basis::Weather)];
     let known = seasons.into_iter().find(|(season, _)| season.is_some_and(|season| season.level(row.span).is_some()));
     let (season, basis) = known.unwrap_or((None, Basis::History));
-    let own = Own { series, season, basis };
+    let own = OwnHistory { series, season, basis };
     let water = references.water.map(|water| Range::of_water(water, slack));
     let water_agrees = references.water.is_some_and(|water| water.kwh.is_some_and(|kwh| kwh > 0.0))
         && water.is_some_and(|water| water.contains(row.kwh))
@@ -79,7 +79,7 @@ pub fn check(row: &Row, references: &References<'_>) -> Verdict {
 }
 
 /// The narrower range of a row whose register has misbehaved, and whether it lacks one.
-fn strictly(row: &Row, own: &Own<'_>) -> (Option<Range>, bool) {
+fn strictly(row: &Row, own: &OwnHistory<'_>) -> (Option<Range>, bool) {
     let confirmed = row.confirmed.map_or(0, |(span, _)| span.1);
     let counts = |span: &&Span| span.0 >= confirmed && span.0 < row.span.1 && span.1 + SUSPECTED > row.span.0;
     if let Some((until, _)) = own.series.discontinuities.iter().find(counts) {
@@ -95,7 +95,7 @@ fn strictly(row: &Row, own: &Own<'_>) -> (Option<Range>, bool) {
 }
 
 /// The first step within the row that is too high. `usual` is the row's range by its meter's other periods.
-fn doubtful_day(row: &Row, own: &Own<'_>, usual: Option<Range>) -> Option<Doubt> {
+fn doubtful_day(row: &Row, own: &OwnHistory<'_>, usual: Option<Range>) -> Option<Doubt> {
     let limit = DailyLimit::of(own.series);
     let usual = |step: &Step| {
         let (range, season) = usual.zip(own.season)?;
@@ -110,7 +110,7 @@ fn doubtful_day(row: &Row, own: &Own<'_>, usual: Option<Range>) -> Option<Doubt>
 }
 
 /// The people of a home may be away.
-fn doubtful_tail(row: &Row, own: &Own<'_>) -> Option<Doubt> {
+fn doubtful_tail(row: &Row, own: &OwnHistory<'_>) -> Option<Doubt> {
     let span = (row.span.1.checked_sub(TAIL).filter(|from| *from >= row.span.0 + TAIL)?, row.span.1);
     let kwh = own.series.within(span).next().and(own.series.rate(span))? * days(span);
     let is_vacant = row.is_vacant || matches!(row.premises, Premises::Home(_));
@@ -119,7 +119,7 @@ fn doubtful_tail(row: &Row, own: &Own<'_>) -> Option<Doubt> {
 }
 
 /// Only if it counted briskly in the week before, and the season has not ended with that week.
-fn still_since(row: &Row, Own { series, season, .. }: &Own<'_>) -> Option<u64> {
+fn still_since(row: &Row, OwnHistory { series, season, .. }: &OwnHistory<'_>) -> Option<u64> {
     let since = series.recent().iter().rev().take_while(|step| step.kwh == 0.0).last()?.span.0;
     let (before, still) = ((since.saturating_sub(STILL), since), (since, row.span.1));
     let ratio = season.and_then(|season| Some(season.level(still)? / season.level(before)?)).unwrap_or(1.0);

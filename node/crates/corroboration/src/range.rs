@@ -60,7 +60,7 @@ pub struct Range {
 
 /// A meter's own periods, and what scales them.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Own<'a> {
+pub(crate) struct OwnHistory<'a> {
     pub series: &'a Series,
     pub season: Option<&'a Season>,
     pub basis: Basis,
@@ -133,7 +133,7 @@ impl Range {
     }
 }
 
-impl Own<'_> {
+impl OwnHistory<'_> {
     fn expected(&self, span: Span, within: Span) -> Option<Range> {
         let rates = own_rates(self.series, span, within, self.season)?;
         Some(Range { low: rates.low * days(span), high: rates.high * days(span), basis: self.basis })

@@ -21,7 +21,7 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
 use super::reading_archiver;
-use crate::journal::Files;
+use crate::journal::JournalFiles;
 use crate::leader_status::LeaderStatus;
 use crate::status::names::utc_text;
 
@@ -133,7 +133,7 @@ impl Comparison {
             skip_changes(session, last, inventory.last_change).await?;
             return Ok(None);
         };
-        if !state.membership.members.contains_key(&next.node) && !Files::of(&self.config).has(next) {
+        if !state.membership.members.contains_key(&next.node) && !JournalFiles::of(&self.config).has(next) {
             return Ok(Some(InventoryChange::Lost { number }));
         }
         let waiting = inventory.journal.range(number..).filter(|(_, entry)| !entry.is_lost).count() as u64;

@@ -134,7 +134,7 @@ impl Tally {
     }
 
     fn meets_the_aim(&self) -> bool {
-        let [stopped, ..] = self.stopped();
+        let [.., stopped] = self.stopped();
         stopped >= 99.5 && self.held() <= 1.0
     }
 

@@ -14,7 +14,7 @@ use tonic::Status;
 use super::shared::failed;
 use crate::admin::Admin;
 use crate::admin::errors::unexpected_reply;
-use crate::journal::Files;
+use crate::journal::JournalFiles;
 
 /// Of the text by which the inventory names a change.
 const WHAT_CHARACTERS: usize = 160;
@@ -72,7 +72,7 @@ impl Admin {
         act: &Message,
         issued: Option<&api::Run>,
     ) -> Result<(), Status> {
-        let file = Files::of(&self.config).add(change).await;
+        let file = JournalFiles::of(&self.config).add(change).await;
         let file = file.map_err(|error| coded!(error::JournalNotWritten { error }).failed_precondition())?;
         let (at, node, what) = (cluster_now(), self.cluster.node(), act.text.chars().take(WHAT_CHARACTERS).collect());
         let entry = JournalEntry { at, node, file, what, run: issued.map_or(0, |run| run.id), is_lost: false };
