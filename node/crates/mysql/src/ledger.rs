@@ -106,7 +106,11 @@ const SCHEDULES: Insert =
 const DUTIES: Insert = Insert {
     table: "duty",
     columns: &["meter_id", "due_from", "due_until", "schedule_id", "line_id", "model"],
-    on_duplicate: OnDuplicate::Replace { key_columns: 2 },
+    // Nobody else knows the model of a meter that was removed.
+    on_duplicate: OnDuplicate::Assign(
+        "due_until = {new:due_until}, schedule_id = {new:schedule_id}, line_id = {new:line_id}, \
+         model = IF({new:model} = '', duty.model, {new:model})",
+    ),
 };
 const SLOTS: Insert = Insert {
     table: "schedule_slot",

@@ -150,9 +150,11 @@ impl StoredDuties {
         self.applied = applied.unwrap_or(self.applied);
     }
 
-    /// The number of the last ended duty in `state`, if it is stored.
-    pub(super) fn last_ended(&self, state: &State) -> Option<u64> {
-        state.plant.duties.ended.keys().next_back().copied().filter(|last| Some(*last) < self.ended)
+    /// The number up to which the ended duties of `state` are stored, and were over before `before`, Unix ms.
+    pub(super) fn last_ended(&self, state: &State, before: u64) -> Option<u64> {
+        let ended = state.plant.duties.ended.iter();
+        let old = ended.take_while(|(number, duty)| Some(**number) < self.ended && duty.until.0 < before);
+        old.last().map(|(number, _)| *number)
     }
 }
 
@@ -191,8 +193,11 @@ fn model(state: &State, meter: MeterId) -> Option<String> {
 pub(super) fn plans(state: &State) -> BTreeMap<u64, Arc<ZonedSchedule>> {
     let mut ids = ScheduleIds::default();
     let mut plans = BTreeMap::new();
-    for ended in state.plant.duties.ended.values() {
-        plans.entry(ids.of_plan(&ended.schedule)).or_insert_with(|| Arc::clone(&ended.schedule));
+    // The duties that one change has ended share their plan.
+    let mut ended: Vec<_> = state.plant.duties.ended.values().map(|duty| &duty.schedule).collect();
+    ended.dedup_by(|plan, other| Arc::ptr_eq(plan, other));
+    for plan in ended {
+        plans.entry(ids.of_plan(plan)).or_insert_with(|| Arc::clone(plan));
     }
     for meter in state.registry.meters.values().filter(|meter| meter.enabled) {
         let schedule = state.plant.schedule_of(&state.registry, meter).0;

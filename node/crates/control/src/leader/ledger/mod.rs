@@ -167,14 +167,16 @@ impl LedgerUpdater {
         if open.generate_at <= now {
             generate_slots(open, &duties::plans(&applied.state), now, &self.config.ledger).await?;
         }
-        self.settle_duties(open, &applied.state).await;
+        self.settle_duties(open, &applied.state, now).await;
         self.close_slots(open, applied, now).await?;
         self.prune_and_check(open, &applied.state, now).await
     }
 
-    /// Ended duties leave the replicated state when the database has them and all their slots.
-    async fn settle_duties(&self, open: &OpenLedger, state: &State) {
-        let Some(upto) = open.duties.last_ended(state).filter(|_| open.generate_at > 0) else { return };
+    /// Ended duties leave the replicated state when the database has them and all their slots. Like the readings of those slots,
+    /// they first stay for the replay window: a database that goes back would take the schedule before them to have gone on.
+    async fn settle_duties(&self, open: &OpenLedger, state: &State, now: u64) {
+        let before = now.saturating_sub(millis(self.config.spool.replay_window));
+        let Some(upto) = open.duties.last_ended(state, before).filter(|_| open.generate_at > 0) else { return };
         if let Err(error) = self.cluster.propose(Entry::ForgetEndedDuties { upto }).await {
             tracing::debug!(%error, "ended duties stay in the replicated state: it is tried again");
         }

@@ -126,9 +126,10 @@ fn every_duty_is_stored_once_and_then_only_changes() {
     let (changes, rows) = changes_of(&stored, &state, 500);
     let expected = [(1, 100, Some(200), 1), (1, 200, None, 2), (2, 100, Some(300), 1)];
     assert_eq!(shown(&rows.duties), expected);
-    assert_eq!(stored.last_ended(&state), None, "they are not stored yet");
+    assert_eq!(stored.last_ended(&state, 500), None, "they are not stored yet");
     stored.stored(changes, Some(9));
-    assert_eq!((stored.applied(), stored.last_ended(&state)), (9, Some(1)));
+    assert_eq!((stored.applied(), stored.last_ended(&state, 500)), (9, Some(1)));
+    assert_eq!([200, 300].map(|window_begins| stored.last_ended(&state, window_begins)), [None, Some(0)]);
     commit(&mut state, &Entry::ForgetEndedDuties { upto: 1 });
     assert!(stored.changes(&state, 500).is_none());
 }
