@@ -1,11 +1,12 @@
 //! `hearth archive`: works on the archive and its list of files, with a node's configuration.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use cli::confirm::confirm;
 use cli::failure::Failure;
 use cli::output::Out;
-use mysql::{ArchiveComparison, SessionPurpose};
+use mysql::{ArchiveComparison, FileFault, SessionPurpose};
 use protocol::codes::counted;
 use serde_json::json;
 
@@ -45,8 +46,7 @@ pub async fn run(Command::Verify(args): Command, out: Out) -> Result<(), Failure
     faults.iter().for_each(|fault| eprintln!("{fault}"));
     let sound = listed - faults.len();
     if args.accept_loss {
-        let files = counted(faults.len() as u64, "file");
-        confirm(&files, "be given up, and exports and bills go on without their readings", args.yes)?;
+        confirm(&extent(&faults), "be given up, and exports and bills go on without their readings", args.yes)?;
         let paths: Vec<_> = faults.iter().map(|fault| fault.path.as_str()).collect();
         mysql::give_up_files(session, &paths).await.map_err(refused)?;
         faults.clear();
@@ -68,4 +68,15 @@ pub async fn run(Command::Verify(args): Command, out: Out) -> Result<(), Failure
     Err(Failure::Refused(
         "restore these files from a copy; if there is none, run this again with --accept-loss".to_owned(),
     ))
+}
+
+/// `3 files of 2 days (2025-11-10 to 2025-11-12)`
+fn extent(faults: &[FileFault]) -> String {
+    let days: BTreeSet<_> = faults.iter().map(|fault| fault.day).collect();
+    let files = counted(faults.len() as u64, "file");
+    match days.first().zip(days.last()) {
+        Some((first, last)) if first == last => format!("{files} of {first}"),
+        Some((first, last)) => format!("{files} of {} days ({first} to {last})", days.len()),
+        None => files,
+    }
 }

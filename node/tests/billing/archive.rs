@@ -134,7 +134,8 @@ async fn archived_days_outlast_an_empty_mount_point_and_an_older_dump_and_a_dama
     assert!(office.on_its_machine("archive verify").is_ok_and(|text| text.contains("0 missing or damaged")));
 
     let path = office.sql("SELECT MIN(path) FROM archive_file WHERE day = '2025-11-10'");
-    let mut bytes = std::fs::read(folder.join(&path)).expect("it is there");
+    let sound = std::fs::read(folder.join(&path)).expect("it is there");
+    let mut bytes = sound.clone();
     bytes[40] ^= 1;
     std::fs::write(folder.join(&path), bytes).expect("it is written");
     assert!(office.problem("archive-damaged").await.contains(&format!("{path} is damaged")));
@@ -144,6 +145,19 @@ async fn archived_days_outlast_an_empty_mount_point_and_an_older_dump_and_a_dama
     office.on_its_machine("archive verify --accept-loss --yes").expect("it is given up");
     office.until_gone("archive-damaged").await;
     assert_eq!(answers(), whole, "the day was archived twice");
+
+    // A day is deleted as the manual says, and comes back with its files.
+    let (day, aside) = (folder.join("readings/day=2025-11-10"), dir.path().join("aside"));
+    std::fs::rename(&day, &aside).expect("it is there");
+    let asked = office.on_its_machine("archive verify --accept-loss").expect_err("it asks first");
+    assert!(asked.contains("of 2025-11-10 would be given up"), "{asked}");
+    office.on_its_machine("archive verify --accept-loss --yes").expect("it is given up");
+    office.problem("data-missing").await;
+    office.admin.run("database accept-loss --yes");
+    assert_eq!(answers().0, whole.0 - 1);
+    std::fs::rename(&aside, &day).and_then(|()| std::fs::write(folder.join(&path), sound)).expect("they are back");
+    office.until("SELECT MAX(is_verified) = 1 FROM archive_file").await;
+    assert_eq!(answers(), whole);
 }
 
 /// An S3 server on loopback, with the bucket `heating`.

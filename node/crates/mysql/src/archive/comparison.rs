@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use jiff::civil::Date;
+
 use super::catalogue::{self, ArchiveFile};
 use super::{FOLDER, mark, unusable};
 use crate::connection::{DatabaseError, Session};
@@ -9,6 +11,7 @@ use crate::connection::{DatabaseError, Session};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FileFault {
     pub path: String,
+    pub day: Date,
     /// Otherwise it is damaged.
     pub is_missing: bool,
 }
@@ -23,7 +26,7 @@ impl std::fmt::Display for FileFault {
 pub struct ArchiveComparison {
     pub listed: usize,
     pub faults: Vec<FileFault>,
-    /// In the archive, and not in the list: the database is older than they are.
+    /// In the archive, and not in the list: the database is older than they are, or they were given up and have returned.
     pub unlisted: Vec<String>,
 }
 
@@ -36,16 +39,22 @@ pub async fn compare_archive(
     // A file is listed before it is written, and verified afterwards. In this order, one that is being written is no finding.
     let verified = catalogue::files(session, "is_verified = 1", Vec::new()).await?;
     let present = store.sizes(FOLDER).await.map_err(|error| unusable(session, &error))?;
-    let known: BTreeSet<_> =
+    let mut known: BTreeSet<_> =
         catalogue::files(session, "TRUE", Vec::new()).await?.into_iter().map(|file| file.path).collect();
+    let checksum = async |path: &str| store.get(path).await.map(|bytes| crc32c::crc32c(&bytes));
+    for ArchiveFile { path, bytes, crc32c, .. } in catalogue::files(session, "is_verified = 2", Vec::new()).await? {
+        if present.get(&path) == Some(&bytes) && checksum(&path).await.is_ok_and(|found| found == crc32c) {
+            known.remove(&path);
+        }
+    }
     let mut faults = Vec::new();
-    for (place, ArchiveFile { path, bytes, crc32c, .. }) in verified.iter().enumerate() {
+    for (place, ArchiveFile { path, day, bytes, crc32c, .. }) in verified.iter().enumerate() {
         let size = present.get(path);
         let mut is_sound = size == Some(bytes);
         if is_sound && is_read((place, verified.len()), path) {
-            is_sound = crc32c::crc32c(&store.get(path).await.map_err(|error| unusable(session, &error))?) == *crc32c;
+            is_sound = checksum(path).await.map_err(|error| unusable(session, &error))? == *crc32c;
         }
-        faults.extend((!is_sound).then(|| FileFault { path: path.clone(), is_missing: size.is_none() }));
+        faults.extend((!is_sound).then(|| FileFault { path: path.clone(), day: *day, is_missing: size.is_none() }));
     }
     let unlisted = present.into_keys().filter(|path| !known.contains(path) && ArchiveFile::named(path).is_some());
     Ok(ArchiveComparison { listed: verified.len(), faults, unlisted: unlisted.collect() })

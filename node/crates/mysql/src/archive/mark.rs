@@ -26,7 +26,7 @@ pub async fn mark_archive(session: &mut Session, was_marked: bool) -> Result<(),
     marked.map_err(|error| unusable(session, &error))
 }
 
-/// On a person's word: nobody reads these files any more, and the archive is this cluster's as it is.
+/// On a person's word: nobody reads these files unless they return, and the archive is this cluster's as it is.
 pub async fn give_up_files(session: &mut Session, paths: &[&str]) -> Result<(), DatabaseError> {
     open(session)?.mark().await.map_err(|error| unusable(session, &error))?;
     for path in paths {

@@ -24,8 +24,9 @@ pub async fn take_back_files(session: &mut Session, paths: &[String]) -> Result<
     for (path, named) in paths.iter().filter_map(|path| Some((path, ArchiveFile::named(path)?))) {
         store.require_mark().await.map_err(|error| unusable(session, &error))?;
         let bytes = store.get(path).await.map_err(|error| unusable(session, &error))?;
+        let day = named.day;
         let Some((file, readings)) = spawn_blocking(move || read(named, bytes)).await.ok().flatten() else {
-            faults.push(FileFault { path: path.clone(), is_missing: false });
+            faults.push(FileFault { path: path.clone(), day, is_missing: false });
             continue;
         };
         if catalogue::state(session).await?.is_none_or(|state| state.before_day <= file.day) {
