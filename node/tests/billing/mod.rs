@@ -5,6 +5,7 @@ mod charges;
 mod corroboration;
 mod estimates;
 mod faults;
+mod galera;
 mod imports;
 pub mod office;
 mod reconciliation;

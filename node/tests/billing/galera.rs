@@ -1,0 +1,50 @@
+//! Issued runs on a Galera cluster, whose servers step their automatic numbers by its size.
+
+use mysql::testing::Galera;
+use protocol::api::admin::database_status::State as DatabaseState;
+
+use super::office::{Clerk, pick};
+use crate::harness::{cluster, eventually, succeeds};
+
+#[tokio::test]
+async fn runs_are_numbered_without_gaps_and_outlast_a_change_of_server_and_an_older_dump() {
+    let Some(galera) = Galera::start().await else { return };
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let node = cluster(dir.path(), 1, &format!("[mysql]\nendpoints = {:?}\n", galera.endpoints(0))).await.remove(0);
+    let clerk = Clerk::admin(dir.path(), &node);
+    clerk.write("lines.csv", "name,endpoint\nnowhere,tcp://127.0.0.1:1\n");
+    clerk.run("line import lines.csv");
+    clerk.write("meters.csv", "name,community,building,household,line,dialect,address\nflat,Elm,1,1,nowhere,mbus,1\n");
+    clerk.run("meter import meters.csv");
+    galera.nodes[0].until("SELECT COUNT(*) FROM meter JOIN duty USING (meter_id)", "1").await;
+    let read = ["09-01,5000", "10-01,5300", "11-01,5610", "12-01,5910"].map(|read| format!("flat,2025-{read}\n"));
+    clerk.write("past.csv", &format!("meter,time,energy [kWh]\n{}", read.concat()));
+    clerk.run("billing import readings past.csv --reason 'the former system'");
+    clerk.run("household set community=Elm,building=1,household=1 --account A");
+    clerk.run("tariff set all --from 2025-09-01 --currency EUR --heat-price 0.1");
+    let issue = |month: &str| {
+        let run = pick(&clerk.json(&format!("billing draft --month {month}")), "id");
+        clerk.run(&format!("billing issue {run} --yes"));
+        run
+    };
+    let (dump, config) = (clerk.path("good.dump"), node.config.to_str().expect("UTF-8"));
+    let dump = dump.to_str().expect("UTF-8");
+
+    assert_eq!(issue("2025-09"), "1");
+    succeeds(&["database", "dump", dump, "--config", config]);
+    assert_eq!(issue("2025-10"), "2");
+    let issued = clerk.json("billing show 2");
+
+    galera.nodes[0].sql("SET GLOBAL wsrep_reject_queries = ALL").await;
+    succeeds(&["database", "restore", dump, "--yes", "--config", config]);
+    eventually("the restore is made up for", async || {
+        let status = node.status(false).await?;
+        let has = |code: &str| status.problems.iter().any(|problem| problem.code == code);
+        (has("database-rolled-back") && !has("data-missing") && status.database?.state() == DatabaseState::Ok)
+            .then_some(())
+    })
+    .await;
+    assert_eq!(clerk.json("billing show 2"), issued);
+    assert_eq!(issue("2025-11"), "3");
+    galera.nodes[2].until("SELECT GROUP_CONCAT(run_id ORDER BY run_id) FROM billing_statement", "1,2,3").await;
+}
