@@ -1,5 +1,6 @@
 // The plant's time zone and its unit of heat: the whole console shows times and energy in them, wherever the browser is.
 import { computed, effect, signal } from "@preact/signals";
+import { plantZone } from "../format/clock";
 import { api } from "./client";
 import { me, noted } from "./session";
 import { status } from "./status";
@@ -7,7 +8,6 @@ import { status } from "./status";
 export const JOULES = { kWh: 3.6e6, MWh: 3.6e9, GJ: 1e9 } as const;
 export type EnergyUnit = keyof typeof JOULES;
 
-export const plantZone = signal("UTC");
 export const energyUnit = signal<EnergyUnit>("kWh");
 /** Whether the cluster was asked. Until then a page would show the times of UTC. */
 export const isPlantKnown = signal(false);

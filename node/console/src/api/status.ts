@@ -1,5 +1,6 @@
 // The status of the cluster, which the shell and Today follow. It comes at least every 2 s; when it stays away, the console says so.
 import { computed, effect, signal } from "@preact/signals";
+import { setClock, tick } from "../format/clock";
 import type { Answer } from "./answer";
 import { api } from "./client";
 import type { Failure } from "./failure";
@@ -14,21 +15,14 @@ const RETRY_MAX_MS = 8_000;
 
 /** The newest; undefined before the first. */
 export const status = signal<StatusReply | undefined>(undefined);
-/** Moves on every second: whatever shows how long ago something was is drawn again. */
-export const tick = signal(Date.now());
 /** When this browser tries again; 0: it is connected, or trying. */
 export const nextTry = signal(0);
 
 const heardAt = signal(Date.now());
-/** How far the cluster's time is ahead of this browser's, ms. */
-let ahead = 0;
 
 /** How long nothing has come, ms. */
 export const silentMs = computed(() => tick.value - heardAt.value);
 export const isStale = computed(() => silentMs.value > STALE_AFTER_MS);
-
-/** The cluster's time, ms. What is on the page happened before it, whatever this browser's clock says. */
-export const now = (): number => tick.value + ahead;
 
 /** Why there is no first status. */
 const failure = signal<Failure | undefined>(undefined);
@@ -45,7 +39,7 @@ export const theStatus = (): Answer<StatusReply> => ({
 
 async function listen(stop: AbortSignal): Promise<void> {
   for await (const next of api.cluster.watchStatus({}, { signal: stop })) {
-    ahead = next.at - Date.now();
+    setClock(next.at);
     heardAt.value = tick.value = Date.now();
     status.value = next;
     failure.value = undefined;

@@ -1,7 +1,6 @@
 // Moments as people write them, in the plant's zone: today 05:12, this week Wed 22:15, before that 9 Dec.
-import { now } from "../api/status";
-import { plantZone } from "../api/plant";
 import { type Both, said } from "../language/words";
+import { now, plantZone } from "./clock";
 import { dayBefore } from "./days";
 import { type Civil, civil, civilText, clock, clockWithSeconds, dayNumber } from "./zoned";
 

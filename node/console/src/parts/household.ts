@@ -2,8 +2,7 @@
 import { useAnswer } from "../api/answer";
 import { api } from "../api/client";
 import type { Tenancy } from "../api/generated/billing_pb";
-import { plantZone } from "../api/plant";
-import { now } from "../api/status";
+import { now, plantZone } from "../format/clock";
 import { dayOf } from "../format/days";
 import { decimal } from "../format/number";
 import { words } from "../language/words";

@@ -1,4 +1,5 @@
-import { isStale, now, status } from "../api/status";
+import { isStale, status } from "../api/status";
+import { now } from "../format/clock";
 import { atSecond } from "../format/time";
 import { words } from "../language/words";
 

@@ -1,4 +1,5 @@
-import { isStale, nextTry, silentMs, status, tick, tryNow } from "../api/status";
+import { isStale, nextTry, silentMs, status, tryNow } from "../api/status";
+import { tick } from "../format/clock";
 import { atSecond, lasting } from "../format/time";
 import { words } from "../language/words";
 import { Mark } from "../parts/Mark";

@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { type AlarmSilence, Alarms } from "../../api/generated/admin_pb";
 import { noted } from "../../api/session";
-import { now } from "../../api/status";
+import { now } from "../../format/clock";
 import { when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";

@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
 import type { Failure } from "../../api/failure";
 import type { Act } from "../../api/generated/admin_pb";
-import { plantZone } from "../../api/plant";
 import { noted } from "../../api/session";
+import { plantZone } from "../../format/clock";
 import { civilText } from "../../format/zoned";
 import { saveCsv } from "../../parts/csvFile";
 import { type Filter, allActs } from "./acts";

@@ -5,8 +5,8 @@ import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import type { Act, ListActsReply } from "../../api/generated/admin_pb";
 import { noted } from "../../api/session";
-import { plantZone } from "../../api/plant";
 import { asked } from "../../browser/address";
+import { plantZone } from "../../format/clock";
 import { dayBegins } from "../../format/zoned";
 
 const PAGE = 100;

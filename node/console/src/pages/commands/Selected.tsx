@@ -1,7 +1,7 @@
 // The places within the selected one, to go further in; at the end the meters themselves.
 import { useAnswer } from "../../api/answer";
-import { now } from "../../api/status";
 import { changed } from "../../browser/address";
+import { now } from "../../format/clock";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
 import { type Inside, type Order, inside } from "./order";

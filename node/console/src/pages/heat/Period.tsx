@@ -1,8 +1,7 @@
 // The period stands in the address: ?days=7 up to the last analysed day, or ?from=2026-11-01&to=2026-11-30 with both days.
 import type { GetHeatReply } from "../../api/generated/heat_pb";
-import { plantZone } from "../../api/plant";
-import { now } from "../../api/status";
 import { asked, changed, go } from "../../browser/address";
+import { now, plantZone } from "../../format/clock";
 import { dayAfter, dayBefore, lastMonth } from "../../format/days";
 import { w } from "./words";
 

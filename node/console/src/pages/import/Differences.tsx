@@ -3,7 +3,8 @@ import { useState } from "preact/hooks";
 import type { RowChange } from "../../api/generated/admin_pb";
 import { Mark } from "../../parts/Mark";
 import { Sentence } from "../../parts/Sentence";
-import { type Draft, mended, placeText, show, without } from "./draft";
+import { type Draft, mended, show, without } from "./draft";
+import { placeText } from "./place";
 import type { Fault, Plan } from "./plan";
 import { w } from "./words";
 

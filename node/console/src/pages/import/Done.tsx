@@ -4,8 +4,9 @@ import { Head } from "../../parts/Head";
 import { Mark } from "../../parts/Mark";
 import { Sentence } from "../../parts/Sentence";
 import { ChooseFile } from "./ChooseFile";
-import { type Draft, placeText } from "./draft";
+import type { Draft } from "./draft";
 import { Differences } from "./Differences";
+import { placeText } from "./place";
 import type { Applied } from "./plan";
 import { w } from "./words";
 

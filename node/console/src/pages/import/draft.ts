@@ -4,16 +4,11 @@ import { me } from "../../api/session";
 import { go } from "../../browser/address";
 import { at } from "../../browser/places";
 import type { What } from "./kinds";
+import type { Place } from "./place";
 import type { Applied } from "./plan";
 
 /** A byte more than a node reads: it then names its limit, and a larger file is never in memory. */
 const UPLOAD_BYTES = (32 << 20) + 1;
-
-/** A row of a file. */
-export interface Place {
-  sheet: string;
-  row: number;
-}
 
 interface Edit extends Place {
   cells: Record<string, string>;
@@ -68,6 +63,3 @@ export const mended = (draft: Draft, place: Place, column: string, text: string)
   edited(draft, place, { [column]: text }, false);
 
 export const without = (draft: Draft, place: Place): Draft => edited(draft, place, {}, true);
-
-/** As spreadsheets name it: 5, or Building 3!5 */
-export const placeText = ({ sheet, row }: Place): string => (sheet ? `${sheet}!${row}` : String(row));

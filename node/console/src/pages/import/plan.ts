@@ -6,8 +6,8 @@
 import { signal } from "@preact/signals";
 import type { ImportReply, ListRow, ReadListReply, RowChange, RowError, RowWarning } from "../../api/generated/admin_pb";
 import { rowText } from "../../codes/rows";
-import { type Place, placeText } from "./draft";
 import type { Kind } from "./kinds";
+import { type Place, placeText } from "./place";
 import { w } from "./words";
 
 const PART_ROWS = 5_000;

@@ -1,8 +1,7 @@
 // What a meter counted on each day or in each month, validated as a bill is. The newest comes first.
 import type { SeriesStep } from "../../api/generated/admin_pb";
-import { plantZone } from "../../api/plant";
-import { now } from "../../api/status";
 import { at } from "../../browser/places";
+import { now, plantZone } from "../../format/clock";
 import { dayOf } from "../../format/days";
 import { number } from "../../format/number";
 import { Status } from "../../parts/BillRows";

@@ -2,10 +2,10 @@
 import { useRef } from "preact/hooks";
 import { api, because } from "../../api/client";
 import type { MeterSpec } from "../../api/generated/admin_pb";
-import { energyUnit, plantZone } from "../../api/plant";
-import { now } from "../../api/status";
+import { energyUnit } from "../../api/plant";
 import { remarkText } from "../../codes/bills";
 import { capital } from "../../codes/problems";
+import { now, plantZone } from "../../format/clock";
 import { dayAndTime } from "../../format/time";
 import { momentOf } from "../../format/zoned";
 import { Ask } from "../../parts/Ask";

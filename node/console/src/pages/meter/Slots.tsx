@@ -1,8 +1,8 @@
 // What became of each slot, day by day. What is wrong stands taller.
 import { useMemo } from "preact/hooks";
 import type { Reading, UpcomingSlot } from "../../api/generated/admin_pb";
-import { plantZone } from "../../api/plant";
-import { now, status } from "../../api/status";
+import { status } from "../../api/status";
+import { now, plantZone } from "../../format/clock";
 import { dayBegins, dayNumber } from "../../format/zoned";
 import { Drawing, Paths } from "../../parts/Drawing";
 import { Say } from "../../parts/Mark";

@@ -2,8 +2,9 @@
 import { api } from "../../api/client";
 import { type Command, Commands, type Reading } from "../../api/generated/admin_pb";
 import { noted } from "../../api/session";
-import { now, status } from "../../api/status";
+import { status } from "../../api/status";
 import { stateName } from "../../codes/actions";
+import { now } from "../../format/clock";
 import { at, atSecond, when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Mark } from "../../parts/Mark";

@@ -1,6 +1,5 @@
 // Days of the last week by name: Today, Wed; before that 9 Dec.
-import { plantZone } from "../../api/plant";
-import { now } from "../../api/status";
+import { now, plantZone } from "../../format/clock";
 import { when } from "../../format/time";
 import { dayNumber } from "../../format/zoned";
 import { w } from "./words";

@@ -6,7 +6,7 @@ import { api } from "../../api/client";
 import type { Failure } from "../../api/failure";
 import type { Reading } from "../../api/generated/admin_pb";
 import { noted } from "../../api/session";
-import { now } from "../../api/status";
+import { now } from "../../format/clock";
 
 const DAY = 86_400_000;
 /** The cluster lists no more at once; the newest come first. */

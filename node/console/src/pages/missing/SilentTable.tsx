@@ -1,10 +1,10 @@
 // The silent meters of one cause. What was heard of one stands below its row.
 import type { SilentMeter } from "../../api/generated/admin_pb";
-import { now } from "../../api/status";
 import { asked, changed } from "../../browser/address";
 import { at } from "../../browser/places";
 import { codeOf, missedName } from "../../codes/missed";
 import { reason as inWords } from "../../codes/reasons";
+import { now } from "../../format/clock";
 import { when } from "../../format/time";
 import { Drawing, Paths } from "../../parts/Drawing";
 import { Mark } from "../../parts/Mark";

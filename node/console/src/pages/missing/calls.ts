@@ -9,7 +9,7 @@ import {
   TelegramPartSchema,
 } from "../../api/generated/admin_pb";
 import { message } from "../../api/numbers";
-import { now } from "../../api/status";
+import { now } from "../../format/clock";
 
 type Options = { signal: AbortSignal };
 

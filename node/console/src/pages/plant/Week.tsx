@@ -1,8 +1,7 @@
 // How many readings came on each of the last days, as the database accounts for them.
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
-import { plantZone } from "../../api/plant";
-import { now } from "../../api/status";
+import { now, plantZone } from "../../format/clock";
 import { number, percent } from "../../format/number";
 import { longDay } from "../../format/time";
 import { dayNumber } from "../../format/zoned";

@@ -1,8 +1,7 @@
 // What this page asks the cluster for.
 import { api } from "../../api/client";
 import type { LedgerGroup, Meter, Reading, SilentMeter } from "../../api/generated/admin_pb";
-import { plantZone } from "../../api/plant";
-import { now } from "../../api/status";
+import { now, plantZone } from "../../format/clock";
 import { dayBegins, dayNumber } from "../../format/zoned";
 
 type Options = { signal: AbortSignal };

@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
 import type { BillGroup, BillRow } from "../../api/generated/admin_pb";
-import { plantZone } from "../../api/plant";
 import { at } from "../../browser/places";
 import { unitName } from "../../codes/bills";
+import { plantZone } from "../../format/clock";
 import { dayOf } from "../../format/days";
 import { aligned, number } from "../../format/number";
 import { BillRows } from "../../parts/BillRows";

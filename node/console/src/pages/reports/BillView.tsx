@@ -1,10 +1,9 @@
 // A bill: its sum in a sentence, then its rows or the sums of places, and all of it as a file.
 import { useMemo } from "preact/hooks";
 import type { BillGroup, BillRow } from "../../api/generated/admin_pb";
-import { plantZone } from "../../api/plant";
-import { now } from "../../api/status";
 import { asked } from "../../browser/address";
 import { unitName } from "../../codes/bills";
+import { now, plantZone } from "../../format/clock";
 import { decimal } from "../../format/number";
 import { Choice } from "../../parts/Choice";
 import { saveCsv } from "../../parts/csvFile";

@@ -1,7 +1,7 @@
 // Takes all readings of a span and saves them as a file.
 import { useEffect, useRef, useState } from "preact/hooks";
-import { plantZone } from "../../api/plant";
 import { noted } from "../../api/session";
+import { plantZone } from "../../format/clock";
 import { Copied } from "../../parts/Copied";
 import { saveText } from "../../parts/csvFile";
 import { exported } from "./readings";

@@ -1,9 +1,8 @@
 // What did each meter count, and which readings are there? For bills and for other programs.
 import { useState } from "preact/hooks";
-import { plantZone } from "../../api/plant";
-import { now } from "../../api/status";
 import { asked, changed, go } from "../../browser/address";
 import { counterName } from "../../codes/bills";
+import { now, plantZone } from "../../format/clock";
 import { type Days, lastMonth, moments, thisMonth } from "../../format/days";
 import { Choice } from "../../parts/Choice";
 import { Field } from "../../parts/Field";

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import type { Calendar } from "../../api/generated/admin_pb";
-import { plantZone } from "../../api/plant";
+import { plantZone } from "../../format/clock";
 import { Ask } from "../../parts/Ask";
 import { Effect } from "./Effect";
 import { type Days, calendarOf, filled } from "./season";

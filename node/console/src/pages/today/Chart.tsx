@@ -1,6 +1,6 @@
 // Meters not read, by quarters of an hour, in layers by cause. The rows of causes below lie on the same hours.
 import type { Silence } from "../../api/generated/admin_pb";
-import { plantZone } from "../../api/plant";
+import { plantZone } from "../../format/clock";
 import { number } from "../../format/number";
 import { at, weekdayOf } from "../../format/time";
 import { dayBegins, dayNumber } from "../../format/zoned";

@@ -7,8 +7,7 @@ import {
   type RecentReply,
 } from "../../api/generated/admin_pb";
 import { message } from "../../api/numbers";
-import { plantZone } from "../../api/plant";
-import { now } from "../../api/status";
+import { now, plantZone } from "../../format/clock";
 import { dayBegins, dayNumber } from "../../format/zoned";
 
 const QUARTER = 15 * 60_000;

@@ -1,7 +1,7 @@
 // A meter's register over time. Each kind of reading has its own shape; a click picks the nearest one.
 import type { BillReading, MeterExplanation } from "../../../api/generated/billing_pb";
-import { plantZone } from "../../../api/plant";
 import { unitName } from "../../../codes/bills";
+import { plantZone } from "../../../format/clock";
 import { dayBefore, dayOf, moments } from "../../../format/days";
 import { decimal } from "../../../format/number";
 import { Drawing } from "../../../parts/Drawing";

@@ -1,9 +1,9 @@
 // The dialogs that settle a row and edit readings. Each needs a reason.
 import type { BillRow } from "../../../api/generated/admin_pb";
 import type { BillReading, MeterExplanation } from "../../../api/generated/billing_pb";
-import { plantZone } from "../../../api/plant";
 import { reasonsText, unitName } from "../../../codes/bills";
 import { capital } from "../../../codes/problems";
+import { plantZone } from "../../../format/clock";
 import { period } from "../../../format/days";
 import { decimal } from "../../../format/number";
 import { dayAndTime } from "../../../format/time";

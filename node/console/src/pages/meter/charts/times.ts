@@ -1,5 +1,5 @@
 // The beginnings of hours and days on the charts, by the plant's calendar.
-import { plantZone } from "../../../api/plant";
+import { plantZone } from "../../../format/clock";
 import { at } from "../../../format/time";
 import { dayBegins, dayNumber } from "../../../format/zoned";
 import { dayName } from "../dayName";
