@@ -74,9 +74,14 @@ export class Demo {
     this.hearth("line", "import", this.file("lines.csv", csv));
   }
 
+  /** A file or folder of the first node. */
+  ofNode(name: string): string {
+    return join(this.outer, "demo/node-1", name);
+  }
+
   /** Where the first node serves the console. */
   get address(): string {
-    const config = readFileSync(join(this.outer, "demo/node-1/config.toml"), "utf8");
+    const config = readFileSync(this.ofNode("config.toml"), "utf8");
     return `https://${/^listen = "(.*)"/m.exec(config)?.[1]}`;
   }
 
@@ -87,7 +92,7 @@ export class Demo {
 
   /** Lets the node stand still, or go on: the way to lose a connection that nobody closes. */
   node(signal: "SIGSTOP" | "SIGCONT"): void {
-    const config = join(this.outer, "demo/node-1/config.toml");
+    const config = this.ofNode("config.toml");
     const processes = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
     const serving = processes.find((pid) => {
       const line = existsSync(`/proc/${pid}/cmdline`) ? readFileSync(`/proc/${pid}/cmdline`, "utf8") : "";

@@ -29,6 +29,7 @@ export const api = {
   billing: createClient(Billing, transport),
   cluster: createClient(messages.Cluster, transport),
   commands: createClient(messages.Commands, transport),
+  database: createClient(messages.Database, transport),
   fleet: createClient(messages.Fleet, transport),
   heat: createClient(Heat, transport),
   ledger: createClient(messages.Ledger, transport),

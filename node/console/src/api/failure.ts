@@ -1,6 +1,7 @@
 // What went wrong with a call, as far as people have to tell it apart.
 import { Code, ConnectError, decodeBinaryHeader } from "@connectrpc/connect";
 import { errorText } from "../codes/rows";
+import type { Coded } from "../codes/table";
 import { words } from "../language/words";
 
 export type FailureKind = "away" | "no-leader" | "login" | "right" | "not-found" | "refused" | "older" | "database";
@@ -11,6 +12,8 @@ export interface Failure {
   text: string;
   /** The name of the gRPC status, for people who look for it in logs. */
   code: string;
+  /** The code and the parameters of the cluster's sentence; its code is empty where it has none. */
+  coded: Coded;
 }
 
 const KINDS: Partial<Record<Code, FailureKind>> = {
@@ -50,7 +53,7 @@ export function failure(error: unknown): Failure {
   const isDatabase = coded.code === "database-failed";
   const kind = isDatabase ? "database" : (KINDS[code] ?? (isUnanswered ? "away" : "no-leader"));
   const text = errorText(coded) ?? rawMessage;
-  return { kind, text, code: Code[code].toLowerCase() };
+  return { kind, text, code: Code[code].toLowerCase(), coded };
 }
 
 /** One short sentence in the language of the page. */

@@ -5,6 +5,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Failure } from "../api/failure";
 import { noted } from "../api/session";
+import type { Parameters } from "../codes/table";
 import { words } from "../language/words";
 import { Dialog } from "./Dialog";
 import { type Fact, Facts } from "./Facts";
@@ -12,6 +13,16 @@ import { type Fact, Facts } from "./Facts";
 const w = words({
   reason: ["Reason (for the audit log)", "原因（记入审计日志）"],
 });
+
+/** A refusal that a person may overrule. It is offered once the cluster has refused, and has a box to tick. */
+interface Anyway {
+  /** The code of that refusal. */
+  after: string;
+  /** What the person agrees to, from the parameters of the refusal. */
+  consent: (parameters: Parameters) => string;
+  act: string;
+  onAct: (reason: string) => Promise<unknown>;
+}
 
 interface Props {
   title: string;
@@ -27,19 +38,23 @@ interface Props {
   /** The cluster refuses it without a reason. */
   needsReason?: boolean;
   onAct: (reason: string) => Promise<unknown>;
+  anyway?: Anyway;
   onClose: () => void;
   children?: ComponentChildren;
 }
 
-export function Ask({ title, sub, facts, leave, act, isRisky, needsReason, onAct, onClose, children }: Props) {
+export function Ask({ title, sub, facts, leave, act, isRisky, needsReason, onAct, anyway, onClose, children }: Props) {
   const [reason, setReason] = useState("");
   const [isBusy, setBusy] = useState(false);
   const [failure, setFailure] = useState<Failure>();
+  const [isAgreed, setAgreed] = useState(false);
+  const offered = anyway && failure?.coded.code === anyway.after ? anyway : undefined;
   const doIt = (event: Event) => {
     event.preventDefault();
     setBusy(true);
-    onAct(reason).then(onClose, (error: unknown) => {
+    (offered && isAgreed ? offered.onAct : onAct)(reason).then(onClose, (error: unknown) => {
       setFailure(noted(error));
+      setAgreed(false);
       setBusy(false);
     });
   };
@@ -59,12 +74,18 @@ export function Ask({ title, sub, facts, leave, act, isRisky, needsReason, onAct
             {failure.text}
           </p>
         )}
+        {offered && failure && (
+          <label class="row consent">
+            <input type="checkbox" name="consent" required checked={isAgreed} onChange={(event) => setAgreed(event.currentTarget.checked)} />
+            {offered.consent(failure.coded.parameters)}
+          </label>
+        )}
         <div class="row end">
           <button type="button" class="btn" data-first onClick={onClose}>
             {leave}
           </button>
-          <button class={`btn ${isRisky ? "risk" : "main"}`} disabled={isBusy}>
-            {act}
+          <button class={`btn ${isRisky || offered ? "risk" : "main"}`} disabled={isBusy}>
+            {offered?.act ?? act}
           </button>
         </div>
       </form>

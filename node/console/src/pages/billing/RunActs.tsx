@@ -50,18 +50,24 @@ export function RunActs({ run, onChange }: { run: Run; onChange: () => void }) {
           onClose={close}
         />
       )}
-      {open?.what === "issue" && (
-        <Ask
-          title={w.issueTitle(id)}
-          sub={w.issueText}
-          facts={facts(open.seen)}
-          leave={w.keepDraft}
-          act={w.issueAct}
-          onAct={(reason) => api.billing.issueRun({ run: id, version: open.seen.version }, because(reason))}
-          onClose={close}
-        />
-      )}
+      {open?.what === "issue" && <IssueDialog run={open.seen} onClose={close} />}
     </>
+  );
+}
+
+function IssueDialog({ run, onClose }: { run: Run; onClose: () => void }) {
+  const issue = (billAgain: boolean) => (reason: string) => api.billing.issueRun({ run: run.id, version: run.version, billAgain }, because(reason));
+  return (
+    <Ask
+      title={w.issueTitle(run.id)}
+      sub={w.issueText}
+      facts={facts(run)}
+      leave={w.keepDraft}
+      act={w.issueAct}
+      onAct={issue(false)}
+      anyway={{ after: "run-days-were-billed", consent: () => w.billAgain, act: w.billAgainAct, onAct: issue(true) }}
+      onClose={onClose}
+    />
   );
 }
 

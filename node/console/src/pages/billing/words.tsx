@@ -118,6 +118,8 @@ export const w = words({
   issueTitle: (id: number) => [`Issue run ${id}?`, `批次 ${id} 出账？`],
   issueText: ["An issued run never changes. Later data gives a correction with the differences.", "出账后不可修改。之后的数据变化通过更正批次体现差额。"],
   issueAct: ["Issue", "出账"],
+  billAgain: ["I have checked that nobody is billed twice for these days", "我已核实这些日期不会重复计费"],
+  billAgainAct: ["Issue anyway", "仍然出账"],
   discard: ["Discard…", "作废…"],
   discardTitle: (id: number) => [`Discard run ${id}?`, `作废批次 ${id}？`],
   discardText: ["Its rows and statements are deleted. Edits of readings and settlements stay.", "将删除其用量明细和账单。读数的修改和已核定的用量保留。"],

@@ -77,15 +77,17 @@ export function DrainDialog({ node, status, onClose }: DialogProps & { status: S
 
 export function RemoveDialog({ node, onClose }: DialogProps) {
   const left = node.report?.spoolRecords;
+  const remove = (acceptLoss: boolean) => (reason: string) => api.cluster.remove({ node: node.id, acceptLoss }, because(reason));
   return (
     <Ask
       title={w.removeTitle(node.name)}
       sub={w.removeText}
-      facts={[left ? [w.lost, <b class="bad">{w.lostReadings(left)}</b>] : undefined]}
+      facts={[left ? [w.waits, <b class="bad">{w.undelivered(left)}</b>] : undefined]}
       leave={w.leave}
-      act={left ? w.giveUpAct(node.name) : w.removeAct(node.name)}
+      act={w.removeAct(node.name)}
       isRisky
-      onAct={(reason) => api.cluster.remove({ node: node.id, acceptLoss: Boolean(left) }, because(reason))}
+      onAct={remove(false)}
+      anyway={{ after: "node-has-records", consent: ({ records }) => w.giveUp(Number(records)), act: w.giveUpAct, onAct: remove(true) }}
       onClose={onClose}
     />
   );

@@ -58,10 +58,10 @@ export const w = words({
   remove: ["Remove…", "移除…"],
   removeTitle: (node: string) => [`Remove ${node} from the cluster?`, `将 ${node} 移出集群？`],
   removeText: ["The other nodes will refuse it. To return, it must join as a new node.", "此后其他节点会拒绝它。如需恢复，须作为新节点加入。"],
-  lost: ["Data lost", "将丢失"],
-  lostReadings: (n: number) => [`${counted(n, "reading")} not yet in the database`, `${number(n)} 条尚未入库的读数`],
+  undelivered: (n: number) => [`${counted(n, "record")} not yet in the database`, `${number(n)} 条尚未入库的记录`],
   removeAct: (node: string) => [`Remove ${node}`, `移除 ${node}`],
-  giveUpAct: (node: string) => [`Remove ${node}, and lose them`, `移除 ${node} 并放弃这些读数`],
+  giveUp: (n: number) => [`I give up ${counted(n, "record")} for good`, `我确认永久放弃这 ${number(n)} 条记录`],
+  giveUpAct: ["Remove anyway", "仍然移除"],
 
   // adding
   add: ["Add a node", "添加节点"],

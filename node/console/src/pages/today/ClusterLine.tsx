@@ -1,13 +1,18 @@
 // The cluster in one line. What is wrong with it stands below, worst first.
-import { DatabaseStatus_State, NodeHealth, Problem_Severity, type StatusReply } from "../../api/generated/admin_pb";
+import { useState } from "preact/hooks";
+import { Database, DatabaseStatus_State, NodeHealth, Problem_Severity, type StatusReply } from "../../api/generated/admin_pb";
 import { at } from "../../browser/places";
 import { isCause, problemText } from "../../codes/problems";
 import { ago } from "../../format/time";
+import { Act } from "../../parts/Act";
 import { Say } from "../../parts/Mark";
 import { Sentence } from "../../parts/Sentence";
+import { AcceptLoss } from "./AcceptLoss";
 import { w } from "./words";
 
 export function ClusterLine({ status }: { status: StatusReply }) {
+  // What was missing when the dialog opened: that is what is shown and given up.
+  const [missing, setMissing] = useState<string>();
   const problems = status.problems.filter((problem) => !isCause(problem));
   const leader = status.nodes.find((node) => node.id === status.leader)?.name ?? "";
   const alive = status.nodes.filter((node) => node.health === NodeHealth.ALIVE).length;
@@ -36,11 +41,17 @@ export function ClusterLine({ status }: { status: StatusReply }) {
                 <span class="step">
                   <Sentence text={remedy} />
                 </span>
+                {problem.code === "data-missing" && (
+                  <Act call={Database.method.acceptLoss} onClick={() => setMissing(problem.parameters.what)}>
+                    {w.loss}
+                  </Act>
+                )}
               </li>
             );
           })}
         </ul>
       )}
+      {missing && <AcceptLoss what={missing} onClose={() => setMissing(undefined)} />}
     </>
   );
 }

@@ -69,6 +69,16 @@ export const w = words({
     n ? `${number(n)} 条读数等待写入` : "缓存没有积压",
   ],
 
+  // what the database lacks
+  loss: ["Accept the loss…", "确认数据丢失…"],
+  lossTitle: ["Give up what the database lacks?", "放弃数据库缺少的数据？"],
+  lossText: [
+    "Do this only if no newer dump or archive has it. Billing, reports and exports then go on without the following, and lost changes have to be entered again.",
+    "仅在无法从较新的转储或归档中恢复时才这样做。此后计费、报表和导出将在缺少以下数据的情况下继续，丢失的更改须重新录入。",
+  ],
+  lossLeave: ["Cancel", "暂不放弃"],
+  lossAct: ["Give it up", "放弃这些数据"],
+
   // below
   doubts: ["Readings with quality flags today", "今日存疑读数"],
   noDoubts: ["None", "无"],
