@@ -11,6 +11,9 @@ use crate::suite::history::{Ms, Span};
 const MEMORY: Ms = 3_000;
 /// A stall of the machine can cost a lease, and its lines then take this long to come back.
 const AFTER_STALL: Ms = 8_000;
+/// Something was received, but not the meter's answer.
+const DISTURBED: [&str; 7] =
+    ["bad-checksum", "garbled", "collision", "wrong-meter", "late-answer", "wrong-transaction", "line-busy"];
 
 pub fn check(evidence: &Evidence, findings: &mut Findings) {
     let history = evidence.history;
@@ -54,8 +57,7 @@ impl Slot<'_> {
                     || evidence.with_meter(meter, self.span.widened(100, 100)).any(|one| !one.is_sound())
                     || self.is_drowned()
             }
-            "bad-checksum" | "garbled" | "collision" | "wrong-meter" | "late-answer" | "wrong-transaction"
-            | "line-busy" => {
+            reason if DISTURBED.contains(&reason) => {
                 is_cut_off
                     || self.has_heartbeat()
                     || is_line_disturbed
@@ -92,13 +94,15 @@ impl Slot<'_> {
         self.evidence.on_line_of(&self.mark.meter, self.span.widened(MEMORY, 0))
     }
 
-    /// The meter has failed to answer since its last reading.
+    /// The meter was asked in vain since its last reading. A damaged frame is no answer: nothing says whose it was.
     fn is_silent(&self) -> bool {
         let (tables, meter) = (&self.evidence.history.tables, &self.mark.meter);
         let read = tables.rows.iter().filter(|row| row.meter == *meter && row.kind == SCHEDULED);
         let last_read = read.map(|row| row.slot_ms).filter(|slot| *slot < self.span.from).max().unwrap_or(Ms::MIN);
         let mut since = tables.missed.iter().filter(|mark| (last_read..self.span.from).contains(&mark.slot_ms));
-        since.any(|mark| mark.meter == *meter && matches!(mark.reason.as_str(), "no-answer" | "late-answer"))
+        since.any(|mark| {
+            mark.meter == *meter && (mark.reason == "no-answer" || DISTURBED.contains(&mark.reason.as_str()))
+        })
     }
 
     /// Its answer was sound, but a late or doubled one was on the line with it.

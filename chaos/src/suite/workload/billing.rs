@@ -28,6 +28,8 @@ use crate::suite::testbed::Testbed;
 const PAST_DAYS: Ms = 200;
 const DAY_EVERY: Ms = 6_000;
 const PAUSE: Duration = Duration::from_secs(5);
+/// Statuses in a row that name a loss, before it is accepted: about a minute, in which nothing is billed or exported.
+const LOSS_PATIENCE: usize = 120;
 
 /// Imports what the homes' registers showed at each past midnight.
 pub async fn prepare(bed: &Testbed, field: &Field) -> Result<()> {
@@ -49,14 +51,16 @@ pub async fn prepare(bed: &Testbed, field: &Field) -> Result<()> {
 }
 
 /// Drafts and issues periods that often share a day with the last one, or with that of the other client.
-pub async fn run(mut client: Client<'_>) {
+/// `length` is about that of the run.
+pub async fn run(mut client: Client<'_>, length: Duration) {
     let first =
         client.bed.recorder.with(|history| history.bills.midnights.values().flat_map(BTreeMap::keys).min().copied());
     let Some(first) = first else { return };
-    let began = now();
+    let (began, day_every) = (now(), DAY_EVERY.max(length.as_millis() as Ms / PAST_DAYS));
     while client.pause(PAUSE).await {
+        accept_loss(client.bed, LOSS_PATIENCE).await;
         // The days go by with the run, so that neither a lost answer nor a lost database keeps the clients on days that are billed.
-        let day = (now() - began) / DAY_EVERY - Ms::from(client.is_one_in(2));
+        let day = (now() - began) / day_every - Ms::from(client.is_one_in(2));
         let from = first + DAY * day.clamp(0, PAST_DAYS - 2);
         let to = from + DAY * (1 + Ms::from(client.is_one_in(2)));
         // A refusal is no violation; what was issued without an answer is found at the end.
@@ -106,15 +110,22 @@ fn amount(row: BillRow) -> BillAmount {
     BillAmount { meter: row.meter, counter: row.counter, used: row.used, status: row.status }
 }
 
+/// If the last so many statuses name one. What is given up is missing from the list of issued runs, and so is judged.
+async fn accept_loss(bed: &Testbed, statuses: usize) {
+    let is_lasting = bed.recorder.with(|history| {
+        let newest = history.statuses.iter().rev().take(statuses);
+        newest.filter(|status| status.problems.iter().any(|(code, _)| code == "data-missing")).count() == statuses
+    });
+    if is_lasting {
+        let _ = bed.api.hearth(&["database", "accept-loss", "--yes"]).await;
+    }
+}
+
 /// Records all issued runs.
 pub async fn issued_runs(bed: &Testbed) -> Result<()> {
     let mut random = Random::new(bed.seed);
     let runs = retry("the list of billing runs", async || {
-        // What is given up here is missing from the list, and so is judged.
-        let problems = bed.recorder.with(|history| history.statuses.last().map(|status| status.problems.clone()));
-        if problems.unwrap_or_default().iter().any(|(code, _)| code == "data-missing") {
-            let _ = bed.api.hearth(&["database", "accept-loss", "--yes"]).await;
-        }
+        accept_loss(bed, 1).await;
         let (node, mut runs) = (bed.api.any_node(&mut random), Vec::new());
         let listed = bed
             .api

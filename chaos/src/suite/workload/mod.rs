@@ -75,7 +75,7 @@ pub async fn run(bed: &Testbed, length: Duration, stop: &CancellationToken) {
         imports::add_meters(client(4, 0), length),
         imports::change_schedules(client(5, 0)),
         tokens::run(client(6, 0)),
-        join_all((0..BILLING_CLIENTS).map(|number| billing::run(client(7, number)))),
+        join_all((0..BILLING_CLIENTS).map(|number| billing::run(client(7, number), length))),
         archive::run(client(8, 0), length),
     );
 }
