@@ -1,6 +1,6 @@
 //! The layouts that format 1 shares with format 2, and a reader that finds where a value of one ends.
 //!
-//! Such values are copied as bytes. The codec of `raft-store` validates them afterwards; docs/develop/formats.md names their fields.
+//! Such values are copied as bytes. The codec of `raft-store` validates them afterwards; its files `v1_*.rs` name their fields.
 
 use anyhow::{Context as _, Result, bail};
 

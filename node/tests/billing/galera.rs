@@ -4,7 +4,7 @@ use mysql::testing::Galera;
 use protocol::api::admin::database_status::State as DatabaseState;
 
 use super::office::{Clerk, pick};
-use crate::harness::{cluster, eventually, succeeds};
+use crate::harness::{cluster, complaint, eventually, run};
 
 #[tokio::test]
 async fn runs_are_numbered_without_gaps_and_outlast_a_change_of_server_and_an_older_dump() {
@@ -28,15 +28,18 @@ async fn runs_are_numbered_without_gaps_and_outlast_a_change_of_server_and_an_ol
         run
     };
     let (dump, config) = (clerk.path("good.dump"), node.config.to_str().expect("UTF-8"));
-    let dump = dump.to_str().expect("UTF-8");
+    let database = |words: &[&str]| {
+        let output = run(&[&["database"], words, &[dump.to_str().expect("UTF-8"), "--config", config]].concat());
+        assert!(output.status.success(), "{}", complaint(&output));
+    };
 
     assert_eq!(issue("2025-09"), "1");
-    succeeds(&["database", "dump", dump, "--config", config]);
+    database(&["dump"]);
     assert_eq!(issue("2025-10"), "2");
     let issued = clerk.json("billing show 2");
 
     galera.nodes[0].sql("SET GLOBAL wsrep_reject_queries = ALL").await;
-    succeeds(&["database", "restore", dump, "--yes", "--config", config]);
+    database(&["restore", "--yes"]);
     eventually("the restore is made up for", async || {
         let status = node.status(false).await?;
         let has = |code: &str| status.problems.iter().any(|problem| problem.code == code);

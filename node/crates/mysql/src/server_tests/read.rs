@@ -306,6 +306,16 @@ async fn small_plant() -> Option<TestDatabase> {
          0, 0, 0, 0, '' FROM billing_run",
     )
     .await;
+    // A home, and the main meter of its building.
+    for rows in [
+        "heat_place VALUES (1, 2, 6, '', 'S', 'C1', 'B1', '', '101'), (2, NULL, 4, '', 'S', 'C1', 'B1', '', '')",
+        "heat_meter_day VALUES (1, '2026-03-01', 1, 7200000, 0, 3600000, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0), \
+         (3, '2026-03-01', 2, 10800000, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)",
+        "heat_place_day VALUES (1, '2026-03-01', 7200000, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1), \
+         (2, '2026-03-01', 10800000, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1)",
+    ] {
+        db.sql(&format!("INSERT INTO {rows}")).await;
+    }
     Some(db)
 }
 
@@ -313,20 +323,14 @@ async fn small_plant() -> Option<TestDatabase> {
 async fn the_documented_queries_give_right_answers() {
     let Some(db) = small_plant().await else { return };
     for (title, expected) in [
-        (
-            "Bill a season per household",
-            vec![
-                "C1|B1|101|a|2025-12-31 00:00:00.000|2026-03-31 00:00:00.000|3.000000|ok",
-                "C2|B2|102|b|NULL|NULL|NULL|no register",
-            ],
-        ),
+        ("Consumption by household", vec!["|S|C1|B1||101|2.000|1.000"]),
         ("What was billed", vec!["2|A|B1 / 101|2026-01-01|2026-02-01|2.000|2.000|EUR"]),
         ("Frozen meters", vec!["a|2|3600000"]),
         ("Delta-T by building", vec!["C1|B1|25.000"]),
         ("Worst communities", vec!["C2|0|1|0.0", "C1|1|0|100.0"]),
         ("Meters that did not read, and why", vec!["b|no-answer|1"]),
         ("Peak load of a station by hour", vec!["S|2026-01-09 07:00|2.000000"]),
-        ("Consumption by month and building", vec!["2026-03|C1|B1|2.000000|0", "2026-03|C2|B2|NULL|1"]),
+        ("Consumption by month and building", vec!["2026-03|C1|B1|3.000"]),
         ("Meters with quality flags", vec!["a|4|1"]),
     ] {
         assert_eq!(db.sql(&documented_query(title)).await, expected, "{title}");
@@ -338,5 +342,6 @@ async fn the_documented_sums_leave_out_main_meters() {
     let Some(db) = small_plant().await else { return };
     db.sql("UPDATE meter SET household = '' WHERE meter_id = 1").await;
     assert!(db.sql(&documented_query("Peak load of a station by hour")).await.is_empty());
-    assert_eq!(db.sql(&documented_query("Consumption by month and building")).await, ["2026-03|C2|B2|NULL|1"]);
+    db.sql("UPDATE heat_meter_day SET place_id = 2").await;
+    assert!(db.sql(&documented_query("Consumption by household")).await.is_empty());
 }
