@@ -46,11 +46,11 @@ def commands(fix: bool) -> dict[str, list[list[str]]]:
     return {
         "typescript": [[BIOME, "check", "--error-on-warnings", *(["--write"] if fix else [])]],
         "python": [
-            [*python, "ruff", "format", *([] if fix else ["--diff"])],
-            [*python, "ruff", "check", *(["--fix"] if fix else [])],
-            [*python, "mypy"],
+            [*python, "ruff", "format", "--config=.ci/lint/ruff.toml", *([] if fix else ["--diff"])],
+            [*python, "ruff", "check", "--config=.ci/lint/ruff.toml", *(["--fix"] if fix else [])],
+            [*python, "mypy", "--config-file=.ci/lint/mypy.ini"],
         ],
-        "shell": [["shellcheck"]],
+        "shell": [["shellcheck", "--external-sources", "--source-path=SCRIPTDIR"]],
     }
 
 
