@@ -6,11 +6,10 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use serde::Serialize;
 
-use super::Runner;
 use super::fault::Fault::{self, *};
 use super::generate::generate;
-use super::plant;
 use super::schedule::{Episode, Schedule, Step};
+use super::{Runner, plant};
 
 const VARIABLE: &str = "HEARTH_PLANTED_BUG";
 /// Each bug is given runs of this length, with one seed after the other.
@@ -45,7 +44,8 @@ pub const BUGS: &[Bug] = &[
     bug("deadline-ignored", "command-outcomes", &[Kill, Freeze, PowerLossAll]),
     bug("bill-from-zero", "true-bill", &[Kill]),
     bug("late-response-accepted", "true-values", &[LateReplies]),
-    bug("bill-overlap", "issued-bills", DATABASE),
+    // It takes two issued runs in a row, which a database that fails seldom allows.
+    bug("bill-overlap", "issued-bills", &[SilentLine]),
     bug("journal-skipped", "issued-bills", &[DatabaseReplica]),
     bug("archive-mark-ignored", "whole-archive", &[ArchiveUnmounted]),
     bug("nondeterministic-apply", "same-state", &[Kill]),
