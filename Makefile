@@ -36,10 +36,16 @@ THREADS ?= $(shell echo $$((3 * $$(nproc))))
 FEW_THREADS = $(shell echo $$((($(THREADS) + 1) / 2)))
 # announce FILE,WHAT,TIME: says what a first build takes on two cores.
 announce = @[ -e $(1) ] || echo "Compiling $(2) and some 500 libraries. The first time takes $(3) on two cores." >&2
+# list PATTERN: the targets with such names, and what they do.
+list = grep -hE '^($(1)):.*\#\# ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*\#\# (.*)/  make \1|\2/' | column -t -s '|'
 
 .PHONY: help
-help: ## this list
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## (.*)/  make \1|\2/' | column -t -s '|'
+help:
+	@$(call list,run|demo|programs|quick|test|tests|test-slow|lint-fix|console|release|chaos|help-all)
+
+.PHONY: help-all
+help-all: ## all targets: further suites, benchmarks, packages, OpenStack
+	@$(call list,[a-z0-9-]+)
 
 # The folder in which `make run` keeps its plant.
 DIR ?= plant
@@ -143,7 +149,7 @@ build-tests: needs-compiler
 	$(TEST) --no-run
 
 # Those of the libraries' tests that start a database.
-DATABASE_TESTS = server_tests:: leader::writer:: leader::ledger::
+DATABASE_TESTS = server_tests:: pipeline:: slot_ledger::
 # Tests that measure fractions of a second, or that an election on a busy machine would fail.
 ALONE = scenarios::short_cuts scenarios::many_lines
 

@@ -1,9 +1,11 @@
 //! The program `hearth`. `dispatch` runs a command, `daemon` starts the parts of a node, `local` has the commands that work on a node's
 //! own files, and `format1` reads those of the first release. The parts themselves are the crates in `node/crates`.
 
+mod command_line;
 mod daemon;
 mod dispatch;
 mod format1;
+mod help;
 mod local;
 mod log_filter;
 mod watch;

@@ -3,16 +3,16 @@
 use std::time::Duration;
 
 use clap::Parser as _;
-use cli::failure::Failure;
-use cli::output::Out;
 use cli::{alarm, billing, calendar, command, finding, heat, household, line, meter, node, reading, schedule, tariff};
+use client::failure::Failure;
+use client::output::Out;
 
-use crate::dispatch::{Cli, Command, run_once};
+use crate::command_line::{Cli, Command};
 
 const INTERVAL: Duration = Duration::from_secs(2);
 
 /// Until Ctrl-C. A cluster that cannot be reached is asked again.
-pub fn repeat(cli: &Cli) -> Result<(), Failure> {
+pub fn repeat(cli: &Cli, run_once: fn(Cli, Out) -> Result<(), Failure>) -> Result<(), Failure> {
     if !only_shows(&cli.command) {
         let text = "--watch repeats a question: it works with lists, `show`, `ledger` and `status`, and with nothing that \
                     changes or writes something";

@@ -41,6 +41,17 @@ pub struct Entry {
     /// `code`, and a template for each parameter of that code.
     pub refines: BTreeMap<String, String>,
     pub formerly: Vec<String>,
+    pub labels: Option<Labels>,
+}
+
+/// Of a finding and its evidence, in English and Chinese.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Labels {
+    pub name: [String; 2],
+    pub chart: [String; 2],
+    pub value: [String; 2],
+    pub expected: [String; 2],
 }
 
 #[derive(Debug, Deserialize)]
@@ -68,6 +79,11 @@ pub fn read(subjects: &str, files: &[(String, String)]) -> Result<Vec<Subject>, 
                 let at = |fault: String| format!("{file}: {code}: {fault}");
                 if let Some(other) = files_of_codes.insert((subject.field.clone(), code.clone()), file) {
                     return Err(at(format!("is in {other} already: choose another code")));
+                }
+                if entry.labels.is_some() != (name == "finding") {
+                    return Err(at(
+                        "findings have labels.name, .chart, .value and .expected, and nothing else has".to_owned()
+                    ));
                 }
                 entry.code.clone_from(&code);
                 let errors = done.iter().find(|subject| subject.name == "error").unwrap_or(&subject);

@@ -1,6 +1,6 @@
 //! Writes the catalogue of codes as Rust, as TypeScript for the console, and as a page of the manual.
 
-use super::catalogue::{Entry, FILTERS, Subject};
+use super::catalogue::{Entry, FILTERS, Labels, Subject};
 
 const NOTICE: &str = "Generated from protocol/codes by `make codes`. Do not edit.";
 
@@ -53,7 +53,9 @@ fn definition(entry: &Entry) -> String {
         }
         _ => "None".to_owned(),
     };
-    format!("Definition {{ {fields}, refines: {refines}, advice: {advice} }}")
+    let series =
+        entry.labels.as_ref().map(|Labels { value: [value, _], expected: [expected, _], .. }| [value, expected]);
+    format!("Definition {{ {fields}, refines: {refines}, advice: {advice}, series: {series:?} }}")
 }
 
 fn rust_type((index, entry): (usize, &Entry)) -> String {
@@ -79,8 +81,16 @@ pub fn typescript(subjects: &[Subject]) -> String {
     let tables = each(subjects, |Subject { name, codes, .. }| {
         format!("\nexport const {}S: Table = {{\n{}}};\n", name.to_uppercase(), each(codes, typescript_entry))
     });
+    let labelled =
+        subjects.iter().flat_map(|subject| &subject.codes).filter_map(|it| Some((&it.code, it.labels.as_ref()?)));
+    let labels = labelled.map(|(code, Labels { name, chart, value, expected })| {
+        format!("  {code:?}: {{ name: {name:?}, chart: {chart:?}, value: {value:?}, expected: {expected:?} }},\n")
+    });
+    let tables = format!("{tables}\nexport const FINDING_LABELS: Labels = {{\n{}}};\n", labels.collect::<String>());
     let filters = FILTERS.map(|filter| format!("{filter:?}")).join(" | ");
-    format!("// {NOTICE}\nimport type {{ Table }} from \"../table\";\n\nexport type Filter = {filters};\n{tables}")
+    format!(
+        "// {NOTICE}\nimport type {{ Labels, Table }} from \"../table\";\n\nexport type Filter = {filters};\n{tables}"
+    )
 }
 
 fn typescript_entry(entry: &Entry) -> String {

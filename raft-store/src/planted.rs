@@ -3,8 +3,6 @@
 //! A build with debug assertions reads the name of one from `HEARTH_PLANTED_BUG`. In a release build [`Bug::is_planted`] is a
 //! constant `false`, and the binary has neither the variable's name nor the names of the bugs.
 
-use crate::state::UnixMillis;
-
 macro_rules! bugs {
     ($($(#[$doc:meta])* $bug:ident = $name:literal,)*) => {
         /// A mistake that the product can be told to make.
@@ -157,7 +155,7 @@ pub use switch::announce;
 
 /// For [`Bug::NondeterministicApply`].
 #[expect(clippy::disallowed_methods, reason = "a planted bug is meant to break the rules")]
-pub(crate) fn local_time() -> UnixMillis {
+pub(crate) fn local_time() -> u64 {
     let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
-    UnixMillis(u64::try_from(since.as_millis()).unwrap_or(u64::MAX))
+    u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
 }

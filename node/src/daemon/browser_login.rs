@@ -6,13 +6,13 @@
 //!   DELETE /session                                 --> 204; the token is not valid any more
 //! ```
 
+use ::api::Admin;
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::header::{CONTENT_TYPE, SET_COOKIE};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use axum::{Extension, Json};
-use control::admin::Admin;
 use protocol::api::admin as api;
 use protocol::api::admin::access_server::Access as _;
 use security::caller::Caller;

@@ -6,10 +6,10 @@ use axum::http::header;
 use axum::response::IntoResponse;
 use base::clock::{Moment, cluster_now, wall_now};
 use base::metrics::page::{ClusterFacts, NodeFacts};
-use control::status::database_at;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::meter::NodeId;
 use raft_store::state::assignment::{Assignment, Phase};
+use status::database_at;
 
 use super::Shared;
 

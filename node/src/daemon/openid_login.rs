@@ -8,13 +8,13 @@
 //! A browser that comes from another site does not send the cookie of the login with its very first request for `/`, but with all that
 //! this page makes.
 
+use api::Admin;
 use axum::extract::State;
 use axum::http::header::{CACHE_CONTROL, HOST, LOCATION, SET_COOKIE};
 use axum::http::uri::Authority;
 use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{AppendHeaders, IntoResponse as _, Response};
 use axum::{Extension, Json};
-use control::admin::Admin;
 use security::caller::Caller;
 use security::openid::AuthorizationResponse;
 use serde_json::json;

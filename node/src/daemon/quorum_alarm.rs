@@ -4,17 +4,18 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use alarms::notify::{Channel, Notice};
 use base::clock::cluster_now;
 use base::config::Config;
 use base::metrics::Metrics;
 use cluster::Cluster;
-use control::notify::{Channel, Notice};
-use control::status::{log_stalled, no_leader};
 use futures::future::join_all;
 use protocol::api::admin::Problem;
 use raft_store::state::UnixMillis;
 use raft_store::state::alarms::{Alarm, End, Event, EventKind, Severity, Trouble};
-use tokio::sync::broadcast::{self, error::RecvError};
+use status::{log_stalled, no_leader};
+use tokio::sync::broadcast::error::RecvError;
+use tokio::sync::broadcast::{self};
 use tokio::time::{Instant, sleep};
 
 const CHECK_EVERY: Duration = Duration::from_secs(1);

@@ -9,6 +9,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api::Admin;
 use axum::Router;
 use axum::body::{Body, HttpBody as _};
 use axum::extract::{Request, State};
@@ -18,9 +19,6 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use base::identity::Identity;
 use cluster::service::ClusterService;
-use cluster::spool::service::SpoolService;
-use control::admin::Admin;
-use control::leader::missing_freezes::MissingFreezeService;
 use futures::stream;
 use http_body_util::{BodyExt as _, StreamBody};
 use polling::condition::ConditionsService;
@@ -38,6 +36,7 @@ use protocol::api::peer::survey_server::SurveyServer;
 use protocol::api::peer::trace_server::TraceServer;
 use protocol::meter::NodeId;
 use security::tls::port::Port;
+use spool::service::SpoolService;
 use tokio::net::TcpListener;
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, oneshot};
@@ -45,6 +44,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 use tonic::service::Routes;
 use tonic_health::ServingStatus;
+use writer::missing_freezes::MissingFreezeService;
 
 use super::gate::{self, Gate};
 use super::metrics_page::MetricsPage;

@@ -8,11 +8,11 @@ use anyhow::{Context as _, Result, anyhow};
 use base::config;
 use base::metrics::Metrics;
 use bytesize::ByteSize;
-use cluster::spool::{Spool, SpoolError};
 use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _, stream};
 use prost::Message as _;
 use protocol::api::peer::SpoolRecord;
 use redb::{Database, ReadableDatabase as _, ReadableTable as _, TableDefinition};
+use spool::{Spool, SpoolError};
 
 const FILE: &str = "spool.redb";
 const RECORDS: TableDefinition<u64, &[u8]> = TableDefinition::new("records");

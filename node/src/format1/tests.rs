@@ -130,7 +130,7 @@ async fn an_exchange_goes_on_after_whichever_rename_it_was_interrupted() {
 #[test]
 fn a_spool_that_was_not_converted_is_named_as_old_and_not_as_damaged() {
     let dir = cluster();
-    let opened = cluster::spool::Spool::open(&dir.path().join("n1"), &Default::default(), Default::default());
+    let opened = ::spool::Spool::open(&dir.path().join("n1"), &Default::default(), Default::default());
     assert!(opened.expect_err("it is old").to_string().contains("hearth convert"));
 }
 
@@ -167,7 +167,7 @@ proptest! {
 async fn converted_records(data_dir: &Path) -> anyhow::Result<Vec<(u64, bytes::Bytes)>> {
     let new = folder::prepare(data_dir)?;
     spool::convert(data_dir, &new).await?;
-    let spool = cluster::spool::Spool::open(&new, &Default::default(), Default::default())?;
+    let spool = ::spool::Spool::open(&new, &Default::default(), Default::default())?;
     Ok(spool.pull(0, 1_000, u64::MAX, std::time::Duration::ZERO).await?.records)
 }
 

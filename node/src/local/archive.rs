@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use cli::confirm::confirm;
-use cli::failure::Failure;
-use cli::output::Out;
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::output::Out;
 use mysql::{ArchiveComparison, FileFault, SessionPurpose};
 use protocol::codes::counted;
 use serde_json::json;
 
-use super::database::refused;
+use super::database_failure::refused;
 use super::{builtin, config_file};
 
 #[derive(Debug, clap::Subcommand)]

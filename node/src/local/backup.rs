@@ -9,11 +9,11 @@ use anyhow::Context as _;
 use base::clock::wall_now;
 use base::config::Config;
 use base::identity::Identity;
-use cli::client::Session;
-use cli::failure::Failure;
-use cli::format::utc_time;
-use cli::output::Out;
-use cli::secret;
+use client::failure::Failure;
+use client::format::utc_time;
+use client::output::Out;
+use client::secret;
+use client::session::Session;
 use control::backup::file::{self, Backup, BackupError};
 use control::backup::restore;
 use mysql::dump::Contents;
@@ -26,8 +26,8 @@ use security::tls::credentials::Credentials;
 use tokio::runtime::Handle;
 use tonic::Streaming;
 
+use super::ownership::{hand_over, make_private};
 use super::saved_state::{self, Approval};
-use super::setup::{hand_over, make_private};
 use super::{builtin_restore, config_file, first_config, serve, up};
 
 #[derive(Debug, clap::Subcommand)]

@@ -7,10 +7,10 @@ use std::path::PathBuf;
 use anyhow::{Context as _, ensure};
 use base::config::{self, Config};
 use base::metrics::Metrics;
-use cluster::spool::Spool;
 use futures::future::try_join_all;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledReading, SpooledValue};
+use spool::Spool;
 
 /// Ids of meters begin far above those of real ones.
 const FIRST_METER: u64 = 1 << 40;

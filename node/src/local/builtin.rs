@@ -8,7 +8,7 @@ use base::config::{Config, builtin};
 use base::identity::Identity;
 use mariadb::{Error, Server, Settings};
 
-use super::setup::give;
+use super::ownership::give;
 
 fn settings(config: &Config) -> Settings {
     Settings { dir: config.builtin_dir(), socket: builtin::SOCKET, database: builtin::DATABASE }

@@ -11,7 +11,7 @@ use control::backup::file::DumpPart;
 
 use super::builtin;
 use super::database_move::{rows_progress, warn_of_views};
-use super::setup::{hand_over, make_private};
+use super::ownership::{hand_over, make_private};
 
 /// In the data directory, while the dump is loaded.
 pub(super) const DRAFT: &str = "restoring";

@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 use base::config::{ChangedSetting, Config, changed_settings, template};
 use base::profiles;
 use clap::Subcommand;
-use cli::failure::Failure;
-use cli::output::{Out, table};
+use client::failure::Failure;
+use client::output::{Out, table};
 use security::openid::OpenId;
 use serde_json::json;
 
@@ -169,7 +169,7 @@ pub(super) fn unusual(file: &Path, config: &Config) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use cli::output::Format;
+    use client::output::Format;
 
     use super::*;
 

@@ -12,7 +12,8 @@ use security::tls::credentials::write_secret;
 use serde::{Deserialize, Serialize};
 
 use super::config_file;
-use super::setup::{BootstrapArgs, give, keep_context, make_private, write_keys};
+use super::ownership::{give, make_private};
+use super::setup::{BootstrapArgs, keep_context, write_keys};
 use crate::format1::database::{Database, Tables};
 use crate::format1::raft::OldStore;
 use crate::format1::{folder, spool};

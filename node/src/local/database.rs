@@ -5,10 +5,11 @@ use std::path::PathBuf;
 use base::clock::wall_now;
 use base::config::{ClusterName, Config};
 use base::identity::Identity;
-use cli::confirm::confirm;
-use cli::failure::Failure;
-use mysql::{DatabaseError, Owner, SessionPurpose, TakeOverResult};
+use client::confirm::confirm;
+use client::failure::Failure;
+use mysql::{Owner, SessionPurpose, TakeOverResult};
 
+use super::database_failure::refused;
 use super::{builtin, database_dump, database_move};
 
 #[derive(Debug, clap::Subcommand)]
@@ -46,14 +47,14 @@ pub struct TakeOver {
     yes: bool,
 }
 
-pub fn run(command: Command, global: &cli::Global, out: cli::output::Out) -> Result<(), Failure> {
+pub fn run(command: Command, global: &client::Global, out: client::output::Out) -> Result<(), Failure> {
     match command {
-        Command::Dump(args) => cli::with_runtime(database_dump::dump(args, out)),
-        Command::Restore(args) => cli::with_runtime(database_dump::restore(args, out)),
-        Command::Move(args) => cli::with_runtime(database_move::run(&args, out)),
-        Command::TakeOver(args) => cli::with_runtime(take_over(args)),
+        Command::Dump(args) => client::with_runtime(database_dump::dump(args, out)),
+        Command::Restore(args) => client::with_runtime(database_dump::restore(args, out)),
+        Command::Move(args) => client::with_runtime(database_move::run(&args, out)),
+        Command::TakeOver(args) => client::with_runtime(take_over(args)),
         Command::Decide(decision) => {
-            cli::with_session(global, async |session| cli::database::run(decision, session, out).await)
+            client::with_session(global, async |session| cli::database::run(decision, session, out).await)
         }
     }
 }
@@ -92,12 +93,4 @@ async fn take_over(TakeOver { config, yes }: TakeOver) -> Result<(), Failure> {
 fn suffix() -> String {
     let now = i64::try_from(wall_now().0).ok().and_then(|now| jiff::Timestamp::from_millisecond(now).ok());
     now.unwrap_or_default().strftime("_until_%Y%m%d_%H%M%S").to_string()
-}
-
-#[expect(clippy::needless_pass_by_value, reason = "the shape that map_err takes")]
-pub(super) fn refused(error: DatabaseError) -> Failure {
-    match error {
-        DatabaseError::Lost(_) => Failure::Unreachable(error.to_string()),
-        _ => Failure::Refused(error.to_string()),
-    }
 }

@@ -7,14 +7,14 @@ use std::path::{Path, PathBuf};
 use anyhow::Context as _;
 use base::config::Config;
 use base::identity::Identity;
-use cli::confirm::confirm;
-use cli::failure::Failure;
-use cli::output::Out;
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::output::Out;
 use mysql::dump::{self, Contents, Dump, DumpError};
 use protocol::codes::counted;
 use serde_json::json;
 
-use super::database::refused;
+use super::database_failure::refused;
 use super::database_move::{rows_progress, warn_of_views};
 use super::{builtin, config_file};
 

@@ -12,9 +12,9 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use base::config::{Config, DatabaseMove, MoveLock, Mysql, database_url, password_variable};
-use cli::failure::Failure;
-use cli::output::Out;
-use cli::{progress, secret};
+use client::failure::Failure;
+use client::output::Out;
+use client::{progress, secret};
 use mysql::dump::{Contents, Mirror};
 use mysql::{DatabaseError, SessionPurpose};
 use protocol::codes::counted;

@@ -12,7 +12,7 @@ use mysql::SessionPurpose;
 use tempfile::NamedTempFile;
 
 use super::config_file::{data_dir_beside, machine_name};
-use super::setup::hand_over;
+use super::ownership::hand_over;
 
 /// Puts `database` and `listen` into `file`, which is created if it does not exist. Nothing is written unless the database can be used.
 pub(super) async fn write(file: &Path, database: Option<&str>, listen: Option<SocketAddr>) -> anyhow::Result<()> {

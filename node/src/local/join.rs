@@ -9,7 +9,7 @@ use anyhow::{Context as _, bail};
 use base::clock::Moment;
 use base::config::{CommonSettings, Config};
 use base::identity::Identity;
-use cli::random_id;
+use client::random_id;
 use cluster::peers::connect_lazily;
 use protocol::api::peer::cluster_client::ClusterClient;
 use protocol::api::peer::{JoinReply, JoinRequest};
@@ -21,7 +21,7 @@ use security::tls::credentials::Credentials;
 use security::token::{self, JoinToken};
 
 use super::config_file::{self, machine_name};
-use super::setup::{hand_over, make_private};
+use super::ownership::{hand_over, make_private};
 
 const ANSWER_LIMIT: Duration = Duration::from_secs(10);
 /// How long a cluster without a leader is asked again.
@@ -195,7 +195,7 @@ async fn request_join(args: &Join, config: &Config, token: &JoinToken, certifica
                 Ok(Err(status)) if status.code() == tonic::Code::Unavailable => {
                     // A node said it, and not the connection to it.
                     is_electing |= status.source().is_none();
-                    cli::client::innermost(&status)
+                    client::session::innermost(&status)
                 }
                 Ok(Err(status)) => bail!("the cluster at {peer} refuses: {}", status.message()),
                 Err(_) => {

@@ -1,15 +1,15 @@
 //! `hearth read`: scans or reads a line with no cluster and no database. A scan reads each meter as soon as it is found.
 
-use cli::failure::Failure;
-use cli::output::Out;
 use cli::read::{Args, MeterResult, Request, Results};
+use client::failure::Failure;
+use client::output::Out;
 use polling::standalone::{LineDown, NotRead, ScanPlan, StandaloneLine};
 use protocol::meter::Dialect;
 use raft_store::state::registry::LineSpec;
 
 pub async fn run(args: &Args, out: Out) -> Result<(), Failure> {
     let request = args.request()?;
-    let spec = control::admin::checked_line(request.line.clone()).map_err(Failure::Usage)?;
+    let spec = api::checked_line(request.line.clone()).map_err(Failure::Usage)?;
     if spec.endpoint.unit().is_some() {
         let remedy = "add it to a running node with `hearth line add`, then use `hearth scan`";
         return Err(Failure::Usage(format!("{} is a DTU, which cannot be called: {remedy}", spec.endpoint)));

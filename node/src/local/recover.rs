@@ -7,8 +7,8 @@ use anyhow::{Context as _, bail};
 use base::clock::wall_now;
 use base::config::Config;
 use base::identity::{Identity, IdentityError};
-use cli::failure::Failure;
-use cli::output::Out;
+use client::failure::Failure;
+use client::output::Out;
 use control::backup::file::Backup;
 use control::backup::restore;
 use mysql::recovery::{self, Inventory, MARKS_EVERY};
@@ -19,8 +19,9 @@ use raft_store::state::{Entry, LogPosition, State, apply};
 use serde_json::json;
 
 use super::config_file;
+use super::ownership::{hand_over, make_private};
 use super::saved_state::{self, Approval};
-use super::setup::{BootstrapArgs, hand_over, keep_context, make_private, write_keys};
+use super::setup::{BootstrapArgs, keep_context, write_keys};
 
 /// Recover a cluster from this node after a permanent loss of quorum
 ///

@@ -1,10 +1,10 @@
 //! How a saved state is shown, and how an operator approves that a cluster continues from it.
 
 use base::config::Config;
-use cli::confirm::confirm;
-use cli::failure::Failure;
-use cli::format::utc_time;
-use cli::output::Out;
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::format::utc_time;
+use client::output::Out;
 use control::backup::file::Backup;
 use control::backup::restore;
 use mysql::dump::Contents;

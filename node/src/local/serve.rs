@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, Weak};
 
 use anyhow::Context as _;
 use base::config::{Config, DatabaseMove};
-use cli::failure::Failure;
+use client::failure::Failure;
 use tokio::runtime::Builder;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;

@@ -40,8 +40,9 @@ fn every_field_that_an_answer_has_gained_is_appended_in_csv() {
     assert!(released.len() > 100);
     for (message, now) in fields(protocol::api::DESCRIPTORS) {
         let Some(then) = released.get(&message) else { continue };
-        let appended =
-            cli::csv::ADDED_FIELDS.into_iter().filter(|(older, added)| then.contains(*older) && now.contains(*added));
+        let appended = client::csv::ADDED_FIELDS
+            .into_iter()
+            .filter(|(older, added)| then.contains(*older) && now.contains(*added));
         let appended: BTreeSet<_> = appended.map(|(_, added)| added.to_owned()).collect();
         assert_eq!(appended, &now - then, "{message}: append its new fields, and no other, to ADDED_FIELDS");
     }
@@ -161,7 +162,7 @@ fn every_json_key_keeps_its_place_and_type() {
         json_keys("", &serde_json::from_str(text).expect("JSON"), &mut facts);
         facts
     };
-    let now = keys(include_str!("../../crates/cli/src/golden/answers.json"));
+    let now = keys(include_str!("../../crates/client/src/golden/answers.json"));
     for fixture in Fixture::all() {
         fixture.assert_kept("JSON keys", &keys(&fixture.text("answers.json")), &now);
     }

@@ -58,6 +58,8 @@ pub struct Definition {
     refines: Option<(&'static str, &'static [(&'static str, &'static str)])>,
     /// Of a finding.
     pub advice: Option<Advice>,
+    /// What the value and the expected value of a finding's evidence are.
+    pub series: Option<[&'static str; 2]>,
 }
 
 /// What a node needs to write a work list in both languages.

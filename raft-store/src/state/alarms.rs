@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 
 use imbl::OrdMap;
 use protocol::coded;
+use protocol::codes::{alarm, finding};
 use protocol::meter::LineId;
 
 use super::plant::Selector;
@@ -61,6 +62,17 @@ pub struct Trouble {
 }
 
 impl Trouble {
+    /// The name of the meter, if this is a finding.
+    pub fn meter_of_finding(&self) -> Option<&str> {
+        let is_finding = finding::ALL.iter().any(|known| known.code == self.code);
+        self.thing.get("meter").filter(|_| is_finding).map(String::as_str)
+    }
+
+    /// Whether the heat analysis opens and ends such alarms.
+    pub fn is_of_findings(&self) -> bool {
+        self.meter_of_finding().is_some() || self.code == alarm::FindingsWithoutAlarm::CODE
+    }
+
     /// Whether both are the same alarm.
     pub fn is_same(&self, other: &Self) -> bool {
         self.code == other.code && self.thing == other.thing

@@ -207,7 +207,7 @@ impl Ownership {
     fn give(&mut self, at: UnixMillis, node: NodeId, cause: String) {
         self.epoch = Epoch(self.epoch.0 + 1);
         self.phase = Phase::Held { node };
-        self.since = if Bug::NondeterministicApply.is_planted() { planted::local_time() } else { at };
+        self.since = if Bug::NondeterministicApply.is_planted() { UnixMillis(planted::local_time()) } else { at };
         self.cause = cause;
     }
 

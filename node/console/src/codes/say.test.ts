@@ -2,11 +2,13 @@ import { afterEach, expect, test } from "vitest";
 import { speak } from "../language/words";
 import { alarmText } from "./alarms";
 import { causeStep, causeTitle } from "./causes";
-import * as tables from "./generated/catalogue";
+import * as generated from "./generated/catalogue";
 import { problemText } from "./problems";
 import { rowText } from "./rows";
 import { remedy, say } from "./say";
 import type { Parameters, Table } from "./table";
+
+const { FINDING_LABELS: _, ...tables } = generated;
 
 const { ACTS, ROWS, TELEGRAMS } = tables;
 

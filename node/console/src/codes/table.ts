@@ -19,3 +19,6 @@ export interface Wording {
 
 /** By code. The first wording that counts and has the text is used. */
 export type Table = Readonly<Record<string, readonly Wording[]>>;
+
+/** By the kind of a finding, in English and Chinese. */
+export type Labels = Readonly<Record<string, Readonly<Record<"name" | "chart" | "value" | "expected", readonly [string, string]>>>>;

@@ -1,59 +1,28 @@
 //! What became of the heat of a building: metered = billed + losses + vacant + not billed.
 
-use std::collections::BTreeSet;
-
-use protocol::api::admin as api;
 use rust_decimal::Decimal;
 
-use crate::charges::number;
 use crate::nesting::Role;
-use crate::place::{BUILDING, Place};
+use crate::place::BUILDING;
 use crate::reconciliation::nested;
+use crate::slice::{CHARGED, Slice, Terms};
+use crate::statement::Balance;
 use crate::units::{Counter, Unit};
-use crate::usage::{CHARGED, Slice, Terms};
-
-/// Meters that a balance names.
-const NAMED: usize = 20;
-
-#[derive(Debug, Default)]
-struct Amounts<'a> {
-    metered: Decimal,
-    billed: Decimal,
-    vacant: Decimal,
-    not_billed: Decimal,
-    repeated: Decimal,
-    unbilled_meters: BTreeSet<&'a str>,
-}
-
-impl Amounts<'_> {
-    fn message(self, place: &Place, counter: Counter) -> api::Balance {
-        let text = |kwh: Decimal| kwh.normalize().to_string();
-        api::Balance {
-            place: place.labels(),
-            path: place.path(),
-            counter: counter.name().to_owned(),
-            metered_kwh: text(self.metered),
-            billed_kwh: text(self.billed),
-            losses_kwh: text(self.metered - self.billed - self.vacant - self.not_billed),
-            vacant_kwh: text(self.vacant),
-            not_billed_kwh: text(self.not_billed),
-            not_billed_meters: self.unbilled_meters.into_iter().take(NAMED).map(str::to_owned).collect(),
-            repeated_kwh: text(self.repeated),
-        }
-    }
-}
 
 /// One for each register that `slices` have. They are of one building.
-pub(crate) fn balances(terms: Terms<'_>, slices: &[Slice<'_>]) -> Vec<api::Balance> {
+pub(crate) fn balances(terms: Terms<'_>, slices: &[Slice<'_>]) -> Vec<Balance> {
     let Some(place) = slices.first().map(|slice| slice.place) else { return Vec::new() };
     let place = if place.has_building() { place.top(BUILDING) } else { place.clone() };
-    CHARGED.into_iter().filter_map(|counter| Some(amounts(terms, slices, counter)?.message(&place, counter))).collect()
+    CHARGED
+        .into_iter()
+        .filter_map(|counter| Some(Balance { place: place.clone(), ..amounts(terms, slices, counter)? }))
+        .collect()
 }
 
-fn amounts<'a>(terms: Terms<'_>, slices: &[Slice<'a>], counter: Counter) -> Option<Amounts<'a>> {
+fn amounts(terms: Terms<'_>, slices: &[Slice<'_>], counter: Counter) -> Option<Balance> {
     let places = Some(nested(terms, slices, counter)).filter(|places| !places.is_empty())?;
     let outer: Vec<&Slice<'_>> = slices.iter().filter(|slice| !slice.place.is_home()).collect();
-    let mut amounts = Amounts::default();
+    let mut amounts = Balance { counter, ..Balance::default() };
     for (_, (_, nested)) in places.iter().filter(|(place, (_, nested))| place.is_network() && nested.role == Role::Main)
     {
         amounts.metered -= Unit::KWH.amount(nested.below.unwrap_or(0));
@@ -84,7 +53,7 @@ fn amounts<'a>(terms: Terms<'_>, slices: &[Slice<'a>], counter: Counter) -> Opti
             _ => {
                 amounts
                     .unbilled_meters
-                    .extend(slice.rows_of(counter).filter(|row| row.used != Some(0)).map(|row| row.meter.as_str()));
+                    .extend(slice.rows_of(counter).filter(|row| row.used != Some(0)).map(|row| row.meter.clone()));
                 &mut amounts.not_billed
             }
         };
@@ -94,21 +63,21 @@ fn amounts<'a>(terms: Terms<'_>, slices: &[Slice<'a>], counter: Counter) -> Opti
 }
 
 /// One for each register that `balances` have.
-pub fn sum_balances<'a>(balances: impl IntoIterator<Item = &'a api::Balance>) -> Vec<api::Balance> {
+pub fn sum_balances<'a>(balances: impl IntoIterator<Item = &'a Balance>) -> Vec<Balance> {
     let balances = Vec::from_iter(balances);
     let sum = |counter: Counter| {
-        let mut parts = balances.iter().filter(|balance| balance.counter == counter.name()).peekable();
+        let mut parts = balances.iter().filter(|balance| balance.counter == counter).peekable();
         parts.peek()?;
-        let mut sum = Amounts::default();
+        let mut sum = Balance { counter, ..Balance::default() };
         for part in parts {
-            sum.metered += number(&part.metered_kwh);
-            sum.billed += number(&part.billed_kwh);
-            sum.vacant += number(&part.vacant_kwh);
-            sum.not_billed += number(&part.not_billed_kwh);
-            sum.repeated += number(&part.repeated_kwh);
-            sum.unbilled_meters.extend(part.not_billed_meters.iter().map(String::as_str));
+            sum.metered += part.metered;
+            sum.billed += part.billed;
+            sum.vacant += part.vacant;
+            sum.not_billed += part.not_billed;
+            sum.repeated += part.repeated;
+            sum.unbilled_meters.extend(part.unbilled_meters.iter().cloned());
         }
-        Some(sum.message(&Place::default(), counter))
+        Some(sum)
     };
     CHARGED.into_iter().filter_map(sum).collect()
 }

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::civil::Date;
-use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
@@ -12,21 +11,20 @@ use crate::balance::balances;
 use crate::days::Days;
 use crate::households::Households;
 use crate::place::Place;
+use crate::row::Row;
+use crate::slice::{Slice, Terms};
+use crate::statement::{Balance, Charge, Correction, Item, Money, Statement};
 use crate::tariffs::{Tariff, money};
 use crate::units::{Counter, rounded};
-use crate::usage::{Slice, Terms, usage};
+use crate::usage::usage;
 
 const PERIODS_DECIMALS: u32 = 6;
 
 /// `rows` and `households` are of one building. A place that nobody pays for has a statement only to show its problem.
-pub fn statements(
-    terms: Terms<'_>,
-    rows: &[api::BillRow],
-    households: &Households,
-) -> (Vec<api::Statement>, Vec<api::Balance>) {
-    let mut by_place = BTreeMap::<Place, Vec<&api::BillRow>>::new();
+pub fn statements(terms: Terms<'_>, rows: &[Row], households: &Households) -> (Vec<Statement>, Vec<Balance>) {
+    let mut by_place = BTreeMap::<Place, Vec<&Row>>::new();
     for row in rows {
-        by_place.entry(Place::of(&row.labels)).or_default().push(row);
+        by_place.entry(row.place()).or_default().push(row);
     }
     let mut by_account = BTreeMap::<(&Place, &str), Vec<Slice<'_>>>::new();
     let slices = usage(terms, &by_place, households);
@@ -40,7 +38,7 @@ pub fn statements(
     (by_account.values().filter_map(|slices| statement(terms, slices)).collect(), balances)
 }
 
-fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<api::Statement> {
+fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
     let (first, last) = (slices.first()?, slices.last()?);
     let mut problems: Vec<Message> = Vec::new();
     for problem in slices.iter().flat_map(|slice| slice.problems.iter().cloned().chain(problem(terms, slice))) {
@@ -55,39 +53,25 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<api::Statement> {
     let issued: Vec<_> = terms.issued.iter().filter(|other| other.key == key).collect();
     let charges: Vec<_> =
         slices.chunk_by(|one, next| one.tariff == next.tariff).flat_map(|slices| charges(slices, &issued)).collect();
-    let kwh = |counter| slices.iter().map(|slice| slice.kwh(counter)).sum::<Decimal>().normalize().to_string();
-    let currency = currencies.first();
-    Some(api::Statement {
+    let kwh = |counter| slices.iter().map(|slice| slice.kwh(counter)).sum::<Decimal>().normalize();
+    Some(Statement {
         key,
-        place: first.place.labels(),
-        path: first.place.path(),
+        place: first.place.clone(),
         account: first.account.to_owned(),
         name: last.name.to_owned(),
-        from: first.days.from.to_string(),
-        to: last.days.to.to_string(),
+        period: Days { from: first.days.from, to: last.days.to },
         days: slices.iter().map(|slice| slice.days.count().unsigned_abs()).sum(),
-        area: last.area.map(|area| area.to_string()).unwrap_or_default(),
+        area: last.area,
         heat_kwh: kwh(Counter::Energy),
         cooling_kwh: kwh(Counter::CoolingEnergy),
-        status: slices.iter().map(|slice| slice.status).max()?.name().to_owned(),
-        currency: currency.copied().unwrap_or_default().to_owned(),
-        amount: currency.map(|currency| money(sum(&charges), currency).to_string()).unwrap_or_default(),
+        status: slices.iter().map(|slice| slice.status).max()?,
+        amount: currencies.first().map(|currency| Money::new(sum(&charges), currency)),
         charges,
-        problems: problems.into_iter().map(remark).collect(),
-        meter_ids: slices
-            .iter()
-            .flat_map(|slice| &slice.meters)
-            .copied()
-            .collect::<BTreeSet<_>>()
-            .into_iter()
-            .collect(),
+        problems,
+        meter_ids: slices.iter().flat_map(|slice| &slice.meters).copied().collect(),
         shares: slices.iter().flat_map(|slice| &slice.shares).cloned().collect(),
-        ..api::Statement::default()
+        correction: None,
     })
-}
-
-pub fn remark(Message { code, parameters, text }: Message) -> api::BillRemark {
-    api::BillRemark { code, text, parameters }
 }
 
 /// A plant without any tariff bills consumption only.
@@ -100,18 +84,13 @@ fn problem(terms: Terms<'_>, slice: &Slice<'_>) -> Option<Message> {
     (needs_area && slice.area.is_none()).then(|| coded!(remark::AreaUnknown { tariff: tariff.name() }))
 }
 
-/// Zero for an empty text.
-pub fn number(text: &str) -> Decimal {
-    text.parse().unwrap_or_default()
-}
-
-fn sum(charges: &[api::Charge]) -> Decimal {
-    charges.iter().map(|charge| number(&charge.amount)).sum()
+fn sum(charges: &[Charge]) -> Decimal {
+    charges.iter().map(|charge| charge.amount).sum()
 }
 
 /// `slices` have one tariff. Its cap holds for them and the `issued` statements of its term together, so that the runs of a term add
 /// up to what one run would charge.
-fn charges(slices: &[Slice<'_>], issued: &[&api::Statement]) -> Vec<api::Charge> {
+fn charges(slices: &[Slice<'_>], issued: &[&Statement]) -> Vec<Charge> {
     let Some((tariff, first, last)) =
         slices.first().zip(slices.last()).and_then(|(first, last)| Some((first.tariff?, first, last)))
     else {
@@ -125,11 +104,11 @@ fn charges(slices: &[Slice<'_>], issued: &[&api::Statement]) -> Vec<api::Charge>
             let quantity = tariff.unit.amount(*slice.joules.get(&counter)?);
             Some(charge(tariff, item, slice.days, (quantity, tariff.unit.name()), price?, quantity * price?))
         };
-        charges.extend(tariff.fixed.map(|price| by_time(tariff, "fixed", slice.days, (Decimal::ONE, ""), price)));
-        charges.extend(by_area("area", tariff.area_price));
-        charges.extend(by_energy("heat", Counter::Energy, tariff.heat_price));
-        charges.extend(by_energy("cooling", Counter::CoolingEnergy, tariff.cooling_price));
-        caps.extend(by_area("cap", tariff.cap));
+        charges.extend(tariff.fixed.map(|price| by_time(tariff, Item::Fixed, slice.days, (Decimal::ONE, ""), price)));
+        charges.extend(by_area(Item::Area, tariff.area_price));
+        charges.extend(by_energy(Item::Heat, Counter::Energy, tariff.heat_price));
+        charges.extend(by_energy(Item::Cooling, Counter::CoolingEnergy, tariff.cooling_price));
+        caps.extend(by_area(Item::Cap, tariff.cap));
     }
     let Some(cap) = caps.last() else { return charges };
     let days = Days { from: first.days.from, to: last.days.to };
@@ -137,9 +116,9 @@ fn charges(slices: &[Slice<'_>], issued: &[&api::Statement]) -> Vec<api::Charge>
     let most = sum(&caps) + money(before.most, &tariff.message.currency);
     let amount = -(sum(&charges) + before.charged - most).max(Decimal::ZERO) - before.taken_off;
     if !amount.is_zero() {
-        let amount = money(amount, &tariff.message.currency).to_string();
-        let periods = shown_periods(tariff.periods(days).times(Decimal::ONE) + before.periods);
-        charges.push(api::Charge { from: days.from.to_string(), periods, amount, ..cap.clone() });
+        let periods = shown_periods(tariff, tariff.periods(days).times(Decimal::ONE) + before.periods);
+        let (days, amount) = (Days { from: days.from, ..cap.days }, money(amount, &tariff.message.currency));
+        charges.push(Charge { days, periods, amount, ..cap.clone() });
     }
     charges
 }
@@ -156,26 +135,25 @@ struct Capped {
 }
 
 impl Capped {
-    fn of(tariff: &Tariff, day: Date, issued: &[&api::Statement]) -> Self {
+    fn of(tariff: &Tariff, day: Date, issued: &[&Statement]) -> Self {
         let (term, mut capped) = (tariff.term_of(day), Self::default());
         for statement in issued {
             let own = statement.charges.iter().filter(|charge| charge.tariff == tariff.name());
-            let dated = own.filter_map(|charge| Some((charge, Days::parse(&charge.from, &charge.to).ok()?)));
-            let dated: Vec<_> = dated.filter(|(_, days)| tariff.days.contains(days.from)).collect();
+            let own: Vec<_> = own.filter(|charge| tariff.days.contains(charge.days.from)).collect();
             // A cap that it shared with another term cannot be taken apart.
-            if dated.iter().any(|(_, days)| days.from < term.from || term.to < days.to) {
+            if own.iter().any(|charge| charge.days.from < term.from || term.to < charge.days.to) {
                 continue;
             }
             let mut areas = BTreeMap::<Days, Decimal>::new();
-            for (charge, days) in dated {
-                if charge.item == "cap" {
-                    capped.taken_off += number(&charge.amount);
+            for charge in own {
+                if charge.item == Item::Cap {
+                    capped.taken_off += charge.amount;
                     continue;
                 }
-                capped.charged += number(&charge.amount);
-                let area = areas.entry(days).or_insert_with(|| number(&statement.area));
-                if charge.item == "area" {
-                    *area = number(&charge.quantity);
+                capped.charged += charge.amount;
+                let area = areas.entry(charge.days).or_insert(statement.area.unwrap_or_default());
+                if charge.item == Item::Area {
+                    *area = charge.quantity;
                 }
             }
             for (days, area) in areas {
@@ -187,85 +165,67 @@ impl Capped {
     }
 }
 
-fn shown_periods(periods: Decimal) -> String {
-    rounded(periods, PERIODS_DECIMALS).normalize().to_string()
+fn shown_periods(tariff: &Tariff, periods: Decimal) -> Option<(Decimal, String)> {
+    Some((rounded(periods, PERIODS_DECIMALS).normalize(), tariff.message.per.clone()))
 }
 
-fn by_time(tariff: &Tariff, item: &str, days: Days, quantity: (Decimal, &str), price: Decimal) -> api::Charge {
+fn by_time(tariff: &Tariff, item: Item, days: Days, quantity: (Decimal, &str), price: Decimal) -> Charge {
     let charge = charge(tariff, item, days, quantity, price, tariff.periods(days).times(quantity.0 * price));
-    api::Charge {
-        periods: shown_periods(tariff.periods(days).times(Decimal::ONE)),
-        per: tariff.message.per.clone(),
-        ..charge
-    }
+    Charge { periods: shown_periods(tariff, tariff.periods(days).times(Decimal::ONE)), ..charge }
 }
 
 fn charge(
     tariff: &Tariff,
-    item: &str,
+    item: Item,
     days: Days,
     (quantity, unit): (Decimal, &str),
     price: Decimal,
     amount: Decimal,
-) -> api::Charge {
-    api::Charge {
-        item: item.to_owned(),
+) -> Charge {
+    let amount = money(amount, &tariff.message.currency);
+    Charge {
+        item,
         tariff: tariff.name().to_owned(),
-        from: days.from.to_string(),
-        to: days.to.to_string(),
-        quantity: quantity.to_string(),
+        days,
+        quantity,
         unit: unit.to_owned(),
-        price: price.to_string(),
-        amount: money(amount, &tariff.message.currency).to_string(),
-        ..api::Charge::default()
+        price,
+        periods: None,
+        amount,
     }
 }
 
 /// Adds the differences to `corrected`, and an empty statement for each account that has none any more.
-pub fn compare(statements: &mut Vec<api::Statement>, corrected: Vec<api::Statement>) {
+pub fn compare(statements: &mut Vec<Statement>, corrected: Vec<Statement>) {
     // A statement without days only took back an earlier one.
     let mut corrected: BTreeMap<_, _> =
         corrected.into_iter().filter(|old| old.days > 0).map(|old| (old.key.clone(), old)).collect();
     for new in statements.iter_mut() {
-        let old = corrected.remove(&new.key);
-        note_difference(new, &old.unwrap_or_default());
+        note_difference(new, corrected.remove(&new.key).as_ref());
     }
     for old in corrected.into_values() {
-        let api::Statement { key, place, path, account, name, from, to, area, status, meter_ids, .. } = old.clone();
-        let (heat_kwh, cooling_kwh) = ("0".to_owned(), "0".to_owned());
-        let mut new = api::Statement {
-            key,
-            place,
-            path,
-            account,
-            name,
-            from,
-            to,
-            area,
-            status,
-            meter_ids,
-            heat_kwh,
-            cooling_kwh,
-            ..Default::default()
-        };
-        note_difference(&mut new, &old);
+        let (days, heat_kwh, cooling_kwh, charges, amount, problems, shares) = Default::default();
+        let mut new = Statement { days, heat_kwh, cooling_kwh, charges, amount, problems, shares, ..old.clone() };
+        note_difference(&mut new, Some(&old));
         statements.push(new);
     }
 }
 
-fn note_difference(new: &mut api::Statement, old: &api::Statement) {
-    if new.currency.is_empty() && !old.currency.is_empty() {
-        (new.amount, new.currency) = (money(Decimal::ZERO, &old.currency).to_string(), old.currency.clone());
+fn note_difference(new: &mut Statement, old: Option<&Statement>) {
+    let (heat, cooling) = old.map(|old| (old.heat_kwh, old.cooling_kwh)).unwrap_or_default();
+    let before = old.and_then(|old| old.amount.as_ref());
+    if let Some(Money { currency, .. }) = before
+        && new.amount.get_or_insert_with(|| Money::new(Decimal::ZERO, currency)).currency != *currency
+    {
+        new.problems.push(coded!(remark::CurrenciesDiffer));
     }
-    if !old.currency.is_empty() && old.currency != new.currency {
-        new.problems.push(remark(coded!(remark::CurrenciesDiffer)));
-    }
-    let (heat, amount) = (number(&new.heat_kwh) - number(&old.heat_kwh), number(&new.amount) - number(&old.amount));
-    new.changed = !heat.is_zero() || !amount.is_zero() || number(&new.cooling_kwh) != number(&old.cooling_kwh);
-    (new.previous_heat_kwh, new.heat_difference_kwh) =
-        (number(&old.heat_kwh).to_string(), heat.normalize().to_string());
-    if !new.currency.is_empty() {
-        [new.previous_amount, new.difference] =
-            [number(&old.amount), amount].map(|amount| money(amount, &new.currency).to_string());
-    }
+    let [before, now] = [before, new.amount.as_ref()].map(|money| money.map_or(Decimal::ZERO, |money| money.amount));
+    let in_currency = |amount| new.amount.as_ref().map(|own| money(amount, &own.currency));
+    new.correction = Some(Correction {
+        changed: (heat, cooling, before) != (new.heat_kwh, new.cooling_kwh, now),
+        previous_heat_kwh: heat,
+        heat_difference_kwh: (new.heat_kwh - heat).normalize(),
+        previous_amount: in_currency(before),
+        difference: in_currency(now - before),
+    });
 }

@@ -40,6 +40,10 @@ impl Days {
         (self.from..self.to).contains(&day)
     }
 
+    pub fn meets(self, other: Self) -> bool {
+        self.from < other.to && other.from < self.to
+    }
+
     /// Cut at each of `dates` that lies inside.
     pub fn cut(self, dates: impl IntoIterator<Item = Date>) -> Vec<Self> {
         let mut ends: Vec<Date> =

@@ -8,9 +8,9 @@ use raft_store::state::registry::PLACES;
 use rust_decimal::Decimal;
 use vee::Status;
 
-use crate::charges::number;
 use crate::nesting::{Metered, nest};
 use crate::place::Place;
+use crate::row::Row;
 use crate::units::{Counter, Unit};
 
 /// What rows are summed up by besides their labels.
@@ -38,23 +38,24 @@ impl Groups {
         Self { by: by.to_owned(), unit, counter, groups: BTreeMap::new(), sum: Sum::default() }
     }
 
-    /// Counts `row`, which is shown in the unit already, and tells it its group.
-    pub fn add(&mut self, row: &mut api::BillRow) {
-        let place = Arc::new(Place::of(&row.labels));
-        self.sum.add(&place, row);
+    /// Counts `row`, and returns it in the unit and with its group.
+    pub fn add(&mut self, row: &Row) -> api::BillRow {
+        let (place, mut shown) = (Arc::new(row.place()), row.message(self.unit));
+        self.sum.add(&place, row, self.unit);
         if !self.by.is_empty() {
             let (key, name) = self.group_of(row);
-            row.group.clone_from(&name);
+            shown.group.clone_from(&name);
             let sum = self.groups.entry(key).or_default();
             sum.group.name = name;
-            sum.add(&place, row);
+            sum.add(&place, row, self.unit);
         }
+        shown
     }
 
-    fn group_of(&self, row: &api::BillRow) -> (Vec<u8>, String) {
+    fn group_of(&self, row: &Row) -> (Vec<u8>, String) {
         let name = match (row.labels.get(&self.by), PLACES.iter().position(|place| *place == self.by)) {
             (Some(_), Some(level)) => {
-                let place = Place::of(&row.labels).top(level + 1);
+                let place = row.place().top(level + 1);
                 return (place.sort_key(), place.path());
             }
             (Some(value), None) => value.as_str(),
@@ -73,15 +74,15 @@ impl Groups {
 }
 
 impl Sum {
-    fn add(&mut self, place: &Arc<Place>, row: &api::BillRow) {
+    fn add(&mut self, place: &Arc<Place>, row: &Row, unit: Unit) {
         let (metered, in_unit) = self.places.entry(Arc::clone(place)).or_default();
         metered.add(row);
         // Of the rounded amounts, so that a spreadsheet gets the same sum.
-        *in_unit += number(&row.used_in_unit);
+        *in_unit += unit.amount(row.used.unwrap_or(0));
         self.group.rows += 1;
         self.group.to_check += u64::from(!row.remarks.is_empty());
         self.group.missing += u64::from(row.used.is_none());
-        self.group.held += u64::from(row.status == Status::Held.name());
+        self.group.held += u64::from(row.status == Status::Held);
     }
 
     fn finish(self, unit: Unit, counter: Counter) -> api::BillGroup {

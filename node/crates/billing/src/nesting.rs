@@ -3,9 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use protocol::api::admin as api;
-
 use crate::place::Place;
+use crate::row::Row;
 use crate::units::Counter;
 
 /// The meters below a main meter may have a twentieth more than it, by the errors that heat meters are allowed, and so much more
@@ -44,10 +43,9 @@ pub(crate) struct Nested {
 }
 
 impl Metered {
-    pub fn add(&mut self, row: &api::BillRow) {
+    pub fn add(&mut self, row: &Row) {
         self.amount = self.amount.saturating_add(row.used.unwrap_or(0));
-        let is_new = row.remarks.iter().any(|remark| remark.code == "first-read");
-        self.is_partial |= row.used.is_none() || row.removed || is_new;
+        self.is_partial |= row.used.is_none() || row.removed || row.has_remark("first-read");
     }
 
     pub fn role(self, below: i64, counter: Counter) -> Role {

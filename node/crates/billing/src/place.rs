@@ -15,7 +15,7 @@ pub type Labels = BTreeMap<String, String>;
 pub type PlaceKey = [u8; 16];
 
 /// The numbers of levels down to a building and to a unit.
-pub const BUILDING: usize = 4;
+pub const BUILDING: usize = raft_store::state::registry::BUILDING_LABELS.len();
 pub(crate) const UNIT: usize = 5;
 /// Bytes of a path that decide its order.
 const SORTED_BYTES: usize = 160;

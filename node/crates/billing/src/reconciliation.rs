@@ -2,18 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 use rust_decimal::prelude::ToPrimitive as _;
 
-use crate::charges::number;
 use crate::nesting::{Metered, Nested, Role, nest};
 use crate::place::Place;
+use crate::row::Row;
+use crate::slice::{CHARGED, Slice, Terms};
 use crate::tariffs::{Allocation, Tariff};
 use crate::units::{Counter, Unit};
-use crate::usage::{CHARGED, Slice, Terms};
 
 /// With the value yes, it says that a meter is one of several main meters.
 const MAIN_LABEL: &str = "main";
@@ -36,8 +35,8 @@ pub(crate) fn nested<'a>(
     for slice in slices {
         slice.rows_of(counter).for_each(|row| places.entry(slice.place).or_default().add(row));
     }
-    let below = terms.below.iter().find(|balance| balance.counter == counter.name());
-    let below = below.and_then(|balance| Unit::KWH.exact(number(&balance.metered_kwh)).to_i64());
+    let below = terms.below.iter().find(|balance| balance.counter == counter);
+    let below = below.and_then(|balance| Unit::KWH.exact(balance.metered).to_i64());
     let whole = |((place, metered), nested): ((&&'a Place, &Metered), Nested)| {
         let role = below.map(|below| metered.role(below, counter));
         (*place, (*metered, role.map_or(nested, |role| Nested { role, below, counts: role != Role::Partial })))
@@ -45,44 +44,21 @@ pub(crate) fn nested<'a>(
     places.iter().zip(nest(&places, counter).into_values()).map(whole).collect()
 }
 
-impl<'a> Slice<'a> {
-    pub fn rows_of(&self, counter: Counter) -> impl Iterator<Item = &'a api::BillRow> {
-        self.rows.iter().copied().filter(move |row| Counter::named(&row.counter) == Ok(counter))
-    }
-
-    /// Without any tariff, somebody else prices the statements.
-    pub fn is_priced(&self, counter: Counter) -> bool {
-        let price = |tariff: &Tariff| if counter == Counter::Energy { tariff.heat_price } else { tariff.cooling_price };
-        self.tariff.is_none_or(|tariff| price(tariff).is_some())
-    }
-
-    /// Whether it is a customer with a main meter, whose statement has the heat of `inner`.
-    pub fn includes(&self, inner: &Self, counter: Counter) -> bool {
-        let has_meter =
-            !self.account.is_empty() && !self.is_shared && !self.is_doubted && self.joules.contains_key(&counter);
-        has_meter
-            && inner.place.is_within(self.place)
-            && self.days.from < inner.days.to
-            && inner.days.from < self.days.to
-    }
-}
-
-fn names<'a>(rows: impl Iterator<Item = &'a api::BillRow>) -> String {
+fn names<'a>(rows: impl Iterator<Item = &'a Row>) -> String {
     let names = BTreeSet::from_iter(rows.map(|row| row.meter.as_str()));
     let more = (names.len() > NAMED).then_some("...");
     names.into_iter().take(NAMED).chain(more).collect::<Vec<_>>().join(", ")
 }
 
 /// Whether two of them counted at the same time, and nobody has said that this is right.
-fn are_rivals(terms: Terms<'_>, rows: &[&api::BillRow]) -> bool {
+fn are_rivals(terms: Terms<'_>, rows: &[&Row]) -> bool {
     let handover = HANDOVER.min(u64::from(terms.period.count().unsigned_abs()) * DAY / 2);
-    let together = |one: &api::BillRow, other: &api::BillRow| match (one.end_at, other.end_at) {
-        (0, _) | (_, 0) => one.from < other.to && other.from < one.to,
+    let together = |one: &Row, other: &Row| match (one.end_at, other.end_at) {
+        (0, _) | (_, 0) => one.days.meets(other.days),
         _ => one.end_at.min(other.end_at) > one.begin_at.max(other.begin_at) + handover,
     };
-    let is_declared = |row: &api::BillRow| row.labels.get(MAIN_LABEL).is_some_and(|value| value == "yes");
-    let has_rival =
-        |row: &api::BillRow| rows.iter().any(|other| other.meter_id != row.meter_id && together(row, other));
+    let is_declared = |row: &Row| row.labels.get(MAIN_LABEL).is_some_and(|value| value == "yes");
+    let has_rival = |row: &Row| rows.iter().any(|other| other.meter_id != row.meter_id && together(row, other));
     rows.iter().any(|row| !is_declared(row) && has_rival(row))
 }
 
@@ -119,12 +95,7 @@ pub(crate) fn check_main_meters(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
 pub(crate) fn check_shared(tariff: &Tariff, counter: Counter, mains: &mut [&mut Slice<'_>], homes: &[&mut Slice<'_>]) {
     let sum = |slices: &[&mut Slice<'_>]| slices.iter().map(|slice| slice.kwh(counter)).sum::<Decimal>().round();
     let (main, homes) = (sum(mains), sum(homes));
-    let is_settled = || {
-        mains
-            .iter()
-            .flat_map(|main| main.rows_of(counter))
-            .all(|row| row.remarks.iter().any(|remark| remark.code == "settled"))
-    };
+    let is_settled = || mains.iter().flat_map(|main| main.rows_of(counter)).all(|row| row.has_remark("settled"));
     let most = homes * Decimal::from(LOSSES_FACTOR) + Decimal::from(LOSSES_KWH);
     if tariff.allocation == Allocation::Meters && !homes.is_zero() && main > most && !is_settled() {
         let meters = names(mains.iter().flat_map(|main| main.rows_of(counter)));

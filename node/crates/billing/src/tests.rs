@@ -21,11 +21,28 @@ struct Building {
     is_whole: bool,
     issued: Vec<api::Statement>,
     /// Of what all rows have.
-    row: api::BillRow,
+    row: Row,
 }
 
 fn tariff() -> api::Tariff {
     api::Tariff { name: "T".into(), from: "2026-01-01".into(), currency: "eur".into(), ..Default::default() }
+}
+
+fn row() -> Row {
+    let (from, to) = ("2026-11-01".to_owned(), "2026-12-01".to_owned());
+    let row = api::BillRow { from, to, counter: "energy".into(), status: "measured".into(), ..Default::default() };
+    RunRow::read(api::RunRow { row: Some(row), ..Default::default() }).expect("a row").row
+}
+
+fn read(statements: Vec<api::Statement>) -> Vec<Statement> {
+    statements.into_iter().map(|stored| Statement::read(stored).expect("a statement")).collect()
+}
+
+/// What is stored of each is read back as the same.
+fn stored(statements: &[Statement]) -> Vec<api::Statement> {
+    let stored: Vec<_> = statements.iter().map(Statement::message).collect();
+    assert_eq!(read(stored.clone()), statements);
+    stored
 }
 
 impl Building {
@@ -38,7 +55,7 @@ impl Building {
             meters: Vec::new(),
             is_whole: true,
             issued: Vec::new(),
-            row: api::BillRow::default(),
+            row: row(),
         }
     }
 
@@ -74,29 +91,27 @@ impl Building {
     fn charged(&self) -> (Vec<api::Statement>, Vec<api::Balance>) {
         let (households, mut rows) = (households(self.entries.clone()), Vec::new());
         for (meter_id, (place, daily)) in (1..).zip(&self.meters) {
-            rows.extend(self.tariffs.slices(self.period, place, households.get(place)).into_iter().map(|days| {
-                api::BillRow {
-                    meter_id,
-                    meter: format!("m{meter_id}"),
-                    labels: place.labels(),
-                    from: days.from.to_string(),
-                    to: days.to.to_string(),
-                    used: Some(daily * i64::from(days.count())),
-                    ..self.row.clone()
-                }
+            rows.extend(self.tariffs.slices(self.period, place, households.get(place)).into_iter().map(|days| Row {
+                meter_id,
+                meter: format!("m{meter_id}"),
+                labels: place.labels().into_iter().collect(),
+                days,
+                used: Some(daily * i64::from(days.count())),
+                ..self.row.clone()
             }));
         }
-        statements(
+        let (statements, balances) = statements(
             Terms {
                 period: self.period,
                 tariffs: &self.tariffs,
                 has_whole_buildings: self.is_whole,
-                issued: &self.issued,
+                issued: &read(self.issued.clone()),
                 below: &[],
             },
             &rows,
             &households,
-        )
+        );
+        (stored(&statements), balances.iter().map(Balance::message).collect())
     }
 
     /// Account, kWh, amount and problems.
@@ -193,18 +208,18 @@ fn a_correction_takes_back_what_a_former_account_was_charged() {
             Some(10),
         )
     };
-    let mut corrected = building().moving_in("1", 1, "B").statements();
-    compare(&mut corrected, building().statements());
+    let mut corrected = read(building().moving_in("1", 1, "B").statements());
+    compare(&mut corrected, read(building().statements()));
     let shown = |new: &api::Statement| {
         format!("{} {} {} {}", new.account, new.changed, new.heat_difference_kwh, new.difference)
     };
     assert_eq!(
-        corrected.iter().map(shown).collect::<Vec<_>>(),
+        stored(&corrected).iter().map(shown).collect::<Vec<_>>(),
         ["B true 300 30.00", "A2 false 0 0.00", "A1 true -300 -30.00"]
     );
-    let mut again = building().moving_in("1", 1, "B").statements();
+    let mut again = read(building().moving_in("1", 1, "B").statements());
     compare(&mut again, corrected);
-    assert_eq!(again.iter().map(shown).collect::<Vec<_>>(), ["B false 0 0.00", "A2 false 0 0.00"]);
+    assert_eq!(stored(&again).iter().map(shown).collect::<Vec<_>>(), ["B false 0 0.00", "A2 false 0 0.00"]);
 }
 
 #[test]
@@ -214,15 +229,36 @@ fn places_with_the_same_number_are_added_up_apart_and_other_labels_together() {
         for (building, flat, kwh) in [("10", "401", 1), ("9", "401", 2), ("9", "401", 4), ("9", "", 8)] {
             let mut labels = place(building, "", flat).labels();
             labels.insert("riser".into(), "east".into());
-            groups.add(&mut api::BillRow {
-                labels,
-                used: Some(kwh * KWH),
-                used_in_unit: kwh.to_string(),
-                ..Default::default()
-            });
+            groups.add(&Row { labels: labels.into_iter().collect(), used: Some(kwh * KWH), ..row() });
         }
         groups.finish().0.iter().map(|group| format!("{}: {}", group.name, group.used_in_unit)).collect::<Vec<_>>()
     };
     assert_eq!(sums("household"), [": 8", "Elm / 9 / 401: 6", "Elm / 10 / 401: 1"]);
     assert_eq!(sums("riser"), ["east: 9"], "the main meter of building 9 has counted its flat");
+}
+
+#[test]
+fn a_stored_value_that_cannot_be_read_is_neither_zero_nor_a_default() {
+    let tariff = api::Tariff { heat_price: "0.1".into(), ..tariff() };
+    let sound = Building::november(&[tariff]).home("1", Some(50), Some(10)).statements().remove(0);
+    let damages: [fn(&mut api::Statement); 7] = [
+        |it| it.amount = "30,00".into(),
+        |it| it.amount.clear(),
+        |it| it.heat_kwh.clear(),
+        |it| it.area = "large".into(),
+        |it| it.from = "2026-11-31".into(),
+        |it| it.status = "guessed".into(),
+        |it| it.charges[0].item = "tax".into(),
+    ];
+    for damage in damages {
+        let mut damaged = sound.clone();
+        damage(&mut damaged);
+        assert_eq!(Statement::read(damaged), None);
+    }
+    let sound = row().message(Unit::KWH);
+    for row in
+        [api::BillRow { status: "lost".into(), ..sound.clone() }, api::BillRow { counter: String::new(), ..sound }]
+    {
+        assert_eq!(RunRow::read(api::RunRow { row: Some(row), ..Default::default() }), None);
+    }
 }

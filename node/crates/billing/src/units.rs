@@ -15,8 +15,9 @@ const MEGACALORIE: i64 = 4_186_800;
 const VALUE_MAX: i64 = 9_000_000_000_000_000;
 const DECIMALS_MAX: u32 = 9;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum Counter {
+    #[default]
     Energy,
     CoolingEnergy,
     Volume,

@@ -2,8 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use jiff::civil::Date;
-use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
@@ -14,56 +12,16 @@ use crate::days::Days;
 use crate::households::Households;
 use crate::place::{BUILDING, Place, UNIT};
 use crate::reconciliation;
-use crate::tariffs::{Allocation, Tariff, Tariffs};
+use crate::row::Row;
+use crate::slice::{CHARGED, Slice, Terms};
+use crate::statement::Share;
+use crate::tariffs::{Allocation, Tariff};
 use crate::units::{Counter, Unit};
-
-/// The registers that are charged.
-pub const CHARGED: [Counter; 2] = [Counter::Energy, Counter::CoolingEnergy];
-
-/// What the buildings of a run have in common.
-#[derive(Debug, Clone, Copy)]
-pub struct Terms<'a> {
-    pub period: Days,
-    pub tariffs: &'a Tariffs,
-    /// Whether the run has every meter and home of its buildings.
-    pub has_whole_buildings: bool,
-    /// The building's statements in the issued runs that [share a cap](Tariffs::share_a_cap) with this one.
-    pub issued: &'a [api::Statement],
-    /// For a place above the buildings: the sums of the balances below it.
-    pub below: &'a [api::Balance],
-}
-
-/// A part of the period in which a place has one account, one area and one tariff.
-#[derive(Debug, Clone)]
-pub(crate) struct Slice<'a> {
-    pub place: &'a Place,
-    pub days: Days,
-    pub account: &'a str,
-    pub name: &'a str,
-    pub area: Option<Decimal>,
-    pub tariff: Option<&'a Tariff>,
-    /// Somebody has said who has it on these days, or that it is vacant.
-    pub is_entered: bool,
-    /// Of its own meters.
-    pub rows: Vec<&'a api::BillRow>,
-    /// What it is billed for, by register; only those that it has.
-    pub joules: BTreeMap<Counter, Decimal>,
-    pub status: Status,
-    pub meters: BTreeSet<u64>,
-    pub shares: Vec<api::Share>,
-    pub problems: Vec<Message>,
-    /// It gives or takes a share of a building's meter.
-    pub is_shared: bool,
-    /// It stands as a main meter, and the data say that it is none.
-    pub is_doubted: bool,
-    /// It has no account, and a customer above it pays for its heat.
-    pub is_covered: bool,
-}
 
 /// All slices, in the order of places and time.
 pub(crate) fn usage<'a>(
     terms: Terms<'a>,
-    rows: &'a BTreeMap<Place, Vec<&api::BillRow>>,
+    rows: &'a BTreeMap<Place, Vec<&Row>>,
     households: &'a Households,
 ) -> Vec<Slice<'a>> {
     let places: BTreeSet<&Place> = rows.keys().chain(households.keys()).collect();
@@ -94,28 +52,22 @@ pub(crate) fn usage<'a>(
     slices
 }
 
-fn slices<'a>(
-    terms: Terms<'a>,
-    place: &'a Place,
-    rows: &[&'a api::BillRow],
-    households: &'a Households,
-) -> Vec<Slice<'a>> {
+fn slices<'a>(terms: Terms<'a>, place: &'a Place, rows: &[&'a Row], households: &'a Households) -> Vec<Slice<'a>> {
     let household = households.get(place);
-    let day = |text: &str| text.parse::<Date>().unwrap_or_default();
     let slice = |days: Days| {
-        let rows: Vec<_> = rows.iter().copied().filter(|row| days.contains(day(&row.from))).collect();
+        let rows: Vec<_> = rows.iter().copied().filter(|row| days.contains(row.days.from)).collect();
         let tenancy = household.and_then(|household| household.on(days.from));
         // A home that only its meters speak of exists while they are there.
         let metered = || {
             Some(Days {
-                from: rows.iter().map(|row| day(&row.from)).min()?,
-                to: rows.iter().map(|row| day(&row.to)).max()?,
+                from: rows.iter().map(|row| row.days.from).min()?,
+                to: rows.iter().map(|row| row.days.to).max()?,
             })
         };
         let days = tenancy.map(|_| days).or_else(metered)?;
         let mut joules = BTreeMap::<Counter, Decimal>::new();
         for row in &rows {
-            *joules.entry(Counter::named(&row.counter).ok()?).or_default() += Decimal::from(row.used.unwrap_or(0));
+            *joules.entry(row.counter).or_default() += Decimal::from(row.used.unwrap_or(0));
         }
         Some(Slice {
             place,
@@ -126,7 +78,7 @@ fn slices<'a>(
             tariff: terms.tariffs.on(place, days.from),
             is_entered: tenancy.is_some(),
             joules,
-            status: rows.iter().filter_map(|row| Status::named(&row.status)).max().unwrap_or(Status::Measured),
+            status: rows.iter().map(|row| row.status).max().unwrap_or(Status::Measured),
             meters: rows.iter().map(|row| row.meter_id).collect(),
             shares: Vec::new(),
             problems: Vec::new(),
@@ -140,22 +92,6 @@ fn slices<'a>(
 }
 
 impl Slice<'_> {
-    /// A building is charged as a whole only if it has an account. A vacant home is charged while it has a meter or a share.
-    pub fn is_charged(&self) -> bool {
-        if self.is_covered {
-            false
-        } else if self.place.is_home() {
-            !self.account.is_empty() || !self.meters.is_empty() || !self.problems.is_empty()
-        } else {
-            !self.account.is_empty() && !self.is_shared
-        }
-    }
-
-    /// What it is billed for, to the Wh.
-    pub fn kwh(&self, counter: Counter) -> Decimal {
-        Unit::KWH.amount(self.joules.get(&counter).copied().unwrap_or_default())
-    }
-
     fn weight(&self, by: Allocation, counter: Counter) -> Decimal {
         match by {
             Allocation::Area => self.area.unwrap_or_default() * Decimal::from(self.days.count()),
@@ -225,15 +161,14 @@ fn share_amount(tariff: &Tariff, (counter, days): (Counter, Days), amount: Decim
     let all: Decimal = weights.iter().sum();
     for ((home, weight), share) in homes.iter_mut().zip(&weights).zip(shares) {
         home.joules.insert(counter, unit.exact(share));
-        home.shares.extend((!weight.is_zero()).then(|| api::Share {
-            counter: counter.name().to_owned(),
-            from: days.from.to_string(),
-            to: days.to.to_string(),
+        home.shares.extend((!weight.is_zero()).then(|| Share {
+            counter,
+            days,
             by: tariff.message.allocation.clone(),
-            building_kwh: Unit::KWH.amount(amount).to_string(),
-            weight: weight.normalize().to_string(),
-            all_weights: all.normalize().to_string(),
-            share_kwh: Unit::KWH.amount(unit.exact(share)).to_string(),
+            building_kwh: Unit::KWH.amount(amount),
+            weight: *weight,
+            all_weights: all,
+            share_kwh: Unit::KWH.amount(unit.exact(share)),
         }));
     }
 }

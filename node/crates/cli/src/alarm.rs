@@ -2,14 +2,13 @@
 
 use base::clock::cluster_now;
 use clap::Subcommand;
+use client::failure::Failure;
+use client::format::{labels_text, utc_time};
+use client::output::{List, Out};
+use client::session::Session;
+use client::time::parse_duration_ms;
+use client::{json, output};
 use protocol::api::admin as api;
-
-use super::client::Session;
-use super::failure::Failure;
-use super::format::{labels_text, utc_time};
-use super::json;
-use super::output::{self, Out};
-use super::time::parse_duration_ms;
 
 pub const AFTER_HELP: &str = "\
 A problem that lasts longer than alarms.open_after (2 minutes) is an alarm, until it has cleared for a minute. Ended alarms are kept
@@ -85,7 +84,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             let severity = if critical { "critical" } else { "" }.to_owned();
             let request = api::ListAlarmsRequest { state, severity, code, selector, ..Default::default() };
             let found = all_alarms(session, request).await?;
-            out.show(|| json::list("alarms", &found), || alarms_text(&found, out.is_wide()))
+            out.list(&List::of("alarms", &found), || alarms_text(&found, out.is_wide()))
         }
         Command::Show { number } => {
             let alarm = alarms.get(api::GetAlarmRequest { number }).await.map_err(Failure::of_read)?.into_inner();
@@ -94,7 +93,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         Command::Acknowledge { numbers, note } => {
             let request = api::AcknowledgeAlarmsRequest { numbers, note };
             let reply = alarms.acknowledge(request).await.map_err(Failure::of_change)?.into_inner();
-            out.show(|| json::list("alarms", &reply.alarms), || alarms_text(&reply.alarms, out.is_wide()))
+            out.list(&List::of("alarms", &reply.alarms), || alarms_text(&reply.alarms, out.is_wide()))
         }
         Command::Silence { selector, code, time } => {
             let until = cluster_now().plus(time).0;
@@ -105,7 +104,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         Command::Silences => {
             let request = api::ListAlarmSilencesRequest {};
             let reply = alarms.list_silences(request).await.map_err(Failure::of_read)?.into_inner();
-            out.show(|| json::list("silences", &reply.silences), || silences_text(&reply.silences))
+            out.list(&List::of("silences", &reply.silences), || silences_text(&reply.silences))
         }
         Command::Unsilence { number } => {
             let request = api::RemoveAlarmSilenceRequest { number };
@@ -200,12 +199,13 @@ fn test_text(reply: &api::TestAlarmsReply) -> String {
 
 #[cfg(test)]
 mod tests {
+    use client::testing::FullAnswers;
+
     use super::*;
-    use crate::testing::FullAnswers;
 
     #[test]
     fn an_alarm_is_shown_with_what_to_do_and_who_does_it() {
-        let alarm = api::Alarm { ended_at: 0, part_of: String::new(), ..FullAnswers::new().alarm };
+        let alarm = api::Alarm { ended_at: 0, part_of: String::new(), ..FullAnswers::sample().alarm };
         let text = alarm_text(&alarm);
         for line in ["what to do   repair it", "looks after  li", "state        open, li", "place        station=S1"] {
             assert!(text.contains(line), "{text}");

@@ -1,14 +1,13 @@
 //! `hearth audit`: who changed what, and who was refused.
 
+use client::failure::Failure;
+use client::format::utc_time;
+use client::output;
+use client::output::{List, Out};
+use client::session::Session;
+use client::time::parse_utc_ms;
 use protocol::api::admin as api;
 use protocol::api::admin::audit_client::AuditClient;
-
-use super::client::Session;
-use super::failure::Failure;
-use super::format::utc_time;
-use super::json;
-use super::output::{self, Out};
-use super::time::parse_utc_ms;
 
 /// Show the audit log of changes and refused requests, oldest first
 #[derive(Debug, clap::Args)]
@@ -43,7 +42,7 @@ pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure>
     }
     let mut acts = reply.acts;
     acts.reverse();
-    out.show(|| json::list("acts", &acts), || text(&acts))
+    out.list(&List::of("acts", &acts), || text(&acts))
 }
 
 fn text(acts: &[api::Act]) -> String {

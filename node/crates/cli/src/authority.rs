@@ -3,14 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::format::utc_time;
+use client::output;
+use client::output::{List, Out};
+use client::session::Session;
 use protocol::api::admin as api;
-
-use super::client::Session;
-use super::confirm::confirm;
-use super::failure::Failure;
-use super::format::utc_time;
-use super::json;
-use super::output::{self, Out};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -57,7 +56,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         }
     };
     let authorities = reply.into_inner().authorities;
-    out.show(|| json::list("authorities", &authorities), || text(&authorities))
+    out.list(&List::of("authorities", &authorities), || text(&authorities))
 }
 
 /// Empty without a file: then the cluster makes an authority.

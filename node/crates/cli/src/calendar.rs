@@ -1,13 +1,13 @@
 //! `hearth calendar`: the plant's time zone and heating seasons.
 
 use clap::Subcommand;
+use client::failure::Failure;
+use client::json;
+use client::output::Out;
+use client::session::Session;
 use protocol::api::admin as api;
 use tonic::Response;
 
-use super::client::Session;
-use super::failure::Failure;
-use super::json;
-use super::output::Out;
 use super::schedule::{confirm_effect, effect_text};
 
 #[derive(Debug, Subcommand)]

@@ -12,11 +12,10 @@ use std::time::Duration;
 
 use clap_complete::CompleteEnv;
 use clap_complete::engine::{ArgValueCompleter, CompletionCandidate};
+use client::contexts::Login;
+use client::failure::Failure;
+use client::session::Session;
 use protocol::api::admin as api;
-
-use super::client::Session;
-use super::contexts::Login;
-use super::failure::Failure;
 
 /// Whoever presses the key does not wait longer.
 const TIMEOUT: Duration = Duration::from_millis(1_500);
@@ -104,7 +103,9 @@ pub fn runs() -> ArgValueCompleter {
 
 pub fn tariffs() -> ArgValueCompleter {
     completer(async |session, _| {
-        let names: BTreeSet<_> = super::tariff::list(&session).await?.into_iter().map(|tariff| tariff.name).collect();
+        let reply = session.billing().list_tariffs(protocol::api::admin::ListTariffsRequest {}).await;
+        let names: BTreeSet<_> =
+            reply.map_err(Failure::of_read)?.into_inner().tariffs.into_iter().map(|tariff| tariff.name).collect();
         Ok(names.into_iter().collect())
     })
 }

@@ -1,9 +1,11 @@
 //! `hearth context`: lists the clusters that this person uses, and chooses one.
 
+use client::contexts::{Context, Contexts};
+use client::failure::Failure;
+use client::output;
+use client::output::Out;
+
 use super::context_add;
-use super::contexts::{Context, Contexts};
-use super::failure::Failure;
-use super::output::{self, Out};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Command {

@@ -2,19 +2,17 @@
 
 use std::path::PathBuf;
 
+use client::contexts::{Context, Contexts, Login};
+use client::failure::Failure;
+use client::output::Out;
+use client::secret;
+use client::session::Session;
+use client::verified_node::check_fingerprint;
 use protocol::api::admin as api;
 use raft_store::state::access::Secret;
-use security::tls::certificate;
 use security::tls::connector::{Answering, probe};
-use security::tls::read_certificates;
+use security::tls::{certificate, read_certificates};
 use security::token::Token;
-
-use super::client::Session;
-use super::contexts::{Context, Contexts, Login};
-use super::failure::Failure;
-use super::output::Out;
-use super::secret;
-use super::verified_node::check_fingerprint;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {

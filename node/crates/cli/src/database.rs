@@ -1,15 +1,14 @@
 //! The subcommands of `hearth database` that ask the running cluster (docs/operate/database-recovery.md).
 
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::format::utc_time;
+use client::json;
+use client::output::Out;
+use client::session::Session;
 use protocol::api::admin as api;
 use protocol::api::admin::database_client::DatabaseClient;
 use protocol::api::admin::database_status::State;
-
-use crate::client::Session;
-use crate::confirm::confirm;
-use crate::failure::Failure;
-use crate::format::utc_time;
-use crate::json;
-use crate::output::Out;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Decision {

@@ -14,6 +14,8 @@ mod stored;
 use std::path::PathBuf;
 
 use base::profiles;
+use client::failure::Failure;
+use client::output::{Format, Out};
 use protocol::cjt188::layout;
 use protocol::cjt188::payload::Rules;
 use protocol::detect;
@@ -23,8 +25,6 @@ use protocol::telegram::json::Json;
 use protocol::telegram::{Fault, Told, explain, front, next_telegram, reply, rules};
 
 use self::stored::StoredPreview;
-use super::failure::Failure;
-use super::output::{Format, Out};
 use super::profile::named;
 
 /// The longest text taken, bytes.

@@ -2,10 +2,9 @@
 
 use std::time::{Duration, Instant};
 
+use client::failure::Failure;
+use client::verified_node::VerifiedNode;
 use protocol::api::admin as api;
-
-use super::failure::Failure;
-use super::verified_node::VerifiedNode;
 
 /// The pause grows by so much when the provider is asked too often (RFC 8628, 3.5).
 const SLOWER_BY: Duration = Duration::from_secs(5);

@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
+use client::failure::Failure;
+use client::output::{List, Out};
+use client::random_id;
+use client::session::Session;
 use protocol::api::admin as api;
 use protocol::codes::counted;
 use tokio::time::{Instant, sleep};
 
-use crate::client::Session;
 use crate::command::has_ended;
-use crate::failure::Failure;
-use crate::output::Out;
-use crate::{json, random_id, reading};
 
 /// The commands may wait this long for their line, and `TIME_PER_METER` for each other.
 const TIME_FOR_LINE: Duration = Duration::from_secs(20);
@@ -41,7 +41,7 @@ pub async fn show(meters: Vec<String>, session: &Session, out: Out) -> Result<()
             command.advice.iter().for_each(|advice| eprintln!("hint: {}", advice.text));
         }
     }
-    out.show(|| json::list("readings", &readings), || reading::readings_table(&readings))?;
+    out.list(&List::of("readings", &readings), || crate::reading_text::readings_table(&readings))?;
     if unread == 0 {
         return Ok(());
     }

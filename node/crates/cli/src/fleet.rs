@@ -1,14 +1,13 @@
 //! `hearth fleet` and `hearth cloud`: how many nodes there are on machines of the cloud, and why.
 
 use clap::Subcommand;
+use client::failure::Failure;
+use client::format::{duration, utc_time};
+use client::output::{List, Out};
+use client::session::Session;
+use client::{json, output};
 use protocol::api::admin as api;
 use protocol::codes::counted;
-
-use super::client::Session;
-use super::failure::Failure;
-use super::format::{duration, utc_time};
-use super::json;
-use super::output::{self, Out};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -65,7 +64,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
 pub async fn run_cloud(command: CloudCommand, session: &Session, out: Out) -> Result<(), Failure> {
     let CloudCommand::Check = command;
     let reply = session.fleet().check_cloud(api::CheckCloudRequest {}).await.map_err(Failure::of_read)?.into_inner();
-    out.show(|| json::list("findings", &reply.findings), || findings_text(&reply.findings))?;
+    out.list(&List::of("findings", &reply.findings), || findings_text(&reply.findings))?;
     if reply.findings.iter().all(|finding| finding.error.is_empty()) { Ok(()) } else { Err(Failure::Reported) }
 }
 

@@ -1,14 +1,14 @@
 //! `hearth household`: the accounts and floor areas of homes, with their dates.
 
 use clap::Subcommand;
+use client::failure::Failure;
+use client::json;
+use client::output::{List, Out, table};
+use client::session::{PAGE_ROWS, Session, all_offsets};
 use protocol::api::admin as api;
 use serde_json::{Value, json};
 
 use super::billing::{args, edits};
-use super::client::{PAGE_ROWS, Session, all_offsets};
-use super::failure::Failure;
-use super::json;
-use super::output::{Out, table};
 
 const SET_HELP: &str = "\
 A household is named by its whole place, as its meters have it. Without household=, it is a customer who has a whole building. What is not
@@ -72,8 +72,13 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         }
         Command::List { search, selector, limit } => {
             let households = list(selector, search, limit, session).await?;
-            let json = || if out.is_csv() { tenancies(&households) } else { json::list("households", &households) };
-            out.show(json, || households_table(&households))
+            if !out.is_csv() {
+                return out.list(&List::of("households", &households), || households_table(&households));
+            }
+            // CSV has no lists within a row.
+            let tenancies: Vec<_> = rows(&households).map(|(household, it)| tenancy_json(household, &it)).collect();
+            let blank = tenancy_json(&Default::default(), &Default::default());
+            out.list(&List { blank, ..List::of("tenancies", &tenancies) }, String::new)
         }
     }
 }
@@ -101,13 +106,7 @@ fn rows(households: &[api::Household]) -> impl Iterator<Item = (&api::Household,
     })
 }
 
-/// For CSV, which has no lists within a row.
-fn tenancies(households: &[api::Household]) -> Value {
-    let items: Vec<_> = rows(households).map(|(household, tenancy)| tenancy_json(household, &tenancy)).collect();
-    json!({ "tenancies": items })
-}
-
-pub(super) fn tenancy_json(household: &api::Household, tenancy: &api::Tenancy) -> Value {
+fn tenancy_json(household: &api::Household, tenancy: &api::Tenancy) -> Value {
     let (api::Household { place, path, .. }, api::Tenancy { from, to, account, name, area }) = (household, tenancy);
     json!({ "place": place, "path": path, "from": from, "to": to, "account": account, "name": name, "area": area })
 }

@@ -2,14 +2,13 @@
 
 mod recent_slots;
 
+use client::failure::Failure;
+use client::format::count;
+use client::json;
+use client::output::{List, Out, table};
+use client::session::{PAGE_ROWS, Session, all_pages};
+use client::time::{Moment, Zone, parse_moment};
 use protocol::api::admin as api;
-
-use super::client::{PAGE_ROWS, Session, all_pages};
-use super::failure::Failure;
-use super::format::count;
-use super::json;
-use super::output::{Out, table};
-use super::time::{Moment, Zone, parse_moment};
 
 pub const AFTER_HELP: &str = "\
 Every reading that was due is counted in one column:
@@ -93,7 +92,7 @@ pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure>
             Ok((reply.rows, reply.next_page_token))
         });
         let rows = rows.await?;
-        return out.show(|| json::list("rows", &rows), || unread_table(&rows, &zone));
+        return out.list(&List::of("rows", &rows), || unread_table(&rows, &zone));
     }
     let request = api::LedgerSummaryRequest { span, by: by.clone(), zone: zone.name().to_owned() };
     let reply = session.ledger().summary(request).await.map_err(Failure::of_read)?.into_inner();

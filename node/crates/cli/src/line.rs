@@ -1,20 +1,20 @@
 //! `hearth line`: add, import, export, set, list, show, remove, watch and trace lines.
 
 use clap::{Subcommand, ValueEnum};
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::format::{enum_word, labels_text, utc_time};
+use client::json;
+use client::output::{List, Out, table};
+use client::session::{PAGE_ROWS, Session, all_pages};
 use protocol::api::admin as api;
 use protocol::api::admin::line_condition::State;
 use protocol::api::admin::list_lines_request::Order;
 use serde_json::json;
 use tonic::Response;
 
-use super::client::{PAGE_ROWS, Session, all_pages};
-use super::completion;
-use super::confirm::confirm;
-use super::failure::Failure;
-use super::format::{enum_word, labels_text, utc_time};
 use super::import::{self, AddLine, ExportArgs, ImportArgs, SetArgs};
-use super::output::{Out, table};
-use super::{json, node, trace};
+use super::{completion, node, trace};
 
 const IMPORT_HELP: &str = "\
 The list is CSV, XLSX, XLS or ODS. A row of headings names the columns, in any order and case, also in Chinese or German; --column
@@ -157,7 +157,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 ..Default::default()
             };
             let lines = list(session, &request).await?;
-            out.show(|| json::lines(&lines), || lines_text(&lines, down, out))
+            out.list(&List { json: &json::line, ..List::of("lines", &lines) }, || lines_text(&lines, down, out))
         }
         Command::Show { name } => {
             let line = get(session, name).await?;

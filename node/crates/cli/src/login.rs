@@ -10,6 +10,13 @@ use std::path::{Path, PathBuf};
 
 use base::config::Config;
 use base::identity::Identity;
+use client::contexts::{Context, Contexts, Login};
+use client::failure::Failure;
+use client::format::utc_time;
+use client::output::Out;
+use client::session::Session;
+use client::verified_node::{VerifiedNode, check_fingerprint};
+use client::{Global, secret};
 use protocol::api::admin as api;
 use raft_store::state::access::Secret;
 use security::tls::certificate;
@@ -17,15 +24,7 @@ use security::tls::connector::{Trust, probe};
 use security::tls::credentials::Credentials;
 use security::token::Token;
 
-use super::Global;
-use super::client::Session;
-use super::contexts::{Context, Contexts, Login};
 use super::device_login;
-use super::failure::Failure;
-use super::format::utc_time;
-use super::output::Out;
-use super::secret;
-use super::verified_node::{VerifiedNode, check_fingerprint};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {

@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use client::failure::Failure;
+use client::output::Out;
+use client::session::Session;
 use protocol::api::admin as api;
 use serde_json::json;
-
-use super::client::Session;
-use super::failure::Failure;
-use super::output::Out;
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// For how long the cluster may give no answer, as while it elects a leader.

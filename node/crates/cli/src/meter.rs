@@ -1,18 +1,18 @@
 //! `hearth meter`: add, import, export, set, list, show, remove, enable, disable, exchange and assign meters.
 
 use clap::Subcommand;
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::format::labels_text;
+use client::json;
+use client::output::{List, Out, table};
+use client::session::{PAGE_ROWS, Session, all_pages};
 use protocol::api::admin as api;
 use tonic::Response;
 
 use super::billing::edits;
-use super::client::{PAGE_ROWS, Session, all_pages};
 use super::completion;
-use super::confirm::confirm;
-use super::failure::Failure;
-use super::format::labels_text;
 use super::import::{self, AddMeter, ExportArgs, ImportArgs, SetArgs};
-use super::json;
-use super::output::{Out, table};
 
 const IMPORT_HELP: &str = "\
 The list is CSV, XLSX, XLS or ODS. A row of headings names the columns, in any order and case, also in Chinese or German; --column
@@ -130,10 +130,9 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 selector = labels.join(",");
             }
             let meters = list(session, line, selector, words.join(" ")).await?;
-            out.show(
-                || json::meters(&meters),
-                || if out.is_wide() { wide_meters_table(&meters) } else { meters_table(&meters) },
-            )
+            out.list(&List { json: &json::meter, ..List::of("meters", &meters) }, || {
+                if out.is_wide() { wide_meters_table(&meters) } else { meters_table(&meters) }
+            })
         }
         Command::Show { name } => {
             let meter = get(session, name).await?;

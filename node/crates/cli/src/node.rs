@@ -1,16 +1,16 @@
 //! `hearth node`: list, drain, resume and remove nodes, and hand leadership over.
 
 use clap::Subcommand;
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::format::{enum_word, labels_text, utc_time};
+use client::output;
+use client::output::{Format, List, Out};
+use client::session::Session;
 use protocol::api::admin as api;
 use protocol::codes::counted;
 
-use super::client::Session;
-use super::completion;
-use super::confirm::confirm;
-use super::failure::Failure;
-use super::format::{enum_word, labels_text, utc_time};
-use super::output::{Format, Out};
-use super::{json, machines, output, status};
+use super::{completion, machines, status};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -82,7 +82,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 eprintln!("warning: --wide is deprecated: use -o wide");
             }
             let table = if wide { Out::new(Format::Wide) } else { out };
-            out.show(|| json::list("nodes", &status.nodes), || nodes_text(&status, table))
+            let blank = api::Node { report: Some(api::NodeReport::default()), ..Default::default() };
+            out.list(&List { blank, ..List::of("nodes", &status.nodes) }, || nodes_text(&status, table))
         }
         Command::Drain { node } => {
             let node = find(&status, &node)?;
@@ -181,8 +182,9 @@ fn nodes_text(status: &api::StatusReply, out: Out) -> String {
 
 #[cfg(test)]
 mod tests {
+    use client::testing;
+
     use super::*;
-    use crate::testing;
 
     #[test]
     fn a_node_is_found_by_id_or_name_and_an_unknown_one_is_refused_with_the_known_ones() {

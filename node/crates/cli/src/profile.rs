@@ -5,12 +5,11 @@ use std::path::{Path, PathBuf};
 use anyhow::Context as _;
 use base::profiles;
 use clap::Subcommand;
+use client::failure::Failure;
+use client::output::{Format, Out, table};
 use protocol::check::{Difference, check, is_covered};
 use protocol::profile::{Catalogue, Entry};
 use serde_json::{Value, json};
-
-use super::failure::Failure;
-use super::output::{Format, Out, table};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {

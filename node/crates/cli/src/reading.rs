@@ -1,20 +1,18 @@
 //! `hearth reading`: list, watch, export and edit readings, and the long series of a meter.
 
 use clap::Subcommand;
+use client::failure::Failure;
+use client::json;
+use client::output::{List, Out};
+use client::session::Session;
+use client::time::parse_utc_ms;
 use jiff::{SignedDuration, Timestamp};
 use protocol::api::admin as api;
 use protocol::meter::Quality;
 
 use super::billing::edits;
-use super::client::Session;
-use super::export;
-use super::failure::Failure;
-use super::format::{utc_time, value_text};
-use super::json;
-use super::output::{Out, table};
-use super::redecode;
-use super::series;
-use super::time::parse_utc_ms;
+use super::{export, redecode, series};
+use crate::reading_text::{readings_table, row};
 
 /// How far back readings are searched by their marks or by a selector, if --from is not given: the database has no index for them.
 const SEARCHED_DAYS: i64 = 7;
@@ -80,7 +78,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             let (from, to) = (from.unwrap_or(default_from), to.unwrap_or(0));
             let request = api::ListReadingsRequest { meter, from, to, limit, flagged, flags, selector };
             let reply = session.readings().list(request).await.map_err(Failure::of_read)?.into_inner();
-            out.show(|| json::list("readings", &reply.readings), || readings_table(&reply.readings))
+            out.list(&List::of("readings", &reply.readings), || readings_table(&reply.readings))
         }
         Command::Watch { meter } => {
             let request = api::WatchReadingsRequest { meter };
@@ -108,44 +106,4 @@ fn days_ago(days: i64) -> u64 {
 fn parse_mark(text: &str) -> Result<String, String> {
     let names = || format!("use one of {}", Quality::NAMED.map(|(_, name)| name).join(", "));
     Quality::named(text).map(|_| text.to_owned()).ok_or_else(names)
-}
-
-pub(super) fn readings_table(readings: &[api::Reading]) -> String {
-    table(["SLOT (UTC)", "METER", "KIND", "NODE", "VALUES"], &["NODE"], readings.iter().map(row))
-}
-
-fn row(reading: &api::Reading) -> [String; 5] {
-    [utc_time(reading.slot), reading.meter.clone(), reading.kind.clone(), reading.node.to_string(), content(reading)]
-}
-
-pub(super) fn content(reading: &api::Reading) -> String {
-    if !reading.missed.is_empty() {
-        return format!("missed: {}", reading.missed);
-    }
-    let mut parts: Vec<_> = reading.values.iter().map(value_text).collect();
-    if !reading.valve.is_empty() {
-        parts.push(format!("valve={}", reading.valve));
-    }
-    if reading.booked_at > reading.slot {
-        parts.push(format!("read late, at {} UTC", utc_time(reading.booked_at)));
-    }
-    if !reading.doubts.is_empty() {
-        parts.push(format!("doubts={}", reading.doubts.join("+")));
-    }
-    parts.join(", ")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_reading_shows_its_values_and_a_missed_one_the_reason() {
-        let energy = api::Value { quantity: "energy".to_owned(), value: 7_200_000, unit: "J".to_owned() };
-        let read = api::Reading { values: vec![energy], valve: "open".to_owned(), ..Default::default() };
-        let read = api::Reading { doubts: vec!["low-battery".to_owned(), "jump".to_owned()], ..read };
-        assert_eq!(content(&read), "energy=2.000 kWh, valve=open, doubts=low-battery+jump");
-        let missed = api::Reading { missed: "no-answer".to_owned(), ..Default::default() };
-        assert_eq!(content(&missed), "missed: no-answer");
-    }
 }

@@ -1,17 +1,17 @@
 //! `hearth reading redecode`: decode stored telegrams again, after a preview.
 
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::format::{count, utc_time};
+use client::output::{Out, table};
+use client::session::Session;
+use client::time::parse_utc_ms;
+use client::{json, progress};
 use protocol::api::admin as api;
 use protocol::codes::counted;
 use serde_json::json;
 
-use super::client::Session;
-use super::confirm::confirm;
-use super::failure::Failure;
-use super::format::{count, utc_time};
-use super::output::{Out, table};
-use super::reading::content;
-use super::time::parse_utc_ms;
-use super::{json, progress};
+use super::reading_text::content;
 
 /// Meters whose values are shown before and after.
 const EXAMPLES: usize = 10;

@@ -9,17 +9,17 @@
 use base::clock::wall_now;
 use base::timetable::{self, Zone};
 use clap::Subcommand;
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::format::{count, utc_time};
+use client::json;
+use client::output::{List, Out, table};
+use client::session::Session;
 use protocol::api::admin as api;
 use raft_store::state::plant::schedule::Schedule;
 use tonic::Response;
 
-use super::client::Session;
 use super::completion;
-use super::confirm::confirm;
-use super::failure::Failure;
-use super::format::{count, utc_time};
-use super::json;
-use super::output::{Out, table};
 
 const SCHEDULE_HELP: &str = "\
 A schedule is one rule or several, separated by semicolons:
@@ -108,7 +108,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     match command {
         Command::List => {
             let policies = list(session).await?;
-            out.show(|| json::list("policies", &policies), || policies_table(&policies))
+            out.list(&List::of("policies", &policies), || policies_table(&policies))
         }
         Command::Get { name } => {
             let policies = list(session).await?;

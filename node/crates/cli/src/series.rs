@@ -1,15 +1,15 @@
 //! `hearth reading series`: the hours, days or months of a meter, also those of years.
 
 use base::timetable::Zone;
+use client::failure::Failure;
+use client::format::value_text;
+use client::json;
+use client::output::{Out, table};
+use client::session::Session;
+use client::time::parse_utc_ms;
 use protocol::api::admin as api;
 
 use super::billing::text::remarks;
-use super::client::Session;
-use super::failure::Failure;
-use super::format::value_text;
-use super::json;
-use super::output::{Out, table};
-use super::time::parse_utc_ms;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {

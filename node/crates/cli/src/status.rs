@@ -4,15 +4,14 @@
 
 use std::time::Duration;
 
+use client::contexts::Login;
+use client::failure::Failure;
+use client::format::{count, duration, enum_word, utc_time};
+use client::json;
+use client::output::{Out, table};
+use client::session::Session;
 use protocol::api::admin as api;
 use raft_store::state::level::FeatureLevel;
-
-use super::client::Session;
-use super::contexts::Login;
-use super::failure::Failure;
-use super::format::{count, duration, enum_word, utc_time};
-use super::json;
-use super::output::{Out, table};
 
 /// Before another node is asked, where the connection was lost while watching.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
@@ -286,8 +285,9 @@ fn is_critical(status: &api::StatusReply) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use client::testing;
+
     use super::*;
-    use crate::testing;
 
     #[test]
     fn the_screen_of_a_cluster_with_problems_is_as_expected() {

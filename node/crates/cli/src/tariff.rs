@@ -1,16 +1,17 @@
 //! `hearth tariff`: the prices of billing runs, with their dates.
 
 use clap::Subcommand;
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::json;
+use client::output::{List, Out};
+use client::session::Session;
 use protocol::api::admin as api;
 
 use super::billing::args::UNITS;
 use super::billing::edits;
 use super::billing::text::{sparse_table, with_unit};
-use super::client::Session;
-use super::confirm::confirm;
-use super::failure::Failure;
-use super::output::Out;
-use super::{completion, json};
+use super::completion;
 
 const SET_HELP: &str = "\
 A tariff with the same name and first day is replaced as a whole. Prices that are not given are not charged. Of the tariffs that cover a
@@ -120,8 +121,9 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             }
         }
         Command::List => {
-            let tariffs = list(session).await?;
-            return out.show(|| json::list("tariffs", &tariffs), || tariffs_table(&tariffs));
+            let reply = session.billing().list_tariffs(api::ListTariffsRequest {}).await;
+            let tariffs = reply.map_err(Failure::of_read)?.into_inner().tariffs;
+            return out.list(&List::of("tariffs", &tariffs), || tariffs_table(&tariffs));
         }
         Command::Remove { name, from, yes } => {
             confirm(&format!("tariff {name} from {from}"), "be removed; issued runs keep their charges", yes)?;
@@ -134,18 +136,13 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     Ok(())
 }
 
-pub(super) async fn list(session: &Session) -> Result<Vec<api::Tariff>, Failure> {
-    let reply = session.billing().list_tariffs(api::ListTariffsRequest {}).await;
-    Ok(reply.map_err(Failure::of_read)?.into_inner().tariffs)
-}
-
 fn tariffs_table(tariffs: &[api::Tariff]) -> String {
     let cells = |tariff: &api::Tariff| {
         let api::Tariff { name, from, to, selector, currency, per, unit, allocation, .. } = tariff.clone();
         let price = |price: &str, per: &str| with_unit(price, &format!("{currency}/{per}"));
         let [area, cap] = [&tariff.area_price, &tariff.cap].map(|value| price(value, &format!("m2/{per}")));
         let [heat, cooling] = [&tariff.heat_price, &tariff.cooling_price].map(|value| price(value, &unit));
-        let homes = tariff.homes.map(crate::format::count).unwrap_or_default();
+        let homes = tariff.homes.map(client::format::count).unwrap_or_default();
         [name, from, to, selector, homes, price(&tariff.fixed, &per), area, heat, cooling, cap, allocation]
     };
     let header = ["NAME", "FROM", "TO", "FOR", "HOMES", "FIXED", "AREA", "HEAT", "COOLING", "CAP", "ALLOCATION"];

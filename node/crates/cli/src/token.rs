@@ -3,15 +3,14 @@
 use std::time::Duration;
 
 use clap::Subcommand;
+use client::failure::Failure;
+use client::format::utc_time;
+use client::output::{List, Out};
+use client::session::Session;
+use client::{json, output};
 use protocol::api::admin as api;
 use protocol::codes::counted;
 use security::token::{JoinToken, Token};
-
-use super::client::Session;
-use super::failure::Failure;
-use super::format::utc_time;
-use super::json;
-use super::output::{self, Out};
 
 /// `--for` with this word makes a token for new nodes.
 const NODE: &str = "node";
@@ -29,7 +28,7 @@ pub enum Command {
         #[arg(long, default_value = "")]
         name: String,
         /// Lifetime, such as 1h or 90d; by default a user's token never expires and a join token lasts an hour
-        #[arg(long, value_name = "TIME", value_parser = super::time::span)]
+        #[arg(long, value_name = "TIME", value_parser = client::time::span)]
         expires: Option<Duration>,
         /// How many nodes may join with it
         #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
@@ -75,7 +74,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         }
         Command::List => {
             let reply = access.list_tokens(api::ListTokensRequest {}).await.map_err(Failure::of_read)?.into_inner();
-            out.show(|| json::list("tokens", &reply.tokens), || tokens_text(&reply.tokens))
+            out.list(&List::of("tokens", &reply.tokens), || tokens_text(&reply.tokens))
         }
         Command::Remove { id: _, of: Some(user) } => {
             let request = api::RemoveTokenRequest { user: user.clone(), ..Default::default() };

@@ -4,15 +4,15 @@ use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::format::utc_time;
+use client::output::{List, Out};
+use client::session::Session;
+use client::{json, output};
 use protocol::api::admin as api;
 
-use super::client::Session;
-use super::confirm::confirm;
-use super::failure::Failure;
-use super::format::utc_time;
-use super::json;
 use super::login::read_password;
-use super::output::{self, Out};
 
 #[derive(Debug, Clone, Copy, clap::ValueEnum)]
 pub enum Role {
@@ -74,7 +74,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     match command {
         Command::List => {
             let reply = access.list_users(api::ListUsersRequest {}).await.map_err(Failure::of_read)?.into_inner();
-            out.show(|| json::list("users", &reply.users), || users_text(&reply.users))
+            out.list(&List::of("users", &reply.users), || users_text(&reply.users))
         }
         Command::Me => {
             let user = access.who_am_i(api::WhoAmIRequest {}).await.map_err(Failure::of_read)?.into_inner();

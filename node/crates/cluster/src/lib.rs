@@ -12,7 +12,6 @@
 pub mod agreed_time;
 pub mod capacity;
 pub mod certificate_renewal;
-pub mod cloud;
 pub mod cold_start;
 pub mod consensus;
 mod discovery;
@@ -31,9 +30,9 @@ mod raft_messages;
 pub mod raft_transport;
 pub mod refusals;
 pub mod service;
-pub mod spool;
 #[cfg(test)]
 mod tests;
+pub mod ticks;
 
 use std::path::Path;
 use std::sync::Arc;

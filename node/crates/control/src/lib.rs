@@ -1,14 +1,6 @@
-//! The control plane: the admin API, the leader's duties, status and alarms.
+//! The control plane: the leader starts its tasks and decides about lines and nodes, and every node keeps backups and its journal.
 
-pub mod admin;
-mod analysis;
 pub mod backup;
-mod bills;
-pub mod change_marks;
 pub mod journal;
 pub mod leader;
-pub mod leader_status;
-pub mod notify;
-pub mod redecode;
-pub mod status;
 pub mod valve_rules;

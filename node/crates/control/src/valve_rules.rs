@@ -15,12 +15,12 @@ use raft_store::state::valve_rules::Demands;
 
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
-pub(crate) const fn configured(settings: &Commands) -> Demands {
+pub const fn configured(settings: &Commands) -> Demands {
     Demands { reason: settings.reason_to_close, second_person: settings.second_person_to_close }
 }
 
 /// For the audit log.
-pub(crate) fn act(demands: Demands) -> Message {
+pub fn act(demands: Demands) -> Message {
     let word = |is_on| if is_on { "on" } else { "off" };
     coded!(act::ValveRulesSet { reason: word(demands.reason), second_person: word(demands.second_person) })
 }

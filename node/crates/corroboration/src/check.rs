@@ -1,7 +1,8 @@
 //! Whether the amount of a row lies in the range that everything else expects.
 
+use crate::premises::Premises;
 use crate::range::{Basis, OwnHistory, Range, SLACK_KWH};
-use crate::row::{ABSENCE_DAYS, Premises, References, Row};
+use crate::row::{ABSENCE_DAYS, References, Row};
 use crate::screen::DailyLimit;
 use crate::series::{FALL_KWH, Step};
 use crate::{DAY, Span, days};

@@ -13,6 +13,7 @@
 
 mod check;
 mod own_rates;
+mod premises;
 mod range;
 mod row;
 mod screen;
@@ -24,8 +25,9 @@ mod tests;
 mod trial;
 
 pub use check::{Doubt, Verdict, check};
+pub use premises::Premises;
 pub use range::{Basis, Range};
-pub use row::{Premises, References, Row, Water};
+pub use row::{References, Row, Water};
 pub use screen::{Burst, rescaled_at, screen};
 pub use season::{Peer, Season};
 pub use series::Series;

@@ -1,7 +1,8 @@
 //! The range that each reference expects of a row.
 
 use crate::own_rates::own_rates;
-use crate::row::{Premises, Row, Water};
+use crate::premises::Premises;
+use crate::row::{Row, Water};
 use crate::season::Season;
 use crate::series::Series;
 use crate::{DAY, Span, days};

@@ -1,5 +1,6 @@
 //! A row of a bill, and what it is compared with.
 
+use crate::premises::Premises;
 use crate::season::Season;
 use crate::series::Series;
 use crate::{Span, days};
@@ -8,16 +9,6 @@ use crate::{Span, days};
 const USUAL_AREA: f64 = 80.0;
 /// A home may be unheated for so long without a word.
 pub(crate) const ABSENCE_DAYS: f64 = 10.0;
-
-/// What a meter heats.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub enum Premises {
-    /// With its floor area in m2.
-    Home(Option<f64>),
-    Building(Option<f64>),
-    /// With the most that any meter may have, kW.
-    Network(f64),
-}
 
 /// What a row says.
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -1,6 +1,6 @@
 //! How much heat each day called for, on any scale: by what other meters used, or by the outdoor temperature.
 
-use crate::row::Premises;
+use crate::premises::Premises;
 use crate::series::{KNOWN_SHARE, Series};
 use crate::{DAY, Span, quantile};
 

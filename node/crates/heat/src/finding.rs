@@ -1,6 +1,10 @@
 //! What a rule has found on a meter.
 
+use std::fmt::Display;
+
 use jiff::civil::Date;
+use protocol::coded;
+use protocol::codes::Message;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Kind {
@@ -78,6 +82,28 @@ impl Kind {
         }
     }
 
+    /// The amounts are rounded, and energy is in `unit`. `day` is for a value that is a number of days.
+    pub fn sentence(
+        self,
+        meter: &str,
+        [is, should, water]: [impl Display; 3],
+        unit: &str,
+        day: impl FnOnce() -> Date,
+    ) -> Message {
+        match self {
+            Self::PoorCooling => coded!(finding::PoorCooling { meter, cooling: is, target: should, water }),
+            Self::SwappedSensors => coded!(finding::SwappedSensors { meter, supply: is, back: should }),
+            Self::StuckMeter => coded!(finding::StuckMeter { meter, counted: is, usual: should, unit }),
+            Self::EnergyMismatch => coded!(finding::EnergyMismatch { meter, counted: is, implied: should, unit }),
+            Self::ValveLeak => coded!(finding::ValveLeak { meter, water }),
+            Self::Imbalance => coded!(finding::Imbalance { meter, main: is, homes: should, unit }),
+            Self::UnusualUse => coded!(finding::UnusualUse { meter, used: is, expected: should, unit }),
+            Self::CalibrationDue => {
+                coded!(finding::CalibrationDue { meter, day: day() })
+            }
+        }
+    }
+
     /// Whether it says that the meter counts wrongly.
     pub const fn is_meter_fault(self) -> bool {
         matches!(self, Self::SwappedSensors | Self::StuckMeter | Self::EnergyMismatch)
@@ -105,4 +131,16 @@ pub struct Point {
     pub day: Date,
     pub value: Option<i64>,
     pub expected: Option<i64>,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_code_of_the_catalogue_is_a_kind_with_its_own_sentence() {
+        let codes: Vec<_> = protocol::codes::finding::ALL.iter().map(|known| known.code).collect();
+        assert_eq!(codes, Kind::ALL.map(Kind::name), "list both in the same order");
+        assert_eq!(codes, Kind::ALL.map(|kind| kind.sentence("m", [0; 3], "kWh", Date::default).code));
+    }
 }

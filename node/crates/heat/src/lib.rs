@@ -8,6 +8,7 @@
 //! Values are integers in the fixed units of readings: J, mL, mW, m°C and mK. Times are Unix milliseconds.
 
 mod finding;
+mod input;
 mod neighbours;
 mod physics;
 mod place;
@@ -18,7 +19,8 @@ mod sums;
 mod used;
 
 pub use finding::{Finding, Kind, Measure, Point};
-pub use rules::{Meter, Period, WINDOW_DAYS, findings};
+pub use input::{Meter, Period, WINDOW_DAYS};
+pub use rules::findings;
 pub use summary::{DaySummary, Sample};
 pub use sums::{Figures, Sums};
 pub use used::Used;

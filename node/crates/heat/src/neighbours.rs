@@ -3,9 +3,9 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
+use crate::input::Meter;
 use crate::physics;
 use crate::place::{above, trimmed};
-use crate::rules::Meter;
 use crate::statistics::{mean, median};
 use crate::summary::DaySummary;
 

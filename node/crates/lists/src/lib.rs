@@ -9,6 +9,7 @@ mod columns;
 pub mod csv_writer;
 pub mod import_columns;
 mod rows;
+mod serial_day;
 pub mod sheet;
 pub mod table;
 #[cfg(test)]

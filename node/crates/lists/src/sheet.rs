@@ -4,10 +4,11 @@ use std::borrow::Cow;
 use std::io::{Seek, Write};
 use std::path::{Path, PathBuf};
 
-use jiff::civil::{Date, DateTime, date};
+use jiff::civil::{Date, DateTime};
 use rust_xlsxwriter::{Format, Workbook, Worksheet, XlsxError};
 
 use crate::csv_writer::CsvWriter;
+use crate::serial_day::DAY_ZERO;
 use crate::table::escape_formula;
 
 /// Rows of a sheet below its header.
@@ -18,8 +19,6 @@ const WIDTH_MAX: usize = 48;
 const WIDTH_ROWS: u32 = 1_000;
 /// Numbers in spreadsheets have no more digits.
 const DIGITS_MAX: usize = 15;
-/// Spreadsheets count days from it.
-pub(crate) const DAY_ZERO: Date = date(1899, 12, 30);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Cell {
@@ -206,6 +205,7 @@ mod tests {
     use std::io::Cursor;
 
     use calamine::{Data, Reader as _, Xlsx};
+    use jiff::civil::date;
 
     use super::*;
 

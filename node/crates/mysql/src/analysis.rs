@@ -11,6 +11,7 @@ mod days;
 mod findings;
 mod places;
 mod progress;
+mod queue;
 pub mod requests;
 mod samples;
 

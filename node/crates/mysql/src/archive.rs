@@ -11,6 +11,7 @@ mod catalogue;
 mod comparison;
 mod mark;
 mod moving;
+mod query;
 mod reading;
 mod rows;
 mod staging;
@@ -21,14 +22,13 @@ use archive::StoreError;
 pub use comparison::{ArchiveComparison, FileFault, compare_archive};
 pub use mark::{give_up_files, mark_archive};
 pub use moving::{ArchivedDay, archive_next_day};
-pub use reading::{ArchiveQuery, ArchiveReader, archived, archived_days, merged};
+pub use query::ArchiveQuery;
+pub use reading::{archived, archived_days, merged};
 pub use rows::{meter_time, quantities};
+use sql::connection::{DatabaseError, Session};
+use sql::schema::STAGING;
 pub use taking_back::take_back_files;
 
-use crate::connection::{DatabaseError, Session};
-
-/// Has the rows of the day that is moving.
-pub const STAGING: &str = "reading_archiving";
 /// Of the archive.
 const FOLDER: &str = "readings";
 const DAY_MS: u64 = 86_400_000;

@@ -5,8 +5,8 @@
 use std::ops::{Range, RangeInclusive};
 
 use mysql_async::{Row, Value};
+use sql::connection::{DatabaseError, Session, only};
 
-use crate::connection::{DatabaseError, Session, cell};
 use crate::duty_pages::{DutyPage, DutyPages, ROWS_PER_QUERY};
 
 const SLOTS: &str = "FROM schedule_slot WHERE slot >= ? AND slot < ?";
@@ -28,7 +28,7 @@ impl BegunSlots {
     ) -> Result<Self, DatabaseError> {
         let span = [session.moment(span.start)?, session.moment(span.end)?];
         let sql = format!("SELECT COUNT(*) {SLOTS} GROUP BY schedule_id ORDER BY 1 DESC LIMIT 1");
-        let slots_per_duty = session.query(&sql, span.to_vec()).await?.first().and_then(|row| cell::<usize>(row, 0));
+        let slots_per_duty = session.query(&sql, span.to_vec()).await?.first().and_then(only::<usize>);
         Ok(Self { span, pages: slots_per_duty.map(|slots| DutyPages::new(None, meters, ROWS_PER_QUERY / slots)) })
     }
 

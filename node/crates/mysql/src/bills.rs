@@ -19,18 +19,18 @@ mod journal;
 mod meters;
 mod registers;
 mod runs;
+mod stored;
 mod tariffs;
+
+use std::time::Duration;
 
 pub use contents::{RowFilter, StatementFilter};
 pub use edits::{Change, ImportedReading, StoredEdit};
-use std::time::Duration;
-
-use jiff::civil::Date;
 pub use meters::MeterFacts;
 use mysql_async::{Row, Value};
 pub use registers::Register;
+use sql::connection::{DatabaseError, Session, cell, millis, only};
 
-use super::connection::{DatabaseError, NO_SUCH_TABLE, Session, cell, millis};
 use super::read::Reader;
 
 #[derive(Debug)]
@@ -66,12 +66,6 @@ impl From<Session> for BillingStore {
     }
 }
 
-impl DatabaseError {
-    pub fn is_missing_table(&self) -> bool {
-        self.fault().code == NO_SUCH_TABLE
-    }
-}
-
 impl BillingStore {
     /// The node may calculate between the statements.
     pub async fn begin(&mut self) -> Result<(), DatabaseError> {
@@ -99,7 +93,7 @@ impl BillingStore {
 
     /// 0 where there is no row.
     pub(crate) async fn number(&mut self, sql: &str, values: Vec<Value>) -> Result<u64, DatabaseError> {
-        Ok(self.select(sql, values, |row| cell(row, 0)).await?.pop().unwrap_or_default())
+        Ok(self.select(sql, values, only).await?.pop().unwrap_or_default())
     }
 
     pub(crate) async fn select<T>(
@@ -108,9 +102,7 @@ impl BillingStore {
         values: Vec<Value>,
         read: impl Fn(&Row) -> Option<T>,
     ) -> Result<Vec<T>, DatabaseError> {
-        let rows = self.session.query(sql, values).await?;
-        let table = || sql.split(" FROM ").nth(1).and_then(|rest| rest.split(' ').next()).unwrap_or_default();
-        rows.iter().map(read).collect::<Option<_>>().ok_or_else(|| self.session.unexpected("table", table()))
+        self.session.select(sql, values, read).await
     }
 
     /// For what a bill can do without, during an upgrade in which the tables of billing are not made yet.
@@ -127,21 +119,17 @@ impl BillingStore {
     }
 }
 
-pub(crate) fn day_value(day: Date) -> Value {
-    day.to_string().into()
+pub(crate) fn json_cell<T: serde::de::DeserializeOwned>(row: &Row, name: &str) -> Option<T> {
+    serde_json::from_str(&cell::<Option<String>>(row, name)??).ok()
 }
 
-/// Of a column that is selected as text.
-pub(crate) fn day_cell(row: &Row, index: usize) -> Option<Date> {
-    cell::<Option<String>>(row, index)??.parse().ok()
+fn message_cell<T: prost::Message + Default>(row: &Row, name: &str) -> Option<T> {
+    T::decode(cell::<Vec<u8>>(row, name)?.as_slice()).ok()
 }
 
-pub(crate) fn json_cell<T: serde::de::DeserializeOwned>(row: &Row, index: usize) -> Option<T> {
-    serde_json::from_str(&cell::<Option<String>>(row, index)??).ok()
-}
-
-fn message_cell<T: prost::Message + Default>(row: &Row, index: usize) -> Option<T> {
-    T::decode(cell::<Vec<u8>>(row, index)?.as_slice()).ok()
+/// Of a DECIMAL that may be NULL.
+fn decimal_cell(row: &Row, name: &str) -> Option<Option<billing::Decimal>> {
+    cell::<Option<String>>(row, name)?.map(|text| text.parse()).transpose().ok()
 }
 
 /// Keys as literals for `IN`.

@@ -4,8 +4,8 @@
 use base::clock::cluster_now;
 use mysql_async::Value;
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Session, millis, only};
 
-use super::connection::{DatabaseError, Session, cell, millis};
 use super::flagged;
 
 /// Clocks that differ by no more than this agree.
@@ -21,7 +21,7 @@ pub struct Clocks {
 impl Clocks {
     pub async fn read(session: &mut Session) -> Result<Self, DatabaseError> {
         let rows = session.query(&format!("SELECT {}", millis("UTC_TIMESTAMP(3)")), ()).await?;
-        let database = rows.first().and_then(|row| cell(row, 0));
+        let database = rows.first().and_then(only);
         let database = database.ok_or_else(|| session.unexpected("function", "UTC_TIMESTAMP"))?;
         Ok(Self { cluster: cluster_now().0, database })
     }
@@ -54,7 +54,7 @@ pub async fn repair_latest(session: &mut Session, clocks: Clocks) -> Result<bool
         session.begin().await?;
         let repaired = async {
             for row in rows {
-                let meter = Value::from(cell::<u64>(row, 0));
+                let meter = Value::from(only::<u64>(row));
                 session.execute_with("DELETE FROM reading_latest WHERE meter_id = ?", vec![meter.clone()]).await?;
                 let newest = "INSERT INTO reading_latest (meter_id, slot, kind) SELECT meter_id, slot, kind FROM reading \
                               WHERE meter_id = ? AND slot <= ? ORDER BY slot DESC LIMIT 1";
@@ -77,7 +77,7 @@ pub async fn repair_progress(session: &mut Session, clocks: Clocks) -> Result<()
     // The plant's day may be one ahead of that of UTC.
     let ahead = "SELECT duty FROM keeper_progress WHERE day > DATE(?) + INTERVAL 1 DAY";
     for row in session.query(ahead, vec![future]).await? {
-        let duty: String = cell(&row, 0).unwrap_or_default();
+        let duty: String = only(&row).ok_or_else(|| session.unexpected("table", "keeper_progress"))?;
         let day = match duty.as_str() {
             flagged::PROGRESS_KEY => "SELECT DATE(?) + INTERVAL 1 DAY",
             "rolled" => "SELECT MAX(day) FROM reading_day WHERE day < DATE(?)",

@@ -4,7 +4,7 @@
 
 use std::ops::RangeInclusive;
 
-use crate::connection::{DatabaseError, Session, cell};
+use sql::connection::{DatabaseError, Session, only};
 
 /// The slots or duties that one query looks at.
 pub const ROWS_PER_QUERY: usize = 100_000;
@@ -40,7 +40,7 @@ impl DutyPages {
         let DutyPage { table, condition } = self.page(first, end);
         let skipped = self.duties_per_page.saturating_sub(1);
         let sql = format!("SELECT d.meter_id FROM {table} WHERE {condition} ORDER BY d.meter_id LIMIT {skipped}, 1");
-        let last = session.query_text(sql).await?.first().and_then(|row| cell(row, 0)).unwrap_or(end);
+        let last = session.query_text(sql).await?.first().and_then(only).unwrap_or(end);
         self.meters = (last < end).then(|| last + 1..=end);
         Ok(Some(self.page(first, last)))
     }

@@ -7,10 +7,10 @@ use base::clock::wall_now;
 use jiff::ToSpan as _;
 use mysql_async::Value;
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Session, cell, only};
+use sql::schema::partitions::partition_name;
 
-use super::connection::{DatabaseError, Session, cell};
 use super::rollup::PlantZone;
-use super::schema::partitions::partition_name;
 
 /// The middle one of so many measurements counts.
 const MEASUREMENTS: usize = 15;
@@ -42,19 +42,19 @@ pub async fn examine(session: &mut Session) -> Result<ServerFacts, DatabaseError
     session.execute(&format!("DROP TABLE IF EXISTS {table}")).await?;
     let commit = commit?;
     let round_trip = measure(session, "DO 1").await?;
-    let sql = "SELECT VERSION(), TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) DIV 1000, \
-               CAST(@@max_allowed_packet AS UNSIGNED), CAST(@@local_infile AS UNSIGNED), \
-               CAST(@@innodb_flush_log_at_trx_commit AS UNSIGNED), CAST(@@innodb_buffer_pool_size AS UNSIGNED)";
+    let sql = "SELECT VERSION() AS version, TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) DIV 1000 AS now_ms, \
+               @@max_allowed_packet AS packet, CAST(@@local_infile AS UNSIGNED) AS takes_files, \
+               CAST(@@innodb_flush_log_at_trx_commit AS UNSIGNED) AS flushes, @@innodb_buffer_pool_size AS pool";
     let rows = session.query(sql, Vec::<Value>::new()).await?;
     let now = wall_now().0;
     let facts = rows.first().and_then(|row| {
         Some(ServerFacts {
-            version: cell(row, 0)?,
-            clock_ahead_ms: cell::<u64>(row, 1)?.cast_signed() - now.cast_signed(),
-            packet_bytes: cell(row, 2)?,
-            takes_files: cell::<u64>(row, 3)? != 0,
-            is_durable: cell::<u64>(row, 4)? == 1,
-            pool_bytes: cell(row, 5)?,
+            version: cell(row, "version")?,
+            clock_ahead_ms: cell::<u64>(row, "now_ms")?.cast_signed() - now.cast_signed(),
+            packet_bytes: cell(row, "packet")?,
+            takes_files: cell::<u64>(row, "takes_files")? != 0,
+            is_durable: cell::<u64>(row, "flushes")? == 1,
+            pool_bytes: cell(row, "pool")?,
             round_trip,
             commit,
         })
@@ -73,16 +73,17 @@ pub struct Growth {
 pub async fn growth(session: &mut Session, now: UnixMillis) -> Result<Growth, DatabaseError> {
     const SIZE: &str = "CAST(COALESCE(SUM(data_length + index_length), 0) AS UNSIGNED)";
     let all = format!("SELECT {SIZE} FROM information_schema.tables WHERE table_schema = DATABASE()");
-    let bytes = session.query(&all, ()).await?.first().and_then(|row| cell(row, 0)).unwrap_or(0);
+    let bytes = session.query(&all, ()).await?.first().and_then(only).unwrap_or(0);
     let days = format!(
-        "SELECT {SIZE}, CAST(SUM(table_rows) AS UNSIGNED) AS n FROM information_schema.partitions \
+        "SELECT {SIZE} AS bytes, CAST(SUM(table_rows) AS UNSIGNED) AS n FROM information_schema.partitions \
          WHERE table_schema = DATABASE() AND table_name IN ('reading', 'missed') AND partition_name >= ? AND partition_name < ? \
          GROUP BY partition_name HAVING n > 0 ORDER BY partition_name DESC"
     );
     let today = PlantZone::utc().day_of(now);
     let rows = session.query(&days, [today.saturating_sub(8.days()), today].map(partition_name).to_vec()).await?;
     // The oldest one may be the day on which the readings began.
-    let days = rows.iter().take(rows.len().saturating_sub(1).max(1)).filter_map(|row| cell(row, 0).zip(cell(row, 1)));
+    let days =
+        rows.iter().take(rows.len().saturating_sub(1).max(1)).filter_map(|row| cell(row, "bytes").zip(cell(row, "n")));
     let (count, daily_bytes, daily_rows) =
         days.fold((0, 0, 0), |sums, (bytes, rows): (u64, u64)| (sums.0 + 1, sums.1 + bytes, sums.2 + rows));
     Ok(Growth { bytes, daily: (count > 0).then(|| (daily_bytes / count, daily_rows / count)) })

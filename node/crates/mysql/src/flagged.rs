@@ -8,10 +8,10 @@ use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 use protocol::meter::Quality;
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Insert, OnDuplicate, Session};
+use sql::schema::{progress, set_progress};
 
-use crate::connection::{DatabaseError, Insert, OnDuplicate, Session};
 use crate::rollup::PlantZone;
-use crate::schema::{progress, set_progress};
 
 /// The key of `keeper_progress` with the first day of UTC that is complete. The migration that makes the table writes it last.
 pub const PROGRESS_KEY: &str = "flagged";

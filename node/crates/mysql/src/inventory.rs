@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use mysql_async::Row;
 use raft_store::state::inventory::{Count, IssuedRun};
-
-use crate::connection::{DatabaseError, Session, cell};
+use sql::connection::{DatabaseError, Session, cell, day_cell, only};
 
 /// Data whose rows are only added, so that fewer of them are a loss.
 #[derive(Debug, Clone, Copy)]
@@ -47,11 +46,14 @@ impl Counted {
     pub async fn compare(self, session: &mut Session, expected: Count) -> Result<(Count, u64), DatabaseError> {
         let Self { name, key, from } = self;
         let sql = format!(
-            "SELECT COALESCE(MAX({key}), 0), COUNT(*), COUNT(CASE WHEN {key} <= {} THEN 1 END) FROM {from}",
+            "SELECT COALESCE(MAX({key}), 0) AS upto, COUNT(*) AS count, COUNT(CASE WHEN {key} <= {} THEN 1 END) AS older FROM {from}",
             expected.upto
         );
         let read = |row: &Row| {
-            Some((Count { upto: cell(row, 0)?, rows: cell(row, 1)? }, expected.rows.saturating_sub(cell(row, 2)?)))
+            Some((
+                Count { upto: cell(row, "upto")?, rows: cell(row, "count")? },
+                expected.rows.saturating_sub(cell(row, "older")?),
+            ))
         };
         Ok(select(session, name, &sql, read).await?.pop().unwrap_or_default())
     }
@@ -61,13 +63,18 @@ impl Counted {
 pub async fn issued_runs(session: &mut Session) -> Result<BTreeMap<u64, IssuedRun>, DatabaseError> {
     let count = |table| format!("(SELECT COUNT(*) FROM {table} t WHERE t.run_id = r.run_id)");
     let sql = format!(
-        "SELECT run_id, CAST(from_day AS CHAR), CAST(to_day AS CHAR), {}, {} FROM billing_run r WHERE state = 'issued'",
+        "SELECT run_id, from_day, to_day, {} AS row_total, {} AS statements FROM billing_run r WHERE state = 'issued'",
         count("billing_row"),
         count("billing_statement")
     );
     let read = |row: &Row| {
-        let (from, to, rows, statements) = (cell(row, 1)?, cell(row, 2)?, cell(row, 3)?, cell(row, 4)?);
-        Some((cell(row, 0)?, IssuedRun { from, to, rows, statements, is_lost: false }))
+        let (from, to, rows, statements) = (
+            day_cell(row, "from_day")?.to_string(),
+            day_cell(row, "to_day")?.to_string(),
+            cell(row, "row_total")?,
+            cell(row, "statements")?,
+        );
+        Some((cell(row, "run_id")?, IssuedRun { from, to, rows, statements, is_lost: false }))
     };
     Ok(select(session, "billing_run", &sql, read).await?.into_iter().collect())
 }
@@ -81,7 +88,7 @@ pub async fn last_change(session: &mut Session, expected: u64) -> Result<u64, Da
 
 pub(crate) async fn read_last_change(session: &mut Session, lock: &str) -> Result<u64, DatabaseError> {
     let rows = session.query(&format!("SELECT last_change FROM billing_journal WHERE id = 1{lock}"), ()).await?;
-    rows.first().and_then(|row| cell(row, 0)).ok_or_else(|| session.unexpected("table", "billing_journal"))
+    rows.first().and_then(only).ok_or_else(|| session.unexpected("table", "billing_journal"))
 }
 
 /// Passes over changes that are lost, if the database still has change `from`.

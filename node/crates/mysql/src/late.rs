@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use mysql_async::{Row, Value};
 use protocol::meter::{PUNCTUAL_MS, Quality, booked_at};
+use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, as_ms, cell, millis, only};
 
-use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, millis};
 use crate::read::places::list;
 
 const MIGRATION: u32 = 12;
@@ -15,9 +15,9 @@ const LATE: Insert =
 /// With so many readings a day no slot is open for longer than the hour that a bill allows at a boundary.
 pub const HOURLY: u64 = 24;
 
-/// The time at which a reading is booked, from the columns of its quality, its slot and its `read_at`.
-pub fn booked(row: &Row, [quality, slot, read_at]: [usize; 3]) -> Option<u64> {
-    Some(booked_at(Quality(cell(row, quality)?), cell(row, slot)?, cell(row, read_at)?))
+/// The time at which a reading is booked, from the columns `quality`, `slot_ms` and `read_at_ms`.
+pub fn booked(row: &Row) -> Option<u64> {
+    Some(booked_at(Quality(cell(row, "quality")?), cell(row, "slot_ms")?, cell(row, "read_at_ms")?))
 }
 
 pub fn archived(reading: &archive::Reading) -> u64 {
@@ -43,9 +43,9 @@ pub async fn times(
         "SELECT {} FROM hearth_migration WHERE version = {MIGRATION} AND done = statements",
         millis("changed_at")
     );
-    let noted_since = session.query(&sql, ()).await?.first().and_then(|row| cell::<u64>(row, 0));
+    let noted_since = session.query(&sql, ()).await?.first().and_then(only::<u64>);
     let select = |quality: &str, table: &str, meters: &[u64]| {
-        let [slot, read_at] = ["slot", "read_at"].map(millis);
+        let [slot, read_at] = ["slot", "read_at"].map(as_ms);
         format!(
             "SELECT meter_id, {quality}, {slot}, {read_at} FROM {table} WHERE meter_id IN ({}) AND slot >= ? AND slot < ?",
             list(meters)
@@ -54,7 +54,7 @@ pub async fn times(
     let is_late = format!(" AND read_at > slot + INTERVAL {} SECOND", PUNCTUAL_MS / 1_000);
     let unnoted = to.min(noted_since.unwrap_or(to));
     let queries = [
-        (noted_since.is_some() && !meters.is_empty()).then(|| (select("0", "late_reading", meters), to)),
+        (noted_since.is_some() && !meters.is_empty()).then(|| (select("0 AS quality", "late_reading", meters), to)),
         (from < unnoted && !sparse.is_empty())
             .then(|| (select("quality", "reading FORCE INDEX (PRIMARY)", sparse) + &is_late, unnoted)),
     ];
@@ -62,7 +62,7 @@ pub async fn times(
     for (sql, to) in queries.into_iter().flatten() {
         let bounds = vec![session.moment(from)?, session.moment(to)?];
         for row in session.query(&sql, bounds).await? {
-            let late = cell(&row, 0).zip(cell(&row, 2)).zip(booked(&row, [1, 2, 3]));
+            let late = cell(&row, "meter_id").zip(cell(&row, "slot_ms")).zip(booked(&row));
             times.extend([late.ok_or_else(|| session.unexpected("table", "late_reading"))?]);
         }
     }

@@ -10,7 +10,9 @@
 //! are written, and the horizon: slots that were over by then are accounted for. Where two leaders carry the ledger on at
 //! once, only the one goes on that knows this entry. Writing the same again changes nothing.
 
+mod clock;
 mod counted_days;
+mod open_count;
 mod open_totals;
 mod plant_totals;
 mod query;
@@ -20,13 +22,14 @@ mod unaccounted;
 
 use base::config;
 use mysql_async::{Row, Value};
-pub use open_totals::count_open_slots;
+pub use open_count::count_open_slots;
 pub use query::{GROUPS, Group, LedgerQuery, LedgerSlot, SlotFilter, UnreadRow};
+use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, SessionPurpose, Table, as_ms, cell, millis};
+use sql::row;
 pub use summary::SlotCounts;
 pub use sweep::SweepLimits;
 
 use super::clocks::{CLOCK_TOLERANCE_MS, Clocks};
-use super::connection::{self, DatabaseError, Insert, OnDuplicate, Session, SessionPurpose, cell, millis};
 use super::duty_pages::{DutyPage, DutyPages, ROWS_PER_QUERY};
 use super::rollup::slot_total;
 
@@ -101,22 +104,16 @@ pub struct GeneratedSlots {
     pub needed_until: Option<u64>,
 }
 
-const SCHEDULES: Insert =
-    Insert { table: "schedule", columns: &["schedule_id", "expression", "calendar"], on_duplicate: OnDuplicate::Keep };
-const DUTIES: Insert = Insert {
-    table: "duty",
-    columns: &["meter_id", "due_from", "due_until", "schedule_id", "line_id", "model"],
+const SCHEDULES: Table = Table { name: "schedule", on_duplicate: OnDuplicate::Keep };
+const DUTIES: Table = Table {
+    name: "duty",
     // Nobody else knows the model of a meter that was removed.
     on_duplicate: OnDuplicate::Assign(
         "due_until = {new:due_until}, schedule_id = {new:schedule_id}, line_id = {new:line_id}, \
          model = IF({new:model} = '', duty.model, {new:model})",
     ),
 };
-const SLOTS: Insert = Insert {
-    table: "schedule_slot",
-    columns: &["schedule_id", "slot", "ends", "on_time_until", "priority", "freeze_of"],
-    on_duplicate: OnDuplicate::Keep,
-};
+const SLOTS: Table = Table { name: "schedule_slot", on_duplicate: OnDuplicate::Keep };
 const MODEL_CHARS: usize = 128;
 
 /// The connection on which the leader carries the ledger on.
@@ -137,7 +134,7 @@ impl Ledger {
         now: u64,
     ) -> Result<(Self, LedgerState), LedgerError> {
         let config = config::Mysql { statement_timeout: settings.statement_timeout, ..config.clone() };
-        let mut session = connection::connect(&config, SessionPurpose::Write).await?;
+        let mut session = sql::connection::connect(&config, SessionPurpose::Write).await?;
         let now = session.moment(now)?;
         let begin = "INSERT INTO ledger_horizon (id, cluster, applied, begins, horizon) VALUES (1, ?, 0, ?, ?) \
                      ON DUPLICATE KEY UPDATE id = ledger_horizon.id";
@@ -173,13 +170,21 @@ impl Ledger {
         let sql = format!(
             "SELECT meter_id, {}, schedule_id, line_id, model FROM duty FORCE INDEX (PRIMARY) \
              WHERE due_until IS NULL AND meter_id > ? ORDER BY meter_id LIMIT {}",
-            millis("due_from"),
+            as_ms("due_from"),
             self.settings.batch_rows
         );
         let rows = self.session.query(&sql, vec![after_meter]).await?;
         let duty = |row: &Row| {
-            let (meter, from, schedule) = (cell(row, 0)?, cell(row, 1)?, cell(row, 2)?);
-            Some(DutyRow { meter, from, until: None, schedule, line: cell(row, 3)?, model: cell(row, 4)? })
+            let (meter, from, schedule) =
+                (cell(row, "meter_id")?, cell(row, "due_from_ms")?, cell(row, "schedule_id")?);
+            Some(DutyRow {
+                meter,
+                from,
+                until: None,
+                schedule,
+                line: cell(row, "line_id")?,
+                model: cell(row, "model")?,
+            })
         };
         rows.iter().map(duty).collect::<Option<_>>().ok_or_else(|| self.unexpected("duty").into())
     }
@@ -212,8 +217,8 @@ impl Ledger {
         &mut self,
         known: u64,
         applied: u64,
-        schedules: Vec<Vec<Value>>,
-        duties: Vec<Vec<Value>>,
+        schedules: Vec<NamedRow>,
+        duties: Vec<NamedRow>,
     ) -> Result<(), LedgerError> {
         self.lock(known).await?;
         SCHEDULES.insert(&mut self.session, schedules).await?;
@@ -225,13 +230,14 @@ impl Ledger {
     /// Up to when slots are written, for every schedule by which some meter is or was due.
     pub async fn generated_slots(&mut self) -> Result<Vec<GeneratedSlots>, LedgerError> {
         let sql = format!(
-            "SELECT s.schedule_id, COALESCE({}, {}) FROM ledger_horizon h JOIN schedule s WHERE h.id = 1 ORDER BY s.schedule_id",
+            "SELECT s.schedule_id, COALESCE({}, {}) AS made_ms FROM ledger_horizon h JOIN schedule s WHERE h.id = 1 ORDER BY s.schedule_id",
             millis("s.made_to"),
             millis("h.horizon")
         );
         let mut generated = Vec::new();
         for row in self.session.query(&sql, ()).await? {
-            let (schedule, to) = cell(&row, 0).zip(cell(&row, 1)).ok_or_else(|| self.unexpected("schedule"))?;
+            let (schedule, to) =
+                cell(&row, "schedule_id").zip(cell(&row, "made_ms")).ok_or_else(|| self.unexpected("schedule"))?;
             generated.extend(self.generated_slots_of(schedule, to).await?);
         }
         Ok(generated)
@@ -241,10 +247,14 @@ impl Ledger {
     async fn generated_slots_of(&mut self, schedule: u64, to: u64) -> Result<Option<GeneratedSlots>, LedgerError> {
         let (mut pages, mut needed_until) = (DutyPages::new(Some(schedule), 0..=u64::MAX, ROWS_PER_QUERY), None);
         while let Some(DutyPage { table, condition }) = pages.next(&mut self.session).await? {
-            let last_end = millis("MAX(d.due_until)");
-            let sql = format!("SELECT COUNT(*) - COUNT(d.due_until), {last_end} FROM {table} WHERE {condition}");
+            let last_end = as_ms("MAX(d.due_until)");
+            let sql = format!(
+                "SELECT COUNT(*) - COUNT(d.due_until) AS open_duties, {last_end} FROM {table} WHERE {condition}"
+            );
             let rows = self.session.query(&sql, ()).await?;
-            let found = rows.first().and_then(|row| cell::<u64>(row, 0).zip(cell::<Option<u64>>(row, 1)));
+            let found = rows
+                .first()
+                .and_then(|row| cell::<u64>(row, "open_duties").zip(cell::<Option<u64>>(row, "due_until_ms")));
             let (open, until) = found.ok_or_else(|| self.unexpected("duty"))?;
             if open > 0 {
                 return Ok(Some(GeneratedSlots { schedule, to, needed_until: None }));
@@ -287,28 +297,35 @@ impl Ledger {
     async fn state(&mut self, lock: &str) -> Result<Option<LedgerState>, LedgerError> {
         let sql = format!(
             "SELECT applied, {}, {} FROM ledger_horizon WHERE id = 1 AND cluster = ?{lock}",
-            millis("begins"),
-            millis("horizon")
+            as_ms("begins"),
+            as_ms("horizon")
         );
         let rows = self.session.query(&sql, vec![self.cluster.as_str()]).await?;
-        let state =
-            |row: &Row| Some(LedgerState { applied: cell(row, 0)?, begins: cell(row, 1)?, horizon: cell(row, 2)? });
+        let state = |row: &Row| {
+            Some(LedgerState {
+                applied: cell(row, "applied")?,
+                begins: cell(row, "begins_ms")?,
+                horizon: cell(row, "horizon_ms")?,
+            })
+        };
         Ok(rows.first().and_then(state))
     }
 
-    fn duty_values(&self, duty: &DutyRow) -> Result<Vec<Value>, DatabaseError> {
+    fn duty_values(&self, duty: &DutyRow) -> Result<NamedRow, DatabaseError> {
         let until = duty.until.map_or(Ok(Value::NULL), |until| self.session.moment(until))?;
         let model: String = duty.model.chars().take(MODEL_CHARS).collect();
-        let mut values = vec![duty.meter.into(), self.session.moment(duty.from)?, until];
-        values.extend([duty.schedule.into(), duty.line.into(), model.into()]);
-        Ok(values)
+        let due_from = self.session.moment(duty.from)?;
+        Ok(
+            row! { meter_id: duty.meter, due_from, due_until: until, schedule_id: duty.schedule, line_id: duty.line, model },
+        )
     }
 
-    fn slot_values(&self, schedule: u64, slot: &SlotRow) -> Result<Vec<Value>, DatabaseError> {
+    fn slot_values(&self, schedule: u64, slot: &SlotRow) -> Result<NamedRow, DatabaseError> {
         let moment = |millis| self.session.moment(millis);
-        let mut values = vec![schedule.into(), moment(slot.begin)?, moment(slot.end)?, moment(slot.on_time_until)?];
-        values.extend([slot.priority.into(), slot.freeze.map_or(Value::NULL, Into::into)]);
-        Ok(values)
+        Ok(row! {
+            schedule_id: schedule, slot: moment(slot.begin)?, ends: moment(slot.end)?,
+            on_time_until: moment(slot.on_time_until)?, priority: slot.priority, freeze_of: slot.freeze,
+        })
     }
 
     fn unexpected(&self, table: &str) -> DatabaseError {
@@ -317,7 +334,7 @@ impl Ledger {
 }
 
 impl ScheduleRow {
-    fn values(&self) -> Vec<Value> {
-        vec![self.id.into(), self.expression.as_str().into(), self.calendar.as_str().into()]
+    fn values(&self) -> NamedRow {
+        row! { schedule_id: self.id, expression: &self.expression, calendar: &self.calendar }
     }
 }

@@ -1,9 +1,8 @@
-//! The database. Nothing outside of this module knows SQL.
+//! The queries of every table. Nothing above this crate knows SQL; sessions, migrations and dumps are those of the crate `sql`.
 //!
 //! ```text
 //!   analysis     day summaries of meters, sums of places and findings; what has to be analysed
 //!   bills        edits, households, tariffs and billing runs; the registers that bills are made from
-//!   dump         the whole database, to a file and back, or to another server
 //!   examine      what a server is like, for people who set it up
 //!   recovery     what a restored cluster learns from its database
 //!   redecode     stored telegrams, and the rows that change when they are decoded again
@@ -15,14 +14,12 @@
 //!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
 //!   flagged      the keys of readings in doubt, by which they are found
 //!   rollup       days and months of each meter; the slots of past days, counted
-//!   schema       migrations, partitions made ahead and dropped, giving the database to another cluster
 //!   selection    which meters a question is about
 //!   begun_slots  due slots with their outcomes, page by page
 //!   duty_pages   ranges of meters that bound a statement about due slots
-//!   connection   sessions, errors, statements of many rows
 //! ```
 //!
-//! Each room uses only rooms below it. Its functions take a [`Session`]: one connection, with the settings it was opened
+//! Functions take a [`Session`]: one connection, with the settings it was opened
 //! with. Every statement has a time limit, and writing something again changes nothing.
 
 mod analysis;
@@ -30,8 +27,6 @@ mod archive;
 mod begun_slots;
 mod bills;
 mod clocks;
-mod connection;
-pub mod dump;
 mod duty_pages;
 mod examine;
 mod flagged;
@@ -43,7 +38,6 @@ pub mod recovery;
 mod redecode;
 mod retention;
 mod rollup;
-mod schema;
 mod selection;
 #[cfg(test)]
 mod server_tests;
@@ -51,10 +45,6 @@ mod server_tests;
 pub mod testing;
 mod write;
 
-pub use self::archive::{
-    ArchiveComparison, ArchivedDay, FileFault, archive_next_day, compare_archive, give_up_files, mark_archive,
-    take_back_files,
-};
 pub use analysis::{
     AnalysedDays, FindingFilter, HeatDay, Member, Members, PlaceDay, Places, Request, Requests, Step, StoredFinding,
 };
@@ -62,11 +52,6 @@ pub use bills::{
     Author, BillingStore, Change, ImportedReading, MeterFacts, Page, Register, RowFilter, StatementFilter, StoredEdit,
 };
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
-pub use connection::checkpoint::{LoadWatch, SampleRow, SpoolPosition, StoredCheckpoint, inspect, require_checkpoint};
-pub use connection::{
-    DatabaseError, ExpectedCheckpoint, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError,
-    check, connect, create_database, fence_former_members, owner,
-};
 pub use examine::{Growth, ServerFacts, examine, growth};
 pub use flagged::forget_old_flags;
 pub use ledger::{
@@ -80,11 +65,19 @@ pub use read::{
 pub use redecode::{Correction, SlotSpan, StoredRecord, TelegramStore};
 pub use retention::Retention;
 pub use rollup::{PlantZone, roll_up};
-pub use schema::{
+pub use selection::MeterCondition;
+pub use sql::connection::checkpoint::{
+    LoadWatch, SampleRow, SpoolPosition, StoredCheckpoint, inspect, require_checkpoint,
+};
+pub use sql::connection::{
+    DatabaseError, ExpectedCheckpoint, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError,
+    check, connect, create_database, fence_former_members, owner,
+};
+pub use sql::dump;
+pub use sql::schema::{
     TakeOverResult, create_checkpoint_tables, drop_old_days, empty_old_frames, has_views, make_partitions, make_views,
     migrate, migrate_for, take_over,
 };
-pub use selection::MeterCondition;
 pub use write::{
     ActRow, CheckpointRows, CommandRow, LastReading, LineRow, MeterRow, RecordWriter, RegistryChanges,
     UnreadableRecord, WriteResult, drop_old_acts, first_checkpoint, in_key_order, last_readings, registered_ids,
@@ -92,3 +85,8 @@ pub use write::{
 };
 #[cfg(test)]
 pub use write::{update_last_readings, write_acts, write_commands};
+
+pub use self::archive::{
+    ArchiveComparison, ArchivedDay, FileFault, archive_next_day, compare_archive, give_up_files, mark_archive,
+    take_back_files,
+};

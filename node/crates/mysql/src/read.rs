@@ -26,9 +26,9 @@ use mysql_async::prelude::FromValue;
 use mysql_async::{Row, Value};
 pub use places::MeterPlace;
 use protocol::meter::{Quality, Quantity};
+use sql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, cell, millis, moment};
 
 use super::archive::{ArchiveQuery, archived, archived_days, merged, meter_time, quantities};
-use super::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, millis, moment};
 use super::flagged;
 use super::selection::{self, MeterCondition};
 use super::write::QUANTITIES;
@@ -238,7 +238,7 @@ fn conditions(query: &ReadingQuery) -> Result<(String, Vec<Value>), String> {
 type ColumnName = &'static str;
 
 fn column<T: FromValue>(row: &Row, name: ColumnName) -> Result<T, ColumnName> {
-    row.get_opt::<T, _>(name).and_then(Result::ok).ok_or(name)
+    cell(row, name).ok_or(name)
 }
 
 /// What both tables have.

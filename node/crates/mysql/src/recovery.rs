@@ -14,8 +14,7 @@ use raft_store::state::plant::duty::Duties;
 use raft_store::state::recovery::LastIds;
 use raft_store::state::{State, UnixMillis};
 pub use registry::{StoredRow, lines_after, meters_after};
-
-use super::connection::{DatabaseError, Session, cell, millis, table_names};
+use sql::connection::{DatabaseError, Session, cell, millis, only, table_names};
 
 /// The leader writes the marks at least this often.
 pub const MARKS_EVERY: Duration = Duration::from_secs(3);
@@ -42,8 +41,9 @@ pub async fn marks(session: &mut Session) -> Result<HighWaterMarks, DatabaseErro
     session.execute("INSERT IGNORE INTO cluster_progress (id) VALUES (1)").await?;
     let highest = |column: &str, table: &str| format!("COALESCE((SELECT MAX({column}) FROM {table}), 0)");
     let sql = format!(
-        "SELECT generation, applied, {}, last_node, GREATEST(last_line, {}), GREATEST(last_meter, {}, {}), \
-         GREATEST(last_command, {}), GREATEST(last_act, {}), last_alarm, last_alarm_event FROM cluster_progress",
+        "SELECT generation, applied, {} AS ledger_applied, last_node, GREATEST(last_line, {}) AS line, \
+         GREATEST(last_meter, {}, {}) AS meter, GREATEST(last_command, {}) AS command, GREATEST(last_act, {}) AS act, \
+         last_alarm, last_alarm_event FROM cluster_progress",
         highest("applied", "ledger_horizon"),
         highest("line_id", "line"),
         highest("meter_id", "meter"),
@@ -51,15 +51,20 @@ pub async fn marks(session: &mut Session) -> Result<HighWaterMarks, DatabaseErro
         highest("command_id", "command"),
         highest("act_id", "audit"),
     );
-    let row = session.query_text(sql).await?.pop().and_then(|row| mysql_async::from_row_opt(row).ok());
-    let (generation, applied, ledger_applied, node, line, meter, command, act, alarm, alarm_event) =
-        row.ok_or_else(|| session.unexpected("table", "cluster_progress"))?;
-    Ok(HighWaterMarks {
-        generation,
-        applied,
-        ledger_applied,
-        ids: LastIds { node, line, meter, command, act, alarm, alarm_event },
-    })
+    let marks = |row: Row| {
+        let id = |name| cell::<u64>(&row, name);
+        let (node, line, meter, command, act) =
+            (id("last_node")?, id("line")?, id("meter")?, id("command")?, id("act")?);
+        let ids =
+            LastIds { node, line, meter, command, act, alarm: id("last_alarm")?, alarm_event: id("last_alarm_event")? };
+        Some(HighWaterMarks {
+            generation: id("generation")?,
+            applied: id("applied")?,
+            ledger_applied: id("ledger_applied")?,
+            ids,
+        })
+    };
+    session.query_text(sql).await?.pop().and_then(marks).ok_or_else(|| session.unexpected("table", "cluster_progress"))
 }
 
 /// Raises the marks to `applied`, unless a later generation has the database. Returns the database's generation. It inserts no row:
@@ -78,7 +83,7 @@ pub async fn raise_marks(session: &mut Session, applied: &Applied) -> Result<u64
     let numbers = [node, line, meter, command, act, alarm, alarm_event].into_iter().chain(position).chain(position);
     session.execute_with(&sql, [Value::Bytes(plant)].into_iter().chain(numbers.map(Value::UInt)).collect()).await?;
     let rows = session.query("SELECT generation FROM cluster_progress WHERE id = 1", ()).await?;
-    Ok(rows.first().and_then(|row| cell(row, 0)).unwrap_or(0))
+    Ok(rows.first().and_then(only).unwrap_or(0))
 }
 
 /// Forgets the indexes of a log that is lost, and gives the database to `generation`.
@@ -95,27 +100,26 @@ pub async fn act_times(
     first: u64,
     last: u64,
 ) -> Result<BTreeMap<u64, UnixMillis>, DatabaseError> {
-    let sql = format!("SELECT act_id, {} FROM audit WHERE act_id BETWEEN ? AND ?", millis("at"));
-    Ok(session.query(&sql, (first, last)).await?.iter().filter_map(id_and_time).collect())
+    let sql = format!("SELECT act_id AS id, {} AS at_ms FROM audit WHERE act_id BETWEEN ? AND ?", millis("at"));
+    Ok(session.select(&sql, vec![first.into(), last.into()], id_and_time).await?.into_iter().collect())
 }
 
 /// When the duties of the next meters after `after` last began or ended.
 pub async fn duty_changes(session: &mut Session, after: MeterId) -> Result<Vec<(MeterId, UnixMillis)>, DatabaseError> {
     let sql = format!(
-        "SELECT meter_id, {} FROM duty WHERE meter_id > ? GROUP BY meter_id ORDER BY meter_id LIMIT {DUTY_PAGE_ROWS}",
+        "SELECT meter_id AS id, {} AS at_ms FROM duty WHERE meter_id > ? GROUP BY meter_id ORDER BY meter_id LIMIT {DUTY_PAGE_ROWS}",
         millis("MAX(COALESCE(due_until, due_from))")
     );
     Ok(session
-        .query(&sql, (after.0,))
+        .select(&sql, vec![after.0.into()], id_and_time)
         .await?
-        .iter()
-        .filter_map(id_and_time)
+        .into_iter()
         .map(|(id, at)| (MeterId(id), at))
         .collect())
 }
 
 fn id_and_time(row: &Row) -> Option<(u64, UnixMillis)> {
-    Some((cell(row, 0)?, UnixMillis(cell(row, 1)?)))
+    Some((cell(row, "id")?, UnixMillis(cell(row, "at_ms")?)))
 }
 
 /// What a cluster can be rebuilt from.

@@ -11,16 +11,14 @@ use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue
 use protocol::exchange::LineFault;
 use protocol::meter::Quality;
 use serde_json::{Map, Value as Json};
+use sql::connection::checkpoint::require_checkpoint;
+use sql::connection::{DatabaseError, as_ms, cell, millis};
 
-use super::connection::checkpoint::require_checkpoint;
-use super::connection::{DatabaseError, cell, millis};
 use super::rollup::{PlantZone, RollupSpan, days_over, request};
 use super::write::{QUANTITIES, RecordWriter, update_last_readings};
 
 /// Rows of a page, and so of a transaction.
 const PAGE_ROWS: usize = 1_000;
-/// The columns that both tables have come first.
-const COMMON_COLUMNS: usize = 9;
 const BACKFILLED: u32 = Quality::BACKFILLED.0;
 
 /// Slots from one moment on and before another, Unix ms. `None`: open.
@@ -109,10 +107,9 @@ impl TelegramStore {
     pub async fn identities(&mut self, meter: u64, span: SlotSpan) -> Result<Vec<(String, u64)>, DatabaseError> {
         let (condition, values) = self.within(meter, span)?;
         let sql = format!(
-            "SELECT identity, COUNT(*) FROM reading WHERE {condition} AND identity <> '' GROUP BY identity ORDER BY MIN(slot)"
+            "SELECT identity, COUNT(*) AS count FROM reading WHERE {condition} AND identity <> '' GROUP BY identity ORDER BY MIN(slot)"
         );
-        let rows = self.writer.session.query(&sql, values).await?;
-        Ok(rows.iter().filter_map(|row| Some((cell(row, 0)?, cell(row, 1)?))).collect())
+        self.writer.session.select(&sql, values, |row| cell(row, "identity").zip(cell(row, "count"))).await
     }
 
     /// Writes corrections of one meter, which are in key order.
@@ -169,7 +166,7 @@ impl TelegramStore {
 
     async fn readings(&mut self, condition: &str, values: Vec<Value>) -> Result<Vec<StoredRecord>, DatabaseError> {
         let sql = format!(
-            "SELECT {}, identity, DATE_FORMAT(meter_time, '%Y-%m-%dT%H:%i:%s'), valve, quality, shape, CAST(extra AS CHAR), {} \
+            "SELECT {}, identity, DATE_FORMAT(meter_time, '%Y-%m-%dT%H:%i:%s') AS time_text, valve, quality, shape, extra, {} \
              FROM reading WHERE {condition}",
             common_columns("read_at"),
             QUANTITIES.join(", ")
@@ -189,51 +186,49 @@ impl TelegramStore {
 }
 
 fn common_columns(at: &str) -> String {
-    format!("meter_id, {}, kind, {}, node_id, line_id, epoch, attempts, raw", millis("slot"), millis(at))
+    format!("meter_id, {}, kind, {} AS at_ms, node_id, line_id, epoch, attempts, raw", as_ms("slot"), millis(at))
 }
 
 /// The record with the `content` that is made of its telegram.
 fn record(row: &Row, content: impl FnOnce(Vec<u8>) -> Option<Content>) -> Option<SpoolRecord> {
     Some(SpoolRecord {
-        meter: cell(row, 0)?,
-        slot: cell(row, 1)?,
-        kind: cell(row, 2)?,
-        at: cell(row, 3)?,
-        node: cell(row, 4)?,
-        line: cell(row, 5)?,
-        epoch: cell(row, 6)?,
-        attempts: cell(row, 7)?,
-        content: Some(content(cell::<Option<Vec<u8>>>(row, 8)?.unwrap_or_default())?),
+        meter: cell(row, "meter_id")?,
+        slot: cell(row, "slot_ms")?,
+        kind: cell(row, "kind")?,
+        at: cell(row, "at_ms")?,
+        node: cell(row, "node_id")?,
+        line: cell(row, "line_id")?,
+        epoch: cell(row, "epoch")?,
+        attempts: cell(row, "attempts")?,
+        content: Some(content(cell::<Option<Vec<u8>>>(row, "raw")?.unwrap_or_default())?),
         ..SpoolRecord::default()
     })
 }
 
 fn missed_record(row: &Row) -> Option<StoredRecord> {
-    let (reason, detail) = (cell(row, COMMON_COLUMNS)?, cell(row, COMMON_COLUMNS + 1)?);
+    let (reason, detail) = (cell(row, "reason")?, cell(row, "detail")?);
     let record = record(row, |raw| Some(Content::Miss(SpooledMiss { reason, detail, raw, identity: String::new() })))?;
     Some(StoredRecord { record, extra: Map::new() })
 }
 
 fn reading_record(row: &Row) -> Option<StoredRecord> {
-    let [identity, meter_time, valve, quality, shape, extra, quantities] =
-        std::array::from_fn(|nth| COMMON_COLUMNS + nth);
     let mut values = Vec::new();
-    for (column, quantity) in (quantities..quantities + QUANTITIES.len()).zip(1..) {
+    for (column, quantity) in QUANTITIES.iter().zip(1..) {
         values.extend(cell::<Option<i64>>(row, column)?.map(|value| SpooledValue { quantity, value }));
     }
     let record = record(row, |raw| {
         Some(Content::Reading(SpooledReading {
             values,
-            meter_time: cell::<Option<String>>(row, meter_time)?.unwrap_or_default(),
-            valve: cell::<Option<u32>>(row, valve)?.unwrap_or_default(),
-            quality: cell(row, quality)?,
+            meter_time: cell::<Option<String>>(row, "time_text")?.unwrap_or_default(),
+            valve: cell::<Option<u32>>(row, "valve")?.unwrap_or_default(),
+            quality: cell(row, "quality")?,
             raw,
-            identity: cell(row, identity)?,
-            shape: cell(row, shape)?,
+            identity: cell(row, "identity")?,
+            shape: cell(row, "shape")?,
         }))
     })?;
     let extra =
-        cell::<Option<String>>(row, extra)?.map_or(Some(Map::new()), |text| serde_json::from_str(&text).ok())?;
+        cell::<Option<String>>(row, "extra")?.map_or(Some(Map::new()), |text| serde_json::from_str(&text).ok())?;
     Some(StoredRecord { record, extra })
 }
 

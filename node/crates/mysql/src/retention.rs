@@ -7,11 +7,11 @@ use std::time::Duration;
 use base::config;
 use protocol::api::admin::Deletion;
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Session, millis, only};
+use sql::schema::partitions::has_day_before;
+use sql::schema::progress;
 
-use super::connection::{DatabaseError, Session, cell, millis};
 use super::rollup::PlantZone;
-use super::schema::partitions::has_day_before;
-use super::schema::progress;
 
 const DAY_MS: u64 = 86_400_000;
 /// The longest span of data that is deleted without approval.
@@ -90,5 +90,5 @@ async fn oldest(
         millis(column)
     );
     let rows = session.query(&sql, vec![session.moment(within.start)?, session.moment(within.end)?]).await?;
-    Ok(rows.first().and_then(|row| cell(row, 0)))
+    Ok(rows.first().and_then(only))
 }

@@ -29,10 +29,10 @@ pub use plant_zone::PlantZone;
 use raft_store::state::UnixMillis;
 use requests::{Requests, before, lock_unchanged, next_requests, remove_requests, request_next_meters};
 pub use requests::{RollupSpan, days_over, request};
+use sql::connection::{DatabaseError, Insert, Session, millis, only};
+use sql::schema::progress;
 
 use super::analysis::requests::request_if_analysed;
-use super::connection::{DatabaseError, Insert, Session, cell, millis};
-use super::schema::progress;
 
 /// Does a part of each kind of work there is at `now`. Returns false where there was none.
 pub async fn roll_up(session: &mut Session, zone: &PlantZone, now: UnixMillis) -> Result<bool, DatabaseError> {
@@ -161,7 +161,7 @@ async fn next_day(session: &mut Session, zone: &PlantZone) -> Result<Option<(Dat
     }
     let sql = format!("SELECT CAST({} AS SIGNED) FROM reading", millis("MIN(slot)"));
     let rows = session.query(&sql, ()).await?;
-    let first = rows.first().and_then(|row| cell::<Option<u64>>(row, 0)).flatten();
+    let first = rows.first().and_then(only::<Option<u64>>).flatten();
     let kept = progress(session, "kept").await?.map(|kept| kept.day);
     let first = first.map(|first| zone.day_of(UnixMillis(first)));
     Ok(first.map(|first| (kept.map_or(first, |kept| kept.max(first)), 0)))

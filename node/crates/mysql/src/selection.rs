@@ -4,8 +4,7 @@
 use mysql_async::Value;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
-
-use super::connection::{DatabaseError, Session, cell};
+use sql::connection::{DatabaseError, Session, only};
 
 /// A field of a meter or its line, or a label of them.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -94,8 +93,7 @@ pub async fn meters_selected(session: &mut Session, conditions: &[MeterCondition
     let sql = conditions.iter().map(MeterCondition::sql).collect::<Vec<_>>().join(" AND ");
     let values: Vec<_> = conditions.iter().flat_map(MeterCondition::values).collect();
     let sql = format!("SELECT m.meter_id FROM meter m LEFT JOIN line l ON l.line_id = m.line_id WHERE {sql}");
-    let rows = session.query(&sql, values).await?;
-    Ok(rows.iter().filter_map(|row| cell(row, 0)).collect())
+    session.select(&sql, values, only).await
 }
 
 /// Whether there is a meter or line for which the condition holds, or was one.

@@ -13,10 +13,10 @@ use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use base::config;
 use mysql_async::prelude::Queryable;
 use mysql_async::{Conn, Opts, Row};
+use sql::connection::{InsertMethod, ServerKind};
 use tempfile::TempDir;
 use test_support::database;
 
-use super::connection::{InsertMethod, ServerKind};
 use super::{RecordWriter, Session, SessionPurpose, connect, migrate};
 
 mod galera;

@@ -39,6 +39,8 @@ pub(crate) use registry_tables::parity_cell;
 pub use registry_tables::{CommandRow, LineRow, MeterRow, RegistryChanges, registered_ids, update_registry};
 use rows::RecordRow;
 pub use rows::{QUANTITIES, SlotKey};
+use sql::connection;
+use sql::connection::{DatabaseError, Session, SessionPurpose, moment};
 pub use transaction::MISSED_BUT_READ;
 #[cfg(test)]
 pub use {
@@ -46,7 +48,6 @@ pub use {
     registry_tables::{PlantLabels, write_commands},
 };
 
-use super::connection::{self, DatabaseError, Session, SessionPurpose, moment};
 use super::flagged;
 use super::rollup::{PlantZone, RollupSpan, days_over, request, slot_tally, slot_total};
 

@@ -9,7 +9,7 @@ use std::iter;
 
 use protocol::exchange::LineFault;
 use protocol::meter::{Address, Dialect, MeterId, Reading};
-use protocol::{cjt188, mbus};
+use protocol::{MissReason, cjt188, mbus};
 use raft_store::state::UnixMillis;
 
 use super::schedule::{DueRead, MissedSlot};
@@ -133,7 +133,7 @@ impl MissEvidence {
     /// Takes the evidence of a slot that ended; nothing if what is kept is of another slot or another fault.
     pub(super) fn take(&mut self, miss: &MissedSlot) -> HeardInstead {
         match self.0.remove(&miss.meter) {
-            Some((slot, fault, evidence)) if slot == miss.slot && fault.name() == miss.reason => evidence,
+            Some((slot, fault, evidence)) if slot == miss.slot && MissReason::Line(fault) == miss.reason => evidence,
             _ => HeardInstead::default(),
         }
     }
@@ -172,7 +172,7 @@ mod tests {
         DueRead { meter: MeterId(7), slot: UnixMillis(slot), until: UnixMillis(slot + 900_000), attempt: 1 }
     }
 
-    fn miss(slot: u64, reason: &'static str) -> MissedSlot {
+    fn miss(slot: u64, reason: MissReason) -> MissedSlot {
         MissedSlot { meter: MeterId(7), slot: UnixMillis(slot), reason, detail: String::new(), attempts: 1 }
     }
 
@@ -184,13 +184,19 @@ mod tests {
     fn evidence_goes_to_its_slot_and_reason_once() {
         let mut evidence = MissEvidence::default();
         evidence.put(due(900), LineFault::BadChecksum, heard());
-        assert_eq!(evidence.take(&miss(900, "bad-checksum")), heard());
-        assert_eq!(evidence.take(&miss(900, "bad-checksum")), HeardInstead::default());
+        assert_eq!(evidence.take(&miss(900, MissReason::Line(protocol::dialogue::LineFault::BadChecksum))), heard());
+        assert_eq!(
+            evidence.take(&miss(900, MissReason::Line(protocol::dialogue::LineFault::BadChecksum))),
+            HeardInstead::default()
+        );
     }
 
     #[test]
     fn what_was_heard_in_another_slot_or_for_another_reason_is_no_evidence() {
-        for wrong in [miss(1_800, "bad-checksum"), miss(900, "line-down")] {
+        for wrong in [
+            miss(1_800, MissReason::Line(protocol::dialogue::LineFault::BadChecksum)),
+            miss(900, MissReason::LINE_DOWN),
+        ] {
             let mut evidence = MissEvidence::default();
             evidence.put(due(900), LineFault::BadChecksum, heard());
             assert_eq!(evidence.take(&wrong), HeardInstead::default());
@@ -198,6 +204,9 @@ mod tests {
         let mut evidence = MissEvidence::default();
         evidence.put(due(900), LineFault::BadChecksum, heard());
         evidence.clear(MeterId(7));
-        assert_eq!(evidence.take(&miss(900, "bad-checksum")), HeardInstead::default());
+        assert_eq!(
+            evidence.take(&miss(900, MissReason::Line(protocol::dialogue::LineFault::BadChecksum))),
+            HeardInstead::default()
+        );
     }
 }

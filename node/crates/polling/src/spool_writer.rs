@@ -11,12 +11,13 @@
 use std::time::Duration;
 
 use base::config::WhenFull;
-use cluster::spool::{Spool, SpoolError, spooled};
+use protocol::MissReason;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss};
 use protocol::meter::{CommandId, MeterId, Reading};
 use raft_store::planted::Bug;
 use raft_store::state::UnixMillis;
+use spool::{Spool, SpoolError, spooled};
 use tokio::sync::watch;
 
 use super::HeldLine;
@@ -74,8 +75,10 @@ impl SpoolWriter {
     /// Stores that a slot ended unread, with what was heard instead.
     pub(super) async fn store_miss(&self, miss: MissedSlot, heard: HeardInstead, at: UnixMillis) -> StoreResult {
         let miss = match miss.reason {
-            "no-lease" if Bug::MissedNotRecorded.is_planted() => return StoreResult::Durable,
-            "no-lease" if Bug::WrongReason.is_planted() => MissedSlot { reason: "no-answer", ..miss },
+            MissReason::NoLease if Bug::MissedNotRecorded.is_planted() => return StoreResult::Durable,
+            MissReason::NoLease if Bug::WrongReason.is_planted() => {
+                MissedSlot { reason: MissReason::NO_ANSWER, ..miss }
+            }
             _ => miss,
         };
         let HeardInstead { raw, identity, detail } = heard;
@@ -83,7 +86,7 @@ impl SpoolWriter {
         if let Some((end, _)) = detail.char_indices().nth(MAX_DETAIL) {
             detail.truncate(end);
         }
-        let content = Content::Miss(SpooledMiss { reason: miss.reason.to_owned(), detail, raw, identity });
+        let content = Content::Miss(SpooledMiss { reason: miss.reason.name().to_owned(), detail, raw, identity });
         let record = record(self.held, Kind::Scheduled, at, content);
         self.store(SpoolRecord { meter: miss.meter.0, slot: miss.slot.0, attempts: miss.attempts, ..record }).await
     }

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use base::clock::cluster_now;
-use cluster::spool::SpoolLevel;
+use spool::SpoolLevel;
 use tokio::time::{Instant, Interval, MissedTickBehavior, interval};
 
 use super::{LineContext, millis};

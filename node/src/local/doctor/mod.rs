@@ -15,8 +15,8 @@ use std::path::PathBuf;
 
 use base::config::Config;
 use base::identity::{Identity, IdentityError};
-use cli::failure::Failure;
-use cli::output::Out;
+use client::failure::Failure;
+use client::output::Out;
 use serde_json::json;
 
 use super::config_file;

@@ -18,12 +18,12 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 use base::config::Config;
-use cli::failure::Failure;
-
-use super::{builtin, serve, setup};
-use crate::log_filter;
+use client::failure::Failure;
 use prepare::Prepared;
 pub(super) use prepare::first_settings;
+
+use super::{builtin, serve};
+use crate::log_filter;
 
 /// The configuration file that the package's unit names.
 const SERVICE_CONFIG: &str = "/etc/hearth/hearth.toml";
@@ -79,7 +79,7 @@ fn refuse_other_owner(file: &Path) -> anyhow::Result<()> {
 }
 
 fn welcome_to_running(config: &Config, state: &str) -> Result<(), Failure> {
-    cli::with_runtime(async {
+    client::with_runtime(async {
         tokio::time::timeout(ANSWER_LIMIT, welcome::run(config, state)).await.unwrap_or_else(|_| {
             let (address, limit) = (config.local_address(), ANSWER_LIMIT.as_secs());
             Err(Failure::Unreachable(format!("the node at {address} does not answer within {limit} s: see its log")))
@@ -100,7 +100,7 @@ fn start_service(listen: Option<SocketAddr>) -> anyhow::Result<Config> {
     let config = match prepare::run(file, listen, |_| Ok(()))? {
         Prepared::Running(config) => config,
         Prepared::Stopped(config, _lock) => {
-            setup::hand_over(&config.node.data_dir)?;
+            crate::local::ownership::hand_over(&config.node.data_dir)?;
             config
         }
     };

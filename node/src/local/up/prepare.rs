@@ -32,7 +32,7 @@ pub(super) fn run(
     check_owner: fn(&Path) -> anyhow::Result<()>,
 ) -> anyhow::Result<Prepared> {
     // Of two first starts at once, the second waits here, and then finds the node running.
-    let turn = folder_of(file)?;
+    let turn = super::welcome::folder_of(file)?;
     turn.lock().with_context(|| format!("the folder of {} cannot be locked", file.display()))?;
     if !file.exists() {
         write_config(file, listen)?;
@@ -62,12 +62,6 @@ pub(super) fn run(
         eprintln!("warning: {file} names no database, so readings stay in the spool: set mysql.builtin = true there");
     }
     Ok(Prepared::Stopped(config, lock))
-}
-
-/// Several `hearth up` with one configuration file take turns by the lock of this folder.
-pub(super) fn folder_of(file: &Path) -> anyhow::Result<File> {
-    let folder = std::path::absolute(file).with_context(|| file.display().to_string())?.with_file_name("");
-    File::open(&folder).with_context(|| folder.display().to_string())
 }
 
 fn set_address(config: Config, wanted: Option<SocketAddr>, is_new: bool) -> anyhow::Result<Config> {
@@ -150,7 +144,7 @@ fn create_cluster(mut config: Config) -> anyhow::Result<Config> {
     }
     let with = if config.mysql.builtin { ", with a built-in database," } else { "" };
     eprintln!("creating a cluster of one node{with} in {}", config.node.data_dir.display());
-    setup::make_private(&config.node.data_dir)?;
+    crate::local::ownership::make_private(&config.node.data_dir)?;
     welcome::choose_password(&config)?;
     let access = BootstrapArgs::default();
     let (identity, founding, token) = setup::create_cluster(&config, &access, setup::CLUSTER_NAME)?;

@@ -7,16 +7,16 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use base::config::Config;
-use cli::client::Session;
-use cli::failure::Failure;
 use cli::login;
+use client::failure::Failure;
+use client::session::Session;
 use protocol::api::admin as api;
 use protocol::api::admin::database_status::State;
 use security::tls::credentials::write_secret;
 use security::token::Token;
 use tonic::Code;
 
-use super::{prepare, zone};
+use super::zone;
 use crate::local::setup::ADMIN;
 
 /// In the data directory: the password in the link, until the administrator chooses another.
@@ -31,7 +31,7 @@ const DATABASE_LIMIT: Duration = Duration::from_secs(60);
 /// For a cluster that is about to be created. Its first welcome sets the password.
 pub(super) fn choose_password(config: &Config) -> anyhow::Result<()> {
     let file = config.node.data_dir.join(PENDING_FILE);
-    write_secret(&file, &cli::random_id()?).with_context(|| file.display().to_string())
+    write_secret(&file, &client::random_id()?).with_context(|| file.display().to_string())
 }
 
 /// Waits for the node as long as it takes. `state` is the first sentence of what it says.
@@ -39,7 +39,7 @@ pub(super) async fn run(config: &Config, state: &str) -> Result<(), Failure> {
     let (session, login, zone) = loop {
         let attempt = async {
             // A login fails while another `hearth up` sets the password.
-            let turn = prepare::folder_of(&config.file)?;
+            let turn = folder_of(&config.file)?;
             turn.try_lock().map_err(|error| Failure::Unreachable(error.to_string()))?;
             let session = login::node_session(config, &config.local_address()).await?;
             complete_cluster(config, &session).await?;
@@ -144,4 +144,10 @@ async fn await_database(session: &Session) {
         }
         tokio::time::sleep(LOOK).await;
     }
+}
+
+/// Several `hearth up` with one configuration file take turns by the lock of this folder.
+pub(super) fn folder_of(file: &std::path::Path) -> anyhow::Result<std::fs::File> {
+    let folder = std::path::absolute(file).with_context(|| file.display().to_string())?.with_file_name("");
+    std::fs::File::open(&folder).with_context(|| folder.display().to_string())
 }

@@ -27,6 +27,9 @@ impl FromIterator<(String, String)> for Selector {
 }
 
 impl Selector {
+    /// What a selector can name beside labels: no label may be called so.
+    pub const METER_FIELDS: [&str; 4] = ["name", "line", "profile", "dialect"];
+
     /// Every name with the value it has to have; one that ends with `*` says how the value begins.
     pub fn terms(&self) -> impl Iterator<Item = (&str, &str)> {
         self.terms.iter().map(|(name, wanted)| (name.as_str(), wanted.as_str()))

@@ -1,5 +1,5 @@
 // Generated from protocol/codes by `make codes`. Do not edit.
-import type { Table } from "../table";
+import type { Labels, Table } from "../table";
 
 export type Filter = "changes" | "distance" | "flag" | "flags" | "number" | "percent" | "reason" | "seconds" | "term" | "time";
 
@@ -849,4 +849,15 @@ export const TELEGRAMS: Table = {
   "cut-off": [{ zh: "不完整" }],
   "status-is": [{ zh: "状态 {status}" }],
   "fault": [{ zh: "有误（{code}）：{message}" }],
+};
+
+export const FINDING_LABELS: Labels = {
+  "poor-cooling": { name: ["Poor cooling", "温差偏小"], chart: ["Cooling ΔT", "供回水温差"], value: ["measured", "实测"], expected: ["target", "目标"] },
+  "swapped-sensors": { name: ["Swapped sensors", "温度探头装反"], chart: ["Water", "水温"], value: ["supply", "供水"], expected: ["return", "回水"] },
+  "stuck-meter": { name: ["Stuck meter", "热表停走"], chart: ["Energy per day", "每日热量"], value: ["counted", "计量值"], expected: ["usual", "通常值"] },
+  "energy-mismatch": { name: ["Energy mismatch", "热量与流量温差不符"], chart: ["Energy per day", "每日热量"], value: ["counted", "计量值"], expected: ["by volume and ΔT", "按流量和温差推算"] },
+  "valve-leak": { name: ["Leaking valve", "阀门关不严"], chart: ["Water through the closed valve", "关阀期间的水量"], value: ["counted", "计量值"], expected: ["tolerated", "允许值"] },
+  "imbalance": { name: ["Building out of balance", "总分表不平衡"], chart: ["Energy per day", "每日热量"], value: ["main meter", "总表"], expected: ["sum of the homes", "各户合计"] },
+  "unusual-use": { name: ["Unusual use", "用热异常"], chart: ["Energy per day", "每日热量"], value: ["counted", "计量值"], expected: ["expected", "预期值"] },
+  "calibration-due": { name: ["Calibration due", "检定到期"], chart: ["Energy per day", "每日热量"], value: ["counted", "计量值"], expected: ["expected", "预期值"] },
 };

@@ -1,38 +1,16 @@
 // The days that show a finding: what was measured, and what it is held against.
 import type { EvidenceDay, Finding } from "../../api/generated/heat_pb";
 import { unitName } from "../../codes/bills";
+import { FINDING_LABELS } from "../../codes/generated/catalogue";
 import { dayText } from "../../format/time";
-import { type Both, said } from "../../language/words";
+import { said } from "../../language/words";
 import { DayCharts, type Plot } from "../../parts/heat/DayCharts";
 import { decimalsFor, shown } from "../../parts/heat/figures";
 import { w } from "./words";
 
-type Names = readonly [title: Both<string>, value: Both<string>, expected: Both<string>];
-
-const PER_DAY: Both<string> = ["Energy per day", "每日热量"];
-const COUNTED: Both<string> = ["counted", "计量值"];
-const USUAL: Names = [PER_DAY, COUNTED, ["expected", "预期值"]];
-
-/** As heat.proto says of Evidence. */
-const NAMES: Readonly<Record<string, Names>> = {
-  "poor-cooling": [
-    ["Cooling ΔT", "供回水温差"],
-    ["measured", "实测"],
-    ["target", "目标"],
-  ],
-  "swapped-sensors": [
-    ["Water", "水温"],
-    ["supply", "供水"],
-    ["return", "回水"],
-  ],
-  "stuck-meter": [PER_DAY, COUNTED, ["usual", "通常值"]],
-  "energy-mismatch": [PER_DAY, COUNTED, ["by volume and ΔT", "按流量和温差推算"]],
-  "valve-leak": [["Water through the closed valve", "关阀期间的水量"], COUNTED, ["tolerated", "允许值"]],
-  imbalance: [PER_DAY, ["main meter", "总表"], ["sum of the homes", "各户合计"]],
-};
-
 function plotOf(kind: string, unit: string, days: readonly EvidenceDay[]): Plot {
-  const [title = "", value = "", expected = ""] = (NAMES[kind] ?? USUAL).map(said);
+  const labels = FINDING_LABELS[kind];
+  const [title = "", value = "", expected = ""] = labels ? [labels.chart, labels.value, labels.expected].map(said) : [];
   const isWater = unit === "°C";
   return {
     title,

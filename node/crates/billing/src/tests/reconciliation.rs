@@ -26,6 +26,10 @@ impl Building {
     }
 }
 
+fn number(text: &str) -> Decimal {
+    text.parse().expect("a number")
+}
+
 #[test]
 fn a_balance_has_losses_vacant_homes_and_what_nobody_pays() {
     let building = priced("").two_homes().main("", 120 * KWH).meter("3", 5).entry("3", "").meter("4", 10);
@@ -66,9 +70,9 @@ fn a_flat_without_its_label_is_not_taken_for_the_main_meter() {
 #[test]
 fn only_a_settlement_lets_a_shared_main_meter_be_far_above_its_homes() {
     let mut building = priced("meters").two_homes().main("", 1_000 * KWH);
-    building.row.status = "manual".into();
+    building.row.status = vee::Status::Manual;
     assert_eq!(building.billed()[0], "0 main-above-homes", "a reading was typed");
-    building.row.remarks.push(api::BillRemark { code: "settled".into(), ..Default::default() });
+    building.row.remarks.push(protocol::codes::Message { code: "settled".into(), ..Default::default() });
     assert_eq!(building.billed(), ["A1 15000 15000.00", "A2 15000 15000.00"]);
 }
 

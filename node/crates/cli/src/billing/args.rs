@@ -3,10 +3,10 @@
 use std::collections::HashMap;
 
 use clap::builder::RangedU64ValueParser;
+use client::failure::Failure;
 use jiff::civil::Date;
 
 use crate::completion;
-use crate::failure::Failure;
 
 pub const COUNTERS: [&str; 3] = ["energy", "cooling_energy", "volume"];
 /// In which energy is shown and priced.
@@ -88,7 +88,7 @@ mod tests {
     fn labels_are_separate_words_or_a_list_and_a_value_may_have_a_comma() {
         let parsed = |words: &[&str]| labels(&words.iter().map(|word| (*word).to_owned()).collect::<Vec<_>>());
         let found = parsed(&["community=Elm, north", "building=3,unit=1", "tenant="]).expect("labels");
-        assert_eq!(crate::format::labels_text(&found), "building=3 community=Elm, north tenant= unit=1");
+        assert_eq!(client::format::labels_text(&found), "building=3 community=Elm, north tenant= unit=1");
         assert!(parsed(&["401"]).is_err_and(|failure| failure.to_string().contains("LABEL=VALUE")));
         assert!(parsed(&["unit=1", "unit=2"]).is_err_and(|failure| failure.to_string().contains("twice")));
     }

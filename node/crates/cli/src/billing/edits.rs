@@ -1,15 +1,16 @@
 //! Edits of a meter's history: `hearth reading enter|correct|void`, `hearth meter exchange|assign`, `hearth billing edits|withdraw`.
 
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::json;
+use client::output::Out;
+use client::session::{PAGE_ROWS, Session};
+use client::time::{Moment, Zone, parse_moment};
 use protocol::api::admin as api;
 
 use super::args::{self, COUNTERS};
 use super::text::{edits_table, what};
-use crate::client::{PAGE_ROWS, Session};
-use crate::confirm::confirm;
-use crate::failure::Failure;
-use crate::output::Out;
-use crate::time::{Moment, Zone, parse_moment};
-use crate::{completion, json};
+use crate::completion;
 
 pub const READING_HELP: &str = "\
 What the meter sent stays as it is: an edit is stored beside it, with its author and reason, and `hearth billing withdraw` takes it
@@ -209,5 +210,8 @@ pub async fn list(args: List, session: &Session, out: Out) -> Result<(), Failure
         edits.extend(page);
     }
     edits.truncate(most);
-    out.show(|| json::list("edits", &edits), || edits_table(&edits, &zone))
+    let blank = api::Edit { what: Some(api::BillRemark::default()), ..Default::default() };
+    out.list(&client::output::List { blank, ..client::output::List::of("edits", &edits) }, || {
+        edits_table(&edits, &zone)
+    })
 }

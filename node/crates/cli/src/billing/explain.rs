@@ -2,16 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use client::failure::Failure;
+use client::format::hex;
+use client::json;
+use client::output::{Out, table};
+use client::session::Session;
+use client::time::{Zone, parse_moment};
 use protocol::api::admin as api;
 
 use super::args::{self, COUNTERS, Period, UNITS};
 use super::text::{edits_table, or_dash, signed, sparse_table, with_unit};
-use crate::client::Session;
-use crate::failure::Failure;
-use crate::format::hex;
-use crate::output::{Out, table};
-use crate::time::{Zone, parse_moment};
-use crate::{completion, household, json, report};
+use crate::{completion, household, report};
 
 pub const AFTER_HELP: &str = "\
 With --run, the rows and their readings are shown as they were when the run was calculated. With a period, they are calculated now, as by

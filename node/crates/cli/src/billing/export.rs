@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
+use client::bom;
+use client::failure::Failure;
+use client::session::Session;
+use client::target::{Target, format_of};
 use protocol::api::admin as api;
 
 use super::args;
-use crate::bom;
-use crate::client::Session;
-use crate::failure::Failure;
-use crate::target::{Target, format_of};
 
 pub const AFTER_HELP: &str = "\
 An XLSX file has sheets of statements, charges and rows; a CSV file has one of these. An HTML file has a page for each statement, to be

@@ -3,17 +3,18 @@
 use std::path::PathBuf;
 
 use clap::Subcommand;
+use client::failure::Failure;
+use client::format::count;
+use client::output::{Out, table, table_of};
+use client::session::Session;
+use client::{json, progress};
 use lists::place;
 use protocol::api::admin as api;
 use protocol::codes::counted;
 
 use super::edits::NEXT;
-use crate::client::Session;
-use crate::failure::Failure;
-use crate::format::count;
+use crate::completion;
 use crate::import::{FileArgs, read_bytes, with_option};
-use crate::output::{Out, table, table_of};
-use crate::{completion, json, progress};
 
 pub const AFTER_HELP: &str = "\
 The file is CSV, XLSX, XLS or ODS, of at most 32 MiB. All of it is stored, or nothing. --dry-run shows the first rows as they were

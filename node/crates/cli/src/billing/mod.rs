@@ -17,10 +17,9 @@ mod runs;
 pub(crate) mod text;
 
 use clap::Subcommand;
-
-use super::client::Session;
-use super::failure::Failure;
-use super::output::Out;
+use client::failure::Failure;
+use client::output::Out;
+use client::session::Session;
 
 pub const AFTER_HELP: &str = "\
 A month, from draft to file:

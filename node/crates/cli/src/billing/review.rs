@@ -1,14 +1,14 @@
 //! The review of a run: `hearth billing rows|statements|balance|settle`.
 
+use client::failure::Failure;
+use client::output::{List, Out};
+use client::session::{PAGE_ROWS, Session, all_offsets};
 use protocol::api::admin as api;
 
 use super::args::{self, COUNTERS, UNITS};
 use super::runs;
 use super::text::{balances_table, rows_table, statements_table};
-use crate::client::{PAGE_ROWS, Session, all_offsets};
-use crate::failure::Failure;
-use crate::output::Out;
-use crate::{completion, json};
+use crate::completion;
 
 pub const SETTLE_HELP: &str = "\
 A settlement is an edit: it needs --reason, `hearth billing edits` lists it, and `hearth billing withdraw` takes it back. Of a meter with
@@ -102,7 +102,8 @@ pub async fn rows(args: Rows, session: &Session, out: Out) -> Result<(), Failure
         Ok((page.rows, page.total))
     });
     let rows = rows.await?;
-    out.show(|| json::list(if out.is_csv() { "run_rows" } else { "rows" }, &rows), || rows_table(&rows))?;
+    let blank = api::RunRow { row: Some(api::BillRow::default()), ..Default::default() };
+    out.list(&List { blank, ..List::of("rows", &rows) }, || rows_table(&rows))?;
     if rows.iter().filter_map(|row| row.row.as_ref()).any(is_held) {
         eprintln!("next: see why a row is held: hearth billing explain METER --run {run}");
         eprintln!("next: decide it: hearth billing settle {run} METER --accept --reason TEXT, or with --amount");
@@ -120,7 +121,7 @@ pub async fn statements(args: Statements, session: &Session, out: Out) -> Result
         Ok((page.statements, page.total))
     });
     let statements = statements.await?;
-    out.show(|| json::list("statements", &statements), || statements_table(&statements, out.is_wide()))?;
+    out.list(&List::of("statements", &statements), || statements_table(&statements, out.is_wide()))?;
     if statements.iter().any(|statement| !statement.problems.is_empty()) {
         eprintln!("next: resolve the problems, and calculate it again: hearth billing draft {run}");
     }
@@ -135,7 +136,7 @@ pub async fn balance(args: Balance, session: &Session, out: Out) -> Result<(), F
         Ok((page.balances, page.total))
     });
     let balances = balances.await?;
-    out.show(|| json::list("balances", &balances), || balances_table(&balances))
+    out.list(&List::of("balances", &balances), || balances_table(&balances))
 }
 
 pub async fn settle(args: Settle, session: &Session, out: Out) -> Result<(), Failure> {

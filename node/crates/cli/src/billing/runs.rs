@@ -2,18 +2,19 @@
 
 use std::collections::HashMap;
 
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::format::count;
+use client::output::{List, Out};
+use client::session::Session;
+use client::time::Zone;
+use client::{json, progress};
 use protocol::api::admin as api;
 use protocol::codes::counted;
 
 use super::args::{self, Period};
 use super::text::{minute, signed, sparse_table, with_unit};
-use crate::client::Session;
-use crate::confirm::confirm;
-use crate::failure::Failure;
-use crate::format::count;
-use crate::output::Out;
-use crate::time::Zone;
-use crate::{completion, json, progress};
+use crate::completion;
 
 pub const DRAFT_HELP: &str = "\
 The period begins at midnight of --from and ends at midnight of --to, in the plant's time zone. A draft can be calculated again until it
@@ -106,7 +107,7 @@ pub async fn get(run: u64, session: &Session) -> Result<api::Run, Failure> {
 
 pub async fn list(session: &Session, out: Out) -> Result<(), Failure> {
     let runs = session.billing().list_runs(api::ListRunsRequest {}).await.map_err(Failure::of_read)?.into_inner().runs;
-    out.show(|| json::list("runs", &runs), || runs_table(&runs))
+    out.list(&List::of("runs", &runs), || runs_table(&runs))
 }
 
 pub async fn issue(args: Issue, session: &Session, out: Out) -> Result<(), Failure> {

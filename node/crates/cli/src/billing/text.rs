@@ -1,9 +1,8 @@
 //! Rows, statements and edits as tables for people.
 
+use client::output::table_of;
+use client::time::Zone;
 use protocol::api::admin as api;
-
-use crate::output::table_of;
-use crate::time::Zone;
 
 /// A table without those columns of `optional` that are empty in every row.
 pub fn sparse_table<const N: usize>(

@@ -2,18 +2,17 @@
 
 use std::time::Duration;
 
+use client::contexts::Login;
+use client::failure::Failure;
+use client::format::{count, utc_time};
+use client::output::{List, Out, table};
+use client::session::Session;
+use client::{json, progress};
 use protocol::api::admin as api;
 use protocol::codes::counted;
 use tonic::Response;
 
 use super::{RETRIES_MAX, RETRY_INTERVAL};
-use crate::client::Session;
-use crate::contexts::Login;
-use crate::failure::Failure;
-use crate::format::{count, utc_time};
-use crate::json;
-use crate::output::{Out, table};
-use crate::progress;
 
 /// In the order in which they are shown.
 const STATES: [&str; 10] = [
@@ -34,7 +33,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(500);
 pub(super) async fn list(session: &Session, out: Out) -> Result<(), Failure> {
     let reply = session.commands().list_batches(api::ListBatchesRequest { limit: 0 }).await;
     let batches = reply.map_err(Failure::of_read)?.into_inner().batches;
-    out.show(|| json::list("batches", &batches), || batches_table(&batches))
+    out.list(&List::of("batches", &batches), || batches_table(&batches))
 }
 
 /// `order` is pause, resume or cancel.

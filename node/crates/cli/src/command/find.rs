@@ -2,16 +2,16 @@
 
 use std::path::PathBuf;
 
+use client::failure::Failure;
+use client::format::utc_time;
+use client::output::{List, Out};
+use client::session::{PAGE_ROWS, Session};
+use client::table_file;
+use client::table_file::{Cell, FileTable};
+use client::time::parse_utc_ms;
 use protocol::api::admin as api;
 
 use super::commands_table;
-use crate::client::{PAGE_ROWS, Session};
-use crate::failure::Failure;
-use crate::format::utc_time;
-use crate::json;
-use crate::output::Out;
-use crate::table_file::{self, Cell, FileTable};
-use crate::time::parse_utc_ms;
 
 #[derive(Debug, clap::Args)]
 pub struct Filter {
@@ -81,7 +81,7 @@ impl Filter {
 pub(super) async fn list(args: &ListArgs, session: &Session, out: Out) -> Result<(), Failure> {
     let request = api::ListCommandsRequest { open_only: args.open, ..args.filter.request() };
     let found = find(session, request, args.limit as usize).await?;
-    out.show(|| json::list("commands", &found), || commands_table(&found))
+    out.list(&List::of("commands", &found), || commands_table(&found))
 }
 
 pub(super) async fn export(args: &ExportArgs, session: &Session) -> Result<(), Failure> {

@@ -16,17 +16,16 @@ mod submit;
 use std::time::Duration;
 
 use clap::Subcommand;
+use client::contexts::Login;
+use client::failure::Failure;
+use client::format::utc_time;
+use client::json;
+use client::output::{Out, table};
+use client::session::Session;
 pub use find::{ExportArgs, ListArgs};
 use protocol::api::admin as api;
 pub use submit::SubmitArgs;
 use tonic::Response;
-
-use super::client::Session;
-use super::contexts::Login;
-use super::failure::Failure;
-use super::format::utc_time;
-use super::json;
-use super::output::{Out, table};
 
 /// Before another node is asked, where the connection was lost while waiting for a command.
 const RETRY_INTERVAL: Duration = Duration::from_millis(500);
@@ -238,11 +237,12 @@ fn change_text(command: &api::Command) -> String {
 
 #[cfg(test)]
 mod tests {
+    use client::fake_node;
+    use client::fake_node::FakeNode;
+    use client::output::Format;
     use tonic::Status;
 
     use super::*;
-    use crate::fake_node::{self, FakeNode};
-    use crate::output::Format;
 
     fn ended(state: &str) -> api::Command {
         api::Command { id: 7, state: state.to_owned(), detail: "why".to_owned(), ..Default::default() }

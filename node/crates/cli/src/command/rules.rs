@@ -1,12 +1,11 @@
 //! `hearth command rules`: what closing a valve needs.
 
 use clap::ValueEnum;
+use client::failure::Failure;
+use client::json;
+use client::output::{Out, table};
+use client::session::Session;
 use protocol::api::admin as api;
-
-use crate::client::Session;
-use crate::failure::Failure;
-use crate::json;
-use crate::output::{Out, table};
 
 #[derive(Debug, clap::Args)]
 pub struct RulesArgs {

@@ -2,22 +2,22 @@
 
 use std::path::PathBuf;
 
+use client::confirm::confirm;
+use client::contexts::Login;
+use client::failure::Failure;
+use client::format::{count, duration};
+use client::output::Out;
+use client::random_id;
+use client::session::Session;
+use client::time::parse_duration_ms;
 use protocol::api::admin as api;
 use protocol::codes::counted;
 use protocol::meter::{Action, Dialect};
 use tonic::Status;
 
 use super::{batch, show, wait_for};
-use crate::client::Session;
 use crate::completion;
-use crate::confirm::confirm;
-use crate::contexts::Login;
-use crate::failure::Failure;
-use crate::format::{count, duration};
 use crate::import::read_meter_names;
-use crate::output::Out;
-use crate::random_id;
-use crate::time::parse_duration_ms;
 
 #[derive(Debug, clap::Args)]
 pub struct SubmitArgs {
@@ -170,9 +170,11 @@ fn plan_text(plan: &api::SubmitBatchReply) -> String {
 
 #[cfg(test)]
 mod tests {
+    use client::fake_node;
+    use client::fake_node::FakeNode;
+    use client::output::Format;
+
     use super::*;
-    use crate::fake_node::{self, FakeNode};
-    use crate::output::Format;
 
     #[test]
     fn what_moves_a_valve_or_changes_a_meter_is_asked_about() {

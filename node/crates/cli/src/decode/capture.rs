@@ -30,7 +30,7 @@ pub(super) fn shown(bytes: &[u8]) -> String {
     let is_text = !bytes.is_empty() && bytes.iter().all(|byte| (b' '..=b'~').contains(byte));
     match std::str::from_utf8(bytes) {
         Ok(text) if is_text => format!("\"{text}\""),
-        _ => crate::format::hex(bytes),
+        _ => client::format::hex(bytes),
     }
 }
 

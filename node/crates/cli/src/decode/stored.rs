@@ -3,6 +3,7 @@
 //! Replies that make one reading are taken together: M-Bus telegrams that announce another, and the replies to all reads of a
 //! Modbus profile. The reading is shown with the last of them.
 
+use client::format::value_text;
 use protocol::api::admin::Value;
 use protocol::decoded::Decoded;
 use protocol::detect::Frame;
@@ -14,8 +15,6 @@ use protocol::profile::Catalogue;
 use protocol::stored;
 use protocol::telegram::Told;
 use protocol::telegram::json::Json;
-
-use crate::format::value_text;
 
 /// The most replies that make one reading.
 const REPLIES_MAX: usize = 64;

@@ -6,10 +6,9 @@
 use std::borrow::Cow;
 use std::fmt;
 
+use client::time::Zone;
 use protocol::api::admin::ExportRow;
 use protocol::meter::Quality;
-
-use crate::time::Zone;
 
 pub(super) struct Column {
     header: &'static str,

@@ -16,17 +16,16 @@ mod xlsx;
 
 use std::path::{Path, PathBuf};
 
+use client::failure::Failure;
+use client::format::count;
+use client::progress;
+use client::session::Session;
+use client::target::Target;
+use client::time::{Moment, Zone, parse_moment};
 use protocol::api::admin as api;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::{mpsc, oneshot};
 use writer::WriteJob;
-
-use super::client::Session;
-use super::failure::Failure;
-use super::format::count;
-use super::progress;
-use super::target::Target;
-use super::time::{Moment, Zone, parse_moment};
 
 pub const AFTER_HELP: &str = "\
 Examples:

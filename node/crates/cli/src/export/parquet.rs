@@ -6,6 +6,7 @@ use std::io::{BufWriter, Write as _};
 use std::sync::Arc;
 
 use anyhow::Result;
+use client::time::Zone;
 use parquet::basic::Compression;
 use parquet::data_type::{ByteArray, ByteArrayType, Int32Type, Int64Type};
 use parquet::file::metadata::KeyValue;
@@ -15,7 +16,6 @@ use parquet::schema::parser::parse_message_type;
 use protocol::api::admin::ExportRow;
 
 use super::columns::quality_words;
-use crate::time::Zone;
 
 /// Rows of a row group: so many are kept in memory.
 pub(super) const GROUP_ROWS: usize = 50_000;

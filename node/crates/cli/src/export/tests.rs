@@ -7,6 +7,12 @@ use std::path::Path;
 use ::parquet::file::reader::{FileReader as _, SerializedFileReader};
 use ::parquet::record::Field;
 use calamine::{Data, Reader as _, Xlsx as Workbook, open_workbook};
+use client::failure::Failure;
+use client::fake_node;
+use client::fake_node::FakeNode;
+use client::session::Session;
+use client::target::Target;
+use client::time::{Zone, parse_moment};
 use protocol::api::admin as api;
 use protocol::api::admin::ExportRow;
 use protocol::meter::Quality;
@@ -16,11 +22,6 @@ use super::parquet::GROUP_ROWS;
 use super::writer::{self, WriteJob};
 use super::xlsx::XlsxWriter;
 use super::{Args, Format, format_by_ending, run};
-use crate::client::Session;
-use crate::failure::Failure;
-use crate::fake_node::{self, FakeNode};
-use crate::target::Target;
-use crate::time::{Zone, parse_moment};
 
 /// 2026-11-23 09:00:00 UTC.
 const NINE: u64 = 1_795_424_400_000;

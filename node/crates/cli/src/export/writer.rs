@@ -5,6 +5,8 @@ use std::io::{BufWriter, Seek as _, Write as _};
 use std::path::Path;
 
 use anyhow::Result;
+use client::bom;
+use client::time::Zone;
 use lists::csv_writer::CsvWriter;
 use protocol::api::admin::ExportRow;
 use tokio::sync::mpsc::Receiver;
@@ -13,8 +15,6 @@ use super::columns::{Cell, Column, columns, utc_text};
 use super::parquet::ParquetWriter;
 use super::xlsx::XlsxWriter;
 use super::{Format, xlsx};
-use crate::bom;
-use crate::time::Zone;
 
 /// What the writing thread is sent.
 #[derive(Debug)]

@@ -6,11 +6,11 @@ use std::io::{Seek, Write};
 use std::path::Path;
 
 use anyhow::Result;
+use client::time::Zone;
 use protocol::api::admin::ExportRow;
 use rust_xlsxwriter::{Format, Workbook, Worksheet};
 
 use super::columns::{Cell, Column, Decimal, columns, utc_text};
-use crate::time::Zone;
 
 /// With the header: spreadsheets cannot read more.
 pub(super) const SHEET_ROWS: u32 = 1_048_576;

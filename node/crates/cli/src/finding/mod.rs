@@ -5,17 +5,18 @@ mod text;
 use std::path::PathBuf;
 
 use clap::Subcommand;
+use client::failure::Failure;
+use client::output::{List, Out};
+use client::session::{PAGE_ROWS, Session, all_offsets};
+use client::target::{Target, format_of};
+use client::time::Zone;
+use client::{bom, json};
 use protocol::api::admin as api;
 
 use self::text::{finding_text, findings_table};
 use super::billing::args;
-use super::client::{PAGE_ROWS, Session, all_offsets};
-use super::failure::Failure;
+use super::completion;
 use super::heat::warn_if_behind;
-use super::output::Out;
-use super::target::{Target, format_of};
-use super::time::Zone;
-use super::{bom, completion, json};
 
 pub const AFTER_HELP: &str = "\
 A finding opens after two bad days and closes by itself after three good ones. Its cost is the heat that is wasted or wrongly billed in a
@@ -102,7 +103,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     match command {
         Command::List { filter, limit } => {
             let findings = list(filter.request(), limit, session).await?;
-            out.show(|| json::list("findings", &findings), || findings_table(&findings, out.is_wide()))
+            out.list(&List::of("findings", &findings), || findings_table(&findings, out.is_wide()))
         }
         Command::Show { number, unit } => {
             let request = api::GetFindingRequest { id: number, unit: unit.unwrap_or_default() };

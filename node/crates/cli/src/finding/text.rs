@@ -1,11 +1,11 @@
 //! Findings and their evidence as text for people.
 
+use client::format::amount;
+use client::output::{fields, table};
+use client::time::Zone;
 use protocol::api::admin as api;
 
 use crate::billing::text::{minute, sparse_table, with_unit};
-use crate::format::amount;
-use crate::output::{fields, table};
-use crate::time::Zone;
 
 /// Characters of the longest bar of the evidence.
 const BAR_WIDTH: f64 = 30.0;
@@ -62,16 +62,8 @@ pub(super) fn finding_text(finding: &api::Finding, zone: &Zone) -> String {
 
 /// What the two series of a kind are. A kind of a newer release gets general names.
 fn sides(kind: &str) -> [&'static str; 2] {
-    match kind {
-        "poor-cooling" => ["COOLING", "TARGET"],
-        "swapped-sensors" => ["SUPPLY", "RETURN"],
-        "stuck-meter" => ["COUNTED", "EXPECTED"],
-        "energy-mismatch" => ["COUNTED", "BY VOLUME"],
-        "valve-leak" => ["WHILE CLOSED", "TOLERATED"],
-        "imbalance" => ["MAIN METER", "HOMES"],
-        "unusual-use" | "calibration-due" => ["USED", "EXPECTED"],
-        _ => ["VALUE", "EXPECTED"],
-    }
+    let known = protocol::codes::finding::ALL.iter().find(|known| known.code == kind);
+    known.and_then(|known| known.series).unwrap_or(["value", "expected"])
 }
 
 fn evidence_table(kind: &str, evidence: &api::Evidence) -> String {
@@ -82,7 +74,7 @@ fn evidence_table(kind: &str, evidence: &api::Evidence) -> String {
             [day.value, day.expected].map(|value| value.map_or_else(|| "-".to_owned(), |value| amount(value, unit)));
         [day.day.clone(), value, expected, bar(day, greatest)]
     };
-    let [value, expected] = sides(kind).map(|side| format!("{side} ({unit})"));
+    let [value, expected] = sides(kind).map(|side| format!("{} ({unit})", side.to_uppercase()));
     let days = days.iter().skip_while(|day| day.value.is_none());
     table(["DAY", &value, &expected, ""], &[&value, &expected], days.map(cells))
 }

@@ -5,14 +5,15 @@ mod text;
 use std::time::Duration;
 
 use clap::{Subcommand, ValueEnum};
+use client::failure::Failure;
+use client::output::Out;
+use client::session::{Session, all_offsets};
+use client::{json, progress};
 use protocol::api::admin as api;
 
 use self::text::{analysis_text, heat_text};
 use super::billing::args;
-use super::client::{Session, all_offsets};
-use super::failure::Failure;
-use super::output::Out;
-use super::{completion, json, progress};
+use super::completion;
 
 pub const AFTER_HELP: &str = "\
 Days are those of the plant's time zone, and each is analysed once it is over. A main meter counts instead of the meters below it.

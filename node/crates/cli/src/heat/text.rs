@@ -1,10 +1,10 @@
 //! Heat figures as a table for people.
 
+use client::format::{amount, count, rounded};
 use protocol::api::admin as api;
 
 use super::By;
 use crate::billing::text::sparse_table;
-use crate::format::{amount, count, rounded};
 
 /// One line of the table.
 #[derive(Default)]

@@ -1,14 +1,14 @@
 //! `hearth line add`, `hearth meter add` and `hearth scan --register`: imports without a file, which never change what exists.
 
+use client::failure::Failure;
+use client::output::Out;
+use client::session::Session;
 use lists::ListRow;
 use protocol::api::admin::{ImportReply, LineSpec, MeterSpec};
 
 use super::file::List;
 use super::show::show_import;
 use super::{Import, Imported, changed_rows};
-use crate::client::Session;
-use crate::failure::Failure;
-use crate::output::Out;
 use crate::{completion, first_reading};
 
 #[derive(Debug, clap::Args)]

@@ -3,14 +3,14 @@
 use std::io::Read as _;
 use std::path::Path;
 
+use client::failure::Failure;
+use client::progress;
 use encoding_rs::Encoding;
 use lists::table::{self, Choices, Column, Table};
 use lists::{Edits, FILE_LIMITS, ListRow, Listed, METER_NAME};
 use protocol::codes::Message;
 
 use super::advance;
-use crate::failure::Failure;
-use crate::progress;
 
 /// A larger file takes long enough to say that it is being read.
 const QUIET_BYTES_MAX: usize = 2 << 20;

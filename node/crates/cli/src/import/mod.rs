@@ -17,11 +17,17 @@ use std::path::{Path, PathBuf};
 
 pub(crate) use add::given_line;
 pub use add::{AddLine, AddMeter, add_line, add_meter, register};
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::format::count;
+use client::output::Out;
+use client::session::Session;
+use client::table_file::{Cell, FileTable};
+use client::{progress, table_file};
 pub use file::read_meter_names;
 pub(crate) use file::{FileArgs, read_bytes, with_option};
 use file::{List, read_list, shell_word};
-use lists::table;
-use lists::{ListRow, Listed};
+use lists::{ListRow, Listed, table};
 use protocol::api::admin::{
     ImportLinesRequest, ImportMetersRequest, ImportOptions, ImportReply, LineSpec, MeterSpec, RowError,
 };
@@ -30,14 +36,6 @@ use protocol::codes::counted;
 use protocol::meter::Address;
 use show::{changes_table, show_import, show_plan};
 use tonic::{Response, Status};
-
-use super::client::Session;
-use super::confirm::confirm;
-use super::failure::Failure;
-use super::format::count;
-use super::output::Out;
-use super::progress;
-use super::table_file::{self, Cell, FileTable};
 
 /// Rows of one request.
 const PART_ROWS: usize = 5_000;

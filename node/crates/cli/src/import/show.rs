@@ -1,14 +1,13 @@
 //! What an import did or would do, for people and for programs.
 
+use client::failure::Failure;
+use client::format::count;
+use client::json;
+use client::output::{Out, table, table_of};
 use lists::{Listed, place};
 use protocol::api::admin::{ImportReply, RowChange, RowError, RowWarning};
 use protocol::codes::counted;
 use serde_json::{Value, json};
-
-use crate::failure::Failure;
-use crate::format::count;
-use crate::json;
-use crate::output::{Out, table, table_of};
 
 /// Faults that a table for people shows, at most.
 const FAULTS_SHOWN: usize = 1_000;

@@ -1,11 +1,11 @@
 //! Exports that are read back, and what an import says.
 
+use client::output::Format;
 use protocol::api::admin::{FieldChange, RowChange};
 use serde_json::Value;
 
 use super::show::{import_text, plan_json, plan_text};
 use super::*;
-use crate::output::Format;
 
 #[test]
 fn the_faults_of_an_import_are_shown_as_a_table_and_it_has_failed() {

@@ -1,13 +1,12 @@
 //! `hearth ledger --recent`: the last 24 hours by quarters of an hour.
 
+use client::failure::Failure;
+use client::format::count;
+use client::json;
+use client::output::{Out, table};
+use client::session::Session;
+use client::time::Zone;
 use protocol::api::admin as api;
-
-use crate::client::Session;
-use crate::failure::Failure;
-use crate::format::count;
-use crate::json;
-use crate::output::{Out, table};
-use crate::time::Zone;
 
 const QUARTER_MS: u64 = 15 * 60 * 1000;
 /// Of the two days that the cluster tells.

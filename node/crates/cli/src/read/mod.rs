@@ -5,13 +5,13 @@ mod results;
 use std::path::PathBuf;
 
 use base::profiles;
+use client::failure::Failure;
 use protocol::api::admin as api;
 use protocol::meter::{Address, Dialect};
 use protocol::profile::Catalogue;
 use protocol::scan::Method;
 pub use results::{MeterResult, Results};
 
-use crate::failure::Failure;
 use crate::import::given_line;
 use crate::scan::Search;
 

@@ -1,16 +1,17 @@
 //! What `hearth read` has found and read. People see each meter as soon as it is read; programs get one document at the end.
 
+use client::failure::Failure;
+use client::format::{hex, value_text};
+use client::json;
+use client::output::Out;
 use discovery::found::{self, FoundMeter, RegisteredMeters};
 use protocol::api::admin as api;
 use protocol::codes::{Message, counted};
 use protocol::meter::{Address, Dialect, Measurement, Reading, ValveState};
 use serde_json::{Value, json};
 
-use crate::failure::Failure;
-use crate::format::{hex, value_text};
-use crate::output::Out;
+use crate::scan;
 use crate::scan::progress::Progress;
-use crate::{json, scan};
 
 /// How the read of one meter ended.
 #[derive(Debug)]

@@ -8,6 +8,13 @@
 use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 
+use client::failure::Failure;
+use client::format::count;
+use client::output::{List, Out, table};
+use client::session::Session;
+use client::table_file::{Cell, FileTable};
+use client::time::{Moment, Zone, parse_moment};
+use client::{json, progress, table_file};
 use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::codes::counted;
@@ -16,13 +23,6 @@ use serde_json::{Value, json};
 
 use crate::billing::args::{COUNTERS, UNITS, month};
 use crate::billing::text::{minute, or_dash, remarks, sparse_table};
-use crate::client::Session;
-use crate::failure::Failure;
-use crate::format::count;
-use crate::output::{Out, table};
-use crate::table_file::{self, Cell, FileTable};
-use crate::time::{Moment, Zone, parse_moment};
-use crate::{json, progress};
 
 pub const AFTER_HELP: &str = "\
 The period begins at midnight of --from and ends at midnight of --to, in the plant's time zone: --from 2025-11-15 --to 2026-03-16 is
@@ -45,6 +45,12 @@ Examples:
   hearth report bill --month 2026-11 --for building=12
   hearth report bill heat.xlsx --from 2025-11-15 --to 2026-03-16 --by building --unit GJ
   hearth report bill water.csv --from 2026-01-01 --to 2026-02-01 --of volume";
+
+/// Billing systems may count the columns of CSV: fields that were added later come behind these.
+const FIRST_COLUMNS: &[&str] = &[
+    "begin", "meter", "meter_id", "line", "begin_at", "end", "end_at", "identity", "labels", "part", "remarks",
+    "removed", "used",
+];
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -103,13 +109,13 @@ pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure
     let Some(sum) = &bill.sum else {
         if args.file.is_none() && out.is_for_programs() {
             eprintln!("hearth: warning: the node is older than this program, and ignores --by and --unit");
-            return out.show(|| json::list("rows", &bill.rows), String::new);
+            return bill.show_rows(out);
         }
         let text = "the node is older than this program, and sends no sums: upgrade it, or use -o csv";
         return Err(Failure::Refused(text.to_owned()));
     };
     let Some(file) = &args.file else {
-        return out.show(|| if out.is_csv() { bill.flat_json() } else { bill.json() }, || bill.text(sum, &zone));
+        return if out.is_csv() { bill.show_rows(out) } else { out.show(|| bill.json(), || bill.text(sum, &zone)) };
     };
     table_file::write(file, args.force, &bill.sheets(&sum.unit, &zone))?;
     eprintln!("{}", summary(sum));
@@ -154,8 +160,8 @@ impl Bill {
         json!({ "rows": rows, "groups": groups, "sum": json::message(&self.sum) })
     }
 
-    /// For CSV, which has one list only.
-    fn flat_json(&self) -> Value {
+    /// As one list, in which each row has the sum of its group.
+    fn show_rows(&self, out: Out) -> Result<(), Failure> {
         let totals = self.totals();
         let item = |row: &api::BillRow| {
             let mut item = json::message(row);
@@ -164,7 +170,7 @@ impl Bill {
             }
             item
         };
-        json!({ "bill_rows": self.rows.iter().map(item).collect::<Vec<_>>() })
+        out.list(&List { json: &item, first: FIRST_COLUMNS, ..List::of("rows", &self.rows) }, String::new)
     }
 
     /// By the names of the groups.
@@ -284,5 +290,12 @@ mod tests {
         let (total, own) = (number("21.6"), ["let", "Ada"].map(|label| Cell::Text(text(label))));
         assert_eq!((cells.len(), cells.get(13)), (sheet.header.len(), Some(&number("10.8"))));
         assert!(cells.ends_with(&[&[total][..], &own].concat()), "{cells:?}");
+    }
+
+    #[test]
+    fn the_columns_of_a_bill_keep_their_released_positions() {
+        let columns = List { first: FIRST_COLUMNS, ..List::<api::BillRow>::of("rows", &[]) }.csv().columns.join(",");
+        let released = "begin,meter,meter_id,line,begin_at,end,end_at,identity,labels,part,remarks,removed,used,";
+        assert!(columns.starts_with(released), "{columns}");
     }
 }

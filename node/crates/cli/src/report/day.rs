@@ -1,13 +1,12 @@
 //! The report of a day: what it says, and how it looks as text, as JSON and as tables.
 
+use client::format::count;
+use client::json as messages;
+use client::output::table;
+use client::table_file::{Cell, FileTable};
+use client::time::Zone;
 use protocol::api::admin as api;
 use serde_json::json;
-
-use crate::format::count;
-use crate::json as messages;
-use crate::output::table;
-use crate::table_file::{Cell, FileTable};
-use crate::time::Zone;
 
 /// Groups and meters that are shown, at most; files have all.
 const SHOWN: usize = 20;

@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
+use client::format::count;
+use client::time::Zone;
 use protocol::api::admin as api;
 
 use super::day::{Report, Section, group_name, last_read, meter_name, percent, share};
-use crate::format::count;
-use crate::time::Zone;
 
 /// Rows of a table, at most: who needs all takes the XLSX file.
 const ROWS: usize = 200;

@@ -6,10 +6,9 @@ mod html;
 mod readings;
 
 use clap::Subcommand;
-
-use super::client::Session;
-use super::failure::Failure;
-use super::output::Out;
+use client::failure::Failure;
+use client::output::Out;
+use client::session::Session;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {

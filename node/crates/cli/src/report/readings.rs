@@ -2,18 +2,18 @@
 
 use std::path::{Path, PathBuf};
 
+use client::failure::Failure;
+use client::output::Out;
+use client::session::{PAGE_ROWS, Session, all_pages};
+use client::table_file;
+use client::target::Target;
+use client::time::{Zone, parse_moment};
 use jiff::ToSpan as _;
 use jiff::civil::{Date, DateTime};
 use protocol::api::admin as api;
 
 use super::day::{Report, Section, not_read};
 use super::html;
-use crate::client::{PAGE_ROWS, Session, all_pages};
-use crate::failure::Failure;
-use crate::output::Out;
-use crate::table_file;
-use crate::target::Target;
-use crate::time::{Zone, parse_moment};
 
 pub const AFTER_HELP: &str = "\
 Without a file the report is shown on the screen. An HTML file is for people, an XLSX file for spreadsheets.

@@ -2,13 +2,11 @@
 
 use std::path::Path;
 
+use client::{bom, output};
 use discovery::found::FoundMeter;
 use lists::csv_writer::CsvWriter;
 use protocol::api::admin::MeterSpec;
 use serde_json::{Value, json};
-
-use crate::bom;
-use crate::output;
 
 /// Columns of the import file. It says no schedule, so that the meters follow the plant's policies.
 const IMPORT_COLUMNS: [&str; 6] = ["name", "line", "dialect", "address", "profile", "disabled"];

@@ -9,17 +9,17 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::json;
+use client::output::Out;
+use client::session::Session;
 use discovery::found::{FoundMeter, RegisteredMeters, has_tried, import_rows, merge};
 use progress::Progress;
 use protocol::api::admin as api;
 use protocol::scan::Method;
 
-use super::client::Session;
-use super::completion;
-use super::confirm::confirm;
-use super::failure::Failure;
-use super::output::Out;
-use super::{first_reading, import, json, meter};
+use super::{completion, first_reading, import, meter};
 
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 

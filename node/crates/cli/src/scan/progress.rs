@@ -3,10 +3,9 @@
 use std::io::{IsTerminal as _, Write as _};
 use std::time::Duration;
 
+use client::format::duration;
 use protocol::api::admin as api;
 use tokio::time::Instant;
-
-use crate::format::duration;
 
 /// Between two lines of progress, where stderr is not a terminal.
 const PROGRESS_LINE_INTERVAL: Duration = Duration::from_secs(10);

@@ -13,15 +13,15 @@ use std::io::IsTerminal as _;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use client::contexts::Login;
+use client::failure::Failure;
+use client::session::Session;
 use protocol::api::admin as api;
 use ratatui::DefaultTerminal;
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers};
 use screen::View;
 use tokio::sync::mpsc;
 
-use super::client::Session;
-use super::contexts::Login;
-use super::failure::Failure;
 use super::status;
 
 /// The time on the screen goes on, also if no status comes.

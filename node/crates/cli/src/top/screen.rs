@@ -9,6 +9,7 @@
 
 use std::collections::{HashMap, VecDeque};
 
+use client::format::{count, enum_word, utc_time};
 use protocol::api::admin as api;
 use ratatui::Frame;
 use ratatui::layout::{Constraint, Layout, Rect};
@@ -16,7 +17,6 @@ use ratatui::style::{Color, Modifier, Style};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, BorderType, Paragraph, Row, Sparkline, Table, Wrap};
 
-use crate::format::{count, enum_word, utc_time};
 use crate::status;
 
 /// Seconds that the chart remembers.
@@ -214,11 +214,11 @@ fn events(status: &api::StatusReply) -> Paragraph<'static> {
 
 #[cfg(test)]
 mod tests {
+    use client::testing;
     use ratatui::Terminal;
     use ratatui::backend::TestBackend;
 
     use super::*;
-    use crate::testing;
 
     fn drawn(view: &View) -> String {
         let mut terminal = Terminal::new(TestBackend::new(130, 34)).expect("a terminal");

@@ -14,16 +14,16 @@ mod tests;
 
 use std::time::Duration;
 
+use client::failure::Failure;
+use client::output::Out;
+use client::session::Session;
 use frame_detector::{FrameDetector, Segment};
 use protocol::api::admin as api;
 use protocol::api::admin::trace_piece::Direction;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
-use super::client::Session;
 use super::completion;
-use super::failure::Failure;
-use super::output::Out;
 
 /// After this long without a byte nothing more completes what was heard.
 const QUIET: Duration = Duration::from_millis(1_500);
@@ -39,7 +39,7 @@ pub struct Args {
     #[arg(long)]
     raw: bool,
     /// End after this time, such as 30s; Ctrl-C ends it too
-    #[arg(long = "for", value_name = "DURATION", value_parser = super::time::span)]
+    #[arg(long = "for", value_name = "DURATION", value_parser = client::time::span)]
     span: Option<Duration>,
     /// End after this many rows
     #[arg(long)]
@@ -157,7 +157,7 @@ fn row(piece: &api::TracePiece, segment: Segment) -> Row {
 fn json_row(row: &Row, is_raw: bool) -> Value {
     let Segment { at, bytes, format, text } = &row.segment;
     if is_raw {
-        return json!({ "at": at, "direction": row.way, "hex": super::format::hex(bytes) });
+        return json!({ "at": at, "direction": row.way, "hex": client::format::hex(bytes) });
     }
     json!({
         "at": at,
@@ -165,7 +165,7 @@ fn json_row(row: &Row, is_raw: bool) -> Value {
         "asker": row.asker,
         "protocol": format.map(|format| format.dialect().name()),
         "text": text,
-        "hex": super::format::hex(bytes),
+        "hex": client::format::hex(bytes),
     })
 }
 

@@ -261,9 +261,9 @@ pub fn write<T>(
 mod tests {
     use proptest::prelude::*;
     use proptest::test_runner::RngSeed;
+    use status::testing::cluster_of_three;
 
     use super::*;
-    use crate::status::testing::cluster_of_three;
 
     fn backup(state: State) -> Backup {
         Backup { created_at: UnixMillis(1_767_225_600_000), position: LogPosition { term: 3, index: 99 }, state }
@@ -293,7 +293,7 @@ mod tests {
 
     #[test]
     fn version_2_is_a_backup_of_version_1_and_a_dump_and_every_byte_counts() {
-        let (backup, dump) = (backup(cluster_of_three()), include_bytes!("../../../mysql/src/dump/version-1.dump"));
+        let (backup, dump) = (backup(cluster_of_three()), include_bytes!("../../../sql/src/dump/version-1.dump"));
         let state = backup.encode().expect("encoded");
         let length = (state.len() as u64).to_le_bytes();
         let sound = with_checksum(&[b"HRTHBACK\x02\0\0\0".as_slice(), &length, &state, dump].concat());

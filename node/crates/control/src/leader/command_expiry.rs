@@ -4,11 +4,10 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use cluster::Cluster;
+use cluster::ticks::Ticks;
 use raft_store::planted::Bug;
 use raft_store::state::Entry;
 use tokio_util::sync::CancellationToken;
-
-use super::Ticks;
 
 const CHECK_EVERY: Duration = Duration::from_millis(500);
 

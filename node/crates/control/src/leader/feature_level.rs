@@ -5,13 +5,12 @@ use std::time::Duration;
 use base::clock::Moment;
 use cluster::Cluster;
 use cluster::heartbeat_table::NodeSilence;
+use cluster::ticks::Ticks;
 use protocol::coded;
 use raft_store::state::Entry;
 use raft_store::state::level::FeatureLevel;
+use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
-
-use super::Ticks;
-use crate::leader_status::LeaderStatus;
 
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 /// An older report says nothing: the node may be restarting with an earlier release.

@@ -16,14 +16,14 @@ use protocol::codes::counted;
 use raft_store::state::inventory::{Inventory, InventoryChange, JournalEntry, Missing};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, State};
+use status::leader_status::LeaderStatus;
+use status::names::utc_text;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
+use writer::reading_archiver;
 
-use super::reading_archiver;
 use crate::journal::JournalFiles;
-use crate::leader_status::LeaderStatus;
-use crate::status::names::utc_text;
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// A dump makes its views after its last table, and fails if one is there by then.

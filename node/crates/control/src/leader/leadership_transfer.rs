@@ -10,12 +10,11 @@ use base::config::{self, Config};
 use cluster::Cluster;
 use cluster::consensus::Votes;
 use cluster::heartbeat_table::NodeSilence;
+use cluster::ticks::Ticks;
 use protocol::coded;
 use protocol::meter::NodeId;
+use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
-
-use super::Ticks;
-use crate::leader_status::LeaderStatus;
 
 /// How often the leader checks its clock. A voter that does not take the leadership is asked again after as long.
 const CHECK_EVERY: Duration = Duration::from_secs(5);

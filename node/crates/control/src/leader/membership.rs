@@ -20,14 +20,13 @@ use base::clock::Moment;
 use base::config::Config;
 use cluster::consensus::Votes;
 use cluster::heartbeat_table::HeartbeatTable;
+use cluster::ticks::Ticks;
 use cluster::{Applied, Cluster};
 use protocol::coded;
 use protocol::meter::NodeId;
 use raft_store::state::State;
+use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
-
-use super::Ticks;
-use crate::leader_status::LeaderStatus;
 
 /// How often the leader looks at who votes.
 const LOOK_EVERY: Duration = Duration::from_millis(500);

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use base::clock::cluster_now;
+use cluster::ticks::Ticks;
 use cluster::{Cluster, ProposeError};
 use protocol::api::admin::NodeHealth;
 use protocol::meter::NodeId;
@@ -10,8 +11,6 @@ use raft_store::state::inventory::{InventoryChange, Undelivered};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, UnixMillis};
 use tokio_util::sync::CancellationToken;
-
-use super::Ticks;
 
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 /// Younger records of a running node are on their way.

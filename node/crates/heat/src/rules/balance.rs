@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::verdict::{Check, Verdict, conclude};
+use super::check::{Check, Verdict};
+use super::verdict::conclude;
 use super::window::Window;
 use crate::finding::{Finding, Kind};
 use crate::place::{above, trimmed};

@@ -2,7 +2,8 @@
 
 use jiff::ToSpan as _;
 
-use super::verdict::{Check, evidence};
+use super::check::Check;
+use super::verdict::evidence;
 use super::window::Window;
 use crate::finding::{Finding, Kind};
 use crate::statistics::mean;

@@ -1,6 +1,6 @@
 //! Poor cooling: the building takes more water than its heat needs at the target cooling.
 
-use super::verdict::{Check, Verdict};
+use super::check::{Check, Verdict};
 use super::window::Window;
 use crate::physics::{self, CUBIC_METRE, KELVIN, KWH};
 

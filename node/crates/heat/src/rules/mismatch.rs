@@ -1,7 +1,7 @@
 //! Energy that does not fit volume and temperatures. Single hours never fit, because registers move in steps and temperatures are
 //! samples; whole days do. A drifting sensor stays unseen, since both sides use the same sensors.
 
-use super::verdict::{Check, Verdict};
+use super::check::{Check, Verdict};
 use super::window::{REFERENCE_DAYS, Window};
 use crate::finding::Kind;
 use crate::physics::{self, KELVIN, KWH};

@@ -1,6 +1,6 @@
 //! A stuck meter: the energy register stands still for a day on which it should have moved. An empty home can look the same.
 
-use super::verdict::{Check, Verdict};
+use super::check::{Check, Verdict};
 use super::window::{Load, Window};
 use crate::physics::{KELVIN, KWH};
 use crate::statistics::{median, quantile};

@@ -1,6 +1,6 @@
 //! Swapped sensors: while water flows, the return is warmer than the supply. In standing water that is common, and means nothing.
 
-use super::verdict::{Check, Verdict};
+use super::check::{Check, Verdict};
 use super::window::Window;
 use crate::physics::{self, KELVIN};
 

@@ -7,7 +7,9 @@ use jiff::civil::{Date, date};
 use proptest::prelude::*;
 
 use super::*;
+use crate::input::WINDOW_DAYS;
 use crate::physics::{self, KELVIN, KWH, LITRE};
+use crate::summary::DaySummary;
 use crate::{HOUR, Sample, Used};
 
 const DAY: u64 = 24 * HOUR;

@@ -1,7 +1,7 @@
 //! Unusual use: a meter leaves its own proportion to its neighbours, or else to the weather. After three weeks the new proportion
 //! is the usual one.
 
-use super::verdict::{Check, Verdict};
+use super::check::{Check, Verdict};
 use super::window::{Load, REFERENCE_DAYS, Window};
 use crate::finding::Kind;
 use crate::physics::KWH;

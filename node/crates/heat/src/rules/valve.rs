@@ -1,7 +1,7 @@
 //! Flow through a closed valve: the volume rises while the valve is read as closed.
 
+use super::check::{Check, Verdict};
 use super::cooling::WATER_COST;
-use super::verdict::{Check, Verdict};
 use super::window::Window;
 use crate::physics::{self, LITRE};
 

@@ -3,9 +3,9 @@
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 
-use super::verdict::Check;
-use super::{Meter, Period};
+use super::check::Check;
 use crate::finding::{Finding, Kind};
+use crate::input::{Meter, Period};
 use crate::neighbours::Neighbours;
 use crate::physics::{CUBIC_METRE, KELVIN, KWH};
 use crate::statistics::median;

@@ -16,5 +16,5 @@ fn last_day(to: &str) -> String {
 }
 
 fn is_draft(run: &protocol::api::admin::Run) -> bool {
-    run.state != "issued"
+    run.state != billing::RunState::Issued.name()
 }

@@ -264,10 +264,10 @@ impl Page {
             }
             self.sum(language.pick("Total", "合计"), &quantity(&statement.amount, currency), true);
             if is_changed {
-                let result = match billing::number(&statement.difference).cmp(&Decimal::ZERO) {
-                    Ordering::Less => language.pick("Difference, in your favour", "差额（应退）"),
-                    Ordering::Equal => language.pick("Difference", "差额"),
-                    Ordering::Greater => language.pick("Difference, to be paid", "差额（应补）"),
+                let result = match statement.difference.parse().map(|it: Decimal| it.cmp(&Decimal::ZERO)) {
+                    Ok(Ordering::Less) => language.pick("Difference, in your favour", "差额（应退）"),
+                    Ok(Ordering::Equal) | Err(_) => language.pick("Difference", "差额"),
+                    Ok(Ordering::Greater) => language.pick("Difference, to be paid", "差额（应补）"),
                 };
                 self.sum(
                     language.pick("Billed before", "原账单金额"),

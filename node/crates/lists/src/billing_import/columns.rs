@@ -1,8 +1,8 @@
 //! The headings of files of readings, households and weather, in English, Chinese and German. `docs/reference/billing-files.md`
 //! has them, too.
 
-use super::weather::Scale;
 use super::{clock, units};
+use crate::billing_import::scale::Scale;
 use crate::columns::{BUILDING, COMMUNITY, HOUSEHOLD, REGION, STATION, UNIT};
 use crate::table::{Column, Fit};
 

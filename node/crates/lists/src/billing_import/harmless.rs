@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::units;
-use super::weather::Scale;
+use crate::billing_import::scale::Scale;
 use crate::table::{Cell, Form, Unread, has_word, is_absent, key, words};
 
 /// A factor of 1 changes nothing.

@@ -5,6 +5,7 @@ mod columns;
 mod harmless;
 pub mod households;
 pub mod readings;
+mod scale;
 #[cfg(test)]
 mod tests;
 mod units;

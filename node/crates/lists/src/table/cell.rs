@@ -8,6 +8,7 @@ use protocol::codes::Message;
 use super::grid::{Entry, Kind, Sheet};
 use super::text::{Damage, fold, fold_all, formula_text, is_digits, shortened, unescape};
 use super::{decimal, time};
+use crate::serial_day::DAY_ZERO;
 
 /// Spreadsheets keep 15 digits of a number.
 const EXACT_BELOW: f64 = 1e15;
@@ -56,7 +57,7 @@ impl<'a> Cell<'a> {
     pub fn displayed(self) -> Cow<'a, str> {
         let days = self.value.parse::<f64>().ok().filter(|_| self.kind == Kind::Date && self.displayed.is_empty());
         let span = days.and_then(|days| jiff::Span::new().try_days(days as i64).ok());
-        let date = span.and_then(|span| crate::sheet::DAY_ZERO.checked_add(span).ok());
+        let date = span.and_then(|span| DAY_ZERO.checked_add(span).ok());
         date.map_or(self.displayed.into(), |date| date.to_string().into())
     }
 

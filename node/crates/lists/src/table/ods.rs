@@ -14,7 +14,7 @@ use quick_xml::events::{BytesStart, Event};
 
 use super::grid::{Area, Budget, COLUMNS_MAX, Content, Kind, Sheet, damaged};
 use super::number_format::significant;
-use crate::sheet::DAY_ZERO;
+use crate::serial_day::DAY_ZERO;
 
 /// Spaces that one `<text:s>` stands for, at most.
 const SPACES_MAX: u32 = 16;

@@ -12,7 +12,7 @@ use super::grid::Kind;
 use super::text::{fold_all, shortened};
 use super::time::{self, Day, Order, Written};
 use super::{Cell, Table, unanimous};
-use crate::sheet::DAY_ZERO;
+use crate::serial_day::DAY_ZERO;
 
 const SECONDS_A_DAY: i64 = 86_400;
 /// Date cells up to this day have only a time of day, also in a workbook that counts from 1904.

@@ -7,31 +7,15 @@ use heat::{Finding, Kind, Point};
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
 use raft_store::state::registry::PLACES;
+use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Table, as_ms, cell, day_cell, day_value, only};
+use sql::row;
 
 use crate::bills::households::place;
-use crate::bills::{BillingStore, Page, day_cell, day_value, json_cell};
-use crate::connection::{DatabaseError, Insert, OnDuplicate, cell, millis};
+use crate::bills::{BillingStore, Page, json_cell};
 use crate::read::places::list;
 use crate::selection::MeterCondition;
 
-const FINDINGS: Insert = Insert {
-    table: "finding",
-    columns: &[
-        "finding_id",
-        "meter_id",
-        "kind",
-        "is_open",
-        "opened_at",
-        "since_day",
-        "last_day",
-        "cost_joule",
-        "water_millilitre",
-        "value",
-        "expected",
-        "evidence",
-    ],
-    on_duplicate: OnDuplicate::Replace { key_columns: 5 },
-};
+const FINDINGS: Table = Table { name: "finding", on_duplicate: OnDuplicate::Replace { key_columns: 5 } };
 const WITH_METERS: &str = "finding f JOIN meter m ON m.meter_id = f.meter_id LEFT JOIN line l ON l.line_id = m.line_id";
 
 #[derive(Debug, Clone, PartialEq)]
@@ -71,27 +55,33 @@ impl StoredFinding {
     fn of(row: &Row) -> Option<Self> {
         let point = |(day, value, expected): (String, _, _)| Some(Point { day: day.parse().ok()?, value, expected });
         let finding = Finding {
-            kind: Kind::named(&cell::<String>(row, 2)?)?,
-            since: day_cell(row, 3)?,
-            cost: cell(row, 5)?,
-            water: cell(row, 6)?,
-            value: cell(row, 7)?,
-            expected: cell(row, 8)?,
-            evidence: json_cell::<Vec<_>>(row, 11)?.into_iter().map(point).collect::<Option<_>>()?,
+            kind: Kind::named(&cell::<String>(row, "kind")?)?,
+            since: day_cell(row, "since_day")?,
+            cost: cell(row, "cost_joule")?,
+            water: cell(row, "water_millilitre")?,
+            value: cell(row, "value")?,
+            expected: cell(row, "expected")?,
+            evidence: json_cell::<Vec<_>>(row, "evidence")?.into_iter().map(point).collect::<Option<_>>()?,
         };
-        let (id, meter, last_day) = (cell(row, 0)?, cell(row, 1)?, day_cell(row, 4)?);
-        Some(Self { id, meter, finding, last_day, opened_at: cell(row, 9)?, closed_at: cell(row, 10)? })
+        let (id, meter, last_day) = (cell(row, "finding_id")?, cell(row, "meter_id")?, day_cell(row, "last_day")?);
+        Some(Self {
+            id,
+            meter,
+            finding,
+            last_day,
+            opened_at: cell(row, "opened_at_ms")?,
+            closed_at: cell(row, "closed_at_ms")?,
+        })
     }
 
-    fn values(&self, opened_at: Value) -> Vec<Value> {
+    fn values(&self, opened_at: Value) -> NamedRow {
         let Finding { kind, since, cost, water, value, expected, evidence } = &self.finding;
         let evidence: Vec<_> = evidence.iter().map(|it| (it.day.to_string(), it.value, it.expected)).collect();
-        let id = Some(self.id).filter(|id| *id > 0);
-        let mut values = vec![id.into(), self.meter.into(), kind.name().into(), true.into(), opened_at];
-        values.extend([*since, self.last_day].map(day_value));
-        values.extend([cost, water, value, expected].map(Value::from));
-        values.push(serde_json::json!(evidence).to_string().into());
-        values
+        row! {
+            finding_id: Some(self.id).filter(|id| *id > 0), meter_id: self.meter, kind: kind.name(), is_open: true, opened_at,
+            since_day: day_value(*since), last_day: day_value(self.last_day),
+            cost_joule: cost, water_millilitre: water, value, expected, evidence: serde_json::json!(evidence).to_string(),
+        }
     }
 }
 
@@ -107,10 +97,10 @@ impl BillingStore {
         condition: &str,
         evidence: &str,
     ) -> Result<Vec<StoredFinding>, DatabaseError> {
-        let [opened, closed] = ["opened_at", "closed_at"].map(millis);
+        let [opened, closed] = ["opened_at", "closed_at"].map(as_ms);
         let sql = format!(
-            "SELECT finding_id, meter_id, kind, CAST(since_day AS CHAR), CAST(last_day AS CHAR), cost_joule, water_millilitre, \
-             value, expected, {opened}, {closed}, {evidence} FROM finding FORCE INDEX ({index}) WHERE kind IN ({}) AND {condition}",
+            "SELECT finding_id, meter_id, kind, since_day, last_day, cost_joule, water_millilitre, \
+             value, expected, {opened}, {closed}, {evidence} AS evidence FROM finding FORCE INDEX ({index}) WHERE kind IN ({}) AND {condition}",
             known_kinds()
         );
         self.select(&sql, Vec::new(), StoredFinding::of).await
@@ -146,15 +136,15 @@ impl BillingStore {
             "SELECT f.finding_id {from} AND f.kind IN ({kinds}) ORDER BY {closed_last} f.cost_joule DESC, f.finding_id LIMIT {}, {}",
             page.offset, page.limit
         );
-        let ids = self.select(&sql, values, |row| cell(row, 0)).await?;
+        let ids = self.select(&sql, values, only).await?;
         self.findings(&ids).await
     }
 
     /// By the name of the kind.
     pub async fn count_findings(&mut self, filter: &FindingFilter) -> Result<BTreeMap<String, u64>, DatabaseError> {
         let (from, values) = filter.sql();
-        let sql = format!("SELECT f.kind, COUNT(*) {from} AND f.kind IN ({}) GROUP BY f.kind", known_kinds());
-        Ok(self.select(&sql, values, |row| cell(row, 0).zip(cell(row, 1))).await?.into_iter().collect())
+        let sql = format!("SELECT f.kind, COUNT(*) AS count {from} AND f.kind IN ({}) GROUP BY f.kind", known_kinds());
+        Ok(self.select(&sql, values, |row| cell(row, "kind").zip(cell(row, "count"))).await?.into_iter().collect())
     }
 
     /// By the first `depth` levels of the places of their meters.
@@ -164,10 +154,11 @@ impl BillingStore {
         depth: usize,
     ) -> Result<Vec<(Place, u32)>, DatabaseError> {
         let (from, values) = filter.sql();
-        let level = |(index, name): (usize, &&str)| if index < depth { format!("m.{name}") } else { "''".to_owned() };
+        let level =
+            |(index, name): (usize, &&str)| if index < depth { format!("m.{name}") } else { format!("'' AS {name}") };
         let levels = PLACES.iter().enumerate().map(level).collect::<Vec<_>>().join(", ");
-        let sql = format!("SELECT {levels}, COUNT(*) {from} GROUP BY 1, 2, 3, 4, 5, 6");
-        self.select(&sql, values, |row| place(row, 0).zip(cell(row, PLACES.len()))).await
+        let sql = format!("SELECT {levels}, COUNT(*) AS count {from} GROUP BY 1, 2, 3, 4, 5, 6");
+        self.select(&sql, values, |row| place(row).zip(cell(row, "count"))).await
     }
 
     /// Opens new findings, and updates those that have an id.

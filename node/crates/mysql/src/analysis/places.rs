@@ -4,20 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{BUILDING, Place};
 use mysql_async::Value;
+use sql::connection::{DatabaseError, Delete, OnDuplicate, Table, cell};
+use sql::row;
 
 use crate::bills::BillingStore;
 use crate::bills::households::place;
-use crate::connection::{DatabaseError, Delete, Insert, OnDuplicate, cell};
 use crate::read::places::list;
 use crate::selection::MeterCondition;
 
-const PLACES: Insert = Insert {
-    table: "heat_place",
-    columns: &["place_id", "parent_id", "depth", "region", "station", "community", "building", "unit", "household"],
-    on_duplicate: OnDuplicate::Keep,
-};
-const MEMBERS: Insert =
-    Insert { table: "heat_meter", columns: &["meter_id", "place_id", "site_id"], on_duplicate: OnDuplicate::Keep };
+const PLACES: Table = Table { name: "heat_place", on_duplicate: OnDuplicate::Keep };
+const MEMBERS: Table = Table { name: "heat_meter", on_duplicate: OnDuplicate::Keep };
 const FORMER_MEMBERS: Delete = Delete { table: "heat_meter", key: &["meter_id", "place_id"], condition: "" };
 /// Of a table `m`.
 const LEVELS: &str = "m.region, m.station, m.community, m.building, m.unit, m.household";
@@ -58,7 +54,7 @@ impl BillingStore {
             }
         };
         let sql = format!("SELECT {LEVELS} FROM heat_place m FORCE INDEX ({index}) WHERE {condition}");
-        self.select(&sql, values, |row| place(row, 0)).await
+        self.select(&sql, values, place).await
     }
 
     /// In the order of meters.
@@ -73,7 +69,7 @@ impl BillingStore {
              STRAIGHT_JOIN heat_place m ON m.place_id = h.place_id WHERE h.{column} IN ({}) ORDER BY h.meter_id",
             list(ids)
         );
-        self.select(&sql, Vec::new(), |row| Some(Member { meter: cell(row, 0)?, place: place(row, 1)? })).await
+        self.select(&sql, Vec::new(), |row| Some(Member { meter: cell(row, "meter_id")?, place: place(row)? })).await
     }
 
     /// The sites with a meter for which all conditions hold, each with those meters and the number of all its meters.
@@ -87,14 +83,14 @@ impl BillingStore {
              JOIN heat_meter h ON h.meter_id = m.meter_id WHERE {selected}"
         );
         let mut sites = BTreeMap::<u64, (Vec<u64>, usize)>::new();
-        for (site, meter) in self.select(&sql, values, |row| cell(row, 0).zip(cell(row, 1))).await? {
+        for (site, meter) in self.select(&sql, values, |row| cell(row, "site_id").zip(cell(row, "meter_id"))).await? {
             sites.entry(site).or_default().0.push(meter);
         }
         let sql = format!(
-            "SELECT site_id, COUNT(*) FROM heat_meter WHERE site_id IN ({}) GROUP BY site_id",
+            "SELECT site_id, COUNT(*) AS count FROM heat_meter WHERE site_id IN ({}) GROUP BY site_id",
             list(sites.keys())
         );
-        for (site, count) in self.select(&sql, Vec::new(), |row| cell(row, 0).zip(cell(row, 1))).await? {
+        for (site, count) in self.select(&sql, Vec::new(), |row| cell(row, "site_id").zip(cell(row, "count"))).await? {
             sites.entry(site).or_default().1 = count;
         }
         Ok(sites)
@@ -107,19 +103,19 @@ impl BillingStore {
              AND EXISTS (SELECT 1 FROM heat_meter h WHERE h.meter_id = m.meter_id)"
         );
         let values = community.0.iter().take(BUILDING - 1).map(Value::from).collect();
-        self.select(&sql, values, |row| Some(Member { meter: cell(row, 0)?, place: place(row, 1)? })).await
+        self.select(&sql, values, |row| Some(Member { meter: cell(row, "meter_id")?, place: place(row)? })).await
     }
 
     /// With their places, and all places above these.
     pub async fn add_members(&mut self, members: &[&Member]) -> Result<(), DatabaseError> {
         let place_row = |place: Place| {
-            let ids = [place.id().into(), place.parent().map(|parent| parent.id()).into(), place.depth().into()];
-            ids.into_iter().chain(place.0.map(Value::from)).collect::<Vec<Value>>()
+            let [region, station, community, building, unit, household] = &place.0;
+            let (place_id, parent_id) = (place.id(), place.parent().map(|parent| parent.id()));
+            row! { place_id, parent_id, depth: place.depth(), region, station, community, building, unit, household }
         };
         let places: BTreeSet<Place> = members.iter().flat_map(|member| member.place.lineage()).collect();
         PLACES.insert(&mut self.session, places.into_iter().map(place_row).collect()).await?;
-        let row =
-            |Member { meter, place }: &Member| [*meter, place.id(), place.top(BUILDING).id()].map(Value::from).to_vec();
+        let row = |Member { meter, place }: &Member| row! { meter_id: meter, place_id: place.id(), site_id: place.top(BUILDING).id() };
         MEMBERS.insert(&mut self.session, members.iter().copied().map(row).collect()).await
     }
 
@@ -127,7 +123,8 @@ impl BillingStore {
     pub async fn remove_members_without_days(&mut self, members: &[&Member]) -> Result<(), DatabaseError> {
         let meters = list(members.iter().map(|member| &member.meter));
         let sql = format!("SELECT DISTINCT meter_id, place_id FROM heat_meter_day WHERE meter_id IN ({meters})");
-        let with_days = self.select(&sql, Vec::new(), |row| Some([cell::<u64>(row, 0)?, cell(row, 1)?])).await?;
+        let with_days =
+            self.select(&sql, Vec::new(), |row| Some([cell::<u64>(row, "meter_id")?, cell(row, "place_id")?])).await?;
         let keys =
             members.iter().map(|member| [member.meter, member.place.id()]).filter(|key| !with_days.contains(key));
         FORMER_MEMBERS.delete(&mut self.session, keys.map(|key| key.map(Value::from).to_vec()).collect()).await?;
@@ -143,7 +140,7 @@ impl BillingStore {
                  AND NOT EXISTS (SELECT 1 FROM heat_place c WHERE c.parent_id = m.place_id)",
                 list(&Vec::from_iter(places.iter().map(Place::id)))
             );
-            let empty = self.select(&sql, Vec::new(), |row| place(row, 0)).await?;
+            let empty = self.select(&sql, Vec::new(), place).await?;
             let ids = list(&Vec::from_iter(empty.iter().map(Place::id)));
             for table in ["heat_place_day", "heat_place"] {
                 self.session.execute(&format!("DELETE FROM {table} WHERE place_id IN ({ids})")).await?;

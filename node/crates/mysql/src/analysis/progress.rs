@@ -2,13 +2,13 @@
 
 use billing::{Counter, Days, Unit};
 use jiff::civil::Date;
+use sql::connection::checkpoint::require_checkpoint;
+use sql::connection::{DatabaseError, cell, day_cell, day_value, only, optional_day};
+use sql::schema::progress;
 
-use crate::bills::{BillingStore, day_cell, day_value};
+use crate::bills::BillingStore;
 use crate::clocks::Clocks;
-use crate::connection::checkpoint::require_checkpoint;
-use crate::connection::{DatabaseError, cell};
 use crate::rollup::RollupSpan;
-use crate::schema::progress;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AnalysedDays {
@@ -32,10 +32,14 @@ impl BillingStore {
 
     /// `None` before the first analysis.
     pub async fn analysed_days(&mut self) -> Result<Option<AnalysedDays>, DatabaseError> {
-        let sql = "SELECT zone, CAST(from_day AS CHAR), CAST(to_day AS CHAR), CAST(complete_to_day AS CHAR) FROM heat_analysis";
+        let sql = "SELECT zone, from_day, to_day, complete_to_day FROM heat_analysis";
         let read = |row: &_| {
-            let requested = Days { from: day_cell(row, 1)?, to: day_cell(row, 2)? };
-            Some(AnalysedDays { zone: cell(row, 0)?, requested, complete_to: day_cell(row, 3) })
+            let requested = Days { from: day_cell(row, "from_day")?, to: day_cell(row, "to_day")? };
+            Some(AnalysedDays {
+                zone: cell(row, "zone")?,
+                requested,
+                complete_to: optional_day(row, "complete_to_day")?,
+            })
         };
         Ok(self.select(sql, Vec::new(), read).await?.pop())
     }
@@ -63,7 +67,7 @@ impl BillingStore {
     /// In which the plant shows energy.
     pub async fn heat_unit(&mut self) -> Result<Unit, DatabaseError> {
         let sql = "SELECT value FROM heat_setting WHERE name = 'unit'";
-        let read = |row: &_| Unit::named(&cell::<String>(row, 0)?, Counter::Energy).ok();
+        let read = |row: &_| Unit::named(&only::<String>(row)?, Counter::Energy).ok();
         Ok(self.select_if_there(sql, Vec::new(), read).await?.pop().unwrap_or(Unit::KWH))
     }
 

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use archive::Reading;
 use heat::Sample;
 use mysql_async::Row;
+use sql::connection::{DatabaseError, as_ms, cell};
 
 use crate::archive::{ArchiveQuery, archived, quantities};
 use crate::bills::BillingStore;
-use crate::connection::{DatabaseError, cell, millis};
 use crate::late;
 use crate::read::places::list;
 
@@ -24,15 +24,15 @@ type Keyed = ((u64, u64), Sample);
 
 fn sample(row: &Row) -> Option<Keyed> {
     let sample = Sample {
-        at: late::booked(row, [8, 1, 9])?,
-        energy: cell(row, 2)?,
-        volume: cell(row, 3)?,
-        flow: cell(row, 4)?,
-        supply: cell(row, 5)?,
-        return_: cell(row, 6)?,
-        is_closed: cell::<Option<u8>>(row, 7)? == Some(CLOSED),
+        at: late::booked(row)?,
+        energy: cell(row, "energy_joule")?,
+        volume: cell(row, "volume_millilitre")?,
+        flow: cell(row, "flow_millilitre_per_hour")?,
+        supply: cell(row, "supply_milli_celsius")?,
+        return_: cell(row, "return_milli_celsius")?,
+        is_closed: cell::<Option<u8>>(row, "valve")? == Some(CLOSED),
     };
-    Some(((cell(row, 0)?, cell(row, 1)?), sample))
+    Some(((cell(row, "meter_id")?, cell(row, "slot_ms")?), sample))
 }
 
 fn archived_sample(reading: &Reading) -> Keyed {
@@ -84,8 +84,8 @@ impl BillingStore {
             "SELECT meter_id, {}, energy_joule, volume_millilitre, flow_millilitre_per_hour, supply_milli_celsius, \
              return_milli_celsius, valve, quality, {} FROM reading FORCE INDEX (PRIMARY) \
              WHERE meter_id IN ({}) AND slot >= ? AND slot < ? ORDER BY meter_id, slot, kind LIMIT {PAGE_ROWS}",
-            millis("slot"),
-            millis("read_at"),
+            as_ms("slot"),
+            as_ms("read_at"),
             list(meters)
         );
         let bounds = vec![self.session.moment(from)?, self.session.moment(to)?];

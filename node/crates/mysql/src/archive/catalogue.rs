@@ -4,10 +4,9 @@
 
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
+use sql::connection::{DatabaseError, Session, cell, day_cell, day_value, if_table_exists};
 
 use super::FOLDER;
-use crate::bills::{day_cell, day_value};
-use crate::connection::{DatabaseError, Session, cell, if_table_exists};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ArchiveFile {
@@ -46,9 +45,10 @@ pub struct ArchiveState {
 
 /// `None` if nothing was ever archived.
 pub async fn state(session: &mut Session) -> Result<Option<ArchiveState>, DatabaseError> {
-    let sql = "SELECT attempt, CAST(before_day AS CHAR) FROM archive_state WHERE id = 1 LOCK IN SHARE MODE";
+    let sql = "SELECT attempt, before_day FROM archive_state WHERE id = 1 LOCK IN SHARE MODE";
     let Some(rows) = if_table_exists(session.query(sql, ()).await)? else { return Ok(None) };
-    let state = |row: &Row| Some(ArchiveState { attempt: cell(row, 0)?, before_day: day_cell(row, 1)? });
+    let state =
+        |row: &Row| Some(ArchiveState { attempt: cell(row, "attempt")?, before_day: day_cell(row, "before_day")? });
     rows.first().map(|row| state(row).ok_or_else(|| session.unexpected("table", "archive_state"))).transpose()
 }
 
@@ -64,12 +64,14 @@ pub async fn files(
     values: Vec<Value>,
 ) -> Result<Vec<ArchiveFile>, DatabaseError> {
     let sql = format!(
-        "SELECT path, CAST(day AS CHAR), first_meter, last_meter, readings, bytes, crc32c, attempt FROM archive_file \
+        "SELECT path, day, first_meter, last_meter, readings, bytes, crc32c, attempt FROM archive_file \
          WHERE {condition} ORDER BY first_meter, attempt, path LOCK IN SHARE MODE"
     );
     let file = |row: &Row| {
-        let (path, day, first_meter, last_meter) = (cell(row, 0)?, day_cell(row, 1)?, cell(row, 2)?, cell(row, 3)?);
-        let (readings, bytes, crc32c, attempt) = (cell(row, 4)?, cell(row, 5)?, cell(row, 6)?, cell(row, 7)?);
+        let (path, day, first_meter, last_meter) =
+            (cell(row, "path")?, day_cell(row, "day")?, cell(row, "first_meter")?, cell(row, "last_meter")?);
+        let (readings, bytes, crc32c, attempt) =
+            (cell(row, "readings")?, cell(row, "bytes")?, cell(row, "crc32c")?, cell(row, "attempt")?);
         Some(ArchiveFile { path, day, first_meter, last_meter, readings, bytes, crc32c, attempt })
     };
     let files = session.query(&sql, values).await?.iter().map(file).collect::<Option<_>>();
@@ -95,9 +97,9 @@ pub async fn add(session: &mut Session, file: &ArchiveFile, is_verified: bool) -
 
 /// Each day that has verified files, with their readings.
 pub async fn days(session: &mut Session) -> Result<Vec<(Date, u64)>, DatabaseError> {
-    let sql = "SELECT CAST(day AS CHAR), CAST(SUM(readings) AS UNSIGNED) FROM archive_file WHERE is_verified = 1 \
+    let sql = "SELECT day, CAST(SUM(readings) AS UNSIGNED) AS total FROM archive_file WHERE is_verified = 1 \
                GROUP BY day ORDER BY day";
-    let day = |row: &Row| Some((day_cell(row, 0)?, cell(row, 1)?));
+    let day = |row: &Row| Some((day_cell(row, "day")?, cell(row, "total")?));
     let days = session.query(sql, ()).await?.iter().map(day).collect::<Option<_>>();
     days.ok_or_else(|| session.unexpected("table", "archive_file"))
 }

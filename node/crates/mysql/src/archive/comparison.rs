@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use jiff::civil::Date;
+use sql::connection::{DatabaseError, Session};
 
 use super::catalogue::{self, ArchiveFile};
 use super::{FOLDER, mark, unusable};
-use crate::connection::{DatabaseError, Session};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FileFault {

@@ -2,9 +2,9 @@
 
 use archive::{Store, StoreError};
 use raft_store::planted::Bug;
+use sql::connection::{DatabaseError, Session};
 
 use super::{catalogue, unusable};
-use crate::connection::{DatabaseError, Session};
 
 pub(super) fn open(session: &Session) -> Result<Store, DatabaseError> {
     Store::open(&session.settings.archive, &session.settings.cluster.id).map_err(|error| unusable(session, &error))

@@ -7,14 +7,13 @@ use archive::Store;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Session, day_value, if_table_exists, only};
+use sql::schema::partitions::{first_kept, merge_days, partition_name, partitioned_days, retire_readings};
+use sql::schema::{SchemaLock, progress};
 
 use super::catalogue::{self, ArchiveState};
 use super::{STAGING, mark, rows, staging, unusable, writing};
-use crate::bills::day_value;
-use crate::connection::{DatabaseError, Session, cell, if_table_exists};
 use crate::rollup::RollupSpan;
-use crate::schema::partitions::{first_kept, merge_days, partition_name, partitioned_days, retire_readings};
-use crate::schema::{SchemaLock, progress};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ArchivedDay {
@@ -109,7 +108,7 @@ async fn has_rows(session: &mut Session, table: &str) -> Result<bool, DatabaseEr
 async fn count_staged(session: &mut Session) -> Result<u64, DatabaseError> {
     let sql = format!("SELECT COUNT(*) FROM {STAGING}");
     let rows = session.query_within(session.settings.migrate_timeout, &sql, ()).await?;
-    rows.first().and_then(|row| cell(row, 0)).ok_or_else(|| session.unexpected("table", STAGING))
+    rows.first().and_then(only).ok_or_else(|| session.unexpected("table", STAGING))
 }
 
 /// Whether `attempt` was interrupted only before its last step.

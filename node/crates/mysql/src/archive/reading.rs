@@ -1,46 +1,20 @@
 //! Readings that have left the table `reading`. Ask for them after that table, and let them replace its rows of the same key: of two
 //! readings for one slot the first counts.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use archive::{Reading, Store, StoreError, read_file};
+use archive::{Reading, StoreError, read_file};
 use bytes::Bytes;
 use jiff::civil::Date;
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Session, day_value, if_table_exists};
 use tokio::task::spawn_blocking;
 
 use super::catalogue::{self, ArchiveFile};
+use super::query::{ArchiveQuery, Key};
 use super::{DAY_MS, rows, unusable};
-use crate::bills::day_value;
-use crate::connection::{DatabaseError, Session, if_table_exists};
 use crate::rollup::PlantZone;
-
-/// Files that a connection keeps: the pages of an export, and the meters of a bill, come from few of them.
-const FILES_KEPT: usize = 4;
-
-/// Meter, slot and kind.
-type Key = (u64, u64, u8);
-
-#[derive(Debug, Clone, Copy)]
-pub struct ArchiveQuery<'a> {
-    /// `None`: all.
-    pub meters: Option<&'a [u64]>,
-    /// Slots from this moment on and before that one, Unix ms.
-    pub from: u64,
-    pub to: Option<u64>,
-    /// Only readings behind this key, and only the first so many.
-    pub after: Option<Key>,
-    pub limit: usize,
-}
-
-impl<'a> ArchiveQuery<'a> {
-    pub const EVERYTHING: Self = Self { meters: None, from: 0, to: None, after: None, limit: usize::MAX };
-
-    pub const fn of(meters: &'a [u64], (from, to): (u64, u64)) -> Self {
-        Self { meters: Some(meters), from, to: Some(to), ..Self::EVERYTHING }
-    }
-}
 
 /// A query that can go to the thread that decodes.
 #[derive(Debug, Clone)]
@@ -81,36 +55,10 @@ impl Wanted {
     }
 }
 
-/// What a connection knows of the archive.
-#[derive(Debug, Default)]
-pub struct ArchiveReader {
-    store: Option<Store>,
-    /// The newest last.
-    files: VecDeque<(String, Bytes)>,
-}
-
-impl ArchiveReader {
-    async fn select(
-        &mut self,
-        settings: &base::config::Mysql,
-        file: &ArchiveFile,
-        wanted: Wanted,
-    ) -> Result<Vec<Reading>, StoreError> {
-        let store = self.store.clone().map_or_else(|| Store::open(&settings.archive, &settings.cluster.id), Ok)?;
-        self.store = Some(store.clone());
-        let kept = self.files.iter().position(|(path, _)| *path == file.path).and_then(|at| self.files.remove(at));
-        let bytes = match kept {
-            Some((_, bytes)) => bytes,
-            None => store.get(&file.path).await?,
-        };
-        if crc32c::crc32c(&bytes) != file.crc32c {
-            return Err(store.failed(format!("{} is damaged, and has to be restored from a copy", file.path)));
-        }
-        self.files.drain(..self.files.len().saturating_sub(FILES_KEPT - 1));
-        self.files.push_back((file.path.clone(), bytes.clone()));
-        let found = spawn_blocking(move || wanted.select(bytes)).await.map_err(|error| store.failed(error))?;
-        found.map_err(|error| store.failed(format!("{}: {error}", file.path)))
-    }
+async fn select(session: &mut Session, file: &ArchiveFile, wanted: Wanted) -> Result<Vec<Reading>, StoreError> {
+    let (store, bytes) = session.archive.get(&session.settings, &file.path, file.crc32c).await?;
+    let found = spawn_blocking(move || wanted.select(bytes)).await.map_err(|error| store.failed(error))?;
+    found.map_err(|error| store.failed(format!("{}: {error}", file.path)))
 }
 
 /// In the order of their keys.
@@ -129,7 +77,7 @@ pub async fn archived(session: &mut Session, query: &ArchiveQuery<'_>) -> Result
         if found.len() >= wanted.limit && found.last_key_value().is_some_and(|(key, _)| key.0 < file.first_meter) {
             break;
         }
-        let readings = session.archive.select(&session.settings, &file, wanted.clone()).await;
+        let readings = select(session, &file, wanted.clone()).await;
         for reading in readings.map_err(|error| unusable(session, &error))? {
             if found.get(&reading.key()).is_none_or(|(attempt, _)| file.attempt < *attempt) {
                 found.insert(reading.key(), (file.attempt, reading));

@@ -6,10 +6,10 @@ use archive::{COLUMNS, Column, Field, Kind, Reading};
 use jiff::Timestamp;
 use mysql_async::prelude::FromValue as _;
 use mysql_async::{Row, Value};
+use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, millis, only};
 
 use super::STAGING;
-use super::reading::ArchiveQuery;
-use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, millis};
+use super::query::ArchiveQuery;
 use crate::read::places::list;
 use crate::write::QUANTITIES;
 
@@ -79,7 +79,7 @@ pub async fn insert(session: &mut Session, readings: &[Reading]) -> Result<(), D
 pub async fn refuse_unknown_columns(session: &mut Session) -> Result<(), DatabaseError> {
     let sql =
         "SELECT column_name FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = 'reading'";
-    let names = session.query(sql, ()).await?.into_iter().filter_map(|row| cell::<String>(&row, 0));
+    let names = session.query(sql, ()).await?.into_iter().filter_map(|row| only::<String>(&row));
     let Some(unknown) = names.into_iter().find(|name| COLUMNS.iter().all(|column| column.name != name)) else {
         return Ok(());
     };

@@ -1,14 +1,15 @@
 //! Takes the rows of a partition out of `reading`, into the table that is being archived.
 
+use sql::connection::{DatabaseError, Session, cell, only};
+
 use super::STAGING;
-use crate::connection::{DatabaseError, Session, cell};
 
 /// MySQL exchanges no partition of a table that has gained a column since it was last rebuilt.
 const ATTRIBUTES_DIFFER: u16 = 1731;
 
 pub async fn stage(session: &mut Session, partition: &str) -> Result<(), DatabaseError> {
     let shown = session.query_text("SHOW CREATE TABLE reading".to_owned()).await?;
-    let create = shown.first().and_then(|row| without_partitions(&cell::<String>(row, 1)?));
+    let create = shown.first().and_then(|row| without_partitions(&cell::<String>(row, "Create Table")?));
     session.execute_slow(&create.ok_or_else(|| session.unexpected("the definition of", "reading"))?).await?;
     match session
         .execute_slow(&format!("ALTER TABLE reading EXCHANGE PARTITION {partition} WITH TABLE {STAGING}"))
@@ -31,7 +32,7 @@ async fn move_rows(session: &mut Session, partition: &str) -> Result<(), Databas
     loop {
         let next = format!("SELECT meter_id FROM {source} WHERE meter_id >= {first} ORDER BY meter_id LIMIT {limit}");
         let found = session.query_text(format!("SELECT MAX(meter_id) FROM ({next}) m")).await?;
-        let Some(last) = found.first().and_then(|row| cell::<Option<u64>>(row, 0)).flatten() else { return Ok(()) };
+        let Some(last) = found.first().and_then(only::<Option<u64>>).flatten() else { return Ok(()) };
         let meters = format!("r.meter_id BETWEEN {first} AND {last}");
         session.begin().await?;
         let moved = async {

@@ -9,14 +9,14 @@ use archive::{Reading, read_file};
 use base::clock::cluster_now;
 use bytes::Bytes;
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Session};
+use sql::schema::progress;
 use tokio::task::spawn_blocking;
 
 use super::catalogue::{self, ArchiveFile};
 use super::comparison::FileFault;
 use super::{mark, rows, unusable};
-use crate::connection::{DatabaseError, Session};
 use crate::rollup::{PlantZone, RollupSpan, request};
-use crate::schema::progress;
 
 /// `paths` are [unlisted](super::ArchiveComparison::unlisted). Returns those that are damaged.
 pub async fn take_back_files(session: &mut Session, paths: &[String]) -> Result<Vec<FileFault>, DatabaseError> {

@@ -7,12 +7,12 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use archive::{FileWriter, ParquetError, Reading, Store, StoreError, read_file};
 use bytes::Bytes;
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Session};
 use tokio::task::spawn_blocking;
 
 use super::catalogue::{self, ArchiveFile};
-use super::reading::ArchiveQuery;
+use super::query::ArchiveQuery;
 use super::{DAY_MS, rows, unusable};
-use crate::connection::{DatabaseError, Session};
 use crate::rollup::PlantZone;
 
 /// Rows of one query, and at most of one row group.

@@ -1,53 +1,34 @@
 //! The table `billing_balance`.
 
-use billing::{Place, PlaceKey};
-use mysql_async::Value;
+use billing::Balance;
 use prost::Message as _;
-use protocol::api::admin as api;
+use sql::connection::{DatabaseError, OnDuplicate, Table};
+use sql::row;
 
-use super::{BillingStore, Page, message_cell};
-use crate::connection::{DatabaseError, Insert, OnDuplicate};
+use super::stored::Stored;
+use super::{BillingStore, Page};
 
-pub(super) const BALANCES: Insert = Insert {
-    table: "billing_balance",
-    columns: &[
-        "run_id",
-        "sort_key",
-        "building_key",
-        "place",
-        "counter",
-        "metered_kwh",
-        "billed_kwh",
-        "losses_kwh",
-        "vacant_kwh",
-        "not_billed_kwh",
-        "message",
-    ],
-    on_duplicate: OnDuplicate::Replace { key_columns: 2 },
-};
+pub(super) const BALANCES: Table =
+    Table { name: "billing_balance", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 
 impl BillingStore {
-    pub async fn add_balances(&mut self, run: u64, balances: &[api::Balance]) -> Result<(), DatabaseError> {
-        let values = |balance: &api::Balance| {
-            let api::Balance { path, counter, metered_kwh, billed_kwh, losses_kwh, vacant_kwh, not_billed_kwh, .. } =
-                balance;
-            let place = Place::of(&balance.place);
-            let (sort_key, building): (_, PlaceKey) =
-                ([place.sort_key(), counter.bytes().take(1).collect()].concat(), place.building_key());
-            let mut values: Vec<Value> = vec![run.into(), sort_key.into(), building.into()];
-            values.extend(
-                [path, counter, metered_kwh, billed_kwh, losses_kwh, vacant_kwh, not_billed_kwh].map(Value::from),
-            );
-            values.push(balance.encode_to_vec().into());
-            values
+    pub async fn add_balances(&mut self, run_id: u64, balances: &[Balance]) -> Result<(), DatabaseError> {
+        let values = |balance: &Balance| {
+            let (place, it) = (&balance.place, balance.message());
+            row! {
+                run_id, sort_key: [place.sort_key(), it.counter.bytes().take(1).collect()].concat(),
+                building_key: place.building_key(), place: &it.path, counter: &it.counter,
+                metered_kwh: &it.metered_kwh, billed_kwh: &it.billed_kwh, losses_kwh: &it.losses_kwh,
+                vacant_kwh: &it.vacant_kwh, not_billed_kwh: &it.not_billed_kwh, message: it.encode_to_vec(),
+            }
         };
         BALANCES.insert(&mut self.session, balances.iter().map(values).collect()).await
     }
 
     /// In the order of places.
-    pub async fn balances(&mut self, run: u64) -> Result<Vec<api::Balance>, DatabaseError> {
+    pub async fn balances(&mut self, run: u64) -> Result<Vec<Balance>, DatabaseError> {
         let sql = "SELECT message FROM billing_balance FORCE INDEX (PRIMARY) WHERE run_id = ? ORDER BY sort_key";
-        self.select(sql, vec![run.into()], |row| message_cell(row, 0)).await
+        self.select(sql, vec![run.into()], Balance::of).await
     }
 
     /// A page in the order of places, and the number of all.
@@ -56,7 +37,7 @@ impl BillingStore {
         run: u64,
         search: &str,
         page: Page,
-    ) -> Result<(Vec<api::Balance>, u64), DatabaseError> {
-        self.find((BALANCES.table, "place"), run, ("TRUE", search), page).await
+    ) -> Result<(Vec<Balance>, u64), DatabaseError> {
+        self.find((BALANCES.name, "place"), run, ("TRUE", search), page).await
     }
 }

@@ -4,16 +4,13 @@ use billing::{Counter, Days, Labels};
 use mysql_async::{Row, Value};
 use protocol::api::admin as api;
 use protocol::codes::Message;
+use sql::connection::{DatabaseError, OnDuplicate, Table, as_ms, cell, day_cell, day_value, millis, only};
+use sql::row;
 
-use super::{Author, BillingStore, day_cell, day_value, json_cell};
-use crate::connection::{DatabaseError, Insert, OnDuplicate, cell, millis};
+use super::{Author, BillingStore, json_cell};
 use crate::read::places::list;
 
-const IMPORTED: Insert = Insert {
-    table: "imported_reading",
-    columns: &["meter_id", "counter", "at", "edit_id", "value", "identity"],
-    on_duplicate: OnDuplicate::Keep,
-};
+const IMPORTED: Table = Table { name: "imported_reading", on_duplicate: OnDuplicate::Keep };
 /// Imported readings that are made into values at once.
 const IMPORT_ROWS: usize = 10_000;
 
@@ -103,29 +100,37 @@ impl Change {
     }
 
     fn of(kind: &str, row: &Row) -> Option<Self> {
-        let (at, value, days) =
-            (|| cell(row, 14), || cell(row, 19), || Some(Days { from: day_cell(row, 16)?, to: day_cell(row, 17)? }));
+        let (at, value, days) = (
+            || cell(row, "from_at_ms"),
+            || cell(row, "value"),
+            || Some(Days { from: day_cell(row, "from_day")?, to: day_cell(row, "to_day")? }),
+        );
         Some(match kind {
             "reading" => Self::Reading { at: at()?, value: value()? },
             "correction" => Self::Correction { at: at()?, value: value()? },
-            "void" => Self::Void { from: at()?, to: cell(row, 15)? },
-            "exchange" => Self::Exchange { at: at()?, last: value()?, first: cell(row, 20)? },
+            "void" => Self::Void { from: at()?, to: cell(row, "to_at_ms")? },
+            "exchange" => Self::Exchange { at: at()?, last: value()?, first: cell(row, "other_value")? },
             "import" => Self::Import,
-            "assignment" => Self::Assignment { days: days()?, labels: json_cell(row, 21)? },
-            "settlement" => {
-                Self::Settlement { days: days()?, device: cell(row, 18)?, amount: value()?, calculated: cell(row, 20)? }
-            }
+            "assignment" => Self::Assignment { days: days()?, labels: json_cell(row, "labels")? },
+            "settlement" => Self::Settlement {
+                days: days()?,
+                device: cell(row, "device")?,
+                amount: value()?,
+                calculated: cell(row, "other_value")?,
+            },
             _ => return None,
         })
     }
 }
 
 fn query(index: Option<&str>, condition: &str) -> String {
-    let [entered, withdrawn, from, to] = ["e.entered_at", "e.withdrawn_at", "e.from_at", "e.to_at"].map(millis);
+    let ([entered, from, to], withdrawn) =
+        (["e.entered_at", "e.from_at", "e.to_at"].map(as_ms), millis("e.withdrawn_at"));
     format!(
-        "SELECT e.edit_id, e.kind, e.meter_id, COALESCE(m.name, ''), e.counter, e.what, e.what_code, CAST(e.what_parameters AS CHAR), \
-         e.author, e.reason, {entered}, COALESCE({withdrawn}, 0), COALESCE(e.withdrawn_by, ''), COALESCE(e.withdrawn_reason, ''), \
-         {from}, {to}, CAST(e.from_day AS CHAR), CAST(e.to_day AS CHAR), e.device, e.value, e.other_value, CAST(e.labels AS CHAR) \
+        "SELECT e.edit_id, e.kind, e.meter_id, COALESCE(m.name, '') AS meter, e.counter, e.what, e.what_code, e.what_parameters, \
+         e.author, e.reason, {entered}, COALESCE({withdrawn}, 0) AS withdrawn_ms, \
+         COALESCE(e.withdrawn_by, '') AS withdrawer, COALESCE(e.withdrawn_reason, '') AS withdrawn_why, \
+         {from}, {to}, e.from_day, e.to_day, e.device, e.value, e.other_value, e.labels \
          FROM billing_edit e {} LEFT JOIN meter m ON m.meter_id = e.meter_id WHERE {condition}",
         index.map(|index| format!("FORCE INDEX ({index})")).unwrap_or_default()
     )
@@ -133,18 +138,22 @@ fn query(index: Option<&str>, condition: &str) -> String {
 
 fn edit(row: &Row) -> Option<StoredEdit> {
     let message = api::Edit {
-        id: cell(row, 0)?,
-        kind: cell(row, 1)?,
-        meter_id: cell(row, 2)?,
-        meter: cell(row, 3)?,
-        counter: cell(row, 4)?,
-        what: Some(api::BillRemark { text: cell(row, 5)?, code: cell(row, 6)?, parameters: json_cell(row, 7)? }),
-        author: cell(row, 8)?,
-        reason: cell(row, 9)?,
-        entered_at: cell(row, 10)?,
-        withdrawn_at: cell(row, 11)?,
-        withdrawn_by: cell(row, 12)?,
-        withdrawn_reason: cell(row, 13)?,
+        id: cell(row, "edit_id")?,
+        kind: cell(row, "kind")?,
+        meter_id: cell(row, "meter_id")?,
+        meter: cell(row, "meter")?,
+        counter: cell(row, "counter")?,
+        what: Some(api::BillRemark {
+            text: cell(row, "what")?,
+            code: cell(row, "what_code")?,
+            parameters: json_cell(row, "what_parameters")?,
+        }),
+        author: cell(row, "author")?,
+        reason: cell(row, "reason")?,
+        entered_at: cell(row, "entered_at_ms")?,
+        withdrawn_at: cell(row, "withdrawn_ms")?,
+        withdrawn_by: cell(row, "withdrawer")?,
+        withdrawn_reason: cell(row, "withdrawn_why")?,
     };
     Some(StoredEdit { change: Change::of(&message.kind, row)?, message })
 }
@@ -187,14 +196,9 @@ impl BillingStore {
         for readings in readings.chunks(IMPORT_ROWS) {
             let row = |reading: &ImportedReading| {
                 let ImportedReading { meter, counter, at, value, identity } = reading;
-                Ok(vec![
-                    Value::from(meter),
-                    counter.name().into(),
-                    self.session.moment(*at)?,
-                    edit.into(),
-                    value.into(),
-                    identity.into(),
-                ])
+                Ok(
+                    row! { meter_id: meter, counter: counter.name(), at: self.session.moment(*at)?, edit_id: edit, value, identity },
+                )
             };
             let rows = readings.iter().map(row).collect::<Result<_, DatabaseError>>()?;
             IMPORTED.insert(&mut self.session, rows).await?;
@@ -222,10 +226,7 @@ impl BillingStore {
 
     /// The meters that an import has readings of.
     pub async fn imported_meters(&mut self, edit: u64) -> Result<Vec<u64>, DatabaseError> {
-        self.select("SELECT DISTINCT meter_id FROM imported_reading WHERE edit_id = ?", vec![edit.into()], |row| {
-            cell(row, 0)
-        })
-        .await
+        self.select("SELECT DISTINCT meter_id FROM imported_reading WHERE edit_id = ?", vec![edit.into()], only).await
     }
 
     /// Those that are not withdrawn, the oldest first; without imports.

@@ -1,56 +1,35 @@
 //! The table `household_entry`.
 
 use billing::{HouseholdEntry, Households, Place, PlaceKey};
-use mysql_async::{Row, Value};
+use mysql_async::Row;
+use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_value, only, optional_day};
+use sql::row;
 
-use super::{Author, BillingStore, Page, containing, day_cell, day_value, key_list};
+use super::{Author, BillingStore, Page, containing, key_list};
 use crate::analysis::Request;
-use crate::connection::{DatabaseError, Insert, OnDuplicate, cell};
 use crate::selection::MeterCondition;
 
-const ENTRIES: Insert = Insert {
-    table: "household_entry",
-    columns: &[
-        "place_key",
-        "building_key",
-        "sort_key",
-        "region",
-        "station",
-        "community",
-        "building",
-        "unit",
-        "household",
-        "from_day",
-        "account",
-        "name",
-        "area_m2",
-        "cancels",
-        "author",
-        "reason",
-        "entered_at",
-    ],
-    on_duplicate: OnDuplicate::Keep,
-};
+const ENTRIES: Table = Table { name: "household_entry", on_duplicate: OnDuplicate::Keep };
 /// Entries that are made into values at once.
 const ENTRY_ROWS: usize = 5_000;
 
 /// From this column on.
-pub(crate) fn place(row: &Row, first: usize) -> Option<Place> {
+pub(crate) fn place(row: &Row) -> Option<Place> {
     let mut place = Place::default();
-    for (index, level) in (first..).zip(&mut place.0) {
-        *level = cell(row, index)?;
+    for (name, level) in raft_store::state::registry::PLACES.iter().zip(&mut place.0) {
+        *level = cell(row, name)?;
     }
     Some(place)
 }
 
 fn entry(row: &Row) -> Option<HouseholdEntry> {
     Some(HouseholdEntry {
-        place: place(row, 0)?,
-        from: day_cell(row, 6),
-        account: cell(row, 7)?,
-        name: cell(row, 8)?,
-        area: cell::<Option<String>>(row, 9)?.map(|area| billing::number(&area).normalize()),
-        cancels: cell(row, 10)?,
+        place: place(row)?,
+        from: optional_day(row, "from_day")?,
+        account: cell(row, "account")?,
+        name: cell(row, "name")?,
+        area: super::decimal_cell(row, "area_m2")?.map(|area| area.normalize()),
+        cancels: cell(row, "cancels")?,
     })
 }
 
@@ -68,13 +47,13 @@ impl BillingStore {
             self.keep("household_entry", format!("entered_at = {}", now.as_sql(false)));
             let row = |entry: &HouseholdEntry| {
                 let HouseholdEntry { place, from, account, name, area, cancels } = entry;
-                let mut values: Vec<Value> =
-                    vec![place.key().into(), place.building_key().into(), place.sort_key().into()];
-                values.extend(place.0.iter().map(Value::from));
-                values.extend([from.map_or(Value::NULL, day_value), account.as_deref().into(), name.as_deref().into()]);
-                values.extend([area.map(|area| area.to_string()).into(), cancels.into()]);
-                values.extend([author.name.as_str().into(), author.reason.as_str().into(), now.clone()]);
-                values
+                let [region, station, community, building, unit, household] = &place.0;
+                row! {
+                    place_key: place.key(), building_key: place.building_key(), sort_key: place.sort_key(),
+                    region, station, community, building, unit, household,
+                    from_day: from.map(day_value), account, name, area_m2: area.map(|area| area.to_string()), cancels,
+                    author: &author.name, reason: &author.reason, entered_at: &now,
+                }
             };
             ENTRIES.insert(&mut self.session, entries.iter().map(row).collect()).await?;
         }
@@ -91,8 +70,8 @@ impl BillingStore {
 
     async fn households(&mut self, index: &str, column: &str, keys: &[PlaceKey]) -> Result<Households, DatabaseError> {
         let sql = format!(
-            "SELECT region, station, community, building, unit, household, CAST(from_day AS CHAR), account, name, \
-             CAST(area_m2 AS CHAR), cancels FROM household_entry FORCE INDEX ({index}) WHERE {column} IN ({}) ORDER BY entry_id",
+            "SELECT region, station, community, building, unit, household, from_day, account, name, \
+             area_m2, cancels FROM household_entry FORCE INDEX ({index}) WHERE {column} IN ({}) ORDER BY entry_id",
             key_list(keys)
         );
         Ok(billing::households(self.select_if_there(&sql, Vec::new(), entry).await?))
@@ -105,9 +84,9 @@ impl BillingStore {
     ) -> Result<Vec<(Vec<u8>, PlaceKey)>, DatabaseError> {
         let (condition, values) = MeterCondition::together(conditions);
         let sql = format!(
-            "SELECT MIN(sort_key), building_key FROM household_entry m WHERE {condition} GROUP BY building_key"
+            "SELECT MIN(sort_key) AS first_key, building_key FROM household_entry m WHERE {condition} GROUP BY building_key"
         );
-        self.select(&sql, values, |row| Some((cell(row, 0)?, cell(row, 1)?))).await
+        self.select(&sql, values, |row| Some((cell(row, "first_key")?, cell(row, "building_key")?))).await
     }
 
     /// The homes, by their entries or their meters, and the customers with a whole building, for which all conditions hold.
@@ -138,6 +117,6 @@ impl BillingStore {
             "SELECT place_key {from} GROUP BY sort_key, place_key ORDER BY sort_key LIMIT {}, {}",
             page.offset, page.limit
         );
-        Ok((self.select(&sql, values, |row| cell(row, 0)).await?, total))
+        Ok((self.select(&sql, values, only).await?, total))
     }
 }

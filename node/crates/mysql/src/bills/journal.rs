@@ -1,9 +1,10 @@
 //! The rows that a change of billing data has written, to be kept outside the database and put back into it.
 
+use sql::connection::DatabaseError;
+use sql::dump::{DumpError, excerpt, write_excerpt};
+
 use super::BillingStore;
 use crate::analysis::Request;
-use crate::connection::DatabaseError;
-use crate::dump::{DumpError, excerpt, write_excerpt};
 use crate::inventory::{last_change, read_last_change};
 
 /// With the column `run_id`.

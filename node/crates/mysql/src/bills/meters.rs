@@ -6,9 +6,9 @@ use billing::{Counter, Days, Labels, Place};
 use jiff::civil::Date;
 use mysql_async::Value;
 use protocol::meter::Quality;
+use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, only, optional_day};
 
-use super::{BillingStore, day_cell, day_value, json_cell};
-use crate::connection::{DatabaseError, cell, millis};
+use super::{BillingStore, json_cell};
 use crate::read::places::{MeterPlace, list, places};
 use crate::selection::MeterCondition;
 
@@ -38,14 +38,14 @@ impl BillingStore {
         );
         let values =
             [self.session.moment(since)?].into_iter().chain(conditions.iter().flat_map(MeterCondition::values));
-        Ok(self.select(&sql, values.collect(), |row| cell(row, 0)).await?.into_iter().collect())
+        Ok(self.select(&sql, values.collect(), only).await?.into_iter().collect())
     }
 
     /// The meters that had other labels than now on `day` or later.
     pub async fn relabelled_since(&mut self, day: Date) -> Result<Vec<u64>, DatabaseError> {
         let sql = "SELECT meter_id FROM meter_history WHERE to_day > ? \
                    UNION SELECT meter_id FROM billing_edit WHERE kind = 'assignment' AND to_day > ? AND withdrawn_at IS NULL";
-        self.select_if_there(sql, vec![day_value(day); 2], |row| cell(row, 0)).await
+        self.select_if_there(sql, vec![day_value(day); 2], only).await
     }
 
     /// Whether a meter had such a label in the past.
@@ -61,12 +61,14 @@ impl BillingStore {
 
     /// The buildings in which a meter is or was, and the places of meters that have no building.
     pub async fn metered_buildings(&mut self) -> Result<BTreeSet<billing::PlaceKey>, DatabaseError> {
-        let sql = "SELECT DISTINCT region, station, community, building, IF(building = '', unit, ''), IF(building = '', household, '') FROM meter";
-        let mut keys =
-            self.select(sql, Vec::new(), |row| Some(super::households::place(row, 0)?.building_key())).await?;
-        let sql = "SELECT CAST(labels AS CHAR) FROM meter_history UNION ALL SELECT CAST(labels AS CHAR) FROM billing_edit WHERE kind = 'assignment'";
+        let sql = "SELECT DISTINCT region, station, community, building, IF(building = '', unit, '') AS unit, \
+                   IF(building = '', household, '') AS household FROM meter";
+        let mut keys = self.select(sql, Vec::new(), |row| Some(super::households::place(row)?.building_key())).await?;
+        let sql =
+            "SELECT labels FROM meter_history UNION ALL SELECT labels FROM billing_edit WHERE kind = 'assignment'";
         keys.extend(
-            self.select(sql, Vec::new(), |row| Some(Place::of(&json_cell::<Labels>(row, 0)?).building_key())).await?,
+            self.select(sql, Vec::new(), |row| Some(Place::of(&json_cell::<Labels>(row, "labels")?).building_key()))
+                .await?,
         );
         Ok(keys.into_iter().collect())
     }
@@ -83,29 +85,37 @@ impl BillingStore {
     /// Each change of labels with its meter, its day and the labels before it, in the order of time.
     pub async fn label_changes(&mut self, meters: &[u64]) -> Result<Vec<(u64, Date, Labels)>, DatabaseError> {
         let sql = format!(
-            "SELECT meter_id, CAST(to_day AS CHAR), CAST(labels AS CHAR) FROM meter_history WHERE meter_id IN ({}) ORDER BY meter_id, to_day",
+            "SELECT meter_id, to_day, labels FROM meter_history WHERE meter_id IN ({}) ORDER BY meter_id, to_day",
             list(meters)
         );
-        self.select_if_there(&sql, Vec::new(), |row| Some((cell(row, 0)?, day_cell(row, 1)?, json_cell(row, 2)?))).await
+        self.select_if_there(&sql, Vec::new(), |row| {
+            Some((cell(row, "meter_id")?, day_cell(row, "to_day")?, json_cell(row, "labels")?))
+        })
+        .await
     }
 
     pub async fn meter_facts(&mut self, meters: &[u64]) -> Result<BTreeMap<u64, MeterFacts>, DatabaseError> {
         let (meters, flag) = (list(meters), Quality::UNIT_CHANGED.0);
         let months = format!(
-            "SELECT meter_id, MAX(energy_last_joule), MAX(cooling_energy_last_joule), MAX(volume_last_millilitre), \
-             CAST(MIN(CASE WHEN doubts & {flag} <> 0 THEN month END) AS CHAR) FROM reading_month WHERE meter_id IN ({meters}) GROUP BY meter_id"
+            "SELECT meter_id, MAX(energy_last_joule) AS energy_joule, MAX(cooling_energy_last_joule) AS cooling_energy_joule, \
+             MAX(volume_last_millilitre) AS volume_millilitre, MIN(CASE WHEN doubts & {flag} <> 0 THEN month END) AS unit_changed \
+             FROM reading_month WHERE meter_id IN ({meters}) GROUP BY meter_id"
         );
         let latest = format!(
-            "SELECT t.meter_id, r.energy_joule, r.cooling_energy_joule, r.volume_millilitre, NULL FROM reading_latest t \
+            "SELECT t.meter_id, r.energy_joule, r.cooling_energy_joule, r.volume_millilitre, NULL AS unit_changed FROM reading_latest t \
              STRAIGHT_JOIN reading r ON r.meter_id = t.meter_id AND r.slot = t.slot AND r.kind = t.kind WHERE t.meter_id IN ({meters})"
         );
         let mut facts = BTreeMap::<u64, MeterFacts>::new();
         for sql in [months, latest] {
             let read = |row: &_| {
                 Some((
-                    cell::<u64>(row, 0)?,
-                    [cell::<Option<i64>>(row, 1)?, cell(row, 2)?, cell(row, 3)?],
-                    day_cell(row, 4),
+                    cell::<u64>(row, "meter_id")?,
+                    [
+                        cell::<Option<i64>>(row, "energy_joule")?,
+                        cell(row, "cooling_energy_joule")?,
+                        cell(row, "volume_millilitre")?,
+                    ],
+                    optional_day(row, "unit_changed")?,
                 ))
             };
             for (meter, values, unit_changed) in self.select(&sql, Vec::new(), read).await? {
@@ -121,7 +131,8 @@ impl BillingStore {
             "SELECT meter_id, counter FROM imported_reading WHERE meter_id IN ({meters}) GROUP BY meter_id, counter \
              UNION SELECT meter_id, counter FROM billing_edit WHERE meter_id IN ({meters}) AND kind IN ('reading', 'exchange') AND withdrawn_at IS NULL"
         );
-        let read = |row: &_| Some((cell::<u64>(row, 0)?, Counter::named(&cell::<String>(row, 1)?).ok()?));
+        let read =
+            |row: &_| Some((cell::<u64>(row, "meter_id")?, Counter::named(&cell::<String>(row, "counter")?).ok()?));
         for (meter, counter) in self.select_if_there(&given, Vec::new(), read).await? {
             facts.entry(meter).or_default().counters.insert(counter);
         }
@@ -132,10 +143,14 @@ impl BillingStore {
     pub async fn first_due(&mut self, meters: &[u64]) -> Result<BTreeMap<u64, u64>, DatabaseError> {
         let sql = format!(
             "SELECT meter_id, {} FROM duty WHERE meter_id IN ({}) GROUP BY meter_id",
-            millis("MIN(due_from)"),
+            as_ms("MIN(due_from)"),
             list(meters)
         );
-        Ok(self.select(&sql, Vec::new(), |row| Some((cell(row, 0)?, cell(row, 1)?))).await?.into_iter().collect())
+        Ok(self
+            .select(&sql, Vec::new(), |row| Some((cell(row, "meter_id")?, cell(row, "due_from_ms")?)))
+            .await?
+            .into_iter()
+            .collect())
     }
 
     /// At most `most` meters from all over `station`, or else from all over the plant. They do not depend on what a bill selects.
@@ -145,9 +160,9 @@ impl BillingStore {
                 "SELECT meter_id FROM meter WHERE {circle} AND removed_at IS NULL ORDER BY CRC32(meter_id), meter_id LIMIT {most}"
             )
         };
-        let mut sample: Vec<u64> = self.select(&sql("station = ?"), vec![station.into()], |row| cell(row, 0)).await?;
+        let mut sample: Vec<u64> = self.select(&sql("station = ?"), vec![station.into()], only).await?;
         if sample.len() < most {
-            sample = self.select(&sql("TRUE"), Vec::new(), |row| cell(row, 0)).await?;
+            sample = self.select(&sql("TRUE"), Vec::new(), only).await?;
         }
         sample.sort_unstable();
         Ok(sample)
@@ -165,19 +180,19 @@ impl BillingStore {
                 "COALESCE(SUM(IF(implied_energy_joule IS NOT NULL AND intervals >= {INTERVALS_MIN}, {column}, 0)), 0)"
             )
         };
-        let sums =
-            ["SUM(volume_millilitre)".to_owned(), known("counted_volume_millilitre"), known("implied_energy_joule")];
+        let [counted, implied] = ["counted_volume_millilitre", "implied_energy_joule"].map(known);
         let sql = format!(
-            "SELECT meter_id, {} FROM heat_meter_day FORCE INDEX (PRIMARY) WHERE meter_id IN ({}) AND day >= ? AND day < ? GROUP BY meter_id \
+            "SELECT meter_id, SUM(volume_millilitre) AS volume, {counted} AS counted, {implied} AS implied \
+             FROM heat_meter_day FORCE INDEX (PRIMARY) WHERE meter_id IN ({}) AND day >= ? AND day < ? GROUP BY meter_id \
              HAVING COUNT(volume_millilitre) = {} AND SUM(volume_millilitre) > 10 * SUM(estimated_volume_millilitre)",
-            sums.map(|sum| format!("CAST({sum} AS CHAR)")).join(", "),
             list(meters),
             days.count()
         );
         let read = |row: &_| {
-            let [all, known, joules] = [1, 2, 3].map(|index| cell::<String>(row, index)?.parse::<f64>().ok());
+            let [all, known, joules] =
+                ["volume", "counted", "implied"].map(|name| cell::<String>(row, name)?.parse::<f64>().ok());
             let (all, known, joules) = (all?, known?, joules?);
-            Some((cell(row, 0)?, (all, (known > all / 2.0).then(|| joules * all / known))))
+            Some((cell(row, "meter_id")?, (all, (known > all / 2.0).then(|| joules * all / known))))
         };
         Ok(self
             .select_if_there(&sql, vec![day_value(days.from), day_value(days.to)], read)
@@ -213,7 +228,7 @@ impl BillingStore {
                  AND m.line_id NOT IN (SELECT line_id FROM line WHERE name = ?) ORDER BY {order} LIMIT {most}"
             );
             values.push(not_of_line.into());
-            for meter in self.select(&sql, values, |row| cell(row, 0)).await? {
+            for meter in self.select(&sql, values, only).await? {
                 near.extend((near.len() < most && !near.contains(&meter)).then_some(meter));
             }
             if near.len() == most {

@@ -14,14 +14,14 @@ use billing::{Counter, Days};
 use jiff::civil::Date;
 use mysql_async::Row;
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, millis};
+use sql::schema::progress;
 
-use super::{BillingStore, day_cell, day_value};
+use super::BillingStore;
 use crate::archive::{ArchiveQuery, archived, merged};
-use crate::connection::{DatabaseError, cell, millis};
 use crate::late;
 use crate::read::places::list;
 use crate::rollup::{PlantZone, RollupSpan};
-use crate::schema::progress;
 
 /// What a counter showed.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -48,14 +48,22 @@ const fn unit(counter: Counter) -> &'static str {
 }
 
 /// The meter is in the first column, and moment, value, identity and quality in these.
-fn register(row: &Row, [at, value, identity, quality]: [usize; 4]) -> Option<Register> {
-    let (meter, at, value) = (cell(row, 0)?, cell(row, at)?, cell(row, value)?);
-    Some(Register { meter, at, slot: at, value, identity: cell(row, identity)?, quality: cell(row, quality)?, edit: 0 })
+fn register(row: &Row, [at, value, identity]: [&str; 3]) -> Option<Register> {
+    let (meter, at, value) = (cell(row, "meter_id")?, cell(row, at)?, cell(row, value)?);
+    Some(Register {
+        meter,
+        at,
+        slot: at,
+        value,
+        identity: cell(row, identity)?,
+        quality: cell(row, "quality")?,
+        edit: 0,
+    })
 }
 
 /// The same for a row of `reading` that begins with meter, slot, value, identity, quality and `read_at`.
 fn polled(row: &Row) -> Option<Register> {
-    Some(Register { at: late::booked(row, [4, 1, 5])?, ..register(row, [1, 2, 3, 4])? })
+    Some(Register { at: late::booked(row)?, ..register(row, ["slot_ms", "value", "identity"])? })
 }
 
 fn archived_register(reading: &Reading, column: &str) -> Option<Register> {
@@ -80,14 +88,16 @@ impl BillingStore {
         let mut registers = self.days_not_summed_up(counter, meters, days, zone).await?;
         registers.extend(self.summed_up_days(counter, meters, days, zone).await?);
         let sql = format!(
-            "SELECT r.meter_id, {}, r.value, r.identity, 0, r.edit_id FROM imported_reading r \
+            "SELECT r.meter_id, {}, r.value, r.identity, 0 AS quality, r.edit_id FROM imported_reading r \
              STRAIGHT_JOIN billing_edit e ON e.edit_id = r.edit_id AND e.withdrawn_at IS NULL \
              WHERE r.meter_id IN ({}) AND r.counter = ? AND r.at >= ? AND r.at < ?",
-            millis("r.at"),
+            as_ms("r.at"),
             list(meters)
         );
         let [from, to] = [days.from, days.to].map(|day| self.session.moment(zone.bounds(day).0));
-        let read = |row: &Row| Some(Register { edit: cell(row, 5)?, ..register(row, [1, 2, 3, 4])? });
+        let read = |row: &Row| {
+            Some(Register { edit: cell(row, "edit_id")?, ..register(row, ["at_ms", "value", "identity"])? })
+        };
         let mut imported = self.select_if_there(&sql, vec![counter.name().into(), from?, to?], read).await?;
         imported.sort_by_key(|register| std::cmp::Reverse(register.edit));
         registers.extend(imported);
@@ -104,16 +114,21 @@ impl BillingStore {
         let (name, unit) = (counter.name(), unit(counter));
         let last_slot = if counter == Counter::Energy { "COALESCE(energy_last_slot, last_slot)" } else { "last_slot" };
         let sql = format!(
-            "SELECT meter_id, {}, {name}_first_{unit}, identity_first, doubts, {}, {name}_last_{unit}, identity_last, readings \
+            "SELECT meter_id, {}, {name}_first_{unit} AS first_register, identity_first, doubts AS quality, \
+             {} AS last_ms, {name}_last_{unit} AS last_register, identity_last, readings \
              FROM reading_day FORCE INDEX (PRIMARY) WHERE meter_id IN ({}) AND day >= ? AND day < ? AND {name}_last_{unit} IS NOT NULL",
-            millis("first_slot"),
+            as_ms("first_slot"),
             millis(last_slot),
             list(meters)
         );
         let both = |row: &Row| {
-            let first = register(row, [1, 2, 3, 4])?;
-            let last = if cell::<u64>(row, 5)? == first.at { None } else { Some(register(row, [5, 6, 7, 4])?) };
-            Some((first, last, cell::<u64>(row, 8)? < late::HOURLY))
+            let first = register(row, ["first_slot_ms", "first_register", "identity_first"])?;
+            let last = if cell::<u64>(row, "last_ms")? == first.at {
+                None
+            } else {
+                Some(register(row, ["last_ms", "last_register", "identity_last"])?)
+            };
+            Some((first, last, cell::<u64>(row, "readings")? < late::HOURLY))
         };
         let found = self.select(&sql, vec![day_value(days.from), day_value(days.to)], both).await?;
         let mut sparse: Vec<u64> =
@@ -138,23 +153,26 @@ impl BillingStore {
         let at =
             if counter == Counter::Energy { "energy_last_slot" } else { "CAST(month + INTERVAL 1 MONTH AS DATETIME)" };
         let polled = format!(
-            "SELECT meter_id, {}, {column}, identity_last, 0 FROM reading_month FORCE INDEX (PRIMARY) \
+            "SELECT meter_id, {} AS at_ms, {column} AS value, identity_last AS identity, 0 AS quality \
+             FROM reading_month FORCE INDEX (PRIMARY) \
              WHERE meter_id IN ({meters}) AND month >= ? AND month < ? AND {column} IS NOT NULL AND {at} IS NOT NULL",
             millis(at)
         );
         let imported = format!(
-            "SELECT r.meter_id, {}, r.value, r.identity, 0 FROM (SELECT i.meter_id, MIN(i.at) AS at FROM imported_reading i \
+            "SELECT r.meter_id, {}, r.value, r.identity, 0 AS quality \
+             FROM (SELECT i.meter_id, MIN(i.at) AS at FROM imported_reading i \
              STRAIGHT_JOIN billing_edit e ON e.edit_id = i.edit_id AND e.withdrawn_at IS NULL \
              WHERE i.meter_id IN ({meters}) AND i.counter = '{name}' AND i.at >= ? AND i.at < ? \
              GROUP BY i.meter_id, EXTRACT(YEAR_MONTH FROM i.at)) f \
              STRAIGHT_JOIN imported_reading r ON r.meter_id = f.meter_id AND r.counter = '{name}' AND r.at = f.at \
              STRAIGHT_JOIN billing_edit e ON e.edit_id = r.edit_id AND e.withdrawn_at IS NULL ORDER BY r.edit_id DESC",
-            millis("r.at")
+            as_ms("r.at")
         );
         let mut registers = Vec::new();
         for sql in [polled, imported] {
             let bounds = vec![day_value(days.from), day_value(days.to)];
-            registers.extend(self.select_if_there(&sql, bounds, |row| register(row, [1, 2, 3, 4])).await?);
+            registers
+                .extend(self.select_if_there(&sql, bounds, |row| register(row, ["at_ms", "value", "identity"])).await?);
         }
         Ok(registers)
     }
@@ -170,11 +188,11 @@ impl BillingStore {
         let rolled = progress(&mut self.session, "rolled").await?.filter(|rolled| rolled.zone == zone.name());
         let open = rolled.map_or(days.from, |rolled| rolled.day.clamp(days.from, days.to));
         let sql = format!(
-            "SELECT meter_id, CAST(day AS CHAR) FROM rollup_due WHERE span = {} AND day >= ? AND day < ? AND meter_id IN ({})",
+            "SELECT meter_id, day FROM rollup_due WHERE span = {} AND day >= ? AND day < ? AND meter_id IN ({})",
             RollupSpan::Day as u8,
             list(meters)
         );
-        let read = |row: &Row| Some((cell::<u64>(row, 0)?, day_cell(row, 1)?));
+        let read = |row: &Row| Some((cell::<u64>(row, "meter_id")?, day_cell(row, "day")?));
         let waiting = self.select(&sql, vec![day_value(days.from), day_value(open)], read).await?;
         let mut readings = self.readings_of_days(counter, waiting, zone).await?;
         if open < days.to {
@@ -216,10 +234,10 @@ impl BillingStore {
     ) -> Result<Vec<Register>, DatabaseError> {
         let column = format!("{}_{}", counter.name(), unit(counter));
         let sql = format!(
-            "SELECT meter_id, {}, {column}, identity, quality, {} FROM reading FORCE INDEX (PRIMARY) \
+            "SELECT meter_id, {}, {column} AS value, identity, quality, {} FROM reading FORCE INDEX (PRIMARY) \
              WHERE meter_id IN ({}) AND slot >= ? AND slot < ? AND {column} IS NOT NULL ORDER BY meter_id, slot, kind",
-            millis("slot"),
-            millis("read_at"),
+            as_ms("slot"),
+            as_ms("read_at"),
             list(meters)
         );
         let bounds = vec![self.session.moment(from)?, self.session.moment(to)?];
@@ -241,14 +259,16 @@ impl BillingStore {
         // One slot at a time, so that each query looks into one partition.
         for (slot, meters) in by_slot {
             let sql = format!(
-                "SELECT meter_id, {slot}, {column}, identity, quality, {}, raw FROM reading FORCE INDEX (PRIMARY) \
+                "SELECT meter_id, {slot} AS slot_ms, {column} AS value, identity, quality, {}, raw FROM reading FORCE INDEX (PRIMARY) \
                  WHERE meter_id IN ({}) AND slot = {} AND {column} IS NOT NULL",
-                millis("read_at"),
+                as_ms("read_at"),
                 list(&meters),
                 self.session.moment(slot)?.as_sql(false)
             );
             let rows = self.session.query_text(sql).await?;
-            let stored = rows.iter().filter_map(|row| Some((polled(row)?, cell(row, 6)?))).collect();
+            let read = |row: &Row| Some(cell::<Option<Vec<u8>>>(row, "raw")?.zip(Some(polled(row)?)));
+            let stored = self.session.read_all("reading", &rows, read)?.into_iter().flatten();
+            let stored = stored.map(|(raw, register)| (register, raw)).collect();
             let archived = archived(&mut self.session, &ArchiveQuery::of(&meters, (slot, slot + 1))).await?;
             let telegram = |it: &Reading| Some((archived_register(it, &column)?, it.bytes("raw").to_vec()));
             found

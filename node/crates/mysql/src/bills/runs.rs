@@ -1,45 +1,40 @@
 //! The table `billing_run`.
 //!
-//! ```text
-//!   drafting --> draft --> issued
-//!      ^-----------+-----> discarded
-//! ```
-//!
 //! Whoever changes a run or its contents locks its row first, and looks at its state and version.
 
-use billing::{Days, money, number};
+use billing::{Balance, Counter, Days, Decimal, Run, RunState, money};
 use mysql_async::{Row, Value};
 use prost::Message as _;
 use protocol::api::admin as api;
+use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, only};
+use vee::Status;
 
-use super::{BillingStore, day_value, message_cell};
-use crate::connection::{DatabaseError, cell, millis};
+use super::{BillingStore, decimal_cell, message_cell};
 
 fn query(condition: &str) -> String {
     format!(
-        "SELECT run_id, CAST(from_day AS CHAR), CAST(to_day AS CHAR), selector, state, version, corrects, \
-         (SELECT COALESCE(MAX(c.run_id), 0) FROM billing_run c WHERE c.corrects = r.run_id AND c.state = 'issued'), \
-         drafted_by, {}, issued_by, COALESCE({}, 0), totals FROM billing_run r WHERE {condition}",
-        millis("drafted_at"),
-        millis("issued_at")
+        "SELECT run_id, from_day, to_day, selector, state, version, corrects, drafted_by, issued_by, totals, {}, {}, \
+         (SELECT COALESCE(MAX(c.run_id), 0) FROM billing_run c WHERE c.corrects = r.run_id AND c.state = 'issued') AS corrected_by \
+         FROM billing_run r WHERE {condition}",
+        as_ms("drafted_at"),
+        as_ms("issued_at")
     )
 }
 
-fn run(row: &Row) -> Option<api::Run> {
-    Some(api::Run {
-        id: cell(row, 0)?,
-        from: cell(row, 1)?,
-        to: cell(row, 2)?,
-        selector: cell(row, 3)?,
-        state: cell(row, 4)?,
-        version: cell(row, 5)?,
-        corrects: cell(row, 6)?,
-        corrected_by: cell(row, 7)?,
-        drafted_by: cell(row, 8)?,
-        drafted_at: cell(row, 9)?,
-        issued_by: cell(row, 10)?,
-        issued_at: cell(row, 11)?,
-        totals: Some(message_cell(row, 12)?),
+fn run(row: &Row) -> Option<Run> {
+    Some(Run {
+        id: cell(row, "run_id")?,
+        period: Days { from: day_cell(row, "from_day")?, to: day_cell(row, "to_day")? },
+        selector: cell(row, "selector")?,
+        state: RunState::named(&cell::<String>(row, "state")?)?,
+        version: cell(row, "version")?,
+        corrects: cell(row, "corrects")?,
+        corrected_by: cell(row, "corrected_by")?,
+        drafted_by: cell(row, "drafted_by")?,
+        drafted_at: cell(row, "drafted_at_ms")?,
+        issued_by: cell(row, "issued_by")?,
+        issued_at: cell::<Option<u64>>(row, "issued_at_ms")?.unwrap_or(0),
+        totals: message_cell(row, "totals")?,
     })
 }
 
@@ -68,15 +63,15 @@ impl BillingStore {
     }
 
     /// Stores all that can change of a run.
-    pub async fn update_run(&mut self, run: &api::Run) -> Result<(), DatabaseError> {
+    pub async fn update_run(&mut self, run: &Run) -> Result<(), DatabaseError> {
         let sql = "UPDATE billing_run SET state = ?, version = ?, drafted_by = ?, drafted_at = ?, issued_by = ?, issued_at = ?, totals = ? \
                    WHERE run_id = ? AND state <> 'issued'";
-        if run.state == "issued" {
+        if run.state == RunState::Issued {
             self.keep_run(run.id);
         }
         let issued_at = if run.issued_at == 0 { Value::NULL } else { self.session.moment(run.issued_at)? };
-        let totals = run.totals.as_ref().map(api::RunTotals::encode_to_vec).unwrap_or_default();
-        let mut values = vec![run.state.as_str().into(), run.version.into(), run.drafted_by.as_str().into()];
+        let totals = run.totals.encode_to_vec();
+        let mut values = vec![run.state.name().into(), run.version.into(), run.drafted_by.as_str().into()];
         values.extend([
             self.session.moment(run.drafted_at)?,
             run.issued_by.as_str().into(),
@@ -87,12 +82,12 @@ impl BillingStore {
         self.session.execute_with(sql, values).await
     }
 
-    pub async fn run(&mut self, id: u64) -> Result<Option<api::Run>, DatabaseError> {
+    pub async fn run(&mut self, id: u64) -> Result<Option<Run>, DatabaseError> {
         Ok(self.select(&query("run_id = ?"), vec![id.into()], run).await?.pop())
     }
 
     /// The newest first.
-    pub async fn runs(&mut self) -> Result<Vec<api::Run>, DatabaseError> {
+    pub async fn runs(&mut self) -> Result<Vec<Run>, DatabaseError> {
         self.select_if_there(&query("TRUE ORDER BY run_id DESC"), Vec::new(), run).await
     }
 
@@ -104,57 +99,56 @@ impl BillingStore {
         self.session.execute(&format!("SELECT state FROM billing_run{which} FOR UPDATE")).await
     }
 
-    pub async fn totals(&mut self, run: &api::Run) -> Result<api::RunTotals, DatabaseError> {
+    pub async fn totals(&mut self, run: &Run) -> Result<api::RunTotals, DatabaseError> {
         let mut totals = api::RunTotals::default();
-        let sql = "SELECT status, COUNT(*) FROM billing_row WHERE run_id = ? GROUP BY status";
-        for (status, rows) in
-            self.select(sql, vec![run.id.into()], |row| Some((cell::<String>(row, 0)?, cell::<u64>(row, 1)?))).await?
-        {
+        let sql = "SELECT status, COUNT(*) AS count FROM billing_row WHERE run_id = ? GROUP BY status";
+        let read = |row: &Row| Status::named(&cell::<String>(row, "status")?).zip(cell::<u64>(row, "count"));
+        for (status, rows) in self.select(sql, vec![run.id.into()], read).await? {
             totals.rows += rows;
-            *match status.as_str() {
-                "measured" => &mut totals.measured,
-                "manual" => &mut totals.manual,
-                "estimated" => &mut totals.estimated,
-                _ => &mut totals.held,
+            *match status {
+                Status::Measured => &mut totals.measured,
+                Status::Manual => &mut totals.manual,
+                Status::Estimated => &mut totals.estimated,
+                Status::Held => &mut totals.held,
             } += rows;
         }
-        let sums = ["heat_kwh", "cooling_kwh", "heat_difference_kwh", "amount", "difference"]
-            .map(|column| format!("CAST(SUM({column}) AS CHAR)"));
-        let sql = format!(
-            "SELECT currency, COUNT(*), COUNT(NULLIF(has_problem, 0)), COUNT(NULLIF(changed, 0)), {} FROM billing_statement WHERE run_id = ? GROUP BY currency",
-            sums.join(", ")
-        );
-        let read = |row: &Row| {
-            let sums = [4, 5, 6, 7, 8].map(|index| number(&cell::<String>(row, index).unwrap_or_default()));
-            Some((cell::<String>(row, 0)?, [cell::<u64>(row, 1)?, cell(row, 2)?, cell(row, 3)?], sums))
-        };
-        let add = |sum: &mut String, more: billing::Decimal| *sum = (number(sum) + more).normalize().to_string();
-        (totals.heat_kwh, totals.cooling_kwh) = ("0".to_owned(), "0".to_owned());
-        for (currency, [statements, problems, changed], sums) in self.select(&sql, vec![run.id.into()], read).await? {
-            let [heat, cooling, heat_difference, amount, difference] = sums;
-            (totals.statements, totals.problems, totals.changed) =
-                (totals.statements + statements, totals.problems + problems, totals.changed + changed);
-            add(&mut totals.heat_kwh, heat);
-            add(&mut totals.cooling_kwh, cooling);
-            let in_currency =
-                |sum| (!currency.is_empty()).then(|| (currency.clone(), money(sum, &currency).to_string()));
-            totals.amounts.extend(in_currency(amount));
-            if run.corrects != 0 {
-                add(&mut totals.heat_difference_kwh, heat_difference);
-                totals.differences.extend(in_currency(difference));
-            }
+        let sql = "SELECT currency, COUNT(*) AS count, COUNT(NULLIF(has_problem, 0)) AS problems, \
+                   COUNT(NULLIF(changed, 0)) AS changes, SUM(heat_kwh) AS heat, SUM(cooling_kwh) AS cooling, \
+                   SUM(heat_difference_kwh) AS more_heat, SUM(amount) AS money, SUM(difference) AS more_money \
+                   FROM billing_statement WHERE run_id = ? GROUP BY currency";
+        let [mut heat, mut cooling, mut more_heat] = [Decimal::ZERO; 3];
+        for row in self.session.query(sql, vec![run.id]).await? {
+            let mut add = || {
+                totals.statements += cell::<u64>(&row, "count")?;
+                totals.problems += cell::<u64>(&row, "problems")?;
+                totals.changed += cell::<u64>(&row, "changes")?;
+                heat += decimal_cell(&row, "heat")??;
+                cooling += decimal_cell(&row, "cooling")??;
+                more_heat += decimal_cell(&row, "more_heat")??;
+                let currency: String = cell(&row, "currency")?;
+                let priced =
+                    |sum| (!currency.is_empty()).then(|| (currency.clone(), money(sum, &currency).to_string()));
+                totals.amounts.extend(priced(decimal_cell(&row, "money")??));
+                totals.differences.extend(priced(decimal_cell(&row, "more_money")??).filter(|_| run.corrects != 0));
+                Some(())
+            };
+            add().ok_or_else(|| self.session.unexpected("table", "billing_statement"))?;
         }
-        totals.balances = billing::sum_balances(&self.balances(run.id).await?);
-        for balance in &totals.balances {
-            let is_heat = balance.counter == billing::Counter::Energy.name();
-            add(if is_heat { &mut totals.heat_kwh } else { &mut totals.cooling_kwh }, -number(&balance.repeated_kwh));
+        let balances = billing::sum_balances(&self.balances(run.id).await?);
+        for balance in &balances {
+            *if balance.counter == Counter::Energy { &mut heat } else { &mut cooling } -= balance.repeated;
+        }
+        totals.balances = balances.iter().map(Balance::message).collect();
+        [totals.heat_kwh, totals.cooling_kwh] = [heat, cooling].map(|kwh| kwh.normalize().to_string());
+        if run.corrects != 0 && totals.statements > 0 {
+            totals.heat_difference_kwh = more_heat.normalize().to_string();
         }
         Ok(totals)
     }
 
     /// Whether people have changed something that the run was calculated from, or a finding would hold one of its rows now.
     /// Readings that arrive later do not count.
-    pub async fn is_stale(&mut self, run: &api::Run) -> Result<bool, DatabaseError> {
+    pub async fn is_stale(&mut self, run: &Run) -> Result<bool, DatabaseError> {
         let (id, drafted) = (run.id, self.session.moment(run.drafted_at)?.as_sql(false));
         let faults = heat::Kind::MISCOUNTING.map(heat::Kind::name).join("', '");
         let changed = "COALESCE(e.withdrawn_at, e.entered_at)";
@@ -192,7 +186,7 @@ impl BillingStore {
                 "SELECT a.{name} FROM {table} a STRAIGHT_JOIN {table} b ON b.run_id = ? AND b.{key} = a.{key} \
                  WHERE a.run_id = ? AND b.from_day < a.to_day AND a.from_day < b.to_day{days} LIMIT 1"
             );
-            if let Some(found) = self.select(&sql, vec![other.into(), run.into()], |row| cell(row, 0)).await?.pop() {
+            if let Some(found) = self.select(&sql, vec![other.into(), run.into()], only).await?.pop() {
                 return Ok(Some(found));
             }
         }

@@ -4,9 +4,9 @@ use billing::{Tariff, Tariffs};
 use jiff::civil::Date;
 use mysql_async::Value;
 use prost::Message as _;
+use sql::connection::{DatabaseError, Insert, OnDuplicate, cell, day_cell, day_value};
 
-use super::{Author, BillingStore, day_cell, day_value, message_cell};
-use crate::connection::{DatabaseError, Insert, OnDuplicate, cell};
+use super::{Author, BillingStore, message_cell};
 
 const OUTDOOR: Insert = Insert {
     table: "outdoor_day",
@@ -38,7 +38,9 @@ impl BillingStore {
     pub async fn tariffs(&mut self) -> Result<Tariffs, DatabaseError> {
         let sql = "SELECT message FROM tariff_entry WHERE NOT removes \
                    AND entry_id IN (SELECT MAX(entry_id) FROM tariff_entry GROUP BY name, from_day) ORDER BY entry_id";
-        Ok(Tariffs(self.select_if_there(sql, Vec::new(), |row| Tariff::parse(&message_cell(row, 0)?).ok()).await?))
+        Ok(Tariffs(
+            self.select_if_there(sql, Vec::new(), |row| Tariff::parse(&message_cell(row, "message")?).ok()).await?,
+        ))
     }
 
     /// The mean outdoor temperature of each day, in thousandths of °C.
@@ -51,7 +53,8 @@ impl BillingStore {
 
     /// In the order of time.
     pub async fn outdoor_days(&mut self) -> Result<Vec<(Date, i32)>, DatabaseError> {
-        let sql = "SELECT CAST(day AS CHAR), mean_milli_celsius FROM outdoor_day ORDER BY day";
-        self.select_if_there(sql, Vec::new(), |row| Some((day_cell(row, 0)?, cell(row, 1)?))).await
+        let sql = "SELECT day, mean_milli_celsius FROM outdoor_day ORDER BY day";
+        self.select_if_there(sql, Vec::new(), |row| Some((day_cell(row, "day")?, cell(row, "mean_milli_celsius")?)))
+            .await
     }
 }

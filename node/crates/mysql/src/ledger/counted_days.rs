@@ -9,13 +9,12 @@
 //! until the day is counted again: such meters, and all uncounted days, are looked at slot by slot.
 
 use std::collections::BTreeSet;
-use std::str::FromStr;
 
 use jiff::ToSpan;
 use jiff::civil::Date;
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Session, as_ms, cell, day_cell};
 
-use crate::connection::{DatabaseError, Session, cell, millis};
 use crate::rollup::{PlantZone, slot_tally};
 
 /// Whole days that follow each other.
@@ -71,25 +70,21 @@ impl CountedDays {
         zone: Option<&PlantZone>,
     ) -> Result<Self, DatabaseError> {
         let sql = format!(
-            "SELECT DATE_FORMAT(p.day, '%Y-%m-%d'), p.zone, {} FROM keeper_progress p JOIN ledger_horizon h ON h.id = 1 \
+            "SELECT p.day, p.zone, {} FROM keeper_progress p JOIN ledger_horizon h ON h.id = 1 \
              WHERE p.duty = ?",
-            millis("h.begins")
+            as_ms("h.begins")
         );
-        let rows = session.query(&sql, vec![slot_tally::PROGRESS_KEY]).await?;
-        let Some(row) = rows.into_iter().next() else { return Ok(Self::none((from, to))) };
-        let progress = mysql_async::from_row_opt::<(String, String, u64)>(row).ok();
-        let progress = progress.and_then(|(day, zone, begins)| Some((Date::from_str(&day).ok()?, zone, begins)));
-        let (next_day, counted_zone, begins) =
-            progress.ok_or_else(|| session.unexpected("table", "keeper_progress"))?;
+        let read =
+            |row: &_| Some((day_cell(row, "day")?, cell::<String>(row, "zone")?, cell::<u64>(row, "begins_ms")?));
+        let progress = session.select(&sql, vec![slot_tally::PROGRESS_KEY.into()], read).await?.pop();
+        let Some((next_day, counted_zone, begins)) = progress else { return Ok(Self::none((from, to))) };
         let counted_zone = PlantZone::new(&counted_zone);
         if begins >= to || zone.is_some_and(|zone| !zone.has_days_of(&counted_zone)) {
             return Ok(Self::none((from, to)));
         }
-        let sql = "SELECT DISTINCT DATE_FORMAT(day, '%Y-%m-%d') FROM rollup_due WHERE span = ?";
-        let rows = session.query(sql, vec![slot_tally::SPAN]).await?;
-        let outdated = rows.iter().map(|row| Date::from_str(&cell::<String>(row, 0)?).ok());
-        let outdated = outdated.collect::<Option<BTreeSet<_>>>();
-        let outdated = outdated.ok_or_else(|| session.unexpected("table", "rollup_due"))?;
+        let sql = "SELECT DISTINCT day FROM rollup_due WHERE span = ?";
+        let outdated = session.select(sql, vec![slot_tally::SPAN.into()], |row| day_cell(row, "day")).await?;
+        let outdated = BTreeSet::from_iter(outdated);
         Ok(Self::cut(&counted_zone, (from.max(begins), to), next_day, &outdated).starting_at(from))
     }
 

@@ -7,9 +7,10 @@
 
 use std::ops::{Range, RangeInclusive};
 
+use sql::connection::{DatabaseError, Session, millis, only};
+
+use super::clock::LedgerClock;
 use super::open_totals::OpenTotals;
-use super::summary::LedgerClock;
-use crate::connection::{DatabaseError, Session, cell, millis};
 use crate::rollup::slot_total::{self, OutdatedBlock, QUARTER_MS, SlotTotal, count_slots, quarter_of};
 
 /// A longer time without totals is counted faster by reading the rows of each meter in their order.
@@ -36,7 +37,7 @@ impl PlantTotals {
         let mut all = Self::default();
         let sql = format!("SELECT {} FROM schedule_slot WHERE slot >= ? AND slot < ?", millis("MIN(slot)"));
         let rows = session.query(&sql, vec![session.moment(span.start)?, session.moment(span.end)?]).await?;
-        let Some(first) = rows.first().and_then(|row| cell::<u64>(row, 0)) else { return Ok(all) };
+        let Some(first) = rows.first().and_then(only::<u64>) else { return Ok(all) };
         let quarters = slot_total::quarters(session).await?.unwrap_or_default();
         // The slots before the first one may have been pruned since their quarter was counted.
         let counted = first.next_multiple_of(QUARTER_MS).max(quarters.start)..quarter_of(span.end).min(quarters.end);

@@ -4,10 +4,10 @@
 use base::config;
 use mysql_async::{Row, Value};
 use protocol::meter::Quality;
+use sql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, as_ms, cell, millis, moment};
 
 use super::counted_days::{CountedDays, DayRange};
 use crate::begun_slots::BegunSlots;
-use crate::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, cell, millis, moment};
 use crate::selection::{self, MeterCondition};
 
 /// Something that due slots can be grouped by.
@@ -124,13 +124,18 @@ impl LedgerQuery {
     ) -> Result<Vec<LedgerSlot>, DatabaseError> {
         let columns = format!(
             "d.meter_id, {}, CASE WHEN r.meter_id IS NULL THEN 'missed' WHEN (r.quality & {}) <> 0 THEN 'backfilled' \
-             WHEN r.read_at <= s.on_time_until THEN 'on-time' ELSE 'late' END",
-            millis("s.slot"),
+             WHEN r.read_at <= s.on_time_until THEN 'on-time' ELSE 'late' END AS outcome",
+            as_ms("s.slot"),
             Quality::BACKFILLED.0
         );
         let query = async |session: &mut Session| {
-            let slot =
-                |row: &Row| Some(LedgerSlot { meter: cell(row, 0)?, slot: cell(row, 1)?, outcome: cell(row, 2)? });
+            let slot = |row: &Row| {
+                Some(LedgerSlot {
+                    meter: cell(row, "meter_id")?,
+                    slot: cell(row, "slot_ms")?,
+                    outcome: cell(row, "outcome")?,
+                })
+            };
             let mut slots = BegunSlots::find(session, from..to, meters.0..=meters.1.saturating_sub(1)).await?;
             let mut ended = Vec::new();
             while let Some(rows) =
@@ -152,10 +157,10 @@ impl LedgerQuery {
 
     /// Where the ledger begins, and up to when slots are accounted for, Unix ms; zeros where it has not begun.
     pub async fn horizon(&self) -> Result<(u64, u64), DatabaseError> {
-        let sql = format!("SELECT {}, {} FROM ledger_horizon WHERE id = 1", millis("begins"), millis("horizon"));
+        let sql = format!("SELECT {}, {} FROM ledger_horizon WHERE id = 1", as_ms("begins"), as_ms("horizon"));
         let query = async |session: &mut Session| {
             let rows = session.query(&sql, ()).await?;
-            let horizon = |row: &Row| Some((cell(row, 0)?, cell(row, 1)?));
+            let horizon = |row: &Row| Some((cell(row, "begins_ms")?, cell(row, "horizon_ms")?));
             let horizon = rows.first().map_or(Some((0, 0)), horizon);
             horizon.ok_or_else(|| session.unexpected("table", "ledger_horizon"))
         };
@@ -207,7 +212,7 @@ async fn unread(
         }
     };
     let sql = format!(
-        "SELECT t.meter_id, t.meter, t.line, t.reason, t.slots, {}, {}, COALESCE({}, 0) FROM (\
+        "SELECT t.meter_id, t.meter, t.line, t.reason, t.slots, {} AS first_ms, {} AS last_ms, COALESCE({}, 0) AS read_ms FROM (\
          SELECT v.meter_id, COALESCE(MAX(m.name), '') AS meter, COALESCE(MAX(l.name), '') AS line, v.reason, \
          CAST(SUM(v.slots) AS UNSIGNED) AS slots, MIN(v.first) AS first, MAX(v.last) AS last FROM ({union}) v \
          LEFT JOIN meter m ON m.meter_id = v.meter_id LEFT JOIN line l ON l.line_id = v.line_id \
@@ -275,13 +280,13 @@ fn span_values((from, to): (u64, u64), first_meter: u64) -> Vec<Value> {
 
 fn unread_row(row: &Row) -> Option<UnreadRow> {
     Some(UnreadRow {
-        meter_id: cell(row, 0)?,
-        meter: cell(row, 1)?,
-        line: cell(row, 2)?,
-        reason: cell(row, 3)?,
-        slots: cell(row, 4)?,
-        first: cell(row, 5)?,
-        last: cell(row, 6)?,
-        last_read: cell(row, 7)?,
+        meter_id: cell(row, "meter_id")?,
+        meter: cell(row, "meter")?,
+        line: cell(row, "line")?,
+        reason: cell(row, "reason")?,
+        slots: cell(row, "slots")?,
+        first: cell(row, "first_ms")?,
+        last: cell(row, "last_ms")?,
+        last_read: cell(row, "read_ms")?,
     })
 }

@@ -18,11 +18,12 @@ use std::collections::BTreeMap;
 
 use mysql_async::{Row, Value};
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Session, cell, moment};
 
+use super::clock::LedgerClock;
 use super::counted_days::{CountedDays, DayRange};
 use super::plant_totals::PlantTotals;
 use super::query::{Group, LedgerQuery, SlotFilter};
-use crate::connection::{DatabaseError, Session, cell, millis, moment};
 use crate::rollup::PlantZone;
 use crate::rollup::slot_tally::{BACKFILLED, LATE, ON_TIME};
 use crate::rollup::slot_total::SlotTotal;
@@ -69,13 +70,6 @@ struct CountStatement {
     condition: String,
     /// In the order of their places in the pieces.
     values: Vec<Value>,
-}
-
-/// The database's time and the ledger's horizon, Unix ms.
-#[derive(Debug, Clone, Copy)]
-pub struct LedgerClock {
-    pub now: u64,
-    pub horizon: u64,
 }
 
 /// The moments that all statements compare with.
@@ -200,21 +194,6 @@ async fn moments(session: &mut Session, filter: &SlotFilter) -> Result<Option<Co
     let (now, horizon) = (session.moment(clock.now)?, session.moment(clock.horizon)?);
     let moments = CountMoments { clock, now, horizon, from: Value::NULL, to: Value::NULL, ahead: 0 };
     Ok(Some(moments.within((filter.from, filter.to))))
-}
-
-impl LedgerClock {
-    /// `None` where the ledger has not begun.
-    pub async fn read(session: &mut Session) -> Result<Option<Self>, DatabaseError> {
-        let sql =
-            format!("SELECT {}, {} FROM ledger_horizon WHERE id = 1", millis("UTC_TIMESTAMP(3)"), millis("horizon"));
-        let rows = session.query(&sql, ()).await?;
-        Ok(rows.first().and_then(|row| Some(Self { now: cell(row, 0)?, horizon: cell(row, 1)? })))
-    }
-
-    /// As [`END_CLASS`].
-    fn end_class(self, ends: u64) -> usize {
-        if ends > self.now { 2 } else { usize::from(ends > self.horizon) }
-    }
 }
 
 impl CountMoments {
@@ -367,13 +346,13 @@ impl CountStatement {
 
     /// A SELECT of a name for each of `by`, where the end of the slots lies, and the counts.
     fn sql(&self, filter: &SlotFilter, by: &[Group], limit: u32) -> String {
-        let names: String = by.iter().map(|group| format!("{}, ", group.sql)).collect();
+        let names: String = by.iter().map(|group| format!("{} AS by_{}, ", group.sql, group.name)).collect();
         let first_columns = column_numbers(by.len() + 1);
         // There may be a row for each class of ends.
         let limit = u64::from(limit) * END_CLASSES as u64;
         format!(
-            "SELECT {names}v.end_class, CAST(SUM(v.due) AS SIGNED), CAST(SUM(v.on_time) AS SIGNED), \
-             CAST(SUM(v.late) AS SIGNED), CAST(SUM(v.backfilled) AS SIGNED), CAST(SUM(v.missed) AS SIGNED) \
+            "SELECT {names}v.end_class, SUM(v.due) AS due_sum, SUM(v.on_time) AS on_time_sum, \
+             SUM(v.late) AS late_sum, SUM(v.backfilled) AS backfilled_sum, SUM(v.missed) AS missed_sum \
              FROM ({}) v{} GROUP BY {first_columns} ORDER BY {first_columns} LIMIT {limit}",
             self.sql_by_id(filter, by),
             name_joins(by.iter().map(|group| group.sql), "v")
@@ -441,9 +420,11 @@ fn column_numbers(count: usize) -> String {
 
 /// Adds a row of [`CountStatement::sql`]; `None` where it is not as expected.
 fn add_row(sums: &mut OutcomeSums, by: &[Group], row: &Row) -> Option<()> {
-    let names = (0..by.len()).map(|index| cell(row, index)).collect::<Option<_>>()?;
-    let count = |index: usize| cell::<u64>(row, by.len() + index);
-    add(sums, by, names, cell(row, by.len())?, [count(1)?, count(2)?, count(3)?, count(4)?, count(5)?]);
+    let names = by.iter().map(|group| cell(row, &format!("by_{}", group.name))).collect::<Option<_>>()?;
+    let count = |name| cell::<u64>(row, name);
+    let counts =
+        [count("due_sum")?, count("on_time_sum")?, count("late_sum")?, count("backfilled_sum")?, count("missed_sum")?];
+    add(sums, by, names, cell(row, "end_class")?, counts);
     Some(())
 }
 

@@ -11,11 +11,13 @@
 //! A transaction takes steps 1 and 2 for one page of meters. That of the last page takes step 3.
 
 use mysql_async::{Row, Value};
+use protocol::MissReason;
 use raft_store::planted::Bug;
+use sql::connection::{NamedRow, OnDuplicate, Table, as_ms, cell, if_table_exists, millis, only};
+use sql::row;
 
 use super::unaccounted::UnaccountedSlots;
 use super::{Ledger, LedgerError};
-use crate::connection::{Insert, OnDuplicate, cell, if_table_exists, millis};
 use crate::duty_pages::ROWS_PER_QUERY;
 use crate::write::MISSED_BUT_READ;
 
@@ -41,11 +43,7 @@ pub struct SweepResult {
 }
 
 /// Their node is 0: no node missed them.
-const MISSED: Insert = Insert {
-    table: "missed",
-    columns: &["meter_id", "slot", "kind", "reason", "detail", "attempts", "at", "node_id", "line_id", "epoch"],
-    on_duplicate: OnDuplicate::Keep,
-};
+const MISSED: Table = Table { name: "missed", on_duplicate: OnDuplicate::Keep };
 
 /// A sweep that is under way. Moments are Unix ms.
 #[derive(Debug)]
@@ -90,7 +88,7 @@ impl Ledger {
             None => self.begin_sweep(horizon, limits.limit).await?,
         };
         let mut unaccounted = sweep.left.next(&mut self.session, &slot_columns()).await?;
-        let key = |row: &Row| cell::<u64>(row, 0).zip(cell::<u64>(row, 3));
+        let key = |row: &Row| cell::<u64>(row, "meter_id").zip(cell::<u64>(row, "slot_ms"));
         // The order in which the writer locks rows.
         unaccounted.sort_by_cached_key(key);
         self.insert_missed(&unaccounted, limits).await?;
@@ -119,7 +117,7 @@ impl Ledger {
         );
         let span = vec![self.session.moment(horizon)?, self.session.moment(limit)?];
         let rows = self.session.query(&sql, span).await?;
-        Ok(rows.first().and_then(|row| cell::<Option<u64>>(row, 0)).flatten().unwrap_or(limit))
+        Ok(rows.first().and_then(only::<Option<u64>>).flatten().unwrap_or(limit))
     }
 
     async fn insert_missed(&mut self, unaccounted: &[Row], limits: &SweepLimits) -> Result<(), LedgerError> {
@@ -129,7 +127,7 @@ impl Ledger {
         let now = self.session.moment(base::clock::cluster_now().0)?;
         let rows: Option<Vec<_>> = unaccounted.iter().map(|row| missed_row(row, limits, &now)).collect();
         let rows = rows.ok_or_else(|| self.unexpected("schedule_slot"))?;
-        let keys = rows.iter().map(|row| row.iter().take(3).cloned().collect()).collect();
+        let keys = rows.iter().map(|(_, values)| values.iter().take(3).cloned().collect()).collect();
         MISSED.insert(&mut self.session, rows).await?;
         // A reading may have been committed since the slots were looked at.
         Ok(MISSED_BUT_READ.delete(&mut self.session, keys).await?)
@@ -141,7 +139,7 @@ impl Ledger {
         let mut count = 0;
         while !left.is_done() {
             let rows = left.next(&mut self.session, "COUNT(*)").await?;
-            count += rows.first().and_then(|row| cell::<u64>(row, 0)).ok_or_else(|| self.unexpected("duty"))?;
+            count += rows.first().and_then(only::<u64>).ok_or_else(|| self.unexpected("duty"))?;
         }
         Ok(count)
     }
@@ -183,7 +181,7 @@ impl Ledger {
                    FROM information_schema.partitions WHERE table_schema = DATABASE() \
                    AND table_name IN ('reading', 'missed') AND partition_name LIKE 'p2%' GROUP BY table_name) t";
         let rows = self.session.query(sql, ()).await?;
-        let name = rows.first().and_then(|row| cell::<Option<String>>(row, 0)).flatten().unwrap_or_default();
+        let name = rows.first().and_then(only::<Option<String>>).flatten().unwrap_or_default();
         let day = jiff::civil::Date::strptime("p%Y%m%d", &name).ok();
         let begins = day.and_then(|day| jiff::tz::Offset::UTC.to_timestamp(day.at(0, 0, 0, 0)).ok());
         Ok(begins.map_or(0, |begins| u64::try_from(begins.as_millisecond()).unwrap_or(0)))
@@ -191,35 +189,39 @@ impl Ledger {
 }
 
 fn slot_columns() -> String {
-    format!("d.meter_id, s.slot, d.line_id, {}", ["s.slot", "s.ends", "d.due_until"].map(millis).join(", "))
+    format!("d.meter_id, s.slot, d.line_id, {}", ["s.slot", "s.ends", "d.due_until"].map(as_ms).join(", "))
 }
 
 /// The row of `missed` for a row of [`slot_columns`].
-fn missed_row(row: &Row, limits: &SweepLimits, now: &Value) -> Option<Vec<Value>> {
-    let (reason, detail) = reason(cell(row, 3)?, cell(row, 4)?, cell(row, 5)?, limits);
-    let mut values = vec![row.as_ref(0)?.clone(), row.as_ref(1)?.clone(), Value::UInt(1)];
-    values.extend([reason.into(), detail.into(), Value::UInt(0), now.clone(), Value::UInt(0)]);
-    values.extend([row.as_ref(2)?.clone(), Value::UInt(0)]);
-    Some(values)
+fn missed_row(row: &Row, limits: &SweepLimits, now: &Value) -> Option<NamedRow> {
+    let (reason, detail) = reason(cell(row, "slot_ms")?, cell(row, "ends_ms")?, cell(row, "due_until_ms")?, limits);
+    let same = |name| cell::<Value>(row, name);
+    Some(row! {
+        meter_id: same("meter_id")?, slot: same("slot")?, kind: 1, reason: reason.name(), detail,
+        attempts: 0, at: now, node_id: 0, line_id: same("line_id")?, epoch: 0,
+    })
 }
 
 /// Why nobody accounted for a slot from `begin` to `end`, as far as that can be told, with a detail.
-fn reason(begin: u64, end: u64, due_until: Option<u64>, limits: &SweepLimits) -> (&'static str, &'static str) {
+fn reason(begin: u64, end: u64, due_until: Option<u64>, limits: &SweepLimits) -> (MissReason, &'static str) {
     if begin < limits.rolled_back {
         return (
-            "database-rollback",
+            MissReason::DatabaseRollback,
             "the database went back to an earlier state, and no spool had the record any more",
         );
     }
     let is_lost_with = |heard: &u64| begin <= *heard && end.saturating_add(limits.grace) > *heard;
     if limits.lost.iter().any(is_lost_with) {
-        return ("node-lost", "a node is gone that may have read it; its spool still counts");
+        return (MissReason::NodeLost, "a node is gone that may have read it; its spool still counts");
     }
     if due_until.is_some_and(|until| until < end) {
-        return ("duty-ended", "the meter was switched off, moved, removed or scheduled anew before the slot was over");
+        return (
+            MissReason::DutyEnded,
+            "the meter was switched off, moved, removed or scheduled anew before the slot was over",
+        );
     }
     (
-        if Bug::WrongReason.is_planted() { "no-answer" } else { "no-owner" },
+        if Bug::WrongReason.is_planted() { MissReason::NO_ANSWER } else { MissReason::NoOwner },
         "nobody had the line from its beginning to its end",
     )
 }

@@ -1,8 +1,8 @@
 //! Finds the due slots that have neither a reading nor a row in `missed`: schedule after schedule, some meters at a time.
 
 use mysql_async::{Row, Value};
+use sql::connection::{DatabaseError, Session, cell};
 
-use crate::connection::{DatabaseError, Session, cell};
 use crate::duty_pages::{DutyPage, DutyPages};
 
 const ENDED_SLOTS: &str = "FROM schedule_slot WHERE ends > ? AND ends <= ?";
@@ -23,9 +23,13 @@ impl UnaccountedSlots {
         slots_per_page: usize,
     ) -> Result<Self, DatabaseError> {
         let span = vec![session.moment(from)?, session.moment(to)?];
-        let sql = format!("SELECT schedule_id, COUNT(*) {ENDED_SLOTS} GROUP BY schedule_id");
+        let sql = format!("SELECT schedule_id, COUNT(*) AS slots {ENDED_SLOTS} GROUP BY schedule_id");
         let pages = |row: &Row| {
-            Some(DutyPages::new(Some(cell(row, 0)?), 0..=u64::MAX, slots_per_page.checked_div(cell(row, 1)?)?))
+            Some(DutyPages::new(
+                Some(cell(row, "schedule_id")?),
+                0..=u64::MAX,
+                slots_per_page.checked_div(cell(row, "slots")?)?,
+            ))
         };
         let schedules = session.query(&sql, span.clone()).await?.iter().map(pages).collect::<Option<_>>();
         Ok(Self { span, schedules: schedules.ok_or_else(|| session.unexpected("table", "schedule_slot"))? })

@@ -3,10 +3,10 @@
 use mysql_async::{Row, Value};
 use raft_store::state::UnixMillis;
 use raft_store::state::record::{Act, RecordedAct};
+use sql::connection::{DatabaseError, Session, as_ms, cell, moment};
 
 use super::Reader;
 use crate::ActRow;
-use crate::connection::{DatabaseError, Session, cell, millis, moment};
 
 /// Which acts are asked for. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -69,7 +69,7 @@ async fn acts(session: &mut Session, query: &ActQuery) -> Result<Vec<ActRow>, Da
     if let Some(before) = before {
         add("act_id < ?", Value::UInt(*before));
     }
-    let at = millis("at");
+    let at = as_ms("at");
     let sql = format!(
         "SELECT act_id, {at}, user, address, what, reason, is_done, result, times FROM audit WHERE {conditions} \
          ORDER BY act_id DESC LIMIT {limit}"
@@ -80,8 +80,13 @@ async fn acts(session: &mut Session, query: &ActQuery) -> Result<Vec<ActRow>, Da
 }
 
 fn act(row: &Row) -> Option<ActRow> {
-    let act = Act { by: cell(row, 2)?, from: cell(row, 3)?, what: cell(row, 4)?, reason: cell(row, 5)? };
-    let (at, is_done) = (UnixMillis(cell(row, 1)?), cell::<u8>(row, 6)? == 1);
-    let act = RecordedAct { at, act, is_done, result: cell(row, 7)?, times: cell(row, 8)? };
-    Some(ActRow { number: cell(row, 0)?, act })
+    let act = Act {
+        by: cell(row, "user")?,
+        from: cell(row, "address")?,
+        what: cell(row, "what")?,
+        reason: cell(row, "reason")?,
+    };
+    let (at, is_done) = (UnixMillis(cell(row, "at_ms")?), cell::<u8>(row, "is_done")? == 1);
+    let act = RecordedAct { at, act, is_done, result: cell(row, "result")?, times: cell(row, "times")? };
+    Some(ActRow { number: cell(row, "act_id")?, act })
 }

@@ -2,10 +2,10 @@
 
 use mysql_async::{Row, Value};
 use serde::Deserialize;
+use sql::connection::{DatabaseError, Session, as_ms, cell, moment, only};
 
 use super::Reader;
 use crate::CommandRow;
-use crate::connection::{DatabaseError, Session, cell, millis, moment};
 
 /// Which commands are asked for. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -53,17 +53,16 @@ impl Reader {
     /// The ids of all meters that have or had this name.
     pub async fn meters_named(&self, name: &str) -> Result<Vec<u64>, DatabaseError> {
         let sql = "SELECT meter_id FROM meter WHERE name = ? ORDER BY meter_id";
-        let rows = self.connection.run(async |session| session.query(sql, vec![name]).await).await?;
-        Ok(rows.iter().filter_map(|row| cell(row, 0)).collect())
+        self.connection.run(async |session| session.select(sql, vec![name.into()], only).await).await
     }
 }
 
 async fn commands(session: &mut Session, query: &CommandQuery) -> Result<Vec<StoredCommand>, DatabaseError> {
     let (conditions, values) = conditions(query).map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
-    let [requested, deadline, ended] = ["c.requested_at", "c.deadline", "c.ended_at"].map(millis);
+    let [requested, deadline, ended] = ["c.requested_at", "c.deadline", "c.ended_at"].map(as_ms);
     let sql = format!(
-        "SELECT c.command_id, c.meter_id, COALESCE(m.name, ''), c.line_id, c.action, c.argument, c.idempotency_key, \
-         {requested}, {deadline}, {ended}, c.state, c.detail, CAST(c.starts AS CHAR), c.batch_id, c.asked_by \
+        "SELECT c.command_id, c.meter_id, COALESCE(m.name, '') AS meter, c.line_id, c.action, c.argument, c.idempotency_key, \
+         {requested}, {deadline}, {ended}, c.state, c.detail, c.starts, c.batch_id, c.asked_by \
          FROM command c LEFT JOIN meter m ON m.meter_id = c.meter_id WHERE {conditions} \
          ORDER BY c.command_id DESC LIMIT {}",
         query.limit
@@ -105,22 +104,22 @@ fn conditions(query: &CommandQuery) -> Result<(String, Vec<Value>), String> {
 }
 
 fn stored_command(row: &Row) -> Option<StoredCommand> {
-    let starts: Vec<Start> = serde_json::from_str(&cell::<String>(row, 12)?).ok()?;
+    let starts: Vec<Start> = serde_json::from_str(&cell::<String>(row, "starts")?).ok()?;
     let command = CommandRow {
-        id: cell(row, 0)?,
-        meter: cell(row, 1)?,
-        line: cell(row, 3)?,
-        action: cell(row, 4)?,
-        argument: cell(row, 5)?,
-        key: cell(row, 6)?,
-        requested_at: cell(row, 7)?,
-        deadline: cell(row, 8)?,
-        ended_at: cell(row, 9)?,
-        state: cell(row, 10)?,
-        detail: cell(row, 11)?,
+        id: cell(row, "command_id")?,
+        meter: cell(row, "meter_id")?,
+        line: cell(row, "line_id")?,
+        action: cell(row, "action")?,
+        argument: cell(row, "argument")?,
+        key: cell(row, "idempotency_key")?,
+        requested_at: cell(row, "requested_at_ms")?,
+        deadline: cell(row, "deadline_ms")?,
+        ended_at: cell(row, "ended_at_ms")?,
+        state: cell(row, "state")?,
+        detail: cell(row, "detail")?,
         starts: starts.into_iter().map(|Start { at, node, epoch }| (at, node, epoch)).collect(),
-        batch: cell(row, 13)?,
-        asked_by: cell(row, 14)?,
+        batch: cell(row, "batch_id")?,
+        asked_by: cell(row, "asked_by")?,
     };
-    Some(StoredCommand { command, meter: cell(row, 2)? })
+    Some(StoredCommand { command, meter: cell(row, "meter")? })
 }

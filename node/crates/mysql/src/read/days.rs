@@ -1,12 +1,10 @@
 //! The days of one meter, as the leader has made them from its readings: for years at once.
 
-use std::str::FromStr;
-
 use jiff::civil::Date;
 use mysql_async::Row;
+use sql::connection::{DatabaseError, Session, as_ms, cell, day_cell, millis};
 
 use super::Reader;
-use crate::connection::{DatabaseError, Session, cell, millis};
 use crate::late;
 
 /// Days that one question may answer: 30 years.
@@ -36,18 +34,18 @@ impl Reader {
         let ranges = ranges.into_iter().chain(["flow_@_millilitre_per_hour"]);
         let ranges: Vec<_> = ranges.flat_map(|name| ["min", "mean", "max"].map(|of| name.replace('@', of))).collect();
         let sql = format!(
-            "SELECT CAST(day AS CHAR), readings, {}, {}, energy_last_joule, cooling_energy_last_joule, \
+            "SELECT day, readings, {} AS energy_ms, {}, energy_last_joule, cooling_energy_last_joule, \
              volume_last_millilitre, identity_last, steps_back, {} FROM reading_day WHERE meter_id = ? AND day < ? \
              AND day >= COALESCE((SELECT MAX(day) FROM reading_day WHERE meter_id = ? AND day < ?), ?) \
              ORDER BY day DESC LIMIT {DAYS_MAX}",
             millis("COALESCE(energy_last_slot, last_slot)"),
-            millis("last_slot"),
+            as_ms("last_slot"),
             ranges.join(", ")
         );
         let query = async |session: &mut Session| {
             let [from, to] = [from, to].map(|day| day.to_string());
             let rows = session.query(&sql, (meter, to, meter, from.clone(), from)).await?;
-            let days: Option<Vec<_>> = rows.iter().rev().map(day).collect();
+            let days: Option<Vec<_>> = rows.iter().rev().map(|row| day(row, &ranges)).collect();
             let mut days = days.ok_or_else(|| session.unexpected("table", "reading_day"))?;
             let slots = || days.iter().flat_map(|day| day.read_at);
             let span = (slots().min().unwrap_or(0), slots().max().unwrap_or(0) + 1);
@@ -62,19 +60,23 @@ impl Reader {
     }
 }
 
-fn day(row: &Row) -> Option<MeterDay> {
+fn day(row: &Row, range_columns: &[String]) -> Option<MeterDay> {
     let mut ranges = [[None; 3]; 4];
-    for (at, value) in (9..).zip(ranges.as_flattened_mut()) {
-        *value = cell(row, at)?;
+    for (name, value) in range_columns.iter().zip(ranges.as_flattened_mut()) {
+        *value = cell(row, name)?;
     }
-    let last: u64 = cell(row, 3)?;
+    let last: u64 = cell(row, "last_slot_ms")?;
     Some(MeterDay {
-        day: Date::from_str(&cell::<String>(row, 0)?).ok()?,
-        readings: cell(row, 1)?,
-        read_at: [cell(row, 2)?, last, last],
-        counters: [cell(row, 4)?, cell(row, 5)?, cell(row, 6)?],
-        identity: cell(row, 7)?,
-        steps_back: cell(row, 8)?,
+        day: day_cell(row, "day")?,
+        readings: cell(row, "readings")?,
+        read_at: [cell(row, "energy_ms")?, last, last],
+        counters: [
+            cell(row, "energy_last_joule")?,
+            cell(row, "cooling_energy_last_joule")?,
+            cell(row, "volume_last_millilitre")?,
+        ],
+        identity: cell(row, "identity_last")?,
+        steps_back: cell(row, "steps_back")?,
         ranges,
     })
 }

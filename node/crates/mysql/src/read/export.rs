@@ -16,11 +16,12 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use base::config;
+use sql::connection;
+use sql::connection::{DatabaseError, Session, SessionPurpose, SharedConnection};
 
 use super::Reader;
 use super::export_page::{ExportPage, ExportedRow};
 use super::export_spans::{ExportQuery, ExportSpan, spans};
-use crate::connection::{self, DatabaseError, Session, SessionPurpose, SharedConnection};
 use crate::write::SlotKey;
 
 /// An export that is running.

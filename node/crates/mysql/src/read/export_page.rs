@@ -4,11 +4,11 @@ use archive::Reading;
 use mysql_async::prelude::FromValue;
 use mysql_async::{Row, Value};
 use protocol::meter::Quantity;
+use sql::connection::{DatabaseError, Session, millis, moment};
 
 use super::export_spans::ExportSpan;
 use super::{METER_TIME, reason_and_detail};
 use crate::archive::{ArchiveQuery, archived, merged, meter_time, quantities};
-use crate::connection::{DatabaseError, Session, millis, moment};
 use crate::write::{QUANTITIES, SlotKey};
 
 /// A reading, or a missed slot. Moments are Unix ms.

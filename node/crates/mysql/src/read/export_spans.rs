@@ -10,8 +10,9 @@
 
 use std::collections::VecDeque;
 
+use sql::connection::{DatabaseError, Session};
+
 use crate::archive::archived_days;
-use crate::connection::{DatabaseError, Session};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ExportQuery {

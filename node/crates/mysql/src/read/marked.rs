@@ -5,8 +5,7 @@ use std::ops::Range;
 use base::config;
 use mysql_async::Row;
 use protocol::meter::Quality;
-
-use crate::connection::{DatabaseError, Session, SharedConnection, cell, millis};
+use sql::connection::{DatabaseError, Session, SharedConnection, as_ms, cell};
 
 /// A meter whose last reading has marks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,7 +35,7 @@ impl MarkedMeters {
             "SELECT l.meter_id, r.line_id, {}, r.quality FROM reading_latest l \
              JOIN reading r ON r.meter_id = l.meter_id AND r.slot = l.slot AND r.kind = l.kind \
              WHERE l.meter_id >= {} AND l.meter_id < {} AND r.quality & {} <> 0",
-            millis("l.slot"),
+            as_ms("l.slot"),
             meters.start,
             meters.end,
             marks.0
@@ -50,6 +49,11 @@ impl MarkedMeters {
 }
 
 fn marked_meter(row: &Row) -> Option<MarkedMeter> {
-    let quality = Quality(cell(row, 3)?);
-    Some(MarkedMeter { meter: cell(row, 0)?, line: cell(row, 1)?, slot: cell(row, 2)?, quality })
+    let quality = Quality(cell(row, "quality")?);
+    Some(MarkedMeter {
+        meter: cell(row, "meter_id")?,
+        line: cell(row, "line_id")?,
+        slot: cell(row, "slot_ms")?,
+        quality,
+    })
 }

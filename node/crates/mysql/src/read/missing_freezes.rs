@@ -5,8 +5,7 @@
 
 use base::config;
 use mysql_async::Row;
-
-use crate::connection::{DatabaseError, Session, SharedConnection, cell, millis};
+use sql::connection::{DatabaseError, Session, SharedConnection, as_ms, cell};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MissedFreeze {
@@ -57,10 +56,10 @@ fn select(meters: &[u64], limit: u32) -> String {
          JOIN schedule_slot s ON s.schedule_id = d.schedule_id AND s.slot = x.slot AND s.freeze_of IS NOT NULL \
          WHERE d.meter_id IN ({meters}) AND d.due_until IS NULL \
          ORDER BY s.freeze_of DESC, x.slot DESC, d.meter_id LIMIT {limit}",
-        millis("x.slot")
+        as_ms("x.slot")
     )
 }
 
 fn missed_freeze(row: &Row) -> Option<MissedFreeze> {
-    Some(MissedFreeze { meter: cell(row, 0)?, slot: cell(row, 1)?, freeze: cell(row, 2)? })
+    Some(MissedFreeze { meter: cell(row, "meter_id")?, slot: cell(row, "slot_ms")?, freeze: cell(row, "freeze_of")? })
 }

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mysql_async::Row;
 use raft_store::state::registry::PLACES;
+use sql::connection::{DatabaseError, Session, cell, only};
 
 use super::Reader;
-use crate::connection::{DatabaseError, Session, cell};
 
 /// A meter, also one that was removed.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -30,8 +30,7 @@ impl Reader {
         let sql = "SELECT l.meter_id FROM reading_latest l \
                    STRAIGHT_JOIN reading r ON r.meter_id = l.meter_id AND r.slot = l.slot AND r.kind = l.kind \
                    WHERE LOCATE(?, UPPER(r.identity)) > 0 ORDER BY l.meter_id";
-        let rows = self.connection.run(async |session| session.query(sql, vec![part.to_uppercase()]).await).await?;
-        Ok(rows.iter().filter_map(|row| cell(row, 0)).collect())
+        self.connection.run(async |session| session.select(sql, vec![part.to_uppercase().into()], only).await).await
     }
 }
 
@@ -45,8 +44,8 @@ pub fn list<'a>(ids: impl IntoIterator<Item = &'a u64>) -> String {
 pub async fn places(session: &mut Session, meters: &str) -> Result<Vec<MeterPlace>, DatabaseError> {
     let columns = PLACES.map(|place| format!("m.{place}")).join(", ");
     let sql = format!(
-        "SELECT m.meter_id, m.name, COALESCE(l.name, CONCAT('#', m.line_id)), m.removed_at IS NOT NULL, \
-         COALESCE(CAST(m.labels AS CHAR), '{{}}'), {columns} \
+        "SELECT m.meter_id, m.name, COALESCE(l.name, CONCAT('#', m.line_id)) AS line, m.removed_at IS NOT NULL AS is_removed, \
+         COALESCE(CAST(m.labels AS CHAR), '{{}}') AS others, {columns} \
          FROM meter m LEFT JOIN line l ON l.line_id = m.line_id WHERE m.meter_id IN ({meters}) ORDER BY m.meter_id"
     );
     let rows = session.query_text(sql).await?;
@@ -55,18 +54,18 @@ pub async fn places(session: &mut Session, meters: &str) -> Result<Vec<MeterPlac
 }
 
 fn place(row: &Row) -> Option<MeterPlace> {
-    let mut labels: BTreeMap<String, String> = serde_json::from_str(&cell::<String>(row, 4)?).ok()?;
-    for (at, label) in (5..).zip(PLACES) {
-        let value: String = cell(row, at)?;
+    let mut labels: BTreeMap<String, String> = serde_json::from_str(&cell::<String>(row, "others")?).ok()?;
+    for label in PLACES {
+        let value: String = cell(row, label)?;
         if !value.is_empty() {
             labels.insert(label.to_owned(), value);
         }
     }
     Some(MeterPlace {
-        id: cell(row, 0)?,
-        name: cell(row, 1)?,
-        line: cell(row, 2)?,
-        is_removed: cell::<u8>(row, 3)? != 0,
+        id: cell(row, "meter_id")?,
+        name: cell(row, "name")?,
+        line: cell(row, "line")?,
+        is_removed: cell::<u8>(row, "is_removed")? != 0,
         labels,
     })
 }

@@ -1,14 +1,13 @@
 //! Reads lines and meters back from the tables `line` and `meter`.
 
 use mysql_async::Row;
-use mysql_async::prelude::FromValue;
 use protocol::meter::{Address, LineId};
 use raft_store::state::membership::Labels;
 use raft_store::state::plant::schedule::Schedule;
 use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, PLACES, Parity, Registry, StopBits};
+use sql::connection::{DatabaseError, Session, cell};
 
 use super::PAGE_ROWS;
-use crate::connection::{DatabaseError, Session};
 use crate::write::parity_cell;
 
 /// A line or meter that was not removed.
@@ -42,24 +41,24 @@ async fn page<Spec>(
 ) -> Result<Vec<StoredRow<Spec>>, DatabaseError> {
     let key = format!("{table}_id");
     let sql = format!("SELECT * FROM {table} WHERE {key} > ? AND removed_at IS NULL ORDER BY {key} LIMIT {PAGE_ROWS}");
-    let stored = |row: &Row| Some(StoredRow { id: get(row, &key)?, name: get(row, "name")?, spec: spec(row) });
+    let stored = |row: &Row| Some(StoredRow { id: cell(row, &key)?, name: cell(row, "name")?, spec: spec(row) });
     let rows = session.query(&sql, (after,)).await?;
     rows.iter().map(stored).collect::<Option<_>>().ok_or_else(|| session.unexpected("table", table))
 }
 
 fn line(row: &Row) -> Option<LineSpec> {
-    let cell = text(row, "parity")?;
+    let stored = text(row, "parity")?;
     let with_stop_bits = |parity| [(parity, StopBits::One), (parity, StopBits::Two)];
     let mut known = [Parity::None, Parity::Even, Parity::Odd].into_iter().flat_map(with_stop_bits);
-    let (parity, stop_bits) = known.find(|(parity, stop_bits)| parity_cell(*parity, *stop_bits) == cell)?;
+    let (parity, stop_bits) = known.find(|(parity, stop_bits)| parity_cell(*parity, *stop_bits) == stored)?;
     Some(LineSpec {
-        name: get(row, "name")?,
+        name: cell(row, "name")?,
         endpoint: Endpoint::from_display(&text(row, "endpoint")?)?,
-        baud: get(row, "baud")?,
+        baud: cell(row, "baud")?,
         parity,
         stop_bits,
-        extra_answer_ms: get(row, "extra_answer_ms")?,
-        repeats: get(row, "repeats")?,
+        extra_answer_ms: cell(row, "extra_answer_ms")?,
+        repeats: cell(row, "repeats")?,
         requires: object(row, "requires")?,
         labels: labels(row)?,
         schedule: text(row, "schedule").map(|schedule| schedule.parse()).transpose().ok()?,
@@ -67,17 +66,17 @@ fn line(row: &Row) -> Option<LineSpec> {
 }
 
 fn meter(row: &Row, registry: &Registry) -> Option<MeterSpec> {
-    let line = &registry.lines.get(&LineId(get(row, "line_id")?))?.spec;
+    let line = &registry.lines.get(&LineId(cell(row, "line_id")?))?.spec;
     let mut labels = labels(row)?;
     // The table repeats the labels of the line.
     labels.retain(|name, value| line.labels.get(name) != Some(value));
     Some(MeterSpec {
-        name: get(row, "name")?,
+        name: cell(row, "name")?,
         line: line.name.clone(),
         address: Address::parse(text(row, "dialect")?.parse().ok()?, &text(row, "address")?).ok()?,
         profile: text(row, "profile"),
         schedule: schedule(row)?,
-        enabled: get(row, "enabled")?,
+        enabled: cell(row, "enabled")?,
         labels,
         identity: text(row, "identity"),
     })
@@ -85,7 +84,7 @@ fn meter(row: &Row, registry: &Registry) -> Option<MeterSpec> {
 
 fn schedule(row: &Row) -> Option<MeterSchedule> {
     let (rules, interval_s, offset_s) =
-        (text(row, "schedule")?.parse().ok()?, get(row, "interval_s")?, get(row, "offset_s")?);
+        (text(row, "schedule")?.parse().ok()?, cell(row, "interval_s")?, cell(row, "offset_s")?);
     let is_plain = interval_s > 0 && Schedule::every(interval_s, offset_s).unwrap_or_default() == rules;
     Some(if is_plain { MeterSchedule::Interval { interval_s, offset_s } } else { MeterSchedule::Rules(rules) })
 }
@@ -102,9 +101,5 @@ fn object(row: &Row, column: &str) -> Option<Labels> {
 
 /// `None` if the cell is empty or NULL.
 fn text(row: &Row, column: &str) -> Option<String> {
-    get::<String>(row, column).filter(|text| !text.is_empty())
-}
-
-fn get<T: FromValue>(row: &Row, column: &str) -> Option<T> {
-    row.get_opt(column)?.ok()
+    cell::<String>(row, column).filter(|text| !text.is_empty())
 }

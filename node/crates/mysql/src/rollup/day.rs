@@ -7,8 +7,7 @@ use std::collections::BTreeMap;
 
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
-
-use crate::connection::{Insert, OnDuplicate, cell, millis, moment};
+use sql::connection::{Insert, OnDuplicate, as_ms, cell, moment};
 
 pub const DAYS: Insert = Insert {
     table: "reading_day",
@@ -65,27 +64,32 @@ impl ReadingSample {
     /// Selects the samples of `meters` between two moments, in the order of meters and slots.
     pub fn query(meters: &str) -> String {
         format!(
-            "SELECT meter_id, CAST({} AS SIGNED), energy_joule, cooling_energy_joule, volume_millilitre, \
+            "SELECT meter_id, {}, energy_joule, cooling_energy_joule, volume_millilitre, \
              supply_milli_celsius, return_milli_celsius, difference_millikelvin, flow_millilitre_per_hour, \
              power_milliwatt, quality, identity, {} \
              FROM reading WHERE slot >= ? AND slot < ? AND meter_id IN ({meters}) ORDER BY meter_id, slot, kind",
-            millis("slot"),
-            millis("read_at")
+            as_ms("slot"),
+            as_ms("read_at")
         )
     }
 
     /// The meter and its sample.
     pub fn from_row(row: &Row) -> Option<(u64, Self)> {
         let sample = Self {
-            slot: cell(row, 1)?,
-            booked_at: crate::late::booked(row, [10, 1, 12])?,
-            counters: [cell(row, 2)?, cell(row, 3)?, cell(row, 4)?],
-            averaged: [cell(row, 5)?, cell(row, 6)?, cell(row, 7)?, cell(row, 8)?],
-            power: cell(row, 9)?,
-            quality: cell(row, 10)?,
-            identity: cell(row, 11)?,
+            slot: cell(row, "slot_ms")?,
+            booked_at: crate::late::booked(row)?,
+            counters: [cell(row, "energy_joule")?, cell(row, "cooling_energy_joule")?, cell(row, "volume_millilitre")?],
+            averaged: [
+                cell(row, "supply_milli_celsius")?,
+                cell(row, "return_milli_celsius")?,
+                cell(row, "difference_millikelvin")?,
+                cell(row, "flow_millilitre_per_hour")?,
+            ],
+            power: cell(row, "power_milliwatt")?,
+            quality: cell(row, "quality")?,
+            identity: cell(row, "identity")?,
         };
-        Some((cell(row, 0)?, sample))
+        Some((cell(row, "meter_id")?, sample))
     }
 }
 

@@ -2,12 +2,9 @@
 //!
 //! What was used in a month is the last counter of the month less the last counter of the month before.
 
-use std::str::FromStr;
-
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
-
-use crate::connection::{Insert, OnDuplicate, cell};
+use sql::connection::{Insert, OnDuplicate, cell, day_cell};
 
 pub const MONTHS: Insert = Insert {
     table: "reading_month",
@@ -52,10 +49,10 @@ impl DayValues {
     /// Selects the days of `meters` between two dates, in the order of meters and days.
     pub fn query(meters: &str) -> String {
         format!(
-            "SELECT meter_id, DATE_FORMAT(day, '%Y-%m-%d'), readings, \
+            "SELECT meter_id, day, readings, \
              energy_first_joule, cooling_energy_first_joule, volume_first_millilitre, \
              energy_last_joule, cooling_energy_last_joule, volume_last_millilitre, \
-             DATE_FORMAT(energy_last_slot, '%Y-%m-%d %H:%i:%s.%f'), power_max_milliwatt, identity_last, steps_back, doubts \
+             DATE_FORMAT(energy_last_slot, '%Y-%m-%d %H:%i:%s.%f') AS energy_slot, power_max_milliwatt, identity_last, steps_back, doubts \
              FROM reading_day WHERE day >= ? AND day < ? AND meter_id IN ({meters}) ORDER BY meter_id, day"
         )
     }
@@ -63,17 +60,25 @@ impl DayValues {
     /// The meter and its day.
     pub fn from_row(row: &Row) -> Option<(u64, Self)> {
         let day = Self {
-            day: Date::from_str(&cell::<String>(row, 1)?).ok()?,
-            readings: cell(row, 2)?,
-            first: [cell(row, 3)?, cell(row, 4)?, cell(row, 5)?],
-            last: [cell(row, 6)?, cell(row, 7)?, cell(row, 8)?],
-            energy_last_slot: cell(row, 9)?,
-            power_max: cell(row, 10)?,
-            identity: cell(row, 11)?,
-            steps_back: cell(row, 12)?,
-            doubts: cell(row, 13)?,
+            day: day_cell(row, "day")?,
+            readings: cell(row, "readings")?,
+            first: [
+                cell(row, "energy_first_joule")?,
+                cell(row, "cooling_energy_first_joule")?,
+                cell(row, "volume_first_millilitre")?,
+            ],
+            last: [
+                cell(row, "energy_last_joule")?,
+                cell(row, "cooling_energy_last_joule")?,
+                cell(row, "volume_last_millilitre")?,
+            ],
+            energy_last_slot: cell(row, "energy_slot")?,
+            power_max: cell(row, "power_max_milliwatt")?,
+            identity: cell(row, "identity_last")?,
+            steps_back: cell(row, "steps_back")?,
+            doubts: cell(row, "doubts")?,
         };
-        Some((cell(row, 0)?, day))
+        Some((cell(row, "meter_id")?, day))
     }
 }
 

@@ -12,17 +12,16 @@
 use std::collections::hash_map::RandomState;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, Hasher};
-use std::str::FromStr;
 use std::time::Duration;
 
 use jiff::ToSpan;
 use jiff::civil::Date;
-use mysql_async::{Params, Value};
+use mysql_async::Value;
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Delete, Insert, OnDuplicate, Session, cell, day_cell, only};
+use sql::schema::set_progress;
 
 use super::plant_zone::PlantZone;
-use crate::connection::{DatabaseError, Delete, Insert, OnDuplicate, Session, cell};
-use crate::schema::set_progress;
 
 const REQUESTS: Insert = Insert {
     table: "rollup_due",
@@ -91,8 +90,7 @@ pub async fn request_next_meters(
     at: UnixMillis,
 ) -> Result<(), DatabaseError> {
     let limit = session.settings.batch_rows;
-    let rows = session.query(&format!("{sql} LIMIT {limit}"), values).await?;
-    let meters: Vec<u64> = rows.iter().filter_map(|row| cell(row, 0)).collect();
+    let meters: Vec<u64> = session.select(&format!("{sql} LIMIT {limit}"), values, only).await?;
     let next = match meters.last() {
         Some(last) if meters.len() == limit => (day, *last),
         _ => (day.saturating_add(1.day()), 0),
@@ -112,17 +110,14 @@ pub async fn next_requests(
     now: UnixMillis,
 ) -> Result<Option<Requests>, DatabaseError> {
     let sql = format!(
-        "SELECT DATE_FORMAT(day, '%Y-%m-%d'), meter_id, mark FROM rollup_due \
+        "SELECT day, meter_id, mark FROM rollup_due \
          WHERE span = ? AND marked_at <= ? ORDER BY day, meter_id LIMIT {}",
         session.settings.rollup_meters
     );
     let settled = session.moment(before(now, session.settings.rollup_settle).0)?;
-    let rows = session.query(&sql, vec![(span as u8).into(), settled]).await?;
+    let read = |row: &_| Some((day_cell(row, "day")?, cell(row, "meter_id")?, cell(row, "mark")?));
     let mut requests = None;
-    for row in rows {
-        let row = mysql_async::from_row_opt::<(String, u64, u64)>(row).ok();
-        let row = row.and_then(|(day, meter, number)| Some((Date::from_str(&day).ok()?, meter, number)));
-        let (day, meter, number) = row.ok_or_else(|| session.unexpected("column", "day"))?;
+    for (day, meter, number) in session.select(&sql, vec![(span as u8).into(), settled], read).await? {
         let requests = requests.get_or_insert_with(|| Requests { span, day, numbers: BTreeMap::new() });
         if day == requests.day {
             requests.numbers.insert(meter, number);
@@ -139,8 +134,7 @@ pub async fn lock_unchanged(session: &mut Session, requests: &Requests) -> Resul
         requests.meters()
     );
     let values = vec![(requests.span as u8).into(), requests.day.to_string().into()];
-    let rows = session.query(&sql, Params::Positional(values)).await?;
-    let found = rows.iter().filter_map(|row| Some((cell(row, 0)?, cell(row, 1)?)));
+    let found = session.select(&sql, values, |row| cell(row, "meter_id").zip(cell(row, "mark"))).await?.into_iter();
     Ok(found.filter(|(meter, number)| requests.numbers.get(meter) == Some(number)).map(|(meter, _)| meter).collect())
 }
 

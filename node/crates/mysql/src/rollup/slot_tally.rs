@@ -16,13 +16,13 @@ use jiff::ToSpan;
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, day_value, millis, only};
+use sql::schema::{progress, set_progress};
 
 use super::plant_zone::PlantZone;
 use super::requests::{
     Requests, RollupSpan, lock_unchanged, next_requests, remove_requests, request, request_next_meters,
 };
-use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, millis};
-use crate::schema::{progress, set_progress};
 
 /// The key of `keeper_progress` under which stands how far days are counted.
 pub const PROGRESS_KEY: &str = "tallied";
@@ -56,8 +56,8 @@ pub const BACKFILLED: &str = "SUM((r.quality & 4096) <> 0)";
 
 fn count_readings(meters: &str) -> String {
     format!(
-        "SELECT STRAIGHT_JOIN d.meter_id, d.due_from, r.node_id, '', CAST({ON_TIME} AS UNSIGNED), \
-         CAST({LATE} AS UNSIGNED), CAST({BACKFILLED} AS UNSIGNED), 0, MIN(r.slot), MAX(r.slot) \
+        "SELECT STRAIGHT_JOIN d.meter_id, d.due_from, r.node_id, '' AS reason, CAST({ON_TIME} AS UNSIGNED) AS on_time, \
+         CAST({LATE} AS UNSIGNED) AS late, CAST({BACKFILLED} AS UNSIGNED) AS backfilled, 0 AS missed, MIN(r.slot) AS first_slot, MAX(r.slot) AS last_slot \
          FROM duty d JOIN reading r FORCE INDEX (PRIMARY) ON r.meter_id = d.meter_id AND r.kind = 1 \
          JOIN schedule_slot s ON s.schedule_id = d.schedule_id AND s.slot = r.slot \
          WHERE d.meter_id IN ({meters}) AND r.slot >= ? AND r.slot < ? \
@@ -68,8 +68,8 @@ fn count_readings(meters: &str) -> String {
 
 fn count_missed(meters: &str) -> String {
     format!(
-        "SELECT STRAIGHT_JOIN d.meter_id, d.due_from, x.node_id, x.reason, 0, 0, 0, COUNT(*), \
-         MIN(x.slot), MAX(x.slot) \
+        "SELECT STRAIGHT_JOIN d.meter_id, d.due_from, x.node_id, x.reason, 0 AS on_time, 0 AS late, 0 AS backfilled, \
+         COUNT(*) AS missed, MIN(x.slot) AS first_slot, MAX(x.slot) AS last_slot \
          FROM duty d JOIN missed x FORCE INDEX (PRIMARY) ON x.meter_id = d.meter_id AND x.kind = 1 \
          JOIN schedule_slot s ON s.schedule_id = d.schedule_id AND s.slot = x.slot \
          LEFT JOIN reading r ON r.meter_id = x.meter_id AND r.slot = x.slot AND r.kind = 1 \
@@ -171,7 +171,7 @@ async fn next_day(session: &mut Session, zone: &PlantZone) -> Result<Option<(Dat
     }
     let sql = format!("SELECT {} FROM ledger_horizon h WHERE h.id = 1", millis("h.begins"));
     let rows = session.query(&sql, ()).await?;
-    let Some(begins) = rows.first().and_then(|row| cell::<u64>(row, 0)) else { return Ok(None) };
+    let Some(begins) = rows.first().and_then(only::<u64>) else { return Ok(None) };
     let first = zone.day_of(UnixMillis(begins));
     if progress.is_some() {
         forget_tallies(session, first).await?;
@@ -209,7 +209,6 @@ pub async fn request_counted_days(
 
 /// The meter and its row of `slot_tally`.
 fn tally_row(row: &Row, day: Date) -> Option<(u64, Vec<Value>)> {
-    let at = |index: usize| row.as_ref(index).cloned();
-    let values = [at(0), at(1), Some(day.to_string().into())].into_iter().chain((2..10).map(at));
-    Some((cell(row, 0)?, values.collect::<Option<_>>()?))
+    let value = |name: &&str| if *name == "day" { Some(day_value(day)) } else { cell(row, name) };
+    Some((cell(row, "meter_id")?, TALLIES.columns.iter().map(value).collect::<Option<_>>()?))
 }

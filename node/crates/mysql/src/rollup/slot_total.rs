@@ -13,12 +13,12 @@ use std::ops::{Range, RangeInclusive};
 
 use mysql_async::{Row, Value};
 use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, as_ms, cell, if_table_exists, millis, only};
 
 use super::PlantZone;
 use super::requests::random_number;
 use super::slot_tally::{BACKFILLED, LATE, ON_TIME, is_closed};
 use crate::begun_slots::BegunSlots;
-use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, if_table_exists, millis};
 
 pub const QUARTER_MS: u64 = 15 * 60_000;
 /// Meter ids in a block. A late record has one block counted again.
@@ -47,8 +47,19 @@ pub struct SlotTotal {
 
 impl SlotTotal {
     pub fn from_row(row: &Row) -> Option<Self> {
-        let counts = [cell(row, 3)?, cell(row, 4)?, cell(row, 5)?, cell(row, 6)?, cell(row, 7)?];
-        Some(Self { slot: cell(row, 0)?, reason: cell(row, 1)?, ends: cell(row, 2)?, counts })
+        let counts = [
+            cell(row, "due")?,
+            cell(row, "on_time")?,
+            cell(row, "late")?,
+            cell(row, "backfilled")?,
+            cell(row, "missed")?,
+        ];
+        Some(Self {
+            slot: cell(row, "slot_ms")?,
+            reason: cell(row, "missed_for")?,
+            ends: cell(row, "ends_ms")?,
+            counts,
+        })
     }
 }
 
@@ -75,10 +86,11 @@ pub async fn count_slots(
     blocks: RangeInclusive<u64>,
 ) -> Result<Vec<SlotTotal>, DatabaseError> {
     let columns = format!(
-        "{}, COALESCE(x.reason, ''), {}, COUNT(*), CAST(COALESCE({ON_TIME}, 0) AS UNSIGNED), \
-         CAST(COALESCE({LATE}, 0) AS UNSIGNED), CAST(COALESCE({BACKFILLED}, 0) AS UNSIGNED), COUNT(x.meter_id)",
-        millis("s.slot"),
-        millis("s.ends")
+        "{}, COALESCE(x.reason, '') AS missed_for, {}, COUNT(*) AS due, CAST(COALESCE({ON_TIME}, 0) AS UNSIGNED) AS on_time, \
+         CAST(COALESCE({LATE}, 0) AS UNSIGNED) AS late, CAST(COALESCE({BACKFILLED}, 0) AS UNSIGNED) AS backfilled, \
+         COUNT(x.meter_id) AS missed",
+        as_ms("s.slot"),
+        as_ms("s.ends")
     );
     let meters = blocks.start() * BLOCK..=blocks.end().saturating_mul(BLOCK).saturating_add(BLOCK - 1);
     let (mut slots, mut sums) = (BegunSlots::find(session, span, meters).await?, BTreeMap::new());
@@ -96,17 +108,18 @@ fn add(sums: &mut [u64; 5], counts: [u64; 5]) {
 
 /// The quarters that the table has, from the first to the end of the last.
 pub async fn quarters(session: &mut Session) -> Result<Option<Range<u64>>, DatabaseError> {
-    let sql = format!("SELECT {}, {} FROM slot_total", millis("MIN(begins)"), millis("MAX(begins)"));
+    let sql =
+        format!("SELECT {} AS first_ms, {} AS last_ms FROM slot_total", millis("MIN(begins)"), millis("MAX(begins)"));
     let rows = if_table_exists(session.query(&sql, ()).await)?.unwrap_or_default();
-    Ok(rows.first().and_then(|row| Some(cell(row, 0)?..cell::<u64>(row, 1)? + QUARTER_MS)))
+    Ok(rows.first().and_then(|row| Some(cell(row, "first_ms")?..cell::<u64>(row, "last_ms")? + QUARTER_MS)))
 }
 
 /// The totals of the quarters that begin within `span`, without the blocks that are outdated.
 pub async fn counted(session: &mut Session, span: Range<u64>) -> Result<Vec<SlotTotal>, DatabaseError> {
-    let sums =
-        ["due", "on_time", "late", "backfilled", "missed"].map(|name| format!("CAST(SUM(t.{name}) AS UNSIGNED)"));
+    let sums = ["due", "on_time", "late", "backfilled", "missed"]
+        .map(|name| format!("CAST(SUM(t.{name}) AS UNSIGNED) AS {name}"));
     let sql = format!(
-        "SELECT STRAIGHT_JOIN {}, t.reason, 0, {} FROM slot_total t \
+        "SELECT STRAIGHT_JOIN {} AS slot_ms, t.reason AS missed_for, 0 AS ends_ms, {} FROM slot_total t \
          JOIN slot_total b FORCE INDEX (PRIMARY) ON b.begins = t.begins AND b.block = t.block AND b.reason = '' \
          WHERE t.begins >= ? AND t.begins < ? AND b.outdated = 0 GROUP BY t.begins, t.reason",
         millis("t.begins"),
@@ -120,9 +133,15 @@ pub async fn counted(session: &mut Session, span: Range<u64>) -> Result<Vec<Slot
 pub async fn outdated_blocks(session: &mut Session) -> Result<Vec<OutdatedBlock>, DatabaseError> {
     let sql = format!(
         "SELECT {}, block, outdated FROM slot_total FORCE INDEX (by_outdated) WHERE outdated > 0 ORDER BY begins, block",
-        millis("begins")
+        as_ms("begins")
     );
-    let block = |row: &Row| Some(OutdatedBlock { quarter: cell(row, 0)?, block: cell(row, 1)?, number: cell(row, 2)? });
+    let block = |row: &Row| {
+        Some(OutdatedBlock {
+            quarter: cell(row, "begins_ms")?,
+            block: cell(row, "block")?,
+            number: cell(row, "outdated")?,
+        })
+    };
     let rows = session.query(&sql, ()).await?;
     rows.iter().map(block).collect::<Option<_>>().ok_or_else(|| session.unexpected("table", "slot_total"))
 }
@@ -182,7 +201,7 @@ async fn count_block(session: &mut Session, block: OutdatedBlock) -> Result<(), 
     session.begin().await?;
     let stored = async {
         let sql = "SELECT outdated FROM slot_total WHERE begins = ? AND block = ? AND reason = '' FOR UPDATE";
-        if session.query(sql, key.clone()).await?.first().and_then(|row| cell(row, 0)) != Some(block.number) {
+        if session.query(sql, key.clone()).await?.first().and_then(only) != Some(block.number) {
             return Ok(());
         }
         session.execute_with("DELETE FROM slot_total WHERE begins = ? AND block = ?", key.clone()).await?;
@@ -198,9 +217,11 @@ fn total_row(key: &[Value], reason: String, outdated: u64, counts: [u64; 5]) -> 
 
 /// An empty table begins with the day of the horizon: `slot_tally` serves the days before.
 async fn add_next_quarter(session: &mut Session, zone: &PlantZone) -> Result<bool, DatabaseError> {
-    let sql = format!("SELECT {}, {} FROM ledger_horizon WHERE id = 1", millis("begins"), millis("horizon"));
+    let sql = format!("SELECT {}, {} FROM ledger_horizon WHERE id = 1", as_ms("begins"), as_ms("horizon"));
     let rows = session.query(&sql, ()).await?;
-    let Some((begins, horizon)) = rows.first().and_then(|row| cell::<u64>(row, 0).zip(cell::<u64>(row, 1))) else {
+    let Some((begins, horizon)) =
+        rows.first().and_then(|row| cell::<u64>(row, "begins_ms").zip(cell::<u64>(row, "horizon_ms")))
+    else {
         return Ok(false);
     };
     let first = || quarter_of(zone.bounds(zone.day_of(UnixMillis(horizon))).0.max(begins));
@@ -208,9 +229,9 @@ async fn add_next_quarter(session: &mut Session, zone: &PlantZone) -> Result<boo
     if quarter + QUARTER_MS > horizon {
         return Ok(false);
     }
-    let rows = session.query(&format!("SELECT DISTINCT meter_id DIV {BLOCK} FROM duty"), ()).await?;
+    let blocks = session.select(&format!("SELECT DISTINCT meter_id DIV {BLOCK} FROM duty"), Vec::new(), only).await?;
     // Block 0 stands for a quarter in which no meter was due.
-    let blocks: BTreeSet<u64> = rows.iter().filter_map(|row| cell(row, 0)).chain([0]).collect();
+    let blocks: BTreeSet<u64> = blocks.into_iter().chain([0]).collect();
     let quarter = session.moment(quarter)?;
     let row = |block: u64| total_row(&[quarter.clone(), block.into()], String::new(), 1, [0; 5]);
     let rows = blocks.into_iter().map(row).collect();

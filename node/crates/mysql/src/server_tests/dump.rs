@@ -1,8 +1,8 @@
 use base::config;
+use sql::dump::{Dump, load};
 
 use super::rights::documented_grant;
 use super::{NINE, reading};
-use crate::dump::{Dump, load};
 use crate::testing::TestDatabase;
 use crate::{RecordWriter, SessionPurpose, StoredCheckpoint, connect, first_checkpoint, migrate, require_checkpoint};
 

@@ -1,9 +1,9 @@
 use std::time::Duration;
 
 use base::config;
+use sql::schema::lock::SchemaLock;
 
 use super::{NINE, QUARTER, reading};
-use crate::schema::lock::SchemaLock;
 use crate::testing::{Galera, TestDatabase};
 use crate::{DatabaseError, Session, SessionPurpose, connect, migrate};
 
@@ -33,7 +33,7 @@ async fn two_leaders_at_two_galera_nodes_migrate_once_and_write_all_rows_in_spit
 async fn migrate_at_once(one: &TestDatabase, two: &TestDatabase, three: &TestDatabase) {
     tokio::join!(migrate_with_retries(one), migrate_with_retries(two));
     let left = "SELECT COUNT(*), SUM(statements - done) FROM hearth_migration WHERE version > 0";
-    three.until(left, &format!("{}|0", crate::schema::MIGRATIONS.len())).await;
+    three.until(left, &format!("{}|0", sql::schema::MIGRATIONS.len())).await;
     let days = "SELECT COUNT(*) FROM information_schema.partitions \
                 WHERE table_schema = DATABASE() AND table_name = 'reading'";
     // The last schema changes may still be on their way.

@@ -1,10 +1,10 @@
 //! The ledger of a plant that takes many statements. Work is measured in the rows that the server reads.
 
 use base::config;
+use sql::connection::cell;
 
 use super::ledger::{duty, plant, settings, slot, sweep, until};
 use super::{NINE, QUARTER, miss, reading};
-use crate::connection::cell;
 use crate::duty_pages::ROWS_PER_QUERY;
 use crate::rollup::slot_total::count_slots;
 use crate::testing::{TestDatabase, numbers};
@@ -14,7 +14,7 @@ const UNACCOUNTED: &str = "SELECT COUNT(*) FROM slot_ledger WHERE outcome = 'una
 
 async fn counter(ledger: &mut Ledger, names: &str) -> u64 {
     let rows = ledger.session().query_text(format!("SHOW SESSION STATUS LIKE '{names}'")).await.unwrap();
-    rows.iter().map(|row| cell::<u64>(row, 1).unwrap()).sum()
+    rows.iter().map(|row| cell::<u64>(row, "Value").unwrap()).sum()
 }
 
 fn duties(meters: u64) -> Vec<DutyRow> {

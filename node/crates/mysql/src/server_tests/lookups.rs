@@ -2,7 +2,8 @@
 //!
 //! Each query has its own hint: `eq_range_index_dive_limit = 0` for the whole session slows down joins with `reading`.
 
-use crate::connection::cell;
+use sql::connection::cell;
+
 use crate::testing::{TestDatabase, numbers};
 use crate::{BillingStore, Members, Places, Reader};
 
@@ -10,7 +11,7 @@ const ROWS: u64 = 5_000;
 
 async fn rows_read(store: &mut BillingStore) -> u64 {
     let rows = store.session.query_text("SHOW SESSION STATUS LIKE 'Handler_read%'".to_owned()).await.unwrap();
-    rows.iter().map(|row| cell::<u64>(row, 1).unwrap()).sum()
+    rows.iter().map(|row| cell::<u64>(row, "Value").unwrap()).sum()
 }
 
 async fn scans<T>(store: &mut BillingStore, lookup: impl AsyncFnOnce(&mut BillingStore) -> T) -> bool {

@@ -7,9 +7,9 @@ use base::config;
 use raft_store::state::UnixMillis;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::record::{Act, RecordedAct};
+use sql::connection::SharedConnection;
 
 use super::{NINE, reading};
-use crate::connection::SharedConnection;
 use crate::testing::TestDatabase;
 use crate::*;
 

@@ -3,10 +3,10 @@ use std::time::Duration;
 use base::config::{self, ClusterName};
 use raft_store::state::UnixMillis;
 use raft_store::state::level::FeatureLevel;
+use sql::schema::{MIGRATIONS, migrate_at, migrate_to};
 
 use super::ledger::duty;
 use super::{NINE, miss, reading};
-use crate::schema::{MIGRATIONS, migrate_at, migrate_to};
 use crate::testing::{Kind, TestDatabase};
 use crate::{
     DatabaseError, Ledger, Owner, RecordWriter, ScheduleRow, SessionPurpose, SlotRow, SweepLimits, connect,

@@ -1,9 +1,9 @@
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledValue};
 use protocol::meter::Quality;
+use sql::connection::InsertMethod;
 
 use super::{NINE, QUARTER, miss, reading};
-use crate::connection::InsertMethod;
 use crate::testing::TestDatabase;
 use crate::{DatabaseError, LastReading, RecordWriter, WriteResult, last_readings, update_last_readings};
 

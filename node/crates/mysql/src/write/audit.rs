@@ -3,8 +3,7 @@
 use mysql_async::Value;
 use raft_store::state::UnixMillis;
 use raft_store::state::record::RecordedAct;
-
-use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, moment};
+use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, moment};
 
 /// Rows deleted at once.
 const DROPPED_AT_ONCE: u64 = 10_000;

@@ -1,11 +1,12 @@
 //! Writes checkpoints. Each is one transaction with the rows that it counts, and commits only on top of the one before.
 
+use sql::connection::checkpoint::{CHECKPOINT_TABLES, LoadWatch, StoredCheckpoint, inspect_in_transaction};
+use sql::connection::{DatabaseError, Session};
+use sql::schema::lock::count;
+
 use super::audit::{ActRow, write_acts};
 use super::last_readings::update_last_readings;
 use super::registry_tables::{CommandRow, write_commands};
-use crate::connection::checkpoint::{CHECKPOINT_TABLES, LoadWatch, StoredCheckpoint, inspect_in_transaction};
-use crate::connection::{DatabaseError, Session};
-use crate::schema::lock::count;
 
 /// Rows that are committed together with a checkpoint.
 #[derive(Debug, Clone, Copy)]

@@ -6,8 +6,7 @@ use std::num::NonZeroU64;
 use mysql_async::{Row, Value};
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
-
-use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, millis, moment};
+use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, as_ms, cell, moment};
 
 /// The reading of a meter with the last slot. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -73,17 +72,17 @@ impl LastReading {
     /// The meter and its last reading.
     fn from_row(row: &Row) -> Option<(u64, Self)> {
         let last = Self {
-            slot: cell(row, 1)?,
-            kind: cell(row, 2)?,
-            read_at: cell(row, 3)?,
-            energy: cell(row, 4)?,
-            cooling: cell(row, 5)?,
-            volume: cell(row, 6)?,
-            identity: Self::digest(&cell::<String>(row, 7)?),
-            quality: cell(row, 8)?,
-            shape: cell(row, 9)?,
+            slot: cell(row, "slot_ms")?,
+            kind: cell(row, "kind")?,
+            read_at: cell(row, "read_at_ms")?,
+            energy: cell(row, "energy_joule")?,
+            cooling: cell(row, "cooling_energy_joule")?,
+            volume: cell(row, "volume_millilitre")?,
+            identity: Self::digest(&cell::<String>(row, "identity")?),
+            quality: cell(row, "quality")?,
+            shape: cell(row, "shape")?,
         };
-        Some((cell(row, 0)?, last))
+        Some((cell(row, "meter_id")?, last))
     }
 }
 
@@ -97,10 +96,11 @@ pub async fn last_readings(session: &mut Session, meters: &[u64]) -> Result<Vec<
              r.quality, r.shape FROM reading_latest l \
              JOIN reading r ON r.meter_id = l.meter_id AND r.slot = l.slot AND r.kind = l.kind \
              WHERE l.meter_id IN ({meters})",
-            millis("l.slot"),
-            millis("r.read_at"),
+            as_ms("l.slot"),
+            as_ms("r.read_at"),
         );
-        found.extend(session.query_text(sql).await?.iter().filter_map(LastReading::from_row));
+        let rows = session.query_text(sql).await?;
+        found.extend(session.read_all("reading", &rows, LastReading::from_row)?);
     }
     Ok(found)
 }

@@ -9,9 +9,9 @@
 //! ```
 
 use bytes::Bytes;
+use sql::connection::{Cell, DatabaseError, Insert, InsertMethod, LoadResult, ServerKind, Session, push_field};
 
 use super::rows::RecordRow;
-use crate::connection::{Cell, DatabaseError, Insert, InsertMethod, LoadResult, ServerKind, Session, push_field};
 
 /// Bytes of one packet of a file, at most; larger ones are no faster.
 const PACKET_BYTES: usize = 256 << 10;
@@ -101,10 +101,10 @@ fn packets(rows: &[&RecordRow<'_>], is_sent: &[bool], packet_bytes: usize) -> Ve
 mod tests {
     use protocol::api::peer::spool_record::{Content, Kind};
     use protocol::api::peer::{SpoolRecord, SpooledReading, SpooledValue};
+    use sql::connection::OnDuplicate;
 
     use super::super::rows::READING_COLUMNS;
     use super::*;
-    use crate::connection::OnDuplicate;
 
     const READINGS: Insert = Insert { table: "reading", columns: READING_COLUMNS, on_duplicate: OnDuplicate::Keep };
 

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use billing::{Labels, Place};
 use mysql_async::Value;
 use protocol::meter::CommandId;
 use raft_store::state::batch::Batch;
@@ -10,10 +11,10 @@ use raft_store::state::command::{Command, Phase, Start};
 use raft_store::state::plant::Plant;
 use raft_store::state::registry::{Line, LineSpec, Meter, PLACES, Parity, Registry, StopBits};
 use roaring::RoaringTreemap;
+use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, moment, only};
 
 use super::meter_history::keep_former_labels;
 use crate::analysis::requests::{Request, request};
-use crate::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, moment};
 
 /// The columns that come from the labels of a line or a meter.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -189,7 +190,10 @@ pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -
     }
     for meters in changes.meters.chunks(TRANSACTION_ROWS) {
         let requests = match changes.today {
-            Some(today) => keep_former_labels(session, meters, today).await?,
+            Some(today) => {
+                keep_former_labels(session, &meters.iter().map(|meter| (meter.id, labels(meter))).collect(), today)
+                    .await?
+            }
             None => Vec::new(),
         };
         commit_rows(session, &METERS, meters.iter().map(MeterRow::values).collect(), requests).await?;
@@ -231,8 +235,8 @@ pub async fn registered_ids(session: &mut Session, table: &'static str) -> Resul
     );
     let mut ids = RoaringTreemap::new();
     loop {
-        let rows = session.query(&sql, vec![ids.max().unwrap_or(0)]).await?;
-        ids.extend(rows.iter().filter_map(|row| cell::<u64>(row, 0)));
+        let rows: Vec<u64> = session.select(&sql, vec![ids.max().unwrap_or(0).into()], only).await?;
+        ids.extend(&rows);
         if rows.len() < IDS_AT_ONCE {
             return Ok(ids);
         }
@@ -370,4 +374,11 @@ impl CommandRow {
         values.extend([self.argument.as_str().into(), Value::UInt(self.batch), self.asked_by.as_str().into()]);
         Ok(values)
     }
+}
+
+fn labels(meter: &MeterRow) -> Labels {
+    let others = meter.labels.others.as_deref().and_then(|json| serde_json::from_str(json).ok());
+    let mut labels: Labels = others.unwrap_or_default();
+    labels.extend(Place(meter.labels.places.clone()).labels());
+    labels
 }

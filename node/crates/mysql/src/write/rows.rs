@@ -10,8 +10,7 @@ use mysql_async::Value;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use protocol::meter::Quantity;
-
-use crate::connection::{Cell, StatementRow, civil_moment, moment, push_literal};
+use sql::connection::{Cell, StatementRow, civil_moment, moment, push_literal};
 
 /// The primary key of `reading` and `missed`, in the order of its columns.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -18,12 +18,12 @@ use std::sync::LazyLock;
 
 use mysql_async::Value;
 use protocol::meter::Quality;
+use sql::connection::{
+    Cell, DatabaseError, Delete, Insert, OnDuplicate, Session, as_ms, cell, civil_moment, push_literal,
+};
 
 use super::load_file::load;
 use super::rows::{MISSED_COLUMNS, READING_COLUMNS, RecordRow, SlotKey};
-use crate::connection::{
-    Cell, DatabaseError, Delete, Insert, OnDuplicate, Session, cell, civil_moment, millis, push_literal,
-};
 
 static ASSIGN_OVER_BACKFILLED: LazyLock<String> = LazyLock::new(assign_over_backfilled);
 static READINGS: LazyLock<Insert> = LazyLock::new(|| Insert {
@@ -113,8 +113,10 @@ async fn missed_but_read(session: &mut Session, readings: &[&RecordRow<'_>]) -> 
     let mut keys = Vec::new();
     for slots in slots.chunks(SLOTS_AT_ONCE) {
         let rows = session.query_text(query_missed_but_read(slots, meters)).await?;
-        let key = |row: &_| Some(SlotKey { meter: cell(row, 0)?, slot: cell(row, 1)?, kind: cell(row, 2)? });
-        keys.extend(rows.iter().filter_map(key));
+        let key = |row: &_| {
+            Some(SlotKey { meter: cell(row, "meter_id")?, slot: cell(row, "slot_ms")?, kind: cell(row, "kind")? })
+        };
+        keys.extend(session.read_all("missed", &rows, key)?);
     }
     Ok(key_values(keys.into_iter()))
 }
@@ -131,7 +133,7 @@ fn query_missed_but_read(slots: &[u64], (first_meter, last_meter): (u64, u64)) -
          FROM missed m FORCE INDEX (by_slot) \
          JOIN reading r ON r.meter_id = m.meter_id AND r.slot = m.slot AND r.kind = m.kind \
          WHERE m.slot IN ({}) AND m.meter_id BETWEEN {first_meter} AND {last_meter}",
-        millis("m.slot"),
+        as_ms("m.slot"),
         String::from_utf8_lossy(&list)
     )
 }

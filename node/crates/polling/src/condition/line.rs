@@ -5,16 +5,10 @@ use std::collections::BTreeMap;
 
 use base::timetable::Zone;
 use jiff::ToSpan;
+use protocol::MissReason;
 use protocol::meter::MeterId;
 
 use super::bus_time::BusTime;
-
-/// Slots with these reasons were skipped: they say nothing about the meter.
-const SKIPPED: [&str; 4] = ["no-time", "no-owner", "node-stalled", "spool-pressure"];
-/// A silent meter is asked only now and then.
-const BACKOFF: &str = "silent-backoff";
-/// Something was received, but no valid frame.
-const GARBLED: [&str; 3] = ["garbled", "bad-checksum", "collision"];
 
 /// All times are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -42,7 +36,7 @@ pub struct DownReason {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SilentMeter {
     pub meter: MeterId,
-    pub reason: &'static str,
+    pub reason: MissReason,
     /// The first slot it missed, Unix ms.
     pub since: u64,
 }
@@ -69,7 +63,7 @@ enum LastSlot {
     New,
     Read,
     Unread {
-        reason: &'static str,
+        reason: MissReason,
         /// The first slot that was missed in a row.
         since: u64,
     },
@@ -79,9 +73,7 @@ impl LastSlot {
     fn totals(self) -> MeterTotals {
         let known = u64::from(self != Self::New);
         match self {
-            Self::Unread { reason, .. } => {
-                MeterTotals { known, unread: 1, silent: u64::from(!SKIPPED.contains(&reason)) }
-            }
+            Self::Unread { reason, .. } => MeterTotals { known, unread: 1, silent: u64::from(!reason.is_skipped()) },
             Self::New | Self::Read => MeterTotals { known, ..MeterTotals::default() },
         }
     }
@@ -165,9 +157,9 @@ impl LineState {
         self.set(meter, |_| LastSlot::Read);
     }
 
-    pub(super) fn missed(&mut self, meter: MeterId, slot: u64, reason: &'static str) {
+    pub(super) fn missed(&mut self, meter: MeterId, slot: u64, reason: MissReason) {
         self.set(meter, |last| match last {
-            LastSlot::Unread { .. } if reason == BACKOFF || SKIPPED.contains(&reason) => last,
+            LastSlot::Unread { .. } if reason == MissReason::SilentBackoff || reason.is_skipped() => last,
             LastSlot::Unread { since, .. } => LastSlot::Unread { reason, since },
             LastSlot::New | LastSlot::Read => LastSlot::Unread { reason, since: slot },
         });
@@ -183,8 +175,8 @@ impl LineState {
 
     pub(super) fn silent(&self) -> impl Iterator<Item = SilentMeter> + '_ {
         self.meters.iter().filter_map(|(meter, last)| match last {
-            LastSlot::Unread { reason, since } if !SKIPPED.contains(reason) => {
-                Some(SilentMeter { meter: *meter, reason, since: *since })
+            LastSlot::Unread { reason, since } if !reason.is_skipped() => {
+                Some(SilentMeter { meter: *meter, reason: *reason, since: *since })
             }
             _ => None,
         })
@@ -210,9 +202,9 @@ impl LineState {
             return None;
         }
         let mut reasons = self.silent().map(|silent| silent.reason);
-        let is_garbled = self.silent().any(|silent| GARBLED.contains(&silent.reason));
+        let is_garbled = self.silent().any(|silent| silent.reason.is_garbled());
         // A valid answer, though it was not the right one, shows that the line works.
-        if reasons.any(|reason| reason != "no-answer" && !GARBLED.contains(&reason)) {
+        if reasons.any(|reason| reason != MissReason::NO_ANSWER && !reason.is_garbled()) {
             return None;
         }
         let since = self.silent().map(|silent| silent.since).max().unwrap_or(0);

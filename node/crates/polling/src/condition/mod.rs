@@ -20,11 +20,12 @@ use base::clock::cluster_now;
 use base::metrics::Metrics;
 pub use line::{Condition, SilentMeter};
 use line::{LineState, MeterTotals, SlotsToday};
+use protocol::MissReason;
 use protocol::api::admin::line_condition::State;
 use protocol::api::admin::{LineCondition, MeterCounts};
-use protocol::api::peer::conditions_server;
 use protocol::api::peer::{
     BusTimesReply, BusTimesRequest, ConditionsReply, ConditionsRequest, HeldLine, SilentMeter as SilentMeterMessage,
+    conditions_server,
 };
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::UnixMillis;
@@ -223,12 +224,12 @@ impl Reporter {
     }
 
     /// `reason`: as in the table `missed`.
-    pub fn missed(&self, meter: MeterId, slot: UnixMillis, reason: &'static str) {
-        if reason == crate::schedule::DISABLED {
+    pub fn missed(&self, meter: MeterId, slot: UnixMillis, reason: MissReason) {
+        if reason == MissReason::Disabled {
             return;
         }
         self.conditions.slot_ended(false);
-        self.conditions.metrics.slot_missed(reason);
+        self.conditions.metrics.slot_missed(reason.name());
         self.conditions.change(self.line, |line, _| line.missed(meter, slot.0, reason));
     }
 }
@@ -314,7 +315,7 @@ fn held_line(report: LineReport, all_meters: bool, room: &mut usize) -> HeldLine
 }
 
 fn silent_meter(SilentMeter { meter, reason, since }: SilentMeter) -> SilentMeterMessage {
-    SilentMeterMessage { meter: meter.0, reason: reason.to_owned(), since }
+    SilentMeterMessage { meter: meter.0, reason: reason.name().to_owned(), since }
 }
 
 fn message(condition: Condition) -> LineCondition {

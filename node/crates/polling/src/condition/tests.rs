@@ -1,5 +1,6 @@
 use std::io;
 
+use protocol::MissReason;
 use protocol::api::peer::conditions_server::Conditions as _;
 use protocol::meter::{Address, LineId, MeterId};
 use raft_store::state::UnixMillis;
@@ -26,7 +27,7 @@ fn meters(first: u64, count: u64) -> impl Iterator<Item = MeterId> {
     (first..first + count).map(MeterId)
 }
 
-fn silence_all(reporter: &Reporter, first: u64, count: u64, reason: &'static str) {
+fn silence_all(reporter: &Reporter, first: u64, count: u64, reason: MissReason) {
     meters(first, count).for_each(|meter| reporter.missed(meter, UnixMillis(7), reason));
 }
 
@@ -38,7 +39,7 @@ fn a_meter_is_neither_read_nor_silent_before_its_first_slot_has_ended() {
     let counts = conditions.table().counts();
     assert_eq!((counts.known, counts.read, counts.silent), (0, 0, 0));
     reporter.read(MeterId(1));
-    reporter.missed(MeterId(2), UnixMillis(7), "no-answer");
+    reporter.missed(MeterId(2), UnixMillis(7), MissReason::NO_ANSWER);
     let counts = conditions.table().counts();
     assert_eq!((counts.known, counts.read, counts.silent), (2, 1, 1));
     assert_eq!((counts.today_slots, counts.today_read), (2, 1));
@@ -49,11 +50,11 @@ fn a_meter_that_was_not_asked_is_unread_and_not_silent() {
     let conditions = Conditions::new(Metrics::default());
     let reporter = conditions.add(LineId(1));
     reporter.set_meters(registered(1, 1).iter());
-    reporter.missed(MeterId(1), UnixMillis(7), "spool-pressure");
+    reporter.missed(MeterId(1), UnixMillis(7), MissReason::SpoolPressure);
     let counts = conditions.table().counts();
     assert_eq!((counts.known, counts.read, counts.silent), (1, 0, 0));
-    reporter.missed(MeterId(1), UnixMillis(8), "no-answer");
-    reporter.missed(MeterId(1), UnixMillis(9), "no-time");
+    reporter.missed(MeterId(1), UnixMillis(8), MissReason::NO_ANSWER);
+    reporter.missed(MeterId(1), UnixMillis(9), MissReason::NoTime);
     assert_eq!(conditions.table().counts().silent, 1, "it stays silent");
 }
 
@@ -62,12 +63,12 @@ fn a_line_on_which_nobody_answers_is_down_until_one_does() {
     let conditions = Conditions::new(Metrics::default());
     let reporter = conditions.add(LineId(1));
     reporter.set_meters(registered(1, 3).iter());
-    silence_all(&reporter, 1, 3, "no-answer");
+    silence_all(&reporter, 1, 3, MissReason::NO_ANSWER);
     // It was not asked this time: nothing new is known.
-    reporter.missed(MeterId(2), UnixMillis(8), "silent-backoff");
+    reporter.missed(MeterId(2), UnixMillis(8), MissReason::SilentBackoff);
     let report = conditions.reports([LineId(1)].into_iter()).remove(0);
     assert_eq!(report.condition.down.map(|down| down.code), Some("no-answer"));
-    assert!(report.silent.iter().all(|silent| silent.since == 7 && silent.reason == "no-answer"));
+    assert!(report.silent.iter().all(|silent| silent.since == 7 && silent.reason == MissReason::NO_ANSWER));
     assert_eq!(conditions.down_by_reason(), [("no-answer", 1)].into());
     reporter.read(MeterId(1));
     let report = conditions.reports([LineId(1)].into_iter()).remove(0);
@@ -80,7 +81,7 @@ fn lines_beyond_the_limit_are_counted() {
     let troubled_line = |line: u64| {
         let mut reporter = conditions.add(LineId(line));
         reporter.set_meters(registered(line * 10, 2).iter());
-        silence_all(&reporter, line * 10, 2, "line-down");
+        silence_all(&reporter, line * 10, 2, MissReason::LINE_DOWN);
         reporter.down("connection-refused", "connection refused");
         reporter
     };
@@ -108,7 +109,7 @@ async fn all_silent_meters_are_told_line_by_line_in_several_answers() {
     let reporters: Vec<_> = (1..=5).map(|line| conditions.add(LineId(line))).collect();
     for (number, reporter) in (0..).zip(&reporters).filter(|(number, _)| *number != 2) {
         reporter.set_meters(registered(number * 10, 3).iter());
-        silence_all(reporter, number * 10, 3, "no-answer");
+        silence_all(reporter, number * 10, 3, MissReason::NO_ANSWER);
     }
     let (service, mut after_line, mut answers) = (ConditionsService::new(conditions), Some(0), Vec::new());
     while after_line.is_some() {

@@ -20,13 +20,14 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use base::config::WhenFull;
-use cluster::spool::{Pressure, SpoolLevel};
 use futures::future::join_all;
-use protocol::exchange::{LineFault, Timing};
+use protocol::MissReason;
+use protocol::exchange::Timing;
 use protocol::meter::{Epoch, LineId, MeterId};
 use raft_store::state::UnixMillis;
 use raft_store::state::registry::LineSpec;
 use scan::LineScan;
+use spool::{Pressure, SpoolLevel};
 use tasks::FreezeRequest;
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -39,7 +40,7 @@ use super::miss_evidence::MissEvidence;
 use super::missing_freezes::BackfillQueue;
 use super::permit::{Denied, Permit};
 use super::running_command::CommandTask;
-use super::schedule::{DueRead, MissedSlot, NO_OWNER, NextRead, SPOOL_PRESSURE, Schedule, Throttle};
+use super::schedule::{DueRead, MissedSlot, NextRead, Schedule, Throttle};
 use super::spool_writer::{SpoolWriter, StoreResult};
 use super::transport::{LONGEST_FRAME, Link, longest_answer, speak_margin, timing};
 use super::validate::ValidationRules;
@@ -119,7 +120,7 @@ impl LineTask {
         let (open_channels, units) = (context.open_channels.clone(), context.units.clone());
         let timing = timing(&spec);
         let mut schedule = schedule.unwrap_or_else(|| Schedule::new(line, (&config.polling).into()));
-        schedule.block(NO_OWNER, "this node was taking the line over".to_owned());
+        schedule.block(MissReason::NoOwner, "this node was taking the line over".to_owned());
         Self {
             held,
             permit: Permit { lease, applied, held, margin },
@@ -201,7 +202,7 @@ impl LineTask {
     /// Does one thing, or returns how long there is nothing to do.
     async fn step(&mut self) -> Option<Duration> {
         if self.permit.check(Duration::ZERO, None) == Err(Denied::NoLease) {
-            self.schedule.block("no-lease", String::new());
+            self.schedule.block(MissReason::NoLease, String::new());
             self.condition.lease_lost();
             self.context.traces.close(self.held.line);
             self.leave_channel_to_next_owner();
@@ -323,7 +324,7 @@ impl LineTask {
     async fn store_all(&mut self, misses: Vec<MissedSlot>) {
         let at = cluster_now();
         let Self { spool, evidence, .. } = self;
-        let throttled = misses.iter().filter(|miss| miss.reason == SPOOL_PRESSURE).count();
+        let throttled = misses.iter().filter(|miss| miss.reason == MissReason::SpoolPressure).count();
         misses.iter().for_each(|miss| self.condition.missed(miss.meter, miss.slot, miss.reason));
         let stored = misses.into_iter().map(|miss| {
             let heard = evidence.take(&miss);
@@ -396,7 +397,7 @@ impl LineTask {
                 if self.link.is_down() && !self.is_pushed_to {
                     self.condition.down(down.code, &down.why);
                 }
-                self.schedule.block(LineFault::LineDown.name(), down.why);
+                self.schedule.block(MissReason::LINE_DOWN, down.why);
                 return Err(down.until.saturating_duration_since(Instant::now()));
             }
             (Ok(_), None) => Ok(0),
@@ -419,11 +420,11 @@ impl LineTask {
             }
             Ok(_) => {
                 self.condition.down("line-busy", "another device transmits on the line");
-                self.schedule.block("line-busy", "another device transmits on the line".to_owned());
+                self.schedule.block(MissReason::LineBusy, "another device transmits on the line".to_owned());
                 Err(Duration::ZERO)
             }
             Err(error) => {
-                self.schedule.block(LineFault::LineDown.name(), error.to_string());
+                self.schedule.block(MissReason::LINE_DOWN, error.to_string());
                 self.link.failed(&error);
                 Err(Duration::ZERO)
             }

@@ -18,12 +18,12 @@ use std::time::Duration;
 use base::clock::cluster_now;
 use cluster::MissingFreeze;
 use cluster::capacity::ReadMethod;
-use cluster::spool::SpoolLevel;
 use futures::future::join_all;
 use protocol::exchange::{Answer, Exchange, LineFault, Timing};
 use protocol::meter::{Action, CivilTime, MeterId, Reading};
 use raft_store::state::UnixMillis;
 use raft_store::state::command::Outcome;
+use spool::SpoolLevel;
 use tokio::sync::watch;
 use tokio::time::Instant;
 

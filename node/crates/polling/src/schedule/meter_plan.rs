@@ -12,19 +12,18 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use base::timetable::{Slot, Timetable};
+use protocol::MissReason;
 use protocol::exchange::LineFault;
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::UnixMillis;
 use raft_store::state::plant::schedule::Priority;
 
-use super::{DueRead, MissedSlot, ReadOutcome, SPOOL_PRESSURE, ScheduleLimits, Throttle};
+use super::{DueRead, MissedSlot, ReadOutcome, ScheduleLimits, Throttle};
 use crate::line_update::ScheduledMeter;
 
 /// The longest pause between two attempts in one slot.
 const RETRY_PAUSE_MAX_MS: u64 = 60_000;
 
-/// The reason of a slot that ended before its turn on the line, or before its exchange.
-const NO_TIME: &str = "no-time";
 const CUT_SHORT: &str = "the slot ended between two questions";
 
 /// The place of one meter in its timetable. All times are Unix ms.
@@ -47,7 +46,7 @@ pub(super) struct MeterPlan {
     channel_failures: u32,
     not_before: u64,
     /// Boxed, because few meters have one.
-    fault: Option<Box<(&'static str, String)>>,
+    fault: Option<Box<(MissReason, String)>>,
     has_answered: bool,
     has_failed_to_answer: bool,
 
@@ -261,11 +260,11 @@ impl MeterPlan {
                 }
             }
             ReadOutcome::Refused(detail) => {
-                self.tried(("refused", detail), now, limits);
+                self.tried((MissReason::Refused, detail), now, limits);
                 self.has_answered = true;
             }
             ReadOutcome::Lost(fault) => {
-                self.tried((fault.name(), String::new()), now, limits);
+                self.tried((MissReason::Line(fault), String::new()), now, limits);
                 (self.has_failed_to_answer, self.unanswered_at) = (true, now);
                 self.has_answered |= fault == LineFault::NoMainRegister;
                 // The line works, so another attempt would only cost the meter's battery or its read-outs.
@@ -275,20 +274,20 @@ impl MeterPlan {
             }
             ReadOutcome::ChannelFailed(detail) => {
                 self.channel_failures += 1;
-                self.fault = Some(Box::new((LineFault::LineDown.name(), detail)));
+                self.fault = Some(Box::new((MissReason::LINE_DOWN, detail)));
             }
             ReadOutcome::TooLate { asked } => {
                 self.not_before = self.end();
                 if asked {
                     self.attempts += 1;
                     self.has_answered = true;
-                    self.fault.get_or_insert_with(|| Box::new((NO_TIME, CUT_SHORT.to_owned())));
+                    self.fault.get_or_insert_with(|| Box::new((MissReason::NoTime, CUT_SHORT.to_owned())));
                 }
             }
         }
     }
 
-    fn tried(&mut self, fault: (&'static str, String), now: u64, limits: &ScheduleLimits) {
+    fn tried(&mut self, fault: (MissReason, String), now: u64, limits: &ScheduleLimits) {
         self.attempts += 1;
         self.fault = Some(Box::new(fault));
         let on_time = self.slot.map_or(0, |slot| slot.on_time_until.saturating_sub(slot.begin));
@@ -303,7 +302,7 @@ impl MeterPlan {
     pub(super) fn close(
         &mut self,
         meter: MeterId,
-        blocked: Option<&(&'static str, String)>,
+        blocked: Option<&(MissReason, String)>,
         last_answer_at: u64,
         limits: &ScheduleLimits,
         slots: &mut SlotLookup,
@@ -330,23 +329,23 @@ impl MeterPlan {
     pub(super) fn miss(
         &self,
         meter: MeterId,
-        blocked: Option<&(&'static str, String)>,
+        blocked: Option<&(MissReason, String)>,
         limits: &ScheduleLimits,
     ) -> MissedSlot {
         let (reason, detail) = match (self.fault.as_deref(), self.throttled(limits), blocked) {
-            (Some((NO_TIME, _)), _, Some(blocked)) => blocked.clone(),
+            (Some((MissReason::NoTime, _)), _, Some(blocked)) => blocked.clone(),
             (Some(fault), ..) => fault.clone(),
-            (None, Some(throttle), _) => (SPOOL_PRESSURE, throttle.to_string()),
+            (None, Some(throttle), _) => (MissReason::SpoolPressure, throttle.to_string()),
             (None, None, _) if self.backs_off(limits) => self.backing_off(),
             (None, None, Some(blocked)) => blocked.clone(),
             (None, None, None) if self.is_silent(limits) => self.backing_off(),
-            (None, None, None) => (NO_TIME, String::new()),
+            (None, None, None) => (MissReason::NoTime, String::new()),
         };
         MissedSlot { meter, slot: UnixMillis(self.begin()), reason, detail, attempts: self.attempts }
     }
 
-    fn backing_off(&self) -> (&'static str, String) {
-        ("silent-backoff", format!("{} slots without an answer", self.unanswered_slots))
+    fn backing_off(&self) -> (MissReason, String) {
+        (MissReason::SilentBackoff, format!("{} slots without an answer", self.unanswered_slots))
     }
 
     /// Counts the slot that ends. Only a meter that is silent while others on its line answer is skipped in later

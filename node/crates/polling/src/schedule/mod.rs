@@ -22,6 +22,7 @@ use std::time::Duration;
 
 use base::config;
 use meter_plan::{MeterPlan, SlotLookup, Spread};
+use protocol::MissReason;
 use protocol::exchange::LineFault;
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::UnixMillis;
@@ -78,16 +79,6 @@ impl std::fmt::Display for Throttle {
     }
 }
 
-/// The reason of a slot that was not read because the spool fills up.
-pub(super) const SPOOL_PRESSURE: &str = "spool-pressure";
-
-/// The reasons of a slot that was mostly over when this node got the line, or when it ran again.
-pub(super) const NO_OWNER: &str = "no-owner";
-const NODE_STALLED: &str = "node-stalled";
-
-/// The reason of the slot that was open when its meter was disabled.
-pub(super) const DISABLED: &str = "disabled";
-
 /// One read that is due.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct DueRead {
@@ -128,7 +119,7 @@ pub(super) struct MissedSlot {
     pub(super) meter: MeterId,
     pub(super) slot: UnixMillis,
     /// As it stands in the table of missed slots.
-    pub(super) reason: &'static str,
+    pub(super) reason: MissReason,
     pub(super) detail: String,
     pub(super) attempts: u32,
 }
@@ -140,9 +131,9 @@ pub(super) struct Schedule {
     limits: ScheduleLimits,
     plans: BTreeMap<MeterId, MeterPlan>,
     /// Why the whole line cannot be read: reason and detail.
-    blocked: Option<(&'static str, String)>,
+    blocked: Option<(MissReason, String)>,
     /// The last time that it could not be read, if that is over: when it ended, and its reason and detail.
-    outage: Option<(u64, (&'static str, String))>,
+    outage: Option<(u64, (MissReason, String))>,
     /// When a silent meter was asked last.
     silent_asked_at: u64,
     /// When silent meters have used up their share until.
@@ -202,7 +193,9 @@ impl Schedule {
                 before.entry(id).or_insert_with(|| MeterPlan::read_before(scheduled, *slot, now.0, &mut slots));
             }
             let (plan, lost) = replan(scheduled, before.remove(&id), now.0, &mut slots);
-            misses.extend(lost.map(|plan| MissedSlot { reason: DISABLED, ..plan.miss(id, None, &self.limits) }));
+            misses.extend(
+                lost.map(|plan| MissedSlot { reason: MissReason::Disabled, ..plan.miss(id, None, &self.limits) }),
+            );
             plans.extend(plan.map(|plan| (id, plan.preceded_by(unread.get(&id).copied(), now.0, &mut slots))));
         }
         // A map that is built at once has full nodes.
@@ -211,7 +204,7 @@ impl Schedule {
     }
 
     /// The whole line cannot be read until [`Self::unblock`].
-    pub(super) fn block(&mut self, reason: &'static str, detail: String) {
+    pub(super) fn block(&mut self, reason: MissReason, detail: String) {
         self.blocked = Some((reason, detail));
     }
 
@@ -224,7 +217,7 @@ impl Schedule {
     /// This node did not run until that moment.
     pub(super) fn stalled_until(&mut self, end: UnixMillis) {
         if self.outage.as_ref().is_none_or(|(known, _)| *known < end.0) {
-            self.outage = Some((end.0, (NODE_STALLED, String::new())));
+            self.outage = Some((end.0, (MissReason::NodeStalled, String::new())));
         }
     }
 

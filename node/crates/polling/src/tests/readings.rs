@@ -5,16 +5,15 @@ use std::sync::Arc;
 use base::config::WhenFull;
 use bytesize::ByteSize;
 use cluster::capacity::ReadMethod;
-use cluster::spool::SpoolLevel;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss};
 use protocol::meter::{Action, Address, LineId, MeterId, Quality};
 use raft_store::state::command::Outcome;
 use raft_store::state::registry::Endpoint;
+use spool::SpoolLevel;
 
 use super::field::{Field, RequestKind, SimMeter, mbus_reading};
 use super::test_node::{ME, OTHER, TestNode, is_reading, reason, soon, until, value};
-use crate::schedule::SPOOL_PRESSURE;
 
 const ENERGY: u32 = 1;
 const VOLUME: u32 = 3;
@@ -336,7 +335,7 @@ async fn nearer_to_the_limit_a_meter_is_read_in_one_of_four_slots_and_the_others
     let records = node.records(9, |record| record.meter == meter.0).await;
     let read: Vec<_> = records.iter().map(|record| if is_reading(record) { "read" } else { reason(record) }).collect();
     let first = read.iter().position(|end| *end == "read").unwrap();
-    let expected = (0..9).map(|n| if n % 4 == first % 4 { "read" } else { SPOOL_PRESSURE });
+    let expected = (0..9).map(|n| if n % 4 == first % 4 { "read" } else { "spool-pressure" });
     assert_eq!(read, expected.collect::<Vec<_>>());
     assert!(node.metrics.report().slots_passed_over >= 6);
 }
@@ -348,7 +347,7 @@ async fn at_the_limit_no_meter_is_read_and_every_slot_is_missed_while_valves_sti
     let (_, meter) = with_meter(&node, &field);
     node.start();
     let marks = node.records(3, |record| record.meter == meter.0).await;
-    assert_eq!(marks.iter().map(reason).collect::<Vec<_>>(), [SPOOL_PRESSURE; 3]);
+    assert_eq!(marks.iter().map(reason).collect::<Vec<_>>(), ["spool-pressure"; 3]);
     assert_eq!(field.requests.borrow().iter().filter(|r| r.kind == RequestKind::Read).count(), 0);
     let command = node.cluster.submit(meter, Action::ValveClose, 600_000);
     assert_eq!(node.cluster.outcome(command).await, Outcome::Verified("closed".to_owned()));

@@ -55,11 +55,11 @@ test("the load is the part of the nodes' capacity that is used", () => {
   expect(loadPercent(312_400, 4, 100)).toBe(78);
 });
 
-const source = (name: string) => readFileSync(new URL(`../../../../../crates/control/src/${name}`, import.meta.url), "utf8");
+const source = (name: string) => readFileSync(new URL(`../../../../../crates/fleet/src/${name}`, import.meta.url), "utf8");
 
 test("each phase of a machine and each reason for more or fewer nodes has its text", () => {
   const named = (name: string) => [...source(name).matchAll(/Self::\w+ => "([a-z-]+)"/g)].map(([, code]) => code!);
-  const [phases, reasons] = [named("leader/fleet/steps.rs"), named("leader/fleet/size.rs")];
+  const [phases, reasons] = [named("steps.rs"), named("size.rs")];
   expect([phases.length, reasons.length]).toEqual([7, 9]);
   expect(Object.keys(w)).toEqual(expect.arrayContaining([...phases, ...phases.map((phase) => `${phase}Text`), ...reasons]));
 });

@@ -20,23 +20,21 @@ use std::time::Duration;
 use base::clock::{Moment, cluster_now};
 use base::config::Config;
 use cluster::heartbeat_table::{HeartbeatTable, NodeSilence};
+use cluster::ticks::Ticks;
 use cluster::{Applied, Cluster};
 use loads::{Loads, Measurements};
 use plan::{AssignerPlan, AssignerView, plan};
 use protocol::api::admin::NodeReport;
 use protocol::coded;
-use protocol::codes::Coded;
-use protocol::codes::counted;
+use protocol::codes::{Coded, counted};
 use protocol::meter::NodeId;
 use raft_store::planted::Bug;
 use raft_store::runtime::sleep;
 use raft_store::state::assignment::{Move, Revocation};
 use raft_store::state::{Entry, State};
+use status::leader_status::LeaderStatus;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
-
-use super::Ticks;
-use crate::leader_status::LeaderStatus;
 
 /// The most planned moves under way at once.
 const MOVES_UNDER_WAY: usize = 500;

@@ -66,7 +66,7 @@ fn of_m1() -> Defaults {
 }
 
 fn import_weather(file: &str, unit: &str) -> Import<weather::DayMean> {
-    weather::read(file.as_bytes(), &options(), weather::Scale::given(unit).expect("a unit"), &berlin())
+    weather::read(file.as_bytes(), &options(), scale::Scale::given(unit).expect("a unit"), &berlin())
 }
 
 fn weather_in(file: &str, unit: &str) -> Vec<String> {

@@ -1,7 +1,6 @@
 //! A file of outdoor temperatures, as the mean of each day. It has one series, which has to make sense as weather.
 
 mod means;
-mod scale;
 mod seasons;
 
 use billing::Decimal;
@@ -11,11 +10,11 @@ use jiff::tz::TimeZone;
 use means::Sample;
 use protocol::coded;
 use protocol::codes::Message;
-pub use scale::Scale;
 
 use super::clock::{Clock, Shift, When, shown, zone_name};
 use super::columns::WEATHER;
 use super::harmless::Subject;
+pub use super::scale::Scale;
 use super::{Format, Import, Options, Origin, Report, Tally, extremes, units};
 use crate::table::{Fit, Numbers, Row, Table, key, qualifier, shortened};
 

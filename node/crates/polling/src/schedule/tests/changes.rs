@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
+use protocol::MissReason;
 
 use super::*;
 use crate::line_update::first_slot;
@@ -51,10 +52,10 @@ fn a_slot_that_began_while_the_line_was_busy_is_read_although_the_schedule_has_c
 #[test]
 fn a_slot_that_ended_unread_just_before_a_change_does_not_cost_the_next_one() {
     let mut schedule = fresh(at_once(), &[due_since(EVE, "every 10s")], EVE);
-    schedule.block("line-busy", String::new());
+    schedule.block(MissReason::LineBusy, String::new());
     let (changed, now) = (due_since(EVE + 10_100, "every 20s"), UnixMillis(EVE + 10_300));
     let missed = schedule.set_meters(std::slice::from_ref(&changed), now);
-    assert_eq!(missed.iter().map(|miss| (miss.slot.0, miss.reason)).collect::<Vec<_>>(), [(EVE, "line-busy")]);
+    assert_eq!(missed.iter().map(|miss| (miss.slot.0, miss.reason.name())).collect::<Vec<_>>(), [(EVE, "line-busy")]);
     schedule.unblock(now);
     assert_eq!(read_due(&mut schedule, &changed, now.0), [EVE + 10_000]);
 }

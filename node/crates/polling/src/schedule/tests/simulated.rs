@@ -57,7 +57,7 @@ impl Line {
 
     fn close(&mut self) {
         for miss in self.schedule.close_slots(UnixMillis(self.now)) {
-            self.ends.entry((miss.meter, miss.slot.0)).or_default().push(miss.reason.to_owned());
+            self.ends.entry((miss.meter, miss.slot.0)).or_default().push(miss.reason.name().to_owned());
         }
     }
 
@@ -299,7 +299,7 @@ fn while_the_spool_fills_up_each_meter_is_read_in_one_of_n_slots_and_at_every_fr
     line.run_until(EVE + 13 * 60_000);
     for id in 0..6 {
         let ends: Vec<_> = line.ends.iter().filter(|((meter, _), _)| meter.0 == id).map(|(_, end)| &end[0]).collect();
-        let expected = (id..).take(ends.len()).map(|turn| if turn % 3 == 0 { "read" } else { SPOOL_PRESSURE });
+        let expected = (id..).take(ends.len()).map(|turn| if turn % 3 == 0 { "read" } else { "spool-pressure" });
         assert_eq!(ends, expected.collect::<Vec<_>>(), "meter {id}");
         assert!(ends.len() >= 12);
     }
@@ -308,5 +308,5 @@ fn while_the_spool_fills_up_each_meter_is_read_in_one_of_n_slots_and_at_every_fr
     let due = line.now;
     line.run_until(due + 3 * 60_000);
     let late = line.ends.iter().filter(|((_, slot), _)| *slot > due && *slot < due + 2 * 60_000);
-    assert!(late.clone().count() > 0 && late.into_iter().all(|(_, end)| end[0] != SPOOL_PRESSURE));
+    assert!(late.clone().count() > 0 && late.into_iter().all(|(_, end)| end[0] != "spool-pressure"));
 }

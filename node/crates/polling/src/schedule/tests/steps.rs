@@ -1,5 +1,7 @@
 //! Single steps of the schedule.
 
+use protocol::MissReason;
+
 use super::*;
 
 #[test]
@@ -26,7 +28,7 @@ fn a_read_that_the_slot_s_end_cut_short_is_not_offered_again_in_it() {
         schedule.read_ended(due, ReadOutcome::TooLate { asked }, Duration::from_millis(1), now);
         assert_eq!(schedule.next(now), NextRead::Wait(Some(due.until)));
         let [miss] = &schedule.close_slots(due.until)[..] else { panic!("one slot ended") };
-        assert_eq!((miss.reason, miss.detail.as_str(), miss.attempts), missed);
+        assert_eq!((miss.reason.name(), miss.detail.as_str(), miss.attempts), missed);
         assert_eq!(polled(&schedule, due.until.0).slot, due.until, "the next slot is offered");
     }
 }
@@ -49,28 +51,32 @@ fn the_fault_of_an_earlier_attempt_is_the_reason_even_if_a_later_one_was_cut_sho
         UnixMillis(second.until.0 - 3),
     );
     let misses = schedule.close_slots(second.until);
-    assert_eq!(misses.iter().map(|miss| (miss.reason, miss.attempts)).collect::<Vec<_>>(), [("bad-checksum", 2)]);
+    assert_eq!(
+        misses.iter().map(|miss| (miss.reason.name(), miss.attempts)).collect::<Vec<_>>(),
+        [("bad-checksum", 2)]
+    );
 }
 
 #[test]
 fn slots_that_passed_while_the_line_could_not_be_read_say_why() {
     let mut schedule = fresh(limits(), &[meter(1, 10, 0)], START);
-    schedule.block("no-lease", String::new());
+    schedule.block(MissReason::NoLease, String::new());
     let reasons: Vec<_> =
-        schedule.close_slots(UnixMillis(START + 30_000)).into_iter().map(|miss| miss.reason).collect();
+        schedule.close_slots(UnixMillis(START + 30_000)).into_iter().map(|miss| miss.reason.name()).collect();
     assert_eq!(reasons, ["no-lease"; 3]);
     schedule.unblock(UnixMillis(START + 30_000));
     let reasons: Vec<_> =
-        schedule.close_slots(UnixMillis(START + 40_000)).into_iter().map(|miss| miss.reason).collect();
+        schedule.close_slots(UnixMillis(START + 40_000)).into_iter().map(|miss| miss.reason.name()).collect();
     assert_eq!(reasons, ["no-time"]);
 }
 
 #[test]
 fn an_outage_that_took_most_of_a_slot_is_its_reason_even_if_it_ended_in_time() {
-    let (begin, reasons) =
-        (START / 10_000 * 10_000, |misses: Vec<MissedSlot>| Vec::from_iter(misses.iter().map(|miss| miss.reason)));
+    let (begin, reasons) = (START / 10_000 * 10_000, |misses: Vec<MissedSlot>| {
+        Vec::from_iter(misses.iter().map(|miss| miss.reason.name()))
+    });
     let mut schedule = fresh(limits(), &[meter(1, 10, 0)], START);
-    schedule.block(NO_OWNER, String::new());
+    schedule.block(MissReason::NoOwner, String::new());
     schedule.unblock(UnixMillis(begin + 9_000));
     assert_eq!(reasons(schedule.close_slots(UnixMillis(begin + 20_000))), ["no-owner", "no-time"]);
     schedule.stalled_until(UnixMillis(begin + 44_000));
@@ -89,7 +95,7 @@ fn a_slot_that_had_begun_when_a_meter_was_registered_is_missed_only_if_the_meter
         }
         let mut reasons = |slots: u64| {
             let now = due.until.plus(10_000 * slots);
-            schedule.close_slots(now).into_iter().map(|miss| miss.reason).collect::<Vec<_>>()
+            schedule.close_slots(now).into_iter().map(|miss| miss.reason.name()).collect::<Vec<_>>()
         };
         assert_eq!(reasons(0), missed);
         assert_eq!(reasons(1), ["no-time"], "the next one was due");
@@ -102,7 +108,7 @@ fn the_open_slot_of_a_disabled_meter_is_missed_and_that_of_a_removed_one_is_not(
     let mut schedule = fresh(limits(), &[first.clone(), meter(2, 900, 0)], START);
     std::sync::Arc::make_mut(&mut first.meter).enabled = false;
     let misses = schedule.set_meters(&[first], UnixMillis(START + 1_000));
-    let told: Vec<_> = misses.iter().map(|miss| (miss.meter.0, miss.reason)).collect();
+    let told: Vec<_> = misses.iter().map(|miss| (miss.meter.0, miss.reason.name())).collect();
     assert_eq!(told, [(1, "disabled")]);
 }
 
@@ -130,9 +136,9 @@ fn a_slot_that_is_due_when_the_schedule_changes_is_still_read_and_then_the_new_s
 #[test]
 fn such_a_slot_that_cannot_be_read_leaves_the_first_new_one_half_of_its_time() {
     let (mut schedule, middle) = (rescheduled_in_an_open_slot(), MIDNIGHT + 480_000);
-    schedule.block("line-down", String::new());
+    schedule.block(MissReason::LINE_DOWN, String::new());
     let misses = schedule.close_slots(UnixMillis(middle));
-    assert_eq!(Vec::from_iter(misses.iter().map(|miss| (miss.slot.0, miss.reason))), [(MIDNIGHT, "line-down")]);
+    assert_eq!(Vec::from_iter(misses.iter().map(|miss| (miss.slot.0, miss.reason.name()))), [(MIDNIGHT, "line-down")]);
     assert_eq!(polled(&schedule, middle).slot.0, MIDNIGHT + 180_000);
 }
 

@@ -1,0 +1,279 @@
+//! Alarms for people and programs: what is wrong, who looks after it, and what nobody is told of for a while.
+//!
+//! A user with an area sees what concerns the whole cluster, and alarms about lines of the area. Of one that also concerns others he
+//! sees only which thing it is.
+
+mod messages;
+
+use alarms::notify::{Channel, Notice, Receipt};
+use base::clock::cluster_now;
+use futures::future::join_all;
+pub use messages::{act, message as alarm_message};
+use messages::{message, silence_message, state_name, visible};
+use protocol::api::admin as api;
+use protocol::api::admin::alarms_server::Alarms;
+use protocol::coded;
+use protocol::codes::{Message, alarm, cause, finding, problem};
+use raft_store::state::alarms::{Alarm, AlarmChange, Event, EventKind, Severity, Silence, Trouble};
+use raft_store::state::plant::Selector;
+use raft_store::state::{Entry, State, UnixMillis};
+use tonic::{Request, Response, Status};
+
+use super::Admin;
+use super::area::is_narrower;
+use super::errors::not_found;
+use super::page::rows;
+use super::selection::check_names;
+
+/// The longest note or reason, characters.
+const TEXT_MAX: usize = 500;
+/// Alarms acknowledged by one request.
+const NUMBERS_MAX: usize = 1_000;
+/// What alarms are about beside labels: names that a selector may have, too.
+const THINGS: [&str; 10] =
+    ["meter", "line", "node", "gateway", "profile", "reason", "error", "mark", "channel", "requires"];
+
+impl Alarms for Admin {
+    async fn list(&self, request: Request<api::ListAlarmsRequest>) -> Result<Response<api::ListAlarmsReply>, Status> {
+        let request = request.into_inner();
+        self.with_timeout(async {
+            let limit = rows(request.limit, &self.config.admin)? as usize;
+            let state = self.read().await?.state;
+            let filter = Filter::new(&state, &request)?;
+            let seen: Vec<_> = self.seen(&state).collect();
+            let open = seen.iter().filter(|(_, alarm)| alarm.end.is_none());
+            let critical = open.clone().filter(|(_, alarm)| alarm.trouble.severity == Severity::Critical).count();
+            let mut taken = seen.iter().filter(|(number, alarm)| filter.takes(*number, alarm));
+            let alarms: Vec<_> =
+                taken.by_ref().take(limit).map(|(number, alarm)| message(&state, *number, alarm)).collect();
+            let next_before = taken.next().and(alarms.last()).map_or(0, |last| last.number);
+            let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
+            Ok(api::ListAlarmsReply { alarms, open: count(open.count()), open_critical: count(critical), next_before })
+        })
+        .await
+    }
+
+    async fn get(&self, request: Request<api::GetAlarmRequest>) -> Result<Response<api::Alarm>, Status> {
+        let number = request.into_inner().number;
+        self.with_timeout(async { self.alarm(&self.read().await?.state, number) }).await
+    }
+
+    async fn acknowledge(
+        &self,
+        request: Request<api::AcknowledgeAlarmsRequest>,
+    ) -> Result<Response<api::AcknowledgeAlarmsReply>, Status> {
+        let api::AcknowledgeAlarmsRequest { numbers, note } = request.into_inner();
+        if numbers.is_empty() || numbers.len() > NUMBERS_MAX {
+            return Err(coded!(error::AlarmCountWrong { most: NUMBERS_MAX, count: numbers.len() }).invalid_argument());
+        }
+        let note = short_text("note", note)?;
+        let by = self.caller.name();
+        self.with_timeout(async {
+            let state = self.read().await?.state;
+            numbers.iter().try_for_each(|number| self.alarm(&state, *number).map(|_| ()))?;
+            let change =
+                |number: &u64| AlarmChange::Acknowledge { number: *number, by: by.clone(), note: note.clone() };
+            self.change_alarms(numbers.iter().map(change).collect()).await?;
+            let state = self.read().await?.state;
+            let alarms = numbers.iter().map(|number| self.alarm(&state, *number)).collect::<Result<_, _>>()?;
+            Ok(api::AcknowledgeAlarmsReply { alarms })
+        })
+        .await
+    }
+
+    async fn silence(
+        &self,
+        request: Request<api::SilenceAlarmsRequest>,
+    ) -> Result<Response<api::AlarmSilence>, Status> {
+        let api::SilenceAlarmsRequest { code, selector, until, reason } = request.into_inner();
+        let reason = if reason.is_empty() { self.caller.reason.clone() } else { reason };
+        let (made_at, by, reason) = (cluster_now(), self.caller.name(), short_text("reason", reason)?);
+        check_code(&code)?;
+        if until <= made_at.0 {
+            return Err(coded!(error::SilenceInPast).invalid_argument());
+        }
+        self.with_timeout(async {
+            let state = self.read().await?.state;
+            let selector = selector_of(&state, &selector)?;
+            // Whoever has an area silences only what is in it.
+            let terms = selector.iter().chain(self.area()).flat_map(Selector::terms);
+            let terms: Vec<_> = terms.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+            let selector = (!terms.is_empty()).then(|| terms.into_iter().collect());
+            let silence = Silence { code, selector, until: UnixMillis(until), reason, by, made_at };
+            self.change_alarms(vec![AlarmChange::AddSilence(silence.clone())]).await?;
+            let state = self.read().await?.state;
+            let mut made = state.alarms.silences.iter().rev().filter(|(_, made)| **made == silence);
+            let (number, silence) = made.next().ok_or_else(|| coded!(error::SilenceGone).aborted())?;
+            Ok(silence_message(*number, silence))
+        })
+        .await
+    }
+
+    async fn list_silences(
+        &self,
+        _: Request<api::ListAlarmSilencesRequest>,
+    ) -> Result<Response<api::ListAlarmSilencesReply>, Status> {
+        self.with_timeout(async {
+            let (state, now) = (self.read().await?.state, cluster_now());
+            let is_seen = |silence: &Silence| {
+                now < silence.until && self.area().is_none_or(|area| is_narrower(silence.selector.as_ref(), area))
+            };
+            let silences = state.alarms.silences.iter().filter(|(_, silence)| is_seen(silence));
+            let silences = silences.map(|(number, silence)| silence_message(*number, silence)).collect();
+            Ok(api::ListAlarmSilencesReply { silences })
+        })
+        .await
+    }
+
+    async fn remove_silence(
+        &self,
+        request: Request<api::RemoveAlarmSilenceRequest>,
+    ) -> Result<Response<api::RemoveAlarmSilenceReply>, Status> {
+        let change = AlarmChange::RemoveSilence(request.into_inner().number);
+        self.with_timeout(async {
+            self.change_alarms(vec![change]).await?;
+            Ok(api::RemoveAlarmSilenceReply {})
+        })
+        .await
+    }
+
+    async fn test(&self, _: Request<api::TestAlarmsRequest>) -> Result<Response<api::TestAlarmsReply>, Status> {
+        let channels = Channel::all(&self.config);
+        if channels.is_empty() {
+            let node = self.cluster.node();
+            return Err(coded!(error::NoAlarmChannel { node }).failed_precondition());
+        }
+        self.with_timeout(async {
+            let notice = self.test_notice();
+            let test = async |channel: &Channel| {
+                let (error, answer) = match channel.send(std::slice::from_ref(&notice)).await {
+                    Ok(Receipt { answer, refused }) if refused.is_empty() => (String::new(), answer),
+                    Ok(Receipt { answer, refused }) => {
+                        (format!("the server refuses {refused}; the others have got it"), answer)
+                    }
+                    Err(error) => (error, String::new()),
+                };
+                api::AlarmTest { channel: channel.name().to_owned(), receiver: channel.receiver(), error, answer }
+            };
+            let channels = join_all(channels.iter().map(test)).await;
+            let failed = channels.iter().filter(|channel| !channel.error.is_empty()).count();
+            self.record(
+                coded!(act::AlarmsTested),
+                Some(coded!(result::ChannelsFailed { failed, channels: channels.len() })),
+            )
+            .await?;
+            Ok(api::TestAlarmsReply { node: self.cluster.node().0, channels })
+        })
+        .await
+    }
+}
+
+/// Which alarms a list has.
+struct Filter<'r> {
+    request: &'r api::ListAlarmsRequest,
+    selector: Option<Selector>,
+}
+
+impl<'r> Filter<'r> {
+    fn new(state: &State, request: &'r api::ListAlarmsRequest) -> Result<Self, Status> {
+        let api::ListAlarmsRequest { state: wanted, severity, code, selector, .. } = request;
+        one_of("state", wanted, &["", "open", "ended"])?;
+        one_of("severity", severity, &["", "warning", "critical"])?;
+        check_code(code)?;
+        Ok(Self { request, selector: selector_of(state, selector)? })
+    }
+
+    fn takes(&self, number: u64, alarm: &Alarm) -> bool {
+        let api::ListAlarmsRequest { state, severity, code, before, .. } = self.request;
+        let Alarm { trouble, .. } = alarm;
+        (*before == 0 || number < *before)
+            && (state.is_empty() || state == state_name(alarm))
+            && (severity != "critical" || trouble.severity == Severity::Critical)
+            && (code.is_empty() || *code == trouble.code)
+            && self.selector.as_ref().is_none_or(|selector| trouble.is_within(selector))
+    }
+}
+
+impl Admin {
+    pub(super) async fn change_alarms(&self, changes: Vec<AlarmChange>) -> Result<(), Status> {
+        self.propose(Entry::ChangeAlarms { at: cluster_now(), term: None, changes }).await.map(|_| ())
+    }
+
+    fn alarm(&self, state: &State, number: u64) -> Result<api::Alarm, Status> {
+        let alarm = state.alarms.alarms.get(&number).and_then(|alarm| visible(state, self.area(), alarm));
+        alarm.map(|alarm| message(state, number, &alarm)).ok_or_else(|| not_found("alarm", &number.to_string()))
+    }
+
+    /// Those that the caller may see, the newest first.
+    fn seen<'s>(&'s self, state: &'s State) -> impl Iterator<Item = (u64, Alarm)> + 's {
+        let alarms = state.alarms.alarms.iter().rev();
+        alarms.filter_map(|(number, alarm)| Some((*number, visible(state, self.area(), alarm)?)))
+    }
+
+    fn test_notice(&self) -> Notice {
+        let (at, node, by) = (cluster_now(), self.cluster.node(), self.caller.name());
+        let trouble = Trouble {
+            code: "test".to_owned(),
+            thing: Default::default(),
+            severity: Severity::Warning,
+            parameters: Default::default(),
+            what: format!("{by} tries whether alarms of node {node} arrive here"),
+            remedy: "nothing: all is well".to_owned(),
+            since: at,
+            lines: Vec::new(),
+            place: Default::default(),
+        };
+        let alarm = Alarm { trouble, opened_at: at, end: None, acknowledged: None, is_told: true };
+        let membership = &self.cluster.state().state.membership;
+        Notice {
+            cluster_id: membership.cluster_id.clone(),
+            cluster_name: membership.cluster_name.clone(),
+            // Far above the number of any event.
+            number: at.0,
+            event: Event { at, kind: EventKind::Opened, number: 0, alarm },
+            is_test: true,
+            console: self.config.alarms.console.clone(),
+            zone: self.zone().name().to_owned(),
+        }
+    }
+}
+
+pub(super) fn short_text(name: &str, text: String) -> Result<String, Status> {
+    let length = text.chars().count();
+    if length > TEXT_MAX {
+        return Err(coded!(error::FieldTooLong { field: name, characters: length, most: TEXT_MAX }).invalid_argument());
+    }
+    Ok(text)
+}
+
+fn one_of(name: &str, value: &str, known: &[&str]) -> Result<(), Status> {
+    if known.contains(&value) {
+        return Ok(());
+    }
+    let known: Vec<_> = known.iter().filter(|known| !known.is_empty()).copied().collect();
+    Err(coded!(error::AlarmFilterWrong { field: name, value, choices: known.join(" or ") }).invalid_argument())
+}
+
+/// Empty: any.
+fn check_code(code: &str) -> Result<(), Status> {
+    let is_known =
+        [problem::ALL, cause::ALL, alarm::ALL, finding::ALL].into_iter().flatten().any(|known| known.code == code);
+    if code.is_empty() || is_known {
+        return Ok(());
+    }
+    Err(coded!(error::AlarmCodeUnknown { code }).invalid_argument())
+}
+
+/// `None` where `text` is empty. It may name labels, and what alarms are about.
+fn selector_of(state: &State, text: &str) -> Result<Option<Selector>, Status> {
+    if text.is_empty() {
+        return Ok(None);
+    }
+    let selector: Selector = text.parse().map_err(Message::invalid_argument)?;
+    let labels = selector.terms().filter(|(name, _)| !THINGS.contains(name));
+    let labels: Vec<_> = labels.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+    if !labels.is_empty() {
+        check_names(state, &labels.into_iter().collect())?;
+    }
+    Ok(Some(selector))
+}

@@ -1,0 +1,68 @@
+//! Who changed what, for administrators: from the database, and what is not there yet from the replicated state.
+
+use mysql::{ActQuery, ActRow};
+use protocol::api::admin as api;
+use protocol::api::admin::audit_server::Audit;
+use protocol::codes::{Message, act};
+use tonic::{Request, Response, Status};
+
+use super::Admin;
+use super::page::rows;
+
+impl Audit for Admin {
+    async fn list(&self, request: Request<api::ListActsRequest>) -> Result<Response<api::ListActsReply>, Status> {
+        let request = request.into_inner();
+        self.with_timeout(async {
+            let limit = rows(request.limit, &self.config.admin)?;
+            let (text, number) =
+                (|text: String| Some(text).filter(|t| !t.is_empty()), |n: u64| Some(n).filter(|n| *n > 0));
+            let query = ActQuery {
+                user: text(request.user),
+                contains: text(request.contains),
+                refused: request.refused_only,
+                from: number(request.from),
+                to: number(request.to),
+                before: number(request.before),
+                limit,
+            };
+            let state = self.read().await?.state;
+            let newest = state.record.acts.iter().rev().filter(|(number, act)| query.takes(**number, act));
+            let mut acts: Vec<_> = newest.take(limit as usize).map(|(number, act)| ActRow::of(*number, act)).collect();
+            let mut history_error = String::new();
+            if !self.config.mysql.endpoints.is_empty() {
+                match self.reader.acts(&query).await {
+                    Ok(stored) => acts.extend(stored),
+                    Err(error) => history_error = error.to_string(),
+                }
+            }
+            // Acts are in the database before they leave the state.
+            acts.sort_by_key(|act| std::cmp::Reverse(act.number));
+            acts.dedup_by_key(|act| act.number);
+            acts.truncate(limit as usize);
+            Ok(api::ListActsReply { acts: acts.into_iter().map(message).collect(), history_error })
+        })
+        .await
+    }
+}
+
+fn message(row: ActRow) -> api::Act {
+    let ActRow { number, act: recorded } = row;
+    let what = Message::recovered(recorded.act.what, &[act::ALL]);
+    // A refusal says the same as the error that its user got.
+    let result = Message::recovered_result(recorded.result, recorded.is_done);
+    api::Act {
+        number,
+        at: recorded.at.0,
+        user: recorded.act.by,
+        address: recorded.act.from,
+        what: what.text,
+        reason: recorded.act.reason,
+        done: recorded.is_done,
+        result: result.text,
+        times: recorded.times,
+        code: what.code,
+        parameters: what.parameters,
+        result_code: result.code,
+        result_parameters: result.parameters,
+    }
+}

@@ -1,0 +1,90 @@
+//! Ends the transaction of a change. What has to last is first kept outside the database.
+
+use base::clock::cluster_now;
+use billing::Run;
+use control::journal::JournalFiles;
+use mysql::BillingStore;
+use mysql::dump::DumpError;
+use protocol::coded;
+use protocol::codes::Message;
+use raft_store::state::inventory::{InventoryChange, IssuedRun, JournalEntry};
+use raft_store::state::level::FeatureLevel;
+use raft_store::state::{Entry, Reply};
+use tonic::Status;
+
+use super::shared::failed;
+use crate::Admin;
+use crate::errors::unexpected_reply;
+
+/// Of the text by which the inventory names a change.
+const WHAT_CHARACTERS: usize = 160;
+
+impl Admin {
+    fn has_inventory(&self) -> bool {
+        self.cluster.state().state.level >= FeatureLevel::INVENTORY
+    }
+
+    /// One that no run has had. `None`: the database chooses it.
+    pub(super) async fn number_run(&self, store: &mut BillingStore) -> Result<Option<u64>, Status> {
+        if !self.has_inventory() {
+            return Ok(None);
+        }
+        let change = InventoryChange::NumberRun { above: store.last_run().await.map_err(failed)? };
+        match self.propose(Entry::ChangeInventory { term: None, change }).await? {
+            Reply::Applied(number) => Ok(Some(number.into())),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// Ends the transaction in which `act` was done.
+    pub(crate) async fn record_and_commit(&self, store: &mut BillingStore, act: Message) -> Result<(), Status> {
+        self.commit(store, act, None).await
+    }
+
+    /// The same, where `act` may have issued a run.
+    pub(super) async fn commit(
+        &self,
+        store: &mut BillingStore,
+        act: Message,
+        issued: Option<&Run>,
+    ) -> Result<(), Status> {
+        let is_kept = self.has_inventory() && !raft_store::planted::Bug::JournalSkipped.is_planted();
+        let change = if is_kept { store.change().await.map_err(not_kept)? } else { None };
+        match change {
+            Some(change) => self.journal(store, change, &act, issued).await?,
+            None => self.record(act.clone(), None).await?,
+        }
+        let Err(error) = store.commit().await else { return Ok(()) };
+        let unknown = coded!(error::OutcomeUnknown { error });
+        self.record(act, Some(unknown.clone())).await?;
+        Err(unknown.status(tonic::Code::Unknown))
+    }
+
+    /// From here on the change takes effect, whatever becomes of its transaction.
+    async fn journal(
+        &self,
+        store: &mut BillingStore,
+        change: Vec<u8>,
+        act: &Message,
+        issued: Option<&Run>,
+    ) -> Result<(), Status> {
+        let file = JournalFiles::of(&self.config).add(change).await;
+        let file = file.map_err(|error| coded!(error::JournalNotWritten { error }).failed_precondition())?;
+        let (at, node, what) = (cluster_now(), self.cluster.node(), act.text.chars().take(WHAT_CHARACTERS).collect());
+        let entry = JournalEntry { at, node, file, what, run: issued.map_or(0, |run| run.id), is_lost: false };
+        let run = issued.map(|run| {
+            let (from, to) = (run.period.from.to_string(), run.period.to.to_string());
+            IssuedRun { from, to, rows: run.totals.rows, statements: run.totals.statements, is_lost: false }
+        });
+        let change = InventoryChange::Journal { number: store.number_change().await.map_err(failed)?, entry, run };
+        let entry = Box::new(Entry::ChangeInventory { term: None, change });
+        self.propose(Entry::Recorded { at, act: self.act(act.text.clone()), entry }).await.map(drop)
+    }
+}
+
+fn not_kept(error: DumpError) -> Status {
+    match error {
+        DumpError::Database(error) => failed(error),
+        error => coded!(error::JournalNotWritten { error }).failed_precondition(),
+    }
+}

@@ -1,0 +1,245 @@
+//! Manual readings, corrections, voids and exchanges, and taking any edit back.
+
+use base::clock::cluster_now;
+use billing::{Counter, Days, Unit};
+use consumption::bills::{MeterBill, Registers};
+use mysql::{BillingStore, Change, MeterPlace};
+use protocol::api::{Caller as Needed, admin as api};
+use protocol::coded;
+use protocol::codes::Message;
+use raft_store::state::UnixMillis;
+use tonic::Status;
+
+use super::shared::{everything, failed, page};
+use crate::Admin;
+use crate::errors::not_found;
+
+/// 1971-01-01. An earlier time is one in seconds, or none.
+const EARLIEST_MS: u64 = 31_536_000_000;
+/// A time that names no reading exactly means the first one within so many ms: people do not type seconds.
+const MINUTE_MS: u64 = 60_000;
+
+#[derive(Debug, Clone, Copy)]
+enum Kind {
+    Reading,
+    Correction,
+    Void,
+    Exchange,
+}
+const KINDS: [(&str, Kind); 4] =
+    [("reading", Kind::Reading), ("correction", Kind::Correction), ("void", Kind::Void), ("exchange", Kind::Exchange)];
+
+pub(super) fn shown(value: i64, unit: Unit) -> String {
+    format!("{} {}", unit.amount(value), unit.name())
+}
+
+impl Admin {
+    pub(super) async fn edit(&self, request: api::EditReadingsRequest) -> Result<api::EditReadingsReply, Status> {
+        let author = self.author_with_reason()?;
+        let counter = Counter::named(&request.counter).map_err(Message::invalid_argument)?;
+        let id = self.edited_meter(&request.meter).await?;
+        let mut store = self.billing_store().await?;
+        let meter = stored_meter(&mut store, id, &request.meter).await?;
+        let (change, act) = self.change(&mut store, &meter, counter, &request).await?;
+        store.begin().await.map_err(failed)?;
+        let edit = store.add_edit((id, Some(counter)), &change, &act, &author).await.map_err(failed)?;
+        store.request_analysis_of_edit((edit.id, id), &change, &self.zone()).await.map_err(failed)?;
+        let warnings = match change {
+            Change::Reading { at, .. } | Change::Correction { at, .. } => {
+                self.warnings(&mut store, id, counter, at).await?
+            }
+            _ => Vec::new(),
+        };
+        self.record_and_commit(&mut store, act).await?;
+        Ok(api::EditReadingsReply { edit: Some(edit), warnings })
+    }
+
+    /// Why the value of this time may be a typing error: it does not continue the others, or what was used up to it is out of range.
+    async fn warnings(
+        &self,
+        store: &mut BillingStore,
+        meter: u64,
+        counter: Counter,
+        at: u64,
+    ) -> Result<Vec<api::BillRemark>, Status> {
+        let (history, day) =
+            (self.registers(store, meter, counter, (at, at)).await?.history, |at| self.zone().day_of(UnixMillis(at)));
+        if !history.fits(at) {
+            return Ok(vec![billing::remark(coded!(remark::ManualReadingUnfit { day: day(at) }))]);
+        }
+        let before = history.readings_from(0).take_while(|reading| reading.at < at).last();
+        let Some(days) = before.and_then(|before| Days::new(day(before.at), day(at)).ok()) else {
+            return Ok(Vec::new());
+        };
+        let rows = self.bill(store, meter, counter, days).await?.into_iter().flat_map(|bill| bill.rows);
+        let is_of_range =
+            |remark: &api::BillRemark| remark.code.ends_with("outside-range") || remark.code.starts_with("expected-by");
+        Ok(rows.flat_map(|(row, _)| row.remarks).map(billing::remark).filter(is_of_range).collect())
+    }
+
+    /// With its text for the audit log.
+    async fn change(
+        &self,
+        store: &mut BillingStore,
+        meter: &MeterPlace,
+        counter: Counter,
+        request: &api::EditReadingsRequest,
+    ) -> Result<(Change, Message), Status> {
+        let kind = billing::choice("kind", &request.kind, &KINDS).map_err(Message::invalid_argument)?;
+        let unit = Unit::named(&request.unit, counter).map_err(Message::invalid_argument)?;
+        let value = |field, text| unit.parse(field, text).map_err(Message::invalid_argument);
+        let (at, until) = (request.at, if request.until == 0 { request.at } else { request.until });
+        if let Some(wrong) = [at, until].into_iter().find(|at| !(EARLIEST_MS..=cluster_now().0).contains(at)) {
+            return Err(coded!(error::EditTimeWrong { time: self.local_time(wrong) }).invalid_argument());
+        }
+        let (name, time, register) = (&meter.name, self.local_time(at), counter.name());
+        Ok(match kind {
+            Kind::Reading => {
+                let value = value("value", &request.value)?;
+                (
+                    Change::Reading { at, value },
+                    coded!(act::ReadingEntered { meter: name, counter: register, value: shown(value, unit), time }),
+                )
+            }
+            Kind::Correction => {
+                let value = value("value", &request.value)?;
+                let (at, before) = self.first_reading(store, meter, counter, (at, at + MINUTE_MS - 1), true).await?;
+                let (before, new) = (shown(before, unit), shown(value, unit));
+                (
+                    Change::Correction { at, value },
+                    coded!(act::ReadingCorrected { meter: name, counter: register, value: new, before, time }),
+                )
+            }
+            Kind::Void => {
+                let searched = (at, if at == until { at + MINUTE_MS - 1 } else { until });
+                let (first, _) = self.first_reading(store, meter, counter, searched, false).await?;
+                let (from, to) = if at == until { (first, first) } else { (at, until) };
+                (
+                    Change::Void { from, to },
+                    coded!(act::VoidReadings { meter: name, counter: register, from: time, to: self.local_time(to) }),
+                )
+            }
+            Kind::Exchange => {
+                let (last, first) = (value("value", &request.value)?, value("first value", &request.first_value)?);
+                let serial = billing::text("serial number", &request.serial).map_err(Message::invalid_argument)?;
+                let (serial, [old, new]) =
+                    (if serial.is_empty() { "-" } else { &serial }, [last, first].map(|value| shown(value, unit)));
+                (
+                    Change::Exchange { at, last, first },
+                    coded!(act::ExchangeEntered {
+                        meter: name,
+                        counter: register,
+                        last: old,
+                        first: new,
+                        time,
+                        serial
+                    }),
+                )
+            }
+        })
+    }
+
+    fn local_time(&self, at: u64) -> String {
+        let time = base::timetable::Zone::or_utc(self.zone().name()).civil(at);
+        time.map_or_else(|| at.to_string(), |time| time.strftime("%F %T").to_string())
+    }
+
+    /// The validated readings around these times.
+    async fn registers(
+        &self,
+        store: &mut BillingStore,
+        meter: u64,
+        counter: Counter,
+        (from, to): (u64, u64),
+    ) -> Result<Registers, Status> {
+        let [from, last] = [from, to.max(from)].map(|at| self.zone().day_of(UnixMillis(at)));
+        let bill = self.bill(store, meter, counter, Days { from, to: last.tomorrow().unwrap_or(last) }).await?;
+        Ok(bill.map(|bill| bill.registers).unwrap_or_default())
+    }
+
+    async fn bill(
+        &self,
+        store: &mut BillingStore,
+        meter: u64,
+        counter: Counter,
+        days: Days,
+    ) -> Result<Option<MeterBill>, Status> {
+        let calculator = self.calculator(store, days, everything()).await?;
+        let meters = calculator.meters(store, &[meter]).await.map_err(failed)?;
+        Ok(calculator.bills(store, &Vec::from_iter(&meters), counter, &[]).await.map_err(failed)?.pop())
+    }
+
+    /// The time and value of the first reading in `span`, both ends included.
+    async fn first_reading(
+        &self,
+        store: &mut BillingStore,
+        meter: &MeterPlace,
+        counter: Counter,
+        span: (u64, u64),
+        also_manual: bool,
+    ) -> Result<(u64, i64), Status> {
+        let registers = self.registers(store, meter.id, counter, span).await?;
+        let known = registers
+            .judged(span, Unit::KWH)
+            .find(|reading| also_manual || reading.source != "manual")
+            .map(|reading| (reading.at, reading.value));
+        let until = known.map_or(span.1 + 1, |(at, _)| at);
+        let earlier = store.readings(counter, &[meter.id], (span.0, until)).await.map_err(failed)?;
+        let missing =
+            || coded!(error::EditWithoutReading { meter: meter.name, time: self.local_time(span.0) }).not_found();
+        earlier.first().map(|reading| (reading.at, reading.value)).or(known).ok_or_else(missing)
+    }
+
+    pub(super) async fn withdraw(
+        &self,
+        api::WithdrawEditRequest { id }: api::WithdrawEditRequest,
+    ) -> Result<api::Edit, Status> {
+        let (author, area) = (self.author_with_reason()?, self.area_meters().await?);
+        let mut store = self.billing_store().await?;
+        let missing = || not_found("edit", &id.to_string());
+        let mysql::StoredEdit { change, message: edit } = store.edit(id).await.map_err(failed)?.ok_or_else(missing)?;
+        if let Some(area) = area {
+            let meters = if change == Change::Import {
+                store.imported_meters(id).await.map_err(failed)?
+            } else {
+                vec![edit.meter_id]
+            };
+            if meters.iter().any(|meter| area.binary_search(meter).is_err()) {
+                return Err(missing());
+            }
+        }
+        if matches!(change, Change::Import | Change::Assignment { .. }) && self.caller.check(Needed::Engineer).is_err()
+        {
+            return Err(coded!(error::EditNeedsEngineer { edit: id }).permission_denied());
+        }
+        if edit.withdrawn_at != 0 {
+            return Err(coded!(error::EditWithdrawnAlready { edit: id, user: edit.withdrawn_by }).failed_precondition());
+        }
+        store.begin().await.map_err(failed)?;
+        store.withdraw(id, &author).await.map_err(failed)?;
+        store.request_analysis_of_edit((id, edit.meter_id), &change, &self.zone()).await.map_err(failed)?;
+        let withdrawn = store.edit(id).await.map_err(failed)?.ok_or_else(missing)?;
+        self.record_and_commit(
+            &mut store,
+            coded!(act::EditWithdrawn { edit: id, what: edit.what.unwrap_or_default().text }),
+        )
+        .await?;
+        Ok(withdrawn.message)
+    }
+
+    pub(super) async fn edits(&self, request: api::ListEditsRequest) -> Result<api::ListEditsReply, Status> {
+        let meters = if request.meter.is_empty() {
+            self.area_meters().await?
+        } else {
+            Some(vec![self.edited_meter(&request.meter).await?])
+        };
+        let (before, limit) = (Some(request.before).filter(|id| *id != 0), page(0, request.limit).limit);
+        let edits = self.billing_store().await?.edits(meters.as_deref(), before, limit).await.map_err(failed)?;
+        Ok(api::ListEditsReply { edits })
+    }
+}
+
+/// As the database has it. The leader copies a new meter there within moments.
+pub(super) async fn stored_meter(store: &mut BillingStore, id: u64, name: &str) -> Result<MeterPlace, Status> {
+    store.meters(&[id]).await.map_err(failed)?.pop().ok_or_else(|| not_found("meter", name))
+}

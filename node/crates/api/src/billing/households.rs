@@ -1,0 +1,163 @@
+//! Who and where: the past labels of meters, and the accounts and floor areas of households.
+
+use std::collections::BTreeSet;
+
+use billing::{Days, HouseholdEntry, Labels, Place, PlaceKey};
+use jiff::civil::{Date, date};
+use mysql::{BillingStore, Change, MeterCondition};
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::meter::MeterId;
+use raft_store::state::plant::Selector;
+use tonic::Status;
+
+use super::edits::stored_meter;
+use super::shared::{failed, page};
+use crate::Admin;
+
+/// The first day of an assignment that holds from the beginning.
+const BEGINNING: Date = date(1970, 1, 1);
+
+fn day_or_beginning(day: Option<Date>) -> String {
+    day.map_or_else(|| "the beginning".to_owned(), |day| day.to_string())
+}
+
+/// `name=value, name=value`, without those that are absent.
+pub(super) fn listed<'a>(values: impl IntoIterator<Item = (&'a str, Option<&'a str>)>) -> String {
+    values.into_iter().filter_map(|(name, value)| Some(format!("{name}={}", value?))).collect::<Vec<_>>().join(", ")
+}
+
+impl Admin {
+    pub(super) async fn assign(&self, request: api::AssignMeterRequest) -> Result<api::Edit, Status> {
+        let author = self.author_with_reason()?;
+        let [from, to] = [("from", &request.from), ("to", &request.to)]
+            .map(|(field, text)| billing::optional_day(field, text).map_err(Message::invalid_argument));
+        let (from, to) = (from?, to?.unwrap_or(self.today()));
+        let days = Days::new(from.unwrap_or(BEGINNING), to).map_err(Message::invalid_argument)?;
+        if to > self.today() {
+            return Err(coded!(error::AssignmentInFuture { to }).invalid_argument());
+        }
+        let id = self.edited_meter(&request.meter).await?;
+        let mut store = self.billing_store().await?;
+        let meter = stored_meter(&mut store, id, &request.meter).await?;
+        // The database may not have the change yet that was made just before.
+        let registry = &self.state().registry;
+        let present = registry
+            .meters
+            .get(&MeterId(id))
+            .map(|meter| registry.labels(meter).map(|(name, value)| (name.to_owned(), value.to_owned())).collect());
+        let labels = changed(present.unwrap_or(meter.labels), &request).map_err(Message::invalid_argument)?;
+        let shown = listed(labels.iter().map(|(name, value)| (name.as_str(), Some(value.as_str()))));
+        let act = coded!(act::MeterAssigned { meter: meter.name, from: day_or_beginning(from), to, labels: shown });
+        let terms = self
+            .area()
+            .into_iter()
+            .flat_map(Selector::terms)
+            .filter(|(name, _)| !Selector::METER_FIELDS.contains(name));
+        let area: Selector = terms.map(|(name, wanted)| (name.to_owned(), wanted.to_owned())).collect();
+        if !area.selects_by(|name| labels.get(name).map(String::as_str)) {
+            return Err(self.outside_area(&act, &Place::of(&labels).path()));
+        }
+        store.begin().await.map_err(failed)?;
+        let change = Change::Assignment { days, labels };
+        let edit = store.add_edit((id, None), &change, &act, &author).await.map_err(failed)?;
+        store.request_analysis_of_edit((edit.id, id), &change, &self.zone()).await.map_err(failed)?;
+        self.record_and_commit(&mut store, act).await?;
+        Ok(edit)
+    }
+
+    /// The buildings in which a meter is or was.
+    pub(super) async fn metered_buildings(&self, store: &mut BillingStore) -> Result<BTreeSet<PlaceKey>, Status> {
+        let mut buildings = store.metered_buildings().await.map_err(failed)?;
+        // The database may not have the meters yet that were imported just before.
+        let registry = &self.cluster.state().state.registry;
+        let stored = store.last_meter().await.map_err(failed)?;
+        buildings.extend(
+            registry
+                .meters
+                .range(MeterId(stored + 1)..=MeterId(u64::MAX))
+                .map(|(_, meter)| Place::of(registry.labels(meter)).building_key()),
+        );
+        Ok(buildings)
+    }
+
+    /// Why the caller cannot make `entry`. A place without a meter in its building is mostly a typing error.
+    pub(super) fn household_fault(&self, entry: &HouseholdEntry, metered: &BTreeSet<PlaceKey>) -> Option<Message> {
+        let path = entry.place.path();
+        if self.area().is_some_and(|area| !entry.place.is_selected_by(area)) {
+            return Some(coded!(error::OutsideArea { what: path, area: self.area_text() }));
+        }
+        (!entry.cancels && !metered.contains(&entry.place.building_key()))
+            .then(|| coded!(error::HouseholdWithoutMeter { path }))
+    }
+
+    pub(super) async fn change_household(&self, request: api::SetHouseholdRequest) -> Result<api::Household, Status> {
+        let entry = HouseholdEntry::parse(&request).map_err(Message::invalid_argument)?;
+        let (place, path, from) = (entry.place.clone(), entry.place.path(), day_or_beginning(entry.from));
+        let values = listed([
+            ("account", entry.account.as_deref()),
+            ("name", entry.name.as_deref()),
+            ("area", request.area.as_deref()),
+        ]);
+        let act = if entry.cancels {
+            coded!(act::HouseholdEntryCancelled { path, from })
+        } else {
+            coded!(act::HouseholdSet { path, from, values })
+        };
+        if self.area().is_some_and(|area| !place.is_selected_by(area)) {
+            return Err(self.outside_area(&act, &path));
+        }
+        let mut store = self.billing_store().await?;
+        let stored = store.households_at(&[place.key()]).await.map_err(failed)?.remove(&place);
+        if entry.cancels && !stored.as_ref().is_some_and(|household| household.has_entry(entry.from)) {
+            return Err(coded!(error::HouseholdEntryMissing { path, from }).not_found());
+        }
+        if stored.is_none()
+            && let Some(fault) = self.household_fault(&entry, &self.metered_buildings(&mut store).await?)
+        {
+            return Err(fault.not_found());
+        }
+        store.begin().await.map_err(failed)?;
+        store.add_household_entries(&[entry], &self.author()).await.map_err(failed)?;
+        let household = store.households_at(&[place.key()]).await.map_err(failed)?.remove(&place);
+        self.record_and_commit(&mut store, act).await?;
+        Ok(household.unwrap_or_default().message(&place))
+    }
+
+    pub(super) async fn households(
+        &self,
+        request: api::ListHouseholdsRequest,
+    ) -> Result<api::ListHouseholdsReply, Status> {
+        let asked = crate::import::selector(&request.selector).map_err(Message::invalid_argument)?;
+        asked.iter().flat_map(Selector::names).try_for_each(Place::check_label).map_err(Message::invalid_argument)?;
+        // Households have no other labels, so that none is in such an area.
+        if self.area().is_some_and(|area| area.names().any(|name| Place::check_label(name).is_err())) {
+            return Ok(api::ListHouseholdsReply::default());
+        }
+        let conditions: Vec<MeterCondition> = self.conditions(asked.as_ref());
+        let mut store = self.billing_store().await?;
+        let (places, total) = store
+            .find_households(&conditions, &request.search, page(request.offset, request.limit))
+            .await
+            .map_err(failed)?;
+        let mut found = Vec::from_iter(store.households_at(&places).await.map_err(failed)?);
+        found.sort_by_cached_key(|(place, _)| place.sort_key());
+        Ok(api::ListHouseholdsReply {
+            households: found.iter().map(|(place, household)| household.message(place)).collect(),
+            total,
+        })
+    }
+}
+
+fn changed(mut labels: Labels, request: &api::AssignMeterRequest) -> Result<Labels, Message> {
+    for (name, value) in &request.labels {
+        let name = billing::text("label", name)?;
+        if name.is_empty() || Selector::METER_FIELDS.contains(&name.as_str()) {
+            return Err(Place::check_label(&name).err().unwrap_or_default());
+        }
+        labels.insert(name.clone(), billing::text(&name, value)?);
+    }
+    labels.retain(|_, value| !value.is_empty());
+    Ok(labels)
+}

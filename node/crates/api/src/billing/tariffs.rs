@@ -1,0 +1,104 @@
+//! Setting and listing tariffs. Everybody sees all of them; a user with an area changes only those within it.
+
+use billing::Tariff;
+use mysql::{BillingStore, MeterCondition};
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use tonic::Status;
+
+use super::households::listed;
+use super::shared::failed;
+use crate::Admin;
+
+async fn stored(store: &mut BillingStore, name: &str, from: &str) -> Result<Option<Tariff>, Status> {
+    let tariffs = store.tariffs().await.map_err(failed)?;
+    Ok(tariffs.0.into_iter().find(|tariff| tariff.message.name == name && tariff.message.from == from))
+}
+
+async fn with_homes(store: &mut BillingStore, tariff: Tariff) -> Result<api::Tariff, Status> {
+    let homes = store.count_homes(&MeterCondition::all_of(&tariff.selector)).await.map_err(failed)?;
+    Ok(api::Tariff { homes: Some(homes), ..tariff.message })
+}
+
+impl Admin {
+    pub(super) async fn add_tariff(&self, request: api::Tariff) -> Result<api::Tariff, Status> {
+        let tariff = Tariff::parse(&request).map_err(Message::invalid_argument)?;
+        let api::Tariff {
+            name,
+            from,
+            to,
+            selector,
+            currency,
+            per,
+            fixed,
+            area_price,
+            heat_price,
+            cooling_price,
+            unit,
+            cap,
+            allocation,
+            homes: _,
+        } = &tariff.message;
+        let values = [
+            ("to", to),
+            ("for", selector),
+            ("currency", currency),
+            ("per", per),
+            ("fixed", fixed),
+            ("area", area_price),
+            ("heat", heat_price),
+            ("cooling", cooling_price),
+            ("unit", unit),
+            ("cap", cap),
+            ("allocation", allocation),
+        ];
+        let values = listed(values.map(|(name, value)| (name, Some(value.as_str()).filter(|value| !value.is_empty()))));
+        let act = coded!(act::TariffSet { name, from, values });
+        let mut store = self.billing_store().await?;
+        if stored(&mut store, name, from).await?.is_some_and(|replaced| !self.covers(&replaced.selector)) {
+            return Err(self.outside_area(&act, &format!("tariff {name}")));
+        }
+        self.enter_tariff(&mut store, tariff, false, act).await
+    }
+
+    pub(super) async fn drop_tariff(&self, request: api::RemoveTariffRequest) -> Result<api::Tariff, Status> {
+        let api::RemoveTariffRequest { name, from } = request;
+        let mut store = self.billing_store().await?;
+        let tariff = stored(&mut store, &name, &from)
+            .await?
+            .ok_or_else(|| coded!(error::TariffMissing { name, from }).not_found())?;
+        self.enter_tariff(&mut store, tariff, true, coded!(act::TariffRemoved { name, from })).await
+    }
+
+    async fn enter_tariff(
+        &self,
+        store: &mut BillingStore,
+        tariff: Tariff,
+        removes: bool,
+        act: Message,
+    ) -> Result<api::Tariff, Status> {
+        if !self.covers(&tariff.selector) {
+            return Err(self.outside_area(&act, &format!("tariff {}", tariff.message.name)));
+        }
+        store.begin().await.map_err(failed)?;
+        store.add_tariff_entry(&tariff, removes, &self.author()).await.map_err(failed)?;
+        self.record_and_commit(store, act).await?;
+        with_homes(store, tariff).await
+    }
+
+    pub(super) async fn tariffs(&self) -> Result<api::ListTariffsReply, Status> {
+        let (mut store, mut tariffs) = (self.billing_store().await?, Vec::new());
+        for tariff in
+            store.tariffs().await.map_err(failed)?.0.into_iter().filter(|tariff| !self.excludes(&tariff.selector))
+        {
+            let same = tariffs.iter().find(|other: &&api::Tariff| other.selector == tariff.message.selector);
+            tariffs.push(match same {
+                Some(same) => api::Tariff { homes: same.homes, ..tariff.message },
+                None => with_homes(&mut store, tariff).await?,
+            });
+        }
+        tariffs.sort_by(|one, other| (&one.name, &one.from).cmp(&(&other.name, &other.from)));
+        Ok(api::ListTariffsReply { tariffs })
+    }
+}

@@ -1,0 +1,307 @@
+//! The cluster: its status, and what is done to its nodes: drain, resume, remove, hand leadership over.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use cluster::{Applied, Leadership};
+use protocol::api::admin as api;
+use protocol::api::admin::cluster_server::Cluster;
+use protocol::api::peer::{HeardNode, LeaderViewReply};
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::meter::NodeId;
+use raft_store::state::{Entry, State};
+use status::ClusterView;
+use status::silent_meters::ListedMeter;
+use status::source::{SilentMeters, Subject};
+use tonic::{Request, Response, Status};
+
+use super::Admin;
+use super::client_stream::{ClientStream, StreamSender};
+use super::errors::cluster_error;
+
+/// A watcher is told that there is no leader when a leader that seems to be there has not answered for this long: it may be cut off from
+/// the others.
+const SLOWEST_STATUS: Duration = Duration::from_secs(5);
+/// The most answers a second to one watcher of the status.
+const STATUS_PER_SECOND_MAX: u32 = 10;
+/// How often a watcher gets the status, if it names no number.
+const DEFAULT_STATUS_PER_SECOND: u32 = 2;
+/// A watcher gets the same status again after this time, and so knows that nothing changed, and that it is still connected.
+const SAME_STATUS_AFTER: Duration = Duration::from_secs(2);
+
+impl Cluster for Admin {
+    type WatchStatusStream = ClientStream<api::StatusReply>;
+
+    async fn status(&self, request: Request<api::StatusRequest>) -> Result<Response<api::StatusReply>, Status> {
+        let api::StatusRequest { local, digest } = request.into_inner();
+        self.with_timeout(async {
+            let (status, state) = if local { self.local_status().await } else { self.current_status().await? };
+            let state_digest = if digest { state_digest(state).await? } else { String::new() };
+            let authorities = if local { self.state().access.trusted() } else { String::new() };
+            Ok(api::StatusReply { state_digest, authorities, ..status })
+        })
+        .await
+    }
+
+    async fn watch_status(
+        &self,
+        request: Request<api::WatchStatusRequest>,
+    ) -> Result<Response<Self::WatchStatusStream>, Status> {
+        let asked = request.into_inner().max_per_second;
+        let per_second = if asked == 0 { DEFAULT_STATUS_PER_SECOND } else { asked.min(STATUS_PER_SECOND_MAX) };
+        let interval = Duration::from_secs(1) / per_second;
+        let admin = self.clone();
+        self.watch_stream(move |sender| admin.stream_status(sender, interval)).map(Response::new)
+    }
+
+    async fn drain(&self, request: Request<api::DrainRequest>) -> Result<Response<api::DrainReply>, Status> {
+        let node = NodeId(request.into_inner().node);
+        let entry = Entry::SetDraining { node, draining: true };
+        self.with_timeout(async { self.propose(entry).await.map(|_| api::DrainReply {}) }).await
+    }
+
+    async fn resume(&self, request: Request<api::ResumeRequest>) -> Result<Response<api::ResumeReply>, Status> {
+        let node = NodeId(request.into_inner().node);
+        let entry = Entry::SetDraining { node, draining: false };
+        self.with_timeout(async { self.propose(entry).await.map(|_| api::ResumeReply {}) }).await
+    }
+
+    async fn remove(&self, request: Request<api::RemoveRequest>) -> Result<Response<api::RemoveReply>, Status> {
+        let api::RemoveRequest { node, accept_loss, .. } = request.into_inner();
+        let node = NodeId(node);
+        self.with_timeout(async {
+            let applied = self.read().await?;
+            let leader_view = self.leader_view().await?;
+            let leader = self.leadership().leader;
+            if let Some(text) = why_not_removable(&applied.state, &leader_view, leader, node) {
+                return Err(text.failed_precondition());
+            }
+            let (records, member) =
+                (undelivered(&applied.state, &leader_view, node), applied.state.membership.members.get(&node));
+            let Some(member) = member.filter(|_| records > 0) else {
+                return self.propose(Entry::RemoveNode { node }).await.map(|_| api::RemoveReply {});
+            };
+            if !accept_loss {
+                return Err(coded!(error::NodeHasRecords { node, name: member.name, records }).failed_precondition());
+            }
+            let act = self.act(coded!(act::RecordsGivenUp { node: format!("{node} ({})", member.name), records }).text);
+            let entry = Box::new(Entry::RemoveNode { node });
+            self.propose(Entry::Recorded { at: base::clock::cluster_now(), act, entry })
+                .await
+                .map(|_| api::RemoveReply {})
+        })
+        .await
+    }
+
+    async fn transfer_leader(
+        &self,
+        request: Request<api::TransferLeaderRequest>,
+    ) -> Result<Response<api::TransferLeaderReply>, Status> {
+        let to = Some(request.into_inner().to).filter(|to| *to > 0).map(NodeId);
+        self.with_timeout(async {
+            let leader = self.cluster.ask_to_transfer_leadership(to).await.map_err(cluster_error)?;
+            self.record(coded!(act::LeadershipMoved), Some(coded!(result::NodeLeads { node: leader }))).await?;
+            Ok(api::TransferLeaderReply { leader: leader.0 })
+        })
+        .await
+    }
+}
+
+impl Admin {
+    pub(super) fn leadership(&self) -> Leadership {
+        *self.cluster.leadership().borrow()
+    }
+
+    async fn leader_view(&self) -> Result<LeaderViewReply, Status> {
+        self.cluster.leader_view().await.map_err(cluster_error)
+    }
+
+    async fn status_from(
+        &self,
+        applied: &Applied,
+        leadership: Leadership,
+        leader_view: Option<&LeaderViewReply>,
+    ) -> api::StatusReply {
+        self.look_at_cluster(applied, leadership, leader_view, SilentMeters::OfLinesThatAreUp, status::build).await
+    }
+
+    /// The silent meters that the caller may see, by line, then by name.
+    pub(super) async fn all_silent_meters(&self) -> Result<Arc<Vec<ListedMeter>>, Status> {
+        let list = async {
+            let (applied, leader_view) = (self.read().await?, self.leader_view().await?);
+            let look = |view: ClusterView<'_>| status::silent_meters(&view);
+            Ok(self.look_at_cluster(&applied, self.leadership(), Some(&leader_view), SilentMeters::All, look).await)
+        };
+        self.silent_meters.get(self.area_text(), |_| true, list).await
+    }
+
+    pub(super) fn area_text(&self) -> String {
+        self.area().map(ToString::to_string).unwrap_or_default()
+    }
+
+    async fn look_at_cluster<T>(
+        &self,
+        applied: &Applied,
+        leadership: Leadership,
+        leader_view: Option<&LeaderViewReply>,
+        listed: SilentMeters,
+        look: impl FnOnce(ClusterView<'_>) -> T,
+    ) -> T {
+        let has_area = self.area().is_some();
+        self.status.look(Subject { applied, has_area, leadership, leader_view }, listed, look).await
+    }
+
+    /// With all changes that were answered before.
+    async fn current_status(&self) -> Result<(api::StatusReply, Arc<State>), Status> {
+        let applied = self.read().await?;
+        let status = self.status_since(applied.index).await?;
+        Ok((status, applied.state))
+    }
+
+    /// One that has applied the log up to `index` at least.
+    async fn status_since(&self, index: u64) -> Result<api::StatusReply, Status> {
+        let make = async {
+            let (applied, leader_view) = (self.read().await?, self.leader_view().await?);
+            Ok(self.status_from(&applied, self.leadership(), Some(&leader_view)).await)
+        };
+        let status = self.statuses.get(self.area_text(), |status| status.applied_index >= index, make).await;
+        status.map(|status| (*status).clone())
+    }
+
+    /// From this node's memory alone.
+    async fn local_status(&self) -> (api::StatusReply, Arc<State>) {
+        let applied = self.visible(self.cluster.state());
+        let leader = self.cluster.present_leader();
+        let leadership = Leadership { leader, mine: self.leadership().mine && leader.is_some(), ..self.leadership() };
+        let leader_view = if leadership.mine { self.leader_view().await.ok() } else { None };
+        (self.status_from(&applied, leadership, leader_view.as_ref()).await, applied.state)
+    }
+
+    /// What this node knows while there is no leader.
+    async fn status_without_leader(&self) -> api::StatusReply {
+        let applied = self.visible(self.cluster.state());
+        let leadership = Leadership { leader: None, mine: false, ..self.leadership() };
+        self.status_from(&applied, leadership, None).await
+    }
+
+    /// Waits until no answer of a leader is to be expected any more. A leader that is there may take long, with a large plant or on a
+    /// busy machine.
+    async fn leader_is_missed(&self) {
+        let settings = &self.config.raft;
+        let began = Instant::now();
+        // As long as two elections take.
+        tokio::time::sleep(settings.election_max * 2).await;
+        while self.cluster.present_leader().is_some() && began.elapsed() < SLOWEST_STATUS {
+            tokio::time::sleep(settings.election_min).await;
+        }
+    }
+
+    /// Sends the status whenever it changed, and now and then when it did not; also while there is no leader.
+    async fn stream_status(
+        self,
+        sender: Arc<StreamSender<api::StatusReply>>,
+        interval: Duration,
+    ) -> Result<(), Status> {
+        let (mut last, mut sent) = (None, Instant::now());
+        loop {
+            let status = tokio::select! {
+                biased;
+                status = self.status_since(0) => status.ok(),
+                () = self.leader_is_missed() => None,
+            };
+            let status = match status {
+                Some(status) => status,
+                None => self.status_without_leader().await,
+            };
+            let comparable = Some(without_passing_time(status.clone()));
+            if comparable != last || sent.elapsed() >= SAME_STATUS_AFTER {
+                (last, sent) = (comparable, Instant::now());
+                if sender.send(status).await.is_err() {
+                    return Ok(());
+                }
+            }
+            tokio::time::sleep(interval).await;
+        }
+    }
+}
+
+/// Without the fields that change all the time, so that two statuses can be compared.
+fn without_passing_time(mut status: api::StatusReply) -> api::StatusReply {
+    status.at = 0;
+    for node in &mut status.nodes {
+        node.heard_ms_ago = None;
+        if let Some(report) = &mut node.report {
+            report.resident_bytes = 0;
+        }
+    }
+    status
+}
+
+/// Why `node` cannot be removed now: only nodes that are dead or drained can, and never the leader.
+fn why_not_removable(
+    state: &State,
+    leader_view: &LeaderViewReply,
+    leader: Option<NodeId>,
+    node: NodeId,
+) -> Option<Message> {
+    let member = state.membership.members.get(&node)?;
+    if leader == Some(node) {
+        return Some(coded!(error::NodeIsLeader { node, name: member.name }));
+    }
+    let health = leader_view.nodes.iter().find(|heard| heard.node == node.0).map(HeardNode::health);
+    let is_alive = matches!(health, Some(api::NodeHealth::Alive | api::NodeHealth::Suspect));
+    (is_alive && !member.draining).then(|| coded!(error::NodeIsAlive { node, name: member.name }))
+}
+
+/// By the node's last report, or else by what an earlier leader has noted.
+fn undelivered(state: &State, leader_view: &LeaderViewReply, node: NodeId) -> u64 {
+    let report = leader_view.nodes.iter().find(|heard| heard.node == node.0).and_then(|heard| heard.report.as_ref());
+    let noted = || state.inventory.undelivered.get(&node).map_or(0, |noted| noted.records);
+    report.map_or_else(noted, |report| report.spool_records)
+}
+
+/// In hexadecimal. The state is encoded for it, which would hold up other calls for too long.
+async fn state_digest(state: Arc<State>) -> Result<String, Status> {
+    let digest = tokio::task::spawn_blocking(move || raft_store::codec::digest(&state)).await;
+    let digest = digest.map_err(|error| Status::internal(error.to_string()))?;
+    digest.map(|digest| digest.to_string()).map_err(|error| Status::internal(error.to_string()))
+}
+
+#[cfg(test)]
+mod tests {
+    use status::testing;
+    use status::testing::{heard, leader_view, status_of};
+
+    use super::*;
+
+    #[test]
+    fn a_node_that_is_alive_is_drained_before_it_is_removed() {
+        let mut state = testing::cluster_of_three();
+        let why_not = |state: &State| why_not_removable(state, &leader_view(), Some(NodeId(1)), NodeId(3));
+        assert!(why_not(&state).is_some_and(|text| text.contains("hearth node drain 3")));
+        testing::applied(&mut state, vec![Entry::SetDraining { node: NodeId(3), draining: true }]);
+        assert_eq!(why_not(&state), None);
+    }
+
+    #[test]
+    fn a_dead_node_may_be_removed_and_the_leader_never() {
+        let state = testing::cluster_of_three();
+        let mut leader_view = leader_view();
+        *leader_view.nodes.get_mut(2).expect("three nodes") = heard(3, api::NodeRole::Voter, api::NodeHealth::Dead);
+        assert_eq!(why_not_removable(&state, &leader_view, Some(NodeId(1)), NodeId(3)), None);
+        let why_not = why_not_removable(&state, &leader_view, Some(NodeId(3)), NodeId(3));
+        assert!(why_not.is_some_and(|text| text.contains("transfer-leader")));
+    }
+
+    #[test]
+    fn passing_time_alone_does_not_change_the_status() {
+        let first = status_of(testing::cluster_of_three(), Some(&leader_view()), Some(1));
+        let mut later = first.clone();
+        later.at += 500;
+        later.nodes.iter_mut().for_each(|node| node.heard_ms_ago = Some(400));
+        assert_eq!(without_passing_time(first.clone()), without_passing_time(later.clone()));
+        later.meters += 1;
+        assert_ne!(without_passing_time(first), without_passing_time(later));
+    }
+}

@@ -1,0 +1,164 @@
+//! Commands and batches as messages, whether they come from the replicated state or from the database.
+
+use std::collections::HashMap;
+
+use discovery::advice;
+use mysql::{CommandRow, StoredCommand};
+use protocol::api::admin as api;
+use protocol::codes::Message;
+use protocol::meter::{Action, CommandId};
+use raft_store::state::State;
+use raft_store::state::batch::Batch;
+use raft_store::state::command::{Command, Outcome, Phase};
+use status::names::meter_name;
+
+pub(super) fn command_message(state: &State, command: &Command) -> api::Command {
+    let request = &command.request;
+    let batch = state.commands.batch_of(command.id);
+    let paused = batch.filter(|(_, batch)| batch.paused_at.is_some()).map(|(first, _)| first);
+    let detail = match (&command.phase, paused) {
+        (Phase::Ended { outcome, .. }, _) => outcome.detail(),
+        (Phase::Queued, Some(first)) => format!("paused: `hearth command resume {first}` lets it start"),
+        _ => String::new(),
+    };
+    api::Command {
+        id: command.id.0,
+        meter: meter_name(state, request.meter),
+        line_id: command.line.0,
+        action: request.action.to_string(),
+        requested_at: command.requested_at.0,
+        deadline: request.deadline.0,
+        key: request.key.clone(),
+        state: state_name(command).to_owned(),
+        detail,
+        history: history(command),
+        asked_by: batch.map(|(_, batch)| batch.asked_by.clone()).unwrap_or_default(),
+        batch: batch.filter(|(_, batch)| batch.count > 1).map_or(0, |(first, _)| first.0),
+        advice: read_advice(state, command).map(Into::into),
+    }
+}
+
+/// What to try after a read that has failed, by what the meter and its line are set to now.
+fn read_advice(state: &State, command: &Command) -> Option<Message> {
+    let (Action::ReadNow, Phase::Ended { outcome, .. }) = (&command.request.action, &command.phase) else {
+        return None;
+    };
+    let meter = state.registry.meter(command.request.meter)?;
+    match outcome {
+        Outcome::Failed(detail) => {
+            advice::of_failed_read(&state.registry.lines.get(&meter.line)?.spec, &meter.address, detail)
+        }
+        Outcome::Refused { text, .. } => Some(advice::of_refusal(&meter.address, text)),
+        _ => None,
+    }
+}
+
+pub(super) const fn state_name(command: &Command) -> &'static str {
+    match &command.phase {
+        Phase::Queued => "queued",
+        Phase::Running => "running",
+        Phase::Ended { outcome, .. } => outcome.name(),
+    }
+}
+
+/// Queued, every start, and the end if there is one. The end is told with the node and the epoch of the last start.
+fn history(command: &Command) -> Vec<api::Transition> {
+    let starts: Vec<_> = command.starts.iter().map(|start| (start.at.0, start.node.0, start.epoch.0)).collect();
+    let end = match &command.phase {
+        Phase::Ended { at, outcome } => Some((at.0, outcome.name(), outcome.detail())),
+        Phase::Queued | Phase::Running => None,
+    };
+    transitions(command.requested_at.0, &starts, end)
+}
+
+fn transitions(
+    requested_at: u64,
+    starts: &[(u64, u64, u64)],
+    end: Option<(u64, &str, String)>,
+) -> Vec<api::Transition> {
+    let queued = api::Transition { at: requested_at, state: "queued".to_owned(), ..Default::default() };
+    let started = starts.iter().map(|(at, node, epoch)| api::Transition {
+        at: *at,
+        state: "running".to_owned(),
+        detail: String::new(),
+        node: *node,
+        epoch: *epoch,
+    });
+    let (node, epoch) = starts.last().map_or((0, 0), |(_, node, epoch)| (*node, *epoch));
+    let end = end.map(|(at, state, detail)| api::Transition { at, state: state.to_owned(), detail, node, epoch });
+    std::iter::once(queued).chain(started).chain(end).collect()
+}
+
+/// A command of the database.
+pub(super) fn stored_message(stored: StoredCommand) -> api::Command {
+    let StoredCommand { command, meter } = stored;
+    let CommandRow { id, line, action, argument, key, requested_at, deadline, ended_at, state, detail, .. } = command;
+    let history = transitions(requested_at, &command.starts, Some((ended_at, &state, detail.clone())));
+    api::Command {
+        id,
+        meter: if meter.is_empty() { format!("#{}", command.meter) } else { meter },
+        line_id: line,
+        action: if argument.is_empty() { action } else { format!("{action}={argument}") },
+        requested_at,
+        deadline,
+        key,
+        state,
+        detail,
+        history,
+        asked_by: command.asked_by,
+        batch: command.batch,
+        advice: None,
+    }
+}
+
+pub(super) fn batch_message(state: &State, first: CommandId, batch: &Batch) -> api::Batch {
+    let mut states: HashMap<String, u32> = batch.archived.iter().map(|(name, count)| (name.clone(), *count)).collect();
+    for command in state.commands.of_batch(first) {
+        *states.entry(state_name(command).to_owned()).or_insert(0) += 1;
+    }
+    api::Batch {
+        id: first.0,
+        action: batch.action.to_string(),
+        selector: batch.selector.clone(),
+        asked_by: batch.asked_by.clone(),
+        asked_at: batch.asked_at.0,
+        meters: batch.count,
+        interval_ms: batch.interval_ms,
+        paused_at: batch.paused_at.map_or(0, |at| at.0),
+        states,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use status::testing;
+
+    use super::*;
+
+    #[test]
+    fn a_command_is_shown_with_its_whole_history() {
+        let state = testing::cluster_of_three();
+        let ended = command_message(&state, state.commands.commands.get(&CommandId(1)).expect("it was submitted"));
+        assert_eq!((ended.meter.as_str(), ended.state.as_str(), ended.detail.as_str()), ("m1", "verified", "closed"));
+        let history: Vec<_> = ended.history.iter().map(|t| (t.at, t.state.as_str(), t.node, t.epoch)).collect();
+        assert_eq!(history, [(2_000, "queued", 0, 0), (2_100, "running", 1, 1), (2_900, "verified", 1, 1)]);
+    }
+
+    #[test]
+    fn a_command_of_the_database_is_shown_like_one_of_the_state() {
+        let state = testing::cluster_of_three();
+        let ended = state.commands.commands.get(&CommandId(1)).expect("it was submitted");
+        let command = CommandRow::of(ended, state.commands.batch_of(ended.id)).expect("it has ended");
+        let stored = stored_message(StoredCommand { command: command.clone(), meter: "m1".to_owned() });
+        assert_eq!(stored, command_message(&state, ended));
+        assert_eq!(stored_message(StoredCommand { command, meter: String::new() }).meter, "#1");
+    }
+
+    #[test]
+    fn the_command_of_a_removed_meter_shows_the_meters_id() {
+        let mut state = testing::cluster_of_three();
+        let ended = state.commands.commands.get(&CommandId(1)).expect("it was submitted").clone();
+        state.registry.meters.remove(&ended.request.meter);
+        assert_eq!(command_message(&state, &ended).meter, "#1");
+    }
+}

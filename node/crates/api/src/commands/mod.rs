@@ -1,0 +1,384 @@
+//! Commands to meters: submit, list, cancel, watch.
+//!
+//! ```text
+//!   submit --> one entry: a batch of one meter or many --> the cluster's queue --> ended --> the table command
+//!   list, get <------------------------------------------- the state <----------------------- the database
+//! ```
+//!
+//! A submitted command is in the cluster's queue when its caller is answered. One that has ended leaves the replicated state after
+//! some minutes; from then on it comes from the database.
+
+mod batches;
+mod chosen;
+mod history;
+mod messages;
+mod rules;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use base::clock::cluster_now;
+use base::config;
+use cluster::Applied;
+use imbl::ordmap::DiffItem;
+use messages::{batch_message, command_message};
+use protocol::api::admin as api;
+use protocol::api::admin::commands_server::Commands;
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::meter::{Action, CommandId, Dialect};
+use raft_store::state::batch::NewBatch;
+use raft_store::state::command::Command;
+use raft_store::state::valve_rules::Demands;
+use raft_store::state::{Entry, Reply, State, UnixMillis};
+use security::caller::Caller;
+use tokio::sync::watch;
+use tonic::{Request, Response, Status};
+
+use super::Admin;
+use super::client_stream::{ClientStream, StreamSender};
+use super::errors::{node_stopping, not_found, unexpected_reply};
+use super::import::idempotency_key;
+use super::names::find_meter;
+use super::page::rows;
+
+/// The longest name of a person.
+const PERSON_CHARS_MAX: usize = 128;
+
+impl Commands for Admin {
+    type WatchStream = ClientStream<api::Command>;
+
+    async fn submit(&self, request: Request<api::SubmitCommandRequest>) -> Result<Response<api::Command>, Status> {
+        let asked_by = person(&request, &request.get_ref().asked_by)?;
+        self.with_timeout(self.submit_command(request.into_inner(), asked_by)).await
+    }
+
+    async fn get_valve_rules(
+        &self,
+        _: Request<api::GetValveRulesRequest>,
+    ) -> Result<Response<api::ValveRules>, Status> {
+        self.with_timeout(self.valve_rules()).await
+    }
+
+    async fn set_valve_rules(
+        &self,
+        request: Request<api::SetValveRulesRequest>,
+    ) -> Result<Response<api::ValveRules>, Status> {
+        self.with_timeout(self.set_rules(request.into_inner())).await
+    }
+
+    async fn get(&self, request: Request<api::GetCommandRequest>) -> Result<Response<api::Command>, Status> {
+        let id = request.into_inner().id;
+        self.with_timeout(self.find_command(id)).await
+    }
+
+    async fn list(
+        &self,
+        request: Request<api::ListCommandsRequest>,
+    ) -> Result<Response<api::ListCommandsReply>, Status> {
+        let request = request.into_inner();
+        self.with_timeout(async {
+            let limit = rows(request.limit, &self.config.admin)?;
+            self.list_commands(&request, limit).await
+        })
+        .await
+    }
+
+    async fn cancel(&self, request: Request<api::CancelCommandRequest>) -> Result<Response<api::Command>, Status> {
+        let id = request.into_inner().id;
+        self.with_timeout(async {
+            find(&self.read().await?.state, id)?;
+            self.propose(Entry::CancelCommand { at: cluster_now(), command: CommandId(id) }).await?;
+            find(&self.state(), id)
+        })
+        .await
+    }
+
+    async fn watch(&self, request: Request<api::WatchCommandRequest>) -> Result<Response<Self::WatchStream>, Status> {
+        let id = request.into_inner().id;
+        let start = self.read().await?;
+        let admin = self.clone();
+        if id == 0 {
+            return self.watch_stream(move |sender| admin.stream_all_commands(sender, start)).map(Response::new);
+        }
+        find(&start.state, id)?;
+        self.watch_stream(move |sender| admin.stream_command(sender, start, id)).map(Response::new)
+    }
+
+    async fn submit_batch(
+        &self,
+        request: Request<api::SubmitBatchRequest>,
+    ) -> Result<Response<api::SubmitBatchReply>, Status> {
+        let asked_by = person(&request, &request.get_ref().asked_by)?;
+        self.with_timeout(self.submit_selected(request.into_inner(), asked_by)).await
+    }
+
+    async fn get_batch(&self, request: Request<api::GetBatchRequest>) -> Result<Response<api::Batch>, Status> {
+        let id = request.into_inner().id;
+        self.with_timeout(async { batches::find(&self.read().await?.state, id) }).await
+    }
+
+    async fn list_batches(
+        &self,
+        request: Request<api::ListBatchesRequest>,
+    ) -> Result<Response<api::ListBatchesReply>, Status> {
+        let limit = request.into_inner().limit;
+        self.with_timeout(async {
+            let limit = rows(limit, &self.config.admin)?;
+            Ok(batches::list(&self.read().await?.state, limit))
+        })
+        .await
+    }
+
+    async fn control_batch(&self, request: Request<api::ControlBatchRequest>) -> Result<Response<api::Batch>, Status> {
+        let request = request.into_inner();
+        self.with_timeout(self.control(request)).await
+    }
+}
+
+/// Who asks, for the record. A program may name somebody for whom it acts; only a node is believed.
+fn person<T>(request: &Request<T>, said: &str) -> Result<String, Status> {
+    let said = said.trim();
+    if said.chars().count() > PERSON_CHARS_MAX || said.chars().any(char::is_control) {
+        return Err(coded!(error::RequesterWrong { most: PERSON_CHARS_MAX }).invalid_argument());
+    }
+    let caller = Caller::of(request);
+    Ok(match caller.user() {
+        Some(user) => user.name.clone(),
+        None if said.is_empty() => caller.to_string(),
+        None => said.to_owned(),
+    })
+}
+
+/// Whether somebody may be without heat after it.
+const fn closes_valve(action: &Action) -> bool {
+    matches!(action, Action::ValveClose | Action::ValvePercent(0..100) | Action::Raw(_))
+}
+
+fn find(state: &State, id: u64) -> Result<api::Command, Status> {
+    let command = state.commands.commands.get(&CommandId(id)).ok_or_else(|| no_command(state, id))?;
+    Ok(command_message(state, command))
+}
+
+/// A command that is not in the cluster's memory either never existed, or ended long ago.
+fn no_command(state: &State, id: u64) -> Status {
+    if (1..=state.commands.next_command).contains(&id) {
+        return coded!(error::CommandForgotten { command: id }).not_found();
+    }
+    not_found("command", &id.to_string())
+}
+
+fn parse_action(dialect: Dialect, text: &str) -> Result<Action, Status> {
+    Action::parse(dialect, text).map_err(Message::invalid_argument)
+}
+
+/// Applies the default deadline, with `extra` to it, and its limit.
+fn deadline_ms(asked: u64, extra: Duration, limits: &config::Commands) -> Result<u64, Status> {
+    let millis = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
+    let most = millis(limits.deadline_max);
+    if asked > most {
+        return Err(coded!(error::DeadlineTooLong { ms: asked, most }).invalid_argument());
+    }
+    Ok(if asked == 0 { millis(limits.deadline + extra).min(most) } else { asked })
+}
+
+fn random_key() -> Result<String, Status> {
+    let mut bytes = [0; 16];
+    getrandom::fill(&mut bytes).map_err(|error| Status::internal(format!("no random numbers: {error}")))?;
+    Ok(bytes.iter().map(|byte| format!("{byte:02x}")).collect())
+}
+
+fn key_or_random(key: String) -> Result<String, Status> {
+    let key = idempotency_key(key)?;
+    if key.is_empty() { random_key() } else { Ok(key) }
+}
+
+impl Admin {
+    async fn submit_command(&self, asked: api::SubmitCommandRequest, asked_by: String) -> Result<api::Command, Status> {
+        let key = key_or_random(asked.key)?;
+        // Usually this node knows the meter. Only if not, the others are asked: it may be new.
+        let mut state = self.state();
+        if find_meter(&state, &asked.meter).is_err() {
+            state = self.read().await?.state;
+        }
+        let audit = |status: &Status| {
+            self.audit_not_found(&coded!(act::CommandSubmitted { action: asked.action, meter: asked.meter }), status);
+        };
+        let meter = find_meter(&state, &asked.meter).inspect_err(audit)?;
+        let action = parse_action(meter.address.dialect(), &asked.action)?;
+        let at = cluster_now();
+        let deadline = at.plus(deadline_ms(asked.deadline_ms, Duration::ZERO, &self.config.commands)?);
+        let (meters, selector) = (vec![meter.id], String::new());
+        let batch = NewBatch { meters, action, deadline, key, asked_by, selector, interval_ms: 0 };
+        let id = self.queue(&state, at, batch).await?;
+        find(&self.state(), id.0)
+    }
+
+    /// Puts the commands of a batch into the queue; the first of them.
+    async fn queue(&self, state: &State, at: UnixMillis, batch: NewBatch) -> Result<CommandId, Status> {
+        self.check_queue_limit(state, &batch)?;
+        // Not by this node's copy of the state: the rules may have been set a moment ago.
+        let demands = if closes_valve(&batch.action) {
+            self.valve_demands(&self.read().await?.state)
+        } else {
+            Demands::default()
+        };
+        let entry = if demands.second_person {
+            Entry::SubmitPausedBatch { at, batch }
+        } else {
+            Entry::SubmitBatch { at, batch }
+        };
+        if demands.reason && self.caller.reason.trim().is_empty() {
+            return Err(self.refused(&entry, coded!(error::ReasonNeeded)));
+        }
+        match self.propose(entry).await? {
+            Reply::Queued(id) => Ok(id),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// A request that is repeated with its key adds nothing to the queue.
+    fn check_queue_limit(&self, state: &State, batch: &NewBatch) -> Result<(), Status> {
+        let open: usize = state.commands.open.values().map(imbl::OrdSet::len).sum();
+        let most = self.config.commands.open_max;
+        if open + batch.meters.len() <= most || state.commands.keys.contains_key(&batch.key) {
+            return Ok(());
+        }
+        let message = match batch.meters.len() {
+            1 => coded!(error::QueueFull { open, most }),
+            new => coded!(error::QueueTooShort { open, new, most }),
+        };
+        Err(message.resource_exhausted())
+    }
+
+    /// Sends every change of one command until it has ended.
+    async fn stream_command(
+        self,
+        sender: Arc<StreamSender<api::Command>>,
+        start: Applied,
+        id: u64,
+    ) -> Result<(), Status> {
+        let mut applied = self.cluster.applied();
+        let mut last = None;
+        let mut now = start.clone();
+        loop {
+            let command = now.state.commands.commands.get(&CommandId(id)).cloned();
+            let command = command.ok_or_else(|| no_command(&now.state, id))?;
+            let is_open = command.is_open();
+            if last.as_ref() != Some(&command) {
+                let sent = sender.send(command_message(&now.state, &command)).await;
+                last = Some(command);
+                if sent.is_err() {
+                    return Ok(());
+                }
+            }
+            if !is_open {
+                return Ok(());
+            }
+            now = self.visible(next_state(&mut applied, start.index).await?);
+        }
+    }
+
+    /// Sends every change of every command, without end.
+    async fn stream_all_commands(self, sender: Arc<StreamSender<api::Command>>, start: Applied) -> Result<(), Status> {
+        let mut applied = self.cluster.applied();
+        let index = start.index;
+        let mut before = start.state.commands.commands.clone();
+        loop {
+            let now = self.visible(next_state(&mut applied, index).await?);
+            for command in changed_commands(&before, &now.state.commands.commands) {
+                if sender.send(command_message(&now.state, command)).await.is_err() {
+                    return Ok(());
+                }
+            }
+            before = now.state.commands.commands.clone();
+        }
+    }
+}
+
+/// The next state that is not older than `index`.
+async fn next_state(applied: &mut watch::Receiver<Applied>, index: u64) -> Result<Applied, Status> {
+    loop {
+        applied.changed().await.map_err(|_| node_stopping())?;
+        let now = applied.borrow_and_update().clone();
+        if now.index >= index {
+            return Ok(now);
+        }
+    }
+}
+
+type CommandsById = imbl::OrdMap<CommandId, Command>;
+
+/// The commands that are new or changed.
+fn changed_commands<'a>(before: &'a CommandsById, after: &'a CommandsById) -> impl Iterator<Item = &'a Command> {
+    before.diff(after).filter_map(|item| match item {
+        DiffItem::Add(_, command) | DiffItem::Update { new: (_, command), .. } => Some(command),
+        DiffItem::Remove(..) => None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::meter::NodeId;
+    use raft_store::state::access::Role;
+    use security::caller::{KnownUser, Who};
+    use status::testing;
+
+    use super::*;
+
+    #[test]
+    fn a_command_without_a_deadline_gets_the_configured_one_and_none_is_beyond_the_limit() {
+        let limits = config::Commands::default();
+        let deadline = |asked, extra| deadline_ms(asked, Duration::from_secs(extra), &limits);
+        assert_eq!(deadline(0, 0).expect("the default"), 900_000);
+        assert_eq!(deadline(0, 60).expect("longer for many"), 960_000);
+        assert_eq!(deadline(5, 60).expect("as asked"), 5);
+        assert!(deadline(604_800_001, 0).expect_err("too long").message().contains("commands.deadline_max"));
+    }
+
+    #[test]
+    fn an_unknown_action_is_refused_by_name() {
+        let unknown = parse_action(Dialect::Mbus, "explode").expect_err("no such action");
+        assert!(unknown.message().contains("explode") && unknown.message().contains("valve-close"));
+    }
+
+    #[test]
+    fn random_keys_differ_and_are_valid() {
+        let (one, two) = (random_key().expect("dice"), random_key().expect("dice"));
+        assert_ne!(one, two);
+        assert!(idempotency_key(one).is_ok());
+    }
+
+    #[test]
+    fn a_user_asks_in_his_own_name_and_a_node_in_that_of_somebody() {
+        let mut request = Request::new(());
+        let user = KnownUser { name: "li".to_owned(), role: Role::Operator, area: None, token: 1 };
+        request.extensions_mut().insert(Caller { who: Who::User(user.into()), ..Caller::default() });
+        assert_eq!(person(&request, "wang").expect("a name"), "li");
+        request.extensions_mut().insert(Caller { who: Who::Node(NodeId(2)), ..Caller::default() });
+        assert_eq!(person(&request, " wang ").expect("a name"), "wang");
+        assert_eq!(person(&request, "").expect("no name"), "node 2");
+        assert!(person(&request, "a\nb").is_err() && person(&request, &"x".repeat(129)).is_err());
+    }
+
+    #[test]
+    fn a_watcher_of_all_commands_sees_new_and_changed_ones_but_no_removed_ones() {
+        let before = testing::cluster_of_three();
+        let mut after = before.clone();
+        let at = UnixMillis(9_000);
+        let cancel = Entry::CancelCommand { at, command: CommandId(2) };
+        testing::applied(&mut after, vec![cancel, Entry::ForgetCommands { at, commands: vec![CommandId(1)] }]);
+        let seen: Vec<_> =
+            changed_commands(&before.commands.commands, &after.commands.commands).map(|c| c.id.0).collect();
+        assert_eq!(seen, [2]);
+        assert!(find(&after, 1).expect_err("removed").message().contains("hearth command show 1"));
+    }
+
+    #[test]
+    fn a_command_that_left_the_clusters_memory_differs_from_one_that_never_existed() {
+        let state = testing::cluster_of_three();
+        assert!(no_command(&state, 1).message().contains("is not in the cluster's memory"));
+        assert_eq!(no_command(&state, 99).message(), "command 99 does not exist");
+        assert_eq!(no_command(&state, 0).message(), "command 0 does not exist");
+    }
+}

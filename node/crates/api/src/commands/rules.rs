@@ -1,0 +1,64 @@
+//! The rules for closing valves, as the API shows and sets them.
+
+use control::valve_rules::configured;
+use protocol::api::admin as api;
+use protocol::coded;
+use raft_store::state::valve_rules::Demands;
+use raft_store::state::{Entry, State};
+use tonic::Status;
+
+use crate::Admin;
+
+impl Admin {
+    /// This node's own settings count before they are replicated, and below the feature level that replicates them.
+    pub(super) fn valve_demands(&self, state: &State) -> Demands {
+        state.valve_rules.in_force().with(configured(&self.config.commands))
+    }
+
+    pub(super) async fn valve_rules(&self) -> Result<api::ValveRules, Status> {
+        Ok(self.rules_message(&self.read().await?.state))
+    }
+
+    pub(super) async fn set_rules(&self, asked: api::SetValveRulesRequest) -> Result<api::ValveRules, Status> {
+        let now = self.valve_rules().await?;
+        for (setting, wanted, nodes) in [
+            ("reason_to_close", asked.reason_to_close, &now.reason_configured_on),
+            ("second_person_to_close", asked.second_person_to_close, &now.second_person_configured_on),
+        ] {
+            if wanted == Some(false) && !nodes.is_empty() {
+                return Err(
+                    coded!(error::ValveRuleConfigured { setting, nodes: nodes.join(", ") }).failed_precondition()
+                );
+            }
+        }
+        let state = self.state();
+        let before = state.valve_rules.of_cluster(&state.membership);
+        let demands = Demands {
+            reason: asked.reason_to_close.unwrap_or(before.reason),
+            second_person: asked.second_person_to_close.unwrap_or(before.second_person),
+        };
+        self.propose(Entry::SetValveRules { node: None, demands }).await?;
+        self.valve_rules().await
+    }
+
+    fn rules_message(&self, state: &State) -> api::ValveRules {
+        let configured_on = |rule: fn(Demands) -> bool| {
+            let demands = |node| {
+                if node == self.cluster.node() {
+                    configured(&self.config.commands)
+                } else {
+                    state.valve_rules.of_node(node)
+                }
+            };
+            let members = state.membership.members.iter().filter(|(node, _)| rule(demands(**node)));
+            members.map(|(_, member)| member.name.clone()).collect()
+        };
+        let Demands { reason, second_person } = self.valve_demands(state);
+        api::ValveRules {
+            reason_to_close: reason,
+            second_person_to_close: second_person,
+            reason_configured_on: configured_on(|demands| demands.reason),
+            second_person_configured_on: configured_on(|demands| demands.second_person),
+        }
+    }
+}

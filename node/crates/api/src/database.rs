@@ -1,0 +1,122 @@
+//! Decisions about the database that hearth leaves to a person (docs/operate/database-recovery.md).
+
+use base::clock::cluster_now;
+use mysql::Retention;
+use protocol::api::admin as api;
+use protocol::api::admin::database_server::Database;
+use protocol::coded;
+use protocol::codes::Message;
+use raft_store::state::database::DatabaseChange;
+use raft_store::state::inventory::InventoryChange;
+use raft_store::state::{Entry, UnixMillis};
+use status::names::utc_text;
+use tonic::{Request, Response, Status};
+
+use super::Admin;
+
+impl Database for Admin {
+    async fn resume(
+        &self,
+        _: Request<api::ResumeDatabaseRequest>,
+    ) -> Result<Response<api::ResumeDatabaseReply>, Status> {
+        self.change_database(DatabaseChange::Resume).await
+    }
+
+    async fn acknowledge_rollback(
+        &self,
+        _: Request<api::AcknowledgeRollbackRequest>,
+    ) -> Result<Response<api::AcknowledgeRollbackReply>, Status> {
+        let state = self.read().await?.state;
+        let Some(rollback) = state.database.unacknowledged_rollback() else {
+            return Err(coded!(error::NoRollback).failed_precondition());
+        };
+        self.require_replayed()?;
+        self.change_database(DatabaseChange::Acknowledge { rollback: rollback.number }).await
+    }
+
+    async fn accept_loss(
+        &self,
+        request: Request<api::AcceptLossRequest>,
+    ) -> Result<Response<api::AcceptLossReply>, Status> {
+        self.with_timeout(async {
+            let inventory = &self.read().await?.state.inventory;
+            if let Some(awaited) = inventory.missing.iter().find(|missing| missing.is_awaited) {
+                return Err(coded!(error::LossAwaited { what: awaited.what }).failed_precondition());
+            }
+            if inventory.missing.is_empty() {
+                return Err(coded!(error::NothingMissing).failed_precondition());
+            }
+            if request.into_inner().what != inventory.missing_text() {
+                return Err(coded!(error::DataMissing { what: inventory.missing_text() }).aborted());
+            }
+            let change = InventoryChange::AcceptLoss(inventory.missing.clone());
+            self.propose(Entry::ChangeInventory { term: None, change }).await.map(|_| api::AcceptLossReply {})
+        })
+        .await
+    }
+
+    async fn approve_deletion(
+        &self,
+        request: Request<api::ApproveDeletionRequest>,
+    ) -> Result<Response<api::ApproveDeletionReply>, Status> {
+        let (deletions, settings) = (request.into_inner().deletions, Retention::ALL.map(Retention::setting));
+
+        if !(1..=settings.len()).contains(&deletions.len()) {
+            return Err(coded!(error::DeletionCountWrong { count: deletions.len() }).invalid_argument());
+        }
+        let approval = |api::Deletion { setting, before, .. }| {
+            if !settings.contains(&setting.as_str()) {
+                return Err(
+                    coded!(error::DeletionSettingWrong { setting, settings: settings.join(", ") }).invalid_argument()
+                );
+            }
+            if before > cluster_now().0 {
+                return Err(coded!(error::DeletionInFuture { before }).invalid_argument());
+            }
+            Ok((setting, UnixMillis(before)))
+        };
+        let approvals = deletions.into_iter().map(approval).collect::<Result<_, _>>()?;
+        self.change_database(DatabaseChange::ApproveDeletions(approvals)).await
+    }
+}
+
+impl Admin {
+    /// For what must not be made of a database that still lacks something.
+    pub(super) fn require_whole_database(&self) -> Result<(), Status> {
+        self.require_replayed()?;
+        self.cluster.state().state.require_whole_database().map_err(|refused| refused.message().failed_precondition())
+    }
+
+    fn require_replayed(&self) -> Result<(), Status> {
+        let state = self.cluster.state().state;
+        let awaited = state.database.rollback.as_ref().and_then(|rollback| rollback.awaited(&state.membership).next());
+        awaited.map_or(Ok(()), |node| Err(coded!(error::SpoolNotReplayed { node }).failed_precondition()))
+    }
+
+    async fn change_database<T: Default>(&self, change: DatabaseChange) -> Result<Response<T>, Status> {
+        if self.config.mysql.endpoints.is_empty() {
+            return Err(coded!(error::NoDatabase).failed_precondition());
+        }
+        let entry = Entry::ChangeDatabase { at: cluster_now(), term: None, change };
+        self.with_timeout(async { self.propose(entry).await.map(|_| T::default()) }).await
+    }
+}
+
+/// For the audit log; `None` for what the leader does.
+#[deny(clippy::wildcard_enum_match_arm, reason = "a new change must not be left out by default")]
+pub(super) fn act(change: &DatabaseChange) -> Option<Message> {
+    match change {
+        DatabaseChange::Resume => Some(coded!(act::DatabaseResumed)),
+        DatabaseChange::Acknowledge { .. } => Some(coded!(act::RollbackAcknowledged)),
+        DatabaseChange::ApproveDeletions(approvals) => {
+            let each: Vec<_> =
+                approvals.iter().map(|(setting, before)| format!("{setting} before {}", utc_text(before.0))).collect();
+            Some(coded!(act::DeletionApproved { deletions: each.join(", ") }))
+        }
+        DatabaseChange::Checkpoint(_)
+        | DatabaseChange::RolledBack { .. }
+        | DatabaseChange::Rewound { .. }
+        | DatabaseChange::Replayed { .. }
+        | DatabaseChange::SlotsLost(_) => None,
+    }
+}

@@ -1,0 +1,89 @@
+//! Each request is answered by a service of its own, which knows who asks: so no method can forget the caller's area, or to record
+//! what he does.
+
+use std::convert::Infallible;
+use std::pin::Pin;
+use std::task::{Context, Poll};
+
+use axum::http::{Request, Response};
+use protocol::api::{Caller as Needed, caller_of};
+use protocol::codes::Message;
+use security::caller::Caller;
+use tonic::body::Body;
+use tonic::codegen::Service;
+use tonic::server::NamedService;
+use tonic::{Code, Status};
+
+use super::Admin;
+use super::names::{find_line, find_meter};
+
+/// These calls write their own audit entry, which has the action.
+const SUBMITS: &str = "/hearth.admin.v1.Commands/Submit";
+
+#[derive(Clone)]
+pub struct ForCaller<S> {
+    admin: Admin,
+    service: fn(Admin) -> S,
+}
+
+impl<S> ForCaller<S> {
+    pub const fn new(admin: Admin, service: fn(Admin) -> S) -> Self {
+        Self { admin, service }
+    }
+}
+
+impl<S> Service<Request<Body>> for ForCaller<S>
+where
+    S: Service<Request<Body>, Response = Response<Body>, Error = Infallible>,
+    S::Future: Send + 'static,
+{
+    type Response = Response<Body>;
+    type Error = Infallible;
+    type Future = Pin<Box<dyn Future<Output = Result<Response<Body>, Infallible>> + Send>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        // The generated services are always ready.
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, request: Request<Body>) -> Self::Future {
+        let caller = request.extensions().get::<Caller>().cloned().unwrap_or_default();
+        let admin = self.admin.for_caller(caller);
+        let restricted = admin.area().map(|_| (admin.clone(), request.uri().path().to_owned()));
+        let answer = (self.service)(admin).call(request);
+        Box::pin(async move {
+            let answer = answer.await?;
+            if let Some((admin, path)) = restricted
+                && let Some(status) = Status::from_header_map(answer.headers())
+                && !path.starts_with(SUBMITS)
+                && (caller_of(&path) != Some(Needed::Viewer) || admin.names_hidden(&status))
+            {
+                admin.audit_not_found(path.trim_start_matches('/'), &status);
+            }
+            Ok(answer)
+        })
+    }
+}
+
+impl Admin {
+    /// A user is told that what is outside the area does not exist. For the audit log that is a refusal.
+    pub(super) fn audit_not_found(&self, what: &str, status: &Status) {
+        if let Some(area) = self.area().filter(|_| status.code() == Code::NotFound) {
+            self.cluster.refusals().note(&self.caller, what, &format!("in the area {area}: {}", status.message()));
+        }
+    }
+
+    /// Whether an error is about a line or meter that exists. Clients look one up before they change it, and stop there.
+    fn names_hidden(&self, status: &Status) -> bool {
+        let (state, message) = (self.cluster.state().state, Message::from(status));
+        match (message.parameter("kind"), message.parameter("name")) {
+            (Some("meter"), Some(name)) => find_meter(&state, name).is_ok(),
+            (Some("line"), Some(name)) => find_line(&state, name).is_ok(),
+            _ => false,
+        }
+    }
+}
+
+impl<S: NamedService> NamedService for ForCaller<S> {
+    const NAME: &'static str = S::NAME;
+}

@@ -1,0 +1,129 @@
+//! Lists and shows findings, and acknowledges their alarms.
+
+use base::clock::cluster_now;
+use billing::Unit;
+use consumption::analysis::{alarms, wording};
+use heat::Kind;
+use mysql::{BillingStore, FindingFilter, MeterCondition, Page, StoredFinding};
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use raft_store::state::State;
+use raft_store::state::alarms::AlarmChange;
+use tonic::Status;
+
+use super::{failed, progress};
+use crate::alarms::{alarm_message, short_text};
+use crate::billing::page;
+use crate::errors::not_found;
+use crate::{Admin, selection};
+
+const STATES: [(&str, Option<bool>); 3] = [("open", Some(true)), ("closed", Some(false)), ("all", None)];
+
+/// Which findings a request is about.
+pub(super) struct Asked {
+    filter: FindingFilter,
+    kind: Option<Kind>,
+}
+
+impl Asked {
+    /// The numbers by kind, and that of the asked kinds.
+    pub async fn count(&self, store: &mut BillingStore) -> Result<(Vec<(String, u64)>, u64), Status> {
+        let kinds = Vec::from_iter(store.count_findings(&self.filter).await.map_err(failed)?);
+        let asked = kinds.iter().filter(|(name, _)| self.kind.is_none_or(|kind| kind.name() == name));
+        let total = asked.map(|(_, count)| count).sum();
+        Ok((kinds, total))
+    }
+
+    pub async fn ranked(&self, store: &mut BillingStore, page: Page) -> Result<Vec<StoredFinding>, Status> {
+        store.ranked_findings(&self.filter, self.kind, page).await.map_err(failed)
+    }
+}
+
+/// Each with its alarm.
+pub(super) async fn messages(
+    store: &mut BillingStore,
+    state: &State,
+    findings: &[StoredFinding],
+    unit: Unit,
+) -> Result<Vec<api::Finding>, Status> {
+    let alarms = alarms::by_finding(&state.alarms);
+    let with_alarm = |finding: api::Finding| {
+        // A restored database gives its ids anew.
+        let alarm =
+            alarms.get(&finding.id).filter(|(_, alarm)| alarm.trouble.meter_of_finding() == Some(&finding.meter));
+        api::Finding { alarm: alarm.map(|(number, alarm)| alarm_message(state, *number, alarm)), ..finding }
+    };
+    Ok(wording::messages(store, findings, unit).await.map_err(failed)?.into_iter().map(with_alarm).collect())
+}
+
+impl Admin {
+    pub(super) async fn asked_findings(
+        &self,
+        state: &State,
+        request: &api::ListFindingsRequest,
+    ) -> Result<Asked, Status> {
+        let kinds = Vec::from_iter([("", None)].into_iter().chain(Kind::ALL.map(|kind| (kind.name(), Some(kind)))));
+        let kind = billing::choice("kind", &request.kind, &kinds).map_err(Message::invalid_argument)?;
+        let is_open = billing::choice("state", &request.state, &STATES).map_err(Message::invalid_argument)?;
+        let mut meters = self.conditions(selection::selector(state, &request.selector)?.as_ref());
+        if !request.meter.is_empty() {
+            meters.push(MeterCondition::of_meter(self.edited_meter(&request.meter).await?));
+        }
+        Ok(Asked { filter: FindingFilter { meters, is_open }, kind })
+    }
+
+    pub(super) async fn findings(&self, request: api::ListFindingsRequest) -> Result<api::ListFindingsReply, Status> {
+        let state = self.read().await?.state;
+        let asked = self.asked_findings(&state, &request).await?;
+        let store = &mut *self.store().await?;
+        let (unit, analysis) = (progress::unit(store, &request.unit).await?, progress::analysis(store).await?);
+        let (kinds, total) = asked.count(store).await?;
+        let ranked = asked.ranked(store, page(request.offset, request.limit)).await?;
+        let findings = messages(store, &state, &ranked, unit).await?;
+        Ok(api::ListFindingsReply { findings, total, kinds: kinds.into_iter().collect(), analysis: Some(analysis) })
+    }
+
+    pub(super) async fn finding(&self, id: u64, unit: &str) -> Result<api::Finding, Status> {
+        let (state, missing) = (self.read().await?.state, || not_found("finding", &id.to_string()));
+        let store = &mut *self.store().await?;
+        let unit = progress::unit(store, unit).await?;
+        let stored = store.finding(id).await.map_err(failed)?.ok_or_else(missing)?;
+        let mut conditions = self.conditions(None);
+        conditions.push(MeterCondition::of_meter(stored.meter));
+        if store.meter_ids(&conditions, 0).await.map_err(failed)?.is_empty() {
+            return Err(missing());
+        }
+        messages(store, &state, &[stored], unit).await?.pop().ok_or_else(missing)
+    }
+
+    pub(super) async fn acknowledge_open_finding(
+        &self,
+        request: api::AcknowledgeFindingRequest,
+    ) -> Result<api::Finding, Status> {
+        let (id, note) = (request.id, short_text("note", request.note)?);
+        let open_alarm =
+            |finding: &api::Finding| finding.alarm.as_ref().filter(|it| it.ended_at == 0).map(|it| it.number);
+        let mut finding = self.finding(id, "").await?;
+        if finding.closed_at == 0 && open_alarm(&finding).is_none() {
+            self.open_alarm_of(&finding).await?;
+            finding = self.finding(id, "").await?;
+        }
+        if finding.closed_at > 0 {
+            return Err(coded!(error::FindingClosed { id }).failed_precondition());
+        }
+        let too_many = || coded!(error::FindingAlarmsTooMany { most: alarms::OPEN_MAX }).resource_exhausted();
+        let number = open_alarm(&finding).ok_or_else(too_many)?;
+        self.change_alarms(vec![AlarmChange::Acknowledge { number, by: self.caller.name(), note }]).await?;
+        self.finding(id, "").await
+    }
+
+    /// Does nothing where there is no room.
+    async fn open_alarm_of(&self, finding: &api::Finding) -> Result<(), Status> {
+        let all = &self.cluster.state().state.alarms;
+        if all.open().filter(|(_, alarm)| alarm.trouble.meter_of_finding().is_some()).count() >= alarms::OPEN_MAX {
+            return Ok(());
+        }
+        self.change_alarms(vec![alarms::opening(all, alarms::trouble(finding, &self.zone()), cluster_now())]).await
+    }
+}

@@ -1,0 +1,80 @@
+//! How far the analysis has come, requests for it, and the plant's unit.
+
+use billing::{Counter, Unit};
+use consumption::analysis::earliest_day;
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use mysql::{BillingStore, MeterCondition, Request};
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use tonic::Status;
+
+use super::failed;
+use crate::Admin;
+
+const UNITS: [&str; 3] = ["kWh", "MWh", "GJ"];
+
+fn named_unit(name: &str) -> Result<Unit, Status> {
+    let name = billing::choice("unit", name, &UNITS.map(|unit| (unit, unit)));
+    name.and_then(|name| Unit::named(name, Counter::Energy)).map_err(Message::invalid_argument)
+}
+
+/// The plant's for an empty name.
+pub(super) async fn unit(store: &mut BillingStore, name: &str) -> Result<Unit, Status> {
+    if name.is_empty() { store.heat_unit().await.map_err(failed) } else { named_unit(name) }
+}
+
+pub(super) async fn analysis(store: &mut BillingStore) -> Result<api::Analysis, Status> {
+    // In this order, so that 0 never comes with the days of before the last request.
+    let waiting = store.waiting_requests().await.map_err(failed)?;
+    let days = store.analysed_days().await.map_err(failed)?;
+    let text = |day: Option<Date>| day.map(|day| day.to_string()).unwrap_or_default();
+    let is_complete = days.as_ref().is_some_and(|days| days.complete_to == Some(days.requested.to));
+    Ok(api::Analysis {
+        first_day: text(days.as_ref().map(|days| days.requested.from)),
+        last_day: text(days.and_then(|days| days.complete_to?.yesterday().ok())),
+        waiting: waiting.max((!is_complete).into()),
+    })
+}
+
+impl Admin {
+    pub(super) async fn heat_settings(&self) -> Result<api::HeatSettings, Status> {
+        let has_database = !self.config.mysql.endpoints.is_empty();
+        let unit = if has_database { unit(&mut *self.store().await?, "").await? } else { Unit::KWH };
+        Ok(api::HeatSettings { unit: unit.name().to_owned() })
+    }
+
+    pub(super) async fn change_heat_settings(&self, settings: api::HeatSettings) -> Result<api::HeatSettings, Status> {
+        if settings.unit.is_empty() {
+            return Err(coded!(error::BillingFieldMissing { field: "unit" }).invalid_argument());
+        }
+        let unit = named_unit(&settings.unit)?;
+        let act = coded!(act::HeatUnitSet { unit: unit.name() });
+        self.check_whole_plant(&act)?;
+        let mut store = self.store().await?;
+        store.begin().await.map_err(failed)?;
+        store.set_heat_unit(unit).await.map_err(failed)?;
+        self.record_and_commit(&mut store, act).await?;
+        Ok(api::HeatSettings { unit: unit.name().to_owned() })
+    }
+
+    pub(super) async fn request_analysis(&self, request: api::AnalyseRequest) -> Result<api::Analysis, Status> {
+        let from = billing::optional_day("from", &request.from).map_err(Message::invalid_argument)?;
+        let (earliest, latest) = (earliest_day(self.today()), self.today().saturating_sub(1.day()));
+        if let Some(from) = from.filter(|from| !(earliest..=latest).contains(from)) {
+            return Err(coded!(error::AnalysisDayWrong { from, earliest, latest }).invalid_argument());
+        }
+        let selector = self.billed_meters(&self.read().await?.state, &request.selector)?;
+        let mut store = self.store().await?;
+        let first_day = analysis(&mut store).await?.first_day;
+        let meters = store.meter_ids(&MeterCondition::all_of(&selector), 0).await.map_err(failed)?;
+        let since = if from.is_some() { &request.from } else { &first_day };
+        let act = coded!(act::AnalysisRequested { meters: meters.len(), from: since });
+        store.begin().await.map_err(failed)?;
+        let requests = meters.into_iter().map(|meter| Request::meter(meter, from)).collect();
+        store.request_analysis(requests).await.map_err(failed)?;
+        self.record_and_commit(&mut store, act).await?;
+        analysis(&mut store).await
+    }
+}

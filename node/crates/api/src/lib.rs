@@ -1,0 +1,391 @@
+//! The console service: what an administrator may ask of the cluster, on every node.
+//!
+//! ```text
+//!   request, from a caller who may make it --> a service: cluster, lines, meters, .. --> cluster: reads the state, proposes entries
+//!                                                                                    --> mysql: reads readings and the ledger
+//! ```
+//!
+//! A read shows every change that was answered before it. A change answers what became of it, or that nobody knows.
+
+mod access;
+mod alarms;
+mod area;
+mod audit;
+mod backups;
+mod billing;
+mod client_stream;
+mod cluster;
+mod commands;
+mod conditions;
+mod database;
+mod errors;
+mod explain;
+mod exports;
+mod fleet;
+mod for_caller;
+mod heat;
+mod import;
+mod kept_answers;
+mod ledger;
+mod line_list;
+mod line_owner;
+mod line_streams;
+mod lines;
+mod lists;
+mod meters;
+mod names;
+mod natural_order;
+mod page;
+mod place_index;
+mod places;
+mod plant;
+mod readings;
+mod recent_slots;
+mod record;
+mod redecode;
+mod reports;
+mod scanned;
+mod search;
+mod selection;
+mod series;
+
+use std::sync::{Arc, MutexGuard};
+use std::time::{Duration, Instant};
+
+use ::cluster::capacity::LineLoads;
+use ::cluster::{Applied, Cluster, ProposeError};
+use access::Logins;
+use area::{Areas, refuse_outside, sees_whole_line};
+use base::clock::cluster_now;
+use base::config::Config;
+use base::metrics::Metrics;
+use client_stream::{ClientStream, StreamSender};
+use errors::{cluster_error, node_stopping};
+use for_caller::ForCaller;
+pub use import::checked_line;
+use kept_answers::KeptAnswers;
+use lists::UPLOAD_BYTES_MAX;
+use mysql::{ExpectedCheckpoint, LedgerQuery, Reader};
+use place_index::{PlaceIndex, PlaceIndexes};
+use protocol::api::admin::StatusReply;
+use protocol::api::admin::access_server::AccessServer;
+use protocol::api::admin::alarms_server::AlarmsServer;
+use protocol::api::admin::audit_server::AuditServer;
+use protocol::api::admin::backups_server::BackupsServer;
+use protocol::api::admin::billing_server::BillingServer;
+use protocol::api::admin::cluster_server::ClusterServer;
+use protocol::api::admin::commands_server::CommandsServer;
+use protocol::api::admin::database_server::DatabaseServer;
+use protocol::api::admin::fleet_server::FleetServer;
+use protocol::api::admin::heat_server::HeatServer;
+use protocol::api::admin::ledger_server::LedgerServer;
+use protocol::api::admin::lines_server::LinesServer;
+use protocol::api::admin::lists_server::ListsServer;
+use protocol::api::admin::meters_server::MetersServer;
+use protocol::api::admin::plant_server::PlantServer;
+use protocol::api::admin::readings_server::ReadingsServer;
+use protocol::api::admin::reports_server::ReportsServer;
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::meter::LineId;
+use protocol::profile::Catalogue;
+use raft_store::state::plant::Selector;
+use raft_store::state::record::{Act, RecordedAct};
+use raft_store::state::{Entry, Reply, State};
+use record::Audited;
+use search::MeterSearch;
+use security::caller::Caller;
+use security::openid::OpenId;
+use status::leader_status::LeaderStatus;
+use status::source::StatusSource;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio_util::sync::CancellationToken;
+use tonic::service::Routes;
+use tonic::{Response, Status};
+
+/// The most watchers at once.
+const WATCHERS_MAX: usize = 256;
+/// The largest request.
+const REQUEST_BYTES_MAX: usize = 16 << 20;
+/// The largest request of somebody who may not be logged in.
+const ACCESS_BYTES_MAX: usize = 64 << 10;
+/// How long one call may take.
+const CALL_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long a full queue waits for its watcher before it is cut off.
+const WATCH_PATIENCE: Duration = Duration::from_secs(5);
+/// Changes that wait for a slow watcher before it is cut off.
+const WATCH_QUEUE: usize = 1_024;
+/// How long a change waits for a leader: an election takes about a second.
+const LEADER_TIMEOUT: Duration = Duration::from_secs(3);
+const LEADER_CHECK_INTERVAL: Duration = Duration::from_millis(50);
+
+/// Somebody who goes through the pages of the silent meters sees the same list for this long.
+const SILENT_METERS_LIFE: Duration = Duration::from_secs(2);
+
+/// Clones share the same service.
+#[derive(Debug, Clone)]
+pub struct Admin {
+    /// Who asks; nobody before a request came.
+    caller: Caller,
+    areas: Areas,
+    cluster: Cluster,
+    reader: Reader,
+    ledger: LedgerQuery,
+    catalogue: Catalogue,
+    config: Arc<Config>,
+    metrics: Metrics,
+    stop: CancellationToken,
+    logins: Logins,
+    openid: Option<OpenId>,
+    watcher_permits: Arc<Semaphore>,
+    export_permits: Arc<Semaphore>,
+    billing_permits: Arc<Semaphore>,
+    leader_status: LeaderStatus,
+    status: StatusSource,
+    statuses: KeptAnswers<StatusReply>,
+    silent_meters: KeptAnswers<Vec<status::silent_meters::ListedMeter>>,
+    meter_search: MeterSearch,
+    place_indexes: PlaceIndexes,
+}
+
+impl Admin {
+    /// `stop` ends all streams.
+    pub fn new(
+        cluster: Cluster,
+        leader_status: LeaderStatus,
+        catalogue: Catalogue,
+        config: Arc<Config>,
+        metrics: Metrics,
+        status: StatusSource,
+        stop: CancellationToken,
+    ) -> Self {
+        let applied = cluster.applied();
+        let expected = ExpectedCheckpoint(Arc::new(move || applied.borrow().state.database.checkpoint.number));
+        Self {
+            caller: Caller::default(),
+            areas: Areas::default(),
+            cluster,
+            leader_status,
+            reader: Reader::new(config.mysql.clone()).expecting(expected.clone()),
+            ledger: LedgerQuery::new(&config.mysql, &config.ledger).expecting(expected),
+            catalogue,
+            metrics,
+            stop,
+            logins: Logins::default(),
+            openid: None,
+            watcher_permits: Arc::new(Semaphore::new(WATCHERS_MAX)),
+            export_permits: Arc::new(Semaphore::new(config.admin.exports)),
+            billing_permits: Arc::new(Semaphore::new(billing::CONNECTIONS_MAX)),
+            status,
+            statuses: KeptAnswers::new(Duration::ZERO),
+            silent_meters: KeptAnswers::new(SILENT_METERS_LIFE),
+            meter_search: MeterSearch::default(),
+            place_indexes: PlaceIndexes::default(),
+            config,
+        }
+    }
+
+    /// With logins at the company's provider.
+    pub fn with_openid(self, openid: Option<OpenId>) -> Self {
+        Self { openid, ..self }
+    }
+
+    pub fn routes(self) -> Routes {
+        Routes::new(self.service(|admin| ClusterServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
+            .add_service(self.service(|admin| LinesServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
+            .add_service(self.service(|admin| ListsServer::new(admin).max_decoding_message_size(UPLOAD_BYTES_MAX)))
+            .add_service(self.service(|admin| MetersServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
+            .add_service(self.service(|admin| PlantServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
+            .add_service(self.service(|admin| ReadingsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
+            .add_service(self.service(|admin| LedgerServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
+            .add_service(self.service(|admin| ReportsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
+            .add_service(self.service(|admin| BillingServer::new(admin).max_decoding_message_size(UPLOAD_BYTES_MAX)))
+            .add_service(self.service(|admin| HeatServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
+            .add_service(self.service(|admin| CommandsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
+            .add_service(self.service(|admin| AccessServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
+            .add_service(self.service(|admin| BackupsServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
+            .add_service(self.service(|admin| AlarmsServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
+            .add_service(self.service(|admin| DatabaseServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
+            .add_service(self.service(|admin| FleetServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
+            .add_service(self.service(|admin| AuditServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
+    }
+
+    /// The same, asked by `caller`.
+    pub fn for_caller(&self, caller: Caller) -> Self {
+        Self { caller, ..self.clone() }
+    }
+
+    pub fn login_life(&self) -> Duration {
+        self.config.access.login_life
+    }
+
+    fn service<S>(&self, service: fn(Self) -> S) -> ForCaller<S> {
+        ForCaller::new(self.clone(), service)
+    }
+
+    /// What the caller sees of the replicated state, at least as new as every change answered before.
+    async fn read(&self) -> Result<Applied, Status> {
+        let applied = self.cluster.read().await.map_err(cluster_error)?;
+        Ok(self.visible(applied))
+    }
+
+    /// What the caller sees of this node's copy of the state.
+    fn state(&self) -> Arc<State> {
+        self.visible(self.cluster.state()).state
+    }
+
+    fn visible(&self, applied: Applied) -> Applied {
+        match self.area() {
+            Some(area) => Applied { state: Arc::new(self.areas.visible(&applied.state, area)), ..applied },
+            None => applied,
+        }
+    }
+
+    /// The only lines and meters that the caller may see and use.
+    fn area(&self) -> Option<&Selector> {
+        self.caller.user().and_then(|user| user.area.as_ref())
+    }
+
+    /// Commits what the caller wants, records it, and answers what became of it. Waits while a leader is elected.
+    async fn propose(&self, entry: Entry) -> Result<Reply, Status> {
+        if let Some(area) = self.area() {
+            let state = self.cluster.state().state;
+            let visible = self.areas.visible(&state, area);
+            refuse_outside(&visible, &state, area, &entry).map_err(|why| self.refused(&entry, why))?;
+        }
+        let act = record::act(&self.caller, &self.cluster.state().state, &entry);
+        let entry = match act {
+            Audited::As(act) => Entry::Recorded { at: cluster_now(), act, entry: Box::new(entry) },
+            Audited::Elsewhere => entry,
+            Audited::NotForUsers => {
+                return Err(Status::internal("the audit log cannot describe this change: it was not made"));
+            }
+        };
+        let deadline = Instant::now() + LEADER_TIMEOUT;
+        loop {
+            match self.cluster.propose(entry.clone()).await {
+                // Nothing was changed, so that it can be proposed again.
+                Err(ProposeError::NoLeader(_)) if Instant::now() < deadline => {
+                    tokio::time::sleep(LEADER_CHECK_INTERVAL).await;
+                }
+                result => return result.map_err(cluster_error),
+            }
+        }
+    }
+
+    /// Records that the caller may not do what `entry` would, and says so.
+    fn refused(&self, entry: &Entry, why: Message) -> Status {
+        let what = match record::act(&self.caller, &self.cluster.state().state, entry) {
+            Audited::As(act) => act.what,
+            Audited::Elsewhere | Audited::NotForUsers => String::new(),
+        };
+        self.cluster.refusals().note(&self.caller, &what, &why);
+        why.permission_denied()
+    }
+
+    /// Whether the caller may do what concerns a whole line, such as `what`.
+    fn check_whole_line(&self, line: LineId, what: &str) -> Result<(), Status> {
+        let state = self.cluster.state().state;
+        match self.area() {
+            Some(area) if !sees_whole_line(&self.areas.visible(&state, area), &state, line) => {
+                let why = coded!(error::LineOutsideArea { area });
+                self.cluster.refusals().note(&self.caller, what, &why);
+                Err(why.permission_denied())
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether the caller may do `act`, which concerns the whole plant.
+    fn check_whole_plant(&self, act: &Message) -> Result<(), Status> {
+        let Some(area) = self.area() else { return Ok(()) };
+        let why = coded!(error::PlantOutsideArea { area });
+        self.cluster.refusals().note(&self.caller, act, &why);
+        Err(why.permission_denied())
+    }
+
+    fn act(&self, what: String) -> Act {
+        let (by, from) = (self.caller.name(), self.caller.address.map(|address| address.ip().to_string()));
+        Act { by, from: from.unwrap_or_default(), what, reason: self.caller.reason.clone() }
+    }
+
+    /// Records something that was done without an entry.
+    async fn record(&self, what: Message, result: Option<Message>) -> Result<(), Status> {
+        let act = self.act(what.text);
+        let act =
+            RecordedAct { at: cluster_now(), act, is_done: true, result: result.unwrap_or_default().text, times: 1 };
+        self.propose(Entry::RecordActs { acts: vec![act] }).await.map(|_| ())
+    }
+
+    /// How busy all lines are.
+    fn line_loads(&self) -> MutexGuard<'_, LineLoads> {
+        self.status.line_loads()
+    }
+
+    /// `state` is what the caller sees. The first call goes through all its meters.
+    fn place_index(&self, state: &State) -> Arc<PlaceIndex> {
+        self.place_indexes.of(self.area_text(), &state.registry)
+    }
+
+    /// Ends `work` with an error if it takes too long.
+    async fn with_timeout<T>(&self, work: impl Future<Output = Result<T, Status>>) -> Result<Response<T>, Status> {
+        match tokio::time::timeout(CALL_TIMEOUT, work).await {
+            Ok(answer) => answer.map(Response::new),
+            Err(_) => {
+                Err(coded!(error::CallTimedOut { time: format!("{CALL_TIMEOUT:?}") })
+                    .status(tonic::Code::DeadlineExceeded))
+            }
+        }
+    }
+
+    /// A stream to a watcher, which `task` feeds until either is done or the node stops. Watchers are limited in number.
+    fn watch_stream<T, F>(&self, task: impl FnOnce(Arc<StreamSender<T>>) -> F) -> Result<ClientStream<T>, Status>
+    where
+        T: Send + 'static,
+        F: Future<Output = Result<(), Status>> + Send + 'static,
+    {
+        let permit = Arc::clone(&self.watcher_permits)
+            .try_acquire_owned()
+            .map_err(|_| coded!(error::WatchersTooMany { most: WATCHERS_MAX }).resource_exhausted())?;
+        Ok(self.stream(Some(permit), WATCH_QUEUE, WATCH_PATIENCE, task))
+    }
+
+    /// A stream to a client, which `task` feeds. `permit` is given back when the client is gone.
+    fn stream<T, F>(
+        &self,
+        permit: Option<OwnedSemaphorePermit>,
+        queue_length: usize,
+        timeout: Duration,
+        task: impl FnOnce(Arc<StreamSender<T>>) -> F,
+    ) -> ClientStream<T>
+    where
+        T: Send + 'static,
+        F: Future<Output = Result<(), Status>> + Send + 'static,
+    {
+        let (sender, stream) = client_stream::client_stream(queue_length, timeout, permit);
+        let sender = Arc::new(sender);
+        tokio::spawn(run_stream(Arc::clone(&sender), task(sender), self.stop.clone()));
+        stream
+    }
+}
+
+/// For work that looks at every meter: other calls do not wait for it.
+async fn run_blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, Status> + Send + 'static,
+) -> Result<T, Status> {
+    let done = tokio::task::spawn_blocking(work).await;
+    done.map_err(|error| Status::internal(format!("the answer was not worked out: {error}")))?
+}
+
+/// Runs the task that feeds a stream. Its error ends the stream.
+async fn run_stream<T>(
+    sender: Arc<StreamSender<T>>,
+    task: impl Future<Output = Result<(), Status>>,
+    stop: CancellationToken,
+) {
+    tokio::select! {
+        () = sender.closed() => {}
+        () = stop.cancelled() => sender.end_with(node_stopping()),
+        result = task => if let Err(status) = result { sender.end_with(status) },
+    }
+}

@@ -1,0 +1,305 @@
+//! Meters: import, list, remove, enable and disable.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use base::clock::cluster_now;
+use imbl::OrdMap;
+use protocol::api::admin as api;
+use protocol::api::admin::meters_server::Meters;
+use protocol::coded;
+use protocol::meter::{LineId, MeterId};
+use protocol::profile::About;
+use raft_store::state::plant::Selector;
+use raft_store::state::registry::Meter;
+use raft_store::state::{Entry, State};
+use status::silent_meters::ListedMeter;
+use tonic::{Request, Response, Status};
+
+use super::import::meter_message;
+use super::names::{find_line, find_meter, id_of};
+use super::page::{Page, rows};
+use super::place_index::PlaceIndex;
+use super::search::{MeterSearch, Search};
+use super::selection::selector;
+use super::{Admin, places, run_blocking};
+
+/// So many meters are sorted for one page of a list. Of more, a page is found sooner among all names, which are sorted already.
+const SORTED_METERS_MAX: u32 = 20_000;
+/// A search with fewer digits is not taken for a serial number.
+const SERIAL_DIGITS_MIN: usize = 6;
+const SERIAL_TIMEOUT: Duration = Duration::from_secs(5);
+
+impl Meters for Admin {
+    async fn import(&self, request: Request<api::ImportMetersRequest>) -> Result<Response<api::ImportReply>, Status> {
+        let api::ImportMetersRequest { meters, options, .. } = request.into_inner();
+        self.with_timeout(self.import(meters, options)).await
+    }
+
+    async fn list(&self, request: Request<api::ListMetersRequest>) -> Result<Response<api::ListMetersReply>, Status> {
+        let request = request.into_inner();
+        self.with_timeout(async {
+            let (admin, state) = (self.clone(), self.read().await?.state);
+            if !request.search.trim().is_empty() {
+                return self.search(state, request).await;
+            }
+            run_blocking(move || {
+                let page = Page::new(request.limit, &request.page_token, &admin.config.admin)?;
+                list(&state, &admin.place_index(&state), &request, page)
+            })
+            .await
+        })
+        .await
+    }
+
+    async fn get(&self, request: Request<api::GetMeterRequest>) -> Result<Response<api::Meter>, Status> {
+        let name = request.into_inner().name;
+        self.with_timeout(async { meter_named(&self.read().await?.state, &name) }).await
+    }
+
+    async fn remove(
+        &self,
+        request: Request<api::RemoveMeterRequest>,
+    ) -> Result<Response<api::RemoveMeterReply>, Status> {
+        let name = request.into_inner().name;
+        self.with_timeout(async {
+            let name = find_meter(&self.read().await?.state, &name)?.name.clone();
+            self.propose(Entry::RemoveMeter { at: cluster_now(), name }).await.map(|_| api::RemoveMeterReply {})
+        })
+        .await
+    }
+
+    async fn set_enabled(&self, request: Request<api::SetMeterEnabledRequest>) -> Result<Response<api::Meter>, Status> {
+        let api::SetMeterEnabledRequest { name, enabled, .. } = request.into_inner();
+        self.with_timeout(async {
+            let name = find_meter(&self.read().await?.state, &name)?.name.clone();
+            self.propose(Entry::SetMeterEnabled { at: cluster_now(), name: name.clone(), enabled }).await?;
+            meter_named(&self.state(), &name)
+        })
+        .await
+    }
+
+    async fn list_silent(
+        &self,
+        request: Request<api::ListSilentRequest>,
+    ) -> Result<Response<api::ListSilentReply>, Status> {
+        let request = request.into_inner();
+        self.with_timeout(async {
+            let limit = rows(request.limit, &self.config.admin)? as usize;
+            let meters = self.all_silent_meters().await?;
+            let state = self.state();
+            run_blocking(move || silent_page(&state, &meters, &request, limit)).await
+        })
+        .await
+    }
+
+    async fn list_places(
+        &self,
+        request: Request<api::ListPlacesRequest>,
+    ) -> Result<Response<api::ListPlacesReply>, Status> {
+        let within = request.into_inner().within;
+        self.with_timeout(async {
+            let silent = self.all_silent_meters().await?;
+            let (admin, state) = (self.clone(), self.state());
+            run_blocking(move || places::within(&state, &admin.place_index(&state), &within, &silent)).await
+        })
+        .await
+    }
+
+    async fn list_profiles(
+        &self,
+        _: Request<api::ListProfilesRequest>,
+    ) -> Result<Response<api::ListProfilesReply>, Status> {
+        let profile = |About { name, dialect, maker, model, .. }: &About| api::MeterProfile {
+            name: name.clone(),
+            dialect: dialect.name().to_owned(),
+            description: format!("{maker} {model}").trim().to_owned(),
+        };
+        let profiles = self.catalogue.entries().map(|entry| profile(&entry.about)).collect();
+        Ok(Response::new(api::ListProfilesReply { profiles }))
+    }
+}
+
+impl Admin {
+    async fn search(&self, state: Arc<State>, request: api::ListMetersRequest) -> Result<api::ListMetersReply, Status> {
+        let limit = rows(request.limit, &self.config.admin)? as usize;
+        let (all, texts) = (self.cluster.state().state, self.meter_search.clone());
+        tokio::spawn(texts.clone().forget_later());
+        let (visible, asked) = (Arc::clone(&state), request.clone());
+        let found = run_blocking(move || search(&texts, &all, &visible, &asked, limit)).await?;
+        let is_nothing = found == api::ListMetersReply::default() && request.page_token.is_empty();
+        if is_nothing { self.search_reported(&state, &request, limit).await } else { Ok(found) }
+    }
+
+    /// By the serial numbers that meters report, which only the database knows. The search does not fail with the database.
+    async fn search_reported(
+        &self,
+        state: &State,
+        request: &api::ListMetersRequest,
+        limit: usize,
+    ) -> Result<api::ListMetersReply, Status> {
+        let serial = request.search.trim();
+        if serial.contains(' ') || serial.bytes().filter(u8::is_ascii_digit).count() < SERIAL_DIGITS_MIN {
+            return Ok(api::ListMetersReply::default());
+        }
+        let reporting = tokio::time::timeout(SERIAL_TIMEOUT, self.reader.meters_reporting(serial)).await;
+        let reporting = reporting.ok().and_then(Result::ok).unwrap_or_default();
+        let (line, is_wanted) = (asked_line(state, request)?, wanted(state, request)?);
+        let meters = reporting.iter().filter_map(|id| state.registry.meters.get(&MeterId(*id)));
+        let meters = meters.filter(|meter| line.is_none_or(|line| meter.line == line) && is_wanted(meter));
+        let meters = meters.take(limit).map(|meter| meter_message(state, meter)).collect();
+        Ok(api::ListMetersReply { meters, next_page_token: String::new() })
+    }
+}
+
+/// A token is the last meter that was looked at.
+fn search(
+    texts: &MeterSearch,
+    all: &State,
+    visible: &State,
+    request: &api::ListMetersRequest,
+    limit: usize,
+) -> Result<api::ListMetersReply, Status> {
+    let token = &request.page_token;
+    let after = if token.is_empty() { None } else { Some(id_of(token).ok_or_else(|| wrong_token(token))?) };
+    let asked = Search { text: &request.search, line: asked_line(visible, request)?, after: after.map(MeterId), limit };
+    let found = texts.find(&all.registry, &visible.registry, &asked, wanted(visible, request)?);
+    let meters = found.meters.iter().filter_map(|id| visible.registry.meters.get(id));
+    Ok(api::ListMetersReply {
+        meters: meters.map(|meter| meter_message(visible, meter)).collect(),
+        next_page_token: found.next.map(|meter| format!("#{meter}")).unwrap_or_default(),
+    })
+}
+
+fn asked_line(state: &State, request: &api::ListMetersRequest) -> Result<Option<LineId>, Status> {
+    (!request.line.is_empty()).then(|| Ok(find_line(state, &request.line)?.id)).transpose()
+}
+
+/// Whether a meter fits the selector and the part of a name.
+fn wanted<'a>(state: &'a State, request: &'a api::ListMetersRequest) -> Result<impl Fn(&Meter) -> bool + 'a, Status> {
+    let selector = selector(state, &request.selector)?;
+    Ok(move |meter: &Meter| {
+        let is_selected = selector.as_ref().is_none_or(|selector| selector.selects(&state.registry, meter));
+        is_selected && meter.name.contains(&request.name_contains)
+    })
+}
+
+fn wrong_token(token: &str) -> Status {
+    coded!(error::PageTokenOfNoSearch { token }).invalid_argument()
+}
+
+fn silent_page(
+    state: &State,
+    meters: &[ListedMeter],
+    request: &api::ListSilentRequest,
+    limit: usize,
+) -> Result<api::ListSilentReply, Status> {
+    let selector = selector(state, &request.selector)?;
+    let is_selected = |silent: &ListedMeter| {
+        selector.as_ref().is_none_or(|selector| selector.selects(&state.registry, &silent.meter))
+    };
+    let has_cause = |silent: &ListedMeter| {
+        (request.code.is_empty() || request.code == silent.why.code)
+            && (request.subject.is_empty() || request.subject == silent.why.subject)
+    };
+    let meters: Vec<_> = meters.iter().filter(|silent| has_cause(silent) && is_selected(silent)).collect();
+    let total = u32::try_from(meters.len()).unwrap_or(u32::MAX);
+    // A token is the line and the meter that the page before ended with.
+    let is_after = |silent: &&ListedMeter| token(silent.names()) > request.page_token;
+    let mut rest = meters.into_iter().skip_while(|silent| !is_after(silent));
+    let page: Vec<_> = rest.by_ref().take(limit).map(|silent| silent.message(state)).collect();
+    let last = page.last().filter(|_| rest.next().is_some());
+    let next_page_token = last.map(|last| token((&last.line, &last.meter))).unwrap_or_default();
+    Ok(api::ListSilentReply { meters: page, next_page_token, total })
+}
+
+fn token((line, meter): (&str, &str)) -> String {
+    format!("{line}\0{meter}")
+}
+
+fn meter_named(state: &State, name: &str) -> Result<api::Meter, Status> {
+    find_meter(state, name).map(|meter| meter_message(state, meter))
+}
+
+/// The names of all meters on the lines that `selector` is about, unless these are very many.
+fn few_names<'a>(state: &'a State, index: &PlaceIndex, selector: &Selector) -> Option<OrdMap<String, &'a Meter>> {
+    let lines = index.lines(&state.registry, Some(selector));
+    let are_few = lines.iter().map(|(_, meters)| meters.count).sum::<u32>() <= SORTED_METERS_MAX;
+    let meters = lines.iter().flat_map(|(line, _)| state.registry.meters_of(line.id));
+    are_few.then(|| meters.map(|meter| (meter.name.clone(), meter)).collect())
+}
+
+fn list(
+    state: &State,
+    index: &PlaceIndex,
+    request: &api::ListMetersRequest,
+    page: Page<'_>,
+) -> Result<api::ListMetersReply, Status> {
+    let line = asked_line(state, request)?;
+    let selector = selector(state, &request.selector)?;
+    let is_selected = |meter: &Meter| selector.as_ref().is_none_or(|s| s.selects(&state.registry, meter));
+    let show = |name: &str, meter: &Meter| {
+        let is_listed = name.contains(&request.name_contains) && line.is_none_or(|line| meter.line == line);
+        (is_listed && is_selected(meter)).then(|| meter_message(state, meter))
+    };
+    let (meters, next_page_token) = match selector.as_ref().and_then(|selector| few_names(state, index, selector)) {
+        Some(few) => page.take(&few, show),
+        None => {
+            let all = state.registry.meters_by_name(page.start());
+            page.take_from(all.map(|meter| (meter.name.as_str(), meter)), show)
+        }
+    };
+    Ok(api::ListMetersReply { meters, next_page_token })
+}
+
+#[cfg(test)]
+mod tests {
+    use base::config;
+    use status::testing;
+
+    use super::*;
+    use crate::place_index::PlaceIndexes;
+
+    fn listed(request: &api::ListMetersRequest) -> Result<(Vec<String>, String), Status> {
+        let page = Page::new(request.limit, &request.page_token, &config::Admin::default())?;
+        let state = testing::cluster_of_three();
+        let reply = list(&state, &PlaceIndexes::default().of(String::new(), &state.registry), request, page)?;
+        let names = reply.meters.into_iter().filter_map(|meter| meter.spec).map(|spec| spec.name).collect();
+        Ok((names, reply.next_page_token))
+    }
+
+    #[test]
+    fn silent_meters_are_listed_a_page_at_a_time_and_by_cause() {
+        let (state, mut token, mut seen) = (testing::cluster_of_three(), String::new(), Vec::new());
+        let all = [("m1", "line-silent"), ("m2", "line-silent"), ("m3", "x")];
+        let all = all.map(|(name, code)| ListedMeter::sample(&state, name, 0, code));
+        let messages = all.each_ref().map(|listed| listed.message(&state));
+        for _ in 0..2 {
+            let request = api::ListSilentRequest { page_token: token, ..Default::default() };
+            let page = silent_page(&state, &all, &request, 2).expect("a page");
+            assert_eq!(page.total, 3);
+            seen.extend(page.meters);
+            token = page.next_page_token;
+        }
+        assert_eq!((seen.as_slice(), token.as_str()), (&messages[..], ""));
+        let request = api::ListSilentRequest { code: "x".to_owned(), ..Default::default() };
+        let of_cause = silent_page(&state, &all, &request, 2).expect("a page");
+        assert_eq!((of_cause.total, of_cause.meters.as_slice()), (1, &messages[2..]));
+    }
+
+    #[test]
+    fn meters_are_listed_by_line_a_page_at_a_time() {
+        let request = api::ListMetersRequest { line: "l1".to_owned(), limit: 1, ..Default::default() };
+        let (names, token) = listed(&request).expect("the line exists");
+        assert_eq!((names, token.as_str()), (vec!["m1".to_owned()], "m1"));
+        let next = api::ListMetersRequest { page_token: token, ..request };
+        assert_eq!(listed(&next).expect("the line exists"), (vec!["m2".to_owned()], String::new()));
+    }
+
+    #[test]
+    fn listing_the_meters_of_an_unknown_line_names_the_line() {
+        let request = api::ListMetersRequest { line: "l9".to_owned(), ..Default::default() };
+        let refused = listed(&request).expect_err("there is no such line");
+        assert_eq!((refused.code(), refused.message()), (tonic::Code::NotFound, "line l9 does not exist"));
+    }
+}

@@ -1,0 +1,293 @@
+//! Rows, statements, balances and runs as messages, which the API sends and the tables keep.
+//!
+//! `read` gives `None` for a message with any value that cannot be read.
+
+use protocol::api::admin as api;
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+use vee::Status;
+
+use crate::days::Days;
+use crate::place::Place;
+use crate::row::{Row, RunRow};
+use crate::run::Run;
+use crate::statement::{Balance, Charge, Correction, Item, Money, Share, Statement};
+use crate::units::{Counter, Unit};
+
+/// Meters that a balance names.
+const NAMED: usize = 20;
+
+pub fn remark(Message { code, parameters, text }: Message) -> api::BillRemark {
+    api::BillRemark { code, text, parameters }
+}
+
+fn remarks(messages: &[Message]) -> Vec<api::BillRemark> {
+    messages.iter().cloned().map(remark).collect()
+}
+
+fn read_remarks(remarks: Vec<api::BillRemark>) -> Vec<Message> {
+    remarks.into_iter().map(|api::BillRemark { code, text, parameters }| Message { code, parameters, text }).collect()
+}
+
+fn text(number: Option<Decimal>) -> String {
+    number.map(|number| number.to_string()).unwrap_or_default()
+}
+
+/// The opposite of [`text`].
+fn optional(text: &str) -> Option<Option<Decimal>> {
+    if text.is_empty() { Some(None) } else { text.parse().ok().map(Some) }
+}
+
+fn counter(name: &str) -> Option<Counter> {
+    Counter::ALL.into_iter().find(|counter| counter.name() == name)
+}
+
+impl Row {
+    /// Energy is shown in the unit `energy`.
+    pub fn message(&self, energy: Unit) -> api::BillRow {
+        let (unit, expected) = (energy.showing(self.counter), self.expected.as_ref());
+        api::BillRow {
+            meter_id: self.meter_id,
+            meter: self.meter.clone(),
+            line: self.line.clone(),
+            labels: self.labels.clone().into_iter().collect(),
+            removed: self.removed,
+            part: self.part,
+            identity: self.identity.clone(),
+            begin: self.begin,
+            begin_at: self.begin_at,
+            end: self.end,
+            end_at: self.end_at,
+            used: self.used,
+            remarks: remarks(&self.remarks),
+            status: self.status.name().to_owned(),
+            from: self.days.from.to_string(),
+            to: self.days.to.to_string(),
+            account: self.account.clone(),
+            path: self.place().path(),
+            group: String::new(),
+            counter: self.counter.name().to_owned(),
+            unit: unit.name().to_owned(),
+            begin_in_unit: unit.text(self.begin),
+            end_in_unit: unit.text(self.end),
+            used_in_unit: unit.text(self.used),
+            expected_low: expected.map(|(low, ..)| *low),
+            expected_high: expected.map(|(_, high, _)| *high),
+            expected_by: expected.map(|(.., by)| by.clone()).unwrap_or_default(),
+            register_unit: self.register_unit.map_or("", Unit::name).to_owned(),
+        }
+    }
+
+    fn read(it: api::BillRow) -> Option<Self> {
+        let api::BillRow { meter_id, meter, line, account, removed, part, identity, used, .. } = it;
+        let api::BillRow { begin, begin_at, end, end_at, register_unit: unit, .. } = it;
+        Some(Self {
+            meter_id,
+            meter,
+            line,
+            labels: it.labels.into_iter().collect(),
+            account,
+            removed,
+            counter: counter(&it.counter)?,
+            days: Days::parse(&it.from, &it.to).ok()?,
+            part,
+            identity,
+            begin,
+            begin_at,
+            end,
+            end_at,
+            used,
+            status: Status::named(&it.status)?,
+            remarks: read_remarks(it.remarks),
+            expected: it.expected_low.zip(it.expected_high).map(|(low, high)| (low, high, it.expected_by)),
+            register_unit: (!unit.is_empty()).then(|| Unit::named(&unit, Counter::Energy)).transpose().ok()?,
+        })
+    }
+}
+
+impl RunRow {
+    pub fn message(&self, energy: Unit) -> api::RunRow {
+        let (unit, mut readings) = (energy.showing(self.row.counter), self.readings.clone());
+        readings.iter_mut().for_each(|reading| reading.value_in_unit = unit.text(Some(reading.value)));
+        api::RunRow {
+            row: Some(self.row.message(energy)),
+            readings,
+            changed: self.changed,
+            previous_used: self.previous_used,
+            previous_used_in_unit: unit.text(self.previous_used),
+        }
+    }
+
+    pub fn read(api::RunRow { row, readings, changed, previous_used, .. }: api::RunRow) -> Option<Self> {
+        Some(Self { row: Row::read(row?)?, readings, changed, previous_used })
+    }
+}
+
+impl Statement {
+    pub fn message(&self) -> api::Statement {
+        let corrected = |number: fn(Correction) -> Option<Decimal>| text(self.correction.and_then(number));
+        api::Statement {
+            key: self.key.clone(),
+            place: self.place.labels(),
+            path: self.place.path(),
+            account: self.account.clone(),
+            name: self.name.clone(),
+            from: self.period.from.to_string(),
+            to: self.period.to.to_string(),
+            days: self.days,
+            area: text(self.area),
+            heat_kwh: self.heat_kwh.to_string(),
+            cooling_kwh: self.cooling_kwh.to_string(),
+            status: self.status.name().to_owned(),
+            charges: self.charges.iter().map(Charge::message).collect(),
+            currency: self.amount.as_ref().map(|money| money.currency.clone()).unwrap_or_default(),
+            amount: text(self.amount.as_ref().map(|money| money.amount)),
+            problems: remarks(&self.problems),
+            meter_ids: self.meter_ids.iter().copied().collect(),
+            changed: self.correction.is_some_and(|it| it.changed),
+            previous_heat_kwh: corrected(|it| Some(it.previous_heat_kwh)),
+            previous_amount: corrected(|it| it.previous_amount),
+            heat_difference_kwh: corrected(|it| Some(it.heat_difference_kwh)),
+            difference: corrected(|it| it.difference),
+            shares: self.shares.iter().map(Share::message).collect(),
+        }
+    }
+
+    pub fn read(it: api::Statement) -> Option<Self> {
+        let correction = match optional(&it.previous_heat_kwh)? {
+            None => None,
+            Some(previous_heat_kwh) => Some(Correction {
+                changed: it.changed,
+                previous_heat_kwh,
+                heat_difference_kwh: it.heat_difference_kwh.parse().ok()?,
+                previous_amount: optional(&it.previous_amount)?,
+                difference: optional(&it.difference)?,
+            }),
+        };
+        let amount = if it.currency.is_empty() { None } else { Some(it.amount.parse().ok()?) };
+        Some(Self {
+            key: it.key,
+            place: Place::of(&it.place),
+            account: it.account,
+            name: it.name,
+            period: Days::parse(&it.from, &it.to).ok()?,
+            days: it.days,
+            area: optional(&it.area)?,
+            heat_kwh: it.heat_kwh.parse().ok()?,
+            cooling_kwh: it.cooling_kwh.parse().ok()?,
+            status: Status::named(&it.status)?,
+            charges: it.charges.into_iter().map(Charge::read).collect::<Option<_>>()?,
+            amount: amount.map(|amount| Money { amount, currency: it.currency }),
+            problems: read_remarks(it.problems),
+            meter_ids: it.meter_ids.into_iter().collect(),
+            shares: it.shares.into_iter().map(Share::read).collect::<Option<_>>()?,
+            correction,
+        })
+    }
+}
+
+impl Charge {
+    fn message(&self) -> api::Charge {
+        let (periods, per) = self.periods.clone().unzip();
+        api::Charge {
+            item: self.item.name().to_owned(),
+            tariff: self.tariff.clone(),
+            from: self.days.from.to_string(),
+            to: self.days.to.to_string(),
+            quantity: self.quantity.to_string(),
+            unit: self.unit.clone(),
+            price: self.price.to_string(),
+            periods: text(periods),
+            per: per.unwrap_or_default(),
+            amount: self.amount.to_string(),
+        }
+    }
+
+    fn read(it: api::Charge) -> Option<Self> {
+        Some(Self {
+            item: Item::ALL.into_iter().find(|item| item.name() == it.item)?,
+            tariff: it.tariff,
+            days: Days::parse(&it.from, &it.to).ok()?,
+            quantity: it.quantity.parse().ok()?,
+            unit: it.unit,
+            price: it.price.parse().ok()?,
+            periods: optional(&it.periods)?.map(|periods| (periods, it.per)),
+            amount: it.amount.parse().ok()?,
+        })
+    }
+}
+
+impl Share {
+    fn message(&self) -> api::Share {
+        let [building_kwh, weight, all_weights, share_kwh] =
+            [self.building_kwh, self.weight, self.all_weights, self.share_kwh].map(|it| it.normalize().to_string());
+        let (counter, from, to) =
+            (self.counter.name().to_owned(), self.days.from.to_string(), self.days.to.to_string());
+        api::Share { counter, from, to, by: self.by.clone(), building_kwh, weight, all_weights, share_kwh }
+    }
+
+    fn read(it: api::Share) -> Option<Self> {
+        Some(Self {
+            counter: counter(&it.counter)?,
+            days: Days::parse(&it.from, &it.to).ok()?,
+            by: it.by,
+            building_kwh: it.building_kwh.parse().ok()?,
+            weight: it.weight.parse().ok()?,
+            all_weights: it.all_weights.parse().ok()?,
+            share_kwh: it.share_kwh.parse().ok()?,
+        })
+    }
+}
+
+impl Balance {
+    pub fn message(&self) -> api::Balance {
+        let text = |kwh: Decimal| kwh.normalize().to_string();
+        api::Balance {
+            place: self.place.labels(),
+            path: self.place.path(),
+            counter: self.counter.name().to_owned(),
+            metered_kwh: text(self.metered),
+            billed_kwh: text(self.billed),
+            losses_kwh: text(self.losses()),
+            vacant_kwh: text(self.vacant),
+            not_billed_kwh: text(self.not_billed),
+            not_billed_meters: self.unbilled_meters.iter().take(NAMED).cloned().collect(),
+            repeated_kwh: text(self.repeated),
+        }
+    }
+
+    pub fn read(it: api::Balance) -> Option<Self> {
+        Some(Self {
+            place: Place::of(&it.place),
+            counter: counter(&it.counter)?,
+            metered: it.metered_kwh.parse().ok()?,
+            billed: it.billed_kwh.parse().ok()?,
+            vacant: it.vacant_kwh.parse().ok()?,
+            not_billed: it.not_billed_kwh.parse().ok()?,
+            repeated: it.repeated_kwh.parse().ok()?,
+            unbilled_meters: it.not_billed_meters.into_iter().collect(),
+        })
+    }
+}
+
+impl From<Run> for api::Run {
+    fn from(run: Run) -> Self {
+        let Run { id, selector, version, corrects, corrected_by, drafted_by, drafted_at, issued_by, issued_at, .. } =
+            run;
+        Self {
+            id,
+            from: run.period.from.to_string(),
+            to: run.period.to.to_string(),
+            selector,
+            state: run.state.name().to_owned(),
+            version,
+            corrects,
+            corrected_by,
+            drafted_by,
+            drafted_at,
+            issued_by,
+            issued_at,
+            totals: Some(run.totals),
+        }
+    }
+}

@@ -1,0 +1,91 @@
+//! A billing run, and what may be done in each of its states.
+//!
+//! ```text
+//!   drafting --> draft --> issued
+//!      ^-----------+-----> discarded
+//! ```
+
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use raft_store::state::plant::Selector;
+
+use crate::days::Days;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RunState {
+    Drafting,
+    Draft,
+    Issued,
+    Discarded,
+}
+
+/// `billing.proto` describes each field.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Run {
+    pub id: u64,
+    pub period: Days,
+    pub selector: String,
+    pub state: RunState,
+    pub version: u64,
+    pub corrects: u64,
+    pub corrected_by: u64,
+    pub drafted_by: String,
+    pub drafted_at: u64,
+    pub issued_by: String,
+    pub issued_at: u64,
+    pub totals: api::RunTotals,
+}
+
+impl RunState {
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Drafting => "drafting",
+            Self::Draft => "draft",
+            Self::Issued => "issued",
+            Self::Discarded => "discarded",
+        }
+    }
+
+    pub fn named(name: &str) -> Option<Self> {
+        [Self::Drafting, Self::Draft, Self::Issued, Self::Discarded].into_iter().find(|state| state.name() == name)
+    }
+}
+
+impl Run {
+    /// With an area it may have more terms than a request may.
+    pub fn selector(&self) -> Selector {
+        let terms = self.selector.split(',').filter_map(|term| term.split_once('='));
+        terms.map(|(name, wanted)| (name.to_owned(), wanted.to_owned())).collect()
+    }
+
+    /// Issued, and not corrected.
+    pub fn is_in_force(&self) -> bool {
+        self.state == RunState::Issued && self.corrected_by == 0
+    }
+
+    pub fn check_open(&self) -> Result<(), Message> {
+        match self.state {
+            RunState::Issued => Err(coded!(error::RunIssued { run: self.id })),
+            RunState::Discarded => Err(coded!(error::RunDiscarded { run: self.id })),
+            RunState::Drafting | RunState::Draft => Ok(()),
+        }
+    }
+
+    /// Whether it has all its rows and statements.
+    pub fn check_complete(&self) -> Result<(), Message> {
+        match self.state {
+            RunState::Drafting => Err(coded!(error::RunUnfinished { run: self.id })),
+            RunState::Discarded => self.check_open(),
+            RunState::Draft | RunState::Issued => Ok(()),
+        }
+    }
+
+    pub fn check_correctable(&self) -> Result<(), Message> {
+        match (self.state, self.corrected_by) {
+            (RunState::Issued, 0) => Ok(()),
+            (RunState::Issued, by) => Err(coded!(error::RunCorrectedAlready { run: self.id, by })),
+            _ => Err(coded!(error::RunNotIssued { run: self.id })),
+        }
+    }
+}

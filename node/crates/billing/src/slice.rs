@@ -1,0 +1,92 @@
+//! What the steps from rows to statements work on.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+use vee::Status;
+
+use crate::days::Days;
+use crate::place::Place;
+use crate::row::Row;
+use crate::statement::{Balance, Share, Statement};
+use crate::tariffs::{Tariff, Tariffs};
+use crate::units::{Counter, Unit};
+
+/// The registers that are charged.
+pub const CHARGED: [Counter; 2] = [Counter::Energy, Counter::CoolingEnergy];
+
+/// What the buildings of a run have in common.
+#[derive(Debug, Clone, Copy)]
+pub struct Terms<'a> {
+    pub period: Days,
+    pub tariffs: &'a Tariffs,
+    /// Whether the run has every meter and home of its buildings.
+    pub has_whole_buildings: bool,
+    /// The building's statements in the issued runs that [share a cap](Tariffs::share_a_cap) with this one.
+    pub issued: &'a [Statement],
+    /// For a place above the buildings: the sums of the balances below it.
+    pub below: &'a [Balance],
+}
+
+/// A part of the period in which a place has one account, one area and one tariff.
+#[derive(Debug, Clone)]
+pub(crate) struct Slice<'a> {
+    pub place: &'a Place,
+    pub days: Days,
+    pub account: &'a str,
+    pub name: &'a str,
+    pub area: Option<Decimal>,
+    pub tariff: Option<&'a Tariff>,
+    /// Somebody has said who has it on these days, or that it is vacant.
+    pub is_entered: bool,
+    /// Of its own meters.
+    pub rows: Vec<&'a Row>,
+    /// What it is billed for, by register; only those that it has.
+    pub joules: BTreeMap<Counter, Decimal>,
+    pub status: Status,
+    pub meters: BTreeSet<u64>,
+    pub shares: Vec<Share>,
+    pub problems: Vec<Message>,
+    /// It gives or takes a share of a building's meter.
+    pub is_shared: bool,
+    /// It stands as a main meter, and the data say that it is none.
+    pub is_doubted: bool,
+    /// It has no account, and a customer above it pays for its heat.
+    pub is_covered: bool,
+}
+
+impl<'a> Slice<'a> {
+    /// A building is charged as a whole only if it has an account. A vacant home is charged while it has a meter or a share.
+    pub fn is_charged(&self) -> bool {
+        if self.is_covered {
+            false
+        } else if self.place.is_home() {
+            !self.account.is_empty() || !self.meters.is_empty() || !self.problems.is_empty()
+        } else {
+            !self.account.is_empty() && !self.is_shared
+        }
+    }
+
+    /// What it is billed for, to the Wh.
+    pub fn kwh(&self, counter: Counter) -> Decimal {
+        Unit::KWH.amount(self.joules.get(&counter).copied().unwrap_or_default())
+    }
+
+    pub fn rows_of(&self, counter: Counter) -> impl Iterator<Item = &'a Row> {
+        self.rows.iter().copied().filter(move |row| row.counter == counter)
+    }
+
+    /// Without any tariff, somebody else prices the statements.
+    pub fn is_priced(&self, counter: Counter) -> bool {
+        let price = |tariff: &Tariff| if counter == Counter::Energy { tariff.heat_price } else { tariff.cooling_price };
+        self.tariff.is_none_or(|tariff| price(tariff).is_some())
+    }
+
+    /// Whether it is a customer with a main meter, whose statement has the heat of `inner`.
+    pub fn includes(&self, inner: &Self, counter: Counter) -> bool {
+        let has_meter =
+            !self.account.is_empty() && !self.is_shared && !self.is_doubted && self.joules.contains_key(&counter);
+        has_meter && inner.place.is_within(self.place) && self.days.meets(inner.days)
+    }
+}

@@ -1,0 +1,133 @@
+//! What an account owes for one home, and what became of the heat of a building. `billing.proto` describes each field.
+
+use std::collections::BTreeSet;
+
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+use vee::Status;
+
+use crate::days::Days;
+use crate::place::Place;
+use crate::row::Row;
+use crate::tariffs::money;
+use crate::units::Counter;
+
+/// Rounded to the smallest unit of its currency.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Money {
+    pub amount: Decimal,
+    pub currency: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Statement {
+    pub key: String,
+    pub place: Place,
+    pub account: String,
+    pub name: String,
+    pub period: Days,
+    /// Those of `period` on which the account had the home. 0: it only takes back a statement of the corrected run.
+    pub days: u32,
+    pub area: Option<Decimal>,
+    pub heat_kwh: Decimal,
+    pub cooling_kwh: Decimal,
+    pub status: Status,
+    pub charges: Vec<Charge>,
+    /// `None` without a tariff.
+    pub amount: Option<Money>,
+    pub problems: Vec<Message>,
+    pub meter_ids: BTreeSet<u64>,
+    pub shares: Vec<Share>,
+    pub correction: Option<Correction>,
+}
+
+/// What the corrected run had. Amounts are in the statement's currency.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Correction {
+    pub changed: bool,
+    pub previous_heat_kwh: Decimal,
+    pub heat_difference_kwh: Decimal,
+    pub previous_amount: Option<Decimal>,
+    pub difference: Option<Decimal>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Item {
+    Fixed,
+    Area,
+    Heat,
+    Cooling,
+    Cap,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Charge {
+    pub item: Item,
+    pub tariff: String,
+    pub days: Days,
+    pub quantity: Decimal,
+    pub unit: String,
+    pub price: Decimal,
+    /// So many months, years or terms, and which of these.
+    pub periods: Option<(Decimal, String)>,
+    pub amount: Decimal,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Share {
+    pub counter: Counter,
+    pub days: Days,
+    pub by: String,
+    pub building_kwh: Decimal,
+    pub weight: Decimal,
+    pub all_weights: Decimal,
+    pub share_kwh: Decimal,
+}
+
+/// kWh: metered = billed + losses + vacant + not billed.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Balance {
+    pub place: Place,
+    pub counter: Counter,
+    pub metered: Decimal,
+    pub billed: Decimal,
+    pub vacant: Decimal,
+    pub not_billed: Decimal,
+    pub repeated: Decimal,
+    pub unbilled_meters: BTreeSet<String>,
+}
+
+impl Money {
+    pub fn new(amount: Decimal, currency: &str) -> Self {
+        Self { amount: money(amount, currency), currency: currency.to_owned() }
+    }
+}
+
+impl Item {
+    pub const ALL: [Self; 5] = [Self::Fixed, Self::Area, Self::Heat, Self::Cooling, Self::Cap];
+
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Fixed => "fixed",
+            Self::Area => "area",
+            Self::Heat => "heat",
+            Self::Cooling => "cooling",
+            Self::Cap => "cap",
+        }
+    }
+}
+
+impl Statement {
+    /// For `row` of one of its meters.
+    pub fn rests_on(&self, row: &Row) -> bool {
+        let (place, is_shared) =
+            (row.place(), |share: &Share| share.counter == row.counter && share.days.meets(row.days));
+        place == self.place && row.account == self.account || !place.is_home() && self.shares.iter().any(is_shared)
+    }
+}
+
+impl Balance {
+    pub fn losses(&self) -> Decimal {
+        self.metered - self.billed - self.vacant - self.not_billed
+    }
+}

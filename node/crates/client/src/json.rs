@@ -1,0 +1,83 @@
+//! Answers as JSON, for programs: messages as they are, with the names of their fields in admin.proto.
+//!
+//! Only lines, meters and the ledger differ from their messages.
+
+use protocol::api::admin::{LedgerSummaryReply, Line, Meter};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+pub fn message(message: &impl Serialize) -> Value {
+    serde_json::to_value(message).expect("the keys of messages are texts, and their numbers are finite")
+}
+
+pub fn line(line: &Line) -> Value {
+    with_spec_inline(message(line))
+}
+
+pub fn meter(meter: &Meter) -> Value {
+    with_spec_inline(message(meter))
+}
+
+/// The fields of `spec` stand beside the others, which count where both have a field: a meter has the schedule it follows, and
+/// its line's labels too.
+fn with_spec_inline(value: Value) -> Value {
+    let Value::Object(mut fields) = value else { return value };
+    let Some(Value::Object(mut all)) = fields.remove("spec") else { return Value::Object(fields) };
+    all.append(&mut fields);
+    Value::Object(all)
+}
+
+/// With what it is grouped `by`, which only the request says.
+pub fn ledger(by: &[String], reply: &LedgerSummaryReply) -> Value {
+    let mut ledger = message(reply);
+    if let Some(fields) = ledger.as_object_mut() {
+        fields.insert("by".to_owned(), json!(by));
+    }
+    ledger
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::api::admin as api;
+
+    use super::*;
+    use crate::output::List;
+    use crate::testing;
+
+    fn list<T: Serialize + Default>(name: &'static str, items: &[T]) -> Value {
+        List::of(name, items).json()
+    }
+
+    /// Every answer with a value in every field, and some without any.
+    #[test]
+    fn every_answer_has_the_fields_that_programs_know() {
+        let full = testing::FullAnswers::sample();
+        let answers = json!({
+            "status": message(&full.status),
+            "status without anything": message(&api::StatusReply::default()),
+            "nodes": list("nodes", &full.status.nodes),
+            "node without anything": message(&api::Node::default()),
+            "lines": list("lines", &[line(&full.line)]),
+            "line without anything": line(&api::Line::default()),
+            "meters": list("meters", &[meter(&full.meter)]),
+            "meter without anything": meter(&api::Meter::default()),
+            "calendar": message(&full.calendar),
+            "policies": list("policies", std::slice::from_ref(&full.policy)),
+            "schedule effect": message(&full.schedule_effect),
+            "upcoming": message(&full.upcoming),
+            "import": message(&full.import),
+            "readings": list("readings", std::slice::from_ref(&full.reading)),
+            "reading without anything": message(&api::Reading::default()),
+            "ledger": ledger(&["region".to_owned()], &full.ledger),
+            "ledger without anything": ledger(&[], &api::LedgerSummaryReply::default()),
+            "unread": list("rows", std::slice::from_ref(&full.unread)),
+            "commands": list("commands", std::slice::from_ref(&full.command)),
+            "batches": list("batches", std::slice::from_ref(&full.batch)),
+            "alarms": list("alarms", std::slice::from_ref(&full.alarm)),
+            "silences": list("silences", std::slice::from_ref(&full.silence)),
+            "alarm test": message(&full.alarm_test),
+        });
+        let golden: Value = serde_json::from_str(include_str!("golden/answers.json")).expect("valid JSON");
+        assert_eq!(format!("{answers:#}"), format!("{golden:#}"));
+    }
+}

@@ -1,0 +1,27 @@
+//! The pace of the leader's tasks.
+
+use std::time::Duration;
+
+use raft_store::runtime::Ticker;
+use tokio_util::sync::CancellationToken;
+
+/// Calls a task at regular intervals, the first time at once. A tick that comes late delays the next ones.
+#[derive(Debug)]
+pub struct Ticks {
+    ticker: Ticker,
+}
+
+impl Ticks {
+    pub fn every(period: Duration) -> Self {
+        Self { ticker: Ticker::every(period) }
+    }
+
+    /// Waits for the next tick; false where `stop` came first.
+    pub async fn next(&mut self, stop: &CancellationToken) -> bool {
+        tokio::select! {
+            biased;
+            () = stop.cancelled() => false,
+            () = self.ticker.tick() => true,
+        }
+    }
+}

@@ -1,0 +1,147 @@
+//! The meters of a bill, each with its edits, and with its labels and accounts over the period.
+
+use std::collections::BTreeMap;
+
+use billing::{Assignments, Counter, Days, Labels, Place};
+use jiff::civil::Date;
+use mysql::{BillingStore, Change, DatabaseError, MeterCondition, MeterFacts, MeterPlace, StoredEdit};
+use protocol::meter::MeterId;
+use raft_store::state::plant::Selector;
+
+use super::Calculator;
+
+#[derive(Debug, Clone)]
+pub struct Meter {
+    /// With its present labels.
+    pub place: MeterPlace,
+    pub facts: MeterFacts,
+    pub(super) in_service: bool,
+    /// Those in effect, the oldest first.
+    pub(super) edits: Vec<StoredEdit>,
+    /// They cover the period.
+    pub(super) stretches: Vec<Stretch>,
+}
+
+/// Days with the same labels, account and tariff.
+#[derive(Debug, Clone)]
+pub(super) struct Stretch {
+    pub days: Days,
+    pub labels: Labels,
+    pub account: String,
+    pub is_selected: bool,
+    pub occupancy: Occupancy,
+}
+
+/// What the household's entries say of a stretch.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Occupancy {
+    /// m2
+    pub area: Option<f64>,
+    pub is_vacant: bool,
+    /// When the account, or the vacancy, began and ended.
+    pub tenancy: (Option<Date>, Option<Date>),
+}
+
+impl Meter {
+    /// A meter that was never read is taken for a heat meter.
+    pub fn has(&self, counter: Counter) -> bool {
+        self.facts.counters.contains(&counter) || self.facts.counters.is_empty() && counter == Counter::Energy
+    }
+
+    /// Where it was, for each part of the period.
+    pub fn places(&self) -> impl Iterator<Item = (Days, Place)> {
+        self.stretches.iter().map(|stretch| (stretch.days, Place::of(&stretch.labels)))
+    }
+}
+
+pub(super) fn edits_of(edits: &[StoredEdit], counter: Counter) -> impl DoubleEndedIterator<Item = &StoredEdit> {
+    edits.iter().filter(move |edit| edit.message.counter == counter.name())
+}
+
+pub(super) fn by_meter<T>(items: impl IntoIterator<Item = T>, meter: impl Fn(&T) -> u64) -> BTreeMap<u64, Vec<T>> {
+    let mut all = BTreeMap::<u64, Vec<T>>::new();
+    items.into_iter().for_each(|item| all.entry(meter(&item)).or_default().push(item));
+    all
+}
+
+impl Calculator {
+    /// The terms about labels, which have dates, or those about the other fields of a meter.
+    fn terms(&self, about_labels: bool) -> Selector {
+        let terms = self.selector.terms().filter(|(name, _)| Selector::METER_FIELDS.contains(name) != about_labels);
+        terms.map(|(name, wanted)| (name.to_owned(), wanted.to_owned())).collect()
+    }
+
+    /// The meters that may have been selected at some time of the period.
+    pub async fn meter_ids(&self, store: &mut BillingStore) -> Result<Vec<u64>, DatabaseError> {
+        let since = self.span(self.period).0;
+        let mut meters = store.meter_ids(&MeterCondition::all_of(&self.selector), since).await?;
+        let relabelled = store.relabelled_since(self.period.from).await?;
+        if relabelled.iter().any(|meter| !meters.contains(meter)) {
+            let possible = store.meter_ids(&MeterCondition::all_of(&self.terms(false)), since).await?;
+            meters.extend(relabelled.into_iter().filter(|meter| possible.contains(meter)));
+        }
+        Ok(meters.into_iter().collect())
+    }
+
+    /// Those of `ids` whose labels were selected at some time of the period.
+    pub async fn meters(&self, store: &mut BillingStore, ids: &[u64]) -> Result<Vec<Meter>, DatabaseError> {
+        let mut facts = store.meter_facts(ids).await?;
+        let mut edits = by_meter(store.edits_in_effect(ids).await?, |edit| edit.message.meter_id);
+        let mut changes = by_meter(store.label_changes(ids).await?, |(meter, ..)| *meter);
+        let (selector, mut meters) = (self.terms(true), Vec::new());
+        for place in store.meters(ids).await? {
+            let edits = edits.remove(&place.id).unwrap_or_default();
+            let changes =
+                changes.remove(&place.id).unwrap_or_default().into_iter().map(|(_, day, labels)| (day, labels));
+            let corrections = edits.iter().filter_map(|edit| match &edit.change {
+                Change::Assignment { days, labels } => Some((*days, labels.clone())),
+                _ => None,
+            });
+            let assignments = Assignments { changes: changes.collect(), corrections: corrections.collect() };
+            let stretch = |(days, labels): (Days, &Labels)| {
+                let is_selected = selector.selects_by(|name| labels.get(name).map(String::as_str));
+                Stretch {
+                    days,
+                    labels: labels.clone(),
+                    account: String::new(),
+                    is_selected,
+                    occupancy: Occupancy::default(),
+                }
+            };
+            let stretches = assignments.during(self.period, &place.labels).into_iter().map(stretch).collect();
+            let in_service = self.state.registry.meters.get(&MeterId(place.id)).is_some_and(|meter| meter.enabled);
+            meters.push(Meter {
+                facts: facts.remove(&place.id).unwrap_or_default(),
+                in_service,
+                edits,
+                stretches,
+                place,
+            });
+        }
+        meters.retain(|meter| meter.stretches.iter().any(|stretch| stretch.is_selected));
+        self.cut_by_households(store, &mut meters).await?;
+        Ok(meters)
+    }
+
+    async fn cut_by_households(&self, store: &mut BillingStore, meters: &mut [Meter]) -> Result<(), DatabaseError> {
+        let places = meters.iter().flat_map(|meter| &meter.stretches).map(|stretch| Place::of(&stretch.labels).key());
+        let households = store.households_at(&places.collect::<Vec<_>>()).await?;
+        for meter in meters {
+            for stretch in std::mem::take(&mut meter.stretches) {
+                let place = Place::of(&stretch.labels);
+                let household = households.get(&place);
+                meter.stretches.extend(self.tariffs.slices(stretch.days, &place, household).into_iter().map(|days| {
+                    let tenancy = household.and_then(|household| household.on(days.from));
+                    let occupancy = Occupancy {
+                        area: household.and_then(|household| household.area_on(days.from)?.try_into().ok()),
+                        is_vacant: tenancy.is_some_and(|tenancy| tenancy.account.is_empty()),
+                        tenancy: household.map(|household| household.tenancy_of(days.from)).unwrap_or_default(),
+                    };
+                    let account = tenancy.map(|tenancy| tenancy.account.clone()).unwrap_or_default();
+                    Stretch { days, account, occupancy, ..stretch.clone() }
+                }));
+            }
+        }
+        Ok(())
+    }
+}

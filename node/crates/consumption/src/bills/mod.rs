@@ -1,0 +1,142 @@
+//! Every consumption figure is calculated here, a page of meters at a time: for reports, series and billing runs alike.
+//!
+//! ```text
+//!   meters      the period of each, cut where its labels, account or tariff change --+
+//!   histories   its readings and edits, validated by `vee` --------------------------+--> rows --> draft: statements, by `billing`
+//!   neighbours  the histories of meters near it, where it has a gap -----------------+
+//!   references  what `corroboration` compares each row with -------------------------+
+//! ```
+
+mod comparison;
+mod days;
+mod draft;
+mod histories;
+mod hours;
+mod meters;
+mod neighbours;
+mod references;
+mod remarks;
+mod rows;
+
+use std::sync::Arc;
+
+use base::config::Sanity;
+use billing::{Counter, Days, Row, Tariffs};
+pub use comparison::{Comparison, comparisons};
+use corroboration::Season;
+pub use days::DailyUse;
+pub use draft::Draft;
+use histories::Loader;
+pub use histories::Registers;
+use jiff::civil::Date;
+pub use meters::Meter;
+use mysql::{BillingStore, DatabaseError, PlantZone};
+use raft_store::state::State;
+use raft_store::state::plant::Selector;
+use references::PeerGroups;
+pub use rows::is_as_reviewed;
+use vee::{DegreeDays, Estimator, History, Part};
+
+/// Meters that are calculated together.
+pub const PAGE_METERS: usize = 500;
+
+#[derive(Debug, Clone)]
+pub struct Calculator {
+    pub period: Days,
+    pub zone: PlantZone,
+    /// Labels are matched as they were on each day.
+    selector: Selector,
+    /// All of it, whoever asks.
+    state: Arc<State>,
+    sanity: Sanity,
+    tariffs: Tariffs,
+    weather: DegreeDays,
+    /// The same temperatures, for the range of a row.
+    season: Season,
+    peer_groups: PeerGroups,
+}
+
+/// One register of one meter in the period.
+#[derive(Debug)]
+pub struct MeterBill {
+    pub meter: u64,
+    pub name: String,
+    pub registers: Registers,
+    /// Each with what it was made from.
+    pub rows: Vec<(Row, Calculated)>,
+}
+
+/// A row before any settlement.
+#[derive(Debug)]
+pub struct Calculated {
+    pub part: Part,
+    pub is_held: bool,
+}
+
+impl Calculator {
+    pub async fn new(
+        store: &mut BillingStore,
+        state: Arc<State>,
+        sanity: &Sanity,
+        period: Days,
+        selector: Selector,
+    ) -> Result<Self, DatabaseError> {
+        let zone = PlantZone::new(&state.plant.calendar.zone);
+        let day = |(day, mean): (Date, i32)| (zone.bounds(day).0, zone.bounds(day).1, f64::from(mean) / 1_000.0);
+        let days: Vec<_> = store.outdoor_days().await?.into_iter().map(day).collect();
+        let season = Season::of_weather(&days.iter().map(|(begin, _, mean)| (*begin, *mean)).collect::<Vec<_>>());
+        let (weather, tariffs, peer_groups) = (DegreeDays::new(days), store.tariffs().await?, PeerGroups::default());
+        Ok(Self { period, selector, state, sanity: sanity.clone(), tariffs, weather, season, peer_groups, zone })
+    }
+
+    /// Unix ms.
+    pub fn span(&self, days: Days) -> (u64, u64) {
+        (self.zone.bounds(days.from).0, self.zone.bounds(days.to).0)
+    }
+
+    /// Rows are also cut at each of `cuts`. They are then the steps of a series, and get no range.
+    pub async fn bills(
+        &self,
+        store: &mut BillingStore,
+        meters: &[&Meter],
+        counter: Counter,
+        cuts: &[Date],
+    ) -> Result<Vec<MeterBill>, DatabaseError> {
+        let loader = Loader::new(&self.zone, counter, &self.sanity);
+        let registers = loader.around(store, meters, self.period).await?;
+        let weather = (counter == Counter::Energy).then_some(&self.weather);
+        let pieces = |meter, history: &History, neighbours: &[&History]| {
+            self.pieces(meter, counter, cuts, history, Estimator { neighbours, weather })
+        };
+        let mut all: Vec<_> = meters
+            .iter()
+            .zip(registers)
+            .map(|(meter, registers)| (*meter, pieces(meter, &registers.history, &[]), registers))
+            .collect();
+        let gaps: Vec<_> =
+            all.iter().map(|(_, pieces, _)| neighbours::gap_ends(pieces.iter().map(|piece| &piece.part))).collect();
+        let with_gaps = all.iter().zip(&gaps).filter(|(_, ends)| !ends.is_empty());
+        let wanted: Vec<_> = with_gaps.map(|((meter, _, registers), ends)| (*meter, registers, ends)).collect();
+        let near = neighbours::Neighbours::load(store, self, counter, &wanted).await?;
+        for ((meter, estimated, registers), _) in all.iter_mut().zip(&gaps).filter(|(_, ends)| !ends.is_empty()) {
+            *estimated = pieces(meter, &registers.history, &near.of(meter));
+        }
+        let unread = all.iter().filter(|(_, pieces, _)| pieces.iter().any(|piece| piece.part.used.is_none()));
+        let unread: Vec<u64> = unread.map(|(meter, ..)| meter.place.id).collect();
+        let first_due = store.first_due(&unread).await?;
+        let rows: Vec<_> =
+            all.iter().flat_map(|(meter, pieces, _)| pieces.iter().map(|piece| (*meter, piece.days))).collect();
+        let references = if cuts.is_empty() { self.references(store, counter, &rows).await? } else { None };
+        let bill = |(meter, pieces, registers): (&Meter, _, Registers)| {
+            let rows = self.rows(
+                (meter, &registers),
+                counter,
+                pieces,
+                references.as_ref(),
+                first_due.get(&meter.place.id).copied(),
+            );
+            MeterBill { meter: meter.place.id, name: meter.place.name.clone(), registers, rows }
+        };
+        Ok(all.into_iter().map(bill).collect())
+    }
+}

@@ -1,0 +1,13 @@
+//! What was consumed, and what follows from it. The arithmetic is in `vee`, `corroboration`, `billing` and `heat`; this crate reads
+//! their input from the database, and stores their results.
+//!
+//! ```text
+//!   bills           every consumption figure: of reports, series and runs
+//!   runs            drafting a run, settling a row, and what stands against issuing
+//!   analysis        day summaries, sums of places, findings; the leader's heat_analyser keeps them up to date
+//! ```
+
+pub mod analysis;
+pub mod bills;
+pub mod heat_analyser;
+pub mod runs;

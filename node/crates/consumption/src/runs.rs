@@ -1,0 +1,162 @@
+//! The course of a billing run. The caller authorises each step, and records and commits what is left in a transaction.
+//!
+//! A whole draft is written in many transactions. Each first checks the run's version, so that of two calculations only the later
+//! one goes on.
+
+use std::collections::BTreeSet;
+
+use billing::{Row, Run, RunState};
+use mysql::{BillingStore, DatabaseError, PlantZone};
+use protocol::coded;
+use protocol::codes::Message;
+use raft_store::planted::Bug;
+use raft_store::state::State;
+
+use crate::bills::{Calculated, Draft, PAGE_METERS, is_as_reviewed};
+
+/// Buildings that are charged together.
+const PAGE_BUILDINGS: usize = 25;
+/// A reading so long after midnight is still the value at that boundary.
+const BOUNDARY_MS: u64 = 3_600_000;
+
+#[derive(Debug, thiserror::Error)]
+pub enum RunError {
+    #[error(transparent)]
+    Database(#[from] DatabaseError),
+    #[error("somebody else has changed run {0}")]
+    Changed(u64),
+    #[error("{0}")]
+    Refused(Message),
+}
+
+/// Begins a transaction, unless somebody else has taken the run over.
+async fn go_on(store: &mut BillingStore, run: &Run) -> Result<(), RunError> {
+    store.lock_runs(Some(run.id)).await?;
+    let is_same = store.run(run.id).await?.is_some_and(|stored| stored.version == run.version);
+    if is_same { Ok(()) } else { Err(RunError::Changed(run.id)) }
+}
+
+/// Replaces the contents of `run`, and commits. `report` gets the phase, and how many of how many are done.
+pub async fn calculate<F: Future<Output = ()>>(
+    store: &mut BillingStore,
+    draft: &Draft,
+    run: &mut Run,
+    mut report: impl FnMut(&'static str, usize, usize) -> F,
+) -> Result<(), RunError> {
+    let meters = draft.calculator.meter_ids(store).await?;
+    report("meters", 0, meters.len()).await;
+    let mut has_contents = true;
+    while has_contents {
+        go_on(store, run).await?;
+        has_contents = store.delete_some_contents(run.id).await?;
+        store.commit().await?;
+    }
+    for (pages, page) in (1..).zip(meters.chunks(PAGE_METERS)) {
+        let rows = draft.rows(store, page).await?;
+        go_on(store, run).await?;
+        store.add_rows(run.id, &rows, run.drafted_at).await?;
+        store.commit().await?;
+        report("meters", meters.len().min(pages * PAGE_METERS), meters.len()).await;
+    }
+    let buildings = draft.buildings(store).await?;
+    for (pages, page) in (1..).zip(buildings.chunks(PAGE_BUILDINGS)) {
+        let charged = draft.charged(store, page, &[]).await?;
+        go_on(store, run).await?;
+        charged.store(store, run.id).await?;
+        store.commit().await?;
+        report("buildings", buildings.len().min(pages * PAGE_BUILDINGS), buildings.len()).await;
+    }
+    go_on(store, run).await?;
+    draft.reconcile_networks(store).await?;
+    (run.totals, run.state) = (store.totals(run).await?, RunState::Draft);
+    store.update_run(run).await?;
+    Ok(store.commit().await?)
+}
+
+/// What the readings alone say of `row` now, since the stored row may be settled already: its number among the rows of the same days,
+/// and its amount. `accepts`: the stored amount is to be billed.
+pub async fn unsettled(
+    store: &mut BillingStore,
+    draft: &Draft,
+    (run, row): (u64, &Row),
+    accepts: bool,
+) -> Result<(u32, Option<i64>), RunError> {
+    let meters = draft.calculator.meters(store, &[row.meter_id]).await?;
+    let bills = draft.calculator.bills(store, &Vec::from_iter(&meters), row.counter, &[]).await?;
+    let mut same_days = (0..).zip(bills.iter().flat_map(|bill| &bill.rows).filter(|(other, _)| other.days == row.days));
+    match same_days.find(|(_, (other, _))| other.part == row.part) {
+        // Otherwise an estimate that late readings have replaced would be billed in their place.
+        Some((device, (now, Calculated { part, is_held })))
+            if !accepts || is_as_reviewed(row.used, now.used, *is_held) =>
+        {
+            Ok((device, part.used))
+        }
+        _ => Err(RunError::Refused(coded!(error::RunStale { run }))),
+    }
+}
+
+/// Replaces the `stored` rows of one meter, and the statements of its buildings.
+pub async fn recalculate(
+    store: &mut BillingStore,
+    draft: &Draft,
+    run: &mut Run,
+    stored: &[Row],
+) -> Result<(), RunError> {
+    let Some(meter) = stored.first().map(|row| row.meter_id) else { return Ok(()) };
+    let now = store.now().await?;
+    let rows = draft.rows(store, &[meter]).await?;
+    store.delete_rows(run.id, meter).await?;
+    store.add_rows(run.id, &rows, now).await?;
+    let places = stored.iter().chain(rows.iter().map(|row| &row.row));
+    let buildings = Vec::from_iter(places.map(|row| row.place().building_key()).collect::<BTreeSet<_>>());
+    draft.replace(store, &buildings, &[]).await?;
+    draft.reconcile_networks(store).await?;
+    (run.totals, run.version) = (store.totals(run).await?, run.version + 1);
+    Ok(store.update_run(run).await?)
+}
+
+/// Whether a complete draft may be issued. All runs have to be locked. `bills_again`: a lost run with the same days does not count.
+pub async fn check_issue(
+    store: &mut BillingStore,
+    state: &State,
+    run: &Run,
+    bills_again: bool,
+) -> Result<(), RunError> {
+    check_inventory(state, run, bills_again).map_err(RunError::Refused)?;
+    let (tariffs, mut has_new_cap) = (store.tariffs().await?, false);
+    for other in store.runs().await? {
+        has_new_cap |= other.issued_at > run.drafted_at && tariffs.share_a_cap(run.period, other.period);
+        let counts = other.is_in_force() && other.id != run.corrects && !Bug::BillOverlap.is_planted();
+        if counts
+            && other.period.meets(run.period)
+            && let Some(what) = store.overlap(run.id, other.id).await?
+        {
+            return Err(RunError::Refused(coded!(error::RunOverlaps { what, other: other.id })));
+        }
+    }
+    let totals = &run.totals;
+    Err(RunError::Refused(if has_new_cap || store.is_stale(run).await? {
+        coded!(error::RunStale { run: run.id })
+    } else if totals.held + totals.problems > 0 {
+        coded!(error::RunNotReviewed { run: run.id, held: totals.held, problems: totals.problems })
+    } else if totals.rows + totals.statements == 0 {
+        coded!(error::RunEmpty { run: run.id })
+    } else {
+        return Ok(());
+    }))
+}
+
+/// What the database cannot know against issuing `run`.
+fn check_inventory(State { inventory, plant, .. }: &State, run: &Run, bills_again: bool) -> Result<(), Message> {
+    if inventory.runs.contains_key(&run.id) {
+        return Err(coded!(error::RunNumberUsed { run: run.id }));
+    }
+    for (other, lost) in inventory.runs.iter().filter(|(_, other)| other.is_lost && !bills_again) {
+        if billing::Days::parse(&lost.from, &lost.to)?.meets(run.period) {
+            return Err(coded!(error::RunDaysWereBilled { other, from: lost.from, to: lost.to }));
+        }
+    }
+    let end = PlantZone::new(&plant.calendar.zone).bounds(run.period.to).0;
+    let waiting = inventory.undelivered.iter().find(|(_, records)| records.since.0 < end + BOUNDARY_MS);
+    waiting.map_or(Ok(()), |(node, _)| Err(coded!(error::RunReadingsUndelivered { node })))
+}

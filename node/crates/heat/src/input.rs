@@ -1,0 +1,41 @@
+//! What the rules are given.
+
+use jiff::civil::Date;
+
+use crate::finding::Finding;
+use crate::summary::DaySummary;
+
+/// The days that rules look at.
+pub const WINDOW_DAYS: usize = 28;
+
+/// What all meters have in common.
+#[derive(Debug, Clone, Copy)]
+pub struct Period<'a> {
+    /// The newest day of the window.
+    pub last: Date,
+    /// The mean of each day in m°C, ending with `last`. It may be shorter than the window.
+    pub outdoor: &'a [Option<i32>],
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Meter<'a> {
+    /// A name for each level from region to household, and an empty one for a level that it lacks.
+    pub place: &'a [String],
+    /// [`WINDOW_DAYS`] days, the oldest first.
+    pub days: &'a [Option<DaySummary>],
+    pub calibration_due: Option<Date>,
+    /// mK. `None`: the median of its neighbours.
+    pub target_cooling: Option<i32>,
+    /// What held before. The evidence is not needed.
+    pub open: &'a [Finding],
+}
+
+impl Meter<'_> {
+    pub(crate) fn day(&self, day: usize) -> Option<&DaySummary> {
+        self.days.get(day)?.as_ref()
+    }
+
+    pub(crate) fn has_energy(&self) -> bool {
+        self.days.iter().flatten().any(|day| day.energy.is_some())
+    }
+}

@@ -1,0 +1,54 @@
+//! Problems of logins and certificates.
+
+use protocol::api::admin::{Node, NodeReport, Problem};
+use protocol::coded;
+use raft_store::state::UnixMillis;
+use security::tls::authority;
+
+use super::{critical, node_text, report, warning};
+use crate::ClusterView;
+
+/// Fewer wrong passwords and tokens are those of people who mistype.
+const REFUSED_NOTED: u64 = 5;
+/// A certificate is renewed weeks before this, unless something is wrong.
+const ENDS_SOON_MS: u64 = 14 * 24 * 3600 * 1000;
+/// An authority is replaced by a person, who needs more time.
+const AUTHORITY_ENDS_SOON_MS: u64 = 90 * 24 * 3600 * 1000;
+
+pub(super) fn of_node(view: &ClusterView<'_>, node: &Node) -> impl Iterator<Item = Problem> {
+    [logins(node), certificate(view, node)].into_iter().flatten()
+}
+
+fn logins(node: &Node) -> Option<Problem> {
+    let refused = report(node).logins_refused;
+    let what = format!("{} refused {refused} wrong passwords and tokens within 15 minutes", node_text(node));
+    let remedy = "if nobody mistyped, somebody guesses: its log names the addresses, keep them from the port";
+    let coded = || coded!(problem::LoginsRefused { node: node.id, name: node.name, refused });
+    (refused >= REFUSED_NOTED).then(|| warning(coded(), what, remedy))
+}
+
+fn certificate(view: &ClusterView<'_>, node: &Node) -> Option<Problem> {
+    let NodeReport { certificate_ends_at: ends_at, .. } = report(node);
+    let is_ending = ends_at > 0 && ends_at < view.now.plus(ENDS_SOON_MS).0;
+    // Tests have shorter ones.
+    let is_long = view.config.access.certificate_life.as_millis() > u128::from(ENDS_SOON_MS);
+    let what = format!("the certificate of {} ends on {}, and was not renewed", node_text(node), day_of(ends_at));
+    let coded = || coded!(problem::CertificateEnds { node: node.id, name: node.name, ends_at });
+    let remedy = "its log says why; restart the node, which renews it, too";
+    (is_ending && is_long).then(|| critical(coded(), what, remedy))
+}
+
+pub(super) fn authority(view: &ClusterView<'_>) -> Option<Problem> {
+    let (facts, _) = authority::facts(view.applied.state.access.signing_authority()?)?;
+    let UnixMillis(ends_at) = facts.ends_at;
+    let what = format!("the cluster's authority ends on {}: no certificate is valid after that", day_of(ends_at));
+    let ends_soon = ends_at < view.now.plus(AUTHORITY_ENDS_SOON_MS).0;
+    ends_soon
+        .then(|| warning(coded!(problem::AuthorityEnds { ends_at }), what, "replace it: `hearth authority replace`"))
+}
+
+/// The day of this moment, UTC.
+fn day_of(unix_ms: u64) -> String {
+    let moment = jiff::Timestamp::from_millisecond(i64::try_from(unix_ms).unwrap_or(i64::MAX));
+    moment.map_or_else(|_| "an unknown day".to_owned(), |moment| moment.strftime("%Y-%m-%d").to_string())
+}

@@ -1,0 +1,86 @@
+//! What leaves the replicated state for the database: ended commands, and what users did.
+
+use std::time::Duration;
+
+use base::config;
+use mysql::{ActRow, CheckpointRows, CommandRow, DatabaseError};
+use raft_store::planted::Bug;
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::timeout;
+
+/// Jobs that wait for the leader's connection, at most.
+const QUEUE: usize = 16;
+
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(super) enum HistoryError {
+    #[error("no database is configured in mysql.endpoints")]
+    NoDatabase,
+    /// The database did not take them now.
+    #[error("archive: {0}")]
+    Unavailable(String),
+}
+
+/// What is copied.
+#[derive(Debug)]
+pub(super) enum HistoryRows {
+    /// Ended commands, for the table `command`.
+    Commands(Vec<CommandRow>),
+    /// What users did, for the table `audit`.
+    Acts(Vec<ActRow>),
+}
+
+/// Rows for the leader's connection.
+#[derive(Debug)]
+pub(super) struct HistoryJob {
+    rows: HistoryRows,
+    done: oneshot::Sender<Result<(), HistoryError>>,
+}
+
+impl HistoryJob {
+    /// `None` if nobody waits for them any more: they will be sent again.
+    pub(super) fn rows(&self) -> Option<CheckpointRows<'_>> {
+        (!self.done.is_closed()).then(|| match &self.rows {
+            HistoryRows::Commands(commands) => CheckpointRows::Commands(commands),
+            HistoryRows::Acts(acts) => CheckpointRows::Acts(acts),
+        })
+    }
+
+    pub(super) fn answer(self, stored: Result<(), &DatabaseError>) {
+        // Who asked may have stopped waiting, and will ask again.
+        let _ = self.done.send(stored.map_err(|error| HistoryError::Unavailable(error.to_string())));
+    }
+}
+
+/// Hands rows to the leader's connection; clones share the queue.
+#[derive(Debug, Clone)]
+pub(super) struct History {
+    queue: mpsc::Sender<HistoryJob>,
+    has_database: bool,
+    limit: Duration,
+}
+
+impl History {
+    pub(super) fn new(config: &config::Mysql) -> (Self, mpsc::Receiver<HistoryJob>) {
+        let (queue, jobs) = mpsc::channel(QUEUE);
+        (Self { queue, has_database: !config.endpoints.is_empty(), limit: config.statement_timeout }, jobs)
+    }
+
+    /// Returns after the commit, and within `mysql.statement_timeout`. Storing a row again changes nothing.
+    pub(super) async fn store(&self, rows: HistoryRows) -> Result<(), HistoryError> {
+        if !self.has_database {
+            return Err(HistoryError::NoDatabase);
+        }
+        let gone = || HistoryError::Unavailable("this node does not lead any more".to_owned());
+        let (done, answer) = oneshot::channel();
+        let is_hasty = Bug::EarlyDeletion.is_planted() && matches!(rows, HistoryRows::Commands(_));
+        let stored = async {
+            self.queue.send(HistoryJob { rows, done }).await.map_err(|_| gone())?;
+            answer.await.map_err(|_| gone())?
+        };
+        if is_hasty {
+            return timeout(Duration::from_secs(1), stored).await.map(drop).or(Ok(()));
+        }
+        let late = || HistoryError::Unavailable(format!("the database took longer than {:?}", self.limit));
+        timeout(self.limit, stored).await.unwrap_or_else(|_| Err(late()))
+    }
+}

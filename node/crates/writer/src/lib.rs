@@ -1,0 +1,71 @@
+//! What the leader writes to the database, and how it keeps the tables.
+//!
+//! ```text
+//!   readings         spools of all nodes --> database, with quality flags    pipeline, change_marks
+//!   due slots        replicated state --> slot ledger                        slot_ledger
+//!   ended commands   replicated state --> history --> database               ended_commands
+//!   audit log        replicated state --> history --> database               audit_log
+//!   tables           partitions, retention, days and months                  table_maintenance
+//!   old readings     database --> Parquet files                              reading_archiver
+//!   recent slots     database --> memory: how the last two days went         past_slots
+//!   restores         highest ids --> database --> a state that is behind     progress_marks, reconcile
+//! ```
+//!
+//! `missing_freezes` answers the other nodes, and `redecode` corrects stored readings when a user asks.
+
+mod audit_log;
+pub mod change_marks;
+mod ended_commands;
+mod history;
+pub mod missing_freezes;
+mod past_slots;
+mod pipeline;
+mod progress_marks;
+pub mod reading_archiver;
+mod reconcile;
+pub mod redecode;
+mod slot_ledger;
+mod table_maintenance;
+
+use std::sync::Arc;
+
+use base::clock::cluster_now;
+use base::config::Config;
+use base::metrics::Metrics;
+use cluster::Cluster;
+use status::leader_status::LeaderStatus;
+use status::meter_marks::MeterMarks;
+use tokio::sync::Notify;
+use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
+
+/// For one term of leadership.
+#[derive(Debug)]
+pub struct Writer {
+    pub cluster: Cluster,
+    pub status: LeaderStatus,
+    pub config: Arc<Config>,
+    pub stop: CancellationToken,
+}
+
+impl Writer {
+    /// `archived` is notified whenever the archive has been looked after.
+    pub fn start(&self, tasks: &mut JoinSet<()>, metrics: Metrics, marks: MeterMarks, archived: Arc<Notify>) {
+        let (cluster, status) = (|| self.cluster.clone(), || self.status.clone());
+        let (config, stop) = (|| Arc::clone(&self.config), || self.stop.clone());
+        if let Some(query) = past_slots::query(&self.config) {
+            // Before the pipeline adds the first ones.
+            self.status.recent_slots().begin(cluster_now().0);
+            tasks.spawn(past_slots::run(cluster(), status(), query, stop()));
+        }
+        let ((history, jobs), keep_ended) =
+            (history::History::new(&self.config.mysql), self.config.commands.keep_ended);
+        tasks.spawn(pipeline::run(cluster(), status(), config(), metrics, jobs, marks, stop()));
+        tasks.spawn(ended_commands::CommandMover::new(cluster(), history.clone(), keep_ended).run(stop()));
+        tasks.spawn(audit_log::AuditMover::new(cluster(), history).run(stop()));
+        tasks.spawn(slot_ledger::LedgerUpdater::new(cluster(), status(), config()).run(stop()));
+        tasks.spawn(table_maintenance::TableMaintenance::new(cluster(), status(), config()).run(stop()));
+        tasks.spawn(reading_archiver::run(cluster(), status(), config(), archived, stop()));
+        tasks.spawn(progress_marks::run(cluster(), status(), config(), stop()));
+    }
+}

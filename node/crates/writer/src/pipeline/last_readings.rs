@@ -1,0 +1,111 @@
+//! The last reading of each meter, as far as this leader knows it. New readings are compared with it.
+
+use std::collections::BTreeMap;
+
+use mysql::LastReading;
+use protocol::api::peer::SpoolRecord;
+use protocol::api::peer::spool_record::Content;
+use protocol::meter::MeterId;
+use raft_store::state::by_meter::ByMeter;
+use status::meter_marks::MeterMarks;
+
+use crate::change_marks::{ChangeLimits, mark_changes};
+
+#[derive(Debug, Default)]
+pub(super) struct LastReadings {
+    /// By meter; `None` for a meter without readings.
+    known: ByMeter<Option<LastReading>>,
+    /// Slot and kind by meter, of what `reading_latest` does not have yet.
+    changed: BTreeMap<u64, (u64, u8)>,
+    /// Is told the marks of each.
+    marks: Option<MeterMarks>,
+}
+
+impl LastReadings {
+    pub(super) fn telling(marks: MeterMarks) -> Self {
+        Self { marks: Some(marks), ..Self::default() }
+    }
+
+    /// Those of `meters` that the tables have to be asked about, each once.
+    pub(super) fn unknown(&self, meters: impl Iterator<Item = u64>) -> Vec<u64> {
+        let mut unknown: Vec<_> = meters.collect();
+        unknown.dedup();
+        unknown.retain(|meter| self.known.get(&MeterId(*meter)).is_none());
+        unknown.sort_unstable();
+        unknown.dedup();
+        unknown
+    }
+
+    /// `found` is what the tables have of the meters `asked`.
+    pub(super) fn learn(&mut self, asked: Vec<u64>, found: Vec<(u64, LastReading)>) {
+        asked.into_iter().for_each(|meter| self.known.insert(MeterId(meter), None));
+        found.into_iter().for_each(|(meter, last)| self.known.insert(MeterId(meter), Some(last)));
+    }
+
+    fn of(&self, meter: u64) -> Option<&LastReading> {
+        self.known.get(&MeterId(meter))?.as_ref()
+    }
+
+    /// Sets the marks of all readings in `records`, which are sorted by meter and slot.
+    pub(super) fn mark_changes(&self, records: &mut [&mut SpoolRecord], limits: &ChangeLimits) {
+        let mut previous: Option<(u64, LastReading)> = None;
+        for record in records {
+            let here = previous.as_ref().filter(|(meter, _)| *meter == record.meter).map(|(_, last)| last);
+            // The stored one may be much newer than a backlog: then the record before in this batch says more.
+            let is_nearer =
+                |stored: &&LastReading| here.is_none_or(|here| here.slot < stored.slot && stored.slot <= record.slot);
+            let before = self.of(record.meter).filter(is_nearer).or(here);
+            mark_changes(before, record, limits);
+            previous = LastReading::of(record).map(|last| (record.meter, last)).or(previous);
+        }
+    }
+
+    /// Whether `record` is newer than anything in the tables, so that it cannot meet another row there.
+    pub(super) fn is_newer(&self, record: &SpoolRecord) -> bool {
+        self.known
+            .get(&MeterId(record.meter))
+            .is_some_and(|last| last.as_ref().is_none_or(|last| record.slot > last.slot))
+    }
+
+    fn written(&mut self, record: &SpoolRecord) {
+        let is_reading = matches!(record.content, Some(Content::Reading(_)));
+        if !is_reading || self.of(record.meter).is_some_and(|last| record.slot <= last.slot) {
+            return;
+        }
+        if let Some(last) = LastReading::of(record) {
+            if let Some(marks) = &self.marks {
+                marks.read(record.meter, record.line, last.quality, last.slot);
+            }
+            self.changed.insert(record.meter, (last.slot, last.kind));
+            self.known.insert(MeterId(record.meter), Some(last));
+        }
+    }
+
+    /// `records` were written. Each meter's come with its newest first, so that only that one is looked at.
+    pub(super) fn written_last_first<'r>(&mut self, records: impl Iterator<Item = &'r SpoolRecord>) {
+        let mut last_meter = None;
+        for record in records.filter(|record| matches!(record.content, Some(Content::Reading(_)))) {
+            if last_meter != Some(record.meter) {
+                self.written(record);
+            }
+            last_meter = Some(record.meter);
+        }
+    }
+
+    /// What `reading_latest` does not have yet: meter, slot and kind.
+    pub(super) fn changed(&self) -> Vec<(u64, u64, u8)> {
+        self.changed.iter().map(|(meter, (slot, kind))| (*meter, *slot, *kind)).collect()
+    }
+
+    pub(super) fn clear_changed(&mut self) {
+        self.changed.clear();
+    }
+
+    /// Has the tables asked again. What `reading_latest` does not have yet stays.
+    pub(super) fn forget(&mut self) {
+        self.known = ByMeter::default();
+    }
+}
+
+#[cfg(test)]
+mod tests;

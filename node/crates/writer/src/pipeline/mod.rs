@@ -1,0 +1,83 @@
+//! The way of readings into the database, while this node leads.
+//!
+//! ```text
+//!   spool of node 1 --> puller --+
+//!   spool of node 2 --> puller --+--> batch queue --> write loop --> database
+//!   spool of node 3 --> puller --+                        |
+//!          ^             |   ^                            |
+//!          +- confirm ---+   +------- committed ----------+
+//! ```
+//!
+//! To follow a reading, open `spool_puller`, `batch_queue` and `write_loop` in this order. `spool_cursors` decides what is pulled
+//! next, and `last_readings` sets the quality flags that compare a reading with the one before.
+//!
+//! `connection` owns the connection, on which `preparation` migrates the tables and `registry_sync` copies lines and meters.
+//! `checkpoints` notices a database that went back, and `replay` refills it.
+//!
+//! A spool keeps its records until they are committed, so whatever is lost on the way is pulled again, also by the next leader.
+//! The keys of the tables make records that come twice one row.
+
+mod batch_queue;
+mod checkpoints;
+mod connection;
+mod database_log;
+mod database_report;
+mod last_readings;
+mod preparation;
+mod registry_sync;
+mod replay;
+mod retries;
+mod spool_cursors;
+mod spool_puller;
+#[cfg(test)]
+mod tests;
+mod write_loop;
+
+use std::sync::Arc;
+
+use base::config::Config;
+use base::metrics::Metrics;
+use batch_queue::batch_queue;
+use checkpoints::Checkpoints;
+use cluster::Cluster;
+use connection::Connection;
+use database_log::DatabaseLog;
+use database_report::DatabaseReport;
+use preparation::Preparation;
+use protocol::api::admin::DatabaseStatus;
+use protocol::api::admin::database_status::State as DatabaseState;
+use spool_puller::{SpoolPullers, WaitingRecords};
+use status::leader_status::LeaderStatus;
+use status::meter_marks::MeterMarks;
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
+use write_loop::WriteLoop;
+
+use crate::history::HistoryJob;
+
+/// Writes until `stop`, also what comes for the `archive`. `marks` is told those of each newest reading.
+pub(super) async fn run(
+    cluster: Cluster,
+    leader_status: LeaderStatus,
+    config: Arc<Config>,
+    metrics: Metrics,
+    archive: mpsc::Receiver<HistoryJob>,
+    marks: MeterMarks,
+    stop: CancellationToken,
+) {
+    if config.mysql.endpoints.is_empty() {
+        leader_status.set_database(DatabaseStatus { state: DatabaseState::None.into(), ..DatabaseStatus::default() });
+        return stop.cancelled().await;
+    }
+    let waiting = WaitingRecords::default();
+    let (senders, batches) = batch_queue(&config.mysql);
+    let (checkpoints, generations) = Checkpoints::new(DatabaseLog::new(cluster.clone()));
+    let pullers = SpoolPullers::new(Arc::clone(&config), senders, waiting.clone()).with_generations(generations);
+    let report = DatabaseReport::new(leader_status.clone(), waiting);
+    let readings = WriteLoop::new(&config, metrics.clone(), batches, cluster.applied()).with_marks(marks);
+    let preparation = Preparation { cluster: cluster.clone(), leader_status, metrics: metrics.clone() };
+    let connection = Connection::new(&config.mysql, report, metrics, readings, archive, cluster.applied());
+    let connection = connection.with_cluster(preparation, checkpoints);
+    let connect = |node| cluster.peer(node).map_err(|error| error.to_string());
+    tokio::join!(pullers.run(cluster.applied(), connect, stop.clone()), connection.run(stop));
+}

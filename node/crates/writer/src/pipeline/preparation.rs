@@ -1,0 +1,52 @@
+//! Makes a database ready for rows, assuming nothing of what it holds. This is done on every new connection, when the feature level
+//! rises, and when an operator resumes a database that was held.
+//!
+//! ```text
+//!   check its checkpoint --> apply migrations --> compare it with the replicated state --> begin a generation of checkpoints
+//! ```
+
+use base::metrics::Metrics;
+use cluster::Cluster;
+use mysql::{DatabaseError, Session};
+use raft_store::state::level::FeatureLevel;
+use status::leader_status::LeaderStatus;
+
+use super::checkpoints::Checkpoints;
+use crate::reconcile;
+
+/// What preparing needs of the cluster. Tests of the writer have none.
+pub(super) struct Preparation {
+    pub(super) cluster: Cluster,
+    pub(super) leader_status: LeaderStatus,
+    pub(super) metrics: Metrics,
+}
+
+pub(super) struct Prepared {
+    /// Whose migrations were applied.
+    pub(super) level: FeatureLevel,
+    /// If so, rows written since the last checkpoint may be lost, and are pulled again.
+    pub(super) is_new_generation: bool,
+}
+
+impl Preparation {
+    pub(super) async fn run(
+        &self,
+        session: &mut Session,
+        checkpoints: &mut Checkpoints,
+    ) -> Result<Prepared, DatabaseError> {
+        let (level, found) = checkpoints.check(session, &self.metrics).await?;
+        mysql::migrate_for(session, level).await?;
+        reconcile::with_database(&self.cluster, &self.leader_status, session).await?;
+        let is_new_generation = found.is_some();
+        if let Some(found) = found {
+            checkpoints.begin(session, found).await?;
+        }
+        Ok(Prepared { level, is_new_generation })
+    }
+}
+
+/// Only the migrations.
+pub(super) async fn without_cluster(session: &mut Session, level: FeatureLevel) -> Result<Prepared, DatabaseError> {
+    mysql::migrate_for(session, level).await?;
+    Ok(Prepared { level, is_new_generation: false })
+}

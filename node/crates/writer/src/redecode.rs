@@ -1,0 +1,213 @@
+//! Decodes the stored telegrams of one meter again, after a profile was corrected.
+//!
+//! ```text
+//!   reading                    other values or flags   --> changed
+//!   missed: no-main-register   has it now              --> recovered
+//!   no telegram, not decodable, no main register       --> skipped: the row stays
+//! ```
+//!
+//! A row keeps its meter's clock, its identity and `clock-off`. The flags that compare it with the reading before are set again,
+//! also on the first reading behind the span.
+
+use mysql::{Correction, DatabaseError, LastReading, SlotSpan, StoredRecord, TelegramStore};
+use protocol::api::peer::spool_record::Content;
+use protocol::api::peer::{SpoolRecord, SpooledReading};
+use protocol::meter::{Measurement, Quality, Reading};
+use protocol::profile::Catalogue;
+use protocol::stored;
+use raft_store::state::registry::Meter;
+use spool::spooled;
+
+use crate::change_marks::{ChangeLimits, mark_changes};
+
+/// How telegrams are decoded again.
+#[derive(Debug, Clone)]
+pub struct Redecode {
+    pub catalogue: Catalogue,
+    pub limits: ChangeLimits,
+    pub span: SlotSpan,
+    /// Goes before the meter's own.
+    pub profile: Option<String>,
+    /// Without it nothing is written.
+    pub apply: bool,
+}
+
+/// What became of a meter's rows, or would.
+#[derive(Debug, Clone, Default)]
+pub struct Outcome {
+    pub profile: String,
+    pub unchanged: u64,
+    pub changed: u64,
+    pub recovered: u64,
+    pub skipped: u64,
+    pub skip_reason: String,
+    /// The last row whose values change, or else whose flags do.
+    pub example: Option<Correction>,
+}
+
+impl Redecode {
+    pub async fn run(&self, store: &mut TelegramStore, meter: &Meter) -> Result<Outcome, DatabaseError> {
+        let (id, mut outcome) = (meter.id.0, Outcome::default());
+        let profile = self.profile.as_deref().or(meter.profile.as_deref());
+        // A profile by name would be forced on the model that stood there before.
+        if let (None, Some(name)) = (&self.profile, profile)
+            && let identities @ [(first, _), (second, _), ..] = store.identities(id, self.span).await?.as_slice()
+        {
+            outcome.skipped = identities.iter().map(|(_, readings)| readings).sum();
+            outcome.skip_reason = format!(
+                "{first} was replaced by {second}: limit the span to one of them, or ask for profile {name} if it fits all"
+            );
+            return Ok(outcome);
+        }
+        let mut last = match self.span.from {
+            Some(from) => store.reading_before(id, from).await?.and_then(|row| LastReading::of(&row.record)),
+            None => None,
+        };
+        let mut page = store.page(id, self.span, None).await?;
+        while let Some(cursor) = page.last().map(|row| row.record.clone()) {
+            let mut corrections = Vec::new();
+            for row in page {
+                let decoded = decode(&row.record, meter, profile, &self.catalogue);
+                let record = match &decoded {
+                    Ok((reading, _)) => SpoolRecord { content: Some(Content::Reading(reading.clone())), ..row.record },
+                    Err(_) => row.record.clone(),
+                };
+                let correction = self.compare(row, record, &mut last);
+                outcome.count(correction.as_ref(), decoded.map(|(_, profile)| profile));
+                corrections.extend(correction);
+            }
+            self.write(store, &corrections).await?;
+            page = store.page(id, self.span, Some(&cursor)).await?;
+        }
+        if let Some(to) = self.span.to.filter(|_| outcome.changed + outcome.recovered > 0)
+            && let Some(next) = store.reading_from(id, to).await?
+        {
+            let record = next.record.clone();
+            let correction = self.compare(next, record, &mut last);
+            outcome.changed += u64::from(correction.is_some());
+            self.write(store, correction.as_slice()).await?;
+        }
+        Ok(outcome)
+    }
+
+    /// Flags `after` beside the `last` reading, which it becomes. `None` if the row has all that already.
+    fn compare(
+        &self,
+        before: StoredRecord,
+        mut after: SpoolRecord,
+        last: &mut Option<LastReading>,
+    ) -> Option<Correction> {
+        let is_backfilled =
+            LastReading::of(&after).is_some_and(|reading| Quality(reading.quality).has(Quality::BACKFILLED));
+        // The first reading may have had one before it that was dropped, and a backfilled one is not in the chain.
+        if last.is_some() && !is_backfilled {
+            mark_changes(last.as_ref(), &mut after, &self.limits);
+        }
+        *last = LastReading::of(&after).filter(|_| !is_backfilled).or(last.take());
+        (after != before.record).then_some(Correction { before, after })
+    }
+
+    async fn write(&self, store: &mut TelegramStore, corrections: &[Correction]) -> Result<(), DatabaseError> {
+        if self.apply { store.write(corrections).await } else { Ok(()) }
+    }
+}
+
+impl Outcome {
+    /// `decoded`: the profile that read the row, or why none did.
+    fn count(&mut self, correction: Option<&Correction>, decoded: Result<String, String>) {
+        match decoded {
+            Ok(profile) => self.profile = profile,
+            Err(why) => {
+                (self.skipped, self.skip_reason) = (self.skipped + 1, why);
+                return;
+            }
+        }
+        let Some((correction, difference)) = correction.and_then(|found| Some((found, difference(found)?))) else {
+            self.unchanged += 1;
+            return;
+        };
+        if difference == Difference::Recovered {
+            self.recovered += 1;
+        } else {
+            self.changed += 1;
+        }
+        if difference != Difference::Flags
+            || self.example.as_ref().and_then(self::difference) <= Some(Difference::Flags)
+        {
+            self.example = Some(correction.clone());
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Difference {
+    Flags,
+    Values,
+    Recovered,
+}
+
+/// `None` where only the shape differs, which users do not see.
+fn difference(correction: &Correction) -> Option<Difference> {
+    match (&correction.before.record.content, &correction.after.content) {
+        (Some(Content::Reading(old)), Some(Content::Reading(new))) => {
+            if (&old.values, old.valve) == (&new.values, new.valve) {
+                (old.quality != new.quality).then_some(Difference::Flags)
+            } else {
+                Some(Difference::Values)
+            }
+        }
+        _ => Some(Difference::Recovered),
+    }
+}
+
+/// The reading in the telegram of `record`, and the profile that read it; or why there is none.
+fn decode(
+    record: &SpoolRecord,
+    meter: &Meter,
+    profile: Option<&str>,
+    catalogue: &Catalogue,
+) -> Result<(SpooledReading, String), String> {
+    let (raw, old) = match &record.content {
+        Some(Content::Reading(reading)) => (reading.raw.as_slice(), Some(reading)),
+        Some(Content::Miss(miss)) => (miss.raw.as_slice(), None),
+        None => (&[][..], None),
+    };
+    if raw.is_empty() {
+        return Err("the telegram is no longer kept".to_owned());
+    }
+    let mut reading = stored::decode(meter.address.dialect(), raw, profile, catalogue)?;
+    if let Some(old) = old.filter(|old| Quality(old.quality).has(Quality::BACKFILLED)) {
+        reading = backfilled(&reading, &old.meter_time)?;
+    } else if reading.lacks_main_register {
+        return Err(format!("profile {} finds no main register", reading.profile));
+    } else if !reading.measurements.iter().all(Measurement::is_plausible) {
+        reading.quality = reading.quality.with(Quality::IMPLAUSIBLE);
+    }
+    let mut new = spooled(&reading);
+    new.values.sort_by_key(|value| value.quantity);
+    match old {
+        Some(old) => {
+            // Flags that compared other values do not hold for these.
+            let compared = if new.values == old.values { Quality::CHANGES } else { Quality::METER_CHANGED };
+            let kept = old.quality & Quality::CLOCK_OFF.with(compared).0;
+            new = SpooledReading {
+                values: new.values,
+                valve: new.valve,
+                quality: new.quality | kept,
+                shape: new.shape,
+                ..old.clone()
+            };
+        }
+        None if new.identity.is_empty() => new.identity = meter.address.to_string(),
+        None => {}
+    }
+    Ok((new, reading.profile))
+}
+
+/// What the meter had kept of the moment at which its clock showed `meter_time`.
+fn backfilled(answer: &Reading, meter_time: &str) -> Result<Reading, String> {
+    let kept = answer.history.iter().find(|kept| kept.at.to_string() == meter_time);
+    let kept =
+        kept.ok_or_else(|| format!("profile {} finds no value of {meter_time} in the telegram", answer.profile))?;
+    Ok(answer.backfilled(kept))
+}

@@ -1,0 +1,176 @@
+//! Maintains the tables on a connection of its own: makes partitions for the days ahead, drops those past their retention, rolls
+//! readings up to days and months, and counts the slots of past days.
+//!
+//! All of it is done in small steps that a later leader can continue. Where somebody has locked a table, a step soon gives way.
+//! It goes by a time that the database's clock has reached, too, and leaves what the retention guard holds.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use base::clock::Moment;
+use base::config::Config;
+use cluster::Cluster;
+use cluster::ticks::Ticks;
+use mysql::{Clocks, DatabaseError, PlantZone, Retention, Session, SessionPurpose};
+use protocol::api::admin::database_status::State as DatabaseState;
+use protocol::coded;
+use raft_store::state::UnixMillis;
+use status::leader_status::LeaderStatus;
+use tokio_util::sync::CancellationToken;
+
+/// The most steps of table maintenance at one look.
+const MAINTENANCE_STEPS: usize = 2_000;
+/// How often the leader looks whether days and months have to be summed up.
+const MAINTENANCE_EVERY: Duration = Duration::from_secs(10);
+/// How often the leader looks whether partitions are needed.
+const PARTITIONS_EVERY: Duration = Duration::from_secs(3600);
+/// Ticks that are left out after a change of partitions that failed: whoever uses the table has to wait behind such a change.
+const TICKS_BETWEEN_TRIES: u32 = 6;
+/// From so many meters on, open slots are counted in advance. Fewer are counted within a second when somebody asks.
+const LARGE_PLANT: usize = 100_000;
+/// From the end of one such count to the next.
+const OPEN_SLOTS_EVERY: Duration = Duration::from_secs(60);
+
+#[derive(Debug)]
+pub(super) struct TableMaintenance {
+    cluster: Cluster,
+    leader_status: LeaderStatus,
+    config: Arc<Config>,
+    partitioned_at: Option<Moment>,
+    open_slots_counted_at: Option<Moment>,
+    /// Before partitions are changed again.
+    ticks_left: u32,
+    is_failing: bool,
+    /// Deletions that wait for a person.
+    held: Vec<Retention>,
+}
+
+impl TableMaintenance {
+    pub(super) const fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>) -> Self {
+        Self {
+            cluster,
+            leader_status,
+            config,
+            partitioned_at: None,
+            open_slots_counted_at: None,
+            ticks_left: 0,
+            is_failing: false,
+            held: Vec::new(),
+        }
+    }
+
+    pub(super) async fn run(mut self, stop: CancellationToken) {
+        if self.config.mysql.endpoints.is_empty() {
+            return stop.cancelled().await;
+        }
+        let mut ticks = Ticks::every(MAINTENANCE_EVERY);
+        let mut session = None;
+        while ticks.next(&stop).await {
+            // The writer creates the tables.
+            while matches!(
+                self.leader_status.database().state(),
+                DatabaseState::Unspecified | DatabaseState::Connecting
+            ) && !stop.is_cancelled()
+            {
+                tokio::time::sleep(self.config.mysql.retry_min).await;
+            }
+            let Some(result) = stop.run_until_cancelled(self.maintain(&mut session)).await else { return };
+            self.report(&result);
+        }
+    }
+
+    async fn maintain(&mut self, open: &mut Option<Session>) -> Result<(), DatabaseError> {
+        // Kept only where everything went well: a connection that failed may be in the middle of anything.
+        let mut session = match open.take() {
+            Some(session) => session,
+            None => mysql::connect(&self.config.mysql, SessionPurpose::Maintain).await?,
+        };
+        self.maintain_tables(&mut session).await?;
+        *open = Some(session);
+        Ok(())
+    }
+
+    async fn maintain_tables(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
+        mysql::require_checkpoint(session, self.cluster.state().state.database.checkpoint.number).await?;
+        let clocks = Clocks::read(session).await?;
+        mysql::repair_progress(session, clocks).await?;
+        self.guard_retention(session, clocks).await?;
+        // A table that somebody has locked keeps partitions from being changed, and nothing else.
+        let partitioned = self.change_partitions(session, clocks.reached()).await;
+        if let Err(DatabaseError::Lost(_)) = partitioned {
+            return partitioned;
+        }
+        self.roll_up(session, clocks.reached()).await?;
+        partitioned
+    }
+
+    async fn count_open_slots(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
+        let is_recent = self.open_slots_counted_at.is_some_and(|at| Moment::now().since(at) < OPEN_SLOTS_EVERY);
+        if is_recent || self.cluster.state().state.registry.meters.len() < LARGE_PLANT {
+            return Ok(());
+        }
+        let counted = mysql::count_open_slots(session).await;
+        self.open_slots_counted_at = Some(Moment::now());
+        counted
+    }
+
+    async fn guard_retention(&mut self, session: &mut Session, clocks: Clocks) -> Result<(), DatabaseError> {
+        let approved = self.cluster.state().state.database.approved_deletions.clone();
+        let (mut held, mut deletions) = (Vec::new(), Vec::new());
+        for retention in Retention::ALL {
+            if let Some(deletion) = retention.held(session, &self.config.ledger, clocks.reached(), &approved).await? {
+                held.push(retention);
+                deletions.push(deletion);
+            }
+        }
+        if held != self.held {
+            (self.held, self.partitioned_at) = (held, None);
+        }
+        let ahead_ms = clocks.agreed().map_or(clocks.database.cast_signed() - clocks.cluster.cast_signed(), |_| 0);
+        self.leader_status.change_retention(|status| (status.held, status.clock_ahead_ms) = (deletions, ahead_ms));
+        Ok(())
+    }
+
+    async fn change_partitions(&mut self, session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
+        let age = self.partitioned_at.map_or(Duration::MAX, |at| Moment::now().since(at));
+        if age < PARTITIONS_EVERY || self.ticks_left > 0 {
+            self.ticks_left = self.ticks_left.saturating_sub(1);
+            return Ok(());
+        }
+        self.ticks_left = TICKS_BETWEEN_TRIES;
+        mysql::make_partitions(session, now).await?;
+        let are_days_held = self.held.contains(&Retention::Readings) || self.held.contains(&Retention::Missed);
+        // Where more partitions are too old than may be dropped at once, the next tick goes on.
+        if are_days_held || mysql::drop_old_days(session, now).await? < self.config.mysql.retention_drops {
+            self.partitioned_at = Some(Moment::now());
+        }
+        self.ticks_left = 0;
+        if self.held.contains(&Retention::Audit) { Ok(()) } else { mysql::drop_old_acts(session, now).await }
+    }
+
+    async fn roll_up(&mut self, session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
+        let zone = PlantZone::new(&self.cluster.applied().borrow().state.plant.calendar.zone);
+        for _ in 0..MAINTENANCE_STEPS {
+            let rolled = mysql::roll_up(session, &zone, now).await?;
+            let emptied = !self.held.contains(&Retention::Frames) && mysql::empty_old_frames(session, now).await?;
+            let forgot = mysql::forget_old_flags(session, now).await?;
+            self.count_open_slots(session).await?;
+            if !rolled && !emptied && !forgot {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// One event for failures in a row.
+    fn report(&mut self, result: &Result<(), DatabaseError>) {
+        if let Err(error) = result
+            && !self.is_failing
+            && !matches!(error, DatabaseError::Incomplete(_))
+        {
+            let text = format!("the tables cannot be kept, will try again: {error}");
+            self.leader_status.event(coded!(event::TablesNotKept { error }), text);
+        }
+        self.is_failing = result.is_err();
+    }
+}
