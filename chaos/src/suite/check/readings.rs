@@ -18,8 +18,11 @@ fn add(findings: &mut Findings, found: &[Finding]) {
 }
 
 pub fn stored_once(evidence: &Evidence, findings: &mut Findings) {
-    let mut given = evidence.given.clone();
-    for one in given.iter_mut().filter(|one| one.fate == Fate::Accepted && is_excused(evidence, one)) {
+    let (mut given, nameless) = (evidence.given.clone(), stored_without_name(evidence));
+    let is_nameless = |one: &Given| nameless.contains(&(one.meter.as_str(), one.values.volume_millilitre));
+    for one in
+        given.iter_mut().filter(|one| one.fate == Fate::Accepted && (is_nameless(one) || is_excused(evidence, one)))
+    {
         one.fate = Fate::InFlight;
     }
     findings.checked = given.iter().filter(|one| one.fate == Fate::Accepted).count();
@@ -57,16 +60,20 @@ fn is_excused(evidence: &Evidence, reading: &Given) -> bool {
     let mut marks = history.tables.missed.iter().filter(|mark| mark.slot_ms == slot && mark.meter == reading.meter);
     let is_held_up = history.has_stalled(span.widened(CLOCK_TOLERANCE, CLOCK_TOLERANCE))
         || marks.any(|mark| mark.reason == "no-lease");
-    is_lost || is_read_back || is_doubtful || is_held_up || is_stored_without_name(evidence, reading)
+    is_lost || is_read_back || is_doubtful || is_held_up
 }
 
 /// A restore can take back the import of a meter whose readings have reached the database, and its name has not.
-fn is_stored_without_name(evidence: &Evidence, reading: &Given) -> bool {
-    let history = evidence.history;
-    let reverted = history.imports.iter().filter(|it| it.meter == reading.meter && evidence.may_be_reverted(it.span));
-    let mut names = reverted.filter_map(|import| Some(format!("#{}", import.id?)));
-    let volume = reading.values.volume_millilitre;
-    names.any(|name| history.tables.rows.iter().any(|row| row.meter == name && row.values.volume_millilitre == volume))
+/// Returns the meter and the volume of each such reading.
+fn stored_without_name<'a>(evidence: &Evidence<'a>) -> BTreeSet<(&'a str, Option<i64>)> {
+    let reverted = evidence.history.imports.iter().filter(|it| evidence.may_be_reverted(it.span));
+    let names: Vec<_> = reverted.filter_map(|it| Some((format!("#{}", it.id?), it.meter.as_str()))).collect();
+    let mut stored = BTreeSet::new();
+    for row in evidence.history.tables.rows.iter().filter(|row| row.meter.starts_with('#')) {
+        let meters = names.iter().filter(|(name, _)| *name == row.meter);
+        stored.extend(meters.map(|(_, meter)| (*meter, row.values.volume_millilitre)));
+    }
+    stored
 }
 
 pub fn true_values(evidence: &Evidence, findings: &mut Findings) {
