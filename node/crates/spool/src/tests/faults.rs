@@ -74,7 +74,7 @@ async fn append_until_killed(dir: &Path) {
 }
 
 fn start_child(dir: &Path, quick_repair: bool) -> Child {
-    let name = "spool::tests::faults::no_record_is_lost_after_append_returned_when_the_process_is_killed";
+    let name = "tests::faults::no_record_is_lost_after_append_returned_when_the_process_is_killed";
     Command::new(std::env::current_exe().unwrap())
         .args([name, "--exact", "--nocapture"])
         .env(CHILD, dir)
