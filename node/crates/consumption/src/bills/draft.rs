@@ -119,7 +119,7 @@ impl Draft {
         Ok(buildings.into_iter().map(|(_, key)| key).filter(|key| seen.insert(*key)).collect())
     }
 
-    /// From the stored rows. `below` is for a [network](Place::is_network), and empty for buildings.
+    /// From the stored rows. `below` is for a [network](billing::Place::is_network), and empty for buildings.
     pub async fn charged(
         &self,
         store: &mut BillingStore,

@@ -21,7 +21,7 @@ impl LedgerClock {
         Ok(rows.first().and_then(|row| Some(Self { now: cell(row, "now_ms")?, horizon: cell(row, "horizon_ms")? })))
     }
 
-    /// As [`END_CLASS`].
+    /// As `END_CLASS`.
     pub fn end_class(self, ends: u64) -> usize {
         if ends > self.now { 2 } else { usize::from(ends > self.horizon) }
     }
