@@ -4,13 +4,12 @@ use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::{Address, Dialect};
 
-use super::registry::{Endpoint, Line, Meter, Registry};
+use super::endpoint::Endpoint;
 
 const POINT_TO_POINT: Address = Address::MbusPrimary(254);
 
-/// Why `meter` could not be reached any more if its line had `endpoint`.
-pub(super) fn endpoint_fault(endpoint: &Endpoint, meter: &Meter) -> Option<Message> {
-    let Meter { name, address, .. } = meter;
+/// Why the meter `name` could not be reached any more if its line had `endpoint`.
+pub(super) fn endpoint_fault(endpoint: &Endpoint, name: &str, address: Address) -> Option<Message> {
     match endpoint {
         Endpoint::ModbusTcp { .. } => {
             (address.dialect() != Dialect::Modbus).then(|| coded!(row::ChannelOfModbus { endpoint, meter: name }))
@@ -19,11 +18,14 @@ pub(super) fn endpoint_fault(endpoint: &Endpoint, meter: &Meter) -> Option<Messa
     }
 }
 
-/// Why no further meter can have `address` on `line`.
-pub(super) fn address_fault(registry: &Registry, line: &Line, address: Address) -> Option<Message> {
-    let name = &line.spec.name;
-    let at = |address| registry.meter_at(line.id, address);
-    let is_modbus_tcp = matches!(line.spec.endpoint, Endpoint::ModbusTcp { .. });
+/// Why no further meter can have `address` on the line `name`. `at` names the line's meter with an address, and `others` are all.
+pub(super) fn address_fault<'a>(
+    (name, endpoint): (&str, &Endpoint),
+    address: Address,
+    at: impl Fn(Address) -> Option<&'a str>,
+    mut others: impl Iterator<Item = (&'a str, Address)>,
+) -> Option<Message> {
+    let is_modbus_tcp = matches!(endpoint, Endpoint::ModbusTcp { .. });
     if is_modbus_tcp && address.dialect() != Dialect::Modbus {
         return Some(coded!(row::MeterNotModbus { address, line: name }));
     }
@@ -31,11 +33,11 @@ pub(super) fn address_fault(registry: &Registry, line: &Line, address: Address) 
         return Some(coded!(row::UnitOfModbusTcp { address, line: name }));
     }
     if let Some(other) = at(address) {
-        return Some(coded!(row::AddressTaken { address, meter: other.name, line: name }));
+        return Some(coded!(row::AddressTaken { address, meter: other, line: name }));
     }
     let other = match address {
-        POINT_TO_POINT => registry.meters_of(line.id).find(|meter| meter.address.dialect() == Dialect::Mbus),
+        POINT_TO_POINT => others.find(|(_, other)| other.dialect() == Dialect::Mbus).map(|(other, _)| other),
         _ => at(POINT_TO_POINT).filter(|_| address.dialect() == Dialect::Mbus),
     };
-    other.map(|other| coded!(row::PointToPointShared { line: name, meter: other.name }))
+    other.map(|other| coded!(row::PointToPointShared { line: name, meter: other }))
 }

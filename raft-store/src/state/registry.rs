@@ -335,7 +335,7 @@ impl Registry {
             }
             earlier.push(spec);
             let mut meters = self.line_named(&spec.name).into_iter().flat_map(|line| self.meters_of(line.id));
-            if let Some(text) = meters.find_map(|meter| endpoint_fault(&spec.endpoint, meter)) {
+            if let Some(text) = meters.find_map(|meter| endpoint_fault(&spec.endpoint, &meter.name, meter.address)) {
                 faults.push(RowFault::new(row, "endpoint", text));
             }
         }
@@ -401,7 +401,9 @@ impl Registry {
             return Err(("schedule", text));
         }
         let line = self.line_named(&spec.line).ok_or_else(|| ("line", coded!(row::LineMissing { line: spec.line })))?;
-        if let Some(text) = address_fault(self, line, spec.address) {
+        let at = |address| self.meter_at(line.id, address).map(|meter| meter.name.as_str());
+        let others = self.meters_of(line.id).map(|meter| (meter.name.as_str(), meter.address));
+        if let Some(text) = address_fault((&line.spec.name, &line.spec.endpoint), spec.address, at, others) {
             return Err(("address", text));
         }
         let line = line.id;
