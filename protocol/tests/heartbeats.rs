@@ -4,8 +4,6 @@
 
 use std::time::Duration;
 
-use crate::common::source::{Source, on_both_sources};
-use crate::common::{bytes, target, text};
 use proptest::prelude::*;
 use proptest::sample::Index;
 use protocol::cjt188;
@@ -14,6 +12,9 @@ use protocol::exchange::{Answer, Exchange, MeterDialogue, Step};
 use protocol::mbus::frame::{Frame, Scanner};
 use protocol::meter::{Address, Dialect};
 use protocol::modbus::frame::Frame as ModbusFrame;
+
+use crate::common::source::{Source, on_both_sources};
+use crate::common::{bytes, target, text};
 
 /// A meter's true answer, and what reading it gives on a line where nobody else speaks.
 struct Case {
@@ -26,14 +27,24 @@ struct Case {
 
 /// Reads a meter that answers each question with the next of `answers`, which hold the unit's messages already. SND_NKE is
 /// acknowledged.
-fn converse(case: &Case, messages: &[Pattern], repeats: u8, mut answers: impl FnMut() -> Vec<Vec<u8>>) -> Answer {
+fn converse(case: &Case, messages: &[Pattern], repeats: u8, answers: impl FnMut() -> Vec<Vec<u8>>) -> Answer {
+    converse_acknowledging(&[vec![0xE5]], case, messages, repeats, answers)
+}
+
+fn converse_acknowledging(
+    acknowledgement: &[Vec<u8>],
+    case: &Case,
+    messages: &[Pattern],
+    repeats: u8,
+    mut answers: impl FnMut() -> Vec<Vec<u8>>,
+) -> Answer {
     let target = protocol::exchange::Target { profile: case.profile.clone(), ..target(case.address, repeats) };
     let mut dialogue = HeartbeatFilter::new(Exchange::read(&target), messages.to_vec());
     let mut pending: Vec<Vec<u8>> = Vec::new();
     for _ in 0..10_000 {
         match dialogue.poll() {
             Step::Send(request) if request.first() == Some(&0x10) && request.get(1) == Some(&0x40) => {
-                pending = vec![vec![0xE5]];
+                pending = acknowledgement.to_vec();
             }
             Step::Send(_) => {
                 pending = answers();
@@ -151,6 +162,23 @@ fn an_answer_that_holds_the_heartbeats_byte_is_read_when_nothing_was_said_into_i
         }
     }
     assert!(held > 50, "{held}");
+}
+
+/// A meter that ignores the reset is read twice, and the same telegram once more counts as late.
+#[test]
+fn a_wrong_way_to_read_an_answer_does_not_win_because_the_true_one_seems_late() {
+    let body = bytes("08037233788860130D01048600000004FB087941000004135AAB2E010259A016025DA20E0261FE070C7833788860");
+    let (length, sum) = (body.len() as u8, body.iter().fold(0_u8, |sum, byte| sum.wrapping_add(*byte)));
+    let wire = [vec![0x68, length, length, 0x68], body, vec![sum, 0x16]].concat();
+    let case = case("seems late".to_owned(), Address::MbusPrimary(3), None, wire).expect("a reading");
+    for at in 0..=case.wire.len() {
+        let mut asked = 0;
+        let answer = converse_acknowledging(&[], &case, &messages(&["FE"]), 1, || {
+            asked += 1;
+            vec![if asked == 2 { with(&case.wire, at, &[0xFE]) } else { case.wire.clone() }]
+        });
+        assert!(asked >= 2 && is_right_or_lost(&case, &answer), "FE at {at}, asked {asked} times: {answer:?}");
+    }
 }
 
 #[test]

@@ -14,7 +14,8 @@
 //! Nothing is removed from the stream on sight, because a heartbeat looks like a byte of a meter. Instead every way to
 //! read the stream is tried on a copy of the exchange, which checks length, checksum, address and content. If a
 //! heartbeat was said into an answer, the true answer is among these ways, so a wrong one shows up as a contradiction.
-//! An 8-bit checksum alone would not show it: it does not see **which** of two FE was left out.
+//! An 8-bit checksum alone would not show it: it does not see **which** of two FE was left out. The true answer need not
+//! end the exchange, which may take it for a late one: so a way also contradicts by a sound frame that the other lacks.
 //!
 //! Heartbeats do not prolong the wait for an answer: a unit that says them more often than a meter may take to answer
 //! would keep the line for ever. Only the first may be the beginning of the answer, and restarts the wait.
@@ -25,6 +26,7 @@ use std::time::Duration;
 use super::pattern::{Fit, Pattern};
 use crate::dialogue::{Answer, MeterDialogue, Step};
 use crate::exchange::Exchange;
+use crate::{cjt188, mbus};
 
 /// How long more bytes are waited for where an answer that seems complete may hold a heartbeat.
 const SETTLE_TIME: Duration = Duration::from_millis(100);
@@ -109,23 +111,34 @@ impl HeartbeatFilter {
         Some(places)
     }
 
-    /// Every way to answer `question` by leaving messages out of what was heard.
-    fn possible_ends(&self, question: &Question) -> Vec<Exchange> {
-        let places = self.places(&question.heard).unwrap_or_default();
-        let mut tried = BTreeSet::new();
-        let mut ends = Vec::new();
-        for left_out in choices(&places) {
-            let rest = without(&question.heard, &left_out);
-            if tried.contains(&rest) {
-                continue;
-            }
-            let mut exchange = question.exchange.clone();
-            exchange.handle_bytes(&rest);
-            tried.insert(rest);
-            ends.extend((!exchange.is_listening()).then_some(exchange));
-        }
-        ends
+    /// Every way to read what was heard by leaving messages out of it.
+    fn ways(&self, heard: &[u8]) -> BTreeSet<Vec<u8>> {
+        choices(&self.places(heard).unwrap_or_default()).map(|left_out| without(heard, &left_out)).collect()
     }
+}
+
+impl Question {
+    /// The exchange after these bytes, if they end its listening.
+    fn answered_by(&self, way: &[u8]) -> Option<Exchange> {
+        let mut exchange = self.exchange.clone();
+        exchange.handle_bytes(way);
+        (!exchange.is_listening()).then_some(exchange)
+    }
+}
+
+/// Whether `way` has every frame that one of `others` has, in the dialects whose checksum is a sum.
+fn has_all_frames<'a>(way: &[u8], mut others: impl Iterator<Item = &'a Vec<u8>>) -> bool {
+    let frames = |bytes: &[u8]| {
+        let mut of_mbus = mbus::frame::Scanner::new().frames_in(bytes);
+        // A broken frame can have the byte of an acknowledgement in it.
+        of_mbus.retain(|frame| matches!(frame, mbus::frame::Frame::Long { .. }));
+        (of_mbus, cjt188::frame::Scanner::new().frames_in(bytes))
+    };
+    let own = frames(way);
+    others.all(|other| {
+        let other = frames(other);
+        other.0.iter().all(|frame| own.0.contains(frame)) && other.1.iter().all(|frame| own.1.contains(frame))
+    })
 }
 
 impl MeterDialogue for HeartbeatFilter {
@@ -184,19 +197,23 @@ impl MeterDialogue for HeartbeatFilter {
         self.waited = None;
         let was_settling = std::mem::take(&mut self.is_settling);
         let Some(question) = self.question.take() else { return self.exchange.handle_timeout() };
-        let ends = self.possible_ends(&question);
-        let differ = |one: &Exchange, other: &Exchange| outcome(one) != outcome(other);
+        let ways = self.ways(&question.heard);
+        let ends: Vec<_> = ways.iter().filter_map(|way| Some((way, question.answered_by(way)?))).collect();
+        let is_only_reading = |way: &[u8], exchange: &Exchange| {
+            ends.iter().all(|(_, end)| outcome(end) == outcome(exchange))
+                && has_all_frames(way, ways.iter().chain([&question.heard]))
+        };
         match ends.first() {
+            // The exchange took the stream as it came.
             _ if was_settling => {
-                // The exchange took the stream as it came. Is that the only way to read it?
                 let is_ambiguous = self.has_acknowledgement_in_message(&question.heard)
-                    || ends.iter().any(|end| differ(end, &self.exchange));
+                    || !is_only_reading(&question.heard, &self.exchange);
                 if is_ambiguous {
                     self.exchange = question.exchange;
                     self.exchange.handle_timeout();
                 }
             }
-            Some(end) if !ends.iter().any(|other| differ(other, end)) => self.exchange = end.clone(),
+            Some((way, end)) if is_only_reading(way, end) => self.exchange = end.clone(),
             _ => self.exchange.handle_timeout(),
         }
     }
