@@ -137,8 +137,8 @@ impl RunArgs {
     fn schedule(&self) -> Result<Schedule> {
         let minutes = self.minutes;
         ensure!(
-            minutes > 0.0 && minutes <= 120.0,
-            "--minutes {minutes}: use more than 0 and at most 120; for a longer test, run more seeds"
+            minutes > 0.0 && minutes <= 180.0,
+            "--minutes {minutes}: use more than 0 and at most 180; for a longer test, run more seeds"
         );
         let faults = match (self.faults.as_slice(), &self.common.released) {
             ([], Some(_)) => MIXED_VERSIONS.to_vec(),

@@ -34,6 +34,12 @@ impl Disk {
         Ok(disk)
     }
 
+    /// Writes back what is cached, as the kernel does within half a minute.
+    pub fn sync(&self) -> Result<()> {
+        let folder = File::open(&self.mount_point).with_context(|| self.mount_point.display().to_string())?;
+        Ok(rustix::fs::syncfs(folder)?)
+    }
+
     async fn mount(&self) -> Result<()> {
         run_tool("mount", &[Path::new("-oloop,noinit_itable"), &self.image, &self.mount_point]).await
     }

@@ -217,6 +217,11 @@ impl Node {
         Some(text)
     }
 
+    /// When its process ended, Unix ms, until [`Self::ended`] has told of it.
+    pub fn ended_at(&self) -> Option<i64> {
+        Some(self.process.as_ref()?.ended_at()?.wall / 1_000)
+    }
+
     /// Whether it was started and not stopped.
     pub const fn is_up(&self) -> bool {
         self.process.is_some()

@@ -14,13 +14,17 @@ use std::ffi::{OsStr, OsString};
 use std::fs::OpenOptions;
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use rustix::param::clock_ticks_per_second;
-use rustix::process::{Pid, Signal, kill_process, kill_process_group};
+use rustix::process::{Pid, PidfdFlags, Signal, kill_process, kill_process_group, pidfd_open};
+use tokio::io::unix::AsyncFd;
 use tokio::process::{Child, ChildStdout, Command};
 use tokio::time::timeout;
+
+use crate::clock::Stamp;
 
 /// Lines of a log shown with an error.
 const LOG_TAIL: usize = 8;
@@ -54,6 +58,7 @@ pub struct Process {
     log: PathBuf,
     pid: Pid,
     child: Child,
+    ended_at: Arc<OnceLock<Stamp>>,
 }
 
 impl Program {
@@ -77,7 +82,7 @@ impl Program {
             command.spawn().with_context(|| format!("{}: {} does not start", self.name, self.path.display()))?;
         let pid = child.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw);
         let pid = pid.with_context(|| format!("{} ended at once", self.name))?;
-        Ok(Process { name: self.name.clone(), log: self.log.clone(), pid, child })
+        Ok(Process { name: self.name.clone(), log: self.log.clone(), pid, child, ended_at: watch_end(pid) })
     }
 
     /// What a person types to start it; `program` is how they call the file.
@@ -114,6 +119,17 @@ impl Program {
     }
 }
 
+/// Set at the moment the process ends, whoever has its handle then. Never set on a kernel without `pidfd_open`.
+#[expect(deprecated, reason = "the replacement is unsafe, and an owned descriptor stays open")]
+fn watch_end(pid: Pid) -> Arc<OnceLock<Stamp>> {
+    let ended_at = Arc::new(OnceLock::new());
+    if let Some(end) = pidfd_open(pid, PidfdFlags::empty()).ok().and_then(|fd| AsyncFd::new(fd).ok()) {
+        let ended_at = ended_at.clone();
+        tokio::spawn(async move { end.readable().await.is_ok_and(|_| ended_at.set(Stamp::now()).is_ok()) });
+    }
+    ended_at
+}
+
 /// The program under the kernel's promise to kill it with its parent, where that can be had.
 fn guarded(path: &Path) -> Command {
     let Some(setpriv) = find("setpriv") else { return Command::new(path) };
@@ -131,6 +147,11 @@ impl Process {
     /// How it ended, if it has.
     pub fn ended(&mut self) -> Option<ExitStatus> {
         self.child.try_wait().ok().flatten()
+    }
+
+    /// When it ended, if it has.
+    pub fn ended_at(&self) -> Option<Stamp> {
+        self.ended_at.get().copied()
     }
 
     /// Waits until it has ended.
@@ -238,8 +259,9 @@ fn memory(pid: u32, name: &str) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use rustix::process::test_kill_process;
+
+    use super::*;
 
     fn shell(dir: &Path, script: &str) -> Program {
         let args = vec!["-c".into(), script.into()];

@@ -11,7 +11,7 @@ use super::generate::generate;
 use super::schedule::{Episode, Schedule, Step};
 use super::{Runner, plant};
 
-const VARIABLE: &str = "HEARTH_PLANTED_BUG";
+pub(super) const VARIABLE: &str = "HEARTH_PLANTED_BUG";
 /// Each bug is given runs of this length, with one seed after the other.
 const ROUND: Duration = Duration::from_secs(30);
 const LASTING: Duration = Duration::from_secs(16);

@@ -17,9 +17,10 @@ use super::history::{History, Ms, PlayedEpisode, Span, now};
 use super::retry::retry;
 use super::schedule::{Schedule, Step};
 use super::testbed::{PATIENCE, Programs, Testbed};
-use super::{inject, observe, plant, workload};
+use super::{bugs, inject, observe, plant, workload};
 use crate::field::Field;
 use crate::judge;
+use crate::programs::Disk;
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// A schedule without faults still has a workload.
@@ -41,6 +42,12 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
     let has_billing = !schedule.mixed_versions;
     until_healed(bed, now()).await.context("the cluster does not come up")?;
     workload::prepare(bed, &field, has_billing).await?;
+    // A planted bug is to lose recent writes. One that loses the cluster's founding leaves nothing to judge.
+    if std::env::var_os(bugs::VARIABLE).is_some() {
+        for server in &bed.servers {
+            server.machine.lock().await.disk().map_or(Ok(()), Disk::sync)?;
+        }
+    }
     let (began, stop) = (now(), CancellationToken::new());
     bed.recorder.with(|history| history.span.from = began);
     let faults = async {

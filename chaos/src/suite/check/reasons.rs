@@ -71,6 +71,7 @@ impl Slot<'_> {
                 is_cut_off
                     || is_line_disturbed
                     || self.is_line_busy()
+                    || self.became_due_late()
                     || self.has_changed_hands() && !self.is_line_unused()
             }
             "node-stalled" => self.is_under(|fault| fault == Fault::Freeze),
@@ -135,6 +136,12 @@ impl Slot<'_> {
         let speaker = |one: Option<&Exchange>| one.map(|one| one.request.speaker.clone());
         let before = self.evidence.on_line_of(&self.mark.meter, Span::new(Ms::MIN, self.span.from)).last();
         speaker(before) != speaker(self.evidence.on_line_of(&self.mark.meter, Span::new(self.span.to, Ms::MAX)).first())
+    }
+
+    /// A new schedule makes the running slot due, however little is left of it.
+    fn became_due_late(&self) -> bool {
+        let last_third = Span::new(self.span.to - (self.span.to - self.span.from) / 3, self.span.to);
+        self.evidence.history.imports.iter().any(|it| it.meter == self.mark.meter && it.span.meets(last_third))
     }
 
     fn is_line_unused(&self) -> bool {

@@ -50,7 +50,8 @@ impl Machine {
 
     /// Records it if the node has ended by itself.
     pub fn has_exited(&mut self, recorder: &Recorder) -> bool {
-        let exit = self.node.ended().map(|text| Exit { at: now(), node: self.node.name.clone(), text });
+        let at = self.node.ended_at().unwrap_or_else(now);
+        let exit = self.node.ended().map(|text| Exit { at, node: self.node.name.clone(), text });
         exit.map(|exit| recorder.with(|history| history.exits.push(exit))).is_some()
     }
 
