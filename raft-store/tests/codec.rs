@@ -180,7 +180,7 @@ fn entries() -> Vec<(&'static str, Entry)> {
 
 fn act() -> Act {
     let [by, from, what, reason] = ["li", "10.0.0.7", "cancel command 9", "a mistake"].map(str::to_owned);
-    Act { by, from, what, reason }
+    Act { by, from, what: Message::uncoded(what), reason }
 }
 
 fn recorded(entry: Entry) -> Entry {
@@ -188,7 +188,7 @@ fn recorded(entry: Entry) -> Entry {
 }
 
 fn recorded_act() -> RecordedAct {
-    RecordedAct { at: AT, act: act(), is_done: false, result: "needs the role admin".to_owned(), times: 3 }
+    RecordedAct { at: AT, act: act(), is_done: false, result: Message::uncoded("needs the role admin"), times: 3 }
 }
 
 /// Every kind of change of who may use the cluster, in an order in which each can be carried out.
@@ -703,6 +703,10 @@ fn entries_of_level_6_and_states_of_version_9_stay_readable_and_are_written_the_
     let missing = vec![Missing { what: "run 4".into(), run: 4, is_awaited: true }];
     let (runs, counts) = (vec![(1, run.clone())], vec![("edits".to_owned(), Count { upto: 9, rows: 8 })]);
     let records = Some(Undelivered { records: 28, since: AT });
+    let coded = Act { what: protocol::coded!(act::MeterRemoved { meter: "m99" }), ..act() };
+    let removal = Entry::RemoveMeter { at: AT, name: "m99".to_owned() };
+    let payload = Payload::Normal(Entry::Recorded { at: AT, act: coded.clone(), entry: Box::new(removal.clone()) });
+    assert_frozen("payload with a code", &payload, codec::encode_payload, codec::decode_payload);
     let entries = [
         ("raise-level 6", Entry::RaiseLevel { level: FeatureLevel::INVENTORY, nodes: (1..9).map(NodeId).collect() }),
         ("import-lines with two stop bits", Entry::ImportLines { at: AT, lines }),
@@ -716,6 +720,8 @@ fn entries_of_level_6_and_states_of_version_9_stay_readable_and_are_written_the_
             inventory(InventoryChange::ArchiveCompared { is_marked: true, faults: vec!["a".into()] }),
         ),
         ("change-inventory undelivered", inventory(InventoryChange::Undelivered { node: NodeId(2), records })),
+        ("recorded with a code", Entry::Recorded { at: AT, act: coded.clone(), entry: Box::new(removal) }),
+        ("record-acts with a code", Entry::RecordActs { acts: vec![RecordedAct { act: coded, ..recorded_act() }] }),
     ];
     let mut state = state_with_fleet();
     for (name, entry) in entries {
@@ -771,8 +777,8 @@ fn sealed(kind: Kind, version: u16, payload: &[u8]) -> Vec<u8> {
 
 #[test]
 fn a_newer_version_is_named_with_the_remedy() {
-    let error = codec::decode_entry(&sealed(Kind::Entry, 2, &[])).unwrap_err();
-    assert_eq!(error.to_string(), "entry version 2 is newer than 1, the newest known: upgrade this node");
+    let error = codec::decode_entry(&sealed(Kind::Entry, 3, &[])).unwrap_err();
+    assert_eq!(error.to_string(), "entry version 3 is newer than 2, the newest known: upgrade this node");
     let error = codec::decode_state(&sealed(Kind::State, 10, &[])).unwrap_err();
     assert_eq!(error.to_string(), "state version 10 is newer than 9, the newest known: upgrade this node");
 }

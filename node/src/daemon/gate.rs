@@ -27,6 +27,7 @@ use http_body_util::{BodyExt as _, Limited, StreamBody};
 use hyper::body::Frame;
 use protocol::api::{Caller as Needed, caller_of};
 use protocol::coded;
+use protocol::codes::Message;
 use raft_store::planted::Bug;
 use raft_store::state::State as ReplicatedState;
 use security::caller::{Caller, KnownUser, Who};
@@ -76,7 +77,8 @@ pub(super) async fn check(State(gate): State<Gate>, mut request: Request, next: 
         Err(status) => return refuse(status),
     };
     if let Err(status) = caller.check(needed) {
-        gate.cluster.refusals().note(&caller, request.uri().path().trim_start_matches('/'), status.message());
+        let call = Message::uncoded(request.uri().path().trim_start_matches('/'));
+        gate.cluster.refusals().note(&caller, &call, &Message::from(&status));
         return refuse(status);
     }
     request.extensions_mut().insert(caller.clone());

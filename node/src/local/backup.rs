@@ -281,7 +281,7 @@ fn create_node(config: &Config, backup: &Backup, reason: &str) -> anyhow::Result
     make_private(data_dir)?;
     let act = saved_state::act(
         config,
-        coded!(act::BackupRestored { time: format!("{} UTC", utc_time(backup.created_at.0)) }).text,
+        coded!(act::BackupRestored { time: format!("{} UTC", utc_time(backup.created_at.0)) }),
         reason,
     );
     let name =

@@ -60,7 +60,7 @@ pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
         return Ok(());
     }
     let original = restore::keep_original(&config).map_err(anyhow::Error::from)?;
-    let act = saved_state::act(&config, coded!(act::ClusterRecovered { node }).text, reason);
+    let act = saved_state::act(&config, coded!(act::ClusterRecovered { node }), reason);
     restore::install(&config, &saved, Some(node), act).map_err(anyhow::Error::from)?;
     hand_over(&config.node.data_dir)?;
     eprintln!("the former Raft log is kept in {}", original.display());
@@ -123,7 +123,7 @@ fn create_node(args: &Args, config: &Config, owner: Owner, inventory: Inventory,
     );
     state.membership.next_node = inventory.last_node + 1;
     make_private(&config.node.data_dir)?;
-    let act = saved_state::act(config, coded!(act::ClusterRebuilt).text, reason);
+    let act = saved_state::act(config, coded!(act::ClusterRebuilt), reason);
     let node = restore::install(config, &Backup { created_at: at, position, state }, None, act)?.0;
     let identity = Identity { cluster_id, cluster_name, node, founder: true };
     write_keys(&config.node.data_dir, config, &identity, &founding)?;

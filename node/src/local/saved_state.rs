@@ -8,7 +8,7 @@ use client::output::Out;
 use control::backup::file::Backup;
 use control::backup::restore;
 use mysql::dump::Contents;
-use protocol::codes::counted;
+use protocol::codes::{Message, counted};
 use protocol::meter::NodeId;
 use raft_store::state::record::Act;
 use serde_json::json;
@@ -104,7 +104,7 @@ pub fn show(saved: &Backup, database: Option<&Contents>, out: Out) -> Result<(),
 }
 
 /// The audit entry of something that is done on the node's machine, where nobody logs in.
-pub fn act(config: &Config, what: String, reason: &str) -> Act {
+pub fn act(config: &Config, what: Message, reason: &str) -> Act {
     let account = ["SUDO_USER", "USER"].into_iter().find_map(|variable| std::env::var(variable).ok());
     let account = account.unwrap_or_else(|| format!("uid {}", rustix::process::getuid().as_raw()));
     Act { by: format!("{account} on {}", config.node.name), from: String::new(), what, reason: reason.to_owned() }

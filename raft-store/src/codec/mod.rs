@@ -22,6 +22,7 @@ mod v6_recovery;
 mod v6_servers;
 mod v7_identities;
 mod v8_valve_rules;
+mod v9_codes;
 mod v9_inventory;
 
 use std::io::{self, BufWriter, Write};
@@ -173,13 +174,35 @@ macro_rules! version_1 {
 }
 
 version_1! {
-    Entry: Entry = v1_entry::Entry;
     Reply: Reply = v1_entry::Reply;
     Payload: Payload = v1_raft::Payload;
     RaftEntry: RaftEntry = v1_raft::RaftEntry;
     Membership: Membership = v1_raft::Membership;
     Vote: Vote = v1_raft::Vote;
     LogId: LogId = v1_raft::Position;
+}
+
+impl Versioned for Entry {
+    const KIND: Kind = Kind::Entry;
+    const NEWEST: u16 = 2;
+
+    fn version(&self) -> u16 {
+        if self.has_codes() { 2 } else { 1 }
+    }
+
+    fn write_payload(&self, out: &mut impl Write) -> Result<(), EncodeError> {
+        match self.version() {
+            1 => write_layout(out, self.to_layout()),
+            _ => write_layout(out, (self.to_layout(), v9_codes::codes_of(self.audit_texts()))),
+        }
+    }
+
+    fn from_payload(version: u16, payload: &[u8]) -> Result<Self, CodecError> {
+        match version {
+            1 => Self::from_layout(from_bytes(Self::KIND, payload)?),
+            _ => from_bytes(Self::KIND, payload).and_then(|(entry, codes)| v9_codes::coded_entry(entry, codes)),
+        }
+    }
 }
 
 macro_rules! functions {

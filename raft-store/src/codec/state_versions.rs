@@ -9,7 +9,7 @@
 //!   version 6   the same, the feature level, recovery, database checkpoints and cloud servers
 //!   version 7   the same, and the OpenID identities of users
 //!   version 8   the same, and the rules for closing valves
-//!   version 9   the same, and the inventory; a line may have two stop bits
+//!   version 9   the same, the inventory, and the codes of the record; a line may have two stop bits
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -31,6 +31,7 @@ use super::v6_recovery::Recovery;
 use super::v6_servers::Servers;
 use super::v7_identities::Identities;
 use super::v8_valve_rules::ValveRules;
+use super::v9_codes::{Codes, codes_of, give_codes};
 use super::v9_inventory::Inventory;
 use super::{CodecError, Kind, Versioned, from_bytes, v1_raft, v1_state, write_layout};
 use crate::state::level::FeatureLevel;
@@ -54,10 +55,14 @@ type Batches = List<(u64, Batch)>;
 type Version6 = (u32, Recovery, Database, Servers);
 
 /// What version 6 and each later one add.
-type Added = (Version6, Option<Identities>, Option<ValveRules>, Option<Inventory>);
+type Added = (Version6, Option<Identities>, Option<ValveRules>, Option<(Inventory, Codes)>);
 
 fn version_6(state: &State) -> Version6 {
     (state.level.to_layout(), state.recovery.to_layout(), state.database.to_layout(), state.servers.to_layout())
+}
+
+fn version_9(state: &State) -> (Inventory, Codes) {
+    (state.inventory.to_layout(), codes_of(state.record.acts.values().flat_map(record::RecordedAct::texts)))
 }
 
 fn version(state: &State) -> u16 {
@@ -100,7 +105,12 @@ fn complete(
         (state.database, state.servers) = HasLayout::from_layout((database, servers))?;
         state.access.identities = identities.map(HasLayout::from_layout).transpose()?.unwrap_or_default();
         state.valve_rules = valve_rules.map(HasLayout::from_layout).transpose()?.unwrap_or_default();
-        state.inventory = inventory.map(HasLayout::from_layout).transpose()?.unwrap_or_default();
+        if let Some((inventory, codes)) = inventory {
+            state.inventory = HasLayout::from_layout(inventory)?;
+            let mut acts: Vec<_> = std::mem::take(&mut state.record.acts).into_iter().collect();
+            give_codes(acts.iter_mut().flat_map(|(_, act)| act.texts_mut()).collect(), codes)?;
+            state.record.acts = acts.into_iter().collect();
+        }
     }
     if version(state) == written {
         return Ok(());
@@ -138,7 +148,7 @@ macro_rules! versions {
                                 match version {
                                     7 => write_layout(out, version_7),
                                     8 => write_layout(out, (version_7, $state.valve_rules.to_layout())),
-                                    _ => write_layout(out, (version_7, $state.valve_rules.to_layout(), $state.inventory.to_layout())),
+                                    _ => write_layout(out, (version_7, $state.valve_rules.to_layout(), version_9(&$state))),
                                 }
                             }
                         }
@@ -181,7 +191,7 @@ macro_rules! versions {
                         (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some(added))
                     }
                     _ => {
-                        let ((read, added, users), rules, inventory) = from_bytes::<(Version7, ValveRules, Inventory)>(Self::KIND, payload)?;
+                        let ((read, added, users), rules, inventory) = from_bytes::<(Version7, ValveRules, (Inventory, Codes))>(Self::KIND, payload)?;
                         let added = (added, Some(users), Some(rules), Some(inventory));
                         (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some(added))
                     }

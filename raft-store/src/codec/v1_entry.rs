@@ -299,9 +299,9 @@ impl HasLayout for Box<state::Entry> {
     }
 
     fn from_layout(layout: WithinEntry) -> Result<Self, CodecError> {
-        match HasLayout::from_layout(from_bytes::<Entry>(Kind::Entry, &layout.0.0)?)? {
-            state::Entry::Recorded { .. } => Err(CodecError::impossible("entry", "recorded twice")),
-            entry => Ok(Self::new(entry)),
+        match from_bytes::<Entry>(Kind::Entry, &layout.0.0)? {
+            Entry::Recorded { .. } => Err(CodecError::impossible("entry", "recorded twice")),
+            entry => Ok(Self::new(HasLayout::from_layout(entry)?)),
         }
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::layout::{HasLayout, List, layout_struct, unique};
+use super::v9_codes::{Codes, coded_entry, codes_of};
 use super::{CodecError, v1_entry, v1_state};
 use crate::state::LogPosition;
 use crate::types::{self, LogId};
@@ -81,6 +82,7 @@ pub(super) enum Payload {
     Blank,
     Normal(v1_entry::Entry),
     Membership(Membership),
+    Coded(v1_entry::Entry, Codes),
 }
 
 impl HasLayout for types::Payload {
@@ -89,6 +91,9 @@ impl HasLayout for types::Payload {
     fn to_layout(&self) -> Payload {
         match self {
             Self::Blank => Payload::Blank,
+            Self::Normal(entry) if entry.has_codes() => {
+                Payload::Coded(entry.to_layout(), codes_of(entry.audit_texts()))
+            }
             Self::Normal(entry) => Payload::Normal(entry.to_layout()),
             Self::Membership(membership) => Payload::Membership(membership.to_layout()),
         }
@@ -98,6 +103,7 @@ impl HasLayout for types::Payload {
         Ok(match layout {
             Payload::Blank => Self::Blank,
             Payload::Normal(entry) => Self::Normal(HasLayout::from_layout(entry)?),
+            Payload::Coded(entry, codes) => Self::Normal(coded_entry(entry, codes)?),
             Payload::Membership(membership) => Self::Membership(HasLayout::from_layout(membership)?),
         })
     }

@@ -7,6 +7,7 @@ use protocol::coded;
 use protocol::meter::{Action, Address, NodeId};
 
 use super::access::AccessChange;
+use super::record::{RecordedAct, drop_code};
 use super::registry::{Endpoint, LineSpec, MeterSpec, RowFault, StopBits};
 use super::{Entry, Refused, Reply, State};
 
@@ -23,7 +24,7 @@ impl FeatureLevel {
     pub const FIELD_DEVICES: Self = Self(4);
     /// State version 8: the rules for closing valves.
     pub const VALVE_RULES: Self = Self(5);
-    /// State version 9: the inventory, and lines with two stop bits.
+    /// State version 9: the inventory, codes in the audit log, and lines with two stop bits.
     pub const INVENTORY: Self = Self(6);
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::INVENTORY;
@@ -48,6 +49,14 @@ impl FeatureLevel {
         }
         entry.gated_values().iter().try_for_each(|value| self.require(value.level, &value.text))?;
         self.require(entry.level_of_kind(), "this change")
+    }
+
+    /// `entry` without what is optional and needs more than this level: the codes of the audit log.
+    pub fn fit(self, mut entry: Entry) -> Entry {
+        if self < Self::INVENTORY {
+            entry.audit_texts_mut().into_iter().for_each(drop_code);
+        }
+        entry
     }
 
     /// The reply to an entry that needs more than this level. An import is answered with every row at fault.
@@ -161,6 +170,7 @@ impl Entry {
 
     fn level_of_kind(&self) -> FeatureLevel {
         match self {
+            _ if self.has_codes() => FeatureLevel::INVENTORY,
             Self::Recorded { entry, .. } => entry.level_of_kind(),
             Self::ChangeInventory { .. } => FeatureLevel::INVENTORY,
             Self::SetValveRules { .. } => FeatureLevel::VALVE_RULES,
@@ -213,6 +223,14 @@ impl Entry {
 }
 
 impl State {
+    /// Adds `act` to the audit log, with its codes if the state's bytes have them.
+    pub(super) fn add_act(&mut self, mut act: RecordedAct) {
+        if self.level < FeatureLevel::INVENTORY {
+            act.texts_mut().into_iter().for_each(drop_code);
+        }
+        self.record.add(act);
+    }
+
     /// Refused if a node has joined since `nodes` reported the level.
     pub(super) fn raise_level(&mut self, level: FeatureLevel, nodes: &[NodeId]) -> Result<Reply, Refused> {
         if !self.membership.members.keys().all(|member| nodes.contains(member)) {

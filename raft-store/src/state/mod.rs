@@ -208,7 +208,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::SubmitPausedBatch { at, batch } => state.submit_paused_batch(*at, batch).into(),
         Entry::RecordActs { acts } => {
             if state.record.has_room_for_refusals() {
-                acts.iter().for_each(|act| state.record.add(act.clone()));
+                acts.iter().for_each(|act| state.add_act(act.clone()));
             }
             Reply::Done
         }
@@ -249,7 +249,7 @@ impl State {
         }
         let reply = apply(self, position, entry);
         let (is_done, result) = record::result(&reply);
-        self.record.add(RecordedAct { at, act: act.clone(), is_done, result, times: 1 });
+        self.add_act(RecordedAct { at, act: act.clone(), is_done, result, times: 1 });
         reply
     }
 

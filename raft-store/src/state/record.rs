@@ -3,8 +3,9 @@
 
 use imbl::OrdMap;
 use protocol::coded;
+use protocol::codes::Message;
 
-use super::{Refused, Reply, UnixMillis};
+use super::{Entry, Refused, Reply, UnixMillis};
 
 /// Acts that may wait for the database. Beyond that nobody can change anything until it is back.
 pub const WAITING_MAX: usize = 200_000;
@@ -17,7 +18,7 @@ pub struct Act {
     /// The address it came from; empty: not known.
     pub from: String,
     /// What is done, and what was there before, in words.
-    pub what: String,
+    pub what: Message,
     /// Why, if the user said so.
     pub reason: String,
 }
@@ -32,9 +33,62 @@ pub struct RecordedAct {
     /// Whether it was carried out.
     pub is_done: bool,
     /// Why it was not; else what came of it.
-    pub result: String,
+    pub result: Message,
     /// How often it was tried, for refusals that are counted together.
     pub times: u32,
+}
+
+impl RecordedAct {
+    /// An act that was carried out.
+    pub const fn done(at: UnixMillis, act: Act, result: Message) -> Self {
+        Self { at, act, is_done: true, result, times: 1 }
+    }
+
+    /// Those that can have a code.
+    pub const fn texts(&self) -> [&Message; 2] {
+        [&self.act.what, &self.result]
+    }
+
+    pub(crate) const fn texts_mut(&mut self) -> [&mut Message; 2] {
+        [&mut self.act.what, &mut self.result]
+    }
+}
+
+impl Entry {
+    /// The texts that it brings into the audit log.
+    pub(crate) fn audit_texts(&self) -> Vec<&Message> {
+        match self {
+            Self::Recorded { act, .. } => vec![&act.what],
+            Self::RecordActs { acts } => acts.iter().flat_map(RecordedAct::texts).collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    pub(crate) fn audit_texts_mut(&mut self) -> Vec<&mut Message> {
+        match self {
+            Self::Recorded { act, .. } => vec![&mut act.what],
+            Self::RecordActs { acts } => acts.iter_mut().flat_map(RecordedAct::texts_mut).collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    pub(crate) fn has_codes(&self) -> bool {
+        self.audit_texts().iter().any(|text| !text.code.is_empty())
+    }
+}
+
+pub(super) fn drop_code(text: &mut Message) {
+    *text = Message::uncoded(std::mem::take(&mut text.text));
+}
+
+/// Its text and each of its parameters cut after `most` characters.
+pub fn shortened(mut message: Message, most: usize) -> Message {
+    for text in message.parameters.values_mut().chain([&mut message.text]) {
+        if let Some((end, _)) = text.char_indices().nth(most) {
+            text.replace_range(end.., " ..");
+        }
+    }
+    message
 }
 
 /// Acts that are not in the database yet.
@@ -84,19 +138,19 @@ impl Record {
 }
 
 /// What came of an entry, in words.
-pub(super) fn result(reply: &Reply) -> (bool, String) {
+pub(super) fn result(reply: &Reply) -> (bool, Message) {
     match reply {
-        Reply::Refused(refused) => (false, refused.to_string()),
+        Reply::Refused(refused) => (false, refused.message()),
         Reply::Rows(faults) => {
             let first = faults.first().map(|fault| fault.message.text.clone()).unwrap_or_default();
-            (false, coded!(result::RowsWrong { rows: faults.len(), error: first }).text)
+            (false, coded!(result::RowsWrong { rows: faults.len(), error: first }))
         }
-        Reply::Done => (true, String::new()),
-        Reply::NodeAdded(node) => (true, coded!(result::NodeAdded { node }).text),
+        Reply::Done => (true, Message::default()),
+        Reply::NodeAdded(node) => (true, coded!(result::NodeAdded { node })),
         Reply::Imported { created, updated, unchanged } => {
-            (true, coded!(result::RowsImported { created, updated, unchanged }).text)
+            (true, coded!(result::RowsImported { created, updated, unchanged }))
         }
-        Reply::Queued(command) => (true, coded!(result::CommandQueued { command }).text),
-        Reply::Applied(count) => (true, count.to_string()),
+        Reply::Queued(command) => (true, coded!(result::CommandQueued { command })),
+        Reply::Applied(count) => (true, Message::uncoded(count.to_string())),
     }
 }

@@ -47,9 +47,10 @@ impl Audit for Admin {
 
 fn message(row: ActRow) -> api::Act {
     let ActRow { number, act: recorded } = row;
-    let what = Message::recovered(recorded.act.what, &[act::ALL]);
+    let [what, result] = [recorded.act.what, recorded.result];
+    let what = if what.code.is_empty() { Message::recovered(what.text, &[act::ALL]) } else { what };
     // A refusal says the same as the error that its user got.
-    let result = Message::recovered_result(recorded.result, recorded.is_done);
+    let result = if result.code.is_empty() { Message::recovered_result(result.text, recorded.is_done) } else { result };
     api::Act {
         number,
         at: recorded.at.0,

@@ -85,7 +85,7 @@ impl Cluster for Admin {
             if !accept_loss {
                 return Err(coded!(error::NodeHasRecords { node, name: member.name, records }).failed_precondition());
             }
-            let act = self.act(coded!(act::RecordsGivenUp { node: format!("{node} ({})", member.name), records }).text);
+            let act = self.act(coded!(act::RecordsGivenUp { node: format!("{node} ({})", member.name), records }));
             let entry = Box::new(Entry::RemoveNode { node });
             self.propose(Entry::Recorded { at: base::clock::cluster_now(), act, entry })
                 .await

@@ -58,7 +58,7 @@ where
                 && !path.starts_with(SUBMITS)
                 && (caller_of(&path) != Some(Needed::Viewer) || admin.names_hidden(&status))
             {
-                admin.audit_not_found(path.trim_start_matches('/'), &status);
+                admin.audit_not_found(&Message::uncoded(path.trim_start_matches('/')), &status);
             }
             Ok(answer)
         })
@@ -67,9 +67,10 @@ where
 
 impl Admin {
     /// A user is told that what is outside the area does not exist. For the audit log that is a refusal.
-    pub(super) fn audit_not_found(&self, what: &str, status: &Status) {
+    pub(super) fn audit_not_found(&self, what: &Message, status: &Status) {
         if let Some(area) = self.area().filter(|_| status.code() == Code::NotFound) {
-            self.cluster.refusals().note(&self.caller, what, &format!("in the area {area}: {}", status.message()));
+            let why = Message::uncoded(format!("in the area {area}: {}", status.message()));
+            self.cluster.refusals().note(&self.caller, what, &why);
         }
     }
 

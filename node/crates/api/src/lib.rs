@@ -277,14 +277,14 @@ impl Admin {
     fn refused(&self, entry: &Entry, why: Message) -> Status {
         let what = match record::act(&self.caller, &self.cluster.state().state, entry) {
             Audited::As(act) => act.what,
-            Audited::Elsewhere | Audited::NotForUsers => String::new(),
+            Audited::Elsewhere | Audited::NotForUsers => Message::default(),
         };
         self.cluster.refusals().note(&self.caller, &what, &why);
         why.permission_denied()
     }
 
     /// Whether the caller may do what concerns a whole line, such as `what`.
-    fn check_whole_line(&self, line: LineId, what: &str) -> Result<(), Status> {
+    fn check_whole_line(&self, line: LineId, what: &Message) -> Result<(), Status> {
         let state = self.cluster.state().state;
         match self.area() {
             Some(area) if !sees_whole_line(&self.areas.visible(&state, area), &state, line) => {
@@ -304,16 +304,14 @@ impl Admin {
         Err(why.permission_denied())
     }
 
-    fn act(&self, what: String) -> Act {
+    fn act(&self, what: Message) -> Act {
         let (by, from) = (self.caller.name(), self.caller.address.map(|address| address.ip().to_string()));
         Act { by, from: from.unwrap_or_default(), what, reason: self.caller.reason.clone() }
     }
 
     /// Records something that was done without an entry.
     async fn record(&self, what: Message, result: Option<Message>) -> Result<(), Status> {
-        let act = self.act(what.text);
-        let act =
-            RecordedAct { at: cluster_now(), act, is_done: true, result: result.unwrap_or_default().text, times: 1 };
+        let act = RecordedAct::done(cluster_now(), self.act(what), result.unwrap_or_default());
         self.propose(Entry::RecordActs { acts: vec![act] }).await.map(|_| ())
     }
 

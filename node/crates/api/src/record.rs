@@ -12,7 +12,7 @@ use raft_store::state::access::{AccessChange, Role};
 use raft_store::state::batch::NewBatch;
 use raft_store::state::inventory::InventoryChange;
 use raft_store::state::plant::{Policy, Selector};
-use raft_store::state::record::Act;
+use raft_store::state::record::{Act, shortened};
 use raft_store::state::{Entry, State};
 use security::caller::Caller;
 use security::openid::is_from_provider;
@@ -35,14 +35,11 @@ pub enum Audited<T> {
 
 /// Who does what with `entry`.
 pub fn act(caller: &Caller, state: &State, entry: &Entry) -> Audited<Act> {
-    let mut what = match describe(state, entry) {
-        Audited::As(what) => what.text,
+    let what = match describe(state, entry) {
+        Audited::As(what) => shortened(what, TEXT_MAX),
         Audited::Elsewhere => return Audited::Elsewhere,
         Audited::NotForUsers => return Audited::NotForUsers,
     };
-    if what.chars().count() > TEXT_MAX {
-        what = what.chars().take(TEXT_MAX).collect::<String>() + " ..";
-    }
     let by = match entry {
         // Somebody who logs in is known only after that.
         Entry::ChangeAccess { change: AccessChange::AddToken { token, .. }, .. } if token.is_login => {

@@ -254,7 +254,7 @@ impl Cluster {
     /// This node has applied the entry too when the result is here. So whoever proposed a change sees it in
     /// [`Cluster::state`], and needs no [`Cluster::read`].
     pub async fn propose(&self, entry: Entry) -> Result<Reply, ProposeError> {
-        let begun = Moment::now();
+        let (begun, entry) = (Moment::now(), self.machine.state().level.fit(entry));
         let (reply, index) = if self.leadership.borrow().mine {
             encoded(&entry)?;
             self.consensus.propose(entry).await?

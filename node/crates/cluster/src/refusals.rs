@@ -6,8 +6,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use base::clock::cluster_now;
+use protocol::codes::Message;
 use raft_store::state::Entry;
-use raft_store::state::record::{Act, RecordedAct};
+use raft_store::state::record::{Act, RecordedAct, shortened};
 use security::caller::Caller;
 use tokio_util::sync::CancellationToken;
 
@@ -24,58 +25,45 @@ const OTHERS: &str = "many other things";
 /// Clones share what waits.
 #[derive(Debug, Clone, Default)]
 pub struct Refusals {
-    waiting: Arc<Mutex<HashMap<Refusal, u32>>>,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Hash)]
-struct Refusal {
-    by: String,
-    from: String,
-    what: String,
-    why: String,
+    /// By user, address, and the two texts.
+    waiting: Arc<Mutex<HashMap<[String; 4], RecordedAct>>>,
 }
 
 impl Refusals {
     /// `what` he wanted, and `why` he may not.
-    pub fn note(&self, caller: &Caller, what: &str, why: &str) {
+    pub fn note(&self, caller: &Caller, what: &Message, why: &Message) {
         let by = caller.user().map(|user| user.name.clone()).unwrap_or_default();
         let from = caller.address.map(|address| address.ip().to_string()).unwrap_or_default();
+        let [what, result] = [what, why].map(|text| shortened(text.clone(), TEXT_MAX));
+        let act = Act { by, from, what, reason: String::new() };
+        self.count(RecordedAct { at: cluster_now(), act, is_done: false, result, times: 1 });
+    }
+
+    fn count(&self, mut refusal: RecordedAct) {
+        let key = |RecordedAct { act, result, .. }: &RecordedAct| {
+            [&act.by, &act.from, &act.what.text, &result.text].map(String::clone)
+        };
         let mut waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
-        let short = |text: &str| text.chars().take(TEXT_MAX).collect::<String>();
-        let mut refusal = Refusal { by, from, what: short(what), why: short(why) };
-        if waiting.len() >= WAITING_MAX && !waiting.contains_key(&refusal) {
-            let [by, from, why] = Default::default();
-            refusal = Refusal { by, from, what: OTHERS.to_owned(), why };
+        if waiting.len() >= WAITING_MAX && !waiting.contains_key(&key(&refusal)) {
+            refusal.act = Act { what: Message::uncoded(OTHERS), ..Act::default() };
+            refusal.result = Message::default();
         }
-        let times = waiting.entry(refusal).or_default();
-        *times = times.saturating_add(1);
+        let times = refusal.times;
+        let same = waiting.entry(key(&refusal));
+        same.and_modify(|same| same.times = same.times.saturating_add(times)).or_insert(refusal);
     }
 
     /// Writes them into the log until `stop`.
     pub async fn record(self, cluster: Cluster, stop: CancellationToken) {
-        loop {
-            tokio::select! {
-                () = stop.cancelled() => return,
-                () = tokio::time::sleep(WRITTEN_EVERY) => {}
-            }
+        while stop.run_until_cancelled(tokio::time::sleep(WRITTEN_EVERY)).await.is_some() {
             let waiting = std::mem::take(&mut *self.waiting.lock().unwrap_or_else(PoisonError::into_inner));
             if waiting.is_empty() {
                 continue;
             }
-            let act = |(refusal, times): (&Refusal, &u32)| {
-                let Refusal { by, from, what, why } = refusal.clone();
-                let act = Act { by, from, what, reason: String::new() };
-                RecordedAct { at: cluster_now(), act, is_done: false, result: why, times: *times }
-            };
-            let acts = waiting.iter().map(act).collect();
-            if let Err(error) = cluster.propose(Entry::RecordActs { acts }).await {
+            if let Err(error) = cluster.propose(Entry::RecordActs { acts: waiting.values().cloned().collect() }).await {
                 tracing::debug!(%error, "refusals are not recorded yet");
-                if matches!(error, ProposeError::Refused(_)) {
-                    continue;
-                }
-                let mut again = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
-                for (refusal, times) in waiting {
-                    *again.entry(refusal).or_default() += times;
+                if !matches!(error, ProposeError::Refused(_)) {
+                    waiting.into_values().for_each(|refusal| self.count(refusal));
                 }
             }
         }
@@ -90,9 +78,9 @@ mod tests {
     fn refusals_of_everything_by_everybody_take_a_bounded_memory_and_are_all_counted() {
         let refusals = Refusals::default();
         for number in 0..10_000 {
-            refusals.note(&Caller::default(), &number.to_string(), "no");
+            refusals.note(&Caller::default(), &Message::uncoded(number.to_string()), &Message::uncoded("no"));
         }
         let waiting = refusals.waiting.lock().expect("free");
-        assert_eq!((waiting.len(), waiting.values().sum::<u32>()), (WAITING_MAX + 1, 10_000));
+        assert_eq!((waiting.len(), waiting.values().map(|act| act.times).sum::<u32>()), (WAITING_MAX + 1, 10_000));
     }
 }

@@ -116,7 +116,7 @@ impl cluster_server::Cluster for ClusterService {
             && !matches!(refused.code(), Code::Unavailable | Code::Aborted | Code::Unknown)
         {
             self.metrics.login_refused();
-            self.cluster.refusals().note(&caller, &coded!(act::NodeJoining), refused.message());
+            self.cluster.refusals().note(&caller, &coded!(act::NodeJoining), &refused.into());
         }
         admitted.map(Response::new)
     }

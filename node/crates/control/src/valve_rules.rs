@@ -37,7 +37,7 @@ pub async fn replicate(cluster: Cluster, config: Arc<Config>) {
         // A node that replays its log passes through older states.
         if cluster.read().await.is_ok_and(|newest| differs(&newest)) {
             let by = format!("configuration of {}", config.node.name);
-            let act = Act { by, what: act(demands).text, ..Act::default() };
+            let act = Act { by, what: act(demands), ..Act::default() };
             let entry = Box::new(Entry::SetValveRules { node: Some(node), demands });
             if let Err(error) = cluster.propose(Entry::Recorded { at: cluster_now(), act, entry }).await {
                 tracing::warn!(%error, "the rules for closing valves were not replicated: retrying");

@@ -45,6 +45,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (11, "balances", include_str!("../../../../migrations/0011_balances.sql")),
     (12, "late readings", include_str!("../../../../migrations/0012_late_readings.sql")),
     (13, "journal", include_str!("../../../../migrations/0013_journal.sql")),
+    (14, "audit codes", include_str!("../../../../migrations/0014_audit_codes.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -62,6 +63,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
 ];

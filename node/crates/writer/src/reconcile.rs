@@ -14,7 +14,7 @@ use cluster::{Applied, Cluster, ProposeError};
 use mysql::recovery::{self, HighWaterMarks, StoredRow};
 use mysql::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, fence_former_members, repair_duties};
 use protocol::coded;
-use protocol::codes::counted;
+use protocol::codes::{Message, counted};
 use protocol::meter::{LineId, MeterId};
 use raft_store::planted::Bug;
 use raft_store::state::level::FeatureLevel;
@@ -249,8 +249,8 @@ async fn report(
     }
     let coded = coded!(event::StateRestored { lines, meters, skipped: skipped.len() });
     status.event(coded, format!("the cluster was restored, and continues above the ids of its database: {result}"));
-    let what = coded!(act::StateRestored).text;
+    let what = coded!(act::StateRestored);
     let act = Act { by: format!("node {}", cluster.node()), what, ..Act::default() };
-    let acts = vec![RecordedAct { at: cluster_now(), act, is_done: true, result, times: 1 }];
+    let acts = vec![RecordedAct::done(cluster_now(), act, Message::uncoded(result))];
     cluster.propose(Entry::RecordActs { acts }).await.map(drop)
 }

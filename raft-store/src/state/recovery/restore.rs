@@ -34,7 +34,7 @@ impl State {
         self.level = self.level.max(FeatureLevel::RECOVERY);
         let from_index = self.recovery.unverified.map_or(index, |earlier| earlier.from_index);
         self.recovery.unverified = Some(Unverified { from_index, last_command, is_restored: true });
-        self.record.add(RecordedAct { at, act, is_done: true, result: format!("node {id}"), times: 1 });
+        self.add_act(RecordedAct::done(at, act, protocol::coded!(result::NodeAdded { node: id })));
         id
     }
 }

@@ -3,6 +3,7 @@
 
 use protocol::api::admin as api;
 use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::access::{AccessChange, Secret};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{State, UnixMillis};
@@ -128,7 +129,7 @@ impl Admin {
             OpenIdError::Refused(_) => {
                 self.logins.failed_at_provider(self.caller.address.map(|address| address.ip()));
                 self.metrics.login_refused();
-                self.cluster.refusals().note(&self.caller, &coded!(act::ProviderLoginTried), &text);
+                self.cluster.refusals().note(&self.caller, &coded!(act::ProviderLoginTried), &Message::uncoded(&text));
                 Status::permission_denied(text)
             }
         }

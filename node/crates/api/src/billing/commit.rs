@@ -78,7 +78,7 @@ impl Admin {
         });
         let change = InventoryChange::Journal { number: store.number_change().await.map_err(failed)?, entry, run };
         let entry = Box::new(Entry::ChangeInventory { term: None, change });
-        self.propose(Entry::Recorded { at, act: self.act(act.text.clone()), entry }).await.map(drop)
+        self.propose(Entry::Recorded { at, act: self.act(act.clone()), entry }).await.map(drop)
     }
 }
 

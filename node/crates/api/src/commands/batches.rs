@@ -10,6 +10,7 @@ use std::time::Duration;
 use base::clock::cluster_now;
 use protocol::api::admin as api;
 use protocol::coded;
+use protocol::codes::Message;
 use protocol::exchange::{Exchange, Target, Timing};
 use protocol::meter::{Action, CivilTime, CommandId, Dialect, LineId};
 use protocol::profile::Catalogue;
@@ -43,7 +44,8 @@ impl Admin {
         }
         let (registered, request, catalogue) = (state.clone(), asked.clone(), self.catalogue.clone());
         let plan = run_blocking(move || Plan::new(&registered, &request, &catalogue)).await;
-        let what = || format!("{} on meters {}{}", asked.action, asked.selector, asked.meters.join(", "));
+        let what =
+            || Message::uncoded(format!("{} on meters {}{}", asked.action, asked.selector, asked.meters.join(", ")));
         let plan = plan.inspect_err(|status| self.audit_not_found(&what(), status))?;
         let interval_ms = if asked.per_minute == 0 { 0 } else { 60_000 / asked.per_minute.min(60_000) };
         let paced = Duration::from_millis(u64::from(interval_ms) * plan.batch_meters.len() as u64);

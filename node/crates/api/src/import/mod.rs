@@ -27,6 +27,7 @@ use plan::Plan;
 pub use plan::changes_text;
 use protocol::api::admin::{ImportOptions, ImportReply, RowError, RowWarning};
 use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::{Reply, State};
 use tonic::{Code, Status};
 
@@ -82,7 +83,7 @@ impl Admin {
         let visible = self.areas.visible(&all, area);
         let is_hidden = |name: &&str| R::find(&visible, name).is_none() && R::find(&all, name).is_some();
         if let Some(name) = rows.iter().map(Listed::name).find(is_hidden) {
-            self.audit_not_found(&format!("change {} {name}", R::KIND), &not_found(R::KIND, name));
+            self.audit_not_found(&Message::uncoded(format!("change {} {name}", R::KIND)), &not_found(R::KIND, name));
         }
     }
 

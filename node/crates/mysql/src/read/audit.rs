@@ -1,12 +1,14 @@
 //! The record of who changed what, for the console.
 
 use mysql_async::{Row, Value};
+use protocol::codes::Message;
 use raft_store::state::UnixMillis;
 use raft_store::state::record::{Act, RecordedAct};
 use sql::connection::{DatabaseError, Session, as_ms, cell, moment};
 
 use super::Reader;
 use crate::ActRow;
+use crate::bills::json_cell;
 
 /// Which acts are asked for. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -70,23 +72,27 @@ async fn acts(session: &mut Session, query: &ActQuery) -> Result<Vec<ActRow>, Da
         add("act_id < ?", Value::UInt(*before));
     }
     let at = as_ms("at");
-    let sql = format!(
-        "SELECT act_id, {at}, user, address, what, reason, is_done, result, times FROM audit WHERE {conditions} \
-         ORDER BY act_id DESC LIMIT {limit}"
-    );
+    let sql = format!("SELECT audit.*, {at} FROM audit WHERE {conditions} ORDER BY act_id DESC LIMIT {limit}");
     let rows = session.query(&sql, values).await?;
     let rows: Option<_> = rows.iter().map(act).collect();
     rows.ok_or_else(|| session.unexpected("table", "audit"))
+}
+
+/// Rows and tables from before feature level 6 have no code.
+fn text(row: &Row, column: &str) -> Option<Message> {
+    let text: String = cell(row, column)?;
+    let Some(code) = cell(row, &format!("{column}_code")).flatten() else { return Some(Message::uncoded(text)) };
+    Some(Message { code, parameters: json_cell(row, &format!("{column}_parameters"))?, text })
 }
 
 fn act(row: &Row) -> Option<ActRow> {
     let act = Act {
         by: cell(row, "user")?,
         from: cell(row, "address")?,
-        what: cell(row, "what")?,
+        what: text(row, "what")?,
         reason: cell(row, "reason")?,
     };
     let (at, is_done) = (UnixMillis(cell(row, "at_ms")?), cell::<u8>(row, "is_done")? == 1);
-    let act = RecordedAct { at, act, is_done, result: cell(row, "result")?, times: cell(row, "times")? };
+    let act = RecordedAct { at, act, is_done, result: text(row, "result")?, times: cell(row, "times")? };
     Some(ActRow { number: cell(row, "act_id")?, act })
 }

@@ -56,7 +56,7 @@ async fn no_checkpoint_commits_after_any_part_of_the_database_went_back() {
 fn act(number: u64) -> ActRow {
     ActRow::of(
         number,
-        &RecordedAct { at: cluster_now(), act: Act::default(), is_done: true, result: String::new(), times: 1 },
+        &RecordedAct { at: cluster_now(), act: Act::default(), is_done: true, result: Default::default(), times: 1 },
     )
 }
 

@@ -36,7 +36,7 @@ async fn the_rights_that_the_documentation_names_are_enough_for_everything() {
     writer.write_all(&[reading(1, NINE, 5), miss(2, NINE, "no-answer")]).await.unwrap();
     let act = ActRow::of(
         1,
-        &RecordedAct { at: UnixMillis(NINE), act: Act::default(), is_done: true, result: String::new(), times: 1 },
+        &RecordedAct { at: UnixMillis(NINE), act: Act::default(), is_done: true, result: Default::default(), times: 1 },
     );
     write_acts(&mut session, &[act]).await.unwrap();
     while roll_up(&mut session, &PlantZone::utc(), cluster_now()).await.unwrap() {}

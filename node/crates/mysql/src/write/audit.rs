@@ -8,12 +8,23 @@ use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, moment};
 /// Rows deleted at once.
 const DROPPED_AT_ONCE: u64 = 10_000;
 
-// What was recorded never changes.
-const ACTS: Insert = Insert {
-    table: "audit",
-    columns: &["act_id", "at", "user", "address", "what", "reason", "is_done", "result", "times"],
-    on_duplicate: OnDuplicate::Keep,
-};
+const COLUMNS: [&str; 13] = [
+    "act_id",
+    "at",
+    "user",
+    "address",
+    "what",
+    "reason",
+    "is_done",
+    "result",
+    "times",
+    // The table has these from the feature level on at which acts have codes.
+    "what_code",
+    "what_parameters",
+    "result_code",
+    "result_parameters",
+];
+const CODE_COLUMNS: usize = 4;
 
 /// A row of `audit`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -33,6 +44,10 @@ impl ActRow {
         let mut values = vec![Value::UInt(self.number), moment("at", at.0)?];
         values.extend([text(&act.by, 128), text(&act.from, 64), text(&act.what, 16_000), text(&act.reason, 1_000)]);
         values.extend([Value::UInt((*is_done).into()), text(result, 16_000), Value::UInt((*times).into())]);
+        for text in self.act.texts() {
+            let code = [text.code.clone(), serde_json::json!(text.parameters).to_string()];
+            values.extend(code.map(|value| Value::from((!text.code.is_empty()).then_some(value))));
+        }
         Ok(values)
     }
 }
@@ -40,8 +55,12 @@ impl ActRow {
 /// Stores acts. Storing one again changes nothing.
 pub async fn write_acts(session: &mut Session, acts: &[ActRow]) -> Result<(), DatabaseError> {
     let rows = acts.iter().map(ActRow::values).collect::<Result<Vec<_>, _>>();
-    let rows = rows.map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
-    ACTS.insert(session, rows).await
+    let mut rows = rows.map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
+    let has_codes = acts.iter().flat_map(|row| row.act.texts()).any(|text| !text.code.is_empty());
+    let (columns, _) = COLUMNS.split_at(COLUMNS.len() - if has_codes { 0 } else { CODE_COLUMNS });
+    rows.iter_mut().for_each(|row| row.truncate(columns.len()));
+    // What was recorded never changes.
+    Insert { table: "audit", columns, on_duplicate: OnDuplicate::Keep }.insert(session, rows).await
 }
 
 /// Deletes some acts that were kept longer than `mysql.audit_retention` at `now`.
