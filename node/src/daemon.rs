@@ -309,7 +309,7 @@ impl Node {
         let (name, address, labels) = (config.node.name.clone(), config.advertise(), config.node.labels.clone());
         let (first, data_dir) = (NewNode { name, address, labels }, config.node.data_dir.clone());
         background.push(tokio::spawn(found(cluster.clone(), identity, first, data_dir, stop.clone())));
-        let leader = Leader::new(cluster, shared.leader_status.clone(), config, metrics, status);
+        let leader = Leader { cluster, leader_status: shared.leader_status.clone(), config, metrics, status };
         Self {
             leader: start_part(|stop| leader.run(stop)),
             polling: start_part(|stop| polling(shared.clone()).run(stop)),

@@ -20,7 +20,7 @@ pub mod golden;
 mod main_register;
 pub mod mbus;
 pub mod meter;
-mod miss_reason;
+pub mod miss_reason;
 pub mod modbus;
 mod named;
 mod pending;

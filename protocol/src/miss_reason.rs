@@ -41,6 +41,37 @@ impl MissReason {
     /// The line's channel is not open.
     pub const LINE_DOWN: Self = Self::Line(LineFault::LineDown);
 
+    /// Those that a line's owner gives, each of which its node counts.
+    pub const OF_POLLING: [Self; 19] = {
+        use LineFault::*;
+        [
+            Self::Line(Silent),
+            Self::Line(BadChecksum),
+            Self::Line(Garbled),
+            Self::Line(Collision),
+            Self::Line(WrongMeter),
+            Self::Line(Undecodable),
+            Self::Line(Late),
+            Self::Line(WrongTransaction),
+            Self::Line(NoData),
+            Self::Line(NoMainRegister),
+            Self::Line(LineDown),
+            Self::Refused,
+            Self::LineBusy,
+            Self::NoLease,
+            Self::NoOwner,
+            Self::NoTime,
+            Self::NodeStalled,
+            Self::SilentBackoff,
+            Self::SpoolPressure,
+        ]
+    };
+
+    /// One of [`Self::OF_POLLING`], as another node reports it.
+    pub fn reported(name: &str) -> Option<Self> {
+        Self::OF_POLLING.into_iter().find(|reason| reason.name() == name)
+    }
+
     /// As tables and messages have it.
     pub const fn name(self) -> &'static str {
         match self {

@@ -20,11 +20,11 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail, ensure};
 use rustix::param::clock_ticks_per_second;
 use rustix::process::{Pid, PidfdFlags, Signal, kill_process, kill_process_group, pidfd_open};
-use tokio::io::unix::AsyncFd;
 use tokio::process::{Child, ChildStdout, Command};
 use tokio::time::timeout;
 
 use crate::clock::Stamp;
+use crate::field::terminal::waited_on;
 
 /// Lines of a log shown with an error.
 const LOG_TAIL: usize = 8;
@@ -120,10 +120,9 @@ impl Program {
 }
 
 /// Set at the moment the process ends, whoever has its handle then. Never set on a kernel without `pidfd_open`.
-#[expect(deprecated, reason = "the replacement is unsafe, and an owned descriptor stays open")]
 fn watch_end(pid: Pid) -> Arc<OnceLock<Stamp>> {
     let ended_at = Arc::new(OnceLock::new());
-    if let Some(end) = pidfd_open(pid, PidfdFlags::empty()).ok().and_then(|fd| AsyncFd::new(fd).ok()) {
+    if let Some(end) = pidfd_open(pid, PidfdFlags::empty()).ok().and_then(|fd| waited_on(fd).ok()) {
         let ended_at = ended_at.clone();
         tokio::spawn(async move { end.readable().await.is_ok_and(|_| ended_at.set(Stamp::now()).is_ok()) });
     }

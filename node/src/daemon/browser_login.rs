@@ -55,8 +55,7 @@ pub(super) async fn log_in(
         return (StatusCode::BAD_REQUEST, "send {\"user\": .., \"password\": ..} as application/json\n")
             .into_response();
     };
-    let mut request = tonic::Request::new(api::LoginRequest { user, password });
-    request.extensions_mut().insert(caller.clone());
+    let request = tonic::Request::new(api::LoginRequest { user, password });
     match admin.for_caller(caller).login(request).await {
         Ok(reply) => {
             let reply = reply.into_inner();
@@ -86,9 +85,8 @@ pub(super) fn refused(status: &tonic::Status) -> Response {
 pub(super) async fn log_out(State(admin): State<Admin>, Extension(caller): Extension<Caller>) -> Response {
     let expired = format!("{COOKIE}=; Path=/; Secure; HttpOnly; SameSite=Strict; Max-Age=0");
     if let Some(user) = caller.user() {
-        let mut request =
+        let request =
             tonic::Request::new(api::RemoveTokenRequest { id: format!("{:016x}", user.token), ..Default::default() });
-        request.extensions_mut().insert(caller.clone());
         if let Err(status) = admin.for_caller(caller).remove_token(request).await {
             return (StatusCode::SERVICE_UNAVAILABLE, format!("{}\n", status.message())).into_response();
         }

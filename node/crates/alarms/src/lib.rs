@@ -39,11 +39,11 @@ use crate::notify::Channel;
 const METERS_AT_ONCE: u64 = 20_000;
 
 pub struct AlarmUpdater {
-    cluster: Cluster,
-    leader_status: LeaderStatus,
-    config: Arc<Config>,
-    status: StatusSource,
-    marks: MeterMarks,
+    pub cluster: Cluster,
+    pub leader_status: LeaderStatus,
+    pub config: Arc<Config>,
+    pub status: StatusSource,
+    pub marks: MeterMarks,
 }
 
 /// What one look found.
@@ -54,16 +54,6 @@ struct LookResult {
 }
 
 impl AlarmUpdater {
-    pub const fn new(
-        cluster: Cluster,
-        leader_status: LeaderStatus,
-        config: Arc<Config>,
-        status: StatusSource,
-        marks: MeterMarks,
-    ) -> Self {
-        Self { cluster, leader_status, config, status, marks }
-    }
-
     pub async fn run(self, stop: CancellationToken) {
         self.leader_status.forget_alarm_channels();
         let mut senders = JoinSet::new();

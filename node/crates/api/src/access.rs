@@ -32,48 +32,23 @@ const JOIN_MS: u64 = 3_600_000;
 const JOIN_USES_MAX: u32 = 1_000;
 
 impl Access for Admin {
-    async fn login(&self, request: Request<api::LoginRequest>) -> Result<Response<api::LoginReply>, Status> {
-        let address = Caller::of(&request).address.map(|address| address.ip());
-        let api::LoginRequest { user: name, password } = request.into_inner();
-        let refused = || coded!(error::PasswordWrong).unauthenticated();
-        if name.len() > NAME_MAX {
-            return Err(refused());
-        }
-        self.with_timeout(async {
-            let state = self.state();
-            if !self.check_password(&name, password, address).await? {
-                return Err(refused());
-            }
-            let (token, details) = self.make_token(&name, "login", true, Some(self.login_end())).await?;
-            let password = |state: &State| state.access.users.get(&name).map(|user| user.password.clone());
-            if password(&self.state()) != password(&state) {
-                // It was changed while this login was on its way.
-                self.change_access(AccessChange::RemoveToken(token.id)).await?;
-                return Err(refused());
-            }
-            let user = user_message(&self.state(), &name);
-            Ok(api::LoginReply { token: token.reveal(), expires_at: details.expires_at, user })
-        })
-        .await
+    calls! {
+        login(api::LoginRequest) -> api::LoginReply = log_in_with_password;
+        begin_device_login(api::BeginDeviceLoginRequest) -> api::BeginDeviceLoginReply = begin_at_provider;
+        finish_device_login(api::FinishDeviceLoginRequest) -> api::FinishDeviceLoginReply = finish_device_login;
+        set_user(api::SetUserRequest) -> api::User = set_user;
+        remove_user(api::RemoveUserRequest) -> api::RemoveUserReply = remove_user;
+        change_password(api::ChangePasswordRequest) -> api::ChangePasswordReply = change_password;
+        create_token(api::CreateTokenRequest) -> api::CreateTokenReply = create_token;
+        remove_token(api::RemoveTokenRequest) -> api::RemoveTokenReply = remove_token;
+        create_join_token(api::CreateJoinTokenRequest) -> api::CreateJoinTokenReply = create_join_token;
+        list_authorities(api::ListAuthoritiesRequest) -> api::ListAuthoritiesReply = authorities;
+        replace_authority(api::ReplaceAuthorityRequest) -> api::ListAuthoritiesReply = replace_authority;
+        remove_old_authorities(api::RemoveOldAuthoritiesRequest) -> api::ListAuthoritiesReply = remove_old_authorities;
     }
 
-    async fn begin_device_login(
-        &self,
-        _: Request<api::BeginDeviceLoginRequest>,
-    ) -> Result<Response<api::BeginDeviceLoginReply>, Status> {
-        self.with_timeout(self.begin_at_provider()).await
-    }
-
-    async fn finish_device_login(
-        &self,
-        request: Request<api::FinishDeviceLoginRequest>,
-    ) -> Result<Response<api::FinishDeviceLoginReply>, Status> {
-        let api::FinishDeviceLoginRequest { device_code } = request.into_inner();
-        self.with_timeout(self.finish_at_provider(device_code)).await
-    }
-
-    async fn who_am_i(&self, request: Request<api::WhoAmIRequest>) -> Result<Response<api::User>, Status> {
-        let name = user_of(&request)?;
+    async fn who_am_i(&self, _: Request<api::WhoAmIRequest>) -> Result<Response<api::User>, Status> {
+        let name = user_of(&self.caller)?;
         let user = user_message(&self.state(), &name);
         user.map(Response::new).ok_or_else(|| not_found("user", &name))
     }
@@ -84,84 +59,8 @@ impl Access for Admin {
         Ok(Response::new(api::ListUsersReply { users: users.collect() }))
     }
 
-    async fn set_user(&self, request: Request<api::SetUserRequest>) -> Result<Response<api::User>, Status> {
-        let api::SetUserRequest { name, role, area, password } = request.into_inner();
-        check_name("user", &name)?;
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            let before = state.access.users.get(&name);
-            let role = match role.as_str() {
-                "" => before.map_or(Role::Viewer, |user| user.role),
-                role => role_named(role)?,
-            };
-            let area = match area {
-                Some(text) => area_of(&text)?,
-                None => before.and_then(|user| user.area.clone()),
-            };
-            let password = match password {
-                Some(password) if password.is_empty() => Some(Secret::default()),
-                Some(password) => Some(self.hash(password).await?),
-                None => None,
-            };
-            self.change_access(AccessChange::SetUser { name: name.clone(), role, area, password }).await?;
-            user_message(&self.state(), &name).ok_or_else(|| not_found("user", &name))
-        })
-        .await
-    }
-
-    async fn remove_user(
-        &self,
-        request: Request<api::RemoveUserRequest>,
-    ) -> Result<Response<api::RemoveUserReply>, Status> {
-        let change = AccessChange::RemoveUser(request.into_inner().name);
-        self.with_timeout(async { self.change_access(change).await.map(|()| api::RemoveUserReply {}) }).await
-    }
-
-    async fn change_password(
-        &self,
-        request: Request<api::ChangePasswordRequest>,
-    ) -> Result<Response<api::ChangePasswordReply>, Status> {
-        let (name, address) = (user_of(&request)?, Caller::of(&request).address.map(|address| address.ip()));
-        let api::ChangePasswordRequest { present, new } = request.into_inner();
-        self.with_timeout(async {
-            if !self.check_password(&name, present, address).await? {
-                return Err(coded!(error::PresentPasswordWrong).unauthenticated());
-            }
-            let password = self.hash(new).await?;
-            self.change_access(AccessChange::SetPassword { name, password }).await?;
-            Ok(api::ChangePasswordReply {})
-        })
-        .await
-    }
-
-    async fn create_token(
-        &self,
-        request: Request<api::CreateTokenRequest>,
-    ) -> Result<Response<api::CreateTokenReply>, Status> {
-        let caller = Caller::of(&request);
-        let api::CreateTokenRequest { user, name, valid_ms } = request.into_inner();
-        let own = caller.user().map(|user| user.name.as_str()).unwrap_or_default();
-        let user = if user.is_empty() { own.to_owned() } else { user };
-        if user != own && !caller.is_admin() {
-            let why = coded!(error::TokenForOther { user });
-            self.cluster.refusals().note(&caller, &coded!(act::TokenAsked { user }), &why);
-            return Err(why.permission_denied());
-        }
-        check_name("token", &name)?;
-        self.with_timeout(async {
-            let wanted = (valid_ms > 0).then(|| cluster_now().plus(valid_ms));
-            let end = self.token_end(&self.read().await?.state, &user, wanted);
-            let (token, details) = self.make_token(&user, &name, false, end).await?;
-            Ok(api::CreateTokenReply { token: token.reveal(), details: Some(details) })
-        })
-        .await
-    }
-
-    async fn list_tokens(
-        &self,
-        request: Request<api::ListTokensRequest>,
-    ) -> Result<Response<api::ListTokensReply>, Status> {
-        let caller = Caller::of(&request);
+    async fn list_tokens(&self, _: Request<api::ListTokensRequest>) -> Result<Response<api::ListTokensReply>, Status> {
+        let caller = &self.caller;
         let state = self.read().await?.state;
         let own = |user: &String| caller.user().is_some_and(|caller| caller.name == *user);
         let users = state.access.tokens.iter().filter(|(_, token)| caller.is_admin() || own(&token.user));
@@ -170,107 +69,170 @@ impl Access for Admin {
         let tokens = tokens.chain(nodes.map(|(id, token)| join_token_message(*id, token))).collect();
         Ok(Response::new(api::ListTokensReply { tokens }))
     }
+}
 
-    async fn remove_token(
+impl Admin {
+    async fn log_in_with_password(&self, request: api::LoginRequest) -> Result<api::LoginReply, Status> {
+        let address = self.caller.address.map(|address| address.ip());
+        let api::LoginRequest { user: name, password } = request;
+        let refused = || coded!(error::PasswordWrong).unauthenticated();
+        if name.len() > NAME_MAX {
+            return Err(refused());
+        }
+        let state = self.state();
+        if !self.check_password(&name, password, address).await? {
+            return Err(refused());
+        }
+        let (token, details) = self.make_token(&name, "login", true, Some(self.login_end())).await?;
+        let password = |state: &State| state.access.users.get(&name).map(|user| user.password.clone());
+        if password(&self.state()) != password(&state) {
+            // It was changed while this login was on its way.
+            self.change_access(AccessChange::RemoveToken(token.id)).await?;
+            return Err(refused());
+        }
+        let user = user_message(&self.state(), &name);
+        Ok(api::LoginReply { token: token.reveal(), expires_at: details.expires_at, user })
+    }
+
+    async fn finish_device_login(
         &self,
-        request: Request<api::RemoveTokenRequest>,
-    ) -> Result<Response<api::RemoveTokenReply>, Status> {
-        let caller = Caller::of(&request);
-        let api::RemoveTokenRequest { id: text, user } = request.into_inner();
-        self.with_timeout(async {
-            if !user.is_empty() {
-                return self.remove_all_tokens(&caller, &user).await.map(|()| api::RemoveTokenReply {});
-            }
-            let id = u64::from_str_radix(&text, 16).map_err(|_| not_found("token", &text))?;
-            let state = self.read().await?.state;
-            let own = caller.user().map(|user| &user.name);
-            if !caller.is_admin() && state.access.tokens.get(&id).map(|token| &token.user) != own {
-                return Err(not_found("token", &text));
-            }
-            self.change_access(AccessChange::RemoveToken(id)).await.map(|()| api::RemoveTokenReply {})
-        })
-        .await
+        request: api::FinishDeviceLoginRequest,
+    ) -> Result<api::FinishDeviceLoginReply, Status> {
+        let api::FinishDeviceLoginRequest { device_code } = request;
+        self.finish_at_provider(device_code).await
+    }
+
+    async fn set_user(&self, request: api::SetUserRequest) -> Result<api::User, Status> {
+        let api::SetUserRequest { name, role, area, password } = request;
+        check_name("user", &name)?;
+        let state = self.read().await?.state;
+        let before = state.access.users.get(&name);
+        let role = match role.as_str() {
+            "" => before.map_or(Role::Viewer, |user| user.role),
+            role => role_named(role)?,
+        };
+        let area = match area {
+            Some(text) => area_of(&text)?,
+            None => before.and_then(|user| user.area.clone()),
+        };
+        let password = match password {
+            Some(password) if password.is_empty() => Some(Secret::default()),
+            Some(password) => Some(self.hash(password).await?),
+            None => None,
+        };
+        self.change_access(AccessChange::SetUser { name: name.clone(), role, area, password }).await?;
+        user_message(&self.state(), &name).ok_or_else(|| not_found("user", &name))
+    }
+
+    async fn remove_user(&self, request: api::RemoveUserRequest) -> Result<api::RemoveUserReply, Status> {
+        let change = AccessChange::RemoveUser(request.name);
+        self.change_access(change).await.map(|()| api::RemoveUserReply {})
+    }
+
+    async fn change_password(&self, request: api::ChangePasswordRequest) -> Result<api::ChangePasswordReply, Status> {
+        let (name, address) = (user_of(&self.caller)?, self.caller.address.map(|address| address.ip()));
+        let api::ChangePasswordRequest { present, new } = request;
+        if !self.check_password(&name, present, address).await? {
+            return Err(coded!(error::PresentPasswordWrong).unauthenticated());
+        }
+        let password = self.hash(new).await?;
+        self.change_access(AccessChange::SetPassword { name, password }).await?;
+        Ok(api::ChangePasswordReply {})
+    }
+
+    async fn create_token(&self, request: api::CreateTokenRequest) -> Result<api::CreateTokenReply, Status> {
+        let caller = &self.caller;
+        let api::CreateTokenRequest { user, name, valid_ms } = request;
+        let own = caller.user().map(|user| user.name.as_str()).unwrap_or_default();
+        let user = if user.is_empty() { own.to_owned() } else { user };
+        if user != own && !caller.is_admin() {
+            let why = coded!(error::TokenForOther { user });
+            self.cluster.refusals().note(caller, &coded!(act::TokenAsked { user }), &why);
+            return Err(why.permission_denied());
+        }
+        check_name("token", &name)?;
+        let wanted = (valid_ms > 0).then(|| cluster_now().plus(valid_ms));
+        let end = self.token_end(&self.read().await?.state, &user, wanted);
+        let (token, details) = self.make_token(&user, &name, false, end).await?;
+        Ok(api::CreateTokenReply { token: token.reveal(), details: Some(details) })
+    }
+
+    async fn remove_token(&self, request: api::RemoveTokenRequest) -> Result<api::RemoveTokenReply, Status> {
+        let caller = &self.caller;
+        let api::RemoveTokenRequest { id: text, user } = request;
+        if !user.is_empty() {
+            return self.remove_all_tokens(caller, &user).await.map(|()| api::RemoveTokenReply {});
+        }
+        let id = u64::from_str_radix(&text, 16).map_err(|_| not_found("token", &text))?;
+        let state = self.read().await?.state;
+        let own = caller.user().map(|user| &user.name);
+        if !caller.is_admin() && state.access.tokens.get(&id).map(|token| &token.user) != own {
+            return Err(not_found("token", &text));
+        }
+        self.change_access(AccessChange::RemoveToken(id)).await.map(|()| api::RemoveTokenReply {})
     }
 
     async fn create_join_token(
         &self,
-        request: Request<api::CreateJoinTokenRequest>,
-    ) -> Result<Response<api::CreateJoinTokenReply>, Status> {
-        let made_by = Caller::of(&request).user().map(|user| user.name.clone()).unwrap_or_default();
-        let api::CreateJoinTokenRequest { uses, valid_ms } = request.into_inner();
+        request: api::CreateJoinTokenRequest,
+    ) -> Result<api::CreateJoinTokenReply, Status> {
+        let made_by = self.caller.user().map(|user| user.name.clone()).unwrap_or_default();
+        let api::CreateJoinTokenRequest { uses, valid_ms } = request;
         refuse_builtin_database(&self.config)?;
         if uses > JOIN_USES_MAX {
             return Err(coded!(error::JoinUsesTooMany { uses, most: JOIN_USES_MAX }).invalid_argument());
         }
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            let at = cluster_now();
-            let wanted = at.plus(if valid_ms == 0 { JOIN_MS } else { valid_ms });
-            let expires_at = self.token_end(&state, &made_by, Some(wanted)).unwrap_or(wanted);
-            let known = |hash| JoinToken { hash, made_by, uses_left: uses.max(1), created_at: at, expires_at };
-            let (token, change) = new_join_token(&state, known).map_err(Status::unavailable)?;
-            let AccessChange::AddJoinToken { id, token: known } = &change else {
-                return Err(Status::internal("a new token is added in another way"));
-            };
-            let details = join_token_message(*id, known);
-            self.change_access(change).await?;
-            Ok(api::CreateJoinTokenReply {
-                token: token.reveal(),
-                details: Some(details),
-                peers: state.membership.members.values().map(|member| member.address.clone()).collect(),
-            })
+        let state = self.read().await?.state;
+        let at = cluster_now();
+        let wanted = at.plus(if valid_ms == 0 { JOIN_MS } else { valid_ms });
+        let expires_at = self.token_end(&state, &made_by, Some(wanted)).unwrap_or(wanted);
+        let known = |hash| JoinToken { hash, made_by, uses_left: uses.max(1), created_at: at, expires_at };
+        let (token, change) = new_join_token(&state, known).map_err(Status::unavailable)?;
+        let AccessChange::AddJoinToken { id, token: known } = &change else {
+            return Err(Status::internal("a new token is added in another way"));
+        };
+        let details = join_token_message(*id, known);
+        self.change_access(change).await?;
+        Ok(api::CreateJoinTokenReply {
+            token: token.reveal(),
+            details: Some(details),
+            peers: state.membership.members.values().map(|member| member.address.clone()).collect(),
         })
-        .await
-    }
-
-    async fn list_authorities(
-        &self,
-        _: Request<api::ListAuthoritiesRequest>,
-    ) -> Result<Response<api::ListAuthoritiesReply>, Status> {
-        self.with_timeout(async { self.authorities().await }).await
     }
 
     async fn replace_authority(
         &self,
-        request: Request<api::ReplaceAuthorityRequest>,
-    ) -> Result<Response<api::ListAuthoritiesReply>, Status> {
-        let api::ReplaceAuthorityRequest { certificate, key } = request.into_inner();
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            let before = state.access.signing_authority();
-            let before = before.ok_or_else(|| coded!(error::ClusterBeingCreated).unavailable())?;
-            let new = if certificate.is_empty() {
-                authority::create_after(Some(before), &state.membership.cluster_name, wall_now())
-            } else {
-                company_authority::read_after(before, &certificate, &key, wall_now())
-            };
-            let new = new.map_err(|error| Status::invalid_argument(error.to_string()))?;
-            self.change_access(AccessChange::AddAuthority(new)).await?;
-            self.authorities().await
-        })
-        .await
+        request: api::ReplaceAuthorityRequest,
+    ) -> Result<api::ListAuthoritiesReply, Status> {
+        let api::ReplaceAuthorityRequest { certificate, key } = request;
+        let state = self.read().await?.state;
+        let before = state.access.signing_authority();
+        let before = before.ok_or_else(|| coded!(error::ClusterBeingCreated).unavailable())?;
+        let new = if certificate.is_empty() {
+            authority::create_after(Some(before), &state.membership.cluster_name, wall_now())
+        } else {
+            company_authority::read_after(before, &certificate, &key, wall_now())
+        };
+        let new = new.map_err(|error| Status::invalid_argument(error.to_string()))?;
+        self.change_access(AccessChange::AddAuthority(new)).await?;
+        self.authorities(api::ListAuthoritiesRequest {}).await
     }
 
     async fn remove_old_authorities(
         &self,
-        _: Request<api::RemoveOldAuthoritiesRequest>,
-    ) -> Result<Response<api::ListAuthoritiesReply>, Status> {
-        self.with_timeout(async {
-            let known = self.authorities().await?.authorities;
-            let left: Vec<_> = known.iter().rev().skip(1).flat_map(|old| &old.nodes).map(u64::to_string).collect();
-            if !left.is_empty() {
-                return Err(coded!(error::CertificateNotRenewed { nodes: left.join(", ") }).failed_precondition());
-            }
-            let state = self.read().await?.state;
-            let old = state.access.authorities.iter().rev().skip(1).map(|old| old.certificate.clone()).collect();
-            self.change_access(AccessChange::RemoveAuthorities(old)).await?;
-            self.authorities().await
-        })
-        .await
+        _: api::RemoveOldAuthoritiesRequest,
+    ) -> Result<api::ListAuthoritiesReply, Status> {
+        let known = self.authorities(api::ListAuthoritiesRequest {}).await?.authorities;
+        let left: Vec<_> = known.iter().rev().skip(1).flat_map(|old| &old.nodes).map(u64::to_string).collect();
+        if !left.is_empty() {
+            return Err(coded!(error::CertificateNotRenewed { nodes: left.join(", ") }).failed_precondition());
+        }
+        let state = self.read().await?.state;
+        let old = state.access.authorities.iter().rev().skip(1).map(|old| old.certificate.clone()).collect();
+        self.change_access(AccessChange::RemoveAuthorities(old)).await?;
+        self.authorities(api::ListAuthoritiesRequest {}).await
     }
-}
 
-impl Admin {
     async fn change_access(&self, change: AccessChange) -> Result<(), Status> {
         self.propose(Entry::ChangeAccess { at: cluster_now(), change }).await.map(|_| ())
     }
@@ -325,7 +287,7 @@ impl Admin {
     }
 
     /// The authorities, and which nodes still have a certificate of each.
-    async fn authorities(&self) -> Result<api::ListAuthoritiesReply, Status> {
+    async fn authorities(&self, _: api::ListAuthoritiesRequest) -> Result<api::ListAuthoritiesReply, Status> {
         let state = self.read().await?.state;
         let view = self.cluster.leader_view().await.map_err(super::cluster_error)?;
         let signed_by = |node: NodeId| {
@@ -352,8 +314,7 @@ fn new_token() -> Result<token::Token, Status> {
     token::Token::random().map_err(|error| Status::internal(format!("the system gives no random numbers: {error}")))
 }
 
-fn user_of<T>(request: &Request<T>) -> Result<String, Status> {
-    let caller = Caller::of(request);
+fn user_of(caller: &Caller) -> Result<String, Status> {
     let name = caller.user().map(|user| user.name.clone());
     name.ok_or_else(|| coded!(error::CallerNotUser { caller }).failed_precondition())
 }

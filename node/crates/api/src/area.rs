@@ -75,7 +75,6 @@ pub fn sees_whole_line(visible: &State, state: &State, line: LineId) -> bool {
 /// Says why a change reaches beyond `area`, if it does. `visible`: of `state`, what its proposer sees.
 ///
 /// A change of something that does not exist is let through: the state machine refuses it.
-#[deny(clippy::wildcard_enum_match_arm, reason = "a new entry must not be allowed by default")]
 pub fn refuse_outside(visible: &State, state: &State, area: &Selector, entry: &Entry) -> Result<(), Message> {
     let refuse = |what: Option<String>| what.map_or(Ok(()), |what| Err(coded!(error::OutsideArea { what, area })));
     let part_of = |line: &Line| {
@@ -124,41 +123,12 @@ pub fn refuse_outside(visible: &State, state: &State, area: &Selector, entry: &E
         Entry::ChangeAccess { change, .. } if is_about_own_account(change) => Ok(()),
         // The audit log of what the user did without an entry, which was checked there.
         Entry::RecordActs { .. }
-        | Entry::ChangeInventory { change: InventoryChange::Journal { .. } | InventoryChange::NumberRun { .. }, .. } => Ok(()),
+        | Entry::ChangeInventory {
+            change: InventoryChange::Journal { .. } | InventoryChange::NumberRun { .. }, ..
+        } => Ok(()),
         Entry::Recorded { entry, .. } => refuse_outside(visible, state, area, entry),
-        Entry::SetCalendar { .. }
-        | Entry::SetPolicy { .. }
-        | Entry::RemovePolicy { .. }
-        | Entry::ChangeAccess { .. }
-        | Entry::SetDraining { .. }
-        | Entry::RemoveNode { .. }
-        | Entry::RevokeLines { .. }
-        | Entry::ChangeFleet { .. }
-        | Entry::ChangeDatabase { .. }
-        | Entry::ChangeInventory { .. }
-        // No call of a user proposes the rest.
-        | Entry::CreateCluster { .. }
-        | Entry::AddNode { .. }
-        | Entry::AdmitNode { .. }
-        | Entry::SetNodeAddress { .. }
-        | Entry::ImportLines { .. }
-        | Entry::ImportMeters { .. }
-        | Entry::AdoptLines { .. }
-        | Entry::AdoptMeters { .. }
-        | Entry::ForgetEndedDuties { .. }
-        | Entry::AssignLines { .. }
-        | Entry::ReleaseLines { .. }
-        | Entry::ReportUnits { .. }
-        | Entry::SubmitCommand { .. }
-        | Entry::StartCommand { .. }
-        | Entry::FinishCommand { .. }
-        | Entry::ExpireCommands { .. }
-        | Entry::ForgetCommands { .. }
-        | Entry::ForgetActs { .. }
-        | Entry::RaiseLevel { .. }
-        | Entry::SetValveRules { .. }
-        | Entry::ChangeRecovery { .. }
-        | Entry::ChangeServers { .. } => Err(coded!(error::PlantOutsideArea { area })),
+        // Whatever is not allowed above is refused, a new entry too.
+        _ => Err(coded!(error::PlantOutsideArea { area })),
     }
 }
 

@@ -4,44 +4,45 @@ use mysql::{ActQuery, ActRow};
 use protocol::api::admin as api;
 use protocol::api::admin::audit_server::Audit;
 use protocol::codes::{Message, act};
-use tonic::{Request, Response, Status};
+use tonic::Status;
 
 use super::Admin;
 use super::page::rows;
 
 impl Audit for Admin {
-    async fn list(&self, request: Request<api::ListActsRequest>) -> Result<Response<api::ListActsReply>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(async {
-            let limit = rows(request.limit, &self.config.admin)?;
-            let (text, number) =
-                (|text: String| Some(text).filter(|t| !t.is_empty()), |n: u64| Some(n).filter(|n| *n > 0));
-            let query = ActQuery {
-                user: text(request.user),
-                contains: text(request.contains),
-                refused: request.refused_only,
-                from: number(request.from),
-                to: number(request.to),
-                before: number(request.before),
-                limit,
-            };
-            let state = self.read().await?.state;
-            let newest = state.record.acts.iter().rev().filter(|(number, act)| query.takes(**number, act));
-            let mut acts: Vec<_> = newest.take(limit as usize).map(|(number, act)| ActRow::of(*number, act)).collect();
-            let mut history_error = String::new();
-            if !self.config.mysql.endpoints.is_empty() {
-                match self.reader.acts(&query).await {
-                    Ok(stored) => acts.extend(stored),
-                    Err(error) => history_error = error.to_string(),
-                }
+    calls! {
+        list(api::ListActsRequest) -> api::ListActsReply = list_acts;
+    }
+}
+
+impl Admin {
+    async fn list_acts(&self, request: api::ListActsRequest) -> Result<api::ListActsReply, Status> {
+        let limit = rows(request.limit, &self.config.admin)?;
+        let (text, number) = (|text: String| Some(text).filter(|t| !t.is_empty()), |n: u64| Some(n).filter(|n| *n > 0));
+        let query = ActQuery {
+            user: text(request.user),
+            contains: text(request.contains),
+            refused: request.refused_only,
+            from: number(request.from),
+            to: number(request.to),
+            before: number(request.before),
+            limit,
+        };
+        let state = self.read().await?.state;
+        let newest = state.record.acts.iter().rev().filter(|(number, act)| query.takes(**number, act));
+        let mut acts: Vec<_> = newest.take(limit as usize).map(|(number, act)| ActRow::of(*number, act)).collect();
+        let mut history_error = String::new();
+        if !self.config.mysql.endpoints.is_empty() {
+            match self.reader.acts(&query).await {
+                Ok(stored) => acts.extend(stored),
+                Err(error) => history_error = error.to_string(),
             }
-            // Acts are in the database before they leave the state.
-            acts.sort_by_key(|act| std::cmp::Reverse(act.number));
-            acts.dedup_by_key(|act| act.number);
-            acts.truncate(limit as usize);
-            Ok(api::ListActsReply { acts: acts.into_iter().map(message).collect(), history_error })
-        })
-        .await
+        }
+        // Acts are in the database before they leave the state.
+        acts.sort_by_key(|act| std::cmp::Reverse(act.number));
+        acts.dedup_by_key(|act| act.number);
+        acts.truncate(limit as usize);
+        Ok(api::ListActsReply { acts: acts.into_iter().map(message).collect(), history_error })
     }
 }
 

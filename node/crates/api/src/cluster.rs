@@ -33,15 +33,12 @@ const SAME_STATUS_AFTER: Duration = Duration::from_secs(2);
 impl Cluster for Admin {
     type WatchStatusStream = ClientStream<api::StatusReply>;
 
-    async fn status(&self, request: Request<api::StatusRequest>) -> Result<Response<api::StatusReply>, Status> {
-        let api::StatusRequest { local, digest } = request.into_inner();
-        self.with_timeout(async {
-            let (status, state) = if local { self.local_status().await } else { self.current_status().await? };
-            let state_digest = if digest { state_digest(state).await? } else { String::new() };
-            let authorities = if local { self.state().access.trusted() } else { String::new() };
-            Ok(api::StatusReply { state_digest, authorities, ..status })
-        })
-        .await
+    calls! {
+        status(api::StatusRequest) -> api::StatusReply = status;
+        drain(api::DrainRequest) -> api::DrainReply = drain;
+        resume(api::ResumeRequest) -> api::ResumeReply = resume_node;
+        remove(api::RemoveRequest) -> api::RemoveReply = remove_node;
+        transfer_leader(api::TransferLeaderRequest) -> api::TransferLeaderReply = transfer_leader;
     }
 
     async fn watch_status(
@@ -54,61 +51,55 @@ impl Cluster for Admin {
         let admin = self.clone();
         self.watch_stream(move |sender| admin.stream_status(sender, interval)).map(Response::new)
     }
-
-    async fn drain(&self, request: Request<api::DrainRequest>) -> Result<Response<api::DrainReply>, Status> {
-        let node = NodeId(request.into_inner().node);
-        let entry = Entry::SetDraining { node, draining: true };
-        self.with_timeout(async { self.propose(entry).await.map(|_| api::DrainReply {}) }).await
-    }
-
-    async fn resume(&self, request: Request<api::ResumeRequest>) -> Result<Response<api::ResumeReply>, Status> {
-        let node = NodeId(request.into_inner().node);
-        let entry = Entry::SetDraining { node, draining: false };
-        self.with_timeout(async { self.propose(entry).await.map(|_| api::ResumeReply {}) }).await
-    }
-
-    async fn remove(&self, request: Request<api::RemoveRequest>) -> Result<Response<api::RemoveReply>, Status> {
-        let api::RemoveRequest { node, accept_loss, .. } = request.into_inner();
-        let node = NodeId(node);
-        self.with_timeout(async {
-            let applied = self.read().await?;
-            let leader_view = self.leader_view().await?;
-            let leader = self.leadership().leader;
-            if let Some(text) = why_not_removable(&applied.state, &leader_view, leader, node) {
-                return Err(text.failed_precondition());
-            }
-            let (records, member) =
-                (undelivered(&applied.state, &leader_view, node), applied.state.membership.members.get(&node));
-            let Some(member) = member.filter(|_| records > 0) else {
-                return self.propose(Entry::RemoveNode { node }).await.map(|_| api::RemoveReply {});
-            };
-            if !accept_loss {
-                return Err(coded!(error::NodeHasRecords { node, name: member.name, records }).failed_precondition());
-            }
-            let act = self.act(coded!(act::RecordsGivenUp { node: format!("{node} ({})", member.name), records }));
-            let entry = Box::new(Entry::RemoveNode { node });
-            self.propose(Entry::Recorded { at: base::clock::cluster_now(), act, entry })
-                .await
-                .map(|_| api::RemoveReply {})
-        })
-        .await
-    }
-
-    async fn transfer_leader(
-        &self,
-        request: Request<api::TransferLeaderRequest>,
-    ) -> Result<Response<api::TransferLeaderReply>, Status> {
-        let to = Some(request.into_inner().to).filter(|to| *to > 0).map(NodeId);
-        self.with_timeout(async {
-            let leader = self.cluster.ask_to_transfer_leadership(to).await.map_err(cluster_error)?;
-            self.record(coded!(act::LeadershipMoved), Some(coded!(result::NodeLeads { node: leader }))).await?;
-            Ok(api::TransferLeaderReply { leader: leader.0 })
-        })
-        .await
-    }
 }
 
 impl Admin {
+    async fn status(&self, request: api::StatusRequest) -> Result<api::StatusReply, Status> {
+        let api::StatusRequest { local, digest } = request;
+        let (status, state) = if local { self.local_status().await } else { self.current_status().await? };
+        let state_digest = if digest { state_digest(state).await? } else { String::new() };
+        let authorities = if local { self.state().access.trusted() } else { String::new() };
+        Ok(api::StatusReply { state_digest, authorities, ..status })
+    }
+
+    async fn drain(&self, request: api::DrainRequest) -> Result<api::DrainReply, Status> {
+        let entry = Entry::SetDraining { node: NodeId(request.node), draining: true };
+        self.propose(entry).await.map(|_| api::DrainReply {})
+    }
+
+    async fn resume_node(&self, request: api::ResumeRequest) -> Result<api::ResumeReply, Status> {
+        let entry = Entry::SetDraining { node: NodeId(request.node), draining: false };
+        self.propose(entry).await.map(|_| api::ResumeReply {})
+    }
+
+    async fn remove_node(&self, request: api::RemoveRequest) -> Result<api::RemoveReply, Status> {
+        let (node, accept_loss) = (NodeId(request.node), request.accept_loss);
+        let applied = self.read().await?;
+        let leader_view = self.leader_view().await?;
+        let leader = self.leadership().leader;
+        if let Some(text) = why_not_removable(&applied.state, &leader_view, leader, node) {
+            return Err(text.failed_precondition());
+        }
+        let (records, member) =
+            (undelivered(&applied.state, &leader_view, node), applied.state.membership.members.get(&node));
+        let Some(member) = member.filter(|_| records > 0) else {
+            return self.propose(Entry::RemoveNode { node }).await.map(|_| api::RemoveReply {});
+        };
+        if !accept_loss {
+            return Err(coded!(error::NodeHasRecords { node, name: member.name, records }).failed_precondition());
+        }
+        let act = self.act(coded!(act::RecordsGivenUp { node: format!("{node} ({})", member.name), records }));
+        let entry = Box::new(Entry::RemoveNode { node });
+        self.propose(Entry::Recorded { at: base::clock::cluster_now(), act, entry }).await.map(|_| api::RemoveReply {})
+    }
+
+    async fn transfer_leader(&self, request: api::TransferLeaderRequest) -> Result<api::TransferLeaderReply, Status> {
+        let to = Some(request.to).filter(|to| *to > 0).map(NodeId);
+        let leader = self.cluster.ask_to_transfer_leadership(to).await.map_err(cluster_error)?;
+        self.record(coded!(act::LeadershipMoved), Some(coded!(result::NodeLeads { node: leader }))).await?;
+        Ok(api::TransferLeaderReply { leader: leader.0 })
+    }
+
     pub(super) fn leadership(&self) -> Leadership {
         *self.cluster.leadership().borrow()
     }

@@ -10,22 +10,28 @@ use raft_store::state::database::DatabaseChange;
 use raft_store::state::inventory::InventoryChange;
 use raft_store::state::{Entry, UnixMillis};
 use status::names::utc_text;
-use tonic::{Request, Response, Status};
+use tonic::Status;
 
 use super::Admin;
 
 impl Database for Admin {
-    async fn resume(
-        &self,
-        _: Request<api::ResumeDatabaseRequest>,
-    ) -> Result<Response<api::ResumeDatabaseReply>, Status> {
+    calls! {
+        resume(api::ResumeDatabaseRequest) -> api::ResumeDatabaseReply = resume_database;
+        acknowledge_rollback(api::AcknowledgeRollbackRequest) -> api::AcknowledgeRollbackReply = acknowledge_rollback;
+        approve_deletion(api::ApproveDeletionRequest) -> api::ApproveDeletionReply = approve_deletion;
+        accept_loss(api::AcceptLossRequest) -> api::AcceptLossReply = accept_loss;
+    }
+}
+
+impl Admin {
+    async fn resume_database(&self, _: api::ResumeDatabaseRequest) -> Result<api::ResumeDatabaseReply, Status> {
         self.change_database(DatabaseChange::Resume).await
     }
 
     async fn acknowledge_rollback(
         &self,
-        _: Request<api::AcknowledgeRollbackRequest>,
-    ) -> Result<Response<api::AcknowledgeRollbackReply>, Status> {
+        _: api::AcknowledgeRollbackRequest,
+    ) -> Result<api::AcknowledgeRollbackReply, Status> {
         let state = self.read().await?.state;
         let Some(rollback) = state.database.unacknowledged_rollback() else {
             return Err(coded!(error::NoRollback).failed_precondition());
@@ -34,32 +40,11 @@ impl Database for Admin {
         self.change_database(DatabaseChange::Acknowledge { rollback: rollback.number }).await
     }
 
-    async fn accept_loss(
-        &self,
-        request: Request<api::AcceptLossRequest>,
-    ) -> Result<Response<api::AcceptLossReply>, Status> {
-        self.with_timeout(async {
-            let inventory = &self.read().await?.state.inventory;
-            if let Some(awaited) = inventory.missing.iter().find(|missing| missing.is_awaited) {
-                return Err(coded!(error::LossAwaited { what: awaited.what }).failed_precondition());
-            }
-            if inventory.missing.is_empty() {
-                return Err(coded!(error::NothingMissing).failed_precondition());
-            }
-            if request.into_inner().what != inventory.missing_text() {
-                return Err(coded!(error::DataMissing { what: inventory.missing_text() }).aborted());
-            }
-            let change = InventoryChange::AcceptLoss(inventory.missing.clone());
-            self.propose(Entry::ChangeInventory { term: None, change }).await.map(|_| api::AcceptLossReply {})
-        })
-        .await
-    }
-
     async fn approve_deletion(
         &self,
-        request: Request<api::ApproveDeletionRequest>,
-    ) -> Result<Response<api::ApproveDeletionReply>, Status> {
-        let (deletions, settings) = (request.into_inner().deletions, Retention::ALL.map(Retention::setting));
+        request: api::ApproveDeletionRequest,
+    ) -> Result<api::ApproveDeletionReply, Status> {
+        let (deletions, settings) = (request.deletions, Retention::ALL.map(Retention::setting));
 
         if !(1..=settings.len()).contains(&deletions.len()) {
             return Err(coded!(error::DeletionCountWrong { count: deletions.len() }).invalid_argument());
@@ -78,9 +63,22 @@ impl Database for Admin {
         let approvals = deletions.into_iter().map(approval).collect::<Result<_, _>>()?;
         self.change_database(DatabaseChange::ApproveDeletions(approvals)).await
     }
-}
 
-impl Admin {
+    async fn accept_loss(&self, request: api::AcceptLossRequest) -> Result<api::AcceptLossReply, Status> {
+        let inventory = &self.read().await?.state.inventory;
+        if let Some(awaited) = inventory.missing.iter().find(|missing| missing.is_awaited) {
+            return Err(coded!(error::LossAwaited { what: awaited.what }).failed_precondition());
+        }
+        if inventory.missing.is_empty() {
+            return Err(coded!(error::NothingMissing).failed_precondition());
+        }
+        if request.what != inventory.missing_text() {
+            return Err(coded!(error::DataMissing { what: inventory.missing_text() }).aborted());
+        }
+        let change = InventoryChange::AcceptLoss(inventory.missing.clone());
+        self.propose(Entry::ChangeInventory { term: None, change }).await.map(|_| api::AcceptLossReply {})
+    }
+
     /// For what must not be made of a database that still lacks something.
     pub(super) fn require_whole_database(&self) -> Result<(), Status> {
         self.require_replayed()?;
@@ -93,12 +91,12 @@ impl Admin {
         awaited.map_or(Ok(()), |node| Err(coded!(error::SpoolNotReplayed { node }).failed_precondition()))
     }
 
-    async fn change_database<T: Default>(&self, change: DatabaseChange) -> Result<Response<T>, Status> {
+    async fn change_database<T: Default>(&self, change: DatabaseChange) -> Result<T, Status> {
         if self.config.mysql.endpoints.is_empty() {
             return Err(coded!(error::NoDatabase).failed_precondition());
         }
         let entry = Entry::ChangeDatabase { at: cluster_now(), term: None, change };
-        self.with_timeout(async { self.propose(entry).await.map(|_| T::default()) }).await
+        self.propose(entry).await.map(|_| T::default())
     }
 }
 

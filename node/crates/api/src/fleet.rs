@@ -24,8 +24,11 @@ const FIRST_LOOK_ATTEMPTS: u32 = 50;
 const FIRST_LOOK_PAUSE: Duration = Duration::from_millis(200);
 
 impl Fleet for Admin {
-    async fn get(&self, _: Request<api::GetFleetRequest>) -> Result<Response<api::FleetReply>, Status> {
-        self.with_timeout(async { self.fleet().await }).await
+    calls! {
+        get(api::GetFleetRequest) -> api::FleetReply = fleet;
+        set_rules(api::SetFleetRulesRequest) -> api::FleetReply = set_fleet_rules;
+        launch(api::LaunchMachinesRequest) -> api::LaunchMachinesReply = launch_machines;
+        retire(api::RetireMachineRequest) -> api::RetireMachineReply = retire_machine;
     }
 
     async fn check_cloud(&self, _: Request<api::CheckCloudRequest>) -> Result<Response<api::CheckCloudReply>, Status> {
@@ -37,62 +40,43 @@ impl Fleet for Admin {
         let findings = check.findings.into_iter().map(finding_message).collect();
         Ok(Response::new(api::CheckCloudReply { findings, servers_left: check.servers_left }))
     }
+}
 
-    async fn set_rules(
-        &self,
-        request: Request<api::SetFleetRulesRequest>,
-    ) -> Result<Response<api::FleetReply>, Status> {
-        let rules = request.into_inner().rules.map(|rules| {
+impl Admin {
+    async fn set_fleet_rules(&self, request: api::SetFleetRulesRequest) -> Result<api::FleetReply, Status> {
+        let rules = request.rules.map(|rules| {
             let api::FleetRules { min, max, target_percent, lines_at_once } = rules;
             FleetRules { min, max, target_percent, lines_at_once }
         });
         if rules.is_some() {
             self.require_cloud()?;
         }
-        self.with_timeout(async {
-            self.change_fleet(vec![FleetChange::SetRules(rules)]).await?;
-            self.fleet().await
-        })
-        .await
+        self.change_fleet(vec![FleetChange::SetRules(rules)]).await?;
+        self.fleet(api::GetFleetRequest {}).await
     }
 
-    async fn launch(
-        &self,
-        request: Request<api::LaunchMachinesRequest>,
-    ) -> Result<Response<api::LaunchMachinesReply>, Status> {
-        let count = request.into_inner().count;
+    async fn launch_machines(&self, request: api::LaunchMachinesRequest) -> Result<api::LaunchMachinesReply, Status> {
+        let count = request.count;
         if !(1..=LAUNCHED_MAX).contains(&count) {
             return Err(coded!(error::LaunchCountWrong { most: LAUNCHED_MAX, count }).invalid_argument());
         }
         self.require_cloud()?;
-        self.with_timeout(async {
-            let unknown = self.unknown_servers().await?;
-            let (machines, changes) =
-                launches(&self.read().await?.state, &unknown, count as usize, &self.caller.name());
-            self.change_fleet(changes).await?;
-            Ok(api::LaunchMachinesReply { machines })
-        })
-        .await
+        let unknown = self.unknown_servers().await?;
+        let (machines, changes) = launches(&self.read().await?.state, &unknown, count as usize, &self.caller.name());
+        self.change_fleet(changes).await?;
+        Ok(api::LaunchMachinesReply { machines })
     }
 
-    async fn retire(
-        &self,
-        request: Request<api::RetireMachineRequest>,
-    ) -> Result<Response<api::RetireMachineReply>, Status> {
-        let name = request.into_inner().machine;
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            if !state.fleet.machines.contains_key(&name) {
-                return Err(not_retirable(&state, &name).failed_precondition());
-            }
-            self.change_fleet(vec![FleetChange::Retire { name, by: self.caller.name() }]).await?;
-            Ok(api::RetireMachineReply {})
-        })
-        .await
+    async fn retire_machine(&self, request: api::RetireMachineRequest) -> Result<api::RetireMachineReply, Status> {
+        let name = request.machine;
+        let state = self.read().await?.state;
+        if !state.fleet.machines.contains_key(&name) {
+            return Err(not_retirable(&state, &name).failed_precondition());
+        }
+        self.change_fleet(vec![FleetChange::Retire { name, by: self.caller.name() }]).await?;
+        Ok(api::RetireMachineReply {})
     }
-}
 
-impl Admin {
     fn require_cloud(&self) -> Result<(), Status> {
         refuse_builtin_database(&self.config)?;
         if self.config.cloud.is_on() { Ok(()) } else { Err(coded!(error::NoCloud).failed_precondition()) }
@@ -114,7 +98,7 @@ impl Admin {
         self.propose(Entry::ChangeFleet { at: cluster_now(), term: None, changes }).await.map(drop)
     }
 
-    async fn fleet(&self) -> Result<api::FleetReply, Status> {
+    async fn fleet(&self, _: api::GetFleetRequest) -> Result<api::FleetReply, Status> {
         let state = self.read().await?.state;
         let status = self.cluster.leader_view().await.map_err(cluster_error)?.fleet;
         let phases = status.as_ref().map_or(&[][..], |status| &status.phases);

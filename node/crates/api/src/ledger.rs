@@ -8,7 +8,7 @@ use mysql::{GROUPS, Group, MeterCondition, PlantZone, SlotCounts, SlotFilter, Un
 use protocol::api::admin as api;
 use protocol::api::admin::ledger_server::Ledger;
 use protocol::coded;
-use tonic::{Request, Response, Status};
+use tonic::Status;
 
 use super::Admin;
 use super::errors::database_error;
@@ -22,49 +22,39 @@ const DAY_MS: u64 = 24 * 3600 * 1000;
 const GROUP_LEVELS_MAX: usize = 3;
 
 impl Ledger for Admin {
-    async fn summary(
-        &self,
-        request: Request<api::LedgerSummaryRequest>,
-    ) -> Result<Response<api::LedgerSummaryReply>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(async {
-            let (filter, by) = (self.slot_filter(request.span).await?, groups(&request.by)?);
-            let plant = self.plant_zone(&request.zone)?;
-            let counts = self.ledger.summary(&filter, &by, &plant, GROUPS_MAX + 1).await.map_err(database_error)?;
-            if counts.len() > GROUPS_MAX as usize {
-                return Err(coded!(error::GroupsTooMany { most: GROUPS_MAX }).invalid_argument());
-            }
-            let (begins, horizon) = self.ledger.horizon().await.map_err(database_error)?;
-            let groups: Vec<_> = counts.into_iter().map(group_message).collect();
-            let total = groups.iter().fold(api::LedgerGroup::default(), |total, group| sum(&total, group));
-            let zone = plant.name().to_owned();
-            Ok(api::LedgerSummaryReply { groups, total: Some(total), horizon, begins, zone })
-        })
-        .await
-    }
-
-    async fn recent(&self, request: Request<api::RecentRequest>) -> Result<Response<api::RecentReply>, Status> {
-        self.with_timeout(self.recent_slots(request.into_inner())).await
-    }
-
-    async fn unread(&self, request: Request<api::UnreadRequest>) -> Result<Response<api::UnreadReply>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(async {
-            let (filter, limit) = (self.slot_filter(request.span).await?, rows(request.limit, &self.config.admin)?);
-            let after = page_start(&request.page_token)?;
-            let mut found =
-                self.ledger.unread(&filter, after, limit.saturating_add(1)).await.map_err(database_error)?;
-            let is_more = found.len() > limit as usize;
-            found.truncate(limit as usize);
-            let last = found.last().filter(|_| is_more);
-            let next_page_token = last.map(|row| format!("{}:{}", row.meter_id, row.reason)).unwrap_or_default();
-            Ok(api::UnreadReply { rows: found.into_iter().map(unread_message).collect(), next_page_token })
-        })
-        .await
+    calls! {
+        summary(api::LedgerSummaryRequest) -> api::LedgerSummaryReply = ledger_summary;
+        recent(api::RecentRequest) -> api::RecentReply = recent_slots;
+        unread(api::UnreadRequest) -> api::UnreadReply = unread;
     }
 }
 
 impl Admin {
+    async fn ledger_summary(&self, request: api::LedgerSummaryRequest) -> Result<api::LedgerSummaryReply, Status> {
+        let (filter, by) = (self.slot_filter(request.span).await?, groups(&request.by)?);
+        let plant = self.plant_zone(&request.zone)?;
+        let counts = self.ledger.summary(&filter, &by, &plant, GROUPS_MAX + 1).await.map_err(database_error)?;
+        if counts.len() > GROUPS_MAX as usize {
+            return Err(coded!(error::GroupsTooMany { most: GROUPS_MAX }).invalid_argument());
+        }
+        let (begins, horizon) = self.ledger.horizon().await.map_err(database_error)?;
+        let groups: Vec<_> = counts.into_iter().map(group_message).collect();
+        let total = groups.iter().fold(api::LedgerGroup::default(), |total, group| sum(&total, group));
+        let zone = plant.name().to_owned();
+        Ok(api::LedgerSummaryReply { groups, total: Some(total), horizon, begins, zone })
+    }
+
+    async fn unread(&self, request: api::UnreadRequest) -> Result<api::UnreadReply, Status> {
+        let (filter, limit) = (self.slot_filter(request.span).await?, rows(request.limit, &self.config.admin)?);
+        let after = page_start(&request.page_token)?;
+        let mut found = self.ledger.unread(&filter, after, limit.saturating_add(1)).await.map_err(database_error)?;
+        let is_more = found.len() > limit as usize;
+        found.truncate(limit as usize);
+        let last = found.last().filter(|_| is_more);
+        let next_page_token = last.map(|row| format!("{}:{}", row.meter_id, row.reason)).unwrap_or_default();
+        Ok(api::UnreadReply { rows: found.into_iter().map(unread_message).collect(), next_page_token })
+    }
+
     async fn slot_filter(&self, span: Option<api::LedgerSpan>) -> Result<SlotFilter, Status> {
         let span = span.unwrap_or_default();
         let (from, to) = bounds(&span, cluster_now().0)?;

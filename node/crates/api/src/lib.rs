@@ -7,6 +7,15 @@
 //!
 //! A read shows every change that was answered before it. A change answers what became of it, or that nobody knows.
 
+/// The calls of a service that [`Admin::with_timeout`] limits: `call(Request) -> Reply = method;`
+macro_rules! calls {
+    ($($call:ident($request:ty) -> $reply:ty = $method:ident;)+) => {$(
+        async fn $call(&self, request: tonic::Request<$request>) -> Result<tonic::Response<$reply>, tonic::Status> {
+            self.with_timeout(Self::$method(self, request.into_inner())).await
+        }
+    )+};
+}
+
 mod access;
 mod alarms;
 mod area;
@@ -62,29 +71,12 @@ use base::metrics::Metrics;
 use client_stream::{ClientStream, StreamSender};
 use errors::{cluster_error, node_stopping};
 use for_caller::ForCaller;
-pub use import::checked_line;
+pub use imports::checked_line;
 use kept_answers::KeptAnswers;
 use lists::UPLOAD_BYTES_MAX;
 use mysql::{ExpectedCheckpoint, LedgerQuery, Reader};
 use place_index::{PlaceIndex, PlaceIndexes};
-use protocol::api::admin::StatusReply;
-use protocol::api::admin::access_server::AccessServer;
-use protocol::api::admin::alarms_server::AlarmsServer;
-use protocol::api::admin::audit_server::AuditServer;
-use protocol::api::admin::backups_server::BackupsServer;
-use protocol::api::admin::billing_server::BillingServer;
-use protocol::api::admin::cluster_server::ClusterServer;
-use protocol::api::admin::commands_server::CommandsServer;
-use protocol::api::admin::database_server::DatabaseServer;
-use protocol::api::admin::fleet_server::FleetServer;
-use protocol::api::admin::heat_server::HeatServer;
-use protocol::api::admin::ledger_server::LedgerServer;
-use protocol::api::admin::lines_server::LinesServer;
-use protocol::api::admin::lists_server::ListsServer;
-use protocol::api::admin::meters_server::MetersServer;
-use protocol::api::admin::plant_server::PlantServer;
-use protocol::api::admin::readings_server::ReadingsServer;
-use protocol::api::admin::reports_server::ReportsServer;
+use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::LineId;
@@ -101,7 +93,7 @@ use status::source::StatusSource;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::CancellationToken;
 use tonic::service::Routes;
-use tonic::{Response, Status};
+use tonic::{Code, Response, Status};
 
 /// The most watchers at once.
 const WATCHERS_MAX: usize = 256;
@@ -142,7 +134,7 @@ pub struct Admin {
     billing_permits: Arc<Semaphore>,
     leader_status: LeaderStatus,
     status: StatusSource,
-    statuses: KeptAnswers<StatusReply>,
+    statuses: KeptAnswers<api::StatusReply>,
     silent_meters: KeptAnswers<Vec<status::silent_meters::ListedMeter>>,
     meter_search: MeterSearch,
     place_indexes: PlaceIndexes,
@@ -191,23 +183,20 @@ impl Admin {
     }
 
     pub fn routes(self) -> Routes {
-        Routes::new(self.service(|admin| ClusterServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
-            .add_service(self.service(|admin| LinesServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
-            .add_service(self.service(|admin| ListsServer::new(admin).max_decoding_message_size(UPLOAD_BYTES_MAX)))
-            .add_service(self.service(|admin| MetersServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
-            .add_service(self.service(|admin| PlantServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
-            .add_service(self.service(|admin| ReadingsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
-            .add_service(self.service(|admin| LedgerServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
-            .add_service(self.service(|admin| ReportsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
-            .add_service(self.service(|admin| BillingServer::new(admin).max_decoding_message_size(UPLOAD_BYTES_MAX)))
-            .add_service(self.service(|admin| HeatServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
-            .add_service(self.service(|admin| CommandsServer::new(admin).max_decoding_message_size(REQUEST_BYTES_MAX)))
-            .add_service(self.service(|admin| AccessServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
-            .add_service(self.service(|admin| BackupsServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
-            .add_service(self.service(|admin| AlarmsServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
-            .add_service(self.service(|admin| DatabaseServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
-            .add_service(self.service(|admin| FleetServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
-            .add_service(self.service(|admin| AuditServer::new(admin).max_decoding_message_size(ACCESS_BYTES_MAX)))
+        macro_rules! routes {
+            ($($most:ident: $($server:ty),+;)+) => {
+                Routes::default()$($(.add_service(ForCaller::new(self.clone(), |admin| <$server>::new(admin).max_decoding_message_size($most))))+)+
+            };
+        }
+        routes! {
+            UPLOAD_BYTES_MAX: api::lists_server::ListsServer<_>, api::billing_server::BillingServer<_>;
+            REQUEST_BYTES_MAX: api::cluster_server::ClusterServer<_>, api::lines_server::LinesServer<_>,
+                api::meters_server::MetersServer<_>, api::plant_server::PlantServer<_>, api::readings_server::ReadingsServer<_>,
+                api::ledger_server::LedgerServer<_>, api::reports_server::ReportsServer<_>, api::commands_server::CommandsServer<_>;
+            ACCESS_BYTES_MAX: api::heat_server::HeatServer<_>, api::access_server::AccessServer<_>,
+                api::backups_server::BackupsServer<_>, api::alarms_server::AlarmsServer<_>,
+                api::database_server::DatabaseServer<_>, api::fleet_server::FleetServer<_>, api::audit_server::AuditServer<_>;
+        }
     }
 
     /// The same, asked by `caller`.
@@ -217,10 +206,6 @@ impl Admin {
 
     pub fn login_life(&self) -> Duration {
         self.config.access.login_life
-    }
-
-    fn service<S>(&self, service: fn(Self) -> S) -> ForCaller<S> {
-        ForCaller::new(self.clone(), service)
     }
 
     /// What the caller sees of the replicated state, at least as new as every change answered before.
@@ -327,13 +312,8 @@ impl Admin {
 
     /// Ends `work` with an error if it takes too long.
     async fn with_timeout<T>(&self, work: impl Future<Output = Result<T, Status>>) -> Result<Response<T>, Status> {
-        match tokio::time::timeout(CALL_TIMEOUT, work).await {
-            Ok(answer) => answer.map(Response::new),
-            Err(_) => {
-                Err(coded!(error::CallTimedOut { time: format!("{CALL_TIMEOUT:?}") })
-                    .status(tonic::Code::DeadlineExceeded))
-            }
-        }
+        let late = |_| coded!(error::CallTimedOut { time: format!("{CALL_TIMEOUT:?}") }).status(Code::DeadlineExceeded);
+        tokio::time::timeout(CALL_TIMEOUT, work).await.map_err(late)?.map(Response::new)
     }
 
     /// A stream to a watcher, which `task` feeds until either is done or the node stops. Watchers are limited in number.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use base::config;
 use cluster::capacity::LineLoads;
+use imports::line_message;
 use protocol::api::admin as api;
 use protocol::api::admin::list_lines_request::Order;
 use protocol::coded;
@@ -14,7 +15,6 @@ use raft_store::state::registry::Line;
 use tonic::Status;
 
 use super::conditions::LineFault;
-use super::import::line_message;
 use super::natural_order::NaturalOrder;
 use super::page::{Page, rows};
 use super::search::line_filter;

@@ -10,6 +10,7 @@ use base::clock::cluster_now;
 use cluster::Applied;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
+use imports::line_message;
 use protocol::api::admin as api;
 use protocol::api::admin::lines_server::Lines;
 use protocol::coded;
@@ -22,7 +23,6 @@ use tonic::{Request, Response, Status};
 use super::Admin;
 use super::client_stream::{ClientStream, StreamSender};
 use super::errors::{node_stopping, not_found};
-use super::import::line_message;
 use super::line_list::with_load;
 use super::line_owner::LineOwner;
 use super::line_streams::scan_methods;
@@ -33,36 +33,11 @@ impl Lines for Admin {
     type TraceStream = ClientStream<api::TracePiece>;
     type ScanStream = ClientStream<api::ScanReport>;
 
-    async fn import(&self, request: Request<api::ImportLinesRequest>) -> Result<Response<api::ImportReply>, Status> {
-        let api::ImportLinesRequest { lines, options, .. } = request.into_inner();
-        self.with_timeout(self.import(lines, options)).await
-    }
-
-    async fn list(&self, request: Request<api::ListLinesRequest>) -> Result<Response<api::ListLinesReply>, Status> {
-        self.with_timeout(self.list_lines(request.into_inner())).await
-    }
-
-    async fn get(&self, request: Request<api::GetLineRequest>) -> Result<Response<api::Line>, Status> {
-        let name = request.into_inner().name;
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            let line = find_line(&state, &name)?;
-            let line = with_load(line_message(&state, line), &self.line_loads());
-            let line = self.with_conditions(&state, vec![line]).await.pop();
-            line.ok_or_else(|| not_found("line", &name))
-        })
-        .await
-    }
-
-    async fn remove(&self, request: Request<api::RemoveLineRequest>) -> Result<Response<api::RemoveLineReply>, Status> {
-        let name = request.into_inner().name;
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            let line = find_line(&state, &name)?;
-            self.check_whole_line(line.id, &coded!(act::LineRemoved { line: name }))?;
-            self.remove_line(line.spec.name.clone()).await
-        })
-        .await
+    calls! {
+        import(api::ImportLinesRequest) -> api::ImportReply = import_lines;
+        list(api::ListLinesRequest) -> api::ListLinesReply = list_lines;
+        get(api::GetLineRequest) -> api::Line = get_line;
+        remove(api::RemoveLineRequest) -> api::RemoveLineReply = remove_named_line;
     }
 
     async fn watch(&self, request: Request<api::WatchLinesRequest>) -> Result<Response<Self::WatchStream>, Status> {
@@ -122,6 +97,28 @@ fn removal_step(state: &State, name: &str) -> Result<RemovalStep, Status> {
 }
 
 impl Admin {
+    async fn import_lines(&self, request: api::ImportLinesRequest) -> Result<api::ImportReply, Status> {
+        let api::ImportLinesRequest { lines, options, .. } = request;
+        self.import(lines, options).await
+    }
+
+    async fn get_line(&self, request: api::GetLineRequest) -> Result<api::Line, Status> {
+        let name = request.name;
+        let state = self.read().await?.state;
+        let line = find_line(&state, &name)?;
+        let line = with_load(line_message(&state, line), &self.line_loads());
+        let line = self.with_conditions(&state, vec![line]).await.pop();
+        line.ok_or_else(|| not_found("line", &name))
+    }
+
+    async fn remove_named_line(&self, request: api::RemoveLineRequest) -> Result<api::RemoveLineReply, Status> {
+        let name = request.name;
+        let state = self.read().await?.state;
+        let line = find_line(&state, &name)?;
+        self.check_whole_line(line.id, &coded!(act::LineRemoved { line: name }))?;
+        self.remove_line(line.spec.name.clone()).await
+    }
+
     /// Takes step after step until the line is removed. The leader may give a released line to the next node meanwhile, which
     /// is then asked in its turn.
     async fn remove_line(&self, name: String) -> Result<api::RemoveLineReply, Status> {

@@ -16,7 +16,7 @@ use tokio::sync::Semaphore;
 use tonic::{Request, Response, Status};
 
 use super::client_stream::{ClientStream, StreamSender};
-use super::{Admin, import, run_blocking};
+use super::{Admin, run_blocking};
 
 /// A file, and what is said about it.
 pub(super) const UPLOAD_BYTES_MAX: usize = (UPLOAD_LIMITS.file_mib as usize + 4) << 20;
@@ -29,17 +29,8 @@ pub(super) static READER: Semaphore = Semaphore::const_new(1);
 impl Lists for Admin {
     type ExportStream = ClientStream<api::ListPart>;
 
-    async fn read(&self, request: Request<api::ReadListRequest>) -> Result<Response<api::ReadListReply>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(async {
-            let permit = READER.acquire().await;
-            run_blocking(move || {
-                let _permit = permit;
-                read(&request)
-            })
-            .await
-        })
-        .await
+    calls! {
+        read(api::ReadListRequest) -> api::ReadListReply = read_list;
     }
 
     async fn export(&self, request: Request<api::ExportListRequest>) -> Result<Response<Self::ExportStream>, Status> {
@@ -55,6 +46,17 @@ impl Lists for Admin {
     }
 }
 
+impl Admin {
+    async fn read_list(&self, request: api::ReadListRequest) -> Result<api::ReadListReply, Status> {
+        let permit = READER.acquire().await;
+        run_blocking(move || {
+            let _permit = permit;
+            read(&request)
+        })
+        .await
+    }
+}
+
 fn meter_names(state: &State) -> Box<dyn Iterator<Item = &String> + Send + '_> {
     Box::new(state.registry.meters_by_name(Bound::Unbounded).map(|meter| &meter.name))
 }
@@ -66,7 +68,7 @@ fn is_lines(kind: &str) -> Result<bool, Status> {
     }
 }
 
-async fn send_list<T: Listed + import::Listed>(
+async fn send_list<T: Listed + imports::Listed>(
     state: &State,
     names: impl Iterator<Item = &String>,
     sender: Arc<StreamSender<api::ListPart>>,

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use imbl::OrdMap;
+use imports::meter_message;
 use protocol::api::admin as api;
 use protocol::api::admin::meters_server::Meters;
 use protocol::coded;
@@ -16,7 +17,6 @@ use raft_store::state::{Entry, State};
 use status::silent_meters::ListedMeter;
 use tonic::{Request, Response, Status};
 
-use super::import::meter_message;
 use super::names::{find_line, find_meter, id_of};
 use super::page::{Page, rows};
 use super::place_index::PlaceIndex;
@@ -31,79 +31,14 @@ const SERIAL_DIGITS_MIN: usize = 6;
 const SERIAL_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Meters for Admin {
-    async fn import(&self, request: Request<api::ImportMetersRequest>) -> Result<Response<api::ImportReply>, Status> {
-        let api::ImportMetersRequest { meters, options, .. } = request.into_inner();
-        self.with_timeout(self.import(meters, options)).await
-    }
-
-    async fn list(&self, request: Request<api::ListMetersRequest>) -> Result<Response<api::ListMetersReply>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(async {
-            let (admin, state) = (self.clone(), self.read().await?.state);
-            if !request.search.trim().is_empty() {
-                return self.search(state, request).await;
-            }
-            run_blocking(move || {
-                let page = Page::new(request.limit, &request.page_token, &admin.config.admin)?;
-                list(&state, &admin.place_index(&state), &request, page)
-            })
-            .await
-        })
-        .await
-    }
-
-    async fn get(&self, request: Request<api::GetMeterRequest>) -> Result<Response<api::Meter>, Status> {
-        let name = request.into_inner().name;
-        self.with_timeout(async { meter_named(&self.read().await?.state, &name) }).await
-    }
-
-    async fn remove(
-        &self,
-        request: Request<api::RemoveMeterRequest>,
-    ) -> Result<Response<api::RemoveMeterReply>, Status> {
-        let name = request.into_inner().name;
-        self.with_timeout(async {
-            let name = find_meter(&self.read().await?.state, &name)?.name.clone();
-            self.propose(Entry::RemoveMeter { at: cluster_now(), name }).await.map(|_| api::RemoveMeterReply {})
-        })
-        .await
-    }
-
-    async fn set_enabled(&self, request: Request<api::SetMeterEnabledRequest>) -> Result<Response<api::Meter>, Status> {
-        let api::SetMeterEnabledRequest { name, enabled, .. } = request.into_inner();
-        self.with_timeout(async {
-            let name = find_meter(&self.read().await?.state, &name)?.name.clone();
-            self.propose(Entry::SetMeterEnabled { at: cluster_now(), name: name.clone(), enabled }).await?;
-            meter_named(&self.state(), &name)
-        })
-        .await
-    }
-
-    async fn list_silent(
-        &self,
-        request: Request<api::ListSilentRequest>,
-    ) -> Result<Response<api::ListSilentReply>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(async {
-            let limit = rows(request.limit, &self.config.admin)? as usize;
-            let meters = self.all_silent_meters().await?;
-            let state = self.state();
-            run_blocking(move || silent_page(&state, &meters, &request, limit)).await
-        })
-        .await
-    }
-
-    async fn list_places(
-        &self,
-        request: Request<api::ListPlacesRequest>,
-    ) -> Result<Response<api::ListPlacesReply>, Status> {
-        let within = request.into_inner().within;
-        self.with_timeout(async {
-            let silent = self.all_silent_meters().await?;
-            let (admin, state) = (self.clone(), self.state());
-            run_blocking(move || places::within(&state, &admin.place_index(&state), &within, &silent)).await
-        })
-        .await
+    calls! {
+        import(api::ImportMetersRequest) -> api::ImportReply = import_meters;
+        list(api::ListMetersRequest) -> api::ListMetersReply = list_meters;
+        get(api::GetMeterRequest) -> api::Meter = get_meter;
+        remove(api::RemoveMeterRequest) -> api::RemoveMeterReply = remove_meter;
+        set_enabled(api::SetMeterEnabledRequest) -> api::Meter = set_meter_enabled;
+        list_silent(api::ListSilentRequest) -> api::ListSilentReply = list_silent;
+        list_places(api::ListPlacesRequest) -> api::ListPlacesReply = list_places;
     }
 
     async fn list_profiles(
@@ -121,6 +56,54 @@ impl Meters for Admin {
 }
 
 impl Admin {
+    async fn import_meters(&self, request: api::ImportMetersRequest) -> Result<api::ImportReply, Status> {
+        let api::ImportMetersRequest { meters, options, .. } = request;
+        self.import(meters, options).await
+    }
+
+    async fn list_meters(&self, request: api::ListMetersRequest) -> Result<api::ListMetersReply, Status> {
+        let (admin, state) = (self.clone(), self.read().await?.state);
+        if !request.search.trim().is_empty() {
+            return self.search(state, request).await;
+        }
+        run_blocking(move || {
+            let page = Page::new(request.limit, &request.page_token, &admin.config.admin)?;
+            list(&state, &admin.place_index(&state), &request, page)
+        })
+        .await
+    }
+
+    async fn get_meter(&self, request: api::GetMeterRequest) -> Result<api::Meter, Status> {
+        meter_named(&self.read().await?.state, &request.name)
+    }
+
+    async fn remove_meter(&self, request: api::RemoveMeterRequest) -> Result<api::RemoveMeterReply, Status> {
+        let name = request.name;
+        let name = find_meter(&self.read().await?.state, &name)?.name.clone();
+        self.propose(Entry::RemoveMeter { at: cluster_now(), name }).await.map(|_| api::RemoveMeterReply {})
+    }
+
+    async fn set_meter_enabled(&self, request: api::SetMeterEnabledRequest) -> Result<api::Meter, Status> {
+        let api::SetMeterEnabledRequest { name, enabled, .. } = request;
+        let name = find_meter(&self.read().await?.state, &name)?.name.clone();
+        self.propose(Entry::SetMeterEnabled { at: cluster_now(), name: name.clone(), enabled }).await?;
+        meter_named(&self.state(), &name)
+    }
+
+    async fn list_silent(&self, request: api::ListSilentRequest) -> Result<api::ListSilentReply, Status> {
+        let limit = rows(request.limit, &self.config.admin)? as usize;
+        let meters = self.all_silent_meters().await?;
+        let state = self.state();
+        run_blocking(move || silent_page(&state, &meters, &request, limit)).await
+    }
+
+    async fn list_places(&self, request: api::ListPlacesRequest) -> Result<api::ListPlacesReply, Status> {
+        let within = request.within;
+        let silent = self.all_silent_meters().await?;
+        let (admin, state) = (self.clone(), self.state());
+        run_blocking(move || places::within(&state, &admin.place_index(&state), &within, &silent)).await
+    }
+
     async fn search(&self, state: Arc<State>, request: api::ListMetersRequest) -> Result<api::ListMetersReply, Status> {
         let limit = rows(request.limit, &self.config.admin)? as usize;
         let (all, texts) = (self.cluster.state().state, self.meter_search.clone());

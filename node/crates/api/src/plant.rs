@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use base::clock::cluster_now;
 use base::timetable::{self, Zone};
+use imports::{SOURCES, fields, schedule_source};
 use protocol::api::admin as api;
 use protocol::api::admin::plant_server::Plant;
 use protocol::coded;
@@ -14,11 +15,10 @@ use raft_store::state::plant::calendar::{Calendar, Date};
 use raft_store::state::plant::{Policy, Selector};
 use raft_store::state::registry::{Meter, MeterSchedule};
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
-use tonic::{Request, Response, Status};
+use tonic::Status;
 
 use super::area::is_narrower;
 use super::errors::{cluster_error, unexpected_reply};
-use super::import::{self, SOURCES, schedule_source};
 use super::names::find_meter;
 use super::page::rows;
 use super::selection::check_names;
@@ -28,75 +28,57 @@ use super::{Admin, run_blocking};
 const OWN_SCHEDULES_SHOWN: usize = 3;
 
 impl Plant for Admin {
-    async fn get_calendar(&self, _: Request<api::GetCalendarRequest>) -> Result<Response<api::Calendar>, Status> {
-        self.with_timeout(async { Ok(calendar_message(&self.read().await?.state.plant.calendar)) }).await
-    }
-
-    async fn set_calendar(
-        &self,
-        request: Request<api::SetCalendarRequest>,
-    ) -> Result<Response<api::ScheduleEffect>, Status> {
-        let api::SetCalendarRequest { calendar, dry_run, .. } = request.into_inner();
-        let calendar = calendar_from(&calendar.unwrap_or_default()).map_err(Message::invalid_argument)?;
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            self.change_schedules(state, dry_run, |at| Entry::SetCalendar { at, calendar: calendar.clone() }).await
-        })
-        .await
-    }
-
-    async fn list_policies(
-        &self,
-        _: Request<api::ListPoliciesRequest>,
-    ) -> Result<Response<api::ListPoliciesReply>, Status> {
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            let area = self.area().cloned();
-            run_blocking(move || Ok(api::ListPoliciesReply { policies: policies(&state, area.as_ref()) })).await
-        })
-        .await
-    }
-
-    async fn set_policy(
-        &self,
-        request: Request<api::SetPolicyRequest>,
-    ) -> Result<Response<api::ScheduleEffect>, Status> {
-        let api::SetPolicyRequest { policy, dry_run, .. } = request.into_inner();
-        let policy = policy_from(policy.unwrap_or_default()).map_err(Message::invalid_argument)?;
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            check_policy_limit(&state, &policy.name, self.config.admin.policies)?;
-            check_names(&state, &policy.selector)?;
-            self.change_schedules(state, dry_run, |at| Entry::SetPolicy { at, policy: policy.clone() }).await
-        })
-        .await
-    }
-
-    async fn remove_policy(
-        &self,
-        request: Request<api::RemovePolicyRequest>,
-    ) -> Result<Response<api::ScheduleEffect>, Status> {
-        let api::RemovePolicyRequest { name, dry_run, .. } = request.into_inner();
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            self.change_schedules(state, dry_run, |at| Entry::RemovePolicy { at, name: name.clone() }).await
-        })
-        .await
-    }
-
-    async fn upcoming(&self, request: Request<api::UpcomingRequest>) -> Result<Response<api::UpcomingReply>, Status> {
-        let api::UpcomingRequest { meter, after, limit } = request.into_inner();
-        let rows = rows(limit, &self.config.admin)?;
-        let after = if after == 0 { cluster_now().0 } else { after };
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            run_blocking(move || upcoming(&state, &meter, after, rows)).await
-        })
-        .await
+    calls! {
+        get_calendar(api::GetCalendarRequest) -> api::Calendar = get_calendar;
+        set_calendar(api::SetCalendarRequest) -> api::ScheduleEffect = set_calendar;
+        list_policies(api::ListPoliciesRequest) -> api::ListPoliciesReply = list_policies;
+        set_policy(api::SetPolicyRequest) -> api::ScheduleEffect = set_policy;
+        remove_policy(api::RemovePolicyRequest) -> api::ScheduleEffect = remove_policy;
+        upcoming(api::UpcomingRequest) -> api::UpcomingReply = list_upcoming;
     }
 }
 
 impl Admin {
+    async fn get_calendar(&self, _: api::GetCalendarRequest) -> Result<api::Calendar, Status> {
+        Ok(calendar_message(&self.read().await?.state.plant.calendar))
+    }
+
+    async fn set_calendar(&self, request: api::SetCalendarRequest) -> Result<api::ScheduleEffect, Status> {
+        let api::SetCalendarRequest { calendar, dry_run, .. } = request;
+        let calendar = calendar_from(&calendar.unwrap_or_default()).map_err(Message::invalid_argument)?;
+        let state = self.read().await?.state;
+        self.change_schedules(state, dry_run, |at| Entry::SetCalendar { at, calendar: calendar.clone() }).await
+    }
+
+    async fn list_policies(&self, _: api::ListPoliciesRequest) -> Result<api::ListPoliciesReply, Status> {
+        let state = self.read().await?.state;
+        let area = self.area().cloned();
+        run_blocking(move || Ok(api::ListPoliciesReply { policies: policies(&state, area.as_ref()) })).await
+    }
+
+    async fn set_policy(&self, request: api::SetPolicyRequest) -> Result<api::ScheduleEffect, Status> {
+        let api::SetPolicyRequest { policy, dry_run, .. } = request;
+        let policy = policy_from(policy.unwrap_or_default()).map_err(Message::invalid_argument)?;
+        let state = self.read().await?.state;
+        check_policy_limit(&state, &policy.name, self.config.admin.policies)?;
+        check_names(&state, &policy.selector)?;
+        self.change_schedules(state, dry_run, |at| Entry::SetPolicy { at, policy: policy.clone() }).await
+    }
+
+    async fn remove_policy(&self, request: api::RemovePolicyRequest) -> Result<api::ScheduleEffect, Status> {
+        let api::RemovePolicyRequest { name, dry_run, .. } = request;
+        let state = self.read().await?.state;
+        self.change_schedules(state, dry_run, |at| Entry::RemovePolicy { at, name: name.clone() }).await
+    }
+
+    async fn list_upcoming(&self, request: api::UpcomingRequest) -> Result<api::UpcomingReply, Status> {
+        let api::UpcomingRequest { meter, after, limit } = request;
+        let rows = rows(limit, &self.config.admin)?;
+        let after = if after == 0 { cluster_now().0 } else { after };
+        let state = self.read().await?.state;
+        run_blocking(move || upcoming(&state, &meter, after, rows)).await
+    }
+
     /// Proposes `entry`, made for the moment it is given; a dry run only counts the meters that would get other slots.
     async fn change_schedules(
         &self,
@@ -211,12 +193,12 @@ fn calendar_message(calendar: &Calendar) -> api::Calendar {
 }
 
 fn policy_from(message: api::SchedulePolicy) -> Result<Policy, Message> {
-    let name = import::name(message.name).map_err(|fault| Message { text: format!("policy name {fault}"), ..fault })?;
+    let name = fields::name(message.name).map_err(|fault| Message { text: format!("policy name {fault}"), ..fault })?;
     if SOURCES.contains(&name.as_str()) {
         return Err(coded!(error::PolicyNameReserved { name }));
     }
-    let selector = import::selector(&message.selector)?.ok_or_else(|| coded!(error::SelectorEmpty))?;
-    Ok(Policy { name, rank: message.rank, selector, schedule: import::schedule(&message.schedule)? })
+    let selector = fields::selector(&message.selector)?.ok_or_else(|| coded!(error::SelectorEmpty))?;
+    Ok(Policy { name, rank: message.rank, selector, schedule: fields::schedule(&message.schedule)? })
 }
 
 #[cfg(test)]

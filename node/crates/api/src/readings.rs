@@ -39,38 +39,11 @@ impl Readings for Admin {
     type ExportStream = ClientStream<api::ExportPart>;
     type RedecodeStream = ClientStream<api::RedecodedMeter>;
 
-    async fn redecode(&self, request: Request<api::RedecodeRequest>) -> Result<Response<Self::RedecodeStream>, Status> {
-        self.with_timeout(self.start_redecode(request.into_inner())).await
-    }
-
-    async fn export(
-        &self,
-        request: Request<api::ExportReadingsRequest>,
-    ) -> Result<Response<Self::ExportStream>, Status> {
-        self.with_timeout(self.start_export(request.into_inner())).await
-    }
-
-    async fn list(
-        &self,
-        request: Request<api::ListReadingsRequest>,
-    ) -> Result<Response<api::ListReadingsReply>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(async {
-            let limit = rows(request.limit, &self.config.admin)?;
-            let state = self.state();
-            let meters = self.asked_meters(&state, &AskedMeters::from(&request)).await?;
-            if let Some(many) = meters.as_ref().map(Vec::len).filter(|many| *many > LISTED_METERS_MAX) {
-                return Err(coded!(error::TooManyMeters { meters: many, most: LISTED_METERS_MAX }).invalid_argument());
-            }
-            let query = query(&request, meters, limit)?;
-            let found = self.reader.list(&query).await.map_err(database_error)?;
-            Ok(api::ListReadingsReply { readings: found.into_iter().map(stored_reading).collect() })
-        })
-        .await
-    }
-
-    async fn series(&self, request: Request<api::SeriesRequest>) -> Result<Response<api::SeriesReply>, Status> {
-        self.with_timeout(self.meter_series(request.into_inner())).await
+    calls! {
+        redecode(api::RedecodeRequest) -> Self::RedecodeStream = start_redecode;
+        export(api::ExportReadingsRequest) -> Self::ExportStream = start_export;
+        list(api::ListReadingsRequest) -> api::ListReadingsReply = list_readings;
+        series(api::SeriesRequest) -> api::SeriesReply = meter_series;
     }
 
     async fn explain(&self, request: Request<api::ExplainRequest>) -> Result<Response<api::ExplainReply>, Status> {
@@ -137,6 +110,18 @@ fn leader_changed() -> Status {
 }
 
 impl Admin {
+    async fn list_readings(&self, request: api::ListReadingsRequest) -> Result<api::ListReadingsReply, Status> {
+        let limit = rows(request.limit, &self.config.admin)?;
+        let state = self.state();
+        let meters = self.asked_meters(&state, &AskedMeters::from(&request)).await?;
+        if let Some(many) = meters.as_ref().map(Vec::len).filter(|many| *many > LISTED_METERS_MAX) {
+            return Err(coded!(error::TooManyMeters { meters: many, most: LISTED_METERS_MAX }).invalid_argument());
+        }
+        let query = query(&request, meters, limit)?;
+        let found = self.reader.list(&query).await.map_err(database_error)?;
+        Ok(api::ListReadingsReply { readings: found.into_iter().map(stored_reading).collect() })
+    }
+
     async fn stream_commits(
         self,
         sender: Arc<StreamSender<api::Reading>>,

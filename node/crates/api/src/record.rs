@@ -4,6 +4,7 @@
 //!   propose: entry --> what? --> Entry::Recorded { who, what, entry }     done and recorded, or neither
 //! ```
 
+use imports::changes_text;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::{Message, counted};
@@ -17,8 +18,6 @@ use raft_store::state::{Entry, State};
 use security::caller::Caller;
 use security::openid::is_from_provider;
 use status::names::meter_name;
-
-use super::import::changes_text;
 
 /// The longest text of one act, characters. An import of many rows is cut off.
 const TEXT_MAX: usize = 4_000;

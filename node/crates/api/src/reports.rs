@@ -12,7 +12,7 @@ use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 use raft_store::state::{State, UnixMillis};
-use tonic::{Request, Response, Status};
+use tonic::Status;
 
 use super::billing::Store;
 use super::client_stream::{ClientStream, StreamSender};
@@ -26,24 +26,25 @@ const PART_GROUPS: usize = 2_000;
 impl Reports for Admin {
     type BillStream = ClientStream<api::BillPart>;
 
-    async fn bill(&self, request: Request<api::BillRequest>) -> Result<Response<Self::BillStream>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            self.require_whole_database()?;
-            let period =
-                days(&request, &PlantZone::new(&state.plant.calendar.zone)).map_err(Message::invalid_argument)?;
-            self.check_over(period)?;
-            let counter = Counter::named(&request.counter).map_err(Message::invalid_argument)?;
-            let unit = Unit::named(&request.unit, Counter::Energy).map_err(Message::invalid_argument)?.showing(counter);
-            let selector = self.billed_meters(&state, &request.selector)?;
-            let mut store = self.billing_store().await?;
-            check_group(&mut store, &state, &request.by).await?;
-            let calculator = self.calculator(&mut store, period, selector).await?;
-            let report = Report { store, calculator, counter, groups: Groups::new(&request.by, unit, counter) };
-            Ok(self.stream(None, QUEUE, self.config.admin.export_patience, move |sender| report.send(sender)))
-        })
-        .await
+    calls! {
+        bill(api::BillRequest) -> Self::BillStream = bill_report;
+    }
+}
+
+impl Admin {
+    async fn bill_report(&self, request: api::BillRequest) -> Result<ClientStream<api::BillPart>, Status> {
+        let state = self.read().await?.state;
+        self.require_whole_database()?;
+        let period = days(&request, &PlantZone::new(&state.plant.calendar.zone)).map_err(Message::invalid_argument)?;
+        self.check_over(period)?;
+        let counter = Counter::named(&request.counter).map_err(Message::invalid_argument)?;
+        let unit = Unit::named(&request.unit, Counter::Energy).map_err(Message::invalid_argument)?.showing(counter);
+        let selector = self.billed_meters(&state, &request.selector)?;
+        let mut store = self.billing_store().await?;
+        check_group(&mut store, &state, &request.by).await?;
+        let calculator = self.calculator(&mut store, period, selector).await?;
+        let report = Report { store, calculator, counter, groups: Groups::new(&request.by, unit, counter) };
+        Ok(self.stream(None, QUEUE, self.config.admin.export_patience, move |sender| report.send(sender)))
     }
 }
 

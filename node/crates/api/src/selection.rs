@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 
+use imports::fields;
 use mysql::MeterCondition;
 use protocol::api::admin as api;
 use protocol::coded;
@@ -14,7 +15,6 @@ use raft_store::state::registry::PLACES;
 use tonic::Status;
 
 use super::errors::{database_error, not_found};
-use super::import::{self};
 use super::names::{find_line, find_meter, id_of};
 use super::{Admin, run_blocking};
 
@@ -23,7 +23,7 @@ const LABELS_SHOWN: usize = 20;
 
 /// For meters; `None` where `text` is empty.
 pub fn selector(state: &State, text: &str) -> Result<Option<Selector>, Status> {
-    let selector = import::selector(text).map_err(Message::invalid_argument)?;
+    let selector = fields::selector(text).map_err(Message::invalid_argument)?;
     selector.as_ref().map_or(Ok(()), |selector| check_names(state, selector))?;
     Ok(selector)
 }

@@ -34,12 +34,6 @@ const RISING: [&str; 9] = [
 /// Writes a file in memory, one row group at a time.
 pub struct FileWriter(SerializedFileWriter<Vec<u8>>);
 
-impl std::fmt::Debug for FileWriter {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("FileWriter").finish_non_exhaustive()
-    }
-}
-
 impl FileWriter {
     pub fn new() -> Result<Self> {
         let fields: String = COLUMNS.iter().map(definition).collect();

@@ -70,6 +70,10 @@ impl Add<Duration> for Moment {
     }
 }
 
+pub fn millis(span: Duration) -> u64 {
+    u64::try_from(span.as_millis()).unwrap_or(u64::MAX)
+}
+
 /// The wall clock of this machine. It may be wrong, and may be set at any time. Slots and recorded times come from
 /// [`cluster_now`].
 pub fn wall_now() -> UnixMillis {

@@ -10,20 +10,22 @@
 /// - settings for operators, which `docs/reference/settings.md` lists;
 /// - `unlisted` settings, which the file may have, too: tests shorten waits with them, and any release may change them;
 /// - `fixed` limits, which only the code and its unit tests can change.
+///
+/// `as "module"` names how a value is written in the file.
 macro_rules! settings {
     (
         $(#[doc = $about:literal])+ pub struct $name:ident {
-            $($(#[doc = $doc:literal])+ $(#[serde($($serde:tt)*)])? $field:ident : $type:ty = $default:expr),* $(,)?
+            $($(#[doc = $doc:literal])+ $(#[serde($($serde:tt)*)])? $field:ident : $type:ty $(as $with:literal)? = $default:expr),* $(,)?
         }
-        $(unlisted { $($(#[$unlisted_meta:meta])+ $unlisted:ident : $unlisted_type:ty = $unlisted_default:expr),* $(,)? })?
+        $(unlisted { $($(#[$unlisted_meta:meta])+ $unlisted:ident : $unlisted_type:ty $(as $unlisted_with:literal)? = $unlisted_default:expr),* $(,)? })?
         $(fixed { $($(#[$fixed_meta:meta])+ $fixed:ident : $fixed_type:ty = $fixed_default:expr),* $(,)? })?
     ) => {
         $(#[doc = $about])+
         #[derive(Debug, Clone, Serialize, Deserialize)]
         #[serde(deny_unknown_fields, default)]
         pub struct $name {
-            $($(#[doc = $doc])+ $(#[serde($($serde)*)])? pub $field: $type,)*
-            $($($(#[$unlisted_meta])+ pub $unlisted: $unlisted_type,)*)?
+            $($(#[doc = $doc])+ $(#[serde($($serde)*)])? $(#[serde(with = $with)])? pub $field: $type,)*
+            $($($(#[$unlisted_meta])+ $(#[serde(with = $unlisted_with)])? pub $unlisted: $unlisted_type,)*)?
             $($($(#[$fixed_meta])+ #[serde(skip)] pub $fixed: $fixed_type,)*)?
         }
 

@@ -12,6 +12,7 @@ use kinds::{Durations, Reasons};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::gauge::Gauge;
 use protocol::api::admin::{MeterCounts, NodeReport, UnknownUnit};
+use protocol::miss_reason::MissReason;
 
 use crate::clock::{Moment, cluster_now};
 
@@ -19,29 +20,6 @@ use crate::clock::{Moment, cluster_now};
 const LATELY: Duration = Duration::from_secs(15 * 60);
 /// Of more than this many nobody needs the exact number.
 const REFUSALS_MAX: usize = 10_000;
-
-/// Why due slots ended without a reading. Beside these, a slot ends as `disabled`: it was not due any more.
-const MISS_REASONS: [&str; 19] = [
-    "bad-checksum",
-    "collision",
-    "garbled",
-    "late-answer",
-    "line-busy",
-    "line-down",
-    "no-answer",
-    "no-data",
-    "no-lease",
-    "no-main-register",
-    "no-owner",
-    "no-time",
-    "node-stalled",
-    "refused",
-    "silent-backoff",
-    "spool-pressure",
-    "undecodable",
-    "wrong-meter",
-    "wrong-transaction",
-];
 
 /// Why connections are closed that the other side would have kept.
 const REFUSALS: [&str; 5] = ["http", "nobody-known", "not-encrypted", "too-many", "unread"];
@@ -55,7 +33,7 @@ pub struct Metrics {
 impl Default for Metrics {
     fn default() -> Self {
         let connections_refused = Reasons::known(&REFUSALS);
-        let slots_missed = Reasons::known(&MISS_REASONS);
+        let slots_missed = Reasons::known(&MissReason::OF_POLLING.map(MissReason::name));
         Self { values: Arc::new(Values { connections_refused, slots_missed, ..Values::default() }) }
     }
 }
@@ -135,9 +113,9 @@ impl Metrics {
         self.values.slots_read.inc();
     }
 
-    /// A due slot has ended without a reading. `reason`: as in the table `missed`.
-    pub fn slot_missed(&self, reason: &'static str) {
-        self.values.slots_missed.inc(reason);
+    /// A due slot has ended without a reading.
+    pub fn slot_missed(&self, reason: MissReason) {
+        self.values.slots_missed.inc(reason.name());
     }
 
     /// A reading was stored in the spool.
@@ -212,11 +190,7 @@ impl Metrics {
 
     /// A line's channel cannot be opened (`true`), or can be opened again (`false`).
     pub fn line_down(&self, down: bool) {
-        if down {
-            self.values.lines_down.inc()
-        } else {
-            self.values.lines_down.dec()
-        };
+        self.values.lines_down.inc_by(if down { 1 } else { -1 });
     }
 
     /// How many lines cannot meet their schedules, the load of the worst line, and that of all together, in thousandths.
@@ -262,11 +236,7 @@ impl Metrics {
 
     /// A registered unit came (`true`) or went (`false`).
     pub fn unit_connected(&self, connected: bool) {
-        if connected {
-            self.values.units_connected.inc()
-        } else {
-            self.values.units_connected.dec()
-        };
+        self.values.units_connected.inc_by(if connected { 1 } else { -1 });
     }
 
     /// A connection on a dial-in port was closed before a unit had registered on it.

@@ -16,6 +16,11 @@ impl Ticks {
         Self { ticker: Ticker::every(period) }
     }
 
+    /// Does `work` at each tick. `stop` interrupts it.
+    pub async fn run<F: Future>(mut self, stop: &CancellationToken, mut work: impl FnMut() -> F) {
+        while self.next(stop).await && stop.run_until_cancelled(work()).await.is_some() {}
+    }
+
     /// Waits for the next tick; false where `stop` came first.
     pub async fn next(&mut self, stop: &CancellationToken) -> bool {
         tokio::select! {

@@ -110,10 +110,7 @@ impl<C: Cloud> FleetKeeper<C> {
     async fn run(mut self, stop: CancellationToken) {
         let mut ticks = Ticks::every(self.config.cloud.every);
         while ticks.next(&stop).await {
-            tokio::select! {
-                () = stop.cancelled() => return,
-                () = self.look() => {}
-            }
+            stop.run_until_cancelled(self.look()).await;
         }
     }
 

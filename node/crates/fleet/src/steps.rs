@@ -10,6 +10,7 @@
 //! The disk of a node may have readings that exist nowhere else. So its server is deleted only after the node has said that it has
 //! none, or after a person has removed the node. Without proof, a server stays and a person is told.
 
+use base::clock::millis;
 use base::config;
 use cloud::{Seen, Server, ServerStatus};
 use protocol::codes::fault;
@@ -269,10 +270,6 @@ pub fn next_zone<'a>(zones: &'a [String], machine: &Machine, seen: &Seen) -> Opt
     zones.sort_by_key(servers);
     let failures = usize::try_from(machine.failures).unwrap_or(0);
     zones.get(failures % zones.len().max(1)).map(|zone| zone.as_str())
-}
-
-fn millis(span: std::time::Duration) -> u64 {
-    u64::try_from(span.as_millis()).unwrap_or(u64::MAX)
 }
 
 #[cfg(test)]

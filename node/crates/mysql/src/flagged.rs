@@ -8,7 +8,8 @@ use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 use protocol::meter::Quality;
 use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, Insert, OnDuplicate, Session};
+use sql::connection::{DatabaseError, OnDuplicate, Session, Table};
+use sql::row;
 use sql::schema::{progress, set_progress};
 
 use crate::rollup::PlantZone;
@@ -18,11 +19,7 @@ pub const PROGRESS_KEY: &str = "flagged";
 /// Whole days that are kept before today.
 const DAYS_KEPT: i64 = 8;
 
-const KEYS: Insert = Insert {
-    table: "flagged_slot",
-    columns: &["is_missed", "slot", "meter_id", "kind"],
-    on_duplicate: OnDuplicate::Keep,
-};
+const KEYS: Table = Table { name: "flagged_slot", on_duplicate: OnDuplicate::Keep };
 
 /// The moment from which the table names every such row, Unix ms.
 pub async fn complete_from(session: &mut Session) -> Result<Option<u64>, DatabaseError> {
@@ -48,7 +45,7 @@ pub async fn note(session: &mut Session, records: &[&SpoolRecord]) -> Result<(),
     let key = |record: &SpoolRecord| {
         let is_missed = u8::from(matches!(record.content, Some(Content::Miss(_))));
         let (slot, kind) = (session.moment(record.slot).ok()?, u8::try_from(record.kind).ok()?);
-        Some(vec![is_missed.into(), slot, record.meter.into(), kind.into()])
+        Some(row! { is_missed, slot, meter_id: record.meter, kind })
     };
     let keys = flagged.into_iter().filter(|record| record.slot >= first).filter_map(|record| key(record)).collect();
     KEYS.insert(session, keys).await

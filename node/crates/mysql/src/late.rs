@@ -3,15 +3,15 @@
 
 use std::collections::BTreeMap;
 
-use mysql_async::{Row, Value};
+use mysql_async::Row;
 use protocol::meter::{PUNCTUAL_MS, Quality, booked_at};
-use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, as_ms, cell, millis, only};
+use sql::connection::{DatabaseError, OnDuplicate, Session, Table, as_ms, cell, millis, only};
+use sql::row;
 
 use crate::read::places::list;
 
 const MIGRATION: u32 = 12;
-const LATE: Insert =
-    Insert { table: "late_reading", columns: &["meter_id", "slot", "read_at"], on_duplicate: OnDuplicate::Keep };
+const LATE: Table = Table { name: "late_reading", on_duplicate: OnDuplicate::Keep };
 /// With so many readings a day no slot is open for longer than the hour that a bill allows at a boundary.
 pub const HOURLY: u64 = 24;
 
@@ -26,8 +26,7 @@ pub fn archived(reading: &archive::Reading) -> u64 {
 
 /// Each with its meter, its slot and its true time. Until an upgrade is finished there is no table.
 pub async fn note(session: &mut Session, late: Vec<(u64, u64, u64)>) -> Result<(), DatabaseError> {
-    let row =
-        |(meter, slot, at): (u64, u64, u64)| Ok(vec![Value::from(meter), session.moment(slot)?, session.moment(at)?]);
+    let row = |(meter_id, slot, at)| Ok(row! { meter_id, slot: session.moment(slot)?, read_at: session.moment(at)? });
     let rows = late.into_iter().map(row).collect::<Result<_, DatabaseError>>()?;
     LATE.insert(session, rows).await.or_else(|error| if error.is_missing_table() { Ok(()) } else { Err(error) })
 }

@@ -24,12 +24,11 @@ use day::{DAYS, ReadingSample};
 use jiff::ToSpan;
 use jiff::civil::Date;
 use month::{DayValues, MONTHS};
-use mysql_async::Value;
 pub use plant_zone::PlantZone;
 use raft_store::state::UnixMillis;
 use requests::{Requests, before, lock_unchanged, next_requests, remove_requests, request_next_meters};
 pub use requests::{RollupSpan, days_over, request};
-use sql::connection::{DatabaseError, Insert, Session, millis, only};
+use sql::connection::{DatabaseError, NamedRow, Session, Table, millis, only};
 use sql::schema::progress;
 
 use super::analysis::requests::request_if_analysed;
@@ -62,7 +61,7 @@ async fn day_rows(
     session: &mut Session,
     zone: &PlantZone,
     requests: &Requests,
-) -> Result<BTreeMap<u64, Vec<Value>>, DatabaseError> {
+) -> Result<BTreeMap<u64, NamedRow>, DatabaseError> {
     let kept = progress(session, "kept").await?;
     let (begin, end) = zone.bounds(requests.day);
     if kept.is_some_and(|kept| begin < PlantZone::utc().bounds(kept.day).0) {
@@ -109,33 +108,25 @@ async fn roll_up_months(session: &mut Session, now: UnixMillis) -> Result<usize,
 async fn store(
     session: &mut Session,
     requests: &Requests,
-    table: Insert,
-    rows: BTreeMap<u64, Vec<Value>>,
+    table: Table,
+    mut rows: BTreeMap<u64, NamedRow>,
     months: &[Date],
     now: UnixMillis,
 ) -> Result<(), DatabaseError> {
     session.begin().await?;
-    let stored = store_unchanged(session, requests, table, rows, months, now).await;
+    let stored = async {
+        let meters = lock_unchanged(session, requests).await?;
+        let rows: Vec<_> = meters.iter().filter_map(|meter| rows.remove(meter)).collect();
+        table.insert(session, rows).await?;
+        if requests.span == RollupSpan::Day {
+            request_if_analysed(session, requests.day, &meters).await?;
+        }
+        let months = months.iter().flat_map(|month| meters.iter().map(|meter| (*month, *meter)));
+        request(session, RollupSpan::Month, months.collect(), now).await?;
+        remove_requests(session, requests, &meters).await
+    };
+    let stored = stored.await;
     session.end_transaction(stored).await
-}
-
-async fn store_unchanged(
-    session: &mut Session,
-    requests: &Requests,
-    table: Insert,
-    mut rows: BTreeMap<u64, Vec<Value>>,
-    months: &[Date],
-    now: UnixMillis,
-) -> Result<(), DatabaseError> {
-    let meters = lock_unchanged(session, requests).await?;
-    let rows: Vec<_> = meters.iter().filter_map(|meter| rows.remove(meter)).collect();
-    table.insert(session, rows).await?;
-    if requests.span == RollupSpan::Day {
-        request_if_analysed(session, requests.day, &meters).await?;
-    }
-    let months = months.iter().flat_map(|month| meters.iter().map(|meter| (*month, *meter)));
-    request(session, RollupSpan::Month, months.collect(), now).await?;
-    remove_requests(session, requests, &meters).await
 }
 
 /// Requests the next day that has been over for `mysql.rollup_grace`, for all meters that have readings on it. Returns

@@ -261,10 +261,3 @@ impl CommandQueue {
         let _ = tokio::time::timeout(limit, all).await;
     }
 }
-
-impl std::fmt::Debug for CommandQueue {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self { running, over, .. } = self;
-        f.debug_struct("CommandQueue").field("running", running).field("over", over).finish_non_exhaustive()
-    }
-}

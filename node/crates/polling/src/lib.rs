@@ -48,7 +48,7 @@ mod watchdog;
 use std::sync::Arc;
 use std::time::Duration;
 
-use base::clock::cluster_time_known;
+use base::clock::{cluster_time_known, millis};
 use base::config::Config;
 use base::metrics::Metrics;
 use cluster::capacity::MeasuredReadTimes;
@@ -194,9 +194,4 @@ impl Polling {
             handovers: self.handovers,
         }
     }
-}
-
-/// `span` in milliseconds, as moments are counted.
-fn millis(span: Duration) -> u64 {
-    u64::try_from(span.as_millis()).unwrap_or(u64::MAX)
 }

@@ -99,9 +99,3 @@ impl Releases {
         self.under_way = Some(async move { proposer.propose_after(handovers, entry).await }.boxed());
     }
 }
-
-impl std::fmt::Debug for Releases {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Releases").field("waiting", &self.waiting).finish_non_exhaustive()
-    }
-}

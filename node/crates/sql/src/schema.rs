@@ -25,7 +25,7 @@ pub use take_over::{TakeOverResult, take_over};
 pub use views::{created_view, has_views, make_views};
 
 use super::connection::checkpoint::CHECKPOINT_MIGRATION;
-use super::connection::{DatabaseError, Session, claim, refuse_foreign_tables};
+use super::connection::{DatabaseError, Session, cell, claim, refuse_foreign_tables};
 
 /// The table that no migration makes: it has the rows of the day that is moving to the archive.
 pub const STAGING: &str = "reading_archiving";
@@ -225,7 +225,7 @@ pub fn created_table(statement: &str) -> Option<(&str, &str)> {
 async fn applied(session: &mut Session, version: u32) -> Result<(String, usize), DatabaseError> {
     let sql = "SELECT checksum, done FROM hearth_migration WHERE version = ?";
     let rows = session.query(sql, vec![version]).await?;
-    let row = rows.into_iter().next().and_then(|row| mysql_async::from_row_opt::<(String, usize)>(row).ok());
+    let row = rows.first().and_then(|row| cell(row, "checksum").zip(cell(row, "done")));
     row.ok_or_else(|| refused(session, format!("migration {version} has no row"), "see hearth_migration"))
 }
 

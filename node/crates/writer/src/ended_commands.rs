@@ -1,7 +1,7 @@
 //! Moves ended commands from the replicated state to the table `command`.
 //!
 //! ```text
-//!   replicated state -- ended long enough --> CommandMover -- History --> connection --> table command
+//!   replicated state -- ended long enough -----------------> History --> connection --> table command
 //!          ^                                        |
 //!          +------- removed, after the commit ------+
 //! ```
@@ -10,7 +10,7 @@
 
 use std::time::Duration;
 
-use base::clock::cluster_now;
+use base::clock::{cluster_now, millis};
 use cluster::Cluster;
 use cluster::ticks::Ticks;
 use mysql::CommandRow;
@@ -27,53 +27,33 @@ const LOOK_EVERY: Duration = Duration::from_millis(500);
 /// Commands removed in one entry, at most.
 const REMOVED_AT_ONCE: usize = 1_000;
 
-#[derive(Debug)]
-pub(super) struct CommandMover {
-    cluster: Cluster,
-    history: History,
-    keep_ended: Duration,
+pub(super) async fn run(cluster: Cluster, history: History, keep_ended: Duration, stop: CancellationToken) {
+    Ticks::every(LOOK_EVERY).run(&stop, || move_ended(&cluster, &history, keep_ended)).await;
 }
 
-impl CommandMover {
-    pub(super) const fn new(cluster: Cluster, history: History, keep_ended: Duration) -> Self {
-        Self { cluster, history, keep_ended }
+async fn move_ended(cluster: &Cluster, history: &History, keep_ended: Duration) {
+    let state = &cluster.state().state;
+    let now = cluster_now();
+    let keep_ended = if Bug::EarlyDeletion.is_planted() { Duration::ZERO } else { keep_ended };
+    let ended = ended_long_enough(state, now, millis(keep_ended));
+    if ended.is_empty() {
+        return;
     }
-
-    pub(super) async fn run(self, stop: CancellationToken) {
-        let mut ticks = Ticks::every(LOOK_EVERY);
-        while ticks.next(&stop).await {
-            let state = self.cluster.state().state;
-            tokio::select! {
-                () = stop.cancelled() => return,
-                () = self.move_ended(&state) => {}
+    let row = |command: &Command| CommandRow::of(command, state.commands.batch_of(command.id));
+    let rows = ended.iter().filter_map(row).collect();
+    match history.store(HistoryRows::Commands(rows)).await {
+        Ok(()) | Err(HistoryError::NoDatabase) => {
+            let commands: Vec<CommandId> = ended.iter().map(|command| command.id).collect();
+            if let Err(error) = cluster.propose(Entry::ForgetCommands { at: now, commands }).await {
+                tracing::warn!(%error, "stored commands were not removed from the replicated state: retrying");
             }
         }
-    }
-
-    async fn move_ended(&self, state: &State) {
-        let now = cluster_now();
-        let keep_ended = if Bug::EarlyDeletion.is_planted() { Duration::ZERO } else { self.keep_ended };
-        let ended = ended_long_enough(state, now, keep_ended.as_millis());
-        if ended.is_empty() {
-            return;
-        }
-        let row = |command: &Command| CommandRow::of(command, state.commands.batch_of(command.id));
-        let rows = ended.iter().filter_map(row).collect();
-        match self.history.store(HistoryRows::Commands(rows)).await {
-            Ok(()) | Err(HistoryError::NoDatabase) => {
-                let commands: Vec<CommandId> = ended.iter().map(|command| command.id).collect();
-                if let Err(error) = self.cluster.propose(Entry::ForgetCommands { at: now, commands }).await {
-                    tracing::warn!(%error, "stored commands were not removed from the replicated state: retrying");
-                }
-            }
-            Err(error) => tracing::debug!(%error, "ended commands stay in the replicated state until they are stored"),
-        }
+        Err(error) => tracing::debug!(%error, "ended commands stay in the replicated state until they are stored"),
     }
 }
 
 /// The oldest first.
-fn ended_long_enough(state: &State, now: UnixMillis, keep_ms: u128) -> Vec<Command> {
-    let keep = u64::try_from(keep_ms).unwrap_or(u64::MAX);
+fn ended_long_enough(state: &State, now: UnixMillis, keep: u64) -> Vec<Command> {
     let is_old = |command: &&Command| matches!(command.phase, Phase::Ended { at, .. } if at.plus(keep) <= now);
     state.commands.commands.values().filter(is_old).take(REMOVED_AT_ONCE).cloned().collect()
 }

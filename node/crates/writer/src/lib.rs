@@ -61,8 +61,8 @@ impl Writer {
         let ((history, jobs), keep_ended) =
             (history::History::new(&self.config.mysql), self.config.commands.keep_ended);
         tasks.spawn(pipeline::run(cluster(), status(), config(), metrics, jobs, marks, stop()));
-        tasks.spawn(ended_commands::CommandMover::new(cluster(), history.clone(), keep_ended).run(stop()));
-        tasks.spawn(audit_log::AuditMover::new(cluster(), history).run(stop()));
+        tasks.spawn(ended_commands::run(cluster(), history.clone(), keep_ended, stop()));
+        tasks.spawn(audit_log::run(cluster(), history, stop()));
         tasks.spawn(slot_ledger::LedgerUpdater::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(table_maintenance::TableMaintenance::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(reading_archiver::run(cluster(), status(), config(), archived, stop()));

@@ -1,6 +1,7 @@
-// All readings of a span as a CSV file. Its columns are named as in a file of `hearth reading export`.
+// All readings of a span as a CSV file. Its columns are those of `hearth reading export`.
 import { api } from "../../api/client";
 import type { ExportRow } from "../../api/generated/admin_pb";
+import { COLUMNS, FLAGS } from "../../codes/generated/exportColumns";
 import { civilText } from "../../format/zoned";
 import { csvText } from "../../parts/csvFile";
 
@@ -23,44 +24,37 @@ const kwh = (joule: number | undefined): string =>
 
 const utc = (ms: number): string => (ms ? new Date(ms).toISOString() : "");
 
-const COLUMNS: readonly [header: string, cell: (row: ExportRow, zone: string) => Cell][] = [
-  ["meter", (row) => row.meter],
-  ["line", (row) => row.line],
-  ["slot [UTC]", (row) => utc(row.slot)],
-  ["slot [ZONE]", (row, zone) => civilText(row.slot, zone)],
-  ["kind", (row) => row.kind],
-  ["read_at [UTC]", (row) => utc(row.readAt)],
-  ["read_at [ZONE]", (row, zone) => civilText(row.readAt, zone)],
-  ["energy [kWh]", (row) => kwh(row.energyJoule)],
-  ["cooling_energy [kWh]", (row) => kwh(row.coolingEnergyJoule)],
-  ["volume [m3]", (row) => scaled(row.volumeMillilitre, 6)],
-  ["power [kW]", (row) => scaled(row.powerMilliwatt, 6)],
-  ["flow [m3/h]", (row) => scaled(row.flowMillilitrePerHour, 6)],
-  ["supply_temp [degC]", (row) => scaled(row.supplyMilliCelsius, 3)],
-  ["return_temp [degC]", (row) => scaled(row.returnMilliCelsius, 3)],
-  ["temp_difference [K]", (row) => scaled(row.differenceMillikelvin, 3)],
-  ["operating_time [s]", (row) => row.operatingSeconds ?? ""],
-  ["on_time [s]", (row) => row.onSeconds ?? ""],
-  ["error_flags", (row) => row.errorFlags ?? ""],
-  ["meter_time", (row) => row.meterTime],
-  ["valve", (row) => row.valve],
-  ["quality", (row) => row.quality ?? ""],
-  ["missed", (row) => row.missed],
-  ["region", (row) => row.region],
-  ["station", (row) => row.station],
-  ["community", (row) => row.community],
-  ["building", (row) => row.building],
-  ["unit", (row) => row.unit],
-  ["household", (row) => row.household],
-  ["labels", (row) => row.labels],
-];
+const flags = (quality: number | undefined): string => FLAGS.filter((name, bit) => name && ((quality ?? 0) >>> bit) & 1).join("+");
+
+function cell(row: ExportRow, [, format, field]: (typeof COLUMNS)[number], zone: string): Cell {
+  switch (format) {
+    case "utc":
+      return utc(row[field]);
+    case "local":
+      return civilText(row[field], zone);
+    case "kwh":
+      return kwh(row[field]);
+    case "millionths":
+      return scaled(row[field], 6);
+    case "thousandths":
+      return scaled(row[field], 3);
+    case "flags":
+      return flags(row[field]);
+    case "text":
+    case "whole":
+      return row[field] ?? "";
+  }
+}
+
+/** The words of the flags come last, so that no column of earlier files moves. */
+const ORDERED = [...COLUMNS.filter(([, format]) => format !== "flags"), ...COLUMNS.filter(([, format]) => format === "flags")];
 
 /** Local times are left out where they are those of UTC. */
-const columns = (zone: string) => COLUMNS.filter(([name]) => zone !== "UTC" || !name.includes("ZONE"));
+const columns = (zone: string) => ORDERED.filter(([, format]) => zone !== "UTC" || format !== "local");
 
 export const header = (zone: string): string => csvText([columns(zone).map(([name]) => name.replace("ZONE", zone))]);
 export const lines = (rows: readonly ExportRow[], zone: string): string =>
-  csvText(rows.map((row) => columns(zone).map(([, cell]) => cell(row, zone))));
+  csvText(rows.map((row) => columns(zone).map((column) => cell(row, column, zone))));
 
 export interface Wanted {
   from: number;

@@ -27,7 +27,10 @@ impl Admin {
         self.openid.as_ref().ok_or_else(|| coded!(error::NoProvider).status(tonic::Code::Unimplemented))
     }
 
-    pub(super) async fn begin_at_provider(&self) -> Result<api::BeginDeviceLoginReply, Status> {
+    pub(super) async fn begin_at_provider(
+        &self,
+        _: api::BeginDeviceLoginRequest,
+    ) -> Result<api::BeginDeviceLoginReply, Status> {
         let provider = self.provider()?;
         // It counts until it succeeds, also when the request is given up.
         self.logins.failed_at_provider(self.caller.address.map(|address| address.ip()));

@@ -17,7 +17,7 @@ use protocol::codes::{Message, alarm, cause, finding, problem};
 use raft_store::state::alarms::{Alarm, AlarmChange, Event, EventKind, Severity, Silence, Trouble};
 use raft_store::state::plant::Selector;
 use raft_store::state::{Entry, State, UnixMillis};
-use tonic::{Request, Response, Status};
+use tonic::Status;
 
 use super::Admin;
 use super::area::is_narrower;
@@ -34,137 +34,14 @@ const THINGS: [&str; 10] =
     ["meter", "line", "node", "gateway", "profile", "reason", "error", "mark", "channel", "requires"];
 
 impl Alarms for Admin {
-    async fn list(&self, request: Request<api::ListAlarmsRequest>) -> Result<Response<api::ListAlarmsReply>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(async {
-            let limit = rows(request.limit, &self.config.admin)? as usize;
-            let state = self.read().await?.state;
-            let filter = Filter::new(&state, &request)?;
-            let seen: Vec<_> = self.seen(&state).collect();
-            let open = seen.iter().filter(|(_, alarm)| alarm.end.is_none());
-            let critical = open.clone().filter(|(_, alarm)| alarm.trouble.severity == Severity::Critical).count();
-            let mut taken = seen.iter().filter(|(number, alarm)| filter.takes(*number, alarm));
-            let alarms: Vec<_> =
-                taken.by_ref().take(limit).map(|(number, alarm)| message(&state, *number, alarm)).collect();
-            let next_before = taken.next().and(alarms.last()).map_or(0, |last| last.number);
-            let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
-            Ok(api::ListAlarmsReply { alarms, open: count(open.count()), open_critical: count(critical), next_before })
-        })
-        .await
-    }
-
-    async fn get(&self, request: Request<api::GetAlarmRequest>) -> Result<Response<api::Alarm>, Status> {
-        let number = request.into_inner().number;
-        self.with_timeout(async { self.alarm(&self.read().await?.state, number) }).await
-    }
-
-    async fn acknowledge(
-        &self,
-        request: Request<api::AcknowledgeAlarmsRequest>,
-    ) -> Result<Response<api::AcknowledgeAlarmsReply>, Status> {
-        let api::AcknowledgeAlarmsRequest { numbers, note } = request.into_inner();
-        if numbers.is_empty() || numbers.len() > NUMBERS_MAX {
-            return Err(coded!(error::AlarmCountWrong { most: NUMBERS_MAX, count: numbers.len() }).invalid_argument());
-        }
-        let note = short_text("note", note)?;
-        let by = self.caller.name();
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            numbers.iter().try_for_each(|number| self.alarm(&state, *number).map(|_| ()))?;
-            let change =
-                |number: &u64| AlarmChange::Acknowledge { number: *number, by: by.clone(), note: note.clone() };
-            self.change_alarms(numbers.iter().map(change).collect()).await?;
-            let state = self.read().await?.state;
-            let alarms = numbers.iter().map(|number| self.alarm(&state, *number)).collect::<Result<_, _>>()?;
-            Ok(api::AcknowledgeAlarmsReply { alarms })
-        })
-        .await
-    }
-
-    async fn silence(
-        &self,
-        request: Request<api::SilenceAlarmsRequest>,
-    ) -> Result<Response<api::AlarmSilence>, Status> {
-        let api::SilenceAlarmsRequest { code, selector, until, reason } = request.into_inner();
-        let reason = if reason.is_empty() { self.caller.reason.clone() } else { reason };
-        let (made_at, by, reason) = (cluster_now(), self.caller.name(), short_text("reason", reason)?);
-        check_code(&code)?;
-        if until <= made_at.0 {
-            return Err(coded!(error::SilenceInPast).invalid_argument());
-        }
-        self.with_timeout(async {
-            let state = self.read().await?.state;
-            let selector = selector_of(&state, &selector)?;
-            // Whoever has an area silences only what is in it.
-            let terms = selector.iter().chain(self.area()).flat_map(Selector::terms);
-            let terms: Vec<_> = terms.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-            let selector = (!terms.is_empty()).then(|| terms.into_iter().collect());
-            let silence = Silence { code, selector, until: UnixMillis(until), reason, by, made_at };
-            self.change_alarms(vec![AlarmChange::AddSilence(silence.clone())]).await?;
-            let state = self.read().await?.state;
-            let mut made = state.alarms.silences.iter().rev().filter(|(_, made)| **made == silence);
-            let (number, silence) = made.next().ok_or_else(|| coded!(error::SilenceGone).aborted())?;
-            Ok(silence_message(*number, silence))
-        })
-        .await
-    }
-
-    async fn list_silences(
-        &self,
-        _: Request<api::ListAlarmSilencesRequest>,
-    ) -> Result<Response<api::ListAlarmSilencesReply>, Status> {
-        self.with_timeout(async {
-            let (state, now) = (self.read().await?.state, cluster_now());
-            let is_seen = |silence: &Silence| {
-                now < silence.until && self.area().is_none_or(|area| is_narrower(silence.selector.as_ref(), area))
-            };
-            let silences = state.alarms.silences.iter().filter(|(_, silence)| is_seen(silence));
-            let silences = silences.map(|(number, silence)| silence_message(*number, silence)).collect();
-            Ok(api::ListAlarmSilencesReply { silences })
-        })
-        .await
-    }
-
-    async fn remove_silence(
-        &self,
-        request: Request<api::RemoveAlarmSilenceRequest>,
-    ) -> Result<Response<api::RemoveAlarmSilenceReply>, Status> {
-        let change = AlarmChange::RemoveSilence(request.into_inner().number);
-        self.with_timeout(async {
-            self.change_alarms(vec![change]).await?;
-            Ok(api::RemoveAlarmSilenceReply {})
-        })
-        .await
-    }
-
-    async fn test(&self, _: Request<api::TestAlarmsRequest>) -> Result<Response<api::TestAlarmsReply>, Status> {
-        let channels = Channel::all(&self.config);
-        if channels.is_empty() {
-            let node = self.cluster.node();
-            return Err(coded!(error::NoAlarmChannel { node }).failed_precondition());
-        }
-        self.with_timeout(async {
-            let notice = self.test_notice();
-            let test = async |channel: &Channel| {
-                let (error, answer) = match channel.send(std::slice::from_ref(&notice)).await {
-                    Ok(Receipt { answer, refused }) if refused.is_empty() => (String::new(), answer),
-                    Ok(Receipt { answer, refused }) => {
-                        (format!("the server refuses {refused}; the others have got it"), answer)
-                    }
-                    Err(error) => (error, String::new()),
-                };
-                api::AlarmTest { channel: channel.name().to_owned(), receiver: channel.receiver(), error, answer }
-            };
-            let channels = join_all(channels.iter().map(test)).await;
-            let failed = channels.iter().filter(|channel| !channel.error.is_empty()).count();
-            self.record(
-                coded!(act::AlarmsTested),
-                Some(coded!(result::ChannelsFailed { failed, channels: channels.len() })),
-            )
-            .await?;
-            Ok(api::TestAlarmsReply { node: self.cluster.node().0, channels })
-        })
-        .await
+    calls! {
+        list(api::ListAlarmsRequest) -> api::ListAlarmsReply = list_alarms;
+        get(api::GetAlarmRequest) -> api::Alarm = get_alarm;
+        acknowledge(api::AcknowledgeAlarmsRequest) -> api::AcknowledgeAlarmsReply = acknowledge_alarms;
+        silence(api::SilenceAlarmsRequest) -> api::AlarmSilence = silence_alarms;
+        list_silences(api::ListAlarmSilencesRequest) -> api::ListAlarmSilencesReply = list_alarm_silences;
+        remove_silence(api::RemoveAlarmSilenceRequest) -> api::RemoveAlarmSilenceReply = remove_alarm_silence;
+        test(api::TestAlarmsRequest) -> api::TestAlarmsReply = test_alarms;
     }
 }
 
@@ -195,6 +72,115 @@ impl<'r> Filter<'r> {
 }
 
 impl Admin {
+    async fn list_alarms(&self, request: api::ListAlarmsRequest) -> Result<api::ListAlarmsReply, Status> {
+        let limit = rows(request.limit, &self.config.admin)? as usize;
+        let state = self.read().await?.state;
+        let filter = Filter::new(&state, &request)?;
+        let seen: Vec<_> = self.seen(&state).collect();
+        let open = seen.iter().filter(|(_, alarm)| alarm.end.is_none());
+        let critical = open.clone().filter(|(_, alarm)| alarm.trouble.severity == Severity::Critical).count();
+        let mut taken = seen.iter().filter(|(number, alarm)| filter.takes(*number, alarm));
+        let alarms: Vec<_> =
+            taken.by_ref().take(limit).map(|(number, alarm)| message(&state, *number, alarm)).collect();
+        let next_before = taken.next().and(alarms.last()).map_or(0, |last| last.number);
+        let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
+        Ok(api::ListAlarmsReply { alarms, open: count(open.count()), open_critical: count(critical), next_before })
+    }
+
+    async fn get_alarm(&self, request: api::GetAlarmRequest) -> Result<api::Alarm, Status> {
+        self.alarm(&self.read().await?.state, request.number)
+    }
+
+    async fn acknowledge_alarms(
+        &self,
+        request: api::AcknowledgeAlarmsRequest,
+    ) -> Result<api::AcknowledgeAlarmsReply, Status> {
+        let api::AcknowledgeAlarmsRequest { numbers, note } = request;
+        if numbers.is_empty() || numbers.len() > NUMBERS_MAX {
+            return Err(coded!(error::AlarmCountWrong { most: NUMBERS_MAX, count: numbers.len() }).invalid_argument());
+        }
+        let note = short_text("note", note)?;
+        let by = self.caller.name();
+        let state = self.read().await?.state;
+        numbers.iter().try_for_each(|number| self.alarm(&state, *number).map(|_| ()))?;
+        let change = |number: &u64| AlarmChange::Acknowledge { number: *number, by: by.clone(), note: note.clone() };
+        self.change_alarms(numbers.iter().map(change).collect()).await?;
+        let state = self.read().await?.state;
+        let alarms = numbers.iter().map(|number| self.alarm(&state, *number)).collect::<Result<_, _>>()?;
+        Ok(api::AcknowledgeAlarmsReply { alarms })
+    }
+
+    async fn silence_alarms(&self, request: api::SilenceAlarmsRequest) -> Result<api::AlarmSilence, Status> {
+        let api::SilenceAlarmsRequest { code, selector, until, reason } = request;
+        let reason = if reason.is_empty() { self.caller.reason.clone() } else { reason };
+        let (made_at, by, reason) = (cluster_now(), self.caller.name(), short_text("reason", reason)?);
+        check_code(&code)?;
+        if until <= made_at.0 {
+            return Err(coded!(error::SilenceInPast).invalid_argument());
+        }
+        let state = self.read().await?.state;
+        let selector = selector_of(&state, &selector)?;
+        // Whoever has an area silences only what is in it.
+        let terms = selector.iter().chain(self.area()).flat_map(Selector::terms);
+        let terms: Vec<_> = terms.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+        let selector = (!terms.is_empty()).then(|| terms.into_iter().collect());
+        let silence = Silence { code, selector, until: UnixMillis(until), reason, by, made_at };
+        self.change_alarms(vec![AlarmChange::AddSilence(silence.clone())]).await?;
+        let state = self.read().await?.state;
+        let mut made = state.alarms.silences.iter().rev().filter(|(_, made)| **made == silence);
+        let (number, silence) = made.next().ok_or_else(|| coded!(error::SilenceGone).aborted())?;
+        Ok(silence_message(*number, silence))
+    }
+
+    async fn list_alarm_silences(
+        &self,
+        _: api::ListAlarmSilencesRequest,
+    ) -> Result<api::ListAlarmSilencesReply, Status> {
+        let (state, now) = (self.read().await?.state, cluster_now());
+        let is_seen = |silence: &Silence| {
+            now < silence.until && self.area().is_none_or(|area| is_narrower(silence.selector.as_ref(), area))
+        };
+        let silences = state.alarms.silences.iter().filter(|(_, silence)| is_seen(silence));
+        let silences = silences.map(|(number, silence)| silence_message(*number, silence)).collect();
+        Ok(api::ListAlarmSilencesReply { silences })
+    }
+
+    async fn remove_alarm_silence(
+        &self,
+        request: api::RemoveAlarmSilenceRequest,
+    ) -> Result<api::RemoveAlarmSilenceReply, Status> {
+        let change = AlarmChange::RemoveSilence(request.number);
+        self.change_alarms(vec![change]).await?;
+        Ok(api::RemoveAlarmSilenceReply {})
+    }
+
+    async fn test_alarms(&self, _: api::TestAlarmsRequest) -> Result<api::TestAlarmsReply, Status> {
+        let channels = Channel::all(&self.config);
+        if channels.is_empty() {
+            let node = self.cluster.node();
+            return Err(coded!(error::NoAlarmChannel { node }).failed_precondition());
+        }
+        let notice = self.test_notice();
+        let test = async |channel: &Channel| {
+            let (error, answer) = match channel.send(std::slice::from_ref(&notice)).await {
+                Ok(Receipt { answer, refused }) if refused.is_empty() => (String::new(), answer),
+                Ok(Receipt { answer, refused }) => {
+                    (format!("the server refuses {refused}; the others have got it"), answer)
+                }
+                Err(error) => (error, String::new()),
+            };
+            api::AlarmTest { channel: channel.name().to_owned(), receiver: channel.receiver(), error, answer }
+        };
+        let channels = join_all(channels.iter().map(test)).await;
+        let failed = channels.iter().filter(|channel| !channel.error.is_empty()).count();
+        self.record(
+            coded!(act::AlarmsTested),
+            Some(coded!(result::ChannelsFailed { failed, channels: channels.len() })),
+        )
+        .await?;
+        Ok(api::TestAlarmsReply { node: self.cluster.node().0, channels })
+    }
+
     pub(super) async fn change_alarms(&self, changes: Vec<AlarmChange>) -> Result<(), Status> {
         self.propose(Entry::ChangeAlarms { at: cluster_now(), term: None, changes }).await.map(|_| ())
     }

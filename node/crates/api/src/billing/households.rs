@@ -129,7 +129,7 @@ impl Admin {
         &self,
         request: api::ListHouseholdsRequest,
     ) -> Result<api::ListHouseholdsReply, Status> {
-        let asked = crate::import::selector(&request.selector).map_err(Message::invalid_argument)?;
+        let asked = imports::fields::selector(&request.selector).map_err(Message::invalid_argument)?;
         asked.iter().flat_map(Selector::names).try_for_each(Place::check_label).map_err(Message::invalid_argument)?;
         // Households have no other labels, so that none is in such an area.
         if self.area().is_some_and(|area| area.names().any(|name| Place::check_label(name).is_err())) {

@@ -37,7 +37,7 @@ impl Admin {
         self.calculator(store, run.period, run.selector()).await
     }
 
-    pub(super) async fn runs(&self) -> Result<api::ListRunsReply, Status> {
+    pub(super) async fn runs(&self, _: api::ListRunsRequest) -> Result<api::ListRunsReply, Status> {
         let mut runs = self.billing_store().await?.runs().await.map_err(failed)?;
         runs.retain(|run| self.covers(&run.selector()));
         Ok(api::ListRunsReply { runs: runs.into_iter().map(Into::into).collect() })

@@ -87,7 +87,7 @@ impl Admin {
         with_homes(store, tariff).await
     }
 
-    pub(super) async fn tariffs(&self) -> Result<api::ListTariffsReply, Status> {
+    pub(super) async fn tariffs(&self, _: api::ListTariffsRequest) -> Result<api::ListTariffsReply, Status> {
         let (mut store, mut tariffs) = (self.billing_store().await?, Vec::new());
         for tariff in
             store.tariffs().await.map_err(failed)?.0.into_iter().filter(|tariff| !self.excludes(&tariff.selector))

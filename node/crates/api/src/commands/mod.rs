@@ -21,6 +21,7 @@ use base::clock::cluster_now;
 use base::config;
 use cluster::Applied;
 use imbl::ordmap::DiffItem;
+use imports::fields::idempotency_key;
 use messages::{batch_message, command_message};
 use protocol::api::admin as api;
 use protocol::api::admin::commands_server::Commands;
@@ -38,7 +39,6 @@ use tonic::{Request, Response, Status};
 use super::Admin;
 use super::client_stream::{ClientStream, StreamSender};
 use super::errors::{node_stopping, not_found, unexpected_reply};
-use super::import::idempotency_key;
 use super::names::find_meter;
 use super::page::rows;
 
@@ -48,50 +48,17 @@ const PERSON_CHARS_MAX: usize = 128;
 impl Commands for Admin {
     type WatchStream = ClientStream<api::Command>;
 
-    async fn submit(&self, request: Request<api::SubmitCommandRequest>) -> Result<Response<api::Command>, Status> {
-        let asked_by = person(&request, &request.get_ref().asked_by)?;
-        self.with_timeout(self.submit_command(request.into_inner(), asked_by)).await
-    }
-
-    async fn get_valve_rules(
-        &self,
-        _: Request<api::GetValveRulesRequest>,
-    ) -> Result<Response<api::ValveRules>, Status> {
-        self.with_timeout(self.valve_rules()).await
-    }
-
-    async fn set_valve_rules(
-        &self,
-        request: Request<api::SetValveRulesRequest>,
-    ) -> Result<Response<api::ValveRules>, Status> {
-        self.with_timeout(self.set_rules(request.into_inner())).await
-    }
-
-    async fn get(&self, request: Request<api::GetCommandRequest>) -> Result<Response<api::Command>, Status> {
-        let id = request.into_inner().id;
-        self.with_timeout(self.find_command(id)).await
-    }
-
-    async fn list(
-        &self,
-        request: Request<api::ListCommandsRequest>,
-    ) -> Result<Response<api::ListCommandsReply>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(async {
-            let limit = rows(request.limit, &self.config.admin)?;
-            self.list_commands(&request, limit).await
-        })
-        .await
-    }
-
-    async fn cancel(&self, request: Request<api::CancelCommandRequest>) -> Result<Response<api::Command>, Status> {
-        let id = request.into_inner().id;
-        self.with_timeout(async {
-            find(&self.read().await?.state, id)?;
-            self.propose(Entry::CancelCommand { at: cluster_now(), command: CommandId(id) }).await?;
-            find(&self.state(), id)
-        })
-        .await
+    calls! {
+        submit(api::SubmitCommandRequest) -> api::Command = submit_one;
+        get_valve_rules(api::GetValveRulesRequest) -> api::ValveRules = valve_rules;
+        set_valve_rules(api::SetValveRulesRequest) -> api::ValveRules = set_rules;
+        get(api::GetCommandRequest) -> api::Command = get_command;
+        list(api::ListCommandsRequest) -> api::ListCommandsReply = commands;
+        cancel(api::CancelCommandRequest) -> api::Command = cancel_command;
+        submit_batch(api::SubmitBatchRequest) -> api::SubmitBatchReply = submit_batch;
+        get_batch(api::GetBatchRequest) -> api::Batch = get_batch;
+        list_batches(api::ListBatchesRequest) -> api::ListBatchesReply = list_batches;
+        control_batch(api::ControlBatchRequest) -> api::Batch = control;
     }
 
     async fn watch(&self, request: Request<api::WatchCommandRequest>) -> Result<Response<Self::WatchStream>, Status> {
@@ -104,45 +71,14 @@ impl Commands for Admin {
         find(&start.state, id)?;
         self.watch_stream(move |sender| admin.stream_command(sender, start, id)).map(Response::new)
     }
-
-    async fn submit_batch(
-        &self,
-        request: Request<api::SubmitBatchRequest>,
-    ) -> Result<Response<api::SubmitBatchReply>, Status> {
-        let asked_by = person(&request, &request.get_ref().asked_by)?;
-        self.with_timeout(self.submit_selected(request.into_inner(), asked_by)).await
-    }
-
-    async fn get_batch(&self, request: Request<api::GetBatchRequest>) -> Result<Response<api::Batch>, Status> {
-        let id = request.into_inner().id;
-        self.with_timeout(async { batches::find(&self.read().await?.state, id) }).await
-    }
-
-    async fn list_batches(
-        &self,
-        request: Request<api::ListBatchesRequest>,
-    ) -> Result<Response<api::ListBatchesReply>, Status> {
-        let limit = request.into_inner().limit;
-        self.with_timeout(async {
-            let limit = rows(limit, &self.config.admin)?;
-            Ok(batches::list(&self.read().await?.state, limit))
-        })
-        .await
-    }
-
-    async fn control_batch(&self, request: Request<api::ControlBatchRequest>) -> Result<Response<api::Batch>, Status> {
-        let request = request.into_inner();
-        self.with_timeout(self.control(request)).await
-    }
 }
 
 /// Who asks, for the record. A program may name somebody for whom it acts; only a node is believed.
-fn person<T>(request: &Request<T>, said: &str) -> Result<String, Status> {
+fn person(caller: &Caller, said: &str) -> Result<String, Status> {
     let said = said.trim();
     if said.chars().count() > PERSON_CHARS_MAX || said.chars().any(char::is_control) {
         return Err(coded!(error::RequesterWrong { most: PERSON_CHARS_MAX }).invalid_argument());
     }
-    let caller = Caller::of(request);
     Ok(match caller.user() {
         Some(user) => user.name.clone(),
         None if said.is_empty() => caller.to_string(),
@@ -189,11 +125,47 @@ fn random_key() -> Result<String, Status> {
 }
 
 fn key_or_random(key: String) -> Result<String, Status> {
-    let key = idempotency_key(key)?;
+    let key = idempotency_key(key).map_err(Message::invalid_argument)?;
     if key.is_empty() { random_key() } else { Ok(key) }
 }
 
 impl Admin {
+    async fn submit_one(&self, request: api::SubmitCommandRequest) -> Result<api::Command, Status> {
+        let asked_by = person(&self.caller, &request.asked_by)?;
+        self.submit_command(request, asked_by).await
+    }
+
+    async fn get_command(&self, request: api::GetCommandRequest) -> Result<api::Command, Status> {
+        self.find_command(request.id).await
+    }
+
+    async fn commands(&self, request: api::ListCommandsRequest) -> Result<api::ListCommandsReply, Status> {
+        let limit = rows(request.limit, &self.config.admin)?;
+        self.list_commands(&request, limit).await
+    }
+
+    async fn cancel_command(&self, request: api::CancelCommandRequest) -> Result<api::Command, Status> {
+        let id = request.id;
+        find(&self.read().await?.state, id)?;
+        self.propose(Entry::CancelCommand { at: cluster_now(), command: CommandId(id) }).await?;
+        find(&self.state(), id)
+    }
+
+    async fn submit_batch(&self, request: api::SubmitBatchRequest) -> Result<api::SubmitBatchReply, Status> {
+        let asked_by = person(&self.caller, &request.asked_by)?;
+        self.submit_selected(request, asked_by).await
+    }
+
+    async fn get_batch(&self, request: api::GetBatchRequest) -> Result<api::Batch, Status> {
+        batches::find(&self.read().await?.state, request.id)
+    }
+
+    async fn list_batches(&self, request: api::ListBatchesRequest) -> Result<api::ListBatchesReply, Status> {
+        let limit = request.limit;
+        let limit = rows(limit, &self.config.admin)?;
+        Ok(batches::list(&self.read().await?.state, limit))
+    }
+
     async fn submit_command(&self, asked: api::SubmitCommandRequest, asked_by: String) -> Result<api::Command, Status> {
         let key = key_or_random(asked.key)?;
         // Usually this node knows the meter. Only if not, the others are asked: it may be new.
@@ -351,14 +323,13 @@ mod tests {
 
     #[test]
     fn a_user_asks_in_his_own_name_and_a_node_in_that_of_somebody() {
-        let mut request = Request::new(());
         let user = KnownUser { name: "li".to_owned(), role: Role::Operator, area: None, token: 1 };
-        request.extensions_mut().insert(Caller { who: Who::User(user.into()), ..Caller::default() });
-        assert_eq!(person(&request, "wang").expect("a name"), "li");
-        request.extensions_mut().insert(Caller { who: Who::Node(NodeId(2)), ..Caller::default() });
-        assert_eq!(person(&request, " wang ").expect("a name"), "wang");
-        assert_eq!(person(&request, "").expect("no name"), "node 2");
-        assert!(person(&request, "a\nb").is_err() && person(&request, &"x".repeat(129)).is_err());
+        let caller = Caller { who: Who::User(user.into()), ..Caller::default() };
+        assert_eq!(person(&caller, "wang").expect("a name"), "li");
+        let caller = Caller { who: Who::Node(NodeId(2)), ..Caller::default() };
+        assert_eq!(person(&caller, " wang ").expect("a name"), "wang");
+        assert_eq!(person(&caller, "").expect("no name"), "node 2");
+        assert!(person(&caller, "a\nb").is_err() && person(&caller, &"x".repeat(129)).is_err());
     }
 
     #[test]

@@ -15,12 +15,12 @@ impl Admin {
         state.valve_rules.in_force().with(configured(&self.config.commands))
     }
 
-    pub(super) async fn valve_rules(&self) -> Result<api::ValveRules, Status> {
+    pub(super) async fn valve_rules(&self, _: api::GetValveRulesRequest) -> Result<api::ValveRules, Status> {
         Ok(self.rules_message(&self.read().await?.state))
     }
 
     pub(super) async fn set_rules(&self, asked: api::SetValveRulesRequest) -> Result<api::ValveRules, Status> {
-        let now = self.valve_rules().await?;
+        let now = self.valve_rules(api::GetValveRulesRequest {}).await?;
         for (setting, wanted, nodes) in [
             ("reason_to_close", asked.reason_to_close, &now.reason_configured_on),
             ("second_person_to_close", asked.second_person_to_close, &now.second_person_configured_on),
@@ -38,7 +38,7 @@ impl Admin {
             second_person: asked.second_person_to_close.unwrap_or(before.second_person),
         };
         self.propose(Entry::SetValveRules { node: None, demands }).await?;
-        self.valve_rules().await
+        self.valve_rules(api::GetValveRulesRequest {}).await
     }
 
     fn rules_message(&self, state: &State) -> api::ValveRules {

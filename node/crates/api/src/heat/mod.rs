@@ -1,22 +1,25 @@
 //! The service Heat. It reads what the leader's [analysis](consumption::analysis) has stored.
 
-mod figures;
 mod findings;
 mod progress;
-mod sources;
 mod work_list;
 
-use mysql::DatabaseError;
+use consumption::analysis::figures::{Report, period};
+use consumption::analysis::selection::Selection;
+use jiff::civil::Date;
+use mysql::{DatabaseError, MeterCondition};
 use protocol::api::admin as api;
 use protocol::api::admin::heat_server::Heat;
 use protocol::coded;
-use tonic::{Request, Response, Status};
+use protocol::codes::Message;
+use raft_store::state::plant::Selector;
+use tonic::Status;
 
-use super::Admin;
 use super::client_stream::ClientStream;
 use super::errors::database_error;
+use super::{Admin, selection};
 
-type Answer<T> = Result<Response<T>, Status>;
+const PLACES_MAX: u32 = 1_000;
 
 fn failed(error: DatabaseError) -> Status {
     if error.is_missing_table() { coded!(error::HeatNotReady).failed_precondition() } else { database_error(error) }
@@ -25,43 +28,59 @@ fn failed(error: DatabaseError) -> Status {
 impl Heat for Admin {
     type ExportFindingsStream = ClientStream<api::ListPart>;
 
-    async fn get_heat(&self, request: Request<api::GetHeatRequest>) -> Answer<api::GetHeatReply> {
-        self.with_timeout(self.heat(request.into_inner())).await
+    calls! {
+        get_heat(api::GetHeatRequest) -> api::GetHeatReply = heat;
+        get_heat_settings(api::GetHeatSettingsRequest) -> api::HeatSettings = heat_settings;
+        set_heat_settings(api::HeatSettings) -> api::HeatSettings = change_heat_settings;
+        get_analysis(api::GetAnalysisRequest) -> api::Analysis = get_analysis;
+        analyse(api::AnalyseRequest) -> api::Analysis = request_analysis;
+        list_findings(api::ListFindingsRequest) -> api::ListFindingsReply = findings;
+        get_finding(api::GetFindingRequest) -> api::Finding = get_finding;
+        acknowledge_finding(api::AcknowledgeFindingRequest) -> api::Finding = acknowledge_open_finding;
+        export_findings(api::ExportFindingsRequest) -> Self::ExportFindingsStream = start_work_list;
+    }
+}
+
+impl Admin {
+    async fn heat(&self, request: api::GetHeatRequest) -> Result<api::GetHeatReply, Status> {
+        if !request.meter.is_empty() && !request.selector.is_empty() {
+            return Err(coded!(error::HeatMeterAndSelector).invalid_argument());
+        }
+        let state = self.read().await?.state;
+        let (asked, selected) =
+            (selection::selector(&state, &request.selector)?, self.billed_meters(&state, &request.selector)?);
+        let meter = if request.meter.is_empty() { None } else { Some(self.edited_meter(&request.meter).await?) };
+        let store = &mut *self.store().await?;
+        let (unit, analysis) = (progress::unit(store, &request.unit).await?, progress::analysis(store).await?);
+        let analysed_to = analysis.last_day.parse().and_then(Date::tomorrow).unwrap_or_else(|_| self.today());
+        let period = period(&request, analysed_to).map_err(Message::invalid_argument)?;
+        let (selection, conditions) = match meter {
+            Some(meter) => (Selection::of_meter(store, meter).await, vec![MeterCondition::of_meter(meter)]),
+            None => (Selection::of(store, asked.as_ref(), &selected).await, MeterCondition::all_of(&selected)),
+        };
+        let selection = selection.map_err(failed)?;
+        if selection.parts.is_empty() && self.area().is_none() {
+            for (label, value) in asked.iter().flat_map(Selector::terms) {
+                self.check_value(&state, label, value).await?;
+            }
+        }
+        let children = if meter.is_some() { Vec::new() } else { selection.children() };
+        let limit = if request.limit == 0 { PLACES_MAX } else { request.limit.min(PLACES_MAX) };
+        let page = Vec::from_iter(children.iter().skip(request.offset as usize).take(limit as usize).cloned());
+        let mut report = Report::new(store, &self.zone(), unit, period, asked).await.map_err(failed)?;
+        report.read_sums(store, &selection, &page).await.map_err(failed)?.map_err(Message::invalid_argument)?;
+        report.read_details(store, &selection, &page, (conditions, meter)).await.map_err(failed)?;
+        let reply = report.reply(&selection, &page, page.len() == children.len() && meter.is_none());
+        let (from, to, places_total) = (period.from.to_string(), period.to.to_string(), children.len() as u32);
+        Ok(api::GetHeatReply { from, to, places_total, analysis: Some(analysis), ..reply })
     }
 
-    async fn get_heat_settings(&self, _: Request<api::GetHeatSettingsRequest>) -> Answer<api::HeatSettings> {
-        self.with_timeout(self.heat_settings()).await
+    async fn get_analysis(&self, _: api::GetAnalysisRequest) -> Result<api::Analysis, Status> {
+        progress::analysis(&mut *self.store().await?).await
     }
 
-    async fn set_heat_settings(&self, request: Request<api::HeatSettings>) -> Answer<api::HeatSettings> {
-        self.with_timeout(self.change_heat_settings(request.into_inner())).await
-    }
-
-    async fn get_analysis(&self, _: Request<api::GetAnalysisRequest>) -> Answer<api::Analysis> {
-        self.with_timeout(async { progress::analysis(&mut *self.store().await?).await }).await
-    }
-
-    async fn analyse(&self, request: Request<api::AnalyseRequest>) -> Answer<api::Analysis> {
-        self.with_timeout(self.request_analysis(request.into_inner())).await
-    }
-
-    async fn list_findings(&self, request: Request<api::ListFindingsRequest>) -> Answer<api::ListFindingsReply> {
-        self.with_timeout(self.findings(request.into_inner())).await
-    }
-
-    async fn get_finding(&self, request: Request<api::GetFindingRequest>) -> Answer<api::Finding> {
-        let api::GetFindingRequest { id, unit } = request.into_inner();
-        self.with_timeout(self.finding(id, &unit)).await
-    }
-
-    async fn acknowledge_finding(&self, request: Request<api::AcknowledgeFindingRequest>) -> Answer<api::Finding> {
-        self.with_timeout(self.acknowledge_open_finding(request.into_inner())).await
-    }
-
-    async fn export_findings(
-        &self,
-        request: Request<api::ExportFindingsRequest>,
-    ) -> Answer<Self::ExportFindingsStream> {
-        self.with_timeout(self.start_work_list(request.into_inner())).await
+    async fn get_finding(&self, request: api::GetFindingRequest) -> Result<api::Finding, Status> {
+        let api::GetFindingRequest { id, unit } = request;
+        self.finding(id, &unit).await
     }
 }

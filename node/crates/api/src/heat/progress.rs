@@ -39,7 +39,7 @@ pub(super) async fn analysis(store: &mut BillingStore) -> Result<api::Analysis, 
 }
 
 impl Admin {
-    pub(super) async fn heat_settings(&self) -> Result<api::HeatSettings, Status> {
+    pub(super) async fn heat_settings(&self, _: api::GetHeatSettingsRequest) -> Result<api::HeatSettings, Status> {
         let has_database = !self.config.mysql.endpoints.is_empty();
         let unit = if has_database { unit(&mut *self.store().await?, "").await? } else { Unit::KWH };
         Ok(api::HeatSettings { unit: unit.name().to_owned() })

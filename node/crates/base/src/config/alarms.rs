@@ -51,27 +51,21 @@ settings! {
     /// Alarms: problems that last (docs/operate/alarms.md). This section and those of the channels have to be the same on every node.
     pub struct Alarms {
         /// How long something has to be wrong before it is an alarm.
-        #[serde(with = "humantime_serde")]
-        open_after: Duration = Duration::from_secs(2 * 60),
+        open_after: Duration as "humantime_serde" = Duration::from_secs(2 * 60),
         /// The address of the web console as people open it; messages have a link to it.
         console: Option<String> = None,
     }
     unlisted {
         /// How long it has to be good again before an alarm ends.
-        #[serde(with = "humantime_serde")]
-        end_after: Duration = Duration::from_secs(60),
+        end_after: Duration as "humantime_serde" = Duration::from_secs(60),
         /// How often the leader looks.
-        #[serde(with = "humantime_serde")]
-        every: Duration = Duration::from_secs(5),
+        every: Duration as "humantime_serde" = Duration::from_secs(5),
         /// A channel that failed for so long is a problem in the status.
-        #[serde(with = "humantime_serde")]
-        failing_after: Duration = Duration::from_secs(3 * 60),
+        failing_after: Duration as "humantime_serde" = Duration::from_secs(3 * 60),
         /// The longest pause before a channel is tried again.
-        #[serde(with = "humantime_serde")]
-        retry_max: Duration = Duration::from_secs(60),
+        retry_max: Duration as "humantime_serde" = Duration::from_secs(60),
         /// From one mail to the next.
-        #[serde(with = "humantime_serde")]
-        mail_every: Duration = Duration::from_secs(60),
+        mail_every: Duration as "humantime_serde" = Duration::from_secs(60),
         /// A section of its own.
         webhook: Webhook = Webhook::default(),
         /// A section of its own.

@@ -18,8 +18,7 @@ settings! {
         /// A folder that all nodes share, or `s3://BUCKET/PREFIX`. Without it, readings stay in the database.
         url: Option<String> = None,
         /// How long readings stay in the database, in whole days; at least 7.
-        #[serde(with = "humantime_serde")]
-        after: Duration = days(90),
+        after: Duration as "humantime_serde" = days(90),
         /// The address of the S3 service; absent: Amazon's.
         endpoint: Option<String> = None,
         /// Address the bucket as `BUCKET.HOST`, as Aliyun OSS, Huawei OBS and Tencent COS require; otherwise as `HOST/BUCKET`.
@@ -37,8 +36,7 @@ settings! {
     }
     unlisted {
         /// How often the leader looks for a day to archive.
-        #[serde(with = "humantime_serde")]
-        every: Duration = Duration::from_secs(600),
+        every: Duration as "humantime_serde" = Duration::from_secs(600),
         /// The most readings in one file. Whoever needs one of them downloads the file.
         file_readings: usize = 100_000,
     }

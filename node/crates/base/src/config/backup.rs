@@ -15,8 +15,7 @@ settings! {
         /// The folder for them, best on another disk. A relative path starts at `node.data_dir`. Nodes may share a folder.
         dir: PathBuf = PathBuf::from("backups"),
         /// The time from one backup to the next.
-        #[serde(with = "humantime_serde")]
-        every: Duration = days(1),
+        every: Duration as "humantime_serde" = days(1),
         /// How many of its backups the node keeps; 0 turns automatic backups off.
         keep: usize = 7,
         /// A file with the passphrase that encrypts them. Without one they are not encrypted.

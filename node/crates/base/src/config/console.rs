@@ -11,14 +11,11 @@ settings! {
     /// Commands to meters.
     pub struct Commands {
         /// The deadline of a command that names none.
-        #[serde(with = "humantime_serde")]
-        deadline: Duration = Duration::from_secs(15 * 60),
+        deadline: Duration as "humantime_serde" = Duration::from_secs(15 * 60),
         /// The longest deadline that a command may have.
-        #[serde(with = "humantime_serde")]
-        deadline_max: Duration = Duration::from_secs(7 * 24 * 3600),
+        deadline_max: Duration as "humantime_serde" = Duration::from_secs(7 * 24 * 3600),
         /// How long a valve may take to open or close before the command has failed.
-        #[serde(with = "humantime_serde")]
-        valve_travel: Duration = Duration::from_secs(90),
+        valve_travel: Duration as "humantime_serde" = Duration::from_secs(90),
         /// Closing a valve needs a reason (`--reason`). Set on any one node, it binds all; see `hearth command rules`.
         reason_to_close: bool = false,
         /// Closing a valve needs approval by a second person. Set on any one node, it binds all; see `hearth command rules`.
@@ -50,15 +47,13 @@ settings! {
         /// The status is critical when more than this share of the meters is silent, percent, or every meter of a line.
         silent_percent: u64 = 5,
         /// The status warns when the oldest record in a spool is older than this.
-        #[serde(with = "humantime_serde")]
-        spool_age_warning: Duration = Duration::from_secs(60),
+        spool_age_warning: Duration as "humantime_serde" = Duration::from_secs(60),
     }
     unlisted {
         /// The most rows in one part of an export.
         export_part_rows: usize = 1_000,
         /// An answer, such as an export, ends when whoever asked for it takes nothing for this long.
-        #[serde(with = "humantime_serde")]
-        export_patience: Duration = Duration::from_secs(5 * 60),
+        export_patience: Duration as "humantime_serde" = Duration::from_secs(5 * 60),
     }
     fixed {
         /// Rows of a page where the request names no number.
@@ -90,8 +85,7 @@ settings! {
         /// The most scans at once on this node; one on each line.
         at_once: usize = 8,
         /// The longest that one scan may take.
-        #[serde(with = "humantime_serde")]
-        longest: Duration = Duration::from_secs(2 * 3600),
+        longest: Duration as "humantime_serde" = Duration::from_secs(2 * 3600),
     }
     fixed {
         /// The most probes of one scan.
@@ -105,15 +99,13 @@ settings! {
     /// Logins and passwords.
     pub struct Access {
         /// How long a login is valid.
-        #[serde(with = "humantime_serde")]
-        login_life: Duration = Duration::from_secs(12 * 3600),
+        login_life: Duration as "humantime_serde" = Duration::from_secs(12 * 3600),
         /// The fewest characters of a password.
         password_length: usize = 10,
     }
     unlisted {
         /// How long the certificate of a node is valid. It is renewed after a third of this time.
-        #[serde(with = "humantime_serde")]
-        certificate_life: Duration = Duration::from_secs(90 * 24 * 3600),
+        certificate_life: Duration as "humantime_serde" = Duration::from_secs(90 * 24 * 3600),
         /// A section of its own.
         openid: OpenId = OpenId::default(),
     }

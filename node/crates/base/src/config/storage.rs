@@ -15,12 +15,10 @@ settings! {
         /// The most bytes it may hold.
         max_bytes: ByteSize = ByteSize::gib(64),
         /// The longest that its oldest record may wait. Bytes and age both count; the one nearer its limit decides.
-        #[serde(with = "humantime_serde")]
-        max_age: Duration = Duration::from_secs(30 * 24 * 3600),
+        max_age: Duration as "humantime_serde" = Duration::from_secs(30 * 24 * 3600),
         /// How long records stay after the database has confirmed them, counted from their reading. They are replayed into a
         /// database that has lost them. They count towards `max_bytes`, and give way to new records.
-        #[serde(with = "humantime_serde")]
-        replay_window: Duration = days(2),
+        replay_window: Duration as "humantime_serde" = days(2),
         /// What happens near these limits. `slow-down`: meters are read less often. `stop`: everything is read up to the
         /// limit, and nothing after it.
         when_full: WhenFull = WhenFull::SlowDown,
@@ -129,34 +127,25 @@ settings! {
         /// A PEM file with the private key of that certificate.
         tls_key: Option<PathBuf> = None,
         /// How long connecting may take. A second is enough for servers nearby, and shortens a change of servers.
-        #[serde(with = "humantime_serde")]
-        connect_timeout: Duration = Duration::from_secs(5),
+        connect_timeout: Duration as "humantime_serde" = Duration::from_secs(5),
         /// How long one statement may take.
-        #[serde(with = "humantime_serde")]
-        statement_timeout: Duration = Duration::from_secs(30),
+        statement_timeout: Duration as "humantime_serde" = Duration::from_secs(30),
         /// How long one schema migration may take, and how long a node waits for another node's.
-        #[serde(with = "humantime_serde")]
-        migrate_timeout: Duration = Duration::from_secs(10 * 60),
+        migrate_timeout: Duration as "humantime_serde" = Duration::from_secs(10 * 60),
         /// Connections that write at once.
         connections: usize = 2,
         /// A backlog is written in portions that take about this long. New readings wait for the portion under way.
-        #[serde(with = "humantime_serde")]
-        gather_time: Duration = Duration::from_secs(2),
+        gather_time: Duration as "humantime_serde" = Duration::from_secs(2),
         /// How long readings are kept, in whole days; 0: for ever. With an archive, none are deleted.
-        #[serde(with = "humantime_serde")]
-        retention: Duration = days(1096),
+        retention: Duration as "humantime_serde" = days(1096),
         /// How long records of missed slots are kept, in whole days; 0: for ever.
-        #[serde(with = "humantime_serde")]
-        missed_retention: Duration = days(400),
+        missed_retention: Duration as "humantime_serde" = days(400),
         /// How long the audit log is kept, in whole days; 0: for ever.
-        #[serde(with = "humantime_serde")]
-        audit_retention: Duration = days(400),
+        audit_retention: Duration as "humantime_serde" = days(400),
         /// How long the raw telegrams of readings are kept, in whole days; 0: as long as their readings. With an archive, none are deleted.
-        #[serde(with = "humantime_serde")]
-        raw_retention: Duration = Duration::ZERO,
+        raw_retention: Duration as "humantime_serde" = Duration::ZERO,
         /// How long after its end a day is rolled up for all meters. Readings that come later are added then.
-        #[serde(with = "humantime_serde")]
-        rollup_grace: Duration = Duration::from_secs(15 * 60),
+        rollup_grace: Duration as "humantime_serde" = Duration::from_secs(15 * 60),
     }
     unlisted {
         /// The most rows that are sorted before they are written, some 400 bytes each. Rows of one meter side by side are
@@ -165,8 +154,7 @@ settings! {
         /// Rows that an export reads at once.
         export_page_rows: usize = 5_000,
         /// How often the leader compares the database with the inventory while nothing is missing.
-        #[serde(with = "humantime_serde")]
-        compare_every: Duration = Duration::from_secs(3_600),
+        compare_every: Duration as "humantime_serde" = Duration::from_secs(3_600),
     }
     fixed {
         /// The cluster that the tables have to belong to.
@@ -216,19 +204,15 @@ settings! {
     /// The slot ledger (docs/reference/ledger.md).
     pub struct Ledger {
         /// How long slots of a silent node stay open, because its spool may still hold their readings.
-        #[serde(with = "humantime_serde")]
-        silent_node_limit: Duration = Duration::from_secs(3600),
+        silent_node_limit: Duration as "humantime_serde" = Duration::from_secs(3600),
         /// How long slots are kept, but never longer than their readings.
-        #[serde(with = "humantime_serde")]
-        keep: Duration = Duration::from_secs(400 * 86_400),
+        keep: Duration as "humantime_serde" = Duration::from_secs(400 * 86_400),
     }
     unlisted {
         /// How often the leader closes slots.
-        #[serde(with = "humantime_serde")]
-        every: Duration = Duration::from_secs(5),
+        every: Duration as "humantime_serde" = Duration::from_secs(5),
         /// A slot is closed this long after its end at the earliest, when everything decided before is known.
-        #[serde(with = "humantime_serde")]
-        grace: Duration = Duration::from_secs(60),
+        grace: Duration as "humantime_serde" = Duration::from_secs(60),
     }
     fixed {
         /// How far ahead slots are listed.

@@ -36,41 +36,55 @@ pub(super) struct Decimal {
 /// Stands for the export's time zone in the name of a column.
 const ZONE: &str = "[ZONE]";
 
-const COLUMNS: [Column; 30] = [
-    Column { header: "meter", cell: |row| text(&row.meter) },
-    Column { header: "line", cell: |row| text(&row.line) },
-    Column { header: "slot [UTC]", cell: |row| Cell::Utc(row.slot) },
-    Column { header: "slot [ZONE]", cell: |row| Cell::Local(row.slot) },
-    Column { header: "kind", cell: |row| text(&row.kind) },
-    Column { header: "read_at [UTC]", cell: |row| Cell::Utc(row.read_at) },
-    Column { header: "read_at [ZONE]", cell: |row| Cell::Local(row.read_at) },
-    Column { header: "energy [kWh]", cell: |row| kwh(row.energy_joule) },
-    Column { header: "cooling_energy [kWh]", cell: |row| kwh(row.cooling_energy_joule) },
-    Column { header: "volume [m3]", cell: |row| scaled(row.volume_millilitre, 6) },
-    Column { header: "power [kW]", cell: |row| scaled(row.power_milliwatt, 6) },
-    Column { header: "flow [m3/h]", cell: |row| scaled(row.flow_millilitre_per_hour, 6) },
-    Column { header: "supply_temp [degC]", cell: |row| scaled(row.supply_milli_celsius, 3) },
-    Column { header: "return_temp [degC]", cell: |row| scaled(row.return_milli_celsius, 3) },
-    Column { header: "temp_difference [K]", cell: |row| scaled(row.difference_millikelvin, 3) },
-    Column { header: "operating_time [s]", cell: |row| scaled(row.operating_seconds, 0) },
-    Column { header: "on_time [s]", cell: |row| scaled(row.on_seconds, 0) },
-    Column { header: "error_flags", cell: |row| scaled(row.error_flags, 0) },
-    Column { header: "meter_time", cell: |row| text(&row.meter_time) },
-    Column { header: "valve", cell: |row| text(&row.valve) },
-    Column { header: "quality", cell: |row| scaled(row.quality.map(i64::from), 0) },
-    Column {
-        header: "quality_words",
-        cell: |row| quality_words(row.quality).map_or(Cell::Empty, |words| Cell::Text(words.into())),
-    },
-    Column { header: "missed", cell: |row| text(&row.missed) },
-    Column { header: "region", cell: |row| text(&row.region) },
-    Column { header: "station", cell: |row| text(&row.station) },
-    Column { header: "community", cell: |row| text(&row.community) },
-    Column { header: "building", cell: |row| text(&row.building) },
-    Column { header: "unit", cell: |row| text(&row.unit) },
-    Column { header: "household", cell: |row| text(&row.household) },
-    Column { header: "labels", cell: |row| text(&row.labels) },
-];
+/// `"header": format(field)`. A test writes this table for the console, too.
+macro_rules! columns {
+    ($($header:literal: $format:ident($field:ident),)+) => {
+        const COLUMNS: &[Column] = &[$(Column { header: $header, cell: |row| columns!($format row.$field) }),+];
+        #[cfg(test)]
+        const SOURCES: &[[&str; 3]] = &[$([$header, stringify!($format), stringify!($field)]),+];
+    };
+    (text $value:expr) => { text(&$value) };
+    (utc $value:expr) => { Cell::Utc($value) };
+    (local $value:expr) => { Cell::Local($value) };
+    (kwh $value:expr) => { kwh($value) };
+    (millionths $value:expr) => { scaled($value, 6) };
+    (thousandths $value:expr) => { scaled($value, 3) };
+    (whole $value:expr) => { scaled($value.map(i64::from), 0) };
+    (flags $value:expr) => { quality_words($value).map_or(Cell::Empty, |words| Cell::Text(words.into())) };
+}
+
+columns! {
+    "meter": text(meter),
+    "line": text(line),
+    "slot [UTC]": utc(slot),
+    "slot [ZONE]": local(slot),
+    "kind": text(kind),
+    "read_at [UTC]": utc(read_at),
+    "read_at [ZONE]": local(read_at),
+    "energy [kWh]": kwh(energy_joule),
+    "cooling_energy [kWh]": kwh(cooling_energy_joule),
+    "volume [m3]": millionths(volume_millilitre),
+    "power [kW]": millionths(power_milliwatt),
+    "flow [m3/h]": millionths(flow_millilitre_per_hour),
+    "supply_temp [degC]": thousandths(supply_milli_celsius),
+    "return_temp [degC]": thousandths(return_milli_celsius),
+    "temp_difference [K]": thousandths(difference_millikelvin),
+    "operating_time [s]": whole(operating_seconds),
+    "on_time [s]": whole(on_seconds),
+    "error_flags": whole(error_flags),
+    "meter_time": text(meter_time),
+    "valve": text(valve),
+    "quality": whole(quality),
+    "quality_words": flags(quality),
+    "missed": text(missed),
+    "region": text(region),
+    "station": text(station),
+    "community": text(community),
+    "building": text(building),
+    "unit": text(unit),
+    "household": text(household),
+    "labels": text(labels),
+}
 
 /// The columns with their names. Those for local times are left out where the zone is UTC.
 pub(super) fn columns(zone: &Zone) -> Vec<(String, &'static Column)> {
@@ -161,6 +175,30 @@ mod tests {
             let back = (units.abs() * 36 + 50) / 100 * units.signum();
             assert_eq!(back, i128::from(joule));
         }
+    }
+
+    #[test]
+    fn the_console_has_the_same_columns() {
+        let camel = |field: &str| {
+            let mut words = field.split('_');
+            let first = words.next().expect("a word").to_owned();
+            words.fold(first, |name, word| name + &word[..1].to_uppercase() + &word[1..])
+        };
+        let column = |[header, format, field]: &[&str; 3]| format!("  [{header:?}, {format:?}, {:?}],\n", camel(field));
+        let flags: Vec<_> = (0..32).map(|bit| Quality(1 << bit).words().concat()).collect();
+        let text = format!(
+            "// Written by a test of node/crates/cli/src/export/columns.rs with UPDATE_DOCS=1.\n\
+             export const COLUMNS = [\n{}] as const;\n\n/** By their bits. */\nexport const FLAGS = {flags:?};\n",
+            SOURCES.iter().map(column).collect::<String>()
+        );
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../console/src/codes/generated/exportColumns.ts");
+        if std::env::var_os("UPDATE_DOCS").is_some() {
+            std::fs::write(path, &text).expect("the console's folder");
+        }
+        assert!(
+            std::fs::read_to_string(path).is_ok_and(|file| file == text),
+            "{path} is old: run this test with UPDATE_DOCS=1"
+        );
     }
 
     #[test]

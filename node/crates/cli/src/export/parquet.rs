@@ -61,12 +61,6 @@ pub(super) struct ParquetWriter {
     rows: usize,
 }
 
-impl std::fmt::Debug for ParquetWriter {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("ParquetWriter").field("rows", &self.rows).finish_non_exhaustive()
-    }
-}
-
 /// The values of one column, and for each row whether it has one: 1 or 0, as Parquet wants it.
 #[derive(Debug)]
 enum Column {

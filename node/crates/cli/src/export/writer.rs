@@ -24,7 +24,6 @@ pub(super) enum WriteJob {
     Finish,
 }
 
-#[derive(Debug)]
 enum FormatWriter {
     Csv(Box<CsvReadings>),
     Xlsx(Box<XlsxWriter>, BufWriter<File>),
@@ -100,12 +99,6 @@ struct CsvReadings {
     csv: CsvWriter<BufWriter<File>>,
     zone: Zone,
     columns: Vec<(String, &'static Column)>,
-}
-
-impl std::fmt::Debug for CsvReadings {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("CsvReadings").field("zone", &self.zone).finish_non_exhaustive()
-    }
 }
 
 impl CsvReadings {

@@ -42,12 +42,6 @@ pub(super) struct XlsxWriter {
     decimal: Format,
 }
 
-impl std::fmt::Debug for XlsxWriter {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("XlsxWriter").field("sheets", &self.sheets).field("rows", &self.rows).finish_non_exhaustive()
-    }
-}
-
 impl XlsxWriter {
     /// Rows are kept in `dir` until the file is finished.
     pub(super) fn new(dir: &Path, zone: &Zone, sheet_rows: u32) -> Result<Self> {

@@ -11,9 +11,11 @@
 //! new leader goes on where the last one stopped, and doing a step twice changes nothing.
 
 pub mod alarms;
+pub mod figures;
 mod findings;
 pub mod labels;
 mod meters;
+pub mod selection;
 mod sums;
 pub mod tree;
 pub mod wording;

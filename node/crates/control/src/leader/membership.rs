@@ -160,10 +160,7 @@ impl Membership {
         let mut ticks = Ticks::every(LOOK_EVERY);
         while ticks.next(&stop).await {
             let applied = self.cluster.state();
-            tokio::select! {
-                () = stop.cancelled() => return,
-                () = self.update(&applied) => {}
-            }
+            stop.run_until_cancelled(self.update(&applied)).await;
         }
     }
 

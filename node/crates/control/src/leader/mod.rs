@@ -45,24 +45,14 @@ const RESTART_PAUSE: Duration = Duration::from_millis(200);
 /// Starts and stops the leader's tasks.
 #[derive(Debug)]
 pub struct Leader {
-    cluster: Cluster,
-    leader_status: LeaderStatus,
-    config: Arc<Config>,
-    metrics: Metrics,
-    status: StatusSource,
+    pub cluster: Cluster,
+    pub leader_status: LeaderStatus,
+    pub config: Arc<Config>,
+    pub metrics: Metrics,
+    pub status: StatusSource,
 }
 
 impl Leader {
-    pub const fn new(
-        cluster: Cluster,
-        leader_status: LeaderStatus,
-        config: Arc<Config>,
-        metrics: Metrics,
-        status: StatusSource,
-    ) -> Self {
-        Self { cluster, leader_status, config, metrics, status }
-    }
-
     /// Leads whenever this node is elected, until `stop`.
     pub async fn run(self, stop: CancellationToken) {
         let mut leadership = self.cluster.leadership();
@@ -116,7 +106,10 @@ impl Leader {
         let (marks, archived) = (MeterMarks::begin(), Arc::new(tokio::sync::Notify::new()));
         let writer = writer::Writer { cluster: cluster(), status: status(), config: config(), stop: stop() };
         writer.start(&mut tasks, self.metrics.clone(), marks.clone(), Arc::clone(&archived));
-        tasks.spawn(AlarmUpdater::new(cluster(), status(), config(), self.status.clone(), marks).run(stop()));
+        let (leader_status, source) = (status(), self.status.clone());
+        tasks.spawn(
+            AlarmUpdater { cluster: cluster(), leader_status, config: config(), status: source, marks }.run(stop()),
+        );
         tasks.spawn(command_expiry::run(cluster(), stop()));
         tasks.spawn(inventory::Comparison::new(cluster(), status(), config()).run(archived, stop()));
         tasks.spawn(undelivered::run(cluster(), stop()));

@@ -43,12 +43,8 @@ async fn note(cluster: &Cluster, term: u64) -> Result<(), ProposeError> {
             now.records.abs_diff(noted.records) <= noted.records / CHANGE_DIVISOR
         };
         if records != noted && (is_dead || !records.zip(noted).is_some_and(is_near)) {
-            cluster
-                .propose(Entry::ChangeInventory {
-                    term: Some(term),
-                    change: InventoryChange::Undelivered { node, records },
-                })
-                .await?;
+            let change = InventoryChange::Undelivered { node, records };
+            cluster.propose(Entry::ChangeInventory { term: Some(term), change }).await?;
         }
     }
     Ok(())

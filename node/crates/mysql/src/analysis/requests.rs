@@ -7,11 +7,10 @@ use std::collections::BTreeMap;
 
 use billing::{BUILDING, Place};
 use jiff::civil::Date;
-use mysql_async::Value;
-use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, day_value};
+use sql::connection::{DatabaseError, OnDuplicate, Session, Table, day_value};
+use sql::row;
 
-const REQUESTS: Insert =
-    Insert { table: "heat_request", columns: &["step", "subject", "from_day"], on_duplicate: OnDuplicate::Keep };
+const REQUESTS: Table = Table { name: "heat_request", on_duplicate: OnDuplicate::Keep };
 
 /// Each step requests later ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -78,7 +77,7 @@ pub async fn request(session: &mut Session, requests: impl IntoIterator<Item = R
     let mut requests = Vec::from_iter(requests);
     requests.sort_unstable();
     requests.dedup_by_key(|request| (request.step, request.subject));
-    let row = |Request { step, subject, from }| vec![Value::from(step), subject.into(), from.map(day_value).into()];
+    let row = |Request { step, subject, from }| row! { step, subject, from_day: from.map(day_value) };
     match REQUESTS.insert(session, requests.into_iter().map(row).collect()).await {
         Err(error) if error.is_missing_table() => Ok(()),
         written => written,

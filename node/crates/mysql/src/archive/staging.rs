@@ -36,14 +36,10 @@ async fn move_rows(session: &mut Session, partition: &str) -> Result<(), Databas
         let meters = format!("r.meter_id BETWEEN {first} AND {last}");
         session.begin().await?;
         let moved = async {
-            session
-                .execute(&format!("INSERT INTO {STAGING} SELECT r.* FROM {source} r WHERE {meters} FOR UPDATE"))
-                .await?;
-            session
-                .execute(&format!(
-                    "DELETE r FROM {source} r JOIN {STAGING} USING (meter_id, slot, kind) WHERE {meters}"
-                ))
-                .await
+            let copy = format!("INSERT INTO {STAGING} SELECT r.* FROM {source} r WHERE {meters} FOR UPDATE");
+            let delete = format!("DELETE r FROM {source} r JOIN {STAGING} USING (meter_id, slot, kind) WHERE {meters}");
+            session.execute(&copy).await?;
+            session.execute(&delete).await
         };
         let moved = moved.await;
         session.end_transaction(moved).await?;

@@ -19,7 +19,6 @@ use crate::rollup::PlantZone;
 const PAGE_ROWS: usize = 10_000;
 
 /// A file that is being written.
-#[derive(Debug)]
 struct OpenFile {
     writer: FileWriter,
     meters: (u64, u64),

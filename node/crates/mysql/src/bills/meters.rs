@@ -194,11 +194,8 @@ impl BillingStore {
             let (all, known, joules) = (all?, known?, joules?);
             Some((cell(row, "meter_id")?, (all, (known > all / 2.0).then(|| joules * all / known))))
         };
-        Ok(self
-            .select_if_there(&sql, vec![day_value(days.from), day_value(days.to)], read)
-            .await?
-            .into_iter()
-            .collect())
+        let found = self.select_if_there(&sql, vec![day_value(days.from), day_value(days.to)], read).await?;
+        Ok(found.into_iter().collect())
     }
 
     /// At most `most` meters from the building of `place`, then from ever wider places around it; none of the line `not_of_line`.

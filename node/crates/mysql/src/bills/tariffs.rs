@@ -2,17 +2,13 @@
 
 use billing::{Tariff, Tariffs};
 use jiff::civil::Date;
-use mysql_async::Value;
 use prost::Message as _;
-use sql::connection::{DatabaseError, Insert, OnDuplicate, cell, day_cell, day_value};
+use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_cell, day_value};
+use sql::row;
 
 use super::{Author, BillingStore, message_cell};
 
-const OUTDOOR: Insert = Insert {
-    table: "outdoor_day",
-    columns: &["day", "mean_milli_celsius", "entered_at"],
-    on_duplicate: OnDuplicate::Replace { key_columns: 1 },
-};
+const OUTDOOR: Table = Table { name: "outdoor_day", on_duplicate: OnDuplicate::Replace { key_columns: 1 } };
 
 impl BillingStore {
     /// Sets `tariff`, or `removes` it.
@@ -47,7 +43,7 @@ impl BillingStore {
     pub async fn set_outdoor_days(&mut self, days: &[(Date, i32)]) -> Result<(), DatabaseError> {
         let now = self.now().await.and_then(|now| self.session.moment(now))?;
         self.keep("outdoor_day", format!("entered_at = {}", now.as_sql(false)));
-        let row = |(day, mean): &(Date, i32)| vec![day_value(*day), Value::from(mean), now.clone()];
+        let row = |(day, mean): &(Date, i32)| row! { day: day_value(*day), mean_milli_celsius: mean, entered_at: &now };
         OUTDOOR.insert(&mut self.session, days.iter().map(row).collect()).await
     }
 

@@ -1,7 +1,7 @@
 //! Counts the slots that `slot_total` does not have yet, into `open_total`.
 
-use mysql_async::Value;
-use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, if_table_exists};
+use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, if_table_exists};
+use sql::row;
 
 use super::clock::LedgerClock;
 use super::open_totals::LIFE_MS;
@@ -11,23 +11,7 @@ use crate::rollup::slot_total::{self, QUARTER_MS, SlotTotal, quarter_of};
 /// The quarter of a daily slot stays open for as long.
 const REACH_MS: u64 = 26 * 4 * QUARTER_MS;
 
-const TOTALS: Insert = Insert {
-    table: "open_total",
-    columns: &[
-        "counted_at",
-        "number",
-        "counted_from",
-        "slot",
-        "reason",
-        "ends",
-        "due",
-        "on_time",
-        "late",
-        "backfilled",
-        "missed",
-    ],
-    on_duplicate: OnDuplicate::Keep,
-};
+const TOTALS: Table = Table { name: "open_total", on_duplicate: OnDuplicate::Keep };
 
 /// Replaces the last count.
 pub async fn count_open_slots(session: &mut Session) -> Result<(), DatabaseError> {
@@ -48,7 +32,7 @@ pub async fn count_open_slots(session: &mut Session) -> Result<(), DatabaseError
 }
 
 /// None while `slot_total` is far behind.
-async fn counted_rows(session: &mut Session) -> Result<Vec<Vec<Value>>, DatabaseError> {
+async fn counted_rows(session: &mut Session) -> Result<Vec<NamedRow>, DatabaseError> {
     let Some(clock) = LedgerClock::read(session).await? else { return Ok(Vec::new()) };
     let reach = quarter_of(clock.now.saturating_sub(REACH_MS));
     let outdated = if_table_exists(slot_total::outdated_blocks(session).await)?.unwrap_or_default();
@@ -61,10 +45,11 @@ async fn counted_rows(session: &mut Session) -> Result<Vec<Vec<Value>>, Database
     }
     let row = |(number, total): (u32, SlotTotal)| {
         let ends = if total.ends > clock.horizon { total.ends } else { 0 };
-        let mut row = vec![session.moment(clock.now)?, number.into(), session.moment(from)?];
-        row.extend([session.moment(total.slot)?, total.reason.into(), session.moment(ends)?]);
-        row.extend(total.counts.map(Value::from));
-        Ok(row)
+        let [due, on_time, late, backfilled, missed] = total.counts;
+        Ok(row! {
+            counted_at: session.moment(clock.now)?, number, counted_from: session.moment(from)?, slot: session.moment(total.slot)?,
+            reason: total.reason, ends: session.moment(ends)?, due, on_time, late, backfilled, missed,
+        })
     };
     (0..).zip(plant.totals).map(row).collect()
 }

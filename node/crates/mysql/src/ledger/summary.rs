@@ -54,7 +54,7 @@ const END_CLASS: &str = "CASE WHEN s.ends > ? THEN 2 WHEN s.ends > ? THEN 1 ELSE
 const DUTIES: &str = "duty d";
 
 /// A statement that counts slots, in pieces.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct CountStatement {
     /// The table with the duties `d`, which the others are joined to.
     first_table: &'static str,
@@ -259,19 +259,20 @@ fn whole_duties(moments: &CountMoments, by: &[Group]) -> CountStatement {
     }
 }
 
+/// What the statements share that count single slots.
+fn of_slots(moments: &CountMoments) -> CountStatement {
+    let (hour, day, first_table) = (moments.hour(), moments.day(), DUTIES);
+    CountStatement { first_table, hour, day, node: "0", reason: "''", end_class: END_CLASS, ..Default::default() }
+}
+
 fn partial_duties(moments: &CountMoments) -> CountStatement {
     let CountMoments { now, horizon, from, to, .. } = moments;
     CountStatement {
-        first_table: DUTIES,
-        hour: moments.hour(),
-        day: moments.day(),
-        node: "0",
-        reason: "''",
-        end_class: END_CLASS,
         counts: ["COUNT(*)", "0", "0", "0", "0"],
         joins: "JOIN schedule_slot s ON s.schedule_id = d.schedule_id".to_owned(),
         condition: format!("{OVERLAPS} AND NOT ({COVERS}) AND {} AND {}", has_begun("s.slot"), is_due("s.slot")),
         values: values([now, horizon, to, from, from, to, from, to, now]),
+        ..of_slots(moments)
     }
 }
 
@@ -303,30 +304,22 @@ fn tallies(range: &DayRange, outdated: &[DayRange], filter: &SlotFilter) -> Coun
 fn readings(moments: &CountMoments) -> CountStatement {
     let CountMoments { now, horizon, from, to, .. } = moments;
     CountStatement {
-        first_table: DUTIES,
-        hour: moments.hour(),
-        day: moments.day(),
         node: "r.node_id",
-        reason: "''",
-        end_class: END_CLASS,
         counts: ["0", ON_TIME, LATE, BACKFILLED, "0"],
         joins: "JOIN reading r FORCE INDEX (PRIMARY) ON r.meter_id = d.meter_id AND r.kind = 1 \
                 JOIN schedule_slot s ON s.schedule_id = d.schedule_id AND s.slot = r.slot"
             .to_owned(),
         condition: format!("{OVERLAPS} AND {} AND {}", has_begun("r.slot"), is_due("r.slot")),
         values: values([now, horizon, to, from, from, to, now]),
+        ..of_slots(moments)
     }
 }
 
 fn missed_slots(moments: &CountMoments) -> CountStatement {
     let CountMoments { now, horizon, from, to, .. } = moments;
     CountStatement {
-        first_table: DUTIES,
-        hour: moments.hour(),
-        day: moments.day(),
         node: "x.node_id",
         reason: "x.reason",
-        end_class: END_CLASS,
         counts: ["0", "0", "0", "0", "COUNT(*)"],
         joins: "JOIN missed x FORCE INDEX (PRIMARY) ON x.meter_id = d.meter_id AND x.kind = 1 \
                 JOIN schedule_slot s ON s.schedule_id = d.schedule_id AND s.slot = x.slot \
@@ -334,6 +327,7 @@ fn missed_slots(moments: &CountMoments) -> CountStatement {
             .to_owned(),
         condition: format!("{OVERLAPS} AND {} AND {} AND r.meter_id IS NULL", has_begun("x.slot"), is_due("x.slot")),
         values: values([now, horizon, to, from, from, to, now]),
+        ..of_slots(moments)
     }
 }
 

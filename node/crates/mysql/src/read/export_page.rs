@@ -1,10 +1,9 @@
 //! One page of an export: rows of one table in the order of the primary key.
 
 use archive::Reading;
-use mysql_async::prelude::FromValue;
 use mysql_async::{Row, Value};
 use protocol::meter::Quantity;
-use sql::connection::{DatabaseError, Session, millis, moment};
+use sql::connection::{DatabaseError, Session, as_ms, cell, millis, moment};
 
 use super::export_spans::ExportSpan;
 use super::{METER_TIME, reason_and_detail};
@@ -66,8 +65,7 @@ impl ExportPage<'_> {
             self.rows
         );
         let rows = session.query(&sql, values).await?;
-        let rows = rows.into_iter().map(|row| exported_row(row, is_missed));
-        let rows = rows.collect::<Result<_, _>>().map_err(|column| session.unexpected("column", &column))?;
+        let rows = session.read_all(self.table, &rows, |row| exported_row(row, is_missed))?;
         if is_missed { Ok(rows) } else { self.with_archived(session, rows).await }
     }
 
@@ -128,49 +126,26 @@ fn archived_row(reading: &Reading) -> ExportedRow {
 
 fn columns(is_missed: bool) -> String {
     let at = millis(if is_missed { "t.at" } else { "t.read_at" });
-    let common = format!("t.meter_id, {}, t.kind, {at}, t.line_id", millis("t.slot"));
+    let common = format!("t.meter_id, {}, t.kind, {at} AS at_ms, t.line_id", as_ms("t.slot"));
     if is_missed {
         return format!("{common}, t.reason, t.detail");
     }
     let quantities = QUANTITIES.map(|column| format!("t.{column}")).join(", ");
-    format!("{common}, {quantities}, {METER_TIME}, t.valve, t.quality")
+    format!("{common}, {quantities}, {METER_TIME} AS meter_time, t.valve, t.quality")
 }
 
-/// The cells of a row, one after the other. An error is the number of the cell.
-struct RowCells {
-    values: std::vec::IntoIter<Value>,
-    taken: usize,
-}
-
-impl RowCells {
-    fn next<T: FromValue>(&mut self) -> Result<T, String> {
-        self.taken += 1;
-        let value = self.values.next().ok_or_else(|| self.taken.to_string())?;
-        T::from_value_opt(value).map_err(|_| self.taken.to_string())
-    }
-}
-
-fn exported_row(row: Row, is_missed: bool) -> Result<ExportedRow, String> {
-    let mut cells = RowCells { values: row.unwrap().into_iter(), taken: 0 };
-    let mut row = ExportedRow {
-        meter_id: cells.next()?,
-        slot: cells.next()?,
-        kind: cells.next()?,
-        at: cells.next()?,
-        line_id: cells.next()?,
-        ..ExportedRow::default()
-    };
+fn exported_row(row: &Row, is_missed: bool) -> Option<ExportedRow> {
+    let (meter_id, line_id, kind) = (cell(row, "meter_id")?, cell(row, "line_id")?, cell(row, "kind")?);
+    let (slot, at) = (cell(row, "slot_ms")?, cell(row, "at_ms")?);
+    let mut it = ExportedRow { meter_id, slot, kind, at, line_id, ..ExportedRow::default() };
     if is_missed {
-        row.missed = Some(reason_and_detail(cells.next()?, &cells.next::<String>()?));
-        return Ok(row);
+        it.missed = Some(reason_and_detail(cell(row, "reason")?, &cell::<String>(row, "detail")?));
+        return Some(it);
     }
-    let mut values = [None; Quantity::ALL.len()];
-    for value in &mut values {
-        *value = cells.next()?;
+    for (value, column) in it.values.iter_mut().zip(QUANTITIES) {
+        *value = cell(row, column)?;
     }
-    row.values = values;
-    row.meter_time = cells.next::<Option<String>>()?.unwrap_or_default();
-    row.valve = cells.next::<Option<u8>>()?.unwrap_or_default();
-    row.quality = Some(cells.next()?);
-    Ok(row)
+    it.meter_time = cell::<Option<String>>(row, "meter_time")?.unwrap_or_default();
+    it.valve = cell::<Option<u8>>(row, "valve")?.unwrap_or_default();
+    Some(ExportedRow { quality: Some(cell(row, "quality")?), ..it })
 }

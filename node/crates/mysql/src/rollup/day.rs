@@ -7,44 +7,10 @@ use std::collections::BTreeMap;
 
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
-use sql::connection::{Insert, OnDuplicate, as_ms, cell, moment};
+use sql::connection::{NamedRow, OnDuplicate, Table, as_ms, cell, moment};
+use sql::row;
 
-pub const DAYS: Insert = Insert {
-    table: "reading_day",
-    columns: &[
-        "meter_id",
-        "day",
-        "readings",
-        "first_slot",
-        "last_slot",
-        "energy_first_joule",
-        "energy_last_joule",
-        "cooling_energy_first_joule",
-        "cooling_energy_last_joule",
-        "volume_first_millilitre",
-        "volume_last_millilitre",
-        "energy_last_slot",
-        "supply_min_milli_celsius",
-        "supply_max_milli_celsius",
-        "supply_mean_milli_celsius",
-        "return_min_milli_celsius",
-        "return_max_milli_celsius",
-        "return_mean_milli_celsius",
-        "difference_min_millikelvin",
-        "difference_max_millikelvin",
-        "difference_mean_millikelvin",
-        "flow_min_millilitre_per_hour",
-        "flow_max_millilitre_per_hour",
-        "flow_mean_millilitre_per_hour",
-        "power_max_milliwatt",
-        "identity_first",
-        "identity_last",
-        "steps_back",
-        "doubts",
-        "worst_gap_s",
-    ],
-    on_duplicate: OnDuplicate::Replace { key_columns: 2 },
-};
+pub const DAYS: Table = Table { name: "reading_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 
 /// What a day needs of a reading.
 #[derive(Debug, Clone, Default)]
@@ -94,32 +60,32 @@ impl ReadingSample {
 }
 
 /// The row for a day from `begin` to `end`. `samples` are in the order of their slots, and not empty.
-pub fn row(meter: u64, day: Date, (begin, end): (u64, u64), samples: &[ReadingSample]) -> Vec<Value> {
+pub fn row(meter: u64, day: Date, (begin, end): (u64, u64), samples: &[ReadingSample]) -> NamedRow {
     let slot = |sample: Option<&ReadingSample>| {
         sample.and_then(|sample| moment("slot", sample.slot).ok()).unwrap_or(Value::NULL)
     };
-    let mut values: Vec<Value> = vec![meter.into(), day.to_string().into(), (samples.len() as u64).into()];
-    values.extend([slot(samples.first()), slot(samples.last())]);
-    let counters: [Vec<i64>; 3] =
-        std::array::from_fn(|index| present(samples, |sample| sample.counters.get(index).copied().flatten()));
-    for counter in &counters {
-        values.extend([counter.first().copied().into(), counter.last().copied().into()]);
-    }
-    values.push(slot(last_with_energy(samples)));
-    for index in 0..4 {
-        let present = present(samples, |sample| sample.averaged.get(index).copied().flatten());
-        values.extend([present.iter().min().copied().into(), present.iter().max().copied().into()]);
-        values.push(mean(&present).into());
-    }
-    values.push(samples.iter().filter_map(|sample| sample.power).max().into());
+    let [energy, cooling, volume] = [0, 1, 2].map(|index| present(samples, |it| *it.counters.get(index)?));
+    let [supply, back, difference, flow] = [0, 1, 2, 3].map(|index| present(samples, |it| *it.averaged.get(index)?));
     let mut identities = samples.iter().map(|sample| sample.identity.as_str()).filter(|identity| !identity.is_empty());
-    let first = identities.next().unwrap_or_default();
-    values.extend([first.into(), identities.next_back().unwrap_or(first).into()]);
-    let steps_back: usize = counters.iter().map(|counter| steps_back(counter)).sum();
-    values.push((steps_back as u64).into());
-    values.push(samples.iter().fold(0, |doubts, sample| doubts | sample.quality).into());
-    values.push((longest_gap(begin, end, samples) / 1000).into());
-    values
+    let identity_first = identities.next().unwrap_or_default();
+    row! {
+        meter_id: meter, day: day.to_string(), readings: samples.len(),
+        first_slot: slot(samples.first()), last_slot: slot(samples.last()), energy_last_slot: slot(last_with_energy(samples)),
+        energy_first_joule: energy.first(), energy_last_joule: energy.last(),
+        cooling_energy_first_joule: cooling.first(), cooling_energy_last_joule: cooling.last(),
+        volume_first_millilitre: volume.first(), volume_last_millilitre: volume.last(),
+        supply_min_milli_celsius: supply.iter().min(), supply_max_milli_celsius: supply.iter().max(),
+        return_min_milli_celsius: back.iter().min(), return_max_milli_celsius: back.iter().max(),
+        difference_min_millikelvin: difference.iter().min(), difference_max_millikelvin: difference.iter().max(),
+        flow_min_millilitre_per_hour: flow.iter().min(), flow_max_millilitre_per_hour: flow.iter().max(),
+        supply_mean_milli_celsius: mean(&supply), return_mean_milli_celsius: mean(&back),
+        difference_mean_millikelvin: mean(&difference), flow_mean_millilitre_per_hour: mean(&flow),
+        power_max_milliwatt: samples.iter().filter_map(|sample| sample.power).max(),
+        identity_first, identity_last: identities.next_back().unwrap_or(identity_first),
+        steps_back: steps_back(&energy) + steps_back(&cooling) + steps_back(&volume),
+        doubts: samples.iter().fold(0, |doubts, sample| doubts | sample.quality),
+        worst_gap_s: longest_gap(begin, end, samples) / 1000,
+    }
 }
 
 fn last_with_energy(samples: &[ReadingSample]) -> Option<&ReadingSample> {

@@ -3,32 +3,11 @@
 //! What was used in a month is the last counter of the month less the last counter of the month before.
 
 use jiff::civil::Date;
-use mysql_async::{Row, Value};
-use sql::connection::{Insert, OnDuplicate, cell, day_cell};
+use mysql_async::Row;
+use sql::connection::{NamedRow, OnDuplicate, Table, cell, day_cell};
+use sql::row;
 
-pub const MONTHS: Insert = Insert {
-    table: "reading_month",
-    columns: &[
-        "meter_id",
-        "month",
-        "days",
-        "readings",
-        "energy_before_joule",
-        "energy_last_joule",
-        "cooling_energy_before_joule",
-        "cooling_energy_last_joule",
-        "volume_before_millilitre",
-        "volume_last_millilitre",
-        "energy_before_slot",
-        "energy_last_slot",
-        "power_max_milliwatt",
-        "identity_before",
-        "identity_last",
-        "steps_back",
-        "doubts",
-    ],
-    on_duplicate: OnDuplicate::Replace { key_columns: 2 },
-};
+pub const MONTHS: Table = Table { name: "reading_month", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 
 /// What a month needs of a day.
 #[derive(Debug)]
@@ -83,25 +62,24 @@ impl DayValues {
 }
 
 /// The row of a month; `None` where it has no day. `days` are in their order, and begin with those of the month before.
-pub fn row(meter: u64, month: Date, days: &[DayValues]) -> Option<Vec<Value>> {
+pub fn row(meter: u64, month: Date, days: &[DayValues]) -> Option<NamedRow> {
     let (before, own) = days.split_at(days.partition_point(|day| day.day < month));
     own.first()?;
     let sum = |value: fn(&DayValues) -> u64| own.iter().map(value).sum::<u64>();
-    let mut values: Vec<Value> = vec![meter.into(), month.to_string().into(), (own.len() as u64).into()];
-    values.push(sum(|day| day.readings).into());
-    for index in 0..3 {
-        let last_counter = |days| last(days, |day| counter(day.last, index));
-        values.extend([last_counter(before), last_counter(own)].map(Value::from));
-    }
-    let last_slot = |days| last(days, |day| day.energy_last_slot.clone());
-    values.extend([last_slot(before), last_slot(own)].map(Value::from));
-    values.push(own.iter().filter_map(|day| day.power_max).max().into());
+    let register = |days, index| last(days, |day| counter(day.last, index));
+    let slot = |days| last(days, |day| day.energy_last_slot.clone());
     let identity = |days| last(days, |day| Some(day.identity.clone()).filter(|identity| !identity.is_empty()));
-    values.extend([identity(before), identity(own)].map(|identity| Value::from(identity.unwrap_or_default())));
     let between_days: u64 = (0..3).map(|index| steps_back_between(before, own, index)).sum();
-    values.push((sum(|day| day.steps_back) + between_days).into());
-    values.push(own.iter().fold(0, |doubts, day| doubts | day.doubts).into());
-    Some(values)
+    Some(row! {
+        meter_id: meter, month: month.to_string(), days: own.len(), readings: sum(|day| day.readings),
+        energy_before_joule: register(before, 0), energy_last_joule: register(own, 0),
+        cooling_energy_before_joule: register(before, 1), cooling_energy_last_joule: register(own, 1),
+        volume_before_millilitre: register(before, 2), volume_last_millilitre: register(own, 2),
+        energy_before_slot: slot(before), energy_last_slot: slot(own),
+        power_max_milliwatt: own.iter().filter_map(|day| day.power_max).max(),
+        identity_before: identity(before).unwrap_or_default(), identity_last: identity(own).unwrap_or_default(),
+        steps_back: sum(|day| day.steps_back) + between_days, doubts: own.iter().fold(0, |doubts, day| doubts | day.doubts),
+    })
 }
 
 fn counter(counters: [Option<i64>; 3], index: usize) -> Option<i64> {

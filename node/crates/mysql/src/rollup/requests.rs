@@ -18,16 +18,13 @@ use jiff::ToSpan;
 use jiff::civil::Date;
 use mysql_async::Value;
 use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, Delete, Insert, OnDuplicate, Session, cell, day_cell, only};
+use sql::connection::{DatabaseError, Delete, OnDuplicate, Session, Table, cell, day_cell, only};
+use sql::row;
 use sql::schema::set_progress;
 
 use super::plant_zone::PlantZone;
 
-const REQUESTS: Insert = Insert {
-    table: "rollup_due",
-    columns: &["span", "day", "meter_id", "mark", "marked_at"],
-    on_duplicate: OnDuplicate::Replace { key_columns: 3 },
-};
+const REQUESTS: Table = Table { name: "rollup_due", on_duplicate: OnDuplicate::Replace { key_columns: 3 } };
 const DONE: Delete = Delete { table: "rollup_due", key: &["span", "day", "meter_id"], condition: "" };
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,7 +71,7 @@ pub async fn request(
 ) -> Result<(), DatabaseError> {
     let (number, at) = (random_number(), session.moment(at.0)?);
     let row = |(day, meter): (Date, u64)| {
-        vec![(span as u8).into(), day.to_string().into(), meter.into(), number.into(), at.clone()]
+        row! { span: span as u8, day: day.to_string(), meter_id: meter, mark: number, marked_at: &at }
     };
     REQUESTS.insert(session, days.into_iter().map(row).collect()).await
 }

@@ -16,7 +16,8 @@ use jiff::ToSpan;
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
 use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, cell, day_value, millis, only};
+use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, cell, day_value, millis, only};
+use sql::row;
 use sql::schema::{progress, set_progress};
 
 use super::plant_zone::PlantZone;
@@ -31,23 +32,7 @@ pub const SPAN: u8 = RollupSpan::SlotsOfDay as u8;
 /// Stands for the zone of the days while the table is emptied.
 const NO_ZONE: &str = "-";
 
-const TALLIES: Insert = Insert {
-    table: "slot_tally",
-    columns: &[
-        "meter_id",
-        "due_from",
-        "day",
-        "node_id",
-        "reason",
-        "on_time",
-        "late",
-        "backfilled",
-        "missed",
-        "first_slot",
-        "last_slot",
-    ],
-    on_duplicate: OnDuplicate::Replace { key_columns: 5 },
-};
+const TALLIES: Table = Table { name: "slot_tally", on_duplicate: OnDuplicate::Replace { key_columns: 5 } };
 
 /// Counts of readings `r` for slots `s`, by outcome. 4096 is `Quality::BACKFILLED`.
 pub const ON_TIME: &str = "SUM((r.quality & 4096) = 0 AND r.read_at <= s.on_time_until)";
@@ -101,7 +86,7 @@ async fn count(
     session: &mut Session,
     zone: &PlantZone,
     requests: &Requests,
-) -> Result<BTreeMap<u64, Vec<Vec<Value>>>, DatabaseError> {
+) -> Result<BTreeMap<u64, Vec<NamedRow>>, DatabaseError> {
     let (begin, end) = zone.bounds(requests.day);
     let mut tallies = BTreeMap::<u64, Vec<_>>::new();
     let meters = requests.meters();
@@ -121,7 +106,7 @@ async fn store(
     session: &mut Session,
     zone: &PlantZone,
     requests: &Requests,
-    mut tallies: BTreeMap<u64, Vec<Vec<Value>>>,
+    mut tallies: BTreeMap<u64, Vec<NamedRow>>,
 ) -> Result<bool, DatabaseError> {
     let meters = lock_unchanged(session, requests).await?;
     if progress(session, PROGRESS_KEY).await?.is_none_or(|counted| counted.zone != zone.name()) {
@@ -208,7 +193,12 @@ pub async fn request_counted_days(
 }
 
 /// The meter and its row of `slot_tally`.
-fn tally_row(row: &Row, day: Date) -> Option<(u64, Vec<Value>)> {
-    let value = |name: &&str| if *name == "day" { Some(day_value(day)) } else { cell(row, name) };
-    Some((cell(row, "meter_id")?, TALLIES.columns.iter().map(value).collect::<Option<_>>()?))
+fn tally_row(row: &Row, day: Date) -> Option<(u64, NamedRow)> {
+    let (meter_id, it) = (cell(row, "meter_id")?, |column: &str| cell::<Value>(row, column));
+    let tally = row! {
+        meter_id, due_from: it("due_from")?, day: day_value(day), node_id: it("node_id")?, reason: it("reason")?,
+        on_time: it("on_time")?, late: it("late")?, backfilled: it("backfilled")?, missed: it("missed")?,
+        first_slot: it("first_slot")?, last_slot: it("last_slot")?,
+    };
+    Some((meter_id, tally))
 }

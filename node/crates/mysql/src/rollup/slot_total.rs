@@ -13,7 +13,10 @@ use std::ops::{Range, RangeInclusive};
 
 use mysql_async::{Row, Value};
 use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, as_ms, cell, if_table_exists, millis, only};
+use sql::connection::{
+    DatabaseError, NamedRow, OnDuplicate, Session, Table, as_ms, cell, if_table_exists, millis, only,
+};
+use sql::row;
 
 use super::PlantZone;
 use super::requests::random_number;
@@ -26,11 +29,7 @@ const BLOCK: u64 = 10_000;
 /// Other maintenance waits for a step.
 const BLOCKS_PER_STEP: usize = 10;
 
-const TOTALS: Insert = Insert {
-    table: "slot_total",
-    columns: &["begins", "block", "reason", "outdated", "due", "on_time", "late", "backfilled", "missed"],
-    on_duplicate: OnDuplicate::Keep,
-};
+const TOTALS: Table = Table { name: "slot_total", on_duplicate: OnDuplicate::Keep };
 
 /// Slots that have the same reason.
 #[derive(Debug, Clone, Default)]
@@ -196,8 +195,10 @@ async fn count_block(session: &mut Session, block: OutdatedBlock) -> Result<(), 
     for total in counted {
         add(by_reason.entry(total.reason).or_default(), total.counts);
     }
-    let key = vec![session.moment(block.quarter)?, block.block.into()];
-    let rows = by_reason.into_iter().map(|(reason, counts)| total_row(&key, reason, 0, counts)).collect();
+    let begins = session.moment(block.quarter)?;
+    let rows =
+        by_reason.into_iter().map(|(reason, counts)| total_row(&begins, block.block, reason, 0, counts)).collect();
+    let key = vec![begins, block.block.into()];
     session.begin().await?;
     let stored = async {
         let sql = "SELECT outdated FROM slot_total WHERE begins = ? AND block = ? AND reason = '' FOR UPDATE";
@@ -211,8 +212,9 @@ async fn count_block(session: &mut Session, block: OutdatedBlock) -> Result<(), 
     session.end_transaction(stored).await
 }
 
-fn total_row(key: &[Value], reason: String, outdated: u64, counts: [u64; 5]) -> Vec<Value> {
-    key.iter().cloned().chain([reason.into(), outdated.into()]).chain(counts.map(Value::from)).collect()
+fn total_row(begins: &Value, block: u64, reason: String, outdated: u64, counts: [u64; 5]) -> NamedRow {
+    let [due, on_time, late, backfilled, missed] = counts;
+    row! { begins, block, reason, outdated, due, on_time, late, backfilled, missed }
 }
 
 /// An empty table begins with the day of the horizon: `slot_tally` serves the days before.
@@ -233,7 +235,7 @@ async fn add_next_quarter(session: &mut Session, zone: &PlantZone) -> Result<boo
     // Block 0 stands for a quarter in which no meter was due.
     let blocks: BTreeSet<u64> = blocks.into_iter().chain([0]).collect();
     let quarter = session.moment(quarter)?;
-    let row = |block: u64| total_row(&[quarter.clone(), block.into()], String::new(), 1, [0; 5]);
+    let row = |block: u64| total_row(&quarter, block, String::new(), 1, [0; 5]);
     let rows = blocks.into_iter().map(row).collect();
     session.begin().await?;
     let added = TOTALS.insert(session, rows).await;

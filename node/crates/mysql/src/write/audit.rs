@@ -1,30 +1,15 @@
 //! The table `audit`: who changed what, and who was refused.
 
-use mysql_async::Value;
 use raft_store::state::UnixMillis;
 use raft_store::state::record::RecordedAct;
-use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, moment};
+use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table};
+use sql::row;
 
 /// Rows deleted at once.
 const DROPPED_AT_ONCE: u64 = 10_000;
 
-const COLUMNS: [&str; 13] = [
-    "act_id",
-    "at",
-    "user",
-    "address",
-    "what",
-    "reason",
-    "is_done",
-    "result",
-    "times",
-    // The table has these from the feature level on at which acts have codes.
-    "what_code",
-    "what_parameters",
-    "result_code",
-    "result_parameters",
-];
-const CODE_COLUMNS: usize = 4;
+// What was recorded never changes.
+const ACTS: Table = Table { name: "audit", on_duplicate: OnDuplicate::Keep };
 
 /// A row of `audit`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,29 +23,28 @@ impl ActRow {
         Self { number, act: act.clone() }
     }
 
-    fn values(&self) -> Result<Vec<Value>, String> {
+    fn values(&self, session: &Session, has_codes: bool) -> Result<NamedRow, DatabaseError> {
         let RecordedAct { at, act, is_done, result, times } = &self.act;
-        let text = |text: &str, most: usize| Value::from(text.chars().take(most).collect::<String>());
-        let mut values = vec![Value::UInt(self.number), moment("at", at.0)?];
-        values.extend([text(&act.by, 128), text(&act.from, 64), text(&act.what, 16_000), text(&act.reason, 1_000)]);
-        values.extend([Value::UInt((*is_done).into()), text(result, 16_000), Value::UInt((*times).into())]);
-        for text in self.act.texts() {
-            let code = [text.code.clone(), serde_json::json!(text.parameters).to_string()];
-            values.extend(code.map(|value| Value::from((!text.code.is_empty()).then_some(value))));
-        }
-        Ok(values)
+        let text = |text: &str, most: usize| text.chars().take(most).collect::<String>();
+        let [(what_code, what_parameters), (result_code, result_parameters)] = self.act.texts().map(|text| {
+            (!text.code.is_empty()).then(|| (&text.code, serde_json::json!(text.parameters).to_string())).unzip()
+        });
+        let (columns, mut values) = row! {
+            act_id: self.number, at: session.moment(at.0)?, user: text(&act.by, 128), address: text(&act.from, 64),
+            what: text(&act.what, 16_000), reason: text(&act.reason, 1_000), is_done: u8::from(*is_done),
+            result: text(result, 16_000), times, what_code, what_parameters, result_code, result_parameters,
+        };
+        // The table has the last four from the feature level on at which acts have codes.
+        values.truncate(columns.len() - if has_codes { 0 } else { 4 });
+        Ok((columns.split_at(values.len()).0, values))
     }
 }
 
 /// Stores acts. Storing one again changes nothing.
 pub async fn write_acts(session: &mut Session, acts: &[ActRow]) -> Result<(), DatabaseError> {
-    let rows = acts.iter().map(ActRow::values).collect::<Result<Vec<_>, _>>();
-    let mut rows = rows.map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
     let has_codes = acts.iter().flat_map(|row| row.act.texts()).any(|text| !text.code.is_empty());
-    let (columns, _) = COLUMNS.split_at(COLUMNS.len() - if has_codes { 0 } else { CODE_COLUMNS });
-    rows.iter_mut().for_each(|row| row.truncate(columns.len()));
-    // What was recorded never changes.
-    Insert { table: "audit", columns, on_duplicate: OnDuplicate::Keep }.insert(session, rows).await
+    let rows = acts.iter().map(|act| act.values(session, has_codes)).collect::<Result<_, _>>()?;
+    ACTS.insert(session, rows).await
 }
 
 /// Deletes some acts that were kept longer than `mysql.audit_retention` at `now`.
@@ -69,7 +53,7 @@ pub async fn drop_old_acts(session: &mut Session, now: UnixMillis) -> Result<(),
     if kept == 0 {
         return Ok(());
     }
-    let before = moment("at", now.0.saturating_sub(kept)).map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
+    let before = session.moment(now.0.saturating_sub(kept))?;
     let sql = format!("DELETE FROM audit WHERE at < ? ORDER BY at LIMIT {DROPPED_AT_ONCE}");
     session.query(&sql, vec![before]).await.map(|_| ())
 }

@@ -3,10 +3,11 @@
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use std::num::NonZeroU64;
 
-use mysql_async::{Row, Value};
+use mysql_async::Row;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
-use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, as_ms, cell, moment};
+use sql::connection::{DatabaseError, OnDuplicate, Session, Table, as_ms, cell, moment};
+use sql::row;
 
 /// The reading of a meter with the last slot. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -35,9 +36,8 @@ const COOLING: u32 = 2;
 const VOLUME: u32 = 3;
 /// Meters in one query, at most.
 const METERS_AT_ONCE: usize = 1_000;
-const LAST_READINGS: Insert = Insert {
-    table: "reading_latest",
-    columns: &["meter_id", "slot", "kind"],
+const LAST_READINGS: Table = Table {
+    name: "reading_latest",
     // `slot` is compared by the other assignment, so it has to be the last.
     on_duplicate: OnDuplicate::Assign(
         "kind = IF({new:slot} > reading_latest.slot, {new:kind}, reading_latest.kind), \
@@ -109,8 +109,7 @@ pub async fn last_readings(session: &mut Session, meters: &[u64]) -> Result<Vec<
 /// stays.
 pub async fn update_last_readings(session: &mut Session, last: &[(u64, u64, u8)]) -> Result<(), DatabaseError> {
     // Each slot stands in a row of `reading`, and so is a moment.
-    let row = |(meter, slot, kind): &(u64, u64, u8)| {
-        Some(vec![Value::UInt(*meter), moment("slot", *slot).ok()?, Value::UInt((*kind).into())])
-    };
+    let row =
+        |(meter_id, slot, kind): &(u64, u64, u8)| Some(row! { meter_id, slot: moment("slot", *slot).ok()?, kind });
     LAST_READINGS.insert(session, last.iter().filter_map(row).collect()).await
 }

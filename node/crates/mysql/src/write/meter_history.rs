@@ -4,15 +4,14 @@ use std::collections::BTreeMap;
 
 use billing::{Labels, Place, is_move};
 use jiff::civil::Date;
-use mysql_async::Value;
-use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, if_table_exists};
+use sql::connection::{DatabaseError, OnDuplicate, Session, Table, if_table_exists};
+use sql::row;
 
 use crate::analysis::Request;
 use crate::read::places::{list, places};
 
 // Of several changes on one day, the first has the labels of the day before.
-const HISTORY: Insert =
-    Insert { table: "meter_history", columns: &["meter_id", "to_day", "labels"], on_duplicate: OnDuplicate::Keep };
+const HISTORY: Table = Table { name: "meter_history", on_duplicate: OnDuplicate::Keep };
 
 /// Comes before the meters get their `next` labels. If that then fails, the history only repeats the present. Returns what has to be
 /// analysed again once they are.
@@ -30,7 +29,7 @@ pub(super) async fn keep_former_labels(
         requests.push(Request::meter(stored.id, (!is_past_changed).then_some(today)));
         if has_moved {
             let labels = serde_json::json!(stored.labels).to_string();
-            rows.push(vec![Value::from(stored.id), today.to_string().into(), labels.into()]);
+            rows.push(row! { meter_id: stored.id, to_day: today.to_string(), labels });
         }
     }
     if_table_exists(HISTORY.insert(session, rows).await).map(|_| requests)

@@ -11,7 +11,8 @@ use raft_store::state::command::{Command, Phase, Start};
 use raft_store::state::plant::Plant;
 use raft_store::state::registry::{Line, LineSpec, Meter, PLACES, Parity, Registry, StopBits};
 use roaring::RoaringTreemap;
-use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, moment, only};
+use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, only};
+use sql::row;
 
 use super::meter_history::keep_former_labels;
 use crate::analysis::requests::{Request, request};
@@ -105,75 +106,10 @@ pub struct RegistryChanges {
     pub today: Option<jiff::civil::Date>,
 }
 
-const LINES: Insert = Insert {
-    table: "line",
-    columns: &[
-        "line_id",
-        "name",
-        "endpoint",
-        "baud",
-        "parity",
-        "schedule",
-        "extra_answer_ms",
-        "repeats",
-        "requires",
-        "region",
-        "station",
-        "community",
-        "building",
-        "unit",
-        "household",
-        "labels",
-        "removed_at",
-    ],
-    on_duplicate: OnDuplicate::Replace { key_columns: 1 },
-};
-const METERS: Insert = Insert {
-    table: "meter",
-    columns: &[
-        "meter_id",
-        "name",
-        "line_id",
-        "dialect",
-        "address",
-        "interval_s",
-        "offset_s",
-        "enabled",
-        "profile",
-        "identity",
-        "schedule",
-        "region",
-        "station",
-        "community",
-        "building",
-        "unit",
-        "household",
-        "labels",
-        "removed_at",
-    ],
-    on_duplicate: OnDuplicate::Replace { key_columns: 1 },
-};
+const LINES: Table = Table { name: "line", on_duplicate: OnDuplicate::Replace { key_columns: 1 } };
+const METERS: Table = Table { name: "meter", on_duplicate: OnDuplicate::Replace { key_columns: 1 } };
 // What ended never ends otherwise.
-const COMMANDS: Insert = Insert {
-    table: "command",
-    columns: &[
-        "command_id",
-        "meter_id",
-        "line_id",
-        "action",
-        "idempotency_key",
-        "requested_at",
-        "deadline",
-        "ended_at",
-        "state",
-        "detail",
-        "starts",
-        "argument",
-        "batch_id",
-        "asked_by",
-    ],
-    on_duplicate: OnDuplicate::Keep,
-};
+const COMMANDS: Table = Table { name: "command", on_duplicate: OnDuplicate::Keep };
 /// Rows in one transaction. Group Replication and Galera limit the size of a transaction.
 const TRANSACTION_ROWS: usize = 1_000;
 const IDS_AT_ONCE: usize = 50_000;
@@ -203,12 +139,12 @@ pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -
 
 async fn commit_rows(
     session: &mut Session,
-    insert: &Insert,
-    rows: Vec<Vec<Value>>,
+    table: &Table,
+    rows: Vec<NamedRow>,
     requests: Vec<Request>,
 ) -> Result<(), DatabaseError> {
     session.begin().await?;
-    let mut written = insert.insert(session, rows).await;
+    let mut written = table.insert(session, rows).await;
     if written.is_ok() {
         written = request(session, requests).await;
     }
@@ -245,8 +181,7 @@ pub async fn registered_ids(session: &mut Session, table: &'static str) -> Resul
 
 /// Stores commands that have ended. Storing a command again changes nothing.
 pub async fn write_commands(session: &mut Session, commands: &[CommandRow]) -> Result<(), DatabaseError> {
-    let rows = commands.iter().map(CommandRow::values).collect::<Result<Vec<_>, _>>();
-    let rows = rows.map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
+    let rows = commands.iter().map(|command| command.values(session)).collect::<Result<_, _>>()?;
     COMMANDS.insert(session, rows).await
 }
 
@@ -256,12 +191,6 @@ impl PlantLabels {
         let others: BTreeMap<_, _> = labels.filter(|(name, _)| !PLACES.contains(name)).collect();
         let others = if others.is_empty() { None } else { serde_json::to_string(&others).ok() };
         Self { places: PLACES.map(|name| value_of(name).unwrap_or_default().to_owned()), others }
-    }
-
-    /// In the order of their columns, which are the last of both tables. Behind them: not removed.
-    fn values(&self) -> impl Iterator<Item = Value> {
-        let places = self.places.iter().map(|place| Value::from(place.as_str()));
-        places.chain([self.others.as_deref().into(), Value::NULL])
     }
 }
 
@@ -293,17 +222,13 @@ impl LineRow {
         }
     }
 
-    fn values(&self) -> Vec<Value> {
+    fn values(&self) -> NamedRow {
         let Self { id, name, endpoint, baud, parity, extra_answer_ms, repeats, requires, schedule, labels } = self;
-        let mut values = vec![Value::UInt(*id), name.as_str().into(), endpoint.as_str().into()];
-        values.extend([Value::UInt(u64::from(*baud)), parity.as_str().into(), schedule.as_str().into()]);
-        values.extend([
-            Value::UInt((*extra_answer_ms).into()),
-            Value::UInt((*repeats).into()),
-            requires.as_deref().into(),
-        ]);
-        values.extend(labels.values());
-        values
+        let [region, station, community, building, unit, household] = &labels.places;
+        row! {
+            line_id: id, name, endpoint, baud, parity, schedule, extra_answer_ms, repeats, requires,
+            region, station, community, building, unit, household, labels: &labels.others, removed_at: Value::NULL,
+        }
     }
 }
 
@@ -327,15 +252,14 @@ impl MeterRow {
         }
     }
 
-    fn values(&self) -> Vec<Value> {
-        let Self { id, name, line, dialect, address, interval_s, offset_s, enabled, .. } = self;
-        let numbers = [u64::from(*interval_s), u64::from(*offset_s), u64::from(*enabled)].map(Value::UInt);
-        let mut values = vec![Value::UInt(*id), name.as_str().into(), Value::UInt(*line)];
-        values.extend([dialect.as_str().into(), address.as_str().into()]);
-        values.extend(numbers);
-        values.extend([&self.profile, &self.identity, &self.schedule].map(|text| Value::from(text.as_str())));
-        values.extend(self.labels.values());
-        values
+    fn values(&self) -> NamedRow {
+        let Self { id, name, line, dialect, address, interval_s, offset_s, profile, identity, schedule, .. } = self;
+        let [region, station, community, building, unit, household] = &self.labels.places;
+        row! {
+            meter_id: id, name, line_id: line, dialect, address, interval_s, offset_s, enabled: u8::from(self.enabled),
+            profile, identity, schedule, region, station, community, building, unit, household,
+            labels: &self.labels.others, removed_at: Value::NULL,
+        }
     }
 }
 
@@ -362,17 +286,16 @@ impl CommandRow {
         })
     }
 
-    fn values(&self) -> Result<Vec<Value>, String> {
+    fn values(&self, session: &Session) -> Result<NamedRow, DatabaseError> {
         let start = |(at, node, epoch): &(u64, u64, u64)| serde_json::json!({"at": at, "node": node, "epoch": epoch});
         let starts = serde_json::Value::Array(self.starts.iter().map(start).collect());
-        let mut values = [self.id, self.meter, self.line].map(Value::UInt).to_vec();
-        values.extend([self.action.as_str().into(), self.key.as_str().into()]);
-        values.push(moment("requested_at", self.requested_at)?);
-        values.push(moment("deadline", self.deadline)?);
-        values.push(moment("ended_at", self.ended_at)?);
-        values.extend([self.state.as_str().into(), self.detail.as_str().into(), starts.to_string().into()]);
-        values.extend([self.argument.as_str().into(), Value::UInt(self.batch), self.asked_by.as_str().into()]);
-        Ok(values)
+        let Self { action, state, detail, argument, asked_by, .. } = self;
+        Ok(row! {
+            command_id: self.id, meter_id: self.meter, line_id: self.line, action, idempotency_key: &self.key,
+            requested_at: session.moment(self.requested_at)?, deadline: session.moment(self.deadline)?,
+            ended_at: session.moment(self.ended_at)?, state, detail, starts: starts.to_string(), argument,
+            batch_id: self.batch, asked_by,
+        })
     }
 }
 

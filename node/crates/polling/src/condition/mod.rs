@@ -229,7 +229,7 @@ impl Reporter {
             return;
         }
         self.conditions.slot_ended(false);
-        self.conditions.metrics.slot_missed(reason.name());
+        self.conditions.metrics.slot_missed(reason);
         self.conditions.change(self.line, |line, _| line.missed(meter, slot.0, reason));
     }
 }

@@ -77,7 +77,6 @@ enum NextTask {
     Backfill(FreezeRequest),
 }
 
-#[derive(Debug)]
 pub(super) struct LineTask {
     context: LineContext,
     held: HeldLine,

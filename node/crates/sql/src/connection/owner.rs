@@ -47,7 +47,7 @@ pub async fn owner(session: &mut Session) -> Result<Option<Owner>, DatabaseError
         Err(error) if error.fault().code == NO_SUCH_TABLE => return Ok(None),
         rows => rows?,
     };
-    let row = rows.into_iter().next().and_then(|row| mysql_async::from_row_opt::<(String, String)>(row).ok());
+    let row = rows.first().and_then(|row| super::cell::<String>(row, "cluster").zip(super::cell(row, "name")));
     Ok(row.map(|(cluster, name)| Owner { cluster: cluster.trim_end_matches(RECOVERED).to_owned(), name }))
 }
 

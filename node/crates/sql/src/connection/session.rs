@@ -251,11 +251,8 @@ impl Session {
         read: impl Fn(&Row) -> Option<T>,
     ) -> Result<Vec<T>, DatabaseError> {
         let rows = self.query(sql, values).await?;
-        self.read_all(
-            sql.split(" FROM ").nth(1).and_then(|rest| rest.split(' ').next()).unwrap_or_default(),
-            &rows,
-            read,
-        )
+        let table = sql.split(" FROM ").nth(1).and_then(|rest| rest.split(' ').next());
+        self.read_all(table.unwrap_or_default(), &rows, read)
     }
 
     pub fn read_all<T>(

@@ -1,10 +1,9 @@
 //! How far each part of the table maintenance is, in `keeper_progress`: whoever goes on begins there.
 
-use std::str::FromStr;
-
 use jiff::civil::Date;
+use mysql_async::Row;
 
-use crate::connection::{DatabaseError, Session};
+use crate::connection::{DatabaseError, Session, cell, day_cell};
 
 #[derive(Debug)]
 pub struct Progress {
@@ -18,13 +17,10 @@ pub struct Progress {
 
 /// `duty` is a key of the table: `flagged`, `kept`, `raw`, `rolled` or `tallied`.
 pub async fn progress(session: &mut Session, duty: &str) -> Result<Option<Progress>, DatabaseError> {
-    let sql = "SELECT DATE_FORMAT(day, '%Y-%m-%d'), after_meter, zone FROM keeper_progress WHERE duty = ?";
-    let rows = session.query(sql, vec![duty]).await?;
-    let Some(row) = rows.into_iter().next() else { return Ok(None) };
-    let row = mysql_async::from_row_opt::<(String, u64, String)>(row).ok();
-    let progress =
-        row.and_then(|(day, after_meter, zone)| Some(Progress { day: Date::from_str(&day).ok()?, after_meter, zone }));
-    progress.ok_or_else(|| session.unexpected("column", "day")).map(Some)
+    let read = |row: &Row| {
+        Some(Progress { day: day_cell(row, "day")?, after_meter: cell(row, "after_meter")?, zone: cell(row, "zone")? })
+    };
+    Ok(session.select("SELECT * FROM keeper_progress WHERE duty = ?", vec![duty.into()], read).await?.pop())
 }
 
 pub async fn set_progress(

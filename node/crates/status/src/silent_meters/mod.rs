@@ -23,6 +23,7 @@ use protocol::MissReason;
 use protocol::api::admin::line_condition::State as LineState;
 use protocol::api::admin::{LineCondition, Silence};
 use protocol::api::peer::{ConditionsReply, HeldLine, SilentMeter};
+use protocol::exchange::LineFault;
 use protocol::meter::{LineId, MeterId, NodeId};
 use raft_store::state::State;
 use raft_store::state::registry::{BUILDING_LABELS, Line, Meter};
@@ -237,7 +238,7 @@ fn count_meters<'a>(state: &State, singles: Vec<SingleMeter<'a>>, groups: &mut B
         let cause = match building {
             _ if was_down => Cause::Line(line),
             Some(building) if buildings.contains(&building) => Cause::Building(building),
-            _ if reason == "undecodable" => {
+            _ if reason == LineFault::Undecodable.name() => {
                 Cause::Model(meter.and_then(|meter| meter.profile.clone()).unwrap_or_default())
             }
             _ => Cause::Meters(reason.to_owned()),

@@ -3,7 +3,9 @@
 use protocol::api::admin::Silence;
 use protocol::coded;
 use protocol::codes::{Coded, reason};
+use protocol::exchange::LineFault::{Late, NoData, NoMainRegister, Silent, WrongMeter, WrongTransaction};
 use protocol::meter::NodeId;
+use protocol::miss_reason::MissReason::{self, Line, Refused};
 use raft_store::state::State;
 
 use super::{Cause, SilentGroup};
@@ -109,27 +111,22 @@ fn meters_text(state: &State, group: &SilentGroup<'_>, reason: &str) -> CauseTex
     let first = names.first().cloned().unwrap_or_default();
     let more = if group.meters > names.len() as u64 { " .." } else { "" };
     let subject = format!("{} {}{more}", if group.meters == 1 { "meter" } else { "meters" }, names.join(", "));
-    let remedy = match reason {
-        "no-answer" => "check its wiring, its battery and its address: others on its line answer".to_owned(),
-        "wrong-meter" => "another meter has this address: see `hearth reading list --flagged`".to_owned(),
-        "refused" => format!("see what it says: `hearth ledger --from 24h --unread --meter {first}`"),
-        "no-main-register" => format!(
+    let remedy = match MissReason::reported(reason) {
+        Some(Line(Silent)) => "check its wiring, its battery and its address: others on its line answer",
+        Some(Line(WrongMeter)) => "another meter has this address: see `hearth reading list --flagged`",
+        Some(Refused) => &format!("see what it says: `hearth ledger --from 24h --unread --meter {first}`"),
+        Some(Line(NoMainRegister)) => &format!(
             "give its telegram from `hearth reading list {first} -o json` to `hearth decode`, and correct its profile; \
              `hearth reading redecode` then fills the missed slots"
         ),
-        "no-data" => {
-            "it may limit its read-outs to save its battery: see its manual, and read it less often".to_owned()
-        }
-        "late-answer" => {
-            "raise extra_answer_ms of its line; `hearth line trace` shows how late the answers are".to_owned()
-        }
-        "wrong-transaction" => {
-            "update the server's firmware, or put it into transparent mode and use tcp://".to_owned()
-        }
-        _ => "check whether two meters have one address, and the wiring: others on its line answer".to_owned(),
+        Some(Line(NoData)) => "it may limit its read-outs to save its battery: see its manual, and read it less often",
+        Some(Line(Late)) => "raise extra_answer_ms of its line; `hearth line trace` shows how late the answers are",
+        Some(Line(WrongTransaction)) => "update the server's firmware, or put it into transparent mode and use tcp://",
+        _ => "check whether two meters have one address, and the wiring: others on its line answer",
     };
     let (meters, lines, since) = group.extent();
-    CauseText { subject, coded: coded!(cause::MetersSilent { meter: first, reason, meters, lines, since }), remedy }
+    let coded = coded!(cause::MetersSilent { meter: first, reason, meters, lines, since });
+    CauseText { subject, coded, remedy: remedy.to_owned() }
 }
 
 fn line_remedy(reason: &str, line: &str) -> String {

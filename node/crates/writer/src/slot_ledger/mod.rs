@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use base::clock::{Moment, cluster_now};
+use base::clock::{Moment, cluster_now, millis};
 use base::config::{self, Config};
 use base::timetable::{NoSuchZone, Timetable, Zone};
 use cluster::heartbeat_table::NodeSilence;
@@ -343,8 +343,4 @@ impl CloseLimit {
         }
         limit
     }
-}
-
-fn millis(span: Duration) -> u64 {
-    u64::try_from(span.as_millis()).unwrap_or(u64::MAX)
 }

@@ -58,7 +58,7 @@ pub(super) fn row_error(row: u32, column: &str, message: Message) -> RowError {
 }
 
 /// What was imported and will not work as asked. `row` is counted in the request; 0 is about no single row.
-pub(super) fn row_warning(row: u32, Message { code, parameters, text }: Message) -> RowWarning {
+pub fn row_warning(row: u32, Message { code, parameters, text }: Message) -> RowWarning {
     RowWarning { row, message: text, code, parameters, sheet: String::new() }
 }
 

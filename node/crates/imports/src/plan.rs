@@ -19,7 +19,7 @@ use super::fields;
 use super::merge::GivenColumns;
 
 /// What import files list: a line or a meter, as a message of the console.
-pub(crate) trait Listed: Clone + Default + Send + Sync + 'static {
+pub trait Listed: Clone + Default + Send + Sync + 'static {
     type Spec: Clone + PartialEq + Send + 'static;
     const KIND: &'static str;
     const COLUMNS: &'static [&'static str];
@@ -47,14 +47,14 @@ struct Change<S> {
     after: S,
 }
 
-pub(super) struct Plan<R: Listed> {
+pub struct Plan<R: Listed> {
     changes: Vec<Change<R::Spec>>,
     unchanged: u32,
 }
 
 impl<R: Listed> Plan<R> {
     /// What `rows` would do to `state`, or every fault there is.
-    pub(super) fn new(
+    pub fn new(
         state: &State,
         rows: &[R],
         options: &ImportOptions,
@@ -80,26 +80,26 @@ impl<R: Listed> Plan<R> {
         if errors.is_empty() { Ok(plan) } else { Err(errors) }
     }
 
-    pub(super) const fn is_empty(&self) -> bool {
+    pub const fn is_empty(&self) -> bool {
         self.changes.is_empty()
     }
 
-    pub(super) fn entry(&self, at: UnixMillis) -> Entry {
+    pub fn entry(&self, at: UnixMillis) -> Entry {
         R::entry(at, self.changes.iter().map(|change| (change.before.clone(), change.after.clone())).collect())
     }
 
     /// The lines that the changes are about, each with its row.
-    pub(super) fn lines(&self) -> impl Iterator<Item = (u32, &str)> {
+    pub fn lines(&self) -> impl Iterator<Item = (u32, &str)> {
         self.changes.iter().map(|change| (change.row, R::line(&change.after)))
     }
 
     /// The number that a row of the entry has in the request.
-    pub(super) fn row_of_request(&self, row: u32) -> u32 {
+    pub fn row_of_request(&self, row: u32) -> u32 {
         let at = usize::try_from(row).unwrap_or_default().checked_sub(1);
         at.and_then(|at| self.changes.get(at)).map_or(row, |change| change.row)
     }
 
-    pub(super) fn counts(&self) -> ImportReply {
+    pub fn counts(&self) -> ImportReply {
         let created = self.changes.iter().filter(|change| change.before.is_none()).count();
         let updated = self.changes.len() - created;
         let [created, updated] = [created, updated].map(|count| u32::try_from(count).unwrap_or(u32::MAX));
@@ -107,14 +107,14 @@ impl<R: Listed> Plan<R> {
     }
 
     /// The counts with every change and the name of this plan.
-    pub(super) fn described(&self) -> ImportReply {
+    pub fn described(&self) -> ImportReply {
         let mut reply = ImportReply { changes: self.changes.iter().map(row_change::<R>).collect(), ..self.counts() };
         reply.plan = format!("{:08x}", crc32c::crc32c(&reply.encode_to_vec()));
         reply
     }
 
     /// What the log would answer, found out on a copy of the state: faults that only all lines and meters together show.
-    pub(super) fn faults(&self, state: &State) -> Vec<RowError> {
+    pub fn faults(&self, state: &State) -> Vec<RowError> {
         match apply(&mut state.clone(), LogPosition::default(), &self.entry(UnixMillis(u64::MAX))) {
             Reply::Rows(faults) => self.errors(faults),
             _ => Vec::new(),
@@ -122,14 +122,14 @@ impl<R: Listed> Plan<R> {
     }
 
     /// Faults of rows of the entry as faults of rows of the request.
-    pub(super) fn errors(&self, faults: Vec<RowFault>) -> Vec<RowError> {
+    pub fn errors(&self, faults: Vec<RowFault>) -> Vec<RowError> {
         let row = |fault: &RowFault| self.row_of_request(fault.row);
         faults.into_iter().map(|fault| row_error(row(&fault), &fault.column, fault.message)).collect()
     }
 }
 
 /// A name with full-width letters or digits is kept where it is in use.
-pub(super) fn fold_name<R: Listed>(name: &mut String, state: &State) {
+pub fn fold_name<R: Listed>(name: &mut String, state: &State) {
     if !name.is_ascii() && R::find(state, name).is_none() {
         *name = lists::table::fold(name).into_owned();
     }

@@ -1,16 +1,9 @@
-//! Imports of lines and meters: rows as messages, and what the cluster keeps of them.
+//! Carries out an import of lines or meters.
 //!
 //! ```text
 //!   rows --> plan: what would change --> all sound: one entry --> created, updated, unchanged, and lines that are overloaded now
 //!                                   +--> any fault: nothing is imported, and every fault is answered by its row and column
 //! ```
-
-mod faults;
-mod fields;
-mod lines;
-mod merge;
-mod meters;
-mod plan;
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -18,13 +11,7 @@ use std::sync::Arc;
 use base::clock::cluster_now;
 use base::config;
 use cluster::capacity::{LineLoads, Load};
-use faults::row_warning;
-pub use fields::{idempotency_key, name, schedule, selector};
-pub use lines::{checked_line, line_message};
-pub use meters::{SOURCES, meter_message, schedule_source};
-pub(super) use plan::Listed;
-use plan::Plan;
-pub use plan::changes_text;
+use imports::{Listed, Plan, row_warning};
 use protocol::api::admin::{ImportOptions, ImportReply, RowError, RowWarning};
 use protocol::coded;
 use protocol::codes::Message;

@@ -9,13 +9,14 @@
 use std::collections::BTreeSet;
 
 use billing::{BUILDING, Place};
-use consumption::analysis::tree::Sources;
 use mysql::{BillingStore, DatabaseError, Members, MeterCondition, Places};
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
+use super::tree::Sources;
+
 #[derive(Debug, Default)]
-pub(super) struct Selection {
+pub struct Selection {
     /// The [`Place::depth`] that the request names.
     pub depth: usize,
     pub parts: Sources,

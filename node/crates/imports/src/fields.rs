@@ -11,7 +11,6 @@ use raft_store::state::membership::Labels;
 use raft_store::state::plant::Selector;
 use raft_store::state::plant::schedule::Schedule;
 use raft_store::state::registry::{Endpoint, Parity, StopBits};
-use tonic::Status;
 
 const NAME_CHARACTERS_MAX: usize = 128;
 const LABELS_MAX: usize = 32;
@@ -90,11 +89,11 @@ const fn is_invisible(c: char) -> bool {
 }
 
 /// Empty, or written like a name.
-pub fn idempotency_key(key: String) -> Result<String, Status> {
+pub fn idempotency_key(key: String) -> Result<String, Message> {
     if key.is_empty() {
         return Ok(key);
     }
-    name(key).map_err(|fault| Message { text: format!("key {fault}"), ..fault }.invalid_argument())
+    name(key).map_err(|fault| Message { text: format!("key {fault}"), ..fault })
 }
 
 /// `tcp://HOST:PORT` and the same with `rfc2217`, `udp` or `modbus-tcp`; `serial:///dev/NAME` or `dialin://UNIT`

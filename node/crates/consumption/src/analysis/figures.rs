@@ -3,33 +3,29 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{BUILDING, Days, Place, Unit};
-use consumption::analysis::tree::{Sources, Totals};
-use consumption::analysis::wording::{amount, degrees};
 use heat::Sums;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::{BillingStore, DatabaseError, FindingFilter, MeterCondition};
+use mysql::{BillingStore, DatabaseError, FindingFilter, MeterCondition, PlantZone};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
-use tonic::Status;
 
-use super::sources::Selection;
-use super::{failed, progress};
-use crate::{Admin, selection};
+use super::selection::Selection;
+use super::tree::{Sources, Totals};
+use super::wording::{amount, degrees};
 
 const DAYS_USUAL: u32 = 30;
 const DAYS_MAX: u32 = 400;
-const PLACES_MAX: u32 = 1_000;
 /// Days of meters and places that one call reads.
 const ROWS_MAX: usize = 2_000_000;
 /// Meters that are named for one place.
 const NAMES_MAX: usize = 20;
 
 /// What turns the days of a place into messages. They are those of the previous period, then those of the asked one.
-struct Report {
+pub struct Report {
     unit: Unit,
     both: Days,
     previous_days: usize,
@@ -45,7 +41,7 @@ struct Report {
 }
 
 /// It ends with the last analysed day at the latest, unless it begins later.
-fn period(request: &api::GetHeatRequest, analysed_to: Date) -> Result<Days, Message> {
+pub fn period(request: &api::GetHeatRequest, analysed_to: Date) -> Result<Days, Message> {
     let (from, to) = (billing::optional_day("from", &request.from)?, billing::optional_day("to", &request.to)?);
     let to = match (from, to) {
         (Some(from), Some(to)) if from >= analysed_to => to,
@@ -79,50 +75,17 @@ fn mean(values: &[Option<f64>]) -> Option<f64> {
     (count > 0).then(|| values.iter().flatten().sum::<f64>() / count as f64)
 }
 
-impl Admin {
-    pub(super) async fn heat(&self, request: api::GetHeatRequest) -> Result<api::GetHeatReply, Status> {
-        if !request.meter.is_empty() && !request.selector.is_empty() {
-            return Err(coded!(error::HeatMeterAndSelector).invalid_argument());
-        }
-        let state = self.read().await?.state;
-        let (asked, selected) =
-            (selection::selector(&state, &request.selector)?, self.billed_meters(&state, &request.selector)?);
-        let meter = if request.meter.is_empty() { None } else { Some(self.edited_meter(&request.meter).await?) };
-        let store = &mut *self.store().await?;
-        let (unit, analysis) = (progress::unit(store, &request.unit).await?, progress::analysis(store).await?);
-        let analysed_to = analysis.last_day.parse().and_then(Date::tomorrow).unwrap_or_else(|_| self.today());
-        let period = period(&request, analysed_to).map_err(Message::invalid_argument)?;
-        let (selection, conditions) = match meter {
-            Some(meter) => (Selection::of_meter(store, meter).await, vec![MeterCondition::of_meter(meter)]),
-            None => (Selection::of(store, asked.as_ref(), &selected).await, MeterCondition::all_of(&selected)),
-        };
-        let selection = selection.map_err(failed)?;
-        if selection.parts.is_empty() && self.area().is_none() {
-            for (label, value) in asked.iter().flat_map(Selector::terms) {
-                self.check_value(&state, label, value).await?;
-            }
-        }
-        let children = if meter.is_some() { Vec::new() } else { selection.children() };
-        let limit = if request.limit == 0 { PLACES_MAX } else { request.limit.min(PLACES_MAX) };
-        let page = Vec::from_iter(children.iter().skip(request.offset as usize).take(limit as usize).cloned());
-        let mut report = self.report(store, unit, period, asked).await.map_err(failed)?;
-        report.read_sums(store, &selection, &page).await?;
-        report.read_details(store, &selection, &page, (conditions, meter)).await.map_err(failed)?;
-        let reply = report.reply(&selection, &page, page.len() == children.len() && meter.is_none());
-        let (from, to, places_total) = (period.from.to_string(), period.to.to_string(), children.len() as u32);
-        Ok(api::GetHeatReply { from, to, places_total, analysis: Some(analysis), ..reply })
-    }
-
-    async fn report(
-        &self,
+impl Report {
+    pub async fn new(
         store: &mut BillingStore,
+        zone: &PlantZone,
         unit: Unit,
         period: Days,
         asked: Option<Selector>,
-    ) -> Result<Report, DatabaseError> {
-        let (zone, both) = (self.zone(), Days { from: previous(period).from, to: period.to });
+    ) -> Result<Self, DatabaseError> {
+        let both = Days { from: previous(period).from, to: period.to };
         let outdoor: BTreeMap<_, _> = store.outdoor_days().await?.into_iter().collect();
-        Ok(Report {
+        Ok(Self {
             unit,
             both,
             previous_days: previous(period).each().len(),
@@ -134,30 +97,29 @@ impl Admin {
             meter_names: BTreeMap::new(),
         })
     }
-}
 
-impl Report {
-    async fn read_sums(
+    /// The inner error says that too much is asked for.
+    pub async fn read_sums(
         &mut self,
         store: &mut BillingStore,
         selection: &Selection,
         page: &[Place],
-    ) -> Result<(), Status> {
+    ) -> Result<Result<(), Message>, DatabaseError> {
         let needed = selection.parts_for(page);
         let all = || [&needed].into_iter().chain(&selection.whole);
         let (parts, days) = (all().map(Sources::len).sum::<usize>(), self.seconds.len());
         if parts * days > ROWS_MAX {
-            return Err(coded!(error::HeatSelectionTooLarge { parts, days }).invalid_argument());
+            return Ok(Err(coded!(error::HeatSelectionTooLarge { parts, days })));
         }
         // The stored total comes last, and replaces that of a page.
         for sources in all() {
-            self.totals.extend(sources.add_up(store, self.both, selection.depth).await.map_err(failed)?);
+            self.totals.extend(sources.add_up(store, self.both, selection.depth).await?);
         }
-        Ok(())
+        Ok(Ok(()))
     }
 
     /// The open findings, and the names of the meters at the asked place and in the homes.
-    async fn read_details(
+    pub async fn read_details(
         &mut self,
         store: &mut BillingStore,
         selection: &Selection,
@@ -188,7 +150,7 @@ impl Report {
     }
 
     /// `has_all`: `page` has every place within.
-    fn reply(&self, selection: &Selection, page: &[Place], has_all: bool) -> api::GetHeatReply {
+    pub fn reply(&self, selection: &Selection, page: &[Place], has_all: bool) -> api::GetHeatReply {
         let (asked, days): (Vec<_>, Vec<_>) =
             self.totals.iter().filter(|(place, _)| place.depth() == selection.depth).unzip();
         let total = added(self.seconds.len(), days);

@@ -1,0 +1,13 @@
+//! Lines and meters as rows of an import: their checks, and the [`Plan`] of what they would change. No I/O.
+
+mod faults;
+pub mod fields;
+mod lines;
+mod merge;
+mod meters;
+mod plan;
+
+pub use faults::row_warning;
+pub use lines::{checked_line, line_message};
+pub use meters::{SOURCES, meter_message, schedule_source};
+pub use plan::{Listed, Plan, changes_text};
