@@ -134,3 +134,25 @@ async fn a_late_reading_is_dated_by_when_it_was_read() {
     );
     check(clerk, period, "late", "960|estimated|estimated");
 }
+
+#[tokio::test]
+async fn a_meter_without_a_past_is_compared_with_its_volume_and_temperatures() {
+    let Some(office) = Office::open(&["right,Elm,1,1,".to_owned(), "tripled,Elm,1,2,".to_owned()]).await else {
+        return;
+    };
+    let clerk = &office.admin;
+    let every_two_hours = |kwh: i64| {
+        let read = |step: i64| Reading { minutes: step % 12 * 120, ..reading(step / 12, 5_000 + kwh * step) };
+        (0..=31 * 12).map(read).collect()
+    };
+    office.store(&[("right", every_two_hours(2)), ("tripled", every_two_hours(6))]);
+    // 29 litres an hour that cool by 30 K give off 1 kW.
+    office.sql(
+        "UPDATE reading SET volume_millilitre = 1e8 + 29000 * TIMESTAMPDIFF(HOUR, '2025-10-01', slot), \
+         flow_millilitre_per_hour = 29000, supply_milli_celsius = 70000, return_milli_celsius = 40000",
+    );
+    office.roll_up().await;
+    clerk.run("heat analyse --from 2025-11-01 --wait");
+    let rows = clerk.list(&format!("report bill {MONTH}"), "rows", "meter used_in_unit status expected_by");
+    assert_eq!(rows, ["right|720|measured|water", "tripled|2160|held|water"]);
+}

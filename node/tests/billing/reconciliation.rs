@@ -48,6 +48,11 @@ async fn a_run_is_issued_once_each_meter_has_one_payer() {
     assert_eq!(problems(), [""; 0]);
     let balances = clerk.list("billing balance 1 Elm", "balances", BALANCE);
     assert_eq!(balances, ["2010|0|2010|0|0", "3000|2700|300|0|0", "1320|0|0|1320|0", "1170|1170|0|0|0"]);
+    let exported = clerk.run("billing export 1 - --table balances");
+    assert!(
+        exported.contains("1,draft,,Elm / 1,2025-11-01,2025-11-30,energy,3000,2700,300,0,0,,,Elm,1,,"),
+        "{exported}"
+    );
     clerk
         .says("billing show 1", &["8083.333 kWh of heat = 4453.333 billed + 2310 losses + 1320 vacant + 0 not billed"]);
 

@@ -50,6 +50,7 @@ struct Export {
 struct Position {
     statement: Option<Statement>,
     row: Option<Row>,
+    has_balances: bool,
 }
 
 fn unwritten(error: impl std::fmt::Display) -> Status {
@@ -146,6 +147,12 @@ impl Export {
                 .rows(position)
                 .await?
                 .map(|all| all.iter().map(|one| tables::row(&run, &one.message(Unit::KWH), &zone)).collect()),
+            // The file of one statement tells nothing of the neighbours.
+            RunTable::Balances if self.named.is_some() || std::mem::replace(&mut position.has_balances, true) => None,
+            RunTable::Balances => {
+                let all = self.store.balances(self.run.id).await.map_err(failed)?;
+                Some(all.iter().map(|one| tables::balance(&run, &one.message())).collect())
+            }
         })
     }
 

@@ -11,8 +11,8 @@ use protocol::api::admin as api;
 use super::args;
 
 pub const AFTER_HELP: &str = "\
-An XLSX file has sheets of statements, charges and rows; a CSV file has one of these. An HTML file has a page for each statement, to be
-printed from a browser.
+An XLSX file has sheets of statements, charges, rows and balances; a CSV file has one of these. An HTML file has a page for each
+statement, to be printed from a browser.
 
 Examples:
   hearth billing export 7 november.xlsx
@@ -27,7 +27,7 @@ pub struct Args {
     /// File to write, ending with .xlsx, .csv or .html; - for CSV on stdout
     file: PathBuf,
     /// What a CSV file has; statements if absent
-    #[arg(long, value_parser = ["statements", "charges", "rows"])]
+    #[arg(long, value_parser = ["statements", "charges", "rows", "balances"])]
     table: Option<String>,
     /// Language of an HTML file; en if absent
     #[arg(long, value_parser = ["en", "zh"])]

@@ -1,8 +1,8 @@
-//! The statements, charges and rows of a run as tables. Billing systems rely on their columns: add at the end, and never rename.
+//! The statements, charges, rows and balances of a run as tables. Billing systems rely on their columns: add at the end, and never rename.
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use protocol::api::admin::{BillRemark, Charge, Run, RunRow, Statement};
+use protocol::api::admin::{Balance, BillRemark, Charge, Run, RunRow, Statement};
 use raft_store::state::registry::PLACES;
 
 use super::{is_draft, last_day};
@@ -13,14 +13,19 @@ pub enum RunTable {
     Statements,
     Charges,
     Rows,
+    Balances,
 }
 
 /// The name of each column with its cell.
 type Record = Vec<(&'static str, Cell)>;
 
 impl RunTable {
-    pub const ALL: [(&str, Self); 3] =
-        [("statements", Self::Statements), ("charges", Self::Charges), ("rows", Self::Rows)];
+    pub const ALL: [(&str, Self); 4] = [
+        ("statements", Self::Statements),
+        ("charges", Self::Charges),
+        ("rows", Self::Rows),
+        ("balances", Self::Balances),
+    ];
 
     pub fn header(self) -> Vec<String> {
         let (run, owner) = (Run::default(), Statement::default());
@@ -28,6 +33,7 @@ impl RunTable {
             Self::Statements => statement_record(&run, &owner),
             Self::Charges => charge_record(&run, &owner, &Charge::default()),
             Self::Rows => row_record(&run, &RunRow::default(), &TimeZone::UTC),
+            Self::Balances => balance_record(&run, &Balance::default()),
         };
         record.into_iter().map(|(name, _)| name.to_owned()).collect()
     }
@@ -44,6 +50,10 @@ pub fn charges(run: &Run, statement: &Statement) -> impl Iterator<Item = Vec<Cel
 /// Times are in `zone`.
 pub fn row(run: &Run, row: &RunRow, zone: &TimeZone) -> Vec<Cell> {
     cells(row_record(run, row, zone))
+}
+
+pub fn balance(run: &Run, balance: &Balance) -> Vec<Cell> {
+    cells(balance_record(run, balance))
 }
 
 /// For the printed pages of a workbook.
@@ -123,6 +133,18 @@ fn charge_record(run: &Run, statement: &Statement, it: &Charge) -> Record {
         ("amount", number(&it.amount)),
     ];
     [of_run(run), of_owner(statement), of_days(&it.from, &it.to), values].concat()
+}
+
+fn balance_record(run: &Run, it: &Balance) -> Record {
+    let values = vec![
+        ("counter", text(&it.counter)),
+        ("metered_kwh", number(&it.metered_kwh)),
+        ("billed_kwh", number(&it.billed_kwh)),
+        ("losses_kwh", number(&it.losses_kwh)),
+        ("vacant_kwh", number(&it.vacant_kwh)),
+        ("not_billed_kwh", number(&it.not_billed_kwh)),
+    ];
+    [of_run(run), vec![("place", text(&it.path))], of_days(&run.from, &run.to), values, of_place(&it.place)].concat()
 }
 
 fn row_record(run: &Run, of_run_row: &RunRow, zone: &TimeZone) -> Record {

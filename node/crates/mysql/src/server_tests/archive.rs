@@ -285,3 +285,34 @@ async fn files_that_the_database_does_not_know_come_back_with_every_value_and_th
     plant.archive().await.unwrap();
     assert_eq!((plant.answers().await.unwrap(), plant.count("reading_day").await), (answers, 6));
 }
+
+#[tokio::test]
+async fn files_that_release_0_2_0_named_without_a_checksum_come_back_too() {
+    let Some(plant) = Plant::new().await else { return };
+    let answers = plant.answers().await.unwrap();
+    plant.archive().await.unwrap();
+    for file in plant.files() {
+        let (name, _checksum) = file.to_str().unwrap().rsplit_once('-').unwrap();
+        std::fs::rename(&file, format!("{name}.parquet")).unwrap();
+    }
+    plant.db.sql("DELETE FROM archive_file").await;
+    let mut session = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
+    let unlisted = crate::compare_archive(&mut session, |_, _| true).await.unwrap().unlisted;
+    assert!(unlisted.len() == 7 && unlisted[0].ends_with("-00000.parquet"), "{unlisted:?}");
+    assert_eq!(crate::take_back_files(&mut session, &unlisted).await, Ok(Vec::new()));
+    assert_eq!(plant.answers().await.unwrap(), answers);
+}
+
+#[tokio::test]
+async fn no_day_moves_while_a_person_holds_the_lock_for_a_plain_dump() {
+    let Some(mut plant) = Plant::new().await else { return };
+    let mut person = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
+    person.execute("DO GET_LOCK(CONCAT('hearth.', DATABASE()), 60)").await.unwrap();
+    let (before, patient) = (plant.count("reading").await, plant.config.migrate_timeout);
+    plant.config.migrate_timeout = Duration::from_secs(8);
+    assert!(plant.archive().await.is_err());
+    assert_eq!((plant.count("reading").await, plant.files().len()), (before, 0));
+    person.execute("DO RELEASE_ALL_LOCKS()").await.unwrap();
+    plant.config.migrate_timeout = patient;
+    assert_eq!(plant.archive().await.unwrap().len(), 2);
+}
