@@ -80,7 +80,15 @@ pub async fn inspect(session: &mut Session) -> Result<Inspection, DatabaseError>
 /// `lock` ends the queries of the checkpoint's rows.
 pub async fn inspect_in_transaction(session: &mut Session, lock: &str) -> Result<Inspection, DatabaseError> {
     let [first, last] = CHECKPOINT_TABLES;
-    let (checkpoint, flaw) = match (load(session, first, lock).await?, load(session, last, lock).await?) {
+    let mut both = (load(session, first, lock).await?, load(session, last, lock).await?);
+    // Each query sees what was committed before it, so the leader's next checkpoint may have come between the two.
+    while both.0 != both.1
+        && let again = load(session, first, lock).await?
+        && again != both.0
+    {
+        both = (again, load(session, last, lock).await?);
+    }
+    let (checkpoint, flaw) = match both {
         (None, None) => (StoredCheckpoint::default(), Some(EMPTY)),
         (Some(one), None) | (None, Some(one)) => (one, Some(PARTLY_RESTORED)),
         (Some(first), Some(last)) if first != last => {
