@@ -53,6 +53,41 @@ async fn no_checkpoint_commits_after_any_part_of_the_database_went_back() {
     }
 }
 
+#[tokio::test]
+async fn checkpoints_that_are_written_meanwhile_are_no_dump_that_is_being_loaded() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (mut writer, mut last) = (db.migrated().await.session, StoredCheckpoint::default());
+    first_checkpoint(&mut writer, None, &last).await.unwrap();
+    let mut maintenance = crate::connect(&db.config(), crate::SessionPurpose::Maintain).await.unwrap();
+    let write = async {
+        for _ in 0..200 {
+            last.number += 1;
+            first_checkpoint(&mut writer, None, &last).await.unwrap();
+        }
+    };
+    let look = async {
+        loop {
+            assert_eq!(inspect(&mut maintenance).await.unwrap().flaw, None);
+        }
+    };
+    tokio::select! { () = write => {}, () = look => {} }
+}
+
+#[tokio::test]
+async fn an_audit_row_keeps_its_codes_and_one_without_needs_no_columns_for_them() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (mut session, mut coded) = (db.migrated().await.session, act(2));
+    coded.act.act.what = protocol::coded!(act::MeterRemoved { meter: "\"a\" 表" });
+    coded.act.result = protocol::coded!(error::NotFound { kind: "meter", name: "a b" });
+    let (rows, query) = ([coded, act(1), act(0)], crate::ActQuery { limit: 9, ..Default::default() });
+    crate::write_acts(&mut session, &rows[..2]).await.unwrap();
+    assert_eq!(crate::Reader::new(db.config()).acts(&query).await.unwrap(), rows[..2]);
+    db.sql("ALTER TABLE audit DROP what_code, DROP what_parameters, DROP result_code, DROP result_parameters").await;
+    crate::write_acts(&mut session, &rows[2..]).await.unwrap();
+    let read = crate::Reader::new(db.config()).acts(&query).await.unwrap();
+    assert_eq!((&read[0].act.act.what.text, &read[1..]), (&rows[0].act.act.what.text, &rows[1..]));
+}
+
 fn act(number: u64) -> ActRow {
     ActRow::of(
         number,

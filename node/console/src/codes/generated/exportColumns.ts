@@ -1,0 +1,36 @@
+// Written by a test of node/crates/cli/src/export/columns.rs with UPDATE_DOCS=1.
+export const COLUMNS = [
+  ["meter", "text", "meter"],
+  ["line", "text", "line"],
+  ["slot [UTC]", "utc", "slot"],
+  ["slot [ZONE]", "local", "slot"],
+  ["kind", "text", "kind"],
+  ["read_at [UTC]", "utc", "readAt"],
+  ["read_at [ZONE]", "local", "readAt"],
+  ["energy [kWh]", "kwh", "energyJoule"],
+  ["cooling_energy [kWh]", "kwh", "coolingEnergyJoule"],
+  ["volume [m3]", "millionths", "volumeMillilitre"],
+  ["power [kW]", "millionths", "powerMilliwatt"],
+  ["flow [m3/h]", "millionths", "flowMillilitrePerHour"],
+  ["supply_temp [degC]", "thousandths", "supplyMilliCelsius"],
+  ["return_temp [degC]", "thousandths", "returnMilliCelsius"],
+  ["temp_difference [K]", "thousandths", "differenceMillikelvin"],
+  ["operating_time [s]", "whole", "operatingSeconds"],
+  ["on_time [s]", "whole", "onSeconds"],
+  ["error_flags", "whole", "errorFlags"],
+  ["meter_time", "text", "meterTime"],
+  ["valve", "text", "valve"],
+  ["quality", "whole", "quality"],
+  ["quality_words", "flags", "quality"],
+  ["missed", "text", "missed"],
+  ["region", "text", "region"],
+  ["station", "text", "station"],
+  ["community", "text", "community"],
+  ["building", "text", "building"],
+  ["unit", "text", "unit"],
+  ["household", "text", "household"],
+  ["labels", "text", "labels"],
+] as const;
+
+/** By their bits. */
+export const FLAGS = ["rounded", "invalid-value", "meter-error", "low-battery", "out-of-range", "clock-off", "incomplete", "implausible", "index-back", "jump", "unit-changed", "meter-changed", "backfilled", "unread-register", "bit-14", "bit-15", "bit-16", "bit-17", "bit-18", "bit-19", "bit-20", "bit-21", "bit-22", "bit-23", "bit-24", "bit-25", "bit-26", "bit-27", "bit-28", "bit-29", "bit-30", "bit-31"];
