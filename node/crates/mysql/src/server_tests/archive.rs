@@ -298,7 +298,7 @@ async fn files_that_release_0_2_0_named_without_a_checksum_come_back_too() {
     plant.db.sql("DELETE FROM archive_file").await;
     let mut session = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
     let unlisted = crate::compare_archive(&mut session, |_, _| true).await.unwrap().unlisted;
-    assert!(unlisted.len() == 7 && unlisted[0].ends_with("-00000.parquet"), "{unlisted:?}");
+    assert!(unlisted.len() == 7 && unlisted[0].ends_with("-00001.parquet"), "{unlisted:?}");
     assert_eq!(crate::take_back_files(&mut session, &unlisted).await, Ok(Vec::new()));
     assert_eq!(plant.answers().await.unwrap(), answers);
 }

@@ -40,6 +40,7 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
             "balances|0",
             "late readings|0",
             "journal|0",
+            "audit codes|0",
         ]
     );
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
@@ -140,6 +141,7 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
             "balances|0",
             "late readings|0",
             "journal|0",
+            "audit codes|0",
             "later|0"
         ]
     );
