@@ -13,10 +13,22 @@ pub fn checksum(bytes: &[u8]) -> u8 {
 
 /// The CRC of EN 13757-4 clause 10.3 (polynomial 3D65, started at 0, inverted) and of compact M-Bus frames.
 pub fn crc16(bytes: &[u8]) -> u16 {
-    const POLYNOMIAL: u16 = 0x3D65;
-    let shift = |crc: u16, _| if crc & 0x8000 == 0 { crc << 1 } else { crc << 1 ^ POLYNOMIAL };
-    !bytes.iter().fold(0, |crc, byte| (0..8).fold(crc ^ u16::from(*byte) << 8, shift))
+    let of_byte = |byte: u8| CRC16_TABLE.get(usize::from(byte)).copied().unwrap_or_default();
+    !bytes.iter().fold(0, |crc: u16, byte| crc << 8 ^ of_byte((crc >> 8) as u8 ^ byte))
 }
+
+/// The remainder of each byte.
+#[allow(clippy::indexing_slicing, reason = "evaluated by the compiler")]
+static CRC16_TABLE: [u16; 256] = {
+    const POLYNOMIAL: u16 = 0x3D65;
+    let (mut table, mut byte) = ([0; 256], 1);
+    while byte < table.len() {
+        let half: u16 = table[byte / 2];
+        table[byte] = if half >> 15 == byte as u16 & 1 { half << 1 } else { half << 1 ^ POLYNOMIAL };
+        byte += 1;
+    }
+    table
+};
 
 /// The number in BCD `bytes`, least significant first; `None` where a digit is not 0..9 or there are over 19 digits.
 pub fn bcd_decode(bytes: &[u8]) -> Option<u64> {
@@ -117,6 +129,11 @@ impl<'a> Cursor<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_crc_has_the_check_value_of_its_catalogue_entry() {
+        assert_eq!(crc16(b"123456789"), 0xC2B7);
+    }
 
     #[test]
     fn bcd_goes_both_ways_least_significant_byte_first() {
