@@ -9,7 +9,7 @@
 //! ```
 //!
 //! A format is learned from a format frame whose signature is right, or from any full frame. An expanded frame is the full one
-//! byte for byte: both CRCs are checked. At most [`MOST_FORMATS`] formats are kept, the ones last learned.
+//! byte for byte, but for its fillers: both CRCs are checked. The number of formats kept is bounded: the ones last learned stay.
 
 use std::collections::VecDeque;
 
@@ -17,7 +17,7 @@ use super::frame::ci;
 use super::header;
 use super::kind::compact_header;
 use super::payload::Payload;
-use super::record::skip_block;
+use super::record::{dif, skip_block};
 use super::value::{fixed_length, variable_length};
 use crate::bytes::{Cursor, crc16};
 
@@ -27,16 +27,46 @@ pub const MOST_FORMATS: usize = 64;
 const VARIABLE: u8 = 0xD;
 
 /// Formats by their signatures.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub struct Formats {
     known: VecDeque<Format>,
+    limit: usize,
 }
 
+/// The DIFs and VIFs of a full frame.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Format {
+pub struct Format {
     signature: u16,
-    /// DIF and VIF of each record.
     blocks: Vec<u8>,
+}
+
+impl Format {
+    /// The format of a format frame or of a full frame behind control information `kind`, if it has one.
+    pub fn of(kind: u8, data: &[u8]) -> Option<Self> {
+        let blocks = match kind {
+            ci::FORMAT => told(data)?,
+            ci::FORMAT_SHORT => told(data.get(header::SHORT_LENGTH..)?)?,
+            ci::FORMAT_LONG => told(data.get(header::LENGTH..)?)?,
+            ci::LONG_HEADER | ci::SHORT_HEADER | ci::NO_HEADER => blocks(data.get(Payload::header_length(kind)..)?)?,
+            _ => return None,
+        };
+        Some(Self::from_bytes(blocks))
+    }
+
+    /// The format that was stored as [`Format::bytes`]. Damaged bytes have another signature, and fit no frame.
+    pub fn from_bytes(blocks: Vec<u8>) -> Self {
+        Self { signature: crc16(&blocks), blocks }
+    }
+
+    /// DIF and VIF of each record, as a format frame has them: all that has to be stored.
+    pub fn bytes(&self) -> &[u8] {
+        &self.blocks
+    }
+
+    /// The CRC by which compact frames name it.
+    pub const fn signature(&self) -> u16 {
+        self.signature
+    }
 }
 
 /// Why a compact frame is not read.
@@ -53,28 +83,45 @@ pub enum CompactFault {
     Misfit(u16),
 }
 
+impl Default for Formats {
+    fn default() -> Self {
+        Self::with_limit(MOST_FORMATS)
+    }
+}
+
 impl Formats {
-    /// None known.
+    /// None known, and room for [`MOST_FORMATS`].
     pub fn new() -> Self {
         Self::default()
+    }
+
+    /// None known, and room for `limit`.
+    pub const fn with_limit(limit: usize) -> Self {
+        Self { known: VecDeque::new(), limit }
+    }
+
+    /// The formats, the one last learned last.
+    pub fn iter(&self) -> impl Iterator<Item = &Format> {
+        self.known.iter()
+    }
+
+    /// Adds a format, in place of any with its signature; whether it is new.
+    pub fn insert(&mut self, format: Format) -> bool {
+        let is_new = !self.known.contains(&format);
+        self.known.retain(|known| known.signature != format.signature);
+        self.known.push_back(format);
+        if self.known.len() > self.limit {
+            self.known.pop_front();
+        }
+        is_new
     }
 
     /// Learns the format of a format frame or of a full frame behind control information `kind`; its signature, if
     /// there was one to learn.
     pub fn learn(&mut self, kind: u8, data: &[u8]) -> Option<u16> {
-        let blocks = match kind {
-            ci::FORMAT => told(data)?,
-            ci::FORMAT_SHORT => told(data.get(header::SHORT_LENGTH..)?)?,
-            ci::FORMAT_LONG => told(data.get(header::LENGTH..)?)?,
-            ci::LONG_HEADER | ci::SHORT_HEADER | ci::NO_HEADER => blocks(data.get(Payload::header_length(kind)..)?)?,
-            _ => return None,
-        };
-        let signature = crc16(&blocks);
-        self.known.retain(|format| format.signature != signature);
-        self.known.push_back(Format { signature, blocks });
-        if self.known.len() > MOST_FORMATS {
-            self.known.pop_front();
-        }
+        let format = Format::of(kind, data)?;
+        let signature = format.signature;
+        self.insert(format);
         Some(signature)
     }
 
@@ -98,19 +145,25 @@ impl Formats {
     }
 }
 
-/// The blocks a format frame tells, where its signature is theirs; the length before it may be left out.
+/// The blocks a format frame tells, where its signature is theirs; the length before it may be left out. Fillers may
+/// follow, and 2F is a VIF as well: only the signature tells where the blocks end.
 fn told(data: &[u8]) -> Option<Vec<u8>> {
     [1, 0].into_iter().find_map(|before| {
         let mut cursor = Cursor::new(data.get(before..)?);
         let signature = cursor.array().map(u16::from_le_bytes)?;
-        (crc16(cursor.rest()) == signature).then(|| cursor.rest().to_vec())
+        let mut ends = std::iter::successors(Some(cursor.rest()), |blocks| blocks.strip_suffix(&[dif::FILLER]));
+        ends.find(|blocks| crc16(blocks) == signature).map(<[u8]>::to_vec)
     })
 }
 
 /// The blocks of a full frame's records; none where maker's data stand behind them, for these have no format.
 fn blocks(records: &[u8]) -> Option<Vec<u8>> {
     let (mut cursor, mut blocks) = (Cursor::new(records), Vec::new());
-    while !cursor.is_empty() {
+    while let Some(first) = cursor.peek() {
+        if first == dif::FILLER {
+            cursor.byte();
+            continue;
+        }
         let (coding, block) = skip_block(&mut cursor)?;
         blocks.extend(block);
         cursor.take(value_length(coding, &mut cursor.clone())?)?;
@@ -120,13 +173,14 @@ fn blocks(records: &[u8]) -> Option<Vec<u8>> {
 
 /// Values behind their blocks, in turn; `None` where either has more than the other.
 fn fill(blocks: &[u8], mut values: Cursor<'_>) -> Option<Vec<u8>> {
-    let (mut blocks, mut records) = (Cursor::new(blocks), Vec::new());
+    let mut records = Vec::with_capacity(blocks.len() + values.rest().len());
+    let mut blocks = Cursor::new(blocks);
     while !blocks.is_empty() {
         let (coding, block) = skip_block(&mut blocks)?;
         records.extend(block);
         records.extend(values.take(value_length(coding, &mut values.clone())?)?);
     }
-    values.is_empty().then_some(records)
+    values.rest().iter().all(|byte| *byte == dif::FILLER).then_some(records)
 }
 
 /// The bytes of a value with its LVAR, where it has one.
@@ -202,6 +256,16 @@ mod tests {
         assert_eq!(formats.known.len(), MOST_FORMATS);
         assert!(formats.known.iter().all(|format| format.blocks != [0x01, 0xFF, 0]));
         assert_eq!(formats.learn(ci::NO_HEADER, &[0x0F, 1, 2]), None);
+    }
+
+    #[test]
+    fn fillers_are_no_part_of_a_format_or_of_the_values() {
+        let padded = |data: &[u8]| [data, &[dif::FILLER; 3]].concat();
+        let full = Format::of(ci::NO_HEADER, &padded(&[&[dif::FILLER; 2], &FULL[..]].concat())).expect("a format");
+        assert_eq!(Format::of(ci::FORMAT, &padded(&[&[13, 0xED, 0xA8], &BLOCKS[..]].concat())), Some(full.clone()));
+        let mut formats = Formats::new();
+        assert_eq!([formats.insert(full.clone()), formats.insert(full)], [true, false]);
+        assert_eq!(formats.expand(ci::COMPACT, &padded(&COMPACT)), Ok((ci::NO_HEADER, FULL.to_vec())));
     }
 
     #[test]
