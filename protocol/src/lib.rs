@@ -37,5 +37,6 @@ pub mod stored;
 pub mod telegram;
 pub mod telnet;
 pub mod wake_up;
+pub mod wmbus;
 
 pub use miss_reason::MissReason;

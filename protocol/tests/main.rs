@@ -30,3 +30,4 @@ mod services_mbus;
 mod slaves_mbus;
 mod telnet;
 mod unread;
+mod wmbus;

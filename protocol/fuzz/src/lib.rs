@@ -6,6 +6,7 @@
 //!   exchange                a meter that answers anything: every dialogue ends, and a reading has sound frames only
 //!   dialin                  a unit that says anything, also into its meters' answers
 //!   telnet                  a serial server that says anything: the data does not depend on how it is cut
+//!   wmbus                   any bytes as a radio telegram: what opens has readable records, and tells truly what opened it
 //! ```
 //!
 //! A target panics where one of these does not hold, and never otherwise.
@@ -13,6 +14,7 @@
 mod dialin;
 mod readings;
 mod telnet;
+mod wmbus;
 
 use std::sync::LazyLock;
 use std::time::Duration;
@@ -34,12 +36,13 @@ use protocol::modbus;
 use protocol::profile::Catalogue;
 use readings::{pushed, stored};
 pub use telnet::telnet;
+pub use wmbus::wmbus;
 
 /// A target.
 pub type Try = fn(&[u8]);
 
 /// Every target by its name.
-pub const TARGETS: [(&str, Try); 7] = [
+pub const TARGETS: [(&str, Try); 8] = [
     ("mbus", mbus),
     ("cjt188", cjt188),
     ("modbus", modbus),
@@ -47,6 +50,7 @@ pub const TARGETS: [(&str, Try); 7] = [
     ("exchange", exchange),
     ("dialin", dialin),
     ("telnet", telnet),
+    ("wmbus", wmbus),
 ];
 
 /// The longest input looked at, in bytes: as much as a scanner holds.

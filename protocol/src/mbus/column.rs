@@ -77,7 +77,7 @@ const KAMSTRUP_COOLING: Extension = Extension::NONE.with(0xFF).with(0x02);
 
 /// What a meter measures, by the medium in its header (EN 13757-3, table "device type identification").
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Medium {
+pub(crate) enum Medium {
     Heat,
     Cooling,
     Combined,
@@ -89,7 +89,7 @@ pub(super) enum Medium {
 }
 
 impl Medium {
-    pub(super) const fn of(header: Option<Header>) -> Self {
+    pub(crate) const fn of(header: Option<Header>) -> Self {
         let Some(header) = header else { return Self::Other };
         match header.medium {
             0x04 | 0x0C => Self::Heat,

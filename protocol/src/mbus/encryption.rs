@@ -6,27 +6,31 @@
 //!   records         2F 2F ..       two fillers in front: this is what decrypted data begin with
 //! ```
 //!
-//! The configuration alone never refuses a telegram that reads as records. There are no keys to decrypt with.
+//! The configuration alone never refuses a telegram that reads as records. Wired telegrams are not decrypted.
 
 use crate::bytes::Cursor;
 
 /// What stands before decrypted records.
-const DECRYPTED: [u8; 2] = [0x2F, 0x2F];
+pub(crate) const DECRYPTED: [u8; 2] = [0x2F, 0x2F];
 /// Bytes of one encrypted block.
 const BLOCK: usize = 16;
 /// Mode 7 has one more byte of configuration before the records.
 const EXTENSION: usize = 1;
 
+/// The mode that a configuration field names, and the bytes that it announces as encrypted in modes 5 and 7.
+pub(crate) const fn announced([low, high]: [u8; 2]) -> (u8, usize) {
+    (high & 0x1F, (low >> 4) as usize * BLOCK)
+}
+
 /// The mode a configuration field may mean; `None` where it means none that exists.
 pub(super) fn mode(config: &[u8]) -> Option<u8> {
-    let mode = (Cursor::new(config).array().map(u16::from_le_bytes)? >> 8 & 0x1F) as u8;
+    let (mode, _) = announced(Cursor::new(config).array()?);
     matches!(mode, 2..=10 | 13).then_some(mode)
 }
 
 /// The mode, where `data` are exactly the encrypted blocks that the configuration announces.
 pub(super) fn certain_mode(config: &[u8], data: &[u8]) -> Option<u8> {
-    let mode = mode(config).filter(|mode| matches!(mode, 5 | 7))?;
-    let blocks = usize::from(config.first()? >> 4) * BLOCK;
+    let (mode, blocks) = Cursor::new(config).array().map(announced).filter(|(mode, _)| matches!(mode, 5 | 7))?;
     let is_whole = blocks > 0 && (data.len() == blocks || mode == 7 && data.len() == blocks + EXTENSION);
     let is_decrypted = data.starts_with(&DECRYPTED) || data.get(EXTENSION..).is_some_and(|d| d.starts_with(&DECRYPTED));
     (is_whole && !is_decrypted).then_some(mode)

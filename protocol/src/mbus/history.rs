@@ -20,7 +20,7 @@ use super::time::{Parts, TimePoint};
 use super::value::Value;
 use super::vif::Meaning;
 use crate::gather::Gathering;
-use crate::meter::{CivilTime, Frozen, SetDay};
+use crate::meter::{CivilTime, Frozen, Measurement, Quality, SetDay};
 
 /// Moments taken of one answer, at most.
 const MOST_FROZEN: usize = 64;
@@ -36,17 +36,25 @@ pub(super) fn frozen(records: &[&Record<'_>], columns: &[Column], set_day: Optio
         .collect()
 }
 
-fn is_date(record: &Record<'_>) -> bool {
+/// Whether it is the date of a storage number other than the current one.
+pub(crate) fn is_date(record: &Record<'_>) -> bool {
     record.place.storage > 0
         && [Meaning::Date, Meaning::DateTime].iter().any(|of| record.is(*of, at(record.place.storage)))
 }
 
-const fn at(storage: u64) -> Place {
+/// The place of the device's own value under a storage number.
+pub(crate) const fn at(storage: u64) -> Place {
     Place { storage, ..Place::CURRENT }
 }
 
 fn of_storage(records: &[&Record<'_>], storage: u64, columns: &[Column], set_day: Option<SetDay>) -> Option<Frozen> {
     let at = moment(records, at(storage), set_day)?;
+    let (measurements, quality) = counters(records, storage, columns);
+    (!measurements.is_empty()).then_some(Frozen { at, measurements, quality })
+}
+
+/// The counters under a storage number, and the doubts about them.
+pub(crate) fn counters(records: &[&Record<'_>], storage: u64, columns: &[Column]) -> (Vec<Measurement>, Quality) {
     let mut gathering = Gathering::default();
     // Records that only their order tells apart may stand in another order under a storage number.
     let is_current =
@@ -57,8 +65,7 @@ fn of_storage(records: &[&Record<'_>], storage: u64, columns: &[Column], set_day
             .filter(|record| column.holds(record, storage))
             .for_each(|record| column.gather(record, &mut gathering));
     }
-    let (measurements, quality) = gathering.finish();
-    (!measurements.is_empty()).then_some(Frozen { at, measurements, quality })
+    gathering.finish()
 }
 
 /// The one moment that all dates at `place` name.

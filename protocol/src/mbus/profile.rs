@@ -61,7 +61,7 @@ impl Profile {
     }
 
     /// The columns for a meter that sent `header` and `records`: its own, and the standard's for other quantities.
-    pub(super) fn columns_for(&self, header: Option<Header>, records: &[&Record<'_>]) -> Vec<Column> {
+    pub(crate) fn columns_for(&self, header: Option<Header>, records: &[&Record<'_>]) -> Vec<Column> {
         let own = self.columns.as_deref().unwrap_or_default();
         let is_free = |column: &Column| self.standard && own.iter().all(|own| own.quantity != column.quantity);
         own.iter().map(|own| own.of_maker(header)).chain(column::standard(header, records).filter(is_free)).collect()

@@ -20,7 +20,7 @@ use crate::main_register;
 use crate::meter::{CivilTime, Quality, Quantity, Reading, ValveState};
 
 /// The reading in the telegrams of one answer; `asked` stands for the identity where the meter gave none.
-pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile, asked: String, raw: Vec<u8>) -> Decoded {
+pub(crate) fn assemble(telegrams: &[Payload<'_>], profile: &Profile, asked: String, raw: Vec<u8>) -> Decoded {
     let mut records: Vec<&Record<'_>> =
         Vec::with_capacity(telegrams.iter().map(|telegram| telegram.records.len()).sum());
     records.extend(telegrams.iter().flat_map(|telegram| &telegram.records));

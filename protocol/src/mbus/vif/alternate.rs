@@ -16,7 +16,7 @@ pub(super) fn entry(code: u8) -> Vif<'static> {
         0x10 | 0x11 => Vif::new(Meaning::Volume, "Volume", Unit::CubicMetre, n + 2),
         0x14..=0x17 => Vif::other("Reactive power", "var", low(code)),
         0x18 | 0x19 => Vif::other("Mass", "kg", n + 5),
-        0x1A | 0x1B => Vif::other("Relative humidity", "%", n - 1),
+        0x1A | 0x1B => Vif { meaning: Meaning::Humidity, ..Vif::other("Relative humidity", "%", n - 1) },
         0x20 | 0x21 => Vif::new(Meaning::Volume, "Volume", Unit::CubicFoot, -n),
         0x22 | 0x23 => Vif::new(Meaning::Volume, "Volume", Unit::Gallon, n - 1),
         0x24 => Vif::new(Meaning::Flow, "Volume flow", Unit::GallonPerMinute, -3),
@@ -43,7 +43,7 @@ fn temperature(code: u8) -> Vif<'static> {
         0x58..=0x5B => (Meaning::FlowTemp, "Flow temperature", Unit::Fahrenheit),
         0x5C..=0x5F => (Meaning::ReturnTemp, "Return temperature", Unit::Fahrenheit),
         0x60..=0x63 => (Meaning::TempDifference, "Temperature difference", Unit::FahrenheitDifference),
-        _ => (Meaning::Other, "External temperature", Unit::Fahrenheit),
+        _ => (Meaning::ExternalTemp, "External temperature", Unit::Fahrenheit),
     };
     Vif::new(meaning, name, unit, low(code) - 3)
 }

@@ -33,6 +33,12 @@ pub enum Meaning {
     ErrorFlags,
     /// Remote control (FD 1F).
     RemoteControl,
+    /// Units of a heat cost allocator. No profile names it, nor the next two.
+    AllocatorUnits,
+    /// External temperature.
+    ExternalTemp,
+    /// Relative humidity.
+    Humidity,
     /// Something no column has.
     Other,
 }
@@ -73,6 +79,9 @@ impl Meaning {
             Self::FabricationNumber => "fabrication_number",
             Self::ErrorFlags => "error_flags",
             Self::RemoteControl => "remote_control",
+            Self::AllocatorUnits => "allocator_units",
+            Self::ExternalTemp => "external_temp",
+            Self::Humidity => "humidity",
             Self::Other => "other",
         }
     }

@@ -1,0 +1,80 @@
+//! The quantities of allocators, room sensors and due dates, which the reading of a wired meter has no column for.
+
+use crate::amount::{Amount, Dimension, Unit};
+use crate::mbus::record::{Place, Record};
+use crate::mbus::value::Value;
+use crate::mbus::vif::Meaning;
+use crate::meter::Quantity;
+
+/// A quantity that is no [`Quantity`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum ExtraQuantity {
+    /// An allocator's units since its due date, in thousandths.
+    AllocatorUnits,
+    /// Room temperature, m°C.
+    RoomTemp,
+    /// Radiator temperature, m°C.
+    RadiatorTemp,
+    /// Relative humidity, in thousandths of a per cent.
+    Humidity,
+    /// Heat energy at the due date, J.
+    DueEnergy,
+    /// Cooling energy at the due date, J.
+    DueCoolingEnergy,
+    /// Volume at the due date, mL.
+    DueVolume,
+    /// An allocator's units at the due date, in thousandths.
+    DueAllocatorUnits,
+}
+
+impl ExtraQuantity {
+    /// The name used on the command line.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::AllocatorUnits => "allocator_units",
+            Self::RoomTemp => "room_temp",
+            Self::RadiatorTemp => "radiator_temp",
+            Self::Humidity => "humidity",
+            Self::DueEnergy => "due_energy",
+            Self::DueCoolingEnergy => "due_cooling_energy",
+            Self::DueVolume => "due_volume",
+            Self::DueAllocatorUnits => "due_allocator_units",
+        }
+    }
+
+    /// The fixed unit of the integers that carry this quantity.
+    pub const fn unit(self) -> &'static str {
+        match self {
+            Self::AllocatorUnits | Self::DueAllocatorUnits => "mHCA",
+            Self::RoomTemp | Self::RadiatorTemp => Quantity::SupplyTemp.unit(),
+            Self::Humidity => "m%RH",
+            Self::DueEnergy | Self::DueCoolingEnergy => Quantity::Energy.unit(),
+            Self::DueVolume => Quantity::Volume.unit(),
+        }
+    }
+}
+
+/// One such value: an exact integer in the quantity's fixed unit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Extra {
+    /// What was measured.
+    pub quantity: ExtraQuantity,
+    /// How much, in [`ExtraQuantity::unit`].
+    pub value: i64,
+}
+
+/// The first valid number of a temperature, or of a quantity without dimension, in thousandths.
+pub(super) fn number<'r, 'a: 'r>(
+    records: impl IntoIterator<Item = &'r Record<'a>>,
+    meaning: Meaning,
+    place: Place,
+) -> Option<i64> {
+    let in_thousandths = |amount: Amount| match amount.unit().dimension() {
+        Dimension::Plain => amount.scaled(3, Unit::Plain).fixed(),
+        _ => amount.fixed(),
+    };
+    records.into_iter().filter(|record| record.is(meaning, place)).find_map(|record| match record.value {
+        Value::Number(amount) => in_thousandths(amount).map(|fixed| fixed.value),
+        _ => None,
+    })
+}

@@ -1,0 +1,61 @@
+//! Standard records, written from the fields of a maker's layout.
+
+use crate::mbus::history::at;
+use crate::mbus::time::TimePoint;
+
+/// The storage numbers of the current value and of the due date.
+pub(super) const NOW: u64 = 0;
+pub(super) const DUE: u64 = 1;
+
+/// The VIFs that makers' layouts stand for.
+pub(super) mod vif {
+    pub const KILOWATT_HOURS: u8 = 0x06;
+    pub const MEGAJOULES: u8 = 0x0E;
+    pub const LITRES: u8 = 0x13;
+    pub const HECTOLITRES: u8 = 0x15;
+    /// In 0.01 °C.
+    pub const FLOW_TEMP: u8 = 0x59;
+    /// In 0.01 °C.
+    pub const EXTERNAL_TEMP: u8 = 0x65;
+    pub const DATE: u8 = 0x6C;
+    pub const ALLOCATOR_UNITS: u8 = 0x6E;
+}
+
+/// A list of records in the making.
+#[derive(Debug, Default)]
+pub(super) struct Writer(Vec<u8>);
+
+impl Writer {
+    /// Adds an integer. It takes six bytes, so that 32 bits without sign fit.
+    pub(super) fn number(self, storage: u64, vif: u8, number: impl Into<i64>) -> Self {
+        let [bytes @ .., _, _] = number.into().to_le_bytes();
+        self.record(storage, 0x6, vif, &bytes)
+    }
+
+    /// Adds eight BCD digits.
+    pub(super) fn bcd(self, storage: u64, vif: u8, digits: [u8; 4]) -> Self {
+        self.record(storage, 0xC, vif, &digits)
+    }
+
+    /// Adds a date of type G.
+    pub(super) fn date(self, storage: u64, date: [u8; 2]) -> Self {
+        self.record(storage, 0x2, vif::DATE, &date)
+    }
+
+    fn record(mut self, storage: u64, coding: u8, vif: u8, value: &[u8]) -> Self {
+        self.0.extend(at(storage).encode(coding));
+        self.0.push(vif);
+        self.0.extend_from_slice(value);
+        self
+    }
+
+    pub(super) fn finish(self) -> Vec<u8> {
+        self.0
+    }
+}
+
+/// Whether two bytes are a date of type G, or one of the ways to say that there is none.
+pub(super) fn is_date_or_none(date: [u8; 2]) -> bool {
+    let is_date = TimePoint::decode(&date).is_some_and(|date| date.month.and(date.day).is_some());
+    is_date || matches!(date, [0x00, 0x00] | [0xFF, 0xFF])
+}
