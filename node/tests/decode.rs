@@ -312,3 +312,17 @@ mod conformance {
         }
     }
 }
+
+#[test]
+fn wireless_telegrams_are_decrypted_and_a_compact_one_is_read_by_the_full_one_before_it() {
+    // An invented meter and key, encrypted in the link layer.
+    let full = "2D443A630100009001048D202A01020320BA9E14A9952C340E91911463B16406C8242F54335FFAACC562B595CC97";
+    let compact = "27443A630100009001048D202A010203206BD01537C397576983950763B16406B574B0677759D5BA";
+    let (code, text) = decode(&["--protocol", "wmbus", "--key", "616E20696E76656E746564206B65792E", full, compact]);
+    assert_eq!((code, text.lines().count()), (Some(0), 2), "{text}");
+    for part in [r#""protection":"encrypted""#, r#"{"quantity":"due_energy","value":14400000000,"unit":"J"}"#] {
+        assert!(text.lines().all(|line| line.contains(part)), "{part}: {text}");
+    }
+    let (code, text) = decode(&["--protocol", "wmbus", full]);
+    assert!(code == Some(1) && text.contains(r#""code":"no-key""#), "{text}");
+}

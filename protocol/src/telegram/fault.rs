@@ -7,7 +7,8 @@ use crate::detect::FrontFault;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{message} (at {offset})")]
 pub struct Fault {
-    /// A stable word: empty, bad-hex, no-frame, truncated, bad-checksum, no-answer, refused, undecodable, ambiguous, unsupported.
+    /// A stable word: empty, bad-hex, no-frame, truncated, bad-checksum, no-answer, refused, undecodable, ambiguous, unsupported;
+    /// of wireless M-Bus also fragment, no-key, wrong-key, bad-mac, format-unknown.
     pub code: &'static str,
     /// In words.
     pub message: String,

@@ -55,7 +55,8 @@ impl fmt::Display for Json {
 }
 
 fn quoted(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    write!(f, "{}", serde_json::Value::from(text))
+    // U+0085 is a line break to some readers, and an object takes one line.
+    f.write_str(&serde_json::Value::from(text).to_string().replace('\u{85}', "\\u0085"))
 }
 
 fn separated<T>(
@@ -82,5 +83,6 @@ mod tests {
     fn numbers_keep_every_digit_and_text_is_escaped() {
         let json = Json::Object(vec![("a", Json::number("540.60000000000000000001")), ("b", Json::text("\"\n"))]);
         assert_eq!(json.to_string(), r#"{"a":540.60000000000000000001,"b":"\"\n"}"#);
+        assert_eq!(Json::text("\u{85}").to_string(), r#""\u0085""#);
     }
 }

@@ -34,17 +34,22 @@ pub fn reply(frame: &Frame, formats: &mut Formats) -> Result<(Fields, String), F
         return Ok(told(*address, signature));
     }
     let payload = Payload::parse(*kind, data).map_err(|fault| undecodable(fault, *kind, data))?;
-    let raws = raws(*kind, data);
-    let records = payload.records.iter().enumerate();
-    let records = records.map(|(nth, shown)| record(shown, raws.get(nth).copied().unwrap_or_default()));
     let fields = vec![
         ("protocol", Json::text("mbus")),
         ("address", Json::number(address)),
         ("header", header(*kind, data, &payload)),
-        ("records", Json::list(records.chain(payload.makers.map(|bytes| makers(bytes, payload.more_follow))))),
+        ("records", records(*kind, data, &payload)),
         ("more_records_follow", Json::Bool(payload.more_follow)),
     ];
     Ok((fields, table(*address, &payload)))
+}
+
+/// The records of `payload`, which was read from the `data` behind control information `kind`.
+pub fn records(kind: u8, data: &[u8], payload: &Payload) -> Json {
+    let raws = raws(kind, data);
+    let records = payload.records.iter().enumerate();
+    let records = records.map(|(nth, shown)| record(shown, raws.get(nth).copied().unwrap_or_default()));
+    Json::list(records.chain(payload.makers.map(|bytes| makers(bytes, payload.more_follow))))
 }
 
 /// The full frame behind a compact one.
@@ -167,8 +172,13 @@ fn value(value: &Value) -> Json {
 
 fn table(address: u8, payload: &Payload) -> String {
     let identity = payload.identity().unwrap_or_default();
-    let mut rows = vec![format!("mbus address {address} {identity}")];
-    rows.extend(payload.records.iter().map(|record| {
+    let head = format!("mbus address {address} {identity}");
+    [head].into_iter().chain(rows(payload)).collect::<Vec<_>>().join("\n")
+}
+
+/// A row for each record.
+pub fn rows(payload: &Payload) -> impl Iterator<Item = String> {
+    let rows = payload.records.iter().map(|record| {
         let place = record.place;
         let notes = record.notes;
         let name = words::quantity(&record.name);
@@ -182,7 +192,6 @@ fn table(address: u8, payload: &Payload) -> String {
             record.unit
         );
         text.trim_end().to_owned()
-    }));
-    rows.extend(payload.makers.map(|bytes| format!("  manufacturer data {}", hex(bytes))));
-    rows.join("\n")
+    });
+    rows.chain(payload.makers.map(|bytes| format!("  manufacturer data {}", hex(bytes))))
 }

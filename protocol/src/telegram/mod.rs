@@ -13,6 +13,8 @@ mod fault;
 pub mod json;
 mod mbus;
 mod modbus;
+pub mod stored;
+pub mod wmbus;
 pub mod words;
 
 pub use fault::Fault;

@@ -21,8 +21,10 @@ use protocol::cjt188::payload::Rules;
 use protocol::detect;
 use protocol::mbus::compact::Formats;
 use protocol::meter::Dialect;
+use protocol::profile::Catalogue;
 use protocol::telegram::json::Json;
-use protocol::telegram::{Fault, Told, explain, front, next_telegram, reply, rules};
+use protocol::telegram::{Fault, Told, explain, front, next_telegram, reply, rules, wmbus};
+use protocol::wmbus::Key;
 
 use self::stored::StoredPreview;
 use super::profile::named;
@@ -41,6 +43,9 @@ pub struct Args {
     /// Protocol of the telegrams
     #[arg(long, value_enum, default_value_t = Protocol::Auto)]
     protocol: Protocol,
+    /// Key of a wireless M-Bus meter, in hexadecimal digits; repeat it to try several
+    #[arg(long = "key", value_name = "HEX")]
+    keys: Vec<Key>,
     /// Layout of CJ/T 188 data, if it cannot be detected
     #[arg(long, value_enum)]
     layout: Option<Layout>,
@@ -66,12 +71,14 @@ pub enum Protocol {
     Cjt188,
     /// Modbus RTU.
     Modbus,
+    /// Wireless M-Bus, one telegram for each argument or line; never detected.
+    Wmbus,
 }
 
 impl Protocol {
     const fn dialect(self) -> Option<Dialect> {
         match self {
-            Self::Auto => None,
+            Self::Auto | Self::Wmbus => None,
             Self::Mbus => Some(Dialect::Mbus),
             Self::Cjt188 => Some(Dialect::Cjt188),
             Self::Modbus => Some(Dialect::Modbus),
@@ -108,6 +115,14 @@ pub fn run(args: &Args, format: Format) -> Result<(), Failure> {
     if format == Format::Yaml {
         return Err(Failure::Usage("a decoded telegram cannot be written as YAML: use -o json".to_owned()));
     }
+    match args.protocol {
+        Protocol::Wmbus if args.explain => {
+            return Err(Failure::Usage("wireless telegrams cannot be explained: leave out --explain".to_owned()));
+        }
+        Protocol::Wmbus => {}
+        _ if args.keys.is_empty() => {}
+        _ => return Err(Failure::Usage("only wireless telegrams are decrypted: add --protocol wmbus".to_owned())),
+    }
     let text = input(args)?;
     let mut lines: Vec<&str> = text.lines().filter(|line| !line.trim().is_empty()).collect();
     if lines.is_empty() {
@@ -115,6 +130,9 @@ pub fn run(args: &Args, format: Format) -> Result<(), Failure> {
     }
     let catalogue = profiles::load(args.profiles.as_deref()).map_err(|error| Failure::Refused(error.to_string()))?;
     let profile = args.profile.as_deref().map(|name| named(&catalogue, name)).transpose()?;
+    if args.protocol == Protocol::Wmbus {
+        return tell_wireless(&lines, args, format, &catalogue);
+    }
     let by_profile = profile.map(rules).unwrap_or_default();
     let mut decoder = Decoder {
         dialect: args.protocol.dialect().or(profile.map(|profile| profile.about.dialect)),
@@ -145,6 +163,10 @@ fn input(args: &Args) -> Result<String, Failure> {
         }
         (None, [only]) if only == "-" => {
             text_of(std::io::stdin()).map_err(|error| Failure::Refused(format!("stdin: {error}")))
+        }
+        // A wireless telegram has no start byte to find the next one by.
+        (None, words) if args.protocol == Protocol::Wmbus && words.iter().any(|word| word.len() > 2) => {
+            Ok(words.join("\n"))
         }
         (None, words) => Ok(words.join(" ")),
     }
@@ -187,6 +209,25 @@ fn tell_line(line: &str, args: &Args, format: Format, decoder: &mut Decoder<'_>)
         at += length;
     }
     Ok(is_sound)
+}
+
+/// Tells one wireless telegram a line.
+fn tell_wireless(lines: &[&str], args: &Args, format: Format, catalogue: &Catalogue) -> Result<(), Failure> {
+    let name = args.profile.as_deref();
+    let unknown = || Failure::Refused(catalogue.unknown(name.unwrap_or_default(), Dialect::Mbus).text);
+    let profiles = catalogue.mbus(name).ok_or_else(unknown)?;
+    let (mut formats, mut is_sound) = (Formats::new(), true);
+    for line in lines {
+        let bytes = digits(line.trim().trim_start_matches("0x"));
+        let told = bytes.and_then(|bytes| wmbus::told(&bytes, &args.keys, &mut formats, &profiles));
+        let told = told.map(|(mut told, values)| {
+            values.into_iter().for_each(|values| stored::show(values.decoded, &values.extras, &mut told));
+            told
+        });
+        is_sound &= told.is_ok();
+        tell(told, None, format)?;
+    }
+    if is_sound { Ok(()) } else { Err(Failure::Reported) }
 }
 
 /// The same, with how to name here what the telegram does not tell.

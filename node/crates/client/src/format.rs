@@ -53,6 +53,8 @@ pub fn value_text(value: &Value) -> String {
         "m°C" => (1, 1_000, 2, "°C"),
         "mK" => (1, 1_000, 2, "K"),
         "s" => (1, 3_600, 0, "h"),
+        "mHCA" => (1, 1_000, 1, "units"),
+        "m%RH" => (1, 1_000, 1, "%"),
         other => (1, 1, 0, other),
     };
     let shown = decimal(i128::from(value.value) * numerator, denominator, digits);

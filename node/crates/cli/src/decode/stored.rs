@@ -7,14 +7,14 @@ use client::format::value_text;
 use protocol::api::admin::Value;
 use protocol::decoded::Decoded;
 use protocol::detect::Frame;
-use protocol::exchange::LineFault;
 use protocol::mbus::frame::Frame as MbusFrame;
-use protocol::meter::{Dialect, Measurement, Quality, Reading, ValveState};
+use protocol::meter::{Dialect, Measurement, Quality, Reading};
 use protocol::modbus::frame::Direction;
 use protocol::profile::Catalogue;
 use protocol::stored;
-use protocol::telegram::Told;
 use protocol::telegram::json::Json;
+use protocol::telegram::{Told, stored as preview};
+use protocol::wmbus::Extra;
 
 /// The most replies that make one reading.
 const REPLIES_MAX: usize = 64;
@@ -33,21 +33,15 @@ impl<'a> StoredPreview<'a> {
     }
 
     /// Adds `profile` and `stored` to what is `told` of a reply with values.
-    pub(super) fn add(&mut self, frame: &Frame, (fields, text): &mut Told) {
+    pub(super) fn add(&mut self, frame: &Frame, told: &mut Told) {
         let decoded = match frame {
             Frame::Mbus(frame @ MbusFrame::Long { .. }) if !frame.is_from_master() => self.mbus(frame),
             Frame::Cjt188(frame) => self.decode(Dialect::Cjt188, &frame.encode_after(0)),
             Frame::Modbus(frame, Direction::Replies) => self.modbus(frame.encode()),
             Frame::Mbus(_) | Frame::Modbus(..) => None,
         };
-        let Some(Decoded { mut reading, unread }) = decoded else { return };
-        if !reading.measurements.iter().all(Measurement::is_plausible) {
-            reading.quality = reading.quality.with(Quality::IMPLAUSIBLE);
-        }
-        fields.extend([("profile", Json::text(&reading.profile)), ("stored", json(&reading, &unread))]);
-        text.push_str(&format!("\nprofile: {}\nstored:  {}", reading.profile, words(&reading)));
-        for register in unread {
-            text.push_str(&format!("\nunread:  {register}"));
+        if let Some(decoded) = decoded {
+            show(decoded, &[], told);
         }
     }
 
@@ -76,29 +70,26 @@ impl<'a> StoredPreview<'a> {
     }
 }
 
-fn json(reading: &Reading, unread: &[String]) -> Json {
-    let value = |Measurement { quantity, value }: &Measurement| {
-        let (name, unit) = (Json::text(quantity.name()), Json::text(quantity.unit()));
-        Json::Object(vec![("quantity", name), ("value", Json::number(value)), ("unit", unit)])
-    };
-    let missed = reading.lacks_main_register.then(|| LineFault::NoMainRegister.name());
-    Json::Object(vec![
-        ("values", Json::list(reading.measurements.iter().map(value))),
-        ("valve", Json::maybe(reading.valve.map(ValveState::name), Json::text)),
-        ("doubts", Json::list(reading.quality.words().into_iter().map(Json::text))),
-        ("unread", Json::list(unread.iter().map(Json::text))),
-        ("missed", Json::maybe(missed, Json::text)),
-    ])
+/// Adds `profile` and `stored` to what is told of a telegram.
+pub(super) fn show(Decoded { mut reading, unread }: Decoded, extras: &[Extra], (fields, text): &mut Told) {
+    if !reading.measurements.iter().all(Measurement::is_plausible) {
+        reading.quality = reading.quality.with(Quality::IMPLAUSIBLE);
+    }
+    fields.extend([("profile", Json::text(&reading.profile)), ("stored", preview::json(&reading, extras, &unread))]);
+    text.push_str(&format!("\nprofile: {}\nstored:  {}", reading.profile, words(&reading, extras)));
+    for register in unread {
+        text.push_str(&format!("\nunread:  {register}"));
+    }
 }
 
-fn words(reading: &Reading) -> String {
-    let value = |Measurement { quantity, value }: &Measurement| {
-        value_text(&Value { quantity: quantity.name().to_owned(), value: *value, unit: quantity.unit().to_owned() })
+fn words(reading: &Reading, extras: &[Extra]) -> String {
+    let value = |(quantity, value, unit): (&str, i64, &str)| {
+        value_text(&Value { quantity: quantity.to_owned(), value, unit: unit.to_owned() })
     };
     let valve = reading.valve.map(|valve| format!("valve={}", valve.name()));
     let doubts = Some(reading.quality.words().join("+")).filter(|doubts| !doubts.is_empty());
     let parts =
-        reading.measurements.iter().map(value).chain(valve).chain(doubts.map(|doubts| format!("doubts={doubts}")));
+        preview::values(reading, extras).map(value).chain(valve).chain(doubts.map(|doubts| format!("doubts={doubts}")));
     let values = parts.collect::<Vec<_>>().join(", ");
     match (reading.lacks_main_register, values.as_str()) {
         (false, _) => values,
