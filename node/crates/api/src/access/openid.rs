@@ -3,6 +3,7 @@
 
 use protocol::api::admin as api;
 use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::access::{AccessChange, Secret};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{State, UnixMillis};
@@ -26,7 +27,10 @@ impl Admin {
         self.openid.as_ref().ok_or_else(|| coded!(error::NoProvider).status(tonic::Code::Unimplemented))
     }
 
-    pub(super) async fn begin_at_provider(&self) -> Result<api::BeginDeviceLoginReply, Status> {
+    pub(super) async fn begin_at_provider(
+        &self,
+        _: api::BeginDeviceLoginRequest,
+    ) -> Result<api::BeginDeviceLoginReply, Status> {
         let provider = self.provider()?;
         // It counts until it succeeds, also when the request is given up.
         self.logins.failed_at_provider(self.caller.address.map(|address| address.ip()));
@@ -128,7 +132,7 @@ impl Admin {
             OpenIdError::Refused(_) => {
                 self.logins.failed_at_provider(self.caller.address.map(|address| address.ip()));
                 self.metrics.login_refused();
-                self.cluster.refusals().note(&self.caller, &coded!(act::ProviderLoginTried), &text);
+                self.cluster.refusals().note(&self.caller, &coded!(act::ProviderLoginTried), &Message::uncoded(&text));
                 Status::permission_denied(text)
             }
         }
