@@ -137,7 +137,7 @@ fn judge_valve(got: Option<ValveState>, golden: &Golden) -> Vec<Difference> {
     differs("valve", name(golden.valve), name(got)).into_iter().collect()
 }
 
-fn differs(what: &str, expected: &str, got: &str) -> Option<Difference> {
+pub(crate) fn differs(what: &str, expected: &str, got: &str) -> Option<Difference> {
     (expected != got).then(|| Difference::new(what, expected, got))
 }
 

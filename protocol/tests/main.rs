@@ -16,6 +16,7 @@ mod injected;
 mod installations;
 mod late_mbus;
 mod late_replies;
+mod lorawan;
 mod profiles;
 mod properties;
 mod properties_cjt188;

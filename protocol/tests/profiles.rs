@@ -52,7 +52,7 @@ fn every_file_of_profiles_is_built_in_under_the_name_it_has() {
     let files: BTreeSet<String> =
         folder.map(|file| file.expect("readable").file_name().to_string_lossy().into_owned()).collect();
     let known: BTreeSet<String> =
-        Catalogue::builtin().entries().map(|entry| format!("{}.toml", entry.about.name)).collect();
+        Catalogue::builtin().summaries().map(|summary| format!("{}.toml", summary.name)).collect();
     assert_eq!(files, known);
 }
 

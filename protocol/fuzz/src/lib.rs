@@ -7,11 +7,13 @@
 //!   dialin                  a unit that says anything, also into its meters' answers
 //!   telnet                  a serial server that says anything: the data does not depend on how it is cut
 //!   wmbus                   any bytes as a radio telegram: what opens has readable records, and tells truly what opened it
+//!   lorawan                 any bytes as an uplink: a reading has each quantity once, and is missed if it has none
 //! ```
 //!
 //! A target panics where one of these does not hold, and never otherwise.
 
 mod dialin;
+mod lorawan;
 mod readings;
 mod telnet;
 mod wmbus;
@@ -20,6 +22,7 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 pub use dialin::dialin;
+pub use lorawan::lorawan;
 use protocol::bytes::Cursor;
 use protocol::cjt188;
 use protocol::exchange::{Answer, Exchange, MeterDialogue, Step, Target, Timing};
@@ -42,7 +45,7 @@ pub use wmbus::wmbus;
 pub type Try = fn(&[u8]);
 
 /// Every target by its name.
-pub const TARGETS: [(&str, Try); 8] = [
+pub const TARGETS: [(&str, Try); 9] = [
     ("mbus", mbus),
     ("cjt188", cjt188),
     ("modbus", modbus),
@@ -51,6 +54,7 @@ pub const TARGETS: [(&str, Try); 8] = [
     ("dialin", dialin),
     ("telnet", telnet),
     ("wmbus", wmbus),
+    ("lorawan", lorawan),
 ];
 
 /// The longest input looked at, in bytes: as much as a scanner holds.

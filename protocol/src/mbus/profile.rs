@@ -24,7 +24,7 @@ use crate::named::columns;
 pub use super::column::Column;
 
 /// The profile of one M-Bus model.
-#[derive(Debug, Clone, Deserialize)]
+#[derive(Debug, Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Profile {
     /// Its name, unique.
@@ -54,6 +54,11 @@ pub struct Profile {
 }
 
 impl Profile {
+    /// One that reads these `columns`, and all else by the rules of the standard.
+    pub(crate) fn standard(name: &str, columns: &[Column]) -> Self {
+        Self { name: name.to_owned(), columns: Some(columns.to_vec()), standard: true, ..Self::default() }
+    }
+
     /// Why no meter can be read by it.
     pub fn fault(&self) -> Option<String> {
         let text = "neither [[column]] nor standard = true: write what is to be read";

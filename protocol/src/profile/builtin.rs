@@ -44,3 +44,19 @@ pub(super) const FILES: &[(&str, &str)] = files![
     "modbus-onicon-system-10.toml",
     "modbus-tuf-2000m.toml",
 ];
+
+/// The same of LoRaWAN devices.
+pub(super) const LORAWAN: &[(&str, &str)] = files![
+    "lorawan-axioma-w1.toml",
+    "lorawan-browan-tbhh100.toml",
+    "lorawan-dragino-lht65.toml",
+    "lorawan-elsys.toml",
+    "lorawan-elvaco-cma11l.toml",
+    "lorawan-elvaco-cmi41xx.toml",
+    "lorawan-mclimate-ht.toml",
+    "lorawan-mclimate-vicki.toml",
+    "lorawan-micropelt-mlr003.toml",
+    "lorawan-milesight-am100.toml",
+    "lorawan-milesight-wt101.toml",
+    "lorawan-sontex-supercal.toml",
+];

@@ -24,7 +24,7 @@ pub const MOST_TEXT: usize = 64 * 1024;
 /// The longest name, characters.
 const MOST_NAME: usize = 64;
 /// The most golden dialogues of one profile, and the most telegrams of one of them.
-const MOST_GOLDEN: usize = 64;
+pub(super) const MOST_GOLDEN: usize = 64;
 /// What every profile has, beside the name that its dialect knows as well.
 const COMMON: [&str; 6] = ["dialect", "source", "maker", "model", "wake_up", "golden"];
 
@@ -159,14 +159,19 @@ fn located(path: &str, text: &str, error: &toml::de::Error) -> ProfileFault {
     if let Some(line) = nth.and_then(header) {
         return ProfileFault::new(path, Some(line), message);
     }
+    at_line(path, text, error, &message)
+}
+
+/// The `message` of an error, with its line and what stands there.
+pub(super) fn at_line(path: &str, text: &str, error: &toml::de::Error, message: &str) -> ProfileFault {
     let before = error.span().filter(|span| span.start > 0).and_then(|span| text.get(..span.start));
     let line = before.map(|before| before.bytes().filter(|byte| *byte == b'\n').count() + 1);
     let shown = line.and_then(|line| text.lines().nth(line - 1)).map(str::trim).filter(|shown| !shown.is_empty());
     let shown: Option<String> = shown.map(|shown| shown.chars().take(60).collect());
-    ProfileFault::new(path, line, shown.map_or_else(|| message.clone(), |shown| format!("`{shown}`: {message}")))
+    ProfileFault::new(path, line, shown.map_or_else(|| message.to_owned(), |shown| format!("`{shown}`: {message}")))
 }
 
-fn name<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
+pub(super) fn name<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
     let text = String::deserialize(from)?;
     let may_stand = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '-' | '.' | '_');
     let is_sound = !text.is_empty() && text.len() <= MOST_NAME && text.chars().all(may_stand);

@@ -10,6 +10,8 @@
 
 mod builtin;
 mod file;
+mod lorawan;
+mod summary;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -24,6 +26,8 @@ use crate::wake_up::WakeUp;
 use crate::{cjt188, mbus, modbus};
 
 pub use file::{About, MOST_TEXT, Model, ProfileFault};
+pub use lorawan::{GoldenUplink, LorawanEntry};
+pub use summary::Summary;
 
 /// The most profiles of a user.
 pub const MOST_FILES: usize = 1024;
@@ -36,7 +40,7 @@ static BUILTIN: LazyLock<Catalogue> = LazyLock::new(|| {
         })
     };
     let entries: Result<BTreeMap<_, _>, _> = builtin::FILES.iter().map(read).collect();
-    Catalogue::of(entries.expect("a test reads every built-in profile"), Vec::new())
+    Catalogue::of(entries.expect("a test reads every built-in profile"), BTreeMap::new(), Vec::new())
 });
 
 /// The profiles of a process; clones share them.
@@ -45,6 +49,8 @@ pub struct Catalogue(Arc<Shelves>);
 
 struct Shelves {
     entries: BTreeMap<String, Entry>,
+    /// Only the user's. The built-in ones are read when one is asked for.
+    lorawan: BTreeMap<String, LorawanEntry>,
     replaced: Vec<String>,
     mbus: Shelf<mbus::profile::Profile>,
     cjt188: Shelf<cjt188::profile::Profile>,
@@ -93,30 +99,39 @@ impl Catalogue {
     /// The built-in profiles and those of a user, given by path and text.
     pub fn with<'a>(files: impl IntoIterator<Item = (&'a str, &'a str)>) -> Result<Self, ProfileFault> {
         let mut entries = BUILTIN.0.entries.clone();
-        let mut replaced = Vec::new();
+        let (mut of_lorawan, mut replaced, mut paths) = (BTreeMap::new(), Vec::new(), BTreeMap::new());
         for (nth, (path, text)) in files.into_iter().enumerate() {
             if nth >= MOST_FILES {
                 return Err(ProfileFault::new(path, None, format!("more than {MOST_FILES} profiles: remove some")));
             }
-            let (about, model) = file::read(path, text)?;
-            let name = about.name.clone();
-            let entry = Entry { about, model, path: Some(path.to_owned()), text: text.to_owned() };
-            match entries.insert(name.clone(), entry).map(|before| before.path) {
-                None => {}
-                Some(None) => replaced.push(name),
-                Some(Some(other)) => {
-                    let text = format!("\"{name}\" stands in {other} as well: rename one of the two");
+            let (name, replaces) = if lorawan::is_one(text) {
+                let entry = LorawanEntry { path: Some(path.to_owned()), ..lorawan::read(path, text)? };
+                let name = entry.profile.name().to_owned();
+                if BUILTIN.named(&name).is_some() {
+                    let text = format!("\"{name}\" is a built-in profile of wired meters: rename this one");
                     return Err(ProfileFault::new(path, None, text));
                 }
+                of_lorawan.insert(name.clone(), entry);
+                (name.clone(), BUILTIN.lorawan(&name).is_some())
+            } else {
+                let (about, model) = file::read(path, text)?;
+                let name = about.name.clone();
+                let entry = Entry { about, model, path: Some(path.to_owned()), text: text.to_owned() };
+                (name.clone(), entries.insert(name, entry).is_some())
+            };
+            if let Some(other) = paths.insert(name.clone(), path) {
+                let text = format!("\"{name}\" stands in {other} as well: rename one of the two");
+                return Err(ProfileFault::new(path, None, text));
             }
+            replaced.extend(replaces.then_some(name));
         }
         if let Some((path, text)) = entries.values().find_map(changed_dialect) {
             return Err(ProfileFault::new(path, None, text));
         }
-        Ok(Self::of(entries, replaced))
+        Ok(Self::of(entries, of_lorawan, replaced))
     }
 
-    fn of(entries: BTreeMap<String, Entry>, replaced: Vec<String>) -> Self {
+    fn of(entries: BTreeMap<String, Entry>, lorawan: BTreeMap<String, LorawanEntry>, replaced: Vec<String>) -> Self {
         let mbus = shelf(&entries, Dialect::Mbus, |model| match model {
             Model::Mbus(profile) => {
                 Some((Arc::clone(profile), profile.recognise.as_ref().map(mbus::profile::Recognise::strictness)))
@@ -129,10 +144,10 @@ impl Catalogue {
             }
             _ => None,
         });
-        Self(Arc::new(Shelves { entries, replaced, mbus, cjt188 }))
+        Self(Arc::new(Shelves { entries, lorawan, replaced, mbus, cjt188 }))
     }
 
-    /// All profiles, by name.
+    /// All profiles of wired meters, by name.
     pub fn entries(&self) -> impl Iterator<Item = &Entry> {
         self.0.entries.values()
     }
@@ -140,6 +155,17 @@ impl Catalogue {
     /// The profile of this name.
     pub fn named(&self, name: &str) -> Option<&Entry> {
         self.0.entries.get(name)
+    }
+
+    /// All LoRaWAN profiles: the built-in ones whose name no profile of the user has, then the user's.
+    pub fn lorawan_entries(&self) -> impl Iterator<Item = &LorawanEntry> {
+        let is_free = |name| !self.0.lorawan.contains_key(name) && self.named(name).is_none();
+        lorawan::BUILTIN.iter().filter(move |entry| is_free(entry.profile.name())).chain(self.0.lorawan.values())
+    }
+
+    /// The LoRaWAN profile of this name.
+    pub fn lorawan(&self, name: &str) -> Option<&crate::lorawan::Profile> {
+        self.lorawan_entries().map(|entry| &entry.profile).find(|profile| profile.name() == name)
     }
 
     /// The names of the built-in profiles that a user's stand in for.

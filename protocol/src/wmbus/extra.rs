@@ -1,4 +1,4 @@
-//! The quantities of allocators, room sensors and due dates, which the reading of a wired meter has no column for.
+//! The quantities of allocators, room sensors, valves and due dates, which the reading of a wired meter has no column for.
 
 use crate::amount::{Amount, Dimension, Unit};
 use crate::mbus::record::{Place, Record};
@@ -25,6 +25,10 @@ pub enum ExtraQuantity {
     DueVolume,
     /// An allocator's units at the due date, in thousandths.
     DueAllocatorUnits,
+    /// The room temperature that a valve is set to, m°C.
+    TargetTemp,
+    /// How far a valve is open, per cent.
+    ValvePercent,
 }
 
 impl ExtraQuantity {
@@ -39,6 +43,8 @@ impl ExtraQuantity {
             Self::DueCoolingEnergy => "due_cooling_energy",
             Self::DueVolume => "due_volume",
             Self::DueAllocatorUnits => "due_allocator_units",
+            Self::TargetTemp => "target_temp",
+            Self::ValvePercent => "valve_percent",
         }
     }
 
@@ -46,8 +52,9 @@ impl ExtraQuantity {
     pub const fn unit(self) -> &'static str {
         match self {
             Self::AllocatorUnits | Self::DueAllocatorUnits => "mHCA",
-            Self::RoomTemp | Self::RadiatorTemp => Quantity::SupplyTemp.unit(),
+            Self::RoomTemp | Self::RadiatorTemp | Self::TargetTemp => Quantity::SupplyTemp.unit(),
             Self::Humidity => "m%RH",
+            Self::ValvePercent => "%",
             Self::DueEnergy | Self::DueCoolingEnergy => Quantity::Energy.unit(),
             Self::DueVolume => Quantity::Volume.unit(),
         }

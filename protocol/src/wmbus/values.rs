@@ -27,13 +27,25 @@ pub struct Values {
 impl Values {
     pub(super) fn of(payload: &Payload<'_>, profiles: &Choice<Profile>) -> Self {
         let profile = profiles.pick(|profile| payload.header.is_some_and(|header| profile.knows(&header)));
+        let mut values = Self::current(payload, profile);
+        if let Some((date, extras)) = due::find(payload, profile) {
+            values.extras.extend(extras);
+            values.due = Some(date);
+        }
+        values
+    }
+
+    /// The values without those of a due date.
+    pub(crate) fn current(payload: &Payload<'_>, profile: &Profile) -> Self {
         let mut decoded = reading::assemble(std::slice::from_ref(payload), profile, String::new(), Vec::new());
-        let mut extras = of_room(payload, &mut decoded.reading);
-        let due = due::find(payload, profile).map(|(date, values)| {
-            extras.extend(values);
-            date
-        });
-        Self { decoded, extras, due }
+        let extras = of_room(payload, &mut decoded.reading);
+        Self { decoded, extras, due: None }
+    }
+
+    /// Every value by the name of its quantity.
+    pub fn named(&self) -> impl Iterator<Item = (&'static str, i64)> {
+        let measured = self.decoded.reading.measurements.iter().map(|one| (one.quantity.name(), one.value));
+        measured.chain(self.extras.iter().map(|one| (one.quantity.name(), one.value)))
     }
 
     /// The value of `quantity` in its fixed unit, if the meter gave one.

@@ -43,9 +43,7 @@ fn values_of(message: &Message) -> Values {
 
 /// Every value by its name.
 fn named(message: &Message) -> Vec<(&'static str, i64)> {
-    let values = values_of(message);
-    let measured = values.decoded.reading.measurements.iter().map(|one| (one.quantity.name(), one.value));
-    measured.chain(values.extras.iter().map(|one| (one.quantity.name(), one.value))).collect()
+    values_of(message).named().collect()
 }
 
 /// The values of a telegram that needs no key.

@@ -1,0 +1,235 @@
+//! Numbers at fixed offsets, and the values that they give.
+//!
+//! ```text
+//!   (bytes & mask) x factor / divisor + offset  -->  the quantity's fixed unit
+//! ```
+
+use std::num::NonZeroU32;
+use std::ops::RangeInclusive;
+
+use serde::{Deserialize, Deserializer};
+
+use crate::amount::Amount;
+use crate::decoded::Decoded;
+use crate::gather::Gathering;
+use crate::main_register;
+use crate::meter::{Measurement, Quality, Quantity, Reading};
+use crate::named::{MOST_COLUMNS, word};
+use crate::wmbus::{Extra, ExtraQuantity, Values};
+
+/// The quantities of rooms and radiators that a field can have, and what a sensor can show. Broken ones send more or less.
+const OF_ROOMS: [(ExtraQuantity, RangeInclusive<i64>); 5] = [
+    (ExtraQuantity::RoomTemp, -60_000..=125_000),
+    (ExtraQuantity::RadiatorTemp, -60_000..=150_000),
+    (ExtraQuantity::Humidity, 0..=100_000),
+    (ExtraQuantity::TargetTemp, 0..=100_000),
+    (ExtraQuantity::ValvePercent, 0..=100),
+];
+
+/// That some bits of a byte have one of some values.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Condition {
+    pub(super) at: u8,
+    mask: Option<u8>,
+    is: Vec<u8>,
+}
+
+impl Condition {
+    pub(super) fn holds(&self, bytes: &[u8]) -> bool {
+        bytes.get(usize::from(self.at)).is_some_and(|byte| self.is.contains(&(byte & self.mask.unwrap_or(u8::MAX))))
+    }
+
+    pub(super) fn fault(&self) -> Option<String> {
+        let outside = !self.mask.unwrap_or(u8::MAX);
+        let is_sound = !self.is.is_empty() && self.is.iter().all(|value| value & outside == 0);
+        (!is_sound).then(|| format!("byte {} is = {:?}: write one value or more, within the mask", self.at, self.is))
+    }
+}
+
+/// One number of a payload or of an item.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Field {
+    #[serde(deserialize_with = "target")]
+    quantity: Target,
+    #[serde(default)]
+    at: u8,
+    #[serde(rename = "type")]
+    coding: Coding,
+    mask: Option<u32>,
+    factor: Option<i64>,
+    divisor: Option<NonZeroU32>,
+    #[serde(default)]
+    offset: i64,
+    /// The value is rounded to a multiple of it.
+    step: Option<NonZeroU32>,
+    /// Unless it holds, the device marks the value as invalid.
+    valid: Option<Condition>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Target {
+    Meter(Quantity),
+    Room(ExtraQuantity),
+}
+
+impl Target {
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Meter(quantity) => quantity.name(),
+            Self::Room(quantity) => quantity.name(),
+        }
+    }
+}
+
+fn target<'de, D: Deserializer<'de>>(from: D) -> Result<Target, D::Error> {
+    let of_rooms = OF_ROOMS.map(|(quantity, _)| Target::Room(quantity));
+    word(from, "quantity", &[Quantity::ALL.map(Target::Meter).as_slice(), &of_rooms].concat(), Target::name)
+}
+
+/// An integer without or with sign, its bits, and its byte order.
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Coding {
+    U8,
+    I8,
+    U16Be,
+    I16Be,
+    U16Le,
+    I16Le,
+    U24Be,
+    U24Le,
+    U32Be,
+    I32Be,
+    U32Le,
+    I32Le,
+}
+
+impl Coding {
+    const fn length(self) -> usize {
+        match self {
+            Self::U8 | Self::I8 => 1,
+            Self::U16Be | Self::I16Be | Self::U16Le | Self::I16Le => 2,
+            Self::U24Be | Self::U24Le => 3,
+            Self::U32Be | Self::I32Be | Self::U32Le | Self::I32Le => 4,
+        }
+    }
+
+    const fn is_signed(self) -> bool {
+        matches!(self, Self::I8 | Self::I16Be | Self::I16Le | Self::I32Be | Self::I32Le)
+    }
+
+    fn number(self, bytes: &[u8]) -> Option<i64> {
+        let bytes = bytes.get(..self.length())?.iter();
+        let push = |number: i64, byte: &u8| number << 8 | i64::from(*byte);
+        let number = match self {
+            Self::U16Le | Self::I16Le | Self::U24Le | Self::U32Le | Self::I32Le => bytes.rev().fold(0, push),
+            _ => bytes.fold(0, push),
+        };
+        let spare = 64 - 8 * self.length();
+        Some(if self.is_signed() { number << spare >> spare } else { number })
+    }
+}
+
+/// Why `fields` cannot be read from `length` bytes.
+pub(super) fn fault(fields: &[Field], length: u8) -> Option<String> {
+    if fields.len() > MOST_COLUMNS {
+        return Some(format!("{} fields: write at most {MOST_COLUMNS}", fields.len()));
+    }
+    fields.iter().enumerate().find_map(|(before, field)| {
+        let last = usize::from(field.at) + field.coding.length() - 1;
+        let last = field.valid.as_ref().map_or(last, |valid| last.max(valid.at.into()));
+        let text = if fields.iter().take(before).any(|earlier| earlier.quantity == field.quantity) {
+            "a quantity stands once: remove one of the two".to_owned()
+        } else if last >= length.into() {
+            format!("it needs byte {last}, but the length is {length}: correct at, which counts from 0")
+        } else if field.factor == Some(0) || field.mask == Some(0) {
+            "a factor or mask of 0 leaves no value: correct it".to_owned()
+        } else if field.mask.is_some() && field.coding.is_signed() {
+            "a mask drops the sign: write a type without one".to_owned()
+        } else {
+            field.valid.as_ref()?.fault()?
+        };
+        Some(format!("field {}: {text}", field.quantity.name()))
+    })
+}
+
+impl Field {
+    /// The nearest value in the fixed unit, and whether it was rounded; `None` if it is invalid or too large.
+    fn value(&self, bytes: &[u8]) -> Option<(i64, bool)> {
+        if self.valid.as_ref().is_some_and(|valid| !valid.holds(bytes)) {
+            return None;
+        }
+        let number = self.coding.number(bytes.get(usize::from(self.at)..)?)? & self.mask.map_or(-1, i64::from);
+        let [divisor, step] = [self.divisor, self.step].map(|given| given.map_or(1, |given| i128::from(given.get())));
+        let top = i128::from(number) * i128::from(self.factor.unwrap_or(1)) + i128::from(self.offset) * divisor;
+        let bottom = divisor * step;
+        let value = (2 * top + bottom).div_euclid(2 * bottom) * step;
+        Some((value.try_into().ok()?, top % bottom != 0))
+    }
+}
+
+/// The values of a payload so far. The first valid one of a quantity stays.
+#[derive(Debug, Default)]
+pub(super) struct Found {
+    /// The meter's id, or empty.
+    pub(super) id: String,
+    gathering: Gathering,
+    measurements: Vec<Measurement>,
+    extras: Vec<Extra>,
+}
+
+impl Found {
+    /// Adds the value of `field` in `bytes`.
+    pub(super) fn read(&mut self, field: &Field, bytes: &[u8]) {
+        let can_show = |value: &i64| {
+            OF_ROOMS.iter().all(|(quantity, range)| field.quantity != Target::Room(*quantity) || range.contains(value))
+        };
+        let Some((value, is_rounded)) = field.value(bytes).filter(|(value, _)| can_show(value)) else {
+            return self.gathering.doubt(Quality::INVALID_VALUE);
+        };
+        match field.quantity {
+            Target::Meter(quantity) if self.measurements.iter().all(|one| one.quantity != quantity) => {
+                self.measurements.push(Measurement { quantity, value });
+            }
+            Target::Room(quantity) if self.extras.iter().all(|one| one.quantity != quantity) => {
+                self.extras.push(Extra { quantity, value });
+            }
+            _ => return,
+        }
+        if is_rounded {
+            self.gathering.doubt(Quality::ROUNDED);
+        }
+    }
+
+    /// Adds an amount that came with its unit.
+    pub(super) fn put(&mut self, quantity: Quantity, amount: Amount) {
+        self.gathering.put(quantity, Some(amount));
+    }
+
+    /// The values of a layout that has these `fields`.
+    pub(super) fn finish<'f>(self, profile: &str, fields: &(impl Iterator<Item = &'f Field> + Clone)) -> Values {
+        let shape = self.gathering.shape(profile);
+        let (mut measurements, quality) = self.gathering.finish();
+        measurements.extend(self.measurements);
+        measurements.sort_by_key(|one| one.quantity);
+        let reads = |quantity| fields.clone().any(|field| field.quantity == Target::Meter(quantity));
+        let lacks_main_register = main_register::is_missing(main_register::ENERGIES, reads, &measurements)
+            || measurements.is_empty() && self.extras.is_empty();
+        let reading = Reading {
+            identity: self.id,
+            profile: profile.to_owned(),
+            measurements,
+            meter_time: None,
+            valve: None,
+            valve_percent: None,
+            quality,
+            shape,
+            history: Vec::new(),
+            raw: Vec::new(),
+            lacks_main_register,
+        };
+        Values { decoded: Decoded { reading, unread: Vec::new() }, extras: self.extras, due: None }
+    }
+}

@@ -1,0 +1,22 @@
+//! LoRaWAN uplinks, from bytes to values. All of them are invented.
+
+mod profiles;
+mod properties;
+mod uplinks;
+
+use protocol::lorawan::Refusal;
+use protocol::profile::Catalogue;
+use protocol::wmbus::Values;
+
+use crate::common::bytes;
+
+/// The values of a payload, by the built-in profile `lorawan-MODEL`.
+fn values(model: &str, port: u8, payload: &[u8]) -> Result<Values, Refusal> {
+    let catalogue = Catalogue::builtin();
+    catalogue.lorawan(&format!("lorawan-{model}")).expect("built in").decode(port, payload).map(|uplink| uplink.values)
+}
+
+/// The same of hex digits, by the names of the quantities.
+fn read(model: &str, port: u8, payload: &str) -> Result<Vec<(&'static str, i64)>, Refusal> {
+    values(model, port, &bytes(payload)).map(|values| values.named().collect())
+}
