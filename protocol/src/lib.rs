@@ -17,6 +17,7 @@ pub mod dialogue;
 pub mod exchange;
 mod gather;
 pub mod golden;
+pub mod heard;
 pub mod lorawan;
 mod main_register;
 pub mod mbus;

@@ -10,6 +10,7 @@ mod dialogues_cjt188;
 mod dialogues_mbus;
 mod dialogues_modbus;
 mod fuzzed;
+mod heard;
 mod heartbeats;
 mod history_mbus;
 mod injected;

@@ -8,11 +8,13 @@
 //!   telnet                  a serial server that says anything: the data does not depend on how it is cut
 //!   wmbus                   any bytes as a radio telegram: what opens has readable records, and tells truly what opened it
 //!   lorawan                 any bytes as an uplink: a reading has each quantity once, and is missed if it has none
+//!   heard                   any text as a source's messages: what is taken has a sound frame and times that can be written
 //! ```
 //!
 //! A target panics where one of these does not hold, and never otherwise.
 
 mod dialin;
+mod heard;
 mod lorawan;
 mod readings;
 mod telnet;
@@ -22,6 +24,7 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 pub use dialin::dialin;
+pub use heard::heard;
 pub use lorawan::lorawan;
 use protocol::bytes::Cursor;
 use protocol::cjt188;
@@ -45,7 +48,7 @@ pub use wmbus::wmbus;
 pub type Try = fn(&[u8]);
 
 /// Every target by its name.
-pub const TARGETS: [(&str, Try); 9] = [
+pub const TARGETS: [(&str, Try); 10] = [
     ("mbus", mbus),
     ("cjt188", cjt188),
     ("modbus", modbus),
@@ -55,6 +58,7 @@ pub const TARGETS: [(&str, Try); 9] = [
     ("telnet", telnet),
     ("wmbus", wmbus),
     ("lorawan", lorawan),
+    ("heard", heard),
 ];
 
 /// The longest input looked at, in bytes: as much as a scanner holds.

@@ -45,7 +45,7 @@ impl Framing {
     }
 
     /// The length of the frame that begins with `bytes`.
-    fn length(self, bytes: &[u8]) -> Option<usize> {
+    pub(crate) fn length(self, bytes: &[u8]) -> Option<usize> {
         let counted = 1 + usize::from(*bytes.first()?);
         let crcs = if self == Self::A { 1 + counted.saturating_sub(HEADER).div_ceil(BLOCK_A - CRC) } else { 0 };
         Some(counted + CRC * crcs)

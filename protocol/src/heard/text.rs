@@ -1,0 +1,36 @@
+//! The parts that the messages of several sources have.
+
+use super::{Refusal, Time};
+
+/// The longest frame with its CRCs, and what a receiver adds.
+const MOST_BYTES: usize = 300;
+/// The longest id of a gateway.
+const MOST_ID: usize = 64;
+
+/// The `N` columns of a line.
+pub(super) fn columns<'a, const N: usize>(line: &'a str, expected: &'static str) -> Result<[&'a str; N], Refusal> {
+    let columns: Vec<_> = line.splitn(N + 1, ';').collect();
+    columns.try_into().map_err(|_| Refusal::wrong("the line", line, expected))
+}
+
+/// The bytes of hex digits.
+pub(super) fn bytes(name: &'static str, digits: &str) -> Result<Vec<u8>, Refusal> {
+    let digit = |sign: u8| char::from(sign).to_digit(16).map(|digit| digit as u8);
+    let bytes = match digits.as_bytes().as_chunks() {
+        (pairs, []) if pairs.len() <= MOST_BYTES => {
+            pairs.iter().map(|[high, low]| Some(digit(*high)? << 4 | digit(*low)?)).collect()
+        }
+        _ => None,
+    };
+    bytes.ok_or_else(|| Refusal::wrong(name, digits, "at most 300 pairs of hex digits"))
+}
+
+pub(super) fn time(name: &'static str, text: &str) -> Result<Time, Refusal> {
+    Time::parse(text).ok_or_else(|| Refusal::wrong(name, text, "a time such as 2026-11-03T06:15:07Z"))
+}
+
+/// A gateway's id, which is safe to show.
+pub(super) fn gateway(name: &'static str, id: &str) -> Result<String, Refusal> {
+    let is_sound = (1..=MOST_ID).contains(&id.len()) && id.bytes().all(|sign| sign.is_ascii_graphic());
+    is_sound.then(|| id.to_owned()).ok_or_else(|| Refusal::wrong(name, id, "1 to 64 ASCII characters without spaces"))
+}
