@@ -326,3 +326,19 @@ fn wireless_telegrams_are_decrypted_and_a_compact_one_is_read_by_the_full_one_be
     let (code, text) = decode(&["--protocol", "wmbus", full]);
     assert!(code == Some(1) && text.contains(r#""code":"no-key""#), "{text}");
 }
+
+#[test]
+fn a_lorawan_payload_is_read_by_its_profile_and_port() {
+    let on =
+        |port| decode(&["--protocol", "lorawan", "--profile", "lorawan-milesight-am100", "--port", port, "0367D700"]);
+    let (code, text) = on("85");
+    assert!(code == Some(0) && text.contains(r#"{"quantity":"room_temp","value":21500,"#), "{text}");
+    let (code, text) = on("86");
+    assert!(code == Some(1) && text.contains(r#""code":"wrong-port""#), "{text}");
+}
+
+#[test]
+fn the_message_of_a_receiver_stands_in_place_of_hex_digits() {
+    let (code, text) = decode(&["b0F443A63010000900104A46A780306A647001B9680F8"]);
+    assert!(code == Some(0) && text.contains(r#""source":"cul""#) && text.contains(r#""rssi_dbm":-78,"#), "{text}");
+}

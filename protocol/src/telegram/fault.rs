@@ -8,7 +8,8 @@ use crate::detect::FrontFault;
 #[error("{message} (at {offset})")]
 pub struct Fault {
     /// A stable word: empty, bad-hex, no-frame, truncated, bad-checksum, no-answer, refused, undecodable, ambiguous, unsupported;
-    /// of wireless M-Bus also fragment, no-key, wrong-key, bad-mac, format-unknown.
+    /// of wireless M-Bus also fragment, no-key, wrong-key, bad-mac, format-unknown; of LoRaWAN and of sources also no-profile,
+    /// wrong-port, wrong-length, bad-message, no-payload.
     pub code: &'static str,
     /// In words.
     pub message: String,

@@ -10,11 +10,14 @@ pub mod broken;
 pub mod cjt188;
 pub mod explain;
 mod fault;
+mod heard;
 pub mod json;
+mod lorawan;
 mod mbus;
 mod modbus;
+pub mod pushed;
 pub mod stored;
-pub mod wmbus;
+mod wmbus;
 pub mod words;
 
 pub use fault::Fault;

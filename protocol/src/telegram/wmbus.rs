@@ -13,11 +13,11 @@ use crate::wmbus::{Access, DueDate, Framing, Key, Message, Refusal, Sender, Tele
 /// Telegrams that a receiver has decrypted are accepted, and shown as such.
 pub fn told(
     bytes: &[u8],
+    framing: Framing,
     keys: &[Key],
     formats: &mut Formats,
     profiles: &Choice<Profile>,
 ) -> Result<(Told, Option<Values>), Fault> {
-    let framing = Framing::detect(bytes);
     let telegram = Telegram::parse(bytes, framing).map_err(|refusal| unparsed(refusal, bytes.len()))?;
     let message = telegram.open(&Access { keys, formats, trusts_receiver: true }).map_err(|refusal| {
         let (sender, security) = (in_words(&telegram.sender()), telegram.security().name());
@@ -73,7 +73,7 @@ fn in_words(sender: &Sender) -> String {
 }
 
 /// The device types that only radio has, besides those of wired M-Bus.
-fn medium(code: u8) -> String {
+pub fn medium(code: u8) -> String {
     match code {
         0x1B => "room_sensor".to_owned(),
         0x32 => "repeater".to_owned(),

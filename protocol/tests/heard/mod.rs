@@ -3,6 +3,7 @@
 mod properties;
 mod receivers;
 mod servers;
+mod told;
 
 use protocol::heard::{Heard, Refusal, Source};
 

@@ -19,11 +19,11 @@ use client::output::{Format, Out};
 use protocol::cjt188::layout;
 use protocol::cjt188::payload::Rules;
 use protocol::detect;
+use protocol::heard::{self, Source};
 use protocol::mbus::compact::Formats;
 use protocol::meter::Dialect;
-use protocol::profile::Catalogue;
 use protocol::telegram::json::Json;
-use protocol::telegram::{Fault, Told, explain, front, next_telegram, reply, rules, wmbus};
+use protocol::telegram::{Fault, Told, explain, front, next_telegram, pushed, reply, rules};
 use protocol::wmbus::Key;
 
 use self::stored::StoredPreview;
@@ -34,7 +34,7 @@ const LONGEST: u64 = 16 * 1024 * 1024;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Telegrams in hexadecimal digits, one or more on each line; text around them is skipped; - reads them from stdin
+    /// Telegrams in hexadecimal digits, one or more on each line; text around them is skipped. Or messages of receivers and network servers; - reads them from stdin
     #[arg(required_unless_present = "file", conflicts_with = "file")]
     hex: Vec<String>,
     /// File with telegrams, for example a capture
@@ -46,10 +46,13 @@ pub struct Args {
     /// Key of a wireless M-Bus meter, in hexadecimal digits; repeat it to try several
     #[arg(long = "key", value_name = "HEX")]
     keys: Vec<Key>,
+    /// Port (FPort) of a LoRaWAN payload
+    #[arg(long, value_name = "N")]
+    port: Option<u8>,
     /// Layout of CJ/T 188 data, if it cannot be detected
     #[arg(long, value_enum)]
     layout: Option<Layout>,
-    /// Decode with this profile instead of the detected one; required for Modbus
+    /// Decode with this profile instead of the detected one; required for Modbus and LoRaWAN
     #[arg(long, value_name = "NAME")]
     profile: Option<String>,
     /// Directory of custom profiles
@@ -73,12 +76,18 @@ pub enum Protocol {
     Modbus,
     /// Wireless M-Bus, one telegram for each argument or line; never detected.
     Wmbus,
+    /// The payload of a LoRaWAN uplink, one for each argument or line; needs --profile and --port.
+    Lorawan,
 }
 
 impl Protocol {
+    const fn is_radio(self) -> bool {
+        matches!(self, Self::Wmbus | Self::Lorawan)
+    }
+
     const fn dialect(self) -> Option<Dialect> {
         match self {
-            Self::Auto | Self::Wmbus => None,
+            Self::Auto | Self::Wmbus | Self::Lorawan => None,
             Self::Mbus => Some(Dialect::Mbus),
             Self::Cjt188 => Some(Dialect::Cjt188),
             Self::Modbus => Some(Dialect::Modbus),
@@ -115,24 +124,18 @@ pub fn run(args: &Args, format: Format) -> Result<(), Failure> {
     if format == Format::Yaml {
         return Err(Failure::Usage("a decoded telegram cannot be written as YAML: use -o json".to_owned()));
     }
-    match args.protocol {
-        Protocol::Wmbus if args.explain => {
-            return Err(Failure::Usage("wireless telegrams cannot be explained: leave out --explain".to_owned()));
-        }
-        Protocol::Wmbus => {}
-        _ if args.keys.is_empty() => {}
-        _ => return Err(Failure::Usage("only wireless telegrams are decrypted: add --protocol wmbus".to_owned())),
-    }
-    let text = input(args)?;
-    let mut lines: Vec<&str> = text.lines().filter(|line| !line.trim().is_empty()).collect();
+    let catalogue = profiles::load(args.profiles.as_deref()).map_err(|error| Failure::Refused(error.to_string()))?;
+    let name = args.profile.as_deref();
+    let is_lorawan = args.protocol.dialect().is_none() && name.is_some_and(|name| catalogue.lorawan(name).is_some());
+    let protocol = if is_lorawan && args.protocol == Protocol::Auto { Protocol::Lorawan } else { args.protocol };
+    let profile = name.filter(|_| !is_lorawan).map(|name| named(&catalogue, name)).transpose()?;
+    let text = input(args, protocol)?;
+    let mut lines = heard::split(&text);
     if lines.is_empty() {
         lines.push("");
     }
-    let catalogue = profiles::load(args.profiles.as_deref()).map_err(|error| Failure::Refused(error.to_string()))?;
-    let profile = args.profile.as_deref().map(|name| named(&catalogue, name)).transpose()?;
-    if args.protocol == Protocol::Wmbus {
-        return tell_wireless(&lines, args, format, &catalogue);
-    }
+    check_options(args, protocol, lines.iter().any(|line| Source::of(line).is_some()))?;
+    let mut reader = pushed::Reader::new(&catalogue, name, &args.keys);
     let by_profile = profile.map(rules).unwrap_or_default();
     let mut decoder = Decoder {
         dialect: args.protocol.dialect().or(profile.map(|profile| profile.about.dialect)),
@@ -142,7 +145,17 @@ pub fn run(args: &Args, format: Format) -> Result<(), Failure> {
     };
     let mut is_sound = true;
     for line in lines {
-        is_sound &= tell_line(line, args, format, &mut decoder)?;
+        let bytes = || digits(line.trim().trim_start_matches("0x"));
+        is_sound &= match (Source::of(line), protocol) {
+            (Some(source), _) => tell_pushed(reader.message(source, line), format)?,
+            (None, Protocol::Wmbus) => tell_pushed(bytes().and_then(|bytes| reader.wmbus(&bytes, None)), format)?,
+            (None, Protocol::Lorawan) => {
+                let no_port = || Failure::Usage("a LoRaWAN payload is read by its port: add --port".to_owned());
+                let port = args.port.ok_or_else(no_port)?;
+                tell_pushed(bytes().and_then(|bytes| reader.lorawan(port, None, &bytes)), format)?
+            }
+            (None, _) => tell_line(line, args, format, &mut decoder)?,
+        };
     }
     if is_sound { Ok(()) } else { Err(Failure::Reported) }
 }
@@ -155,7 +168,7 @@ struct Decoder<'a> {
     stored: StoredPreview<'a>,
 }
 
-fn input(args: &Args) -> Result<String, Failure> {
+fn input(args: &Args, protocol: Protocol) -> Result<String, Failure> {
     match (&args.file, args.hex.as_slice()) {
         (Some(path), _) => {
             let read = std::fs::File::open(path).and_then(text_of);
@@ -165,9 +178,8 @@ fn input(args: &Args) -> Result<String, Failure> {
             text_of(std::io::stdin()).map_err(|error| Failure::Refused(format!("stdin: {error}")))
         }
         // A wireless telegram has no start byte to find the next one by.
-        (None, words) if args.protocol == Protocol::Wmbus && words.iter().any(|word| word.len() > 2) => {
-            Ok(words.join("\n"))
-        }
+        (None, words) if protocol.is_radio() && words.iter().any(|word| word.len() > 2) => Ok(words.join("\n")),
+        (None, words) if words.iter().any(|word| Source::of(word).is_some()) => Ok(words.join("\n")),
         (None, words) => Ok(words.join(" ")),
     }
 }
@@ -211,23 +223,28 @@ fn tell_line(line: &str, args: &Args, format: Format, decoder: &mut Decoder<'_>)
     Ok(is_sound)
 }
 
-/// Tells one wireless telegram a line.
-fn tell_wireless(lines: &[&str], args: &Args, format: Format, catalogue: &Catalogue) -> Result<(), Failure> {
-    let name = args.profile.as_deref();
-    let unknown = || Failure::Refused(catalogue.unknown(name.unwrap_or_default(), Dialect::Mbus).text);
-    let profiles = catalogue.mbus(name).ok_or_else(unknown)?;
-    let (mut formats, mut is_sound) = (Formats::new(), true);
-    for line in lines {
-        let bytes = digits(line.trim().trim_start_matches("0x"));
-        let told = bytes.and_then(|bytes| wmbus::told(&bytes, &args.keys, &mut formats, &profiles));
-        let told = told.map(|(mut told, values)| {
-            values.into_iter().for_each(|values| stored::show(values.decoded, &values.extras, &mut told));
-            told
-        });
-        is_sound &= told.is_ok();
-        tell(told, None, format)?;
-    }
-    if is_sound { Ok(()) } else { Err(Failure::Reported) }
+/// Tells what a device has sent unasked; whether it was sound.
+fn tell_pushed(outcome: pushed::Outcome, format: Format) -> Result<bool, Failure> {
+    let is_sound = outcome.is_ok();
+    let told = outcome.map(|(mut told, values)| {
+        values.into_iter().for_each(|values| stored::show(values.decoded, &values.extras, &mut told));
+        told
+    });
+    tell(told, None, format).map(|()| is_sound)
+}
+
+/// Refuses options that the telegrams have no use for.
+fn check_options(args: &Args, protocol: Protocol, has_messages: bool) -> Result<(), Failure> {
+    let text = if args.explain && (has_messages || protocol.is_radio()) {
+        "only wired telegrams in hex digits can be explained: leave out --explain"
+    } else if !args.keys.is_empty() && protocol != Protocol::Wmbus && !has_messages {
+        "only wireless M-Bus telegrams are decrypted: add --protocol wmbus"
+    } else if args.port.is_some() && (protocol != Protocol::Lorawan || has_messages) {
+        "only a LoRaWAN payload in hex digits takes a port: leave out --port, or add --protocol lorawan"
+    } else {
+        return Ok(());
+    };
+    Err(Failure::Usage(text.to_owned()))
 }
 
 /// The same, with how to name here what the telegram does not tell.

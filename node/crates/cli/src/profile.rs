@@ -8,7 +8,7 @@ use clap::Subcommand;
 use client::failure::Failure;
 use client::output::{Format, Out, table};
 use protocol::check::{Difference, check, is_covered};
-use protocol::profile::{Catalogue, Entry};
+use protocol::profile::{Catalogue, Entry, LorawanEntry, Summary};
 use serde_json::{Value, json};
 
 #[derive(Debug, Subcommand)]
@@ -53,51 +53,55 @@ pub fn run(command: &Command, format: Format) -> Result<(), Failure> {
         }
         Command::Show { name, folder } => {
             let catalogue = load(folder)?;
-            let entry = named(&catalogue, name)?;
-            out.show(|| json!({"name": name, "origin": origin(entry), "text": entry.text}), || entry.text.clone())
+            let entry = catalogue.summaries().find(|entry| entry.name == name).ok_or_else(|| unknown(name))?;
+            out.show(|| json!({"name": name, "origin": origin(&entry), "text": entry.text}), || entry.text.to_owned())
         }
     }
 }
 
 pub(super) fn named<'a>(catalogue: &'a Catalogue, name: &str) -> Result<&'a Entry, Failure> {
-    catalogue
-        .named(name)
-        .ok_or_else(|| Failure::Refused(format!("profile {name} does not exist: see `hearth profile list`")))
+    catalogue.named(name).ok_or_else(|| match catalogue.lorawan(name) {
+        Some(_) => Failure::Refused(format!("profile {name} is for LoRaWAN: use `hearth decode --protocol lorawan`")),
+        None => unknown(name),
+    })
 }
 
-fn origin(entry: &Entry) -> &str {
-    entry.path.as_deref().unwrap_or("built-in")
+fn unknown(name: &str) -> Failure {
+    Failure::Refused(format!("profile {name} does not exist: see `hearth profile list`"))
+}
+
+fn origin<'a>(entry: &Summary<'a>) -> &'a str {
+    entry.path.unwrap_or("built-in")
 }
 
 /// By what in its answers a meter is recognised as this model.
-fn recognised_by(entry: &Entry) -> String {
-    match entry.recognised_by() {
+fn recognised_by(entry: &Summary<'_>) -> String {
+    match entry.recognised_by.clone() {
         Some(words) => words,
-        None if entry.is_generic() => "every other meter".to_owned(),
+        None if entry.is_generic => "every other meter".to_owned(),
         None => "its name only".to_owned(),
     }
 }
 
 fn profiles_json(catalogue: &Catalogue) -> Value {
-    let profile = |entry: &Entry| {
-        let about = &entry.about;
+    let profile = |about: Summary<'_>| {
         json!({
-            "name": about.name, "dialect": about.dialect.name(), "maker": about.maker, "model": about.model,
-            "source": about.source, "recognised_by": entry.recognised_by(), "golden": about.golden.len(),
-            "origin": origin(entry),
+            "name": about.name, "dialect": about.dialect, "maker": about.maker, "model": about.model,
+            "source": about.source, "recognised_by": about.recognised_by, "golden": about.golden,
+            "origin": origin(&about),
         })
     };
-    json!({"profiles": catalogue.entries().map(profile).collect::<Vec<_>>()})
+    json!({"profiles": catalogue.summaries().map(profile).collect::<Vec<_>>()})
 }
 
 fn profiles_table(catalogue: &Catalogue) -> String {
-    let row = |entry: &Entry| {
-        let about = entry.about.clone();
-        let dialect = about.dialect.to_string();
-        [about.name, dialect, about.maker, about.model, recognised_by(entry), origin(entry).to_owned(), about.source]
+    let row = |about: Summary<'_>| {
+        let known_by = recognised_by(&about);
+        [about.name, about.dialect, about.maker, about.model, &known_by, origin(&about), about.source]
+            .map(str::to_owned)
     };
     let header = ["NAME", "DIALECT", "MAKER", "MODEL", "RECOGNISED BY", "ORIGIN", "SOURCE"];
-    table(header, &[], catalogue.entries().map(row))
+    table(header, &[], catalogue.summaries().map(row))
 }
 
 struct CheckedProfile {
@@ -134,10 +138,15 @@ fn check_all(files: &[PathBuf], format: Format) -> Result<(), Failure> {
 fn check_file(path: &Path) -> anyhow::Result<CheckedProfile> {
     let (text, file) = (profiles::read(path)?, path.display().to_string());
     let catalogue = Catalogue::with([(file.as_str(), text.as_str())])?;
-    let entry = catalogue.entries().find(|entry| entry.path.is_some()).context("the file holds no profile")?;
+    let own = catalogue.summaries().find(|entry| entry.path.is_some()).context("the file holds no profile")?;
+    let (name, recognised_by) = (own.name.to_owned(), recognised_by(&own));
+    let Some(entry) = catalogue.named(&name) else {
+        let uplinks = catalogue.lorawan_entries().filter(|entry| entry.path.is_some()).flat_map(LorawanEntry::check);
+        let golden = uplinks.map(|differences| ("uplink", differences)).collect();
+        return Ok(CheckedProfile { name, recognised_by, is_covered: own.golden > 0, golden });
+    };
     let actions = entry.about.golden.iter().map(|golden| golden.action.name());
     let golden = actions.zip(check(&catalogue, entry)).collect();
-    let (name, recognised_by) = (entry.about.name.clone(), recognised_by(entry));
     Ok(CheckedProfile { name, recognised_by, is_covered: is_covered(entry), golden })
 }
 

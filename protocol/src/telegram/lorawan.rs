@@ -1,0 +1,36 @@
+//! A LoRaWAN uplink as JSON and as a table, with the fields of a wireless M-Bus telegram where it has them.
+
+use super::fault::Fault;
+use super::json::Json;
+use super::{Told, mbus, wmbus, words};
+use crate::lorawan::{Profile, Uplink};
+use crate::mbus::frame::ci;
+use crate::wmbus::Values;
+
+/// What the `payload` on `port` says, and its values. Only a network server knows the frame `counter`.
+pub fn told(profile: &Profile, port: u8, counter: Option<u32>, payload: &[u8]) -> Result<(Told, Values), Fault> {
+    let Uplink { values, meter, records } = profile.decode(port, payload).map_err(|refusal| {
+        Fault::new(refusal.code(), format!("profile {}: {refusal}", profile.name()), refusal.offset())
+    })?;
+    let id = Some(values.decoded.reading.identity.as_str()).filter(|id| !id.is_empty());
+    let header = Json::Object(vec![
+        ("id", Json::maybe(id, Json::text)),
+        ("manufacturer", Json::maybe(meter, |meter| Json::text(words::manufacturer(meter.manufacturer)))),
+        ("version", Json::maybe(meter, |meter| Json::number(meter.version))),
+        ("medium", Json::maybe(meter, |meter| Json::text(wmbus::medium(meter.medium)))),
+        ("access_no", Json::Null),
+        ("status", Json::Null),
+    ]);
+    let shown = records.as_ref().map(|(payload, data)| mbus::records(ci::NO_HEADER, data, payload));
+    let fields = vec![
+        ("protocol", Json::text("lorawan")),
+        ("port", Json::number(port)),
+        ("header", header),
+        ("counter", Json::maybe(counter, Json::number)),
+        ("due", Json::Null),
+        ("records", shown.unwrap_or(Json::List(Vec::new()))),
+    ];
+    let mut rows = vec![format!("lorawan port {port}{}", id.map(|id| format!(", meter {id}")).unwrap_or_default())];
+    rows.extend(records.iter().flat_map(|(payload, _)| mbus::rows(payload)));
+    Ok(((fields, rows.join("\n")), values))
+}

@@ -1,0 +1,71 @@
+//! What devices send unasked: a wireless telegram, a LoRaWAN uplink, or the message of a source that has one in it.
+
+use super::fault::Fault;
+use super::{Told, heard, lorawan, mbus, wmbus};
+use crate::heard::{Content, Source};
+use crate::mbus::compact::Formats;
+use crate::mbus::frame::Frame;
+use crate::meter::Dialect;
+use crate::profile::Catalogue;
+use crate::wmbus::{Framing, Key, Values};
+
+/// What is told, and the values unless there are none to expect.
+pub type Outcome = Result<(Told, Option<Values>), Fault>;
+
+/// Reads one after the other, and learns the formats of compact frames from them.
+#[derive(Debug)]
+pub struct Reader<'a> {
+    catalogue: &'a Catalogue,
+    profile: Option<&'a str>,
+    keys: &'a [Key],
+    formats: Formats,
+}
+
+impl<'a> Reader<'a> {
+    pub fn new(catalogue: &'a Catalogue, profile: Option<&'a str>, keys: &'a [Key]) -> Self {
+        Self { catalogue, profile, keys, formats: Formats::new() }
+    }
+
+    /// A message of `source`.
+    pub fn message(&mut self, source: Source, message: &str) -> Outcome {
+        let heard = source.parse(message);
+        let heard = heard.map_err(|refusal| Fault::new(refusal.code(), format!("{}: {refusal}", source.name()), 0))?;
+        let (mut told, values) = match &heard.content {
+            Content::Wmbus { bytes, framing } => self.wmbus(bytes, Some(*framing)),
+            Content::Mbus(frame) => self.wired(frame),
+            Content::Lorawan { port, counter, payload } => self
+                .lorawan(*port, Some(*counter), payload)
+                .map_err(|fault| Fault { message: format!("device {}: {}", heard.sender, fault.message), ..fault }),
+        }?;
+        heard::add(&heard, &mut told);
+        Ok((told, values))
+    }
+
+    /// A wireless M-Bus telegram. Without a `framing` it is found out.
+    pub fn wmbus(&mut self, bytes: &[u8], framing: Option<Framing>) -> Outcome {
+        let profiles = self.catalogue.mbus(self.profile).ok_or_else(|| self.no_mbus_profile())?;
+        wmbus::told(bytes, framing.unwrap_or_else(|| Framing::detect(bytes)), self.keys, &mut self.formats, &profiles)
+    }
+
+    /// A LoRaWAN uplink.
+    pub fn lorawan(&self, port: u8, counter: Option<u32>, payload: &[u8]) -> Outcome {
+        let profile = self.profile.and_then(|name| self.catalogue.lorawan(name)).ok_or_else(|| {
+            let names: Vec<_> = self.catalogue.lorawan_entries().map(|entry| entry.profile.name()).collect();
+            let text = format!("an uplink does not tell its model: give --profile with one of {}", names.join(", "));
+            Fault::new("no-profile", text, 0)
+        })?;
+        lorawan::told(profile, port, counter, payload).map(|(told, values)| (told, Some(values)))
+    }
+
+    fn wired(&mut self, frame: &Frame) -> Outcome {
+        self.catalogue.mbus(self.profile).ok_or_else(|| self.no_mbus_profile())?;
+        let told = mbus::reply(frame, &mut self.formats)?;
+        let decoded = crate::stored::account(Dialect::Mbus, &frame.encode(), self.profile, self.catalogue).ok();
+        Ok((told, decoded.map(|decoded| Values { decoded, extras: Vec::new(), due: None })))
+    }
+
+    fn no_mbus_profile(&self) -> Fault {
+        let name = self.profile.unwrap_or_default();
+        Fault::new("no-profile", format!("profile {name} is not for M-Bus: leave it out, or name one that is"), 0)
+    }
+}
