@@ -17,6 +17,8 @@ pub mod dialogue;
 pub mod exchange;
 mod gather;
 pub mod golden;
+pub mod heard;
+pub mod lorawan;
 mod main_register;
 pub mod mbus;
 pub mod meter;
@@ -37,5 +39,6 @@ pub mod stored;
 pub mod telegram;
 pub mod telnet;
 pub mod wake_up;
+pub mod wmbus;
 
 pub use miss_reason::MissReason;

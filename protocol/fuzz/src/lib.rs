@@ -6,18 +6,26 @@
 //!   exchange                a meter that answers anything: every dialogue ends, and a reading has sound frames only
 //!   dialin                  a unit that says anything, also into its meters' answers
 //!   telnet                  a serial server that says anything: the data does not depend on how it is cut
+//!   wmbus                   any bytes as a radio telegram: what opens has readable records, and tells truly what opened it
+//!   lorawan                 any bytes as an uplink: a reading has each quantity once, and is missed if it has none
+//!   heard                   any text as a source's messages: what is taken has a sound frame and times that can be written
 //! ```
 //!
 //! A target panics where one of these does not hold, and never otherwise.
 
 mod dialin;
+mod heard;
+mod lorawan;
 mod readings;
 mod telnet;
+mod wmbus;
 
 use std::sync::LazyLock;
 use std::time::Duration;
 
 pub use dialin::dialin;
+pub use heard::heard;
+pub use lorawan::lorawan;
 use protocol::bytes::Cursor;
 use protocol::cjt188;
 use protocol::exchange::{Answer, Exchange, MeterDialogue, Step, Target, Timing};
@@ -34,12 +42,13 @@ use protocol::modbus;
 use protocol::profile::Catalogue;
 use readings::{pushed, stored};
 pub use telnet::telnet;
+pub use wmbus::wmbus;
 
 /// A target.
 pub type Try = fn(&[u8]);
 
 /// Every target by its name.
-pub const TARGETS: [(&str, Try); 7] = [
+pub const TARGETS: [(&str, Try); 10] = [
     ("mbus", mbus),
     ("cjt188", cjt188),
     ("modbus", modbus),
@@ -47,6 +56,9 @@ pub const TARGETS: [(&str, Try); 7] = [
     ("exchange", exchange),
     ("dialin", dialin),
     ("telnet", telnet),
+    ("wmbus", wmbus),
+    ("lorawan", lorawan),
+    ("heard", heard),
 ];
 
 /// The longest input looked at, in bytes: as much as a scanner holds.

@@ -24,7 +24,7 @@ use crate::named::columns;
 pub use super::column::Column;
 
 /// The profile of one M-Bus model.
-#[derive(Debug, Clone, Deserialize)]
+#[derive(Debug, Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Profile {
     /// Its name, unique.
@@ -54,6 +54,11 @@ pub struct Profile {
 }
 
 impl Profile {
+    /// One that reads these `columns`, and all else by the rules of the standard.
+    pub(crate) fn standard(name: &str, columns: &[Column]) -> Self {
+        Self { name: name.to_owned(), columns: Some(columns.to_vec()), standard: true, ..Self::default() }
+    }
+
     /// Why no meter can be read by it.
     pub fn fault(&self) -> Option<String> {
         let text = "neither [[column]] nor standard = true: write what is to be read";
@@ -61,7 +66,7 @@ impl Profile {
     }
 
     /// The columns for a meter that sent `header` and `records`: its own, and the standard's for other quantities.
-    pub(super) fn columns_for(&self, header: Option<Header>, records: &[&Record<'_>]) -> Vec<Column> {
+    pub(crate) fn columns_for(&self, header: Option<Header>, records: &[&Record<'_>]) -> Vec<Column> {
         let own = self.columns.as_deref().unwrap_or_default();
         let is_free = |column: &Column| self.standard && own.iter().all(|own| own.quantity != column.quantity);
         own.iter().map(|own| own.of_maker(header)).chain(column::standard(header, records).filter(is_free)).collect()
