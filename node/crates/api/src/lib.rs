@@ -6,6 +6,7 @@
 //! ```
 //!
 //! A read shows every change that was answered before it. A change answers what became of it, or that nobody knows.
+#![recursion_limit = "256"]
 
 /// The calls of a service that [`Admin::with_timeout`] limits: `call(Request) -> Reply = method;`
 macro_rules! calls {

@@ -1,4 +1,5 @@
 //! The control plane: the leader starts its tasks and decides about lines and nodes, and every node keeps backups and its journal.
+#![recursion_limit = "256"]
 
 pub mod backup;
 pub mod journal;

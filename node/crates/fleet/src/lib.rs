@@ -7,6 +7,7 @@
 //! ```
 //!
 //! The next leader can go on from any step. While the cloud does not answer, nothing is decided.
+#![recursion_limit = "256"]
 
 mod inventory;
 mod join_tokens;
@@ -110,7 +111,10 @@ impl<C: Cloud> FleetKeeper<C> {
     async fn run(mut self, stop: CancellationToken) {
         let mut ticks = Ticks::every(self.config.cloud.every);
         while ticks.next(&stop).await {
-            stop.run_until_cancelled(self.look()).await;
+            tokio::select! {
+                () = stop.cancelled() => return,
+                () = self.look() => {}
+            }
         }
     }
 

@@ -40,8 +40,6 @@ pub enum Measure {
 }
 
 impl Kind {
-    /// Those which say that a meter counts wrongly.
-    pub const MISCOUNTING: [Self; 3] = [Self::StuckMeter, Self::SwappedSensors, Self::EnergyMismatch];
     pub const ALL: [Self; 8] = [
         Self::PoorCooling,
         Self::SwappedSensors,
@@ -104,9 +102,12 @@ impl Kind {
         }
     }
 
-    /// Whether it says that the meter counts wrongly.
+    /// Whether it says that the meter counts wrongly, and so holds its rows of a bill.
     pub const fn is_meter_fault(self) -> bool {
-        matches!(self, Self::SwappedSensors | Self::StuckMeter | Self::EnergyMismatch)
+        match self {
+            Self::SwappedSensors | Self::StuckMeter | Self::EnergyMismatch => true,
+            Self::PoorCooling | Self::ValveLeak | Self::Imbalance | Self::UnusualUse | Self::CalibrationDue => false,
+        }
     }
 }
 

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use billing::{Counter, Days, Place};
 use corroboration::{KWH, Peer, Premises, Row, Season, Verdict, Water, check};
-use heat::{Finding, Kind};
+use heat::Finding;
 use mysql::{BillingStore, Change, DatabaseError};
 use raft_store::state::plant::Selector;
 use vee::{Estimator, Part, Status};
@@ -96,10 +96,8 @@ impl Calculator {
             Err(error) if error.is_missing_table() => Vec::new(),
             found => found?,
         };
-        let faults = findings
-            .into_iter()
-            .map(|open| (open.meter, open.finding))
-            .filter(|(_, it)| Kind::MISCOUNTING.contains(&it.kind));
+        let faults =
+            findings.into_iter().map(|open| (open.meter, open.finding)).filter(|(_, it)| it.kind.is_meter_fault());
         Ok(Some(References { counter, peer_groups, water, faults: by_meter(faults, |(meter, _)| *meter) }))
     }
 

@@ -150,7 +150,8 @@ impl BillingStore {
     /// Readings that arrive later do not count.
     pub async fn is_stale(&mut self, run: &Run) -> Result<bool, DatabaseError> {
         let (id, drafted) = (run.id, self.session.moment(run.drafted_at)?.as_sql(false));
-        let faults = heat::Kind::MISCOUNTING.map(heat::Kind::name).join("', '");
+        let faults = heat::Kind::ALL.into_iter().filter(|kind| kind.is_meter_fault());
+        let faults = Vec::from_iter(faults.map(heat::Kind::name)).join("', '");
         let changed = "COALESCE(e.withdrawn_at, e.entered_at)";
         let in_run =
             |table| format!("EXISTS (SELECT 1 FROM {table} WHERE run_id = {id} AND building_key = h.building_key)");

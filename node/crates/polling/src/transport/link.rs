@@ -43,7 +43,6 @@ pub(crate) struct ChannelDown {
 }
 
 /// A line's channel, open or closed.
-#[derive(Debug)]
 pub(crate) struct Link {
     spec: Arc<LineSpec>,
     config: Arc<Config>,
@@ -64,17 +63,8 @@ pub(crate) struct Link {
     /// Whether it was down and is open again, and nobody asked yet.
     has_recovered: bool,
     channel_permit: Option<ChannelPermit>,
-    pending_permit: PendingPermit,
-}
-
-/// The line's place among those that wait for a permit.
-#[derive(Default)]
-struct PendingPermit(Option<BoxFuture<'static, ChannelPermit>>);
-
-impl std::fmt::Debug for PendingPermit {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("PendingPermit").field(&self.0.is_some()).finish()
-    }
+    /// The line's place among those that wait for a permit.
+    pending_permit: Option<BoxFuture<'static, ChannelPermit>>,
 }
 
 impl Link {
@@ -102,7 +92,7 @@ impl Link {
             was_refused: false,
             has_recovered: false,
             channel_permit: None,
-            pending_permit: PendingPermit::default(),
+            pending_permit: None,
         }
     }
 
@@ -144,7 +134,7 @@ impl Link {
         }
         let permits = &self.open_channels.permits;
         let take = || permits.clone().take(descriptors(&self.spec.endpoint)).boxed();
-        let Ok(permit) = timeout(PERMIT_WAIT, self.pending_permit.0.get_or_insert_with(take)).await else {
+        let Ok(permit) = timeout(PERMIT_WAIT, self.pending_permit.get_or_insert_with(take)).await else {
             let why = "waits for its turn: more lines than the node's limit of open files allows at once".to_owned();
             return Err(ChannelDown {
                 why,
@@ -154,13 +144,13 @@ impl Link {
                 ..self.as_down()
             });
         };
-        (self.channel_permit, self.pending_permit) = (Some(permit), PendingPermit::default());
+        (self.channel_permit, self.pending_permit) = (Some(permit), None);
         Ok(())
     }
 
     /// The line has nothing to do now: its channel is closed if other lines wait for a permit.
     pub(crate) fn idle(&mut self) {
-        self.pending_permit = PendingPermit::default();
+        self.pending_permit = None;
         if self.open_channels.permits.are_wanted() {
             self.close();
         }
