@@ -430,6 +430,20 @@ fn a_node_that_closed_the_line_no_longer_speaks() {
 }
 
 #[test]
+fn on_udp_which_shows_no_close_an_unanswered_request_lasts_half_the_answer_time() {
+    for (next, overlaps) in [(34.2, 1), (34.8, 0)] {
+        let mut run = Run::clean();
+        for event in &mut run.events {
+            if let Event::Line(line) = event {
+                line.endpoint = "udp://127.0.0.1:4001".to_owned();
+            }
+        }
+        run.speech(34.0, &tcp(2, 7), "b", None);
+        assert_eq!(run.speech(next, &tcp(3, 8), "a", None).judge(60.0).overlaps, overlaps);
+    }
+}
+
+#[test]
 fn one_node_after_the_other_does_not_overlap() {
     let mut run = Run::clean();
     assert_eq!(run.speech(24.2, &tcp(3, 8), "b", None).judge(30.0).overlaps, 0);

@@ -6,7 +6,8 @@
 //! ```
 //!
 //! The rule in words. A speech runs from the first byte of a request to the end of its answer, at most twice the line's
-//! answer time; where no answer came in time, for twice the answer time or until the speaker closed the connection. Two
+//! answer time; where no answer came in time, for twice the answer time or until the speaker closed the connection. UDP
+//! shows no close, so there it lasts half the answer time: no owner gives up and hands the line over sooner. Two
 //! speeches of speakers that share no name overlap when they share a moment of the monotonic clock. On a terminal, a
 //! request with more than one running holder is an overlap by itself. Bytes whose speaker was gone before it could be
 //! seen accuse nobody.
@@ -76,8 +77,10 @@ impl<'a> Speech<'a> {
     fn of(request: &'a Request, answered: Option<&Answer>, facts: &Facts) -> Self {
         let answer_time = facts.lines.get(&request.line).map_or(DEFAULT_ANSWER_US, |line| line.answer_timeout_us);
         let longest = request.first.mono + ANSWER_TIMES * answer_time.max(micros(std::time::Duration::from_millis(1)));
+        let is_udp = facts.lines.get(&request.line).is_some_and(|line| line.endpoint.starts_with("udp:"));
         let to = match answered {
             Some(answer) if !answer.late => answer.at.mono.min(longest),
+            None if is_udp => request.first.mono + answer_time / 2,
             late => [late.map(|answer| answer.at.mono), closed(request, facts)]
                 .into_iter()
                 .flatten()

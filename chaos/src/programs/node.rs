@@ -40,6 +40,8 @@ const CONNECT_LIMIT: Duration = Duration::from_millis(500);
 const STATUS_LIMIT: Duration = Duration::from_secs(2);
 /// For a command of `hearth` that does not serve.
 const COMMAND_LIMIT: Duration = Duration::from_secs(60);
+/// A dump or restore takes the longer, the longer the cluster has run.
+const DATABASE_LIMIT: Duration = Duration::from_secs(600);
 /// For a node to hand over its lines and end.
 const STOP_LIMIT: Duration = Duration::from_secs(60);
 /// Node n has the loopback address that ends in this and n more.
@@ -139,7 +141,7 @@ impl Node {
     /// Runs `hearth COMMAND --config .. MORE` to its end; gives its command line.
     pub async fn command(&self, command: &str, more: &[&str]) -> Result<String> {
         let program = self.program(command, more);
-        program.run(COMMAND_LIMIT).await?;
+        program.run(if command.starts_with("database") { DATABASE_LIMIT } else { COMMAND_LIMIT }).await?;
         Ok(program.command_line("hearth"))
     }
 
