@@ -201,7 +201,7 @@ pub struct Answer {
     /// What was written is not what the meter meant, and can be seen not to be: `fault` says in which way.
     #[serde(default, skip_serializing_if = "is_false")]
     pub damaged: bool,
-    /// Other bytes stood inside the answer: a master that knows them may read it, another cannot.
+    /// Other bytes stood inside the answer, or on a terminal a pause: one master may read it, another cannot.
     #[serde(default, skip_serializing_if = "is_false")]
     pub disturbed: bool,
     /// The planted fault that shows in it: `damaged`, `garbled`, `truncated`, `heartbeat-inside` or `collision`.

@@ -28,6 +28,9 @@ pub const HEARTBEAT: u8 = 0xFE;
 
 /// Where bytes go to.
 pub trait Output: Send {
+    /// The pause within an answer from which on a master may take the frame for ended.
+    const GAP: Option<Duration> = None;
+
     /// What is sent next begins an answer.
     fn begin_answer(&mut self) {}
     /// Sends bytes; false where nobody took them.
@@ -138,13 +141,14 @@ impl Responder {
         }
     }
 
-    async fn send_answers(&self, output: &mut impl Output, answers: Answers) {
+    async fn send_answers<O: Output>(&self, output: &mut O, answers: Answers) {
         let Answers { mut answers, bytes, begins, latest, noise, heartbeat_inside } = answers;
         let [before, after] = noise.unwrap_or_default();
         sleep_until(begins).await;
         output.begin_answer();
         self.send_noise(output, &before).await;
         let (mut sent, mut at, mut undelivered) = (before.len(), begins, false);
+        let (first_piece, mut has_gap) = (sent + self.timing.piece(), false);
         let (front, rest) = bytes.split_at(bytes.len() / 2);
         for (half, part) in [front, rest].into_iter().enumerate() {
             if heartbeat_inside && half == 1 {
@@ -155,12 +159,16 @@ impl Responder {
                 sent += piece.len();
                 sleep_until(begins.after(self.timing.characters(sent))).await;
                 // Taken before the write: whoever gets the bytes cannot act before this moment.
-                at = Stamp::now();
+                let before = std::mem::replace(&mut at, Stamp::now());
                 undelivered |= !output.send(piece).await;
+                // A busy machine holds the simulator up.
+                has_gap |= sent > first_piece
+                    && O::GAP.is_some_and(|gap| Stamp::now() > before.after(gap + self.timing.characters(3)));
             }
         }
         for answer in &mut answers {
             (answer.at, answer.undelivered, answer.late) = (at, undelivered, at > latest);
+            answer.disturbed |= has_gap;
         }
         answers.into_iter().for_each(|answer| self.ledger.write(Event::Answer(Box::new(answer))));
         self.send_noise(output, &after).await;

@@ -125,6 +125,9 @@ impl TerminalOutput {
 }
 
 impl Output for TerminalOutput {
+    /// What a node allows for serial adapters.
+    const GAP: Option<Duration> = Some(Duration::from_millis(50));
+
     async fn send(&mut self, bytes: &[u8]) -> bool {
         self.holders.is_held(self.number) && matches!(timeout(SEND_LIMIT, self.write_all(bytes)).await, Ok(Ok(())))
     }

@@ -6,7 +6,7 @@
 //! the speaker went, or was cut off, with this answer the last thing it got: *in flight*, and both outcomes are fine.
 //! A telegram sent again because the master asked for it again is the same reading. It is accepted if any of its sendings
 //! was; but a speaker that at once asks for it again has not accepted what it got before, even if no answer follows. A reading that came *late*,
-//! after the line's answer time, is nobody's debt. One whose every sending was damaged (a wrong checksum, garbled, cut short, another meter's bytes in it) or disturbed (a heartbeat inside),
+//! after the line's answer time, is nobody's debt. One whose every sending was damaged (a wrong checksum, garbled, cut short, another meter's bytes in it) or disturbed (a heartbeat or a pause inside),
 //! or reached nobody, is *spoiled*: a row that holds a damaged one is wrong, one that holds a disturbed one is not.
 //! Telegrams that announce more are no readings: the last one carries the values of all. Only a row that is flagged
 //! incomplete may hold the values of such a *part*.
