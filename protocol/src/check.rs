@@ -8,9 +8,10 @@
 //! Every difference is told, with what was expected and what came. A profile without any golden telegram is not sound, unless it
 //! is a generic one.
 
-use std::fmt;
 use std::time::Duration;
 
+pub use crate::difference::Difference;
+use crate::difference::differs;
 use crate::exchange::{Answer, Exchange, MeterDialogue, Step, Target, Timing};
 use crate::golden::Golden;
 use crate::meter::{Action, Address, Reading, ValveState};
@@ -18,29 +19,6 @@ use crate::profile::{Catalogue, Entry};
 
 /// The most steps of one dialogue.
 const MOST_STEPS: usize = 10_000;
-
-/// What differs.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Difference {
-    /// What: a quantity, `valve`, `meter_time`, `request 2`, `recognised as`, `answer`.
-    pub what: String,
-    /// What the profile says.
-    pub expected: String,
-    /// What came of the telegrams.
-    pub got: String,
-}
-
-impl Difference {
-    fn new(what: impl Into<String>, expected: impl Into<String>, got: impl Into<String>) -> Self {
-        Self { what: what.into(), expected: expected.into(), got: got.into() }
-    }
-}
-
-impl fmt::Display for Difference {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: expected {}, got {}", self.what, self.expected, self.got)
-    }
-}
 
 /// What differs in each golden dialogue of `entry`, which stands in `catalogue`, in their order.
 pub fn check(catalogue: &Catalogue, entry: &Entry) -> Vec<Vec<Difference>> {
@@ -135,10 +113,6 @@ fn judge_reading(reading: &Reading, golden: &Golden) -> Vec<Difference> {
 fn judge_valve(got: Option<ValveState>, golden: &Golden) -> Vec<Difference> {
     let name = |valve: Option<ValveState>| valve.map_or("nothing", ValveState::name);
     differs("valve", name(golden.valve), name(got)).into_iter().collect()
-}
-
-pub(crate) fn differs(what: &str, expected: &str, got: &str) -> Option<Difference> {
-    (expected != got).then(|| Difference::new(what, expected, got))
 }
 
 fn words(answer: &Answer) -> String {

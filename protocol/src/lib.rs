@@ -14,6 +14,7 @@ pub mod decoded;
 pub mod detect;
 pub mod dialin;
 pub mod dialogue;
+mod difference;
 pub mod exchange;
 mod gather;
 pub mod golden;

@@ -11,7 +11,7 @@ use toml::de::DeTable;
 
 use super::builtin;
 use super::file::{self, MOST_GOLDEN, MOST_TEXT, ProfileFault};
-use crate::check::{Difference, differs};
+use crate::difference::{Difference, differs};
 use crate::golden::Telegram;
 use crate::lorawan::{Layout, Profile};
 

@@ -147,16 +147,13 @@ pub async fn inventory(session: &mut Session) -> Result<Inventory, DatabaseError
     if !table_names(session).await?.iter().any(|table| table == "cluster_progress") {
         return Ok(unmarked);
     }
-    let sql = "SELECT plant, last_node, ABS(TIMESTAMPDIFF(MICROSECOND, written_at, UTC_TIMESTAMP(3))) FROM cluster_progress \
-               WHERE plant IS NOT NULL";
+    let sql = "SELECT plant, last_node, ABS(TIMESTAMPDIFF(MICROSECOND, written_at, UTC_TIMESTAMP(3))) AS idle \
+               FROM cluster_progress WHERE plant IS NOT NULL";
     let Some(row) = session.query(sql, ()).await?.pop() else { return Ok(unmarked) };
-    let marked = mysql_async::from_row_opt::<(Vec<u8>, u64, u64)>(row).ok().and_then(|(plant, last_node, idle)| {
-        Some(Inventory {
-            plant: decode_state(&plant).ok()?.plant,
-            last_node,
-            idle: Some(Duration::from_micros(idle)),
-            ..unmarked
-        })
-    });
-    marked.ok_or_else(|| session.unexpected("table", "cluster_progress"))
+    let marked = || {
+        let (plant, idle) = (decode_state(&cell::<Vec<u8>>(&row, "plant")?).ok()?.plant, cell(&row, "idle")?);
+        let idle = Some(Duration::from_micros(idle));
+        Some(Inventory { plant, last_node: cell(&row, "last_node")?, idle, ..unmarked })
+    };
+    marked().ok_or_else(|| session.unexpected("table", "cluster_progress"))
 }
