@@ -44,7 +44,7 @@ fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
     let mut compiler = protox::Compiler::new(["proto"])?;
     compiler
         .include_imports(true)
-        .open_files(["admin", "billing", "heat", "peer"].map(|name| format!("proto/{name}.proto")))?;
+        .open_files(["admin", "billing", "heat", "radio", "peer"].map(|name| format!("proto/{name}.proto")))?;
     std::fs::write(out.join("descriptors.bin"), compiler.encode_file_descriptor_set())?;
     std::fs::write(out.join("callers.rs"), callers(&compiler.descriptor_pool())?)?;
     let mut files = compiler.file_descriptor_set();

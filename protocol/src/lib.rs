@@ -30,6 +30,7 @@ mod pending;
 mod probe;
 pub mod profile;
 mod raw;
+pub mod receiver;
 pub mod scale;
 pub mod scan;
 mod scanner;
