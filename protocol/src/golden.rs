@@ -55,7 +55,7 @@ impl<'de> Deserialize<'de> for Column {
 }
 
 /// Bytes, written as pairs of hex digits.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Telegram(pub Vec<u8>);
 
 impl<'de> Deserialize<'de> for Telegram {

@@ -1,20 +1,41 @@
-//! Any text as the messages of every source.
+//! Any text as the messages of every source, and any bytes as those of every receiver.
 
-use protocol::heard::{Content, Source, Time, split};
+use protocol::heard::{self, Content, MOST_FIELDS, Source, Time, split, values_of_fields};
 use protocol::lorawan::MOST_PAYLOAD;
+use protocol::receiver::{Event, Model, Receiver};
 use protocol::wmbus::Telegram;
 
 pub fn heard(bytes: &[u8]) {
+    messages(bytes);
+    for model in Model::ALL {
+        assert_eq!(events(model, bytes, bytes.len().max(1)), events(model, bytes, 1 + bytes.len() % 61));
+    }
+}
+
+/// What a receiver makes of `bytes` in pieces of one size, and whether it is ready then.
+fn events(model: Model, bytes: &[u8], piece: usize) -> (Vec<Event>, bool) {
+    let mut receiver = Receiver::new(model);
+    receiver.start();
+    (bytes.chunks(piece).flat_map(|piece| receiver.receive(piece)).collect(), receiver.is_ready())
+}
+
+fn messages(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     // A caller may name the source instead of having it found out.
-    let named = Source::ALL.get(bytes.len() % Source::ALL.len()).map(|source| (*source, text.as_ref()));
-    let found = split(&text).into_iter().filter_map(|message| Some((Source::of(message)?, message)));
-    for (source, message) in found.chain(named) {
-        let Ok(heard) = source.parse(message) else { continue };
+    let named = Source::ALL.get(bytes.len() % Source::ALL.len()).map(|source| source.parse(&text));
+    for heard in split(&text).into_iter().map(heard::parse).chain(named).flatten() {
         match &heard.content {
             Content::Wmbus { bytes, framing } => assert!(Telegram::parse(bytes, *framing).is_ok()),
             Content::Mbus(frame) => assert!(!frame.is_from_master()),
-            Content::Lorawan { port, payload, .. } => assert!(*port > 0 && (1..=MOST_PAYLOAD).contains(&payload.len())),
+            Content::Lorawan { port, payload, fields, .. } => {
+                assert!(*port > 0 && (1..=MOST_PAYLOAD).contains(&payload.len()));
+                assert!(fields.as_ref().is_none_or(|json| json.starts_with('{') && json.len() <= MOST_FIELDS));
+            }
+            Content::Cjt188(frame) => assert!(frame.is_from_meter()),
+            Content::Fields(json) => {
+                let Ok(values) = values_of_fields(json) else { continue };
+                assert!(values.named().next().is_some() || values.decoded.reading.lacks_main_register);
+            }
         }
         for time in [heard.heard_at, heard.measured_at] {
             assert_eq!(Time::parse(&time.to_string()).unwrap_or(Time::Unknown), time);

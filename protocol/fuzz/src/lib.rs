@@ -8,7 +8,8 @@
 //!   telnet                  a serial server that says anything: the data does not depend on how it is cut
 //!   wmbus                   any bytes as a radio telegram: what opens has readable records, and tells truly what opened it
 //!   lorawan                 any bytes as an uplink: a reading has each quantity once, and is missed if it has none
-//!   heard                   any text as a source's messages: what is taken has a sound frame and times that can be written
+//!   heard                   any text as a source's messages: what is taken has a sound frame and times that can be written;
+//!                           any bytes as a receiver's: its events do not depend on how they are cut
 //! ```
 //!
 //! A target panics where one of these does not hold, and never otherwise.

@@ -1,11 +1,26 @@
-//! Any bytes as a port and a LoRaWAN payload, read by every built-in profile.
+//! Any bytes as a port and a LoRaWAN payload, read by every built-in profile; and as decoded fields.
 
 use std::collections::BTreeSet;
+use std::sync::LazyLock;
 
 use protocol::lorawan::PORTS;
 use protocol::profile::Catalogue;
 
+const MAPPED: &str = r#"name = "mapped"
+dialect = "lorawan"
+source = "invented"
+field = [
+    { path = "a.0", quantity = "energy", unit = "Gcal", scale = "0.001" },
+    { path = "b", quantity = "room_temp", unit = "°F" },
+]"#;
+
+static WITH_MAPPED: LazyLock<Catalogue> = LazyLock::new(|| Catalogue::with([("mapped", MAPPED)]).expect("sound"));
+
 pub fn lorawan(bytes: &[u8]) {
+    let mapped = WITH_MAPPED.lorawan("mapped").expect("there");
+    if let Ok(values) = mapped.decode_fields(&String::from_utf8_lossy(bytes)) {
+        assert_eq!(values.named().all(|(name, _)| name != "energy"), values.decoded.reading.lacks_main_register);
+    }
     let Some((port, payload)) = bytes.split_first() else { return };
     for entry in Catalogue::builtin().lorawan_entries() {
         match entry.profile.decode(*port, payload) {

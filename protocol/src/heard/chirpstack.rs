@@ -7,7 +7,7 @@ use super::{Heard, Reception, Refusal, Source, Time, json};
 pub(super) fn parse(message: &str) -> Result<Heard, Refusal> {
     let event = json::parse(message)?;
     let sender = json::device(&event, "deviceInfo.devEui")?;
-    let content = json::uplink(&event, ["fPort", "fCnt", "data"])?;
+    let content = json::uplink(&event, ["fPort", "fCnt", "data"], json::decoded(message, "object"))?;
     let gateways = json::list(&event, "rxInfo")?;
     let sound = gateways.iter().filter(|gateway| gateway.get("crcStatus").is_none_or(|status| status != "BAD_CRC"));
     let receptions: Vec<_> = sound.map(reception).collect::<Result<_, _>>()?;

@@ -13,6 +13,11 @@ const SHORTEST: usize = 20;
 /// What the CC1101 adds to the signal strength, dB. It counts in halves.
 const RSSI_OFFSET: f64 = 74.0;
 
+/// The signal strength in the RSSI byte of that radio chip.
+pub(crate) fn cc1101_dbm(rssi: u8) -> f64 {
+    f64::from(rssi.cast_signed()) / 2.0 - RSSI_OFFSET
+}
+
 fn parts(line: &str) -> Option<(Framing, &str)> {
     let rest = line.strip_prefix('b')?;
     Some(rest.strip_prefix('Y').map_or((Framing::A, rest), |rest| (Framing::B, rest)))
@@ -33,7 +38,7 @@ pub(super) fn parse(line: &str) -> Result<Heard, Refusal> {
     if let Some(length) = framing.length(&bytes)
         && let Some(&[_quality, rssi]) = bytes.get(length..)
     {
-        reception.rssi_dbm = Some(f64::from(rssi.cast_signed()) / 2.0 - RSSI_OFFSET);
+        reception.rssi_dbm = Some(cc1101_dbm(rssi));
         bytes.truncate(length);
     }
     Heard::wmbus(Source::Cul, bytes, framing, Time::Unknown, reception)

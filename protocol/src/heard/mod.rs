@@ -1,15 +1,22 @@
 //! What receivers, gateways and network servers pass on: who sent which bytes, heard when and by what.
 //!
 //! ```text
-//!   text --> split: one message each --> Source::of: known by its form --> Source::parse --> Heard, or a Refusal
+//!   text --> split: one message each --> parse: the source is known by its form --> Heard, or a Refusal
 //! ```
 //!
-//! Only the bytes are taken from a message, never the values that its source has decoded.
+//! The bytes of the device are taken from a message. Values that a source has decoded are passed on as JSON, for where there
+//! are no bytes or no layout for them.
 
 mod chirpstack;
+mod ctwing;
 mod cul;
+mod downlink;
 mod elvaco;
+mod fields;
+mod generic;
+mod hex;
 mod json;
+mod onenet;
 mod refusal;
 mod rtl_433;
 mod rtl_wmbus;
@@ -18,14 +25,20 @@ mod split;
 mod text;
 mod things_stack;
 mod time;
+mod wmbusmeters;
 
 use std::fmt;
 
+pub(crate) use cul::cc1101_dbm;
+pub use downlink::downlink;
+pub use fields::values_of_fields;
+pub use json::MOST_FIELDS;
 pub use refusal::Refusal;
-pub use source::{MOST_MESSAGE, Source};
+pub use source::{MOST_MESSAGE, Source, parse};
 pub use split::split;
 pub use time::Time;
 
+use crate::cjt188;
 use crate::mbus::frame::Frame;
 use crate::meter::Address;
 use crate::wmbus::{Framing, Telegram};
@@ -50,7 +63,7 @@ pub struct Heard {
 /// Who sent a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sender {
-    /// A meter, by its secondary address.
+    /// A meter, by its secondary address or its CJ/T 188 address.
     Meter(Address),
     /// A LoRaWAN device, by its DevEUI.
     Device(u64),
@@ -76,7 +89,13 @@ pub enum Content {
         counter: u32,
         /// Its decrypted payload.
         payload: Vec<u8>,
+        /// The object that the network server has decoded, as compact JSON, unless it has more than [`MOST_FIELDS`] bytes.
+        fields: Option<String>,
     },
+    /// A frame of a CJ/T 188 meter.
+    Cjt188(cjt188::frame::Frame),
+    /// The object of wmbusmeters as compact JSON, for [`values_of_fields`].
+    Fields(String),
 }
 
 /// How one receiver heard a message. What the source does not tell is absent.
@@ -94,9 +113,27 @@ pub struct Reception {
 
 impl Heard {
     /// Of a wireless M-Bus receiver.
-    fn wmbus(source: Source, bytes: Vec<u8>, framing: Framing, at: Time, by: Reception) -> Result<Self, Refusal> {
+    pub(crate) fn wmbus(
+        source: Source,
+        bytes: Vec<u8>,
+        framing: Framing,
+        at: Time,
+        by: Reception,
+    ) -> Result<Self, Refusal> {
         let sender = Sender::Meter(Telegram::parse(&bytes, framing)?.sender().address());
         let content = Content::Wmbus { bytes, framing };
+        Ok(Self { source, sender, content, heard_at: at, measured_at: Time::Unknown, receptions: vec![by] })
+    }
+
+    /// Of the first sound frame of a meter in the part `name`. Makers put bytes of their own around it.
+    fn cjt188(source: Source, name: &'static str, bytes: &[u8], at: Time, by: Reception) -> Result<Self, Refusal> {
+        let frame_at = |start| cjt188::frame::parse(bytes.get(start..)?).ok().map(|(frame, _)| frame);
+        let frame =
+            (0..bytes.len()).filter_map(frame_at).find(cjt188::frame::Frame::is_from_meter).ok_or_else(|| {
+                let digits: String = bytes.iter().map(|byte| format!("{byte:02X}")).collect();
+                Refusal::wrong(name, &digits, "a whole CJ/T 188 frame of a meter, with a checksum that fits")
+            })?;
+        let (sender, content) = (Sender::Meter(Address::Cjt188(frame.address)), Content::Cjt188(frame));
         Ok(Self { source, sender, content, heard_at: at, measured_at: Time::Unknown, receptions: vec![by] })
     }
 }

@@ -12,6 +12,19 @@ pub enum Refusal {
     /// It has so many bytes.
     #[error("the message has {0} bytes: give one message of at most {MOST_MESSAGE}")]
     TooLong(usize),
+    /// It has the form of no source.
+    #[error(
+        "the message has no known form: give a line of rtl_wmbus, a CUL or an Elvaco raw report; JSON of rtl_433, \
+         wmbusmeters, ChirpStack, The Things Stack, CTWing or OneNET; {{\"wmbus\":\"HEX\"}} or {{\"cjt188\":\"HEX\"}}; \
+         or, except to a text receiver, a wireless telegram in hex digits"
+    )]
+    UnknownForm,
+    /// A stick's frame was damaged between the stick and the host.
+    #[error("a frame of the receiver is damaged: check its model, the speed of its port and its cable")]
+    Damaged,
+    /// A stick cannot be set up: what it does, and the remedy.
+    #[error("the receiver {0}")]
+    Setup(&'static str),
     /// It is no JSON, for this reason.
     #[error("the message is no JSON ({0}): give one whole message")]
     Json(String),
@@ -46,8 +59,9 @@ impl Refusal {
     /// A stable word for programs.
     pub const fn code(&self) -> &'static str {
         match self {
-            Self::TooLong(_) | Self::Json(_) | Self::Part { .. } => "bad-message",
-            Self::FailedCheck(_) => "bad-checksum",
+            Self::TooLong(_) | Self::UnknownForm | Self::Json(_) | Self::Part { .. } => "bad-message",
+            Self::FailedCheck(_) | Self::Damaged => "bad-checksum",
+            Self::Setup(_) => "receiver-setup",
             Self::NoPayload => "no-payload",
             Self::Telegram(refusal) => refusal.code(),
         }

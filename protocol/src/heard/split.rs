@@ -1,19 +1,43 @@
 //! A text of several messages, cut into them.
 
-use super::{Source, elvaco};
+use super::{Source, elvaco, hex, onenet};
+use crate::json_text;
 
 /// The lines of `text` that are not blank. The JSON message of a source stays whole, however many lines it takes. The
-/// heading of an Elvaco report is left out.
+/// heading of an Elvaco report is left out. A JSON array of messages, and a batch of OneNET, give their elements.
 pub fn split(text: &str) -> Vec<&str> {
+    let text = text.strip_prefix('\u{FEFF}').unwrap_or(text);
+    let mut messages = Vec::new();
+    for (part, source) in array(text).unwrap_or_else(|| lines(text)) {
+        match source.filter(|source| *source == Source::OneNet).and_then(|_| onenet::batch(part)) {
+            Some(points) => messages.extend(points),
+            None => messages.push(part),
+        }
+    }
+    messages
+}
+
+/// A piece of a text, and the source whose form it has.
+type Part<'a> = (&'a str, Option<Source>);
+
+/// The elements of a JSON array that is empty or has a message. A string stands for its content.
+fn array(text: &str) -> Option<Vec<Part<'_>>> {
+    let elements = json_text::elements(Some(text).filter(|text| text.trim_start().starts_with('['))?)?;
+    let contents = elements.into_iter().map(|element| json_text::unquoted(element).unwrap_or(element));
+    let parts: Vec<_> = contents.map(|part| (part, Source::of(part))).collect();
+    (parts.is_empty() || parts.iter().any(|(part, source)| source.is_some() || hex::has_form(part))).then_some(parts)
+}
+
+fn lines(text: &str) -> Vec<Part<'_>> {
     let (mut parts, mut rest) = (Vec::new(), text);
     while !rest.is_empty() {
         let (front, tail) = rest.split_at(front_length(rest));
         match Source::of(front) {
             Some(source) => {
-                parts.pop_if(|before: &mut &str| source == Source::Elvaco && elvaco::is_heading(before));
-                parts.push(front.trim());
+                parts.pop_if(|(before, _): &mut Part<'_>| source == Source::Elvaco && elvaco::is_heading(before));
+                parts.push((front.trim(), Some(source)));
             }
-            None => parts.extend(front.lines().filter(|line| !line.trim().is_empty())),
+            None => parts.extend(front.lines().filter(|line| !line.trim().is_empty()).map(|line| (line, None))),
         }
         rest = tail;
     }

@@ -13,16 +13,16 @@ pub(super) fn columns<'a, const N: usize>(line: &'a str, expected: &'static str)
     columns.try_into().map_err(|_| Refusal::wrong("the line", line, expected))
 }
 
-/// The bytes of hex digits.
+/// The bytes of a frame in hex digits.
 pub(super) fn bytes(name: &'static str, digits: &str) -> Result<Vec<u8>, Refusal> {
+    hex(digits, MOST_BYTES).ok_or_else(|| Refusal::wrong(name, digits, "at most 300 pairs of hex digits"))
+}
+
+/// The bytes of at `most` so many pairs of hex digits.
+pub(super) fn hex(digits: &str, most: usize) -> Option<Vec<u8>> {
     let digit = |sign: u8| char::from(sign).to_digit(16).map(|digit| digit as u8);
-    let bytes = match digits.as_bytes().as_chunks() {
-        (pairs, []) if pairs.len() <= MOST_BYTES => {
-            pairs.iter().map(|[high, low]| Some(digit(*high)? << 4 | digit(*low)?)).collect()
-        }
-        _ => None,
-    };
-    bytes.ok_or_else(|| Refusal::wrong(name, digits, "at most 300 pairs of hex digits"))
+    let (pairs, []) = digits.as_bytes().as_chunks() else { return None };
+    (pairs.len() <= most).then(|| pairs.iter().map(|[high, low]| Some(digit(*high)? << 4 | digit(*low)?)).collect())?
 }
 
 pub(super) fn time(name: &'static str, text: &str) -> Result<Time, Refusal> {

@@ -6,8 +6,8 @@ use super::{Heard, Reception, Refusal, Source, Time, json};
 
 pub(super) fn parse(message: &str) -> Result<Heard, Refusal> {
     let event = json::parse(message)?;
-    let content =
-        json::uplink(&event, ["uplink_message.f_port", "uplink_message.f_cnt", "uplink_message.frm_payload"])?;
+    let paths = ["uplink_message.f_port", "uplink_message.f_cnt", "uplink_message.frm_payload"];
+    let content = json::uplink(&event, paths, json::decoded(message, "uplink_message.decoded_payload"))?;
     let sender = json::device(&event, "end_device_ids.dev_eui")?;
     let receptions =
         json::list(&event, "uplink_message.rx_metadata")?.iter().map(reception).collect::<Result<_, _>>()?;

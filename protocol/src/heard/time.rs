@@ -46,7 +46,8 @@ impl Time {
         Self::utc(number(seconds)?.checked_mul(SECOND)?.checked_add(millis)?)
     }
 
-    fn utc(millis: i64) -> Option<Self> {
+    /// Of milliseconds since 1970.
+    pub(super) fn utc(millis: i64) -> Option<Self> {
         (0..days_before(LAST_YEAR + 1, 1) * DAY).contains(&millis).then_some(Self::Utc(millis))
     }
 }

@@ -3,8 +3,8 @@
 use serde_json::Value;
 
 use super::Refusal;
-use super::field::Found;
 use crate::amount::{Amount, Unit};
+use crate::found::Found;
 use crate::meter::Quantity;
 
 /// So many decimal digits come out of a double as they went in.

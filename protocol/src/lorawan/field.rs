@@ -5,26 +5,13 @@
 //! ```
 
 use std::num::NonZeroU32;
-use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Deserializer};
 
-use crate::amount::Amount;
-use crate::decoded::Decoded;
-use crate::gather::Gathering;
-use crate::main_register;
-use crate::meter::{Measurement, Quality, Quantity, Reading};
+use crate::amount::Fixed;
+use crate::found::{Found, OF_ROOMS, Target};
+use crate::meter::Quantity;
 use crate::named::{MOST_COLUMNS, word};
-use crate::wmbus::{Extra, ExtraQuantity, Values};
-
-/// The quantities of rooms and radiators that a field can have, and what a sensor can show. Broken ones send more or less.
-const OF_ROOMS: [(ExtraQuantity, RangeInclusive<i64>); 5] = [
-    (ExtraQuantity::RoomTemp, -60_000..=125_000),
-    (ExtraQuantity::RadiatorTemp, -60_000..=150_000),
-    (ExtraQuantity::Humidity, 0..=100_000),
-    (ExtraQuantity::TargetTemp, 0..=100_000),
-    (ExtraQuantity::ValvePercent, 0..=100),
-];
 
 /// That some bits of a byte have one of some values.
 #[derive(Debug, Clone, Deserialize)]
@@ -68,22 +55,7 @@ pub(super) struct Field {
     valid: Option<Condition>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Target {
-    Meter(Quantity),
-    Room(ExtraQuantity),
-}
-
-impl Target {
-    const fn name(self) -> &'static str {
-        match self {
-            Self::Meter(quantity) => quantity.name(),
-            Self::Room(quantity) => quantity.name(),
-        }
-    }
-}
-
-fn target<'de, D: Deserializer<'de>>(from: D) -> Result<Target, D::Error> {
+pub(super) fn target<'de, D: Deserializer<'de>>(from: D) -> Result<Target, D::Error> {
     let of_rooms = OF_ROOMS.map(|(quantity, _)| Target::Room(quantity));
     word(from, "quantity", &[Quantity::ALL.map(Target::Meter).as_slice(), &of_rooms].concat(), Target::name)
 }
@@ -156,8 +128,17 @@ pub(super) fn fault(fields: &[Field], length: u8) -> Option<String> {
 }
 
 impl Field {
-    /// The nearest value in the fixed unit, and whether it was rounded; `None` if it is invalid or too large.
-    fn value(&self, bytes: &[u8]) -> Option<(i64, bool)> {
+    /// Adds its value in `bytes`.
+    pub(super) fn read(&self, bytes: &[u8], found: &mut Found) {
+        found.add(self.quantity, self.value(bytes));
+    }
+
+    pub(super) fn is_of(&self, quantity: Quantity) -> bool {
+        self.quantity == Target::Meter(quantity)
+    }
+
+    /// The nearest value in the fixed unit; `None` if it is invalid or too large.
+    fn value(&self, bytes: &[u8]) -> Option<Fixed> {
         if self.valid.as_ref().is_some_and(|valid| !valid.holds(bytes)) {
             return None;
         }
@@ -166,70 +147,6 @@ impl Field {
         let top = i128::from(number) * i128::from(self.factor.unwrap_or(1)) + i128::from(self.offset) * divisor;
         let bottom = divisor * step;
         let value = (2 * top + bottom).div_euclid(2 * bottom) * step;
-        Some((value.try_into().ok()?, top % bottom != 0))
-    }
-}
-
-/// The values of a payload so far. The first valid one of a quantity stays.
-#[derive(Debug, Default)]
-pub(super) struct Found {
-    /// The meter's id, or empty.
-    pub(super) id: String,
-    gathering: Gathering,
-    measurements: Vec<Measurement>,
-    extras: Vec<Extra>,
-}
-
-impl Found {
-    /// Adds the value of `field` in `bytes`.
-    pub(super) fn read(&mut self, field: &Field, bytes: &[u8]) {
-        let can_show = |value: &i64| {
-            OF_ROOMS.iter().all(|(quantity, range)| field.quantity != Target::Room(*quantity) || range.contains(value))
-        };
-        let Some((value, is_rounded)) = field.value(bytes).filter(|(value, _)| can_show(value)) else {
-            return self.gathering.doubt(Quality::INVALID_VALUE);
-        };
-        match field.quantity {
-            Target::Meter(quantity) if self.measurements.iter().all(|one| one.quantity != quantity) => {
-                self.measurements.push(Measurement { quantity, value });
-            }
-            Target::Room(quantity) if self.extras.iter().all(|one| one.quantity != quantity) => {
-                self.extras.push(Extra { quantity, value });
-            }
-            _ => return,
-        }
-        if is_rounded {
-            self.gathering.doubt(Quality::ROUNDED);
-        }
-    }
-
-    /// Adds an amount that came with its unit.
-    pub(super) fn put(&mut self, quantity: Quantity, amount: Amount) {
-        self.gathering.put(quantity, Some(amount));
-    }
-
-    /// The values of a layout that has these `fields`.
-    pub(super) fn finish<'f>(self, profile: &str, fields: &(impl Iterator<Item = &'f Field> + Clone)) -> Values {
-        let shape = self.gathering.shape(profile);
-        let (mut measurements, quality) = self.gathering.finish();
-        measurements.extend(self.measurements);
-        measurements.sort_by_key(|one| one.quantity);
-        let reads = |quantity| fields.clone().any(|field| field.quantity == Target::Meter(quantity));
-        let lacks_main_register = main_register::is_missing(main_register::ENERGIES, reads, &measurements)
-            || measurements.is_empty() && self.extras.is_empty();
-        let reading = Reading {
-            identity: self.id,
-            profile: profile.to_owned(),
-            measurements,
-            meter_time: None,
-            valve: None,
-            valve_percent: None,
-            quality,
-            shape,
-            history: Vec::new(),
-            raw: Vec::new(),
-            lacks_main_register,
-        };
-        Values { decoded: Decoded { reading, unread: Vec::new() }, extras: self.extras, due: None }
+        Some(Fixed { value: value.try_into().ok()?, rounded: top % bottom != 0 })
     }
 }

@@ -3,7 +3,8 @@
 use serde::Deserialize;
 
 use super::Refusal;
-use super::field::{self, Field, Found};
+use super::field::{self, Field};
+use crate::found::Found;
 
 /// The most items of a layout.
 const MOST_ITEMS: usize = 256;
@@ -42,7 +43,7 @@ pub(super) fn read(items: &[Item], body: &[u8], start: usize, found: &mut Found)
         let known = items.iter().find_map(|item| Some((item, rest.strip_prefix(item.tag.as_slice())?)));
         let (item, tail) = known.ok_or(Refusal::Item(at, *first))?;
         let (value, tail) = tail.split_at_checked(item.length.into()).ok_or(Refusal::Truncated(at))?;
-        item.fields.iter().for_each(|field| found.read(field, value));
+        item.fields.iter().for_each(|field| field.read(value, found));
         rest = tail;
     }
     Ok(())

@@ -2,9 +2,10 @@
 
 use serde::Deserialize;
 
-use super::field::{self, Condition, Field, Found};
+use super::field::{self, Condition, Field};
 use super::items::{self, Item};
 use super::{PORTS, Refusal, Uplink, elvaco_json, records};
+use crate::found::Found;
 use crate::mbus::profile::{Column, Profile};
 
 /// One kind of uplink of a model.
@@ -94,12 +95,13 @@ impl Layout {
         let body = payload.get(start..).filter(|body| !body.is_empty()).ok_or(Refusal::Truncated(start))?;
         let mut found = Found::default();
         match self.body {
-            Body::Fields => self.fields.iter().for_each(|field| found.read(field, body)),
+            Body::Fields => self.fields.iter().for_each(|field| field.read(body, &mut found)),
             Body::Items => items::read(&self.items, body, start, &mut found)?,
             Body::ElvacoJson => elvaco_json::read(body, &mut found)?,
             Body::Records => return records::read(&Profile::standard(profile, &self.columns), self.medium, body),
         }
         let fields = self.fields.iter().chain(self.items.iter().flat_map(|item| &item.fields));
-        Ok(Uplink { values: found.finish(profile, &fields), meter: None, records: None })
+        let values = found.finish(profile, |quantity| fields.clone().any(|field| field.is_of(quantity)));
+        Ok(Uplink { values, meter: None, records: None })
     }
 }

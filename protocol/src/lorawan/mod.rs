@@ -5,6 +5,7 @@
 //!                                                              items         tag, value, tag, value ..
 //!                                                              records       those of M-Bus
 //!                                                              elvaco-json   energy, unit and id as text
+//!   the object that the network server has decoded --> the profile's mappings
 //! ```
 //!
 //! A payload names neither its device nor its layout, so the profile is never detected. What fits no layout is refused whole.
@@ -13,13 +14,17 @@ mod elvaco_json;
 mod field;
 mod items;
 mod layout;
+mod mapping;
 mod records;
 mod refusal;
+mod valve;
 
 use std::ops::RangeInclusive;
 
 pub use layout::Layout;
+pub use mapping::Mapping;
 pub use refusal::Refusal;
+pub use valve::Valve;
 
 use crate::mbus::header::Header;
 use crate::mbus::payload::Payload;
@@ -32,11 +37,13 @@ pub const PORTS: RangeInclusive<u8> = 1..=223;
 /// The most layouts of a profile.
 const MOST_LAYOUTS: usize = 32;
 
-/// The layouts of one model's uplinks.
+/// How one model's uplinks are read: by layouts of their bytes, or by mappings of their decoded fields.
 #[derive(Debug, Clone)]
 pub struct Profile {
     name: String,
     layouts: Vec<Layout>,
+    mappings: Vec<Mapping>,
+    valve: Option<Valve>,
 }
 
 /// A decoded uplink.
@@ -51,13 +58,22 @@ pub struct Uplink<'a> {
 }
 
 impl Profile {
-    /// The profile of these layouts, or what is wrong with them.
-    pub fn new(name: String, layouts: Vec<Layout>) -> Result<Self, String> {
-        if !(1..=MOST_LAYOUTS).contains(&layouts.len()) {
+    /// The profile of these sections, or what is wrong with them.
+    pub fn new(
+        name: String,
+        layouts: Vec<Layout>,
+        mappings: Vec<Mapping>,
+        valve: Option<Valve>,
+    ) -> Result<Self, String> {
+        if layouts.is_empty() == mappings.is_empty() {
+            return Err("write either [[layout]] sections, or [[field]] sections".to_owned());
+        }
+        if layouts.len() > MOST_LAYOUTS {
             return Err(format!("{} [[layout]] sections: write 1 to {MOST_LAYOUTS}", layouts.len()));
         }
         let fault = (1..).zip(&layouts).find_map(|(nth, layout)| Some(format!("layout {nth}: {}", layout.fault()?)));
-        fault.map_or(Ok(Self { name, layouts }), Err)
+        let fault = fault.or_else(|| mapping::fault(&mappings)).or_else(|| valve.as_ref()?.fault());
+        fault.map_or(Ok(Self { name, layouts, mappings, valve }), Err)
     }
 
     /// Its name, unique.
@@ -67,11 +83,29 @@ impl Profile {
 
     /// Reads the `payload` that came on `port`.
     pub fn decode<'a>(&self, port: u8, payload: &'a [u8]) -> Result<Uplink<'a>, Refusal> {
+        if self.maps_fields() {
+            return Err(Refusal::NoFields);
+        }
         if !(1..=MOST_PAYLOAD).contains(&payload.len()) {
             return Err(Refusal::Size(payload.len()));
         }
         let mut uplink = layout::choose(&self.layouts, port, payload)?.read(&self.name, payload)?;
         uplink.values.decoded.reading.raw = payload.to_vec();
         Ok(uplink)
+    }
+
+    /// Whether it reads the network server's decoded fields, and not the payload.
+    pub fn maps_fields(&self) -> bool {
+        !self.mappings.is_empty()
+    }
+
+    /// Reads the object that the network server has decoded. The reading's raw bytes are left to the caller.
+    pub fn decode_fields(&self, json: &str) -> Result<Values, Refusal> {
+        mapping::read(&self.mappings, &self.name, json)
+    }
+
+    /// The port and the payload that open its valve so far. `None` above 100, and for a model without that command.
+    pub fn valve_downlink(&self, percent: u8) -> Option<(u8, Vec<u8>)> {
+        self.valve.as_ref()?.downlink(percent)
     }
 }

@@ -30,6 +30,9 @@ pub enum Refusal {
     /// This part of a JSON payload is missing or wrong.
     #[error("the payload's {0} is missing or unreadable: give one like {{\"E\":12.3,\"U\":\"MWh\",\"ID\":12345678}}")]
     Json(&'static str),
+    /// The profile maps decoded fields, and the uplink has no object of them.
+    #[error("the uplink has no decoded fields of at most 4096 bytes: give the device a codec at the network server")]
+    NoFields,
 }
 
 impl Refusal {
@@ -40,7 +43,7 @@ impl Refusal {
             Self::Size(_) | Self::Length(..) => "wrong-length",
             Self::Truncated(_) => "truncated",
             Self::Kind(..) | Self::Item(..) => "unsupported",
-            Self::Records(_) | Self::Json(_) => "undecodable",
+            Self::Records(_) | Self::Json(_) | Self::NoFields => "undecodable",
         }
     }
 

@@ -13,7 +13,7 @@ use super::builtin;
 use super::file::{self, MOST_GOLDEN, MOST_TEXT, ProfileFault};
 use crate::difference::{Difference, differs};
 use crate::golden::Telegram;
-use crate::lorawan::{Layout, Profile};
+use crate::lorawan::{Layout, Mapping, Profile, Valve};
 
 /// What such a file has as its `dialect`.
 pub(super) const DIALECT: &str = "lorawan";
@@ -43,9 +43,14 @@ pub struct LorawanEntry {
 #[serde(deny_unknown_fields)]
 pub struct GoldenUplink {
     /// Its port.
+    #[serde(default)]
     pub port: u8,
     /// Its payload.
+    #[serde(default)]
     pub payload: Telegram,
+    /// In place of both: the object that the network server has decoded, as JSON.
+    #[serde(default)]
+    fields: String,
     /// All its values, in fixed units.
     values: BTreeMap<String, i64>,
     /// The meter's id, if the payload has one.
@@ -65,7 +70,11 @@ struct File {
     maker: String,
     #[serde(default)]
     model: String,
+    #[serde(default)]
     layout: Vec<Layout>,
+    #[serde(default)]
+    field: Vec<Mapping>,
+    valve: Option<Valve>,
     #[serde(default)]
     golden: Vec<GoldenUplink>,
 }
@@ -78,13 +87,13 @@ pub(super) fn is_one(text: &str) -> bool {
 
 /// The profile in `text`, which stands in `path`.
 pub(super) fn read(path: &str, text: &str) -> Result<LorawanEntry, ProfileFault> {
-    let File { name, source, maker, model, layout, golden, .. } =
+    let File { name, source, maker, model, layout, field, valve, golden, .. } =
         toml::from_str(text).map_err(|error| file::at_line(path, text, &error, error.message()))?;
     if golden.len() > MOST_GOLDEN {
         let text = format!("{} golden uplinks: write at most {MOST_GOLDEN}", golden.len());
         return Err(ProfileFault::new(path, None, text));
     }
-    let profile = Profile::new(name, layout).map_err(|text| ProfileFault::new(path, None, text))?;
+    let profile = Profile::new(name, layout, field, valve).map_err(|text| ProfileFault::new(path, None, text))?;
     Ok(LorawanEntry { profile, path: None, golden, maker, model, source, text: text.to_owned() })
 }
 
@@ -95,8 +104,13 @@ impl LorawanEntry {
     }
 
     fn differences(&self, golden: &GoldenUplink) -> Vec<Difference> {
-        let values = match self.profile.decode(golden.port, &golden.payload.0) {
-            Ok(uplink) => uplink.values,
+        let decoded = if self.profile.maps_fields() {
+            self.profile.decode_fields(&golden.fields)
+        } else {
+            self.profile.decode(golden.port, &golden.payload.0).map(|uplink| uplink.values)
+        };
+        let values = match decoded {
+            Ok(values) => values,
             Err(refusal) => return Vec::from_iter(differs("answer", "a reading", &format!("refused: {refusal}"))),
         };
         let got: BTreeMap<_, _> = values.named().collect();

@@ -1,5 +1,124 @@
 //! Wireless M-Bus receivers on a serial port or a TCP connection.
+//!
+//! ```text
+//!   port opens --> start --> bytes to write
+//!   bytes read --> receive --> Send: write these | Heard: a telegram | Refused
+//! ```
+//!
+//! A stick is set to modes C1 and T1 until it loses power. Its flash is never written.
 
+mod amber;
+mod cul;
+mod delimited;
+mod im871a;
+mod iu891a;
 mod model;
+mod prefixed;
+mod text;
+mod x25;
 
 pub use model::Model;
+
+use crate::heard::{Heard, Reception, Refusal, Source, Time};
+use crate::wmbus::Framing;
+
+/// What follows from the bytes of a receiver.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Event {
+    /// These bytes are to be written to it.
+    Send(Vec<u8>),
+    /// It has heard a message.
+    Heard(Heard),
+    /// What it has sent is not taken, or it cannot be set up.
+    Refused(Refusal),
+}
+
+/// The dialogue with one receiver. The events do not depend on how its bytes are cut into pieces.
+#[derive(Debug)]
+pub struct Receiver {
+    driver: Box<dyn Driver>,
+    is_ready: bool,
+}
+
+/// What one model speaks.
+trait Driver: std::fmt::Debug + Send + Sync {
+    fn start(&mut self) -> Vec<u8>;
+    fn receive(&mut self, bytes: &[u8], outcome: &mut Outcome);
+}
+
+/// What a driver makes of some bytes.
+#[derive(Debug, Default)]
+struct Outcome {
+    events: Vec<Event>,
+    is_ready: bool,
+}
+
+impl Receiver {
+    /// Of a port that has just been opened.
+    pub fn new(model: Model) -> Self {
+        let driver: Box<dyn Driver> = match model {
+            Model::Im871a => Box::<im871a::Im871a>::default(),
+            Model::Iu891a => Box::<iu891a::Iu891a>::default(),
+            Model::Amber => Box::<amber::Amber>::default(),
+            Model::Cul => Box::<cul::Cul>::default(),
+            Model::Text => Box::<text::Text>::default(),
+        };
+        Self { driver, is_ready: model == Model::Text }
+    }
+
+    /// The bytes that wake it and set it up; none for [`Model::Text`]. It is not ready until it answers them, so they also
+    /// probe whether it is alive.
+    pub fn start(&mut self) -> Vec<u8> {
+        let request = self.driver.start();
+        self.is_ready = request.is_empty();
+        request
+    }
+
+    /// Takes the next bytes that were read.
+    pub fn receive(&mut self, bytes: &[u8]) -> Vec<Event> {
+        let mut outcome = Outcome::default();
+        self.driver.receive(bytes, &mut outcome);
+        self.is_ready |= outcome.is_ready;
+        outcome.events
+    }
+
+    /// Whether it has confirmed its set-up, or has sent a telegram, since the last start.
+    pub const fn is_ready(&self) -> bool {
+        self.is_ready
+    }
+}
+
+impl Outcome {
+    fn send(&mut self, bytes: Vec<u8>) {
+        self.events.push(Event::Send(bytes));
+    }
+
+    fn refuse(&mut self, refusal: Refusal) {
+        self.events.push(Event::Refused(refusal));
+    }
+
+    fn hear(&mut self, heard: Result<Heard, Refusal>) {
+        self.is_ready |= heard.is_ok();
+        self.events.push(heard.map_or_else(Event::Refused, Event::Heard));
+    }
+
+    /// A telegram from its length byte on, whose CRCs the stick has checked and removed.
+    fn telegram(&mut self, source: Source, bytes: Vec<u8>, rssi_dbm: Option<f64>) {
+        let by = Reception { rssi_dbm, ..Reception::default() };
+        self.hear(Heard::wmbus(source, bytes, Framing::Stripped, Time::Unknown, by));
+    }
+
+    /// The stick's answer to the command that sets its mode.
+    fn mode_set(&mut self, is_done: bool) {
+        if is_done {
+            self.is_ready = true;
+        } else {
+            self.refuse(Refusal::Setup("refuses modes C1 and T1: update its firmware"));
+        }
+    }
+}
+
+/// A telegram from its C field on, behind its length byte.
+fn with_length(data: &[u8]) -> Vec<u8> {
+    [&[data.len() as u8], data].concat()
+}

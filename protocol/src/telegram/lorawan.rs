@@ -7,9 +7,19 @@ use crate::lorawan::{Profile, Uplink};
 use crate::mbus::frame::ci;
 use crate::wmbus::Values;
 
-/// What the `payload` on `port` says, and its values. Only a network server knows the frame `counter`.
-pub fn told(profile: &Profile, port: u8, counter: Option<u32>, payload: &[u8]) -> Result<(Told, Values), Fault> {
-    let Uplink { values, meter, records } = profile.decode(port, payload).map_err(|refusal| {
+/// What the `payload` on `port` says, and its values. Only a network server knows the frame `counter`, and has `decoded` fields.
+pub fn told(
+    profile: &Profile,
+    port: u8,
+    counter: Option<u32>,
+    payload: &[u8],
+    decoded: Option<&str>,
+) -> Result<(Told, Values), Fault> {
+    let uplink = match decoded.filter(|_| profile.maps_fields()) {
+        Some(json) => profile.decode_fields(json).map(|values| Uplink { values, meter: None, records: None }),
+        None => profile.decode(port, payload),
+    };
+    let Uplink { values, meter, records } = uplink.map_err(|refusal| {
         Fault::new(refusal.code(), format!("profile {}: {refusal}", profile.name()), refusal.offset())
     })?;
     let id = Some(values.decoded.reading.identity.as_str()).filter(|id| !id.is_empty());

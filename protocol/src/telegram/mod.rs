@@ -10,6 +10,7 @@ pub mod broken;
 pub mod cjt188;
 pub mod explain;
 mod fault;
+mod fields;
 mod heard;
 pub mod json;
 mod lorawan;

@@ -1,7 +1,8 @@
 //! What devices send unasked: a wireless telegram, a LoRaWAN uplink, or the message of a source that has one in it.
 
 use super::fault::Fault;
-use super::{Told, heard, lorawan, mbus, wmbus};
+use super::{Told, cjt188, fields, heard, lorawan, mbus, rules, wmbus};
+use crate::cjt188::frame::Frame as Cjt188Frame;
 use crate::heard::{Content, Source};
 use crate::mbus::compact::Formats;
 use crate::mbus::frame::Frame;
@@ -33,9 +34,11 @@ impl<'a> Reader<'a> {
         let (mut told, values) = match &heard.content {
             Content::Wmbus { bytes, framing } => self.wmbus(bytes, Some(*framing)),
             Content::Mbus(frame) => self.wired(frame),
-            Content::Lorawan { port, counter, payload } => self
-                .lorawan(*port, Some(*counter), payload)
+            Content::Lorawan { port, counter, payload, fields } => self
+                .uplink(*port, Some(*counter), payload, fields.as_deref())
                 .map_err(|fault| Fault { message: format!("device {}: {}", heard.sender, fault.message), ..fault }),
+            Content::Cjt188(frame) => self.cjt188(frame),
+            Content::Fields(json) => fields::told(json).map(|(told, values)| (told, Some(values))),
         }?;
         heard::add(&heard, &mut told);
         Ok((told, values))
@@ -43,29 +46,44 @@ impl<'a> Reader<'a> {
 
     /// A wireless M-Bus telegram. Without a `framing` it is found out.
     pub fn wmbus(&mut self, bytes: &[u8], framing: Option<Framing>) -> Outcome {
-        let profiles = self.catalogue.mbus(self.profile).ok_or_else(|| self.no_mbus_profile())?;
+        let profiles = self.catalogue.mbus(self.profile).ok_or_else(|| self.no_profile("M-Bus"))?;
         wmbus::told(bytes, framing.unwrap_or_else(|| Framing::detect(bytes)), self.keys, &mut self.formats, &profiles)
     }
 
     /// A LoRaWAN uplink.
     pub fn lorawan(&self, port: u8, counter: Option<u32>, payload: &[u8]) -> Outcome {
+        self.uplink(port, counter, payload, None)
+    }
+
+    fn uplink(&self, port: u8, counter: Option<u32>, payload: &[u8], decoded: Option<&str>) -> Outcome {
         let profile = self.profile.and_then(|name| self.catalogue.lorawan(name)).ok_or_else(|| {
             let names: Vec<_> = self.catalogue.lorawan_entries().map(|entry| entry.profile.name()).collect();
             let text = format!("an uplink does not tell its model: give --profile with one of {}", names.join(", "));
             Fault::new("no-profile", text, 0)
         })?;
-        lorawan::told(profile, port, counter, payload).map(|(told, values)| (told, Some(values)))
+        lorawan::told(profile, port, counter, payload, decoded).map(|(told, values)| (told, Some(values)))
     }
 
     fn wired(&mut self, frame: &Frame) -> Outcome {
-        self.catalogue.mbus(self.profile).ok_or_else(|| self.no_mbus_profile())?;
+        self.catalogue.mbus(self.profile).ok_or_else(|| self.no_profile("M-Bus"))?;
         let told = mbus::reply(frame, &mut self.formats)?;
-        let decoded = crate::stored::account(Dialect::Mbus, &frame.encode(), self.profile, self.catalogue).ok();
-        Ok((told, decoded.map(|decoded| Values { decoded, extras: Vec::new(), due: None })))
+        Ok((told, self.stored(Dialect::Mbus, &frame.encode())))
     }
 
-    fn no_mbus_profile(&self) -> Fault {
+    fn cjt188(&self, frame: &Cjt188Frame) -> Outcome {
+        self.catalogue.cjt188(self.profile).ok_or_else(|| self.no_profile("CJ/T 188"))?;
+        let named = self.profile.and_then(|name| self.catalogue.named(name));
+        let told = cjt188::reply(frame, named.map(rules).unwrap_or_default())?;
+        Ok((told, self.stored(Dialect::Cjt188, &frame.encode())))
+    }
+
+    fn stored(&self, dialect: Dialect, reply: &[u8]) -> Option<Values> {
+        let decoded = crate::stored::account(dialect, reply, self.profile, self.catalogue).ok()?;
+        Some(Values { decoded, extras: Vec::new(), due: None })
+    }
+
+    fn no_profile(&self, protocol: &str) -> Fault {
         let name = self.profile.unwrap_or_default();
-        Fault::new("no-profile", format!("profile {name} is not for M-Bus: leave it out, or name one that is"), 0)
+        Fault::new("no-profile", format!("profile {name} is not for {protocol}: leave it out, or name one that is"), 0)
     }
 }

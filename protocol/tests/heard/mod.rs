@@ -1,8 +1,11 @@
 //! The messages of receivers, gateways and network servers. All ids, keys and values are invented.
 
+mod fields;
+mod platforms;
 mod properties;
 mod receivers;
 mod servers;
+mod sticks;
 mod told;
 
 use protocol::heard::{Heard, Refusal, Source};
@@ -27,6 +30,11 @@ const THINGS_STACK: &str = sample!("things-stack");
 const CHIRPSTACK: &str = sample!("chirpstack");
 const CHIRPSTACK_ZEROS: &str = sample!("chirpstack-zeros");
 const CHIRPSTACK_JOIN: &str = sample!("chirpstack-join");
+/// In the forms of wmbusmeters' driver kamheat and of public captures of both platforms.
+const WMBUSMETERS: &str = sample!("wmbusmeters");
+const CTWING: &str = sample!("ctwing");
+const ONENET: &str = sample!("onenet");
+const GENERIC: &str = sample!("generic");
 
 fn hear(message: &str) -> Result<Heard, Refusal> {
     Source::of(message).expect("a known form").parse(message)

@@ -6,9 +6,10 @@ use proptest::sample::{Index, select};
 use proptest::test_runner::RngSeed;
 use protocol::heard::{Source, Time, split};
 
-use super::{CHIRPSTACK, CHIRPSTACK_ZEROS, CUL, RTL_433, RTL_WMBUS, THINGS_STACK, hear};
+use super::{CHIRPSTACK, CHIRPSTACK_ZEROS, CTWING, CUL, GENERIC, ONENET, RTL_433, RTL_WMBUS, THINGS_STACK, hear};
 
-const MESSAGES: &[&str] = &[CHIRPSTACK, CHIRPSTACK_ZEROS, CUL, RTL_433, RTL_WMBUS, THINGS_STACK];
+const MESSAGES: &[&str] =
+    &[CHIRPSTACK, CHIRPSTACK_ZEROS, CTWING, CUL, GENERIC, ONENET, RTL_433, RTL_WMBUS, THINGS_STACK];
 
 proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]

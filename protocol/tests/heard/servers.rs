@@ -1,6 +1,7 @@
 //! The uplinks of LoRaWAN network servers.
 
-use protocol::heard::{Content, MOST_MESSAGE, Reception, Refusal, Sender, Time};
+use protocol::heard::{Content, MOST_FIELDS, MOST_MESSAGE, Reception, Refusal, Sender, Time, downlink};
+use serde_json::{Value, json};
 
 use super::{CHIRPSTACK, CHIRPSTACK_JOIN, CHIRPSTACK_ZEROS, THINGS_STACK, assert_refused, hear};
 use crate::common::bytes;
@@ -14,7 +15,8 @@ fn a_chirpstack_uplink_is_read_with_or_without_its_zero_fields() {
     for (message, snr_db) in [(CHIRPSTACK, None), (CHIRPSTACK_ZEROS, Some(0.0))] {
         let heard = hear(message).expect(message);
         assert_eq!(heard.sender, Sender::Device(0x02AA_0000_0000_0103));
-        assert_eq!(heard.content, Content::Lorawan { port: 85, counter: 0, payload: bytes("01755A0367FBFF04685B") });
+        let sent = bytes("01755A0367FBFF04685B");
+        assert!(matches!(heard.content, Content::Lorawan { port: 85, counter: 0, payload, .. } if payload == sent));
         assert_eq!((heard.heard_at, heard.measured_at), (Time::Utc(1_793_686_507_412), Time::Unknown));
         assert_eq!(
             heard.receptions,
@@ -27,7 +29,7 @@ fn a_chirpstack_uplink_is_read_with_or_without_its_zero_fields() {
 fn an_uplink_of_the_things_stack_is_dated_by_its_network_server() {
     let heard = hear(THINGS_STACK).expect("sound");
     assert_eq!(heard.sender.to_string(), "02AA000000000102");
-    assert!(matches!(heard.content, Content::Lorawan { port: 2, counter: 1187, payload } if payload.len() == 42));
+    assert!(matches!(heard.content, Content::Lorawan { port: 2, counter: 1187, payload, .. } if payload.len() == 42));
     assert_eq!(heard.heard_at.to_string(), "2026-11-03T06:15:07.412Z");
     assert_eq!(heard.receptions, [by("roof-b4", -97.0, Some(6.5))]);
 }
@@ -52,4 +54,34 @@ fn other_events_and_wrong_fields_are_refused_by_name() {
         ("1187,", "1187", "no JSON"),
     ];
     assert_refused(THINGS_STACK, &changes);
+}
+
+#[test]
+fn the_decoded_object_is_passed_on_with_its_digits_unless_it_is_too_long() {
+    let fields = |message: &str| match hear(message).expect("sound").content {
+        Content::Lorawan { fields, .. } => fields,
+        other => unreachable!("{other:?}"),
+    };
+    assert_eq!(
+        fields(&THINGS_STACK.replace("528.17", "528.170")).as_deref(),
+        Some(r#"{"energy":18342,"volume":528.170}"#)
+    );
+    assert_eq!(fields(&THINGS_STACK.replace("volume", &"v".repeat(MOST_FIELDS))), None);
+}
+
+#[test]
+fn a_downlink_goes_to_the_server_that_the_uplink_came_from() {
+    let queue = |topic, port| downlink(topic, 0x02AA_0000_0000_0207, port, &[0xFF, 0xB4, 60], 1_793_686_507_412);
+    let (topic, json) = queue("application/7c1d/device/02aa000000000207/event/up", 85).expect("of ChirpStack");
+    assert_eq!(topic, "application/7c1d/device/02aa000000000207/command/down");
+    let wanted = json!({
+        "devEui": "02aa000000000207", "confirmed": false, "fPort": 85, "data": "/7Q8", "expiresAt": "2026-11-03T06:15:07.412Z"
+    });
+    assert_eq!(serde_json::from_str::<Value>(&json).expect("JSON"), wanted);
+    let (topic, json) = queue("v3/heat@example/devices/valve-7/up", 85).expect("of The Things Stack");
+    assert!(topic == "v3/heat@example/devices/valve-7/down/push" && json.contains(r#""frm_payload":"/7Q8""#));
+    for topic in ["", "meters/up", "application/7c1d/device/02aa000000000208/event/up", "v3/heat/devices/+/up"] {
+        assert_eq!(queue(topic, 85), None, "{topic}");
+    }
+    assert_eq!(queue("v3/heat/devices/valve-7/up", 0), None);
 }

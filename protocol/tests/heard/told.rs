@@ -5,7 +5,7 @@ use protocol::profile::Catalogue;
 use protocol::telegram::json::Json;
 use protocol::telegram::pushed::{Outcome, Reader};
 
-use super::{CUL, ELVACO, RTL_433, RTL_WMBUS, THINGS_STACK};
+use super::{CTWING, CUL, ELVACO, GENERIC, ONENET, RTL_433, RTL_WMBUS, THINGS_STACK, WMBUSMETERS};
 
 /// Of the last message in `text`.
 fn read(text: &str, profile: Option<&str>) -> Outcome {
@@ -23,6 +23,10 @@ fn every_source_gives_the_energy_and_says_what_it_knows_of_the_time() {
         (CUL, None, r#"null,"measured_at":null"#),
         (ELVACO, None, r#"null,"measured_at":{"time":"2026-11-03T07:00:00","zone":null}"#),
         (THINGS_STACK, Some("lorawan-elvaco-cmi41xx"), r#"{"time":"2026-11-03T06:15:07.412Z","zone":"UTC"}"#),
+        (GENERIC, None, r#"{"time":"2026-11-03T06:15:07.000Z""#),
+        (WMBUSMETERS, None, r#"{"time":"2026-11-03T06:15:07.000Z""#),
+        (CTWING, None, r#"{"time":"2026-11-03T06:15:07.412Z""#),
+        (ONENET, Some("cjt188-generic"), r#"{"time":"2026-11-03T06:15:07.412Z""#),
     ];
     for (text, profile, times) in messages {
         let ((fields, _), values) = read(text, profile).expect(text);

@@ -1,5 +1,6 @@
 //! LoRaWAN uplinks, from bytes to values. All of them are invented.
 
+mod mappings;
 mod profiles;
 mod properties;
 mod uplinks;

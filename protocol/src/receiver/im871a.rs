@@ -1,0 +1,67 @@
+//! The host interface of IMST's iM871A.
+//!
+//! ```text
+//!   A5 | flags, endpoint | message | length | data | time (4)? | RSSI? | CRC (2)?       the flags tell which follow
+//! ```
+
+use super::prefixed::{Front, Prefixed};
+use super::{Driver, Outcome, with_length, x25};
+use crate::heard::{Refusal, Source};
+
+const START: u8 = 0xA5;
+const HEADER: usize = 4;
+const HAS_TIME: u8 = 0x20;
+const HAS_RSSI: u8 = 0x40;
+const HAS_CRC: u8 = 0x80;
+const FLAGS: u8 = HAS_TIME | HAS_RSSI | HAS_CRC;
+
+/// Endpoint and message.
+const CONFIGURED: (u8, u8) = (0x01, 0x04);
+const RECEIVED: (u8, u8) = (0x02, 0x03);
+
+/// Set the configuration: not stored, link mode C1 and T1, with RSSI, without time.
+const SET_UP: [u8; 10] = [START, 0x01, 0x03, 0x06, 0x00, 0x02, 0x0A, 0x30, 0x01, 0x00];
+
+#[derive(Debug, Default)]
+pub(super) struct Im871a(Prefixed);
+
+impl Driver for Im871a {
+    fn start(&mut self) -> Vec<u8> {
+        self.0.expire();
+        SET_UP.to_vec()
+    }
+
+    fn receive(&mut self, bytes: &[u8], outcome: &mut Outcome) {
+        self.0.push(bytes, |front| take(front, outcome));
+    }
+}
+
+fn take(front: &[u8], outcome: &mut Outcome) -> Front {
+    let [START, control, message, length, ..] = *front else {
+        return if front.first() == Some(&START) { Front::Unfinished } else { Front::Noise };
+    };
+    let kind = (control & !FLAGS, message);
+    if !matches!((kind, length), (RECEIVED, _) | (CONFIGURED, 0 | 1)) {
+        return Front::Noise;
+    }
+    let size = |flag: u8, bytes: usize| if control & flag == 0 { 0 } else { bytes };
+    let data_end = HEADER + usize::from(length);
+    let rssi_at = data_end + size(HAS_TIME, 4);
+    let Some(frame) = front.get(..rssi_at + size(HAS_RSSI, 1) + size(HAS_CRC, 2)) else { return Front::Unfinished };
+    if control & HAS_CRC != 0 && frame.get(1..).and_then(x25::checked).is_none() {
+        outcome.refuse(Refusal::Damaged);
+        return Front::Noise;
+    }
+    if kind == RECEIVED {
+        let rssi = frame.get(rssi_at).filter(|_| control & HAS_RSSI != 0).copied().map(dbm);
+        outcome.telegram(Source::Im871a, with_length(frame.get(HEADER..data_end).unwrap_or_default()), rssi);
+    } else {
+        outcome.mode_set(true);
+    }
+    Front::Taken(frame.len())
+}
+
+/// A straight line through the radio chip's curve.
+fn dbm(rssi: u8) -> f64 {
+    (-100.0 + (f64::from(rssi) - 45.0) / 2.0).min(0.0)
+}
