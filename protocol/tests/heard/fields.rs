@@ -16,7 +16,7 @@ fn values(media: &str, fields: &str) -> Values {
 fn a_message_of_wmbusmeters_gives_its_current_values() {
     let heard = hear(&WMBUSMETERS.replace(",\"", ",\n \"")).expect("sound");
     assert_eq!(heard.content, Content::Fields(WMBUSMETERS.trim().to_owned()));
-    assert_eq!(heard.sender.to_string(), "90000004");
+    assert_eq!(heard.sender.to_string(), "90000004FFFFFFFF");
     let wanted = [
         ("energy", 18_342 * 3_600_000),
         ("volume", 528_170_000),
