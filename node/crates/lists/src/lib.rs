@@ -1,13 +1,15 @@
 //! Lists of lines and meters: the rows of a [`table`] as messages of an import, and back. The command line reads its files with
 //! this, and a node those that the console uploads.
 //!
-//! The files of billing are in [`billing_import`] and [`billing_export`], and findings in [`work_list`].
+//! The files of billing are in [`billing_import`] and [`billing_export`], findings in [`work_list`], and the keys of
+//! radio meters in [`keys`].
 
 pub mod billing_export;
 pub mod billing_import;
 mod columns;
 pub mod csv_writer;
 pub mod import_columns;
+pub mod keys;
 mod rows;
 mod serial_day;
 pub mod sheet;

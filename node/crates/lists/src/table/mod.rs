@@ -40,7 +40,7 @@ pub use column::{Column, Fit, qualifier};
 pub use decimal::Mark;
 use encoding_rs::Encoding;
 pub use grid::Limits;
-use grid::{Sheet, column_letters};
+pub(crate) use grid::{Entry, Kind, Merged, Sheet, column_letters, damaged};
 use headings::{ALL_OTHERS, Headings};
 pub use headings::{has_word, is_time_format, key, words};
 use layout::Layout;
@@ -133,6 +133,17 @@ pub fn read(bytes: &[u8], columns: &[Column], choices: &Choices, limits: Limits)
         Ok(()) => Ok(table),
         Err(message) => Err(Refusal { message, outline: table.outline }),
     }
+}
+
+/// The cells of a file, for a reader that finds its columns itself. The separator of a CSV file is the one that gives a row the
+/// most cells that `is_known`.
+pub(crate) fn sheets(bytes: &[u8], is_known: &dyn Fn(&str) -> bool, limits: Limits) -> Result<Vec<Sheet>, Message> {
+    file::open(bytes, None, is_known, limits).map(|file| file.sheets)
+}
+
+/// A cell's text without what keeps a spreadsheet from taking it for a number: `="0012"` is `0012`.
+pub(crate) fn plain_text(text: &str) -> &str {
+    text::formula_text(text).unwrap_or(text)
 }
 
 /// `"a", "b" (+3)`
