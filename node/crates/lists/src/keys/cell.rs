@@ -123,6 +123,6 @@ fn din_manufacturer(front: &str) -> Option<u16> {
 
 /// The code of three capital letters. A company's name has none.
 pub(super) fn manufacturer(text: &str) -> Option<u16> {
-    let letters: [u8; 3] = text.as_bytes().try_into().ok()?;
+    let letters: [u8; 3] = fold_all(text).trim_end_matches('.').as_bytes().try_into().ok()?;
     letters.iter().all(u8::is_ascii_uppercase).then(|| header::manufacturer(letters))
 }

@@ -15,7 +15,6 @@ use zip::ZipArchive;
 use super::Collector;
 use super::cell::{self, KeyDigits, Serial};
 use super::xml::{self, Item};
-use crate::UPLOAD_LIMITS;
 
 const BLOCK: usize = 16;
 /// The bytes at the front that tell XML from a list.
@@ -25,22 +24,22 @@ fn damaged() -> Message {
     coded!(file::KemDamaged)
 }
 
-/// Whether `file` is a KEM file, or an archive with some.
-pub(super) fn read(file: &[u8], password: &str, collector: &mut Collector) -> Result<bool, Message> {
+/// Whether `file` is a KEM file, or an archive with some that unpack to at most `most_mib`.
+pub(super) fn read(file: &[u8], password: &str, most_mib: u64, collector: &mut Collector) -> Result<bool, Message> {
     match ZipArchive::new(Cursor::new(file)) {
-        Ok(mut archive) => read_archive(&mut archive, password, collector),
+        Ok(mut archive) => read_archive(&mut archive, password, most_mib, collector),
         Err(_) => read_document(file, password, collector),
     }
 }
 
-/// All KEM files of an archive together may be as large as one that is not zipped.
+/// All KEM files of an archive together may have at `most` so many MiB.
 fn read_archive(
     archive: &mut ZipArchive<Cursor<&[u8]>>,
     password: &str,
+    most: u64,
     collector: &mut Collector,
 ) -> Result<bool, Message> {
-    let (most, mut has_kem) = (UPLOAD_LIMITS.file_mib, false);
-    let mut left = most << 20;
+    let (mut left, mut has_kem) = (most << 20, false);
     for index in 0..archive.len() {
         if !archive.by_index_raw(index).is_ok_and(|part| is_kem_name(part.name_raw())) {
             continue;

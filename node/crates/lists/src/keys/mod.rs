@@ -51,7 +51,7 @@ pub struct KeyRow {
 pub fn read(file: &[u8], password: &str) -> Result<KeyList, Message> {
     UPLOAD_LIMITS.check_file(file.len() as u64)?;
     let mut collector = Collector::default();
-    if !kem::read(file, password, &mut collector)? {
+    if !kem::read(file, password, UPLOAD_LIMITS.file_mib, &mut collector)? {
         list::read(file, &mut collector)?;
     }
     Some(collector.list).filter(|list| !list.keys.is_empty()).ok_or_else(|| coded!(file::KeysNone))

@@ -129,7 +129,8 @@ fn too_many_keys_and_an_archive_that_unpacks_too_far_are_refused() {
     let (mut collector, key) = (Collector::default(), [KeyDigits::Aes(1)]);
     let mut added = (0..).map(|id| collector.add(Serial { id, manufacturer: None }, &key));
     assert_eq!(added.position(|result| result.is_err()), Some(KEYS_MAX));
-    assert!(refusal(&zipped("a.kem", &vec![b' '; 33 << 20]), PASSWORD).contains("when it is unpacked"));
+    let unpacked = kem::read(&zipped("a.kem", &vec![b' '; (1 << 20) + 1]), PASSWORD, 1, &mut collector);
+    assert!(unpacked.expect_err("refused").text.contains("when it is unpacked"));
 }
 
 proptest! {
