@@ -100,6 +100,9 @@ pub enum Command {
     /// Import, export, change, list, show, remove, enable, disable, exchange and assign meters
     #[command(subcommand)]
     Meter(meter::Command),
+    /// Set up meters that push: list what is heard, add keys, create delivery tokens, watch gateways
+    #[command(subcommand, after_long_help = cli::radio::AFTER_HELP)]
+    Radio(cli::radio::Command),
     /// List, acknowledge and silence alarms; test notifications
     #[command(subcommand, after_long_help = alarm::AFTER_HELP)]
     Alarm(alarm::Command),

@@ -44,6 +44,7 @@ use cluster::raft_transport::RaftTransport;
 use cluster::{Cluster, FencingReason, Leadership};
 use control::backup;
 use control::leader::Leader;
+use intake::Intake;
 use mysql::SettingsError;
 use polling::Polling;
 use polling::condition::Conditions;
@@ -165,6 +166,7 @@ struct Shared {
     cluster: Cluster,
     leader_status: LeaderStatus,
     spool: Spool,
+    intake: Intake,
     profiles: Catalogue,
     traces: Traces,
     scan_requests: ScanRequests,
@@ -238,7 +240,9 @@ impl Node {
         let cluster = start_consensus(&config, &identity, &credentials, &urgent, metrics.clone()).await?;
         certificate_renewal::renew(&cluster, &credentials, &cluster.state().state.access.authorities)?;
         let read_times = MeasuredReadTimes::default();
+        let (node, applied) = (cluster.node(), cluster.applied());
         let shared = Shared {
+            intake: Intake::new(node, applied, spool.clone(), profiles.clone(), Arc::clone(&config), metrics.clone()),
             leader_status: LeaderStatus::new(&config),
             spool,
             profiles,
@@ -303,13 +307,15 @@ impl Node {
             spawn_until(&stop, quorum_alarm::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             tokio::spawn(cluster.refusals().clone().record(cluster.clone(), stop.clone())),
             tokio::spawn(keep_certificate(cluster.clone(), credentials, stop.clone())),
+            spawn_until(&stop, shared.intake.clone().share_formats(cluster.clone())),
             tokio::spawn(presence.run(stop.clone())),
         ];
         background.extend(dialin_ports.into_iter().map(|port| tokio::spawn(port.run(stop.clone()))));
         let (name, address, labels) = (config.node.name.clone(), config.advertise(), config.node.labels.clone());
         let (first, data_dir) = (NewNode { name, address, labels }, config.node.data_dir.clone());
         background.push(tokio::spawn(found(cluster.clone(), identity, first, data_dir, stop.clone())));
-        let leader = Leader { cluster, leader_status: shared.leader_status.clone(), config, metrics, status };
+        let (leader_status, intake) = (shared.leader_status.clone(), shared.intake.clone());
+        let leader = Leader { cluster, leader_status, config, metrics, status, intake };
         Self {
             leader: start_part(|stop| leader.run(stop)),
             polling: start_part(|stop| polling(shared.clone()).run(stop)),
@@ -346,13 +352,14 @@ impl Node {
     /// Without the consensus no line can be released. The others take them over only when this node has gone.
     async fn stop(self, has_consensus_failed: bool) {
         tracing::info!("stopping: lines are released");
-        let Shared { config, cluster, spool, handovers, .. } = self.shared;
+        let Shared { config, cluster, spool, handovers, intake, .. } = self.shared;
         let limit = if has_consensus_failed { FAILED_STOP_LIMIT } else { config.polling.stop_limit };
         if timeout(config.lease.heartbeat_timeout, cluster.shutdown_notice().send()).await.is_err() {
             tracing::warn!(
                 "no leader knows that this node stops: it may give lines back to this node for some seconds"
             );
         }
+        intake.close();
         self.polling.stop("polling", limit).await;
         handovers.save(&config.node.data_dir);
         drain(&spool).await;
@@ -385,6 +392,7 @@ fn polling(shared: Shared) -> Polling {
         descriptors: shared.open_files.lines,
         cluster: shared.cluster,
         spool: shared.spool,
+        intake: shared.intake,
         catalogue: shared.profiles,
         config: shared.config,
         metrics: shared.metrics,

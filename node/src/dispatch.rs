@@ -77,6 +77,7 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::Node(command) => with_session(global, async |session| node::run(command, session, out).await),
         Command::Line(command) => with_session(global, async |session| line::run(command, session, out).await),
         Command::Meter(command) => with_session(global, async |session| meter::run(command, session, out).await),
+        Command::Radio(command) => with_session(global, async |session| cli::radio::run(command, session, out).await),
         Command::Alarm(command) => with_session(global, async |session| alarm::run(command, session, out).await),
         Command::Heat(command) => with_session(global, async |session| heat::run(command, session, out).await),
         Command::Finding(command) => with_session(global, async |session| finding::run(command, session, out).await),

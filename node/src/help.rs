@@ -6,7 +6,7 @@ use clap::Command;
 
 const GROUPS: [(&str, &[&str]); 7] = [
     ("to begin with", &["up", "demo", "read", "scan", "status"]),
-    ("for meters", &["line", "meter", "schedule", "calendar", "command", "profile", "decode"]),
+    ("for meters", &["line", "meter", "radio", "schedule", "calendar", "command", "profile", "decode"]),
     ("for readings and heat", &["reading", "ledger", "heat", "finding", "alarm"]),
     ("for bills", &["billing", "household", "tariff", "report"]),
     ("for access", &["login", "logout", "context", "user", "token", "audit", "authority", "completions"]),

@@ -32,6 +32,7 @@ mod monitoring;
 mod openid;
 mod places;
 mod profiles;
+mod radio;
 mod read;
 mod releases;
 mod reports;

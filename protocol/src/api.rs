@@ -29,6 +29,13 @@ pub fn caller_of(path: &str) -> Option<Caller> {
     Caller::try_from(CALLERS.get(place)?.1).ok()
 }
 
+impl peer::SpoolRecord {
+    /// When its values were read, or its message was heard: a gateway may pass that on much later. Unix ms.
+    pub const fn read_at(&self) -> u64 {
+        if self.heard_at > 0 { self.heard_at } else { self.at }
+    }
+}
+
 /// The encoded descriptor set of both, for reflection.
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"));
 

@@ -70,6 +70,7 @@ pub fn front(bytes: &[u8], dialect: Option<Dialect>) -> Result<(Frame, usize), F
         Some(Dialect::Mbus) => of_mbus(),
         Some(Dialect::Cjt188) => of_cjt188(),
         Some(Dialect::Modbus) => of_modbus(rest),
+        Some(Dialect::Lorawan) => Err(FrontFault::NoFrame),
         None => of_mbus()
             .or_else(|fault| of_cjt188().map_err(|other| more_telling(fault, other)))
             // Any byte may begin a Modbus frame: that there is none says nothing.

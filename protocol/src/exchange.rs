@@ -8,14 +8,13 @@
 //!
 //! Bytes may come split, merged or with noise between. An answer with a wrong checksum never becomes a reading.
 
+pub use crate::dialogue::{Answer, LineFault, MeterDialogue, Reach, Refusal, Step, Timing};
 use crate::meter::{Action, Address, CivilTime, Dialect};
+pub use crate::pending::REPLY_LIFETIME_MS;
 use crate::profile::Catalogue;
 use crate::raw::RawDialogue;
 use crate::setting::{Setting, SettingDialogue};
 use crate::{cjt188, mbus, modbus};
-
-pub use crate::dialogue::{Answer, LineFault, MeterDialogue, Reach, Refusal, Step, Timing};
-pub use crate::pending::REPLY_LIFETIME_MS;
 
 /// Which meter is asked, and what has to be known of it.
 #[derive(Debug, Clone)]
@@ -197,6 +196,8 @@ impl MeterDialogue for Exchange {
     }
 }
 
+const NOT_POLLED: &str = "a LoRaWAN device sends by itself, and cannot be asked";
+
 impl DialectDialogue {
     /// The dialogue about the past; or why there is none.
     fn of_past(target: &Target, moment: CivilTime) -> Result<Self, String> {
@@ -213,7 +214,7 @@ impl DialectDialogue {
                 let profiles = catalogue.cjt188(name).ok_or_else(unknown)?;
                 Ok(Self::Cjt188Past(Box::new(cjt188::past::Dialogue::new(&reach, &profiles, moment))))
             }
-            Dialect::Modbus => Err("a modbus meter is not asked for its history".to_owned()),
+            Dialect::Modbus | Dialect::Lorawan => Err(format!("a {dialect} meter is not asked for its history")),
         }
     }
 
@@ -243,6 +244,7 @@ impl DialectDialogue {
                 let profile = catalogue.modbus(name.unwrap_or_default()).ok_or_else(unknown)?;
                 Self::Modbus(modbus::exchange::Dialogue::new(&reach, profile, &action))
             }
+            Dialect::Lorawan => return Err(NOT_POLLED.to_owned()),
         })
     }
 
@@ -258,6 +260,7 @@ impl DialectDialogue {
             Dialect::Modbus => {
                 return Err(format!("a Modbus meter has no standard way to {}: see its manual", setting.in_words()));
             }
+            Dialect::Lorawan => return Err(NOT_POLLED.to_owned()),
         };
         Ok(Self::Setting(Box::new(dialogue)))
     }

@@ -31,6 +31,7 @@ mod named;
 mod pending;
 mod probe;
 pub mod profile;
+pub mod pushed;
 mod raw;
 pub mod receiver;
 pub mod scale;

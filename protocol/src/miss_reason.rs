@@ -33,6 +33,20 @@ pub enum MissReason {
     DutyEnded,
     /// The database lost its record, and no spool had it any more.
     DatabaseRollback,
+    /// No message of a meter that pushes has arrived.
+    NotHeard,
+    /// Nor has anything from the gateways that hear it.
+    GatewaySilent,
+    /// Its telegram is encrypted, and it has no key.
+    NoKey,
+    /// None of its keys decrypts its telegram.
+    WrongKey,
+    /// Its compact frame has a format that no full frame has told.
+    FormatUnknown,
+    /// It has a key, and its telegram was not encrypted with one.
+    ClearText,
+    /// Its telegram has a message counter that was used before.
+    Replayed,
 }
 
 impl MissReason {
@@ -67,6 +81,9 @@ impl MissReason {
         ]
     };
 
+    /// Their telegrams are decoded when a key or a format comes.
+    pub const KEPT: [Self; 3] = [Self::NoKey, Self::WrongKey, Self::FormatUnknown];
+
     /// One of [`Self::OF_POLLING`], as another node reports it.
     pub fn reported(name: &str) -> Option<Self> {
         Self::OF_POLLING.into_iter().find(|reason| reason.name() == name)
@@ -89,6 +106,13 @@ impl MissReason {
             Self::NodeLost => "node-lost",
             Self::DutyEnded => "duty-ended",
             Self::DatabaseRollback => "database-rollback",
+            Self::NotHeard => "not-heard",
+            Self::GatewaySilent => "gateway-silent",
+            Self::NoKey => "no-key",
+            Self::WrongKey => "wrong-key",
+            Self::FormatUnknown => "format-unknown",
+            Self::ClearText => "clear-text",
+            Self::Replayed => "replayed",
         }
     }
 

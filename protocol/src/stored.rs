@@ -17,6 +17,7 @@ pub fn account(dialect: Dialect, raw: &[u8], name: Option<&str>, catalogue: &Cat
     match dialect {
         Dialect::Mbus => mbus::readout::of_stored(raw, &catalogue.mbus(name).ok_or_else(unknown)?),
         Dialect::Cjt188 => cjt188::reading::of_stored(raw, &catalogue.cjt188(name).ok_or_else(unknown)?),
+        Dialect::Lorawan => Err("an uplink is no reply".to_owned()),
         Dialect::Modbus => {
             let profile = catalogue.modbus(name.unwrap_or_default()).ok_or_else(unknown)?;
             modbus::reading::of_stored(raw, &profile).map(|reading| Decoded { reading, unread: Vec::new() })

@@ -57,6 +57,8 @@ bugs! {
     BillOverlap = "bill-overlap",
     /// Changes of billing data are kept only in the database.
     JournalSkipped = "journal-skipped",
+    /// A delivery is acknowledged while its records still wait in memory.
+    PushAckBeforeSync = "push-ack-before-sync",
     /// An archive without a mark is taken for this cluster's.
     ArchiveMarkIgnored = "archive-mark-ignored",
     /// Consumption is counted from zero instead of from the register's first value.

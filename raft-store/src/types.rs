@@ -129,6 +129,7 @@ impl fmt::Display for state::Entry {
             Self::ForgetCommands { .. } => "forget-commands",
             Self::ReportUnits { .. } => "report-units",
             Self::SetCalendar { .. } => "set-calendar",
+            Self::ChangeRadio { .. } => "change-radio",
             Self::SetPolicy { .. } => "set-policy",
             Self::RemovePolicy { .. } => "remove-policy",
             Self::ForgetEndedDuties { .. } => "forget-ended-duties",

@@ -7,6 +7,7 @@ use std::sync::{Mutex, PoisonError};
 use proptest::prelude::*;
 use protocol::codes::Message;
 use protocol::meter::{Action, Address, CommandId, Epoch, LineId, MeterId, NodeId};
+use protocol::wmbus::Key;
 use raft_store::codec::{self, CodecError, Kind};
 use raft_store::state::access::{AccessChange, Authority, JoinToken, Role, Secret, Token};
 use raft_store::state::alarms::{AlarmChange, Severity, Silence, Trouble};
@@ -21,6 +22,7 @@ use raft_store::state::level::FeatureLevel;
 use raft_store::state::membership::NewNode;
 use raft_store::state::plant::Policy;
 use raft_store::state::plant::calendar::{Calendar, Date, MonthDay};
+use raft_store::state::radio::{DeliveryToken, KeyScope, Password, Radio, RadioChange};
 use raft_store::state::record::{Act, RecordedAct};
 use raft_store::state::recovery::{LastIds, RecoveryChange};
 use raft_store::state::registry::{
@@ -689,6 +691,40 @@ fn entries_of_level_5_and_states_of_version_8_stay_readable_and_are_written_the_
     assert_frozen("snapshot of level 5", &image(state), codec::encode_snapshot, codec::decode_snapshot);
 }
 
+/// The line that they import gets the id `source`.
+fn radio_entries(source: LineId) -> Vec<(&'static str, Entry)> {
+    let radio = |change| Entry::ChangeRadio { change };
+    let endpoint = Endpoint::from_display(
+        "mqtts://me@localhost:8883/a/#?zone=UTC&decrypted=yes&authority=/ca.pem&silent_after=2d",
+    );
+    let line = LineSpec { endpoint: endpoint.unwrap(), ..common::line_spec("radio", 1) };
+    let device =
+        MeterSpec { address: Address::DevEui([1, 2, 3, 4, 5, 6, 7, 8]), ..common::meter_spec("device", "radio", 1) };
+    let scopes = [
+        KeyScope::Source(source),
+        KeyScope::Manufacturer(0x2C2D),
+        KeyScope::Meter { id: 0x1234_5678, manufacturer: 0xFFFF },
+    ];
+    let keys = scopes.into_iter().zip([Key::aes([1; 16]), Key::aes([2; 16]), Key::lfsr([3; 8])]).collect();
+    let token = DeliveryToken { line: source, name: "roof".into(), hash: [7; 32], created_at: AT };
+    let gateways = vec![((source, "east".to_owned()), Some(AT)), ((source, "west".to_owned()), None)];
+    vec![
+        ("import-lines that listen", Entry::ImportLines { at: AT, lines: vec![line] }),
+        ("import-meters with a DevEUI", Entry::ImportMeters { at: AT, meters: vec![device] }),
+        ("change-radio add-keys", radio(RadioChange::AddKeys(keys))),
+        ("change-radio remove-keys", radio(RadioChange::RemoveKeys(KeyScope::Manufacturer(1)))),
+        ("change-radio learn-format", radio(RadioChange::LearnFormat(vec![0x04, 0x06]))),
+        ("change-radio add-token", radio(RadioChange::AddToken(5, token))),
+        ("change-radio remove-token", radio(RadioChange::RemoveToken(6))),
+        (
+            "change-radio set-password",
+            radio(RadioChange::SetPassword(source, Some(Password { text: "sesame".into() }))),
+        ),
+        ("change-radio set-gateways", radio(RadioChange::SetGateways(gateways))),
+        ("change-radio forget-gateway", radio(RadioChange::ForgetGateway(source, "west".into()))),
+    ]
+}
+
 #[test]
 fn entries_of_level_6_and_states_of_version_9_stay_readable_and_are_written_the_same() {
     let line = |(port, parity): (u16, Parity)| LineSpec {
@@ -724,10 +760,13 @@ fn entries_of_level_6_and_states_of_version_9_stay_readable_and_are_written_the_
         ("record-acts with a code", Entry::RecordActs { acts: vec![RecordedAct { act: coded, ..recorded_act() }] }),
     ];
     let mut state = state_with_fleet();
-    for (name, entry) in entries {
+    let source = LineId(state.registry.next_line + 4);
+    for (name, entry) in entries.into_iter().chain(radio_entries(source)) {
         assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
         common::run(&mut state, &entry);
     }
+    let Radio { keys, formats, tokens, passwords, gateways, .. } = &state.radio;
+    assert_eq!([keys.len(), formats.len(), tokens.len(), passwords.len(), gateways.len()], [3, 1, 1, 1, 1]);
     assert_eq!((state.inventory.runs.len(), state.inventory.undelivered.len()), (2, 1));
     assert_eq!(state.registry.line_spec("odd").map(|line| line.stop_bits), Some(StopBits::Two));
     assert_eq!(codec::encode_state(&state).unwrap()[6], 9);

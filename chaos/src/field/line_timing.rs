@@ -56,6 +56,7 @@ impl LineTiming {
                 Dialect::Mbus => self.bits(330) + Duration::from_millis(50),
                 Dialect::Cjt188 => Duration::from_millis(500) + self.timing.characters(30),
                 Dialect::Modbus => MODBUS_ANSWER,
+                Dialect::Lorawan => Duration::ZERO,
             }
     }
 

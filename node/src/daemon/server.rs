@@ -1,4 +1,4 @@
-//! The one port of a node: the web console, gRPC for consoles and other nodes, health, reflection, metrics.
+//! The one port of a node: the web console, gRPC for consoles and other nodes, deliveries, health, reflection, metrics.
 //!
 //! ```text
 //!   threads of the consensus:   connections --> gate; calls of the consensus, heartbeats, proposals
@@ -31,6 +31,7 @@ use protocol::api::peer::conditions_server::ConditionsServer;
 use protocol::api::peer::handover_server::HandoverServer;
 use protocol::api::peer::history_server::HistoryServer;
 use protocol::api::peer::raft_server::RaftServer;
+use protocol::api::peer::reception_server::ReceptionServer;
 use protocol::api::peer::spool_server::SpoolServer;
 use protocol::api::peer::survey_server::SurveyServer;
 use protocol::api::peer::trace_server::TraceServer;
@@ -69,6 +70,8 @@ pub(super) fn serve(listener: TcpListener, identity: &Identity, shared: &Shared,
     }
     let metrics_page = Arc::new(MetricsPage::new(shared.clone()));
     let (readyz, cluster) = (shared.cluster.clone(), shared.cluster.clone());
+    let deliveries = intake::http::routes(shared.intake.clone(), shared.cluster.clone());
+    let deliveries = deliveries.layer(from_fn_with_state(node_threads.clone(), answer_on));
     let app = add_node_services(routes, identity, shared)
         .into_axum_router()
         .reset_fallback()
@@ -81,6 +84,7 @@ pub(super) fn serve(listener: TcpListener, identity: &Identity, shared: &Shared,
         .fallback(unknown)
         .layer(from_fn_with_state(Gate::new(identity, shared), gate::check))
         .layer(from_fn(console::translate))
+        .merge(deliveries)
         .merge(console::files());
     // The gRPC way to ask the same as /readyz.
     let ended = stop.clone();
@@ -149,6 +153,7 @@ fn add_node_services(routes: Routes, identity: &Identity, shared: &Shared) -> Ro
         .add_service(SurveyServer::new(scans))
         .add_service(ConditionsServer::new(ConditionsService::new(conditions)))
         .add_service(HistoryServer::new(missing_freezes))
+        .add_service(ReceptionServer::new(shared.intake.clone()))
         .add_service(handovers)
 }
 

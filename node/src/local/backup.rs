@@ -170,7 +170,8 @@ pub async fn create(Create { target }: Create, session: &Session, out: Out) -> R
         return Err(Failure::Refused(format!("{} exists, and is not overwritten: choose another name", target.name())));
     }
     let passphrase = target.passphrase_file.as_deref().map(|path| passphrase(Some(path))).transpose()?;
-    let parts = BackupsClient::new(session.console()).create(CreateBackupRequest {}).await;
+    let parts =
+        BackupsClient::new(session.console()).create(CreateBackupRequest { is_encrypted: passphrase.is_some() }).await;
     let parts = parts.map_err(|status| match status.code() {
         tonic::Code::Unimplemented => {
             Failure::Refused("this node's release has no backups: name an upgraded node with --at".to_owned())
@@ -179,9 +180,15 @@ pub async fn create(Create { target }: Create, session: &Session, out: Out) -> R
     });
     let (parts, name) = (parts?.into_inner(), target.name());
     let how = if passphrase.is_some() { "encrypted" } else { "not encrypted: it contains keys" };
+    let lacks_secrets = passphrase.is_none();
     let written = tokio::task::spawn_blocking(move || download(parts, &target, passphrase.as_deref())).await;
     let (backup, database) = written.context("the backup was interrupted")??;
     eprintln!("{name} is written, {how}");
+    if lacks_secrets && backup.state.registry.sources().next().is_some() {
+        eprintln!(
+            "it lacks the meters' keys and the brokers' passwords: only a backup with --passphrase-file has them"
+        );
+    }
     saved_state::show(&backup, database.as_ref(), out)
 }
 

@@ -97,6 +97,7 @@ fn record(meter: u64, slot: u64) -> SpoolRecord {
         raw: (0..TELEGRAM_BYTES).map(|index| (number.wrapping_mul(index + 31) >> 3) as u8).collect(),
         identity: format!("{:08}", meter % 100_000_000),
         shape: 1,
+        ..SpooledReading::default()
     };
     SpoolRecord {
         meter: FIRST_METER + meter,
@@ -108,8 +109,7 @@ fn record(meter: u64, slot: u64) -> SpoolRecord {
         at: slot + 1_000 + meter % 20_000,
         attempts: 1,
         content: Some(Content::Reading(reading)),
-        command: 0,
-        origin: 0,
+        ..SpoolRecord::default()
     }
 }
 

@@ -70,6 +70,7 @@ pub fn show(saved: &Backup, database: Option<&Contents>, out: Out) -> Result<(),
     let (cluster, commands) = (&state.membership, open_commands(saved));
     let [lines, meters, users] =
         [state.registry.lines.len(), state.registry.meters.len(), state.access.users.len()].map(|n| n as u64);
+    let meter_keys = state.radio.keys.values().map(|keys| keys.len() as u64).sum::<u64>();
     let json = || {
         let nodes =
             cluster.members.iter().map(|(id, node)| json!({ "id": id.0, "name": node.name, "address": node.address }));
@@ -78,6 +79,7 @@ pub fn show(saved: &Backup, database: Option<&Contents>, out: Out) -> Result<(),
             "term": position.term, "applied_index": position.index, "feature_level": state.level.0,
             "nodes": nodes.collect::<Vec<_>>(), "lines": lines, "meters": meters, "users": users, "open_commands": commands,
             "database_tables": database.map(|it| it.tables), "database_rows": database.map(|it| it.rows),
+            "meter_keys": meter_keys,
         })
     };
     let text = || {
@@ -92,6 +94,7 @@ pub fn show(saved: &Backup, database: Option<&Contents>, out: Out) -> Result<(),
             ),
             format!("contents  {}", contents.map(|(number, noun)| counted(number, noun)).join(", ")),
         ];
+        rows.extend((meter_keys > 0).then(|| format!("secrets   {} of meters", counted(meter_keys, "key"))));
         rows.extend(
             database.map(|it| format!("database  {} in {}", counted(it.rows, "row"), counted(it.tables, "table"))),
         );

@@ -9,15 +9,14 @@
 //! looked at. 84 says that a valve's move was accepted, not that the valve has moved.
 
 use super::attribution::{FIRST_SER, PendingReplies};
-use super::control;
 use super::frame::{ANYONE, Frame};
 use super::identifier::{Order, di};
 use super::payload::{PayloadFault, Plain};
 use super::profile::Profile;
-use super::reading;
 use super::reply::{CLOSE, OPEN};
 use super::status::Status;
 use super::transaction::{Heard, Request, Transaction, Turn};
+use super::{control, reading};
 use crate::bytes::Cursor;
 use crate::choice::Choice;
 use crate::dialogue::{Answer, LineFault, Reach, Refusal, Step};
@@ -185,7 +184,8 @@ pub(crate) const fn address(target: &Reach) -> [u8; 7] {
         Address::MbusPrimary(_)
         | Address::MbusSecondary { .. }
         | Address::MbusEnhanced { .. }
-        | Address::ModbusUnit(_) => ANYONE,
+        | Address::ModbusUnit(_)
+        | Address::DevEui(_) => ANYONE,
     }
 }
 

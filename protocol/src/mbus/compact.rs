@@ -105,10 +105,10 @@ impl Formats {
         self.known.iter()
     }
 
-    /// Adds a format, in place of any with its signature; whether it is new.
+    /// Adds a format; whether it is new. Two formats may have one signature: the CRC of the full frame tells them apart.
     pub fn insert(&mut self, format: Format) -> bool {
         let is_new = !self.known.contains(&format);
-        self.known.retain(|known| known.signature != format.signature);
+        self.known.retain(|known| *known != format);
         self.known.push_back(format);
         if self.known.len() > self.limit {
             self.known.pop_front();
@@ -137,9 +137,9 @@ impl Formats {
         let header = compact_header(kind).and_then(|length| cursor.take(length)).ok_or(CompactFault::Cut)?;
         let signature = cursor.array().map(u16::from_le_bytes).ok_or(CompactFault::Cut)?;
         let crc = cursor.array().map(u16::from_le_bytes).ok_or(CompactFault::Cut)?;
-        let known = self.known.iter().find(|format| format.signature == signature);
-        let format = known.ok_or(CompactFault::UnknownFormat(signature))?;
-        let records = fill(&format.blocks, cursor).filter(|records| crc16(records) == crc);
+        let mut known = self.known.iter().rev().filter(|format| format.signature == signature).peekable();
+        known.peek().ok_or(CompactFault::UnknownFormat(signature))?;
+        let records = known.find_map(|format| fill(&format.blocks, cursor).filter(|records| crc16(records) == crc));
         let records = records.ok_or(CompactFault::Misfit(signature))?;
         Ok((full_kind, [header, &records].concat()))
     }

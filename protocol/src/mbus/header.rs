@@ -61,6 +61,11 @@ pub const fn manufacturer(letters: [u8; 3]) -> u16 {
     (a as u16 & 0x1F) << 10 | (b as u16 & 0x1F) << 5 | (c as u16 & 0x1F)
 }
 
+/// The three letters of a manufacturer's code.
+pub fn manufacturer_letters(code: u16) -> String {
+    [10, 5, 0].into_iter().map(|shift| char::from((code >> shift & 0x1F) as u8 + b'@')).collect()
+}
+
 impl Header {
     /// The 12 bytes, least significant first; the signature is zero.
     pub fn encode(&self) -> [u8; LENGTH] {

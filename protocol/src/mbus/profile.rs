@@ -12,6 +12,7 @@ use std::fmt;
 
 use serde::{Deserialize, Deserializer, de};
 
+pub use super::column::Column;
 use super::column::{self, meaning};
 use super::frame::MOST_DATA;
 use super::header::{self, Header};
@@ -20,8 +21,6 @@ use super::unread::Skip;
 use super::vif::Meaning;
 use crate::meter::{Address, Kept, SetDay, ValveState};
 use crate::named::columns;
-
-pub use super::column::Column;
 
 /// The profile of one M-Bus model.
 #[derive(Debug, Clone, Default, Deserialize)]
@@ -51,6 +50,9 @@ pub struct Profile {
     pub history: Option<Turning>,
     /// The valve, where the model may have one.
     pub valve: Option<Valve>,
+    /// Whether a radio model sends telegrams in clear text beside its encrypted ones.
+    #[serde(default)]
+    pub sends_clear_text: bool,
 }
 
 impl Profile {
@@ -122,13 +124,15 @@ impl Recognise {
 
 impl fmt::Display for Recognise {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let letter = |code: u16, shift: u32| char::from((code >> shift & 0x1F) as u8 + 0x40);
-        let letters = |code| [10, 5, 0].map(|shift| letter(code, shift)).iter().collect::<String>();
         let codes = |thing: &str, codes: &[u8]| {
             let words: Vec<_> = codes.iter().map(ToString::to_string).collect();
             (!codes.is_empty()).then(|| format!("{thing} {}", words.join(" or ")))
         };
-        let parts = [self.manufacturer.map(letters), codes("version", &self.versions), codes("medium", &self.media)];
+        let parts = [
+            self.manufacturer.map(super::header::manufacturer_letters),
+            codes("version", &self.versions),
+            codes("medium", &self.media),
+        ];
         f.write_str(&parts.into_iter().flatten().collect::<Vec<_>>().join(", "))
     }
 }

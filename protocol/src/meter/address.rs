@@ -4,7 +4,7 @@
 //!   mbus    0 .. 250 | 254 | IIIIIIIIMMMMVVTT      identification, manufacturer, version, medium; FFFF, FF: any
 //!                          | IIIIIIII              the identification alone
 //!                          | IIIIIIIIMMMMVVTT-FFFFFFFF      and fabrication number, where others share the rest
-//!   cjt188  A6 .. A0, 14 digits             modbus  0 .. 247 | 255
+//!   cjt188  A6 .. A0, 14 digits             modbus  0 .. 247 | 255           lorawan  the DevEUI, 16 digits
 //! ```
 //!
 //! An address shows itself so that it is read back as the same. Wildcards in the identification are refused: they name no meter.
@@ -53,6 +53,8 @@ pub enum Address {
         /// Fabrication number, 8 hex digits as shown.
         fabrication: u32,
     },
+    /// A LoRaWAN device's DevEUI, most significant byte first.
+    DevEui([u8; 8]),
 }
 
 impl Address {
@@ -62,6 +64,7 @@ impl Address {
             Self::MbusPrimary(_) | Self::MbusSecondary { .. } | Self::MbusEnhanced { .. } => Dialect::Mbus,
             Self::Cjt188(_) => Dialect::Cjt188,
             Self::ModbusUnit(_) => Dialect::Modbus,
+            Self::DevEui(_) => Dialect::Lorawan,
         }
     }
 
@@ -72,7 +75,7 @@ impl Address {
             | Self::MbusEnhanced { manufacturer, version, medium, .. } => {
                 manufacturer == 0xFFFF || version == 0xFF || medium == 0xFF
             }
-            Self::MbusPrimary(_) | Self::Cjt188(_) | Self::ModbusUnit(_) => false,
+            Self::MbusPrimary(_) | Self::Cjt188(_) | Self::ModbusUnit(_) | Self::DevEui(_) => false,
         }
     }
 
@@ -94,11 +97,27 @@ impl Address {
                 _ => Err(coded!(row::MbusAddressWrong { text })),
             },
             Dialect::Cjt188 => Self::parse_cjt188(text),
+            Dialect::Lorawan => Self::parse_dev_eui(text),
             Dialect::Modbus => match number(text) {
                 Some(unit @ (0..=247 | 255)) => Ok(Self::ModbusUnit(unit)),
                 _ => Err(coded!(row::ModbusAddressWrong { text })),
             },
         }
+    }
+
+    /// Reads the address of a wireless M-Bus meter, which has no primary one: up to eight digits are its serial number.
+    pub fn parse_wireless(text: &str) -> Result<Self, Message> {
+        match text.len() {
+            1..=8 if hex(text).is_some() => Self::parse_secondary(&format!("{text:0>8}FFFFFFFF")),
+            16 => Self::parse_secondary(text),
+            _ => Err(coded!(row::WirelessAddressWrong { text })),
+        }
+    }
+
+    fn parse_dev_eui(text: &str) -> Result<Self, Message> {
+        let digits = text.replace(['-', ':', ' '], "");
+        let eui = hex(&digits).filter(|_| digits.len() == 16).ok_or_else(|| coded!(row::DevEuiWrong { text }))?;
+        Ok(Self::DevEui(eui.to_be_bytes()))
     }
 
     fn parse_secondary(text: &str) -> Result<Self, Message> {
@@ -158,6 +177,7 @@ impl fmt::Display for Address {
                 write!(f, "{id:08X}{manufacturer:04X}{version:02X}{medium:02X}-{fabrication:08X}")
             }
             Self::Cjt188(bytes) => bytes.iter().try_for_each(|b| write!(f, "{b:02X}")),
+            Self::DevEui(bytes) => write!(f, "{:016X}", u64::from_be_bytes(*bytes)),
         }
     }
 }
@@ -183,6 +203,7 @@ mod tests {
             (Dialect::Modbus, "0"),
             (Dialect::Modbus, "247"),
             (Dialect::Modbus, "255"),
+            (Dialect::Lorawan, "0018B20000001A2B"),
         ] {
             assert_eq!(Address::parse(dialect, text).map(|address| address.to_string()).as_deref(), Ok(text));
         }
@@ -194,6 +215,16 @@ mod tests {
         assert_eq!(shown("04990254").as_deref(), Ok("04990254FFFFFFFF"));
         assert_eq!(shown("00000254").as_deref(), Ok("00000254FFFFFFFF"));
         assert_eq!(shown("00000005").as_deref(), Ok("5"), "a primary address with leading zeros, as in every release");
+    }
+
+    #[test]
+    fn a_wireless_meter_has_no_primary_address_and_a_dev_eui_may_have_separators() {
+        let shown = |address: Result<Address, Message>| address.ok().map(|address| address.to_string());
+        assert_eq!(shown(Address::parse_wireless("5")).as_deref(), Some("00000005FFFFFFFF"));
+        assert_eq!(shown(Address::parse_wireless("123456789")), None);
+        let eui = |text| shown(Address::parse(Dialect::Lorawan, text));
+        assert_eq!(eui("00-18-b2-00-00-00-1a-2b").as_deref(), Some("0018B20000001A2B"));
+        assert_eq!(eui("18B20000001A2B"), None);
     }
 
     #[test]

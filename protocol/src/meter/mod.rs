@@ -55,12 +55,14 @@ shown_as_number!(NodeId, LineId, MeterId, CommandId, Epoch);
 /// The language a meter speaks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Dialect {
-    /// Wired M-Bus, EN 13757-2/-3.
+    /// M-Bus, EN 13757: wired, or wireless on a line that listens.
     Mbus,
     /// CJ/T 188-2004 and -2018.
     Cjt188,
     /// Modbus RTU.
     Modbus,
+    /// LoRaWAN uplinks, as a network server passes them on.
+    Lorawan,
 }
 
 impl Dialect {
@@ -70,6 +72,7 @@ impl Dialect {
             Self::Mbus => "mbus",
             Self::Cjt188 => "cjt188",
             Self::Modbus => "modbus",
+            Self::Lorawan => "lorawan",
         }
     }
 }
@@ -87,7 +90,8 @@ impl FromStr for Dialect {
             "mbus" => Ok(Self::Mbus),
             "cjt188" => Ok(Self::Cjt188),
             "modbus" => Ok(Self::Modbus),
-            _ => Err(coded!(row::DialectWrong { text, dialects: "mbus, cjt188, modbus" })),
+            "lorawan" => Ok(Self::Lorawan),
+            _ => Err(coded!(row::DialectWrong { text, dialects: "mbus, cjt188, modbus, lorawan" })),
         }
     }
 }

@@ -34,6 +34,7 @@ pub(super) const FILES: &[(&str, &str)] = files![
     "mbus-metrona-pollutherm.toml",
     "mbus-minol-minocal-c2.toml",
     "mbus-optical.toml",
+    "mbus-sends-clear-text.toml",
     "mbus-sensus-pollusonic-2.toml",
     "mbus-sensus-pollustat.toml",
     "mbus-sensus-pollutherm.toml",

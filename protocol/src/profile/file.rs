@@ -108,6 +108,7 @@ impl Model {
                 profile.fault().map_or(Ok(()), |fault| Err(de::Error::custom(fault)))?;
                 Self::Modbus(Arc::new(profile))
             }
+            Dialect::Lorawan => return Err(de::Error::custom("a LoRaWAN profile is none of a wired meter")),
         })
     }
 }

@@ -1,6 +1,6 @@
 //! The files of LoRaWAN profiles, and their test uplinks.
 //!
-//! No node reads such a device, so they are no [`Entry`](super::Entry) and no meter can name one.
+//! Such a device is never polled, so they are no [`Entry`](super::Entry).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -32,8 +32,10 @@ pub struct LorawanEntry {
     pub path: Option<String>,
     /// What devices of the model send.
     pub golden: Vec<GoldenUplink>,
-    pub(super) maker: String,
-    pub(super) model: String,
+    /// Who makes the model.
+    pub maker: String,
+    /// The model, as its maker calls it.
+    pub model: String,
     pub(super) source: String,
     pub(super) text: String,
 }

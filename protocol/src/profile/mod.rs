@@ -17,17 +17,16 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, LazyLock};
 
+pub use file::{About, MOST_TEXT, Model, ProfileFault};
+pub use lorawan::{GoldenUplink, LorawanEntry};
+pub use summary::Summary;
+
 use crate::choice::{Choice, Shelf};
-use crate::coded;
 use crate::codes::Message;
 use crate::meter::{Address, Dialect, Kept};
 use crate::probe::Sighting;
 use crate::wake_up::WakeUp;
-use crate::{cjt188, mbus, modbus};
-
-pub use file::{About, MOST_TEXT, Model, ProfileFault};
-pub use lorawan::{GoldenUplink, LorawanEntry};
-pub use summary::Summary;
+use crate::{cjt188, coded, mbus, modbus};
 
 /// The most profiles of a user.
 pub const MOST_FILES: usize = 1024;
@@ -86,7 +85,7 @@ const fn generic(dialect: Dialect) -> Option<&'static str> {
     match dialect {
         Dialect::Mbus => Some("mbus-generic"),
         Dialect::Cjt188 => Some("cjt188-generic"),
-        Dialect::Modbus => None,
+        Dialect::Modbus | Dialect::Lorawan => None,
     }
 }
 
@@ -168,6 +167,11 @@ impl Catalogue {
         self.lorawan_entries().map(|entry| &entry.profile).find(|profile| profile.name() == name)
     }
 
+    /// The dialect of the profile of this name.
+    pub fn dialect_of(&self, name: &str) -> Option<Dialect> {
+        self.named(name).map(|entry| entry.about.dialect).or_else(|| self.lorawan(name).map(|_| Dialect::Lorawan))
+    }
+
     /// The names of the built-in profiles that a user's stand in for.
     pub fn replaced(&self) -> &[String] {
         &self.0.replaced
@@ -176,11 +180,14 @@ impl Catalogue {
     /// Why a meter of `dialect` cannot be read by the profile `name`, with those it could be read by.
     pub fn unknown(&self, name: &str, dialect: Dialect) -> Message {
         let names: Vec<_> = self.entries().map(|entry| &entry.about).filter(|about| about.dialect == dialect).collect();
-        let names: Vec<_> = names.into_iter().map(|about| about.name.as_str()).collect();
+        let mut names: Vec<_> = names.into_iter().map(|about| about.name.as_str()).collect();
+        if dialect == Dialect::Lorawan {
+            names.extend(self.lorawan_entries().map(|entry| entry.profile.name()));
+        }
         let profiles = names.join(", ");
-        match self.named(name) {
+        match self.dialect_of(name) {
             None if name.is_empty() => coded!(row::ProfileMissing { dialect, profiles }),
-            Some(Entry { about: About { dialect: other, .. }, .. }) if *other != dialect => {
+            Some(other) if other != dialect => {
                 coded!(row::ProfileOfOtherDialect { profile: name, other, dialect, profiles })
             }
             _ => coded!(row::ProfileUnknown { profile: name, profiles }),
@@ -236,7 +243,7 @@ impl Catalogue {
                 let profiles = self.cjt188(name)?;
                 profiles.pick(|profile| profile.knows(digits, None)).months.map(|_| Kept::Months)
             }
-            Dialect::Modbus => None,
+            Dialect::Modbus | Dialect::Lorawan => None,
         }
     }
 
@@ -244,7 +251,7 @@ impl Catalogue {
     pub fn wake_up(&self, address: &Address, name: Option<&str>) -> Option<WakeUp> {
         let entry = match (name, address) {
             (Some(name), _) => self.named(name),
-            (None, Address::ModbusUnit(_)) => None,
+            (None, Address::ModbusUnit(_) | Address::DevEui(_)) => None,
             (None, Address::Cjt188(digits)) => {
                 self.named(&self.cjt188(None)?.pick(|profile| profile.knows(*digits, None)).name)
             }

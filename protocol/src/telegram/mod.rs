@@ -23,6 +23,7 @@ pub mod words;
 
 pub use fault::Fault;
 use json::Json;
+pub use wmbus::medium as radio_medium;
 
 use crate::cjt188::payload::Rules;
 use crate::detect::{self, Frame};

@@ -1,5 +1,6 @@
 //! The names of M-Bus headers and records in JSON, in snake_case. Programs depend on them: a name stays as it is.
 
+pub use crate::mbus::header::manufacturer_letters as manufacturer;
 use crate::mbus::record::Function;
 use crate::mbus::vif::Name;
 
@@ -29,11 +30,6 @@ pub const fn function(function: Function) -> &'static str {
         Function::Minimum => "minimum",
         Function::DuringError => "error",
     }
-}
-
-/// The three letters of a manufacturer.
-pub fn manufacturer(code: u16) -> String {
-    [10, 5, 0].into_iter().map(|shift| char::from((code >> shift & 0x1F) as u8 + b'@')).collect()
 }
 
 /// The medium (EN 13757-3 table "device types").

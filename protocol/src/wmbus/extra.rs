@@ -32,7 +32,31 @@ pub enum ExtraQuantity {
 }
 
 impl ExtraQuantity {
-    /// The name used on the command line.
+    /// Spool records number them in this order, behind [`Quantity::ALL`]. Only append.
+    pub const ALL: [Self; 10] = [
+        Self::AllocatorUnits,
+        Self::RoomTemp,
+        Self::RadiatorTemp,
+        Self::Humidity,
+        Self::DueEnergy,
+        Self::DueCoolingEnergy,
+        Self::DueVolume,
+        Self::DueAllocatorUnits,
+        Self::TargetTemp,
+        Self::ValvePercent,
+    ];
+
+    /// Each with its number in a spool record.
+    pub fn numbered() -> impl Iterator<Item = (Self, u32)> {
+        Self::ALL.into_iter().zip(Quantity::ALL.len() as u32 + 1..)
+    }
+
+    /// The one with this number in a spool record.
+    pub fn of_number(number: u32) -> Option<Self> {
+        Self::numbered().find(|(_, its)| *its == number).map(|(quantity, _)| quantity)
+    }
+
+    /// The name used on the command line, and in the column `extra`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::AllocatorUnits => "allocator_units",

@@ -4,10 +4,10 @@ use std::fmt;
 use std::str::FromStr;
 
 /// An AES-128 key, or the 8 bytes of Diehl's LFSR cipher.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Key(Bytes);
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 enum Bytes {
     Aes([u8; 16]),
     Lfsr([u8; 8]),
@@ -27,6 +27,19 @@ impl Key {
     /// A key of Diehl's LFSR cipher.
     pub const fn lfsr(bytes: [u8; 8]) -> Self {
         Self(Bytes::Lfsr(bytes))
+    }
+
+    /// The key of these 16 or 8 bytes.
+    pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        bytes.try_into().map(Self::aes).or_else(|_| bytes.try_into().map(Self::lfsr)).ok()
+    }
+
+    /// Only for storing it.
+    pub const fn reveal(&self) -> &[u8] {
+        match &self.0 {
+            Bytes::Aes(bytes) => bytes,
+            Bytes::Lfsr(bytes) => bytes,
+        }
     }
 
     pub(super) const fn as_aes(&self) -> Option<&[u8; 16]> {

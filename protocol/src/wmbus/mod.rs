@@ -14,6 +14,7 @@
 
 mod afl;
 mod cipher;
+mod counter;
 mod due;
 mod ell;
 mod extra;
@@ -28,6 +29,7 @@ mod telegram;
 mod transport;
 mod values;
 
+pub use counter::MessageCounter;
 pub use due::DueDate;
 pub use extra::{Extra, ExtraQuantity};
 pub use key::{Key, KeyFault};

@@ -59,6 +59,12 @@ impl<'a> Telegram<'a> {
         Sender::of(self.address)
     }
 
+    /// From L on, without link CRCs and with an L that counts none.
+    pub fn stripped(&self) -> Vec<u8> {
+        let rest = self.frame.get(1..).unwrap_or_default();
+        [&[rest.len() as u8], rest].concat()
+    }
+
     /// The outermost security layer.
     pub const fn security(&self) -> Security {
         self.security

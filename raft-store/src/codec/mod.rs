@@ -24,6 +24,7 @@ mod v7_identities;
 mod v8_valve_rules;
 mod v9_codes;
 mod v9_inventory;
+mod v9_radio;
 
 use std::io::{self, BufWriter, Write};
 

@@ -9,7 +9,8 @@
 //!   version 6   the same, the feature level, recovery, database checkpoints and cloud servers
 //!   version 7   the same, and the OpenID identities of users
 //!   version 8   the same, and the rules for closing valves
-//!   version 9   the same, the inventory, and the codes of the record; a line may have two stop bits
+//!   version 9   the same, the inventory, the codes of the record, and what meters that push need; a line may listen,
+//!               or have two stop bits
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -33,6 +34,7 @@ use super::v7_identities::Identities;
 use super::v8_valve_rules::ValveRules;
 use super::v9_codes::{Codes, codes_of, give_codes};
 use super::v9_inventory::Inventory;
+use super::v9_radio::Radio;
 use super::{CodecError, Kind, Versioned, from_bytes, v1_raft, v1_state, write_layout};
 use crate::state::level::FeatureLevel;
 use crate::state::{State, access, alarms, batch, fleet, record};
@@ -54,15 +56,18 @@ type Batches = List<(u64, Batch)>;
 /// What version 6 adds; the number is the feature level.
 type Version6 = (u32, Recovery, Database, Servers);
 
+type Version9 = (Inventory, Codes, Radio);
+
 /// What version 6 and each later one add.
-type Added = (Version6, Option<Identities>, Option<ValveRules>, Option<(Inventory, Codes)>);
+type Added = (Version6, Option<Identities>, Option<ValveRules>, Option<Version9>);
 
 fn version_6(state: &State) -> Version6 {
     (state.level.to_layout(), state.recovery.to_layout(), state.database.to_layout(), state.servers.to_layout())
 }
 
-fn version_9(state: &State) -> (Inventory, Codes) {
-    (state.inventory.to_layout(), codes_of(state.record.acts.values().flat_map(record::RecordedAct::texts)))
+fn version_9(state: &State) -> Version9 {
+    let codes = codes_of(state.record.acts.values().flat_map(record::RecordedAct::texts));
+    (state.inventory.to_layout(), codes, state.radio.to_layout())
 }
 
 fn version(state: &State) -> u16 {
@@ -105,8 +110,8 @@ fn complete(
         (state.database, state.servers) = HasLayout::from_layout((database, servers))?;
         state.access.identities = identities.map(HasLayout::from_layout).transpose()?.unwrap_or_default();
         state.valve_rules = valve_rules.map(HasLayout::from_layout).transpose()?.unwrap_or_default();
-        if let Some((inventory, codes)) = inventory {
-            state.inventory = HasLayout::from_layout(inventory)?;
+        if let Some((inventory, codes, radio)) = inventory {
+            (state.inventory, state.radio) = HasLayout::from_layout((inventory, radio))?;
             let mut acts: Vec<_> = std::mem::take(&mut state.record.acts).into_iter().collect();
             give_codes(acts.iter_mut().flat_map(|(_, act)| act.texts_mut()).collect(), codes)?;
             state.record.acts = acts.into_iter().collect();
@@ -191,7 +196,7 @@ macro_rules! versions {
                         (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some(added))
                     }
                     _ => {
-                        let ((read, added, users), rules, inventory) = from_bytes::<(Version7, ValveRules, (Inventory, Codes))>(Self::KIND, payload)?;
+                        let ((read, added, users), rules, inventory) = from_bytes::<(Version7, ValveRules, Version9)>(Self::KIND, payload)?;
                         let added = (added, Some(users), Some(rules), Some(inventory));
                         (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some(added))
                     }

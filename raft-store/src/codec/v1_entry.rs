@@ -13,6 +13,7 @@ use super::v6_recovery::RecoveryChange;
 use super::v6_servers::ServerChange;
 use super::v8_valve_rules::Demands;
 use super::v9_inventory::InventoryChange;
+use super::v9_radio::RadioChange;
 use super::{CodecError, Kind, from_bytes};
 use crate::state::plant::schedule::Schedule;
 use crate::state::plant::{self, Selector, calendar};
@@ -65,6 +66,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     ChangeServers { at: u64, term: Option<u64>, change: ServerChange },
     SetValveRules { node: Option<u64>, demands: Demands },
     ChangeInventory { term: Option<u64>, change: InventoryChange },
+    ChangeRadio { change: RadioChange },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {
@@ -143,6 +145,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Endpoint = regis
     DialIn { unit: String },
     Rfc2217 { host: String, port: u16 },
     Udp { host: String, port: u16 },
+    Listener(text: String),
 });
 
 /// Parity and stop bits in one number, so that a line with one stop bit has the bytes that every release reads.
@@ -201,6 +204,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Address = protoc
     Cjt188(digits: [u8; 7]),
     ModbusUnit(unit: u8),
     MbusEnhanced { id: u32, manufacturer: u16, version: u8, medium: u8, fabrication: u32 },
+    DevEui(eui: [u8; 8]),
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] MeterSchedule = registry::MeterSchedule {

@@ -51,6 +51,7 @@ impl HasLayout for state::State {
             servers: _,
             valve_rules: _,
             inventory: _,
+            radio: _,
         } = self;
         State {
             membership: membership.to_layout(),

@@ -10,6 +10,9 @@ const POINT_TO_POINT: Address = Address::MbusPrimary(254);
 
 /// Why the meter `name` could not be reached any more if its line had `endpoint`.
 pub(super) fn endpoint_fault(endpoint: &Endpoint, name: &str, address: Address) -> Option<Message> {
+    if let Some(fault) = listening_fault(endpoint, address) {
+        return Some(fault);
+    }
     match endpoint {
         Endpoint::ModbusTcp { .. } => {
             (address.dialect() != Dialect::Modbus).then(|| coded!(row::ChannelOfModbus { endpoint, meter: name }))
@@ -25,6 +28,9 @@ pub(super) fn address_fault<'a>(
     at: impl Fn(Address) -> Option<&'a str>,
     mut others: impl Iterator<Item = (&'a str, Address)>,
 ) -> Option<Message> {
+    if let Some(fault) = listening_fault(endpoint, address) {
+        return Some(fault);
+    }
     let is_modbus_tcp = matches!(endpoint, Endpoint::ModbusTcp { .. });
     if is_modbus_tcp && address.dialect() != Dialect::Modbus {
         return Some(coded!(row::MeterNotModbus { address, line: name }));
@@ -40,4 +46,16 @@ pub(super) fn address_fault<'a>(
         _ => at(POINT_TO_POINT).filter(|_| address.dialect() == Dialect::Mbus),
     };
     other.map(|other| coded!(row::PointToPointShared { line: name, meter: other }))
+}
+
+/// A line that listens knows its meters by what their messages say, and only it can have LoRaWAN devices.
+fn listening_fault(endpoint: &Endpoint, address: Address) -> Option<Message> {
+    let Some(listener) = endpoint.listener() else {
+        return (address.dialect() == Dialect::Lorawan).then(|| coded!(row::DeviceNotPolled { address, endpoint }));
+    };
+    if let Some(source) = &listener.source {
+        return Some(coded!(row::LineOnlyDelivers { source }));
+    }
+    let is_sent = matches!(address, Address::MbusSecondary { .. } | Address::Cjt188(_) | Address::DevEui(_));
+    (!is_sent).then(|| coded!(row::AddressNotSent { address, endpoint }))
 }

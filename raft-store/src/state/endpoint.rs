@@ -5,6 +5,7 @@
 //!   rfc2217://host:port   udp://host:port        whatever is spoken there
 //!   serial:///dev/..                             one per node
 //!   dialin://UNIT                                one wherever the unit calls; capital and small letters are one
+//!   push://  mqtt://..  im871a://..              lines that listen: a receiver's port is a channel as above
 //! ```
 //!
 //! Two lines never share one physical channel.
@@ -12,6 +13,7 @@
 use imbl::OrdSet;
 use protocol::meter::LineId;
 
+use super::listener::{Input, Listener};
 use super::membership::Labels;
 
 /// The channel of a line.
@@ -55,6 +57,8 @@ pub enum Endpoint {
         /// Port.
         port: u16,
     },
+    /// Its meters push.
+    Listener(Box<Listener>),
 }
 
 impl Endpoint {
@@ -69,7 +73,21 @@ impl Endpoint {
             "udp" => socket().map(|(host, port)| Self::Udp { host, port }),
             "serial" => Some(Self::Serial { path: rest.to_owned() }),
             "dialin" => Some(Self::DialIn { unit: rest.to_owned() }),
-            _ => None,
+            _ => text.parse().ok().map(|listener| Self::Listener(Box::new(listener))),
+        }
+    }
+
+    /// How it listens, if its meters push.
+    pub fn listener(&self) -> Option<&Listener> {
+        if let Self::Listener(listener) = self { Some(listener) } else { None }
+    }
+
+    /// The serial port or the TCP connection of its receiver, if it has one.
+    pub fn of_receiver(&self) -> Option<Self> {
+        match &self.listener()?.input {
+            Input::Serial(_, path) => Some(Self::Serial { path: path.clone() }),
+            Input::Tcp(_, host, port) => Some(Self::Tcp { host: host.clone(), port: *port }),
+            Input::Push | Input::Mqtt(..) => None,
         }
     }
 
@@ -81,7 +99,8 @@ impl Endpoint {
             | Self::Serial { .. }
             | Self::ModbusTcp { .. }
             | Self::Rfc2217 { .. }
-            | Self::Udp { .. } => None,
+            | Self::Udp { .. }
+            | Self::Listener(_) => None,
         }
     }
 
@@ -92,7 +111,7 @@ impl Endpoint {
             | Self::ModbusTcp { host, .. }
             | Self::Rfc2217 { host, .. }
             | Self::Udp { host, .. } => Some(host),
-            Self::Serial { .. } | Self::DialIn { .. } => None,
+            Self::Serial { .. } | Self::DialIn { .. } | Self::Listener(_) => None,
         }
     }
 }
@@ -103,6 +122,8 @@ pub(super) enum Physical {
     Network(String, u16),
     Device(String),
     Unit(String),
+    /// Any number of lines may take deliveries, or subscribe.
+    None,
 }
 
 impl From<&Endpoint> for Physical {
@@ -114,6 +135,7 @@ impl From<&Endpoint> for Physical {
             | Endpoint::Udp { host, port } => Self::Network(host.clone(), *port),
             Endpoint::Serial { path } => Self::Device(path.clone()),
             Endpoint::DialIn { unit } => Self::Unit(unit.to_ascii_uppercase()),
+            Endpoint::Listener(_) => endpoint.of_receiver().as_ref().map_or(Self::None, Self::from),
         }
     }
 }
@@ -168,7 +190,11 @@ pub enum StopBits {
 /// port is one of its node: nodes that cannot be the same (some label differs) have ports of their own by the same path.
 pub(super) fn is_shared(endpoint: &Endpoint, requires: &Labels, other: &Labels) -> bool {
     let differs = |(name, value): (&String, &String)| other.get(name).is_some_and(|theirs| theirs != value);
-    !matches!(endpoint, Endpoint::Serial { .. }) || !requires.iter().any(differs)
+    match Physical::from(endpoint) {
+        Physical::Device(_) => !requires.iter().any(differs),
+        Physical::Network(..) | Physical::Unit(_) => true,
+        Physical::None => false,
+    }
 }
 
 impl std::fmt::Display for Endpoint {
@@ -180,6 +206,7 @@ impl std::fmt::Display for Endpoint {
             Self::DialIn { unit } => write!(f, "dialin://{unit}"),
             Self::Rfc2217 { host, port } => write!(f, "rfc2217://{host}:{port}"),
             Self::Udp { host, port } => write!(f, "udp://{host}:{port}"),
+            Self::Listener(listener) => listener.fmt(f),
         }
     }
 }

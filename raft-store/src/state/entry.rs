@@ -19,6 +19,7 @@ use super::level::FeatureLevel;
 use super::membership::NewNode;
 use super::plant::Policy;
 use super::plant::calendar::Calendar;
+use super::radio::RadioChange;
 use super::record::{Act, RecordedAct};
 use super::recovery::RecoveryChange;
 use super::registry::{LineSpec, LineUpdate, MeterSpec, MeterUpdate, RowFault};
@@ -379,6 +380,11 @@ pub enum Entry {
         term: Option<u64>,
         /// The change.
         change: InventoryChange,
+    },
+    /// Changes what is needed to take pushed messages.
+    ChangeRadio {
+        /// The change.
+        change: RadioChange,
     },
 }
 

@@ -24,7 +24,7 @@ impl FeatureLevel {
     pub const FIELD_DEVICES: Self = Self(4);
     /// State version 8: the rules for closing valves.
     pub const VALVE_RULES: Self = Self(5);
-    /// State version 9: the inventory, codes in the audit log, and lines with two stop bits.
+    /// State version 9: the inventory, codes in the audit log, lines with two stop bits, and meters that push.
     pub const INVENTORY: Self = Self(6);
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::INVENTORY;
@@ -77,6 +77,7 @@ impl FeatureLevel {
                 Self::LOWEST
             }
             Endpoint::Rfc2217 { .. } | Endpoint::Udp { .. } => Self::FIELD_DEVICES,
+            Endpoint::Listener(_) => Self::INVENTORY,
         }
     }
 
@@ -89,6 +90,7 @@ impl FeatureLevel {
             | Address::ModbusUnit(_)
             | Address::MbusSecondary { .. }
             | Address::MbusEnhanced { .. } => Self::FIELD_DEVICES,
+            Address::DevEui(_) => Self::INVENTORY,
         }
     }
 }
@@ -172,7 +174,7 @@ impl Entry {
         match self {
             _ if self.has_codes() => FeatureLevel::INVENTORY,
             Self::Recorded { entry, .. } => entry.level_of_kind(),
-            Self::ChangeInventory { .. } => FeatureLevel::INVENTORY,
+            Self::ChangeInventory { .. } | Self::ChangeRadio { .. } => FeatureLevel::INVENTORY,
             Self::SetValveRules { .. } => FeatureLevel::VALVE_RULES,
             Self::ChangeAccess { change: AccessChange::SetOpenIdUser { .. }, .. } => FeatureLevel::FIELD_DEVICES,
             Self::ChangeRecovery { .. }

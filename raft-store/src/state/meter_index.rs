@@ -70,7 +70,12 @@ impl MeterIndex {
     }
 
     pub(crate) fn of_line(&self, line: LineId) -> impl Iterator<Item = &Arc<Meter>> {
-        let from_line = self.addresses.range(LineAddress(line, FIRST_ADDRESS)..).map(|found| &found.0);
+        self.starting_at(line, FIRST_ADDRESS)
+    }
+
+    /// The meters of `line` from this address on.
+    pub(crate) fn starting_at(&self, line: LineId, first: Address) -> impl Iterator<Item = &Arc<Meter>> {
+        let from_line = self.addresses.range(LineAddress(line, first)..).map(|found| &found.0);
         from_line.take_while(move |meter| meter.line == line)
     }
 

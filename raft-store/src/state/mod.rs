@@ -18,6 +18,7 @@
 //!                  +-- level        the newest formats that all nodes read
 //!                  +-- database     what the cluster has written to its database
 //!                  +-- inventory    what has to be in the database, the archive and the spools
+//!                  +-- radio        keys, formats, tokens and gateways of meters that push
 //!                  +-- recovery     whether this state may be older than the database
 //! ```
 //!
@@ -31,6 +32,7 @@ pub mod alarms;
 pub mod assignment;
 pub mod batch;
 pub mod by_meter;
+pub mod channel_text;
 pub mod command;
 pub mod database;
 mod endpoint;
@@ -39,15 +41,18 @@ pub mod fleet;
 pub mod identity;
 pub mod inventory;
 pub mod level;
+pub mod listener;
 pub mod membership;
 mod meter_index;
 mod meter_labels;
 pub mod plant;
 pub mod presence;
+pub mod radio;
 pub mod record;
 pub mod recovery;
 pub mod registry;
 pub mod servers;
+mod sources;
 pub mod valve_rules;
 
 use std::fmt;
@@ -67,6 +72,7 @@ use plant::Plant;
 use presence::{Presence, UnitReport};
 use protocol::coded;
 use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
+use radio::Radio;
 use record::{Act, Record, RecordedAct};
 use recovery::Recovery;
 use registry::{LineSpec, LineUpdate, Meter, MeterSpec, MeterUpdate, Registry};
@@ -137,6 +143,8 @@ pub struct State {
     pub valve_rules: ValveRules,
     /// What has to be in the database, the archive and the spools.
     pub inventory: Inventory,
+    /// Keys, formats, tokens and gateways of meters that push.
+    pub radio: Radio,
 }
 
 /// Carries out one entry.
@@ -237,6 +245,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::ChangeServers { at, change, .. } => state.change_servers(*at, change).into(),
         Entry::SetValveRules { node, demands } => state.set_valve_rules(*node, *demands),
         Entry::ChangeInventory { change, .. } => state.change_inventory(change).into(),
+        Entry::ChangeRadio { change } => state.radio.change(change, &state.registry).into(),
     }
 }
 
@@ -288,7 +297,10 @@ impl State {
             Err(faults) => return Reply::Rows(faults),
         };
         done.created().for_each(|line| self.assignment.add_line(at, line));
-        done.rechannelled.iter().for_each(|line| self.presence.forget_line(*line));
+        for line in &done.rechannelled {
+            self.presence.forget_line(*line);
+            self.radio.follow_line(*line, &before.registry, &self.registry);
+        }
         let meters = done.rows.iter().flat_map(|(line, _)| self.registry.meters_of(*line)).map(|meter| meter.id);
         let meters: Vec<MeterId> = meters.collect();
         self.update_duties(at, &before, meters);
@@ -333,7 +345,9 @@ impl State {
             let text = coded!(error::HasOpenCommand { kind: "line", name, command });
             return Err(Refused::Conflict(text));
         }
+        let before = self.registry.clone();
         self.registry.remove_line(line)?;
+        self.radio.follow_line(line, &before, &self.registry);
         self.assignment.remove_line(line);
         self.presence.forget_line(line);
         Ok(Reply::Done)
@@ -453,6 +467,7 @@ impl State {
         self.commands.check()?;
         self.presence.check(&self.registry, |node| self.membership.members.contains_key(&node))?;
         self.plant.check(&self.registry)?;
+        self.radio.check(&self.registry)?;
         if !self.registry.lines.keys().eq(self.assignment.lines.keys()) {
             return Err("the registered lines and the assigned lines differ".to_owned());
         }

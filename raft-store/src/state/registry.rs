@@ -334,6 +334,7 @@ impl Registry {
                 faults.push(RowFault::new(row, "endpoint", text));
             }
             earlier.push(spec);
+            faults.extend(self.source_fault(spec, rows).map(|text| RowFault::new(row, "endpoint", text)));
             let mut meters = self.line_named(&spec.name).into_iter().flat_map(|line| self.meters_of(line.id));
             if let Some(text) = meters.find_map(|meter| endpoint_fault(&spec.endpoint, &meter.name, meter.address)) {
                 faults.push(RowFault::new(row, "endpoint", text));
@@ -438,6 +439,7 @@ impl Registry {
     pub(super) fn remove_line(&mut self, id: LineId) -> Result<(), Refused> {
         let count = self.meters_of(id).count();
         let name = self.lines.get(&id).map(|line| line.spec.name.clone()).unwrap_or_default();
+        self.refuse_while_delivered_to(&name)?;
         if count > 0 {
             return Err(Refused::Conflict(coded!(error::LineHasMeters {
                 line: name,

@@ -237,6 +237,9 @@ impl MeterConfig {
         );
         match parsed {
             Dialect::Mbus => self.check_mbus(),
+            Dialect::Lorawan => {
+                anyhow::bail!("meter {name}: a LoRaWAN device is on no line: use mbus, cjt188 or modbus")
+            }
             Dialect::Cjt188 => {
                 let is_water = self.cjt188.measures == Measures::Water;
                 ensure!(is_water || !self.cjt188.short_reply, "meter {name}: short_reply is for water: leave it out");

@@ -27,7 +27,8 @@ pub struct FoundTrouble {
 fn identifying(code: &str) -> &'static [&'static str] {
     match code {
         "gateway-silent" => &["gateway"],
-        "line-silent" | "line-overloaded" => &["line"],
+        "line-silent" | "line-overloaded" | "radio-gateways-silent" => &["line"],
+        "radio-gateway-silent" => &["line", "gateway"],
         "building-silent" => raft_store::state::registry::BUILDING_LABELS,
         "meters-silent" => &["reason"],
         "model-undecodable" => &["profile"],
@@ -120,7 +121,12 @@ fn lines_of(
                 state.assignment.lines.iter().filter(|(_, line)| line.phase.owner().is_some_and(|n| n.0 == node));
             held.map(|(line, _)| *line).collect()
         }
-        "line-silent" | "line-overloaded" | "lines-without-node" | "lines-unassigned" => {
+        "line-silent"
+        | "line-overloaded"
+        | "lines-without-node"
+        | "lines-unassigned"
+        | "radio-gateway-silent"
+        | "radio-gateways-silent" => {
             state.registry.line_named(parameter("line")).map(|line| line.id).into_iter().collect()
         }
         _ => examples.iter().filter_map(|meter| Some(state.registry.meter_named(meter)?.line)).collect(),

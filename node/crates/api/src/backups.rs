@@ -21,13 +21,13 @@ const PARTS_QUEUED: usize = 4;
 impl Backups for Admin {
     type CreateStream = ClientStream<api::BackupPart>;
 
-    async fn create(&self, _: Request<api::CreateBackupRequest>) -> Result<Response<Self::CreateStream>, Status> {
+    async fn create(&self, request: Request<api::CreateBackupRequest>) -> Result<Response<Self::CreateStream>, Status> {
         if let Some(area) = self.area() {
             return Err(coded!(error::BackupOutsideArea { area }).permission_denied());
         }
         // No key leaves the cluster without an entry in the audit log.
         self.record(coded!(act::BackupCreated), None).await?;
-        let backup = Backup::of(&self.read().await?, cluster_now());
+        let backup = Backup::of(&self.read().await?, cluster_now()).for_file(request.get_ref().is_encrypted);
         let (config, runtime) = (Arc::clone(&self.config), Handle::current());
         Ok(Response::new(self.stream(None, PARTS_QUEUED, self.config.admin.export_patience, move |sender| {
             run_blocking(move || {

@@ -49,6 +49,7 @@ mod page;
 mod place_index;
 mod places;
 mod plant;
+mod radio;
 mod readings;
 mod recent_slots;
 mod record;
@@ -190,7 +191,8 @@ impl Admin {
             };
         }
         routes! {
-            UPLOAD_BYTES_MAX: api::lists_server::ListsServer<_>, api::billing_server::BillingServer<_>;
+            UPLOAD_BYTES_MAX: api::lists_server::ListsServer<_>, api::billing_server::BillingServer<_>,
+                api::radio_server::RadioServer<_>;
             REQUEST_BYTES_MAX: api::cluster_server::ClusterServer<_>, api::lines_server::LinesServer<_>,
                 api::meters_server::MetersServer<_>, api::plant_server::PlantServer<_>, api::readings_server::ReadingsServer<_>,
                 api::ledger_server::LedgerServer<_>, api::reports_server::ReportsServer<_>, api::commands_server::CommandsServer<_>;

@@ -35,10 +35,13 @@ impl LineOwner {
 
     fn of_line_named(state: &State, name: &str) -> Result<Self, Status> {
         let line = find_line(state, name)?;
+        if line.spec.endpoint.listener().is_some() {
+            return Err(coded!(error::LineOnlyListens { line: name }).failed_precondition());
+        }
         Self::of(state, line.id).ok_or_else(|| coded!(error::LineWithoutOwner { line: name }).unavailable())
     }
 
-    /// The owner of the line called `name`, waited for where it has none yet.
+    /// The owner of the line called `name`, which is to be scanned or traced; waited for where it has none yet.
     pub async fn wait_for(applied: &mut watch::Receiver<Applied>, name: &str) -> Result<Self, Status> {
         let is_decided = |now: &Applied| match Self::of_line_named(&now.state, name) {
             Ok(_) => true,

@@ -9,8 +9,8 @@ use imports::meter_message;
 use protocol::api::admin as api;
 use protocol::api::admin::meters_server::Meters;
 use protocol::coded;
-use protocol::meter::{LineId, MeterId};
-use protocol::profile::About;
+use protocol::meter::{Dialect, LineId, MeterId};
+use protocol::profile::{About, LorawanEntry};
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::Meter;
 use raft_store::state::{Entry, State};
@@ -50,7 +50,14 @@ impl Meters for Admin {
             dialect: dialect.name().to_owned(),
             description: format!("{maker} {model}").trim().to_owned(),
         };
-        let profiles = self.catalogue.entries().map(|entry| profile(&entry.about)).collect();
+        let of_lorawan = |entry: &LorawanEntry| api::MeterProfile {
+            name: entry.profile.name().to_owned(),
+            dialect: Dialect::Lorawan.name().to_owned(),
+            description: format!("{} {}", entry.maker, entry.model).trim().to_owned(),
+        };
+        let wired = self.catalogue.entries().map(|entry| profile(&entry.about));
+        let mut profiles: Vec<_> = wired.chain(self.catalogue.lorawan_entries().map(of_lorawan)).collect();
+        profiles.sort_by(|one, other| one.name.cmp(&other.name));
         Ok(Response::new(api::ListProfilesReply { profiles }))
     }
 }

@@ -17,6 +17,7 @@ use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use protocol::coded;
 use protocol::meter::{MeterId, NodeId, Quality, Quantity, ValveState, booked_at};
+use protocol::wmbus::ExtraQuantity;
 use raft_store::state::State;
 use security::caller::Caller;
 use status::leader_status::WatchEnd;
@@ -182,7 +183,13 @@ fn stored_reading(row: ReadingRow) -> api::Reading {
         read_at: row.at,
         booked_at: if row.missed.is_some() { row.slot } else { booked_at(Quality(row.quality), row.slot, row.at) },
         node: row.node,
-        values: row.values.into_iter().map(|(quantity, value)| value_message(quantity, value)).collect(),
+        values: row
+            .values
+            .into_iter()
+            .map(|(quantity, value)| value_message(quantity, value))
+            .chain(row.extra_values.iter().filter_map(spooled_value))
+            .collect(),
+        due_date: row.due_date,
         meter_time: row.meter_time,
         valve: valve(row.valve.into()).to_owned(),
         quality: row.quality,
@@ -200,7 +207,7 @@ pub(super) fn committed_reading(state: &State, record: &SpoolRecord) -> api::Rea
         meter: meter_name(state, MeterId(record.meter)),
         slot: record.slot,
         kind: kind(record.kind).to_owned(),
-        read_at: record.at,
+        read_at: record.read_at(),
         booked_at: record.slot,
         node: record.node,
         ..api::Reading::default()
@@ -217,6 +224,7 @@ pub(super) fn committed_reading(state: &State, record: &SpoolRecord) -> api::Rea
 fn with_values(common: api::Reading, reading: &SpooledReading) -> api::Reading {
     api::Reading {
         values: reading.values.iter().filter_map(spooled_value).collect(),
+        due_date: reading.due_date.clone(),
         meter_time: reading.meter_time.clone(),
         valve: valve(reading.valve).to_owned(),
         quality: reading.quality,
@@ -254,7 +262,13 @@ pub(super) const fn valve(number: u32) -> &'static str {
 /// `None` for a quantity of a later release.
 fn spooled_value(value: &SpooledValue) -> Option<api::Value> {
     let index = usize::try_from(value.quantity).ok()?.checked_sub(1)?;
-    Quantity::ALL.get(index).map(|quantity| value_message(*quantity, value.value))
+    let extra = |it: ExtraQuantity| api::Value {
+        quantity: it.name().to_owned(),
+        value: value.value,
+        unit: it.unit().to_owned(),
+    };
+    let own = Quantity::ALL.get(index).map(|quantity| value_message(*quantity, value.value));
+    own.or_else(|| ExtraQuantity::of_number(value.quantity).map(extra))
 }
 
 fn value_message(quantity: Quantity, value: i64) -> api::Value {

@@ -108,6 +108,10 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
             Some(act) => act,
             None => return Audited::NotForUsers,
         },
+        Entry::ChangeRadio { change } => match super::radio::act(state, change) {
+            Some(act) => act,
+            None => return Audited::NotForUsers,
+        },
         Entry::ChangeFleet { changes, .. } => super::fleet::act(state, changes),
         Entry::SetValveRules { demands, .. } => control::valve_rules::act(*demands),
         Entry::ChangeInventory { change: InventoryChange::AcceptLoss(_), .. } => {

@@ -36,6 +36,7 @@ impl Admin {
         let meters = self.redecoded_meters(&state, &request).await?;
         let redecode = Redecode {
             catalogue: self.catalogue.clone(),
+            radio: state.radio.clone(),
             limits: ChangeLimits::from(&self.config.sanity),
             span: SlotSpan { from, to },
             profile: Some(request.profile.clone()).filter(|name| !name.is_empty()),
@@ -66,7 +67,7 @@ impl Admin {
         if meters.is_empty() {
             return Err(coded!(error::NoRegisteredMeter).not_found());
         }
-        let dialect = self.catalogue.named(&request.profile).map(|entry| entry.about.dialect);
+        let dialect = self.catalogue.dialect_of(&request.profile);
         match meters.iter().find(|meter| !request.profile.is_empty() && Some(meter.address.dialect()) != dialect) {
             Some(unfit) => Err(self.catalogue.unknown(&request.profile, unfit.address.dialect()).invalid_argument()),
             None => Ok(meters),

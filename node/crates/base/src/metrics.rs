@@ -24,6 +24,9 @@ const REFUSALS_MAX: usize = 10_000;
 /// Why connections are closed that the other side would have kept.
 const REFUSALS: [&str; 5] = ["http", "nobody-known", "not-encrypted", "too-many", "unread"];
 
+/// What becomes of pushed messages.
+const PUSH_OUTCOMES: [&str; 5] = ["stored", "skipped", "unregistered", "undecoded", "refused"];
+
 /// Clones share the numbers.
 #[derive(Debug, Clone)]
 pub struct Metrics {
@@ -49,6 +52,7 @@ struct Values {
     slots_read: Counter,
     slots_missed: Reasons,
     readings_accepted: Counter,
+    messages_pushed: [Counter; PUSH_OUTCOMES.len()],
     readings_missed: Counter,
     readings_backfilled: Counter,
     commands_ended: Counter,
@@ -121,6 +125,13 @@ impl Metrics {
     /// A reading was stored in the spool.
     pub fn reading_accepted(&self) {
         self.values.readings_accepted.inc();
+    }
+
+    /// So many messages of a delivery had each of [`PUSH_OUTCOMES`].
+    pub fn messages_pushed(&self, counts: [u32; PUSH_OUTCOMES.len()]) {
+        for (counter, count) in self.values.messages_pushed.iter().zip(counts) {
+            counter.inc_by(count.into());
+        }
     }
 
     /// A reading from a meter's own history was stored in the spool.

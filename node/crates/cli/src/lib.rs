@@ -29,6 +29,7 @@ mod machines;
 pub mod meter;
 pub mod node;
 pub mod profile;
+pub mod radio;
 pub mod read;
 pub mod reading;
 mod reading_text;

@@ -22,7 +22,8 @@ says what other headings mean. Titles, totals and harmless columns are ignored.
 
   name             required; a name that exists changes that line, another one creates a line
   endpoint         required for a new line: tcp://HOST:PORT, rfc2217://HOST:PORT (telnet), udp://HOST:PORT,
-                   modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://ID (a DTU)
+                   modbus-tcp://HOST:PORT, serial:///dev/NAME or dialin://ID (a DTU); for meters that push
+                   push://, mqtt://HOST:PORT/TOPIC or a receiver: see `hearth radio --help`
 
 Optional:
   baud, parity     2400 and even by default

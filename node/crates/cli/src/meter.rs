@@ -22,12 +22,13 @@ says what other headings mean. Titles, totals and harmless columns are ignored.
 
 Required for a new meter:
   line             the line has to be imported first
-  dialect          the protocol: mbus, cjt188 or modbus
+  dialect          the protocol: mbus, cjt188 or modbus; on a line that listens wmbus, lorawan or cjt188
   address          mbus: 0 to 250; 254 for the only meter of a line; the 8 digits of the printed number; or the 16 hex digits
                    of a secondary address; where two meters share that, add - and the 8 digits of the fabrication number
                    cjt188: up to 14 digits
                    modbus: 1 to 247; on a modbus-tcp line also 0 or 255
-  profile          required for modbus; other meter models are detected
+                   wmbus: the serial number, or the 16 hex digits of a secondary address; lorawan: the DevEUI
+  profile          required for modbus and lorawan; other meter models are detected
 
 Optional:
   schedule         when the meter is read: every 15m in season; daily 00:00

@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 
 use lists::csv_writer::CsvWriter;
 use protocol::meter::Quantity;
+use protocol::wmbus::ExtraQuantity;
 use serde_json::{Map, Value};
 
 use super::bom;
@@ -24,7 +25,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 14] = [
+pub const ADDED_FIELDS: [(&str, &str); 18] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -39,6 +40,10 @@ pub const ADDED_FIELDS: [(&str, &str); 14] = [
     ("preview", "ranges"),
     ("column", "unexplained"),
     ("probes", "advice"),
+    ("read_at", "due_date"),
+    ("load_permille", "listens"),
+    ("load_permille", "source"),
+    ("database_rows", "meter_keys"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];
@@ -128,12 +133,13 @@ fn add_cells(fields: &Map<String, Value>, prefix: &str, cells: &mut Cells) {
 
 /// A cell for every quantity, also those that the meter did not say.
 fn add_quantities(values: &[Value], cells: &mut Cells) {
-    for quantity in Quantity::ALL {
-        let is_it = |value: &&Value| value.get("quantity").and_then(Value::as_str) == Some(quantity.name());
+    let with_due_date = ADDED_FIELDS.iter().position(|(_, added)| *added == "due_date");
+    let of_radio = ExtraQuantity::ALL.map(|it| (it.name(), it.unit(), with_due_date));
+    for (name, unit, place) in Quantity::ALL.map(|it| (it.name(), it.unit(), None)).into_iter().chain(of_radio) {
+        let is_it = |value: &&Value| value.get("quantity").and_then(Value::as_str) == Some(name);
         let value = values.iter().find(is_it).and_then(|value| value.get("value"));
-        let unit = quantity.unit();
-        let column = if unit.is_empty() { quantity.name().to_owned() } else { format!("{} [{unit}]", quantity.name()) };
-        cells.push((column, value.map(cell).unwrap_or_default(), None));
+        let column = if unit.is_empty() { name.to_owned() } else { format!("{name} [{unit}]") };
+        cells.push((column, value.map(cell).unwrap_or_default(), place));
     }
 }
 

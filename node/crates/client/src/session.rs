@@ -15,6 +15,7 @@ use protocol::api::admin::ledger_client::LedgerClient;
 use protocol::api::admin::lines_client::LinesClient;
 use protocol::api::admin::meters_client::MetersClient;
 use protocol::api::admin::plant_client::PlantClient;
+use protocol::api::admin::radio_client::RadioClient;
 use protocol::api::admin::readings_client::ReadingsClient;
 use protocol::api::admin::reports_client::ReportsClient;
 use security::tls::connector::{Connector, Trust};
@@ -118,6 +119,10 @@ impl Session {
     /// As with billing, a file takes as long as it needs.
     pub fn heat(&self) -> HeatClient<Console> {
         HeatClient::new(self.unlimited.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
+    }
+
+    pub fn radio(&self) -> RadioClient<Console> {
+        RadioClient::new(self.console())
     }
 
     pub fn fleet(&self) -> FleetClient<Console> {

@@ -469,6 +469,8 @@ fn full_line() -> api::Line {
         silent: 5,
     };
     api::Line {
+        listens: false,
+        source: String::new(),
         id: 1,
         spec: Some(spec),
         epoch: 2,
@@ -512,6 +514,7 @@ fn full_meter() -> api::Meter {
 
 fn full_reading() -> api::Reading {
     api::Reading {
+        due_date: String::new(),
         meter_id: 1,
         meter: text("m1"),
         slot: 2,

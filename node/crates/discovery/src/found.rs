@@ -86,7 +86,7 @@ impl FoundMeter {
         match address {
             Address::MbusPrimary(_) => Self { primary: Some(text), ..meter },
             Address::MbusSecondary { .. } | Address::MbusEnhanced { .. } => Self { secondary: Some(text), ..meter },
-            Address::Cjt188(_) | Address::ModbusUnit(_) => Self { other: Some(text), ..meter },
+            Address::Cjt188(_) | Address::ModbusUnit(_) | Address::DevEui(_) => Self { other: Some(text), ..meter },
         }
     }
 

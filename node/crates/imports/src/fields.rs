@@ -5,8 +5,11 @@
 
 use std::collections::HashMap;
 
+use base::timetable::Zone;
 use protocol::coded;
 use protocol::codes::{Message, escaped};
+use raft_store::state::channel_text::{host_and_port, host_text, serial_device};
+use raft_store::state::listener::Listener;
 use raft_store::state::membership::Labels;
 use raft_store::state::plant::Selector;
 use raft_store::state::plant::schedule::Schedule;
@@ -96,18 +99,25 @@ pub fn idempotency_key(key: String) -> Result<String, Message> {
     name(key).map_err(|fault| Message { text: format!("key {fault}"), ..fault })
 }
 
-/// `tcp://HOST:PORT` and the same with `rfc2217`, `udp` or `modbus-tcp`; `serial:///dev/NAME` or `dialin://UNIT`
+/// `tcp://HOST:PORT` and the same with `rfc2217`, `udp` or `modbus-tcp`; `serial:///dev/NAME` or `dialin://UNIT`; or a [`Listener`]
 pub fn endpoint(text: &str) -> Result<Endpoint, Message> {
     let endpoint = match text.split_once("://") {
         Some(("tcp", rest)) => host_and_port(rest).map(|(host, port)| Endpoint::Tcp { host, port }),
         Some(("modbus-tcp", rest)) => host_and_port(rest).map(|(host, port)| Endpoint::ModbusTcp { host, port }),
         Some(("rfc2217", rest)) => host_and_port(rest).map(|(host, port)| Endpoint::Rfc2217 { host, port }),
         Some(("udp", rest)) => host_and_port(rest).map(|(host, port)| Endpoint::Udp { host, port }),
-        Some(("serial", rest)) => serial_device(rest),
+        Some(("serial", rest)) => serial_device(rest).map(|path| Endpoint::Serial { path }),
         Some(("dialin", rest)) => dial_in_unit(rest),
+        Some((scheme, _)) if Listener::has_scheme(scheme) => Some(listener(text)?),
         _ => None,
     };
     endpoint.ok_or_else(|| coded!(row::EndpointWrong { text }))
+}
+
+fn listener(text: &str) -> Result<Endpoint, Message> {
+    let listener: Listener = text.parse()?;
+    listener.zone.as_deref().map(Zone::named).transpose().map_err(|unknown| unknown.message())?;
+    Ok(Endpoint::Listener(Box::new(listener)))
 }
 
 /// The id that the unit registers with. Units write it in capital or small letters: it is kept in capitals.
@@ -117,29 +127,11 @@ fn dial_in_unit(id: &str) -> Option<Endpoint> {
     is_valid.then(|| Endpoint::DialIn { unit: id.to_ascii_uppercase() })
 }
 
-fn host_and_port(rest: &str) -> Option<(String, u16)> {
-    let (host, port) = rest.rsplit_once(':')?;
-    let bare = host.strip_prefix('[').and_then(|h| h.strip_suffix(']')).unwrap_or(host);
-    let port = port.parse().ok().filter(|port| *port > 0)?;
-    let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_' | ':');
-    let is_host = !bare.is_empty() && bare.chars().all(is_allowed);
-    let is_valid = is_host && (!bare.contains(':') || bare.parse::<std::net::Ipv6Addr>().is_ok());
-    is_valid.then(|| (bare.to_owned(), port))
-}
-
-fn serial_device(path: &str) -> Option<Endpoint> {
-    let device = path.strip_prefix("/dev/")?;
-    let is_valid = !device.is_empty()
-        && !device.split('/').any(|part| part.is_empty() || part == "." || part == "..")
-        && !device.chars().any(|c| c.is_control() || c.is_whitespace());
-    is_valid.then(|| Endpoint::Serial { path: path.to_owned() })
-}
-
 /// Written so that [`endpoint`] reads it back.
 pub fn endpoint_text(endpoint: &Endpoint) -> String {
     let text = endpoint.to_string();
-    match endpoint.host().filter(|host| host.contains(':')) {
-        Some(host) => text.replacen(&format!("//{host}"), &format!("//[{host}]"), 1),
+    match endpoint.host() {
+        Some(host) => text.replacen(&format!("//{host}"), &format!("//{}", host_text(host)), 1),
         None => text,
     }
 }

@@ -8,7 +8,9 @@ use protocol::coded;
 use protocol::codes::{Message, ownership};
 use protocol::meter::NodeId;
 use protocol::profile::Catalogue;
+use protocol::receiver::Model;
 use raft_store::state::assignment::{Ownership, Phase};
+use raft_store::state::listener::Listener;
 use raft_store::state::membership::Labels;
 use raft_store::state::plant::schedule::Schedule;
 use raft_store::state::registry::{Endpoint, Line, LineSpec, LineUpdate, Parity, StopBits};
@@ -81,10 +83,13 @@ fn line_row(row: api::LineSpec) -> Result<LineSpec, Vec<FieldFault>> {
     let no_endpoint = Endpoint::Serial { path: String::new() };
     let name = faults.take("name", fields::name(row.name));
     let endpoint = faults.take_or("endpoint", fields::endpoint(&row.endpoint), no_endpoint);
+    let receiver = endpoint.listener().and_then(Listener::model);
+    let baud = receiver.filter(|_| row.baud == 0).map_or(row.baud, Model::baud);
+    let parity = if receiver.is_some() && row.parity.is_empty() { Parity::None.name() } else { &row.parity };
     let spec = LineSpec {
         name,
-        baud: faults.take("baud", fields::baud(row.baud)),
-        parity: faults.take_or("parity", fields::parity(&row.parity), Parity::Even),
+        baud: faults.take("baud", fields::baud(baud)),
+        parity: faults.take_or("parity", fields::parity(parity), Parity::Even),
         stop_bits: faults.take_or("stop_bits", fields::stop_bits(row.stop_bits), StopBits::One),
         extra_answer_ms: faults.take("extra_answer_ms", extra_answer(row.extra_answer_ms)),
         repeats: faults.take("repeats", repeats(row.repeats)),
@@ -144,6 +149,8 @@ pub fn line_message(state: &State, line: &Line) -> api::Line {
         condition: None,
         why_code,
         why_parameters,
+        listens: line.spec.endpoint.listener().is_some(),
+        source: state.registry.source_of(line.id).map(|source| source.spec.name.clone()).unwrap_or_default(),
     }
 }
 

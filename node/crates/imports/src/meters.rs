@@ -14,6 +14,8 @@ use super::fields;
 use super::merge::{GivenColumns, merge_meter};
 use super::plan::{Listed, fold_name};
 
+/// M-Bus, where a short address is a serial number.
+const WIRELESS: &str = "wmbus";
 const DAY_S: u32 = 24 * 60 * 60;
 const INTERVAL_MAX_S: u32 = 31 * DAY_S;
 
@@ -117,6 +119,7 @@ fn no_offset(asked: u32) -> Result<(), Message> {
 fn address(faults: &mut RowFaults, dialect: &str, text: &str) -> Address {
     let no_address = Address::MbusPrimary(0);
     match dialect.parse::<Dialect>() {
+        _ if dialect == WIRELESS => faults.take_or("address", Address::parse_wireless(text), no_address),
         Ok(dialect) => faults.take_or("address", Address::parse(dialect, text), no_address),
         Err(error) => faults.take_or("dialect", Err(error), no_address),
     }
@@ -137,13 +140,13 @@ fn offset(asked: u32, interval_s: u32) -> Result<u32, Message> {
     }
 }
 
-/// The profile's name; `None` for a meter that is recognised by its answer. Modbus meters need a profile.
+/// The profile's name; `None` for a meter that is recognised by its answer. Modbus meters and LoRaWAN devices need a profile.
 fn profile(name: String, dialect: &str, catalogue: &Catalogue) -> Result<Option<String>, Message> {
     // An unknown dialect is a fault of its own column.
-    let Ok(dialect) = dialect.parse::<Dialect>() else { return Ok(None) };
-    match catalogue.named(&name) {
-        Some(entry) if entry.about.dialect == dialect => Ok(Some(name)),
-        None if name.is_empty() && dialect != Dialect::Modbus => Ok(None),
+    let Ok(dialect) = (if dialect == WIRELESS { Ok(Dialect::Mbus) } else { dialect.parse() }) else { return Ok(None) };
+    match catalogue.dialect_of(&name) {
+        Some(its) if its == dialect => Ok(Some(name)),
+        None if name.is_empty() && matches!(dialect, Dialect::Mbus | Dialect::Cjt188) => Ok(None),
         _ => Err(catalogue.unknown(&name, dialect)),
     }
 }

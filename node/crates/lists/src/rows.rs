@@ -16,6 +16,8 @@ const DIALECTS: &Spellings = &[
     ("mbus", &["mbus", "meterbus", "en13757"]),
     ("cjt188", &["cjt188", "cj188", "cjt1882004", "cjt1882018", "188", "188协议"]),
     ("modbus", &["modbus", "modbusrtu", "modbustcp"]),
+    ("wmbus", &["wmbus", "wirelessmbus", "oms", "无线mbus"]),
+    ("lorawan", &["lorawan", "lora"]),
 ];
 const PARITIES: &Spellings = &[
     ("even", &["even", "e", "8e1", "偶", "偶校验", "gerade"]),

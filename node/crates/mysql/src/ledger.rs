@@ -12,6 +12,7 @@
 
 mod clock;
 mod counted_days;
+mod coverage;
 mod open_count;
 mod open_totals;
 mod plant_totals;
@@ -21,6 +22,7 @@ mod sweep;
 mod unaccounted;
 
 use base::config;
+pub use coverage::{GatewayCoverage, SourceCoverage};
 use mysql_async::{Row, Value};
 pub use open_count::count_open_slots;
 pub use query::{GROUPS, Group, LedgerQuery, LedgerSlot, SlotFilter, UnreadRow};

@@ -13,6 +13,7 @@
 //!   ledger       which slots were due, and what became of each
 //!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
 //!   flagged      the keys of readings in doubt, by which they are found
+//!   kept         the telegrams of missed slots that wait for a key or a format
 //!   rollup       days and months of each meter; the slots of past days, counted
 //!   selection    which meters a question is about
 //!   begun_slots  due slots with their outcomes, page by page
@@ -29,8 +30,10 @@ mod bills;
 mod clocks;
 mod duty_pages;
 mod examine;
+mod extra;
 mod flagged;
 pub mod inventory;
+mod kept;
 mod late;
 mod ledger;
 mod read;
@@ -54,9 +57,10 @@ pub use bills::{
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
 pub use examine::{Growth, ServerFacts, examine, growth};
 pub use flagged::forget_old_flags;
+pub use kept::{KeptRow, kept_telegrams};
 pub use ledger::{
-    DutyRow, GROUPS, GeneratedSlots, Group, Ledger, LedgerError, LedgerQuery, LedgerSlot, LedgerState, ScheduleRow,
-    SlotCounts, SlotFilter, SlotRow, SweepLimits, UnreadRow, count_open_slots,
+    DutyRow, GROUPS, GatewayCoverage, GeneratedSlots, Group, Ledger, LedgerError, LedgerQuery, LedgerSlot, LedgerState,
+    ScheduleRow, SlotCounts, SlotFilter, SlotRow, SourceCoverage, SweepLimits, UnreadRow, count_open_slots,
 };
 pub use read::{
     ActQuery, CommandQuery, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters, MeterDay, MeterPlace,

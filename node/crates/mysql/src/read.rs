@@ -25,6 +25,7 @@ pub use missing_freezes::{MissedFreeze, MissingFreezes};
 use mysql_async::prelude::FromValue;
 use mysql_async::{Row, Value};
 pub use places::MeterPlace;
+use protocol::api::peer::SpooledValue;
 use protocol::meter::{Quality, Quantity};
 use sql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, cell, millis, moment};
 
@@ -32,6 +33,7 @@ use super::archive::{ArchiveQuery, archived, archived_days, merged, meter_time, 
 use super::flagged;
 use super::selection::{self, MeterCondition};
 use super::write::QUANTITIES;
+use crate::extra;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ReadingQuery {
@@ -64,6 +66,10 @@ pub struct ReadingRow {
     pub node: u64,
     /// The values the meter gave.
     pub values: Vec<(Quantity, i64)>,
+    /// Those that have no column, numbered as in a spool record.
+    pub extra_values: Vec<SpooledValue>,
+    /// Of the values of a due date.
+    pub due_date: String,
     /// The meter's own clock, ISO 8601; empty where it gave none.
     pub meter_time: String,
     /// 1 open, 2 closed, 3 fault; 0: no valve.
@@ -114,7 +120,7 @@ async fn list(session: &mut Session, query: &ReadingQuery) -> Result<Vec<Reading
         return Ok(Vec::new());
     }
     let quantities = QUANTITIES.map(|column| format!("t.{column}")).join(", ");
-    let columns = format!("{quantities}, {METER_TIME} AS meter_time, t.valve, t.quality, t.raw, t.identity");
+    let columns = format!("{quantities}, {METER_TIME} AS meter_time, t.valve, t.quality, t.raw, t.identity, t.extra");
     let marked = query.marks.map(|marks| format!(" AND t.quality & {} <> 0", marks.0)).unwrap_or_default();
     let readings = select(session, query, ["reading", "t.read_at", &columns, &marked]).await?;
     let missed = if query.marks.is_none() || query.missed_with_frame {
@@ -159,7 +165,10 @@ async fn archived_rows(
 fn archived_row(reading: &Reading) -> ReadingRow {
     let (meter_id, slot, kind) = reading.key();
     let values = Quantity::ALL.into_iter().zip(quantities(reading));
+    let extra = extra::parse(Some(reading.bytes("extra"))).unwrap_or_default();
     ReadingRow {
+        extra_values: extra::values(&extra),
+        due_date: extra::due_date(&extra),
         meter_id,
         meter: reading.text("meter"),
         slot,
@@ -260,8 +269,11 @@ fn reading_row(row: &Row) -> Result<ReadingRow, ColumnName> {
     for (quantity, name) in Quantity::ALL.into_iter().zip(QUANTITIES) {
         values.extend(column::<Option<i64>>(row, name)?.map(|value| (quantity, value)));
     }
+    let extra = extra::parse(column::<Option<Vec<u8>>>(row, "extra")?.as_deref()).unwrap_or_default();
     Ok(ReadingRow {
         values,
+        extra_values: extra::values(&extra),
+        due_date: extra::due_date(&extra),
         meter_time: column::<Option<String>>(row, "meter_time")?.unwrap_or_default(),
         valve: column::<Option<u8>>(row, "valve")?.unwrap_or_default(),
         quality: column(row, "quality")?,

@@ -16,6 +16,7 @@ use sql::connection::{DatabaseError, as_ms, cell, millis};
 
 use super::rollup::{PlantZone, RollupSpan, days_over, request};
 use super::write::{QUANTITIES, RecordWriter, update_last_readings};
+use crate::extra;
 
 /// Rows of a page, and so of a transaction.
 const PAGE_ROWS: usize = 1_000;
@@ -216,6 +217,8 @@ fn reading_record(row: &Row) -> Option<StoredRecord> {
     for (column, quantity) in QUANTITIES.iter().zip(1..) {
         values.extend(cell::<Option<i64>>(row, column)?.map(|value| SpooledValue { quantity, value }));
     }
+    let extra = extra::parse(cell::<Option<Vec<u8>>>(row, "extra")?.as_deref())?;
+    values.extend(extra::values(&extra));
     let record = record(row, |raw| {
         Some(Content::Reading(SpooledReading {
             values,
@@ -225,10 +228,10 @@ fn reading_record(row: &Row) -> Option<StoredRecord> {
             raw,
             identity: cell(row, "identity")?,
             shape: cell(row, "shape")?,
+            due_date: extra::due_date(&extra),
+            ..SpooledReading::default()
         }))
     })?;
-    let extra =
-        cell::<Option<String>>(row, "extra")?.map_or(Some(Map::new()), |text| serde_json::from_str(&text).ok())?;
     Some(StoredRecord { record, extra })
 }
 
@@ -251,5 +254,6 @@ fn extra(stored: &StoredRecord, old: &SpooledReading, new: &SpooledReading) -> O
         let values = columns(old).filter_map(|(column, value)| Some((column.to_owned(), value?.into())));
         extra.entry("decoded_before").or_insert_with(|| Json::Object(values.collect()));
     }
+    extra::replace_values(&mut extra, new);
     (!extra.is_empty()).then(|| Json::Object(extra).to_string())
 }

@@ -93,7 +93,7 @@ fn key(record: &SpoolRecord) -> RecordKey {
 /// Records in the order of their keys, and the older one first where two have the same key. A server takes many slots
 /// of one meter with less work than one slot of many meters.
 pub fn in_key_order<'r>(records: impl Iterator<Item = &'r mut SpoolRecord>) -> Vec<&'r mut SpoolRecord> {
-    let mut records: Vec<_> = records.map(|record| ((key(record), record.at), record)).collect();
+    let mut records: Vec<_> = records.map(|record| ((key(record), record.read_at()), record)).collect();
     records.sort_by_key(|(order, _)| *order);
     records.into_iter().map(|(_, record)| record).collect()
 }
@@ -135,7 +135,10 @@ impl RecordWriter {
         records: &[&SpoolRecord],
         is_new: impl Fn(&SpoolRecord) -> bool,
     ) -> Result<WriteResult, DatabaseError> {
-        debug_assert!(records.is_sorted_by_key(|record| (key(record), record.at)), "records have to be in key order");
+        debug_assert!(
+            records.is_sorted_by_key(|record| (key(record), record.read_at())),
+            "records have to be in key order"
+        );
         // Before the rows, so that no summary uses counts of slots that are about to change.
         self.request_tallies(records).await?;
         flagged::note(&mut self.session, records).await?;

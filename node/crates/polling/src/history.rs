@@ -14,12 +14,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use base::config::Backfill;
 use base::timetable::Zone;
+use intake::validate;
 use protocol::meter::{CivilTime, MeterId, Quality, Reading};
 use raft_store::state::UnixMillis;
 use raft_store::state::plant::schedule::Freeze;
 
 use super::line_update::ScheduledMeter;
-use super::{millis, validate};
+use super::millis;
 
 /// Matches what the meters of a line kept with their freezes.
 #[derive(Debug)]
@@ -117,8 +118,7 @@ mod tests {
     use std::sync::Arc;
 
     use base::timetable::Timetable;
-    use protocol::meter::{Address, LineId, Measurement, Quantity};
-    use protocol::meter::{Frozen, Shape};
+    use protocol::meter::{Address, Frozen, LineId, Measurement, Quantity, Shape};
     use raft_store::state::plant::calendar::Calendar;
     use raft_store::state::registry::{Meter, MeterSchedule};
 

@@ -5,6 +5,7 @@
 //!                        |                              |
 //!                        +------- Proposer <------------+     releases, starts and ends of commands --> replicated log
 //!                                 Watchdog                    a thread beside the runtime: cuts lines if that stands still
+//!                                 ListeningTask               in place of a LineTask, where the meters push --> intake
 //! ```
 //!
 //! A line is spoken on only while this node holds it and has a lease. A reading is durable before its line speaks
@@ -21,6 +22,7 @@ mod history;
 mod line;
 mod line_supervisor;
 mod line_update;
+mod listening;
 mod load_metrics;
 mod meter_clocks;
 mod miss_evidence;
@@ -41,7 +43,6 @@ pub mod standalone;
 mod tests;
 pub mod trace;
 mod transport;
-mod validate;
 mod wake_ups;
 mod watchdog;
 
@@ -54,11 +55,13 @@ use base::metrics::Metrics;
 use cluster::capacity::MeasuredReadTimes;
 use cluster::lease::NodeLease;
 use cluster::{Applied, Cluster};
+use intake::Intake;
+use intake::reading::HeldLine;
 use line_supervisor::LineSupervisor;
 use meter_clocks::MeterClocks;
 use missing_freezes::{MissingFreezePoller, WantedFreezes};
 use proposer::Proposer;
-use protocol::meter::{Epoch, LineId, NodeId};
+use protocol::meter::NodeId;
 use protocol::profile::Catalogue;
 use pushed::{PushReceiver, PushedSlots};
 use spool::Spool;
@@ -80,14 +83,6 @@ const PROPOSALS_QUEUE: usize = 1_024;
 /// How often the watchdog looks whether the lease has ended while the runtime stands still; then it closes all lines.
 const WATCHDOG_EVERY: Duration = Duration::from_millis(100);
 
-/// A line that this node holds, and the epoch under which it does.
-#[derive(Debug, Clone, Copy)]
-pub struct HeldLine {
-    pub node: NodeId,
-    pub line: LineId,
-    pub epoch: Epoch,
-}
-
 /// What the tasks of all lines work with; clones share it.
 #[derive(Debug, Clone)]
 struct LineContext {
@@ -96,6 +91,7 @@ struct LineContext {
     lease: NodeLease,
     proposer: Proposer,
     spool: Spool,
+    intake: Intake,
     catalogue: Catalogue,
     config: Arc<Config>,
     metrics: Metrics,
@@ -119,6 +115,7 @@ pub struct Polling {
     pub descriptors: u64,
     pub cluster: Cluster,
     pub spool: Spool,
+    pub intake: Intake,
     pub catalogue: Catalogue,
     pub config: Arc<Config>,
     pub metrics: Metrics,
@@ -178,6 +175,7 @@ impl Polling {
             lease: self.cluster.lease(),
             proposer,
             spool: self.spool,
+            intake: self.intake,
             catalogue: self.catalogue,
             config: self.config,
             metrics: self.metrics,

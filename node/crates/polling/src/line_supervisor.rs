@@ -15,6 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use base::timetable::Timetables;
+use futures::FutureExt as _;
 use protocol::meter::{Epoch, LineId};
 use raft_store::state::State;
 use raft_store::state::assignment::Phase;
@@ -24,13 +25,14 @@ use tokio::task::{Id, JoinError, JoinSet};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-use super::LineContext;
 use super::line::{LineStart, LineTask};
 use super::line_update::{ChangedLines, LineUpdate, ScheduledMeter};
+use super::listening::ListeningTask;
 use super::load_metrics::LoadMetrics;
 use super::release::Releases;
 use super::schedule::Schedule;
 use super::wake_ups::WakeUps;
+use super::{HeldLine, LineContext};
 
 /// Pause between the starts of lines that a node gets at once.
 const START_PACE: Duration = Duration::from_millis(1);
@@ -56,7 +58,7 @@ impl RunningLine {
     }
 }
 
-/// What a task knew of its slots; nothing if it was cancelled.
+/// What a task knew of its slots; nothing if it was cancelled, or only listened.
 type TaskResult = Option<Schedule>;
 
 /// The lines of this node.
@@ -206,6 +208,14 @@ impl LineSupervisor {
             Some(running) if running.epoch != epoch => running.cancel.cancel(),
             // When it has ended, the line is started again with the new channel.
             Some(running) if needs_new_channel(&running.spec, &spec) => running.tell_to_end(),
+            Some(_) if spec.endpoint.listener().is_some() => {}
+            None if spec.endpoint.listener().is_some() => {
+                let (spec, held) = (Arc::new(spec), HeldLine { node: self.context.node, line, epoch });
+                let task = ListeningTask::new(self.context.clone(), held, Arc::clone(&spec));
+                self.spawn(line, epoch, spec, LineUpdate::default(), |updates| {
+                    Box::pin(task.run(updates)).map(|()| None)
+                });
+            }
             Some(running) => {
                 let meters = ScheduledMeter::all_of(&self.state, line, &mut self.timetables);
                 if *running.updates.borrow().meters != meters {
@@ -243,10 +253,22 @@ impl LineSupervisor {
 
     fn start(&mut self, start: LineStart, update: LineUpdate) {
         let (line, epoch, spec) = (start.line, start.epoch, Arc::clone(&start.spec));
-        let (updates, receiver) = watch::channel(update);
-        let cancel = CancellationToken::new();
-        let task = Box::new(LineTask::new(self.context.clone(), start, receiver));
-        let id = self.tasks.spawn(cancel.clone().run_until_cancelled_owned(task.run())).id();
+        let context = self.context.clone();
+        self.spawn(line, epoch, spec, update, |updates| {
+            Box::new(LineTask::new(context, start, updates)).run().map(Some)
+        });
+    }
+
+    fn spawn<F: Future<Output = TaskResult> + Send + 'static>(
+        &mut self,
+        line: LineId,
+        epoch: Epoch,
+        spec: Arc<LineSpec>,
+        update: LineUpdate,
+        task: impl FnOnce(watch::Receiver<LineUpdate>) -> F,
+    ) {
+        let ((updates, receiver), cancel) = (watch::channel(update), CancellationToken::new());
+        let id = self.tasks.spawn(cancel.clone().run_until_cancelled_owned(task(receiver)).map(Option::flatten)).id();
         self.lines_by_task.insert(id, line);
         self.running.insert(line, RunningLine { epoch, spec, updates, cancel });
     }

@@ -11,10 +11,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use base::metrics::Metrics;
 use base::timetable::Zone;
+use intake::validate::meant;
 use protocol::meter::{CivilTime, MeterId};
 use raft_store::state::UnixMillis;
-
-use super::validate::meant;
 
 /// All zones are ahead of or behind UTC by a multiple of this: a quarter of an hour.
 const STEP_MS: i64 = 15 * 60 * 1_000;
@@ -99,8 +98,9 @@ fn steps_ahead(shown: CivilTime, at: UnixMillis) -> Option<Steps> {
 
 #[cfg(test)]
 mod tests {
+    use intake::validate::shown;
+
     use super::*;
-    use crate::validate::shown;
 
     const NOW: u64 = 1_767_225_600_000;
     const HOUR: i64 = 3_600_000;

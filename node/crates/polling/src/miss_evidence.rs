@@ -16,7 +16,7 @@ use super::schedule::{DueRead, MissedSlot};
 
 /// The most bytes kept of one answer: more than the longest frame of any dialect, and what the table of missed slots
 /// holds.
-pub(super) const MAX_EVIDENCE: usize = 1_024;
+pub(super) const MAX_EVIDENCE: usize = intake::reading::EVIDENCE_MAX;
 
 /// The acknowledgement of M-Bus (EN 13757-2), one byte that no other dialect uses alone.
 const ACKNOWLEDGEMENT: [u8; 1] = [0xE5];
@@ -111,7 +111,7 @@ fn sender(dialect: Dialect, bytes: &[u8]) -> Option<String> {
             let frame = iter::from_fn(|| scanner.next()).flatten().find(cjt188::frame::Frame::is_from_meter)?;
             Some(Address::Cjt188(frame.address).to_string())
         }
-        Dialect::Modbus => None,
+        Dialect::Modbus | Dialect::Lorawan => None,
     }
 }
 

@@ -8,14 +8,16 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use base::timetable::Timetables;
 use futures::future::join_all;
-use protocol::meter::{Address, Dialect, Epoch, LineId, MeterId, Reading};
-use protocol::stored;
+use intake::reading::Reader;
+use intake::validate::ValidationRules;
+use protocol::heard::Content;
+use protocol::meter::{Address, Epoch, LineId, MeterId, Reading};
+use protocol::pushed::Plain;
 use raft_store::state::{State, UnixMillis};
 
 use super::line_update::ScheduledMeter;
 use super::schedule::DueRead;
 use super::spool_writer::reading_record;
-use super::validate::{ValidationRules, check};
 use super::{HeldLine, LineContext};
 use crate::dialin::PushedReading;
 
@@ -66,21 +68,14 @@ impl PushReceiver {
 
     /// The reading and the slot that it fills; or why it fills none.
     fn accept(&mut self, state: &State, push: &PushedReading) -> Result<(DueRead, Reading), String> {
-        let sender = push.pushed.frame.address;
-        let mut turned = sender;
-        turned.reverse();
-        let registered = |digits| state.registry.meter_at(push.line, Address::Cjt188(digits));
-        let meter = registered(sender).or_else(|| registered(turned)).and_then(|it| state.registry.meters.get(&it.id));
-        let unknown = || format!("no enabled meter of the line has the address {}", Address::Cjt188(sender));
-        let meter = meter.filter(|meter| meter.enabled).ok_or_else(unknown)?;
-        let raw = push.pushed.frame.encode();
-        let reading = stored::decode(Dialect::Cjt188, &raw, meter.profile.as_deref(), &self.context.catalogue)?;
-        if reading.identity != meter.address.to_string() {
-            return Err(unknown());
-        }
-        if reading.lacks_main_register {
-            return Err("it lacks the main register".to_owned());
-        }
+        let sender = Address::Cjt188(push.pushed.frame.address);
+        let meter = state.registry.meter_heard(push.line, sender).and_then(|it| state.registry.meters.get(&it.id));
+        let meter = meter
+            .filter(|meter| meter.enabled)
+            .ok_or_else(|| format!("no enabled meter of the line has the address {sender}"))?;
+        let reader = Reader { meter, catalogue: &self.context.catalogue, rules: &self.validation };
+        let values = reader.values(&Plain::Other(&Content::Cjt188(push.pushed.frame.clone())), push.at);
+        let reading = values.map_err(|unread| unread.detail)?.ok_or("it has no values")?.decoded.reading;
         let scheduled = ScheduledMeter::of(state, meter, &mut self.timetables);
         let slot =
             scheduled.table.at(push.at.0).filter(|slot| slot.begin >= scheduled.since.0).ok_or("no slot is open")?;
@@ -90,9 +85,8 @@ impl PushReceiver {
         if self.context.pushed.slots().get(&(push.line, meter.id)) == Some(&UnixMillis(slot.begin)) {
             return Err("its slot has a pushed reading".to_owned());
         }
-        let checked = check(meter.identity.as_deref(), &meter.address, reading, push.at, &self.validation);
         let due = DueRead { meter: meter.id, slot: UnixMillis(slot.begin), until: UnixMillis(slot.end), attempt: 0 };
-        Ok((due, checked.map_err(|_| "another meter is expected at its address")?))
+        Ok((due, reading))
     }
 
     async fn store(&self, state: &State, push: &PushedReading, due: DueRead, reading: &Reading) {

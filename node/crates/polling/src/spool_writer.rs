@@ -11,9 +11,10 @@
 use std::time::Duration;
 
 use base::config::WhenFull;
+use intake::reading::missed;
 use protocol::MissReason;
+use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::api::peer::{SpoolRecord, SpooledMiss};
 use protocol::meter::{CommandId, MeterId, Reading};
 use raft_store::planted::Bug;
 use raft_store::state::UnixMillis;
@@ -28,8 +29,6 @@ use super::schedule::{DueRead, MissedSlot};
 
 /// Before a record that the spool refused is tried again.
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
-/// What the table of missed slots holds of a detail.
-const MAX_DETAIL: usize = 255;
 /// The origin of values that a meter kept itself.
 const ORIGIN_METER_HISTORY: u32 = 1;
 
@@ -68,7 +67,7 @@ impl SpoolWriter {
 
     /// Stores what the meter kept for an earlier slot.
     pub(super) async fn store_earlier(&self, meter: MeterId, earlier: &EarlierReading, at: UnixMillis) -> StoreResult {
-        let record = record(self.held, Kind::Scheduled, at, Content::Reading(spooled(&earlier.reading)));
+        let record = self.held.record(Kind::Scheduled, at, Content::Reading(spooled(&earlier.reading)));
         self.store(SpoolRecord { meter: meter.0, slot: earlier.slot.0, origin: ORIGIN_METER_HISTORY, ..record }).await
     }
 
@@ -82,18 +81,14 @@ impl SpoolWriter {
             _ => miss,
         };
         let HeardInstead { raw, identity, detail } = heard;
-        let mut detail = if detail.is_empty() { miss.detail } else { detail };
-        if let Some((end, _)) = detail.char_indices().nth(MAX_DETAIL) {
-            detail.truncate(end);
-        }
-        let content = Content::Miss(SpooledMiss { reason: miss.reason.name().to_owned(), detail, raw, identity });
-        let record = record(self.held, Kind::Scheduled, at, content);
+        let content = missed(miss.reason, if detail.is_empty() { miss.detail } else { detail }, raw, identity);
+        let record = self.held.record(Kind::Scheduled, at, content);
         self.store(SpoolRecord { meter: miss.meter.0, slot: miss.slot.0, attempts: miss.attempts, ..record }).await
     }
 
     /// Stores the reading that a command asked for.
     pub(super) async fn store_on_demand(&self, asked: OnDemandRead, reading: &Reading, at: UnixMillis) -> StoreResult {
-        let record = record(self.held, Kind::OnDemand, at, Content::Reading(spooled(reading)));
+        let record = self.held.record(Kind::OnDemand, at, Content::Reading(spooled(reading)));
         let OnDemandRead { meter, command, requested_at, attempts } = asked;
         self.store(SpoolRecord { meter: meter.0, slot: requested_at.0, attempts, command: command.0, ..record }).await
     }
@@ -120,13 +115,8 @@ impl SpoolWriter {
 
 /// The record of the reading of a slot.
 pub(super) fn reading_record(held: HeldLine, due: DueRead, reading: &Reading, at: UnixMillis) -> SpoolRecord {
-    let record = record(held, Kind::Scheduled, at, Content::Reading(spooled(reading)));
+    let record = held.record(Kind::Scheduled, at, Content::Reading(spooled(reading)));
     SpoolRecord { meter: due.meter.0, slot: due.slot.0, attempts: due.attempt, ..record }
-}
-
-fn record(HeldLine { node, line, epoch }: HeldLine, kind: Kind, at: UnixMillis, content: Content) -> SpoolRecord {
-    let (line, epoch, node) = (line.0, epoch.0, node.0);
-    SpoolRecord { line, epoch, node, kind: kind.into(), at: at.0, content: Some(content), ..SpoolRecord::default() }
 }
 
 const fn is_no_room(error: &SpoolError) -> bool {

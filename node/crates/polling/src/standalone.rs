@@ -7,6 +7,7 @@ use std::time::Duration;
 use base::clock::wall_now;
 use base::config;
 use discovery::advice::{self, ScanAdvice};
+use intake::validate::{ValidationRules, check};
 use protocol::api::admin::{ScanLineRequest, ScanReport};
 use protocol::codes::Message;
 use protocol::exchange::{Answer, Exchange, LineFault, Target};
@@ -23,7 +24,6 @@ use crate::permit::{Denied, Permission};
 use crate::scan::{ScanUpdate, service};
 use crate::trace::{Purpose, Traces};
 use crate::transport::{Channel, channel_advice, speak_margin, timing};
-use crate::validate::{ValidationRules, check};
 use crate::watchdog::OpenChannels;
 
 /// The channel cannot be opened, or has failed. It says what to try.
@@ -154,7 +154,9 @@ impl StandaloneLine {
             (Answer::Reading(reading), _) => {
                 match check(None, &target.address, reading, wall_now(), &self.validation) {
                     Ok(reading) => (Answer::Reading(reading), HeardInstead::default()),
-                    Err(heard) => (Answer::Lost(LineFault::WrongMeter), heard),
+                    Err(other) => {
+                        (Answer::Lost(LineFault::WrongMeter), HeardInstead::of_other_meter(other.raw, other.identity))
+                    }
                 }
             }
             (answer, raw) => (answer, HeardInstead::of_other_meter(raw, String::new())),

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //!   hearth_..         a number (8 bytes), a secret (24)                                        base64url, of a user
+//!   hearth-push_..    the same                                                                 base64url, of a gateway
 //!   hearth-join_..    the same, the cluster's id (16), the SHA-256 of its authority (32)       base64url, of a new node
 //! ```
 //!
@@ -15,6 +16,7 @@ use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
 
 const USER: &str = "hearth_";
+const DELIVERY: &str = "hearth-push_";
 const JOIN: &str = "hearth-join_";
 
 /// The number and the secret of a token.
@@ -72,8 +74,20 @@ impl Token {
     }
 
     pub fn parse(text: &str) -> Result<Self, TokenError> {
-        let bytes = text.trim().strip_prefix(USER).and_then(|rest| URL_SAFE_NO_PAD.decode(rest).ok());
-        bytes.and_then(|bytes| Self::from_bytes(&bytes)).ok_or(TokenError::NoToken)
+        Self::behind(USER, text).ok_or(TokenError::NoToken)
+    }
+
+    /// The token as a gateway has it.
+    pub fn reveal_delivery(&self) -> String {
+        format!("{DELIVERY}{}", URL_SAFE_NO_PAD.encode(self.bytes()))
+    }
+
+    pub fn parse_delivery(text: &str) -> Option<Self> {
+        Self::behind(DELIVERY, text)
+    }
+
+    fn behind(prefix: &str, text: &str) -> Option<Self> {
+        Self::from_bytes(&URL_SAFE_NO_PAD.decode(text.trim().strip_prefix(prefix)?).ok()?)
     }
 }
 

@@ -44,7 +44,7 @@ pub use pressure::{Pressure, SpoolLevel};
 use prost::Message;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{RewindReply, SpoolRecord};
-pub use reading::spooled;
+pub use reading::{spooled, spooled_values};
 use redb::Database;
 use sorted_chunks::{ChunkCache, SortedChunk};
 pub use sorted_chunks::{ChunkCursor, ChunkProgress, SortKey};

@@ -2,6 +2,7 @@
 
 use protocol::api::peer::{SpooledReading, SpooledValue};
 use protocol::meter::{Quantity, Reading, ValveState};
+use protocol::wmbus::{ExtraQuantity, Values};
 
 pub fn spooled(reading: &Reading) -> SpooledReading {
     let number =
@@ -15,7 +16,17 @@ pub fn spooled(reading: &Reading) -> SpooledReading {
         raw: reading.raw.clone(),
         identity: reading.identity.clone(),
         shape: reading.shape.0,
+        ..SpooledReading::default()
     }
+}
+
+/// With the values that only allocators, room sensors, valves and due dates have.
+pub fn spooled_values(values: &Values) -> SpooledReading {
+    let mut reading = spooled(&values.decoded.reading);
+    let extra = |(extra, quantity)| Some(SpooledValue { quantity, value: values.extra(extra)? });
+    reading.values.extend(ExtraQuantity::numbered().filter_map(extra));
+    reading.due_date = values.due.and_then(|due| due.date).map(|date| date.to_string()).unwrap_or_default();
+    reading
 }
 
 /// 0 where the meter names no valve.

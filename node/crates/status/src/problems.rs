@@ -10,6 +10,7 @@ mod database_recovery;
 mod fleet;
 mod meter_clocks;
 mod nodes;
+mod radio;
 #[cfg(test)]
 mod tests;
 
@@ -53,6 +54,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(ledger_behind(view, reply));
     problems.extend(unowned_lines(view, reply));
     problems.extend(silent_meters(view, reply));
+    problems.extend(radio::find(view));
     problems.extend(overloaded_lines(view));
     problems.extend(cluster_time(view));
     problems.extend(meter_clocks::find(view, reply));

@@ -3,3 +3,4 @@
 pub mod database;
 pub mod ports;
 pub mod skip;
+pub mod wmbus;

@@ -75,7 +75,8 @@ pub fn changes(last: Option<&LastReading>, record: &SpoolRecord, limits: &Change
     if (last.slot, i32::from(last.kind)) == (record.slot, record.kind) {
         return Quality(last.quality & Quality::CHANGES.0);
     }
-    let elapsed = moment(reading.quality, record.slot, record.at) - moment(last.quality, last.slot, last.read_at);
+    let elapsed =
+        moment(reading.quality, record.slot, record.read_at()) - moment(last.quality, last.slot, last.read_at);
     let is_other_meter = last.identity.zip(LastReading::digest(&reading.identity)).is_some_and(|(was, is)| was != is);
     let is_other_unit = Shape(last.shape).differs_from(Shape(reading.shape));
     let mut marks = if is_other_meter { Quality::default() } else { counter_changes(last, reading, elapsed, limits) };

@@ -12,11 +12,14 @@
 use mysql::{Correction, DatabaseError, LastReading, SlotSpan, StoredRecord, TelegramStore};
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledReading};
-use protocol::meter::{Measurement, Quality, Reading};
+use protocol::mbus::compact::{Format, Formats};
+use protocol::meter::{Address, Measurement, Quality, Reading};
 use protocol::profile::Catalogue;
-use protocol::stored;
+use protocol::pushed;
+use protocol::wmbus::{Access, Key};
+use raft_store::state::radio::{FORMATS_MAX, Radio};
 use raft_store::state::registry::Meter;
-use spool::spooled;
+use spool::spooled_values;
 
 use crate::change_marks::{ChangeLimits, mark_changes};
 
@@ -24,6 +27,8 @@ use crate::change_marks::{ChangeLimits, mark_changes};
 #[derive(Debug, Clone)]
 pub struct Redecode {
     pub catalogue: Catalogue,
+    /// Has the keys and formats of wireless telegrams.
+    pub radio: Radio,
     pub limits: ChangeLimits,
     pub span: SlotSpan,
     /// Goes before the meter's own.
@@ -59,6 +64,9 @@ impl Redecode {
             );
             return Ok(outcome);
         }
+        let (keys, formats) = self.keys_and_formats(meter);
+        // What was stored has passed the checks of its line.
+        let access = Access { keys: &keys, formats: &formats, trusts_receiver: true };
         let mut last = match self.span.from {
             Some(from) => store.reading_before(id, from).await?.and_then(|row| LastReading::of(&row.record)),
             None => None,
@@ -67,7 +75,7 @@ impl Redecode {
         while let Some(cursor) = page.last().map(|row| row.record.clone()) {
             let mut corrections = Vec::new();
             for row in page {
-                let decoded = decode(&row.record, meter, profile, &self.catalogue);
+                let decoded = decode(&row.record, meter, profile, &self.catalogue, &access);
                 let record = match &decoded {
                     Ok((reading, _)) => SpoolRecord { content: Some(Content::Reading(reading.clone())), ..row.record },
                     Err(_) => row.record.clone(),
@@ -88,6 +96,15 @@ impl Redecode {
             self.write(store, correction.as_slice()).await?;
         }
         Ok(outcome)
+    }
+
+    fn keys_and_formats(&self, meter: &Meter) -> (Vec<Key>, Formats) {
+        let mut formats = Formats::with_limit(FORMATS_MAX);
+        let Address::MbusSecondary { id, manufacturer, .. } = meter.address else { return (Vec::new(), formats) };
+        for bytes in self.radio.formats.values() {
+            formats.insert(Format::from_bytes(bytes.clone()));
+        }
+        (self.radio.keys_of(meter.line, id, manufacturer).map(|stored| stored.key).collect(), formats)
     }
 
     /// Flags `after` beside the `last` reading, which it becomes. `None` if the row has all that already.
@@ -166,6 +183,7 @@ fn decode(
     meter: &Meter,
     profile: Option<&str>,
     catalogue: &Catalogue,
+    access: &Access<'_>,
 ) -> Result<(SpooledReading, String), String> {
     let (raw, old) = match &record.content {
         Some(Content::Reading(reading)) => (reading.raw.as_slice(), Some(reading)),
@@ -175,15 +193,16 @@ fn decode(
     if raw.is_empty() {
         return Err("the telegram is no longer kept".to_owned());
     }
-    let mut reading = stored::decode(meter.address.dialect(), raw, profile, catalogue)?;
+    let mut values = pushed::of_stored(meter.address.dialect(), raw, profile, catalogue, access)?;
+    let reading = &mut values.decoded.reading;
     if let Some(old) = old.filter(|old| Quality(old.quality).has(Quality::BACKFILLED)) {
-        reading = backfilled(&reading, &old.meter_time)?;
+        *reading = backfilled(reading, &old.meter_time)?;
     } else if reading.lacks_main_register {
         return Err(format!("profile {} finds no main register", reading.profile));
     } else if !reading.measurements.iter().all(Measurement::is_plausible) {
         reading.quality = reading.quality.with(Quality::IMPLAUSIBLE);
     }
-    let mut new = spooled(&reading);
+    let mut new = spooled_values(&values);
     new.values.sort_by_key(|value| value.quantity);
     match old {
         Some(old) => {
@@ -195,13 +214,14 @@ fn decode(
                 valve: new.valve,
                 quality: new.quality | kept,
                 shape: new.shape,
+                due_date: new.due_date,
                 ..old.clone()
             };
         }
         None if new.identity.is_empty() => new.identity = meter.address.to_string(),
         None => {}
     }
-    Ok((new, reading.profile))
+    Ok((new, values.decoded.reading.profile))
 }
 
 /// What the meter had kept of the moment at which its clock showed `meter_time`.

@@ -127,6 +127,11 @@ impl Metrics {
         hearth.gauge("meters_silent", "Meters whose last slot ended unread, though it was their turn", meters.silent);
         let accepted = "Readings stored on this node's disk: of slots, and of commands to read now";
         hearth.counter("readings_accepted", accepted, n.readings_accepted.get());
+        let pushed = Family::<Label, prometheus_client::metrics::counter::Counter>::default();
+        for (outcome, count) in super::PUSH_OUTCOMES.into_iter().zip(&n.messages_pushed) {
+            pushed.get_or_create(&[("outcome", outcome)]).inc_by(count.get());
+        }
+        hearth.add("messages_pushed", "Messages of meters that push, by outcome", pushed);
         let backfilled = "Earlier readings taken from the memory of meters";
         hearth.counter("readings_backfilled", backfilled, n.readings_backfilled.get());
         hearth.counter(

@@ -31,7 +31,7 @@ pub struct AddMeter {
     line: String,
     /// Its address on the line; of an M-Bus meter, the primary address or the 8 digits of its serial number
     address: String,
-    /// More columns of `hearth meter import`, such as dialect=cjt188 building=12; the dialect is mbus by default
+    /// More columns of `hearth meter import`, such as dialect=wmbus building=12; the dialect is mbus by default
     #[arg(value_name = "COLUMN=VALUE")]
     columns: Vec<String>,
     /// Read it now, and show what the database has stored
@@ -48,6 +48,13 @@ fn line_list(name: &str, endpoint: &str, columns: Vec<String>) -> Result<List<Li
 /// The line that `hearth line add` would make of these arguments.
 pub(crate) fn given_line(name: &str, endpoint: &str, columns: Vec<String>) -> Result<LineSpec, Failure> {
     Ok(line_list(name, endpoint, columns)?.rows.pop().map(|row| row.item).unwrap_or_default())
+}
+
+impl AddMeter {
+    /// The meter that the server suggests for a sender, with more `columns`.
+    pub(crate) fn suggested(MeterSpec { name, line, dialect, address, .. }: MeterSpec, columns: Vec<String>) -> Self {
+        Self { name, line, address, columns: [vec![format!("dialect={dialect}")], columns].concat(), read: false }
+    }
 }
 
 pub async fn add_line(args: AddLine, session: &Session, out: Out) -> Result<(), Failure> {

@@ -165,6 +165,7 @@ fn methods(dialect: Option<Dialect>) -> Vec<Method> {
         Some(Dialect::Mbus) => vec![Method::Secondary, Method::Primary],
         Some(Dialect::Cjt188) => vec![Method::Cjt188],
         Some(Dialect::Modbus) => vec![Method::Modbus],
+        Some(Dialect::Lorawan) => Vec::new(),
     }
 }
 

@@ -129,7 +129,8 @@ impl LineLoads {
     }
 
     fn load_of(&mut self, line: LineId, now: u64) -> Option<Load> {
-        let Line { spec, .. } = self.state.registry.lines.get(&line)?;
+        let Line { spec, .. } =
+            self.state.registry.lines.get(&line).filter(|line| line.spec.endpoint.listener().is_none())?;
         let mut groups: Vec<MeterGroup> = Vec::new();
         for meter in self.state.registry.meters_of(line).filter(|meter| meter.enabled) {
             let (table, method) = (self.timetables.of(&self.state, meter), ReadMethod::of(&meter.address));

@@ -49,7 +49,7 @@ impl ReadMethod {
     pub const fn of(address: &Address) -> Self {
         match address {
             Address::MbusPrimary(_) => Self::MbusPrimary,
-            Address::MbusSecondary { .. } | Address::MbusEnhanced { .. } => Self::MbusSecondary,
+            Address::MbusSecondary { .. } | Address::MbusEnhanced { .. } | Address::DevEui(_) => Self::MbusSecondary,
             Address::Cjt188(_) => Self::Cjt188,
             Address::ModbusUnit(_) => Self::Modbus,
         }

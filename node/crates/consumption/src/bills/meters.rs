@@ -45,7 +45,8 @@ pub(super) struct Occupancy {
 impl Meter {
     /// A meter that was never read is taken for a heat meter.
     pub fn has(&self, counter: Counter) -> bool {
-        self.facts.counters.contains(&counter) || self.facts.counters.is_empty() && counter == Counter::Energy
+        let is_unknown = self.facts.counters.is_empty() && !self.facts.has_extra_values;
+        self.facts.counters.contains(&counter) || is_unknown && counter == Counter::Energy
     }
 
     /// Where it was, for each part of the period.

@@ -75,6 +75,15 @@ impl Backup {
         Self { created_at, position, state: State::clone(&applied.state) }
     }
 
+    /// The meters' keys and the brokers' passwords go only into a backup that `is_encrypted`.
+    #[must_use]
+    pub fn for_file(mut self, is_encrypted: bool) -> Self {
+        if !is_encrypted {
+            self.state.radio.remove_secrets();
+        }
+        self
+    }
+
     fn encode(&self) -> Result<Vec<u8>, BackupError> {
         let mut bytes = Vec::new();
         self.write_to(&mut bytes)?;

@@ -46,7 +46,7 @@ pub async fn run(cluster: Cluster, config: Arc<Config>, metrics: Metrics) {
     let mut copied = None;
     loop {
         let is_in_touch = !cluster.lease().remaining().is_zero();
-        let backup = Backup::of(&cluster.state(), cluster_now());
+        let backup = Backup::of(&cluster.state(), cluster_now()).for_file(config.backup.passphrase.get().is_some());
         let is_just_restored = backup.state.recovery.unverified.is_some_and(|unverified| unverified.is_restored);
         let awaits_database = config.mysql.uses_builtin()
             && config.feature_level() >= FeatureLevel::RECOVERY

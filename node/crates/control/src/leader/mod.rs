@@ -9,6 +9,7 @@
 //!
 //!   inventory                    what has to be in the database and the spools      inventory, undelivered
 //!   late commands                ended at their deadline                            command_expiry
+//!   meters that push             silent gateways; telegrams that waited for a key   gateways, kept_telegrams
 //!   lines                        which node gets which line                         assigner
 //!   nodes                        who follows the log, who votes                     membership
 //!   feature level                raised when all nodes read the new formats         feature_level
@@ -18,7 +19,9 @@
 pub mod assigner;
 mod command_expiry;
 mod feature_level;
+mod gateways;
 mod inventory;
+mod kept_telegrams;
 mod leadership_transfer;
 mod membership;
 mod undelivered;
@@ -50,6 +53,7 @@ pub struct Leader {
     pub config: Arc<Config>,
     pub metrics: Metrics,
     pub status: StatusSource,
+    pub intake: intake::Intake,
 }
 
 impl Leader {
@@ -112,6 +116,11 @@ impl Leader {
         );
         tasks.spawn(command_expiry::run(cluster(), stop()));
         tasks.spawn(inventory::Comparison::new(cluster(), status(), config()).run(archived, stop()));
+        tasks.spawn(gateways::run(cluster(), status(), self.config.ledger.every, stop()));
+        let (leader_status, intake) = (status(), self.intake.clone());
+        tasks.spawn(
+            kept_telegrams::KeptTelegrams { cluster: cluster(), leader_status, config: config(), intake }.run(stop()),
+        );
         tasks.spawn(undelivered::run(cluster(), stop()));
         tasks.spawn(HeatAnalyser::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));

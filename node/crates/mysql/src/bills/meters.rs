@@ -9,6 +9,7 @@ use protocol::meter::Quality;
 use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, only, optional_day};
 
 use super::{BillingStore, json_cell};
+use crate::extra;
 use crate::read::places::{MeterPlace, list, places};
 use crate::selection::MeterCondition;
 
@@ -22,6 +23,8 @@ pub struct MeterFacts {
     pub counters: BTreeSet<Counter>,
     /// The first month in which it sent another unit than before.
     pub unit_changed: Option<Date>,
+    /// Its last reading has the values of an allocator, a room sensor or a valve.
+    pub has_extra_values: bool,
 }
 
 impl BillingStore {
@@ -98,11 +101,11 @@ impl BillingStore {
         let (meters, flag) = (list(meters), Quality::UNIT_CHANGED.0);
         let months = format!(
             "SELECT meter_id, MAX(energy_last_joule) AS energy_joule, MAX(cooling_energy_last_joule) AS cooling_energy_joule, \
-             MAX(volume_last_millilitre) AS volume_millilitre, MIN(CASE WHEN doubts & {flag} <> 0 THEN month END) AS unit_changed \
+             MAX(volume_last_millilitre) AS volume_millilitre, MIN(CASE WHEN doubts & {flag} <> 0 THEN month END) AS unit_changed, NULL AS extra \
              FROM reading_month WHERE meter_id IN ({meters}) GROUP BY meter_id"
         );
         let latest = format!(
-            "SELECT t.meter_id, r.energy_joule, r.cooling_energy_joule, r.volume_millilitre, NULL AS unit_changed FROM reading_latest t \
+            "SELECT t.meter_id, r.energy_joule, r.cooling_energy_joule, r.volume_millilitre, NULL AS unit_changed, r.extra FROM reading_latest t \
              STRAIGHT_JOIN reading r ON r.meter_id = t.meter_id AND r.slot = t.slot AND r.kind = t.kind WHERE t.meter_id IN ({meters})"
         );
         let mut facts = BTreeMap::<u64, MeterFacts>::new();
@@ -116,15 +119,17 @@ impl BillingStore {
                         cell(row, "volume_millilitre")?,
                     ],
                     optional_day(row, "unit_changed")?,
+                    extra::parse(cell::<Option<Vec<u8>>>(row, "extra")?.as_deref()).unwrap_or_default(),
                 ))
             };
-            for (meter, values, unit_changed) in self.select(&sql, Vec::new(), read).await? {
+            for (meter, values, unit_changed, extra) in self.select(&sql, Vec::new(), read).await? {
                 let facts = facts.entry(meter).or_default();
                 let counts = |(counter, value): &(Counter, Option<i64>)| {
                     value.is_some_and(|value| value > 0 || *counter != Counter::CoolingEnergy)
                 };
                 facts.counters.extend(Counter::ALL.into_iter().zip(values).filter(counts).map(|(counter, _)| counter));
                 facts.unit_changed = facts.unit_changed.or(unit_changed);
+                facts.has_extra_values |= !extra::values(&extra).is_empty();
             }
         }
         let given = format!(

@@ -10,6 +10,9 @@
 //!
 //! A transaction takes steps 1 and 2 for one page of meters. That of the last page takes step 3.
 
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
 use mysql_async::{Row, Value};
 use protocol::MissReason;
 use raft_store::planted::Bug;
@@ -17,12 +20,12 @@ use sql::connection::{NamedRow, OnDuplicate, Table, as_ms, cell, if_table_exists
 use sql::row;
 
 use super::unaccounted::UnaccountedSlots;
-use super::{Ledger, LedgerError};
+use super::{GatewayCoverage, Ledger, LedgerError};
 use crate::duty_pages::ROWS_PER_QUERY;
 use crate::write::MISSED_BUT_READ;
 
 /// How far a sweep may go. Moments are Unix ms.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Default)]
 pub struct SweepLimits {
     /// Slots that were over by then may be closed.
     pub limit: u64,
@@ -32,6 +35,9 @@ pub struct SweepLimits {
     pub grace: u64,
     /// Slots that began before this moment had their outcome in a database that has lost it since.
     pub rolled_back: u64,
+    /// The lines whose meters push.
+    pub sources: BTreeSet<u64>,
+    pub gateways: Arc<GatewayCoverage>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -194,12 +200,26 @@ fn slot_columns() -> String {
 
 /// The row of `missed` for a row of [`slot_columns`].
 fn missed_row(row: &Row, limits: &SweepLimits, now: &Value) -> Option<NamedRow> {
-    let (reason, detail) = reason(cell(row, "slot_ms")?, cell(row, "ends_ms")?, cell(row, "due_until_ms")?, limits);
+    let (begin, line) = (cell(row, "slot_ms")?, cell(row, "line_id")?);
+    let (reason, detail) = match reason(begin, cell(row, "ends_ms")?, cell(row, "due_until_ms")?, limits) {
+        (MissReason::NoOwner, _) if limits.sources.contains(&line) => {
+            unheard(cell(row, "meter_id")?, line, begin, limits)
+        }
+        other => other,
+    };
     let same = |name| cell::<Value>(row, name);
     Some(row! {
         meter_id: same("meter_id")?, slot: same("slot")?, kind: 1, reason: reason.name(), detail,
         attempts: 0, at: now, node_id: 0, line_id: same("line_id")?, epoch: 0,
     })
+}
+
+/// Nobody asks a meter that pushes, so its line's owner has no part in its slots.
+fn unheard(meter: u64, source: u64, begin: u64, limits: &SweepLimits) -> (MissReason, &'static str) {
+    if limits.gateways.get(&source).is_some_and(|gateways| gateways.is_silent(meter, begin)) {
+        return (MissReason::GatewaySilent, "nothing has arrived from its gateways since the slot began");
+    }
+    (MissReason::NotHeard, "no message of the meter has arrived")
 }
 
 /// Why nobody accounted for a slot from `begin` to `end`, as far as that can be told, with a detail.

@@ -6,8 +6,11 @@ use std::num::NonZeroU64;
 use mysql_async::Row;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
+use protocol::wmbus::MessageCounter;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, as_ms, cell, moment};
 use sql::row;
+
+use crate::extra;
 
 /// The reading of a meter with the last slot. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -28,6 +31,8 @@ pub struct LastReading {
     /// [`LastReading::digest`] of the identity in the meter's answer.
     pub identity: Option<NonZeroU64>,
     pub quality: u32,
+    /// Of a telegram of security mode 7.
+    pub counter: Option<MessageCounter>,
 }
 
 /// Numbers of quantities, as in peer.proto.
@@ -59,13 +64,15 @@ impl LastReading {
         Some(Self {
             slot: record.slot,
             kind: u8::try_from(record.kind).ok()?,
-            read_at: record.at,
+            read_at: record.read_at(),
             energy: value(ENERGY),
             cooling: value(COOLING),
             volume: value(VOLUME),
             shape: reading.shape,
             identity: Self::digest(&reading.identity),
             quality: reading.quality,
+            counter: (reading.key_number > 0)
+                .then_some(MessageCounter { key: reading.key_number, value: reading.message_counter }),
         })
     }
 
@@ -81,6 +88,7 @@ impl LastReading {
             identity: Self::digest(&cell::<String>(row, "identity")?),
             quality: cell(row, "quality")?,
             shape: cell(row, "shape")?,
+            counter: extra::parse(cell::<Option<Vec<u8>>>(row, "extra")?.as_deref()).as_ref().and_then(extra::counter),
         };
         Some((cell(row, "meter_id")?, last))
     }
@@ -93,7 +101,7 @@ pub async fn last_readings(session: &mut Session, meters: &[u64]) -> Result<Vec<
         let meters = meters.iter().map(u64::to_string).collect::<Vec<_>>().join(",");
         let sql = format!(
             "SELECT l.meter_id, {}, l.kind, {}, r.energy_joule, r.cooling_energy_joule, r.volume_millilitre, r.identity, \
-             r.quality, r.shape FROM reading_latest l \
+             r.quality, r.shape, r.extra FROM reading_latest l \
              JOIN reading r ON r.meter_id = l.meter_id AND r.slot = l.slot AND r.kind = l.kind \
              WHERE l.meter_id IN ({meters})",
             as_ms("l.slot"),

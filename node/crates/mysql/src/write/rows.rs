@@ -7,10 +7,13 @@ use std::str::FromStr;
 
 use jiff::civil::DateTime;
 use mysql_async::Value;
+use protocol::MissReason;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use protocol::meter::Quantity;
 use sql::connection::{Cell, StatementRow, civil_moment, moment, push_literal};
+
+use crate::extra::{self, Extra};
 
 /// The primary key of `reading` and `missed`, in the order of its columns.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -96,6 +99,8 @@ const DETAIL_CHARS: usize = 255;
 const MISSED_RAW_BYTES: usize = 1024;
 /// The greatest number of a valve's state; 0 is no valve.
 const VALVE_STATE_MAX: u32 = 3;
+/// The arrival of a message is stored if it is this much later than its reception, ms.
+const ARRIVAL_NOTED_MS: u64 = 60_000;
 /// Bytes that a number or a moment takes in a statement, at most.
 const CELL_BYTES: usize = 32;
 
@@ -111,13 +116,23 @@ impl<'r> RecordRow<'r> {
         };
         let key = SlotKey { meter: record.meter, slot: record.slot, kind };
         let content = match &record.content {
-            Some(Content::Reading(reading)) => RowContent::Reading(ReadingCells::new(reading)?),
+            Some(Content::Reading(reading)) => RowContent::Reading(ReadingCells::new(reading, record)?),
             Some(Content::Miss(miss)) => RowContent::Miss(checked(miss)?),
             None => return Err("it holds neither a reading nor a miss".to_owned()),
         };
-        let (slot, at) = (civil_moment("slot", record.slot)?, civil_moment("at", record.at)?);
+        let (slot, at) = (civil_moment("slot", record.slot)?, civil_moment("at", record.read_at())?);
         let is_missed = matches!(content, RowContent::Miss(_));
         Ok(Self { index, key, is_missed, is_new, record, slot, at, content })
+    }
+
+    /// Whether it is of a message that came through a line that listens.
+    pub const fn is_heard(&self) -> bool {
+        self.record.heard_at > 0
+    }
+
+    /// Whether it is a missed slot with a telegram that waits for a key or a format.
+    pub fn keeps_telegram(&self) -> bool {
+        matches!(self.content, RowContent::Miss(miss) if MissReason::KEPT.iter().any(|kept| kept.name() == miss.reason))
     }
 
     /// Calls `take` with each cell, in the order of [`READING_COLUMNS`] or [`MISSED_COLUMNS`].
@@ -176,11 +191,15 @@ impl StatementRow for &RecordRow<'_> {
 }
 
 impl<'r> ReadingCells<'r> {
-    fn new(reading: &'r SpooledReading) -> Result<Self, RowError> {
+    fn new(reading: &'r SpooledReading, record: &SpoolRecord) -> Result<Self, RowError> {
         let (quantities, mut extra) = quantities(&reading.values)?;
         let meter_time = civil(&reading.meter_time);
         if meter_time.is_none() && !reading.meter_time.is_empty() {
             extra.insert("meter_time".to_owned(), reading.meter_time.clone().into());
+        }
+        extra::add_details(&mut extra, reading);
+        if record.at.saturating_sub(record.read_at()) >= ARRIVAL_NOTED_MS {
+            extra.insert(extra::ARRIVED_AT.to_owned(), record.at.into());
         }
         if reading.valve > VALVE_STATE_MAX {
             return Err(format!("valve {} is no state", reading.valve));
@@ -213,8 +232,6 @@ impl SlotKey {
     }
 }
 
-type Extra = serde_json::Map<String, serde_json::Value>;
-
 /// The values in the order of [`QUANTITIES`], and those that have no column.
 fn quantities(values: &[SpooledValue]) -> Result<([Option<i64>; Quantity::ALL.len()], Extra), RowError> {
     let mut columns = [None; Quantity::ALL.len()];
@@ -223,7 +240,7 @@ fn quantities(values: &[SpooledValue]) -> Result<([Option<i64>; Quantity::ALL.le
         let index = quantity.checked_sub(1).ok_or_else(|| format!("quantity {quantity} is none"))?;
         let is_twice = match columns.get_mut(index as usize) {
             Some(column) => column.replace(*value).is_some(),
-            None => extra.insert(format!("quantity_{quantity}"), (*value).into()).is_some(),
+            None => extra.insert(extra::key_of(*quantity), (*value).into()).is_some(),
         };
         if is_twice {
             return Err(format!("quantity {quantity} is given twice"));

@@ -2,9 +2,10 @@
 //!
 //! ```text
 //!   1  readings       as a file where they can meet no other row. Of the others the first one of a slot stays, but
-//!                     a polled reading replaces one from the meter's history
+//!                     a polled reading replaces one from the meter's history, and a pushed one a later pushed one
 //!   2  missed rows    of slots that have a reading now: looked up by slot, deleted by key
-//!   3  missed slots   the first row of a slot stays, but a node's own replaces one of the ledger
+//!   3  missed slots   the first row of a slot stays, but a node's own replaces one of the ledger, and one that keeps
+//!                     a telegram replaces one that does not
 //!   4  missed rows    of these slots, where a reading was written meanwhile: deleted
 //! ```
 //!
@@ -17,6 +18,7 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use mysql_async::Value;
+use protocol::MissReason;
 use protocol::meter::Quality;
 use sql::connection::{
     Cell, DatabaseError, Delete, Insert, OnDuplicate, Session, as_ms, cell, civil_moment, push_literal,
@@ -25,7 +27,23 @@ use sql::connection::{
 use super::load_file::load;
 use super::rows::{MISSED_COLUMNS, READING_COLUMNS, RecordRow, SlotKey};
 
-static ASSIGN_OVER_BACKFILLED: LazyLock<String> = LazyLock::new(assign_over_backfilled);
+static ASSIGN_OVER_BACKFILLED: LazyLock<String> = LazyLock::new(|| {
+    let backfilled = Quality::BACKFILLED.0;
+    let condition = format!("reading.quality & {backfilled} AND NOT {{new:quality}} & {backfilled}");
+    replace_if(&condition, "reading", READING_COLUMNS, "quality")
+});
+/// Only pushed readings have the epoch 0, so that it stays what it is.
+static ASSIGN_OVER_LATER: LazyLock<String> = LazyLock::new(|| {
+    replace_if("reading.epoch = 0 AND {new:read_at} < reading.read_at", "reading", READING_COLUMNS, "read_at")
+});
+static ASSIGN_OVER_BARE_REASON: LazyLock<String> = LazyLock::new(|| {
+    let kept = MissReason::KEPT.map(|reason| format!("'{}'", reason.name())).join(", ");
+    replace_if(&format!("missed.reason NOT IN ({kept})"), "missed", MISSED_COLUMNS, "reason")
+});
+static HEARD_READINGS: LazyLock<Insert> =
+    LazyLock::new(|| Insert { on_duplicate: OnDuplicate::Assign(&ASSIGN_OVER_LATER), ..*READINGS });
+static KEPT_TELEGRAMS: LazyLock<Insert> =
+    LazyLock::new(|| Insert { on_duplicate: OnDuplicate::Assign(&ASSIGN_OVER_BARE_REASON), ..MISSED });
 static READINGS: LazyLock<Insert> = LazyLock::new(|| Insert {
     table: "reading",
     columns: READING_COLUMNS,
@@ -52,22 +70,16 @@ pub const MISSED_BUT_READ: Delete = Delete {
                 AND r.kind = missed.kind)",
     ..MISSED_BY_KEY
 };
-/// The first columns of `reading` are its key.
+/// The first columns of both tables are their key.
 const KEY_COLUMNS: usize = 3;
 /// Slots in one query, at most.
 const SLOTS_AT_ONCE: usize = 500;
 
-/// Assignments by which a reading of the slot itself replaces one from the meter's history, while any other row stays.
-/// `quality` is compared by all of them, so it has to be the last.
-fn assign_over_backfilled() -> String {
-    let backfilled = Quality::BACKFILLED.0;
-    let columns = READING_COLUMNS.iter().skip(KEY_COLUMNS).filter(|column| **column != "quality").chain(&["quality"]);
-    let assignments = columns.map(|column| {
-        format!(
-            "{column} = IF(reading.quality & {backfilled} AND NOT {{new:quality}} & {backfilled}, \
-             {{new:{column}}}, reading.{column})"
-        )
-    });
+/// Assignments by which a new row replaces the one that is there if `condition` holds. They see each other's results, so the column
+/// that it `compares` is the last.
+fn replace_if(condition: &str, table: &str, columns: &[&str], compares: &str) -> String {
+    let columns = columns.iter().copied().skip(KEY_COLUMNS).filter(|column| *column != compares).chain([compares]);
+    let assignments = columns.map(|column| format!("{column} = IF({condition}, {{new:{column}}}, {table}.{column})"));
     assignments.collect::<Vec<_>>().join(", ")
 }
 
@@ -95,11 +107,16 @@ async fn write_tables(session: &mut Session, rows: &[RecordRow<'_>], by_file: bo
     if !load(session, &READINGS, &new).await? {
         return Ok(false);
     }
-    READINGS.insert(session, others).await?;
+    let (heard, polled): (Vec<&RecordRow<'_>>, Vec<_>) =
+        others.into_iter().partition(|row: &&RecordRow<'_>| row.is_heard());
+    READINGS.insert(session, polled).await?;
+    HEARD_READINGS.insert(session, heard).await?;
     let but_read = missed_but_read(session, &readings).await?;
     MISSED_BY_KEY.delete(session, but_read).await?;
     let keys = key_values(missed.iter().map(|row| row.key));
-    MISSED.insert(session, missed).await?;
+    let (kept, others): (Vec<_>, Vec<_>) = missed.into_iter().partition(|row| row.keeps_telegram());
+    MISSED.insert(session, others).await?;
+    KEPT_TELEGRAMS.insert(session, kept).await?;
     MISSED_BUT_READ.delete(session, keys).await?;
     Ok(true)
 }

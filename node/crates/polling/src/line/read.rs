@@ -1,6 +1,7 @@
 //! One exchange with one meter of a line, with its answer checked.
 
 use base::clock::cluster_now;
+use intake::validate::check;
 use protocol::exchange::{Answer, Exchange, LineFault, Target};
 use protocol::meter::MeterId;
 use raft_store::planted::Bug;
@@ -13,7 +14,6 @@ use crate::dialogue::Interrupted;
 use crate::exchanges::{Answered, after_second_read, second_read};
 use crate::miss_evidence::HeardInstead;
 use crate::trace::Purpose;
-use crate::validate::check;
 
 /// Who is asked, why, and until when.
 pub(super) struct MeterRequest {
@@ -83,7 +83,9 @@ impl LineTask {
                 let expected = self.scheduled(*meter).and_then(|scheduled| scheduled.meter.identity.as_deref());
                 match check(expected, &target.address, reading, now, &self.validation) {
                     Ok(reading) => (Answer::Reading(reading), HeardInstead::default()),
-                    Err(heard) => (Answer::Lost(LineFault::WrongMeter), heard),
+                    Err(other) => {
+                        (Answer::Lost(LineFault::WrongMeter), HeardInstead::of_other_meter(other.raw, other.identity))
+                    }
                 }
             }
             Answer::Lost(LineFault::Garbled | LineFault::BadChecksum) if Bug::CrashOnGarbledReply.is_planted() => {

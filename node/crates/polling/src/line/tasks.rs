@@ -19,6 +19,7 @@ use base::clock::cluster_now;
 use cluster::MissingFreeze;
 use cluster::capacity::ReadMethod;
 use futures::future::join_all;
+use intake::validate::{meant, shown};
 use protocol::exchange::{Answer, Exchange, LineFault, Timing};
 use protocol::meter::{Action, CivilTime, MeterId, Reading};
 use raft_store::state::UnixMillis;
@@ -39,7 +40,6 @@ use crate::schedule::{DueRead, ReadOutcome};
 use crate::spool_writer::{OnDemandRead, StoreResult};
 use crate::trace::Purpose;
 use crate::transport::longest_answer;
-use crate::validate::{meant, shown};
 use crate::{LineContext, millis};
 
 /// The questions of the longest dialogue about a freeze: what the meter shows now, when it settles, what it kept.

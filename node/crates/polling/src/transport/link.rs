@@ -278,7 +278,7 @@ const fn descriptors(endpoint: &Endpoint) -> u32 {
     match endpoint {
         Endpoint::Tcp { .. } | Endpoint::ModbusTcp { .. } | Endpoint::Rfc2217 { .. } | Endpoint::Udp { .. } => 2,
         Endpoint::Serial { .. } => 3,
-        Endpoint::DialIn { .. } => 1,
+        Endpoint::DialIn { .. } | Endpoint::Listener(_) => 1,
     }
 }
 

@@ -60,7 +60,7 @@ pub(super) fn speak_margin(spec: &LineSpec, settings: &config::Polling, units: &
             settings.speak_margin + settings.unacked_limit
         }
         Endpoint::DialIn { .. } => settings.speak_margin + units.unacked_limit,
-        Endpoint::Serial { .. } | Endpoint::Udp { .. } => settings.speak_margin,
+        Endpoint::Serial { .. } | Endpoint::Udp { .. } | Endpoint::Listener(_) => settings.speak_margin,
     }
 }
 
@@ -134,6 +134,11 @@ impl Channel {
                 let unit = units.and_then(|units| units.attach(id)).ok_or_else(|| not_connected(id))?;
                 let cut_handle = CutHandle::Socket(unit.descriptor()?);
                 (ChannelKind::Unit(unit, Vec::new()), cut_handle)
+            }
+            Endpoint::Listener(_) => {
+                return Err(io::Error::other(
+                    "its meters push, and cannot be asked: register it with `hearth line add`",
+                ));
             }
         };
         let registration = open_channels.register(cut_handle);

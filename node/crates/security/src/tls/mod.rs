@@ -17,6 +17,7 @@ pub mod connector;
 pub mod credentials;
 mod pem;
 pub mod port;
+pub mod service;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 mod unread_answers;

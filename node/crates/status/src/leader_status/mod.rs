@@ -49,14 +49,15 @@ struct StatusValues {
     alarm_channels: BTreeMap<String, AlarmChannel>,
     /// The newest first.
     events: VecDeque<Event>,
+    gateways: Arc<mysql::GatewayCoverage>,
 }
 
 impl LeaderStatus {
     pub fn new(config: &Config) -> Self {
         // The writer commits up to mysql.gather_rows at once: a watcher that reads without a pause must not lose any.
         let watch_records = WATCH_RECORDS.max(config.mysql.gather_rows);
-        let (database, ledger, fleet, alarm_channels) = Default::default();
-        let status = StatusValues { database, ledger, fleet, alarm_channels, events: VecDeque::new() };
+        let (database, ledger, fleet, alarm_channels, gateways) = Default::default();
+        let status = StatusValues { database, ledger, fleet, alarm_channels, events: VecDeque::new(), gateways };
         let watchers = Arc::new(CommitWatchers::new(watch_records));
         Self {
             status: Arc::new(Mutex::new(status)),
@@ -68,6 +69,15 @@ impl LeaderStatus {
 
     fn with<T>(&self, act: impl FnOnce(&mut StatusValues) -> T) -> T {
         act(&mut self.status.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Which gateways hear which meters, and when they last delivered.
+    pub fn gateways(&self) -> Arc<mysql::GatewayCoverage> {
+        self.with(|status| Arc::clone(&status.gateways))
+    }
+
+    pub fn set_gateways(&self, gateways: mysql::GatewayCoverage) {
+        self.with(|status| status.gateways = Arc::new(gateways));
     }
 
     /// Something happened that an operator wants to know: as a sentence for people, and as a code for programs.

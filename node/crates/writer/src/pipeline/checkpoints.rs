@@ -152,7 +152,8 @@ impl Checkpoints {
         self.has_unlogged_rows = true;
         let future = cluster_now().0 + CLOCK_TOLERANCE_MS;
         let readings = records.filter(|record| matches!(record.content, Some(Content::Reading(_))));
-        let witnesses = readings.map(|record| SampleRow { meter: record.meter, slot: record.slot, read_at: record.at });
+        let witnesses =
+            readings.map(|record| SampleRow { meter: record.meter, slot: record.slot, read_at: record.read_at() });
         let witnesses = witnesses.chain(self.last.witness).filter(|witness| witness.read_at <= future);
         self.last.witness = witnesses.max_by_key(|witness| witness.read_at);
     }

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use mysql::LastReading;
-use protocol::api::peer::SpoolRecord;
+use protocol::MissReason;
 use protocol::api::peer::spool_record::Content;
+use protocol::api::peer::{SpoolRecord, SpooledMiss};
 use protocol::meter::MeterId;
 use raft_store::state::by_meter::ByMeter;
 use status::meter_marks::MeterMarks;
@@ -46,7 +47,7 @@ impl LastReadings {
         self.known.get(&MeterId(meter))?.as_ref()
     }
 
-    /// Sets the marks of all readings in `records`, which are sorted by meter and slot.
+    /// Sets the marks of all readings in `records`, which are sorted by meter and slot. Replayed telegrams become missed slots.
     pub(super) fn mark_changes(&self, records: &mut [&mut SpoolRecord], limits: &ChangeLimits) {
         let mut previous: Option<(u64, LastReading)> = None;
         for record in records {
@@ -55,6 +56,7 @@ impl LastReadings {
             let is_nearer =
                 |stored: &&LastReading| here.is_none_or(|here| here.slot < stored.slot && stored.slot <= record.slot);
             let before = self.of(record.meter).filter(is_nearer).or(here);
+            [before, here].into_iter().flatten().for_each(|before| refuse_replay(before, record));
             mark_changes(before, record, limits);
             previous = LastReading::of(record).map(|last| (record.meter, last)).or(previous);
         }
@@ -104,6 +106,23 @@ impl LastReadings {
     /// Has the tables asked again. What `reading_latest` does not have yet stays.
     pub(super) fn forget(&mut self) {
         self.known = ByMeter::default();
+    }
+}
+
+/// The node that took a telegram may not have heard the ones before it.
+fn refuse_replay(before: &LastReading, record: &mut SpoolRecord) {
+    let Some(known) = before.counter else { return };
+    let is_replay = |this: LastReading| {
+        this.identity == before.identity
+            && this.counter.is_some_and(|it| it.is_replay(this.read_at, (known, before.read_at)))
+    };
+    if LastReading::of(record).is_some_and(is_replay) {
+        let detail = format!(
+            "its message counter is not above {}: if the meter has reset it, remove its key and add it again",
+            known.value
+        );
+        let reason = MissReason::Replayed.name().to_owned();
+        record.content = Some(Content::Miss(SpooledMiss { reason, detail, ..SpooledMiss::default() }));
     }
 }
 

@@ -197,7 +197,9 @@ impl LedgerUpdater {
             rollback.filter(|rollback| !rollback.is_fully_replayed()).map_or(0, |rollback| rollback.until.0);
         let grace = millis(self.config.ledger.grace);
         let limit = spools.until.min(now).saturating_sub(grace).min(open.generated_to);
-        let limits = SweepLimits { limit, lost: spools.lost, grace, rolled_back };
+        let sources = applied.state.registry.sources().map(|line| line.id.0).collect();
+        let gateways = self.leader_status.gateways();
+        let limits = SweepLimits { limit, lost: spools.lost, grace, rolled_back, sources, gateways };
         for _ in 0..SWEEPS_PER_LOOK {
             let swept = open.ledger.sweep(open.duties.applied(), &limits).await?;
             open.state.horizon = swept.horizon;

@@ -11,14 +11,10 @@ mod v311;
 mod v5;
 
 use std::fmt::Display;
-use std::sync::Arc;
 
 use base::config::Mqtt;
-use rustls::pki_types::ServerName;
-use security::tls;
+use security::tls::service::{self, ServiceStream as Stream};
 use tokio::net::TcpStream;
-use tokio_rustls::TlsConnector;
-use tokio_rustls::client::TlsStream;
 use tokio_util::either::Either;
 
 use super::{Notice, Receipt, text};
@@ -27,8 +23,6 @@ const PACKET_BYTES_MAX: u32 = 1 << 20;
 const LOGIN_REFUSED: &str = "the broker refuses the login: correct alarms.mqtt.user and password_file, or client_id";
 const ID_REFUSED: &str = "the broker refuses the client identifier: set alarms.mqtt.client_id";
 const UNAVAILABLE: &str = "the broker is not available now";
-
-type Stream = Either<TcpStream, TlsStream<TcpStream>>;
 
 #[derive(Debug, PartialEq, Eq)]
 struct Message {
@@ -63,11 +57,8 @@ async fn connect(settings: &Mqtt) -> Result<Stream, String> {
     if !is_encrypted {
         return Ok(Either::Left(stream));
     }
-    let remedy = "correct alarms.mqtt.authority_file";
-    let trust = tls::to_services(settings.authority_file.as_deref()).map_err(|error| format!("{error}: {remedy}"))?;
-    let name = ServerName::try_from(host.clone()).map_err(|error| format!("{host}: {error}"))?;
-    let stream = TlsConnector::from(Arc::new(trust)).connect(name, stream).await;
-    stream.map(Either::Right).map_err(|error| format!("{host}:{port}: {error}: {remedy}"))
+    let stream = service::encrypt(stream, &host, settings.authority_file.as_deref()).await;
+    stream.map_err(|error| format!("{host}:{port}: {error}: correct alarms.mqtt.authority_file"))
 }
 
 fn messages(settings: &Mqtt, notice: &Notice) -> Vec<Message> {

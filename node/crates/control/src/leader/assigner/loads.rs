@@ -96,8 +96,11 @@ pub async fn measure(cluster: Cluster, every: Duration, measurements: mpsc::Send
     }
 }
 
-/// `None` where no meter of the line is read.
+/// `None` where no meter of the line is polled.
 pub fn polls_an_hour(state: &State, line: LineId) -> Option<u64> {
+    if state.registry.listener(line).is_some() {
+        return None;
+    }
     let enabled = state.registry.meters_of(line).filter(|meter| meter.enabled);
     let polls = enabled.map(|meter| {
         let (schedule, _) = state.plant.schedule_of(&state.registry, meter);

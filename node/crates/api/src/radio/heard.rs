@@ -1,0 +1,81 @@
+//! The senders and the gateways that the nodes hear.
+
+use std::collections::BTreeMap;
+
+use intake::listing::{ask_gateways, ask_senders, position};
+use protocol::api::admin as api;
+use protocol::api::peer::SendersRequest;
+use protocol::coded;
+use protocol::meter::LineId;
+use raft_store::state::State;
+use raft_store::state::radio::RadioChange;
+use status::names::line_name;
+use tonic::Status;
+
+use super::find_source;
+use crate::area::sees_whole_line;
+use crate::names::find_meter;
+use crate::{Admin, page};
+
+impl Admin {
+    pub(super) async fn heard_senders(&self, request: api::ListHeardRequest) -> Result<api::ListHeardReply, Status> {
+        let api::ListHeardRequest { line, meter, only_unregistered, search, limit, page_token } = request;
+        if !page_token.is_empty() && position(&page_token).is_none() {
+            return Err(coded!(error::PageTokenWrong { token: page_token }).invalid_argument());
+        }
+        let (state, limit) = (self.read().await?.state, page::rows(limit, &self.config.admin)?);
+        let (lines, meter) = match meter.as_str() {
+            "" => (self.whole_sources(&state, &line)?, 0),
+            name => find_meter(&state, name).map(|meter| (vec![meter.line], meter.id.0))?,
+        };
+        let lines = lines.into_iter().map(|line| line.0).collect();
+        Ok(ask_senders(
+            &self.cluster,
+            SendersRequest { lines, meter, only_unregistered, search, limit, after: page_token },
+        )
+        .await)
+    }
+
+    pub(super) async fn radio_gateways(
+        &self,
+        request: api::ListGatewaysRequest,
+    ) -> Result<api::ListGatewaysReply, Status> {
+        let state = self.read().await?.state;
+        let sources = self.whole_sources(&state, &request.line)?;
+        let mut known = BTreeMap::new();
+        ask_gateways(&self.cluster, &mut known).await;
+        let gateway = |(gateway, silent_since): (&(LineId, String), &Option<_>)| {
+            let (last_delivery, meters) =
+                known.get(gateway).map_or((0, 0), |reach| (reach.last_delivery, reach.meters.len()));
+            let silent_since = silent_since.map_or(0, |since: raft_store::state::UnixMillis| since.0);
+            api::RadioGateway {
+                line: line_name(&state, gateway.0),
+                name: gateway.1.clone(),
+                last_delivery,
+                meters,
+                silent_since,
+            }
+        };
+        let asked = state.radio.gateways.iter().filter(|((line, _), _)| sources.contains(line));
+        Ok(api::ListGatewaysReply { gateways: asked.map(gateway).collect() })
+    }
+
+    pub(super) async fn forget_radio_gateway(
+        &self,
+        request: api::ForgetGatewayRequest,
+    ) -> Result<api::ForgetGatewayReply, Status> {
+        let source = find_source(&self.read().await?.state, &request.line)?.id;
+        self.change_radio(RadioChange::ForgetGateway(source, request.name)).await?;
+        Ok(api::ForgetGatewayReply {})
+    }
+
+    /// The source of the line `name`, or all; only those of which the caller sees every meter.
+    fn whole_sources(&self, visible: &State, name: &str) -> Result<Vec<LineId>, Status> {
+        let named = (!name.is_empty()).then(|| find_source(visible, name)).transpose()?.map(|source| source.id);
+        let all = self.cluster.state().state;
+        let is_whole = |line: &LineId| self.area().is_none() || sees_whole_line(visible, &all, *line);
+        let sources =
+            visible.registry.sources().map(|source| source.id).filter(|id| named.is_none_or(|named| named == *id));
+        Ok(sources.filter(is_whole).collect())
+    }
+}

@@ -1,0 +1,232 @@
+//! `POST /push`: deliveries of gateways, network servers and IoT platforms, to any node.
+//!
+//! ```text
+//!   token --> its line --> room for the body --> body --> Intake::deliver --> 200 and the receipt
+//!    401                    413, 415, 429        408         400, 503
+//! ```
+//!
+//! Nothing of the body is read before the token is known and its source has room.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use axum::body::{Body, HttpBody as _};
+use axum::extract::{Request, State};
+use axum::http::request::Parts;
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use axum::routing::post;
+use axum::{Json, Router};
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use cluster::Cluster;
+use futures::StreamExt as _;
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::meter::LineId;
+use raft_store::state::radio::DeliveryToken;
+use security::tls::port::Connection;
+use security::token::Token;
+use serde::Serialize;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::timeout;
+
+use crate::{Dating, Delivery, Intake, Messages, NotTaken, lock};
+
+const BODY_BYTES_MAX: usize = 4 << 20;
+/// The bodies of one source that are under way on one node. Each counts with at least [`BODY_BYTES_MIN`].
+const SOURCE_BYTES_MAX: usize = 32 << 20;
+const BODY_BYTES_MIN: usize = 64 << 10;
+/// How long a delivery waits for room before it is told to come again.
+const ROOM_TIMEOUT: Duration = Duration::from_secs(2);
+const BODY_TIMEOUT: Duration = Duration::from_secs(60);
+/// Tokens that this node does not know are looked up by so many requests at once.
+const UNKNOWN_TOKENS: usize = 8;
+const RETRY_AFTER_S: &str = "10";
+const NAME_CHARACTERS_MAX: usize = 64;
+
+#[derive(Debug, Clone)]
+struct Service {
+    intake: Intake,
+    cluster: Cluster,
+    unknown_tokens: Arc<Semaphore>,
+    room: Arc<Mutex<HashMap<LineId, Arc<Semaphore>>>>,
+}
+
+/// A delivery that is not acknowledged.
+#[derive(Debug, Serialize)]
+struct Refused {
+    #[serde(skip)]
+    status: StatusCode,
+    code: &'static str,
+    error: String,
+}
+
+impl Refused {
+    fn new(status: StatusCode, code: &'static str, error: impl Into<String>) -> Self {
+        Self { status, code, error: error.into() }
+    }
+
+    fn later(error: impl Into<String>) -> Self {
+        Self::new(StatusCode::SERVICE_UNAVAILABLE, "retry-later", error)
+    }
+
+    fn too_large() -> Self {
+        let error = format!("the body has more than {BODY_BYTES_MAX} bytes: send its messages in several requests");
+        Self::new(StatusCode::PAYLOAD_TOO_LARGE, "too-large", error)
+    }
+}
+
+impl IntoResponse for Refused {
+    fn into_response(self) -> Response {
+        let hint = match self.status {
+            StatusCode::UNAUTHORIZED => Some([(header::WWW_AUTHENTICATE, "Basic realm=\"hearth delivery\"")]),
+            StatusCode::SERVICE_UNAVAILABLE | StatusCode::TOO_MANY_REQUESTS => {
+                Some([(header::RETRY_AFTER, RETRY_AFTER_S)])
+            }
+            _ => None,
+        };
+        (self.status, hint, Json(&self)).into_response()
+    }
+}
+
+/// It checks its callers itself: a delivery token is no user's.
+pub fn routes(intake: Intake, cluster: Cluster) -> Router {
+    let service =
+        Service { intake, cluster, unknown_tokens: Arc::new(Semaphore::new(UNKNOWN_TOKENS)), room: Arc::default() };
+    Router::new().route("/push", post(push).get(verify)).with_state(service)
+}
+
+/// A name that is safe to show, and that a message could have too.
+pub fn gateway_name(name: &str) -> Result<String, Message> {
+    let is_sound =
+        !name.trim().is_empty() && name.chars().count() <= NAME_CHARACTERS_MAX && !name.contains(char::is_control);
+    is_sound.then(|| name.trim().to_owned()).ok_or_else(|| {
+        let name: String = name.chars().take(NAME_CHARACTERS_MAX).flat_map(char::escape_debug).collect();
+        coded!(error::GatewayNameWrong { name, most: NAME_CHARACTERS_MAX })
+    })
+}
+
+async fn push(State(service): State<Service>, request: Request) -> Result<Response, Refused> {
+    let (head, body) = request.into_parts();
+    let DeliveryToken { line, name, .. } = service.authenticate(&head).await?;
+    let gateway = parameter(&head, "gateway").map_or(Ok(name), |name| gateway_name(&name));
+    let gateway = gateway.map_err(|why| Refused::new(StatusCode::BAD_REQUEST, "bad-gateway-name", why.text))?;
+    if head.headers.get(header::CONTENT_ENCODING).is_some_and(|encoding| encoding != "identity") {
+        return Err(Refused::new(
+            StatusCode::UNSUPPORTED_MEDIA_TYPE,
+            "compressed",
+            "the body is compressed: send it as it is",
+        ));
+    }
+    if service.intake.closed.is_cancelled() {
+        return Err(Refused::later("this node is stopping: deliver to another node, or retry later"));
+    }
+    let _room = service.room_for(line, body.size_hint().exact()).await?;
+    let late = |_| {
+        Refused::new(StatusCode::REQUEST_TIMEOUT, "too-slow", "the body did not arrive within 60 s: send less at once")
+    };
+    let messages = Messages::Texts(vec![text(timeout(BODY_TIMEOUT, read(body)).await.map_err(late)??)]);
+    match service.intake.deliver(Delivery { line, messages, gateway, dating: Dating::StatedOrArrival }).await {
+        Ok(receipt) if receipt.refused > 0 && receipt.is_malformed() => {
+            Ok((StatusCode::BAD_REQUEST, Json(receipt)).into_response())
+        }
+        Ok(receipt) => Ok(Json(receipt).into_response()),
+        Err(error @ NotTaken::Failed) => {
+            Err(Refused::new(StatusCode::INTERNAL_SERVER_ERROR, "failed", error.to_string()))
+        }
+        Err(error) => Err(Refused::later(error.to_string())),
+    }
+}
+
+/// OneNET checks a new address by asking for `msg` back. People check their token in the same way.
+async fn verify(State(service): State<Service>, request: Request) -> Result<Response, Refused> {
+    let (head, _) = request.into_parts();
+    service.authenticate(&head).await?;
+    let text = parameter(&head, "msg").unwrap_or_else(|| "the token is valid: deliver with POST\n".to_owned());
+    Ok(([(header::X_CONTENT_TYPE_OPTIONS, "nosniff")], text).into_response())
+}
+
+impl Service {
+    async fn authenticate(&self, head: &Parts) -> Result<DeliveryToken, Refused> {
+        let refused = || {
+            self.intake.metrics.login_refused();
+            let error = "no valid delivery token: send one of `hearth radio token create` as a bearer token, as the password, or as ?token=";
+            Refused::new(StatusCode::UNAUTHORIZED, "token-invalid", error)
+        };
+        let token = shown_token(head).as_deref().and_then(Token::parse_delivery).ok_or_else(refused)?;
+        let mut state = self.intake.state();
+        if !state.radio.tokens.contains_key(&token.id) {
+            // It may have been made a moment ago, on another node.
+            let _turn = self
+                .unknown_tokens
+                .try_acquire()
+                .map_err(|_| Refused::later("too many unknown tokens at once: retry later"))?;
+            let newest = self.cluster.read().await;
+            state = newest.map_err(|error| Refused::later(format!("the token cannot be checked: {error}")))?.state;
+        }
+        let known =
+            state.radio.tokens.get(&token.id).filter(|known| token.has_hash(&known.hash)).ok_or_else(refused)?;
+        head.extensions.get::<Connection>().into_iter().for_each(Connection::is_known);
+        Ok(known.clone())
+    }
+
+    /// For a body of this `length`, if it says.
+    async fn room_for(&self, line: LineId, length: Option<u64>) -> Result<OwnedSemaphorePermit, Refused> {
+        let length = length.map_or(Ok(BODY_BYTES_MAX), usize::try_from);
+        let length = length.ok().filter(|length| *length <= BODY_BYTES_MAX).ok_or_else(Refused::too_large)?;
+        let source = self.intake.state().registry.source_of(line).map_or(line, |source| source.id);
+        let room =
+            Arc::clone(lock(&self.room).entry(source).or_insert_with(|| Arc::new(Semaphore::new(SOURCE_BYTES_MAX))));
+        let permit = timeout(ROOM_TIMEOUT, room.acquire_many_owned(length.max(BODY_BYTES_MIN) as u32)).await;
+        let busy = || {
+            Refused::new(
+                StatusCode::TOO_MANY_REQUESTS,
+                "retry-later",
+                "this source sends more than the node can take: retry later",
+            )
+        };
+        permit.ok().and_then(Result::ok).ok_or_else(busy)
+    }
+}
+
+/// Not every sender can set a header.
+fn shown_token(head: &Parts) -> Option<String> {
+    let header = head.headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok()?.trim().split_once(' '));
+    match header {
+        Some((scheme, token)) if scheme.eq_ignore_ascii_case("bearer") => Some(token.to_owned()),
+        Some((scheme, login)) if scheme.eq_ignore_ascii_case("basic") => {
+            let login = String::from_utf8(BASE64_STANDARD.decode(login.trim()).ok()?).ok()?;
+            Some(login.split_once(':')?.1.to_owned())
+        }
+        _ => parameter(head, "token"),
+    }
+}
+
+fn parameter(head: &Parts, name: &str) -> Option<String> {
+    let mut pairs = url::form_urlencoded::parse(head.uri.query()?.as_bytes());
+    pairs.find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
+}
+
+async fn read(body: Body) -> Result<Vec<u8>, Refused> {
+    let (mut parts, mut bytes) = (body.into_data_stream(), Vec::new());
+    while let Some(part) = parts.next().await {
+        let part = part
+            .map_err(|error| Refused::new(StatusCode::BAD_REQUEST, "body-broken", format!("{error}: send it again")))?;
+        if bytes.len() + part.len() > BODY_BYTES_MAX {
+            return Err(Refused::too_large());
+        }
+        bytes.extend_from_slice(&part);
+    }
+    Ok(bytes)
+}
+
+/// UTF-8, or else ISO 8859-1 as Elvaco's gateways send it.
+pub fn text(bytes: Vec<u8>) -> String {
+    match String::from_utf8(bytes) {
+        Ok(text) if text.starts_with('\u{FEFF}') => text.replacen('\u{FEFF}', "", 1),
+        Ok(text) => text,
+        Err(other) => other.into_bytes().into_iter().map(char::from).collect(),
+    }
+}

@@ -1,0 +1,190 @@
+//! Takes the messages of meters that push, however they come.
+//!
+//! ```text
+//!   http: POST /push ----+                  judge                                  spool
+//!   mqtt: subscription --+--> Delivery --> who sent it, does it open,      --> the best of each slot --> Receipt
+//!   a receiver's line ---+                 which slot, is it the best there?
+//!                                            `--> heard: senders, gateways, signals --> listing
+//! ```
+//!
+//! A receipt is given only when the spool has synced what it counts as stored. A node remembers only that it has stored a slot;
+//! what several nodes store of it meets in the database's key. DTUs and polled lines share `reading` and `validate`.
+
+mod formats;
+mod heard;
+pub mod http;
+mod judge;
+mod kept;
+pub mod listing;
+pub mod mqtt;
+mod opening;
+mod progress;
+pub mod reading;
+mod receipt;
+mod timing;
+pub mod validate;
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use base::clock::{cluster_clock, cluster_now};
+use base::config::Config;
+use base::metrics::Metrics;
+use cluster::Applied;
+use formats::LearnedFormats;
+use futures::{StreamExt as _, TryStreamExt as _, stream};
+use heard::HeardTable;
+use judge::{Judge, Judged};
+pub use kept::KeptTelegram;
+use protocol::api::peer::SpoolRecord;
+use protocol::api::peer::spool_record::Content;
+use protocol::heard::{Heard, Refusal};
+use protocol::meter::{LineId, NodeId};
+use protocol::profile::Catalogue;
+use raft_store::planted::Bug;
+use raft_store::state::State;
+pub use receipt::{Receipt, ValveReport};
+use spool::{Spool, SpoolError};
+pub use timing::{Dating, oldest_taken};
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
+use tokio_util::sync::CancellationToken;
+
+/// Records of one delivery that wait for the spool at once: polled readings queue behind no more.
+const APPENDS_AT_ONCE: usize = 256;
+
+/// Messages that came together.
+#[derive(Debug)]
+pub struct Delivery {
+    /// The line that they came on: a source, or one that delivers to a source.
+    pub line: LineId,
+    pub messages: Messages,
+    /// The gateway of messages that name none.
+    pub gateway: String,
+    pub dating: Dating,
+}
+
+#[derive(Debug)]
+pub enum Messages {
+    /// Each text has any number of messages.
+    Texts(Vec<String>),
+    Parsed(Vec<Result<Heard, Refusal>>),
+}
+
+/// Why a delivery is not acknowledged. Some of it may be stored; sending it again doubles nothing.
+#[derive(Debug, thiserror::Error)]
+pub enum NotTaken {
+    #[error("the line delivers to no source any more: correct its endpoint")]
+    NoSource,
+    #[error("this node does not know the cluster's time yet: retry later, or deliver to another node")]
+    NoTime,
+    #[error("{0}; retry later, or deliver to another node")]
+    Spool(#[from] SpoolError),
+    #[error("the delivery could not be read: see the node's log")]
+    Failed,
+}
+
+/// Clones share what was heard.
+#[derive(Debug, Clone)]
+pub struct Intake {
+    context: Arc<Context>,
+    applied: watch::Receiver<Applied>,
+    spool: Spool,
+    metrics: Metrics,
+    sources: Arc<Mutex<HashMap<LineId, Source>>>,
+    closed: CancellationToken,
+}
+
+/// What messages are judged by, beside the replicated state.
+#[derive(Debug)]
+struct Context {
+    node: NodeId,
+    catalogue: Catalogue,
+    config: Arc<Config>,
+    learned: LearnedFormats,
+}
+
+#[derive(Debug, Clone, Default)]
+struct Source {
+    /// Deliveries take turns with it, so a source that floods takes one CPU at most.
+    judge: Arc<tokio::sync::Mutex<Judge>>,
+    heard: Arc<Mutex<HeardTable>>,
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Intake {
+    pub fn new(
+        node: NodeId,
+        applied: watch::Receiver<Applied>,
+        spool: Spool,
+        catalogue: Catalogue,
+        config: Arc<Config>,
+        metrics: Metrics,
+    ) -> Self {
+        let context = Arc::new(Context { node, catalogue, config, learned: LearnedFormats::default() });
+        Self { context, applied, spool, metrics, sources: Arc::default(), closed: CancellationToken::new() }
+    }
+
+    /// Refuses further deliveries by HTTP: a node that stops leaves no readings in its spool if it can help it.
+    pub fn close(&self) {
+        self.closed.cancel();
+    }
+
+    /// Returns once all that is to be stored of `delivery` is durable.
+    pub async fn deliver(&self, delivery: Delivery) -> Result<Receipt, NotTaken> {
+        cluster_clock().ok_or(NotTaken::NoTime)?;
+        let (state, arrived_at) = (self.state(), cluster_now().0);
+        let source = self.source(&state, state.registry.source_of(delivery.line).ok_or(NotTaken::NoSource)?.id);
+        let (mut judge, heard) = (source.judge.lock_owned().await, Arc::clone(&source.heard));
+        let context = Arc::clone(&self.context);
+        let judged = spawn_blocking(move || judge.judge(&context, &state, &heard, delivery, arrived_at)).await;
+        let Judged { records, chosen, receipt } = judged.map_err(|_| NotTaken::Failed)?.ok_or(NotTaken::NoSource)?;
+        if Bug::PushAckBeforeSync.is_planted() {
+            self.store_later(records);
+        } else {
+            self.store(&records).await?;
+        }
+        // Only now: a message that is skipped for one of these is acknowledged at once.
+        let mut heard = lock(&source.heard);
+        chosen.into_iter().for_each(|(meter, choice)| heard.stored(meter, choice));
+        receipt.count(&self.metrics);
+        Ok(receipt)
+    }
+
+    async fn store(&self, records: &[SpoolRecord]) -> Result<(), SpoolError> {
+        let appends: Vec<_> = records.iter().map(|record| self.append(record)).collect();
+        stream::iter(appends).buffer_unordered(APPENDS_AT_ONCE).try_collect().await
+    }
+
+    async fn append(&self, record: &SpoolRecord) -> Result<(), SpoolError> {
+        self.spool.append(record).await?;
+        if matches!(record.content, Some(Content::Reading(_))) {
+            self.metrics.reading_accepted();
+        }
+        Ok(())
+    }
+
+    /// For [`Bug::PushAckBeforeSync`].
+    fn store_later(&self, records: Vec<SpoolRecord>) {
+        let intake = self.clone();
+        tokio::spawn(async move {
+            tokio::time::sleep(std::time::Duration::from_secs(2)).await;
+            intake.store(&records).await
+        });
+    }
+
+    fn state(&self) -> Arc<State> {
+        Arc::clone(&self.applied.borrow().state)
+    }
+
+    fn source(&self, state: &State, line: LineId) -> Source {
+        let mut sources = lock(&self.sources);
+        if !sources.contains_key(&line) {
+            sources.retain(|line, _| state.registry.listener(*line).is_some());
+        }
+        sources.entry(line).or_default().clone()
+    }
+}

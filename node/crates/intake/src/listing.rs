@@ -1,0 +1,226 @@
+//! The lists of senders and of gateways: each node tells what it has heard, and whoever asks puts that together.
+
+use std::collections::BTreeMap;
+use std::ops::Bound;
+use std::time::Duration;
+
+use cluster::Cluster;
+use futures::future::join_all;
+use protocol::api::admin::{GatewaySignal, HeardSender, ListHeardReply, MeterSpec};
+use protocol::api::peer::reception_client::ReceptionClient;
+use protocol::api::peer::{
+    GatewayReport, GatewaysReply, GatewaysRequest, ListedSender, SendersReply, SendersRequest, reception_server,
+};
+use protocol::meter::{Address, LineId, MeterId, NodeId};
+use protocol::telegram::words;
+use raft_store::state::State;
+use raft_store::state::radio::ANY_MANUFACTURER;
+use roaring::RoaringTreemap;
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+use tonic::{Request, Response, Status};
+
+use crate::heard::{HeardTable, Sender};
+use crate::{Intake, lock};
+
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
+/// The sets of meters of all gateways take about 2 bytes for each meter and gateway that hears it.
+const REPLY_BYTES_MAX: usize = 256 << 20;
+
+/// The place of a sender in the list.
+type Position = (LineId, Address);
+
+/// What the nodes know of one gateway.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct GatewayReach {
+    /// Unix ms.
+    pub last_delivery: u64,
+    /// The ids of the meters that it has heard.
+    pub meters: RoaringTreemap,
+}
+
+/// Adds what the nodes tell of gateways to `known`, by source and name. A node that does not answer adds nothing.
+pub async fn ask_gateways(cluster: &Cluster, known: &mut BTreeMap<(LineId, String), GatewayReach>) {
+    let (replies, _) = ask_all(cluster, |mut client| async move { client.gateways(GatewaysRequest {}).await }).await;
+    for GatewayReport { line, name, last_delivery, meters } in replies.into_iter().flat_map(|reply| reply.gateways) {
+        let reach = known.entry((LineId(line), name)).or_default();
+        reach.last_delivery = reach.last_delivery.max(last_delivery);
+        reach.meters |= RoaringTreemap::deserialize_from(meters.as_slice()).unwrap_or_default();
+    }
+}
+
+/// One page of the senders that any node has heard.
+pub async fn ask_senders(cluster: &Cluster, request: SendersRequest) -> ListHeardReply {
+    // One more shows that there is a next page.
+    let (limit, request) = (request.limit as usize, &SendersRequest { limit: request.limit + 1, ..request });
+    let (replies, silent_nodes) =
+        ask_all(cluster, |mut client| async move { client.senders(request.clone()).await }).await;
+    let mut all = BTreeMap::<Position, HeardSender>::new();
+    for ListedSender { line, sender } in replies.into_iter().flat_map(|reply| reply.senders) {
+        let sender = sender.unwrap_or_default();
+        let Some(address) = address(&sender.dialect, &sender.address) else { continue };
+        let known = all.entry((LineId(line), address)).or_default();
+        *known = merged(std::mem::take(known), sender);
+    }
+    let last = all.keys().nth(limit.saturating_sub(1)).filter(|_| all.len() > limit);
+    let next_page_token =
+        last.map(|(line, address)| format!("{line}/{}/{address}", address.dialect())).unwrap_or_default();
+    ListHeardReply { senders: all.into_values().take(limit).collect(), next_page_token, silent_nodes }
+}
+
+/// The replies, and the nodes that gave none.
+async fn ask_all<T, F: Future<Output = Result<Response<T>, Status>>>(
+    cluster: &Cluster,
+    call: impl Fn(ReceptionClient<cluster::peers::Peer>) -> F,
+) -> (Vec<T>, Vec<u64>) {
+    let nodes: Vec<NodeId> = cluster.state().state.membership.members.keys().copied().collect();
+    let client = |node| {
+        cluster.peer(node).ok().map(|peer| ReceptionClient::new(peer).max_decoding_message_size(REPLY_BYTES_MAX))
+    };
+    let calls: Vec<_> = nodes.iter().map(|node| client(*node).map(&call)).collect();
+    let replies = join_all(calls.into_iter().map(answer)).await;
+    let silent = nodes.iter().zip(&replies).filter(|(_, reply)| reply.is_none()).map(|(node, _)| node.0).collect();
+    (replies.into_iter().flatten().collect(), silent)
+}
+
+async fn answer<T>(call: Option<impl Future<Output = Result<Response<T>, Status>>>) -> Option<T> {
+    Some(timeout(ANSWER_TIMEOUT, call?).await.ok()?.ok()?.into_inner())
+}
+
+fn merged(one: HeardSender, other: HeardSender) -> HeardSender {
+    let (mut later, earlier) = if one.last_heard > other.last_heard { (one, other) } else { (other, one) };
+    later.gateways.extend(earlier.gateways);
+    later.gateways.sort_by(|one, other| (&one.gateway, other.last_heard).cmp(&(&other.gateway, one.last_heard)));
+    later.gateways.dedup_by(|one, other| one.gateway == other.gateway);
+    later.gateways.sort_by_key(|signal| std::cmp::Reverse(signal.rssi_dbm));
+    later
+}
+
+fn address(dialect: &str, text: &str) -> Option<Address> {
+    Address::parse(dialect.parse().ok()?, text).ok()
+}
+
+/// The position that a page token names.
+pub fn position(token: &str) -> Option<Position> {
+    let (line, rest) = token.split_once('/')?;
+    let (dialect, text) = rest.split_once('/')?;
+    Some((LineId(line.parse().ok()?), address(dialect, text)?))
+}
+
+impl reception_server::Reception for Intake {
+    async fn senders(&self, request: Request<SendersRequest>) -> Result<Response<SendersReply>, Status> {
+        let intake = self.clone();
+        blocking(move || SendersReply { senders: intake.list_senders(request.get_ref()) }).await
+    }
+
+    async fn gateways(&self, _: Request<GatewaysRequest>) -> Result<Response<GatewaysReply>, Status> {
+        let sources = lock(&self.sources).clone();
+        let of_source = |(line, source): (&LineId, &crate::Source)| {
+            let report = |gateway: &crate::heard::Gateway| {
+                let mut meters = Vec::new();
+                // Writing into a Vec cannot fail.
+                let _ = gateway.meters.serialize_into(&mut meters);
+                GatewayReport { line: line.0, name: gateway.name.clone(), last_delivery: gateway.last_delivery, meters }
+            };
+            lock(&source.heard).gateways.iter().map(report).collect::<Vec<_>>()
+        };
+        blocking(move || GatewaysReply { gateways: sources.iter().flat_map(of_source).collect() }).await
+    }
+}
+
+async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<Response<T>, Status> {
+    spawn_blocking(work).await.map(Response::new).map_err(|error| Status::internal(error.to_string()))
+}
+
+impl Intake {
+    fn list_senders(&self, request: &SendersRequest) -> Vec<ListedSender> {
+        let (state, after, mut listed) = (self.state(), position(&request.after), Vec::new());
+        for line in
+            request.lines.iter().map(|line| LineId(*line)).filter(|line| after.is_none_or(|(it, _)| it <= *line))
+        {
+            let Some(source) = lock(&self.sources).get(&line).cloned() else { continue };
+            let after = after.filter(|(it, _)| *it == line).map(|(_, address)| address);
+            let limit = (request.limit as usize).saturating_sub(listed.len());
+            listed.extend(senders_of(&lock(&source.heard), &state, line, request, after, limit));
+        }
+        listed
+    }
+}
+
+fn senders_of(
+    table: &HeardTable,
+    state: &State,
+    line: LineId,
+    request: &SendersRequest,
+    after: Option<Address>,
+    limit: usize,
+) -> Vec<ListedSender> {
+    let wanted = state.registry.meter(MeterId(request.meter)).map(|meter| meter.address);
+    let search = request.search.trim().to_ascii_uppercase();
+    let is_listed = |(address, _): &(&Address, &Sender)| {
+        let meter = || state.registry.meter_heard(line, **address).map(|meter| meter.id.0);
+        // Without the registry first: this may look at every sender.
+        (request.meter == 0 || wanted.is_some_and(|wanted| may_be(wanted, **address)) && meter() == Some(request.meter))
+            && (search.is_empty() || address.to_string().contains(&search))
+            && !(request.only_unregistered && meter().is_some())
+    };
+    let [strangers, registered] = table.senders(after.map_or(Bound::Unbounded, Bound::Excluded));
+    // A removed meter is among the strangers again once it is heard.
+    let registered = registered.take(if request.only_unregistered { 0 } else { usize::MAX });
+    let found: BTreeMap<_, _> =
+        strangers.filter(is_listed).take(limit).chain(registered.filter(is_listed).take(limit)).collect();
+    let listed =
+        |(address, sender)| ListedSender { line: line.0, sender: Some(message(table, state, (line, address), sender)) };
+    found.into_iter().take(limit).map(|(address, sender)| (*address, sender)).map(listed).collect()
+}
+
+fn may_be(registered: Address, sender: Address) -> bool {
+    match (registered, sender) {
+        (Address::MbusSecondary { id, .. }, Address::MbusSecondary { id: sent, .. }) => id == sent,
+        (Address::Cjt188(_), Address::Cjt188(_)) => true,
+        _ => registered == sender,
+    }
+}
+
+fn message(table: &HeardTable, state: &State, (line, address): Position, sender: &Sender) -> HeardSender {
+    let (serial_number, manufacturer, medium) = match address {
+        Address::MbusSecondary { id, manufacturer, medium, .. } => (
+            format!("{id:08X}"),
+            if manufacturer == ANY_MANUFACTURER { String::new() } else { words::manufacturer(manufacturer) },
+            if medium == 0xFF { String::new() } else { protocol::telegram::radio_medium(medium) },
+        ),
+        _ => (address.to_string(), String::new(), String::new()),
+    };
+    let signal = |signal: &crate::heard::Signal| GatewaySignal {
+        gateway: table.gateways.get(usize::from(signal.gateway)).map(|it| it.name.clone()).unwrap_or_default(),
+        rssi_dbm: signal.rssi_dbm.map(i32::from),
+        snr_db: signal.snr_db.map(i32::from),
+        last_heard: signal.last_heard,
+    };
+    let meter = state.registry.meter_heard(line, address).map(|meter| meter.name.clone());
+    let line = state.registry.lines.get(&line).map(|line| line.spec.name.clone()).unwrap_or_default();
+    let (dialect, address) = (address.dialect().name().to_owned(), address.to_string());
+    // An import would take a name that exists for a change of that meter.
+    let names = [format!("{manufacturer} {serial_number}").trim().replace(' ', "-"), format!("{line}-{address}")];
+    let name = names.into_iter().find(|name| state.registry.meter_named(name).is_none()).unwrap_or_default();
+    let suggestion = MeterSpec {
+        name,
+        line: line.clone(),
+        dialect: dialect.clone(),
+        address: address.clone(),
+        ..MeterSpec::default()
+    };
+    HeardSender {
+        line,
+        dialect,
+        address,
+        serial_number,
+        manufacturer,
+        medium,
+        suggestion: meter.is_none().then_some(suggestion),
+        meter: meter.unwrap_or_default(),
+        outcome: sender.outcome.to_owned(),
+        last_heard: sender.last_heard,
+        gateways: sender.signals.iter().map(signal).collect(),
+    }
+}

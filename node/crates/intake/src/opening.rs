@@ -1,0 +1,82 @@
+//! Opens a message with the keys of its sender, and reads it for the meter that it is from.
+
+use protocol::heard::Content;
+use protocol::mbus::compact::Formats;
+use protocol::meter::{Address, LineId};
+use protocol::pushed::{self, Plain, Unread};
+use protocol::wmbus::{Access, MessageCounter, Protection, Telegram, Values};
+use raft_store::state::UnixMillis;
+use raft_store::state::radio::{Radio, StoredKey};
+
+use crate::reading::Reader;
+
+/// What the messages of a source are opened with.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Opener<'a> {
+    pub(crate) radio: &'a Radio,
+    pub(crate) source: LineId,
+    pub(crate) formats: &'a Formats,
+    pub(crate) trusts_receiver: bool,
+}
+
+#[derive(Debug)]
+pub(crate) struct Opened<'a> {
+    pub(crate) plain: Result<Plain<'a>, Unread>,
+    /// Whether there is a key for its sender.
+    has_key: bool,
+    /// Of a telegram whose MAC fits.
+    pub(crate) counter: Option<MessageCounter>,
+}
+
+impl Opener<'_> {
+    pub(crate) fn open<'a>(&self, content: &'a Content) -> Opened<'a> {
+        let stored = self.keys(content);
+        let keys: Vec<_> = stored.iter().map(|stored| stored.key).collect();
+        let plain = pushed::open(
+            content,
+            &Access { keys: &keys, formats: self.formats, trusts_receiver: self.trusts_receiver },
+        );
+        let (mut has_key, mut counter) = (!keys.is_empty(), None);
+        if let Ok(Plain::Wireless(message)) = &plain {
+            has_key |= self.radio.keys_of(self.source, message.sender.id, message.sender.manufacturer).next().is_some();
+            let key =
+                message.key.and_then(|nth| stored.get(nth)).filter(|_| message.protection == Protection::Authenticated);
+            counter = key.zip(message.counter).map(|(key, value)| MessageCounter { key: key.number, value });
+        }
+        Opened { plain, has_key, counter }
+    }
+
+    /// Those of the meter, and of the adapter that transmits for it.
+    fn keys(&self, content: &Content) -> Vec<StoredKey> {
+        let Content::Wmbus { bytes, framing } = content else { return Vec::new() };
+        let Ok(telegram) = Telegram::parse(bytes, *framing) else { return Vec::new() };
+        let adapter = Some(telegram.transmitter()).filter(|adapter| *adapter != telegram.sender());
+        let senders = std::iter::once(telegram.sender()).chain(adapter);
+        senders.flat_map(|sender| self.radio.keys_of(self.source, sender.id, sender.manufacturer)).copied().collect()
+    }
+}
+
+impl Opened<'_> {
+    /// The meter behind an adapter, which an encrypted link layer hides until it is opened.
+    pub(crate) fn inner_sender(&self) -> Option<Address> {
+        if let Ok(Plain::Wireless(message)) = &self.plain { Some(message.sender.address()) } else { None }
+    }
+
+    /// `None` for a format frame.
+    pub(crate) fn values(&self, reader: &Reader<'_>, at: u64) -> Result<Option<Values>, Unread> {
+        let plain = self.plain.as_ref().map_err(Clone::clone)?;
+        if let (Plain::Wireless(message), true) = (plain, self.has_key) {
+            reader.refuse_clear_text(message)?;
+        }
+        reader.values(plain, UnixMillis(at))
+    }
+
+    /// What became of it as far as its key goes, as `HeardSender.outcome` of radio.proto has it.
+    pub(crate) fn outcome(&self) -> &'static str {
+        match &self.plain {
+            Ok(Plain::Wireless(message)) if message.protection == Protection::Clear => "clear",
+            Ok(_) => "decoded",
+            Err(unread) => unread.code,
+        }
+    }
+}

@@ -1,0 +1,42 @@
+//! Why nothing was heard of a meter that pushes: its own silence, or that of its gateways.
+
+use std::collections::BTreeMap;
+
+use roaring::RoaringTreemap;
+
+/// By the id of the source.
+pub type GatewayCoverage = BTreeMap<u64, SourceCoverage>;
+
+/// What is known of the gateways of one source. Moments are Unix ms.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct SourceCoverage {
+    /// Of earlier deliveries nothing is known.
+    pub known_since: u64,
+    /// The last delivery of each, and the meters that it has heard.
+    pub gateways: Vec<(u64, RoaringTreemap)>,
+}
+
+impl SourceCoverage {
+    /// Whether nothing has arrived `since` from any gateway that has heard `meter`; if none has, from any at all.
+    pub fn is_silent(&self, meter: u64, since: u64) -> bool {
+        let [silent, delivering] =
+            [true, false].map(|is_silent| self.gateways.iter().filter(move |(last, _)| (*last < since) == is_silent));
+        let hears = |(_, meters): &(u64, RoaringTreemap)| meters.contains(meter);
+        let has_own = silent.clone().any(hears);
+        self.known_since <= since && !delivering.clone().any(|gateway| !has_own || hears(gateway))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn gateways_are_blamed_only_if_all_that_hear_the_meter_are_known_to_be_silent() {
+        let gateways = vec![(100, [1, 2].into()), (900, [2, 3].into())];
+        let source = SourceCoverage { known_since: 50, gateways };
+        assert_eq!([1, 2, 3, 4].map(|meter| source.is_silent(meter, 500)), [true, false, false, false]);
+        assert_eq!([1, 2, 3, 4].map(|meter| source.is_silent(meter, 1_000)), [true; 4]);
+        assert!(!SourceCoverage { known_since: 600, ..source }.is_silent(1, 500));
+    }
+}

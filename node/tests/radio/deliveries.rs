@@ -1,0 +1,199 @@
+//! Deliveries by HTTP: their slots, their refusals, the ledger and the bill.
+
+use serde_json::json;
+use test_support::wmbus::{ALLOCATOR, ROOM_SENSOR, RadioMeter, Record, hex};
+
+use super::network::{HOUR, KEY, KWH, Network, heard, heat_meter, now, time};
+use crate::billing::office::pick;
+use crate::harness::{access, eventually};
+
+#[tokio::test]
+async fn a_backlog_lands_in_its_slots_and_each_keeps_its_earliest_telegram_whichever_node_gets_it_when() {
+    let Some(mut network) = Network::start(3, "").await else { return };
+    let meter = heat_meter(12_345_678);
+    network.register(meter, "");
+    network.add_key("12345678", &KEY);
+    let counted = |hours: u64, minutes: u64| (20_000 - hours * 60 + minutes) as u32;
+    let telegram = |hours, minutes, gateway| {
+        let telegram = meter.mode7(&KEY, counted(hours, minutes), &[Record::kwh(counted(hours, minutes))]);
+        heard(&telegram, network.ago(hours, minutes), gateway)
+    };
+    let week = |minutes: &[u64], gateway| -> Vec<_> {
+        (1..=168)
+            .flat_map(|hours| minutes.iter().map(move |minutes| (hours, *minutes)))
+            .map(|(it, at)| telegram(it, at, gateway))
+            .collect()
+    };
+    assert_eq!(network.post(0, &week(&[40, 20, 21], "north")).await, "168|336|0|0|0");
+    network.expect("SELECT COUNT(*) FROM reading", &["168"]).await;
+    let (earlier, again) = (week(&[5, 20], "far-south"), week(&[20], "north"));
+    assert_eq!(network.post(1, &earlier).await, "168|168|0|0|0");
+    // What was acknowledged survives.
+    network.nodes[1].kill();
+    network.nodes[1].start();
+    assert_eq!(network.post(2, &again).await, "168|0|0|0|0");
+    let rows: Vec<_> = (1..=168).rev().map(|hours| format!("{hours}|{}|5|1", counted(hours, 5))).collect();
+    let columns = format!("{KWH}, MINUTE(read_at), JSON_EXTRACT(extra, '$.arrived_at') >= {}", network.hour);
+    network.expect_past("reading", meter, &columns, &rows).await;
+
+    // A node that has heard nothing of the meter takes an old telegram for new; the leader knows better.
+    let replay = heard(&meter.mode7(&KEY, counted(9, 0), &[Record::kwh(counted(9, 0))]), network.hour, "north");
+    assert_eq!(network.post(0, std::slice::from_ref(&replay)).await, "0|0|0|0|1 replayed");
+    assert_eq!(network.post(1, &[replay]).await, "1|0|0|0|0");
+    network.expect("SELECT reason FROM missed WHERE node_id > 0", &["replayed"]).await;
+    let fresh = meter.mode7(&KEY, 20_000, &[Record::kwh(20_000)]);
+    let mut forged = fresh.clone();
+    forged[20] ^= 1;
+    assert_eq!(network.post(1, &[heard(&forged, network.hour + 1, "north")]).await, "0|0|0|0|1 bad-mac");
+    assert_eq!(network.post(1, &[heard(&fresh, network.hour + 2, "north")]).await, "1|0|0|0|0");
+    let newest = format!(
+        "SELECT {KWH}, (SELECT COUNT(*) FROM missed WHERE node_id > 0) FROM reading ORDER BY slot DESC LIMIT 1"
+    );
+    network.expect(&newest, &["20000|0"]).await;
+    let listed = network.admin.json("radio heard --meter 12345678");
+    assert_eq!(pick(&listed["senders"][0], "address outcome"), format!("{}|decoded", meter.address()));
+}
+
+#[tokio::test]
+async fn a_delivery_token_only_delivers_and_bad_deliveries_are_refused_with_the_reason() {
+    let Some(network) = Network::start(1, "?zone=Asia/Shanghai").await else { return };
+    let (admin, token, meter) = (&network.admin, &network.token, heat_meter(7));
+    network.register(meter, "");
+    let (telegram, bearer) = (meter.clear(&[Record::kwh(5)]), format!("Authorization: Bearer {token}\r\n"));
+    let code = async |path: &str, headers: &str, body: &str| {
+        let (status, answer) = network.request(0, path, headers, body).await;
+        format!("{status} {}", answer["code"].as_str().or(answer["errors"][0]["code"].as_str()).unwrap_or_default())
+    };
+    let sound = heard(&telegram, network.ago(9, 0), "roof");
+    let of_user = format!("Authorization: Bearer {}\r\n", access::token(&network.nodes[0].data_dir));
+    assert_eq!(code("/push", "", &sound).await, "401 token-invalid");
+    assert_eq!(code("/push", &of_user, &sound).await, "401 token-invalid");
+    assert!(network.nodes[0].request("GET", "/metrics", &bearer, "").await.starts_with("HTTP/1.1 401"));
+    assert_eq!(code("/push", &bearer, "good morning").await, "400 bad-message");
+    assert_eq!(code("/push", &format!("{bearer}Content-Encoding: gzip\r\n"), "x").await, "415 compressed");
+    assert_eq!(code("/push", &bearer, &heard(&telegram, now() + HOUR, "roof")).await, "200 time-ahead");
+    assert_eq!(code("/push", &bearer, &heard(&telegram, now() - 70 * 24 * HOUR, "roof")).await, "200 time-too-old");
+    assert!(
+        network.nodes[0].request("GET", &format!("/push?token={token}&msg=abc123"), "", "").await.contains("abc123")
+    );
+
+    // One bad line costs no other, and a time without a zone is in that of the line.
+    let local = time(network.ago(3, 0) + 8 * HOUR).replace('T', " ").replace('Z', ".000");
+    let lines = format!("\u{FEFF}nonsense\r\nT1;1;1;{local};90;20;00000007;0x{}\r\n", hex(&telegram));
+    let (status, receipt) = network.request(0, &format!("/push?token={token}&gateway=attic"), "", &lines).await;
+    assert_eq!((status, pick(&receipt, "stored refused")), (200, "1|1".to_owned()));
+    network.expect_past("reading", meter, KWH, &["3|5"]).await;
+
+    admin.is_refused("meter add wired town 5", "dialect wmbus");
+    admin.is_refused("scan town", "only listens");
+    admin.is_refused("line add second push://?source=nowhere", "names no line");
+    admin.run("line add second push://?source=town");
+    admin.is_refused("meter add stray second 9 dialect=wmbus", "register them on town");
+    admin.is_refused("command submit 7 read-now --wait", "only transmits");
+    admin.run(&format!("radio token remove {token}"));
+    assert_eq!(code("/push", &bearer, &sound).await, "401 token-invalid");
+}
+
+#[tokio::test]
+async fn strangers_are_listed_without_values_and_are_registered_from_the_list() {
+    let Some(network) = Network::start(1, "").await else { return };
+    let admin = &network.admin;
+    let [allocator, sensor] =
+        [(21, ALLOCATOR), (22, ROOM_SENSOR)].map(|(serial, medium)| RadioMeter { medium, ..heat_meter(serial) });
+    let units = [
+        Record::allocator_units(131),
+        Record::allocator_units(1_026).at_due_date(),
+        Record::date(25, 12, 31).at_due_date(),
+    ];
+    let telegrams = [
+        allocator.mode5(&KEY, 1, &units),
+        sensor.clear(&[Record::room_temp(2_150)]),
+        heat_meter(23).mode5(&[7; 16], 1, &[Record::kwh(1)]),
+    ];
+    let all = |hours| {
+        ["a", "mast"].map(|gateway| telegrams.clone().map(|it| heard(&it, network.ago(hours, 0), gateway))).concat()
+    };
+    network.add_key("21", &KEY);
+    assert_eq!(network.post(0, &all(2)).await, "0|0|6|0|0");
+    assert_eq!(
+        admin.list("radio heard --unregistered", "senders", "serial_number manufacturer outcome"),
+        ["00000021|XYZ|decoded", "00000022|XYZ|clear", "00000023|XYZ|no-key"]
+    );
+    admin.says("radio heard 00000022", &["room_sensor", "a -71 dBm, mast -74 dBm"]);
+    admin.run("radio register 00000021 --name 21");
+    admin.run("radio register 00000022");
+    admin.is_refused("radio register 00000022", "registered already");
+    assert_eq!(network.post(0, &all(1)).await, "2|2|2|0|0");
+    assert_eq!(admin.list("radio heard --unregistered", "senders", "serial_number"), ["00000023"]);
+    network.expect("SELECT COUNT(*) FROM reading", &["2"]).await;
+    admin.says("reading list --meter 21", &["allocator_units=131.0 units", "due_allocator_units=1026.0 units"]);
+    admin.says("reading list --meter 21 -o csv", &["2025-12-31", "allocator_units [mHCA]", ",131000,"]);
+    admin.says("reading list --meter XYZ-00000022", &["room_temp=21.50 °C"]);
+    let redecoded = admin.run("reading redecode --meter 21 -o json");
+    assert_eq!(
+        pick(
+            &serde_json::Deserializer::from_str(&redecoded).into_iter().flatten().next().expect("JSON"),
+            "unchanged changed skipped"
+        ),
+        "1|0|0"
+    );
+}
+
+#[tokio::test]
+async fn the_ledger_tells_a_silent_meter_from_a_silent_gateway_which_is_one_problem() {
+    let Some(network) = Network::start(1, "?silent_after=5s").await else { return };
+    let meters = [1, 2, 3, 4].map(heat_meter);
+    for meter in meters {
+        network.register(meter, "'schedule=every 2s'");
+    }
+    let live = |nth: usize, gateway: &str| {
+        json!({"wmbus": hex(&meters[nth].clear(&[Record::kwh(9)])), "gateway": gateway}).to_string()
+    };
+    network.post(0, &[live(0, "west"), live(1, "west"), live(2, "west"), live(2, "east"), live(3, "east")]).await;
+    let reasons = "SELECT GROUP_CONCAT(reason ORDER BY meter_id) FROM missed GROUP BY slot";
+    let east_goes_on = async || {
+        network.post(0, &[live(3, "east")]).await;
+        let has_reasons =
+            network.server.sql(reasons)?.lines().any(|it| it == "gateway-silent,gateway-silent,not-heard");
+        let problems =
+            network.nodes[0].status(false).await?.problems.into_iter().filter(|it| it.code.contains("silent"));
+        let problems: Vec<_> = problems.map(|it| it.what).collect();
+        (has_reasons && matches!(problems.as_slice(), [only] if only.starts_with("gateway west of line town")))
+            .then_some(())
+    };
+    eventually("only the western gateway is silent", east_goes_on).await;
+    network
+        .expect("SELECT COUNT(*) FROM slot_ledger WHERE outcome = 'unaccounted' OR reason = 'no-owner'", &["0"])
+        .await;
+    network.admin.run("radio forget town west");
+    assert_eq!(network.admin.list("radio gateways", "gateways", "name meters"), ["east|2"]);
+}
+
+#[tokio::test]
+async fn a_bill_takes_pushed_readings_and_leaves_out_what_measures_no_heat() {
+    let Some(network) = Network::start(1, "").await else { return };
+    let (admin, meter, sensor) = (&network.admin, heat_meter(1), RadioMeter { medium: ROOM_SENSOR, ..heat_meter(2) });
+    for device in [meter, sensor] {
+        network.register(device, "community=Park building=1 household=1");
+    }
+    let today = network.hour / (24 * HOUR) * 24 * HOUR;
+    let of_hour = |hours: u64| {
+        let at = today - (9 * 24 - hours) * HOUR + 30_000;
+        [
+            heard(&meter.clear(&[Record::kwh(5_000 + 2 * hours as u32)]), at, "a"),
+            heard(&sensor.clear(&[Record::room_temp(2_100)]), at, "a"),
+        ]
+    };
+    assert_eq!(network.post(0, &(0..=8 * 24).flat_map(of_hour).collect::<Vec<_>>()).await, "386|0|0|0|0");
+    network.expect("SELECT COUNT(*) FROM reading", &["386"]).await;
+    let [from, to] = [8, 2].map(|days| time(today - days * 24 * HOUR)[..10].to_owned());
+    admin.write("households.csv", "community,building,household,account,area\nPark,1,1,A-1,80\n");
+    admin.run("billing import households households.csv");
+    admin.run(&format!("tariff set heat --from {from} --currency EUR --heat-price 0.10"));
+    let run = pick(&admin.json(&format!("billing draft --from {from} --to {to}")), "id");
+    assert_eq!(
+        admin.list(&format!("billing statements {run}"), "statements", "heat_kwh total problems"),
+        ["288|28.80|"]
+    );
+    admin.run(&format!("billing issue {run} --yes"));
+}

@@ -1,0 +1,63 @@
+//! Keys and formats: what waits for them, and where they must not turn up.
+
+use test_support::wmbus::{RadioMeter, Record, hex};
+
+use super::network::{KEY, KWH, Network, heard, heat_meter};
+use crate::billing::office::pick;
+
+#[tokio::test]
+async fn a_telegram_waits_for_its_key_and_no_key_can_be_read_back() {
+    let Some(network) = Network::start(1, "").await else { return };
+    let (admin, meter) = (&network.admin, heat_meter(1_234_567));
+    network.register(meter, "");
+    let encrypted = |hours, kwh| heard(&meter.mode5(&KEY, 1, &[Record::kwh(kwh)]), network.ago(hours, 9), "roof");
+    let clear = |hours| heard(&meter.clear(&[Record::kwh(30)]), network.ago(hours, 1), "roof");
+    assert_eq!(network.post(0, &[encrypted(4, 10)]).await, "0|0|0|1|0 no-key");
+    network.add_key("--manufacturer XYZ", &[1; 16]);
+    assert_eq!(network.post(0, &[clear(3), clear(2)]).await, "0|0|0|2|0 clear-text clear-text");
+    network.expect_past("missed", meter, "reason", &["4|no-key", "3|clear-text", "2|clear-text"]).await;
+    assert_eq!(network.post(0, &[encrypted(3, 20)]).await, "0|0|0|1|0 wrong-key");
+
+    admin.write("keys.csv", &format!("Zählernummer;AES-Schlüssel\n1234567;{}\n7654321;\n", hex(&KEY)));
+    assert_eq!(pick(&admin.json("radio key import keys.csv --dry-run"), "added rows_without_key"), "1|1");
+    admin.says("radio key import keys.csv", &["1 key added"]);
+    admin.says("radio key import keys.csv", &["0 keys added, 1 known"]);
+    network.expect_past("reading", meter, &format!("{KWH}, MINUTE(read_at)"), &["4|10|9", "3|20|9"]).await;
+    network.expect_past("missed", meter, "reason", &["2|clear-text"]).await;
+    admin.run("meter set 1234567 profile=mbus-sends-clear-text --yes");
+    assert_eq!(network.post(0, &[clear(1)]).await, "1|0|0|0|0");
+
+    network.problems("backup-lacks-keys", 1).await;
+    admin.write("passphrase", "long enough to do");
+    admin.says("backup create plain.backup", &["lacks the meters' keys"]);
+    admin.run("backup create secret.backup --passphrase-file passphrase");
+    let digest = |line: &str| admin.json(&format!("backup verify {line}"))["meter_keys"].clone();
+    assert_eq!([digest("plain.backup"), digest("secret.backup --passphrase-file passphrase")], [0, 2]);
+    network.expect("SELECT COUNT(*) FROM audit WHERE what LIKE 'add 1 key for%'", &["2"]).await;
+    let shown =
+        ["radio key list", "audit", "meter export -", "radio heard -o json"].map(|line| admin.run(line)).concat();
+    let stored = network.server.sql("SELECT * FROM audit").expect("a table");
+    let logged = std::fs::read_to_string(network.nodes[0].log()).expect("a log");
+    let everything = [shown, stored, logged].concat().to_uppercase();
+    assert!(everything.contains("01234567") && !everything.contains(&hex(&KEY)));
+    assert!(!std::fs::read(admin.path("plain.backup")).expect("a file").windows(16).any(|bytes| bytes == KEY));
+}
+
+#[tokio::test]
+async fn a_format_that_one_node_learns_of_one_meter_serves_all_also_after_a_restart() {
+    let Some(mut network) = Network::start(2, "").await else { return };
+    let [one, other] = [1, 2].map(|serial| RadioMeter { maker: *b"KAM", ..heat_meter(serial) });
+    network.register(one, "");
+    network.register(other, "");
+    let records = |kwh| [Record::kwh(kwh), Record::litres(kwh * 20)];
+    let compact =
+        [(3, 10), (2, 20)].map(|(hours, kwh)| [heard(&one.compact(&records(kwh)), network.ago(hours, 0), "roof")]);
+    assert_eq!(network.post(1, &compact[0]).await, "0|0|0|1|0 format-unknown");
+    assert_eq!(network.post(0, &[heard(&other.clear(&records(7)), network.ago(1, 0), "roof")]).await, "1|0|0|0|0");
+    network.expect_past("reading", one, KWH, &["3|10"]).await;
+    network.nodes[1].kill();
+    network.nodes[1].start();
+    network.nodes[1].ready().await;
+    assert_eq!(network.post(1, &compact[1]).await, "1|0|0|0|0");
+    network.expect_past("reading", one, KWH, &["3|10", "2|20"]).await;
+}

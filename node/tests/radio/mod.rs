@@ -1,0 +1,7 @@
+//! Meters that push, on real nodes with a database: as an engineer sets them up, and as gateways deliver.
+
+mod broker;
+mod deliveries;
+mod keys;
+mod network;
+mod receivers;
