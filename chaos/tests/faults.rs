@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use crate::common::{Master, TIMING, config, end, field, is_true, reading, said, target, values};
 use chaos::judge::database::{Row, Tables};
 use chaos::judge::{Options, judge};
 use chaos::ledger::{Event, ValveIs};
@@ -11,6 +10,8 @@ use futures::future::join_all;
 use protocol::exchange::{Answer, Exchange, LineFault, Target};
 use protocol::meter::{Action, Dialect, Quality, ValveState};
 use protocol::modbus::Framing;
+
+use crate::common::{Master, TIMING, config, end, field, is_true, reading, said, target, values};
 
 const MODBUS_PROFILE: &str = "modbus-onicon-system-10";
 const DIALECTS: [Dialect; 3] = [Dialect::Mbus, Dialect::Cjt188, Dialect::Modbus];
@@ -20,6 +21,7 @@ fn address(dialect: Dialect) -> (&'static str, Option<&'static str>) {
         Dialect::Mbus => ("5", None),
         Dialect::Cjt188 => ("11110012345678", None),
         Dialect::Modbus => ("5", Some(MODBUS_PROFILE)),
+        Dialect::Lorawan => unreachable!("no line has one"),
     }
 }
 

@@ -46,10 +46,14 @@ pub struct Network {
 impl Network {
     /// With the source `town`, whose meters are due every hour.
     pub async fn start(nodes: usize, options: &str) -> Option<Self> {
+        Self::start_with(nodes, options, "").await
+    }
+
+    /// `more` settings go on in the section `[ledger]`.
+    pub async fn start_with(nodes: usize, options: &str, more: &str) -> Option<Self> {
         let dir = tempfile::tempdir().expect("a scratch directory");
         let server = Server::start(&dir.path().join("database"))?;
-        let settings =
-            format!("[mysql]\nendpoints = [\"{}\"]\n[ledger]\nevery = \"250ms\"\ngrace = \"1s\"\n", server.url());
+        let settings = format!("[mysql]\nendpoints = [\"{}\"]\n[ledger]\nevery = \"250ms\"\n{more}", server.url());
         let nodes = cluster(dir.path(), nodes, &settings).await;
         let admin = Clerk::admin(dir.path(), &nodes[0]);
         let add = format!("line add town push://{options} 'schedule=every 1h'");
