@@ -342,3 +342,9 @@ fn the_message_of_a_receiver_stands_in_place_of_hex_digits() {
     let (code, text) = decode(&["b0F443A63010000900104A46A780306A647001B9680F8"]);
     assert!(code == Some(0) && text.contains(r#""source":"cul""#) && text.contains(r#""rssi_dbm":-78,"#), "{text}");
 }
+
+#[test]
+fn a_wireless_telegram_that_is_taken_for_a_wired_one_is_refused_with_the_option() {
+    let (code, told) = decode(&["0F443A63010000900104780306A64700"]);
+    assert!(code == Some(1) && told.contains("add --protocol wmbus"), "{told}");
+}

@@ -96,7 +96,7 @@ async fn the_broker_keeps_uplinks_while_no_node_runs_and_a_valve_counts_as_moved
     network.expect(&format!("SELECT {KWH} FROM reading ORDER BY slot"), &["100", "110"]).await;
 
     let admin = &network.admin;
-    let id = pick(&admin.json("command submit valve valve-percent=40"), "id");
+    let id = pick(&admin.json("command submit valve valve-percent=40 --yes"), "id");
     let state = || pick(&admin.json(&format!("command show {id}")), "state");
     server.uplink(VALVE, now(), 85, &[0x05, 0x92, 60]).await;
     while server.downlinks.is_empty() {

@@ -2,6 +2,7 @@
 
 use serde_json::json;
 use test_support::wmbus::{ALLOCATOR, ROOM_SENSOR, RadioMeter, Record, hex};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
 use super::network::{HOUR, KEY, KWH, Network, heard, heat_meter, now, time};
 use crate::billing::office::pick;
@@ -24,10 +25,11 @@ async fn a_backlog_lands_in_its_slots_and_each_keeps_its_earliest_telegram_which
             .map(|(it, at)| telegram(it, at, gateway))
             .collect()
     };
-    assert_eq!(network.post(0, &week(&[40, 20, 21], "north")).await, "168|336|0|0|0");
+    // A node doubts the first counter that it hears, and so writes one more telegram of that slot.
+    assert_eq!(network.post(0, &week(&[40, 20, 21], "north")).await, "169|335|0|0|0");
     network.expect("SELECT COUNT(*) FROM reading", &["168"]).await;
     let (earlier, again) = (week(&[5, 20], "far-south"), week(&[20], "north"));
-    assert_eq!(network.post(1, &earlier).await, "168|168|0|0|0");
+    assert_eq!(network.post(1, &earlier).await, "169|167|0|0|0");
     // What was acknowledged survives.
     network.nodes[1].kill();
     network.nodes[1].start();
@@ -76,6 +78,15 @@ async fn a_delivery_token_only_delivers_and_bad_deliveries_are_refused_with_the_
     assert!(
         network.nodes[0].request("GET", &format!("/push?token={token}&msg=abc123"), "", "").await.contains("abc123")
     );
+
+    let node = &network.nodes[0];
+    let mut stream =
+        access::encrypted([127, 0, 0, 1].into(), &node.data_dir, &node.address(), b"http/1.1").await.expect("a port");
+    let head = format!("POST /push HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5000000\r\n{bearer}\r\n");
+    stream.write_all(head.as_bytes()).await.expect("it listens");
+    let mut status = [0; 12];
+    stream.read_exact(&mut status).await.expect("an answer before the body is sent");
+    assert_eq!(&status, b"HTTP/1.1 413");
 
     // One bad line costs no other, and a time without a zone is in that of the line.
     let local = time(network.ago(3, 0) + 8 * HOUR).replace('T', " ").replace('Z', ".000");
@@ -126,10 +137,10 @@ async fn strangers_are_listed_without_values_and_are_registered_from_the_list() 
     assert_eq!(network.post(0, &all(1)).await, "2|2|2|0|0");
     assert_eq!(admin.list("radio heard --unregistered", "senders", "serial_number"), ["00000023"]);
     network.expect("SELECT COUNT(*) FROM reading", &["2"]).await;
-    admin.says("reading list --meter 21", &["allocator_units=131.0 units", "due_allocator_units=1026.0 units"]);
-    admin.says("reading list --meter 21 -o csv", &["2025-12-31", "allocator_units [mHCA]", ",131000,"]);
-    admin.says("reading list --meter XYZ-00000022", &["room_temp=21.50 °C"]);
-    let redecoded = admin.run("reading redecode --meter 21 -o json");
+    admin.says("reading list 21", &["allocator_units=131.0 units", "due_allocator_units=1026.0 units"]);
+    admin.says("reading list 21 -o csv", &["2025-12-31", "allocator_units [mHCA]", ",131000,"]);
+    admin.says("reading list XYZ-00000022", &["room_temp=21.50 °C"]);
+    let redecoded = admin.run("reading redecode 21 --yes -o json");
     assert_eq!(
         pick(
             &serde_json::Deserializer::from_str(&redecoded).into_iter().flatten().next().expect("JSON"),
@@ -193,8 +204,62 @@ async fn a_bill_takes_pushed_readings_and_leaves_out_what_measures_no_heat() {
     admin.run(&format!("tariff set heat --from {from} --currency EUR --heat-price 0.10"));
     let run = pick(&admin.json(&format!("billing draft --from {from} --to {to}")), "id");
     assert_eq!(
-        admin.list(&format!("billing statements {run}"), "statements", "heat_kwh total problems"),
+        admin.list(&format!("billing statements {run}"), "statements", "heat_kwh amount problems"),
         ["288|28.80|"]
     );
     admin.run(&format!("billing issue {run} --yes"));
+}
+
+#[tokio::test]
+async fn an_earlier_telegram_that_comes_late_gives_its_day_its_own_time_and_a_meter_without_any_is_a_problem() {
+    let Some(network) = Network::start(1, "").await else { return };
+    let (meter, day) = (heat_meter(1), (network.hour / (24 * HOUR) - 3) * 24 * HOUR);
+    network.register(meter, "'schedule=daily 00:00'");
+    let noted =
+        "SELECT HOUR(read_at), energy_last_joule DIV 3600000 FROM late_reading JOIN reading_day USING (meter_id)";
+    for (hour, kwh) in [(23, 1_052), (9, 1_000), (0, 960)] {
+        network.post(0, &[heard(&meter.clear(&[Record::kwh(kwh)]), day + hour * HOUR, "roof")]).await;
+        network.expect(noted, &[format!("{hour}|{kwh}")]).await;
+    }
+
+    let locked = heat_meter(2);
+    network.register(locked, "");
+    network.post(0, &[heard(&locked.mode5(&KEY, 1, &[Record::kwh(1)]), network.ago(26, 0), "roof")]).await;
+    assert_eq!(
+        network.problems("radio-meters-unread", 1).await,
+        ["line town has 1 meter without a reading for a day, such as 2"]
+    );
+    network.add_key("2", &KEY);
+    network.problems("radio-meters-unread", 0).await;
+}
+
+#[tokio::test]
+async fn a_full_spool_says_retry_later_and_what_is_sent_again_is_stored_once() {
+    let Some(network) = Network::start_with(1, "", "[spool]\nmax_bytes = \"1MiB\"\npull_bytes = \"64KiB\"\n").await
+    else {
+        return;
+    };
+    let meters: Vec<_> = (1..=12).map(heat_meter).collect();
+    meters.iter().for_each(|meter| network.register(*meter, ""));
+    let bearer = format!("Authorization: Bearer {}\r\n", network.token);
+    let backlog = |meter: &RadioMeter| -> Vec<_> {
+        let padded = |kwh| [vec![Record::kwh(kwh)], vec![Record::return_temp(4_000); 20]].concat();
+        (1..=700)
+            .map(|hours| heard(&meter.clear(&padded(9_000 - hours as u32)), network.ago(hours, 0), "roof"))
+            .collect()
+    };
+    network.expect("SELECT COUNT(*) FROM meter", &["12"]).await;
+    network.server.sql("RENAME TABLE reading TO elsewhere").expect("the table exists");
+    let mut statuses = Vec::new();
+    for meter in &meters {
+        statuses.push(network.request(0, "/push", &bearer, &backlog(meter).join("\n")).await.0);
+    }
+    assert_eq!((statuses.first(), statuses.last()), (Some(&200), Some(&503)));
+    network.server.sql("RENAME TABLE elsewhere TO reading").expect("the table exists");
+    for (meter, _) in meters.iter().zip(statuses).filter(|(_, status)| *status == 503) {
+        let body = backlog(meter).join("\n");
+        eventually("it is taken", async || (network.request(0, "/push", &bearer, &body).await.0 == 200).then_some(()))
+            .await;
+    }
+    network.expect("SELECT COUNT(*) FROM reading", &["8400"]).await;
 }

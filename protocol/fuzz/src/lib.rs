@@ -336,7 +336,7 @@ const MOMENT: CivilTime = CivilTime { year: 2026, month: 10, day: 1, hour: 0, mi
 fn look_back(address: Address, timing: Timing, cursor: Cursor<'_>) {
     let profile = match address.dialect() {
         Dialect::Cjt188 => "months",
-        Dialect::Mbus | Dialect::Modbus => "turned",
+        Dialect::Mbus | Dialect::Modbus | Dialect::Lorawan => "turned",
     };
     let target = Target { address, timing, profile: Some(profile.to_owned()), catalogue: KEEPERS.clone() };
     drive(address, Exchange::history(&target, MOMENT), cursor);

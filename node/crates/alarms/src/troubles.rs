@@ -27,7 +27,7 @@ pub struct FoundTrouble {
 fn identifying(code: &str) -> &'static [&'static str] {
     match code {
         "gateway-silent" => &["gateway"],
-        "line-silent" | "line-overloaded" | "radio-gateways-silent" => &["line"],
+        "line-silent" | "line-overloaded" | "radio-gateways-silent" | "radio-meters-unread" => &["line"],
         "radio-gateway-silent" => &["line", "gateway"],
         "building-silent" => raft_store::state::registry::BUILDING_LABELS,
         "meters-silent" => &["reason"],

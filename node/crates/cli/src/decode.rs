@@ -24,7 +24,7 @@ use protocol::mbus::compact::Formats;
 use protocol::meter::Dialect;
 use protocol::telegram::json::Json;
 use protocol::telegram::{Fault, Told, explain, front, next_telegram, pushed, reply, rules};
-use protocol::wmbus::Key;
+use protocol::wmbus::{self, Key};
 
 use self::stored::StoredPreview;
 use super::profile::named;
@@ -212,7 +212,7 @@ fn tell_line(line: &str, args: &Args, format: Format, decoder: &mut Decoder<'_>)
                     at += length;
                     continue;
                 }
-                (Err(fault), length)
+                (Err(with_hint(fault, rest)), length)
             }
         };
         is_sound &= told.is_ok();
@@ -251,6 +251,14 @@ fn check_options(args: &Args, protocol: Protocol, has_messages: bool) -> Result<
 fn with_remedy(mut fault: Fault) -> Fault {
     if fault.code == "ambiguous" {
         fault.message.push_str("; here --layout names it");
+    }
+    fault
+}
+
+/// A wireless telegram has no mark of its own, so it is not taken for one unasked.
+fn with_hint(mut fault: Fault, bytes: &[u8]) -> Fault {
+    if wmbus::Telegram::parse(bytes, wmbus::Framing::detect(bytes)).is_ok() {
+        fault.message.push_str("; if it is wireless M-Bus, add --protocol wmbus");
     }
     fault
 }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use mysql_async::Row;
+use mysql_async::{Row, Value};
 use protocol::meter::{PUNCTUAL_MS, Quality, booked_at};
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, as_ms, cell, millis, only};
 use sql::row;
@@ -11,7 +11,7 @@ use sql::row;
 use crate::read::places::list;
 
 const MIGRATION: u32 = 12;
-const LATE: Table = Table { name: "late_reading", on_duplicate: OnDuplicate::Keep };
+const LATE: Table = Table { name: "late_reading", on_duplicate: OnDuplicate::Assign("read_at = {new:read_at}") };
 /// With so many readings a day no slot is open for longer than the hour that a bill allows at a boundary.
 pub const HOURLY: u64 = 24;
 
@@ -29,6 +29,22 @@ pub async fn note(session: &mut Session, late: Vec<(u64, u64, u64)>) -> Result<(
     let row = |(meter_id, slot, at)| Ok(row! { meter_id, slot: session.moment(slot)?, read_at: session.moment(at)? });
     let rows = late.into_iter().map(row).collect::<Result<_, DatabaseError>>()?;
     LATE.insert(session, rows).await.or_else(|error| if error.is_missing_table() { Ok(()) } else { Err(error) })
+}
+
+/// The meters and slots that are noted between two moments, with their times. `meters` is a list for SQL.
+pub async fn noted(
+    session: &mut Session,
+    meters: &str,
+    bounds: Vec<Value>,
+) -> Result<Vec<(u64, u64, u64)>, DatabaseError> {
+    let [slot, read_at] = ["slot", "read_at"].map(as_ms);
+    let sql = format!(
+        "SELECT meter_id, {slot}, {read_at} FROM late_reading WHERE meter_id IN ({meters}) AND slot >= ? AND slot < ?"
+    );
+    let rows = session
+        .select(&sql, bounds, |row| Some((cell(row, "meter_id")?, cell(row, "slot_ms")?, cell(row, "read_at_ms")?)))
+        .await;
+    rows.or_else(|error| if error.is_missing_table() { Ok(Vec::new()) } else { Err(error) })
 }
 
 /// By meter and slot. `sparse` are those of `meters` that have a day with fewer than [`HOURLY`] readings.

@@ -69,7 +69,7 @@ async fn day_rows(
     }
     let bounds = vec![session.moment(begin)?, session.moment(end)?];
     let mut samples = BTreeMap::<u64, Vec<_>>::new();
-    for row in session.query(&ReadingSample::query(&requests.meters()), bounds).await? {
+    for row in session.query(&ReadingSample::query(&requests.meters()), bounds.clone()).await? {
         let sample = ReadingSample::from_row(&row);
         let (meter, sample) = sample.ok_or_else(|| session.unexpected("table", "reading"))?;
         samples.entry(meter).or_default().push(sample);
@@ -77,7 +77,11 @@ async fn day_rows(
     let late = samples
         .iter()
         .flat_map(|(meter, samples)| day::late_slots(samples).into_iter().map(|(slot, at)| (*meter, slot, at)));
-    crate::late::note(session, late.collect()).await?;
+    // An earlier pushed reading may have replaced a late one.
+    let moved =
+        |(meter, slot, at)| Some((meter, slot, day::booked_at(samples.get(&meter)?, slot).filter(|now| *now != at)?));
+    let moved = crate::late::noted(session, &requests.meters(), bounds).await?.into_iter().filter_map(moved);
+    crate::late::note(session, late.chain(moved).collect()).await?;
     let row = |(meter, samples): (u64, Vec<_>)| (meter, day::row(meter, requests.day, (begin, end), &samples));
     Ok(samples.into_iter().map(row).collect())
 }

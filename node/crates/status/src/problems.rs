@@ -320,7 +320,10 @@ fn silent_meters(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     let problem = |cause: Silence| {
         let is_up_again = cause.parameters.get("reason").is_some_and(|reason| reason == WAS_DOWN);
         let is_line_silent = LINE_CAUSES.contains(&cause.code.as_str()) && !is_up_again;
-        let severity = if cause.meters > 0 && (is_line_silent || are_many_silent) {
+        // Its meters are not counted as silent, since others may hear them.
+        let line = cause.parameters.get("line").and_then(|name| view.applied.state.registry.line_named(name));
+        let is_deaf = is_line_silent && line.is_some_and(|line| line.spec.is_source());
+        let severity = if is_deaf || cause.meters > 0 && (is_line_silent || are_many_silent) {
             Severity::Critical
         } else {
             Severity::Warning

@@ -144,6 +144,7 @@ pub fn heard(node: u64, role: api::NodeRole, health: api::NodeHealth) -> HeardNo
 pub fn leader_view() -> LeaderViewReply {
     let state = api::database_status::State::Ok.into();
     LeaderViewReply {
+        unread: Vec::new(),
         fleet: None,
         term: 1,
         nodes: vec![

@@ -98,6 +98,11 @@ pub fn late_slots(samples: &[ReadingSample]) -> BTreeMap<u64, u64> {
     named.filter(|sample| sample.booked_at != sample.slot).map(|sample| (sample.slot, sample.booked_at)).collect()
 }
 
+/// The time at which the reading of `slot` is booked.
+pub fn booked_at(samples: &[ReadingSample], slot: u64) -> Option<u64> {
+    samples.iter().find(|sample| sample.slot == slot).map(|sample| sample.booked_at)
+}
+
 fn present(samples: &[ReadingSample], value: impl Fn(&ReadingSample) -> Option<i64>) -> Vec<i64> {
     samples.iter().filter_map(value).collect()
 }

@@ -37,6 +37,7 @@ fn reading(meter: u64, slot: u64, joule: i64) -> SpoolRecord {
         raw: vec![0x68, 0x00, 0xFF, 0x27],
         identity: "12345678".to_owned(),
         shape: 77,
+        ..SpooledReading::default()
     };
     SpoolRecord {
         meter,
@@ -50,6 +51,7 @@ fn reading(meter: u64, slot: u64, joule: i64) -> SpoolRecord {
         origin: 0,
         content: Some(Content::Reading(reading)),
         command: 0,
+        ..SpoolRecord::default()
     }
 }
 

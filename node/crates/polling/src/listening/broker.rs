@@ -34,7 +34,7 @@ impl ListeningTask {
             };
             let Err(error) = self.follow(subscriber, link).await;
             let code = if let BrokerError::Io(error) = &error { channel_code(error) } else { "broker-refuses" };
-            self.reporter.down(code, &error.to_string());
+            self.down(code, &error.to_string());
             pause = if started.elapsed() > pause_max { RECONNECT_MIN } else { (pause * 2).min(pause_max) };
             let (line, mut applied) = (self.held.line, self.context.applied.clone());
             tokio::select! {
@@ -46,7 +46,7 @@ impl ListeningTask {
 
     async fn follow(&mut self, subscriber: Subscriber<'_>, link: &mut BrokerLink) -> Result<Infallible, BrokerError> {
         let mut subscription = Subscription::open(subscriber).await?;
-        self.reporter.up();
+        self.up();
         loop {
             let mut messages = tokio::select! {
                 messages = subscription.receive() => messages?,

@@ -23,13 +23,15 @@ pub(super) struct ListeningTask {
     held: HeldLine,
     spec: Arc<LineSpec>,
     reporter: Reporter,
+    /// Whether it counts among the lines that are down. A channel that cannot be opened is counted by its link.
+    is_down: bool,
     /// Why the last message could not be used. Only a change is logged: a receiver repeats itself many times a second.
     last_error: &'static str,
 }
 
 impl ListeningTask {
     pub(super) fn new(context: LineContext, held: HeldLine, spec: Arc<LineSpec>) -> Self {
-        Self { reporter: context.conditions.add(held.line), context, held, spec, last_error: "" }
+        Self { reporter: context.conditions.add(held.line), context, held, spec, is_down: false, last_error: "" }
     }
 
     /// Until it is told to end. What the broker was not told of by then, it sends to the next owner.
@@ -52,6 +54,25 @@ impl ListeningTask {
         }
     }
 
+    fn up(&mut self) {
+        self.reporter.up();
+        self.count_as_down(false);
+    }
+
+    fn down(&mut self, code: &'static str, why: &str) {
+        self.reporter.down(code, why);
+        if !self.is_down {
+            tracing::warn!(line = %self.spec.name, why, "line is down");
+        }
+        self.count_as_down(true);
+    }
+
+    fn count_as_down(&mut self, is_down: bool) {
+        if std::mem::replace(&mut self.is_down, is_down) != is_down {
+            self.context.metrics.line_down(is_down);
+        }
+    }
+
     /// `None`: nothing of it may be acknowledged.
     async fn deliver(&mut self, delivery: Delivery) -> Option<Receipt> {
         let receipt = self.context.intake.deliver(delivery).await;
@@ -64,5 +85,11 @@ impl ListeningTask {
             tracing::warn!(line = %self.spec.name, code, error, "a pushed message is not stored");
         }
         receipt.ok()
+    }
+}
+
+impl Drop for ListeningTask {
+    fn drop(&mut self) {
+        self.count_as_down(false);
     }
 }

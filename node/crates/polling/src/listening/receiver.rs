@@ -39,6 +39,7 @@ impl ListeningTask {
                     link.failed(&error);
                 }
                 Err(down) => {
+                    self.count_as_down(false);
                     self.reporter.down(down.code, &down.why);
                     sleep_until(down.until).await;
                 }
@@ -58,10 +59,10 @@ impl ListeningTask {
             if !receiver.is_ready() {
                 let why =
                     format!("no {} confirms its set-up: check the model, the port and the baud rate", model.name());
-                self.reporter.down("receiver-silent", &why);
+                self.down("receiver-silent", &why);
                 continue;
             }
-            self.reporter.up();
+            self.up();
             while self.read_once(&mut receiver, channel, quiet_max).await? {}
             if model == Model::Text {
                 return Err(io::Error::new(io::ErrorKind::TimedOut, format!("nothing came for {quiet_max:?}")));

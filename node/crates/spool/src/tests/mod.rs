@@ -244,6 +244,7 @@ fn the_bytes_of_a_stored_record_are_the_same_in_every_release() {
         raw: vec![0x68, 0xFF],
         identity: "12345678".to_owned(),
         shape: 0,
+        ..SpooledReading::default()
     };
     let stored = SpoolRecord {
         meter: 1,
@@ -257,6 +258,7 @@ fn the_bytes_of_a_stored_record_are_the_same_in_every_release() {
         origin: 0,
         content: Some(Content::Reading(reading)),
         command: 300,
+        ..SpoolRecord::default()
     };
     let missed = SpoolRecord {
         kind: Kind::Scheduled.into(),

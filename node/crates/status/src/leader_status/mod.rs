@@ -17,7 +17,7 @@ use cluster::service::LeaderAnswers;
 pub use commit_watchers::WatchEnd;
 use commit_watchers::{CommitWatcher, CommitWatchers};
 use protocol::api::admin::{AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, RetentionStatus};
-use protocol::api::peer::{LeaderViewReply, RecentSlotsReply, SpoolRecord};
+use protocol::api::peer::{LeaderViewReply, RecentSlotsReply, SpoolRecord, UnreadMeters};
 use protocol::codes::Coded;
 use protocol::meter::MeterId;
 use raft_store::state::State;
@@ -50,14 +50,16 @@ struct StatusValues {
     /// The newest first.
     events: VecDeque<Event>,
     gateways: Arc<mysql::GatewayCoverage>,
+    unread: Vec<UnreadMeters>,
 }
 
 impl LeaderStatus {
     pub fn new(config: &Config) -> Self {
         // The writer commits up to mysql.gather_rows at once: a watcher that reads without a pause must not lose any.
         let watch_records = WATCH_RECORDS.max(config.mysql.gather_rows);
-        let (database, ledger, fleet, alarm_channels, gateways) = Default::default();
-        let status = StatusValues { database, ledger, fleet, alarm_channels, events: VecDeque::new(), gateways };
+        let (database, ledger, fleet, alarm_channels, gateways, unread) = Default::default();
+        let status =
+            StatusValues { database, ledger, fleet, alarm_channels, events: VecDeque::new(), gateways, unread };
         let watchers = Arc::new(CommitWatchers::new(watch_records));
         Self {
             status: Arc::new(Mutex::new(status)),
@@ -76,8 +78,8 @@ impl LeaderStatus {
         self.with(|status| Arc::clone(&status.gateways))
     }
 
-    pub fn set_gateways(&self, gateways: mysql::GatewayCoverage) {
-        self.with(|status| status.gateways = Arc::new(gateways));
+    pub fn set_reception(&self, gateways: mysql::GatewayCoverage, unread: Vec<UnreadMeters>) {
+        self.with(|status| (status.gateways, status.unread) = (Arc::new(gateways), unread));
     }
 
     /// Something happened that an operator wants to know: as a sentence for people, and as a code for programs.
@@ -164,6 +166,7 @@ impl LeaderAnswers for LeaderStatus {
             ledger: Some(self.ledger()),
             alarm_channels: self.alarm_channels(),
             fleet: self.fleet(),
+            unread: self.with(|status| status.unread.clone()),
             ..LeaderViewReply::default()
         }
     }

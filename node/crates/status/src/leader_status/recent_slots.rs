@@ -97,6 +97,18 @@ impl RecentSlots {
         self.with(|table| table.known_since)
     }
 
+    /// Brings up to date the meters that have missed a slot which began `before`, and have not been read since.
+    pub fn update_unread(&self, unread: &mut RoaringTreemap, before: u64) {
+        self.with(|table| {
+            for (begin, SlotMeters { on_time, late, backfilled, missed }) in &table.slots {
+                [on_time, late, backfilled].into_iter().for_each(|read| *unread -= read);
+                if *begin < before {
+                    *unread |= missed;
+                }
+            }
+        });
+    }
+
     /// When the first quarter begins, and the counts of each set of meters; `None` is all meters.
     pub fn count(&self, now: u64, sets: &[Option<RoaringTreemap>]) -> (u64, Vec<QuarterCounts>) {
         let begins = first_quarter(now);
@@ -201,6 +213,23 @@ mod tests {
         let five = 5 * 60_000;
         let recent = slots(&[(1, QUARTER, Missed), (1, QUARTER + five, Missed), (2, QUARTER + 2 * five, Missed)]);
         assert_eq!(last(&recent, None), [0, 0, 0, 3, 2]);
+    }
+
+    #[test]
+    fn a_meter_is_unread_from_an_old_missed_slot_until_its_next_reading() {
+        use Outcome::{Late, Missed, OnTime};
+        let (old, new) = (QUARTER - QUARTER_MS, QUARTER);
+        let recent = slots(&[
+            (1, old, Missed),
+            (2, old, Missed),
+            (2, new, Late),
+            (3, old, OnTime),
+            (3, new, Missed),
+            (5, new, OnTime),
+        ]);
+        let mut unread = [4, 5].into();
+        recent.update_unread(&mut unread, new);
+        assert_eq!(unread, [1, 4].into());
     }
 
     #[test]

@@ -1,12 +1,15 @@
-//! Gateways that deliver nothing, and keys that no backup has.
+//! Gateways that deliver nothing, meters that stay unread, and keys that no backup has.
 
 use protocol::api::admin::Problem;
+use protocol::api::peer::UnreadMeters;
 use protocol::coded;
+use protocol::codes::counted;
+use protocol::meter::{LineId, MeterId};
 use raft_store::state::registry::Line;
 
 use super::{critical, warning};
 use crate::ClusterView;
-use crate::names::utc_text;
+use crate::names::{meter_name, utc_text};
 
 /// More silent gateways of one source than this have a common cause, and are one problem.
 const LISTED_MAX: usize = 10;
@@ -17,6 +20,8 @@ pub fn find(view: &ClusterView<'_>) -> Vec<Problem> {
     if state.radio.gateways.values().any(Option::is_some) {
         problems.extend(state.registry.sources().flat_map(|source| silent_gateways(view, source)));
     }
+    let unread = view.leader_view.filter(|_| !view.has_area).into_iter().flat_map(|leader| &leader.unread);
+    problems.extend(unread.filter_map(|unread| unread_meters(view, unread)));
     let backup = &view.config.backup;
     if state.radio.has_secrets() && backup.keep > 0 && backup.passphrase.get().is_none() && !view.has_area {
         problems.push(warning(
@@ -26,6 +31,17 @@ pub fn find(view: &ClusterView<'_>) -> Vec<Problem> {
         ));
     }
     problems
+}
+
+fn unread_meters(view: &ClusterView<'_>, unread: &UnreadMeters) -> Option<Problem> {
+    let (state, meters) = (&view.applied.state, unread.meters);
+    let (line, meter) =
+        (&state.registry.lines.get(&LineId(unread.line))?.spec.name, meter_name(state, MeterId(unread.example)));
+    Some(warning(
+        coded!(problem::RadioMetersUnread { line, meters, meter }),
+        format!("line {line} has {} without a reading for a day, such as {meter}", counted(meters, "meter")),
+        "`hearth ledger --from 24h --unread` has the reasons, and `hearth radio heard` their signals and keys",
+    ))
 }
 
 fn silent_gateways(view: &ClusterView<'_>, source: &Line) -> Vec<Problem> {

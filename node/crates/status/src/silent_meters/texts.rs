@@ -139,6 +139,7 @@ fn line_remedy(reason: &str, line: &str) -> String {
         "unit-not-connected" => "check that the unit has power and a network, and which addresses it calls",
         "line-busy" => "find the other master and take it off the line",
         "no-lease" => "check the node's network to the leader",
+        "receiver-silent" => "check the model in the line's endpoint, its port and its baud rate",
         "no-answer" => {
             return format!(
                 "check the bus's power and wiring; `hearth line trace {line}` shows what is sent and received"
