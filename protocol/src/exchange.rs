@@ -129,12 +129,12 @@ impl Exchange {
     /// Asks `action` of the meter. A valve action ends when the meter accepts it; whether the valve has arrived is seen
     /// by a later [`Exchange::read`]. A clock is set by [`Exchange::set_clock`].
     pub fn perform(target: &Target, action: Action) -> Self {
-        Self::or_impossible(DialectDialogue::new(target, action))
+        Self::or_impossible(target, DialectDialogue::new(target, action))
     }
 
     /// Sets the meter's clock to `time`.
     pub fn set_clock(target: &Target, time: CivilTime) -> Self {
-        Self::or_impossible(DialectDialogue::setting(target, Setting::Clock(time)))
+        Self::or_impossible(target, DialectDialogue::setting(target, Setting::Clock(time)))
     }
 
     /// Why nothing is asked of the meter at all, if so: its profile does not say how, or its dialect has no such question.
@@ -148,10 +148,11 @@ impl Exchange {
     /// Asks for what the meter kept of `moment`, by its own clock. It ends with a reading whose `history` has it,
     /// perhaps beside other moments, or with a refusal: most models keep nothing, or do not say how to ask.
     pub fn history(target: &Target, moment: CivilTime) -> Self {
-        Self::or_impossible(DialectDialogue::of_past(target, moment))
+        Self::or_impossible(target, DialectDialogue::of_past(target, moment))
     }
 
-    fn or_impossible(dialogue: Result<DialectDialogue, String>) -> Self {
+    fn or_impossible(target: &Target, dialogue: Result<DialectDialogue, String>) -> Self {
+        let dialogue = if target.address.selects_many() { Err(SELECTS_MANY.to_owned()) } else { dialogue };
         let dialogue = dialogue.unwrap_or_else(|text| DialectDialogue::Impossible(Refusal { code: 0, text }));
         Self { dialogue }
     }
@@ -197,6 +198,7 @@ impl MeterDialogue for Exchange {
 }
 
 const NOT_POLLED: &str = "a LoRaWAN device sends by itself, and cannot be asked";
+const SELECTS_MANY: &str = "on a wire, an F in a serial number selects many meters: move this radio meter to its source";
 
 impl DialectDialogue {
     /// The dialogue about the past; or why there is none.
@@ -263,5 +265,18 @@ impl DialectDialogue {
             Dialect::Lorawan => return Err(NOT_POLLED.to_owned()),
         };
         Ok(Self::Setting(Box::new(dialogue)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_radio_meter_with_an_f_in_its_number_is_never_selected_on_a_wire() {
+        let address = Address::parse_wireless("208962F3").expect("an address");
+        let timing = Timing { baud: 2400, extra: std::time::Duration::ZERO, repeats: 0 };
+        let target = Target { address, timing, profile: None, catalogue: Catalogue::builtin() };
+        assert_eq!(Exchange::read(&target).refusal().map(|refusal| refusal.text).as_deref(), Some(SELECTS_MANY));
     }
 }

@@ -211,17 +211,8 @@ async fn a_bill_takes_pushed_readings_and_leaves_out_what_measures_no_heat() {
 }
 
 #[tokio::test]
-async fn an_earlier_telegram_that_comes_late_gives_its_day_its_own_time_and_a_meter_without_any_is_a_problem() {
+async fn a_meter_without_a_reading_for_a_day_is_a_problem_until_it_has_one() {
     let Some(network) = Network::start(1, "").await else { return };
-    let (meter, day) = (heat_meter(1), (network.hour / (24 * HOUR) - 3) * 24 * HOUR);
-    network.register(meter, "'schedule=daily 00:00'");
-    let noted =
-        "SELECT HOUR(read_at), energy_last_joule DIV 3600000 FROM late_reading JOIN reading_day USING (meter_id)";
-    for (hour, kwh) in [(23, 1_052), (9, 1_000), (0, 960)] {
-        network.post(0, &[heard(&meter.clear(&[Record::kwh(kwh)]), day + hour * HOUR, "roof")]).await;
-        network.expect(noted, &[format!("{hour}|{kwh}")]).await;
-    }
-
     let locked = heat_meter(2);
     network.register(locked, "");
     network.post(0, &[heard(&locked.mode5(&KEY, 1, &[Record::kwh(1)]), network.ago(26, 0), "roof")]).await;

@@ -7,7 +7,7 @@
 //!   cjt188  A6 .. A0, 14 digits             modbus  0 .. 247 | 255           lorawan  the DevEUI, 16 digits
 //! ```
 //!
-//! An address shows itself so that it is read back as the same. Wildcards in the identification are refused: they name no meter.
+//! An address shows itself so that it is read back as the same. Wildcards in the identification are refused: they name no wired meter.
 
 use std::fmt;
 
@@ -58,6 +58,9 @@ pub enum Address {
 }
 
 impl Address {
+    /// What an import calls M-Bus whose addresses are read by [`Self::parse_wireless`].
+    pub const WIRELESS: &str = "wmbus";
+
     /// The dialect this form of address belongs to.
     pub const fn dialect(&self) -> Dialect {
         match self {
@@ -105,12 +108,38 @@ impl Address {
         }
     }
 
-    /// Reads the address of a wireless M-Bus meter, which has no primary one: up to eight digits are its serial number.
+    /// Reads the address of a wireless M-Bus meter, which has no primary one: up to eight digits are its serial number. An F among
+    /// them is a digit: Diehl's older meters send binary numbers.
     pub fn parse_wireless(text: &str) -> Result<Self, Message> {
-        match text.len() {
-            1..=8 if hex(text).is_some() => Self::parse_secondary(&format!("{text:0>8}FFFFFFFF")),
-            16 => Self::parse_secondary(text),
-            _ => Err(coded!(row::WirelessAddressWrong { text })),
+        let bits = match text.len() {
+            1..=8 => hex(text).map(|id| id << 32 | u64::from(u32::MAX)),
+            16 => hex(text),
+            _ => None,
+        };
+        bits.map(Self::secondary).ok_or_else(|| coded!(row::WirelessAddressWrong { text }))
+    }
+
+    /// Reads an address as it shows itself.
+    pub fn from_display(dialect: Dialect, text: &str) -> Option<Self> {
+        Self::parse(dialect, text).ok().or_else(|| Self::parse_wireless(text).ok().filter(|_| dialect == Dialect::Mbus))
+    }
+
+    /// Whether a selection by it would be answered by many meters, so that only a radio meter can have it.
+    pub fn selects_many(&self) -> bool {
+        matches!(self, Self::MbusSecondary { id, .. } if has_wildcard(*id))
+    }
+
+    /// The dialect with which an import reads it back.
+    pub fn import_dialect(&self) -> &'static str {
+        if self.selects_many() { Self::WIRELESS } else { self.dialect().name() }
+    }
+
+    const fn secondary(bits: u64) -> Self {
+        Self::MbusSecondary {
+            id: (bits >> 32) as u32,
+            manufacturer: (bits >> 16) as u16,
+            version: (bits >> 8) as u8,
+            medium: bits as u8,
         }
     }
 
@@ -121,12 +150,11 @@ impl Address {
     }
 
     fn parse_secondary(text: &str) -> Result<Self, Message> {
-        let bits = hex(text).ok_or_else(|| coded!(row::MbusSecondaryWrong { text }))?;
-        let (id, manufacturer) = ((bits >> 32) as u32, (bits >> 16) as u16);
-        if has_wildcard(id) {
+        let address = hex(text).map(Self::secondary).ok_or_else(|| coded!(row::MbusSecondaryWrong { text }))?;
+        if address.selects_many() {
             return Err(coded!(row::MbusSecondaryOfMany { text }));
         }
-        Ok(Self::MbusSecondary { id, manufacturer, version: (bits >> 8) as u8, medium: bits as u8 })
+        Ok(address)
     }
 
     fn parse_enhanced(text: &str) -> Result<Self, Message> {
@@ -222,6 +250,7 @@ mod tests {
         let shown = |address: Result<Address, Message>| address.ok().map(|address| address.to_string());
         assert_eq!(shown(Address::parse_wireless("5")).as_deref(), Some("00000005FFFFFFFF"));
         assert_eq!(shown(Address::parse_wireless("123456789")), None);
+        assert_eq!(Address::from_display(Dialect::Mbus, "208962F34C300007").map(|it| it.selects_many()), Some(true));
         let eui = |text| shown(Address::parse(Dialect::Lorawan, text));
         assert_eq!(eui("00-18-b2-00-00-00-1a-2b").as_deref(), Some("0018B20000001A2B"));
         assert_eq!(eui("18B20000001A2B"), None);

@@ -297,9 +297,12 @@ fn line_text(line: &api::Line) -> String {
     };
     let silent = if condition.silent == 0 { String::new() } else { format!(", {} of them silent", condition.silent) };
     let stop_bits = if spec.stop_bits == 2 { "2 stop bits" } else { "1 stop bit" };
+    let has_port = !line.listens || spec.endpoint.contains(":///dev/");
+    let port =
+        if has_port { format!(", {} bit/s, parity {}, {stop_bits}", spec.baud, spec.parity) } else { String::new() };
     [
         format!("line      {} (id {})", spec.name, line.id),
-        format!("endpoint  {}, {} bit/s, parity {}, {stop_bits}", spec.endpoint, spec.baud, spec.parity),
+        format!("endpoint  {}{port}", spec.endpoint),
         format!("answers   {} ms more than the standard, {} repeats", spec.extra_answer_ms, spec.repeats.unwrap_or(0)),
         format!("state     {state}"),
         format!("answered  {answered}"),
@@ -311,9 +314,15 @@ fn line_text(line: &api::Line) -> String {
         format!("owner     {}, {}, epoch {}, since {} UTC", owner(line), phase(line), line.epoch, utc_time(line.since)),
         format!("why       {}", line.why),
     ]
+    .into_iter()
+    .filter(|row| !(line.listens && OF_POLLING.iter().any(|name| row.starts_with(name))))
     .map(|row| row.trim_end().to_owned())
+    .collect::<Vec<_>>()
     .join("\n")
 }
+
+/// The rows that say nothing about a line that listens.
+const OF_POLLING: [&str; 3] = ["answers", "answered", "load"];
 
 fn change_text(line: &api::Line) -> String {
     let name = line.spec.as_ref().map(|spec| spec.name.as_str()).unwrap_or_default();

@@ -186,8 +186,16 @@ fn backup(status: &api::StatusReply) -> String {
 }
 
 pub fn meters(status: &api::StatusReply) -> String {
-    let all = count(status.meters);
-    let Some(reading) = &status.reading else { return all };
+    let Some(reading) = &status.reading else { return count(status.meters) };
+    let pushing = format!("{} push: `hearth ledger --from 24h` tells how they are read", count(reading.pushing));
+    match (status.meters.saturating_sub(reading.pushing), reading.pushing) {
+        (polled, 0) => polled_meters(&count(polled), reading),
+        (0, _) => pushing,
+        (polled, _) => format!("{}; {pushing}", polled_meters(&format!("{} polled", count(polled)), reading)),
+    }
+}
+
+fn polled_meters(all: &str, reading: &api::MetersStatus) -> String {
     let api::MeterCounts { known, read, today_since, .. } = reading.counts.unwrap_or_default();
     match known {
         // Somebody with an area: nobody counts the readings of each area.
@@ -202,6 +210,7 @@ pub fn today(status: &api::StatusReply) -> String {
     let api::MeterCounts { today_slots, today_read, today_since, .. } = reading.counts.unwrap_or_default();
     match today_slots {
         0 if today_since == 0 => "not counted for your area: `hearth ledger --from 24h` tells".to_owned(),
+        0 if reading.pushing > 0 => "no polled reading was due yet".to_owned(),
         0 => "no reading was due yet".to_owned(),
         _ => {
             let (part, since) = (percent(today_read, today_slots), utc_time(today_since));

@@ -25,7 +25,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 18] = [
+pub const ADDED_FIELDS: [(&str, &str); 19] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -44,6 +44,7 @@ pub const ADDED_FIELDS: [(&str, &str); 18] = [
     ("load_permille", "listens"),
     ("load_permille", "source"),
     ("database_rows", "meter_keys"),
+    ("causes", "pushing"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];

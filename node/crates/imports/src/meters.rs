@@ -14,8 +14,6 @@ use super::fields;
 use super::merge::{GivenColumns, merge_meter};
 use super::plan::{Listed, fold_name};
 
-/// M-Bus, where a short address is a serial number.
-const WIRELESS: &str = "wmbus";
 const DAY_S: u32 = 24 * 60 * 60;
 const INTERVAL_MAX_S: u32 = 31 * DAY_S;
 
@@ -119,7 +117,7 @@ fn no_offset(asked: u32) -> Result<(), Message> {
 fn address(faults: &mut RowFaults, dialect: &str, text: &str) -> Address {
     let no_address = Address::MbusPrimary(0);
     match dialect.parse::<Dialect>() {
-        _ if dialect == WIRELESS => faults.take_or("address", Address::parse_wireless(text), no_address),
+        _ if dialect == Address::WIRELESS => faults.take_or("address", Address::parse_wireless(text), no_address),
         Ok(dialect) => faults.take_or("address", Address::parse(dialect, text), no_address),
         Err(error) => faults.take_or("dialect", Err(error), no_address),
     }
@@ -143,7 +141,9 @@ fn offset(asked: u32, interval_s: u32) -> Result<u32, Message> {
 /// The profile's name; `None` for a meter that is recognised by its answer. Modbus meters and LoRaWAN devices need a profile.
 fn profile(name: String, dialect: &str, catalogue: &Catalogue) -> Result<Option<String>, Message> {
     // An unknown dialect is a fault of its own column.
-    let Ok(dialect) = (if dialect == WIRELESS { Ok(Dialect::Mbus) } else { dialect.parse() }) else { return Ok(None) };
+    let Ok(dialect) = (if dialect == Address::WIRELESS { Ok(Dialect::Mbus) } else { dialect.parse() }) else {
+        return Ok(None);
+    };
     match catalogue.dialect_of(&name) {
         Some(its) if its == dialect => Ok(Some(name)),
         None if name.is_empty() && matches!(dialect, Dialect::Mbus | Dialect::Cjt188) => Ok(None),
@@ -184,7 +184,7 @@ fn spec_message(spec: MeterSpec) -> api::MeterSpec {
     api::MeterSpec {
         name: spec.name,
         line: spec.line,
-        dialect: spec.address.dialect().name().to_owned(),
+        dialect: spec.address.import_dialect().to_owned(),
         address: spec.address.to_string(),
         profile: spec.profile.unwrap_or_default(),
         interval_s,

@@ -5,17 +5,21 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use cluster::Cluster;
+use protocol::MissReason;
 use protocol::mbus::compact::{Format, Formats};
 use protocol::mbus::header::manufacturer;
+use protocol::meter::Address;
+use protocol::pushed::Plain;
 use protocol::wmbus::Message;
 use raft_store::state::Entry;
 use raft_store::state::radio::{FORMATS_MAX, Radio, RadioChange};
 use tokio::sync::Notify;
 
+use crate::opening::Opened;
 use crate::{Intake, lock};
 
-/// Its meters send compact frames between full ones.
-const KAMSTRUP: u16 = manufacturer(*b"KAM");
+/// Its heat and water meters send compact frames between full ones.
+const KAMSTRUP: [u16; 2] = [manufacturer(*b"KAM"), manufacturer(*b"KAW")];
 /// Formats that wait to be shared, at most.
 const WAITING_MAX: usize = 64;
 /// After each proposal, so that a meter whose format keeps changing does not fill the log.
@@ -33,7 +37,7 @@ pub(crate) struct KnownFormats {
 
 impl Default for KnownFormats {
     fn default() -> Self {
-        Self { formats: Formats::with_limit(FORMATS_MAX), shared: None, compact_makers: [KAMSTRUP].into() }
+        Self { formats: Formats::with_limit(FORMATS_MAX), shared: None, compact_makers: KAMSTRUP.into() }
     }
 }
 
@@ -45,12 +49,26 @@ impl KnownFormats {
         }
     }
 
-    pub(crate) fn miss_one_of(&mut self, manufacturer: u16) {
-        self.compact_makers.insert(manufacturer);
+    /// From a message of a registered meter, which was missed for `reason` or not at all. What is refused as clear text teaches
+    /// nothing: anyone could push the true formats out.
+    pub(crate) fn learn(
+        &mut self,
+        opened: &Opened<'_>,
+        reason: Option<MissReason>,
+        sender: Address,
+        learned: &LearnedFormats,
+    ) {
+        match (&opened.plain, reason, sender) {
+            (_, Some(MissReason::FormatUnknown), Address::MbusSecondary { manufacturer, .. }) => {
+                self.compact_makers.insert(manufacturer);
+            }
+            (Ok(Plain::Wireless(message)), None, _) => self.learn_from(message, learned),
+            _ => {}
+        }
     }
 
     /// Every full frame has a format, but few makers send compact frames.
-    pub(crate) fn learn(&mut self, message: &Message, learned: &LearnedFormats) {
+    fn learn_from(&mut self, message: &Message, learned: &LearnedFormats) {
         let is_wanted = message.records().is_none() || self.compact_makers.contains(&message.sender.manufacturer);
         let is_new = |format: &Format| self.formats.iter().all(|known| known != format);
         if let Some(format) = is_wanted.then(|| message.format()).flatten().filter(is_new)

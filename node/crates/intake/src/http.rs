@@ -5,7 +5,7 @@
 //!    401                    413, 415, 429        408         400, 503
 //! ```
 //!
-//! Nothing of the body is read before the token is known and its source has room.
+//! Nothing of the body is kept before the token is known and its source has room.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -14,7 +14,7 @@ use std::time::Duration;
 use axum::body::{Body, HttpBody as _};
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
-use axum::http::{StatusCode, header};
+use axum::http::{StatusCode, Version, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Json, Router};
@@ -41,6 +41,7 @@ const BODY_BYTES_MIN: usize = 64 << 10;
 /// How long a delivery waits for room before it is told to come again.
 const ROOM_TIMEOUT: Duration = Duration::from_secs(2);
 const BODY_TIMEOUT: Duration = Duration::from_secs(60);
+const DISCARD_TIMEOUT: Duration = Duration::from_secs(1);
 /// Tokens that this node does not know are looked up by so many requests at once.
 const UNKNOWN_TOKENS: usize = 8;
 const RETRY_AFTER_S: &str = "10";
@@ -110,20 +111,14 @@ pub fn gateway_name(name: &str) -> Result<String, Message> {
 
 async fn push(State(service): State<Service>, request: Request) -> Result<Response, Refused> {
     let (head, body) = request.into_parts();
-    let DeliveryToken { line, name, .. } = service.authenticate(&head).await?;
-    let gateway = parameter(&head, "gateway").map_or(Ok(name), |name| gateway_name(&name));
-    let gateway = gateway.map_err(|why| Refused::new(StatusCode::BAD_REQUEST, "bad-gateway-name", why.text))?;
-    if head.headers.get(header::CONTENT_ENCODING).is_some_and(|encoding| encoding != "identity") {
-        return Err(Refused::new(
-            StatusCode::UNSUPPORTED_MEDIA_TYPE,
-            "compressed",
-            "the body is compressed: send it as it is",
-        ));
-    }
-    if service.intake.closed.is_cancelled() {
-        return Err(Refused::later("this node is stopping: deliver to another node, or retry later"));
-    }
-    let _room = service.room_for(line, body.size_hint().exact()).await?;
+    let (line, gateway, _room) = match service.admit(&head, body.size_hint().exact()).await {
+        Ok(admitted) => admitted,
+        Err(refused) if head.version == Version::HTTP_2 => {
+            discard(body).await;
+            return Err(refused);
+        }
+        Err(refused) => return Err(refused),
+    };
     let late = |_| {
         Refused::new(StatusCode::REQUEST_TIMEOUT, "too-slow", "the body did not arrive within 60 s: send less at once")
     };
@@ -149,6 +144,25 @@ async fn verify(State(service): State<Service>, request: Request) -> Result<Resp
 }
 
 impl Service {
+    /// The line and the gateway of a request whose body has this `length`, and room for that body.
+    async fn admit(
+        &self,
+        head: &Parts,
+        length: Option<u64>,
+    ) -> Result<(LineId, String, OwnedSemaphorePermit), Refused> {
+        let DeliveryToken { line, name, .. } = self.authenticate(head).await?;
+        let gateway = parameter(head, "gateway").map_or(Ok(name), |name| gateway_name(&name));
+        let gateway = gateway.map_err(|why| Refused::new(StatusCode::BAD_REQUEST, "bad-gateway-name", why.text))?;
+        if head.headers.get(header::CONTENT_ENCODING).is_some_and(|encoding| encoding != "identity") {
+            let error = "the body is compressed: send it as it is";
+            return Err(Refused::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "compressed", error));
+        }
+        if self.intake.closed.is_cancelled() {
+            return Err(Refused::later("this node is stopping: deliver to another node, or retry later"));
+        }
+        Ok((line, gateway, self.room_for(line, length).await?))
+    }
+
     async fn authenticate(&self, head: &Parts) -> Result<DeliveryToken, Refused> {
         let refused = || {
             self.intake.metrics.login_refused();
@@ -172,7 +186,6 @@ impl Service {
         Ok(known.clone())
     }
 
-    /// For a body of this `length`, if it says.
     async fn room_for(&self, line: LineId, length: Option<u64>) -> Result<OwnedSemaphorePermit, Refused> {
         let length = length.map_or(Ok(BODY_BYTES_MAX), usize::try_from);
         let length = length.ok().filter(|length| *length <= BODY_BYTES_MAX).ok_or_else(Refused::too_large)?;
@@ -220,6 +233,12 @@ async fn read(body: Body) -> Result<Vec<u8>, Refused> {
         bytes.extend_from_slice(&part);
     }
     Ok(bytes)
+}
+
+/// An answer that comes before the end of the body resets the stream, and curl 7 then shows only that.
+async fn discard(body: Body) {
+    let parts = body.into_data_stream().take_while(|part| std::future::ready(part.is_ok()));
+    let _ = timeout(DISCARD_TIMEOUT, parts.count()).await;
 }
 
 /// UTF-8, or else ISO 8859-1 as Elvaco's gateways send it.

@@ -9,7 +9,7 @@ use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::{Content as Record, Kind};
 use protocol::heard::{self, Heard, Refusal, Sender};
 use protocol::meter::{Address, Dialect, Epoch, LineId, MeterId};
-use protocol::pushed::{Plain, Unread};
+use protocol::pushed::Unread;
 use protocol::wmbus::{ExtraQuantity, Values};
 use raft_store::state::registry::Meter;
 use raft_store::state::{State, UnixMillis};
@@ -170,7 +170,8 @@ impl<'a> Hearing<'a> {
             Err(unread) => unread.code,
         };
         self.note(message, sender, Some(meter.id), outcome);
-        self.learn(&opened, &values, sender);
+        let reason = values.as_ref().err().and_then(|unread| unread.reason);
+        self.judge.formats.learn(&opened, reason, sender, &self.context.learned);
         match (values.transpose(), self.judge.slot(state, meter, message.at).filter(|_| meter.enabled)) {
             (Some(Ok(values)), slot) => self.take_values(message, meter, slot, &values, &opened),
             (Some(Err(unread)), Some(slot)) => self.take_unread(message, meter, slot, unread),
@@ -193,17 +194,6 @@ impl<'a> Hearing<'a> {
             receptions,
             gateway,
         });
-    }
-
-    /// Only from registered meters, and not from what is refused as clear text: others could push the true formats out.
-    fn learn(&mut self, opened: &Opened<'_>, values: &Result<Option<Values>, Unread>, sender: Address) {
-        match (&opened.plain, values.as_ref().err().and_then(|unread| unread.reason), sender) {
-            (_, Some(MissReason::FormatUnknown), Address::MbusSecondary { manufacturer, .. }) => {
-                self.judge.formats.miss_one_of(manufacturer);
-            }
-            (Ok(Plain::Wireless(message)), None, _) => self.judge.formats.learn(message, &self.context.learned),
-            _ => {}
-        }
     }
 
     fn take_values(

@@ -6,7 +6,7 @@ use base::clock::cluster_now;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::{Content as Record, Kind};
 use protocol::meter::{Dialect, Epoch, LineId, MeterId};
-use protocol::pushed::{self, Plain};
+use protocol::pushed;
 use raft_store::state::State;
 use tokio::task::spawn_blocking;
 
@@ -55,11 +55,9 @@ fn record(
     let opener =
         Opener { radio: &state.radio, source: meter.line, formats: &known.formats, trusts_receiver: was_opened };
     let opened = opener.open(&content);
-    let values = opened.values(&Reader { meter, catalogue: &context.catalogue, rules }, heard_at).ok()?;
-    if let Ok(Plain::Wireless(message)) = &opened.plain {
-        known.learn(message, &context.learned);
-    }
-    let reading = Record::Reading(spooled(&values?, raw, opened.counter));
+    let values = opened.values(&Reader { meter, catalogue: &context.catalogue, rules }, heard_at);
+    known.learn(&opened, values.as_ref().err().and_then(|unread| unread.reason), meter.address, &context.learned);
+    let reading = Record::Reading(spooled(&values.ok()??, raw, opened.counter));
     let held = HeldLine { node: context.node, line: meter.line, epoch: Epoch(0) };
     Some(SpoolRecord { meter: meter.id.0, slot, heard_at, ..held.record(Kind::Scheduled, cluster_now(), reading) })
 }

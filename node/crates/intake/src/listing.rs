@@ -97,7 +97,7 @@ fn merged(one: HeardSender, other: HeardSender) -> HeardSender {
 }
 
 fn address(dialect: &str, text: &str) -> Option<Address> {
-    Address::parse(dialect.parse().ok()?, text).ok()
+    Address::from_display(dialect.parse().ok()?, text)
 }
 
 /// The position that a page token names.
@@ -199,17 +199,13 @@ fn message(table: &HeardTable, state: &State, (line, address): Position, sender:
     };
     let meter = state.registry.meter_heard(line, address).map(|meter| meter.name.clone());
     let line = state.registry.lines.get(&line).map(|line| line.spec.name.clone()).unwrap_or_default();
+    let imported_as = address.import_dialect().to_owned();
     let (dialect, address) = (address.dialect().name().to_owned(), address.to_string());
     // An import would take a name that exists for a change of that meter.
     let names = [format!("{manufacturer} {serial_number}").trim().replace(' ', "-"), format!("{line}-{address}")];
     let name = names.into_iter().find(|name| state.registry.meter_named(name).is_none()).unwrap_or_default();
-    let suggestion = MeterSpec {
-        name,
-        line: line.clone(),
-        dialect: dialect.clone(),
-        address: address.clone(),
-        ..MeterSpec::default()
-    };
+    let suggestion =
+        MeterSpec { name, line: line.clone(), dialect: imported_as, address: address.clone(), ..MeterSpec::default() };
     HeardSender {
         line,
         dialect,

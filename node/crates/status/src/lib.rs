@@ -127,7 +127,8 @@ fn meters_status(view: &ClusterView<'_>, leader_view: &LeaderViewReply) -> api::
         counts = api::MeterCounts::default();
     }
     counts.silent = silent;
-    api::MetersStatus { counts: Some(counts), causes, silent }
+    let pushing = state.registry.sources().map(|source| state.registry.meters_of(source.id).count() as u64).sum();
+    api::MetersStatus { counts: Some(counts), causes, silent, pushing }
 }
 
 /// All silent meters that are known one by one.

@@ -73,7 +73,7 @@ fn meter(row: &Row, registry: &Registry) -> Option<MeterSpec> {
     Some(MeterSpec {
         name: cell(row, "name")?,
         line: line.name.clone(),
-        address: Address::parse(text(row, "dialect")?.parse().ok()?, &text(row, "address")?).ok()?,
+        address: Address::from_display(text(row, "dialect")?.parse().ok()?, &text(row, "address")?)?,
         profile: text(row, "profile"),
         schedule: schedule(row)?,
         enabled: cell(row, "enabled")?,

@@ -3,8 +3,8 @@ use std::time::{Duration, Instant};
 use base::clock::cluster_now;
 use base::config;
 use jiff::civil::date;
-use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::{Content, Kind};
+use protocol::api::peer::{SpoolRecord, SpooledMiss};
 use raft_store::state::UnixMillis;
 
 use super::{QUARTER, reading};
@@ -64,6 +64,45 @@ async fn late_readings_and_counters_that_step_back_are_in_days_and_months_and_re
     assert_eq!(db.sql(MONTHS).await[1], "1|2020-01-01|1|105|130|0");
     assert_eq!(db.sql(DAYS).await[3], "3|2020-01-01|2|7|6|85500|1", "the counter stepped back");
     assert_eq!(db.sql("SELECT COUNT(*) FROM rollup_due").await, ["0"]);
+}
+
+#[tokio::test]
+async fn an_earlier_pushed_reading_replaces_a_later_one_with_its_time_but_none_replaces_a_polled_one() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (mut writer, mut session) = (db.migrated().await, maintenance(&db).await);
+    let heard = |meter, hour: u64, joule| SpoolRecord {
+        epoch: 0,
+        heard_at: NEW_YEAR + hour * 3_600_000,
+        ..reading(meter, NEW_YEAR, joule)
+    };
+    let noted = "SELECT HOUR(read_at), energy_last_joule FROM late_reading JOIN reading_day USING (meter_id)";
+    for (hour, joule, stored) in
+        [(23, 1_052, "23|1052"), (9, 1_000, "9|1000"), (12, 1_010, "9|1000"), (0, 960, "0|960")]
+    {
+        writer.write_all(&[heard(1, hour, joule)]).await.unwrap();
+        roll_up_all(&mut session).await;
+        assert_eq!(db.sql(noted).await, [stored]);
+    }
+    writer.write_all(&[reading(2, NEW_YEAR, 7)]).await.unwrap();
+    writer.write_all(&[heard(2, 0, 6)]).await.unwrap();
+    assert_eq!(db.sql("SELECT energy_joule FROM reading WHERE meter_id = 2").await, ["7"]);
+}
+
+#[tokio::test]
+async fn a_missed_slot_keeps_the_first_telegram_that_waits_for_a_key_in_place_of_a_bare_reason() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let mut writer = db.migrated().await;
+    for (reason, byte) in [("clear-text", 1), ("no-key", 2), ("wrong-key", 3), ("undecodable", 4)] {
+        let miss = SpooledMiss { reason: reason.to_owned(), raw: vec![byte], ..SpooledMiss::default() };
+        let record =
+            SpoolRecord { content: Some(Content::Miss(miss)), heard_at: NEW_YEAR + 5, ..reading(1, NEW_YEAR, 0) };
+        writer.write_all(&[record]).await.unwrap();
+    }
+    let kept =
+        async |session: &mut Session, after| crate::kept_telegrams(session, &[1, 2], NEW_YEAR, after, 9).await.unwrap();
+    let row = crate::KeptRow { meter: 1, slot: NEW_YEAR, heard_at: NEW_YEAR + 5, raw: vec![2], lacks_format: false };
+    assert_eq!(kept(&mut writer.session, None).await, [row]);
+    assert_eq!(kept(&mut writer.session, Some((1, NEW_YEAR))).await, []);
 }
 
 #[tokio::test]
