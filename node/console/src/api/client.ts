@@ -1,9 +1,10 @@
-// The calls of the cluster: await api.lines.get({ name: "S1" }). What they mean is said in protocol/proto/admin.proto, billing.proto and heat.proto.
+// The calls of the cluster: await api.lines.get({ name: "S1" }). What they mean is said in protocol/proto/admin.proto, billing.proto, heat.proto and radio.proto.
 import { createClient, type Interceptor } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import * as messages from "./generated/admin_pb";
 import { Billing } from "./generated/billing_pb";
 import { Heat } from "./generated/heat_pb";
+import { Radio } from "./generated/radio_pb";
 import { toNumbers } from "./numbers";
 
 const numbers: Interceptor = (next) => async (request) => {
@@ -37,6 +38,7 @@ export const api = {
   lists: createClient(messages.Lists, transport),
   meters: createClient(messages.Meters, transport),
   plant: createClient(messages.Plant, transport),
+  radio: createClient(Radio, transport),
   readings: createClient(messages.Readings, transport),
   reports: createClient(messages.Reports, transport),
 };
