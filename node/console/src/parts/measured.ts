@@ -10,12 +10,26 @@ const UNITS = {
   supply_temp: ["°C", 1_000],
   return_temp: ["°C", 1_000],
   temp_difference: ["K", 1_000],
+  due_volume: ["m³", 1_000_000],
+  // They compare radiators, and have no physical unit.
+  allocator_units: ["", 1_000],
+  due_allocator_units: ["", 1_000],
+  room_temp: ["°C", 1_000],
+  radiator_temp: ["°C", 1_000],
+  target_temp: ["°C", 1_000],
+  humidity: ["%", 1_000],
+  valve_percent: ["%", 1],
 } as const;
 
-export type Quantity = keyof typeof UNITS | "energy" | "cooling_energy";
+const ENERGIES = ["energy", "cooling_energy", "due_energy", "due_cooling_energy"] as const;
+type Energy = (typeof ENERGIES)[number];
+
+export type Quantity = keyof typeof UNITS | Energy;
+
+const isEnergy = (quantity: Quantity): quantity is Energy => ENERGIES.includes(quantity as Energy);
 
 const unit = (quantity: Quantity): readonly [name: string, size: number] =>
-  quantity === "energy" || quantity === "cooling_energy" ? [energyUnit.value, JOULES[energyUnit.value]] : UNITS[quantity];
+  isEnergy(quantity) ? [energyUnit.value, JOULES[energyUnit.value]] : UNITS[quantity];
 
 export const unitOf = (quantity: Quantity): string => unit(quantity)[0];
 

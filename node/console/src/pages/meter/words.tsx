@@ -18,6 +18,27 @@ export const w = words({
   temperature: ["Temperature", "温度"],
   supplyEnd: ["supply", "供水"],
   returnEnd: ["return", "回水"],
+  allocatorUnits: ["Allocator units", "热分配计读数"],
+  roomTemperature: ["Room temperature", "室温"],
+  roomEnd: ["room", "室温"],
+  targetEnd: ["set", "设定"],
+  radiatorTemperature: ["Radiator temperature", "散热器温度"],
+  humidity: ["Humidity", "相对湿度"],
+  valveOpening: ["Valve opening", "阀门开度"],
+
+  // radio
+  reception: ["Reception", "无线接收"],
+  allHeard: ["All senders", "全部设备"],
+  lastHeard: ["Last heard", "最近收到"],
+  lastMessage: ["Last message", "最近报文"],
+  gateway: ["Gateway", "网关"],
+  signal: ["Signal", "信号"],
+  notHeard: ["Not heard since the nodes started. Check its address, and whether a gateway is in range.", "节点启动以来未收到该表的报文。请核对地址，并确认附近有网关。"],
+  silentNodes: ["A node does not respond: what was heard only there is missing.", "有节点没有响应：仅由其收到的报文未列出。"],
+  closeByRadio: ["The valve gets the command after its next message. Heating stops when it has closed.", "阀门在下一次上报后收到指令，关闭后停止供热。"],
+  openByRadio: ["The valve gets the command after its next message. Heating starts when it has opened.", "阀门在下一次上报后收到指令，打开后开始供热。"],
+  exchangedByRadio: ["The exchange is recorded. Add the new device's key if it has one.", "换表已记录。如新表有密钥，请添加。"],
+  lastTelegram: ["Last telegram", "最近一条报文"],
 
   // charts
   span: ["Time range", "时间范围"],

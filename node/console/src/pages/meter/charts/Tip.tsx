@@ -23,6 +23,8 @@ interface Props {
 }
 
 const HALF = 150;
+/** In the order of their charts. */
+const OF_ROOMS = ["allocator_units", "room_temp", "target_temp", "radiator_temp", "humidity", "valve_percent"] as const;
 
 function near(readings: readonly Reading[], moment: number): Reading | undefined {
   let best: Reading | undefined;
@@ -44,7 +46,7 @@ function usedText({ from, amount, status = "measured" }: Used): string {
 
 function readText(reading: Reading, isOfDays: boolean): string {
   const water = [said(reading, "supply_temp"), said(reading, "return_temp")].filter(Boolean).join(" → ");
-  const values = [said(reading, "power"), said(reading, "flow"), water].filter(Boolean).join("   ");
+  const values = [said(reading, "power"), said(reading, "flow"), water, ...OF_ROOMS.map((quantity) => said(reading, quantity))].filter(Boolean).join("   ");
   const day = when(bookedAt(reading));
   const time = isOfDays ? dayName(bookedAt(reading)) : day.includes(":") ? day : `${day} ${clock(bookedAt(reading))}`;
   const text = reading.missed ? (isOfDays ? w.gapDays(1) : w.missedAs(missedName(reading.missed))) : values;

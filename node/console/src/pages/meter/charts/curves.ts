@@ -31,10 +31,19 @@ export function plots(readings: readonly Reading[]): Plot[] {
     { quantity: "supply_temp", colour: "--supply", name: w.supplyEnd },
     { quantity: "return_temp", colour: "--return", name: w.returnEnd },
   ];
+  const room: Curve[] = [
+    { quantity: "room_temp", colour: "--supply", name: w.roomEnd },
+    { quantity: "target_temp", colour: "--return", name: w.targetEnd },
+  ];
   const all = [
+    amount(w.allocatorUnits, "allocator_units"),
     amount(w.power, "power"),
     amount(w.flow, "flow"),
     { title: w.temperature, unit: "°C", curves: water, fromZero: false },
+    { title: w.roomTemperature, unit: "°C", curves: room, fromZero: false },
+    { ...amount(w.radiatorTemperature, "radiator_temp"), fromZero: false },
+    amount(w.humidity, "humidity"),
+    amount(w.valveOpening, "valve_percent"),
   ];
   return all
     .map((plot) => ({ ...plot, curves: plot.curves.filter((curve) => has(curve.quantity)) }))
