@@ -8,7 +8,7 @@ export default defineConfig({
   build: {
     target: "es2022",
     assetsInlineLimit: 0,
-    chunkSizeWarningLimit: 700,
+    chunkSizeWarningLimit: 750,
     modulePreload: { polyfill: false },
     // Of everything that is built in.
     license: { fileName: "licences.txt" },
@@ -20,6 +20,6 @@ export default defineConfig({
     ],
   },
   server: {
-    proxy: { "^/hearth\\.admin\\..*": toNode, "/session": toNode },
+    proxy: { "^/hearth\\.admin\\..*": toNode, "/session": toNode, "/push": toNode },
   },
 });

@@ -15,6 +15,7 @@ import { Meter } from "./pages/meter/Meter";
 import { Missing } from "./pages/missing/Missing";
 import { Nodes } from "./pages/nodes/Nodes";
 import { Plant } from "./pages/plant/Plant";
+import { Radio } from "./pages/radio/Radio";
 import { Reports } from "./pages/reports/Reports";
 import { Schedules } from "./pages/schedules/Schedules";
 import { Settings } from "./pages/settings/Settings";
@@ -44,6 +45,7 @@ export const TABS: readonly Page[] = [
   { path: at.missing(), title: ["Missing", "缺抄"], key: "m", View: Missing },
   { path: at.plant(), title: ["Plant", "热网"], key: "p", View: Plant },
   { path: at.lines(), title: ["Lines", "线路"], key: "l", View: Lines },
+  { path: at.radio(), title: ["Radio", "无线"], about: ["wireless M-Bus LoRaWAN MQTT gateway keys", "网关 密钥 数据源"], key: "o", View: Radio },
   { path: at.billing(), title: ["Billing", "计费"], about: ["invoice tariff household", "账单 价格 住户"], key: "b", View: Billing },
   { path: at.reports(), title: ["Reports", "报表"], about: ["bill consumption export", "账单 用量 导出"], key: "r", View: Reports },
   { path: at.alarms(), title: ["Alarms", "报警"], key: "w", View: Alarms },

@@ -26,6 +26,8 @@ export const at = {
   line: (line: string) => `/lines/${name(line)}`,
   /** The steps to the first reading; without a line, for a new one. */
   setup: (line?: string, step?: "values") => where("/setup", { line, step }),
+  /** Without a tab, what is heard. */
+  radio: (of: { tab?: "gateways" | "keys" | "delivery"; source?: string } = {}) => where("/radio", of),
   nodes: () => "/nodes",
   alarms: () => "/alarms",
   commands: () => "/commands",

@@ -24,6 +24,9 @@ interface Anyway {
   onAct: (reason: string) => Promise<unknown>;
 }
 
+/** What `onAct` gives after a step that is not the last one, such as a dry run: the dialog stays open. */
+export const STAY = Symbol("stay");
+
 interface Props {
   title: string;
   /** What it means, in a sentence. */
@@ -52,7 +55,12 @@ export function Ask({ title, sub, facts, leave, act, isRisky, needsReason, onAct
   const doIt = (event: Event) => {
     event.preventDefault();
     setBusy(true);
-    (offered && isAgreed ? offered.onAct : onAct)(reason).then(onClose, (error: unknown) => {
+    const done = (result: unknown) => {
+      if (result !== STAY) return onClose();
+      setFailure(undefined);
+      setBusy(false);
+    };
+    (offered && isAgreed ? offered.onAct : onAct)(reason).then(done, (error: unknown) => {
       setFailure(noted(error));
       setAgreed(false);
       setBusy(false);

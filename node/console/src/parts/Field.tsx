@@ -35,8 +35,8 @@ export function Field({ label, hint, class: more = "", children }: Labelled & { 
 }
 
 interface InputProps extends Labelled, Bound {
-  /** A decimal stays text: the cluster reads it. */
-  kind?: "date" | "datetime-local" | "decimal" | "number";
+  /** A decimal stays text: the cluster reads it. A key is seen while it is typed, a password is not; the browser fills in neither. */
+  kind?: "date" | "datetime-local" | "decimal" | "number" | "key" | "password";
   required?: boolean;
   disabled?: boolean;
   placeholder?: string;
@@ -46,9 +46,18 @@ interface InputProps extends Labelled, Bound {
   suggestions?: readonly string[];
 }
 
+const TYPED = {
+  decimal: { inputMode: "decimal" },
+  // A spelling checker may send the text elsewhere.
+  key: { class: "in mono", spellcheck: false, autocapitalize: "off" },
+  // With "off", browsers would still enter the password of the console.
+  password: { autocomplete: "new-password" },
+} as const;
+
 export function Input({ label, hint, class: more, kind, onValue, suggestions, ...input }: InputProps) {
   const list = useId();
-  const typed = kind === "decimal" ? { inputMode: "decimal" as const } : { type: kind as "date" };
+  const typed = kind === "decimal" || kind === "key" || kind === "password" ? TYPED[kind] : {};
+  const type = kind === "decimal" || kind === "key" ? undefined : kind;
   return (
     <Field label={label} hint={hint} class={more}>
       <input
@@ -56,6 +65,7 @@ export function Input({ label, hint, class: more, kind, onValue, suggestions, ..
         autocomplete="off"
         data-first={!input.disabled || undefined}
         list={suggestions && list}
+        type={type as "date"}
         {...typed}
         {...input}
         onInput={(event) => onValue(event.currentTarget.value)}

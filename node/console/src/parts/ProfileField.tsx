@@ -15,5 +15,5 @@ export function ProfileField({ dialect, ...bound }: Bound & { dialect: string })
   const names = all.filter((profile) => profile.dialect === dialect).map(({ name }) => name);
   // The meter keeps a profile that only other nodes have.
   const among = [...new Set([...names, bound.value])].filter(Boolean);
-  return <Select label={w.model} among={[["", dialect === "modbus" ? w.choose : w.detected], ...among]} {...bound} />;
+  return <Select label={w.model} among={[["", dialect === "modbus" || dialect === "lorawan" ? w.choose : w.detected], ...among]} {...bound} />;
 }

@@ -75,6 +75,9 @@ function Empty() {
       <a class="btn" href={at.import("lines")}>
         {w.emptyImport}
       </a>
+      <a class="btn" href={at.radio()}>
+        {w.emptyRadio}
+      </a>
     </>
   );
   return (

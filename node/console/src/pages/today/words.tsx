@@ -96,5 +96,6 @@ export const w = words({
     "告诉 hearth 网关或串口在哪里，它会搜索上面的热表。如果已有线路和热表的清单，也可以直接导入。",
   ],
   emptyFind: ["Find meters", "搜索热表"],
+  emptyRadio: ["Radio meters", "无线热表"],
   emptyImport: ["Import lists", "导入清单"],
 });

@@ -1,0 +1,33 @@
+// What became of a sender's last message, in a few words.
+import type { HeardSender } from "../../api/generated/radio_pb";
+import { reason } from "../../codes/reasons";
+import { type Both, said } from "../../language/words";
+import type { Kind } from "../Mark";
+
+const OUTCOMES = new Map<string, readonly [Kind, Both<string>]>([
+  ["", ["open", ["needs a model", "需指定型号"]]],
+  ["decoded", ["sure", ["decrypted", "已解密"]]],
+  ["clear", ["sure", ["not encrypted", "未加密"]]],
+  ["no-key", ["miss", ["no key", "缺少密钥"]]],
+  ["wrong-key", ["miss", ["wrong key", "密钥错误"]]],
+  ["bad-mac", ["miss", ["wrong key, or altered", "密钥错误或报文被改动"]]],
+  ["clear-text", ["miss", ["refused: not encrypted", "未加密，已拒收"]]],
+  ["replayed", ["late", ["refused: replayed", "重放报文，已拒收"]]],
+  ["format-unknown", ["late", ["waits for a full telegram", "等待完整报文"]]],
+  ["undecodable", ["miss", ["cannot be decoded", "无法解码"]]],
+  ["no-main-register", ["late", ["no main value", "缺少主要数值"]]],
+  ["wrong-meter", ["miss", ["another serial number", "表号不符"]]],
+  ["disabled", ["open", ["disabled", "已停用"]]],
+]);
+
+type Heard = Pick<HeardSender, "dialect" | "outcome">;
+
+export function outcomeOf({ dialect, outcome }: Heard): { kind: Kind; text: string } {
+  // Its network server has the keys.
+  if (dialect === "lorawan" && (outcome === "decoded" || outcome === "clear")) return { kind: "sure", text: said(["decoded", "已解码"]) };
+  const known = OUTCOMES.get(outcome);
+  return known ? { kind: known[0], text: said(known[1]) } : { kind: "miss", text: reason(outcome) };
+}
+
+/** Whether another key may help. */
+export const lacksKey = ({ dialect, outcome }: Heard): boolean => dialect === "mbus" && ["no-key", "wrong-key", "bad-mac"].includes(outcome);
