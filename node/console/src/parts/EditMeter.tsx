@@ -2,6 +2,7 @@
 import { useAnswer } from "../api/answer";
 import { api, because } from "../api/client";
 import type { MeterSpec } from "../api/generated/admin_pb";
+import { isSource } from "../api/sources";
 import { go } from "../browser/address";
 import { at } from "../browser/places";
 import { words } from "../language/words";
@@ -27,6 +28,8 @@ const w = words({
   mbus: ["0 to 250, or the 8 digits on the meter", "0 至 250，或表上的 8 位表号"],
   cjt188: ["Up to 14 digits", "最多 14 位数字"],
   modbus: ["Unit id, 1 to 247", "从站地址，1 至 247"],
+  lorawan: ["Its DevEUI, 16 hex digits", "DevEUI，16 位十六进制数"],
+  wireless: ["All 16 digits, as on the Radio page", "完整的 16 位地址，见“无线”页"],
   identity: ["Required serial number", "限定表号"],
   any: ["any", "不限"],
   schedule: ["Schedule", "抄表计划"],
@@ -37,6 +40,7 @@ const DIALECTS = [
   ["mbus", "M-Bus"],
   ["cjt188", "CJ/T 188"],
   ["modbus", "Modbus"],
+  ["lorawan", "LoRaWAN"],
 ] as const;
 const COLUMNS = ["name", "line", "dialect", "address", "profile", "identity", ...LABEL_COLUMNS];
 const LINES_SUGGESTED = 20;
@@ -58,6 +62,9 @@ export function EditMeter({ spec, onSaved, onClose }: Props) {
   const check = useImportOne();
   const search = useSettled(form.line);
   const lines = useAnswer((options) => api.lines.list({ search, limit: LINES_SUGGESTED }, options), [search]).value?.lines ?? [];
+  const line = lines.find((line) => line.spec?.name === form.line);
+  const offered = lines.filter((line) => !line.listens || isSource(line)).map((line) => line.spec?.name ?? "");
+  const addressHint = line?.listens && form.dialect === "mbus" ? w.wireless : w[form.dialect as (typeof DIALECTS)[number][0]];
   const save = async (reason: string) => {
     const { dialect, profile } = form;
     const [name = "", line, address, identity, schedule] = [form.name, form.line, form.address, form.identity, form.schedule].map((text) => text.trim());
@@ -74,14 +81,14 @@ export function EditMeter({ spec, onSaved, onClose }: Props) {
     <Ask title={title} sub={!isNew && w.moved} leave={w.cancel} act={isNew ? w.add : w.save} onAct={save} onClose={onClose}>
       <div class="fields ask">
         <Input label={w.name} required disabled={!isNew} {...field("name")} />
-        <Input label={w.line} required suggestions={lines.map((line) => line.spec?.name ?? "")} {...field("line")} />
+        <Input label={w.line} required suggestions={offered} {...field("line")} />
         <Select label={w.dialect} among={DIALECTS} {...field("dialect")} onValue={(dialect) => set({ dialect, profile: "" })} />
-        <Input label={w.address} hint={w[form.dialect as (typeof DIALECTS)[number][0]]} required {...field("address")} />
+        <Input label={w.address} hint={addressHint} required {...field("address")} />
         <ProfileField dialect={form.dialect} {...field("profile")} />
         <Input label={w.identity} placeholder={w.any} {...field("identity")} />
       </div>
       <Input label={w.schedule} class="ask" placeholder={w.inherited} {...field("schedule")} />
-      <LabelFields field={field} inherited={lines.find((line) => line.spec?.name === form.line)?.spec?.labels} />
+      <LabelFields field={field} inherited={line?.spec?.labels} />
     </Ask>
   );
 }

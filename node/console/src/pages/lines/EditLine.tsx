@@ -1,6 +1,7 @@
 // Adds a line, or changes one.
 import { api, because } from "../../api/client";
 import type { LineSpec } from "../../api/generated/admin_pb";
+import { willListen } from "../../api/sources";
 import { go } from "../../browser/address";
 import { at } from "../../browser/places";
 import { Ask } from "../../parts/Ask";
@@ -23,6 +24,7 @@ function filled({ name = "", endpoint = "", baud, parity, stopBits, extraAnswerM
 export function EditLine({ spec, onClose }: { spec?: LineSpec; onClose: () => void }) {
   const [form, field] = useForm(filled(spec ?? {}));
   const check = useImportOne();
+  const listens = willListen(form.endpoint);
   const save = async (reason: string) => {
     const name = form.name.trim();
     const numbers = { baud: Number(form.baud), stopBits: Number(form.stopBits), extraAnswerMs: Number(form.extraAnswerMs), repeats: Number(form.repeats) };
@@ -34,14 +36,16 @@ export function EditLine({ spec, onClose }: { spec?: LineSpec; onClose: () => vo
   return (
     <Ask title={spec ? w.editTitle(spec.name) : w.addTitle} leave={w.leave} act={spec ? w.editAct : w.addAct} onAct={save} onClose={onClose}>
       {!spec && <Input label={w.name} class="ask" required {...field("name")} />}
-      <Input label={w.endpoint} class="ask" hint="tcp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/ttyS0, dialin://UNIT" required {...field("endpoint")} />
-      <div class="fields ask">
-        <Input label={w.baud} kind="number" min="1" required {...field("baud")} />
-        <Select label={w.parity} among={PARITIES.map((parity) => [parity, w[`${parity}Parity`]])} {...field("parity")} />
-        <Select label={w.stopBits} among={STOP_BITS} {...field("stopBits")} />
-        <Input label={w.extra} kind="number" min="0" required {...field("extraAnswerMs")} />
-        <Input label={w.repeats} kind="number" min="0" required {...field("repeats")} />
-      </div>
+      <Input label={w.endpoint} class="ask" hint={listens ? w.optionsHint : w.endpointHint} required {...field("endpoint")} />
+      {!listens && (
+        <div class="fields ask">
+          <Input label={w.baud} kind="number" min="1" required {...field("baud")} />
+          <Select label={w.parity} among={PARITIES.map((parity) => [parity, w[`${parity}Parity`]])} {...field("parity")} />
+          <Select label={w.stopBits} among={STOP_BITS} {...field("stopBits")} />
+          <Input label={w.extra} kind="number" min="0" required {...field("extraAnswerMs")} />
+          <Input label={w.repeats} kind="number" min="0" required {...field("repeats")} />
+        </div>
+      )}
       <Input label={w.schedule} class="ask" {...field("schedule")} />
       <LabelFields field={field} />
     </Ask>

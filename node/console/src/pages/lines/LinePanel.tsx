@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { type Line, Lines } from "../../api/generated/admin_pb";
+import { isSource } from "../../api/sources";
 import { status } from "../../api/status";
 import { go, query } from "../../browser/address";
 import { at } from "../../browser/places";
@@ -34,10 +35,14 @@ export function LinePanel({ line }: { line: Line }) {
         <About line={line} />
         <LineMeters line={name} count={line.meters} />
         <div class="row wrap acts">
-          <Act call={Lines.method.scan} onClick={() => go(at.setup(name))}>
-            {w.look}
-          </Act>
-          <AddMeter line={name} />
+          {line.listens ? (
+            <ToRadio source={line.source} />
+          ) : (
+            <Act call={Lines.method.scan} onClick={() => go(at.setup(name))}>
+              {w.look}
+            </Act>
+          )}
+          {!onlyFeeds(line) && <AddMeter line={name} />}
           <Act call={Lines.method.import} onClick={() => setOpen("edit")}>
             {w.edit}
           </Act>
@@ -46,7 +51,7 @@ export function LinePanel({ line }: { line: Line }) {
           </Act>
         </div>
       </div>
-      <Trace name={name} />
+      {!line.listens && <Trace name={name} />}
       {open === "edit" && line.spec && <EditLine spec={line.spec} onClose={close} />}
       {open === "remove" && (
         <Ask
@@ -63,6 +68,21 @@ export function LinePanel({ line }: { line: Line }) {
   );
 }
 
+const onlyFeeds = (line: Line): boolean => line.listens && !isSource(line);
+
+function ToRadio({ source }: { source: string }) {
+  return (
+    <>
+      <a class="btn" href={at.radio({ source })}>
+        {w.heard}
+      </a>
+      <a class="btn" href={at.radio({ tab: "delivery", source })}>
+        {w.delivery}
+      </a>
+    </>
+  );
+}
+
 function About({ line }: { line: Line }) {
   const { text, kind } = condition(line);
   const known = line.condition;
@@ -72,8 +92,9 @@ function About({ line }: { line: Line }) {
       <Facts
         of={[
           [w.endpoint, <span class="mono">{line.spec?.endpoint}</span>],
+          onlyFeeds(line) ? [w.feeds, <a class="link" href={at.line(line.source)}>{line.source}</a>] : undefined,
           [w.condition, known?.since ? w.since(text, when(known.since)) : text],
-          known?.answeredAt ? [w.lastAnswer, w.answerOf(known.answeredByName, ago(known.answeredAt))] : undefined,
+          known?.answeredAt ? [line.listens ? w.lastMessage : w.lastAnswer, w.answerOf(known.answeredByName, ago(known.answeredAt))] : undefined,
           [w.ownerIs, owner ?? w.none],
           line.why ? [w.why, ownershipText(line)] : undefined,
         ]}

@@ -88,7 +88,7 @@ function LineRow({ line, isSelected, day }: { line: Line; isSelected: boolean; d
       <td class="num wide from-600">{number(line.meters)}</td>
       <td class={`num ${silent ? "bad b" : "faint"}`}>{number(silent)}</td>
       <td class="wide from-770">
-        <Load percent={Math.round((line.loadPermille ?? 0) / 10)} />
+        {line.listens ? <span class="faint">–</span> : <Load percent={Math.round((line.loadPermille ?? 0) / 10)} />}
       </td>
       <td class="wide hours">
         <Drawing height={16}>{(width) => <Paths of={shares(width, 16, day?.get(name) ?? [])} />}</Drawing>

@@ -121,6 +121,9 @@ function Empty() {
         {w.import}
       </a>
       <AddLine />
+      <a class="btn" href={at.radio()}>
+        {w.radio}
+      </a>
     </>
   );
   return (

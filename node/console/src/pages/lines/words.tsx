@@ -69,6 +69,21 @@ export const w = words({
   command: ["command", "指令"],
   scan: ["scan", "搜索"],
 
+  // lines that listen
+  feeds: ["Delivers to", "所属数据源"],
+  lastMessage: ["Last message", "最近报文"],
+  heard: ["Senders heard", "已收听的设备"],
+  delivery: ["Delivery", "数据接入"],
+  radio: ["Radio meters", "无线热表"],
+  endpointHint: [
+    "tcp://HOST:PORT, modbus-tcp://HOST:PORT, serial:///dev/ttyS0, dialin://UNIT. Radio: push://, mqtt://USER@HOST:PORT/TOPIC, mqtts://…, or a receiver such as im871a:///dev/ttyUSB0 (also iu891a, amber, cul, text)",
+    "tcp://HOST:PORT、modbus-tcp://HOST:PORT、serial:///dev/ttyS0、dialin://UNIT。无线：push://、mqtt://USER@HOST:PORT/TOPIC、mqtts://…，或接收器，如 im871a:///dev/ttyUSB0（另有 iu891a、amber、cul、text）",
+  ],
+  optionsHint: [
+    "Options follow a ?, joined by &: source=LINE (only feeds that source), silent_after=3h, zone=Europe/Berlin, decrypted=yes, authority=/path.pem",
+    "选项写在 ? 之后，以 & 连接：source=LINE（只向该数据源提供报文）、silent_after=3h、zone=Europe/Berlin、decrypted=yes、authority=/path.pem",
+  ],
+
   // looking for meters
   look: ["Scan for meters", "搜索热表"],
   find: ["Find meters", "搜索热表"],

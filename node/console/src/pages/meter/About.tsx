@@ -12,13 +12,14 @@ import { w } from "./words";
 
 interface Props {
   meter: Meter;
+  isRadio: boolean;
   tenancy?: Tenancy;
   readings: readonly Reading[];
   next?: UpcomingReply;
   onChange: () => void;
 }
 
-export function About({ meter, tenancy, readings, next, onChange }: Props) {
+export function About({ meter, isRadio, tenancy, readings, next, onChange }: Props) {
   const { spec } = meter;
   const last = readings.findLast((reading) => !reading.missed);
   const node = status.value?.nodes.find((node) => node.id === meter.node)?.name;
@@ -41,7 +42,7 @@ export function About({ meter, tenancy, readings, next, onChange }: Props) {
           last?.doubts.length ? [w.doubts, <span class="warn">{last.doubts.map(doubtName).join(", ")}</span>] : undefined,
         ]}
       />
-      {spec && <Changes spec={spec} facts={homeFacts(meter.labels, tenancy)} onChange={onChange} />}
+      {spec && <Changes spec={spec} isRadio={isRadio} facts={homeFacts(meter.labels, tenancy)} onChange={onChange} />}
     </div>
   );
 }

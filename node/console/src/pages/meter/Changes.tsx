@@ -14,6 +14,7 @@ type Change = "edit" | "exchange" | "address" | "switch" | "remove";
 
 interface Props {
   spec: MeterSpec;
+  isRadio: boolean;
   /** Whose meter it is. */
   facts: readonly (Fact | undefined)[];
   onChange: () => void;
@@ -22,7 +23,7 @@ interface Props {
 type DialogProps = Props & { onClose: () => void };
 
 export function Changes(props: Props) {
-  const { spec, facts, onChange } = props;
+  const { spec, isRadio, facts, onChange } = props;
   const [open, setOpen] = useState<Change>();
   const [warnings, setWarnings] = useState<string[]>();
   const onClose = () => setOpen(undefined);
@@ -37,10 +38,11 @@ export function Changes(props: Props) {
     ["switch", Meters.method.setEnabled, spec.disabled ? w.switchOn : w.switchOff],
     ["remove", Meters.method.remove, w.remove],
   ] as const;
+  const possible = buttons.filter(([change]) => change !== "address" || !isRadio);
   return (
     <>
       <div class="row wrap acts changes">
-        {buttons.map(([change, call, text]) => (
+        {possible.map(([change, call, text]) => (
           <Act key={change} call={call} onClick={() => setOpen(change)}>
             {text}
           </Act>
@@ -48,7 +50,7 @@ export function Changes(props: Props) {
       </div>
       {warnings && (
         <p class={`note ask said ${warnings.length > 0 ? "late" : "fill"}`} role="status">
-          {[w.exchanged, ...warnings].join(" ")}
+          {[isRadio ? w.exchangedByRadio : w.exchanged, ...warnings].join(" ")}
         </p>
       )}
       {open === "edit" && <EditMeter spec={spec} onSaved={onChange} onClose={onClose} />}

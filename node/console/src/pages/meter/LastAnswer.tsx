@@ -5,14 +5,14 @@ import { exactly } from "../../format/time";
 import { Telegram } from "../../parts/Telegram";
 import { w } from "./words";
 
-export function LastAnswer({ meter, readings }: { meter: Meter; readings: readonly Reading[] }) {
+export function LastAnswer({ meter, isRadio, readings }: { meter: Meter; isRadio: boolean; readings: readonly Reading[] }) {
   const last = readings.findLast((reading) => reading.raw.length > 0);
   if (!last) return null;
   const node = status.value?.nodes.find((node) => node.id === last.node)?.name ?? "";
   return (
     <div class="sec">
       <div class="between">
-        <h2 class="h2">{w.lastAnswer}</h2>
+        <h2 class="h2">{isRadio ? w.lastTelegram : w.lastAnswer}</h2>
         <span class="small dim wide">{w.about(exactly(last.readAt), node, meter.spec?.line ?? "", last.raw.length)}</span>
       </div>
       <Telegram data={last.raw} dialect={meter.spec?.dialect} profile={meter.spec?.profile} />

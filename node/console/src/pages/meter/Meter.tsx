@@ -3,17 +3,18 @@ import "./meter.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
-import type { Meter as MeterMessage, Reading } from "../../api/generated/admin_pb";
+import type { Reading } from "../../api/generated/admin_pb";
 import { asked } from "../../browser/address";
 import { Answered } from "../../parts/Answered";
 import { HeatSummary, TopFindings } from "../../parts/heat/Summaries";
 import { useTenancy } from "../../parts/household";
 import { About } from "./About";
-import { dueSince, newestReading } from "./calls";
+import { dueSince, type Found, meterOf, newestReading } from "./calls";
 import { CommandPanel } from "./CommandPanel";
 import { Curves } from "./Curves";
 import { READINGS, example } from "./example";
 import { LastAnswer } from "./LastAnswer";
+import { RadioPanel } from "./RadioPanel";
 import { useReadings } from "./readings";
 import { Removed } from "./Removed";
 import { DAYS, type Span } from "./spans";
@@ -33,11 +34,11 @@ const COMMANDS = 8;
 const NONE: never[] = [];
 
 export function Meter({ name = "" }: { name?: string }) {
-  const meter = useAnswer((options) => api.meters.get({ name }, options), [name], METER_EVERY_MS);
+  const meter = useAnswer((options) => meterOf(name, options), [name], METER_EVERY_MS);
   if (meter.failure?.kind === "not-found") return <Removed key={name} name={name} notFound={meter.failure} />;
   return (
-    <Answered of={meter} example={example(name)}>
-      {(known) => <Known key={known.id} meter={known} onChange={meter.again} />}
+    <Answered of={meter} example={{ meter: example(name), isRadio: false }}>
+      {(known) => <Known key={known.meter.id} {...known} onChange={meter.again} />}
     </Answered>
   );
 }
@@ -58,7 +59,7 @@ function useWithNewest(meter: string, recent?: Reading[]): Reading[] | undefined
   return useMemo(() => (recent && isUnread && older ? [older, ...recent] : recent), [recent, older]);
 }
 
-function Known({ meter, onChange }: { meter: MeterMessage; onChange: () => void }) {
+function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
   const name = meter.spec?.name ?? "";
   const span = asked<Span>("span", "day");
   // Of a year the cluster gives days in place of readings.
@@ -76,7 +77,7 @@ function Known({ meter, onChange }: { meter: MeterMessage; onChange: () => void 
   const isLost = !readings.value && readings.failure;
   return (
     <>
-      <Top meter={meter} tenancy={tenancy} readings={withNewest} commands={commands} onSubmit={again} />
+      <Top meter={meter} isRadio={isRadio} tenancy={tenancy} readings={withNewest} commands={commands} onSubmit={again} />
       <Answered of={{ ...readings, value: withNewest }} example={READINGS}>
         {(readings) => <Values readings={readings} />}
       </Answered>
@@ -88,14 +89,15 @@ function Known({ meter, onChange }: { meter: MeterMessage; onChange: () => void 
               <Curves meter={name} readings={readings.value} span={span} />
               <HeatSummary meter={name} />
               <Slots due={due.value?.since.slots ?? NONE} readings={readings.value ?? NONE} />
-              <LastAnswer meter={meter} readings={known} />
+              <LastAnswer meter={meter} isRadio={isRadio} readings={known} />
             </>
           )}
         </section>
         <aside>
           <ValvePanel readings={known} commands={commands} onCancel={again} />
-          <CommandPanel commands={commands} />
-          <About meter={meter} tenancy={tenancy} readings={known} next={due.value?.next} onChange={changed} />
+          {isRadio && <RadioPanel meter={name} source={meter.spec?.line ?? ""} />}
+          {(!isRadio || commands.length > 0) && <CommandPanel commands={commands} />}
+          <About meter={meter} isRadio={isRadio} tenancy={tenancy} readings={known} next={due.value?.next} onChange={changed} />
         </aside>
       </div>
     </>

@@ -21,6 +21,7 @@ import { w } from "./words";
 
 interface Props {
   meter: Meter;
+  isRadio: boolean;
   tenancy?: Tenancy;
   /** undefined: not known yet */
   readings?: readonly Reading[];
@@ -28,11 +29,12 @@ interface Props {
   onSubmit: () => void;
 }
 
-export function Top({ meter, tenancy, readings, commands, onSubmit }: Props) {
+export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: Props) {
   const [isAsking, ask] = useState(false);
   const [failure, setFailure] = useState<Failure>();
   const name = meter.spec?.name ?? "";
   const stands = valve(readings ?? [], commands);
+  const canMove = stands && (!isRadio || meter.spec?.dialect === "lorawan");
   const isClosed = stands?.state === "closed";
   const isReading = commands.some((command) => command.action === "read-now" && isOpen(command));
   const isMoving = valveCommands(commands).some(isOpen);
@@ -45,12 +47,14 @@ export function Top({ meter, tenancy, readings, commands, onSubmit }: Props) {
   return (
     <>
       <Placed around={placesAround(meter.labels)}>
-        <Head title={name} about={tenancy && tenancyText(tenancy)} answer={readings && answer(meter, readings)} acts={[Commands.method.submit]}>
+        <Head title={name} about={tenancy && tenancyText(tenancy)} answer={readings && answer(meter, readings)} acts={isRadio && !canMove ? [] : [Commands.method.submit]}>
           <div class="row act">
-            <Act call={Commands.method.submit} onClick={() => isReading || readNow()}>
-              {isReading ? w.reading : w.readNow}
-            </Act>
-            {stands && (
+            {!isRadio && (
+              <Act call={Commands.method.submit} onClick={() => isReading || readNow()}>
+                {isReading ? w.reading : w.readNow}
+              </Act>
+            )}
+            {canMove && (
               <Act call={Commands.method.submit} onClick={() => isMoving || ask(true)}>
                 {isMoving ? w.moving : isClosed ? w.openValve : w.closeValve}
               </Act>
@@ -63,13 +67,14 @@ export function Top({ meter, tenancy, readings, commands, onSubmit }: Props) {
           {failure.text}
         </p>
       )}
-      {isAsking && <Move name={name} facts={homeFacts(meter.labels, tenancy)} isClosed={isClosed} readings={readings ?? []} onAct={submit} onClose={() => ask(false)} />}
+      {isAsking && <Move name={name} isRadio={isRadio} facts={homeFacts(meter.labels, tenancy)} isClosed={isClosed} readings={readings ?? []} onAct={submit} onClose={() => ask(false)} />}
     </>
   );
 }
 
 interface MoveProps {
   name: string;
+  isRadio: boolean;
   /** Whose heat it is. */
   facts: readonly (Fact | undefined)[];
   isClosed: boolean;
@@ -78,18 +83,19 @@ interface MoveProps {
   onClose: () => void;
 }
 
-function Move({ name, facts, onAct, onClose, ...now }: MoveProps) {
+function Move({ name, isRadio, facts, onAct, onClose, ...now }: MoveProps) {
   // Whoever tries again after an error asks for the same thing.
   const [key] = useState(() => crypto.randomUUID());
   // A reading that comes now must not change what the button does, nor move it from under the hand.
   const [{ isClosed, readings }] = useState(now);
   const last = scheduled(readings);
   const power = last && measured(last, "power");
-  const sub = isClosed ? w.openText : w.closeText(power ? `${newest([power])} kW` : undefined);
+  const byRadio = isClosed ? w.openByRadio : w.closeByRadio;
+  const byWire = isClosed ? w.openText : w.closeText(power ? `${newest([power])} kW` : undefined);
   return (
     <Ask
       title={isClosed ? w.openTitle(name) : w.closeTitle(name)}
-      sub={sub}
+      sub={isRadio ? byRadio : byWire}
       facts={facts}
       leave={isClosed ? w.leaveClosed : w.leaveOpen}
       act={isClosed ? w.open : w.close}

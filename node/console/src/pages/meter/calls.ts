@@ -1,6 +1,7 @@
 // What this page asks the cluster for, beside the readings.
 import { api } from "../../api/client";
-import type { Reading, UpcomingReply } from "../../api/generated/admin_pb";
+import { failure } from "../../api/failure";
+import type { Meter, Reading, UpcomingReply } from "../../api/generated/admin_pb";
 
 type Options = { signal: AbortSignal };
 
@@ -15,6 +16,26 @@ const LOOKED_BACK = 2_000;
 export async function newestReading(meter: string, options: Options): Promise<Reading | undefined> {
   const { readings } = await api.readings.list({ meter, limit: LOOKED_BACK }, options);
   return readings.find((reading) => !reading.missed);
+}
+
+export interface Found {
+  meter: Meter;
+  /** Its line listens: nobody can ask it. */
+  isRadio: boolean;
+}
+
+/** Both at once, so that no button appears and goes again. */
+export async function meterOf(name: string, options: Options): Promise<Found> {
+  const meter = await api.meters.get({ name }, options);
+  const { dialect, line } = meter.spec ?? {};
+  if (dialect !== "mbus") return { meter, isRadio: dialect === "lorawan" };
+  try {
+    return { meter, isRadio: (await api.lines.get({ name: line }, options)).listens };
+  } catch (error) {
+    // A user's area may have the meter without its line.
+    if (["not-found", "right"].includes(failure(error).kind)) return { meter, isRadio: false };
+    throw error;
+  }
 }
 
 export interface Due {

@@ -15,7 +15,7 @@ import { Again } from "./Again";
 import { silentMeters } from "./calls";
 import { EXAMPLE_METERS } from "./example";
 import { Export } from "./Export";
-import { canRead, explanation } from "./kinds";
+import { canRead, explanation, isOfRadio } from "./kinds";
 import { SilentTable, placeOf } from "./SilentTable";
 import { w } from "./words";
 
@@ -40,6 +40,11 @@ export function Cause({ cause }: { cause: Silence }) {
         </div>
         <div class="row">
           <Export save={() => exportList(cause)} />
+          {isOfRadio(cause) && (
+            <a class="btn main" href={at.radio({ tab: cause.parameters.reason === "gateway-silent" ? "gateways" : undefined })}>
+              {w.toRadio}
+            </a>
+          )}
           {canRead(cause) && (
             <Act call={Commands.method.submitBatch} look="main" onClick={() => ask(true)}>
               {w.again(cause.meters)}

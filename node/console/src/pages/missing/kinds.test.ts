@@ -27,3 +27,8 @@ test("answers that were heard and cannot be used are decoding, not silence", () 
 test("meters are asked again only where their line can be spoken on", () => {
   expect([line, building, single, broken].map(canRead)).toEqual([false, true, true, true]);
 });
+
+test("radio meters are never asked again", () => {
+  const causes = ["not-heard", "no-key"].map((reason) => cause("meters-silent", "meters e, f", { meter: "e", reason }));
+  expect(causes.map(canRead)).toEqual([false, false]);
+});

@@ -19,6 +19,10 @@ const KIND_OF: Readonly<Record<string, Kind>> = {
 const HEARD = ["wrong-meter", "undecodable", "no-main-register", "bad-checksum", "garbled", "collision"];
 export const isHeard = (reason: string): boolean => HEARD.includes(codeOf(reason));
 
+/** Reasons that only radio meters have: nobody can ask them again. */
+const OF_RADIO = ["not-heard", "gateway-silent", "no-key", "wrong-key", "format-unknown", "clear-text", "replayed"] as const;
+const radioReason = (reason = "") => OF_RADIO.find((known) => known === codeOf(reason));
+
 export function kindOf({ code, parameters }: Silence): Kind {
   if (code === "meters-silent") return isHeard(parameters.reason ?? "") ? "decoding" : "single";
   return KIND_OF[code] ?? "others";
@@ -40,6 +44,8 @@ export function asked(causes: readonly Silence[], name: string): Silence | undef
 /** What is known of it, in a sentence or two. */
 export function explanation({ code, parameters }: Silence): string {
   const reason = parameters.reason ?? "";
+  const ofRadio = radioReason(reason);
+  if (ofRadio) return w[ofRadio];
   switch (kindOf({ code, parameters } as Silence)) {
     case "nodes":
       return w.nodeText;
@@ -58,10 +64,13 @@ export function explanation({ code, parameters }: Silence): string {
   }
 }
 
+export const isOfRadio = ({ parameters }: Silence): boolean => radioReason(parameters.reason) !== undefined;
+
 const SPOKEN_ON = ["no-answer", "answers-garbled", "line-down"];
 
 /** Whether it makes sense to ask its meters now: the line has to be open. */
 export function canRead(cause: Silence): boolean {
+  if (isOfRadio(cause)) return false;
   const kind = kindOf(cause);
   if (kind === "lines") return cause.code === "line-silent" && SPOKEN_ON.includes(cause.parameters.reason ?? "");
   return kind === "buildings" || kind === "single" || kind === "decoding";

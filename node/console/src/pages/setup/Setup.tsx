@@ -31,7 +31,7 @@ function NewLine() {
   const [draft, change] = useDraft("");
   const { value, failure, again } = useAnswer((options) => api.lines.list({ limit: LINES_OFFERED }, options), []);
   if (!value) return failure ? <Trouble failure={failure} again={again} /> : null;
-  const names = value.lines.map((line) => line.spec?.name ?? "");
+  const names = value.lines.filter((line) => !line.listens).map((line) => line.spec?.name ?? "");
   return (
     <>
       <LineForm draft={draft} change={change} />
