@@ -18,6 +18,11 @@ const EVERY_MS = 10_000;
 export function RadioPanel({ meter, source }: { meter: string; source: string }) {
   const { value, failure, again } = useAnswer((options) => api.radio.listHeard({ meter }, options), [meter], EVERY_MS);
   const [isAsking, ask] = useState(false);
+  const [isSaved, setSaved] = useState(false);
+  const added = () => {
+    setSaved(true);
+    again();
+  };
   const sender = value?.senders[0];
   return (
     <div class="panel reception">
@@ -30,13 +35,18 @@ export function RadioPanel({ meter, source }: { meter: string; source: string })
       {sender ? <Reception sender={sender} /> : <p class="small dim">{failure?.text ?? (value && !value.silentNodes.length && w.notHeard)}</p>}
       {Boolean(value?.silentNodes.length) && <p class="small warn next">{w.silentNodes}</p>}
       {sender && lacksKey(sender) && (
-        <div class="acts">
+        <div class="acts stack">
+          {isSaved && (
+            <p class="small dim" role="status">
+              {shared.saved(sender.serialNumber)}
+            </p>
+          )}
           <Act call={Radio.method.addKeys} look="main" onClick={() => ask(true)}>
             {shared.addKey}
           </Act>
         </div>
       )}
-      {isAsking && sender && <AddKey sender={sender} onAdded={again} onClose={() => ask(false)} />}
+      {isAsking && sender && <AddKey sender={sender} onAdded={added} onClose={() => ask(false)} />}
     </div>
   );
 }

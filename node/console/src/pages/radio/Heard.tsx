@@ -12,6 +12,7 @@ import { Blank } from "../../parts/Blank";
 import { Choice } from "../../parts/Choice";
 import { Head } from "../../parts/Head";
 import { AddKey } from "../../parts/radio/AddKey";
+import { w as shared } from "../../parts/radio/words";
 import { useSettled } from "../../parts/useSettled";
 import { HEARD } from "./example";
 import { Find, Pages, SourceFilter, sourceNames } from "./Filters";
@@ -29,7 +30,12 @@ export function Heard({ lines }: { lines: readonly Line[] }) {
   const request = { line, onlyUnregistered: which === "unregistered", search, limit: ROWS, pageToken };
   const heard = useAnswer((options) => api.radio.listHeard(request, options), [line, which, search, pageToken], EVERY_MS);
   const [keyless, askForKey] = useState<HeardSender>();
-  const { register, registered, dialog } = useRegister(heard.again);
+  const [done, setDone] = useState<{ meter?: string; keyOf?: string }>();
+  const changed = (what: typeof done) => {
+    setDone(what);
+    heard.again();
+  };
+  const { register, dialog } = useRegister((meter) => changed({ meter }));
   const silentNodes = heard.value?.silentNodes.map((id) => status.value?.nodes.find((node) => node.id === id)?.name ?? String(id)) ?? [];
   const isNarrowed = Boolean(search || pageToken || request.onlyUnregistered);
   return (
@@ -49,10 +55,11 @@ export function Heard({ lines }: { lines: readonly Line[] }) {
       </Head>
       {silentNodes.length > 0 && <p class="note late said ask">{w.silentNodes(silentNodes.join(", "))}</p>}
       <p class="small dim radio-said" role="status">
-        {registered &&
+        {done?.keyOf && shared.saved(done.keyOf)}
+        {done?.meter &&
           w.registered(
-            <a class="link" href={at.meter(registered)}>
-              {registered}
+            <a class="link" href={at.meter(done.meter)}>
+              {done.meter}
             </a>,
           )}
       </p>
@@ -65,7 +72,7 @@ export function Heard({ lines }: { lines: readonly Line[] }) {
           </>
         )}
       </Answered>
-      {keyless && <AddKey sender={keyless} onAdded={heard.again} onClose={() => askForKey(undefined)} />}
+      {keyless && <AddKey sender={keyless} onAdded={() => changed({ keyOf: keyless.serialNumber })} onClose={() => askForKey(undefined)} />}
       {dialog}
     </>
   );

@@ -9,7 +9,7 @@ import { number } from "../../format/number";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Ask } from "../../parts/Ask";
-import { Blank } from "../../parts/Blank";
+import { Blank, Trouble } from "../../parts/Blank";
 import { Head } from "../../parts/Head";
 import { AddKey } from "../../parts/radio/AddKey";
 import { w as shared } from "../../parts/radio/words";
@@ -34,6 +34,8 @@ export function Keys({ lines }: { lines: readonly Line[] }) {
     setAdded(added);
     listed.again();
   };
+  // Keys are the whole plant's: a user with an area can do nothing here.
+  if (listed.failure?.kind === "right") return <Trouble failure={listed.failure} again={listed.again} />;
   const buttons = (
     <>
       <Act call={Radio.method.addKeys} look="main" onClick={() => setOpen("file")}>

@@ -19,17 +19,15 @@ interface Asked {
 }
 
 /** The dialog belongs to the page: a row may leave the list while it is open. */
-export function useRegister(onRegistered: () => void) {
+export function useRegister(onRegistered: (meter: string) => void) {
   const check = useImportOne();
   const [asked, ask] = useState<Asked>();
-  const [registered, setRegistered] = useState<string>();
   // Until the list has followed, the second half of a double click still finds the button.
   const clicked = useRef(new WeakSet<HeardSender>());
   const save = async (spec: MeterSpec, reason = "") => {
     const send = (options: object) => api.meters.import({ meters: [spec], options }, because(reason));
     await (await check({ name: spec.name, isNew: true, send }))();
-    setRegistered(spec.name);
-    onRegistered();
+    onRegistered(spec.name);
   };
   const register = (sender: HeardSender) => {
     const spec = sender.suggestion;
@@ -41,7 +39,7 @@ export function useRegister(onRegistered: () => void) {
       ask({ spec, refusal: noted(error).text });
     });
   };
-  return { register, registered, dialog: asked && <Form {...asked} onSave={save} onClose={() => ask(undefined)} /> };
+  return { register, dialog: asked && <Form {...asked} onSave={save} onClose={() => ask(undefined)} /> };
 }
 
 function Form({ spec, refusal, onSave, onClose }: Asked & { onSave: (spec: MeterSpec, reason: string) => Promise<void>; onClose: () => void }) {

@@ -72,7 +72,10 @@ export const w = words({
   registerTitle: (address: string) => [`Register ${address}`, `登记 ${address}`],
   profileText: ["A LoRaWAN device does not say what it is. Choose its model.", "LoRaWAN 设备不上报型号，请选择。"],
   nameHint: ["It cannot be changed later", "登记后不能修改"],
-  registered: (meter: ComponentChildren) => [<>Registered {meter}. Enter its location on its page.</>, <>已登记 {meter}，可在其页面填写位置。</>],
+  registered: (meter: ComponentChildren) => [
+    <>Registered {meter}. Its next message gives the first reading.</>,
+    <>已登记 {meter}，下一条报文到达后即有读数。</>,
+  ],
 
   // gateways
   gateway: ["Gateway", "网关"],

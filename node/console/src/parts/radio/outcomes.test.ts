@@ -14,3 +14,7 @@ test("nothing is said about the encryption of a LoRaWAN device", () => {
 test("the outcome of a later release is shown by its code, and not as a success", () => {
   expect(outcomeOf({ dialect: "mbus", outcome: "jammed" })).toEqual({ kind: "miss", text: "jammed" });
 });
+
+test("a device that was registered after its last message is not said to need a model", () => {
+  expect(["", "room"].map((meter) => outcomeOf({ dialect: "lorawan", outcome: "", meter }).text)).toEqual(["needs a model", "waits for the next one"]);
+});

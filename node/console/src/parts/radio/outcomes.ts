@@ -20,9 +20,11 @@ const OUTCOMES = new Map<string, readonly [Kind, Both<string>]>([
   ["disabled", ["open", ["disabled", "已停用"]]],
 ]);
 
-type Heard = Pick<HeardSender, "dialect" | "outcome">;
+type Heard = Pick<HeardSender, "dialect" | "outcome"> & { meter?: string };
 
-export function outcomeOf({ dialect, outcome }: Heard): { kind: Kind; text: string } {
+export function outcomeOf({ dialect, outcome, meter }: Heard): { kind: Kind; text: string } {
+  // It has its profile by now.
+  if (meter && !outcome) return { kind: "open", text: said(["waits for the next one", "等待下一条报文"]) };
   // Its network server has the keys.
   if (dialect === "lorawan" && (outcome === "decoded" || outcome === "clear")) return { kind: "sure", text: said(["decoded", "已解码"]) };
   const known = OUTCOMES.get(outcome);

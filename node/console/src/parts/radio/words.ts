@@ -9,6 +9,10 @@ export const w = words({
   addTitleOf: (meter: string) => [`Add a key for ${meter}`, `为 ${meter} 添加密钥`],
   addText: ["The meter's supplier has it. Once saved, it is never shown again.", "密钥由热表供应商提供，保存后不再显示。"],
   addAct: ["Add key", "添加密钥"],
+  saved: (meter: string) => [
+    `The key of ${meter} is saved. Its next message shows whether it fits.`,
+    `已保存 ${meter} 的密钥，下一条报文到达后即可知道是否匹配。`,
+  ],
   cancel: ["Cancel", "取消"],
   scope: ["For", "适用范围"],
   ofMeter: ["one meter", "一块热表"],
