@@ -1,6 +1,7 @@
-// More lines than one page has.
+// More lines than one page has, and one that listens.
 import { beforeAll, expect, test } from "vitest";
-import { isUsable, shows, textOf, visits } from "./visitor";
+import { KEY, post, SERIAL, telegram } from "./radio";
+import { fitsPhone, isUsable, press, reads, send, shows, textOf, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -26,4 +27,39 @@ test("a line is shown at its address, also when it is on another page of the lis
   const page = await visitor.logIn("/lines/new-120?by=station");
   await shows(page, "tcp://127.0.1.120:1");
   expect(await textOf(page, "tbody")).not.toContain("new-120");
+});
+
+// It adds a line, so it comes after the tests that count them.
+test("a radio meter goes from a new source and an encrypted telegram to its first reading", async () => {
+  const page = await visitor.logIn("/radio");
+  await press(page, "Add source…");
+  await send(page, { name: "estate" });
+  await press(page, "New token…");
+  await send(page, { name: "cellar" });
+  await page.waitForSelector(".radio-made");
+  const [token = "", url = ""] = await page.$$eval(".radio-made .code code", (codes) => codes.map((code) => code.textContent));
+  await press(page, "I have saved it");
+  await page.waitForFunction((token) => !document.body.textContent.includes(token), {}, token);
+
+  expect(await post(url, token, { wmbus: telegram(1, 4_711), gateway: "roof", rssi: -70 })).toBe(200);
+  await press(page, "Heard");
+  await reads(page, ".radio-heard", "no key");
+  await isUsable(page);
+  await press(page, "Add key…");
+  await send(page, { key: KEY });
+  await page.waitForSelector("dialog", { hidden: true });
+  expect(await post(url, token, { wmbus: telegram(2, 4_712), gateway: "roof", rssi: -71 })).toBe(200);
+  await reads(page, ".radio-heard", "decrypted");
+  await fitsPhone(page);
+
+  await press(page, "Register", ".radio-heard");
+  await press(page, SERIAL, "[role=status]");
+  await reads(page, ".reception", "roof");
+  await reads(page, ".reception", "-71 dBm");
+  await reads(page, ".answer", "No recent readings");
+  // Of a sender that is not registered the cluster keeps no values.
+  expect(await post(url, token, { wmbus: telegram(3, 4_713), gateway: "roof", rssi: -71 })).toBe(200);
+  await reads(page, ".vals", "4,713");
+  expect(await textOf(page)).not.toMatch(/Read now|Set address/);
+  await isUsable(page);
 });
