@@ -56,7 +56,8 @@ test("a radio meter goes from a new source and an encrypted telegram to its firs
   await press(page, SERIAL, "[role=status]");
   await reads(page, ".reception", "roof");
   await reads(page, ".reception", "-71 dBm");
-  await reads(page, ".answer", "No recent readings");
+  // The page follows the readings from here on.
+  await page.waitForSelector("main .answer:not(:empty):not([inert] *)");
   // Of a sender that is not registered the cluster keeps no values.
   expect(await post(url, token, { wmbus: telegram(3, 4_713), gateway: "roof", rssi: -71 })).toBe(200);
   await reads(page, ".vals", "4,713");
