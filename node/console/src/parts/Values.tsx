@@ -1,6 +1,7 @@
 // What the meter said last.
 import type { Reading } from "../api/generated/admin_pb";
 import { number } from "../format/number";
+import { dayText } from "../format/time";
 import { type Both, words } from "../language/words";
 import { type Quantity, decimalsOf, measured, unitOf } from "./measured";
 
@@ -25,6 +26,8 @@ const w = words({
   due_volume: ["Volume at due date", "结算日累计流量"],
   due_allocator_units: ["Units at due date", "结算日读数"],
 } satisfies Record<Quantity, Both<string>>);
+
+const also = words({ dueDate: ["Due date", "结算日"] });
 
 const SHOWN = Object.keys(w) as Quantity[];
 /** So many readings tell how many decimals the meter gives. */
@@ -58,6 +61,12 @@ export function Values({ readings }: { readings: readonly Reading[] }) {
           </div>
         );
       })}
+      {/^\d{4}-/.test(last.dueDate) && (
+        <div>
+          <dt>{also.dueDate}</dt>
+          <dd>{dayText(last.dueDate.slice(0, 10))}</dd>
+        </div>
+      )}
     </dl>
   );
 }

@@ -35,5 +35,6 @@ test("a valve is where it was seen last, whatever it was told since", () => {
   expect(valve(open, [command("acknowledged", 2 * HOUR)])?.state).toBe("open");
   expect(valve(open, [command("verified", 2 * HOUR, "closed")])?.state).toBe("closed");
   expect(valve(open, [command("verified", 0, "closed")])?.state).toBe("open");
+  expect(valve([read(1, { values: [{ quantity: "valve_percent", value: 0 }] })], [])?.state).toBe("closed");
   expect(valve([], [command("failed", 2 * HOUR)])).toBeUndefined();
 });

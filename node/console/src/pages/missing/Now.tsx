@@ -85,6 +85,18 @@ function Nothing({ status }: { status: StatusReply }) {
   const known = status.reading?.counts?.known ?? 0;
   // Who has an area is told the silent meters in it, and no other numbers.
   const hasArea = Boolean(me.value?.area);
+  if (status.reading?.pushing === status.meters) {
+    const next = (
+      <a class="btn main" href={changed({ span: "today", cause: undefined, meter: undefined })}>
+        {w.pushingNext}
+      </a>
+    );
+    return (
+      <Blank title={w.pushingTitle} next={next}>
+        {w.pushing}
+      </Blank>
+    );
+  }
   if ((!known && !hasArea) || !status.reading || status.reading.silent) return <Blank title={w.unknownTitle}>{w.unknownYet}</Blank>;
   const next = (
     <a class="btn" href={changed({ span: "week", cause: undefined, meter: undefined })}>
@@ -94,6 +106,7 @@ function Nothing({ status }: { status: StatusReply }) {
   return (
     <Blank title={w.goodTitle} next={next}>
       {hasArea ? w.goodArea : w.good(known)}
+      {status.reading.pushing > 0 && ` ${w.pushing}`}
     </Blank>
   );
 }

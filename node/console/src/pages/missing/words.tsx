@@ -120,6 +120,12 @@ export const w = words({
   noneTitle: ["No meters yet", "还没有热表"],
   noneText: ["Missing readings appear here once there are meters.", "导入热表后，缺抄情况会显示在这里。"],
   import: ["Import meters", "导入热表"],
+  pushingTitle: ["No meter is polled", "没有轮询的热表"],
+  pushing: [
+    "Readings of radio meters count as missing once their interval is over: see Today or the last 7 days.",
+    "无线热表的读数在抄读周期结束后才计为缺抄，请查看今日或最近 7 天。",
+  ],
+  pushingNext: ["Show today", "查看今日"],
   unknownTitle: ["Not known yet", "暂时未知"],
   unknownYet: ["The nodes are recounting after a leader change. This takes a few seconds.", "主节点变更后正在重新统计，需要几秒钟。"],
 });

@@ -15,13 +15,23 @@ interface Props {
 
 export function Numbers({ status, past, isLooking }: Props) {
   const silent = status.reading?.silent ?? 0;
-  const asked = wereDue(status);
+  const pushing = status.reading?.pushing ?? 0;
+  const polled = status.meters - pushing;
+  const asked = wereDue(status, polled);
+  const [figure, lead] = silent
+    ? [number(silent), w.unread(polled)]
+    : asked
+      ? [w.all, w.read(asked)]
+      : polled
+        ? [w.none, w.noneDue(polled)]
+        : [number(pushing), w.pushing];
   return (
     <div>
       <p class="sub">{longDay(status.at)}</p>
-      <p class={`big ${silent ? "bad" : ""}`}>{silent ? number(silent) : asked ? w.all : w.none}</p>
-      <h1 class="lead">{silent ? w.unread(status.meters) : asked ? w.read(asked) : w.noneDue(status.meters)}</h1>
-      {asked > 0 && asked < status.meters && <p class="sub">{w.notDue(status.meters - asked)}</p>}
+      <p class={`big ${silent ? "bad" : ""}`}>{figure}</p>
+      <h1 class="lead">{lead}</h1>
+      {asked > 0 && asked < polled && <p class="sub">{w.notDue(polled - asked)}</p>}
+      {pushing > 0 && polled > 0 && <p class="sub">{w.morePushing(pushing)}</p>}
       <p class="sub compared">{past && compared(silent, past.dayEarlier.at(-1))}</p>
       <Readings past={past} isLooking={isLooking} />
     </div>
@@ -29,8 +39,8 @@ export function Numbers({ status, past, isLooking }: Props) {
 }
 
 /** Meters that were due since the nodes hold their lines. For a user with an area the cluster does not count them: all, then. */
-function wereDue({ reading, meters }: StatusReply): number {
-  return me.value?.area ? meters : (reading?.counts?.known ?? meters);
+function wereDue({ reading }: StatusReply, polled: number): number {
+  return me.value?.area ? polled : (reading?.counts?.known ?? polled);
 }
 
 function compared(now: number, dayEarlier: number | undefined): string {

@@ -12,6 +12,11 @@ export const w = words({
   none: ["None", "暂无"],
   noneDue: (of: number) => [`of ${number(of)} meters was due yet`, `${number(of)} 块热表均未到抄读时间`],
   notDue: (n: number) => [n === 1 ? "1 more was not due yet" : `${number(n)} more were not due yet`, `另有 ${number(n)} 块未到抄读时间`],
+  pushing: ["meters send their readings", "块热表主动上报"],
+  morePushing: (n: number) => [
+    n === 1 ? "1 more sends its readings" : `${number(n)} more send their readings`,
+    `另有 ${number(n)} 块主动上报`,
+  ],
   more: (n: number) => [`about ${number(n)} more than yesterday at this time`, `比昨天同一时刻约多 ${number(n)} 块`],
   fewer: (n: number) => [`about ${number(n)} fewer than yesterday at this time`, `比昨天同一时刻约少 ${number(n)} 块`],
   same: ["as many as yesterday at this time", "与昨天同一时刻持平"],
