@@ -1,12 +1,13 @@
 //! The master's M-Bus dialogue against small slaves in memory.
 
-use crate::common::{converse, target};
 use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, Step};
 use protocol::mbus::frame::{Frame, Scanner, ci, control};
 use protocol::mbus::header::{Header, Status, manufacturer};
 use protocol::mbus::reply::{EnergyUnit, ReplyBuilder, ValveCode};
 use protocol::mbus::selection::Selection;
 use protocol::meter::{Action, Address, CivilTime, Quality, Quantity, ValveState};
+
+use crate::common::{converse, target};
 
 const METER: Address = Address::MbusPrimary(5);
 const ACK: [u8; 1] = [0xE5];
@@ -270,7 +271,7 @@ fn another_meter_answering_a_selection_is_never_a_reading() {
 
 #[test]
 fn a_garbled_answer_to_wildcards_is_told_as_a_collision() {
-    let address = Address::MbusSecondary { id: 0x1FFF_FFFF, manufacturer: 0xFFFF, version: 0xFF, medium: 0xFF };
+    let address = Address::MbusSecondary { id: 0x1234_5678, manufacturer: 0xFFFF, version: 0xFF, medium: 0xFF };
     let mut exchange = Exchange::read(&target(address, 1));
     assert_eq!(converse(&mut exchange, |_| vec![0xA5]).0, Answer::Lost(LineFault::Collision));
 }

@@ -1,13 +1,13 @@
 //! What the bytes of a telegram mean, for the web console.
 
 use protocol::api::admin as api;
-use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::Dialect;
 use protocol::profile::{Catalogue, Entry};
 use protocol::telegram::broken::{Explained, explained};
 use protocol::telegram::explain::Part;
 use protocol::telegram::rules;
+use protocol::{coded, pushed};
 use tonic::Status;
 
 /// The longest telegram that is explained. The database keeps no more of a reading.
@@ -16,6 +16,10 @@ const TELEGRAM_BYTES_MAX: usize = 8_192;
 pub(super) fn explain(request: &api::ExplainRequest, catalogue: &Catalogue) -> Result<api::ExplainReply, Status> {
     check_length(request.telegram.len())?;
     let dialect = dialect(&request.dialect)?;
+    // What came by radio is no wired frame, and most of it is encrypted: its bytes stand alone.
+    if dialect.is_some_and(|dialect| pushed::content(dialect, &request.telegram).is_some()) {
+        return Ok(api::ExplainReply::default());
+    }
     let profile = profile(&request.profile, dialect, catalogue)?;
     let dialect = dialect.or(profile.map(|profile| profile.about.dialect));
     let rules = profile.map(rules).unwrap_or_default();
@@ -83,6 +87,12 @@ mod tests {
         let status = asked(telegram, dialect, profile).expect_err("it is refused");
         assert_eq!(status.code(), tonic::Code::InvalidArgument);
         status.message().to_owned()
+    }
+
+    #[test]
+    fn a_radio_telegram_is_not_explained_as_a_broken_wired_one() {
+        let wireless = [0x0A, 0x44, 0x3A, 0x63, 0x17, 0x04, 0x00, 0x90, 0x01, 0x04, 0x78];
+        assert_eq!(asked(&wireless, "mbus", "").expect("an answer"), api::ExplainReply::default());
     }
 
     #[test]

@@ -363,6 +363,7 @@ mod tests {
         let number = |quantity: u32| spooled_value(&SpooledValue { quantity, value: 0 }).map(|value| value.quantity);
         assert_eq!(number(1).as_deref(), Some("energy"));
         assert_eq!(number(11).as_deref(), Some("error_flags"));
-        assert_eq!((number(0), number(12)), (None, None));
+        assert_eq!(number(12).as_deref(), Some("allocator_units"));
+        assert_eq!((number(0), number(99)), (None, None));
     }
 }

@@ -84,17 +84,23 @@ pub(super) mod tests {
         text.to_owned()
     }
 
-    /// l1 with m1 and m2, l2 with 0012, which is in household 0401, and the Modbus gateway plc with unit 255.
+    /// l1 with m1 and m2, l2 with 0012, which is in household 0401, the Modbus gateway plc with unit 255, and the source
+    /// air, to which stick delivers.
     fn plant() -> State {
         let mut state = testing::cluster_of_three();
         let at = UnixMillis(9);
         let endpoint = Endpoint::ModbusTcp { host: text("plc"), port: 502 };
-        let lines = vec![KnownLine { endpoint, ..testing::line("plc", [].into()) }];
+        let listening = |name, endpoint: &str| KnownLine {
+            endpoint: fields::endpoint(endpoint).expect("an endpoint"),
+            ..testing::line(name, [].into())
+        };
+        let plc = KnownLine { endpoint, ..testing::line("plc", [].into()) };
+        let lines = vec![plc, listening("air", "push://"), listening("stick", "cul://gw-stick:1?source=air")];
         let labels = [(text("household"), text("0401"))].into();
         let device =
             KnownMeter { address: protocol::meter::Address::ModbusUnit(255), ..testing::meter("device", "plc", 1) };
         let meters = vec![KnownMeter { labels, ..testing::meter("0012", "l2", 9) }, device];
-        state.level = raft_store::state::level::FeatureLevel::FIELD_DEVICES;
+        state.level = raft_store::state::level::FeatureLevel::INVENTORY;
         testing::applied(&mut state, vec![Entry::ImportLines { at, lines }, Entry::ImportMeters { at, meters }]);
         state
     }
@@ -123,7 +129,11 @@ pub(super) mod tests {
             line: text("l1"),
             dialect: text(dialect),
             address: text(address),
-            profile: text(if dialect == "modbus" { "modbus-tuf-2000m" } else { "" }),
+            profile: text(match dialect {
+                "modbus" => "modbus-tuf-2000m",
+                "lorawan" => "lorawan-milesight-wt101",
+                _ => "",
+            }),
             ..MeterSpec::default()
         }
     }
@@ -167,6 +177,11 @@ pub(super) mod tests {
             ("channel-taken", LineSpec { endpoint: text("tcp://gw-l2:4001"), ..line("l") }),
             ("channel-of-modbus", LineSpec { endpoint: text("modbus-tcp://gw:502"), ..line("l1") }),
             ("channel-not-modbus-tcp", line("plc")),
+            ("listener-wrong", LineSpec { endpoint: text("mqtt://broker"), ..line("l") }),
+            ("listener-option-wrong", LineSpec { endpoint: text("push://?zone=Mars"), ..line("l") }),
+            ("broker-password-in-endpoint", LineSpec { endpoint: text("mqtt://u:p@broker:1/#"), ..line("l") }),
+            ("source-missing", LineSpec { endpoint: text("cul://gw:1?source=l1"), ..line("l") }),
+            ("source-in-use", line("air")),
         ]
     }
 
@@ -217,6 +232,11 @@ pub(super) mod tests {
             ("unit-of-modbus-tcp", meter("m", "modbus", "0")),
             ("point-to-point-shared", meter("m", "mbus", "254")),
             ("address-taken", meter("m", "mbus", "2")),
+            ("wireless-address-wrong", meter("m", "wmbus", "123456789")),
+            ("dev-eui-wrong", meter("m", "lorawan", "7")),
+            ("device-not-polled", meter("m", "lorawan", "02AA000000000002")),
+            ("address-not-sent", MeterSpec { line: text("air"), ..meter("m", "mbus", "7") }),
+            ("line-only-delivers", MeterSpec { line: text("stick"), ..meter("m", "wmbus", "7") }),
         ]
     }
 

@@ -56,7 +56,7 @@ use cluster::capacity::MeasuredReadTimes;
 use cluster::lease::NodeLease;
 use cluster::{Applied, Cluster};
 use intake::Intake;
-use intake::reading::HeldLine;
+pub use intake::reading::HeldLine;
 use line_supervisor::LineSupervisor;
 use meter_clocks::MeterClocks;
 use missing_freezes::{MissingFreezePoller, WantedFreezes};

@@ -161,7 +161,7 @@ impl Downlinks {
                 let last = self.valves.get(&command.request.meter).map(|uplink| uplink.valve);
                 let wanted = percent(&command.request.action).map(i64::from);
                 match last.filter(|last| last.heard_at > at && Some(last.percent) == wanted) {
-                    Some(last) => Outcome::Verified(format!("valve at {} %", last.percent)),
+                    Some(last) => Outcome::Verified(position(last.percent)),
                     None if unchanged < UNCHANGED_UPLINKS_MAX => return stage,
                     None => {
                         return self.downlink(state, command).ok().flatten().map_or(stage, |again| self.publish(again));
@@ -203,6 +203,15 @@ impl Downlinks {
         let (topic, payload) =
             message.ok_or("its uplinks come on a topic that is neither ChirpStack's nor The Things Stack's")?;
         Ok(Some(Downlink { topic, payload, deadline }))
+    }
+}
+
+/// In the words of a wired valve's command.
+fn position(percent: i64) -> String {
+    match percent {
+        0 => "closed".to_owned(),
+        100 => "open".to_owned(),
+        _ => format!("{percent} % open"),
     }
 }
 
