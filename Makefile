@@ -276,7 +276,7 @@ smoke: build-tests ## a short demo; its logs and its ledger stay in target/smoke
 	$(SKIP) run "the short demo" mariadb -- $(TARGET)/debug/hearth demo --exit-after 20s --keep $(TARGET)/smoke
 
 .PHONY: scenarios
-scenarios: needs-mariadb needs-chaos programs ## every named fault on real processes, with what has to hold (about 7 minutes)
+scenarios: needs-mariadb needs-chaos needs-mosquitto programs ## every named fault on real processes, with what has to hold (about 7 minutes)
 	$(TARGET)/debug/chaos scenario run --all
 
 .PHONY: simulate
@@ -284,11 +284,11 @@ simulate: needs-compiler ## the consensus and the lease in virtual time, with 10
 	SEED="$(SEED)" SEEDS="$(SEEDS)" FIRST_SEED="$(FIRST_SEED)" $(TEST) --test simulation -- --ignored --nocapture
 
 .PHONY: chaos
-chaos: needs-mariadb needs-chaos release ## the pinned schedules, then random faults with several seeds and mixed versions (about 3.5 hours; SEEDS="7" MINUTES=5; as root for all faults)
+chaos: needs-mariadb needs-chaos needs-mosquitto release ## the pinned schedules, then random faults with several seeds and mixed versions (about 3.5 hours; SEEDS="7" MINUTES=5; as root for all faults)
 	bash .ci/chaos $(TARGET)/release $(or $(MINUTES),20) $(or $(SEEDS),1 2 3 4 5 6 7 8)
 
 .PHONY: chaos-bugs
-chaos-bugs: needs-mariadb needs-chaos programs ## plants each bug, and measures how soon the chaos suite finds it (about 20 minutes; needs root)
+chaos-bugs: needs-mariadb needs-chaos needs-mosquitto programs ## plants each bug, and measures how soon the chaos suite finds it (about 20 minutes; needs root)
 	$(TARGET)/debug/chaos bugs $(ARGS)
 
 .PHONY: openstack-demo

@@ -3,6 +3,7 @@
 //!
 //! ```text
 //!   field        lines of simulated meters on real sockets and terminals --> ledger: what they really said
+//!   radio        meters that push, and their gateways                    --> record: what was sent and acknowledged
 //!   town         buildings, weather and faults for a field, with a past
 //!   judge        the ledger against the tables                           --> kept | broken
 //!   programs     starts `hearth` nodes and MariaDB servers
@@ -38,6 +39,7 @@ pub mod judge;
 pub mod ledger;
 mod partitions;
 pub mod programs;
+pub mod radio;
 pub mod random;
 pub mod scale;
 pub mod scenario;

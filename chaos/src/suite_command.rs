@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use chaos::suite::fault::Fault;
-use chaos::suite::generate::{MIXED_VERSIONS, generate};
+use chaos::suite::generate::{MIXED_VERSIONS, generate, generate_all};
 use chaos::suite::reduce::reduce;
 use chaos::suite::report::Summary;
 use chaos::suite::schedule::{NODES, Schedule};
@@ -140,12 +140,12 @@ impl RunArgs {
             minutes > 0.0 && minutes <= 180.0,
             "--minutes {minutes}: use more than 0 and at most 180; for a longer test, run more seeds"
         );
-        let faults = match (self.faults.as_slice(), &self.common.released) {
-            ([], Some(_)) => MIXED_VERSIONS.to_vec(),
-            ([], None) => Fault::all().iter().copied().filter(|fault| *fault != Fault::SwitchVersion).collect(),
-            (named, _) => named.to_vec(),
-        };
-        Ok(generate(self.seed, Duration::from_secs_f64(minutes * 60.0), self.nodes, &faults))
+        let (seed, length, nodes) = (self.seed, Duration::from_secs_f64(minutes * 60.0), self.nodes);
+        Ok(match (self.faults.as_slice(), &self.common.released) {
+            ([], Some(_)) => generate(seed, length, nodes, &MIXED_VERSIONS),
+            ([], None) => generate_all(seed, length, nodes),
+            (named, _) => generate(seed, length, nodes, named),
+        })
     }
 }
 

@@ -64,6 +64,7 @@ async fn rows_and_marks_are_read_exactly_whatever_the_zone() {
         values,
         valve: Some(2),
         is_incomplete: true,
+        extra: Default::default(),
     };
     assert_eq!(tables.rows, [row]);
     let mark = |meter: &str, reason: &str| Missed {

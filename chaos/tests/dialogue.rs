@@ -105,6 +105,7 @@ fn row(meter: &str, reading: &Reading) -> Row {
         values,
         valve,
         is_incomplete: false,
+        extra: Default::default(),
     }
 }
 

@@ -27,6 +27,7 @@ fn with_outcome<'a>(summary: &'a Value, outcome: &str) -> Vec<&'a Value> {
 
 fn has_programs() -> Option<()> {
     hearth()?;
+    require("mosquitto", find("mosquitto").is_some())?;
     require("faketime", has_faketime())?;
     require("chaos", ["nft", "strace", "mkfs.ext4"].into_iter().all(|tool| find(tool).is_some()))
 }

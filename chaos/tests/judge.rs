@@ -127,6 +127,7 @@ impl Run {
             values,
             valve: None,
             is_incomplete: false,
+            extra: Default::default(),
         };
         self.tables.rows.push(row);
         self

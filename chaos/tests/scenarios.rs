@@ -10,7 +10,9 @@ use crate::support::{CHAOS, hearth};
 fn has_programs(scenario: &str) -> Option<()> {
     match scenario {
         "short-cuts" => require("iproute", find("ip").is_some()),
-        "clock-ahead" | "leader-clock-off" => require("faketime", has_faketime()),
+        "leader-killed" => require("mosquitto", find("mosquitto").is_some()),
+        "clock-ahead" => has_programs("leader-killed").and_then(|()| has_programs("leader-clock-off")),
+        "leader-clock-off" => require("faketime", has_faketime()),
         _ => Some(()),
     }
 }

@@ -9,6 +9,7 @@
 //! Times are Unix milliseconds whatever the session's zone. Meters without a name appear under their number. Rows of node 0 are
 //! the made-up past of a town, and are left out.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
@@ -16,6 +17,7 @@ use mysql_async::prelude::Queryable;
 use mysql_async::{Conn, Opts};
 use protocol::meter::Quality;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use tokio::time::timeout;
 
 use super::schedules::{Duty, Schedules};
@@ -31,7 +33,7 @@ const READINGS: &str = "SELECT COALESCE(m.name, CONCAT('#', r.meter_id)) AS mete
      TIMESTAMPDIFF(MICROSECOND, '1970-01-01', r.read_at) DIV 1000 AS read_at_ms, r.node_id AS node, r.epoch AS epoch, \
      r.energy_joule, r.cooling_energy_joule, r.volume_millilitre, r.power_milliwatt, r.flow_millilitre_per_hour, \
      r.supply_milli_celsius, r.return_milli_celsius, r.difference_millikelvin, r.operating_seconds, r.on_seconds, \
-     r.valve AS valve, r.quality \
+     r.valve AS valve, r.quality, r.extra \
      FROM reading r LEFT JOIN meter m ON m.meter_id = r.meter_id WHERE r.node_id <> 0 \
      ORDER BY r.meter_id, r.slot, r.kind";
 const MISSED: &str = "SELECT COALESCE(m.name, CONCAT('#', x.meter_id)) AS meter, \
@@ -66,6 +68,9 @@ pub struct Row {
     pub valve: Option<u8>,
     /// Whether it is flagged as lacking a later telegram.
     pub is_incomplete: bool,
+    /// The column `extra`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub extra: BTreeMap<String, Value>,
 }
 
 /// One row of `missed`.
@@ -122,6 +127,7 @@ async fn within<T>(work: impl Future<Output = mysql_async::Result<T>>) -> Result
 
 fn row(row: &mysql_async::Row) -> Result<Row> {
     let number = |name| column::<Option<i64>>(row, name);
+    let extra = column::<Option<String>>(row, "extra")?.map(|json| serde_json::from_str(&json)).transpose();
     Ok(Row {
         meter: column(row, "meter")?,
         slot_ms: column(row, "slot_ms")?,
@@ -131,6 +137,7 @@ fn row(row: &mysql_async::Row) -> Result<Row> {
         epoch: number("epoch")?.unwrap_or(0),
         valve: column(row, "valve")?,
         is_incomplete: Quality(column(row, "quality")?).has(Quality::INCOMPLETE),
+        extra: extra.context("column extra")?.unwrap_or_default(),
         values: Values {
             energy_joule: number("energy_joule")?,
             cooling_energy_joule: number("cooling_energy_joule")?,

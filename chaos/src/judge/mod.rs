@@ -20,6 +20,7 @@ pub mod answers;
 pub mod database;
 pub mod facts;
 pub mod overlap;
+pub mod pushed;
 pub mod rows;
 pub mod schedules;
 

@@ -23,7 +23,7 @@ pub const LOOK_EVERY: Duration = Duration::from_millis(25);
 /// Lines in one answer.
 const PAGE: u32 = 10_000;
 /// Rows of one import.
-const IMPORT_ROWS: usize = 5_000;
+pub(crate) const IMPORT_ROWS: usize = 5_000;
 
 /// The cluster. Its nodes end when this is dropped.
 #[derive(Debug)]
@@ -222,7 +222,7 @@ async fn answers(node: &Node) -> Result<()> {
 }
 
 /// An error where a row was refused.
-fn whole(reply: &ImportReply) -> Result<()> {
+pub(crate) fn whole(reply: &ImportReply) -> Result<()> {
     let Some(error) = reply.errors.first() else { return Ok(()) };
     bail!(
         "import refused, {} rows; the first: row {}, column {}: {}",

@@ -38,6 +38,7 @@ pub const BUGS: &[Bug] = &[
     bug("early-takeover", "one-sender", PARTITIONS),
     bug("spool-not-synced", "stored-once", &[PowerLoss, PowerLossAll, DatabaseKill]),
     bug("ack-before-commit", "stored-once", DATABASE),
+    bug("push-ack-before-sync", "pushed-once", &[Kill]),
     bug("checksum-ignored", "true-values", &[GarbledReplies]),
     bug("missed-not-recorded", "slots-accounted", &[Kill, PowerLossAll]),
     bug("valve-not-read-back", "command-outcomes", &[Kill]),

@@ -81,6 +81,8 @@ pub enum Fault {
     SilentLine,
     /// A DTU hangs up and calls another node
     Redial,
+    /// kill -9 of the MQTT broker, which forgets its sessions
+    BrokerKill,
     /// A node is upgraded from the last release, or rolled back to it
     SwitchVersion,
 }
@@ -95,6 +97,7 @@ pub enum Group {
     Database,
     Operator,
     Meters,
+    Broker,
 }
 
 /// What a fault needs of the machine.
@@ -128,6 +131,7 @@ impl Fault {
                 Group::Operator
             }
             LateReplies | DoubledReplies | GarbledReplies | SilentLine | Redial => Group::Meters,
+            BrokerKill => Group::Broker,
         }
     }
 
@@ -145,7 +149,7 @@ impl Fault {
     /// Whether its step names a node.
     pub const fn has_node(self) -> bool {
         let is_of_all = matches!(self, Self::PowerLossAll | Self::Join | Self::TransferLeader | Self::RotateAuthority);
-        !is_of_all && !matches!(self.group(), Group::Database | Group::Meters)
+        !is_of_all && !matches!(self.group(), Group::Database | Group::Meters | Group::Broker)
     }
 
     /// The values of `amount` that schedules are drawn from; none if it takes no amount.
@@ -178,7 +182,7 @@ impl Fault {
 
     /// Whether a node can lose its lease or its lines by it.
     pub const fn shakes_cluster(self) -> bool {
-        !matches!(self, Self::CutDatabase) && !matches!(self.group(), Group::Database | Group::Meters)
+        !matches!(self, Self::CutDatabase) && !matches!(self.group(), Group::Database | Group::Meters | Group::Broker)
     }
 }
 

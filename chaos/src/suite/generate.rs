@@ -19,6 +19,8 @@ const AFTERSHOCK: u64 = 1_500;
 /// What an episode is taken to need for healing.
 const HEALING: Duration = Duration::from_secs(6);
 const STEPS: [usize; 7] = [1, 1, 1, 2, 2, 3, 3];
+/// Of so many episodes with several steps, one kills the broker.
+const BROKER_KILL_EVERY: usize = 8;
 const ROLES: [Role; 4] = [Role::Leader, Role::Leader, Role::Follower, Role::OtherFollower];
 
 /// What the last release can take part in.
@@ -49,6 +51,22 @@ pub fn generate(seed: u64, length: Duration, nodes: u8, faults: &[Fault]) -> Sch
         episodes.push(Episode { steps });
     }
     Schedule { seed, nodes, mixed_versions: faults.contains(&Fault::SwitchVersion), episodes }
+}
+
+/// The same with all faults that need no earlier release. The broker is killed beside the other faults, by a deck of its own, so it has
+/// no part in which of them a seed gives.
+pub fn generate_all(seed: u64, length: Duration, nodes: u8) -> Schedule {
+    let is_dealt = |fault: &Fault| !matches!(fault, Fault::SwitchVersion | Fault::BrokerKill);
+    let faults: Vec<_> = Fault::all().iter().copied().filter(is_dealt).collect();
+    let mut schedule = generate(seed, length, nodes, &faults);
+    let mut deck = Deck { random: Random::new(!seed), faults: &[], left: Vec::new() };
+    let overlapping = schedule.episodes.iter_mut().map(|episode| &mut episode.steps).filter(|steps| steps.len() > 1);
+    for steps in overlapping.step_by(BROKER_KILL_EVERY) {
+        let after = deck.millis(0..steps.last().map_or(0, |step| step.after.as_millis() as u64) + AFTERSHOCK);
+        steps.push(deck.step(Fault::BrokerKill, after, false));
+        steps.sort_by_key(|step| step.after);
+    }
+    schedule
 }
 
 /// Deals every fault once before any comes again.
@@ -107,8 +125,10 @@ impl Deck<'_> {
 
 /// A restore stops every node, and its manual asks for a database that is not older than the backup.
 fn may_overlap(one: Fault, other: Fault) -> bool {
-    let is_beside =
-        |fault: Fault| fault.group() == Group::Meters || matches!(fault, Fault::DatabaseKill | Fault::DatabaseFreeze);
+    let is_beside = |fault: Fault| {
+        matches!(fault.group(), Group::Meters | Group::Broker)
+            || matches!(fault, Fault::DatabaseKill | Fault::DatabaseFreeze)
+    };
     (!one.reverts_state() || is_beside(other)) && (!other.reverts_state() || is_beside(one))
 }
 
@@ -123,14 +143,15 @@ mod tests {
     #[test]
     fn every_schedule_is_valid_and_survives_its_file() {
         for seed in 0..200 {
-            let schedule = generate(seed, 10 * MINUTE, 3, Fault::all());
-            assert_eq!(Schedule::parse(&schedule.to_string()).expect("a valid schedule"), schedule, "seed {seed}");
+            for schedule in [generate_all(seed, 10 * MINUTE, 3), generate(seed, 10 * MINUTE, 3, &MIXED_VERSIONS)] {
+                assert_eq!(Schedule::parse(&schedule.to_string()).expect("a valid schedule"), schedule, "seed {seed}");
+            }
         }
     }
 
     #[test]
     fn the_same_seed_gives_the_same_schedule_and_a_longer_one_continues_it() {
-        let of = |seed, length| generate(seed, length, 3, Fault::all()).episodes;
+        let of = |seed, length| generate_all(seed, length, 3).episodes;
         assert!(of(7, 10 * MINUTE).starts_with(&of(7, MINUTE)));
         assert_ne!(of(7, MINUTE), of(8, MINUTE));
     }
@@ -138,9 +159,10 @@ mod tests {
     #[test]
     fn ten_minutes_have_every_fault_and_some_overlap() {
         for seed in 0..50 {
-            let schedule = generate(seed, 10 * MINUTE, 3, Fault::all());
+            let schedule = generate_all(seed, 10 * MINUTE, 3);
             let faults: BTreeSet<_> = schedule.steps().map(|step| step.fault).collect();
-            assert_eq!(faults.len(), Fault::all().len(), "seed {seed}");
+            let lacking: Vec<_> = Fault::all().iter().filter(|fault| !faults.contains(fault)).collect();
+            assert_eq!(lacking, [&Fault::SwitchVersion], "seed {seed}");
             let overlaps = |pair: &[Step]| matches!(pair, [one, next] if next.after < one.after + one.lasts);
             assert!(schedule.episodes.iter().any(|episode| episode.steps.windows(2).any(overlaps)), "seed {seed}");
         }

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::fault::Fault;
 use crate::clock::Stamp;
 use crate::judge::database::Tables;
+use crate::radio::Record;
 
 pub type Ms = i64;
 
@@ -84,10 +85,22 @@ pub struct History {
     pub bills: Bills,
     #[serde(default)]
     pub archive: Archive,
+    /// Empty with mixed versions.
+    #[serde(default)]
+    pub radio: Record,
+    /// Receipts that count a telegram as neither stored nor skipped, and when it was posted.
+    #[serde(default)]
+    pub not_taken: Vec<(Ms, String)>,
+    /// When a node whose spool was not carried over was removed with `--accept-loss`, and which.
+    #[serde(default)]
+    pub accepted_losses: Vec<(Ms, String)>,
 
     pub tables: Tables,
     /// The slots that ended by then are closed.
     pub horizon: Ms,
+    /// When each missed slot of a radio meter was closed, by meter and slot.
+    #[serde(default)]
+    pub closed: BTreeMap<String, BTreeMap<Ms, Ms>>,
     /// The table `meter`: id and name.
     pub meter_rows: Vec<(u64, String)>,
     /// The table `command`: id and idempotency key.

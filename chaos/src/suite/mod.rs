@@ -18,6 +18,7 @@ mod inject;
 mod observe;
 mod plant;
 mod play;
+mod radio_plant;
 pub mod reduce;
 pub mod report;
 mod retry;

@@ -14,6 +14,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::fault::Need;
 use super::history::{History, Ms, PlayedEpisode, Span, now};
+use super::radio_plant::{self, EAST, MAST, SOURCE};
 use super::retry::retry;
 use super::schedule::{Schedule, Step};
 use super::testbed::{PATIENCE, Programs, Testbed};
@@ -21,6 +22,7 @@ use super::{bugs, inject, observe, plant, workload};
 use crate::field::Field;
 use crate::judge;
 use crate::programs::Disk;
+use crate::radio::LATENCY_MS;
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// A schedule without faults still has a workload.
@@ -40,8 +42,8 @@ pub async fn play(schedule: &Schedule, programs: &Programs, dir: &Path) -> Resul
 
 async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()> {
     let has_billing = !schedule.mixed_versions;
-    until_healed(bed, now()).await.context("the cluster does not come up")?;
-    workload::prepare(bed, &field, has_billing).await?;
+    until_healed(bed, now(), false).await.context("the cluster does not come up")?;
+    let token = workload::prepare(bed, &field, schedule.mixed_versions).await?;
     // A planted bug is to lose recent writes. One that loses the cluster's founding leaves nothing to judge.
     if std::env::var_os(bugs::VARIABLE).is_some() {
         for server in &bed.servers {
@@ -54,7 +56,7 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
         tokio::join!(play_episodes(bed, &field, schedule), sleep(LENGTH_MIN));
         stop.cancel();
     };
-    tokio::join!(faults, workload::run(bed, schedule.steps().map(|step| step.lasts).sum(), &stop));
+    tokio::join!(faults, workload::run(bed, schedule.steps().map(|step| step.lasts).sum(), token.as_deref(), &stop));
 
     let note = |result: Result<()>| {
         bed.recorder.with(|history| history.unfinished.extend(result.err().map(|error| format!("{error:#}"))));
@@ -64,6 +66,7 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
     let ended = now();
     bed.recorder.with(|history| history.span.to = ended);
     note(until_closed(bed, ended).await);
+    workload::read_broker_log(bed).await?;
     if has_billing {
         note(workload::until_all_archived(bed).await);
     }
@@ -85,7 +88,7 @@ async fn play_episodes(bed: &Testbed, field: &Field, schedule: &Schedule) {
         let began = now();
         join_all(episode.steps.iter().map(|step| inject::play(bed, field, place, step))).await;
         let span = Span::since(began);
-        let healed = until_healed(bed, span.to).await;
+        let healed = until_healed(bed, span.to, !schedule.mixed_versions).await;
         let remaining = healed.as_ref().err().map(|error| format!("{error:#}")).unwrap_or_default();
         let outcome = healed
             .as_ref()
@@ -99,10 +102,10 @@ async fn play_episodes(bed: &Testbed, field: &Field, schedule: &Schedule) {
 }
 
 /// Waits until the cluster works as before a fault that ended at `since`; gives that moment.
-async fn until_healed(bed: &Testbed, since: Ms) -> Result<Ms> {
+async fn until_healed(bed: &Testbed, since: Ms, has_radio: bool) -> Result<Ms> {
     let began = Instant::now();
     loop {
-        match is_healed(bed, since).await {
+        match is_healed(bed, since, has_radio).await {
             Ok(()) => return Ok(now()),
             Err(error) if began.elapsed() > PATIENCE => return Err(error),
             Err(_) => sleep(LOOK_EVERY).await,
@@ -110,7 +113,7 @@ async fn until_healed(bed: &Testbed, since: Ms) -> Result<Ms> {
     }
 }
 
-async fn is_healed(bed: &Testbed, since: Ms) -> Result<()> {
+async fn is_healed(bed: &Testbed, since: Ms, has_radio: bool) -> Result<()> {
     let status = bed.recorder.with(|history| history.statuses.last().cloned());
     let status =
         status.filter(|status| status.at >= since && !status.leader.is_empty()).context("there is no leader")?;
@@ -130,6 +133,22 @@ async fn is_healed(bed: &Testbed, since: Ms) -> Result<()> {
     let unread: Vec<_> =
         plant::first_meters(&bed.config).map(|meter| &meter.name).filter(|name| !read.contains(name)).collect();
     ensure!(unread.is_empty(), "no new reading of {unread:?} is stored: {:?}", status.problems);
+    if has_radio { is_receiving(bed, since).await } else { Ok(()) }
+}
+
+/// Something new is stored that can have come only by HTTP, and something that can have come only through the broker.
+async fn is_receiving(bed: &Testbed, since: Ms) -> Result<()> {
+    let sql = format!(
+        "SELECT DISTINCT m.name FROM meter m JOIN reading r USING (meter_id) \
+         WHERE r.slot >= '1970-01-01' + INTERVAL {} SECOND AND r.read_at >= '1970-01-01' + INTERVAL {} MICROSECOND",
+        since / 1_000 - 60,
+        (since - LATENCY_MS) * 1_000
+    );
+    let (read, meters): (Vec<String>, _) = (bed.database.query(&sql).await?, radio_plant::meters());
+    for gateway in [EAST, MAST] {
+        let is_read = meters.iter().any(|meter| meter.gateways == [gateway] && read.contains(&meter.name));
+        ensure!(is_read, "no new telegram from the gateway {gateway} is stored");
+    }
     Ok(())
 }
 
@@ -155,7 +174,16 @@ async fn read_tables(bed: &Testbed) -> Result<()> {
     let meters = database.query("SELECT meter_id, name FROM meter").await?;
     let commands = database.query("SELECT command_id, idempotency_key FROM command").await?;
     let audit = database.query("SELECT what FROM audit WHERE is_done").await?;
+    let closed = format!(
+        "SELECT m.name, TIMESTAMPDIFF(MICROSECOND, '1970-01-01', x.slot) DIV 1000, \
+         TIMESTAMPDIFF(MICROSECOND, '1970-01-01', x.at) DIV 1000 \
+         FROM missed x JOIN meter m USING (meter_id) WHERE m.name LIKE '{SOURCE}-%'"
+    );
+    let closed: Vec<(String, Ms, Ms)> = database.query(&closed).await?;
     bed.recorder.with(|history| {
+        for (meter, slot, at) in closed {
+            history.closed.entry(meter).or_default().insert(slot, at);
+        }
         (history.horizon, history.tables) = (horizon, tables);
         (history.meter_rows, history.command_rows, history.audit_rows) = (meters, commands, audit);
     });

@@ -153,6 +153,10 @@ impl Step {
             "after = {after:?}, lasts = {lasts:?}: use at most {STEP_MAX:?} for each"
         );
         ensure!(has_mixed_versions || *fault != Fault::SwitchVersion, "it needs mixed_versions = true");
+        ensure!(
+            !has_mixed_versions || *fault != Fault::BrokerKill,
+            "no line can listen with mixed versions: leave the step out"
+        );
         Ok(())
     }
 }

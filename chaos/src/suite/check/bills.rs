@@ -43,8 +43,8 @@ pub fn amounts(evidence: &Evidence, findings: &mut Findings) {
     if bills.of_the_run.is_empty() {
         return;
     }
-    let meters: BTreeSet<_> = history.tables.rows.iter().map(|row| &row.meter).collect();
-    for meter in meters.into_iter().filter(|meter| evidence.facts.meters.contains_key(*meter)) {
+    let read: BTreeSet<_> = history.tables.rows.iter().map(|row| &row.meter).collect();
+    for meter in evidence.meters().filter(|meter| read.contains(meter)) {
         let midnight = bills.midnights.get(meter).and_then(|midnights| midnights.values().next_back().copied());
         check_counter(evidence, findings, meter, "energy", midnight, |values| values.energy_joule);
         check_counter(evidence, findings, meter, "volume", None, |values| values.volume_millilitre);
@@ -52,7 +52,7 @@ pub fn amounts(evidence: &Evidence, findings: &mut Findings) {
 }
 
 /// A meter's amount is at least what it counted between its first and its last slot, and at most what it counted between its
-/// first and its last answer. That the readings are true and complete is for other checkers to say.
+/// first and its last answer or telegram. That the readings are true and complete is for other checkers to say.
 fn check_counter(
     evidence: &Evidence,
     findings: &mut Findings,
@@ -65,8 +65,9 @@ fn check_counter(
     let rows = history.tables.rows.iter().filter(|row| row.meter == meter);
     let in_order: Vec<_> = midnight.into_iter().chain(rows.filter_map(|row| of(&row.values))).collect();
     let least = in_order.last().zip(in_order.first()).map(|(last, first)| last - first);
-    let answers = evidence.given.iter().filter(|given| given.meter == meter);
-    let most = rise(answers.filter_map(|given| of(&given.values)).chain(midnight));
+    let answers = evidence.given.iter().filter(|given| given.meter == meter).map(|given| &given.values);
+    let telegrams = history.radio.telegrams.iter().filter(|sent| sent.meter == meter).map(|sent| &sent.values);
+    let most = rise(answers.chain(telegrams).filter_map(&of).chain(midnight));
     let (Some(least), Some(most)) = (least, most) else { return };
     let billed = sum(&history.bills.of_the_run, meter, counter);
     findings.expect(billed.is_some_and(|billed| (least..=most).contains(&billed)), history.span.to, || {

@@ -5,10 +5,14 @@ use std::collections::{BTreeMap, HashMap};
 use crate::judge::Options;
 use crate::judge::answers::{self, Given};
 use crate::judge::facts::Facts;
+use crate::judge::pushed::Pushed;
 use crate::judge::rows::Matched;
+use crate::judge::schedules::Slot;
 use crate::ledger::{Answer, AnswerKind, Event, Request, Speaker};
+use crate::radio::Delivery;
 use crate::suite::fault::Fault;
 use crate::suite::history::{History, Ms, Span};
+use crate::suite::radio_plant::{self, RadioMeter};
 
 /// How far cluster time may be from the machine's clock, with the time from a node's look at it to the wire.
 pub const CLOCK_TOLERANCE: Ms = 1_000;
@@ -21,6 +25,12 @@ pub struct Evidence<'a> {
     pub(super) given: Vec<Given>,
     /// The rows, put to those.
     pub(super) matched: Matched,
+    /// By name; none if the run had no radio.
+    pub(super) radio_meters: BTreeMap<String, RadioMeter>,
+    /// Their rows, and what they sent.
+    pub(super) pushed: Pushed<'a>,
+    /// In the order in which they began.
+    deliveries: Vec<&'a Delivery>,
     /// By line, in the order of time.
     exchanges: BTreeMap<&'a str, Vec<Exchange<'a>>>,
 }
@@ -69,7 +79,35 @@ impl<'a> Evidence<'a> {
         exchanges.values_mut().for_each(|line| line.sort_by_key(|exchange| exchange.request.first));
         let given = answers::collect(ledger, &facts, AnswerKind::Reading);
         let matched = Matched::of(&history.tables, &given, &facts, Options { clock_tolerance_ms: CLOCK_TOLERANCE });
-        Self { history, ledger, facts, given, matched, exchanges }
+        let radio_meters = radio_plant::meters().into_iter().filter(|_| !history.radio.telegrams.is_empty());
+        let radio_meters: BTreeMap<_, _> = radio_meters.map(|meter| (meter.name.clone(), meter)).collect();
+        let pushed = Pushed::new(&history.radio, &history.tables.rows, |meter| radio_meters.contains_key(meter));
+        let mut deliveries = Vec::from_iter(&history.radio.deliveries);
+        deliveries.sort_by_key(|delivery| delivery.began);
+        Self { history, ledger, facts, given, matched, radio_meters, pushed, deliveries, exchanges }
+    }
+
+    /// The names of all simulated meters, polled or not.
+    pub(super) fn meters(&self) -> impl Iterator<Item = &String> {
+        self.facts.meters.keys().chain(self.radio_meters.keys())
+    }
+
+    /// By the schedule that the meter was imported with. `None` if it is no radio meter.
+    pub(super) fn radio_slot(&self, meter: &str, moment: Ms) -> Option<Slot> {
+        Some(self.radio_meters.get(meter)?.slot_at(moment))
+    }
+
+    /// Those that began within `span`.
+    pub(super) fn deliveries(&self, span: Span) -> &[&'a Delivery] {
+        let all = &self.deliveries;
+        let (first, end) =
+            (all.partition_point(|one| one.began < span.from), all.partition_point(|one| one.began <= span.to));
+        all.get(first..end).unwrap_or_default()
+    }
+
+    /// When the records were made that can still wait at a moment of an episode: all earlier ones were stored when it began.
+    pub(super) fn waiting_at(&self, episode: usize, moment: Ms) -> Option<Span> {
+        Some(Span::new(self.history.episodes.get(episode)?.span.from - 2 * CLOCK_TOLERANCE, moment))
     }
 
     /// Each line with all its exchanges.

@@ -6,6 +6,9 @@ mod commands;
 mod evidence;
 mod healing;
 mod linearizability;
+mod pushed;
+#[cfg(test)]
+mod radio_tests;
 mod readings;
 mod reasons;
 mod records;
@@ -14,6 +17,7 @@ mod state;
 mod status;
 #[cfg(test)]
 mod tests;
+mod unheard;
 
 use serde::Serialize;
 
@@ -41,9 +45,10 @@ const fn timed(name: &'static str, claim: &'static str, check: fn(&Evidence, &mu
 }
 
 /// Those of the guarantees page, in its order, and then the others.
-pub const PROMISES: [Promise; 18] = [
+pub const PROMISES: [Promise; 19] = [
     safety("one-sender", "Only one node transmits on a line at a time", sender::check),
     safety("stored-once", "Every accepted reading is stored exactly once", readings::stored_once),
+    safety("pushed-once", "The slot of an acknowledged message has one reading, and no later one", pushed::check),
     safety("true-values", "Every stored value is what that meter said in that slot", readings::true_values),
     safety("slots-accounted", "Every due slot has a reading, or is missed with a reason", readings::slots_accounted),
     safety(

@@ -28,6 +28,7 @@ pub fn stored_once(evidence: &Evidence, findings: &mut Findings) {
     findings.checked = given.iter().filter(|one| one.fate == Fate::Accepted).count();
     add(findings, &rows::unstored(&given, &evidence.matched, &evidence.history.tables, &evidence.facts).missing);
     add(findings, &evidence.matched.doubled);
+    add(findings, &evidence.pushed.doubled());
 }
 
 /// That its node sent another request does not prove that it had accepted this answer, or the guarantee excludes it.
@@ -39,10 +40,9 @@ fn is_excused(evidence: &Evidence, reading: &Given) -> bool {
     let is_lost = of_its_node.any(|injected| match injected.fault {
         Fault::Isolate | Fault::CutMeters | Fault::SlowLink => injected.span.widened(0, CLOCK_TOLERANCE).meets(span),
         // The record may have been waiting in the spool, or a replay may need it.
-        Fault::FlipSpool => history
-            .episodes
-            .get(injected.episode)
-            .is_some_and(|episode| Span::new(episode.span.from - 2 * CLOCK_TOLERANCE, injected.span.to).meets(span)),
+        Fault::FlipSpool => {
+            evidence.waiting_at(injected.episode, injected.span.to).is_some_and(|waiting| waiting.meets(span))
+        }
         _ => false,
     });
     let mut valve_commands =
@@ -80,6 +80,7 @@ pub fn true_values(evidence: &Evidence, findings: &mut Findings) {
     findings.checked = evidence.history.tables.rows.len();
     add(findings, &evidence.matched.wrong);
     add(findings, &evidence.matched.stale);
+    add(findings, &evidence.pushed.wrong(|meter, at| evidence.radio_slot(meter, at)));
 }
 
 pub fn slots_accounted(evidence: &Evidence, findings: &mut Findings) {
@@ -91,7 +92,7 @@ pub fn slots_accounted(evidence: &Evidence, findings: &mut Findings) {
         accounted.entry(meter).or_default().insert(slot);
     }
     let (end, none) = (history.horizon.min(history.span.to), BTreeSet::new());
-    for meter in evidence.facts.meters.keys() {
+    for meter in evidence.meters() {
         let slots = accounted.get(meter.as_str()).unwrap_or(&none);
         for slot in tables.schedules.due(meter, 0, end).into_iter().flatten() {
             findings.expect(slots.contains(&slot), slot, || {

@@ -1,16 +1,18 @@
 //! The reason of each missed slot, against what happened on its line and the faults that were active.
 
 use super::evidence::Exchange;
+use super::unheard::Unheard;
 use super::{Evidence, Findings};
 use crate::judge::database::{Missed, SCHEDULED};
 use crate::ledger::Event;
 use crate::suite::fault::{Fault, Group};
 use crate::suite::history::{Ms, Span};
+use crate::suite::radio_plant::RadioMeter;
 
 /// What a node knows of a line can be this old.
-const MEMORY: Ms = 3_000;
+pub(super) const MEMORY: Ms = 3_000;
 /// A stall of the machine can cost a lease, and its lines then take this long to come back.
-const AFTER_STALL: Ms = 8_000;
+pub(super) const AFTER_STALL: Ms = 8_000;
 /// Something was received, but not the meter's answer.
 const DISTURBED: [&str; 7] =
     ["bad-checksum", "garbled", "collision", "wrong-meter", "late-answer", "wrong-transaction", "line-busy"];
@@ -20,13 +22,18 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     for mark in history.tables.missed.iter().filter(|mark| mark.kind == SCHEDULED) {
         let span = Span::new(mark.slot_ms, evidence.facts.slot_end(&mark.meter, mark.slot_ms));
         let is_of_the_run = history.span.has(span.from) && history.span.has(span.to + MEMORY);
+        let slot = Slot { evidence, mark, span };
+        if let Some(meter) = evidence.radio_meters.get(&mark.meter).filter(|_| is_of_the_run) {
+            findings.expect(slot.is_true_of_radio(meter), span.from, || {
+                format!("meter {}, which {:?} hear: missed as {}", mark.meter, meter.gateways, mark.reason)
+            });
+        }
         if !is_of_the_run
             || evidence.line_of(&mark.meter).is_empty()
             || history.has_stalled(span.widened(AFTER_STALL, 0))
         {
             continue;
         }
-        let slot = Slot { evidence, mark, span };
         findings.expect(slot.is_reason_true(), span.from, || {
             let faults: Vec<_> = history.influences(span).map(|injected| format!("{} {}", injected.fault, injected.target)).collect();
             let (asked, on_line) = (evidence.with_meter(&mark.meter, span).count(), evidence.on_line_of(&mark.meter, span).len());
@@ -81,6 +88,19 @@ impl Slot<'_> {
                 let is_changed = imports.any(|import| import.meter == meter && import.span.meets(self.span));
                 is_changed && (is_shaken || self.has_changed_hands()) || self.is_under(Fault::reverts_state)
             }
+            "spool-damaged" => self.is_lost_from_spool(),
+            "database-rollback" => self.may_be_lost_in_rollback(),
+            _ => false,
+        }
+    }
+
+    /// Nobody asks such a meter, so no reason of a line or of its owner fits.
+    fn is_true_of_radio(&self, meter: &RadioMeter) -> bool {
+        let unheard = Unheard::new(self.evidence, meter, self.span);
+        match self.mark.reason.as_str() {
+            "not-heard" => unheard.is_some_and(|slot| slot.is_not_heard()),
+            "gateway-silent" => unheard.is_some_and(|slot| slot.is_gateway_silent()),
+            "duty-ended" => self.is_under(Fault::reverts_state),
             "spool-damaged" => self.is_lost_from_spool(),
             "database-rollback" => self.may_be_lost_in_rollback(),
             _ => false,

@@ -9,7 +9,7 @@ use crate::ledger::{Event, MeterFacts, Request, Speaker};
 use crate::suite::fault::Fault;
 use crate::suite::history::{CommandCall, CommandEnd, History, Injected, PlayedEpisode, RegisterCall, Span};
 
-fn history(fault: Fault, from: Ms, to: Ms) -> History {
+pub(super) fn history(fault: Fault, from: Ms, to: Ms) -> History {
     let span = Span::new(from, to);
     let reverted_at = fault.reverts_state().then_some(to);
     History {
@@ -42,7 +42,7 @@ fn ledger(requests: &[(Ms, u8, u64)]) -> Vec<Event> {
     std::iter::once(Event::Meter(facts)).chain((1..).zip(requests).map(request)).collect()
 }
 
-fn violations(promise: &str, history: &History, ledger: &[Event]) -> usize {
+pub(super) fn violations(promise: &str, history: &History, ledger: &[Event]) -> usize {
     let verdicts = check(&Evidence::new(history, ledger), false);
     verdicts.iter().find(|verdict| verdict.promise.name == promise).expect("a promise").findings.violations.len()
 }

@@ -1,5 +1,6 @@
 //! Injects the fault of one step, lets it last, and takes it back.
 
+mod broker;
 mod database;
 mod machine;
 mod meters;
@@ -37,6 +38,7 @@ pub async fn play(bed: &Testbed, field: &Field, episode: usize, step: &Step) {
         Group::Database => database::inject(&injection).await,
         Group::Operator => operator::inject(&injection).await,
         Group::Meters => meters::inject(&injection, field).await,
+        Group::Broker => broker::inject(&injection).await,
     };
     let joiner = bed.servers.last().filter(|_| step.fault == Fault::Join);
     let injected = Injected {

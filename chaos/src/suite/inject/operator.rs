@@ -5,6 +5,7 @@ use anyhow::{Context, Result, bail, ensure};
 use serde_json::Value;
 
 use super::Injection;
+use crate::random::secret;
 use crate::suite::fault::Fault;
 use crate::suite::history::{ClusterStatus, now};
 use crate::suite::retry::retry;
@@ -84,21 +85,27 @@ async fn retire(bed: &Testbed, server: &Server, machine: &mut Machine) -> Result
     };
     until(bed, "the node has no lines and an empty spool", is_idle).await?;
     machine.stop(&bed.recorder).await;
-    remove(bed, server).await
+    // Gateways have delivered to it until it stopped.
+    if remove(bed, server).await? {
+        bed.recorder.with(|history| history.accepted_losses.push((now(), server.name.clone())));
+    }
+    Ok(())
 }
 
-/// Removes a node that does not run, if it is a member.
-pub async fn remove(bed: &Testbed, server: &Server) -> Result<()> {
+/// Removes a node that does not run, if it is a member. Says whether that took `--accept-loss`.
+pub async fn remove(bed: &Testbed, server: &Server) -> Result<bool> {
     bed.api.list(&server.name, false);
+    let mut accepts_loss = false;
     retry("the removal", async || {
         if until(bed, "a status", |_| true).await?.members.iter().any(|node| node.name == server.name) {
             // Its spool is empty, or is carried over to its successor.
             let remove = ["node", "remove", &server.name, "--yes"];
             if bed.api.hearth(&remove).await.is_err() {
+                accepts_loss = true;
                 bed.api.hearth(&[&remove[..], &["--accept-loss"]].concat()).await?;
             }
         }
-        Ok(())
+        Ok(accepts_loss)
     })
     .await
 }
@@ -130,8 +137,11 @@ async fn revert(injection: &Injection<'_>) -> Result<()> {
     let (bed, survivor) = (injection.bed, injection.server()?);
     let backup = bed.dir.join(format!("{}.backup", now())).display().to_string();
     let is_restore = injection.step.fault == Fault::Restore;
+    // Only an encrypted backup has the keys of the radio meters.
+    let passphrase = bed.dir.join("passphrase").display().to_string();
     if is_restore {
-        hearth(bed, &["backup", "create", &backup]).await?;
+        std::fs::write(&passphrase, secret()?).with_context(|| passphrase.clone())?;
+        hearth(bed, &["backup", "create", &backup, "--passphrase-file", &passphrase]).await?;
     }
     injection.last().await;
     let mut machines = Vec::new();
@@ -147,7 +157,7 @@ async fn revert(injection: &Injection<'_>) -> Result<()> {
     let ((_, first), others) = machines.split_first_mut().context("a cluster without nodes")?;
     if is_restore {
         first.wipe(true)?;
-        first.node.command("backup restore", &[&backup, "--yes"]).await?;
+        first.node.command("backup restore", &[&backup, "--passphrase-file", &passphrase, "--yes"]).await?;
         first.take_spool_back()?;
     } else {
         first.node.command("recover", &["--yes"]).await?;

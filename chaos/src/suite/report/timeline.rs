@@ -104,7 +104,7 @@ const fn colour_of(group: Group) -> &'static str {
         Group::Disk => "#dcc3a5",
         Group::Database => "#d3c2ee",
         Group::Operator => "#bfe3c4",
-        Group::Meters => "#d5dae0",
+        Group::Meters | Group::Broker => "#d5dae0",
     }
 }
 

@@ -55,6 +55,14 @@ impl Api {
         self.listed.borrow().iter().cloned().collect()
     }
 
+    pub fn address(&self, node: &str) -> Result<SocketAddr> {
+        self.addresses.get(node).copied().context("no such node")
+    }
+
+    pub fn contexts(&self) -> &Path {
+        &self.contexts
+    }
+
     pub fn any_node(&self, random: &mut Random) -> String {
         random.pick(&self.nodes()).cloned().unwrap_or_default()
     }
@@ -111,7 +119,7 @@ impl Api {
         let connect = || {
             let access = Access::load(&self.contexts)?;
             let access = token.into_iter().fold(access, Access::with_token);
-            access.console(*self.addresses.get(node).context("no such node")?, CONNECT_LIMIT)
+            access.console(self.address(node)?, CONNECT_LIMIT)
         };
         connect().map_err(|error| Status::unavailable(format!("{node}: {error:#}")))
     }

@@ -1,4 +1,4 @@
-//! What a run is played on: servers, a database, simulated meters, and the network between them.
+//! What a run is played on: servers, a database, a broker, simulated meters, and the network between them.
 
 mod api;
 mod database;
@@ -24,7 +24,7 @@ use super::schedule::{Role, Schedule};
 use crate::field::config::Config;
 use crate::field::{Field, import};
 use crate::programs::network::{self, Network};
-use crate::programs::{Cluster, Disk, Host, Node, WallClock, find, free_address, has_faketime, run_tool};
+use crate::programs::{Cluster, Disk, Host, Mosquitto, Node, WallClock, find, free_address, has_faketime, run_tool};
 
 /// For something that a healthy cluster does in a few seconds.
 pub const PATIENCE: Duration = Duration::from_secs(90);
@@ -66,6 +66,8 @@ pub struct Testbed {
     /// The founders, and then one that is free to join.
     pub servers: Vec<Server>,
     pub database: Database,
+    /// At the address of the meters. Held by the fault that has it.
+    pub broker: Mutex<Mosquitto>,
     pub config: Config,
     pub api: Api,
     pub recorder: Recorder,
@@ -97,6 +99,8 @@ impl Testbed {
         }
         let own = |address| if network.is_some() { address } else { Ipv4Addr::LOCALHOST };
         let database = Database::start(&volatile, own(network::DATABASE)).await?;
+        let mut broker = Mosquitto::new(dir, own(network::METERS))?;
+        broker.start()?;
         let mut hosts = match &network {
             Some(network) => network.hosts.clone(),
             None => (1..=count).map(Host::here).collect::<Result<_>>()?,
@@ -147,6 +151,7 @@ impl Testbed {
             seed: schedule.seed,
             servers,
             database,
+            broker: Mutex::new(broker),
             config,
             api,
             recorder,

@@ -21,6 +21,7 @@ use crate::programs::{Console, WallClock};
 use crate::random::Random;
 use crate::suite::history::{BillAmount, BillingRun, DAY, Ms, Span, now};
 use crate::suite::plant::{self, HOMES, HOMES_LINE};
+use crate::suite::radio_plant;
 use crate::suite::retry::retry;
 use crate::suite::testbed::Testbed;
 
@@ -144,9 +145,10 @@ pub async fn issued_runs(bed: &Testbed) -> Result<()> {
 /// Only days that are over can be billed. So the meters are taken out of service, and all nodes start again a day later.
 pub async fn bill_the_run(bed: &Testbed) -> Result<()> {
     let mut random = Random::new(bed.seed);
-    for meter in bed.config.lines.iter().flat_map(|line| &line.named) {
+    let polled = bed.config.lines.iter().flat_map(|line| &line.named).map(|meter| meter.name.clone());
+    for name in polled.chain(radio_plant::meters().into_iter().map(|meter| meter.name)) {
         retry("taking a meter out of service", async || {
-            let request = SetMeterEnabledRequest { name: meter.name.clone(), ..Default::default() };
+            let request = SetMeterEnabledRequest { name: name.clone(), ..Default::default() };
             let disable = async |console| MetersClient::new(console).set_enabled(request).await;
             match bed.api.call(&bed.api.any_node(&mut random), disable).await {
                 Err(status) if status.code() != Code::NotFound => Err(status.into()),

@@ -4,19 +4,21 @@ mod archive;
 mod billing;
 mod commands;
 mod imports;
+mod radio;
 mod registers;
 mod tokens;
 
 use std::time::Duration;
 
 use anyhow::Result;
-use futures::future::join_all;
+use futures::future::{OptionFuture, join_all};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 pub use archive::{export_at_end, until_all_archived};
 pub use billing::{bill_the_run, issued_runs};
 pub use commands::ask_for_outcomes;
+pub use radio::read_broker_log;
 pub use registers::USER_REGISTER;
 
 use super::testbed::Testbed;
@@ -49,19 +51,20 @@ impl Client<'_> {
     }
 }
 
-/// Gives the cluster what the clients need. The last release has no billing and no archive.
-pub async fn prepare(bed: &Testbed, field: &Field, has_billing: bool) -> Result<()> {
+/// Gives the cluster what the clients need. Returns the delivery token. The last release has no billing, archive or radio.
+pub async fn prepare(bed: &Testbed, field: &Field, has_mixed_versions: bool) -> Result<Option<String>> {
     registers::prepare(bed).await?;
     tokens::prepare(bed).await?;
-    if has_billing {
-        billing::prepare(bed, field).await?;
-        archive::prepare(bed).await?;
+    if has_mixed_versions {
+        return Ok(None);
     }
-    Ok(())
+    billing::prepare(bed, field).await?;
+    archive::prepare(bed).await?;
+    radio::prepare(bed).await.map(Some)
 }
 
 /// Runs all clients until `stop`. `length` is about how long that will be.
-pub async fn run(bed: &Testbed, length: Duration, stop: &CancellationToken) {
+pub async fn run(bed: &Testbed, length: Duration, token: Option<&str>, stop: &CancellationToken) {
     let client = |kind: u64, number: u64| Client {
         bed,
         number,
@@ -77,5 +80,6 @@ pub async fn run(bed: &Testbed, length: Duration, stop: &CancellationToken) {
         tokens::run(client(6, 0)),
         join_all((0..BILLING_CLIENTS).map(|number| billing::run(client(7, number), length))),
         archive::run(client(8, 0), length),
+        OptionFuture::from(token.map(|token| radio::run(|number| client(9, number), token))),
     );
 }

@@ -31,6 +31,10 @@ impl Record {
         Self(vec![0x04, 0x06], kwh.to_le_bytes().into())
     }
 
+    pub fn watt_hours(watt_hours: u32) -> Self {
+        Self(vec![0x04, 0x03], watt_hours.to_le_bytes().into())
+    }
+
     pub fn litres(litres: u32) -> Self {
         Self(vec![0x04, 0x13], litres.to_le_bytes().into())
     }
