@@ -342,6 +342,10 @@ bench-city: needs-mariadb release ## a million meters read every 15 minutes, the
 bench-nodes: needs-mariadb release ## from 3 nodes to 50 and back, with 100,000 meters being read (about 15 minutes, 6 GB; ARGS="--nodes 30")
 	$(TARGET)/release/chaos nodes $(ARGS)
 
+.PHONY: bench-push
+bench-push: needs-mariadb release ## 20,000 encrypted telegrams a second from 500,000 radio meters, each posted twice: time to the acknowledgement, losses, memory (10 minutes and the import; ARGS="--meters 50000 --rate 2000")
+	$(TARGET)/release/chaos push --p99-ms 250 --mb-max 700 $(ARGS)
+
 .PHONY: bench-archive
 bench-archive: needs-mariadb release ## a day of 10,000 meters moves to the archive: its bytes there and in the database, and the time (about 2 minutes)
 	$(TARGET)/release/chaos archive $(ARGS)

@@ -17,6 +17,7 @@
 //!   drain        full spools                           --> rows a second, beside LOAD DATA
 //!   steady       readings at a steady rate             --> time from line to row, processors, memory
 //!   city         a million meters, or 50 nodes         --> every slot read, latency, memory, pages, balance
+//!   push         telegrams of very many radio meters   --> time to the acknowledgement, none lost, memory
 //!   commands     as many commands as clients can send  --> answers a second, beside etcd
 //!   scale        very many silent meters               --> import, rest, memory, a killed leader
 //!   archive      a day of readings                     --> its bytes in the database and in Parquet files
@@ -39,6 +40,7 @@ pub mod judge;
 pub mod ledger;
 mod partitions;
 pub mod programs;
+pub mod push;
 pub mod radio;
 pub mod random;
 pub mod scale;

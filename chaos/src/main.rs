@@ -16,7 +16,7 @@ use chaos::ledger;
 use chaos::scenario::{self, Checks, Setup};
 use chaos::steady::plant::Plant;
 use chaos::steady::report::Bounds;
-use chaos::{archive, billing, city, commands, demo, drain, efficiency, failover, heat, scale, search, steady};
+use chaos::{archive, billing, city, commands, demo, drain, efficiency, failover, heat, push, scale, search, steady};
 use clap::{Args, Parser, Subcommand};
 use serde::Serialize;
 
@@ -69,6 +69,9 @@ enum Tool {
     City(Measured<city::Options>),
     /// Lets a cluster grow and shrink while it reads; exit code 1 where a slot was missed, a leader elected, or lines not balanced
     Nodes(Measured<city::growth::Options>),
+    /// Posts the encrypted telegrams of very many radio meters, and measures the time to their acknowledgement; exit code 1 where a
+    /// reading was lost or changed, or a named bound was passed
+    Push(Measured<push::Options>),
     /// Moves a day of readings to the archive; exit code 1 where it takes more than a tenth of its bytes in the database
     Archive(Measured<archive::Options>),
     /// Measures import, memory, rest, a killed leader and a restart with very many silent meters
@@ -308,6 +311,7 @@ async fn run_tool(tool: Tool) -> ExitCode {
         Tool::Steady(args) => steady(args).await,
         Tool::City(args) => city(args).await,
         Tool::Nodes(args) => nodes(args).await,
+        Tool::Push(args) => push(args).await,
         Tool::Archive(args) => archive(args).await,
         Tool::Scale(args) => scale(args).await,
         Tool::Billing(args) => billing(args).await,
@@ -394,6 +398,12 @@ async fn city(Measured { options, bench }: Measured<city::Options>) -> Result<Ex
 async fn nodes(Measured { options, bench }: Measured<city::growth::Options>) -> Result<ExitCode> {
     let (hearth, seed) = (bench.hearth()?, bench.seed);
     let run = async |dir: &Path| city::growth::run(&hearth, &options, seed, dir).await;
+    bench.measure(run, |report| (report.is_kept(), report.table())).await
+}
+
+async fn push(Measured { options, bench }: Measured<push::Options>) -> Result<ExitCode> {
+    let (hearth, seed) = (bench.hearth()?, bench.seed);
+    let run = async |dir: &Path| push::run(&hearth, &options, seed, dir).await;
     bench.measure(run, |report| (report.is_kept(), report.table())).await
 }
 

@@ -257,7 +257,7 @@ impl Node {
     }
 
     /// The connection on which it is asked. Before the cluster has its first node nobody can ask it.
-    fn console(&self) -> Console {
+    pub fn console(&self) -> Console {
         let connect = || Access::load(&self.contexts)?.console(self.address, CONNECT_LIMIT);
         let made = || connect().expect("the cluster has its first node, which was asked for access");
         self.console.get_or_init(made).clone()

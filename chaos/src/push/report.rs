@@ -1,0 +1,107 @@
+//! The figures of `chaos push`.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use super::Options;
+use super::check::Rows;
+use super::load::Load;
+
+#[derive(Debug, Serialize)]
+pub struct Report {
+    meters: u32,
+    seconds: f64,
+    /// Acknowledged; each was delivered `copies` times.
+    telegrams_per_second: f64,
+    copies: u32,
+    requests: usize,
+    repeats: u64,
+    /// From when a batch was due until it was acknowledged.
+    p50_ms: f64,
+    p99_ms: f64,
+    max_ms: f64,
+    readings: Rows,
+    /// From the last acknowledgement until the spools were seen empty.
+    drain_s: f64,
+    /// During the load.
+    cpu_s: BTreeMap<String, f64>,
+    /// Since each node started, so with the import.
+    peak_mb: BTreeMap<String, u64>,
+    failures: Vec<String>,
+}
+
+impl Report {
+    pub(super) fn new(
+        options: &Options,
+        load: &Load,
+        readings: Rows,
+        drain_s: f64,
+        cpu_s: BTreeMap<String, f64>,
+        peak_mb: BTreeMap<String, u64>,
+    ) -> Self {
+        let (requests, seconds) = (load.times.len(), load.took.as_secs_f64());
+        let [p50_ms, p99_ms, max_ms] = [50, 99, 100].map(|percent| {
+            let rank = (requests * percent).div_ceil(100);
+            load.times.get(rank.saturating_sub(1)).map_or(0.0, |time| time.as_secs_f64() * 1e3)
+        });
+        let failures = [
+            (readings.lost + readings.wrong > 0).then(|| "readings are lost or wrong".to_owned()),
+            options.p99_ms.filter(|bound| p99_ms >= *bound).map(|bound| format!("p99 is not under {bound} ms")),
+            options
+                .mb_max
+                .filter(|bound| peak_mb.values().any(|mb| mb > bound))
+                .map(|bound| format!("a node took over {bound} MB")),
+        ];
+        Self {
+            meters: options.meters,
+            seconds,
+            telegrams_per_second: f64::from(options.rate) * f64::from(options.seconds) / seconds,
+            copies: options.copies,
+            requests,
+            repeats: load.repeats,
+            p50_ms,
+            p99_ms,
+            max_ms,
+            readings,
+            drain_s,
+            cpu_s,
+            peak_mb,
+            failures: failures.into_iter().flatten().collect(),
+        }
+    }
+
+    pub const fn is_kept(&self) -> bool {
+        self.failures.is_empty()
+    }
+
+    /// For people.
+    pub fn table(&self) -> String {
+        let Self {
+            meters,
+            seconds,
+            telegrams_per_second: rate,
+            copies,
+            requests,
+            repeats,
+            p50_ms,
+            p99_ms,
+            max_ms,
+            drain_s,
+            ..
+        } = self;
+        let (Rows { expected, lost, wrong }, messages) = (self.readings, rate * f64::from(*copies));
+        let cores: String =
+            self.cpu_s.iter().map(|(name, cpu_s)| format!("   {name} {:.2}", cpu_s / seconds)).collect();
+        let peaks: String = self.peak_mb.iter().map(|(name, mb)| format!("   {name} {mb}")).collect();
+        let failures: String = self.failures.iter().map(|text| format!("FAILED: {text}\n")).collect();
+        format!(
+            "{meters} meters for {seconds:.1} s: {rate:.0} telegrams a second, in {messages:.0} messages\n\
+             requests       {requests}   repeated {repeats}\n\
+             acknowledged   p50 {p50_ms:.1} ms   p99 {p99_ms:.1} ms   longest {max_ms:.1} ms\n\
+             readings       {expected}   lost {lost}   wrong {wrong}   spools empty after {drain_s:.1} s\n\
+             cores       {cores}\n\
+             peak MB     {peaks}\n{failures}"
+        )
+    }
+}
