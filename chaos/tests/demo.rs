@@ -79,10 +79,14 @@ fn a_cluster_that_grows_loses_nodes_leader_and_database_loses_doubles_and_garble
     let text = printed(&output);
     println!("{text}");
     assert!(output.status.success(), "{}", output.status);
-    for part in ["node-4 started", "a follower", "the leader", "the database greets again"] {
+    for part in
+        ["node-4 started", "a follower", "the leader", "the database greets again", "64 radio devices", "no-key"]
+    {
         assert!(text.contains(part), "\"{part}\" is told");
     }
     assert_as_promised(&text);
+    let pushed = text.lines().find_map(|line| line.trim_start().strip_prefix("acknowledged by radio"));
+    assert!(pushed.and_then(|count| count.trim().parse::<u32>().ok()) > Some(64), "{pushed:?}");
     let verified =
         text.lines().find_map(|line| line.split_once("valve-close for ")?.1.split_once(" verified")).expect("a valve");
     assert_eq!(valve(&dir, verified.0).as_deref(), Some("closed"), "the meter itself closed its valve");
@@ -96,7 +100,8 @@ fn the_past_of_the_town_gives_findings_although_the_database_stops_while_it_is_l
     let (dir, script) = (outer.path().join("demo"), outer.path().join("script"));
     std::fs::write(&script, "await readings 1\nstop database\nstart database\nawait findings 2\n").expect("a script");
     // The first building has a stuck meter, and the sixth an open bypass.
-    let town = ["--nodes", "1", "--lines", "8", "--meters", "48", "--serial", "0", "--dialin", "0"];
+    let town =
+        ["--nodes", "1", "--lines", "8", "--meters", "48", "--serial", "0", "--dialin", "0", "--radio-buildings", "1"];
     let output = demo(&hearth, &dir, &town).arg("--script").arg(script).output().expect("the demo runs");
     let text = printed(&output);
     assert!(output.status.success(), "{text}");

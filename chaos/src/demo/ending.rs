@@ -6,6 +6,7 @@
 //!
 //! What was stopped or killed is started again before anything is judged: what a node accepted is then in the tables.
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
@@ -63,10 +64,12 @@ impl Demo {
         let tables = judge::database::read(&self.database.url()).await;
         self.database.stop().await?;
         let tables = tables?;
+        let (radio, town) = (self.radio.take(), Arc::clone(&self.town));
         // On a thread of its own: a second signal must end the demo meanwhile.
         let judged = tokio::task::spawn_blocking(move || {
             let events = ledger::read(&ledger)?;
-            Ok(judge::judge(&events, &tables, Options::default()))
+            let is_radio = |meter: &str| town.registered().any(|device| device.name == meter);
+            Ok(judge::judge(&events, &tables, Options::default()).with_pushed(&radio, &tables, is_radio))
         });
         judged.await.context("the judge")?
     }
@@ -101,6 +104,7 @@ pub(super) fn summary(report: &Report) -> Vec<String> {
         ("answered by the meters", report.answered),
         ("accepted by a node", report.accepted),
         ("under way at a cut", report.in_flight),
+        ("acknowledged by radio", report.acknowledged),
         ("stored", report.stored),
         ("slots marked missed", report.missed),
     ];

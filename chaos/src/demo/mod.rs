@@ -3,6 +3,7 @@
 //!
 //! ```text
 //!   chaos demo --+-- field               a town of 40 lines and 800 meters, a ledger of what they really said
+//!                +-- gateways            its radio district, and a record of what that sent
 //!                +-- mariadbd            private, on a free port
 //!                +-- hearth serve x 3    own directories, own addresses
 //!                +-- screen | script     the same operations either way
@@ -15,6 +16,7 @@ mod client;
 mod directory;
 mod ending;
 mod events;
+mod gateways;
 mod keyboard;
 mod operations;
 mod past;
@@ -39,6 +41,8 @@ use events::{EventLog, print_line};
 use operations::{Demo, Plan};
 use script::ScriptLine;
 use signals::StopSignals;
+
+const LINES_PER_RADIO_BUILDING: u32 = 10;
 
 /// A whole cluster on this machine, with simulated meters, to look at and to break
 #[derive(Debug, Clone, clap::Args)]
@@ -68,6 +72,9 @@ pub struct Args {
     /// How many of the others, at most, are behind DTUs that connect to the nodes
     #[arg(long, default_value_t = 4)]
     dialin: u32,
+    /// Further buildings whose meters, allocators and room sensors send by radio; else one for each 10 lines
+    #[arg(long, value_parser = clap::value_parser!(u32).range(..=1_000))]
+    radio_buildings: Option<u32>,
     /// Seconds from reading to reading of one meter
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..))]
     interval_s: u32,
@@ -159,7 +166,8 @@ fn plan(args: &Args) -> Result<Plan> {
     let field = Numbers { dir, lines, meters, serial, dialin, call, silent, baud, interval_s, seed };
     let read = |file: &PathBuf| std::fs::read_to_string(file).with_context(|| format!("settings {}", file.display()));
     let settings = args.settings.as_ref().map(read).transpose()?.unwrap_or_default();
-    Ok(Plan { hearth, nodes, field, history_days: args.history_days, settings })
+    let radio_buildings = args.radio_buildings.unwrap_or(lines / LINES_PER_RADIO_BUILDING) as usize;
+    Ok(Plan { hearth, nodes, field, radio_buildings, history_days: args.history_days, settings })
 }
 
 /// Shows the demo, plays the script or waits; the inner result is how that went.

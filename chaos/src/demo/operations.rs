@@ -6,9 +6,11 @@
 //!   close:   see `ending`
 //! ```
 
+use std::cell::RefCell;
 use std::net::SocketAddr;
 use std::ops::Range;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -20,6 +22,7 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 use super::client::{Client, NodeProcesses};
 use super::directory::Directory;
 use super::events::EventLog;
+use super::gateways::Gateways;
 use super::past::{Findings, Past};
 use super::schedules;
 use super::valves::Valves;
@@ -28,6 +31,7 @@ use crate::clock::{MICROS_PER_SECOND, Stamp};
 use crate::field::Field;
 use crate::field::generate::{self, Numbers};
 use crate::programs::{Cluster, Host, MariaDb, node_address};
+use crate::radio::Record;
 use crate::random::secret;
 use crate::town::Town;
 
@@ -90,6 +94,7 @@ pub(super) struct Plan {
     pub(super) nodes: u8,
     /// The simulated field; its directory and whom its units call are added here.
     pub(super) field: Numbers,
+    pub(super) radio_buildings: usize,
     pub(super) history_days: u32,
     /// More settings for every node.
     pub(super) settings: String,
@@ -104,7 +109,9 @@ pub(super) struct Demo {
     pub(super) field: Option<Field>,
     pub(super) town: Arc<Town>,
     pub(super) findings: Findings,
-    /// Ends the loading of the past.
+    /// What the radio district has sent.
+    pub(super) radio: Rc<RefCell<Record>>,
+    /// Ends the loading of the past, and the gateways.
     pub(super) stop_loading: CancellationToken,
     pub(super) database: MariaDb,
     pub(super) client: Client,
@@ -130,15 +137,28 @@ fn settings(database: &MariaDb, units: SocketAddr, more: &str) -> String {
     )
 }
 
+/// The settings of `plan`. Backups have the keys of the radio district only if they are encrypted.
+fn with_encrypted_backups(plan: &Plan, dir: &Path) -> Result<String> {
+    let own: toml::Table = plan.settings.parse().unwrap_or_default();
+    if plan.radio_buildings == 0 || own.contains_key("backup") {
+        return Ok(plan.settings.clone());
+    }
+    let file = dir.join("backup-passphrase");
+    std::fs::write(&file, secret()?).with_context(|| file.display().to_string())?;
+    Ok(format!("{}\n[backup]\npassphrase_file = {file:?}\n", plan.settings))
+}
+
 impl Demo {
     /// Starts everything.
     pub(super) async fn open(plan: &Plan, directory: Directory, events: EventLog) -> Result<Self> {
         let mut database = MariaDb::plan(&directory.path().join("database"), BUFFER_POOL_MIB)?;
         let called: Vec<_> = (1..=plan.nodes).map(node_address).collect::<Result<_>>()?;
-        let node_settings: Vec<_> = called.iter().map(|units| settings(&database, *units, &plan.settings)).collect();
+        let more = with_encrypted_backups(plan, directory.path())?;
+        let node_settings: Vec<_> = called.iter().map(|units| settings(&database, *units, &more)).collect();
         let numbers = Numbers { dir: directory.path().join("field"), call: called, ..plan.field.clone() };
         let began = Stamp::now();
-        let town = Arc::new(Town::settle(generate::config(&numbers)?, began, plan.history_days, FAULTS_DAYS_AGO));
+        let town = Town::settle(generate::config(&numbers)?, began, plan.history_days, FAULTS_DAYS_AGO);
+        let town = Arc::new(town.with_district(plan.radio_buildings));
         let mut cluster = Cluster::new(&plan.hearth, directory.path());
         let processes = NodeProcesses::default();
         let client = Client::new(processes.clone(), cluster.contexts());
@@ -175,6 +195,16 @@ impl Demo {
         };
         let stop_loading = stop.child_token();
         let findings = past.start(view.clone(), stop_loading.clone());
+        let gateways = Gateways {
+            town: Arc::clone(&town),
+            client: client.clone(),
+            processes: processes.clone(),
+            contexts: cluster.contexts(),
+            events: events.clone(),
+            record: Rc::default(),
+        };
+        let radio = Rc::clone(&gateways.record);
+        gateways.start(stop_loading.clone());
         let (field, failures) = (Some(field), Vec::new());
         Ok(Self {
             cluster,
@@ -182,6 +212,7 @@ impl Demo {
             field,
             town,
             findings,
+            radio,
             stop_loading,
             database,
             client,
@@ -190,7 +221,7 @@ impl Demo {
             valves,
             failures,
             password,
-            settings: plan.settings.clone(),
+            settings: more,
             _watching,
             directory,
         })

@@ -10,11 +10,12 @@
 //! A verdict of `kept` means that nothing was found missing, doubled, wrong or overlapping, and that something was stored.
 //! `denied`, `missed` and `unaccounted` inform, and decide nothing.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
 use crate::ledger::{AnswerKind, Event};
+use crate::radio::Record;
 
 pub mod answers;
 pub mod database;
@@ -26,6 +27,7 @@ pub mod schedules;
 
 use database::Tables;
 use facts::Facts;
+use pushed::Pushed;
 
 /// The most examples a report carries for each kind of finding.
 pub const EXAMPLES_PER_KIND: usize = 10;
@@ -69,6 +71,8 @@ pub struct Report {
     pub in_flight: usize,
     /// Of these, the ones that came after the answer time was over.
     pub late: usize,
+    /// Telegrams of radio meters that hearth acknowledged, and had to store.
+    pub acknowledged: usize,
     /// Rows that hold a reading some meter gave.
     pub stored: usize,
     /// Accepted readings that are nowhere.
@@ -110,6 +114,7 @@ pub fn judge(events: &[Event], tables: &Tables, options: Options) -> Report {
         accepted: count(answers::Fate::Accepted),
         in_flight: count(answers::Fate::InFlight),
         late: count(answers::Fate::Late),
+        acknowledged: 0,
         stored: matched.stored(),
         missing: unstored.missing.len(),
         denied: unstored.denied.len(),
@@ -133,6 +138,30 @@ pub fn judge(events: &[Event], tables: &Tables, options: Options) -> Report {
 }
 
 impl Report {
+    /// Adds the meters of which `is_radio` holds. A telegram has to be stored if its meter was due by the plant's schedules.
+    #[must_use]
+    pub fn with_pushed(mut self, record: &Record, tables: &Tables, is_radio: impl Fn(&str) -> bool) -> Self {
+        let (pushed, schedules) = (Pushed::new(record, &tables.rows, &is_radio), &tables.schedules);
+        let acknowledged = record.deliveries.iter().filter(|delivery| delivery.acknowledged_by.is_some());
+        let numbers: BTreeSet<_> = acknowledged.flat_map(|delivery| &delivery.telegrams).collect();
+        let telegrams = numbers.into_iter().filter_map(|number| record.telegrams.get(*number));
+        let due: Vec<_> = telegrams.filter_map(|sent| Some((sent, schedules.due_at(&sent.meter, sent.at)?))).collect();
+        let missing: Vec<_> = due.iter().filter_map(|(sent, slot)| pushed.missing(sent, *slot)).collect();
+        let (doubled, wrong) = (pushed.doubled(), pushed.wrong(|meter, at| schedules.due_at(meter, at)));
+        self.acknowledged += due.len();
+        self.stored += pushed.stored();
+        self.foreign -= pushed.stored();
+        for (count, found) in [(&mut self.missing, missing), (&mut self.doubled, doubled), (&mut self.wrong, wrong)] {
+            *count += found.len();
+            self.examples.extend(found.into_iter().take(EXAMPLES_PER_KIND));
+        }
+        for mark in tables.missed.iter().filter(|mark| is_radio(&mark.meter)) {
+            self.missed += 1;
+            *self.missed_by_reason.entry(mark.reason.clone()).or_default() += 1;
+        }
+        Self { verdict: if self.is_kept() { "kept" } else { "broken" }, ..self }
+    }
+
     /// Whether every promise was kept, and something was stored.
     pub fn is_kept(&self) -> bool {
         self.missing + self.doubled + self.wrong + self.overlaps == 0 && self.stored > 0

@@ -52,6 +52,13 @@ impl Schedules {
         begun.clone().find_map(due).or_else(|| last_before(&begun.chain(duties.first()).next()?.schedule, moment))
     }
 
+    /// The slot that is open at a moment, if the meter is due then.
+    pub fn due_at(&self, meter: &str, moment: i64) -> Option<Slot> {
+        let duty = self.duties.get(meter)?.iter().find(|duty| (duty.from..duty.until).contains(&moment))?;
+        let (begin, end) = self.slots.get(&duty.schedule)?.range(duty.from..=moment).next_back()?;
+        (moment < *end).then_some(Slot { begin: *begin, end: *end })
+    }
+
     /// When the slot that begins at `begin` ends.
     pub fn end_of(&self, meter: &str, begin: i64) -> Option<i64> {
         let schedules = self.duties.get(meter)?.iter().filter_map(|duty| self.slots.get(&duty.schedule));

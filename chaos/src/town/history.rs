@@ -11,11 +11,14 @@ use mysql_async::prelude::Queryable as _;
 use mysql_async::{Conn, Opts};
 use tokio::task::spawn_blocking;
 
+use super::district::{Device, RESOLUTION};
 use super::{DAY_S, Town, date, stamp};
 use crate::field::calendar::Civil;
 use crate::field::config::MeterConfig;
 use crate::field::gauge::Gauge;
+use crate::field::load::Load;
 use crate::field::meter::Meter;
+use crate::field::physics::Resolution;
 use crate::partitions::split_first_partition;
 
 /// Rows that one statement writes, about.
@@ -55,7 +58,7 @@ impl History {
         }
         let ids = conn.query_map("SELECT name, meter_id, line_id FROM meter", |(name, id, line)| (name, (id, line)));
         let ids: Ids = ids.await.context("table meter")?.into_iter().collect();
-        let has_all = meters(town).all(|meter| ids.contains_key(&meter.name));
+        let has_all = meters(town).all(|meter| ids.contains_key(meter.name()));
         Ok(has_all.then(|| Self { town: Arc::clone(town), conn, ids: Arc::new(ids) }))
     }
 
@@ -88,7 +91,8 @@ impl History {
 
     async fn set_latest(&mut self, at: i64) -> Result<()> {
         let latest = format!(
-            "INSERT INTO reading_latest (meter_id, slot, kind) SELECT meter_id, '{}', 1 FROM meter \
+            "INSERT INTO reading_latest (meter_id, slot, kind) SELECT meter_id, '{0}', 1 FROM meter m \
+             WHERE EXISTS (SELECT 1 FROM reading r WHERE r.meter_id = m.meter_id AND r.slot = '{0}') \
              ON DUPLICATE KEY UPDATE slot = GREATEST(slot, VALUES(slot))",
             Civil::of(stamp(at))
         );
@@ -110,23 +114,53 @@ impl History {
     }
 }
 
-fn meters(town: &Town) -> impl Iterator<Item = &MeterConfig> {
-    town.config.lines.iter().flat_map(|line| &line.named)
+/// Only heat meters have a past.
+#[derive(Clone, Copy)]
+enum HeatMeter<'a> {
+    Polled(&'a MeterConfig),
+    Radio(&'a Device),
+}
+
+fn meters(town: &Town) -> impl Iterator<Item = HeatMeter<'_>> {
+    let polled = town.config.lines.iter().flat_map(|line| &line.named).map(HeatMeter::Polled);
+    polled.chain(town.radio_heat_meters().map(HeatMeter::Radio))
+}
+
+impl<'a> HeatMeter<'a> {
+    fn name(self) -> &'a str {
+        match self {
+            Self::Polled(config) => &config.name,
+            Self::Radio(device) => &device.name,
+        }
+    }
+
+    fn has_valve(self) -> bool {
+        matches!(self, Self::Polled(config) if config.valve)
+    }
+
+    /// What it measures, in which steps, and its identity.
+    fn instrument(self, town: &Town) -> Result<(&'a Arc<Load>, Resolution, String)> {
+        let config = match self {
+            Self::Polled(config) => config,
+            Self::Radio(device) => return Ok((&device.load, RESOLUTION, device.transmitter.address())),
+        };
+        let meter = Meter::new(&town.config, config)?;
+        let identity = meter.identity().map(|address| address.to_string()).unwrap_or_default();
+        Ok((config.load.as_ref().context("a meter without a load")?, meter.resolution(), identity))
+    }
 }
 
 /// The statement for `count` meters, and their ids.
 fn insert(town: &Town, ids: &Ids, skipped: usize, count: usize, moments: &[i64]) -> Result<(String, Vec<String>)> {
     let slots: Vec<_> = moments.iter().map(|at| (*at, Civil::of(stamp(*at)).to_string())).collect();
     let (mut sql, mut written) = (INSERT.to_owned(), Vec::new());
-    for config in meters(town).skip(skipped).take(count) {
-        let (meter, load) =
-            (Meter::new(&town.config, config)?, config.load.as_ref().context("a meter without a load")?);
-        let (id, line) = ids.get(&config.name).context("a meter without an id")?;
+    for meter in meters(town).skip(skipped).take(count) {
+        let (load, resolution, identity) = meter.instrument(town)?;
+        let (id, line) = ids.get(meter.name()).context("a meter without an id")?;
         written.push(id.to_string());
-        let identity = meter.identity().map(|address| address.to_string()).unwrap_or_default();
-        let mut gauge = Gauge::new(Arc::clone(load), meter.resolution());
+        let mut gauge = Gauge::new(Arc::clone(load), resolution);
         for (at, slot) in &slots {
-            let valve = match (config.valve, load.is_closed(*at as f64)) {
+            let valve = match (meter.has_valve(), load.is_closed(*at as f64)) {
                 (false, _) => "NULL",
                 (true, false) => "1",
                 (true, true) => "2",

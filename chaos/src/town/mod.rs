@@ -2,6 +2,7 @@
 //!
 //! ```text
 //!   Town::settle --+--> the field's meters measure its buildings
+//!                  +--> with_district: further buildings, whose devices send by radio
 //!                  +--> labels, households, outdoor temperatures and a tariff, as hearth imports them
 //!                  +--> history: what the same meters showed in the past, as rows of `reading`
 //! ```
@@ -10,6 +11,7 @@
 
 pub mod analysis;
 mod building;
+pub mod district;
 pub mod faults;
 mod files;
 pub mod history;
@@ -29,8 +31,10 @@ use crate::field::calendar::Civil;
 use crate::field::config::Config;
 use crate::field::import;
 use crate::field::load::Curve;
+use crate::radio::Source;
 use crate::random::Random;
 use building::{Builder, Site};
+use district::{Device, Kind, Registration};
 use faults::Fault;
 
 pub const DAY_S: i64 = 86_400;
@@ -46,7 +50,12 @@ pub struct Town {
     pub config: Config,
     /// The last midnight.
     pub today: i64,
+    /// Empty if it has none.
+    pub district: Vec<Device>,
     outdoor: Curve,
+    /// When all meters showed zero.
+    installed: f64,
+    /// Those of the lines, and then those of the district.
     buildings: Vec<Vec<Site>>,
 }
 
@@ -82,7 +91,41 @@ impl Town {
             }
             buildings.push(sites);
         }
-        Self { config, today, outdoor, buildings }
+        Self { config, today, district: Vec::new(), outdoor, installed, buildings }
+    }
+
+    /// Adds so many buildings without faults, from a new station on. The others stay as they are.
+    #[must_use]
+    pub fn with_district(mut self, buildings: usize) -> Self {
+        let Self { today, installed, ref outdoor, config: Config { seed, .. }, .. } = self;
+        let supply = Arc::new(weather::supply(outdoor));
+        let mut builder = Builder { random: Random::new(!seed), outdoor, supply, today: today as f64, installed };
+        let added: Vec<_> = (0..buildings).map(|_| builder.building(district::HEAT_METERS, None)).collect();
+        let first = self.buildings.len().next_multiple_of(names::STATION_BUILDINGS);
+        self.district = district::devices(seed, first, &added);
+        self.buildings.resize(first, Vec::new());
+        self.buildings.extend(added);
+        self
+    }
+
+    /// What hearth is told of the district.
+    pub fn source(&self) -> Source {
+        let spec = |device: &Device| MeterSpec {
+            labels: labels(device.labels.clone()),
+            ..device.transmitter.spec(&device.name, district::SOURCE, self.config.interval_s)
+        };
+        let with_key = self.registered().filter(|device| device.registration == Registration::WithKey);
+        let keys = with_key.map(|device| device.transmitter.key()).collect();
+        Source { name: district::SOURCE, meters: self.registered().map(spec).collect(), keys }
+    }
+
+    /// The devices of the district but for the strangers.
+    pub fn registered(&self) -> impl Iterator<Item = &Device> {
+        self.district.iter().filter(|device| device.registration != Registration::None)
+    }
+
+    fn radio_heat_meters(&self) -> impl Iterator<Item = &Device> {
+        self.registered().filter(|device| device.kind == Kind::HeatMeter)
     }
 
     /// `endpoints` belong to the lines in order.

@@ -59,6 +59,17 @@ fn a_sound_building_loses_a_little_between_its_main_meter_and_its_homes() {
 }
 
 #[test]
+fn a_district_changes_no_other_building_and_shares_no_place_with_one() {
+    let (plain, with) = (town(1, 6, 60), town(1, 6, 60).with_district(2));
+    assert_eq!((plain.meters(), plain.planted()), (with.meters(), with.planted()));
+    let stations: BTreeSet<_> =
+        with.source().meters.iter().filter_map(|it| it.labels.get("station").cloned()).collect();
+    assert_eq!(stations, ["Abbey".to_owned()].into());
+    let source = with.source();
+    assert_eq!((with.district.len(), source.meters.len(), source.keys.len()), (35, 32, 31));
+}
+
+#[test]
 fn a_line_without_meters_is_an_empty_building() {
     assert_eq!(town(1, 3, 2).meters().len(), 2);
 }
