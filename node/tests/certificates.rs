@@ -90,6 +90,29 @@ async fn the_company_s_own_authority_can_take_over_while_a_node_is_off() {
 }
 
 #[tokio::test]
+async fn a_node_that_joins_by_a_snapshot_from_before_a_rotation_keeps_the_new_authority() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let first = cluster(dir.path(), 1, "[raft]\nsnapshot_every = 30\nkeep_entries = 1\n").await.remove(0);
+    let snapshots = first.data_dir.join("raft/snapshots");
+    while !snapshots.read_dir().expect("a folder of snapshots").any(|file| file.is_ok()) {
+        first.join_token();
+    }
+    let mut admin = AccessClient::new(first.channel());
+    admin.replace_authority(ReplaceAuthorityRequest::default()).await.expect("it is replaced");
+    let at = first.address();
+    let removed = async || run(&["authority", "remove-old", "--yes", "--at", &at]).status.success().then_some(());
+    eventually("the old authority is removed", removed).await;
+
+    let mut second = Node::new(dir.path(), "n2", "");
+    let joined = second.join(&first);
+    assert!(joined.status.success(), "{}", complaint(&joined));
+    second.start();
+    eventually("the new node reads through the leader", || second.status(false)).await;
+    let trusted = |node: &Node| std::fs::read(node.data_dir.join("certificates/authorities.pem")).expect("a file");
+    assert_eq!(trusted(&second), trusted(&first));
+}
+
+#[tokio::test]
 async fn certificates_renew_themselves_long_before_they_end() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let nodes = cluster(dir.path(), 3, "[access]\ncertificate_life = \"6s\"\n").await;
