@@ -4,7 +4,10 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use protocol::api::admin::access_client::AccessClient;
-use protocol::api::admin::{ListAuthoritiesRequest, RemoveOldAuthoritiesRequest, ReplaceAuthorityRequest};
+use protocol::api::admin::cluster_client::ClusterClient;
+use protocol::api::admin::{
+    ListAuthoritiesRequest, RemoveOldAuthoritiesRequest, ReplaceAuthorityRequest, ResumeRequest,
+};
 use protocol::api::peer::HeartbeatRequest;
 use protocol::api::peer::cluster_client::ClusterClient as PeerClient;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, KeyPair};
@@ -90,12 +93,13 @@ async fn the_company_s_own_authority_can_take_over_while_a_node_is_off() {
 }
 
 #[tokio::test]
-async fn a_node_that_joins_by_a_snapshot_from_before_a_rotation_keeps_the_new_authority() {
+async fn a_node_that_joins_keeps_the_new_authority_while_it_replays_the_log_from_before_a_rotation() {
     let dir = tempfile::tempdir().expect("a scratch directory");
-    let first = cluster(dir.path(), 1, "[raft]\nsnapshot_every = 30\nkeep_entries = 1\n").await.remove(0);
-    let snapshots = first.data_dir.join("raft/snapshots");
-    while !snapshots.read_dir().expect("a folder of snapshots").any(|file| file.is_ok()) {
-        first.join_token();
+    let first = cluster(dir.path(), 1, "").await.remove(0);
+    // More entries than one message carries.
+    let mut nodes = ClusterClient::new(first.channel());
+    for _ in 0..1_000 {
+        nodes.resume(ResumeRequest { node: 1, ..ResumeRequest::default() }).await.expect("an entry");
     }
     let mut admin = AccessClient::new(first.channel());
     admin.replace_authority(ReplaceAuthorityRequest::default()).await.expect("it is replaced");
@@ -108,8 +112,8 @@ async fn a_node_that_joins_by_a_snapshot_from_before_a_rotation_keeps_the_new_au
     assert!(joined.status.success(), "{}", complaint(&joined));
     second.start();
     eventually("the new node reads through the leader", || second.status(false)).await;
-    let trusted = |node: &Node| std::fs::read(node.data_dir.join("certificates/authorities.pem")).expect("a file");
-    assert_eq!(trusted(&second), trusted(&first));
+    let log = std::fs::read_to_string(second.log()).expect("a log");
+    assert!(log.contains("node started") && !log.contains("a new authority signs"), "{log}");
 }
 
 #[tokio::test]
