@@ -198,7 +198,8 @@ impl MeterDialogue for Exchange {
 }
 
 const NOT_POLLED: &str = "a LoRaWAN device sends by itself, and cannot be asked";
-const SELECTS_MANY: &str = "on a wire, an F in a serial number selects many meters: move this radio meter to its source";
+const SELECTS_MANY: &str =
+    "on a wire, an F in a serial number selects many meters: move this radio meter to its source";
 
 impl DialectDialogue {
     /// The dialogue about the past; or why there is none.
