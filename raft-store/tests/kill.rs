@@ -159,7 +159,9 @@ fn hear_until(out: &mut impl Read, said: &mut String, is_enough: impl Fn(&str) -
 async fn compare(folder: &Path, acknowledged: &mut Acknowledged) {
     let mut log = open(folder);
     let entries = read_all(&mut log).await;
-    for (entry, expected) in entries.iter().zip(entries[0].log_id.index..) {
+    // The first child may be killed before it appends.
+    let first = entries.first().map_or(0, |entry| entry.log_id.index);
+    for (entry, expected) in entries.iter().zip(first..) {
         let LogPosition { term, index } = raft_store::types::position(entry.log_id);
         assert_eq!(index, expected, "the log is contiguous");
         assert_eq!(*entry, common::disk::entry(term, index));
