@@ -108,6 +108,8 @@ pub(super) struct Store {
     max_bytes: u64,
     window_ms: u64,
     disk_reserve: u64,
+    /// While less than that is free: what the spool held when it noticed.
+    low_disk_bytes: Option<u64>,
     quick_repair_bytes: u64,
     segment_records: u64,
     segments: Segments,
@@ -159,6 +161,7 @@ impl Store {
             max_bytes: config.max_bytes.as_u64(),
             window_ms: u64::try_from(config.replay_window.as_millis()).unwrap_or(u64::MAX),
             disk_reserve: config.disk_reserve.as_u64(),
+            low_disk_bytes: None,
             quick_repair_bytes: config.quick_repair_bytes.as_u64(),
             segment_records: config.segment_records,
             segments,
@@ -231,10 +234,12 @@ impl Store {
     }
 
     /// Bytes that waiting records and the replay window may take together.
-    fn room(&self) -> u64 {
+    fn room(&mut self) -> u64 {
         let free = rustix::fs::statvfs(&self.path).map_or(u64::MAX, |disk| disk.f_bavail.saturating_mul(disk.f_frsize));
         let held = self.contents.bytes.saturating_add(self.contents.replayable().bytes);
-        if free < self.disk_reserve { held.min(self.max_bytes) } else { self.max_bytes }
+        // Records and segments go whole, so a limit that followed `held` would fall with each commit.
+        self.low_disk_bytes = (free < self.disk_reserve).then(|| self.low_disk_bytes.unwrap_or(held));
+        self.low_disk_bytes.map_or(self.max_bytes, |bytes| bytes.min(self.max_bytes))
     }
 
     fn apply(

@@ -174,3 +174,21 @@ proptest! {
         });
     }
 }
+
+#[tokio::test]
+async fn the_window_keeps_its_size_on_a_disk_that_is_nearly_full() {
+    let dir = tempfile::tempdir().unwrap();
+    let spool = filled(dir.path(), &settings(), 12).await;
+    for upto in [3, 6, 9, 12] {
+        keep(&spool, upto, Some(NOW + upto)).await.unwrap();
+    }
+    spool.close().await;
+    let spool = filled(dir.path(), &config::Spool { disk_reserve: ByteSize::b(u64::MAX), ..settings() }, 0).await;
+    for meter in 13..=30 {
+        spool.append(&record(meter)).await.unwrap();
+        keep(&spool, meter, Some(NOW + meter)).await.unwrap();
+    }
+    let kept = replayed(&spool).await;
+    assert_eq!(kept, Vec::from_iter(kept[0]..=30));
+    assert!((9..=12).contains(&kept.len()), "12 records, less a segment at most: {kept:?}");
+}
