@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use crate::common::target;
-use protocol::exchange::{Answer, Exchange, MeterDialogue, Step};
+use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, Step};
 use protocol::mbus::header::{Header, Status, manufacturer};
 use protocol::mbus::reply::ReplyBuilder;
 use protocol::meter::{Action, Address, Quality, Quantity};
@@ -109,4 +109,13 @@ fn a_line_that_babbles_after_a_repeated_reset_is_not_heard_out_for_ever() {
     let events = vec![Silence, Bytes(vec![0xE5]), Bytes(vec![0; 4096]), Bytes(vec![0xE5])];
     let (answer, _) = script(Exchange::perform(&target(METER, 1), Action::ValveClose), events);
     assert_eq!(answer, Answer::Accepted { valve: None });
+}
+
+#[test]
+fn a_late_acknowledgement_does_not_say_that_the_meter_has_no_data() {
+    let ack = || Bytes(vec![0xE5]);
+    // That of the repeated reset, and that of the dialogue's own reset after an earlier dialogue's.
+    for events in [vec![Silence, ack(), Silence, ack()], vec![ack(), ack()], vec![ack(), Silence, ack()]] {
+        assert_eq!(script(Exchange::read(&target(METER, 2)), events).0, Answer::Lost(LineFault::Silent));
+    }
 }

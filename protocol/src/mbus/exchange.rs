@@ -288,6 +288,8 @@ impl Dialogue {
                 self.link = Link::Unknown;
                 self.note(LineFault::Late);
             }
+            // It may be a late one of an earlier frame. Whether the slave has no data shows after the next reset.
+            Stage::Read if self.link == Link::Reset => {}
             Stage::Read => self.note(LineFault::NoData),
         }
     }
