@@ -94,11 +94,11 @@ async fn the_company_s_own_authority_can_take_over_while_a_node_is_off() {
 
 #[tokio::test]
 async fn a_node_that_joins_keeps_the_new_authority_while_it_replays_the_log_from_before_a_rotation() {
+    const ENTRIES_OF_SEVERAL_MESSAGES: usize = 1_000;
     let dir = tempfile::tempdir().expect("a scratch directory");
     let first = cluster(dir.path(), 1, "").await.remove(0);
-    // More entries than one message carries.
     let mut nodes = ClusterClient::new(first.channel());
-    for _ in 0..1_000 {
+    for _ in 0..ENTRIES_OF_SEVERAL_MESSAGES {
         nodes.resume(ResumeRequest { node: 1, ..ResumeRequest::default() }).await.expect("an entry");
     }
     let mut admin = AccessClient::new(first.channel());
