@@ -354,12 +354,13 @@ impl Node {
         tracing::info!("stopping: lines are released");
         let Shared { config, cluster, spool, handovers, intake, .. } = self.shared;
         let limit = if has_consensus_failed { FAILED_STOP_LIMIT } else { config.polling.stop_limit };
+        // Before the notice, whose count of the spool lets the node be removed.
+        intake.close();
         if timeout(config.lease.heartbeat_timeout, cluster.shutdown_notice().send()).await.is_err() {
             tracing::warn!(
                 "no leader knows that this node stops: it may give lines back to this node for some seconds"
             );
         }
-        intake.close();
         self.polling.stop("polling", limit).await;
         handovers.save(&config.node.data_dir);
         drain(&spool).await;

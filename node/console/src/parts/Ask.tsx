@@ -41,7 +41,7 @@ interface Props {
   /** The cluster refuses it without a reason. */
   needsReason?: boolean;
   onAct: (reason: string) => Promise<unknown>;
-  anyway?: Anyway;
+  anyway?: readonly Anyway[];
   onClose: () => void;
   children?: ComponentChildren;
 }
@@ -51,7 +51,7 @@ export function Ask({ title, sub, facts, leave, act, isRisky, needsReason, onAct
   const [isBusy, setBusy] = useState(false);
   const [failure, setFailure] = useState<Failure>();
   const [isAgreed, setAgreed] = useState(false);
-  const offered = anyway && failure?.coded.code === anyway.after ? anyway : undefined;
+  const offered = anyway?.find(({ after }) => after === failure?.coded.code);
   const doIt = (event: Event) => {
     event.preventDefault();
     setBusy(true);

@@ -82,14 +82,22 @@ impl Admin {
         }
         let (records, member) =
             (undelivered(&applied.state, &leader_view, node), applied.state.membership.members.get(&node));
-        let Some(member) = member.filter(|_| records > 0) else {
+        let may_have_more = may_have_unreported_deliveries(&applied.state, &leader_view, node);
+        let Some(member) = member.filter(|_| records > 0 || may_have_more) else {
             return self.propose(Entry::RemoveNode { node }).await.map(|_| api::RemoveReply {});
         };
+        let named = format!("{node} ({})", member.name);
+        let (refusal, act) = if may_have_more {
+            let refusal = coded!(error::NodeSpoolUnknown { node, name: member.name });
+            (refusal, coded!(act::SpoolGivenUp { node: named, records }))
+        } else {
+            let refusal = coded!(error::NodeHasRecords { node, name: member.name, records });
+            (refusal, coded!(act::RecordsGivenUp { node: named, records }))
+        };
         if !accept_loss {
-            return Err(coded!(error::NodeHasRecords { node, name: member.name, records }).failed_precondition());
+            return Err(refusal.failed_precondition());
         }
-        let act = self.act(coded!(act::RecordsGivenUp { node: format!("{node} ({})", member.name), records }));
-        let entry = Box::new(Entry::RemoveNode { node });
+        let (act, entry) = (self.act(act), Box::new(Entry::RemoveNode { node }));
         self.propose(Entry::Recorded { at: base::clock::cluster_now(), act, entry }).await.map(|_| api::RemoveReply {})
     }
 
@@ -250,6 +258,14 @@ fn undelivered(state: &State, leader_view: &LeaderViewReply, node: NodeId) -> u6
     let report = leader_view.nodes.iter().find(|heard| heard.node == node.0).and_then(|heard| heard.report.as_ref());
     let noted = || state.inventory.undelivered.get(&node).map_or(0, |noted| noted.records);
     report.map_or_else(noted, |report| report.spool_records)
+}
+
+/// A node takes deliveries by HTTP without a lease, and stops taking them before it reports that it stops.
+fn may_have_unreported_deliveries(state: &State, leader_view: &LeaderViewReply, node: NodeId) -> bool {
+    let has_reported_all = |heard: &HeardNode| {
+        heard.report.as_ref().is_some_and(|report| report.stopping || heard.health() == api::NodeHealth::Alive)
+    };
+    !state.radio.tokens.is_empty() && !leader_view.nodes.iter().any(|it| it.node == node.0 && has_reported_all(it))
 }
 
 /// In hexadecimal. The state is encoded for it, which would hold up other calls for too long.

@@ -123,7 +123,10 @@ async fn push(State(service): State<Service>, request: Request) -> Result<Respon
         Refused::new(StatusCode::REQUEST_TIMEOUT, "too-slow", "the body did not arrive within 60 s: send less at once")
     };
     let messages = Messages::Texts(vec![text(timeout(BODY_TIMEOUT, read(body)).await.map_err(late)??)]);
-    match service.intake.deliver(Delivery { line, messages, gateway, dating: Dating::StatedOrArrival }).await {
+    let delivered = service.intake.deliver(Delivery { line, messages, gateway, dating: Dating::StatedOrArrival }).await;
+    // The node's last report may not have counted it.
+    service.refuse_if_stopping()?;
+    match delivered {
         Ok(receipt) if receipt.refused > 0 && receipt.is_malformed() => {
             Ok((StatusCode::BAD_REQUEST, Json(receipt)).into_response())
         }
@@ -157,10 +160,15 @@ impl Service {
             let error = "the body is compressed: send it as it is";
             return Err(Refused::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "compressed", error));
         }
+        self.refuse_if_stopping()?;
+        Ok((line, gateway, self.room_for(line, length).await?))
+    }
+
+    fn refuse_if_stopping(&self) -> Result<(), Refused> {
         if self.intake.closed.is_cancelled() {
             return Err(Refused::later("this node is stopping: deliver to another node, or retry later"));
         }
-        Ok((line, gateway, self.room_for(line, length).await?))
+        Ok(())
     }
 
     async fn authenticate(&self, head: &Parts) -> Result<DeliveryToken, Refused> {

@@ -65,7 +65,7 @@ function IssueDialog({ run, onClose }: { run: Run; onClose: () => void }) {
       leave={w.keepDraft}
       act={w.issueAct}
       onAct={issue(false)}
-      anyway={{ after: "run-days-were-billed", consent: () => w.billAgain, act: w.billAgainAct, onAct: issue(true) }}
+      anyway={[{ after: "run-days-were-billed", consent: () => w.billAgain, act: w.billAgainAct, onAct: issue(true) }]}
       onClose={onClose}
     />
   );

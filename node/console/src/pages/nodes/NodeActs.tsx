@@ -87,7 +87,10 @@ export function RemoveDialog({ node, onClose }: DialogProps) {
       act={w.removeAct(node.name)}
       isRisky
       onAct={remove(false)}
-      anyway={{ after: "node-has-records", consent: ({ records }) => w.giveUp(Number(records)), act: w.giveUpAct, onAct: remove(true) }}
+      anyway={[
+        { after: "node-has-records", consent: ({ records }) => w.giveUp(Number(records)), act: w.giveUpAct, onAct: remove(true) },
+        { after: "node-spool-unknown", consent: () => w.giveUpSpool, act: w.giveUpAct, onAct: remove(true) },
+      ]}
       onClose={onClose}
     />
   );

@@ -61,6 +61,7 @@ export const w = words({
   undelivered: (n: number) => [`${counted(n, "record")} not yet in the database`, `${number(n)} 条尚未入库的记录`],
   removeAct: (node: string) => [`Remove ${node}`, `移除 ${node}`],
   giveUp: (n: number) => [`I give up ${counted(n, "record")} for good`, `我确认永久放弃这 ${number(n)} 条记录`],
+  giveUpSpool: ["I give up its spool for good", "我确认永久放弃该节点的缓存"],
   giveUpAct: ["Remove anyway", "仍然移除"],
 
   // adding
