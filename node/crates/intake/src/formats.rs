@@ -15,7 +15,7 @@ use raft_store::state::Entry;
 use raft_store::state::radio::{FORMATS_MAX, Radio, RadioChange};
 use tokio::sync::Notify;
 
-use crate::opening::Opened;
+use crate::decryption::Decrypted;
 use crate::{Intake, lock};
 
 /// Its heat and water meters send compact frames between full ones.
@@ -53,12 +53,12 @@ impl KnownFormats {
     /// nothing: anyone could push the true formats out.
     pub(crate) fn learn(
         &mut self,
-        opened: &Opened<'_>,
+        decrypted: &Decrypted<'_>,
         reason: Option<MissReason>,
         sender: Address,
         learned: &LearnedFormats,
     ) {
-        match (&opened.plain, reason, sender) {
+        match (&decrypted.plain, reason, sender) {
             (_, Some(MissReason::FormatUnknown), Address::MbusSecondary { manufacturer, .. }) => {
                 self.compact_makers.insert(manufacturer);
             }

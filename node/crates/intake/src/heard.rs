@@ -55,7 +55,7 @@ pub(crate) struct Gateway {
 
 /// One message, without its content.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Sighting<'a> {
+pub(crate) struct Observation<'a> {
     pub(crate) sender: Address,
     pub(crate) meter: Option<MeterId>,
     pub(crate) outcome: &'static str,
@@ -67,11 +67,11 @@ pub(crate) struct Sighting<'a> {
 }
 
 impl HeardTable {
-    pub(crate) fn note(&mut self, sighting: Sighting<'_>) {
-        let Sighting { sender, meter, outcome, heard_at, receptions, .. } = sighting;
+    pub(crate) fn note(&mut self, observation: Observation<'_>) {
+        let Observation { sender, meter, outcome, heard_at, receptions, .. } = observation;
         let unnamed = [Reception::default()];
         let receptions = if receptions.is_empty() { &unnamed } else { receptions };
-        let signals: Vec<_> = receptions.iter().filter_map(|reception| self.signal(reception, &sighting)).collect();
+        let signals: Vec<_> = receptions.iter().filter_map(|reception| self.signal(reception, &observation)).collect();
         let known = self.sender_mut(sender, meter);
         if heard_at >= known.last_heard {
             (known.last_heard, known.outcome) = (heard_at, outcome);
@@ -79,14 +79,14 @@ impl HeardTable {
         signals.into_iter().for_each(|signal| known.add(signal));
     }
 
-    fn signal(&mut self, reception: &Reception, sighting: &Sighting<'_>) -> Option<Signal> {
-        let number = self.gateway_number(reception.gateway.as_deref().unwrap_or(sighting.gateway))?;
+    fn signal(&mut self, reception: &Reception, observation: &Observation<'_>) -> Option<Signal> {
+        let number = self.gateway_number(reception.gateway.as_deref().unwrap_or(observation.gateway))?;
         let gateway = self.gateways.get_mut(usize::from(number))?;
-        gateway.last_delivery = gateway.last_delivery.max(sighting.arrived_at);
-        gateway.meters.extend(sighting.meter.map(|meter| meter.0));
+        gateway.last_delivery = gateway.last_delivery.max(observation.arrived_at);
+        gateway.meters.extend(observation.meter.map(|meter| meter.0));
         let (rssi_dbm, snr_db) =
             (reception.rssi_dbm.map(|it| it.round() as i16), reception.snr_db.map(|it| it.round() as i8));
-        Some(Signal { gateway: number, rssi_dbm, snr_db, last_heard: sighting.heard_at })
+        Some(Signal { gateway: number, rssi_dbm, snr_db, last_heard: observation.heard_at })
     }
 
     fn gateway_number(&mut self, name: &str) -> Option<u16> {
@@ -161,7 +161,7 @@ mod tests {
         let mut table = HeardTable::default();
         let mut note = |eui: u64, heard_at, gateway: &str| {
             let sender = Address::DevEui(eui.to_be_bytes());
-            table.note(Sighting {
+            table.note(Observation {
                 sender,
                 meter: None,
                 outcome: "",

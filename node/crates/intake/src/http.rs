@@ -32,7 +32,7 @@ use serde::Serialize;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
 
-use crate::{Dating, Delivery, Intake, Messages, NotTaken, lock};
+use crate::{Delivery, DeliveryError, Intake, Messages, TimeSource, lock};
 
 const BODY_BYTES_MAX: usize = 4 << 20;
 /// The bodies of one source that are under way on one node. Each counts with at least [`BODY_BYTES_MIN`].
@@ -123,7 +123,8 @@ async fn push(State(service): State<Service>, request: Request) -> Result<Respon
         Refused::new(StatusCode::REQUEST_TIMEOUT, "too-slow", "the body did not arrive within 60 s: send less at once")
     };
     let messages = Messages::Texts(vec![text(timeout(BODY_TIMEOUT, read(body)).await.map_err(late)??)]);
-    let delivered = service.intake.deliver(Delivery { line, messages, gateway, dating: Dating::StatedOrArrival }).await;
+    let delivered =
+        service.intake.deliver(Delivery { line, messages, gateway, time_source: TimeSource::StatedOrArrival }).await;
     // The node's last report may not have counted it.
     service.refuse_if_stopping()?;
     match delivered {
@@ -131,7 +132,7 @@ async fn push(State(service): State<Service>, request: Request) -> Result<Respon
             Ok((StatusCode::BAD_REQUEST, Json(receipt)).into_response())
         }
         Ok(receipt) => Ok(Json(receipt).into_response()),
-        Err(error @ NotTaken::Failed) => {
+        Err(error @ DeliveryError::Failed) => {
             Err(Refused::new(StatusCode::INTERNAL_SERVER_ERROR, "failed", error.to_string()))
         }
         Err(error) => Err(Refused::later(error.to_string())),

@@ -10,11 +10,11 @@ use protocol::pushed;
 use raft_store::state::State;
 use tokio::task::spawn_blocking;
 
+use crate::decryption::Decryptor;
 use crate::formats::KnownFormats;
-use crate::opening::Opener;
 use crate::reading::{HeldLine, Reader, spooled};
 use crate::validate::ValidationRules;
-use crate::{Context, Intake, NotTaken};
+use crate::{Context, DeliveryError, Intake};
 
 /// Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,41 +23,41 @@ pub struct KeptTelegram {
     pub slot: u64,
     pub heard_at: u64,
     pub raw: Vec<u8>,
-    /// Whether it was opened when it came, so that only its format was missing.
-    pub was_opened: bool,
+    /// Whether it was decrypted when it came, so that only its format was missing.
+    pub was_decrypted: bool,
 }
 
 impl Intake {
     /// Spools the readings of those `telegrams` of `source` that can be read now, and returns how many they are.
-    pub async fn decode_kept(&self, source: LineId, telegrams: Vec<KeptTelegram>) -> Result<usize, NotTaken> {
+    pub async fn decode_kept(&self, source: LineId, telegrams: Vec<KeptTelegram>) -> Result<usize, DeliveryError> {
         let (state, context) = (self.state(), Arc::clone(&self.context));
-        let mut judge = self.source(&state, source).judge.lock_owned().await;
+        let mut selector = self.source(&state, source).selector.lock_owned().await;
         let decode = move || {
-            judge.formats.follow(&state.radio);
+            selector.formats.follow(&state.radio);
             let rules = ValidationRules::of_plant(&context.config.sanity, &state);
-            let read = |telegram| record(telegram, &context, &state, &rules, &mut judge.formats);
+            let read = |telegram| record(telegram, &context, &state, &rules, &mut selector.formats);
             telegrams.into_iter().filter_map(read).collect::<Vec<_>>()
         };
-        let records = spawn_blocking(decode).await.map_err(|_| NotTaken::Failed)?;
+        let records = spawn_blocking(decode).await.map_err(|_| DeliveryError::Failed)?;
         self.store(&records).await?;
         Ok(records.len())
     }
 }
 
 fn record(
-    KeptTelegram { meter, slot, heard_at, raw, was_opened }: KeptTelegram,
+    KeptTelegram { meter, slot, heard_at, raw, was_decrypted }: KeptTelegram,
     context: &Context,
     state: &State,
     rules: &ValidationRules,
     known: &mut KnownFormats,
 ) -> Option<SpoolRecord> {
     let (meter, content) = (state.registry.meter(meter)?, pushed::content(Dialect::Mbus, &raw)?);
-    let opener =
-        Opener { radio: &state.radio, source: meter.line, formats: &known.formats, trusts_receiver: was_opened };
-    let opened = opener.open(&content);
-    let values = opened.values(&Reader { meter, catalogue: &context.catalogue, rules }, heard_at);
-    known.learn(&opened, values.as_ref().err().and_then(|unread| unread.reason), meter.address, &context.learned);
-    let reading = Record::Reading(spooled(&values.ok()??, raw, opened.counter));
+    let decryptor =
+        Decryptor { radio: &state.radio, source: meter.line, formats: &known.formats, trusts_receiver: was_decrypted };
+    let decrypted = decryptor.decrypt(&content);
+    let values = decrypted.values(&Reader { meter, catalogue: &context.catalogue, rules }, heard_at);
+    known.learn(&decrypted, values.as_ref().err().and_then(|unread| unread.reason), meter.address, &context.learned);
+    let reading = Record::Reading(spooled(&values.ok()??, raw, decrypted.counter));
     let held = HeldLine { node: context.node, line: meter.line, epoch: Epoch(0) };
     Some(SpoolRecord { meter: meter.id.0, slot, heard_at, ..held.record(Kind::Scheduled, cluster_now(), reading) })
 }

@@ -1,8 +1,8 @@
 //! Takes the messages of meters that push, however they come.
 //!
 //! ```text
-//!   http: POST /push ----+                  judge                                  spool
-//!   mqtt: subscription --+--> Delivery --> who sent it, does it open,      --> the best of each slot --> Receipt
+//!   http: POST /push ----+                  selection                              spool
+//!   mqtt: subscription --+--> Delivery --> who sent it, does it decrypt,   --> the best of each slot --> Receipt
 //!   a receiver's line ---+                 which slot, is it the best there?
 //!                                            `--> heard: senders, gateways, signals --> listing
 //! ```
@@ -10,17 +10,17 @@
 //! A receipt is given only when the spool has synced what it counts as stored. A node remembers only that it has stored a slot;
 //! what several nodes store of it meets in the database's key. DTUs and polled lines share `reading` and `validate`.
 
+mod decryption;
 mod formats;
 mod heard;
 pub mod http;
-mod judge;
 mod kept;
 pub mod listing;
 pub mod mqtt;
-mod opening;
 mod progress;
 pub mod reading;
 mod receipt;
+mod selection;
 mod timing;
 pub mod validate;
 
@@ -34,7 +34,6 @@ use cluster::Applied;
 use formats::LearnedFormats;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use heard::HeardTable;
-use judge::{Judge, Judged};
 pub use kept::KeptTelegram;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
@@ -44,8 +43,9 @@ use protocol::profile::Catalogue;
 use raft_store::planted::Bug;
 use raft_store::state::State;
 pub use receipt::{Receipt, ValveReport};
+use selection::{Selected, Selector};
 use spool::{Spool, SpoolError};
-pub use timing::{Dating, oldest_taken};
+pub use timing::{TimeSource, oldest_taken};
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio_util::sync::CancellationToken;
@@ -61,7 +61,7 @@ pub struct Delivery {
     pub messages: Messages,
     /// The gateway of messages that name none.
     pub gateway: String,
-    pub dating: Dating,
+    pub time_source: TimeSource,
 }
 
 #[derive(Debug)]
@@ -73,7 +73,7 @@ pub enum Messages {
 
 /// Why a delivery is not acknowledged. Some of it may be stored; sending it again doubles nothing.
 #[derive(Debug, thiserror::Error)]
-pub enum NotTaken {
+pub enum DeliveryError {
     #[error("the line delivers to no source any more: correct its endpoint")]
     NoSource,
     #[error("this node does not know the cluster's time yet: retry later, or deliver to another node")]
@@ -95,7 +95,7 @@ pub struct Intake {
     closed: CancellationToken,
 }
 
-/// What messages are judged by, beside the replicated state.
+/// What messages are selected with, beside the replicated state.
 #[derive(Debug)]
 struct Context {
     node: NodeId,
@@ -107,7 +107,7 @@ struct Context {
 #[derive(Debug, Clone, Default)]
 struct Source {
     /// Deliveries take turns with it, so a source that floods takes one CPU at most.
-    judge: Arc<tokio::sync::Mutex<Judge>>,
+    selector: Arc<tokio::sync::Mutex<Selector>>,
     heard: Arc<Mutex<HeardTable>>,
 }
 
@@ -134,14 +134,15 @@ impl Intake {
     }
 
     /// Returns once all that is to be stored of `delivery` is durable.
-    pub async fn deliver(&self, delivery: Delivery) -> Result<Receipt, NotTaken> {
-        cluster_clock().ok_or(NotTaken::NoTime)?;
+    pub async fn deliver(&self, delivery: Delivery) -> Result<Receipt, DeliveryError> {
+        cluster_clock().ok_or(DeliveryError::NoTime)?;
         let (state, arrived_at) = (self.state(), cluster_now().0);
-        let source = self.source(&state, state.registry.source_of(delivery.line).ok_or(NotTaken::NoSource)?.id);
-        let (mut judge, heard) = (source.judge.lock_owned().await, Arc::clone(&source.heard));
+        let source = self.source(&state, state.registry.source_of(delivery.line).ok_or(DeliveryError::NoSource)?.id);
+        let (mut selector, heard) = (source.selector.lock_owned().await, Arc::clone(&source.heard));
         let context = Arc::clone(&self.context);
-        let judged = spawn_blocking(move || judge.judge(&context, &state, &heard, delivery, arrived_at)).await;
-        let Judged { records, chosen, receipt } = judged.map_err(|_| NotTaken::Failed)?.ok_or(NotTaken::NoSource)?;
+        let selected = spawn_blocking(move || selector.select(&context, &state, &heard, delivery, arrived_at)).await;
+        let Selected { records, chosen, receipt } =
+            selected.map_err(|_| DeliveryError::Failed)?.ok_or(DeliveryError::NoSource)?;
         if Bug::PushAckBeforeSync.is_planted() {
             self.store_later(records);
         } else {

@@ -15,7 +15,7 @@ use security::tls::service::{self, ServiceStream};
 use tokio::time::{Instant, timeout, timeout_at};
 use tokio_util::codec::Framed;
 
-use crate::Dating;
+use crate::TimeSource;
 
 /// A larger message ends the connection, and a broker would send it again and again.
 const PACKET_BYTES_MAX: usize = 16 << 20;
@@ -56,7 +56,7 @@ pub struct Subscriber<'a> {
 pub struct Published {
     pub topic: String,
     pub payload: Vec<u8>,
-    pub dating: Dating,
+    pub time_source: TimeSource,
     /// Of a message that waits for its acknowledgement.
     packet_id: Option<u16>,
 }
@@ -159,8 +159,9 @@ impl Subscription {
         match packet.ok_or_else(|| io::Error::new(io::ErrorKind::UnexpectedEof, "closed by the broker"))?? {
             Packet::Publish(Publish { qos, retain, topic, pkid, payload, .. }) => {
                 let packet_id = (qos != QoS::AtMostOnce).then_some(pkid);
-                let dating = if retain || packet_id.is_some() { Dating::Stated } else { Dating::StatedOrArrival };
-                self.received.push(Published { topic, payload: payload.into(), dating, packet_id });
+                let time_source =
+                    if retain || packet_id.is_some() { TimeSource::Stated } else { TimeSource::StatedOrArrival };
+                self.received.push(Published { topic, payload: payload.into(), time_source, packet_id });
             }
             Packet::SubAck(answer) if answer.return_codes.contains(&SubscribeReasonCode::Failure) => {
                 return Err(BrokerError::Refuses("the broker refuses the subscription: let the user read this topic"));

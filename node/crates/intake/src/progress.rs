@@ -5,7 +5,7 @@ use protocol::wmbus::MessageCounter;
 
 /// What a message would give its slot, from the least to the best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Worth {
+pub(crate) enum Rank {
     Reason,
     /// A reason, and a telegram that a later key or format may open.
     Telegram,
@@ -17,7 +17,7 @@ pub(crate) enum Worth {
 pub(crate) struct Choice {
     pub(crate) slot: u64,
     pub(crate) heard_at: u64,
-    pub(crate) worth: Worth,
+    pub(crate) rank: Rank,
     /// Of its values.
     pub(crate) digest: u32,
 }
@@ -25,8 +25,8 @@ pub(crate) struct Choice {
 impl Choice {
     /// Both are of one slot. The same values at an earlier time are the same telegram at another gateway.
     pub(crate) fn is_better_than(&self, other: &Self) -> bool {
-        let is_earlier = self.worth == Worth::Reading && self.heard_at < other.heard_at && self.digest != other.digest;
-        self.worth > other.worth || (self.worth == other.worth && is_earlier)
+        let is_earlier = self.rank == Rank::Reading && self.heard_at < other.heard_at && self.digest != other.digest;
+        self.rank > other.rank || (self.rank == other.rank && is_earlier)
     }
 }
 
@@ -94,9 +94,9 @@ mod tests {
     proptest! {
         #[test]
         fn whatever_the_order_the_best_message_of_each_slot_is_written(messages in prop::collection::vec((0_u64..400, 0_usize..3), 1..60)) {
-            let choice = |(heard_at, worth): &(u64, usize)| {
-                let worth = [Worth::Reason, Worth::Telegram, Worth::Reading].into_iter().nth(*worth).expect("one of three");
-                Choice { slot: heard_at / 100 * 100, heard_at: *heard_at, worth, digest: *heard_at as u32 }
+            let choice = |(heard_at, rank): &(u64, usize)| {
+                let rank = [Rank::Reason, Rank::Telegram, Rank::Reading].into_iter().nth(*rank).expect("one of three");
+                Choice { slot: heard_at / 100 * 100, heard_at: *heard_at, rank, digest: *heard_at as u32 }
             };
             let (mut progress, mut written) = (Progress::default(), Vec::new());
             for choice in messages.iter().map(choice) {

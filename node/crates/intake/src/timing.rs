@@ -16,7 +16,7 @@ const AHEAD_MAX_MS: u64 = 10 * 60_000;
 
 /// What dates the messages of a delivery.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Dating {
+pub enum TimeSource {
     /// They arrive as they are heard, so the receiver's clock does not matter.
     Live,
     /// Their own time, or else their arrival.
@@ -37,7 +37,7 @@ pub fn oldest_taken(config: &Config, now: u64) -> u64 {
 /// Dates the messages of one delivery. Moments are Unix ms.
 #[derive(Debug)]
 pub(crate) struct Calendar {
-    pub(crate) dating: Dating,
+    pub(crate) time_source: TimeSource,
     /// Of times that name none.
     pub(crate) zone: Zone,
     pub(crate) arrived_at: u64,
@@ -47,12 +47,12 @@ pub(crate) struct Calendar {
 impl Calendar {
     pub(crate) fn moment(&self, heard: &Heard) -> Result<u64, Undated> {
         let time = match heard.measured_at {
-            Time::Unknown if self.dating != Dating::Live => heard.heard_at,
+            Time::Unknown if self.time_source != TimeSource::Live => heard.heard_at,
             measured => measured,
         };
         let latest = self.arrived_at.saturating_add(AHEAD_MAX_MS);
         let moment = match time {
-            Time::Unknown if self.dating == Dating::Stated => {
+            Time::Unknown if self.time_source == TimeSource::Stated => {
                 let text = "a message without a time may have waited at the broker: publish it with a time, or with QoS 0 and not retained";
                 return Err(("time-missing", text.to_owned()));
             }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Air, Heard};
+use super::{Heard, Inboxes};
 use crate::radio::{Delivery, Uplink};
 use crate::suite::history::now;
 use crate::suite::radio_plant::WEST;
@@ -18,10 +18,10 @@ const TWICE_ONE_IN: u64 = 8;
 const OUTAGE_ONE_IN: u64 = 30;
 const OUTAGE: Duration = Duration::from_secs(12);
 
-pub async fn run(mut client: Client<'_>, air: &Air, name: &str, token: &str) {
+pub async fn run(mut client: Client<'_>, inboxes: &Inboxes, name: &str, token: &str) {
     let (uplink, mut waiting) = (Uplink::new(client.bed.api.contexts(), token, POST_LIMIT), Vec::new());
     while client.pause(PAUSE).await {
-        waiting.extend(air.take(name));
+        waiting.extend(inboxes.take(name));
         let (late, mut batch): (Vec<_>, Vec<_>) = waiting.into_iter().partition(|_| client.is_one_in(LATE_ONE_IN));
         waiting = late;
         waiting.extend(batch.iter().filter(|_| client.is_one_in(TWICE_ONE_IN)).cloned());
@@ -31,11 +31,11 @@ pub async fn run(mut client: Client<'_>, air: &Air, name: &str, token: &str) {
             client.pause(OUTAGE).await;
             // Without power it has heard nothing meanwhile; without a network it has a backlog.
             if client.is_one_in(2) {
-                air.take(name);
+                inboxes.take(name);
             }
         }
     }
-    waiting.extend(air.take(name));
+    waiting.extend(inboxes.take(name));
     deliver(&mut client, &uplink, name, &waiting).await;
 }
 

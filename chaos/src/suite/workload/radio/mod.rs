@@ -37,9 +37,9 @@ struct Heard {
 
 /// What each gateway has heard, and has not looked at yet.
 #[derive(Debug, Default)]
-struct Air(RefCell<BTreeMap<&'static str, Vec<Heard>>>);
+struct Inboxes(RefCell<BTreeMap<&'static str, Vec<Heard>>>);
 
-impl Air {
+impl Inboxes {
     fn take(&self, gateway: &str) -> Vec<Heard> {
         self.0.borrow_mut().remove(gateway).unwrap_or_default()
     }
@@ -70,17 +70,17 @@ pub async fn prepare(bed: &Testbed) -> Result<String> {
 
 /// `client` makes one for each number.
 pub async fn run<'a>(client: impl Fn(u64) -> Client<'a>, token: &str) {
-    let air = Air::default();
+    let inboxes = Inboxes::default();
     tokio::join!(
-        transmit(client(0), &air),
-        gateway::run(client(1), &air, EAST, token),
-        gateway::run(client(2), &air, WEST, token),
-        publisher::run(client(3), &air),
+        transmit(client(0), &inboxes),
+        gateway::run(client(1), &inboxes, EAST, token),
+        gateway::run(client(2), &inboxes, WEST, token),
+        publisher::run(client(3), &inboxes),
     );
 }
 
 /// The meters take turns, evenly spaced. Those whose turn fell into a stall of the machine make up for it.
-async fn transmit(mut client: Client<'_>, air: &Air) {
+async fn transmit(mut client: Client<'_>, inboxes: &Inboxes) {
     let (bed, meters, began) = (client.bed, radio_plant::meters(), now());
     let rounds = (1..).flat_map(|counter: u32| (0..).zip(&meters).map(move |(place, meter)| (counter, place, meter)));
     for (counter, place, meter) in rounds {
@@ -96,7 +96,7 @@ async fn transmit(mut client: Client<'_>, air: &Air) {
             history.radio.telegrams.len() - 1
         });
         for gateway in meter.heard_by(bed.seed, counter) {
-            air.0.borrow_mut().entry(gateway).or_default().push(Heard { number, message: message.clone() });
+            inboxes.0.borrow_mut().entry(gateway).or_default().push(Heard { number, message: message.clone() });
         }
     }
 }

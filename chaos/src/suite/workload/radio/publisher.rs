@@ -5,7 +5,7 @@ use std::time::Duration;
 use rumqttc::{AsyncClient, MqttOptions, QoS};
 use tokio::time::sleep;
 
-use super::{Air, Heard};
+use super::{Heard, Inboxes};
 use crate::suite::radio_plant::{MAST, TOPIC};
 use crate::suite::workload::Client;
 
@@ -14,7 +14,7 @@ const RECONNECT: Duration = Duration::from_millis(250);
 /// Messages that wait for the broker. Further ones are dropped.
 const QUEUE: usize = 200;
 
-pub async fn run(mut client: Client<'_>, air: &Air) {
+pub async fn run(mut client: Client<'_>, inboxes: &Inboxes) {
     let broker = client.bed.broker.lock().await.address;
     let (publisher, mut connection) =
         AsyncClient::new(MqttOptions::new(MAST, broker.ip().to_string(), broker.port()), QUEUE);
@@ -27,7 +27,7 @@ pub async fn run(mut client: Client<'_>, air: &Air) {
     };
     let publish = async {
         while client.pause(PAUSE).await {
-            for Heard { number, message } in air.take(MAST) {
+            for Heard { number, message } in inboxes.take(MAST) {
                 let _ = publisher.try_publish(format!("{TOPIC}{number}"), QoS::AtLeastOnce, false, message);
             }
         }

@@ -9,7 +9,7 @@ use base::clock::cluster_now;
 use base::config::Config;
 use cluster::Cluster;
 use cluster::ticks::Ticks;
-use intake::{Intake, KeptTelegram, NotTaken, oldest_taken};
+use intake::{DeliveryError, Intake, KeptTelegram, oldest_taken};
 use mysql::{DatabaseError, KeptRow, Session, SessionPurpose};
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::meter::{Address, LineId, MeterId};
@@ -27,7 +27,7 @@ enum PassError {
     #[error(transparent)]
     Database(#[from] DatabaseError),
     #[error(transparent)]
-    Intake(#[from] NotTaken),
+    Intake(#[from] DeliveryError),
 }
 
 #[derive(Debug)]
@@ -96,7 +96,7 @@ impl KeptTelegrams {
                 slot,
                 heard_at,
                 raw,
-                was_opened: lacks_format,
+                was_decrypted: lacks_format,
             };
             self.intake.decode_kept(source, rows.into_iter().map(telegram).collect()).await?;
         }

@@ -57,7 +57,7 @@ impl ListeningTask {
                     continue;
                 }
             };
-            for alike in messages.chunk_by_mut(|one, next| one.dating == next.dating) {
+            for alike in messages.chunk_by_mut(|one, next| one.time_source == next.time_source) {
                 self.take(alike, link).await?;
                 subscription.acknowledge(alike).await?;
             }
@@ -67,14 +67,14 @@ impl ListeningTask {
 
     /// `messages` are dated alike.
     async fn take(&mut self, messages: &mut [Published], link: &BrokerLink) -> Result<(), BrokerError> {
-        let Some(dating) = messages.first().map(|first| first.dating) else { return Ok(()) };
+        let Some(time_source) = messages.first().map(|first| first.time_source) else { return Ok(()) };
         let texts =
             messages.iter_mut().map(|message| intake::http::text(std::mem::take(&mut message.payload))).collect();
         let delivery = Delivery {
             line: self.held.line,
             messages: Messages::Texts(texts),
             gateway: self.spec.name.clone(),
-            dating,
+            time_source,
         };
         let not_taken =
             || std::io::Error::other("this node cannot store messages now: the broker keeps those of QoS 1");

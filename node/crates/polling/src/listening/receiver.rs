@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt as _;
-use intake::{Dating, Delivery, Messages};
+use intake::{Delivery, Messages, TimeSource};
 use protocol::receiver::{Event, Model, Receiver};
 use raft_store::state::registry::LineSpec;
 use tokio::time::{Instant, sleep_until};
@@ -90,7 +90,13 @@ impl ListeningTask {
         }
         if !messages.is_empty() {
             let (line, gateway) = (self.held.line, self.spec.name.clone());
-            self.deliver(Delivery { line, messages: Messages::Parsed(messages), gateway, dating: Dating::Live }).await;
+            self.deliver(Delivery {
+                line,
+                messages: Messages::Parsed(messages),
+                gateway,
+                time_source: TimeSource::Live,
+            })
+            .await;
         }
         Ok(!bytes.is_empty())
     }

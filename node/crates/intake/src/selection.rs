@@ -14,10 +14,10 @@ use protocol::wmbus::{ExtraQuantity, Values};
 use raft_store::state::registry::Meter;
 use raft_store::state::{State, UnixMillis};
 
+use crate::decryption::{Decrypted, Decryptor};
 use crate::formats::KnownFormats;
-use crate::heard::{HeardTable, Sighting};
-use crate::opening::{Opened, Opener};
-use crate::progress::{Choice, Freshness, Worth};
+use crate::heard::{HeardTable, Observation};
+use crate::progress::{Choice, Freshness, Rank};
 use crate::reading::{HeldLine, Reader, missed, spooled};
 use crate::receipt::{Receipt, ValveReport};
 use crate::timing::{Calendar, oldest_taken};
@@ -29,7 +29,7 @@ const TIMETABLES_KEPT: usize = 64;
 
 /// What one source keeps from delivery to delivery.
 #[derive(Debug, Default)]
-pub(crate) struct Judge {
+pub(crate) struct Selector {
     pub(crate) formats: KnownFormats,
     timetables: Timetables,
     /// With the slot that was looked up last: most messages are of that one.
@@ -37,7 +37,7 @@ pub(crate) struct Judge {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Judged {
+pub(crate) struct Selected {
     pub(crate) records: Vec<SpoolRecord>,
     /// What the records stand for.
     pub(crate) chosen: Vec<(MeterId, Choice)>,
@@ -53,9 +53,9 @@ struct Dated {
     at: u64,
 }
 
-/// One delivery while it is judged.
-struct Hearing<'a> {
-    judge: &'a mut Judge,
+/// The selection from one delivery.
+struct Selection<'a> {
+    selector: &'a mut Selector,
     context: &'a Context,
     state: &'a State,
     table: &'a Mutex<HeardTable>,
@@ -66,31 +66,31 @@ struct Hearing<'a> {
     arrived_at: u64,
     /// By meter and slot: what this delivery will store.
     pending: HashMap<(MeterId, u64), Choice>,
-    judged: Judged,
+    selected: Selected,
 }
 
-impl Judge {
+impl Selector {
     /// `None`: the line delivers to no source.
-    pub(crate) fn judge(
+    pub(crate) fn select(
         &mut self,
         context: &Context,
         state: &State,
         table: &Mutex<HeardTable>,
-        Delivery { line, messages, gateway, dating }: Delivery,
+        Delivery { line, messages, gateway, time_source }: Delivery,
         arrived_at: u64,
-    ) -> Option<Judged> {
+    ) -> Option<Selected> {
         let (listener, source) = (state.registry.listener(line)?, state.registry.source_of(line)?.id);
         let zone = Zone::or_utc(listener.zone.as_ref().unwrap_or(&state.plant.calendar.zone));
-        let calendar = Calendar { dating, zone, arrived_at, oldest: oldest_taken(&context.config, arrived_at) };
+        let calendar = Calendar { time_source, zone, arrived_at, oldest: oldest_taken(&context.config, arrived_at) };
         self.formats.follow(&state.radio);
-        let mut judged = Judged::default();
-        let mut dated = date(messages, &calendar, &mut judged.receipt);
+        let mut selected = Selected::default();
+        let mut dated = date(messages, &calendar, &mut selected.receipt);
         // The first of a slot is then its best, and counters rise.
         dated.sort_by_key(|message| message.at);
         let (trusts_receiver, pending) = (listener.is_decrypted, HashMap::new());
         let rules = ValidationRules::of_plant(&context.config.sanity, state);
-        let mut hearing = Hearing {
-            judge: self,
+        let mut selection = Selection {
+            selector: self,
             context,
             state,
             table,
@@ -100,11 +100,11 @@ impl Judge {
             rules,
             arrived_at,
             pending,
-            judged,
+            selected,
         };
-        dated.iter().for_each(|message| hearing.hear(message));
-        hearing.judged.receipt.errors.sort_by_key(|error| error.message);
-        Some(hearing.judged)
+        dated.iter().for_each(|message| selection.take(message));
+        selection.selected.receipt.errors.sort_by_key(|error| error.message);
+        Some(selection.selected)
     }
 
     /// The begin of the meter's slot that was open `at`.
@@ -147,35 +147,36 @@ fn date(messages: Messages, calendar: &Calendar, receipt: &mut Receipt) -> Vec<D
     dated
 }
 
-impl<'a> Hearing<'a> {
-    fn hear(&mut self, message: &Dated) {
+impl<'a> Selection<'a> {
+    fn take(&mut self, message: &Dated) {
         let Self { state, source, trusts_receiver, .. } = *self;
-        let opener = Opener { radio: &state.radio, source, formats: &self.judge.formats.formats, trusts_receiver };
-        let opened = opener.open(&message.heard.content);
+        let decryptor =
+            Decryptor { radio: &state.radio, source, formats: &self.selector.formats.formats, trusts_receiver };
+        let decrypted = decryptor.decrypt(&message.heard.content);
         let outer = match message.heard.sender {
             Sender::Meter(address) => address,
             Sender::Device(eui) => Address::DevEui(eui.to_be_bytes()),
         };
-        let inner = opened.inner_sender().unwrap_or(outer);
+        let inner = decrypted.inner_sender().unwrap_or(outer);
         let registered = |sender| Some((sender, state.registry.meter_heard(source, sender)?));
         let Some((sender, meter)) = registered(inner).or_else(|| registered(outer)) else {
-            self.judged.receipt.unregistered += 1;
-            let outcome = if inner.dialect() == Dialect::Lorawan { "" } else { opened.outcome() };
+            self.selected.receipt.unregistered += 1;
+            let outcome = if inner.dialect() == Dialect::Lorawan { "" } else { decrypted.outcome() };
             return self.note(message, inner, None, outcome);
         };
-        let values = opened.values(&self.reader(meter), message.at);
+        let values = decrypted.values(&self.reader(meter), message.at);
         let outcome = match &values {
             _ if !meter.enabled => MissReason::Disabled.name(),
-            Ok(_) => opened.outcome(),
+            Ok(_) => decrypted.outcome(),
             Err(unread) => unread.code,
         };
         self.note(message, sender, Some(meter.id), outcome);
         let reason = values.as_ref().err().and_then(|unread| unread.reason);
-        self.judge.formats.learn(&opened, reason, sender, &self.context.learned);
-        match (values.transpose(), self.judge.slot(state, meter, message.at).filter(|_| meter.enabled)) {
-            (Some(Ok(values)), slot) => self.take_values(message, meter, slot, &values, &opened),
+        self.selector.formats.learn(&decrypted, reason, sender, &self.context.learned);
+        match (values.transpose(), self.selector.slot(state, meter, message.at).filter(|_| meter.enabled)) {
+            (Some(Ok(values)), slot) => self.take_values(message, meter, slot, &values, &decrypted),
             (Some(Err(unread)), Some(slot)) => self.take_unread(message, meter, slot, unread),
-            _ => self.judged.receipt.skipped += 1,
+            _ => self.selected.receipt.skipped += 1,
         }
     }
 
@@ -185,7 +186,7 @@ impl<'a> Hearing<'a> {
 
     fn note(&self, message: &Dated, sender: Address, meter: Option<MeterId>, outcome: &'static str) {
         let (heard_at, receptions, Self { arrived_at, gateway, .. }) = (message.at, &message.heard.receptions, self);
-        lock(self.table).note(Sighting {
+        lock(self.table).note(Observation {
             sender,
             meter,
             outcome,
@@ -202,34 +203,34 @@ impl<'a> Hearing<'a> {
         meter: &'a Meter,
         slot: Option<u64>,
         values: &Values,
-        opened: &Opened<'_>,
+        decrypted: &Decrypted<'_>,
     ) {
         let count =
             |counter| Some(lock(self.table).progress(meter.id)?.count(counter, message.at, slot.unwrap_or(message.at)));
-        let freshness = opened.counter.and_then(count).unwrap_or(Freshness::Fresh);
+        let freshness = decrypted.counter.and_then(count).unwrap_or(Freshness::Fresh);
         if freshness == Freshness::Replayed {
-            return self.judged.receipt.refuse(message.index, MissReason::Replayed.name(), &REPLAYED);
+            return self.selected.receipt.refuse(message.index, MissReason::Replayed.name(), &REPLAYED);
         }
         let valve = |percent| ValveReport { meter: meter.id, text: message.text, heard_at: message.at, percent };
-        self.judged.receipt.valves.extend(values.extra(ExtraQuantity::ValvePercent).map(valve));
+        self.selected.receipt.valves.extend(values.extra(ExtraQuantity::ValvePercent).map(valve));
         let digest = values.named().fold(0, |digest, (_, value)| crc32c::crc32c_append(digest, &value.to_le_bytes()));
-        let choice = slot.map(|slot| Choice { slot, heard_at: message.at, worth: Worth::Reading, digest });
+        let choice = slot.map(|slot| Choice { slot, heard_at: message.at, rank: Rank::Reading, digest });
         match choice.filter(|choice| freshness == Freshness::Overtakes || self.is_best(meter.id, choice)) {
             Some(choice) => {
-                let reading = spooled(values, self.reader(meter).raw(&message.heard.content), opened.counter);
-                self.judged.receipt.stored += 1;
+                let reading = spooled(values, self.reader(meter).raw(&message.heard.content), decrypted.counter);
+                self.selected.receipt.stored += 1;
                 self.write(meter.id, choice, Record::Reading(reading));
             }
-            None => self.judged.receipt.skipped += 1,
+            None => self.selected.receipt.skipped += 1,
         }
     }
 
     fn take_unread(&mut self, message: &Dated, meter: &'a Meter, slot: u64, Unread { reason, code, detail }: Unread) {
-        let Some(reason) = reason else { return self.judged.receipt.refuse(message.index, code, &detail) };
-        self.judged.receipt.undecoded += 1;
-        self.judged.receipt.note(message.index, code, &detail);
-        let worth = if MissReason::KEPT.contains(&reason) { Worth::Telegram } else { Worth::Reason };
-        let choice = Choice { slot, heard_at: message.at, worth, digest: 0 };
+        let Some(reason) = reason else { return self.selected.receipt.refuse(message.index, code, &detail) };
+        self.selected.receipt.undecoded += 1;
+        self.selected.receipt.note(message.index, code, &detail);
+        let rank = if MissReason::KEPT.contains(&reason) { Rank::Telegram } else { Rank::Reason };
+        let choice = Choice { slot, heard_at: message.at, rank, digest: 0 };
         if self.is_best(meter.id, &choice) {
             let raw = self.reader(meter).raw(&message.heard.content);
             self.write(meter.id, choice, missed(reason, detail, raw, String::new()));
@@ -244,13 +245,13 @@ impl<'a> Hearing<'a> {
     fn write(&mut self, meter: MeterId, choice: Choice, content: Record) {
         let held = HeldLine { node: self.context.node, line: self.source, epoch: Epoch(0) };
         let record = held.record(Kind::Scheduled, UnixMillis(self.arrived_at), content);
-        self.judged.records.push(SpoolRecord {
+        self.selected.records.push(SpoolRecord {
             meter: meter.0,
             slot: choice.slot,
             heard_at: choice.heard_at,
             ..record
         });
-        self.judged.chosen.push((meter, choice));
+        self.selected.chosen.push((meter, choice));
         self.pending.insert((meter, choice.slot), choice);
     }
 }

@@ -1,4 +1,4 @@
-//! Opens a message with the keys of its sender, and reads it for the meter that it is from.
+//! Decrypts a message with the keys of its sender, and reads it for the meter that it is from.
 
 use protocol::heard::Content;
 use protocol::mbus::compact::Formats;
@@ -10,9 +10,9 @@ use raft_store::state::radio::{Radio, StoredKey};
 
 use crate::reading::Reader;
 
-/// What the messages of a source are opened with.
+/// What the messages of a source are decrypted with.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Opener<'a> {
+pub(crate) struct Decryptor<'a> {
     pub(crate) radio: &'a Radio,
     pub(crate) source: LineId,
     pub(crate) formats: &'a Formats,
@@ -20,7 +20,7 @@ pub(crate) struct Opener<'a> {
 }
 
 #[derive(Debug)]
-pub(crate) struct Opened<'a> {
+pub(crate) struct Decrypted<'a> {
     pub(crate) plain: Result<Plain<'a>, Unread>,
     /// Whether there is a key for its sender.
     has_key: bool,
@@ -28,8 +28,8 @@ pub(crate) struct Opened<'a> {
     pub(crate) counter: Option<MessageCounter>,
 }
 
-impl Opener<'_> {
-    pub(crate) fn open<'a>(&self, content: &'a Content) -> Opened<'a> {
+impl Decryptor<'_> {
+    pub(crate) fn decrypt<'a>(&self, content: &'a Content) -> Decrypted<'a> {
         let stored = self.keys(content);
         let keys: Vec<_> = stored.iter().map(|stored| stored.key).collect();
         let plain = pushed::open(
@@ -43,7 +43,7 @@ impl Opener<'_> {
                 message.key.and_then(|nth| stored.get(nth)).filter(|_| message.protection == Protection::Authenticated);
             counter = key.zip(message.counter).map(|(key, value)| MessageCounter { key: key.number, value });
         }
-        Opened { plain, has_key, counter }
+        Decrypted { plain, has_key, counter }
     }
 
     /// Those of the meter, and of the adapter that transmits for it.
@@ -56,8 +56,8 @@ impl Opener<'_> {
     }
 }
 
-impl Opened<'_> {
-    /// The meter behind an adapter, which an encrypted link layer hides until it is opened.
+impl Decrypted<'_> {
+    /// The meter behind an adapter, which an encrypted link layer hides until it is decrypted.
     pub(crate) fn inner_sender(&self) -> Option<Address> {
         if let Ok(Plain::Wireless(message)) = &self.plain { Some(message.sender.address()) } else { None }
     }
