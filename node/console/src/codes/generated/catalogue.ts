@@ -329,6 +329,7 @@ export const ERRORS: Table = {
   "machine-not-found": [{ zh: "云主机 {machine} 不存在：`hearth fleet show` 列出全部云主机" }],
   "cluster-being-created": [{ zh: "集群正在创建：请重试" }],
   "node-has-records": [{ zh: "节点 {node}（{name}）的缓存中有 {records} 条记录尚未写入数据库：请让该节点和数据库运行至写入完成，或用 --accept-loss 放弃这些记录" }],
+  "node-spool-unknown": [{ zh: "无法联系节点 {node}（{name}），它可能已确认仅存于其缓存中的推送数据：请启动该节点或恢复其连接，或用 --accept-loss 放弃这些数据" }],
   "data-missing": [{ zh: "数据库缺少：{what}。请查看集群状态" }],
   "billing-data-behind": [{ zh: "数据库可能缺少部分计费数据，正在核对并恢复：请稍后重试，或查看集群状态" }],
   "nothing-missing": [{ zh: "集群状态未报告数据缺失，无需确认" }],
@@ -736,6 +737,7 @@ export const ACTS: Table = {
   "login-tried": [{ zh: "以 {user} 登录" }],
   "provider-login-tried": [{ zh: "单点登录" }],
   "loss-accepted": [{ zh: "确认丢失：{what}" }],
+  "spool-given-up": [{ zh: "移除节点 {node}，并放弃其缓存（至少 {records} 条记录）" }],
   "records-given-up": [{ zh: "移除节点 {node}，并放弃其缓存中的 {records} 条记录" }],
 };
 
