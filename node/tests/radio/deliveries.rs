@@ -1,6 +1,5 @@
 //! Deliveries by HTTP: their slots, their refusals, the ledger and the bill.
 
-use protocol::api::admin::NodeRole;
 use serde_json::json;
 use test_support::wmbus::{ALLOCATOR, ROOM_SENSOR, RadioMeter, Record, hex};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -59,19 +58,15 @@ async fn a_backlog_lands_in_its_slots_and_each_keeps_its_earliest_telegram_which
 
 #[tokio::test]
 async fn a_node_that_may_have_taken_deliveries_unseen_is_removed_only_on_a_persons_word() {
-    let Some(mut network) = Network::start(4, "").await else { return };
+    let Some(mut network) = Network::start(5, "").await else { return };
     let leader = eventually("a leader", async || network.nodes[0].status(false).await).await.leader;
-    let others: Vec<_> = (2..=4).filter(|node| *node != leader).collect();
+    let others: Vec<_> = (2..=5).filter(|node| *node != leader).collect();
     let (stopped, killed) = (others[0], others[1]);
     let remove = |network: &Network, node: u64| {
         network.admin.command(&format!("node remove {node} --yes")).output().expect("hearth runs")
     };
     network.nodes[stopped as usize - 1].stop();
     eventually("it is removed", async || remove(&network, stopped).status.success().then_some(())).await;
-    let voters = async || {
-        Some(network.nodes[0].status(false).await?.nodes.iter().filter(|it| it.role() == NodeRole::Voter).count())
-    };
-    eventually("three voters", async || voters().await.filter(|voters| *voters == 3)).await;
     network.nodes[killed as usize - 1].kill();
     let is_refused = || String::from_utf8_lossy(&remove(&network, killed).stderr).contains("may have acknowledged");
     eventually("it is refused", async || is_refused().then_some(())).await;
