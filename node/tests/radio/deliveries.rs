@@ -243,7 +243,7 @@ async fn a_meter_without_a_reading_for_a_day_is_a_problem_until_it_has_one() {
 }
 
 #[tokio::test]
-async fn a_full_spool_says_retry_later_and_what_is_sent_again_is_stored_once() {
+async fn a_backlog_waits_before_it_fills_the_spool_and_what_is_sent_again_is_stored_once() {
     let Some(network) = Network::start_with(1, "", "[spool]\nmax_bytes = \"1MiB\"\npull_bytes = \"64KiB\"\n").await
     else {
         return;
@@ -264,11 +264,15 @@ async fn a_full_spool_says_retry_later_and_what_is_sent_again_is_stored_once() {
         statuses.push(network.request(0, "/push", &bearer, &backlog(meter).join("\n")).await.0);
     }
     assert_eq!((statuses.first(), statuses.last()), (Some(&200), Some(&503)));
+    let current = heard(&meters[0].clear(&[Record::kwh(9_000)]), now(), "roof");
+    assert_eq!(network.post(0, &[current]).await, "1|0|0|0|0");
+    let report = async || network.nodes[0].status(false).await?.nodes.pop()?.report.filter(|it| it.spool_percent >= 50);
+    assert_eq!(eventually("the spool is half full", report).await.spool_level, 0, "polling is not slowed down");
     network.server.sql("RENAME TABLE elsewhere TO reading").expect("the table exists");
     for (meter, _) in meters.iter().zip(statuses).filter(|(_, status)| *status == 503) {
         let body = backlog(meter).join("\n");
         eventually("it is taken", async || (network.request(0, "/push", &bearer, &body).await.0 == 200).then_some(()))
             .await;
     }
-    network.expect("SELECT COUNT(*) FROM reading", &["8400"]).await;
+    network.expect("SELECT COUNT(*) FROM reading", &["8401"]).await;
 }

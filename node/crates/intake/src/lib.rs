@@ -44,7 +44,7 @@ use raft_store::planted::Bug;
 use raft_store::state::State;
 pub use receipt::{Receipt, ValveReport};
 use selection::{Selected, Selector};
-use spool::{Spool, SpoolError};
+use spool::{Pressure, Spool, SpoolError};
 pub use timing::{TimeSource, oldest_taken};
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
@@ -52,6 +52,8 @@ use tokio_util::sync::CancellationToken;
 
 /// Records of one delivery that wait for the spool at once: polled readings queue behind no more.
 const APPENDS_AT_ONCE: usize = 256;
+/// A delivery that stores a message of this age is a backlog, ms. Its sender has kept it, and can go on keeping it.
+const BACKLOG_AGE_MS: u64 = 10 * 60_000;
 
 /// Messages that came together.
 #[derive(Debug)]
@@ -80,6 +82,8 @@ pub enum DeliveryError {
     NoTime,
     #[error("{0}; retry later, or deliver to another node")]
     Spool(#[from] SpoolError),
+    #[error("the spool is half full, and takes no backlog until the database has caught up: retry later")]
+    NoRoomForBacklog,
     #[error("the delivery could not be read: see the node's log")]
     Failed,
 }
@@ -139,10 +143,14 @@ impl Intake {
         let (state, arrived_at) = (self.state(), cluster_now().0);
         let source = self.source(&state, state.registry.source_of(delivery.line).ok_or(DeliveryError::NoSource)?.id);
         let (mut selector, heard) = (source.selector.lock_owned().await, Arc::clone(&source.heard));
-        let context = Arc::clone(&self.context);
+        let (context, can_wait) = (Arc::clone(&self.context), delivery.time_source != TimeSource::Live);
         let selected = spawn_blocking(move || selector.select(&context, &state, &heard, delivery, arrived_at)).await;
         let Selected { records, chosen, receipt } =
             selected.map_err(|_| DeliveryError::Failed)?.ok_or(DeliveryError::NoSource)?;
+        let is_backlog = can_wait && records.iter().any(|record| record.heard_at + BACKLOG_AGE_MS < arrived_at);
+        if is_backlog && self.is_spool_half_full() {
+            return Err(DeliveryError::NoRoomForBacklog);
+        }
         if Bug::PushAckBeforeSync.is_planted() {
             self.store_later(records);
         } else {
@@ -153,6 +161,12 @@ impl Intake {
         chosen.into_iter().for_each(|(meter, choice)| heard.stored(meter, choice));
         receipt.count(&self.metrics);
         Ok(receipt)
+    }
+
+    /// Polling is slowed down only well above this.
+    fn is_spool_half_full(&self) -> bool {
+        let Pressure { bytes, max_bytes, .. } = self.spool.pressure();
+        bytes >= max_bytes / 2
     }
 
     async fn store(&self, records: &[SpoolRecord]) -> Result<(), SpoolError> {
