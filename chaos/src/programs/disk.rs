@@ -9,7 +9,7 @@ use rustix::fs::{FallocateFlags, fallocate};
 
 use super::process::run_tool;
 
-/// A node warns, and keeps no replay window, below 1 GiB of free space. The image is sparse.
+/// A node warns, and its replay window stops growing, below 1 GiB of free space. The image is sparse.
 const IMAGE_BYTES: u64 = 2 << 30;
 const BLOCK_BYTES: u64 = 4096;
 const FILLER: &str = "filler";

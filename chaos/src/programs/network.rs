@@ -18,7 +18,7 @@ use anyhow::{Context, Result, ensure};
 use tokio::process::Command;
 
 use super::node::Host;
-use super::process::run_tool;
+use super::process::{find, run_tool};
 
 /// Set in the environment of a program that runs in a namespace of its own.
 const INSIDE: &str = "CHAOS_OWN_NETWORK";
@@ -176,28 +176,30 @@ impl Network {
 
     /// Limits both directions of a host's link to so many kbit/s, or with `None` lifts the limit.
     pub async fn throttle(&self, number: u8, kbit: Option<i64>) -> Result<()> {
-        for device in [format!("qdisc ACT dev {}", link(number)), format!("-n {} qdisc ACT dev net", space(number))] {
+        for (number, device) in [(0, link(number).as_str()), (number, "net")] {
             let words = match kbit {
-                Some(kbit) => {
-                    format!("{} root tbf rate {kbit}kbit burst 2k latency {QUEUE_TIME}", device.replace("ACT", "add"))
-                }
-                None => format!("{} root", device.replace("ACT", "del")),
+                Some(kbit) => format!("qdisc add dev {device} root tbf rate {kbit}kbit burst 2k latency {QUEUE_TIME}"),
+                None => format!("qdisc del dev {device} root"),
             };
-            run_tool("tc", &Vec::from_iter(words.split(' '))).await?;
+            run_in(number, "tc", &Vec::from_iter(words.split(' '))).await?;
         }
         Ok(())
     }
 
     /// Makes a host forget its connections, with the bytes that wait in them.
     pub async fn forget_connections(&self, number: u8) -> Result<()> {
-        run_tool("ss", &["-N", &space(number), "--kill", "--tcp", "state", "connected"]).await
+        run_in(number, "ss", &["--kill", "--tcp", "state", "connected"]).await
     }
 }
 
 fn host(number: u8) -> Host {
-    // Not by `ip netns exec`: its mount namespace would keep every disk mounted for as long as the program runs.
-    let enter = vec!["nsenter".to_owned(), format!("--net=/run/netns/{}", space(number))];
-    Host { address: SocketAddr::from((address(number), PORT)), enter }
+    Host { address: SocketAddr::from((address(number), PORT)), enter: vec!["nsenter".to_owned(), entering(number)] }
+}
+
+/// The option of `nsenter`. `ip netns exec`, `tc -n` and `ss -N` also copy the mounts, and a disk that is remounted while they run
+/// stays as its loss of power has left it.
+fn entering(number: u8) -> String {
+    format!("--net=/run/netns/{}", space(number))
 }
 
 /// 0 is this program's own.
@@ -222,8 +224,13 @@ async fn ip(args: &[&str]) -> Result<()> {
 }
 
 async fn nft(number: u8, commands: &str) -> Result<()> {
-    match number {
-        0 => run_tool("nft", &[commands]).await,
-        _ => ip(&["netns", "exec", &space(number), "nft", commands]).await,
+    run_in(number, "nft", &[commands]).await
+}
+
+async fn run_in(number: u8, tool: &str, args: &[&str]) -> Result<()> {
+    if number == 0 {
+        return run_tool(tool, args).await;
     }
+    let path = find(tool).with_context(|| format!("{tool} is not on this machine"))?;
+    run_tool("nsenter", &[&[entering(number).as_str(), &path.to_string_lossy()], args].concat()).await
 }
