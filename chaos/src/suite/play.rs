@@ -27,6 +27,8 @@ use crate::radio::LATENCY_MS;
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// A schedule without faults still has a workload.
 const LENGTH_MIN: Duration = Duration::from_secs(10);
+/// In the directory of the run.
+const STOP_FILE: &str = "stop";
 
 pub async fn play(schedule: &Schedule, programs: &Programs, dir: &Path) -> Result<History> {
     let lack = |step: &Step| step.fault.need().filter(|need| !programs.can_meet(*need));
@@ -81,7 +83,7 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
     Ok(())
 }
 
-/// Ends early if the cluster does not heal.
+/// Ends early if the cluster does not heal, or [`STOP_FILE`] appears.
 async fn play_episodes(bed: &Testbed, field: &Field, schedule: &Schedule) {
     for (place, episode) in schedule.episodes.iter().enumerate() {
         let faults: Vec<_> = episode.steps.iter().map(|step| step.fault.to_string()).collect();
@@ -94,8 +96,9 @@ async fn play_episodes(bed: &Testbed, field: &Field, schedule: &Schedule) {
             .as_ref()
             .map_or("NOT HEALED".to_owned(), |at| format!("healed after {:.1} s", (at - span.to) as f64 / 1e3));
         eprintln!("episode {} of {}: {}: {outcome}", place + 1, schedule.episodes.len(), faults.join(", "));
-        bed.recorder.with(|history| history.episodes.push(PlayedEpisode { span, healed: healed.ok(), remaining }));
-        if bed.recorder.with(|history| history.episodes.iter().any(|episode| episode.healed.is_none())) {
+        let healed = healed.ok();
+        bed.recorder.with(|history| history.episodes.push(PlayedEpisode { span, healed, remaining }));
+        if healed.is_none() || bed.dir.join(STOP_FILE).exists() {
             return;
         }
     }
