@@ -204,6 +204,9 @@ struct SteadyArgs {
     /// The buffer pool of the private server, MiB
     #[arg(long, default_value_t = 1024)]
     pool_mib: u32,
+    /// Let a source of radio meters send as much as the nodes take; its rows count as foreign
+    #[arg(long)]
+    flood: bool,
     #[command(flatten)]
     bounds: Bounds,
     #[command(flatten)]
@@ -371,9 +374,9 @@ async fn drain(args: DrainArgs) -> Result<ExitCode> {
 }
 
 async fn steady(args: SteadyArgs) -> Result<ExitCode> {
-    let SteadyArgs { plant, seconds, warm_up, pool_mib, bounds, bench } = args;
+    let SteadyArgs { plant, seconds, warm_up, pool_mib, flood, bounds, bench } = args;
     let (hearth, plant) = (bench.hearth()?, Plant { seed: bench.seed, ..plant });
-    let options = steady::Options { hearth, plant, seconds, warm_up, pool_mib, bounds }.checked()?;
+    let options = steady::Options { hearth, plant, seconds, warm_up, pool_mib, flood, bounds }.checked()?;
     bench.measure(async |dir| steady::run(&options, dir).await, |report| (report.is_kept(), report.table())).await
 }
 

@@ -102,8 +102,11 @@ async fn dense(hearth: &Path, seconds: u64, seed: u64, dir: &Path) -> Result<Opt
     }
     let plant = Plant { rate: 5_000, interval_s: 10, per_line: 100, mbus: false, city: None, seed };
     let (hearth, bounds) = (hearth.to_owned(), steady::report::Bounds::default());
-    let report =
-        steady::run(&steady::Options { hearth, plant, seconds, warm_up: 20, pool_mib: 1024, bounds }, dir).await?;
+    let report = steady::run(
+        &steady::Options { hearth, plant, seconds, warm_up: 20, pool_mib: 1024, flood: false, bounds },
+        dir,
+    )
+    .await?;
     let nodes_s: f64 = report.usage.nodes().map(|node| node.cpu_s).sum();
     Ok(Some(nodes_s * 1e6 / (report.rates.answered * report.usage.passed_s)))
 }

@@ -9,7 +9,7 @@ use super::traffic::{Sent, Traffic};
 
 const READINGS: &str = "SELECT CAST(SUBSTRING(m.name, 2) AS UNSIGNED), \
      TIMESTAMPDIFF(MICROSECOND, '1970-01-01', r.slot) DIV 1000, TIMESTAMPDIFF(MICROSECOND, '1970-01-01', r.read_at) DIV 1000, \
-     r.energy_joule, r.volume_millilitre FROM reading r JOIN meter m USING (meter_id)";
+     r.energy_joule, r.volume_millilitre FROM reading r JOIN meter m USING (meter_id) WHERE m.name LIKE 'm%'";
 
 /// The meter's number, the slot, `read_at`, energy and volume.
 type Row = (u32, i64, i64, Option<i64>, Option<i64>);
@@ -65,6 +65,7 @@ mod tests {
             batch: 1,
             interval_s: 4,
             pool_mib: 0,
+            flood: false,
             p99_ms: None,
             mb_max: None,
         };

@@ -24,6 +24,7 @@ use traffic::Traffic;
 
 use crate::clock::Stamp;
 use crate::programs::{Cluster, MariaDb, Node, cpu_time, peak_bytes};
+use crate::radio::Flood;
 
 const NODES: usize = 3;
 /// The feature level from which lines can listen.
@@ -57,6 +58,9 @@ pub struct Options {
     /// The buffer pool of the private server, MiB
     #[arg(long, default_value_t = 1024)]
     pub pool_mib: u32,
+    /// Let a second source send as much as the nodes take
+    #[arg(long)]
+    pub flood: bool,
     /// The bound for the 99th percentile of the time to the acknowledgement
     #[arg(long)]
     pub p99_ms: Option<f64>,
@@ -74,9 +78,11 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     let mut cluster = Cluster::start_with(hearth, dir, &vec![settings; NODES]).await?;
     cluster.until_all_vote(LIMIT).await?;
     let token = register(&cluster, &server, options, seed).await?;
+    let flood = if options.flood { Some(Flood::register(&cluster).await?) } else { None };
     eprintln!("chaos: {meters} meters send {rate} telegrams a second for {seconds} s");
     let (traffic, cpu_before) = (Traffic::new(*options, seed), cpu_seconds(&cluster, &server));
-    let load = load::run(&traffic, &cluster, &token).await?;
+    let load = load::run(&traffic, &cluster, &token);
+    let load = if let Some(flood) = flood { flood.during(load).await? } else { load.await? };
     let cpu_s =
         cpu_seconds(&cluster, &server).into_iter().zip(cpu_before).map(|((name, now), (_, then))| (name, now - then));
     let (cpu_s, ended) = (cpu_s.collect(), Stamp::now());

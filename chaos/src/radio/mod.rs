@@ -5,6 +5,7 @@
 //!        `--> Record: what was sent and what was acknowledged --> judge::pushed
 //! ```
 
+mod flood;
 mod record;
 mod source;
 mod transmitter;
@@ -12,6 +13,7 @@ mod uplink;
 
 use test_support::wmbus::hex;
 
+pub use flood::Flood;
 pub use record::{Delivery, Record, Telegram};
 pub use source::{Source, add_line};
 pub use transmitter::Transmitter;

@@ -31,6 +31,7 @@ use anyhow::{Context, Result, ensure};
 use tokio::time::{Instant, sleep};
 
 use crate::clock::Stamp;
+use crate::radio::Flood;
 use plant::Plant;
 use report::{Bounds, Rates, Report};
 use rig::Rig;
@@ -48,6 +49,8 @@ pub struct Options {
     pub warm_up: u64,
     /// Memory of the private server, MiB.
     pub pool_mib: u32,
+    /// Whether a source of radio meters floods the nodes meanwhile.
+    pub flood: bool,
     /// What must not be passed.
     pub bounds: Bounds,
 }
@@ -70,8 +73,11 @@ pub async fn run(options: &Options, dir: &Path) -> Result<Report> {
     eprintln!("chaos: {} meters are read, {} s to warm up", options.plant.meters(), options.warm_up);
     sleep(Duration::from_secs(options.warm_up)).await;
     let leader = rig.leader().await?;
+    let flood = if options.flood { Some(Flood::register(&rig.cluster).await?) } else { None };
     let (before, began, from) = (rig.database.count().await?, Instant::now(), Stamp::now());
-    let usage = usage::watch(&rig.watched()?, began + Duration::from_secs(options.seconds)).await?;
+    let watched = rig.watched()?;
+    let usage = usage::watch(&watched, began + Duration::from_secs(options.seconds));
+    let usage = if let Some(flood) = flood { flood.during(usage).await? } else { usage.await? };
     let (to, passed) = (Stamp::now(), began.elapsed());
     let committed = (rig.database.count().await? - before) as f64 / passed.as_secs_f64();
     let leaders = [leader, rig.leader().await?];

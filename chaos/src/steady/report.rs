@@ -228,7 +228,8 @@ mod tests {
 
     fn report(bounds: Bounds, counts: Counts) -> Report {
         let plant = Plant { rate: 100, interval_s: 10, per_line: 100, mbus: false, city: None, seed: 1 };
-        let options = Options { hearth: "hearth".into(), plant, seconds: 60, warm_up: 1, pool_mib: 128, bounds };
+        let options =
+            Options { hearth: "hearth".into(), plant, seconds: 60, warm_up: 1, pool_mib: 128, flood: false, bounds };
         let node = |name: &str, growth_percent| Taken {
             name: name.to_owned(),
             cpu_s: 6.0,
