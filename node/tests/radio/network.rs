@@ -88,9 +88,11 @@ impl Network {
     pub async fn post(&self, node: usize, messages: &[String]) -> String {
         // A node that has not applied the last change yet would judge by the state before.
         eventually("the node is up to date", async || self.nodes[node].status(false).await).await;
-        let (status, receipt) = self
-            .request(node, "/push", &format!("Authorization: Bearer {}\r\n", self.token), &messages.join("\n"))
-            .await;
+        let (bearer, body) = (format!("Authorization: Bearer {}\r\n", self.token), messages.join("\n"));
+        // A node that has just started answers 503 until it knows the cluster's time.
+        let answer =
+            async || Some(self.request(node, "/push", &bearer, &body).await).filter(|(status, _)| *status != 503);
+        let (status, receipt) = eventually("the node takes deliveries", answer).await;
         assert_eq!(status, 200, "{receipt}");
         let codes =
             receipt["errors"].as_array().expect("a list").iter().map(|error| format!(" {}", pick(error, "code")));
