@@ -37,7 +37,7 @@ pub enum Command {
         /// Id or name of the node
         #[arg(add = completion::nodes())]
         node: String,
-        /// Also if its spool has readings that are not in the database: they are lost, and the audit log has their number
+        /// Also if its spool has, or may have, readings that are not in the database: they are lost, and the audit log has how many are known
         #[arg(long)]
         accept_loss: bool,
         /// Remove it without asking
