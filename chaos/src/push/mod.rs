@@ -103,8 +103,8 @@ async fn register(cluster: &Cluster, server: &MariaDb, options: &Options, seed: 
     .await?;
     let token = traffic::source(options, seed).register(node.console()).await?;
     let mut conn = Conn::from_url(server.url()).await.context("the database")?;
-    let has_all =
-        async || Ok(conn.query_first("SELECT COUNT(*) FROM duty").await.ok().flatten() >= Some(options.meters));
+    let count = "SELECT LEAST((SELECT COUNT(*) FROM duty), (SELECT COUNT(*) FROM meter))";
+    let has_all = async || Ok(conn.query_first(count).await.ok().flatten() >= Some(options.meters));
     until("the database has all meters", has_all).await?;
     Ok(token)
 }
