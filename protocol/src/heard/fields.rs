@@ -76,16 +76,18 @@ enum Kind {
 }
 
 impl Kind {
-    fn of(media: &str) -> Option<Self> {
-        Some(match media {
-            "heat" | "heat volume at inlet" => Self::Heat,
-            "cooling load volume at inlet" | "cooling load volume at outlet" => Self::Cooling,
-            "heat/cooling load" => Self::Combined,
-            "heat cost allocation" | "heat cost allocator" => Self::Allocator,
-            "room sensor" => Self::Room,
-            _ if media.ends_with("water") => Self::Water,
-            _ => return None,
-        })
+    /// What it may be. An adapter does not name the medium of its meter, so that the fields have to tell.
+    fn of(media: &str) -> &'static [Self] {
+        match media {
+            "heat" | "heat volume at inlet" => &[Self::Heat],
+            "cooling load volume at inlet" | "cooling load volume at outlet" => &[Self::Cooling],
+            "heat/cooling load" => &[Self::Combined],
+            "heat cost allocation" | "heat cost allocator" => &[Self::Allocator],
+            "room sensor" => &[Self::Room],
+            "radio converter (meter side)" | "other" | "unknown" => &[Self::Allocator, Self::Heat, Self::Water],
+            _ if media.ends_with("water") => &[Self::Water],
+            _ => &[],
+        }
     }
 
     /// The plain energy is heat, except in a cooling meter that has no other.
@@ -119,13 +121,17 @@ pub fn values_of_fields(json: &str) -> Result<Values, Refusal> {
     let members = json_text::members(json).map_err(|error| Refusal::Json(error.to_string()))?;
     let media = json::required(&event, "media")?;
     let expected = "that of a heat, cooling or water meter, an allocator or a room sensor";
-    let kind = Kind::of(media).ok_or_else(|| Refusal::wrong("media", media, expected))?;
-    let mut found = Found::default();
-    found.id = format!("{:08X}", wmbusmeters::id(&event)?);
-    kind.rules(&members).iter().copied().flatten().for_each(|rule| read(rule, &members, &mut found));
-    let mut values = found.finish(PROFILE, |_| false);
-    values.decoded.reading.lacks_main_register = !kind.has_main_register(&values);
-    Ok(values)
+    let id = format!("{:08X}", wmbusmeters::id(&event)?);
+    let values = |kind: &Kind| {
+        let mut found = Found::default();
+        found.id.clone_from(&id);
+        kind.rules(&members).iter().copied().flatten().for_each(|rule| read(rule, &members, &mut found));
+        let mut values = found.finish(PROFILE, |_| false);
+        values.decoded.reading.lacks_main_register = !kind.has_main_register(&values);
+        values
+    };
+    let fitting = Kind::of(media).iter().map(values).min_by_key(|values| values.decoded.reading.lacks_main_register);
+    fitting.ok_or_else(|| Refusal::wrong("media", media, expected))
 }
 
 fn read((target, stems, units): &Rule, members: &Members<'_>, found: &mut Found) {

@@ -35,6 +35,9 @@ fn the_medium_tells_what_a_name_means() {
         ("warm water", r#""total_m3":0.001"#, ("volume", 1000)),
         ("heat cost allocation", r#""current_hca":131,"previous_hca":1026"#, ("allocator_units", 131_000)),
         ("room sensor", r#""current_relative_humidity_rh":43.5"#, ("humidity", 43_500)),
+        ("radio converter (meter side)", r#""total_m3":5.461"#, ("volume", 5_461_000)),
+        ("other", r#""consumption_hca":18"#, ("allocator_units", 18_000)),
+        ("unknown", r#""total_energy_kwh":2"#, ("energy", 7_200_000)),
     ];
     for (media, fields, wanted) in cases {
         let values = values(media, fields);
