@@ -9,7 +9,7 @@
 //! Only the settings tell whether a telegram ends with its signal strength. In transparent mode telegrams have neither marker
 //! nor check, so a stick that is set to it is refused.
 
-use super::prefixed::{Front, Prefixed};
+use super::prefixed::{Parsed, Prefixed};
 use super::{Driver, Outcome, with_length};
 use crate::heard::{Refusal, Source, cc1101_dbm};
 
@@ -68,26 +68,26 @@ impl Driver for Amber {
 }
 
 impl Output {
-    fn take(&mut self, front: &[u8], outcome: &mut Outcome) -> Front {
+    fn take(&mut self, front: &[u8], outcome: &mut Outcome) -> Parsed {
         let length = match *front {
-            [START, RECEIVED, ..] if matches!(self, Self::Transparent) => return Front::Noise,
+            [START, RECEIVED, ..] if matches!(self, Self::Transparent) => return Parsed::Noise,
             [START, RECEIVED, length, ..] | [START, MODE_SET, length @ 1, ..] | [START, SETTINGS, length, 0, ..] => {
                 length
             }
-            [START] | [START, RECEIVED | MODE_SET | SETTINGS] | [START, SETTINGS, _] => return Front::Unfinished,
-            _ => return Front::Noise,
+            [START] | [START, RECEIVED | MODE_SET | SETTINGS] | [START, SETTINGS, _] => return Parsed::Unfinished,
+            _ => return Parsed::Noise,
         };
-        let Some(frame) = front.get(..usize::from(length) + AROUND_DATA) else { return Front::Unfinished };
+        let Some(frame) = front.get(..usize::from(length) + AROUND_DATA) else { return Parsed::Unfinished };
         match frame {
             [_, RECEIVED, _, data @ .., _] if xor(frame) == 0 => self.telegram(data, outcome),
             [_, MODE_SET, _, status, _] if xor(frame) == 0 => outcome.mode_set(*status == OK),
             [_, SETTINGS, _, _, _, settings @ .., _] if xor(frame) == 0 => self.learn(settings, outcome),
             _ => {
                 outcome.refuse(Refusal::Damaged);
-                return Front::Noise;
+                return Parsed::Noise;
             }
         }
-        Front::Taken(frame.len())
+        Parsed::Taken(frame.len())
     }
 
     fn learn(&mut self, settings: &[u8], outcome: &mut Outcome) {

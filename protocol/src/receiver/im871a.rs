@@ -4,7 +4,7 @@
 //!   A5 | flags, endpoint | message | length | data | time (4)? | RSSI? | CRC (2)?       the flags tell which follow
 //! ```
 
-use super::prefixed::{Front, Prefixed};
+use super::prefixed::{Parsed, Prefixed};
 use super::{Driver, Outcome, with_length, x25};
 use crate::heard::{Refusal, Source};
 
@@ -36,21 +36,21 @@ impl Driver for Im871a {
     }
 }
 
-fn take(front: &[u8], outcome: &mut Outcome) -> Front {
+fn take(front: &[u8], outcome: &mut Outcome) -> Parsed {
     let [START, control, message, length, ..] = *front else {
-        return if front.first() == Some(&START) { Front::Unfinished } else { Front::Noise };
+        return if front.first() == Some(&START) { Parsed::Unfinished } else { Parsed::Noise };
     };
     let kind = (control & !FLAGS, message);
     if !matches!((kind, length), (RECEIVED, _) | (CONFIGURED, 0 | 1)) {
-        return Front::Noise;
+        return Parsed::Noise;
     }
     let size = |flag: u8, bytes: usize| if control & flag == 0 { 0 } else { bytes };
     let data_end = HEADER + usize::from(length);
     let rssi_at = data_end + size(HAS_TIME, 4);
-    let Some(frame) = front.get(..rssi_at + size(HAS_RSSI, 1) + size(HAS_CRC, 2)) else { return Front::Unfinished };
+    let Some(frame) = front.get(..rssi_at + size(HAS_RSSI, 1) + size(HAS_CRC, 2)) else { return Parsed::Unfinished };
     if control & HAS_CRC != 0 && frame.get(1..).and_then(x25::checked).is_none() {
         outcome.refuse(Refusal::Damaged);
-        return Front::Noise;
+        return Parsed::Noise;
     }
     if kind == RECEIVED {
         let rssi = frame.get(rssi_at).filter(|_| control & HAS_RSSI != 0).copied().map(dbm);
@@ -58,7 +58,7 @@ fn take(front: &[u8], outcome: &mut Outcome) -> Front {
     } else {
         outcome.mode_set(true);
     }
-    Front::Taken(frame.len())
+    Parsed::Taken(frame.len())
 }
 
 /// A straight line through the radio chip's curve.

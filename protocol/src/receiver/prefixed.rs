@@ -1,7 +1,7 @@
 //! A stream of frames that begin with a marker and tell their length. Their data may contain the marker.
 
 /// What is at the front of some bytes.
-pub(super) enum Front {
+pub(super) enum Parsed {
     /// The first byte begins no frame, or a damaged one.
     Noise,
     /// The beginning of a frame.
@@ -26,14 +26,14 @@ impl Prefixed {
     }
 
     /// Calls `take` at each place where a frame may begin.
-    pub(super) fn push(&mut self, bytes: &[u8], mut take: impl FnMut(&[u8]) -> Front) {
+    pub(super) fn push(&mut self, bytes: &[u8], mut take: impl FnMut(&[u8]) -> Parsed) {
         self.pending.extend_from_slice(bytes);
         let mut at = 0;
         while let Some(front) = self.pending.get(at..).filter(|front| !front.is_empty()) {
             at += match take(front) {
-                Front::Taken(length) => length,
-                Front::Unfinished if at >= self.stale => break,
-                Front::Noise | Front::Unfinished => 1,
+                Parsed::Taken(length) => length,
+                Parsed::Unfinished if at >= self.stale => break,
+                Parsed::Noise | Parsed::Unfinished => 1,
             };
         }
         self.pending.drain(..at);
