@@ -33,6 +33,8 @@ pub struct LastReading {
     pub quality: u32,
     /// Of a telegram of security mode 7.
     pub counter: Option<MessageCounter>,
+    /// It was read back, and not made of a record.
+    pub is_from_table: bool,
 }
 
 /// Numbers of quantities, as in peer.proto.
@@ -71,6 +73,7 @@ impl LastReading {
             shape: reading.shape,
             identity: Self::digest(&reading.identity),
             quality: reading.quality,
+            is_from_table: false,
             counter: (reading.key_number > 0)
                 .then_some(MessageCounter { key: reading.key_number, value: reading.message_counter }),
         })
@@ -88,6 +91,7 @@ impl LastReading {
             identity: Self::digest(&cell::<String>(row, "identity")?),
             quality: cell(row, "quality")?,
             shape: cell(row, "shape")?,
+            is_from_table: true,
             counter: extra::parse(cell::<Option<Vec<u8>>>(row, "extra")?.as_deref()).as_ref().and_then(extra::counter),
         };
         Some((cell(row, "meter_id")?, last))

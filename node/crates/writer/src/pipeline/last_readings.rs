@@ -62,6 +62,29 @@ impl LastReadings {
         }
     }
 
+    /// Leaves out the pushed readings that the table would not take, since another node has heard the same slot no later.
+    /// `records` are in key order.
+    pub(super) fn drop_copies(&self, records: &mut Vec<&SpoolRecord>) {
+        let is_pushed =
+            |record: &SpoolRecord| record.heard_at != 0 && matches!(record.content, Some(Content::Reading(_)));
+        let has_earlier = |record: &SpoolRecord, last: &LastReading| {
+            // A row that was only found in the table may be this record's own, whose write was not finished.
+            let is_earlier = last.read_at < record.read_at() || last.read_at == record.read_at() && !last.is_from_table;
+            (last.slot, i32::from(last.kind)) == (record.slot, record.kind) && is_earlier
+        };
+        records.retain(|record| {
+            !is_pushed(record) || !self.of(record.meter).is_some_and(|last| has_earlier(record, last))
+        });
+        let key = |record: &'_ SpoolRecord| (record.meter, record.slot, record.kind);
+        records.dedup_by(|next, kept| match (&next.content, &kept.content) {
+            // If the table refuses one, it refuses the other too.
+            (Some(Content::Reading(one)), Some(Content::Reading(other))) => {
+                is_pushed(next) && key(next) == key(kept) && one.values == other.values
+            }
+            _ => false,
+        });
+    }
+
     /// Whether `record` is newer than anything in the tables, so that it cannot meet another row there.
     pub(super) fn is_newer(&self, record: &SpoolRecord) -> bool {
         self.known

@@ -147,7 +147,8 @@ impl WriteLoop {
             let found = mysql::last_readings(&mut writer.session, &unknown).await?;
             self.last_readings.learn(unknown, found);
             self.last_readings.mark_changes(&mut records, &self.change_limits);
-            let records: Vec<&SpoolRecord> = records.into_iter().map(|record| &*record).collect();
+            let mut records: Vec<&SpoolRecord> = records.into_iter().map(|record| &*record).collect();
+            self.last_readings.drop_copies(&mut records);
             let retries = Retries::new(&self.config, &self.metrics);
             let result = write(writer, &records, &self.last_readings, retries).await?;
             for unreadable in &pending.unreadable {

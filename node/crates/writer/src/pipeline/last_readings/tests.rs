@@ -249,3 +249,21 @@ proptest! {
         prop_assert!(marks.iter().all(|marks| *marks == Quality(0)), "{marks:?}");
     }
 }
+
+#[test]
+fn of_what_several_nodes_heard_only_that_is_written_which_the_table_would_take() {
+    let heard = |minute, ms, kwh| SpoolRecord { heard_at: NIGHT + minute * MINUTE + ms, ..at(minute, kwh) };
+    let written = |last_readings: &LastReadings, records: &[SpoolRecord]| {
+        let mut records: Vec<_> = records.iter().collect();
+        last_readings.drop_copies(&mut records);
+        records.len()
+    };
+    let mut last_readings = LastReadings::default();
+    assert_eq!(written(&last_readings, &[heard(15, 5, 1), heard(15, 6, 1), heard(15, 7, 2), heard(30, 0, 2)]), 3);
+    last_readings.written(&heard(15, 5, 1));
+    let cases = [heard(15, 5, 1), heard(15, 9, 2), heard(15, 4, 1), heard(0, 9, 1), heard(30, 0, 1), at(15, 1)];
+    assert_eq!(cases.map(|record| written(&last_readings, &[record])), [0, 0, 1, 1, 1, 1]);
+    let found = LastReading { is_from_table: true, ..LastReading::of(&heard(15, 5, 1)).unwrap() };
+    last_readings.learn(vec![7], vec![(7, found)]);
+    assert_eq!([5, 6].map(|ms| written(&last_readings, &[heard(15, ms, 1)])), [1, 0]);
+}
