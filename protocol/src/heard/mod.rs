@@ -35,7 +35,7 @@ pub use fields::values_of_fields;
 pub use json::MOST_FIELDS;
 pub use refusal::Refusal;
 pub use source::{MOST_MESSAGE, Source, parse};
-pub use split::split;
+pub use split::{parse_all, split};
 pub use time::Time;
 
 use crate::cjt188;

@@ -1,23 +1,32 @@
 //! A text of several messages, cut into them.
 
-use super::{Source, elvaco, hex, onenet};
+use super::{Heard, Refusal, Source, elvaco, hex, onenet, parse};
 use crate::json_text;
 
 /// The lines of `text` that are not blank. The JSON message of a source stays whole, however many lines it takes. The
 /// heading of an Elvaco report is left out. A JSON array of messages, and a batch of OneNET, give their elements.
 pub fn split(text: &str) -> Vec<&str> {
+    parts(text).into_iter().map(|(part, _)| part).collect()
+}
+
+/// Reads each message that [`split`] finds.
+pub fn parse_all(text: &str) -> impl Iterator<Item = Result<Heard, Refusal>> {
+    parts(text).into_iter().map(|(part, source)| source.map_or_else(|| parse(part), |source| source.parse(part)))
+}
+
+fn parts(text: &str) -> Vec<Part<'_>> {
     let text = text.strip_prefix('\u{FEFF}').unwrap_or(text);
     let mut messages = Vec::new();
     for (part, source) in array(text).unwrap_or_else(|| lines(text)) {
         match source.filter(|source| *source == Source::OneNet).and_then(|_| onenet::batch(part)) {
-            Some(points) => messages.extend(points),
-            None => messages.push(part),
+            Some(points) => messages.extend(points.into_iter().map(|point| (point, None))),
+            None => messages.push((part, source)),
         }
     }
     messages
 }
 
-/// A piece of a text, and the source whose form it has.
+/// A piece of a text, and the source whose form it has, if that is known.
 type Part<'a> = (&'a str, Option<Source>);
 
 /// The elements of a JSON array that is empty or has a message. A string stands for its content.

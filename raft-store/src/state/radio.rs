@@ -185,6 +185,8 @@ impl Radio {
                 return Err(Refused::Conflict(coded!(error::KeysOfScopeTooMany { scope, most: KEYS_PER_SCOPE })));
             }
             number = number.saturating_add(1);
+            // Most meters have one key.
+            own.reserve_exact(1);
             own.reserve_exact(1);
             own.push(StoredKey { number, key: *key });
         }

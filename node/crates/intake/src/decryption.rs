@@ -38,7 +38,8 @@ impl Decryptor<'_> {
         );
         let (mut has_key, mut counter) = (!keys.is_empty(), None);
         if let Ok(Plain::Wireless(message)) = &plain {
-            has_key |= self.radio.keys_of(self.source, message.sender.id, message.sender.manufacturer).next().is_some();
+            has_key = has_key
+                || self.radio.keys_of(self.source, message.sender.id, message.sender.manufacturer).next().is_some();
             let key =
                 message.key.and_then(|nth| stored.get(nth)).filter(|_| message.protection == Protection::Authenticated);
             counter = key.zip(message.counter).map(|(key, value)| MessageCounter { key: key.number, value });
@@ -60,6 +61,11 @@ impl Decrypted<'_> {
     /// The meter behind an adapter, which an encrypted link layer hides until it is decrypted.
     pub(crate) fn inner_sender(&self) -> Option<Address> {
         if let Ok(Plain::Wireless(message)) = &self.plain { Some(message.sender.address()) } else { None }
+    }
+
+    /// Whether it took one of the meter's keys to read it.
+    pub(crate) const fn is_keyed(&self) -> bool {
+        matches!(&self.plain, Ok(Plain::Wireless(message)) if message.protection.is_keyed())
     }
 
     /// `None` for a format frame.

@@ -18,12 +18,21 @@ const SIGNALS_MAX: usize = 8;
 
 #[derive(Debug, Default)]
 pub(crate) struct HeardTable {
-    registered: BTreeMap<Address, Sender>,
     strangers: BTreeMap<Address, Sender>,
-    /// With the address that it has sent last: a registered one may have wildcards.
-    meters: HashMap<MeterId, (Address, Progress)>,
+    /// The two maps have positions in it, since a map takes twice the memory of its entries.
+    meters: Vec<HeardMeter>,
+    by_id: HashMap<MeterId, u32>,
+    by_address: BTreeMap<Address, u32>,
     pub(crate) gateways: Vec<Gateway>,
     gateway_numbers: HashMap<String, u16>,
+}
+
+#[derive(Debug, Default)]
+struct HeardMeter {
+    /// The one that it has sent last: a registered one may have wildcards. `None`: that is another's now.
+    address: Option<Address>,
+    sender: Sender,
+    progress: Progress,
 }
 
 /// Moments are Unix ms.
@@ -72,7 +81,7 @@ impl HeardTable {
         let unnamed = [Reception::default()];
         let receptions = if receptions.is_empty() { &unnamed } else { receptions };
         let signals: Vec<_> = receptions.iter().filter_map(|reception| self.signal(reception, &observation)).collect();
-        let known = self.sender_mut(sender, meter);
+        let Some(known) = self.sender_mut(sender, meter) else { return };
         if heard_at >= known.last_heard {
             (known.last_heard, known.outcome) = (heard_at, outcome);
         }
@@ -99,17 +108,32 @@ impl HeardTable {
         Some(number)
     }
 
-    fn sender_mut(&mut self, sender: Address, meter: Option<MeterId>) -> &mut Sender {
+    fn sender_mut(&mut self, sender: Address, meter: Option<MeterId>) -> Option<&mut Sender> {
         let Some(meter) = meter else {
-            self.registered.remove(&sender);
+            self.unlist(sender);
             self.make_room();
-            return self.strangers.entry(sender).or_default();
+            return Some(self.strangers.entry(sender).or_default());
         };
-        let (before, _) = self.meters.entry(meter).or_insert_with(|| (sender, Progress::default()));
-        if *before != sender {
-            self.registered.remove(&std::mem::replace(before, sender));
+        let position = *self.by_id.entry(meter).or_insert_with(|| {
+            self.meters.push(HeardMeter::default());
+            self.meters.len() as u32 - 1
+        });
+        let before = self.meters.get(position as usize)?.address;
+        if before != Some(sender) {
+            before.and_then(|before| self.unlist(before));
+            let known = self.unlist(sender).or_else(|| self.strangers.remove(&sender)).unwrap_or_default();
+            self.by_address.insert(sender, position);
+            let meter = self.meters.get_mut(position as usize)?;
+            (meter.address, meter.sender) = (Some(sender), known);
         }
-        self.registered.entry(sender).or_insert_with(|| self.strangers.remove(&sender).unwrap_or_default())
+        Some(&mut self.meters.get_mut(position as usize)?.sender)
+    }
+
+    /// Takes an address from the meter that has it.
+    fn unlist(&mut self, address: Address) -> Option<Sender> {
+        let meter = self.meters.get_mut(self.by_address.remove(&address)? as usize)?;
+        meter.address = None;
+        Some(std::mem::take(&mut meter.sender))
     }
 
     fn make_room(&mut self) {
@@ -123,7 +147,7 @@ impl HeardTable {
 
     /// Of a meter that was noted.
     pub(crate) fn progress(&mut self, meter: MeterId) -> Option<&mut Progress> {
-        self.meters.get_mut(&meter).map(|(_, progress)| progress)
+        Some(&mut self.meters.get_mut(*self.by_id.get(&meter)? as usize)?.progress)
     }
 
     /// The record of `choice` is durable.
@@ -131,9 +155,15 @@ impl HeardTable {
         self.progress(meter).into_iter().for_each(|progress| progress.store(choice));
     }
 
-    /// Those that were strangers when they were last heard, and those that were not; each by address.
-    pub(crate) fn senders(&self, from: Bound<Address>) -> [impl Iterator<Item = (&Address, &Sender)>; 2] {
-        [&self.strangers, &self.registered].map(|senders| senders.range((from, Bound::Unbounded)))
+    /// Those that were not registered when they were last heard, by address.
+    pub(crate) fn strangers(&self, from: Bound<Address>) -> impl Iterator<Item = (&Address, &Sender)> {
+        self.strangers.range((from, Bound::Unbounded))
+    }
+
+    /// The others.
+    pub(crate) fn registered(&self, from: Bound<Address>) -> impl Iterator<Item = (&Address, &Sender)> {
+        let listed = self.by_address.range((from, Bound::Unbounded));
+        listed.filter_map(|(address, position)| Some((address, &self.meters.get(*position as usize)?.sender)))
     }
 }
 
@@ -155,6 +185,22 @@ impl Sender {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_address_is_listed_once_whoever_it_belongs_to() {
+        let mut table = HeardTable::default();
+        let mut note = |eui: u8, meter: Option<u64>| {
+            let (sender, meter) = (Address::DevEui([eui; 8]), meter.map(MeterId));
+            let (outcome, gateway, receptions) = ("", "roof", &[]);
+            table.note(Observation { sender, meter, outcome, heard_at: 1, arrived_at: 1, receptions, gateway });
+            let has = |(address, _): &(&Address, &Sender)| **address == sender;
+            let strangers = table.strangers(Bound::Unbounded).filter(has).count();
+            (strangers, table.registered(Bound::Unbounded).filter(has).count(), table.by_address.len())
+        };
+        let steps = [(1, None), (1, Some(7)), (1, Some(8)), (2, Some(7)), (3, Some(7)), (1, None), (1, Some(8))];
+        let expected = [(1, 0, 0), (0, 1, 1), (0, 1, 1), (0, 1, 2), (0, 1, 2), (1, 0, 1), (0, 1, 2)];
+        assert_eq!(steps.map(|(eui, meter)| note(eui, meter)), expected);
+    }
 
     #[test]
     fn of_strangers_and_of_their_gateways_only_the_latest_are_kept() {

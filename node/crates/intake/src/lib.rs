@@ -26,13 +26,15 @@ pub mod validate;
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use base::clock::{cluster_clock, cluster_now};
 use base::config::Config;
 use base::metrics::Metrics;
 use cluster::Applied;
 use formats::LearnedFormats;
-use futures::{StreamExt as _, TryStreamExt as _, stream};
+use futures::TryStreamExt as _;
+use futures::stream::FuturesUnordered;
 use heard::HeardTable;
 pub use kept::KeptTelegram;
 use protocol::api::peer::SpoolRecord;
@@ -46,14 +48,23 @@ pub use receipt::{Receipt, ValveReport};
 use selection::{Selected, Selector};
 use spool::{Pressure, Spool, SpoolError};
 pub use timing::{TimeSource, oldest_taken};
-use tokio::sync::watch;
+use tokio::sync::{Semaphore, watch};
 use tokio::task::spawn_blocking;
+use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 /// Records of one delivery that wait for the spool at once: polled readings queue behind no more.
 const APPENDS_AT_ONCE: usize = 256;
 /// A delivery that stores a message of this age is a backlog, ms. Its sender has kept it, and can go on keeping it.
 const BACKLOG_AGE_MS: u64 = 10 * 60_000;
+/// The backlogs of one source that are stored at once have so many records, so that each ends before its sender gives up.
+const BACKLOG_RECORDS: usize = 20_000;
+/// How long a further one waits for them.
+const BACKLOG_TIMEOUT: Duration = Duration::from_secs(10);
+/// A backlog waits while the spool has so many records for the database: all other readings queue behind them.
+const BACKLOG_AHEAD: u64 = 2_000;
+/// But no longer than this for [`APPENDS_AT_ONCE`] records, since the database may be away. It writes faster once it is back.
+const BACKLOG_PATIENCE: Duration = Duration::from_millis(100);
 
 /// Messages that came together.
 #[derive(Debug)]
@@ -84,6 +95,8 @@ pub enum DeliveryError {
     Spool(#[from] SpoolError),
     #[error("the spool is half full, and takes no backlog until the database has caught up: retry later")]
     NoRoomForBacklog,
+    #[error("other backlogs of this source are being stored: retry later")]
+    BacklogsWaiting,
     #[error("the delivery could not be read: see the node's log")]
     Failed,
 }
@@ -108,11 +121,21 @@ struct Context {
     learned: LearnedFormats,
 }
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 struct Source {
     /// Deliveries take turns with it, so a source that floods takes one CPU at most.
     selector: Arc<tokio::sync::Mutex<Selector>>,
     heard: Arc<Mutex<HeardTable>>,
+    /// Count the records of its backlogs that are being stored, and those of them that are being appended.
+    backlogs: Arc<Semaphore>,
+    appends: Arc<Semaphore>,
+}
+
+impl Default for Source {
+    fn default() -> Self {
+        let [backlogs, appends] = [BACKLOG_RECORDS, APPENDS_AT_ONCE].map(|records| Arc::new(Semaphore::new(records)));
+        Self { selector: Arc::default(), heard: Arc::default(), backlogs, appends }
+    }
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -142,7 +165,7 @@ impl Intake {
         cluster_clock().ok_or(DeliveryError::NoTime)?;
         let (state, arrived_at) = (self.state(), cluster_now().0);
         let source = self.source(&state, state.registry.source_of(delivery.line).ok_or(DeliveryError::NoSource)?.id);
-        let (mut selector, heard) = (source.selector.lock_owned().await, Arc::clone(&source.heard));
+        let (mut selector, heard) = (Arc::clone(&source.selector).lock_owned().await, Arc::clone(&source.heard));
         let (context, can_wait) = (Arc::clone(&self.context), delivery.time_source != TimeSource::Live);
         let selected = spawn_blocking(move || selector.select(&context, &state, &heard, delivery, arrived_at)).await;
         let Selected { records, chosen, receipt } =
@@ -153,6 +176,8 @@ impl Intake {
         }
         if Bug::PushAckBeforeSync.is_planted() {
             self.store_later(records);
+        } else if is_backlog {
+            self.store_backlog(&source, &records).await?;
         } else {
             self.store(&records).await?;
         }
@@ -170,8 +195,22 @@ impl Intake {
     }
 
     async fn store(&self, records: &[SpoolRecord]) -> Result<(), SpoolError> {
-        let appends: Vec<_> = records.iter().map(|record| self.append(record)).collect();
-        stream::iter(appends).buffer_unordered(APPENDS_AT_ONCE).try_collect().await
+        for part in records.chunks(APPENDS_AT_ONCE) {
+            part.iter().map(|record| self.append(record)).collect::<FuturesUnordered<_>>().try_collect::<()>().await?;
+        }
+        Ok(())
+    }
+
+    /// As fast as the database takes it.
+    async fn store_backlog(&self, source: &Source, records: &[SpoolRecord]) -> Result<(), DeliveryError> {
+        let admitted = source.backlogs.acquire_many(records.len().min(BACKLOG_RECORDS) as u32);
+        let _admitted = timeout(BACKLOG_TIMEOUT, admitted).await.map_err(|_| DeliveryError::BacklogsWaiting)?;
+        for part in records.chunks(APPENDS_AT_ONCE) {
+            let _turn = source.appends.acquire_many(part.len() as u32).await;
+            let _ = timeout(BACKLOG_PATIENCE, self.spool.until_at_most(BACKLOG_AHEAD)).await;
+            self.store(part).await?;
+        }
+        Ok(())
     }
 
     async fn append(&self, record: &SpoolRecord) -> Result<(), SpoolError> {
@@ -186,7 +225,7 @@ impl Intake {
     fn store_later(&self, records: Vec<SpoolRecord>) {
         let intake = self.clone();
         tokio::spawn(async move {
-            tokio::time::sleep(std::time::Duration::from_secs(2)).await;
+            tokio::time::sleep(Duration::from_secs(2)).await;
             intake.store(&records).await
         });
     }

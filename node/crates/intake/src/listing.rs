@@ -164,7 +164,8 @@ fn senders_of(
             && (search.is_empty() || address.to_string().contains(&search))
             && !(request.only_unregistered && meter().is_some())
     };
-    let [strangers, registered] = table.senders(after.map_or(Bound::Unbounded, Bound::Excluded));
+    let from = after.map_or(Bound::Unbounded, Bound::Excluded);
+    let (strangers, registered) = (table.strangers(from), table.registered(from));
     // A removed meter is among the strangers again once it is heard.
     let registered = registered.take(if request.only_unregistered { 0 } else { usize::MAX });
     let found: BTreeMap<_, _> =

@@ -68,6 +68,17 @@ impl Progress {
         }
     }
 
+    /// Whether a telegram that was heard `at` can give the `slot` nothing, whatever its values. If so, its counter is taken.
+    pub(crate) fn passes_over(&mut self, counter: Option<MessageCounter>, at: u64, slot: u64) -> bool {
+        let has_earlier = self.stored(slot).is_some_and(|stored| stored.rank == Rank::Reading && stored.heard_at <= at);
+        let mut after = self.clone();
+        let passes = has_earlier && counter.is_none_or(|counter| after.count(counter, at, slot) == Freshness::Fresh);
+        if passes {
+            *self = after;
+        }
+        passes
+    }
+
     /// Takes the `counter` of an authentic telegram that was heard `at`, in the slot that began at `slot`.
     pub(crate) fn count(&mut self, counter: MessageCounter, at: u64, slot: u64) -> Freshness {
         let Some(known @ (highest, _)) = self.counter.filter(|(highest, _)| highest.key == counter.key) else {

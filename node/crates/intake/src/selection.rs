@@ -137,11 +137,8 @@ fn date(messages: Messages, calendar: &Calendar, receipt: &mut Receipt) -> Vec<D
     match messages {
         Messages::Parsed(messages) => messages.into_iter().enumerate().enumerate().for_each(take),
         Messages::Texts(texts) => {
-            let split = texts
-                .iter()
-                .enumerate()
-                .flat_map(|(nth, text)| heard::split(text).into_iter().map(move |it| (nth, it)));
-            split.map(|(nth, message)| (nth, heard::parse(message))).enumerate().for_each(&mut take);
+            let all = texts.iter().enumerate().flat_map(|(nth, text)| heard::parse_all(text).map(move |it| (nth, it)));
+            all.enumerate().for_each(&mut take);
         }
     }
     dated
@@ -164,6 +161,12 @@ impl<'a> Selection<'a> {
             let outcome = if inner.dialect() == Dialect::Lorawan { "" } else { decrypted.outcome() };
             return self.note(message, inner, None, outcome);
         };
+        let slot = self.selector.slot(state, meter, message.at).filter(|_| meter.enabled);
+        if slot.is_some_and(|slot| self.is_needless(message, meter.id, slot, &decrypted)) {
+            self.selector.formats.learn(&decrypted, None, sender, &self.context.learned);
+            self.selected.receipt.skipped += 1;
+            return self.note(message, sender, Some(meter.id), decrypted.outcome());
+        }
         let values = decrypted.values(&self.reader(meter), message.at);
         let outcome = match &values {
             _ if !meter.enabled => MissReason::Disabled.name(),
@@ -173,11 +176,17 @@ impl<'a> Selection<'a> {
         self.note(message, sender, Some(meter.id), outcome);
         let reason = values.as_ref().err().and_then(|unread| unread.reason);
         self.selector.formats.learn(&decrypted, reason, sender, &self.context.learned);
-        match (values.transpose(), self.selector.slot(state, meter, message.at).filter(|_| meter.enabled)) {
+        match (values.transpose(), slot) {
             (Some(Ok(values)), slot) => self.take_values(message, meter, slot, &values, &decrypted),
             (Some(Err(unread)), Some(slot)) => self.take_unread(message, meter, slot, unread),
             _ => self.selected.receipt.skipped += 1,
         }
+    }
+
+    /// Most telegrams come when their slot has an earlier reading. Those need not be decoded.
+    fn is_needless(&self, message: &Dated, meter: MeterId, slot: u64, decrypted: &Decrypted<'_>) -> bool {
+        decrypted.is_keyed()
+            && lock(self.table).progress(meter).is_some_and(|it| it.passes_over(decrypted.counter, message.at, slot))
     }
 
     fn reader(&self, meter: &'a Meter) -> Reader<'_> {

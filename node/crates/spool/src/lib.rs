@@ -314,7 +314,12 @@ impl Spool {
 
     /// Waits until the leader has acknowledged every record, or until the spool is closed.
     pub async fn until_empty(&self) {
-        let _ = self.contents.clone().wait_for(|contents| contents.records == 0).await;
+        self.until_at_most(0).await;
+    }
+
+    /// The same, until at most so many `records` are left.
+    pub async fn until_at_most(&self, records: u64) {
+        let _ = self.contents.clone().wait_for(|contents| contents.records <= records).await;
     }
 
     async fn wait_for_record_after(&self, after: u64, wait: Duration) -> Result<(), SpoolError> {
