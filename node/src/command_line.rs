@@ -2,7 +2,7 @@
 
 use clap::{Parser, Subcommand};
 use cli::{
-    alarm, audit, authority, billing, calendar, command, completion, context, decode, demo, finding, fleet, heat,
+    alarm, audit, authority, billing, calendar, command, completion, context, cost, decode, demo, finding, fleet, heat,
     household, ledger, line, login, meter, node, profile, reading, report, scan, schedule, status, tariff, token, top,
     user,
 };
@@ -136,6 +136,9 @@ pub enum Command {
     /// Set, list and remove tariffs
     #[command(subcommand)]
     Tariff(tariff::Command),
+    /// Set, list and remove the costs of buildings that their homes share
+    #[command(subcommand)]
+    Cost(cost::Command),
     /// Read meters now, move their valves, set their clocks
     #[command(subcommand)]
     Command(command::Command),

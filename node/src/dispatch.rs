@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
 use cli::{
-    alarm, audit, authority, billing, calendar, command, completion, context, decode, demo, finding, fleet, heat,
+    alarm, audit, authority, billing, calendar, command, completion, context, cost, decode, demo, finding, fleet, heat,
     household, ledger, line, login, meter, node, profile, reading, report, scan, schedule, status, tariff, token, top,
     user,
 };
@@ -94,6 +94,7 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
             with_session(global, async |session| household::run(command, session, out).await)
         }
         Command::Tariff(command) => with_session(global, async |session| tariff::run(command, session, out).await),
+        Command::Cost(command) => with_session(global, async |session| cost::run(command, session, out).await),
         Command::Command(command) => with_runtime(command::run(command, &global.login()?, out)),
         Command::Scan(args) => with_session(global, async |session| scan::run(&args, session, out).await),
         Command::Read(args) => with_runtime(read::run(&args, out)),

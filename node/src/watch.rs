@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use clap::Parser as _;
-use cli::{alarm, billing, calendar, command, finding, heat, household, line, meter, node, reading, schedule, tariff};
+use cli::{
+    alarm, billing, calendar, command, cost, finding, heat, household, line, meter, node, reading, schedule, tariff,
+};
 use client::failure::Failure;
 use client::output::Out;
 
@@ -55,6 +57,7 @@ const fn only_shows(command: &Command) -> bool {
             matches!(command, List | Show(_) | Rows(_) | Statements(_) | Edits(_))
         }
         Command::Household(command) => matches!(command, household::Command::List { .. }),
+        Command::Cost(command) => matches!(command, cost::Command::List { .. }),
         Command::Tariff(command) => matches!(command, tariff::Command::List),
         _ => false,
     }

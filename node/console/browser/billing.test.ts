@@ -1,7 +1,7 @@
 // A month's bills, from the history of a previous system to a correction. The tests are steps of one story.
 import type { ElementHandle, Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { downloaded, isLoaded, isUsable, press, reads, send, textOf, visits, WORKBOOK } from "./visitor";
+import { downloaded, fill, isLoaded, isUsable, press, reads, send, textOf, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits();
 
@@ -142,4 +142,44 @@ test("a report has the cluster's sums in the chosen unit, also in its file", asy
   await isUsable(page);
   await press(page, "line-001-m001");
   await reads(page, ".billing-readings", "99,999.999MWhignored as false");
+});
+
+test("a building's costs are entered and shared, and a failed meter gets the mean", async () => {
+  const page = await visitor.logIn("/billing?tab=costs");
+  await page.setViewport({ width: 1280, height: 900 });
+  const building = { region: "north", station: "Harbour", community: "Quay Road", building: "Alder House" };
+  const cost = { ...building, name: "<i>Gas", from: "2024-11-01", last: "2024-11-30", currency: "EUR" };
+  await press(page, "Add a cost…");
+  await send(page, { ...cost, amount: "1,000" });
+  await reads(page, "dialog [role=alert]", '"1,000" is not understood');
+  await answer(page, { amount: "1000" });
+  await reads(page, "tbody", "<i>Gas");
+  await press(page, "Add a cost…");
+  await send(page, { ...cost, amount: "5" });
+  await reads(page, "dialog [role=alert]", "has a cost with this name");
+  await isUsable(page);
+  await press(page, "Cancel", "dialog");
+
+  await press(page, "Tariffs", ".billing-tabs");
+  await press(page, "Add a tariff…");
+  await fill(page, "dialog", { name: "Shared", from: "2024-11-01", selector: "building=Alder House", allocation: "germany" });
+  await answer(page, { heating_use_percent: "60", hotWater: "none" });
+  await reads(page, "tbody", "Germany's rules");
+
+  await press(page, "Runs", ".billing-tabs");
+  await press(page, "Draft a run…");
+  await answer(page, { first: "2024-11-01", last: "2024-11-30", selector: "building=Alder House" });
+  await reads(page, ".billing-totals", "1,000.00 EUR");
+  await page.locator(".billing-find").fill("A1-202");
+  await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);
+  await page.locator("tbody td.num.nowrap").click();
+  await reads(page, ".billing-statement", "600.00 × 1,230 kWh ÷ 3,130 kWh");
+  await reads(page, ".billing-statement", "1,000.00 × 60 %");
+  await press(page, "It has failed…");
+  await answer(page, { reason: "its sensor was loose" });
+  await reads(page, ".billing-statement", "Total250.00");
+  await isUsable(page);
+  await page.setViewport({ width: 390, height: 800 });
+  await isLoaded(page);
+  await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth);
 });

@@ -11,3 +11,4 @@ pub mod office;
 mod reconciliation;
 mod restore;
 mod runs;
+mod sharing;

@@ -7,7 +7,7 @@ use super::office::{Office, daily, pick};
 use crate::harness::complaint;
 
 const MONTH: &str = "--month 2025-11";
-const TABLES: &str = "CHECKSUM TABLE billing_edit, imported_reading, household_entry, tariff_entry, outdoor_day, \
+const TABLES: &str = "CHECKSUM TABLE billing_edit, imported_reading, household_entry, tariff_entry, cost_entry, outdoor_day, \
                       billing_row, billing_statement, billing_balance";
 
 async fn office() -> Option<Office> {

@@ -32,7 +32,7 @@ export const at = {
   alarms: () => "/alarms",
   commands: () => "/commands",
   import: (what?: "lines" | "meters") => where("/import", { what }),
-  billing: (tab?: "households" | "tariffs" | "edits" | "import") => where("/billing", { tab }),
+  billing: (tab?: "households" | "tariffs" | "costs" | "edits" | "import") => where("/billing", { tab }),
   run: (run: number) => `/billing/${run}`,
   /** An amount of a run; without a run, what a meter counted from `from` to the day before `to`. */
   explain: (what: Partial<Record<"run" | "meter" | "statement" | "from" | "to" | "counter" | "unit", string>>) => where("/explain", what),

@@ -10,7 +10,15 @@ export const named =
   (word: string): string =>
     names[word] ? said(names[word]) : word;
 
-export const counterName = named({ energy: ["Heat", "热量"], cooling_energy: ["Cooling", "冷量"], volume: ["Water", "水量"] });
+export const counterName = named({
+  energy: ["Heat", "热量"],
+  cooling_energy: ["Cooling", "冷量"],
+  volume: ["Water", "水量"],
+  allocator_units: ["Allocator", "热分配计"],
+  open_time: ["Open time", "开启时间"],
+});
+
+export const partName = named({ joint: ["Heating and hot water", "供暖和热水"], heating: ["Heating", "供暖"], "hot-water": ["Hot water", "热水"] });
 
 export const statusName = named({
   measured: ["measured", "实测"],
@@ -19,7 +27,7 @@ export const statusName = named({
   held: ["held", "待复核"],
 });
 
-export const unitName = named({ m2: ["m²", "m²"], m3: ["m³", "m³"] });
+export const unitName = named({ m2: ["m²", "m²"], m3: ["m³", "m³"], m2h: ["m²·h", "m²·h"], units: ["units", "单位"] });
 
 export const remarkText = (remark: BillRemark): string => say(REMARKS, remark) ?? remark.text;
 

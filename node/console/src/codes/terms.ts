@@ -37,7 +37,13 @@ export const TERMS: Readonly<Record<string, string>> = {
   cooling_energy: "冷量",
   readings: "历史读数",
   households: "住户",
+  costs: "楼栋费用",
   weather: "室外气温",
+  allocator_units: "热分配计读数",
+  open_time: "开启时间",
+  joint: "供暖和热水",
+  heating: "供暖",
+  "hot-water": "热水",
   // actions
   "read-now": "抄读",
   "valve-open": "开阀",

@@ -103,7 +103,8 @@ fn check_request<R: Listed>(rows: &[R], options: &ImportOptions, settings: &conf
     if count > most {
         return Err(coded!(error::ImportTooLong { rows: count, most }).invalid_argument());
     }
-    match options.columns.iter().find(|column| !R::COLUMNS.contains(&column.as_str())) {
+    match options.columns.iter().find(|column| !R::COLUMNS.contains(&column.as_str()) && !column.starts_with("labels."))
+    {
         Some(column) => Err(coded!(file::ColumnUnknown { column, columns: R::COLUMNS.join(", ") }).invalid_argument()),
         None => Ok(()),
     }

@@ -106,7 +106,8 @@ impl Report {
     }
 
     async fn rows(&mut self, ids: &[u64]) -> Result<Vec<api::BillRow>, mysql::DatabaseError> {
-        let meters = self.calculator.meters(&mut self.store, ids).await?;
+        let mut meters = self.calculator.meters(&mut self.store, ids).await?;
+        meters.retain(|meter| meter.should_have(self.counter));
         let bills = self.calculator.bills(&mut self.store, &Vec::from_iter(&meters), self.counter, &[]).await?;
         Ok(bills.iter().flat_map(|bill| &bill.rows).map(|(row, _)| self.groups.add(row)).collect())
     }

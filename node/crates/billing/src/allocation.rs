@@ -6,19 +6,25 @@ use rust_decimal::Decimal;
 
 use crate::units::rounded;
 
-/// Shares and weights are counted in thousandths: Wh, where the amounts are kWh.
+/// Heat is shared in thousandths: Wh, where the amounts are kWh.
 const DECIMALS: u32 = 3;
+const WEIGHT_DECIMALS: u32 = 6;
 
-fn thousandths(number: Decimal) -> i128 {
-    let mut number = rounded(number, DECIMALS);
-    number.rescale(DECIMALS);
+fn steps(number: Decimal, decimals: u32) -> i128 {
+    let mut number = rounded(number, decimals);
+    number.rescale(decimals);
     number.mantissa()
 }
 
 /// `None` if there is something to share and no weight. Of equal remainders the earlier one gets more.
 pub(crate) fn allocate(amount: Decimal, weights: &[Decimal]) -> Option<Vec<Decimal>> {
-    let amount = thousandths(amount);
-    let weights: Vec<i128> = weights.iter().map(|weight| thousandths(*weight).max(0)).collect();
+    allocate_in(DECIMALS, amount, weights)
+}
+
+/// The same, in shares with so many `decimals`.
+pub(crate) fn allocate_in(decimals: u32, amount: Decimal, weights: &[Decimal]) -> Option<Vec<Decimal>> {
+    let amount = steps(amount, decimals);
+    let weights: Vec<i128> = weights.iter().map(|weight| steps(*weight, WEIGHT_DECIMALS).max(0)).collect();
     let all: i128 = weights.iter().sum();
     if all == 0 {
         return (amount == 0).then(|| vec![Decimal::ZERO; weights.len()]);
@@ -31,7 +37,7 @@ pub(crate) fn allocate(amount: Decimal, weights: &[Decimal]) -> Option<Vec<Decim
     shares.sort_by_key(|(_, _, remainder)| Reverse(*remainder));
     shares.iter_mut().zip(0..left).for_each(|((_, share, _), _)| *share += 1);
     shares.sort_unstable();
-    Some(shares.into_iter().map(|(_, share, _)| Decimal::from_i128_with_scale(share, DECIMALS).normalize()).collect())
+    Some(shares.into_iter().map(|(_, share, _)| Decimal::from_i128_with_scale(share, decimals).normalize()).collect())
 }
 
 #[cfg(test)]

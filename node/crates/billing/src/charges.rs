@@ -11,20 +11,19 @@ use crate::balance::balances;
 use crate::days::Days;
 use crate::households::Households;
 use crate::place::Place;
+use crate::prices::{by_time, charge, shown_periods};
 use crate::row::Row;
 use crate::slice::{Slice, Terms};
 use crate::statement::{Balance, Charge, Correction, Item, Money, Statement};
 use crate::tariffs::{Tariff, money};
-use crate::units::{Counter, rounded};
+use crate::units::Counter;
 use crate::usage::usage;
-
-const PERIODS_DECIMALS: u32 = 6;
 
 /// `rows` and `households` are of one building. A place that nobody pays for has a statement only to show its problem.
 pub fn statements(terms: Terms<'_>, rows: &[Row], households: &Households) -> (Vec<Statement>, Vec<Balance>) {
     let mut by_place = BTreeMap::<Place, Vec<&Row>>::new();
     for row in rows {
-        by_place.entry(row.place()).or_default().push(row);
+        by_place.entry(row.metered_place()).or_default().push(row);
     }
     let mut by_account = BTreeMap::<(&Place, &str), Vec<Slice<'_>>>::new();
     let slices = usage(terms, &by_place, households);
@@ -70,6 +69,7 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
         problems,
         meter_ids: slices.iter().flat_map(|slice| &slice.meters).copied().collect(),
         shares: slices.iter().flat_map(|slice| &slice.shares).cloned().collect(),
+        sharing: slices.iter().find_map(|slice| slice.sharing.clone()),
         correction: None,
     })
 }
@@ -96,6 +96,9 @@ fn charges(slices: &[Slice<'_>], issued: &[&Statement]) -> Vec<Charge> {
     else {
         return Vec::new();
     };
+    if tariff.shares_costs() {
+        return slices.iter().flat_map(|slice| slice.charges.clone()).collect();
+    }
     let (mut charges, mut caps) = (Vec::new(), Vec::new());
     for slice in slices {
         let by_area =
@@ -165,36 +168,6 @@ impl Capped {
     }
 }
 
-fn shown_periods(tariff: &Tariff, periods: Decimal) -> Option<(Decimal, String)> {
-    Some((rounded(periods, PERIODS_DECIMALS).normalize(), tariff.message.per.clone()))
-}
-
-fn by_time(tariff: &Tariff, item: Item, days: Days, quantity: (Decimal, &str), price: Decimal) -> Charge {
-    let charge = charge(tariff, item, days, quantity, price, tariff.periods(days).times(quantity.0 * price));
-    Charge { periods: shown_periods(tariff, tariff.periods(days).times(Decimal::ONE)), ..charge }
-}
-
-fn charge(
-    tariff: &Tariff,
-    item: Item,
-    days: Days,
-    (quantity, unit): (Decimal, &str),
-    price: Decimal,
-    amount: Decimal,
-) -> Charge {
-    let amount = money(amount, &tariff.message.currency);
-    Charge {
-        item,
-        tariff: tariff.name().to_owned(),
-        days,
-        quantity,
-        unit: unit.to_owned(),
-        price,
-        periods: None,
-        amount,
-    }
-}
-
 /// Adds the differences to `corrected`, and an empty statement for each account that has none any more.
 pub fn compare(statements: &mut Vec<Statement>, corrected: Vec<Statement>) {
     // A statement without days only took back an earlier one.
@@ -204,8 +177,9 @@ pub fn compare(statements: &mut Vec<Statement>, corrected: Vec<Statement>) {
         note_difference(new, corrected.remove(&new.key).as_ref());
     }
     for old in corrected.into_values() {
-        let (days, heat_kwh, cooling_kwh, charges, amount, problems, shares) = Default::default();
-        let mut new = Statement { days, heat_kwh, cooling_kwh, charges, amount, problems, shares, ..old.clone() };
+        let (days, heat_kwh, cooling_kwh, charges, amount, problems, shares, sharing) = Default::default();
+        let mut new =
+            Statement { days, heat_kwh, cooling_kwh, charges, amount, problems, shares, sharing, ..old.clone() };
         note_difference(&mut new, Some(&old));
         statements.push(new);
     }

@@ -40,7 +40,7 @@ impl Groups {
 
     /// Counts `row`, and returns it in the unit and with its group.
     pub fn add(&mut self, row: &Row) -> api::BillRow {
-        let (place, mut shown) = (Arc::new(row.place()), row.message(self.unit));
+        let (place, mut shown) = (Arc::new(row.metered_place()), row.message(self.unit));
         self.sum.add(&place, row, self.unit);
         if !self.by.is_empty() {
             let (key, name) = self.group_of(row);

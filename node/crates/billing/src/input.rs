@@ -35,6 +35,12 @@ pub fn text(field: &str, text: &str) -> Result<String, Message> {
     Ok(text.to_owned())
 }
 
+/// In capitals.
+pub(crate) fn currency(text: &str) -> Result<String, Message> {
+    let is_code = text.len() == 3 && text.bytes().all(|letter| letter.is_ascii_alphabetic());
+    is_code.then(|| text.to_ascii_uppercase()).ok_or_else(|| coded!(error::CurrencyWrong { text }))
+}
+
 /// The value whose name is `text`, in any case; the first one for an empty text.
 pub fn choice<T: Copy>(field: &str, text: &str, choices: &[(&str, T)]) -> Result<T, Message> {
     let found = choices.iter().find(|(name, _)| text.is_empty() || name.eq_ignore_ascii_case(text));

@@ -3,6 +3,7 @@
 //! ```text
 //!   assignments, households, tariffs --> slices of a period, for each of which a meter gets a row
 //!   rows of a building --> usage: own meters, or a share of the building's --> charges --> statements
+//!                            |--> sharing: a share of the building's costs, by the rules of its tariff
 //!                            `--> reconciliation: one payer for each joule --> balance
 //! ```
 
@@ -10,16 +11,21 @@ mod allocation;
 mod assignments;
 mod balance;
 mod charges;
+mod costs;
 mod days;
+mod devices;
 mod groups;
 mod households;
 mod input;
 mod messages;
 mod nesting;
 mod place;
+mod prices;
 mod reconciliation;
 mod row;
+mod rules;
 mod run;
+mod sharing;
 mod slice;
 mod statement;
 mod tariffs;
@@ -31,7 +37,9 @@ mod usage;
 pub use assignments::{Assignments, is_move};
 pub use balance::sum_balances;
 pub use charges::{compare, statements};
+pub use costs::{Cost, CostPart};
 pub use days::Days;
+pub use devices::{Device, DueDate};
 pub use groups::{Groups, ROW_FIELDS};
 pub use households::{Household, HouseholdEntry, Households, households};
 pub use input::{choice, day, decimal, optional_day, text};

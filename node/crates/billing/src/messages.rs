@@ -8,6 +8,7 @@ use rust_decimal::Decimal;
 use vee::Status;
 
 use crate::days::Days;
+use crate::devices::rating_factor;
 use crate::place::Place;
 use crate::row::{Row, RunRow};
 use crate::run::Run;
@@ -46,12 +47,16 @@ impl Row {
     /// Energy is shown in the unit `energy`.
     pub fn message(&self, energy: Unit) -> api::BillRow {
         let (unit, expected) = (energy.showing(self.counter), self.expected.as_ref());
+        let factor = (self.counter == Counter::AllocatorUnits).then(|| rating_factor(&self.labels)).flatten();
         api::BillRow {
+            rating_factor: text(factor),
+            rated_units: text(factor.zip(self.used).map(|(factor, used)| (unit.amount(used) * factor).normalize())),
             meter_id: self.meter_id,
             meter: self.meter.clone(),
             line: self.line.clone(),
             labels: self.labels.clone().into_iter().collect(),
             removed: self.removed,
+            takes_share: self.takes_share,
             part: self.part,
             identity: self.identity.clone(),
             begin: self.begin,
@@ -88,6 +93,7 @@ impl Row {
             labels: it.labels.into_iter().collect(),
             account,
             removed,
+            takes_share: it.takes_share,
             counter: counter(&it.counter)?,
             days: Days::parse(&it.from, &it.to).ok()?,
             part,
@@ -150,6 +156,7 @@ impl Statement {
             heat_difference_kwh: corrected(|it| Some(it.heat_difference_kwh)),
             difference: corrected(|it| it.difference),
             shares: self.shares.iter().map(Share::message).collect(),
+            sharing: self.sharing.clone(),
         }
     }
 
@@ -181,13 +188,15 @@ impl Statement {
             problems: read_remarks(it.problems),
             meter_ids: it.meter_ids.into_iter().collect(),
             shares: it.shares.into_iter().map(Share::read).collect::<Option<_>>()?,
+            sharing: it.sharing,
             correction,
         })
     }
 }
 
 impl Charge {
-    fn message(&self) -> api::Charge {
+    pub(crate) fn message(&self) -> api::Charge {
+        let (pool, all_quantity) = self.pool.unzip();
         let (periods, per) = self.periods.clone().unzip();
         api::Charge {
             item: self.item.name().to_owned(),
@@ -200,6 +209,9 @@ impl Charge {
             periods: text(periods),
             per: per.unwrap_or_default(),
             amount: self.amount.to_string(),
+            pool: text(pool),
+            all_quantity: text(all_quantity),
+            remarks: remarks(&self.remarks),
         }
     }
 
@@ -213,6 +225,8 @@ impl Charge {
             price: it.price.parse().ok()?,
             periods: optional(&it.periods)?.map(|periods| (periods, it.per)),
             amount: it.amount.parse().ok()?,
+            pool: optional(&it.pool)?.zip(optional(&it.all_quantity)?),
+            remarks: read_remarks(it.remarks),
         })
     }
 }

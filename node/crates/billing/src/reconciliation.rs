@@ -44,7 +44,7 @@ pub(crate) fn nested<'a>(
     places.iter().zip(nest(&places, counter).into_values()).map(whole).collect()
 }
 
-fn names<'a>(rows: impl Iterator<Item = &'a Row>) -> String {
+pub(crate) fn names<'a>(rows: impl Iterator<Item = &'a Row>) -> String {
     let names = BTreeSet::from_iter(rows.map(|row| row.meter.as_str()));
     let more = (names.len() > NAMED).then_some("...");
     names.into_iter().take(NAMED).chain(more).collect::<Vec<_>>().join(", ")
@@ -147,6 +147,9 @@ fn unpaid(terms: Terms<'_>, slice: &Slice<'_>, all: &[Slice<'_>]) -> Option<Mess
     let meters = names(slice.rows.iter().copied());
     if slice.place.is_home() {
         return Some(coded!(remark::HomeUnknown { meters, from: slice.days.from, to: slice.days.to }));
+    }
+    if slice.is_shared && slice.rows.iter().all(|row| row.is_water_heater()) {
+        return None;
     }
     // The places below it may be in other runs.
     let may_be_main = !terms.has_whole_buildings && slice.place.depth() > 0;

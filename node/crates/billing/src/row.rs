@@ -5,7 +5,8 @@ use protocol::codes::Message;
 use vee::Status;
 
 use crate::days::Days;
-use crate::place::{Labels, Place};
+use crate::devices::Device;
+use crate::place::{BUILDING, Labels, Place};
 use crate::units::{Counter, Unit};
 
 /// Values are J or mL, and moments Unix ms; `admin.proto` describes each field.
@@ -32,6 +33,7 @@ pub struct Row {
     /// The lowest and the highest amount that a second calculation expects, and what it rests on.
     pub expected: Option<(i64, i64, String)>,
     pub register_unit: Option<Unit>,
+    pub takes_share: bool,
 }
 
 /// A row as a run keeps it.
@@ -48,6 +50,19 @@ pub struct RunRow {
 impl Row {
     pub fn place(&self) -> Place {
         Place::of(&self.labels)
+    }
+
+    pub(crate) fn is_water_heater(&self) -> bool {
+        self.counter == Counter::Energy && Device::is_water_heater(&self.labels)
+    }
+
+    /// Where it counts in sums. The main meter has counted the heat of a water heater, so that is like a unit of its own.
+    pub(crate) fn metered_place(&self) -> Place {
+        let mut place = self.place();
+        if let Some(unit) = place.0.get_mut(BUILDING).filter(|_| self.is_water_heater()) {
+            "(hot water)".clone_into(unit);
+        }
+        place
     }
 
     pub fn has_remark(&self, code: &str) -> bool {

@@ -2,14 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use protocol::api::admin as api;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 use vee::Status;
 
+use crate::costs::Cost;
 use crate::days::Days;
 use crate::place::Place;
 use crate::row::Row;
-use crate::statement::{Balance, Share, Statement};
+use crate::statement::{Balance, Charge, Share, Statement};
 use crate::tariffs::{Tariff, Tariffs};
 use crate::units::{Counter, Unit};
 
@@ -27,6 +29,8 @@ pub struct Terms<'a> {
     pub issued: &'a [Statement],
     /// For a place above the buildings: the sums of the balances below it.
     pub below: &'a [Balance],
+    /// The building's cost items.
+    pub costs: &'a [Cost],
 }
 
 /// A part of the period in which a place has one account, one area and one tariff.
@@ -47,6 +51,9 @@ pub(crate) struct Slice<'a> {
     pub status: Status,
     pub meters: BTreeSet<u64>,
     pub shares: Vec<Share>,
+    /// Its share of the building's costs, and how those were divided.
+    pub charges: Vec<Charge>,
+    pub sharing: Option<api::CostSharing>,
     pub problems: Vec<Message>,
     /// It gives or takes a share of a building's meter.
     pub is_shared: bool,
@@ -62,7 +69,7 @@ impl<'a> Slice<'a> {
         if self.is_covered {
             false
         } else if self.place.is_home() {
-            !self.account.is_empty() || !self.meters.is_empty() || !self.problems.is_empty()
+            !self.account.is_empty() || !self.meters.is_empty() || !self.charges.is_empty() || !self.problems.is_empty()
         } else {
             !self.account.is_empty() && !self.is_shared
         }

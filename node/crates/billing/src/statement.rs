@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use protocol::api::admin as api;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 use vee::Status;
@@ -19,7 +20,7 @@ pub struct Money {
     pub currency: String,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct Statement {
     pub key: String,
     pub place: Place,
@@ -38,6 +39,8 @@ pub struct Statement {
     pub problems: Vec<Message>,
     pub meter_ids: BTreeSet<u64>,
     pub shares: Vec<Share>,
+    /// Evidence: nothing is calculated from it.
+    pub sharing: Option<api::CostSharing>,
     pub correction: Option<Correction>,
 }
 
@@ -58,6 +61,10 @@ pub enum Item {
     Heat,
     Cooling,
     Cap,
+    HeatingUse,
+    HeatingArea,
+    HotWaterUse,
+    HotWaterArea,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -71,6 +78,9 @@ pub struct Charge {
     /// So many months, years or terms, and which of these.
     pub periods: Option<(Decimal, String)>,
     pub amount: Decimal,
+    /// Of shared costs: the amount and the quantity of all homes.
+    pub pool: Option<(Decimal, Decimal)>,
+    pub remarks: Vec<Message>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -104,7 +114,17 @@ impl Money {
 }
 
 impl Item {
-    pub const ALL: [Self; 5] = [Self::Fixed, Self::Area, Self::Heat, Self::Cooling, Self::Cap];
+    pub const ALL: [Self; 9] = [
+        Self::Fixed,
+        Self::Area,
+        Self::Heat,
+        Self::Cooling,
+        Self::Cap,
+        Self::HeatingUse,
+        Self::HeatingArea,
+        Self::HotWaterUse,
+        Self::HotWaterArea,
+    ];
 
     pub const fn name(self) -> &'static str {
         match self {
@@ -113,6 +133,10 @@ impl Item {
             Self::Heat => "heat",
             Self::Cooling => "cooling",
             Self::Cap => "cap",
+            Self::HeatingUse => "heating-use",
+            Self::HeatingArea => "heating-area",
+            Self::HotWaterUse => "hot-water-use",
+            Self::HotWaterArea => "hot-water-area",
         }
     }
 }
@@ -122,7 +146,8 @@ impl Statement {
     pub fn rests_on(&self, row: &Row) -> bool {
         let (place, is_shared) =
             (row.place(), |share: &Share| share.counter == row.counter && share.days.meets(row.days));
-        place == self.place && row.account == self.account || !place.is_home() && self.shares.iter().any(is_shared)
+        let is_of_building = self.sharing.is_some() || self.shares.iter().any(is_shared);
+        place == self.place && row.account == self.account || !place.is_home() && is_of_building
     }
 }
 

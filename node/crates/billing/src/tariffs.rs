@@ -1,5 +1,7 @@
 //! Dated prices, and which of them apply to a place.
 
+use std::collections::HashMap;
+
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use protocol::api::admin as api;
@@ -12,6 +14,7 @@ use crate::days::Days;
 use crate::households::Household;
 use crate::input;
 use crate::place::{BUILDING, Place, UNIT};
+use crate::rules::{Rules, completed};
 use crate::units::{Counter, Unit, rounded};
 
 const PRICE_MAX: u64 = 100_000_000;
@@ -51,6 +54,8 @@ pub struct Tariff {
     pub(crate) cap: Option<Decimal>,
     pub(crate) unit: Unit,
     pub(crate) allocation: Allocation,
+    /// If it shares the costs of whole buildings.
+    pub(crate) rules: Option<Rules>,
 }
 
 /// A number of months, years or terms. A fraction, so that a price is divided last.
@@ -81,10 +86,7 @@ impl Tariff {
         let days = Days::new(input::day("from", &given.from)?, to.unwrap_or(Date::MAX))?;
         let selector = if given.selector.is_empty() { Selector::from_iter([]) } else { given.selector.parse()? };
         selector.names().try_for_each(Place::check_label)?;
-        let currency = given.currency.to_ascii_uppercase();
-        if currency.len() != 3 || !currency.bytes().all(|letter| letter.is_ascii_uppercase()) {
-            return Err(coded!(error::CurrencyWrong { text: given.currency }));
-        }
+        let currency = input::currency(&given.currency)?;
         let per = input::choice("per", &given.per, &PERS)?;
         if per == Per::Term && to.is_none() {
             return Err(coded!(error::TariffTermOpen));
@@ -93,6 +95,7 @@ impl Tariff {
             (!text.is_empty()).then(|| input::decimal(field, text, PRICE_MAX, PRICE_DECIMALS)).transpose()
         };
         let unit = Unit::named(&given.unit, Counter::Energy)?;
+        let rules = sharing_rules(given)?;
         Ok(Self {
             fixed: price("fixed", &given.fixed)?,
             area_price: price("area price", &given.area_price)?,
@@ -100,7 +103,10 @@ impl Tariff {
             cooling_price: price("cooling price", &given.cooling_price)?,
             cap: price("cap", &given.cap)?,
             allocation: input::choice("allocation", &given.allocation, &ALLOCATIONS)?,
+            rules: rules.as_ref().map(Rules::parse).transpose()?,
             message: api::Tariff {
+                rules: rules.unwrap_or_default(),
+                preset: given.preset.to_ascii_lowercase(),
                 name,
                 currency,
                 selector: selector.to_string(),
@@ -115,6 +121,10 @@ impl Tariff {
             per,
             unit,
         })
+    }
+
+    pub const fn shares_costs(&self) -> bool {
+        self.rules.is_some()
     }
 
     pub(crate) fn name(&self) -> &str {
@@ -147,6 +157,18 @@ impl Tariff {
     }
 }
 
+/// `None` for a tariff that does not share costs.
+fn sharing_rules(given: &api::Tariff) -> Result<Option<HashMap<String, String>>, Message> {
+    if given.preset.is_empty() && given.rules.is_empty() {
+        return Ok(None);
+    }
+    let others = [("allocation", &given.allocation), ("cap", &given.cap), ("cooling price", &given.cooling_price)];
+    if let Some((field, _)) = others.into_iter().find(|(_, value)| !value.is_empty()) {
+        return Err(coded!(error::SharingExcludes { field }));
+    }
+    completed(&given.preset, &given.rules).map(Some)
+}
+
 /// Rounded to the smallest unit of `currency`, with all its decimals.
 pub fn money(amount: Decimal, currency: &str) -> Decimal {
     let is_among = |list: &str| list.split(' ').any(|other| other == currency);
@@ -174,6 +196,11 @@ impl Tariffs {
 
     pub(crate) fn on(&self, place: &Place, day: Date) -> Option<&Tariff> {
         self.0.get(self.position(place, day)?)
+    }
+
+    /// Whether the costs of the building at `place` are shared on `day`.
+    pub fn share_costs(&self, place: &Place, day: Date) -> bool {
+        self.on(place, day).is_some_and(Tariff::shares_costs)
     }
 
     /// What so many joules cost at a place on a day, with the currency. `None` where heat has no price.

@@ -8,6 +8,7 @@ use crate::days::tests::days;
 use crate::place::tests::place;
 
 mod reconciliation;
+mod sharing;
 
 const KWH: i64 = 3_600_000;
 
@@ -107,6 +108,7 @@ impl Building {
                 has_whole_buildings: self.is_whole,
                 issued: &read(self.issued.clone()),
                 below: &[],
+                costs: &[],
             },
             &rows,
             &households,

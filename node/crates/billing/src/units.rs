@@ -21,17 +21,27 @@ pub enum Counter {
     Energy,
     CoolingEnergy,
     Volume,
+    /// In thousandths.
+    AllocatorUnits,
+    /// Of a valve, in seconds.
+    OpenTime,
 }
 
 impl Counter {
-    pub const ALL: [Self; 3] = [Self::Energy, Self::CoolingEnergy, Self::Volume];
+    pub const ALL: [Self; 5] = [Self::Energy, Self::CoolingEnergy, Self::Volume, Self::AllocatorUnits, Self::OpenTime];
 
     pub const fn name(self) -> &'static str {
         match self {
             Self::Energy => "energy",
             Self::CoolingEnergy => "cooling_energy",
             Self::Volume => "volume",
+            Self::AllocatorUnits => "allocator_units",
+            Self::OpenTime => "open_time",
         }
+    }
+
+    pub const fn is_energy(self) -> bool {
+        matches!(self, Self::Energy | Self::CoolingEnergy)
     }
 
     /// Energy for an empty name.
@@ -54,6 +64,8 @@ pub struct Unit {
 impl Unit {
     pub const KWH: Self = Self::new("kWh", 1_000 * WATT_HOUR, 3);
     pub const M3: Self = Self::new("m3", 1_000 * LITRE, 3);
+    const UNITS: Self = Self::new("units", 1_000, 3);
+    const HOURS: Self = Self::new("h", 3_600, 3);
     const GJ: Self = Self::new("GJ", 1_000_000_000, 7);
     const GCAL: Self = Self::new("Gcal", 1_000 * MEGACALORIE, 6);
     const ENERGY: [Self; 6] = [
@@ -90,15 +102,25 @@ impl Unit {
         }
     }
 
-    /// kWh or m3 for an empty name.
+    /// The register's usual one for an empty name.
     pub fn named(name: &str, counter: Counter) -> Result<Self, Message> {
-        let units = if counter == Counter::Volume { Self::VOLUME.as_slice() } else { Self::ENERGY.as_slice() };
+        let units: &[Self] = match counter {
+            Counter::Energy | Counter::CoolingEnergy => &Self::ENERGY,
+            Counter::Volume => &Self::VOLUME,
+            Counter::AllocatorUnits => &[Self::UNITS],
+            Counter::OpenTime => &[Self::HOURS],
+        };
         input::choice("unit", name, &units.iter().map(|unit| (unit.name, *unit)).collect::<Vec<_>>())
     }
 
     /// The unit in which `counter` is shown where energy is shown in this one.
-    pub fn showing(self, counter: Counter) -> Self {
-        if counter == Counter::Volume { Self::M3 } else { self }
+    pub const fn showing(self, counter: Counter) -> Self {
+        match counter {
+            Counter::Energy | Counter::CoolingEnergy => self,
+            Counter::Volume => Self::M3,
+            Counter::AllocatorUnits => Self::UNITS,
+            Counter::OpenTime => Self::HOURS,
+        }
     }
 
     pub const fn name(self) -> &'static str {

@@ -13,6 +13,7 @@ use crate::households::Households;
 use crate::place::{BUILDING, Place, UNIT};
 use crate::reconciliation;
 use crate::row::Row;
+use crate::sharing;
 use crate::slice::{CHARGED, Slice, Terms};
 use crate::statement::Share;
 use crate::tariffs::{Allocation, Tariff};
@@ -44,6 +45,7 @@ pub(crate) fn usage<'a>(
             }
         }
     }
+    sharing::share(terms, &mut slices);
     reconciliation::check_payers(terms, &mut slices);
     for slice in slices.iter_mut().filter(|slice| slice.is_charged() && !slice.is_shared && slice.meters.is_empty()) {
         let metered = slice.tariff.filter(|tariff| tariff.heat_price.or(tariff.cooling_price).is_some());
@@ -81,6 +83,8 @@ fn slices<'a>(terms: Terms<'a>, place: &'a Place, rows: &[&'a Row], households: 
             status: rows.iter().map(|row| row.status).max().unwrap_or(Status::Measured),
             meters: rows.iter().map(|row| row.meter_id).collect(),
             shares: Vec::new(),
+            charges: Vec::new(),
+            sharing: None,
             problems: Vec::new(),
             is_shared: false,
             is_doubted: false,

@@ -11,6 +11,7 @@ pub mod command;
 pub mod completion;
 pub mod context;
 mod context_add;
+pub mod cost;
 pub mod database;
 pub mod decode;
 pub mod demo;

@@ -20,7 +20,8 @@ day and select a home, the one with the most terms in its selector applies; then
 Examples:
   hearth tariff set standard --from 2026-01-01 --currency EUR --fixed 8.50 --heat-price 0.12
   hearth tariff set winter --from 2026-11-15 --to 2027-03-16 --currency CNY --per term --area-price 12 --heat-price 0.16 --cap 24
-  hearth tariff set shared --from 2026-01-01 --for community=Elm --currency EUR --heat-price 0.12 --allocation area";
+  hearth tariff set shared --from 2026-01-01 --for community=Elm --currency EUR --heat-price 0.12 --allocation area
+  hearth tariff set shared --from 2026-01-01 --currency EUR --heat-price 0.15 --preset germany --rule heating_use_percent=60";
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -84,6 +85,17 @@ pub struct Set {
     /// Share the building's meter among its homes, by their meters or their areas; each pays for its own meters if absent
     #[arg(long, value_parser = ["meters", "area"])]
     allocation: Option<String>,
+    /// Charge each building as a whole, and share that and its costs among its homes by these rules: germany or china
+    #[arg(long, conflicts_with_all = ["allocation", "cap", "cooling_price"])]
+    preset: Option<String>,
+    /// A rule in place of the preset's; an empty value turns it off. docs/guide/cost-sharing.md lists them
+    #[arg(long = "rule", value_name = "NAME=VALUE", value_parser = rule, requires = "preset")]
+    rules: Vec<(String, String)>,
+}
+
+fn rule(text: &str) -> Result<(String, String), &'static str> {
+    let (name, value) = text.split_once('=').ok_or("write NAME=VALUE, such as heating_use_percent=60")?;
+    Ok((name.trim().to_owned(), value.to_owned()))
 }
 
 impl From<Set> for api::Tariff {
@@ -103,6 +115,8 @@ impl From<Set> for api::Tariff {
             cap: set.cap.unwrap_or_default(),
             allocation: set.allocation.unwrap_or_default(),
             homes: None,
+            preset: set.preset.unwrap_or_default(),
+            rules: set.rules.into_iter().collect(),
         }
     }
 }
@@ -143,6 +157,13 @@ fn tariffs_table(tariffs: &[api::Tariff]) -> String {
         let [area, cap] = [&tariff.area_price, &tariff.cap].map(|value| price(value, &format!("m2/{per}")));
         let [heat, cooling] = [&tariff.heat_price, &tariff.cooling_price].map(|value| price(value, &unit));
         let homes = tariff.homes.map(client::format::count).unwrap_or_default();
+        let percents = [("heating", "heating_use_percent"), ("hot water", "hot_water_use_percent")].into_iter();
+        let percents = percents.filter_map(|(part, rule)| {
+            let percent =
+                tariff.rules.get(rule).filter(|percent| percent.starts_with(|sign: char| sign.is_ascii_digit()))?;
+            Some(format!(", {part} {percent} % by use"))
+        });
+        let allocation = [allocation, tariff.preset.clone()].into_iter().chain(percents).collect();
         [name, from, to, selector, homes, price(&tariff.fixed, &per), area, heat, cooling, cap, allocation]
     };
     let header = ["NAME", "FROM", "TO", "FOR", "HOMES", "FIXED", "AREA", "HEAT", "COOLING", "CAP", "ALLOCATION"];

@@ -25,7 +25,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 19] = [
+pub const ADDED_FIELDS: [(&str, &str); 25] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -45,6 +45,12 @@ pub const ADDED_FIELDS: [(&str, &str); 19] = [
     ("load_permille", "source"),
     ("database_rows", "meter_keys"),
     ("causes", "pushing"),
+    ("begin_at", "rated_units"),
+    ("begin_at", "rating_factor"),
+    ("begin_at", "takes_share"),
+    ("heat_price", "preset"),
+    ("heat_price", "rules"),
+    ("previous_amount", "sharing"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];

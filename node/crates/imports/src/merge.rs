@@ -18,9 +18,10 @@ impl GivenColumns {
         if self.has(column) { row } else { known }
     }
 
-    /// `labels` stands for all labels that have no column of their own.
+    /// `labels` stands for all labels that have no column of their own, and `labels.NAME` for one of them.
     fn choose_labels(&self, row: HashMap<String, String>, known: HashMap<String, String>) -> HashMap<String, String> {
-        let is_given = |name: &str| self.has(if PLACES.contains(&name) { name } else { "labels" });
+        let is_named = |name: &str| self.0.iter().any(|given| given.strip_prefix("labels.") == Some(name));
+        let is_given = |name: &str| self.has(if PLACES.contains(&name) { name } else { "labels" }) || is_named(name);
         known.into_iter().filter(|(name, _)| !is_given(name)).chain(row).collect()
     }
 }

@@ -5,6 +5,7 @@
 //!   registers    what they showed: polled and imported readings, and telegrams
 //!   edits        what people have said about them
 //!   households   accounts and floor areas          tariffs   prices, and outdoor temperatures
+//!   costs        the cost items of buildings
 //!   journal      what a change has written, to be kept outside the database
 //!   runs         the states of billing runs        contents  their rows and statements
 //! ```
@@ -13,6 +14,7 @@
 
 mod balances;
 mod contents;
+mod costs;
 mod edits;
 pub(crate) mod households;
 mod journal;
@@ -28,7 +30,6 @@ pub use contents::{RowFilter, StatementFilter};
 pub use edits::{Change, ImportedReading, StoredEdit};
 pub use meters::MeterFacts;
 use mysql_async::{Row, Value};
-pub use registers::Register;
 use sql::connection::{DatabaseError, Session, cell, millis, only};
 
 use super::read::Reader;

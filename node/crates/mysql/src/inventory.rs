@@ -17,12 +17,13 @@ pub struct Counted {
 }
 
 /// Whatever else has to last is added here.
-pub const COUNTED: [Counted; 7] = [
+pub const COUNTED: [Counted; 8] = [
     Counted { name: "edit", key: "edit_id", from: "billing_edit" },
     Counted { name: "withdrawal", key: "edit_id", from: "billing_edit WHERE withdrawn_at IS NOT NULL" },
     Counted { name: "imported reading", key: "edit_id", from: "imported_reading" },
     Counted { name: "household change", key: "entry_id", from: "household_entry" },
     Counted { name: "tariff change", key: "entry_id", from: "tariff_entry" },
+    Counted { name: "cost change", key: "entry_id", from: "cost_entry" },
     Counted { name: "outdoor temperature", key: "TO_DAYS(day)", from: "outdoor_day" },
     Counted {
         name: "archived day",

@@ -28,6 +28,7 @@ mod archive;
 mod begun_slots;
 mod bills;
 mod clocks;
+mod counter_days;
 mod duty_pages;
 mod examine;
 mod extra;
@@ -52,9 +53,10 @@ pub use analysis::{
     AnalysedDays, FindingFilter, HeatDay, Member, Members, PlaceDay, Places, Request, Requests, Step, StoredFinding,
 };
 pub use bills::{
-    Author, BillingStore, Change, ImportedReading, MeterFacts, Page, Register, RowFilter, StatementFilter, StoredEdit,
+    Author, BillingStore, Change, ImportedReading, MeterFacts, Page, RowFilter, StatementFilter, StoredEdit,
 };
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
+pub use counter_days::Register;
 pub use examine::{Growth, ServerFacts, examine, growth};
 pub use flagged::forget_old_flags;
 pub use kept::{KeptRow, kept_telegrams};

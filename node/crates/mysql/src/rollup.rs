@@ -82,6 +82,8 @@ async fn day_rows(
         |(meter, slot, at)| Some((meter, slot, day::booked_at(samples.get(&meter)?, slot).filter(|now| *now != at)?));
     let moved = crate::late::noted(session, &requests.meters(), bounds).await?.into_iter().filter_map(moved);
     crate::late::note(session, late.chain(moved).collect()).await?;
+    let firsts = samples.iter().flat_map(|(meter, samples)| day::first_counters(*meter, samples)).collect();
+    crate::counter_days::store(session, requests.day, firsts).await?;
     let row = |(meter, samples): (u64, Vec<_>)| (meter, day::row(meter, requests.day, (begin, end), &samples));
     Ok(samples.into_iter().map(row).collect())
 }

@@ -46,6 +46,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (12, "late readings", include_str!("../../../../migrations/0012_late_readings.sql")),
     (13, "journal", include_str!("../../../../migrations/0013_journal.sql")),
     (14, "audit codes", include_str!("../../../../migrations/0014_audit_codes.sql")),
+    (15, "cost sharing", include_str!("../../../../migrations/0015_cost_sharing.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -63,6 +64,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,

@@ -85,7 +85,7 @@ impl Remark {
             | Self::NeverRead => Status::Held,
             Self::Manual { .. } | Self::ExchangeRecorded { .. } => Status::Manual,
             Self::Interpolated { .. } | Self::Unmeasured { .. } | Self::Silent { .. } => Status::Estimated,
-            Self::Event { event: Event::Rollover | Event::Exchange | Event::Reset, .. }
+            Self::Event { event: Event::Rollover | Event::Exchange | Event::Reset | Event::DueDate, .. }
             | Self::Ended { .. }
             | Self::FirstRead { .. }
             | Self::Outliers { .. }
@@ -160,6 +160,11 @@ const fn boundary(point: &Point) -> Boundary {
 /// At least one part. A meter that is not `in_service` any more has used nothing since its last reading.
 pub fn consumption(history: &History, period: (u64, u64), in_service: bool, estimator: Estimator<'_>) -> Vec<Part> {
     let (from, to) = (nearest_reading(history, period.0), nearest_reading(history, period.1));
+    // A period that begins at a due date begins with the zero, and one that ends there with the value before it.
+    let is_restart = |point: &Point| point.event == Some(Event::DueDate);
+    let restart =
+        history.points.get(history.after(from)).filter(|next| is_restart(next) && next.reading.at == from + 1);
+    let from = restart.map_or(from, |point| point.reading.at).min(to.max(from));
     let Some(first) = history.points.first().filter(|first| first.reading.at <= to) else {
         return vec![Part { remarks: vec![Remark::NeverRead], ..Part::default() }];
     };
@@ -170,7 +175,7 @@ pub fn consumption(history: &History, period: (u64, u64), in_service: bool, esti
     let begin = history.after(from).saturating_sub(1);
     for (place, point) in history.points.iter().enumerate().skip(begin).take_while(|(_, point)| point.reading.at <= to)
     {
-        if point.reading.at >= from {
+        if point.reading.at >= from && !(is_restart(point) && point.reading.at == to && from < to) {
             walk.part.extend(boundary(point), boundary(point), 0);
         }
         if !point.reading.device.is_empty() {
@@ -235,7 +240,7 @@ impl Walk<'_> {
 
     fn event(&mut self, event: Event, at: u64) {
         self.part.note(Remark::Event { event, at });
-        if matches!(event, Event::Exchange | Event::Reset) && at < self.period.1 {
+        if matches!(event, Event::Exchange | Event::Reset | Event::DueDate) && at < self.period.1 {
             let next = Part { remarks: vec![Remark::Event { event, at }], ..Part::default() };
             self.done.push(std::mem::replace(&mut self.part, next));
         }
@@ -276,7 +281,7 @@ impl Walk<'_> {
                 match reading.source {
                     Source::Installed => part.note(Remark::ExchangeRecorded { at: reading.at }),
                     Source::Manual => part.note(Remark::Manual { at: reading.at }),
-                    Source::Polled | Source::Imported => {}
+                    Source::Polled | Source::Imported | Source::DueDate | Source::Restart => {}
                 }
             }
             let first_of = |times: &[u64]| times.iter().copied().find(|at| (begin..=end).contains(at));

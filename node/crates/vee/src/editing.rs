@@ -20,7 +20,8 @@ pub struct Edits {
 
 impl Edits {
     pub fn voids(&self, reading: &Reading) -> bool {
-        !reading.source.is_manual() && self.voids.iter().any(|(from, to)| (*from..=*to).contains(&reading.at))
+        matches!(reading.source, Source::Polled | Source::Imported)
+            && self.voids.iter().any(|(from, to)| (*from..=*to).contains(&reading.at))
     }
 
     /// `readings` with both values of each exchange, in the order of time. Of several with one time, the one that counts is first.

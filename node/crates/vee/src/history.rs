@@ -22,6 +22,9 @@ pub enum Source {
     /// The first value of a new device, entered by hand.
     Installed,
     Manual,
+    /// What an allocator stored at its due date, and the zero that follows it.
+    DueDate,
+    Restart,
     #[default]
     Polled,
     Imported,
@@ -30,6 +33,11 @@ pub enum Source {
 impl Source {
     pub const fn is_manual(self) -> bool {
         matches!(self, Self::Installed | Self::Manual)
+    }
+
+    /// Whether it follows from the other readings.
+    pub const fn is_derived(self) -> bool {
+        matches!(self, Self::DueDate | Self::Restart)
     }
 }
 
@@ -42,6 +50,8 @@ pub enum Event {
     Exchange,
     /// The register began again from zero, without another serial number.
     Reset,
+    /// An allocator began its next year.
+    DueDate,
     /// The register went on in another unit. Nothing says which of the two is right.
     UnitChange,
     /// The register rose or fell by an implausible amount, and went on from there.

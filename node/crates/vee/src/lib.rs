@@ -10,6 +10,7 @@
 
 mod consumption;
 mod degree_days;
+mod due_dates;
 mod editing;
 mod estimation;
 mod history;
@@ -22,6 +23,7 @@ mod verdicts;
 
 pub use consumption::{Boundary, Part, Remark, Status, consumption};
 pub use degree_days::DegreeDays;
+pub use due_dates::{DueDates, DueValue};
 pub use editing::{Edits, Exchange};
 pub use estimation::{Estimator, Method};
 pub use history::{Event, History, Reading, Source};

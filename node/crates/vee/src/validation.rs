@@ -38,7 +38,7 @@ impl History {
 fn devices<'r>(readings: &'r [Reading]) -> Vec<&'r [Reading]> {
     let (mut devices, mut rest) = (Vec::new(), readings);
     while !rest.is_empty() {
-        let installed = rest.iter().skip(1).position(|reading| reading.source == Source::Installed);
+        let installed = rest.iter().skip(1).position(|it| matches!(it.source, Source::Installed | Source::Restart));
         let (same, _) = rest.split_at(installed.map_or(rest.len(), |place| place + 1));
         // In full where one reading has it so: two makers may use the same number.
         let mut named = "";
@@ -117,6 +117,7 @@ impl Validator {
         while let [run, next, ..] = runs
             && let Some((last, first)) = run.last().zip(next.first())
             && (is_zero(run) || run.len() == 1 && last.value > first.value && !is_zero(next))
+            && run.iter().all(|reading| reading.source != Source::Restart)
             && !self.plausible.continues(last, first)
             && self.plausible.rollover(last, first).is_none()
         {
@@ -162,6 +163,9 @@ impl Validator {
         let is_brief = self.history.tail.is_none() && first.at - before.at <= BRIEF;
         if self.history.tail == Some(Tail::Unconfirmed) {
             self.history.unconfirmed.push(before.at);
+        }
+        if first.source == Source::Restart {
+            return self.push(first, Some(Event::DueDate), 0, is_brief);
         }
         // A new device that began at zero has counted its first value since the exchange.
         let from_zero = first.value <= self.plausible.likely(&before, first) && first.value < before.value;

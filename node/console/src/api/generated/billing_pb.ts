@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file billing.proto.
  */
 export const file_billing: GenFile = /*@__PURE__*/
-  fileDesc("Cg1iaWxsaW5nLnByb3RvEg9oZWFydGguYWRtaW4udjEioAEKE0VkaXRSZWFkaW5nc1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDAoEa2luZBgCIAEoCRIPCgdjb3VudGVyGAMgASgJEgoKAmF0GAQgASgEEg0KBXVudGlsGAUgASgEEg0KBXZhbHVlGAYgASgJEhMKC2ZpcnN0X3ZhbHVlGAcgASgJEgwKBHVuaXQYCCABKAkSDgoGc2VyaWFsGAkgASgJImcKEUVkaXRSZWFkaW5nc1JlcGx5EiMKBGVkaXQYASABKAsyFS5oZWFydGguYWRtaW4udjEuRWRpdBItCgh3YXJuaW5ncxgCIAMoCzIbLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVtYXJrIvcBCgRFZGl0EgoKAmlkGAEgASgEEgwKBGtpbmQYAiABKAkSEAoIbWV0ZXJfaWQYAyABKAQSDQoFbWV0ZXIYBCABKAkSDwoHY291bnRlchgFIAEoCRIpCgR3aGF0GAYgASgLMhsuaGVhcnRoLmFkbWluLnYxLkJpbGxSZW1hcmsSDgoGYXV0aG9yGAcgASgJEg4KBnJlYXNvbhgIIAEoCRISCgplbnRlcmVkX2F0GAkgASgEEhQKDHdpdGhkcmF3bl9hdBgKIAEoBBIUCgx3aXRoZHJhd25fYnkYCyABKAkSGAoQd2l0aGRyYXduX3JlYXNvbhgMIAEoCSIhChNXaXRoZHJhd0VkaXRSZXF1ZXN0EgoKAmlkGAEgASgEIkAKEExpc3RFZGl0c1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDgoGYmVmb3JlGAIgASgEEg0KBWxpbWl0GAMgASgNIjYKDkxpc3RFZGl0c1JlcGx5EiQKBWVkaXRzGAEgAygLMhUuaGVhcnRoLmFkbWluLnYxLkVkaXQi3gIKEUltcG9ydEZpbGVSZXF1ZXN0EgwKBGtpbmQYASABKAkSDAoEZmlsZRgCIAEoDBIRCglmaWxlX25hbWUYAyABKAkSEAoIZW5jb2RpbmcYBCABKAkSDgoGc2hlZXRzGAUgAygJEkAKB2NvbHVtbnMYBiADKAsyLy5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcXVlc3QuQ29sdW1uc0VudHJ5Eg8KB2RyeV9ydW4YByABKAgSEwoLZW5lcmd5X3VuaXQYCCABKAkSEwoLdm9sdW1lX3VuaXQYCSABKAkSDAoEem9uZRgKIAEoCRINCgVtZXRlchgLIAEoCRIUCgxkZWNpbWFsX21hcmsYDCABKAkSGAoQdGVtcGVyYXR1cmVfdW5pdBgNIAEoCRouCgxDb2x1bW5zRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASLgAgoPSW1wb3J0RmlsZVJlcGx5EgwKBHJvd3MYASABKAQSDgoGc3RvcmVkGAIgASgEEikKBmVycm9ycxgDIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchITCgtlcnJvcl9jb3VudBgEIAEoBBIoCgVub3RlcxgFIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchIMCgRlZGl0GAYgASgEEhcKD3ByZXZpZXdfY29sdW1ucxgHIAMoCRIsCgdwcmV2aWV3GAggAygLMhsuaGVhcnRoLmFkbWluLnYxLlByZXZpZXdSb3cSKQoGcmFuZ2VzGAkgAygLMhkuaGVhcnRoLmFkbWluLnYxLlJvd0Vycm9yEi4KCGhlYWRpbmdzGAogAygLMhwuaGVhcnRoLmFkbWluLnYxLkxpc3RIZWFkaW5nEhUKDWtub3duX2NvbHVtbnMYCyADKAkiGwoKUHJldmlld1JvdxINCgVjZWxscxgBIAMoCSKtAQoSQXNzaWduTWV0ZXJSZXF1ZXN0Eg0KBW1ldGVyGAEgASgJEgwKBGZyb20YAiABKAkSCgoCdG8YAyABKAkSPwoGbGFiZWxzGAQgAygLMi8uaGVhcnRoLmFkbWluLnYxLkFzc2lnbk1ldGVyUmVxdWVzdC5MYWJlbHNFbnRyeRotCgtMYWJlbHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIvsBChNTZXRIb3VzZWhvbGRSZXF1ZXN0Ej4KBXBsYWNlGAEgAygLMi8uaGVhcnRoLmFkbWluLnYxLlNldEhvdXNlaG9sZFJlcXVlc3QuUGxhY2VFbnRyeRIMCgRmcm9tGAIgASgJEhQKB2FjY291bnQYAyABKAlIAIgBARIRCgRuYW1lGAQgASgJSAGIAQESEQoEYXJlYRgFIAEoCUgCiAEBEg4KBmNhbmNlbBgGIAEoCBosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCCgoIX2FjY291bnRCBwoFX25hbWVCBwoFX2FyZWEiqgEKCUhvdXNlaG9sZBI0CgVwbGFjZRgBIAMoCzIlLmhlYXJ0aC5hZG1pbi52MS5Ib3VzZWhvbGQuUGxhY2VFbnRyeRIMCgRwYXRoGAIgASgJEisKCXRlbmFuY2llcxgDIAMoCzIYLmhlYXJ0aC5hZG1pbi52MS5UZW5hbmN5GiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJQCgdUZW5hbmN5EgwKBGZyb20YASABKAkSCgoCdG8YAiABKAkSDwoHYWNjb3VudBgDIAEoCRIMCgRuYW1lGAQgASgJEgwKBGFyZWEYBSABKAkiWAoVTGlzdEhvdXNlaG9sZHNSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg4KBnNlYXJjaBgCIAEoCRIOCgZvZmZzZXQYAyABKA0SDQoFbGltaXQYBCABKA0iVAoTTGlzdEhvdXNlaG9sZHNSZXBseRIuCgpob3VzZWhvbGRzGAEgAygLMhouaGVhcnRoLmFkbWluLnYxLkhvdXNlaG9sZBINCgV0b3RhbBgCIAEoBCL8AQoGVGFyaWZmEgwKBG5hbWUYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIQCghzZWxlY3RvchgEIAEoCRIQCghjdXJyZW5jeRgFIAEoCRILCgNwZXIYBiABKAkSDQoFZml4ZWQYByABKAkSEgoKYXJlYV9wcmljZRgIIAEoCRISCgpoZWF0X3ByaWNlGAkgASgJEhUKDWNvb2xpbmdfcHJpY2UYCiABKAkSDAoEdW5pdBgLIAEoCRILCgNjYXAYDCABKAkSEgoKYWxsb2NhdGlvbhgNIAEoCRISCgVob21lcxgOIAEoBEgAiAEBQggKBl9ob21lcyIxChNSZW1vdmVUYXJpZmZSZXF1ZXN0EgwKBG5hbWUYASABKAkSDAoEZnJvbRgCIAEoCSIUChJMaXN0VGFyaWZmc1JlcXVlc3QiPAoQTGlzdFRhcmlmZnNSZXBseRIoCgd0YXJpZmZzGAEgAygLMhcuaGVhcnRoLmFkbWluLnYxLlRhcmlmZiJcCg9EcmFmdFJ1blJlcXVlc3QSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCRIQCghzZWxlY3RvchgDIAEoCRILCgNydW4YBCABKAQSEAoIY29ycmVjdHMYBSABKAQiagoNRHJhZnRQcm9ncmVzcxIKCgJpZBgBIAEoBBINCgVwaGFzZRgCIAEoCRIMCgRkb25lGAMgASgEEg0KBXRvdGFsGAQgASgEEiEKA3J1bhgFIAEoCzIULmhlYXJ0aC5hZG1pbi52MS5SdW4iPgoKUnVuUmVxdWVzdBILCgNydW4YASABKAQSDwoHdmVyc2lvbhgCIAEoBBISCgpiaWxsX2FnYWluGAMgASgIIhEKD0xpc3RSdW5zUmVxdWVzdCIzCg1MaXN0UnVuc1JlcGx5EiIKBHJ1bnMYASADKAsyFC5oZWFydGguYWRtaW4udjEuUnVuIv8BCgNSdW4SCgoCaWQYASABKAQSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIQCghzZWxlY3RvchgEIAEoCRINCgVzdGF0ZRgFIAEoCRIPCgd2ZXJzaW9uGAYgASgEEhAKCGNvcnJlY3RzGAcgASgEEhQKDGNvcnJlY3RlZF9ieRgIIAEoBBISCgpkcmFmdGVkX2J5GAkgASgJEhIKCmRyYWZ0ZWRfYXQYCiABKAQSEQoJaXNzdWVkX2J5GAsgASgJEhEKCWlzc3VlZF9hdBgMIAEoBBIqCgZ0b3RhbHMYDSABKAsyGi5oZWFydGguYWRtaW4udjEuUnVuVG90YWxzIuMDCglSdW5Ub3RhbHMSDAoEcm93cxgBIAEoBBIQCghtZWFzdXJlZBgCIAEoBBIOCgZtYW51YWwYAyABKAQSEQoJZXN0aW1hdGVkGAQgASgEEgwKBGhlbGQYBSABKAQSEgoKc3RhdGVtZW50cxgGIAEoBBIQCghwcm9ibGVtcxgHIAEoBBIPCgdjaGFuZ2VkGAggASgEEhAKCGhlYXRfa3doGAkgASgJEhMKC2Nvb2xpbmdfa3doGAogASgJEjgKB2Ftb3VudHMYCyADKAsyJy5oZWFydGguYWRtaW4udjEuUnVuVG90YWxzLkFtb3VudHNFbnRyeRIbChNoZWF0X2RpZmZlcmVuY2Vfa3doGAwgASgJEkAKC2RpZmZlcmVuY2VzGA0gAygLMisuaGVhcnRoLmFkbWluLnYxLlJ1blRvdGFscy5EaWZmZXJlbmNlc0VudHJ5EioKCGJhbGFuY2VzGA4gAygLMhguaGVhcnRoLmFkbWluLnYxLkJhbGFuY2UaLgoMQW1vdW50c0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEaMgoQRGlmZmVyZW5jZXNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIqQCCgdCYWxhbmNlEjIKBXBsYWNlGAEgAygLMiMuaGVhcnRoLmFkbWluLnYxLkJhbGFuY2UuUGxhY2VFbnRyeRIMCgRwYXRoGAIgASgJEg8KB2NvdW50ZXIYAyABKAkSEwoLbWV0ZXJlZF9rd2gYBCABKAkSEgoKYmlsbGVkX2t3aBgFIAEoCRISCgpsb3NzZXNfa3doGAYgASgJEhIKCnZhY2FudF9rd2gYByABKAkSFgoObm90X2JpbGxlZF9rd2gYCCABKAkSGQoRbm90X2JpbGxlZF9tZXRlcnMYCSADKAkSFAoMcmVwZWF0ZWRfa3doGAogASgJGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJRChNMaXN0QmFsYW5jZXNSZXF1ZXN0EgsKA3J1bhgBIAEoBBIOCgZzZWFyY2gYAiABKAkSDgoGb2Zmc2V0GAMgASgNEg0KBWxpbWl0GAQgASgNIk4KEUxpc3RCYWxhbmNlc1JlcGx5EioKCGJhbGFuY2VzGAEgAygLMhguaGVhcnRoLmFkbWluLnYxLkJhbGFuY2USDQoFdG90YWwYAiABKAQibgoSTGlzdFJ1blJvd3NSZXF1ZXN0EgsKA3J1bhgBIAEoBBIOCgZzdGF0dXMYAiABKAkSDgoGc2VhcmNoGAMgASgJEg4KBm9mZnNldBgEIAEoDRINCgVsaW1pdBgFIAEoDRIMCgR1bml0GAYgASgJIkgKEExpc3RSdW5Sb3dzUmVwbHkSJQoEcm93cxgBIAMoCzIXLmhlYXJ0aC5hZG1pbi52MS5SdW5Sb3cSDQoFdG90YWwYAiABKAQivQEKBlJ1blJvdxIlCgNyb3cYASABKAsyGC5oZWFydGguYWRtaW4udjEuQmlsbFJvdxIuCghyZWFkaW5ncxgCIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVhZGluZxIPCgdjaGFuZ2VkGAMgASgIEhoKDXByZXZpb3VzX3VzZWQYBCABKBJIAIgBARIdChVwcmV2aW91c191c2VkX2luX3VuaXQYBSABKAlCEAoOX3ByZXZpb3VzX3VzZWQinAEKC0JpbGxSZWFkaW5nEgoKAmF0GAEgASgEEg0KBXZhbHVlGAIgASgSEhUKDXZhbHVlX2luX3VuaXQYAyABKAkSEAoIaWRlbnRpdHkYBCABKAkSDgoGc291cmNlGAUgASgJEgwKBGVkaXQYBiABKAQSDwoHdmVyZGljdBgHIAEoCRINCgVmbGFncxgIIAMoCRILCgNyYXcYCSABKAwifgoQU2V0dGxlUm93UmVxdWVzdBILCgNydW4YASABKAQSEAoIbWV0ZXJfaWQYAiABKAQSDwoHY291bnRlchgDIAEoCRIMCgRwYXJ0GAQgASgNEg4KBmFjdGlvbhgFIAEoCRIOCgZhbW91bnQYBiABKAkSDAoEdW5pdBgHIAEoCSJhChVMaXN0U3RhdGVtZW50c1JlcXVlc3QSCwoDcnVuGAEgASgEEgwKBG9ubHkYAiABKAkSDgoGc2VhcmNoGAMgASgJEg4KBm9mZnNldBgEIAEoDRINCgVsaW1pdBgFIAEoDSJUChNMaXN0U3RhdGVtZW50c1JlcGx5Ei4KCnN0YXRlbWVudHMYASADKAsyGi5oZWFydGguYWRtaW4udjEuU3RhdGVtZW50Eg0KBXRvdGFsGAIgASgEIsIECglTdGF0ZW1lbnQSCwoDa2V5GAEgASgJEjQKBXBsYWNlGAIgAygLMiUuaGVhcnRoLmFkbWluLnYxLlN0YXRlbWVudC5QbGFjZUVudHJ5EgwKBHBhdGgYAyABKAkSDwoHYWNjb3VudBgEIAEoCRIMCgRuYW1lGAUgASgJEgwKBGZyb20YBiABKAkSCgoCdG8YByABKAkSDAoEZGF5cxgIIAEoDRIMCgRhcmVhGAkgASgJEhAKCGhlYXRfa3doGAogASgJEhMKC2Nvb2xpbmdfa3doGAsgASgJEg4KBnN0YXR1cxgMIAEoCRIoCgdjaGFyZ2VzGA0gAygLMhcuaGVhcnRoLmFkbWluLnYxLkNoYXJnZRIQCghjdXJyZW5jeRgOIAEoCRIOCgZhbW91bnQYDyABKAkSLQoIcHJvYmxlbXMYECADKAsyGy5oZWFydGguYWRtaW4udjEuQmlsbFJlbWFyaxIRCgltZXRlcl9pZHMYESADKAQSDwoHY2hhbmdlZBgSIAEoCBIZChFwcmV2aW91c19oZWF0X2t3aBgTIAEoCRIXCg9wcmV2aW91c19hbW91bnQYFCABKAkSGwoTaGVhdF9kaWZmZXJlbmNlX2t3aBgVIAEoCRISCgpkaWZmZXJlbmNlGBYgASgJEiYKBnNoYXJlcxgXIAMoCzIWLmhlYXJ0aC5hZG1pbi52MS5TaGFyZRosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEinQEKBkNoYXJnZRIMCgRpdGVtGAEgASgJEg4KBnRhcmlmZhgCIAEoCRIMCgRmcm9tGAMgASgJEgoKAnRvGAQgASgJEhAKCHF1YW50aXR5GAUgASgJEgwKBHVuaXQYBiABKAkSDQoFcHJpY2UYByABKAkSDwoHcGVyaW9kcxgIIAEoCRILCgNwZXIYCSABKAkSDgoGYW1vdW50GAogASgJIowBCgVTaGFyZRIPCgdjb3VudGVyGAEgASgJEgwKBGZyb20YAiABKAkSCgoCdG8YAyABKAkSCgoCYnkYBCABKAkSFAoMYnVpbGRpbmdfa3doGAUgASgJEg4KBndlaWdodBgGIAEoCRITCgthbGxfd2VpZ2h0cxgHIAEoCRIRCglzaGFyZV9rd2gYCCABKAkifgoURXhwbGFpbkFtb3VudFJlcXVlc3QSCwoDcnVuGAEgASgEEg0KBW1ldGVyGAIgASgJEhEKCXN0YXRlbWVudBgDIAEoCRIMCgRmcm9tGAQgASgJEgoKAnRvGAUgASgJEg8KB2NvdW50ZXIYBiABKAkSDAoEdW5pdBgHIAEoCSJwCgtFeHBsYW5hdGlvbhIuCgpzdGF0ZW1lbnRzGAEgAygLMhouaGVhcnRoLmFkbWluLnYxLlN0YXRlbWVudBIxCgZtZXRlcnMYAiADKAsyIS5oZWFydGguYWRtaW4udjEuTWV0ZXJFeHBsYW5hdGlvbiLMAQoQTWV0ZXJFeHBsYW5hdGlvbhIQCghtZXRlcl9pZBgBIAEoBBINCgVtZXRlchgCIAEoCRIPCgdjb3VudGVyGAMgASgJEgwKBHVuaXQYBCABKAkSJQoEcm93cxgFIAMoCzIXLmhlYXJ0aC5hZG1pbi52MS5SdW5Sb3cSKwoFY3VydmUYBiADKAsyHC5oZWFydGguYWRtaW4udjEuQmlsbFJlYWRpbmcSJAoFZWRpdHMYByADKAsyFS5oZWFydGguYWRtaW4udjEuRWRpdCJ8ChBFeHBvcnRSdW5SZXF1ZXN0EgsKA3J1bhgBIAEoBBIOCgZmb3JtYXQYAiABKAkSDQoFdGFibGUYAyABKAkSEAoIbGFuZ3VhZ2UYBCABKAkSEQoJc3RhdGVtZW50GAUgASgJEhcKD2J5dGVfb3JkZXJfbWFyaxgGIAEoCDKKDgoHQmlsbGluZxJeCgxFZGl0UmVhZGluZ3MSJC5oZWFydGguYWRtaW4udjEuRWRpdFJlYWRpbmdzUmVxdWVzdBoiLmhlYXJ0aC5hZG1pbi52MS5FZGl0UmVhZGluZ3NSZXBseSIEgM4YAxJRCgxXaXRoZHJhd0VkaXQSJC5oZWFydGguYWRtaW4udjEuV2l0aGRyYXdFZGl0UmVxdWVzdBoVLmhlYXJ0aC5hZG1pbi52MS5FZGl0IgSAzhgDElUKCUxpc3RFZGl0cxIhLmhlYXJ0aC5hZG1pbi52MS5MaXN0RWRpdHNSZXF1ZXN0Gh8uaGVhcnRoLmFkbWluLnYxLkxpc3RFZGl0c1JlcGx5IgSAzhgCElgKCkltcG9ydEZpbGUSIi5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcXVlc3QaIC5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcGx5IgSAzhgEEk8KC0Fzc2lnbk1ldGVyEiMuaGVhcnRoLmFkbWluLnYxLkFzc2lnbk1ldGVyUmVxdWVzdBoVLmhlYXJ0aC5hZG1pbi52MS5FZGl0IgSAzhgEElYKDFNldEhvdXNlaG9sZBIkLmhlYXJ0aC5hZG1pbi52MS5TZXRIb3VzZWhvbGRSZXF1ZXN0GhouaGVhcnRoLmFkbWluLnYxLkhvdXNlaG9sZCIEgM4YBBJkCg5MaXN0SG91c2Vob2xkcxImLmhlYXJ0aC5hZG1pbi52MS5MaXN0SG91c2Vob2xkc1JlcXVlc3QaJC5oZWFydGguYWRtaW4udjEuTGlzdEhvdXNlaG9sZHNSZXBseSIEgM4YAhJDCglTZXRUYXJpZmYSFy5oZWFydGguYWRtaW4udjEuVGFyaWZmGhcuaGVhcnRoLmFkbWluLnYxLlRhcmlmZiIEgM4YBBJTCgxSZW1vdmVUYXJpZmYSJC5oZWFydGguYWRtaW4udjEuUmVtb3ZlVGFyaWZmUmVxdWVzdBoXLmhlYXJ0aC5hZG1pbi52MS5UYXJpZmYiBIDOGAQSWwoLTGlzdFRhcmlmZnMSIy5oZWFydGguYWRtaW4udjEuTGlzdFRhcmlmZnNSZXF1ZXN0GiEuaGVhcnRoLmFkbWluLnYxLkxpc3RUYXJpZmZzUmVwbHkiBIDOGAISVAoIRHJhZnRSdW4SIC5oZWFydGguYWRtaW4udjEuRHJhZnRSdW5SZXF1ZXN0Gh4uaGVhcnRoLmFkbWluLnYxLkRyYWZ0UHJvZ3Jlc3MiBIDOGAMwARJSCghMaXN0UnVucxIgLmhlYXJ0aC5hZG1pbi52MS5MaXN0UnVuc1JlcXVlc3QaHi5oZWFydGguYWRtaW4udjEuTGlzdFJ1bnNSZXBseSIEgM4YAhJBCgZHZXRSdW4SGy5oZWFydGguYWRtaW4udjEuUnVuUmVxdWVzdBoULmhlYXJ0aC5hZG1pbi52MS5SdW4iBIDOGAISWwoLTGlzdFJ1blJvd3MSIy5oZWFydGguYWRtaW4udjEuTGlzdFJ1blJvd3NSZXF1ZXN0GiEuaGVhcnRoLmFkbWluLnYxLkxpc3RSdW5Sb3dzUmVwbHkiBIDOGAISZAoOTGlzdFN0YXRlbWVudHMSJi5oZWFydGguYWRtaW4udjEuTGlzdFN0YXRlbWVudHNSZXF1ZXN0GiQuaGVhcnRoLmFkbWluLnYxLkxpc3RTdGF0ZW1lbnRzUmVwbHkiBIDOGAISXgoMTGlzdEJhbGFuY2VzEiQuaGVhcnRoLmFkbWluLnYxLkxpc3RCYWxhbmNlc1JlcXVlc3QaIi5oZWFydGguYWRtaW4udjEuTGlzdEJhbGFuY2VzUmVwbHkiBIDOGAISSgoJU2V0dGxlUm93EiEuaGVhcnRoLmFkbWluLnYxLlNldHRsZVJvd1JlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgDEkMKCElzc3VlUnVuEhsuaGVhcnRoLmFkbWluLnYxLlJ1blJlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgEEkUKCkRpc2NhcmRSdW4SGy5oZWFydGguYWRtaW4udjEuUnVuUmVxdWVzdBoULmhlYXJ0aC5hZG1pbi52MS5SdW4iBIDOGAMSWgoNRXhwbGFpbkFtb3VudBIlLmhlYXJ0aC5hZG1pbi52MS5FeHBsYWluQW1vdW50UmVxdWVzdBocLmhlYXJ0aC5hZG1pbi52MS5FeHBsYW5hdGlvbiIEgM4YAhJRCglFeHBvcnRSdW4SIS5oZWFydGguYWRtaW4udjEuRXhwb3J0UnVuUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5MaXN0UGFydCIEgM4YAjABYgZwcm90bzM", [file_admin, file_rules]);
+  fileDesc("Cg1iaWxsaW5nLnByb3RvEg9oZWFydGguYWRtaW4udjEioAEKE0VkaXRSZWFkaW5nc1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDAoEa2luZBgCIAEoCRIPCgdjb3VudGVyGAMgASgJEgoKAmF0GAQgASgEEg0KBXVudGlsGAUgASgEEg0KBXZhbHVlGAYgASgJEhMKC2ZpcnN0X3ZhbHVlGAcgASgJEgwKBHVuaXQYCCABKAkSDgoGc2VyaWFsGAkgASgJImcKEUVkaXRSZWFkaW5nc1JlcGx5EiMKBGVkaXQYASABKAsyFS5oZWFydGguYWRtaW4udjEuRWRpdBItCgh3YXJuaW5ncxgCIAMoCzIbLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVtYXJrIvcBCgRFZGl0EgoKAmlkGAEgASgEEgwKBGtpbmQYAiABKAkSEAoIbWV0ZXJfaWQYAyABKAQSDQoFbWV0ZXIYBCABKAkSDwoHY291bnRlchgFIAEoCRIpCgR3aGF0GAYgASgLMhsuaGVhcnRoLmFkbWluLnYxLkJpbGxSZW1hcmsSDgoGYXV0aG9yGAcgASgJEg4KBnJlYXNvbhgIIAEoCRISCgplbnRlcmVkX2F0GAkgASgEEhQKDHdpdGhkcmF3bl9hdBgKIAEoBBIUCgx3aXRoZHJhd25fYnkYCyABKAkSGAoQd2l0aGRyYXduX3JlYXNvbhgMIAEoCSIhChNXaXRoZHJhd0VkaXRSZXF1ZXN0EgoKAmlkGAEgASgEIkAKEExpc3RFZGl0c1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDgoGYmVmb3JlGAIgASgEEg0KBWxpbWl0GAMgASgNIjYKDkxpc3RFZGl0c1JlcGx5EiQKBWVkaXRzGAEgAygLMhUuaGVhcnRoLmFkbWluLnYxLkVkaXQi3gIKEUltcG9ydEZpbGVSZXF1ZXN0EgwKBGtpbmQYASABKAkSDAoEZmlsZRgCIAEoDBIRCglmaWxlX25hbWUYAyABKAkSEAoIZW5jb2RpbmcYBCABKAkSDgoGc2hlZXRzGAUgAygJEkAKB2NvbHVtbnMYBiADKAsyLy5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcXVlc3QuQ29sdW1uc0VudHJ5Eg8KB2RyeV9ydW4YByABKAgSEwoLZW5lcmd5X3VuaXQYCCABKAkSEwoLdm9sdW1lX3VuaXQYCSABKAkSDAoEem9uZRgKIAEoCRINCgVtZXRlchgLIAEoCRIUCgxkZWNpbWFsX21hcmsYDCABKAkSGAoQdGVtcGVyYXR1cmVfdW5pdBgNIAEoCRouCgxDb2x1bW5zRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASLgAgoPSW1wb3J0RmlsZVJlcGx5EgwKBHJvd3MYASABKAQSDgoGc3RvcmVkGAIgASgEEikKBmVycm9ycxgDIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchITCgtlcnJvcl9jb3VudBgEIAEoBBIoCgVub3RlcxgFIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchIMCgRlZGl0GAYgASgEEhcKD3ByZXZpZXdfY29sdW1ucxgHIAMoCRIsCgdwcmV2aWV3GAggAygLMhsuaGVhcnRoLmFkbWluLnYxLlByZXZpZXdSb3cSKQoGcmFuZ2VzGAkgAygLMhkuaGVhcnRoLmFkbWluLnYxLlJvd0Vycm9yEi4KCGhlYWRpbmdzGAogAygLMhwuaGVhcnRoLmFkbWluLnYxLkxpc3RIZWFkaW5nEhUKDWtub3duX2NvbHVtbnMYCyADKAkiGwoKUHJldmlld1JvdxINCgVjZWxscxgBIAMoCSKtAQoSQXNzaWduTWV0ZXJSZXF1ZXN0Eg0KBW1ldGVyGAEgASgJEgwKBGZyb20YAiABKAkSCgoCdG8YAyABKAkSPwoGbGFiZWxzGAQgAygLMi8uaGVhcnRoLmFkbWluLnYxLkFzc2lnbk1ldGVyUmVxdWVzdC5MYWJlbHNFbnRyeRotCgtMYWJlbHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIvsBChNTZXRIb3VzZWhvbGRSZXF1ZXN0Ej4KBXBsYWNlGAEgAygLMi8uaGVhcnRoLmFkbWluLnYxLlNldEhvdXNlaG9sZFJlcXVlc3QuUGxhY2VFbnRyeRIMCgRmcm9tGAIgASgJEhQKB2FjY291bnQYAyABKAlIAIgBARIRCgRuYW1lGAQgASgJSAGIAQESEQoEYXJlYRgFIAEoCUgCiAEBEg4KBmNhbmNlbBgGIAEoCBosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCCgoIX2FjY291bnRCBwoFX25hbWVCBwoFX2FyZWEiqgEKCUhvdXNlaG9sZBI0CgVwbGFjZRgBIAMoCzIlLmhlYXJ0aC5hZG1pbi52MS5Ib3VzZWhvbGQuUGxhY2VFbnRyeRIMCgRwYXRoGAIgASgJEisKCXRlbmFuY2llcxgDIAMoCzIYLmhlYXJ0aC5hZG1pbi52MS5UZW5hbmN5GiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJQCgdUZW5hbmN5EgwKBGZyb20YASABKAkSCgoCdG8YAiABKAkSDwoHYWNjb3VudBgDIAEoCRIMCgRuYW1lGAQgASgJEgwKBGFyZWEYBSABKAkiWAoVTGlzdEhvdXNlaG9sZHNSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg4KBnNlYXJjaBgCIAEoCRIOCgZvZmZzZXQYAyABKA0SDQoFbGltaXQYBCABKA0iVAoTTGlzdEhvdXNlaG9sZHNSZXBseRIuCgpob3VzZWhvbGRzGAEgAygLMhouaGVhcnRoLmFkbWluLnYxLkhvdXNlaG9sZBINCgV0b3RhbBgCIAEoBCLtAgoGVGFyaWZmEgwKBG5hbWUYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIQCghzZWxlY3RvchgEIAEoCRIQCghjdXJyZW5jeRgFIAEoCRILCgNwZXIYBiABKAkSDQoFZml4ZWQYByABKAkSEgoKYXJlYV9wcmljZRgIIAEoCRISCgpoZWF0X3ByaWNlGAkgASgJEhUKDWNvb2xpbmdfcHJpY2UYCiABKAkSDAoEdW5pdBgLIAEoCRILCgNjYXAYDCABKAkSEgoKYWxsb2NhdGlvbhgNIAEoCRISCgVob21lcxgOIAEoBEgAiAEBEg4KBnByZXNldBgPIAEoCRIxCgVydWxlcxgQIAMoCzIiLmhlYXJ0aC5hZG1pbi52MS5UYXJpZmYuUnVsZXNFbnRyeRosCgpSdWxlc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCCAoGX2hvbWVzIjEKE1JlbW92ZVRhcmlmZlJlcXVlc3QSDAoEbmFtZRgBIAEoCRIMCgRmcm9tGAIgASgJIhQKEkxpc3RUYXJpZmZzUmVxdWVzdCI8ChBMaXN0VGFyaWZmc1JlcGx5EigKB3RhcmlmZnMYASADKAsyFy5oZWFydGguYWRtaW4udjEuVGFyaWZmIssBCgRDb3N0Ei8KBXBsYWNlGAEgAygLMiAuaGVhcnRoLmFkbWluLnYxLkNvc3QuUGxhY2VFbnRyeRIMCgRwYXRoGAIgASgJEgwKBG5hbWUYAyABKAkSDAoEZnJvbRgEIAEoCRIKCgJ0bxgFIAEoCRIMCgRwYXJ0GAYgASgJEhAKCGN1cnJlbmN5GAcgASgJEg4KBmFtb3VudBgIIAEoCRosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEimwEKEVJlbW92ZUNvc3RSZXF1ZXN0EjwKBXBsYWNlGAEgAygLMi0uaGVhcnRoLmFkbWluLnYxLlJlbW92ZUNvc3RSZXF1ZXN0LlBsYWNlRW50cnkSDAoEbmFtZRgCIAEoCRIMCgRmcm9tGAMgASgJGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJTChBMaXN0Q29zdHNSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg4KBnNlYXJjaBgCIAEoCRIOCgZvZmZzZXQYAyABKA0SDQoFbGltaXQYBCABKA0iRQoOTGlzdENvc3RzUmVwbHkSJAoFY29zdHMYASADKAsyFS5oZWFydGguYWRtaW4udjEuQ29zdBINCgV0b3RhbBgCIAEoBCJcCg9EcmFmdFJ1blJlcXVlc3QSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCRIQCghzZWxlY3RvchgDIAEoCRILCgNydW4YBCABKAQSEAoIY29ycmVjdHMYBSABKAQiagoNRHJhZnRQcm9ncmVzcxIKCgJpZBgBIAEoBBINCgVwaGFzZRgCIAEoCRIMCgRkb25lGAMgASgEEg0KBXRvdGFsGAQgASgEEiEKA3J1bhgFIAEoCzIULmhlYXJ0aC5hZG1pbi52MS5SdW4iPgoKUnVuUmVxdWVzdBILCgNydW4YASABKAQSDwoHdmVyc2lvbhgCIAEoBBISCgpiaWxsX2FnYWluGAMgASgIIhEKD0xpc3RSdW5zUmVxdWVzdCIzCg1MaXN0UnVuc1JlcGx5EiIKBHJ1bnMYASADKAsyFC5oZWFydGguYWRtaW4udjEuUnVuIv8BCgNSdW4SCgoCaWQYASABKAQSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIQCghzZWxlY3RvchgEIAEoCRINCgVzdGF0ZRgFIAEoCRIPCgd2ZXJzaW9uGAYgASgEEhAKCGNvcnJlY3RzGAcgASgEEhQKDGNvcnJlY3RlZF9ieRgIIAEoBBISCgpkcmFmdGVkX2J5GAkgASgJEhIKCmRyYWZ0ZWRfYXQYCiABKAQSEQoJaXNzdWVkX2J5GAsgASgJEhEKCWlzc3VlZF9hdBgMIAEoBBIqCgZ0b3RhbHMYDSABKAsyGi5oZWFydGguYWRtaW4udjEuUnVuVG90YWxzIuMDCglSdW5Ub3RhbHMSDAoEcm93cxgBIAEoBBIQCghtZWFzdXJlZBgCIAEoBBIOCgZtYW51YWwYAyABKAQSEQoJZXN0aW1hdGVkGAQgASgEEgwKBGhlbGQYBSABKAQSEgoKc3RhdGVtZW50cxgGIAEoBBIQCghwcm9ibGVtcxgHIAEoBBIPCgdjaGFuZ2VkGAggASgEEhAKCGhlYXRfa3doGAkgASgJEhMKC2Nvb2xpbmdfa3doGAogASgJEjgKB2Ftb3VudHMYCyADKAsyJy5oZWFydGguYWRtaW4udjEuUnVuVG90YWxzLkFtb3VudHNFbnRyeRIbChNoZWF0X2RpZmZlcmVuY2Vfa3doGAwgASgJEkAKC2RpZmZlcmVuY2VzGA0gAygLMisuaGVhcnRoLmFkbWluLnYxLlJ1blRvdGFscy5EaWZmZXJlbmNlc0VudHJ5EioKCGJhbGFuY2VzGA4gAygLMhguaGVhcnRoLmFkbWluLnYxLkJhbGFuY2UaLgoMQW1vdW50c0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEaMgoQRGlmZmVyZW5jZXNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIqQCCgdCYWxhbmNlEjIKBXBsYWNlGAEgAygLMiMuaGVhcnRoLmFkbWluLnYxLkJhbGFuY2UuUGxhY2VFbnRyeRIMCgRwYXRoGAIgASgJEg8KB2NvdW50ZXIYAyABKAkSEwoLbWV0ZXJlZF9rd2gYBCABKAkSEgoKYmlsbGVkX2t3aBgFIAEoCRISCgpsb3NzZXNfa3doGAYgASgJEhIKCnZhY2FudF9rd2gYByABKAkSFgoObm90X2JpbGxlZF9rd2gYCCABKAkSGQoRbm90X2JpbGxlZF9tZXRlcnMYCSADKAkSFAoMcmVwZWF0ZWRfa3doGAogASgJGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJRChNMaXN0QmFsYW5jZXNSZXF1ZXN0EgsKA3J1bhgBIAEoBBIOCgZzZWFyY2gYAiABKAkSDgoGb2Zmc2V0GAMgASgNEg0KBWxpbWl0GAQgASgNIk4KEUxpc3RCYWxhbmNlc1JlcGx5EioKCGJhbGFuY2VzGAEgAygLMhguaGVhcnRoLmFkbWluLnYxLkJhbGFuY2USDQoFdG90YWwYAiABKAQibgoSTGlzdFJ1blJvd3NSZXF1ZXN0EgsKA3J1bhgBIAEoBBIOCgZzdGF0dXMYAiABKAkSDgoGc2VhcmNoGAMgASgJEg4KBm9mZnNldBgEIAEoDRINCgVsaW1pdBgFIAEoDRIMCgR1bml0GAYgASgJIkgKEExpc3RSdW5Sb3dzUmVwbHkSJQoEcm93cxgBIAMoCzIXLmhlYXJ0aC5hZG1pbi52MS5SdW5Sb3cSDQoFdG90YWwYAiABKAQivQEKBlJ1blJvdxIlCgNyb3cYASABKAsyGC5oZWFydGguYWRtaW4udjEuQmlsbFJvdxIuCghyZWFkaW5ncxgCIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVhZGluZxIPCgdjaGFuZ2VkGAMgASgIEhoKDXByZXZpb3VzX3VzZWQYBCABKBJIAIgBARIdChVwcmV2aW91c191c2VkX2luX3VuaXQYBSABKAlCEAoOX3ByZXZpb3VzX3VzZWQinAEKC0JpbGxSZWFkaW5nEgoKAmF0GAEgASgEEg0KBXZhbHVlGAIgASgSEhUKDXZhbHVlX2luX3VuaXQYAyABKAkSEAoIaWRlbnRpdHkYBCABKAkSDgoGc291cmNlGAUgASgJEgwKBGVkaXQYBiABKAQSDwoHdmVyZGljdBgHIAEoCRINCgVmbGFncxgIIAMoCRILCgNyYXcYCSABKAwifgoQU2V0dGxlUm93UmVxdWVzdBILCgNydW4YASABKAQSEAoIbWV0ZXJfaWQYAiABKAQSDwoHY291bnRlchgDIAEoCRIMCgRwYXJ0GAQgASgNEg4KBmFjdGlvbhgFIAEoCRIOCgZhbW91bnQYBiABKAkSDAoEdW5pdBgHIAEoCSJhChVMaXN0U3RhdGVtZW50c1JlcXVlc3QSCwoDcnVuGAEgASgEEgwKBG9ubHkYAiABKAkSDgoGc2VhcmNoGAMgASgJEg4KBm9mZnNldBgEIAEoDRINCgVsaW1pdBgFIAEoDSJUChNMaXN0U3RhdGVtZW50c1JlcGx5Ei4KCnN0YXRlbWVudHMYASADKAsyGi5oZWFydGguYWRtaW4udjEuU3RhdGVtZW50Eg0KBXRvdGFsGAIgASgEIvEECglTdGF0ZW1lbnQSCwoDa2V5GAEgASgJEjQKBXBsYWNlGAIgAygLMiUuaGVhcnRoLmFkbWluLnYxLlN0YXRlbWVudC5QbGFjZUVudHJ5EgwKBHBhdGgYAyABKAkSDwoHYWNjb3VudBgEIAEoCRIMCgRuYW1lGAUgASgJEgwKBGZyb20YBiABKAkSCgoCdG8YByABKAkSDAoEZGF5cxgIIAEoDRIMCgRhcmVhGAkgASgJEhAKCGhlYXRfa3doGAogASgJEhMKC2Nvb2xpbmdfa3doGAsgASgJEg4KBnN0YXR1cxgMIAEoCRIoCgdjaGFyZ2VzGA0gAygLMhcuaGVhcnRoLmFkbWluLnYxLkNoYXJnZRIQCghjdXJyZW5jeRgOIAEoCRIOCgZhbW91bnQYDyABKAkSLQoIcHJvYmxlbXMYECADKAsyGy5oZWFydGguYWRtaW4udjEuQmlsbFJlbWFyaxIRCgltZXRlcl9pZHMYESADKAQSDwoHY2hhbmdlZBgSIAEoCBIZChFwcmV2aW91c19oZWF0X2t3aBgTIAEoCRIXCg9wcmV2aW91c19hbW91bnQYFCABKAkSGwoTaGVhdF9kaWZmZXJlbmNlX2t3aBgVIAEoCRISCgpkaWZmZXJlbmNlGBYgASgJEiYKBnNoYXJlcxgXIAMoCzIWLmhlYXJ0aC5hZG1pbi52MS5TaGFyZRItCgdzaGFyaW5nGBggASgLMhwuaGVhcnRoLmFkbWluLnYxLkNvc3RTaGFyaW5nGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASLyAQoLQ29zdFNoYXJpbmcSKAoHY2hhcmdlcxgBIAMoCzIXLmhlYXJ0aC5hZG1pbi52MS5DaGFyZ2USJAoFY29zdHMYAiADKAsyFS5oZWFydGguYWRtaW4udjEuQ29zdBINCgV0b3RhbBgDIAEoCRIQCghoZWF0X2t3aBgEIAEoCRIVCg1ob3Rfd2F0ZXJfa3doGAUgASgJEhQKDGhvdF93YXRlcl9ieRgGIAEoCRIZChFob3Rfd2F0ZXJfZm9ybXVsYRgHIAEoCRIqCgVwYXJ0cxgIIAMoCzIbLmhlYXJ0aC5hZG1pbi52MS5TaGFyZWRQYXJ0ItUBCgpTaGFyZWRQYXJ0EgwKBHBhcnQYASABKAkSDQoFam9pbnQYAiABKAkSCwoDa3doGAMgASgJEhAKCG9mX2pvaW50GAQgASgJEgsKA293bhgFIAEoCRIOCgZhbW91bnQYBiABKAkSEwoLdXNlX3BlcmNlbnQYByABKAkSDgoGYnlfdXNlGAggASgJEg8KB2J5X2FyZWEYCSABKAkSHgoWZXN0aW1hdGVkX2FyZWFfcGVyY2VudBgKIAEoCRIYChBpc19ieV9hcmVhX2Fsb25lGAsgASgIIu8BCgZDaGFyZ2USDAoEaXRlbRgBIAEoCRIOCgZ0YXJpZmYYAiABKAkSDAoEZnJvbRgDIAEoCRIKCgJ0bxgEIAEoCRIQCghxdWFudGl0eRgFIAEoCRIMCgR1bml0GAYgASgJEg0KBXByaWNlGAcgASgJEg8KB3BlcmlvZHMYCCABKAkSCwoDcGVyGAkgASgJEg4KBmFtb3VudBgKIAEoCRIMCgRwb29sGAsgASgJEhQKDGFsbF9xdWFudGl0eRgMIAEoCRIsCgdyZW1hcmtzGA0gAygLMhsuaGVhcnRoLmFkbWluLnYxLkJpbGxSZW1hcmsijAEKBVNoYXJlEg8KB2NvdW50ZXIYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIKCgJieRgEIAEoCRIUCgxidWlsZGluZ19rd2gYBSABKAkSDgoGd2VpZ2h0GAYgASgJEhMKC2FsbF93ZWlnaHRzGAcgASgJEhEKCXNoYXJlX2t3aBgIIAEoCSJ+ChRFeHBsYWluQW1vdW50UmVxdWVzdBILCgNydW4YASABKAQSDQoFbWV0ZXIYAiABKAkSEQoJc3RhdGVtZW50GAMgASgJEgwKBGZyb20YBCABKAkSCgoCdG8YBSABKAkSDwoHY291bnRlchgGIAEoCRIMCgR1bml0GAcgASgJInAKC0V4cGxhbmF0aW9uEi4KCnN0YXRlbWVudHMYASADKAsyGi5oZWFydGguYWRtaW4udjEuU3RhdGVtZW50EjEKBm1ldGVycxgCIAMoCzIhLmhlYXJ0aC5hZG1pbi52MS5NZXRlckV4cGxhbmF0aW9uIswBChBNZXRlckV4cGxhbmF0aW9uEhAKCG1ldGVyX2lkGAEgASgEEg0KBW1ldGVyGAIgASgJEg8KB2NvdW50ZXIYAyABKAkSDAoEdW5pdBgEIAEoCRIlCgRyb3dzGAUgAygLMhcuaGVhcnRoLmFkbWluLnYxLlJ1blJvdxIrCgVjdXJ2ZRgGIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVhZGluZxIkCgVlZGl0cxgHIAMoCzIVLmhlYXJ0aC5hZG1pbi52MS5FZGl0InwKEEV4cG9ydFJ1blJlcXVlc3QSCwoDcnVuGAEgASgEEg4KBmZvcm1hdBgCIAEoCRINCgV0YWJsZRgDIAEoCRIQCghsYW5ndWFnZRgEIAEoCRIRCglzdGF0ZW1lbnQYBSABKAkSFwoPYnl0ZV9vcmRlcl9tYXJrGAYgASgIMu8PCgdCaWxsaW5nEl4KDEVkaXRSZWFkaW5ncxIkLmhlYXJ0aC5hZG1pbi52MS5FZGl0UmVhZGluZ3NSZXF1ZXN0GiIuaGVhcnRoLmFkbWluLnYxLkVkaXRSZWFkaW5nc1JlcGx5IgSAzhgDElEKDFdpdGhkcmF3RWRpdBIkLmhlYXJ0aC5hZG1pbi52MS5XaXRoZHJhd0VkaXRSZXF1ZXN0GhUuaGVhcnRoLmFkbWluLnYxLkVkaXQiBIDOGAMSVQoJTGlzdEVkaXRzEiEuaGVhcnRoLmFkbWluLnYxLkxpc3RFZGl0c1JlcXVlc3QaHy5oZWFydGguYWRtaW4udjEuTGlzdEVkaXRzUmVwbHkiBIDOGAISWAoKSW1wb3J0RmlsZRIiLmhlYXJ0aC5hZG1pbi52MS5JbXBvcnRGaWxlUmVxdWVzdBogLmhlYXJ0aC5hZG1pbi52MS5JbXBvcnRGaWxlUmVwbHkiBIDOGAQSTwoLQXNzaWduTWV0ZXISIy5oZWFydGguYWRtaW4udjEuQXNzaWduTWV0ZXJSZXF1ZXN0GhUuaGVhcnRoLmFkbWluLnYxLkVkaXQiBIDOGAQSVgoMU2V0SG91c2Vob2xkEiQuaGVhcnRoLmFkbWluLnYxLlNldEhvdXNlaG9sZFJlcXVlc3QaGi5oZWFydGguYWRtaW4udjEuSG91c2Vob2xkIgSAzhgEEmQKDkxpc3RIb3VzZWhvbGRzEiYuaGVhcnRoLmFkbWluLnYxLkxpc3RIb3VzZWhvbGRzUmVxdWVzdBokLmhlYXJ0aC5hZG1pbi52MS5MaXN0SG91c2Vob2xkc1JlcGx5IgSAzhgCEkMKCVNldFRhcmlmZhIXLmhlYXJ0aC5hZG1pbi52MS5UYXJpZmYaFy5oZWFydGguYWRtaW4udjEuVGFyaWZmIgSAzhgEElMKDFJlbW92ZVRhcmlmZhIkLmhlYXJ0aC5hZG1pbi52MS5SZW1vdmVUYXJpZmZSZXF1ZXN0GhcuaGVhcnRoLmFkbWluLnYxLlRhcmlmZiIEgM4YBBJbCgtMaXN0VGFyaWZmcxIjLmhlYXJ0aC5hZG1pbi52MS5MaXN0VGFyaWZmc1JlcXVlc3QaIS5oZWFydGguYWRtaW4udjEuTGlzdFRhcmlmZnNSZXBseSIEgM4YAhI9CgdTZXRDb3N0EhUuaGVhcnRoLmFkbWluLnYxLkNvc3QaFS5oZWFydGguYWRtaW4udjEuQ29zdCIEgM4YBBJNCgpSZW1vdmVDb3N0EiIuaGVhcnRoLmFkbWluLnYxLlJlbW92ZUNvc3RSZXF1ZXN0GhUuaGVhcnRoLmFkbWluLnYxLkNvc3QiBIDOGAQSVQoJTGlzdENvc3RzEiEuaGVhcnRoLmFkbWluLnYxLkxpc3RDb3N0c1JlcXVlc3QaHy5oZWFydGguYWRtaW4udjEuTGlzdENvc3RzUmVwbHkiBIDOGAISVAoIRHJhZnRSdW4SIC5oZWFydGguYWRtaW4udjEuRHJhZnRSdW5SZXF1ZXN0Gh4uaGVhcnRoLmFkbWluLnYxLkRyYWZ0UHJvZ3Jlc3MiBIDOGAMwARJSCghMaXN0UnVucxIgLmhlYXJ0aC5hZG1pbi52MS5MaXN0UnVuc1JlcXVlc3QaHi5oZWFydGguYWRtaW4udjEuTGlzdFJ1bnNSZXBseSIEgM4YAhJBCgZHZXRSdW4SGy5oZWFydGguYWRtaW4udjEuUnVuUmVxdWVzdBoULmhlYXJ0aC5hZG1pbi52MS5SdW4iBIDOGAISWwoLTGlzdFJ1blJvd3MSIy5oZWFydGguYWRtaW4udjEuTGlzdFJ1blJvd3NSZXF1ZXN0GiEuaGVhcnRoLmFkbWluLnYxLkxpc3RSdW5Sb3dzUmVwbHkiBIDOGAISZAoOTGlzdFN0YXRlbWVudHMSJi5oZWFydGguYWRtaW4udjEuTGlzdFN0YXRlbWVudHNSZXF1ZXN0GiQuaGVhcnRoLmFkbWluLnYxLkxpc3RTdGF0ZW1lbnRzUmVwbHkiBIDOGAISXgoMTGlzdEJhbGFuY2VzEiQuaGVhcnRoLmFkbWluLnYxLkxpc3RCYWxhbmNlc1JlcXVlc3QaIi5oZWFydGguYWRtaW4udjEuTGlzdEJhbGFuY2VzUmVwbHkiBIDOGAISSgoJU2V0dGxlUm93EiEuaGVhcnRoLmFkbWluLnYxLlNldHRsZVJvd1JlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgDEkMKCElzc3VlUnVuEhsuaGVhcnRoLmFkbWluLnYxLlJ1blJlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgEEkUKCkRpc2NhcmRSdW4SGy5oZWFydGguYWRtaW4udjEuUnVuUmVxdWVzdBoULmhlYXJ0aC5hZG1pbi52MS5SdW4iBIDOGAMSWgoNRXhwbGFpbkFtb3VudBIlLmhlYXJ0aC5hZG1pbi52MS5FeHBsYWluQW1vdW50UmVxdWVzdBocLmhlYXJ0aC5hZG1pbi52MS5FeHBsYW5hdGlvbiIEgM4YAhJRCglFeHBvcnRSdW4SIS5oZWFydGguYWRtaW4udjEuRXhwb3J0UnVuUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5MaXN0UGFydCIEgM4YAjABYgZwcm90bzM", [file_admin, file_rules]);
 
 /**
  * @generated from message hearth.admin.v1.EditReadingsRequest
@@ -653,6 +653,16 @@ export type Tariff = Message<"hearth.admin.v1.Tariff"> & {
    * @generated from field: optional uint64 homes = 14;
    */
   homes?: number | undefined;
+
+  /**
+   * @generated from field: string preset = 15;
+   */
+  preset: string;
+
+  /**
+   * @generated from field: map<string, string> rules = 16;
+   */
+  rules: { [key: string]: string };
 };
 
 /**
@@ -715,6 +725,139 @@ export const ListTariffsReplySchema: GenMessage<ListTariffsReply> = /*@__PURE__*
   messageDesc(file_billing, 18);
 
 /**
+ * @generated from message hearth.admin.v1.Cost
+ */
+export type Cost = Message<"hearth.admin.v1.Cost"> & {
+  /**
+   * @generated from field: map<string, string> place = 1;
+   */
+  place: { [key: string]: string };
+
+  /**
+   * @generated from field: string path = 2;
+   */
+  path: string;
+
+  /**
+   * @generated from field: string name = 3;
+   */
+  name: string;
+
+  /**
+   * @generated from field: string from = 4;
+   */
+  from: string;
+
+  /**
+   * @generated from field: string to = 5;
+   */
+  to: string;
+
+  /**
+   * @generated from field: string part = 6;
+   */
+  part: string;
+
+  /**
+   * @generated from field: string currency = 7;
+   */
+  currency: string;
+
+  /**
+   * @generated from field: string amount = 8;
+   */
+  amount: string;
+};
+
+/**
+ * Describes the message hearth.admin.v1.Cost.
+ * Use `create(CostSchema)` to create a new message.
+ */
+export const CostSchema: GenMessage<Cost> = /*@__PURE__*/
+  messageDesc(file_billing, 19);
+
+/**
+ * @generated from message hearth.admin.v1.RemoveCostRequest
+ */
+export type RemoveCostRequest = Message<"hearth.admin.v1.RemoveCostRequest"> & {
+  /**
+   * @generated from field: map<string, string> place = 1;
+   */
+  place: { [key: string]: string };
+
+  /**
+   * @generated from field: string name = 2;
+   */
+  name: string;
+
+  /**
+   * @generated from field: string from = 3;
+   */
+  from: string;
+};
+
+/**
+ * Describes the message hearth.admin.v1.RemoveCostRequest.
+ * Use `create(RemoveCostRequestSchema)` to create a new message.
+ */
+export const RemoveCostRequestSchema: GenMessage<RemoveCostRequest> = /*@__PURE__*/
+  messageDesc(file_billing, 20);
+
+/**
+ * @generated from message hearth.admin.v1.ListCostsRequest
+ */
+export type ListCostsRequest = Message<"hearth.admin.v1.ListCostsRequest"> & {
+  /**
+   * @generated from field: string selector = 1;
+   */
+  selector: string;
+
+  /**
+   * @generated from field: string search = 2;
+   */
+  search: string;
+
+  /**
+   * @generated from field: uint32 offset = 3;
+   */
+  offset: number;
+
+  /**
+   * @generated from field: uint32 limit = 4;
+   */
+  limit: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.ListCostsRequest.
+ * Use `create(ListCostsRequestSchema)` to create a new message.
+ */
+export const ListCostsRequestSchema: GenMessage<ListCostsRequest> = /*@__PURE__*/
+  messageDesc(file_billing, 21);
+
+/**
+ * @generated from message hearth.admin.v1.ListCostsReply
+ */
+export type ListCostsReply = Message<"hearth.admin.v1.ListCostsReply"> & {
+  /**
+   * @generated from field: repeated hearth.admin.v1.Cost costs = 1;
+   */
+  costs: Cost[];
+
+  /**
+   * @generated from field: uint64 total = 2;
+   */
+  total: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.ListCostsReply.
+ * Use `create(ListCostsReplySchema)` to create a new message.
+ */
+export const ListCostsReplySchema: GenMessage<ListCostsReply> = /*@__PURE__*/
+  messageDesc(file_billing, 22);
+
+/**
  * @generated from message hearth.admin.v1.DraftRunRequest
  */
 export type DraftRunRequest = Message<"hearth.admin.v1.DraftRunRequest"> & {
@@ -749,7 +892,7 @@ export type DraftRunRequest = Message<"hearth.admin.v1.DraftRunRequest"> & {
  * Use `create(DraftRunRequestSchema)` to create a new message.
  */
 export const DraftRunRequestSchema: GenMessage<DraftRunRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 19);
+  messageDesc(file_billing, 23);
 
 /**
  * @generated from message hearth.admin.v1.DraftProgress
@@ -786,7 +929,7 @@ export type DraftProgress = Message<"hearth.admin.v1.DraftProgress"> & {
  * Use `create(DraftProgressSchema)` to create a new message.
  */
 export const DraftProgressSchema: GenMessage<DraftProgress> = /*@__PURE__*/
-  messageDesc(file_billing, 20);
+  messageDesc(file_billing, 24);
 
 /**
  * @generated from message hearth.admin.v1.RunRequest
@@ -813,7 +956,7 @@ export type RunRequest = Message<"hearth.admin.v1.RunRequest"> & {
  * Use `create(RunRequestSchema)` to create a new message.
  */
 export const RunRequestSchema: GenMessage<RunRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 21);
+  messageDesc(file_billing, 25);
 
 /**
  * @generated from message hearth.admin.v1.ListRunsRequest
@@ -826,7 +969,7 @@ export type ListRunsRequest = Message<"hearth.admin.v1.ListRunsRequest"> & {
  * Use `create(ListRunsRequestSchema)` to create a new message.
  */
 export const ListRunsRequestSchema: GenMessage<ListRunsRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 22);
+  messageDesc(file_billing, 26);
 
 /**
  * @generated from message hearth.admin.v1.ListRunsReply
@@ -843,7 +986,7 @@ export type ListRunsReply = Message<"hearth.admin.v1.ListRunsReply"> & {
  * Use `create(ListRunsReplySchema)` to create a new message.
  */
 export const ListRunsReplySchema: GenMessage<ListRunsReply> = /*@__PURE__*/
-  messageDesc(file_billing, 23);
+  messageDesc(file_billing, 27);
 
 /**
  * @generated from message hearth.admin.v1.Run
@@ -920,7 +1063,7 @@ export type Run = Message<"hearth.admin.v1.Run"> & {
  * Use `create(RunSchema)` to create a new message.
  */
 export const RunSchema: GenMessage<Run> = /*@__PURE__*/
-  messageDesc(file_billing, 24);
+  messageDesc(file_billing, 28);
 
 /**
  * @generated from message hearth.admin.v1.RunTotals
@@ -1002,7 +1145,7 @@ export type RunTotals = Message<"hearth.admin.v1.RunTotals"> & {
  * Use `create(RunTotalsSchema)` to create a new message.
  */
 export const RunTotalsSchema: GenMessage<RunTotals> = /*@__PURE__*/
-  messageDesc(file_billing, 25);
+  messageDesc(file_billing, 29);
 
 /**
  * @generated from message hearth.admin.v1.Balance
@@ -1064,7 +1207,7 @@ export type Balance = Message<"hearth.admin.v1.Balance"> & {
  * Use `create(BalanceSchema)` to create a new message.
  */
 export const BalanceSchema: GenMessage<Balance> = /*@__PURE__*/
-  messageDesc(file_billing, 26);
+  messageDesc(file_billing, 30);
 
 /**
  * @generated from message hearth.admin.v1.ListBalancesRequest
@@ -1096,7 +1239,7 @@ export type ListBalancesRequest = Message<"hearth.admin.v1.ListBalancesRequest">
  * Use `create(ListBalancesRequestSchema)` to create a new message.
  */
 export const ListBalancesRequestSchema: GenMessage<ListBalancesRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 27);
+  messageDesc(file_billing, 31);
 
 /**
  * @generated from message hearth.admin.v1.ListBalancesReply
@@ -1118,7 +1261,7 @@ export type ListBalancesReply = Message<"hearth.admin.v1.ListBalancesReply"> & {
  * Use `create(ListBalancesReplySchema)` to create a new message.
  */
 export const ListBalancesReplySchema: GenMessage<ListBalancesReply> = /*@__PURE__*/
-  messageDesc(file_billing, 28);
+  messageDesc(file_billing, 32);
 
 /**
  * @generated from message hearth.admin.v1.ListRunRowsRequest
@@ -1160,7 +1303,7 @@ export type ListRunRowsRequest = Message<"hearth.admin.v1.ListRunRowsRequest"> &
  * Use `create(ListRunRowsRequestSchema)` to create a new message.
  */
 export const ListRunRowsRequestSchema: GenMessage<ListRunRowsRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 29);
+  messageDesc(file_billing, 33);
 
 /**
  * @generated from message hearth.admin.v1.ListRunRowsReply
@@ -1182,7 +1325,7 @@ export type ListRunRowsReply = Message<"hearth.admin.v1.ListRunRowsReply"> & {
  * Use `create(ListRunRowsReplySchema)` to create a new message.
  */
 export const ListRunRowsReplySchema: GenMessage<ListRunRowsReply> = /*@__PURE__*/
-  messageDesc(file_billing, 30);
+  messageDesc(file_billing, 34);
 
 /**
  * @generated from message hearth.admin.v1.RunRow
@@ -1219,7 +1362,7 @@ export type RunRow = Message<"hearth.admin.v1.RunRow"> & {
  * Use `create(RunRowSchema)` to create a new message.
  */
 export const RunRowSchema: GenMessage<RunRow> = /*@__PURE__*/
-  messageDesc(file_billing, 31);
+  messageDesc(file_billing, 35);
 
 /**
  * @generated from message hearth.admin.v1.BillReading
@@ -1276,7 +1419,7 @@ export type BillReading = Message<"hearth.admin.v1.BillReading"> & {
  * Use `create(BillReadingSchema)` to create a new message.
  */
 export const BillReadingSchema: GenMessage<BillReading> = /*@__PURE__*/
-  messageDesc(file_billing, 32);
+  messageDesc(file_billing, 36);
 
 /**
  * @generated from message hearth.admin.v1.SettleRowRequest
@@ -1323,7 +1466,7 @@ export type SettleRowRequest = Message<"hearth.admin.v1.SettleRowRequest"> & {
  * Use `create(SettleRowRequestSchema)` to create a new message.
  */
 export const SettleRowRequestSchema: GenMessage<SettleRowRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 33);
+  messageDesc(file_billing, 37);
 
 /**
  * @generated from message hearth.admin.v1.ListStatementsRequest
@@ -1360,7 +1503,7 @@ export type ListStatementsRequest = Message<"hearth.admin.v1.ListStatementsReque
  * Use `create(ListStatementsRequestSchema)` to create a new message.
  */
 export const ListStatementsRequestSchema: GenMessage<ListStatementsRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 34);
+  messageDesc(file_billing, 38);
 
 /**
  * @generated from message hearth.admin.v1.ListStatementsReply
@@ -1382,7 +1525,7 @@ export type ListStatementsReply = Message<"hearth.admin.v1.ListStatementsReply">
  * Use `create(ListStatementsReplySchema)` to create a new message.
  */
 export const ListStatementsReplySchema: GenMessage<ListStatementsReply> = /*@__PURE__*/
-  messageDesc(file_billing, 35);
+  messageDesc(file_billing, 39);
 
 /**
  * @generated from message hearth.admin.v1.Statement
@@ -1502,6 +1645,11 @@ export type Statement = Message<"hearth.admin.v1.Statement"> & {
    * @generated from field: repeated hearth.admin.v1.Share shares = 23;
    */
   shares: Share[];
+
+  /**
+   * @generated from field: hearth.admin.v1.CostSharing sharing = 24;
+   */
+  sharing?: CostSharing | undefined;
 };
 
 /**
@@ -1509,7 +1657,126 @@ export type Statement = Message<"hearth.admin.v1.Statement"> & {
  * Use `create(StatementSchema)` to create a new message.
  */
 export const StatementSchema: GenMessage<Statement> = /*@__PURE__*/
-  messageDesc(file_billing, 36);
+  messageDesc(file_billing, 40);
+
+/**
+ * @generated from message hearth.admin.v1.CostSharing
+ */
+export type CostSharing = Message<"hearth.admin.v1.CostSharing"> & {
+  /**
+   * @generated from field: repeated hearth.admin.v1.Charge charges = 1;
+   */
+  charges: Charge[];
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.Cost costs = 2;
+   */
+  costs: Cost[];
+
+  /**
+   * @generated from field: string total = 3;
+   */
+  total: string;
+
+  /**
+   * @generated from field: string heat_kwh = 4;
+   */
+  heatKwh: string;
+
+  /**
+   * @generated from field: string hot_water_kwh = 5;
+   */
+  hotWaterKwh: string;
+
+  /**
+   * @generated from field: string hot_water_by = 6;
+   */
+  hotWaterBy: string;
+
+  /**
+   * @generated from field: string hot_water_formula = 7;
+   */
+  hotWaterFormula: string;
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.SharedPart parts = 8;
+   */
+  parts: SharedPart[];
+};
+
+/**
+ * Describes the message hearth.admin.v1.CostSharing.
+ * Use `create(CostSharingSchema)` to create a new message.
+ */
+export const CostSharingSchema: GenMessage<CostSharing> = /*@__PURE__*/
+  messageDesc(file_billing, 41);
+
+/**
+ * @generated from message hearth.admin.v1.SharedPart
+ */
+export type SharedPart = Message<"hearth.admin.v1.SharedPart"> & {
+  /**
+   * @generated from field: string part = 1;
+   */
+  part: string;
+
+  /**
+   * @generated from field: string joint = 2;
+   */
+  joint: string;
+
+  /**
+   * @generated from field: string kwh = 3;
+   */
+  kwh: string;
+
+  /**
+   * @generated from field: string of_joint = 4;
+   */
+  ofJoint: string;
+
+  /**
+   * @generated from field: string own = 5;
+   */
+  own: string;
+
+  /**
+   * @generated from field: string amount = 6;
+   */
+  amount: string;
+
+  /**
+   * @generated from field: string use_percent = 7;
+   */
+  usePercent: string;
+
+  /**
+   * @generated from field: string by_use = 8;
+   */
+  byUse: string;
+
+  /**
+   * @generated from field: string by_area = 9;
+   */
+  byArea: string;
+
+  /**
+   * @generated from field: string estimated_area_percent = 10;
+   */
+  estimatedAreaPercent: string;
+
+  /**
+   * @generated from field: bool is_by_area_alone = 11;
+   */
+  isByAreaAlone: boolean;
+};
+
+/**
+ * Describes the message hearth.admin.v1.SharedPart.
+ * Use `create(SharedPartSchema)` to create a new message.
+ */
+export const SharedPartSchema: GenMessage<SharedPart> = /*@__PURE__*/
+  messageDesc(file_billing, 42);
 
 /**
  * @generated from message hearth.admin.v1.Charge
@@ -1564,6 +1831,21 @@ export type Charge = Message<"hearth.admin.v1.Charge"> & {
    * @generated from field: string amount = 10;
    */
   amount: string;
+
+  /**
+   * @generated from field: string pool = 11;
+   */
+  pool: string;
+
+  /**
+   * @generated from field: string all_quantity = 12;
+   */
+  allQuantity: string;
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.BillRemark remarks = 13;
+   */
+  remarks: BillRemark[];
 };
 
 /**
@@ -1571,7 +1853,7 @@ export type Charge = Message<"hearth.admin.v1.Charge"> & {
  * Use `create(ChargeSchema)` to create a new message.
  */
 export const ChargeSchema: GenMessage<Charge> = /*@__PURE__*/
-  messageDesc(file_billing, 37);
+  messageDesc(file_billing, 43);
 
 /**
  * @generated from message hearth.admin.v1.Share
@@ -1623,7 +1905,7 @@ export type Share = Message<"hearth.admin.v1.Share"> & {
  * Use `create(ShareSchema)` to create a new message.
  */
 export const ShareSchema: GenMessage<Share> = /*@__PURE__*/
-  messageDesc(file_billing, 38);
+  messageDesc(file_billing, 44);
 
 /**
  * @generated from message hearth.admin.v1.ExplainAmountRequest
@@ -1670,7 +1952,7 @@ export type ExplainAmountRequest = Message<"hearth.admin.v1.ExplainAmountRequest
  * Use `create(ExplainAmountRequestSchema)` to create a new message.
  */
 export const ExplainAmountRequestSchema: GenMessage<ExplainAmountRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 39);
+  messageDesc(file_billing, 45);
 
 /**
  * @generated from message hearth.admin.v1.Explanation
@@ -1692,7 +1974,7 @@ export type Explanation = Message<"hearth.admin.v1.Explanation"> & {
  * Use `create(ExplanationSchema)` to create a new message.
  */
 export const ExplanationSchema: GenMessage<Explanation> = /*@__PURE__*/
-  messageDesc(file_billing, 40);
+  messageDesc(file_billing, 46);
 
 /**
  * @generated from message hearth.admin.v1.MeterExplanation
@@ -1739,7 +2021,7 @@ export type MeterExplanation = Message<"hearth.admin.v1.MeterExplanation"> & {
  * Use `create(MeterExplanationSchema)` to create a new message.
  */
 export const MeterExplanationSchema: GenMessage<MeterExplanation> = /*@__PURE__*/
-  messageDesc(file_billing, 41);
+  messageDesc(file_billing, 47);
 
 /**
  * @generated from message hearth.admin.v1.ExportRunRequest
@@ -1781,7 +2063,7 @@ export type ExportRunRequest = Message<"hearth.admin.v1.ExportRunRequest"> & {
  * Use `create(ExportRunRequestSchema)` to create a new message.
  */
 export const ExportRunRequestSchema: GenMessage<ExportRunRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 42);
+  messageDesc(file_billing, 48);
 
 /**
  * @generated from service hearth.admin.v1.Billing
@@ -1866,6 +2148,30 @@ export const Billing: GenService<{
     methodKind: "unary";
     input: typeof ListTariffsRequestSchema;
     output: typeof ListTariffsReplySchema;
+  },
+  /**
+   * @generated from rpc hearth.admin.v1.Billing.SetCost
+   */
+  setCost: {
+    methodKind: "unary";
+    input: typeof CostSchema;
+    output: typeof CostSchema;
+  },
+  /**
+   * @generated from rpc hearth.admin.v1.Billing.RemoveCost
+   */
+  removeCost: {
+    methodKind: "unary";
+    input: typeof RemoveCostRequestSchema;
+    output: typeof CostSchema;
+  },
+  /**
+   * @generated from rpc hearth.admin.v1.Billing.ListCosts
+   */
+  listCosts: {
+    methodKind: "unary";
+    input: typeof ListCostsRequestSchema;
+    output: typeof ListCostsReplySchema;
   },
   /**
    * @generated from rpc hearth.admin.v1.Billing.DraftRun

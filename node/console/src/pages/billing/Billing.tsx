@@ -1,16 +1,17 @@
-// Billing: its runs, and the households, tariffs, edits and files that they are calculated from.
+// Billing: its runs, and the households, tariffs, costs, edits and files that they are calculated from.
 import "./billing.css";
 import { asked } from "../../browser/address";
 import { at } from "../../browser/places";
 import { Edits } from "./explain/Edits";
 import { RunPage } from "./RunPage";
 import { Runs } from "./Runs";
+import { Costs } from "./setup/Costs";
 import { Households } from "./setup/Households";
 import { ImportFile } from "./setup/ImportFile";
 import { Tariffs } from "./setup/Tariffs";
 import { w } from "./words";
 
-const TABS = { runs: Runs, households: Households, tariffs: Tariffs, edits: Edits, import: ImportFile };
+const TABS = { runs: Runs, households: Households, tariffs: Tariffs, costs: Costs, edits: Edits, import: ImportFile };
 
 export function Billing({ name }: { name?: string }) {
   if (name) return <RunPage key={name} id={/^\d{1,15}$/.test(name) ? Number(name) : 0} />;

@@ -1,6 +1,7 @@
 import {
   ExplanationSchema,
   ListBalancesReplySchema,
+  ListCostsReplySchema,
   ListEditsReplySchema,
   ListHouseholdsReplySchema,
   ListRunRowsReplySchema,
@@ -36,6 +37,10 @@ export const HOUSEHOLDS = message(ListHouseholdsReplySchema, {
   total: 5,
 });
 export const TARIFFS = message(ListTariffsReplySchema, { tariffs: [{ name: "Standard", from: days.from, currency: "EUR", heatPrice: "0.16", unit: "kWh" }] });
+export const COSTS = message(ListCostsReplySchema, {
+  costs: some((building) => ({ path: `Elm / ${building}`, name: "Maintenance", ...days, part: "joint", amount: "600.00", currency: "EUR" })),
+  total: 5,
+});
 export const EDITS = message(ListEditsReplySchema, {
   edits: some((id) => ({ id, what: { text: "enter reading of meter line-001-m001" }, author: "clerk", reason: "read on site", enteredAt: 1 })),
 });

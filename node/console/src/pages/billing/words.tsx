@@ -14,6 +14,7 @@ export const w = words({
   runs: ["Runs", "结算批次"],
   households: ["Households", "住户"],
   tariffs: ["Tariffs", "价格"],
+  costs: ["Costs", "楼栋费用"],
   edits: ["Edits", "修改记录"],
   import: ["Import", "导入"],
   cancel: ["Cancel", "取消"],

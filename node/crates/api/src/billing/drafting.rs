@@ -26,9 +26,14 @@ enum Action {
     Recalculate,
     Accept,
     Amount,
+    Failed,
 }
-const ACTIONS: [(&str, Action); 3] =
-    [("recalculate", Action::Recalculate), ("accept", Action::Accept), ("amount", Action::Amount)];
+const ACTIONS: [(&str, Action); 4] = [
+    ("recalculate", Action::Recalculate),
+    ("accept", Action::Accept),
+    ("amount", Action::Amount),
+    ("failed", Action::Failed),
+];
 
 impl Admin {
     pub(super) async fn start_draft(
@@ -129,7 +134,7 @@ impl Admin {
         let draft = Draft::new(&mut store, calculator, &run).await.map_err(failed)?;
         let act = match action {
             Action::Recalculate => None,
-            Action::Accept | Action::Amount => {
+            Action::Accept | Action::Amount | Action::Failed => {
                 Some(self.add_settlement(&mut store, &draft, row, action, &request).await?)
             }
         };
@@ -153,20 +158,21 @@ impl Admin {
         let (author, counter, days) = (self.author_with_reason()?, row.counter, row.days);
         let unit = Unit::named(&request.unit, counter).map_err(Message::invalid_argument)?;
         let amount = match action {
-            Action::Amount => unit.parse("amount", &request.amount).map_err(Message::invalid_argument)?,
-            _ => row.used.ok_or_else(|| coded!(error::RowWithoutAmount { meter: row.meter }).failed_precondition())?,
+            Action::Amount => Some(unit.parse("amount", &request.amount).map_err(Message::invalid_argument)?),
+            Action::Failed if row.takes_share => None,
+            Action::Failed => return Err(coded!(error::RowNotShared { meter: row.meter }).failed_precondition()),
+            _ => Some(
+                row.used.ok_or_else(|| coded!(error::RowWithoutAmount { meter: row.meter }).failed_precondition())?,
+            ),
         };
         let unsettled = runs::unsettled(store, draft, (request.run, row), action == Action::Accept).await;
         let (device, calculated) = unsettled.map_err(run_failed)?;
         let before = calculated.map_or_else(|| "nothing".to_owned(), |used| shown(used, unit));
-        let act = coded!(act::RowSettled {
-            meter: row.meter,
-            from: days.from,
-            to: days.to,
-            counter: counter.name(),
-            amount: shown(amount, unit),
-            before
-        });
+        let (meter, Days { from, to }) = (&row.meter, days);
+        let act = match amount.map(|amount| shown(amount, unit)) {
+            Some(amount) => coded!(act::RowSettled { meter, from, to, counter: counter.name(), amount, before }),
+            None => coded!(act::DeviceDeclaredFailed { meter, from, to, counter: counter.name() }),
+        };
         let change = Change::Settlement { days, device, amount, calculated };
         store.add_edit((row.meter_id, Some(counter)), &change, &act, &author).await.map_err(failed)?;
         Ok(act)

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use billing::{CHARGED, Counter, Days, RunRow, Statement, Unit};
+use billing::{Counter, Days, RunRow, Statement, Unit};
 use consumption::bills::{Calculator, MeterBill};
 use mysql::BillingStore;
 use protocol::api::admin as api;
@@ -78,9 +78,12 @@ impl Admin {
         // The run's selector may not select the meter any more.
         let calculator = self.calculator(&mut store, run.period, everything()).await?;
         let (all, mut meters) = (calculator.meters(&mut store, &ids).await.map_err(failed)?, Vec::new());
-        for counter in CHARGED {
+        for counter in Counter::ALL {
             let billed: Vec<_> =
                 all.iter().filter(|meter| rows_of(&rows, meter.place.id, counter).next().is_some()).collect();
+            if billed.is_empty() {
+                continue;
+            }
             let bills = calculator.bills(&mut store, &billed, counter, &[]).await.map_err(failed)?;
             meters.extend(explained(&mut store, &calculator, (&bills, counter), &rows, unit).await?);
         }

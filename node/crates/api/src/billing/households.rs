@@ -82,14 +82,30 @@ impl Admin {
         Ok(buildings)
     }
 
-    /// Why the caller cannot make `entry`. A place without a meter in its building is mostly a typing error.
-    pub(super) fn household_fault(&self, entry: &HouseholdEntry, metered: &BTreeSet<PlaceKey>) -> Option<Message> {
-        let path = entry.place.path();
-        if self.area().is_some_and(|area| !entry.place.is_selected_by(area)) {
+    /// Why the caller cannot enter anything for `place`. One that is in no `metered` building is mostly a typing error.
+    pub(super) fn place_fault(&self, place: &Place, metered: Option<&BTreeSet<PlaceKey>>) -> Option<Message> {
+        let path = place.path();
+        if self.area().is_some_and(|area| !place.is_selected_by(area)) {
             return Some(coded!(error::OutsideArea { what: path, area: self.area_text() }));
         }
-        (!entry.cancels && !metered.contains(&entry.place.building_key()))
-            .then(|| coded!(error::HouseholdWithoutMeter { path }))
+        (!metered?.contains(&place.building_key())).then(|| coded!(error::HouseholdWithoutMeter { path }))
+    }
+
+    pub(super) fn household_fault(&self, entry: &HouseholdEntry, metered: &BTreeSet<PlaceKey>) -> Option<Message> {
+        self.place_fault(&entry.place, (!entry.cancels).then_some(metered))
+    }
+
+    pub(super) fn check_in_area(&self, place: &Place, act: &Message) -> Result<(), Status> {
+        let is_within = self.area().is_none_or(|area| place.is_selected_by(area));
+        if is_within { Ok(()) } else { Err(self.outside_area(act, &place.path())) }
+    }
+
+    /// For the places that `selector` selects of the caller's area; `None` if no place can be in that.
+    pub(super) fn place_conditions(&self, selector: &str) -> Result<Option<Vec<MeterCondition>>, Status> {
+        let asked = imports::fields::selector(selector).map_err(Message::invalid_argument)?;
+        asked.iter().flat_map(Selector::names).try_for_each(Place::check_label).map_err(Message::invalid_argument)?;
+        let is_of_places = self.area().is_none_or(|area| area.names().all(|name| Place::check_label(name).is_ok()));
+        Ok(is_of_places.then(|| self.conditions(asked.as_ref())))
     }
 
     pub(super) async fn change_household(&self, request: api::SetHouseholdRequest) -> Result<api::Household, Status> {
@@ -105,9 +121,7 @@ impl Admin {
         } else {
             coded!(act::HouseholdSet { path, from, values })
         };
-        if self.area().is_some_and(|area| !place.is_selected_by(area)) {
-            return Err(self.outside_area(&act, &path));
-        }
+        self.check_in_area(&place, &act)?;
         let mut store = self.billing_store().await?;
         let stored = store.households_at(&[place.key()]).await.map_err(failed)?.remove(&place);
         if entry.cancels && !stored.as_ref().is_some_and(|household| household.has_entry(entry.from)) {
@@ -129,13 +143,7 @@ impl Admin {
         &self,
         request: api::ListHouseholdsRequest,
     ) -> Result<api::ListHouseholdsReply, Status> {
-        let asked = imports::fields::selector(&request.selector).map_err(Message::invalid_argument)?;
-        asked.iter().flat_map(Selector::names).try_for_each(Place::check_label).map_err(Message::invalid_argument)?;
-        // Households have no other labels, so that none is in such an area.
-        if self.area().is_some_and(|area| area.names().any(|name| Place::check_label(name).is_err())) {
-            return Ok(api::ListHouseholdsReply::default());
-        }
-        let conditions: Vec<MeterCondition> = self.conditions(asked.as_ref());
+        let Some(conditions) = self.place_conditions(&request.selector)? else { return Ok(Default::default()) };
         let mut store = self.billing_store().await?;
         let (places, total) = store
             .find_households(&conditions, &request.search, page(request.offset, request.limit))

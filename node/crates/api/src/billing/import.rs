@@ -1,14 +1,14 @@
-//! Imports a file of past readings, households or outdoor temperatures: all of it in one transaction, or nothing.
+//! Imports a file of past readings, households, costs or outdoor temperatures: all of it in one transaction, or nothing.
 
 use std::cell::{Cell, OnceCell};
 
 use base::clock::cluster_now;
-use billing::{Households, Place};
+use billing::{Cost, Counter, Households, Place};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use lists::billing_import::readings::{Defaults, History};
 use lists::billing_import::weather::Scale;
-use lists::billing_import::{Import, Options, decimal_mark, households, readings, weather};
+use lists::billing_import::{Import, Options, costs, decimal_mark, households, readings, weather};
 use lists::table::{Choices, shortened};
 use mysql::{Change, ImportedReading, Request};
 use protocol::api::admin as api;
@@ -34,11 +34,16 @@ const REMOVED_METERS_MAX: u32 = 1_000;
 enum Kind {
     Readings,
     Households,
+    Costs,
     Weather,
 }
 
-const KINDS: [(&str, Kind); 3] =
-    [("readings", Kind::Readings), ("households", Kind::Households), ("weather", Kind::Weather)];
+const KINDS: [(&str, Kind); 4] = [
+    ("readings", Kind::Readings),
+    ("households", Kind::Households),
+    ("costs", Kind::Costs),
+    ("weather", Kind::Weather),
+];
 
 /// A file that is yet to be read.
 struct Upload {
@@ -83,6 +88,7 @@ impl Admin {
         match kind {
             Kind::Readings => self.import_readings(upload, &request).await,
             Kind::Households => self.import_households(upload, &request).await,
+            Kind::Costs => self.import_costs(upload, &request).await,
             Kind::Weather => self.import_weather(upload, &request).await,
         }
     }
@@ -130,6 +136,13 @@ impl Admin {
         let mut reply = report.reply(items.iter().map(|history| history.values.len()).sum());
         if request.dry_run || reply.error_count > 0 {
             return Ok(reply);
+        }
+        if items
+            .iter()
+            .flat_map(|it| &it.values)
+            .any(|it| matches!(it.counter, Counter::AllocatorUnits | Counter::OpenTime))
+        {
+            self.require_cost_sharing()?;
         }
         let (mut store, act) = (self.billing_store().await?, act(request, reply.rows));
         store.begin().await.map_err(failed)?;
@@ -189,6 +202,29 @@ impl Admin {
             households.extend(store.households_at(&keys).await.map_err(failed)?);
         }
         Ok(households)
+    }
+
+    async fn import_costs(
+        &self,
+        upload: Upload,
+        request: &api::ImportFileRequest,
+    ) -> Result<api::ImportFileReply, Status> {
+        self.require_cost_sharing()?;
+        let (admin, metered) = (self.clone(), self.metered_buildings(&mut *self.billing_store().await?).await?);
+        let fault = move |cost: &Cost| admin.place_fault(&cost.building, Some(&metered));
+        let (Import { items, report }, _permit) =
+            upload.read(move |bytes, options| Ok(costs::read(bytes, options, &fault))).await?;
+        let reply = report.reply(items.len());
+        if request.dry_run || reply.error_count > 0 {
+            return Ok(reply);
+        }
+        let mut store = self.billing_store().await?;
+        store.begin().await.map_err(failed)?;
+        for batch in items.chunks(BATCH_ROWS) {
+            store.add_cost_entries(batch, false, &self.author()).await.map_err(failed)?;
+        }
+        self.record_and_commit(&mut store, act(request, reply.rows)).await?;
+        Ok(reply)
     }
 
     async fn import_weather(

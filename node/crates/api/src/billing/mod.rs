@@ -7,6 +7,7 @@
 //! So no change takes effect without its entry. An error on the way drops the connection, and with it the transaction.
 
 mod commit;
+mod costs;
 mod drafting;
 mod edits;
 mod explain;
@@ -39,6 +40,9 @@ impl Billing for Admin {
         set_tariff(api::Tariff) -> api::Tariff = add_tariff;
         remove_tariff(api::RemoveTariffRequest) -> api::Tariff = drop_tariff;
         list_tariffs(api::ListTariffsRequest) -> api::ListTariffsReply = tariffs;
+        set_cost(api::Cost) -> api::Cost = add_cost;
+        remove_cost(api::RemoveCostRequest) -> api::Cost = drop_cost;
+        list_costs(api::ListCostsRequest) -> api::ListCostsReply = costs;
         draft_run(api::DraftRunRequest) -> Self::DraftRunStream = start_draft;
         list_runs(api::ListRunsRequest) -> api::ListRunsReply = runs;
         get_run(api::RunRequest) -> api::Run = one_run;

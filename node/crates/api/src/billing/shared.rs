@@ -12,6 +12,7 @@ use mysql::{Author, BillingStore, DatabaseError, Page, PlantZone};
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::plant::Selector;
 use tokio::sync::OwnedSemaphorePermit;
 use tonic::Status;
@@ -96,6 +97,12 @@ impl Admin {
         selector: Selector,
     ) -> Result<Calculator, Status> {
         Calculator::new(store, self.cluster.state().state, &self.config.sanity, period, selector).await.map_err(failed)
+    }
+
+    /// Nodes of an earlier release would bill each home at the prices of the whole building, and cannot read the other registers.
+    pub(super) fn require_cost_sharing(&self) -> Result<(), Status> {
+        let required = self.cluster.state().state.level.require(FeatureLevel::INVENTORY, "sharing costs");
+        required.map_err(|refused| refused.message().failed_precondition())
     }
 
     pub(crate) fn zone(&self) -> PlantZone {

@@ -1,5 +1,7 @@
 //! Setting and listing tariffs. Everybody sees all of them; a user with an area changes only those within it.
 
+use std::collections::BTreeMap;
+
 use billing::Tariff;
 use mysql::{BillingStore, MeterCondition};
 use protocol::api::admin as api;
@@ -39,7 +41,12 @@ impl Admin {
             cap,
             allocation,
             homes: _,
+            preset,
+            rules,
         } = &tariff.message;
+        if tariff.shares_costs() {
+            self.require_cost_sharing()?;
+        }
         let values = [
             ("to", to),
             ("for", selector),
@@ -52,7 +59,10 @@ impl Admin {
             ("unit", unit),
             ("cap", cap),
             ("allocation", allocation),
+            ("preset", preset),
         ];
+        let rules: BTreeMap<_, _> = rules.iter().map(|(name, value)| (name.as_str(), value)).collect();
+        let values = values.into_iter().chain(rules);
         let values = listed(values.map(|(name, value)| (name, Some(value.as_str()).filter(|value| !value.is_empty()))));
         let act = coded!(act::TariffSet { name, from, values });
         let mut store = self.billing_store().await?;

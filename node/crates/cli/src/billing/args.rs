@@ -8,7 +8,7 @@ use jiff::civil::Date;
 
 use crate::completion;
 
-pub const COUNTERS: [&str; 3] = ["energy", "cooling_energy", "volume"];
+pub const COUNTERS: [&str; 5] = ["energy", "cooling_energy", "volume", "allocator_units", "open_time"];
 /// In which energy is shown and priced.
 pub const UNITS: [&str; 4] = ["kWh", "MWh", "GJ", "Gcal"];
 

@@ -8,6 +8,8 @@ use client::json;
 use client::output::{Out, table};
 use client::session::Session;
 use client::time::{Zone, parse_moment};
+use lists::billing_export::Language;
+use lists::billing_export::sharing::steps;
 use protocol::api::admin as api;
 
 use super::args::{self, COUNTERS, Period, UNITS};
@@ -138,9 +140,13 @@ fn statement_text(statement: &api::Statement) -> String {
     let used = listed(&[&with_unit(&statement.heat_kwh, "kWh of heat"), &with_unit(cooling, "kWh of cooling"), status]);
     let mut lines = vec![format!("{from} to {to} ({days} d): {used}")];
     lines.extend(statement.shares.iter().map(share_text));
+    lines.extend(statement.sharing.iter().map(sharing_text));
     if !statement.charges.is_empty() {
         lines.push(charges_table(&statement.charges));
     }
+    let remarks =
+        statement.charges.iter().flat_map(|charge| charge.remarks.iter().map(|remark| (&charge.item, remark)));
+    lines.extend(remarks.map(|(item, remark)| format!("{item}: {}", remark.text)));
     lines.push(named("amount", &with_unit(&statement.amount, currency)));
     if statement.changed {
         let both = |kwh: &str, amount: &str| listed(&[&with_unit(kwh, "kWh"), &with_unit(amount, currency)]);
@@ -160,13 +166,30 @@ fn share_text(share: &api::Share) -> String {
     )
 }
 
+fn sharing_text(sharing: &api::CostSharing) -> String {
+    let charges = sharing.charges.iter().map(|charge| {
+        let api::Charge { item, tariff, from, to, quantity, unit, price, periods, per, amount, .. } = charge;
+        let factors = [with_unit(quantity, unit), price.clone(), with_unit(periods, per)];
+        let factors: Vec<_> = factors.into_iter().filter(|factor| !factor.is_empty()).collect();
+        [format!("{item}, tariff {tariff}, {from} to {to}"), factors.join(" × "), amount.clone()]
+    });
+    let costs = sharing.costs.iter().map(|api::Cost { name, part, from, to, amount, .. }| {
+        [format!("{name}, {part}, {from} to {to}"), String::new(), amount.clone()]
+    });
+    let total = ["All homes".to_owned(), String::new(), sharing.total.clone()];
+    let steps = steps(sharing, Language::English).into_iter().map(|step| step.map(|text| text.replace('\n', ": ")));
+    table(["BUILDING", "CALCULATION", "AMOUNT"], &["AMOUNT"], charges.chain(costs).chain([total]).chain(steps))
+}
+
 fn charges_table(charges: &[api::Charge]) -> String {
     let cells = |charge: &api::Charge| {
-        let api::Charge { item, tariff, from, to, quantity, unit, price, periods, per, amount } = charge.clone();
-        [item, tariff, from, to, with_unit(&quantity, &unit), price, with_unit(&periods, &per), amount]
+        let api::Charge { item, tariff, from, to, quantity, unit, price, periods, per, amount, .. } = charge.clone();
+        let [quantity, all] = [&quantity, &charge.all_quantity].map(|number| with_unit(number, &unit));
+        [item, tariff, from, to, quantity, all, price, with_unit(&periods, &per), amount]
     };
-    let header = ["CHARGE", "TARIFF", "FROM", "TO", "QUANTITY", "PRICE", "PERIODS", "AMOUNT"];
-    table(header, &["QUANTITY", "PRICE", "PERIODS", "AMOUNT"], charges.iter().map(cells))
+    let numbers @ [quantity, all, price, periods, amount] = ["QUANTITY", "OF", "PRICE", "PERIODS", "AMOUNT"];
+    let header = ["CHARGE", "TARIFF", "FROM", "TO", quantity, all, price, periods, amount];
+    sparse_table(header, &numbers, &[all], charges.iter().map(cells))
 }
 
 fn meter_text(meter: &api::MeterExplanation, with_curve: bool, zone: &Zone) -> String {
@@ -186,6 +209,9 @@ fn row_text(run_row: &api::RunRow, zone: &Zone) -> String {
     let api::BillRow { part, from, to, path, account, unit, status, .. } = &row;
     let [begin, end, used] = [&row.begin_in_unit, &row.end_in_unit, &row.used_in_unit].map(|value| or_dash(value));
     let mut lines = vec![format!("used {used} {unit}, {status}; the register went from {begin} to {end}")];
+    if !row.rated_units.is_empty() {
+        lines.push(format!("rated with the factor {}: {} {unit}", row.rating_factor, row.rated_units));
+    }
     if run_row.changed {
         lines.push(format!("before {} {unit}", or_dash(&run_row.previous_used_in_unit)));
     }

@@ -17,6 +17,7 @@ several rows, the held one is meant; otherwise choose one with --of and --part, 
 Examples:
   hearth billing settle 7 flat-401 --accept --reason 'the jump is a fault of the display'
   hearth billing settle 7 flat-401 --amount 2950 --reason 'agreed with the tenant'
+  hearth billing settle 7 allocator-17 --failed --reason 'the battery was empty'
   hearth billing settle 7 flat-401 --recalculate";
 
 #[derive(Debug, clap::Args)]
@@ -65,7 +66,7 @@ pub struct Balance {
 }
 
 #[derive(Debug, clap::Args)]
-#[command(group = clap::ArgGroup::new("action").required(true).args(["accept", "amount", "recalculate"]))]
+#[command(group = clap::ArgGroup::new("action").required(true).args(["accept", "amount", "failed", "recalculate"]))]
 pub struct Settle {
     #[command(flatten)]
     run: args::Run,
@@ -78,11 +79,14 @@ pub struct Settle {
     /// Bill this consumption
     #[arg(long)]
     amount: Option<String>,
+    /// Where costs are shared: the device has failed, so take the building's mean for it
+    #[arg(long)]
+    failed: bool,
     /// Only take the meter's new readings and edits into the draft
     #[arg(long)]
     recalculate: bool,
     /// Unit of --amount: Wh, kWh, MWh, MJ, GJ, Gcal, L or m3; kWh or m3 if absent
-    #[arg(long, conflicts_with_all = ["accept", "recalculate"])]
+    #[arg(long, conflicts_with_all = ["accept", "failed", "recalculate"])]
     unit: Option<String>,
     /// The row's register
     #[arg(long, value_parser = COUNTERS)]
@@ -151,6 +155,7 @@ pub async fn settle(args: Settle, session: &Session, out: Out) -> Result<(), Fai
     let action = match (&args.amount, args.accept) {
         (Some(_), _) => "amount",
         (None, true) => "accept",
+        (None, false) if args.failed => "failed",
         (None, false) => "recalculate",
     };
     let (action, amount, unit) = (action.to_owned(), args.amount.unwrap_or_default(), args.unit.unwrap_or_default());

@@ -217,9 +217,9 @@ fn changed_rows<T: Listed>(names: &[String], changes: &[String]) -> Result<List<
         if column == "name" {
             return Err(Failure::Usage(format!("a {} cannot get another name: import it anew", T::NOUN)));
         }
-        if !T::COLUMNS.iter().any(|known| known.name == column) {
+        if !T::COLUMNS.iter().any(|known| known.name == column) && !column.starts_with("labels.") {
             return Err(Failure::Usage(format!(
-                "column \"{column}\" is not known: use {}",
+                "column \"{column}\" is not known: use {}, or labels.{column} for one label",
                 lists::header::<T>().join(", ")
             )));
         }
@@ -228,9 +228,19 @@ fn changed_rows<T: Listed>(names: &[String], changes: &[String]) -> Result<List<
         }
         values.push((column, value));
     }
+    let value = |column: &str| values.iter().find(|(given, _)| *given == column).map_or("", |(_, value)| value);
+    let single = values.iter().filter(|(_, value)| !value.is_empty());
+    let single = single.filter_map(|(column, value)| Some(format!("{}={value}", column.strip_prefix("labels.")?)));
+    let labels = Some(value("labels").to_owned()).filter(|all| !all.is_empty()).into_iter().chain(single);
+    let labels = labels.collect::<Vec<_>>().join(";");
     let row = |(number, name): (u32, &String)| {
-        let value = |column: &str| values.iter().find(|(given, _)| *given == column).map_or("", |(_, value)| value);
-        let cell = |column: &str| table::Cell::literal(if column == "name" { name } else { value(column) });
+        let cell = |column: &str| {
+            table::Cell::literal(match column {
+                "name" => name,
+                "labels" => &labels,
+                _ => value(column),
+            })
+        };
         let (item, faults) = lists::read_row::<T>(&cell);
         match faults.first() {
             Some((column, message)) => Err(Failure::Usage(format!("{column}: {message}"))),

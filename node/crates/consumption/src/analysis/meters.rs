@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use billing::{BUILDING, Counter, Days, Place};
+use billing::{BUILDING, Counter, Days, Device, Place};
 use heat::{DaySummary, Sample, Used};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
@@ -107,7 +107,7 @@ impl Analysis<'_> {
         let (state, everything) = (Arc::clone(&self.state), Selector::from_iter([]));
         let calculator = Calculator::new(self.store, state, self.sanity, period, everything).await?;
         let mut meters = calculator.meters(self.store, &batch.ids).await?;
-        meters.retain(|meter| meter.has(Counter::Energy));
+        meters.retain(|meter| meter.has(Counter::Energy) && !Device::is_water_heater(&meter.place.labels));
         let all = self.load(&calculator, &meters).await?;
         batch.found.extend(all.iter().flat_map(|days| days.members(period)));
         let Changes { written, removed } = self.changes(&calculator, &all, batch.from).await?;

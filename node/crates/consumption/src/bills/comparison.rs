@@ -50,8 +50,9 @@ async fn heat_in(
             heat.extend(billed.map(|statement| (statement.key, statement.heat_kwh)));
         }
     }
-    let unbilled =
-        statements.iter().filter(|statement| statement.shares.is_empty() && !heat.contains_key(&statement.key));
+    let unbilled = statements.iter().filter(|statement| {
+        statement.shares.is_empty() && statement.sharing.is_none() && !heat.contains_key(&statement.key)
+    });
     let ids: BTreeSet<u64> = unbilled.flat_map(|statement| statement.meter_ids.iter().copied()).collect();
     let calculator = Calculator { period, ..calculator.clone() };
     let meters = calculator.meters(store, &Vec::from_iter(ids)).await?;

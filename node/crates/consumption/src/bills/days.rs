@@ -40,7 +40,7 @@ impl Calculator {
         let days: Vec<_> = self.period.each().map(|day| self.zone.bounds(day)).collect();
         let gaps = |(meter, registers): (&&Meter, &Registers)| {
             let parts = |day: &_| vee::consumption(&registers.history, *day, meter.in_service, Estimator::default());
-            gap_ends(days.iter().flat_map(parts).collect::<Vec<_>>().iter())
+            gap_ends(meter, counter, days.iter().flat_map(parts).collect::<Vec<_>>().iter())
         };
         let gaps: Vec<_> = meters.iter().zip(&registers).map(gaps).collect();
         let with_gaps = meters.iter().zip(&registers).zip(&gaps).filter(|(_, ends)| !ends.is_empty());

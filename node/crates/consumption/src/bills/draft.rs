@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{BUILDING, Balance, CHARGED, Counter, Households, PlaceKey, Row, Run, RunRow, Statement, Terms, Unit};
+use billing::{BUILDING, Balance, Cost, Counter, Households, PlaceKey, Row, Run, RunRow, Statement, Terms, Unit};
 use mysql::{BillingStore, DatabaseError, MeterCondition};
 use protocol::coded;
 use protocol::meter::Quality;
@@ -79,8 +79,11 @@ impl Draft {
 
     pub async fn rows(&self, store: &mut BillingStore, ids: &[u64]) -> Result<Vec<RunRow>, DatabaseError> {
         let (meters, mut rows) = (self.calculator.meters(store, ids).await?, Vec::new());
-        for counter in CHARGED {
-            let having: Vec<_> = meters.iter().filter(|meter| meter.has(counter)).collect();
+        for counter in Counter::ALL {
+            let having: Vec<_> = meters.iter().filter(|meter| self.calculator.is_billed(meter, counter)).collect();
+            if having.is_empty() {
+                continue;
+            }
             let bills = self.calculator.bills(store, &having, counter, &[]).await?;
             rows.extend(Calculator::with_evidence(store, &bills, counter).await?);
         }
@@ -89,7 +92,10 @@ impl Draft {
             for row in
                 rows.iter_mut().map(|row| &mut row.row).filter(|row| row.part == 1 && row.days.from == run.period.to)
             {
-                let differs = |(begin, end): (i64, &i64)| !Unit::KWH.amount(begin.saturating_sub(*end)).is_zero();
+                let (unit, restarts) = (Unit::KWH.showing(row.counter), row.counter == Counter::AllocatorUnits);
+                let differs = |(begin, end): (i64, &i64)| {
+                    !(unit.amount(begin.saturating_sub(*end)).is_zero() || restarts && begin == 0)
+                };
                 if row.begin.zip(ends.get(&(row.meter_id, row.counter))).is_some_and(differs) {
                     row.remarks.push(coded!(remark::BeginDiffers { run: run.id }));
                 }
@@ -133,6 +139,7 @@ impl Draft {
             has_whole_buildings: self.selected_levels().is_some_and(|levels| levels <= BUILDING),
             issued: &[],
             below,
+            costs: &[],
         };
         let (mut by_building, mut metered) = (BTreeMap::<PlaceKey, (Vec<Row>, Households)>::new(), BTreeSet::new());
         for RunRow { row, .. } in store.rows_of_buildings(self.run, buildings).await? {
@@ -151,9 +158,15 @@ impl Draft {
                 issued.entry(statement.place.building_key()).or_default().push(statement);
             }
         }
+        let mut costs = BTreeMap::<PlaceKey, Vec<Cost>>::new();
+        for cost in store.costs_of(buildings).await? {
+            costs.entry(cost.building.building_key()).or_default().push(cost);
+        }
         let mut charged = Charged::default();
         for (building, (rows, households)) in &by_building {
-            let terms = Terms { issued: issued.get(building).map_or(&[], Vec::as_slice), ..terms };
+            let (issued, costs) = (issued.get(building), costs.get(building));
+            let terms =
+                Terms { issued: issued.map_or(&[], Vec::as_slice), costs: costs.map_or(&[], Vec::as_slice), ..terms };
             let (statements, balances) = billing::statements(terms, rows, households);
             charged.statements.extend(statements);
             charged.balances.extend(balances);
@@ -202,10 +215,10 @@ impl Charged {
 fn compare(rows: &mut [RunRow], corrected: Vec<RunRow>) {
     let key = |row: &Row| (row.meter_id, row.part, row.counter, row.days, row.place(), row.account.clone());
     let corrected: BTreeMap<_, _> = corrected.into_iter().map(|old| (key(&old.row), old.row.used)).collect();
-    let kwh = |used: Option<i64>| used.map(|used| Unit::KWH.amount(used));
     for new in rows {
+        let shown = |used: Option<i64>| used.map(|used| Unit::KWH.showing(new.row.counter).amount(used));
         let previous = corrected.get(&key(&new.row));
         new.previous_used = previous.copied().flatten();
-        new.changed = previous.is_none() || kwh(new.previous_used) != kwh(new.row.used);
+        new.changed = previous.is_none() || shown(new.previous_used) != shown(new.row.used);
     }
 }

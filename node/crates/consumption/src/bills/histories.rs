@@ -10,20 +10,26 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use base::config::Sanity;
-use billing::{Counter, Days, Unit};
+use billing::{Counter, Days, DueDate, Labels, Unit};
 use corroboration::{Burst, Series};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use mysql::{BillingStore, Change, DatabaseError, PlantZone, Register, StoredEdit};
 use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
 use protocol::meter::Quality;
 use raft_store::state::UnixMillis;
-use vee::{Edits, Exchange, History, Limits, Reading, Source};
+use vee::{DueDates, Edits, Exchange, History, Limits, Reading, Source};
 
+use super::due_dates::{due_dates, may_hide_due_date};
 use super::meters::{Meter, by_meter, edits_of};
 
 const KILOWATT_HOUR: i64 = 3_600_000;
 const CUBIC_METRE: i64 = 1_000_000;
+const UNIT: i64 = 1_000;
+/// In an hour, by a clock that is fast.
+const OPEN_S_MAX: i64 = 3_700;
 /// Days on both sides of the period that show what is usual for a meter, and whether a change lasts.
 pub(super) const NEAR_DAYS: i64 = 14;
 /// How far from an end of the period a reading is looked for, days.
@@ -31,7 +37,7 @@ pub(super) const FAR_DAYS: i64 = 400;
 /// A silent meter is estimated from so long a time before its last reading, ms.
 const REFERENCE_MS: u64 = 11 * 86_400_000;
 
-/// Any home may take 50 kW or 2 m3/h. The coarsest displays count MWh and tens of m3.
+/// Any home may take 50 kW or 2 m3/h, and any radiator 10 units an hour. The coarsest displays count MWh and tens of m3.
 fn limits(counter: Counter, sanity: &Sanity) -> Limits {
     match counter {
         Counter::Energy | Counter::CoolingEnergy => Limits {
@@ -46,6 +52,12 @@ fn limits(counter: Counter, sanity: &Sanity) -> Limits {
             coarsest_step: 10 * CUBIC_METRE,
             units: &[1],
         },
+        Counter::AllocatorUnits => {
+            Limits { floor_per_hour: 10 * UNIT, max_per_hour: 1_000 * UNIT, coarsest_step: 10 * UNIT, units: &[] }
+        }
+        Counter::OpenTime => {
+            Limits { floor_per_hour: OPEN_S_MAX, max_per_hour: OPEN_S_MAX, coarsest_step: 2 * OPEN_S_MAX, units: &[] }
+        }
     }
 }
 
@@ -56,6 +68,7 @@ pub struct Registers {
     /// In the order of time, also those that do not count.
     readings: Vec<Reading>,
     edits: Edits,
+    due_dates: DueDates,
     /// The quality flags and the edit of the readings that have any.
     origins: BTreeMap<(u64, Source), (u32, u64)>,
     /// The slots of late readings, by their times.
@@ -76,6 +89,21 @@ impl Registers {
         self.origins.get(&(at, Source::Polled)).map_or(0, |(flags, _)| *flags)
     }
 
+    fn unvoided(&self) -> Vec<&Reading> {
+        self.readings.iter().filter(|reading| !self.edits.voids(reading)).collect()
+    }
+
+    /// Why it is not known what an allocator with these `labels` counted in `span`.
+    pub(super) fn due_date_doubt(&self, labels: &Labels, span: (u64, u64)) -> Option<Message> {
+        match DueDate::of(labels) {
+            Err(text) => Some(coded!(remark::DueDateWrong { text })),
+            Ok(DueDate::Unknown) => {
+                may_hide_due_date(&self.unvoided(), &self.due_dates, span).then(|| coded!(remark::DueDateUnknown))
+            }
+            Ok(_) => None,
+        }
+    }
+
     /// Whether somebody has voided what the meter sent at this time.
     pub fn is_voided(&self, at: u64) -> bool {
         self.edits.voids(&Reading { at, ..Reading::default() })
@@ -88,6 +116,7 @@ impl Registers {
             let (flags, edit) = self.origins.get(&(reading.at, reading.source)).copied().unwrap_or_default();
             let source = match reading.source {
                 Source::Installed | Source::Manual => "manual",
+                Source::DueDate | Source::Restart => "due-date",
                 Source::Polled => "polled",
                 Source::Imported => "imported",
             };
@@ -119,6 +148,7 @@ struct Loaded<'a> {
     /// About one reading a month, in the order of time.
     months: Vec<Reading>,
     edits: &'a [StoredEdit],
+    due_date: DueDate,
     validated: Registers,
 }
 
@@ -152,6 +182,7 @@ impl<'a> Loader<'a> {
         self.add_months(store, &mut all, period).await?;
         let mut further = BTreeMap::<Days, Vec<u64>>::new();
         for (meter, loaded) in meters.iter().zip(all.values_mut()) {
+            loaded.due_date = DueDate::of(meter.labels()).unwrap_or_default();
             loaded.validated = self.validate(loaded);
             loaded.days = self.needed(meter, loaded, period);
             for more in
@@ -201,7 +232,7 @@ impl<'a> Loader<'a> {
         all: &mut BTreeMap<u64, Loaded<'_>>,
         period: Days,
     ) -> Result<(), DatabaseError> {
-        if self.counter == Counter::Volume {
+        if !self.counter.is_energy() {
             return Ok(());
         }
         let earlier = Days { from: widened(period, FAR_DAYS).from, to: period.from };
@@ -217,7 +248,7 @@ impl<'a> Loader<'a> {
     }
 
     fn screened(&self, mut registers: Registers, months: &[Reading]) -> Registers {
-        if self.counter != Counter::Volume {
+        if self.counter.is_energy() {
             (registers.series, registers.bursts) = corroboration::screen(&mut registers.history, months);
         }
         registers
@@ -231,10 +262,8 @@ impl<'a> Loader<'a> {
     ) -> Result<BTreeMap<u64, Loaded<'e>>, DatabaseError> {
         let mut all = BTreeMap::new();
         for (meter, edits) in meters {
-            all.insert(
-                meter,
-                Loaded { days, registers: Vec::new(), months: Vec::new(), edits, validated: Registers::default() },
-            );
+            let (registers, months, due_date, validated) = Default::default();
+            all.insert(meter, Loaded { days, registers, months, edits, due_date, validated });
         }
         let ids: Vec<u64> = all.keys().copied().collect();
         add(&mut all, store.registers(self.counter, &ids, days, self.zone).await?);
@@ -250,7 +279,8 @@ impl<'a> Loader<'a> {
         let has_begin = |(first, last): (&Reading, &Reading)| {
             first.at <= from && first.value != 0 && (last.at >= to || last.at - first.at >= REFERENCE_MS)
         };
-        if !near.ends().is_some_and(has_begin) {
+        let first = near.readings_from(0).find(|reading| !reading.source.is_derived());
+        if !first.zip(near.ends().map(|(_, last)| last)).is_some_and(has_begin) {
             days.from = far.from;
         }
         if near.ends().is_none_or(|(_, last)| last.at < to) {
@@ -274,7 +304,13 @@ impl<'a> Loader<'a> {
     }
 
     fn validate(&self, loaded: &Loaded<'_>) -> Registers {
-        let edited = self.edited(&loaded.registers, loaded.edits, loaded.days);
+        let mut edited = self.edited(&loaded.registers, loaded.edits, loaded.days);
+        if self.counter == Counter::AllocatorUnits {
+            edited.due_dates = due_dates(self.zone, &loaded.registers, loaded.due_date, loaded.days);
+            let added = edited.due_dates.readings(&edited.unvoided());
+            edited.readings.extend(added);
+            edited.readings.sort_by_key(|reading| (reading.at, reading.source));
+        }
         Registers { history: History::edited(&edited.readings, &edited.edits, self.limits), ..edited }
     }
 

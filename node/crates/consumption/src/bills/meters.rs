@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use billing::{Assignments, Counter, Days, Labels, Place};
+use billing::{Assignments, Counter, Days, Device, Labels, Place, Tariff};
 use jiff::civil::Date;
 use mysql::{BillingStore, Change, DatabaseError, MeterCondition, MeterFacts, MeterPlace, StoredEdit};
 use protocol::meter::MeterId;
@@ -43,10 +43,33 @@ pub(super) struct Occupancy {
 }
 
 impl Meter {
-    /// A meter that was never read is taken for a heat meter.
+    /// A meter that was never read is taken for what its labels say, or else for a heat meter.
     pub fn has(&self, counter: Counter) -> bool {
-        let is_unknown = self.facts.counters.is_empty() && !self.facts.has_extra_values;
-        self.facts.counters.contains(&counter) || is_unknown && counter == Counter::Energy
+        let is_unknown = self.facts.counters.iter().all(|it| *it == Counter::OpenTime) && !self.facts.has_extra_values;
+        match (self.device(), counter) {
+            (device, Counter::OpenTime) | (device @ Some(Device::Valve), _) => {
+                device == Some(Device::Valve) && counter == Counter::OpenTime
+            }
+            _ if !is_unknown => self.facts.counters.contains(&counter),
+            (Some(Device::Allocator), _) => counter == Counter::AllocatorUnits,
+            (Some(Device::HotWater), _) if !Device::is_water_heater(self.labels()) => counter == Counter::Volume,
+            _ => counter == Counter::Energy,
+        }
+    }
+
+    /// Whether a report of this register is incomplete without it. Any heat meter may be expected to have all three of its kind.
+    pub fn should_have(&self, counter: Counter) -> bool {
+        let is_other = self.device().is_some() || self.facts.has_extra_values && !self.has(Counter::Energy);
+        self.has(counter) || !is_other && (counter.is_energy() || counter == Counter::Volume)
+    }
+
+    /// At the end of the period.
+    pub(super) fn labels(&self) -> &Labels {
+        self.stretches.last().map_or(&self.place.labels, |stretch| &stretch.labels)
+    }
+
+    pub(super) fn device(&self) -> Option<Device> {
+        Device::of(self.labels())
     }
 
     /// Where it was, for each part of the period.
@@ -66,6 +89,21 @@ pub(super) fn by_meter<T>(items: impl IntoIterator<Item = T>, meter: impl Fn(&T)
 }
 
 impl Calculator {
+    /// Whether a meter with these `labels` is in a home that takes a share of its building's costs on `day`.
+    pub(super) fn takes_share(&self, labels: &Labels, day: Date) -> bool {
+        let is_shared = |place: Place| place.is_home() && self.tariffs.share_costs(&place, day);
+        self.tariffs.0.iter().any(Tariff::shares_costs) && is_shared(Place::of(labels))
+    }
+
+    /// Whether a run has rows for this register. Those that are not charged count only where costs are shared by them.
+    pub(super) fn is_billed(&self, meter: &Meter, counter: Counter) -> bool {
+        let is_shared_by = || {
+            (counter != Counter::Volume || meter.device() == Some(Device::HotWater))
+                && meter.stretches.iter().any(|stretch| self.takes_share(&stretch.labels, stretch.days.from))
+        };
+        meter.has(counter) && (counter.is_energy() || is_shared_by())
+    }
+
     /// The terms about labels, which have dates, or those about the other fields of a meter.
     fn terms(&self, about_labels: bool) -> Selector {
         let terms = self.selector.terms().filter(|(name, _)| Selector::METER_FIELDS.contains(name) != about_labels);

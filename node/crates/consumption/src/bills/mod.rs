@@ -10,6 +10,7 @@
 mod comparison;
 mod days;
 mod draft;
+mod due_dates;
 mod histories;
 mod hours;
 mod meters;
@@ -104,7 +105,7 @@ impl Calculator {
     ) -> Result<Vec<MeterBill>, DatabaseError> {
         let loader = Loader::new(&self.zone, counter, &self.sanity);
         let registers = loader.around(store, meters, self.period).await?;
-        let weather = (counter == Counter::Energy).then_some(&self.weather);
+        let weather = matches!(counter, Counter::Energy | Counter::AllocatorUnits).then_some(&self.weather);
         let pieces = |meter, history: &History, neighbours: &[&History]| {
             self.pieces(meter, counter, cuts, history, Estimator { neighbours, weather })
         };
@@ -113,8 +114,10 @@ impl Calculator {
             .zip(registers)
             .map(|(meter, registers)| (*meter, pieces(meter, &registers.history, &[]), registers))
             .collect();
-        let gaps: Vec<_> =
-            all.iter().map(|(_, pieces, _)| neighbours::gap_ends(pieces.iter().map(|piece| &piece.part))).collect();
+        let gaps: Vec<_> = all
+            .iter()
+            .map(|(meter, pieces, _)| neighbours::gap_ends(meter, counter, pieces.iter().map(|piece| &piece.part)))
+            .collect();
         let with_gaps = all.iter().zip(&gaps).filter(|(_, ends)| !ends.is_empty());
         let wanted: Vec<_> = with_gaps.map(|((meter, _, registers), ends)| (*meter, registers, ends)).collect();
         let near = neighbours::Neighbours::load(store, self, counter, &wanted).await?;

@@ -3,7 +3,7 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{BUILDING, Counter, Days, Place};
+use billing::{BUILDING, Counter, Days, Device, Place};
 use jiff::civil::Date;
 use mysql::{BillingStore, DatabaseError};
 use raft_store::state::UnixMillis;
@@ -17,6 +17,8 @@ use super::{Calculator, PAGE_METERS};
 const NEAREST: usize = 8;
 /// Days around a meter's readings for which its neighbours' are loaded.
 const MARGIN_DAYS: i64 = 2;
+/// Readings that are closer together are those of consecutive days, ms.
+const DAILY_MS: u64 = 2 * 86_400_000;
 
 /// Meters with the same building and line have the same neighbours.
 type Position = (Place, String);
@@ -28,13 +30,17 @@ pub(super) struct Neighbours {
 }
 
 /// The times of the readings between which, or after which, something of `parts` is estimated.
-pub(super) fn gap_ends<'a>(parts: impl Iterator<Item = &'a Part>) -> BTreeSet<u64> {
+pub(super) fn gap_ends<'a>(meter: &Meter, counter: Counter, parts: impl Iterator<Item = &'a Part>) -> BTreeSet<u64> {
     let ends = parts.flat_map(|part| &part.remarks).filter_map(|remark| match *remark {
         Remark::Interpolated { before, after, .. } | Remark::Unmeasured { before, after, .. } => Some([before, after]),
         Remark::Silent { since, .. } => Some([since; 2]),
         _ => None,
     });
-    ends.flatten().collect()
+    // The volume of its neighbours is that of the heating. Many allocators are heard once a day, at any time.
+    let is_of_weather = counter != Counter::Volume || meter.device() != Some(Device::HotWater);
+    let is_daily =
+        |[before, after]: &[u64; 2]| counter == Counter::AllocatorUnits && (1..DAILY_MS).contains(&(after - before));
+    ends.filter(|ends| is_of_weather && !is_daily(ends)).flatten().collect()
 }
 
 fn position(meter: &Meter) -> Position {

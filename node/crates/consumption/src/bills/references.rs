@@ -7,6 +7,7 @@ use billing::{Counter, Days, Place};
 use corroboration::{KWH, Peer, Premises, Row, Season, Verdict, Water, check};
 use heat::Finding;
 use mysql::{BillingStore, Change, DatabaseError};
+use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use vee::{Estimator, Part, Status};
 
@@ -45,11 +46,13 @@ pub(super) struct References {
 pub(super) struct Checked {
     pub verdict: Option<Verdict>,
     pub faults: Vec<Finding>,
+    /// Why the year of an allocator is not known.
+    pub due_date: Option<Message>,
 }
 
 impl Checked {
     pub fn holds(&self) -> bool {
-        !self.faults.is_empty() || self.verdict.is_some_and(|verdict| verdict.holds())
+        !self.faults.is_empty() || self.due_date.is_some() || self.verdict.is_some_and(|verdict| verdict.holds())
     }
 }
 
@@ -63,14 +66,14 @@ impl Calculator {
         Self { selector: Selector::from_iter([]), ..self.clone() }
     }
 
-    /// `None` for volume, which is not charged. `rows` are the days of the meters' rows.
+    /// `None` for what is no energy. `rows` are the days of the meters' rows.
     pub(super) async fn references(
         &self,
         store: &mut BillingStore,
         counter: Counter,
         rows: &[(&Meter, Days)],
     ) -> Result<Option<References>, DatabaseError> {
-        if counter == Counter::Volume {
+        if !counter.is_energy() {
             return Ok(None);
         }
         let mut peer_groups = BTreeMap::new();
@@ -156,7 +159,7 @@ impl Calculator {
         let faults = references.faults.get(&id).into_iter().flatten().map(|(_, finding)| finding);
         let faults = faults.filter(|finding| finding.since < days.to).cloned().collect();
         let settled = edits_of(&meter.edits, references.counter).filter_map(|edit| match edit.change {
-            Change::Settlement { days: settled, amount, calculated, .. }
+            Change::Settlement { days: settled, amount: Some(amount), calculated, .. }
                 if settled.to <= days.from && calculated == Some(amount) =>
             {
                 Some((self.span(settled), amount as f64 / KWH))
@@ -189,7 +192,7 @@ impl Calculator {
             };
             check(&row, &references)
         });
-        Checked { verdict, faults }
+        Checked { verdict, faults, due_date: None }
     }
 
     /// Those of `all` of which a row in the period is held, or would be if nobody had settled it.

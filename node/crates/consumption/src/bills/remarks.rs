@@ -45,6 +45,7 @@ impl Calculator {
                 .iter()
                 .map(|fault| coded!(remark::FindingOpen { kind: fault.kind.name(), day: fault.since })),
         );
+        messages.extend(checked.due_date.clone());
         if let Some(verdict) = checked.verdict {
             let day = |at| self.zone.day_of(UnixMillis(at));
             let is_row =
@@ -98,6 +99,7 @@ impl Calculator {
             Remark::Event { event: Event::Exchange, .. } => coded!(remark::Exchanged),
             Remark::Event { event: Event::Rollover, at } => coded!(remark::RolledOver { day: day(at) }),
             Remark::Event { event: Event::Reset, at } => coded!(remark::RegisterReset { day: day(at) }),
+            Remark::Event { event: Event::DueDate, at } => coded!(remark::DueDate { day: day(at) }),
             Remark::Event { event: Event::UnitChange, at } => coded!(remark::UnitChanged { day: day(at) }),
             Remark::Event { event: Event::Jump, at } => coded!(remark::RegisterJumped { day: day(at) }),
             Remark::Event { event: Event::Excess, at } => {

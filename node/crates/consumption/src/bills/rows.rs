@@ -71,12 +71,15 @@ impl Calculator {
         let numbered = (1..).zip(pieces.into_iter().filter(was_there));
         let selected = numbered.filter(|(_, piece)| piece.stretch.is_selected);
         let values = registers.history.readings_from(0).filter(|read| !read.source.is_manual());
-        let unit = Unit::of_register(&values.map(|read| read.value).collect::<Vec<_>>())
-            .filter(|_| counter != Counter::Volume);
+        let unit =
+            Unit::of_register(&values.map(|read| read.value).collect::<Vec<_>>()).filter(|_| counter.is_energy());
         let row = |(number, piece): (u32, Piece<'_>)| {
             let judge =
                 |references| self.judge(references, (meter, registers), (piece.stretch, piece.days), &piece.part);
-            let checked = references.map(judge).unwrap_or_default();
+            let mut checked = references.map(judge).unwrap_or_default();
+            if counter == Counter::AllocatorUnits {
+                checked.due_date = registers.due_date_doubt(meter.labels(), self.span(piece.days));
+            }
             let is_held = piece.part.status() == Status::Held || checked.holds();
             let row = self.row((meter, registers), counter, &piece, &checked, is_held);
             (Row { part: number, register_unit: unit, ..row }, Calculated { part: piece.part, is_held })
@@ -93,9 +96,13 @@ impl Calculator {
         is_held: bool,
     ) -> Row {
         let Piece { stretch, days, part, .. } = piece;
-        let (settled, note) = settlement(meter, counter, piece, is_held).unzip();
+        let takes_share = self.takes_share(&stretch.labels, days.from);
+        // Only a share can do without an amount.
+        let holds = |(amount, _): &(Option<i64>, _)| amount.is_some() || takes_share;
+        let (settled, note) = settlement(meter, counter, piece, is_held).filter(holds).unzip();
         let status = match (settled, is_held) {
-            (Some(_), _) => Status::Manual,
+            (Some(Some(_)), _) => Status::Manual,
+            (Some(None), _) => Status::Estimated,
             (None, true) => Status::Held,
             (None, false) => part.status(),
         };
@@ -114,7 +121,7 @@ impl Calculator {
             begin_at: part.begin.map_or(0, |begin| begin.at),
             end: part.end.map(|end| end.value),
             end_at: part.end.map_or(0, |end| end.at),
-            used: settled.or(part.used),
+            used: settled.unwrap_or(part.used),
             remarks: messages.collect(),
             status,
             days: *days,
@@ -123,6 +130,7 @@ impl Calculator {
             expected: range.map(|it| (joules(it.low), joules(it.high), remarks::basis(it.basis).0.to_owned())),
             part: 0,
             register_unit: None,
+            takes_share,
         }
     }
 }
@@ -134,12 +142,18 @@ pub fn is_as_reviewed(reviewed: Option<i64>, calculated: Option<i64>, is_held: b
 }
 
 /// A settlement gives way once later readings tell another amount.
-fn settlement(meter: &Meter, counter: Counter, piece: &Piece<'_>, is_held: bool) -> Option<(i64, Message)> {
+fn settlement(meter: &Meter, counter: Counter, piece: &Piece<'_>, is_held: bool) -> Option<(Option<i64>, Message)> {
     edits_of(&meter.edits, counter).rev().find_map(|edit| match edit.change {
         Change::Settlement { days, device, amount, calculated }
             if (days, device) == (piece.days, piece.device) && is_as_reviewed(calculated, piece.part.used, is_held) =>
         {
-            Some((amount, coded!(remark::Settled { user: edit.message.author, reason: edit.message.reason })))
+            let (user, reason) = (&edit.message.author, &edit.message.reason);
+            let note = if amount.is_some() {
+                coded!(remark::Settled { user, reason })
+            } else {
+                coded!(remark::DeviceFailed { user, reason })
+            };
+            Some((amount, note))
         }
         _ => None,
     })

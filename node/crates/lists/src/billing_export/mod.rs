@@ -1,7 +1,9 @@
 //! Writes a billing run: as [`tables`] for a spreadsheet or a billing system, and as printable [`pages`]
 //! (docs/reference/billing-files.md).
 
+mod numbers;
 pub mod pages;
+pub mod sharing;
 pub mod tables;
 #[cfg(test)]
 mod tests;

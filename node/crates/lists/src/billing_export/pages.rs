@@ -11,7 +11,9 @@ use jiff::tz::TimeZone;
 use protocol::api::admin::{BillRow, Charge, Run, Statement};
 use quick_xml::escape::escape;
 
-use super::words::{COUNTERS, ITEMS, Language, PERIODS, REMARKS, STATUSES};
+use super::numbers::{grouped, quantity};
+use super::sharing::steps;
+use super::words::{COUNTERS, ITEMS, Language, PARTS, PERIODS, REMARKS, STATUSES};
 use super::{is_draft, last_day};
 
 const STYLE: &str = include_str!("statement.css");
@@ -72,6 +74,7 @@ impl Pages {
         page.notices(&self.run, statement);
         page.meters(statement, &printed.rows);
         page.shares(statement);
+        page.building_costs(statement);
         page.charges(&self.run, statement);
         if statement.days > 0 {
             page.comparison(printed);
@@ -205,8 +208,13 @@ impl Page {
             [["Meter", "热表"], ["Begin", "期初读数"], ["End", "期末读数"], ["Used", "用量"], ["Basis", "依据"]];
         self.begin_table(language.pick("Meter readings", "热表读数"), CLASSES, headings);
         for row in rows {
-            let whose = if row.path == statement.path { "" } else { language.pick("whole building", "楼栋总表") };
-            let about = [language.word(COUNTERS, &row.counter), whose, &row.identity];
+            let whose = match billing::Device::of(&row.labels.clone().into_iter().collect()) {
+                _ if row.path == statement.path => "",
+                Some(billing::Device::HotWater) => language.pick("hot water of the building", "楼栋热水"),
+                _ => language.pick("whole building", "楼栋总表"),
+            };
+            let room = row.labels.get("room").map_or("", String::as_str);
+            let about = [language.word(COUNTERS, &row.counter), whose, room, &row.identity];
             let about: Vec<_> = about.into_iter().filter(|text| !text.is_empty()).collect();
             let mut basis = vec![language.word(STATUSES, &row.status)];
             for remark in row.remarks.iter().filter_map(|remark| language.find(REMARKS, &remark.code)) {
@@ -214,11 +222,11 @@ impl Page {
             }
             let meter = format!("{}\n{}\n{}", row.meter, about.join(" · "), self.part(statement, &row.from, &row.to));
             let [begin, end] = [&row.begin_in_unit, &row.end_in_unit].map(|value| grouped(value));
-            self.cells(
-                "td",
-                CLASSES,
-                [&meter, &begin, &end, &quantity(&row.used_in_unit, &row.unit), &basis.join("\n")],
-            );
+            let mut used = self.quantity(&row.used_in_unit, &row.unit);
+            if !row.rated_units.is_empty() {
+                let _ = write!(used, "\n× {} = {}", row.rating_factor, grouped(&row.rated_units));
+            }
+            self.cells("td", CLASSES, [&meter, &begin, &end, &used, &basis.join("\n")]);
         }
         self.markup("</table>\n");
     }
@@ -250,6 +258,33 @@ impl Page {
         self.markup("</table>\n");
     }
 
+    fn building_costs(&mut self, statement: &Statement) {
+        const CLASSES: [&str; 3] = ["", "number", "number"];
+        let Some(sharing) = &statement.sharing else { return };
+        let (language, currency) = (self.language, statement.currency.as_str());
+        let headings = [["Item", "项目"], ["Calculation", "计算"], [currency; 2]];
+        self.begin_table(language.pick("Costs of the building", "楼栋费用"), CLASSES, headings);
+        for charge in &sharing.charges {
+            let item = format!(
+                "{} · {}\n{}",
+                language.word(ITEMS, &charge.item),
+                charge.tariff,
+                self.days(&charge.from, &charge.to)
+            );
+            self.cells("td", CLASSES, [&item, &self.calculation(charge), &grouped(&charge.amount)]);
+        }
+        for cost in &sharing.costs {
+            let part = language.find(PARTS, &cost.part).map(|part| format!(" · {part}")).unwrap_or_default();
+            let item = format!("{}{part}\n{}", cost.name, self.days(&cost.from, &cost.to));
+            self.cells("td", CLASSES, [&item, "", &grouped(&cost.amount)]);
+        }
+        self.sum(language.pick("All homes", "全楼合计"), &quantity(&sharing.total, currency), true);
+        for [step, calculation, result] in steps(sharing, language) {
+            self.cells("td", CLASSES, [&step, &calculation, &result]);
+        }
+        self.markup("</table>\n");
+    }
+
     fn charges(&mut self, run: &Run, statement: &Statement) {
         const CLASSES: [&str; 3] = ["", "number", "number"];
         let (language, currency) = (self.language, statement.currency.as_str());
@@ -259,7 +294,10 @@ impl Page {
             self.begin_table(language.pick("Charges", "费用"), CLASSES, headings);
             for charge in &statement.charges {
                 let days = self.part(statement, &charge.from, &charge.to);
-                let item = format!("{} · {}\n{days}", language.word(ITEMS, &charge.item), charge.tariff);
+                let mut item = format!("{} · {}\n{days}", language.word(ITEMS, &charge.item), charge.tariff);
+                for remark in charge.remarks.iter().filter_map(|remark| language.find(REMARKS, &remark.code)) {
+                    let _ = write!(item, "\n{remark}");
+                }
                 self.cells("td", CLASSES, [&item, &self.calculation(charge), &grouped(&charge.amount)]);
             }
             self.sum(language.pick("Total", "合计"), &quantity(&statement.amount, currency), true);
@@ -298,8 +336,17 @@ impl Page {
         let _ = writeln!(self.html, "<td colspan=\"2\" class=\"number\">{}</td></tr>", escape(amount));
     }
 
-    /// `90 m² × 12 × 0.5 terms`
+    fn quantity(&self, number: &str, unit: &str) -> String {
+        quantity(number, if unit == "units" { self.language.pick(unit, "单位") } else { unit })
+    }
+
+    /// `90 m² × 12 × 0.5 terms`; of a pool, `2,160.00 × 70 m² × 0.45 ÷ 200 m²`
     fn calculation(&self, charge: &Charge) -> String {
+        if !charge.pool.is_empty() {
+            let [own, all] = [&charge.quantity, &charge.all_quantity].map(|number| self.quantity(number, &charge.unit));
+            let part = if charge.periods.is_empty() { String::new() } else { format!(" × {}", charge.periods) };
+            return format!("{} × {own}{part} ÷ {all}", grouped(&charge.pool));
+        }
         let plural = if charge.periods == "1" { "" } else { self.language.pick("s", "") };
         let per = format!("{}{plural}", self.language.word(PERIODS, &charge.per));
         let amount = if charge.unit.is_empty() { String::new() } else { quantity(&charge.quantity, &charge.unit) };
@@ -334,19 +381,4 @@ impl Page {
         }
         self.markup("</table>\n");
     }
-}
-
-/// Empty without a number.
-fn quantity(number: &str, unit: &str) -> String {
-    let unit = unit.replace("m2", "m²").replace("m3", "m³");
-    if number.is_empty() { String::new() } else { format!("{} {unit}", grouped(number)) }
-}
-
-/// `-1234.5` is `-1,234.5`.
-fn grouped(number: &str) -> String {
-    let whole = number.split('.').next().unwrap_or_default();
-    let digits = whole.bytes().rev().take_while(u8::is_ascii_digit).count();
-    let mut grouped = number.to_owned();
-    (3..digits).step_by(3).for_each(|behind| grouped.insert(whole.len() - behind, ','));
-    grouped
 }

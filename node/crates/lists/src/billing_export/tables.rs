@@ -131,6 +131,8 @@ fn charge_record(run: &Run, statement: &Statement, it: &Charge) -> Record {
         ("per", text(&it.per)),
         ("currency", text(&statement.currency)),
         ("amount", number(&it.amount)),
+        ("pool", number(&it.pool)),
+        ("all_quantity", number(&it.all_quantity)),
     ];
     [of_run(run), of_owner(statement), of_days(&it.from, &it.to), values].concat()
 }
@@ -179,5 +181,6 @@ fn row_record(run: &Run, of_run_row: &RunRow, zone: &TimeZone) -> Record {
         ("remarks", joined(&it.remarks, |remark| &remark.text)),
         ("remark_codes", joined(&it.remarks, |remark| &remark.code)),
     ];
-    [of_run(run), meter, of_days(&it.from, &it.to), values, of_place(&it.labels)].concat()
+    let rated = vec![("rating_factor", number(&it.rating_factor)), ("rated_units", number(&it.rated_units))];
+    [of_run(run), meter, of_days(&it.from, &it.to), values, of_place(&it.labels), rated].concat()
 }

@@ -90,17 +90,19 @@ fn the_columns_of_the_tables_stay_as_billing_systems_and_the_manual_know_them() 
     ];
     assert_eq!(csv(RunTable::Statements, [tables::statement(&run, &statement)]), expected);
     let expected = [
-        "run,state,corrects,statement,account,name,place,first_day,last_day,item,tariff,quantity,quantity_unit,price,periods,per,currency,amount",
-        &format!("{owner},area,City,90,m2,12,0.25,term,CNY,270.00"),
+        "run,state,corrects,statement,account,name,place,first_day,last_day,item,tariff,quantity,quantity_unit,price,periods,per,currency,amount,\
+         pool,all_quantity",
+        &format!("{owner},area,City,90,m2,12,0.25,term,CNY,270.00,,"),
     ];
     assert_eq!(csv(RunTable::Charges, tables::charges(&run, &statement).take(1)), expected);
     let row =
         with!(RunRow { row: rows.first().cloned(), changed: true, ..RunRow::default() }, previous_used_in_unit: "5600");
     let expected = [
         "run,state,corrects,meter_id,meter,counter,part,identity,account,place,first_day,last_day,begin_at,end_at,value_unit,begin,end,used,\
-         status,changed,previous_used,used_difference,remarks,remark_codes,region,station,community,building,unit,household",
+         status,changed,previous_used,used_difference,remarks,remark_codes,region,station,community,building,unit,household,\
+         rating_factor,rated_units",
         "8,draft,7,5,M<1>,energy,1,0042,'=A1,Elm / 3 / 0401,2026-11-01,2026-11-30,2026-11-01 00:00:00,,kWh,1000,6500.5,5500.5,\
-         estimated,true,5600,-99.5,estimated from neighbours; internal,by-neighbours; settled,,,Elm,3,,0401",
+         estimated,true,5600,-99.5,estimated from neighbours; internal,by-neighbours; settled,,,Elm,3,,0401,,",
     ];
     assert_eq!(
         csv(RunTable::Rows, [tables::row(&run, &row, &TimeZone::get("Asia/Shanghai").expect("known"))]),

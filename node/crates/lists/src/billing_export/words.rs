@@ -15,15 +15,25 @@ pub const STATUSES: &Words = &[
     ("estimated", "estimated", "估算"),
     ("held", "held for review", "待复核"),
 ];
-pub const COUNTERS: &Words =
-    &[("energy", "Heat", "热量"), ("cooling_energy", "Cooling", "冷量"), ("volume", "Volume", "流量")];
+pub const COUNTERS: &Words = &[
+    ("energy", "Heat", "热量"),
+    ("cooling_energy", "Cooling", "冷量"),
+    ("volume", "Hot water", "热水"),
+    ("allocator_units", "Allocator", "热分配计"),
+    ("open_time", "Open time", "开启时间"),
+];
 pub const ITEMS: &Words = &[
     ("fixed", "Fixed charge", "固定费用"),
     ("area", "Charge by floor area", "基本热费（按面积）"),
     ("heat", "Heat", "计量热费"),
     ("cooling", "Cooling", "计量冷费"),
     ("cap", "Reduction to the cap", "封顶减免"),
+    ("heating-use", "Heating by use", "供暖费（按用量）"),
+    ("heating-area", "Heating by floor area", "供暖费（按面积）"),
+    ("hot-water-use", "Hot water by use", "热水费（按用量）"),
+    ("hot-water-area", "Hot water by floor area", "热水费（按面积）"),
 ];
+pub const PARTS: &Words = &[("heating", "Heating", "供暖"), ("hot-water", "Hot water", "热水")];
 pub const PERIODS: &Words = &[("month", "month", "个月"), ("year", "year", "年"), ("term", "term", "个供暖季")];
 /// The remarks that tell a household why an amount is estimated, or is not the difference of two values. The others are for the
 /// clerk.
@@ -39,6 +49,18 @@ pub const REMARKS: &Words = &[
     ("register-jumped", "a jump of the display is not billed", "读数跳变部分未计费"),
     ("rise-left-out", "a jump of the display is not billed", "读数跳变部分未计费"),
     ("register-frozen", "the meter stood still with an error", "热表故障期间停走"),
+    ("due-date", "began again from zero at its due date", "结算日后从零重新计数"),
+    ("device-failed", "the device failed", "设备故障"),
+    (
+        "by-building-mean",
+        "a failed device is estimated from the building's mean per m²",
+        "故障设备按全楼每平方米平均用量估算",
+    ),
+    (
+        "change-unread",
+        "not read when the user changed: divided as the area is",
+        "用户变更时未抄表，按面积部分的比例划分",
+    ),
     ("settled", "the amount was set after a review", "用量经复核确定"),
 ];
 

@@ -1,4 +1,4 @@
-//! The headings of files of readings, households and weather, in English, Chinese and German. `docs/reference/billing-files.md`
+//! The headings of files of readings, households, costs and weather, in English, Chinese and German. `docs/reference/billing-files.md`
 //! has them, too.
 
 use super::{clock, units};
@@ -21,7 +21,7 @@ const DAY: Column = Column::new(
 ).key().sparse().qualified(clock::fit);
 
 #[rustfmt::skip]
-pub const READINGS: [Column; 11] = [
+pub const READINGS: [Column; 13] = [
     TIME,
     DAY,
     Column::new(
@@ -44,6 +44,12 @@ pub const READINGS: [Column; 11] = [
         &["体积", "累计流量", "累积流量", "累计体积", "Volumen"],
         &[],
     ).sparse().qualified(units::fit).with_unit_in("volume_unit"),
+    Column::new(
+        "allocator_units",
+        &["HCA", "HCA units", "热分配计读数", "Verbrauchseinheiten", "Anzeigeeinheiten"],
+        &[],
+    ).sparse().qualified(units::fit_count),
+    Column::new("open_time", &["open hours", "开启时间", "累计开启时间", "Öffnungszeit"], &[]).sparse().qualified(units::fit_count),
     Column::new("energy_unit", &["热量单位", "Energieeinheit"], ANY_UNIT).sparse(),
     Column::new("cooling_unit", &["冷量单位", "Kälteeinheit"], &[]).sparse(),
     Column::new("volume_unit", &["体积单位", "流量单位", "Volumeneinheit"], &[]).sparse(),
@@ -83,6 +89,17 @@ pub const HOUSEHOLDS: [Column; 11] = [
         &["floor area", "heated area", "面积", "采暖面积", "供热面积", "计费面积", "Fläche", "Heizfläche", "beheizte Fläche"],
         &["建筑面积", "Wohnfläche"],
     ).qualified(|unit| units::is_square_metres(unit).then_some(Fit::Good)),
+];
+
+#[rustfmt::skip]
+pub const COSTS: [Column; 10] = [
+    BUILDING.key(), REGION.key(), STATION.key(), COMMUNITY.key(),
+    Column::new("name", &["item", "cost item", "费用名称", "费用项目", "Kostenart", "Position"], &["description", "名称", "项目", "Bezeichnung"]),
+    Column::new("from", &["first day", "start date", "起始日期", "开始日期", "von", "ab"], &["start"]),
+    Column::new("to", &["last day", "until", "end date", "结束日期", "截止日期", "bis"], &["end"]),
+    Column::new("amount", &["金额", "Betrag"], &["cost", "costs", "费用", "Kosten"]).qualified(units::fit_currency),
+    Column::new("currency", &["货币", "币种", "Währung"], &[]).sparse(),
+    Column::new("part", &["用途", "Zuordnung"], &[]).sparse(),
 ];
 
 #[rustfmt::skip]

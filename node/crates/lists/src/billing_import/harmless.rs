@@ -31,6 +31,10 @@ const DESCRIPTIONS: &str = "name description label labels customer tenant owner 
     名称 姓名 用户 业主 地址 位置 楼层 楼栋 楼号 单元 房号 户号 小区 换热站 线路 厂家 型号 电话 手机 邮箱 身份证";
 /// What a description may have beside its own words.
 const FILLERS: &str = "no nr number nummer id code of first last full meter zaehler home 1 2";
+/// Where a cost comes from.
+const INVOICES: &str = "invoice supplier vendor reference rechnungsnummer belegnummer beleg lieferant 发票号 供应商";
+/// A cost of one home is not the building's.
+const HOMES: &str = "flat apartment household entrance room tenant wohnung mieter 单元 房号 户号";
 const STATUS: &str = "status zustand 状态";
 /// In a file of weather, they may tell one series from another.
 const SOURCES: &str = "id no nr number site sensor device standort 编号";
@@ -54,6 +58,8 @@ pub enum Subject {
     OneMeter,
     /// Stations measure many things, and the series shows if one of them was a factor or a second station.
     Weather,
+    /// Any other amount may be a tax, or the one that is meant.
+    Costs,
 }
 
 pub fn is_measured(heading: &str) -> bool {
@@ -77,7 +83,8 @@ pub fn is_harmless(column: &Unread<'_>, subject: Subject) -> bool {
     if has(KINDS) || has_times || is_second_series {
         return false;
     }
-    if has(STATES) || has(MEASURED) && (has("unit einheit 单位") || cells().all(is_amount)) {
+    if has(STATES) || subject != Subject::Costs && has(MEASURED) && (has("unit einheit 单位") || cells().all(is_amount))
+    {
         return true;
     }
     let mut before = None;
@@ -91,6 +98,7 @@ pub fn is_harmless(column: &Unread<'_>, subject: Subject) -> bool {
         || is_count(column)
         || match subject {
             Subject::Named => is_description,
+            Subject::Costs => has(INVOICES) && !has(MEASURED) || is_description && !has(HOMES),
             Subject::OneMeter => is_description && is_constant(),
             Subject::Weather => is_constant() || is_measurement() || has("attributes flag flags"),
         }

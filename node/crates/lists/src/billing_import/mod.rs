@@ -1,7 +1,8 @@
-//! Reads the files that billing imports: past [`readings`], [`households`] and [`weather`] (docs/reference/billing-files.md).
+//! Reads the files that billing imports: past [`readings`], [`households`], [`costs`] and [`weather`] (docs/reference/billing-files.md).
 
 mod clock;
 mod columns;
+pub mod costs;
 mod harmless;
 pub mod households;
 pub mod readings;

@@ -18,6 +18,11 @@ const SPELLINGS: [(&str, &[&str]); 9] = [
     ("m3", &["m³", "㎥", "cbm", "立方米"]),
     ("L", &["liter", "liters", "litre", "litres", "升"]),
 ];
+/// The same for allocators and valves. In a title or beside energy, these words are no units.
+const COUNT_SPELLINGS: [(&str, &[&str]); 3] =
+    [("units", &["hca", "einheiten", "ve"]), ("mHCA", &[]), ("h", &["hours", "stunden", "小时"])];
+/// The signs that stand for one currency.
+const CURRENCIES: [(&str, &[&str]); 3] = [("EUR", &["€", "euro"]), ("CNY", &["元", "rmb"]), ("GBP", &["£"])];
 /// A value in one of them is refused, and not read in the unit of the request.
 const FOREIGN: [&str; 14] =
     ["j", "kj", "gwh", "kcal", "btu", "kbtu", "mbtu", "mmbtu", "therm", "kw", "mw", "ml", "gal", "t"];
@@ -36,10 +41,11 @@ pub struct FileUnit {
 
 impl FileUnit {
     pub fn written(text: &str, counter: Counter) -> Option<Self> {
-        let name = name(text)?;
+        let name = if counter.is_energy() || counter == Counter::Volume { name(text) } else { count_name(text) }?;
         let (base, factor) = match name {
             "Gcal" => ("GJ", JOULES_A_CALORIE),
             "Mcal" => ("MJ", JOULES_A_CALORIE),
+            "mHCA" => ("units", Decimal::new(1, 3)),
             name => (name, Decimal::ONE),
         };
         Some(Self { name, base: Unit::named(base, counter).ok()?, factor })
@@ -59,9 +65,17 @@ impl FileUnit {
 
 /// Of a register.
 fn name(text: &str) -> Option<&'static str> {
+    spelled(&SPELLINGS, text)
+}
+
+fn count_name(text: &str) -> Option<&'static str> {
+    spelled(&COUNT_SPELLINGS, text)
+}
+
+fn spelled(spellings: &[(&'static str, &[&str])], text: &str) -> Option<&'static str> {
     let text = key(text);
     let is_it = |(name, others): &&(&str, &[&str])| name.eq_ignore_ascii_case(&text) || others.contains(&text.as_str());
-    SPELLINGS.iter().find(is_it).map(|(name, _)| *name)
+    spellings.iter().find(is_it).map(|(name, _)| *name)
 }
 
 /// The units of registers among the words of a text. `L` and `M3` are mostly a name there.
@@ -75,8 +89,24 @@ pub fn fit(text: &str) -> Option<Fit> {
     (name(text).is_some() || FOREIGN.contains(&key(text).as_str())).then_some(Fit::Good)
 }
 
+pub fn fit_count(text: &str) -> Option<Fit> {
+    count_name(text).map(|_| Fit::Good)
+}
+
+/// The code of a sign; any other text in capitals.
+pub fn currency(text: &str) -> String {
+    let known = CURRENCIES.iter().find(|(_, signs)| signs.contains(&text.trim().to_lowercase().as_str()));
+    known.map_or_else(|| text.trim().to_uppercase(), |(code, _)| (*code).to_owned())
+}
+
+/// A word such as `net` or `VAT` has three letters too, so other codes need a column of their own.
+pub fn fit_currency(text: &str) -> Option<Fit> {
+    let code = currency(text);
+    CURRENCIES.iter().any(|(known, _)| *known == code).then_some(Fit::Good)
+}
+
 pub fn choices(counter: Counter) -> String {
-    let names = SPELLINGS.iter().map(|(name, _)| *name);
+    let names = SPELLINGS.iter().chain(&COUNT_SPELLINGS).map(|(name, _)| *name);
     names.filter(|name| FileUnit::written(name, counter).is_some()).collect::<Vec<_>>().join(", ")
 }
 

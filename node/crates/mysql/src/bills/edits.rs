@@ -44,7 +44,8 @@ pub enum Change {
     Settlement {
         days: Days,
         device: u32,
-        amount: i64,
+        /// `None`: the device has failed.
+        amount: Option<i64>,
         calculated: Option<i64>,
     },
 }
@@ -93,7 +94,7 @@ impl Change {
                 kind: "settlement",
                 days: Some(days),
                 device: Some(device),
-                values: [Some(amount), calculated],
+                values: [amount, calculated],
                 ..Columns::default()
             },
         }
@@ -115,7 +116,7 @@ impl Change {
             "settlement" => Self::Settlement {
                 days: days()?,
                 device: cell(row, "device")?,
-                amount: value()?,
+                amount: cell(row, "value")?,
                 calculated: cell(row, "other_value")?,
             },
             _ => return None,

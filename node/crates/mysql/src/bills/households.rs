@@ -22,6 +22,12 @@ pub(crate) fn place(row: &Row) -> Option<Place> {
     Some(place)
 }
 
+/// The SQL for [`Place::path`].
+pub(super) fn path() -> String {
+    let levels = raft_store::state::registry::PLACES.map(|level| format!("NULLIF({level}, '')"));
+    format!("CONCAT_WS(' / ', {})", levels.join(", "))
+}
+
 fn entry(row: &Row) -> Option<HouseholdEntry> {
     Some(HouseholdEntry {
         place: place(row)?,
@@ -108,8 +114,7 @@ impl BillingStore {
         page: Page,
     ) -> Result<(Vec<PlaceKey>, u64), DatabaseError> {
         let (selected, mut values) = MeterCondition::together(conditions);
-        let path = raft_store::state::registry::PLACES.map(|level| format!("NULLIF({level}, '')")).join(", ");
-        let (found, text) = containing(&format!("account, name, CONCAT_WS(' / ', {path})"), search);
+        let (found, text) = containing(&format!("account, name, {}", path()), search);
         values.push(text);
         let from = format!("FROM household_entry m WHERE {selected} AND {found}");
         let total = self.number(&format!("SELECT COUNT(DISTINCT place_key) {from}"), values.clone()).await?;

@@ -6,6 +6,7 @@ use billing::{Counter, Days, Labels, Place};
 use jiff::civil::Date;
 use mysql_async::Value;
 use protocol::meter::Quality;
+use protocol::wmbus::ExtraQuantity;
 use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, only, optional_day};
 
 use super::{BillingStore, json_cell};
@@ -129,6 +130,8 @@ impl BillingStore {
                 };
                 facts.counters.extend(Counter::ALL.into_iter().zip(values).filter(counts).map(|(counter, _)| counter));
                 facts.unit_changed = facts.unit_changed.or(unit_changed);
+                let has_units = extra.contains_key(ExtraQuantity::AllocatorUnits.name());
+                facts.counters.extend(has_units.then_some(Counter::AllocatorUnits));
                 facts.has_extra_values |= !extra::values(&extra).is_empty();
             }
         }
@@ -138,8 +141,13 @@ impl BillingStore {
         );
         let read =
             |row: &_| Some((cell::<u64>(row, "meter_id")?, Counter::named(&cell::<String>(row, "counter")?).ok()?));
-        for (meter, counter) in self.select_if_there(&given, Vec::new(), read).await? {
-            facts.entry(meter).or_default().counters.insert(counter);
+        let rolled_up = format!(
+            "SELECT meter_id, counter FROM counter_day WHERE meter_id IN ({meters}) GROUP BY meter_id, counter"
+        );
+        for sql in [given, rolled_up] {
+            for (meter, counter) in self.select_if_there(&sql, Vec::new(), read).await? {
+                facts.entry(meter).or_default().counters.insert(counter);
+            }
         }
         Ok(facts)
     }

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //!   reading_day        the first and last value of each day, for ever
+//!   counter_day        the first value of each day of an allocator or a valve
 //!   reading            the same for the days that are not summed up yet, and single readings as long as they are kept
 //!   the archive        single readings of older days
 //!   imported_reading   what another system has read
@@ -19,32 +20,27 @@ use sql::schema::progress;
 
 use super::BillingStore;
 use crate::archive::{ArchiveQuery, archived, merged};
+use crate::counter_days::{self, Register, Sample};
 use crate::late;
 use crate::read::places::list;
 use crate::rollup::{PlantZone, RollupSpan};
 
-/// What a counter showed.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Register {
-    pub meter: u64,
-    /// When it is booked, Unix ms.
-    pub at: u64,
-    /// The key of its reading. It is before `at` where that was late.
-    pub slot: u64,
-    pub value: i64,
-    /// Of the device that answered; empty where it did not say.
-    pub identity: String,
-    /// The flags of the reading; of a day, those of all its readings together.
-    pub quality: u32,
-    /// The import that it comes from; 0 for a polled one.
-    pub edit: u64,
+/// That of the columns of `counter`. `None`: [`counter_days`] has it.
+const fn unit(counter: Counter) -> Option<&'static str> {
+    match counter {
+        Counter::Energy | Counter::CoolingEnergy => Some("joule"),
+        Counter::Volume => Some("millilitre"),
+        Counter::AllocatorUnits | Counter::OpenTime => None,
+    }
 }
 
-const fn unit(counter: Counter) -> &'static str {
-    match counter {
-        Counter::Energy | Counter::CoolingEnergy => "joule",
-        Counter::Volume => "millilitre",
-    }
+/// The columns of `reading` that [`polled`] needs, and the condition that a row may have `counter`.
+fn polled_columns(counter: Counter) -> (String, String) {
+    let (value, has_it) = match unit(counter).map(|unit| format!("{}_{unit}", counter.name())) {
+        Some(column) => (format!("{column} AS value"), format!("{column} IS NOT NULL")),
+        None => (format!("0 AS value, {}", counter_days::COLUMNS), "volume_millilitre IS NULL".to_owned()),
+    };
+    (format!("meter_id, {}, {}, identity, quality, {value}", as_ms("slot"), as_ms("read_at")), has_it)
 }
 
 /// The meter is in the first column, and moment, value, identity and quality in these.
@@ -58,18 +54,24 @@ fn register(row: &Row, [at, value, identity]: [&str; 3]) -> Option<Register> {
         identity: cell(row, identity)?,
         quality: cell(row, "quality")?,
         edit: 0,
+        due: None,
     })
 }
 
-/// The same for a row of `reading` that begins with meter, slot, value, identity, quality and `read_at`.
-fn polled(row: &Row) -> Option<Register> {
-    Some(Register { at: late::booked(row)?, ..register(row, ["slot_ms", "value", "identity"])? })
+/// The same for a row of `reading`. The inner `None`: it lacks `counter`.
+fn polled(row: &Row, counter: Counter) -> Option<Option<Register>> {
+    let register = Register { at: late::booked(row)?, ..register(row, ["slot_ms", "value", "identity"])? };
+    Some(if unit(counter).is_some() { Some(register) } else { Sample::of(row)?.register(counter, || register) })
 }
 
-fn archived_register(reading: &Reading, column: &str) -> Option<Register> {
+fn archived_register(reading: &Reading, counter: Counter) -> Option<Register> {
     let ((meter, slot, _), quality) = (reading.key(), reading.unsigned("quality") as u32);
-    let (at, value, identity) = (late::archived(reading), reading.number(column)?, reading.text("identity"));
-    Some(Register { meter, at, slot, value, identity, quality, edit: 0 })
+    let (at, identity) = (late::archived(reading), reading.text("identity"));
+    let register = Register { meter, at, slot, identity, quality, ..Register::default() };
+    match unit(counter) {
+        Some(unit) => Some(Register { value: reading.number(&format!("{}_{unit}", counter.name()))?, ..register }),
+        None => Sample::archived(reading).register(counter, || register),
+    }
 }
 
 impl BillingStore {
@@ -111,7 +113,9 @@ impl BillingStore {
         days: Days,
         zone: &PlantZone,
     ) -> Result<Vec<Register>, DatabaseError> {
-        let (name, unit) = (counter.name(), unit(counter));
+        let (name, Some(unit)) = (counter.name(), unit(counter)) else {
+            return counter_days::load(&mut self.session, counter, meters, days).await;
+        };
         let last_slot = if counter == Counter::Energy { "COALESCE(energy_last_slot, last_slot)" } else { "last_slot" };
         let sql = format!(
             "SELECT meter_id, {}, {name}_first_{unit} AS first_register, identity_first, doubts AS quality, \
@@ -149,7 +153,7 @@ impl BillingStore {
         days: Days,
     ) -> Result<Vec<Register>, DatabaseError> {
         let (name, meters) = (counter.name(), list(meters));
-        let column = format!("{name}_last_{}", unit(counter));
+        let Some(column) = unit(counter).map(|unit| format!("{name}_last_{unit}")) else { return Ok(Vec::new()) };
         let at =
             if counter == Counter::Energy { "energy_last_slot" } else { "CAST(month + INTERVAL 1 MONTH AS DATETIME)" };
         let polled = format!(
@@ -201,7 +205,7 @@ impl BillingStore {
         let day = |register: &Register| (register.meter, zone.day_of(UnixMillis(register.slot)));
         let ends = readings.chunk_by(|one, next| day(one) == day(next)).flat_map(|day| {
             let quality = day.iter().fold(0, |flags, register| flags | register.quality);
-            [day.first(), day.last()]
+            [day.first(), day.last().filter(|_| unit(counter).is_some())]
                 .into_iter()
                 .flatten()
                 .map(move |register| Register { quality, ..register.clone() })
@@ -232,18 +236,16 @@ impl BillingStore {
         meters: &[u64],
         (from, to): (u64, u64),
     ) -> Result<Vec<Register>, DatabaseError> {
-        let column = format!("{}_{}", counter.name(), unit(counter));
+        let (columns, has_it) = polled_columns(counter);
         let sql = format!(
-            "SELECT meter_id, {}, {column} AS value, identity, quality, {} FROM reading FORCE INDEX (PRIMARY) \
-             WHERE meter_id IN ({}) AND slot >= ? AND slot < ? AND {column} IS NOT NULL ORDER BY meter_id, slot, kind",
-            as_ms("slot"),
-            as_ms("read_at"),
+            "SELECT {columns} FROM reading FORCE INDEX (PRIMARY) \
+             WHERE meter_id IN ({}) AND slot >= ? AND slot < ? AND {has_it} ORDER BY meter_id, slot, kind",
             list(meters)
         );
         let bounds = vec![self.session.moment(from)?, self.session.moment(to)?];
-        let stored = self.select(&sql, bounds, polled).await?;
+        let stored = self.select(&sql, bounds, |row| polled(row, counter)).await?.into_iter().flatten().collect();
         let archived = archived(&mut self.session, &ArchiveQuery::of(meters, (from, to))).await?;
-        let archived = archived.iter().filter_map(|reading| archived_register(reading, &column)).collect();
+        let archived = archived.iter().filter_map(|reading| archived_register(reading, counter)).collect();
         Ok(merged(archived, stored, |register| (register.meter, register.slot)))
     }
 
@@ -255,22 +257,20 @@ impl BillingStore {
     ) -> Result<Vec<(Register, Vec<u8>)>, DatabaseError> {
         let mut by_slot = BTreeMap::<u64, Vec<u64>>::new();
         wanted.iter().for_each(|(meter, slot)| by_slot.entry(*slot).or_default().push(*meter));
-        let (column, mut found) = (format!("{}_{}", counter.name(), unit(counter)), Vec::new());
+        let ((columns, has_it), mut found) = (polled_columns(counter), Vec::new());
         // One slot at a time, so that each query looks into one partition.
         for (slot, meters) in by_slot {
             let sql = format!(
-                "SELECT meter_id, {slot} AS slot_ms, {column} AS value, identity, quality, {}, raw FROM reading FORCE INDEX (PRIMARY) \
-                 WHERE meter_id IN ({}) AND slot = {} AND {column} IS NOT NULL",
-                as_ms("read_at"),
+                "SELECT {columns}, raw FROM reading FORCE INDEX (PRIMARY) WHERE meter_id IN ({}) AND slot = {} AND {has_it}",
                 list(&meters),
                 self.session.moment(slot)?.as_sql(false)
             );
             let rows = self.session.query_text(sql).await?;
-            let read = |row: &Row| Some(cell::<Option<Vec<u8>>>(row, "raw")?.zip(Some(polled(row)?)));
+            let read = |row: &Row| Some(cell::<Option<Vec<u8>>>(row, "raw")?.zip(polled(row, counter)?));
             let stored = self.session.read_all("reading", &rows, read)?.into_iter().flatten();
             let stored = stored.map(|(raw, register)| (register, raw)).collect();
             let archived = archived(&mut self.session, &ArchiveQuery::of(&meters, (slot, slot + 1))).await?;
-            let telegram = |it: &Reading| Some((archived_register(it, &column)?, it.bytes("raw").to_vec()));
+            let telegram = |it: &Reading| Some((archived_register(it, counter)?, it.bytes("raw").to_vec()));
             found
                 .extend(merged(archived.iter().filter_map(telegram).collect(), stored, |(register, _)| register.meter));
         }

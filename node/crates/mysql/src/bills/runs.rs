@@ -174,7 +174,7 @@ impl BillingStore {
             format!("outdoor_day WHERE entered_at > {drafted}"),
         ];
         let sql = format!("SELECT {}", newer.map(|newer| format!("EXISTS (SELECT 1 FROM {newer})")).join(" OR "));
-        Ok(self.number(&sql, Vec::new()).await? != 0)
+        Ok(self.number(&sql, Vec::new()).await? != 0 || self.has_newer_costs(id, run.drafted_at).await?)
     }
 
     /// A meter or a home that both runs bill for the same day.

@@ -5,10 +5,13 @@
 
 use std::collections::BTreeMap;
 
+use billing::Counter;
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
 use sql::connection::{NamedRow, OnDuplicate, Table, as_ms, cell, moment};
 use sql::row;
+
+use crate::counter_days::{self, Register, Sample};
 
 pub const DAYS: Table = Table { name: "reading_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 
@@ -24,6 +27,7 @@ pub struct ReadingSample {
     power: Option<i64>,
     quality: u32,
     identity: String,
+    others: Sample,
 }
 
 impl ReadingSample {
@@ -32,10 +36,11 @@ impl ReadingSample {
         format!(
             "SELECT meter_id, {}, energy_joule, cooling_energy_joule, volume_millilitre, \
              supply_milli_celsius, return_milli_celsius, difference_millikelvin, flow_millilitre_per_hour, \
-             power_milliwatt, quality, identity, {} \
+             power_milliwatt, quality, identity, {}, {} \
              FROM reading WHERE slot >= ? AND slot < ? AND meter_id IN ({meters}) ORDER BY meter_id, slot, kind",
             as_ms("slot"),
-            as_ms("read_at")
+            as_ms("read_at"),
+            counter_days::COLUMNS
         )
     }
 
@@ -54,6 +59,7 @@ impl ReadingSample {
             power: cell(row, "power_milliwatt")?,
             quality: cell(row, "quality")?,
             identity: cell(row, "identity")?,
+            others: Sample::of(row)?,
         };
         Some((cell(row, "meter_id")?, sample))
     }
@@ -86,6 +92,25 @@ pub fn row(meter: u64, day: Date, (begin, end): (u64, u64), samples: &[ReadingSa
         doubts: samples.iter().fold(0, |doubts, sample| doubts | sample.quality),
         worst_gap_s: longest_gap(begin, end, samples) / 1000,
     }
+}
+
+/// The day's rows of `counter_day`.
+pub fn first_counters(meter: u64, samples: &[ReadingSample]) -> impl Iterator<Item = (Counter, Register)> {
+    let quality = samples.iter().fold(0, |doubts, sample| doubts | sample.quality);
+    counter_days::COUNTERS.into_iter().filter_map(move |counter| {
+        let first = samples.iter().find_map(|ReadingSample { slot, booked_at, identity, others, .. }| {
+            let (at, slot) = (*booked_at, *slot);
+            others.register(counter, || Register {
+                meter,
+                at,
+                slot,
+                identity: identity.clone(),
+                quality,
+                ..Register::default()
+            })
+        });
+        Some((counter, first?))
+    })
 }
 
 fn last_with_energy(samples: &[ReadingSample]) -> Option<&ReadingSample> {

@@ -11,7 +11,7 @@ import { dayAndTime } from "../../../format/time";
 import { Act } from "../../../parts/Act";
 import { Status } from "../../../parts/BillRows";
 import { w as billing } from "../words";
-import type { Changes } from "./changes";
+import type { Changes, Settlement } from "./changes";
 import { Curve } from "./Curve";
 import { type Editing, EditReadings, SettleRow } from "./dialogs";
 import { EditTable } from "./Edits";
@@ -61,7 +61,7 @@ export function MeterPanel({ meter, changes }: { meter: MeterExplanation; change
 }
 
 function Row({ row, changed, previousUsedInUnit, changes }: RunRow & { row: BillRow; changes: Changes }) {
-  const [action, setAction] = useState<"accept" | "amount">();
+  const [action, setAction] = useState<Settlement>();
   const isHeld = row.status === "held";
   const unit = unitName(row.unit);
   return (
@@ -81,6 +81,7 @@ function Row({ row, changed, previousUsedInUnit, changes }: RunRow & { row: Bill
         {(row.beginInUnit || row.endInUnit) && (
           <p class="tiny dim">{w.ends(w.end(decimal(row.beginInUnit), dayAndTime(row.beginAt)), w.end(decimal(row.endInUnit), dayAndTime(row.endAt)))}</p>
         )}
+        {row.ratedUnits && <p class="tiny dim">{w.rated(decimal(row.ratingFactor), `${decimal(row.ratedUnits)} ${unit}`)}</p>}
         {changed && <p class="tiny b">{w.was(`${decimal(previousUsedInUnit)} ${unit}`)}</p>}
       </div>
       {changes.isDraft && (
@@ -88,6 +89,11 @@ function Row({ row, changed, previousUsedInUnit, changes }: RunRow & { row: Bill
           <Act call={Billing.method.settleRow} onClick={() => setAction("amount")}>
             {w.giveAmount}
           </Act>
+          {row.takesShare && (
+            <Act call={Billing.method.settleRow} onClick={() => setAction("failed")}>
+              {w.failed}
+            </Act>
+          )}
           {isHeld && row.used !== undefined && (
             <Act call={Billing.method.settleRow} look="main" onClick={() => setAction("accept")}>
               {w.accept}

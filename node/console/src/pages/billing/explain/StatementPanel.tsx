@@ -1,18 +1,15 @@
 // A statement: each charge with its calculation, and how the building's meter was shared.
-import type { Charge, Share, Statement } from "../../../api/generated/billing_pb";
-import { counterName, remarksText, unitName } from "../../../codes/bills";
+import type { Share, Statement } from "../../../api/generated/billing_pb";
+import { counterName, remarksText } from "../../../codes/bills";
 import { capital } from "../../../codes/problems";
 import { period } from "../../../format/days";
 import { decimal, signed } from "../../../format/number";
 import { Status } from "../../../parts/BillRows";
 import { useDownloads } from "../Downloads";
 import { w as billing } from "../words";
+import { BuildingCosts } from "./BuildingCosts";
+import { calculation } from "./calculation";
 import { itemName, w } from "./words";
-
-function calculation({ quantity, unit, price, periods, per }: Charge): string {
-  const factors = [unit && `${decimal(quantity)}\u00a0${unitName(unit)}`, price && decimal(price), periods && w.periods(decimal(periods), per)];
-  return factors.filter(Boolean).join(" × ");
-}
 
 export function StatementPanel({ run, statement }: { run: number; statement: Statement }) {
   const { key, path, account, name, area, days, charges, shares, problems, currency } = statement;
@@ -51,6 +48,7 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
                 <span class="under">
                   {charge.tariff} · {period(charge)}
                 </span>
+                {charge.remarks.length > 0 && <span class="under">{capital(remarksText(charge.remarks))}</span>}
               </td>
               <td>{calculation(charge)}</td>
               <td class="num nowrap">{decimal(charge.amount)}</td>
@@ -61,6 +59,7 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
           {statement.changed && sum(billing.difference, signed(statement.difference), "b")}
         </tbody>
       </table>
+      {statement.sharing && <BuildingCosts sharing={statement.sharing} currency={currency} />}
       {shares.length > 0 && <Shares shares={shares} />}
       <div class="row wrap">
         <span class="small dim">{w.print}</span>

@@ -14,12 +14,14 @@ import { w } from "./words";
 
 export type Entered = Partial<Omit<EditReadingsRequest, "$typeName" | "meter" | "counter">>;
 
+export type Settlement = "accept" | "amount" | "failed";
+
 export interface Changes {
   isDraft: boolean;
   /** Rises with each change: whatever shows the data asks again. */
   count: number;
   note: ComponentChildren;
-  settle(row: BillRow, how: { action: "accept" | "amount"; amount?: string; unit?: string }, reason: string): Promise<void>;
+  settle(row: BillRow, how: { action: Settlement; amount?: string; unit?: string }, reason: string): Promise<void>;
   edit(meter: MeterExplanation, entered: Entered, reason: string): Promise<void>;
   withdraw(edit: Edit, reason: string, meter?: MeterExplanation): Promise<void>;
   recalculate(meter: MeterExplanation): Promise<void>;

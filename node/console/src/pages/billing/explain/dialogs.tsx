@@ -11,18 +11,19 @@ import { momentOf } from "../../../format/zoned";
 import { Ask } from "../../../parts/Ask";
 import { Input, Select, useForm } from "../../../parts/Field";
 import { w as billing } from "../words";
-import type { Changes } from "./changes";
+import type { Changes, Settlement } from "./changes";
 import { w } from "./words";
 
-const unitsOf = (counter: string): [string, string][] =>
-  (counter === "volume" ? ["m3", "L"] : ["kWh", "MWh", "GJ", "MJ", "Gcal", "Wh"]).map((unit) => [unit, unitName(unit)]);
+const UNITS: Readonly<Record<string, readonly string[]>> = { volume: ["m3", "L"], allocator_units: ["units"], open_time: ["h"] };
+
+const unitsOf = (counter: string): [string, string][] => (UNITS[counter] ?? ["kWh", "MWh", "GJ", "MJ", "Gcal", "Wh"]).map((unit) => [unit, unitName(unit)]);
 
 interface Common {
   changes: Changes;
   onClose: () => void;
 }
 
-export function SettleRow({ row, action, changes, onClose }: Common & { row: BillRow; action: "accept" | "amount" }) {
+export function SettleRow({ row, action, changes, onClose }: Common & { row: BillRow; action: Settlement }) {
   const [{ amount, unit }, field] = useForm({ amount: "", unit: row.unit });
   return (
     <Ask

@@ -10,7 +10,12 @@ export const kindName = named({
   replaced: ["replaced", "已被更正"],
 });
 
-export const sourceName = named({ polled: ["polled", "自动抄读"], imported: ["imported", "导入"], manual: ["manual", "人工"] });
+export const sourceName = named({
+  polled: ["polled", "自动抄读"],
+  imported: ["imported", "导入"],
+  manual: ["manual", "人工"],
+  "due-date": ["due date", "结算日"],
+});
 
 export const itemName = named({
   fixed: ["Fixed part", "固定费用"],
@@ -18,6 +23,10 @@ export const itemName = named({
   heat: ["Heat", "计量热费"],
   cooling: ["Cooling", "计量冷费"],
   cap: ["Cap", "封顶减免"],
+  "heating-use": ["Heating by use", "供暖费（按用量）"],
+  "heating-area": ["Heating by area", "供暖费（按面积）"],
+  "hot-water-use": ["Hot water by use", "热水费（按用量）"],
+  "hot-water-area": ["Hot water by area", "热水费（按面积）"],
 });
 
 export const w = words({
@@ -37,11 +46,17 @@ export const w = words({
   share: ["Share of the building's meter", "楼栋表分摊"],
   byMeters: ["by meters, kWh", "按户用热表，kWh"],
   byArea: ["by area, m² × days", "按面积，m² × 天"],
+  buildingCosts: ["Costs of the building", "楼栋费用"],
+  allHomes: ["All homes", "全楼合计"],
+  hotWaterHeat: ["Heat of hot water, which has no meter", "热水耗热量（未装热表）"],
+  heatCharge: ["the charge for heat", "计量热费"],
+  byAreaAlone: (percent: string) => [`${percent} % of the area was estimated, so nothing goes by use`, `${percent} % 的面积为估算，因此全部按面积分摊`],
   print: ["Printable statement", "可打印的账单"],
 
   // a meter
   ends: (begin: string, end: string) => [`From ${begin} to ${end}`, `期初 ${begin}，期末 ${end}`],
   end: (value: string, time: string) => [time ? `${value} (${time})` : value, time ? `${value}（${time}）` : value],
+  rated: (factor: string, units: string) => [`Rated with the factor ${factor}: ${units}`, `按修正系数 ${factor} 折算：${units}`],
   was: (amount: string) => [`Before the correction: ${amount}`, `更正前：${amount}`],
   curve: (readings: number, unit: string) => [`The register in ${unit}: ${counted(readings, "reading")}`, `累计值（${unit}）：${number(readings)} 个读数`],
   broken: ["the scale is broken at dotted lines", "点线处刻度不连续"],
@@ -61,6 +76,9 @@ export const w = words({
   accept: ["Accept…", "接受…"],
   acceptTitle: ["Accept this amount?", "接受该用量？"],
   acceptAct: ["Accept", "接受"],
+  failed: ["It has failed…", "认定故障…"],
+  failedTitle: ["Take the building's mean for this device?", "该设备按全楼平均用量估算？"],
+  failedAct: ["Take the mean", "按平均值估算"],
   giveAmount: ["Give an amount…", "核定用量…"],
   amountTitle: ["Give the amount to bill", "核定计费用量"],
   amountAct: ["Bill this amount", "按此用量计费"],

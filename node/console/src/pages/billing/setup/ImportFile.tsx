@@ -1,4 +1,4 @@
-// Imports a file of past readings, households or outdoor temperatures. The cluster reads it, first in a dry run.
+// Imports a file of past readings, households, costs or outdoor temperatures. The cluster reads it, first in a dry run.
 import { useRef, useState } from "preact/hooks";
 import { useAnswer } from "../../../api/answer";
 import { api, because } from "../../../api/client";
@@ -22,6 +22,7 @@ const FILE_MAX = 32 * 1024 * 1024;
 const SAMPLES = {
   readings: "meter,time,energy [kWh]\nS1-101,2026-11-01 00:00,10250",
   households: "community,building,unit,household,account,name,area,from\nElm,3,1,401,A-1001,Li Wei,85.5,2026-11-15",
+  costs: "community,building,name,first day,last day,amount,currency\nElm,3,Maintenance,2026-01-01,2026-12-31,600.00,EUR",
   weather: "day,temperature\n2026-11-01,4.5",
 };
 type Kind = keyof typeof SAMPLES;
@@ -52,6 +53,7 @@ export function ImportFile() {
     setFile(({ turn }) => ({ turn: turn + 1, name, ...read }));
   };
   const kind = form.kind as Kind;
+  const hasTimes = kind === "readings" || kind === "weather";
   const typed = useSettled(form);
   // What was said of headings holds for one table.
   const table = JSON.stringify([file.turn, kind, form.encoding, typed.sheet]);
@@ -63,7 +65,7 @@ export function ImportFile() {
     columns: mapping.table === table ? mapping.columns : {},
     decimalMark: form.decimalMark,
     ...(kind === "weather" && { temperatureUnit: form.temperatureUnit }),
-    ...(kind !== "households" && { zone: typed.zone.trim() }),
+    ...(hasTimes && { zone: typed.zone.trim() }),
     ...(kind === "readings" && { energyUnit: form.energyUnit, volumeUnit: form.volumeUnit, meter: typed.meter.trim() }),
   };
   return (
@@ -99,7 +101,7 @@ export function ImportFile() {
               ]}
               {...field("decimalMark")}
             />
-            {kind !== "households" && <Input label={w.zone} placeholder={plantZone.value} {...field("zone")} />}
+            {hasTimes && <Input label={w.zone} placeholder={plantZone.value} {...field("zone")} />}
             <Select label={w.encoding} among={[["", w.detected], ...ENCODINGS]} {...field("encoding")} />
             <Input label={w.sheet} {...field("sheet")} />
           </div>

@@ -5,7 +5,10 @@ import { dayAfter, dayBefore } from "../../../format/days";
 import { Ask } from "../../../parts/Ask";
 import { Input, Select, useForm } from "../../../parts/Field";
 import { w as billing } from "../words";
-import { allocationName, perName, w } from "./words";
+import { allocationName, perName, ruleName, w } from "./words";
+
+const PRESETS = ["germany", "china"];
+const RULES = ["heating_by", "heating_use_percent", "hot_water_use_percent", "hot_water_celsius"] as const;
 
 interface Props {
   /** undefined: a new one. */
@@ -15,13 +18,26 @@ interface Props {
 }
 
 export function SetTariff({ known, all, onClose }: Props) {
-  const { $typeName, $unknown, homes, to, ...first } = known ?? message(TariffSchema, { currency: all[0]?.currency });
-  const [{ last, ...form }, field] = useForm({ ...first, unit: first.unit || "kWh", per: first.per || "month", last: dayBefore(to) });
+  const { $typeName, $unknown, homes, to, preset, rules, ...first } = known ?? message(TariffSchema, { currency: all[0]?.currency });
+  const allocation = first.allocation || preset;
+  const [{ last, ...form }, field] = useForm({ ...first, allocation, unit: first.unit || "kWh", per: first.per || "month", last: dayBefore(to) });
+  const [{ hotWater, ...typed }, rule] = useForm({
+    ...(Object.fromEntries(RULES.map((name) => [name, rules[name] ?? ""])) as Record<(typeof RULES)[number], string>),
+    hotWater: preset === "germany" && !rules.hot_water_use_percent ? "none" : "",
+  });
+  const isShared = PRESETS.includes(form.allocation);
+  /** Those that have no field stay, as long as the preset does. */
+  const sharing = () => {
+    const kept = Object.entries(form.allocation === preset ? rules : {}).filter(([name]) => !(name in typed));
+    const given = Object.entries(typed).filter(([, value]) => value.trim());
+    const none = hotWater ? [["hot_water_use_percent", ""]] : [];
+    return { allocation: "", cap: "", coolingPrice: "", preset: form.allocation, rules: Object.fromEntries([...kept, ...given, ...none]) };
+  };
   const save = async (reason: string) => {
     const tariff = Object.fromEntries(Object.entries(form).map(([name, text]) => [name, text.trim()])) as typeof form;
     // The cluster would replace the other one.
     if (!known && all.some(({ name, from }) => name === tariff.name && from === tariff.from)) throw new Error(w.taken);
-    await api.billing.setTariff({ ...tariff, currency: tariff.currency.toUpperCase(), to: dayAfter(last) }, because(reason));
+    await api.billing.setTariff({ ...tariff, ...(isShared && sharing()), currency: tariff.currency.toUpperCase(), to: dayAfter(last) }, because(reason));
   };
   const options = (values: string[], name: (value: string) => string) => values.map((value) => [value, name(value)] as const);
   return (
@@ -33,14 +49,35 @@ export function SetTariff({ known, all, onClose }: Props) {
         <Input label={form.per === "term" ? billing.last : w.lastOpen} kind="date" required={form.per === "term"} min={form.from} {...field("last")} />
       </div>
       <Input label={w.whichHomes} class="ask" placeholder="station=S1" {...field("selector")} />
-      <Select label={w.allocation} class="ask" among={options(["", "meters", "area"], allocationName)} {...field("allocation")} />
+      <Select label={w.allocation} class="ask" among={options(["", "meters", "area", ...PRESETS], allocationName)} {...field("allocation")} />
+      {isShared && (
+        <div class="fields ask">
+          <Select label={ruleName("heating_by")} among={options(["", "meters", "allocators", "open-time"], ruleName)} {...rule("heating_by")} />
+          <Input label={ruleName("heating_use_percent")} hint={w.ruleHint} kind="decimal" {...rule("heating_use_percent")} />
+          {form.allocation === "germany" && (
+            <Select
+              label={w.hotWater}
+              among={[
+                ["", w.withHotWater],
+                ["none", w.noHotWater],
+              ]}
+              {...rule("hotWater")}
+            />
+          )}
+          {form.allocation === "germany" &&
+            !hotWater &&
+            (["hot_water_use_percent", "hot_water_celsius"] as const).map((name) => (
+              <Input key={name} label={ruleName(name)} hint={w.ruleHint} kind="decimal" {...rule(name)} />
+            ))}
+        </div>
+      )}
       <div class="fields of-three ask">
         <Input label={w.heatPrice} kind="decimal" {...field("heatPrice")} />
-        <Input label={w.coolingPrice} kind="decimal" {...field("coolingPrice")} />
+        {!isShared && <Input label={w.coolingPrice} kind="decimal" {...field("coolingPrice")} />}
         <Select label={w.perUnit} among={["kWh", "MWh", "GJ", "Gcal"]} {...field("unit")} />
         <Input label={w.fixed} kind="decimal" {...field("fixed")} />
         <Input label={w.areaPrice} kind="decimal" {...field("areaPrice")} />
-        <Input label={w.capPrice} kind="decimal" {...field("cap")} />
+        {!isShared && <Input label={w.capPrice} kind="decimal" {...field("cap")} />}
       </div>
       <Select label={w.per} class="ask" among={options(["month", "year", "term"], perName)} {...field("per")} />
     </Ask>

@@ -75,7 +75,7 @@ function Prices({ tariff }: { tariff: Tariff }) {
             </span>
           </li>
         ))}
-      {tariff.allocation && <li class="dim">{allocationName(tariff.allocation)}</li>}
+      {(tariff.allocation || tariff.preset) && <li class="dim">{allocationName(tariff.allocation || tariff.preset)}</li>}
     </ul>
   );
 }

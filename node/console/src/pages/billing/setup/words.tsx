@@ -8,6 +8,19 @@ export const allocationName = named({
   "": ["Each home pays for its own meters", "各户按户用热表计费"],
   meters: ["Building's meter, shared by the homes' meters", "楼栋表按户用热表分摊"],
   area: ["Building's meter, shared by floor area", "楼栋表按面积分摊"],
+  germany: ["Building's costs, shared by Germany's rules", "楼栋费用按德国规则分摊"],
+  china: ["Building's costs, shared as a two-part charge", "楼栋费用按两部制分摊"],
+});
+
+export const ruleName = named({
+  heating_use_percent: ["Heating by use, %", "供暖按用量比例（%）"],
+  hot_water_use_percent: ["Hot water by use, %", "热水按用量比例（%）"],
+  hot_water_celsius: ["Hot water, °C", "热水温度（°C）"],
+  heating_by: ["Heating is measured by", "供暖计量方式"],
+  "": ["what the homes have", "按各户现有设备"],
+  meters: ["heat meters", "热表"],
+  allocators: ["allocators", "热分配计"],
+  "open-time": ["open time", "开启时间"],
 });
 
 export const w = words({
@@ -72,14 +85,36 @@ export const w = words({
   per: ["Fixed part, area and cap are per", "固定费用、基本热价和封顶的周期"],
   allocation: ["Allocation", "分摊方式"],
 
+  ruleHint: ["Empty: as the preset has it", "留空表示按预设"],
+  hotWater: ["Hot water", "热水"],
+  withHotWater: ["as the preset has it", "按预设"],
+  noHotWater: ["the buildings make none", "楼栋不供应热水"],
+
+  // costs
+  costsText: [
+    "What buildings cost beside their heat. A run shares it among their homes, if their tariff shares costs.",
+    "楼栋除热费之外的费用。如果其价格设置了费用分摊，结算时会分摊到各户。",
+  ],
+  noCosts: ["No building has a cost yet. Add one, or import a file.", "还没有楼栋费用。请逐项添加，或导入文件。"],
+  findCost: ["Cost or building", "费用名称或楼栋"],
+  cost: ["Cost", "费用"],
+  addCost: ["Add a cost…", "添加费用…"],
+  costTitle: ["Add a cost", "添加费用"],
+  costText: ["A run takes a cost by its days. A credit is negative.", "结算时按天数计入费用。退款请填负数。"],
+  costTaken: ["The building has a cost with this name and first day: change that one.", "该楼栋已有同名且起始日相同的费用：请修改该费用。"],
+  part: ["It is for", "用途"],
+  removeCostTitle: (name: string, path: string) => [`Remove ${name} of ${path}?`, `删除 ${path} 的 ${name}？`],
+
   // import
   importText: ["A file is checked first. Then all of it is stored, or nothing.", "文件先经过检查，再整体保存；有错误则不保存任何内容。"],
   kind: ["The file has", "文件内容"],
   readings: ["Past readings", "历史读数"],
   households: ["Households", "住户"],
+  costs: ["Costs of buildings", "楼栋费用"],
   weather: ["Outdoor temperatures", "室外气温"],
   readingsHas: ["CSV or a workbook, with a row for each reading, such as:", "CSV 或工作簿，每个读数一行，例如："],
   householdsHas: ["CSV or a workbook, with a row for each household and move-in day, such as:", "CSV 或工作簿，每户每个入住日一行，例如："],
+  costsHas: ["CSV or a workbook, with a row for each building and cost, such as:", "CSV 或工作簿，每栋楼每项费用一行，例如："],
   weatherHas: ["CSV or a workbook, with the outdoor temperature of each day or hour, such as:", "CSV 或工作簿，每天或每小时的室外气温，例如："],
   choose: ["Choose a file…", "选择文件…"],
   tooLarge: (name: string) => [`${name} is larger than 32 MiB: split it.`, `${name} 超过 32 MiB：请拆分文件。`],
@@ -104,6 +139,7 @@ export const w = words({
   stored: (name: string, what: string) => [`${name}: ${what} stored`, `${name}：已保存 ${what}`],
   readingsCount: (n: number) => [counted(n, "reading"), `${number(n)} 个读数`],
   householdsCount: (n: number) => [counted(n, "household"), `${number(n)} 户`],
+  costsCount: (n: number) => [counted(n, "cost"), `${number(n)} 项费用`],
   weatherCount: (n: number) => [counted(n, "day"), `${number(n)} 天的气温`],
   row: (row: number) => [`row ${number(row)}`, `第 ${number(row)} 行`],
   moreErrors: (n: number) => [`and ${number(n)} more`, `另有 ${number(n)} 处`],

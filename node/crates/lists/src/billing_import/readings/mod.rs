@@ -24,7 +24,7 @@ use super::units::FileUnit;
 use super::{Format, Import, Options, Origin, Report, Tally};
 use crate::table::{Mark, Marks, Row, Table, fold, key, shortened};
 
-const REGISTERS: [&str; 3] = ["energy", "cooling_energy", "volume"];
+const REGISTERS: [&str; 5] = ["energy", "cooling_energy", "volume", "allocator_units", "open_time"];
 const FORMAT: Format = Format {
     columns: &READINGS,
     values: &REGISTERS,

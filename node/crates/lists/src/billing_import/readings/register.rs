@@ -31,7 +31,14 @@ impl<'a> Register<'a> {
     pub fn new(table: &'a Table, counter: Counter, marks: Marks<'a>, defaults: &'a Defaults) -> Result<Self, Message> {
         let mut heading_units = Vec::new();
         for heading in table.heading_rows().map(|row| row.heading(counter.name()).unwrap_or_default()) {
-            let text = qualifier(heading, units::fit);
+            let text = qualifier(
+                heading,
+                if matches!(counter, Counter::AllocatorUnits | Counter::OpenTime) {
+                    units::fit_count
+                } else {
+                    units::fit
+                },
+            );
             text.map(|text| unit(text, counter, heading)).transpose()?;
             heading_units.push(text);
         }
@@ -54,6 +61,7 @@ impl<'a> Register<'a> {
             Counter::Energy => "energy_unit",
             Counter::CoolingEnergy => "cooling_unit",
             Counter::Volume => "volume_unit",
+            Counter::AllocatorUnits | Counter::OpenTime => "",
         };
         let is_first =
             Counter::ALL.into_iter().find(|counter| row.heading(counter.name()).is_some()) == Some(self.counter);
@@ -81,7 +89,12 @@ impl<'a> Register<'a> {
             Some(text) => Some(unit(text, counter, text)?),
         };
         let mut named = [above, behind, beside].into_iter().flatten();
-        let default = if counter == Counter::Volume { self.defaults.volume_unit } else { self.defaults.energy_unit };
+        let default = match counter {
+            Counter::Energy | Counter::CoolingEnergy => self.defaults.energy_unit,
+            Counter::Volume => self.defaults.volume_unit,
+            Counter::AllocatorUnits => FileUnit::written("units", counter),
+            Counter::OpenTime => None,
+        };
         let unit = named.next().or(default).ok_or_else(|| no_unit(heading, counter))?;
         if let Some(other) = named.find(|other| *other != unit) {
             return Err(coded!(file::UnitsDiffer { one: unit.name, other: other.name }));

@@ -68,7 +68,8 @@ impl<'a> Series<'a> {
         });
         found
             .chunk_by(is_same_register)
-            .filter(|_| !is_trusted)
+            // An allocator begins again every year.
+            .filter(|register| !is_trusted && register.iter().all(|found| found.counter != Counter::AllocatorUnits))
             .for_each(|register| self.check_steady(meter, register));
         found.into_iter().map(|Found { counter, at, value, serial, .. }| Value { counter, at, value, serial }).collect()
     }

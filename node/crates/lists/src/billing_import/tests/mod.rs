@@ -2,6 +2,7 @@
 
 mod accounting;
 mod series;
+mod sharing;
 
 use billing::{Counter, HouseholdEntry, Unit};
 use rust_xlsxwriter::{Format as CellFormat, Workbook};

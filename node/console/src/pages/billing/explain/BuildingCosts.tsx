@@ -1,0 +1,87 @@
+// The costs of a building, and each step by which the cluster divided them into pools.
+import type { CostSharing, SharedPart } from "../../../api/generated/billing_pb";
+import { partName } from "../../../codes/bills";
+import { period } from "../../../format/days";
+import { decimal } from "../../../format/number";
+import { w as billing } from "../words";
+import { calculation } from "./calculation";
+import { itemName, w } from "./words";
+
+interface StepProps {
+  name: string;
+  under?: string;
+  how?: string;
+  result: string;
+  look?: string;
+}
+
+function Step({ name, under, how, result, look }: StepProps) {
+  return (
+    <tr class={look}>
+      <td>
+        {name}
+        {under && <span class="under">{under}</span>}
+      </td>
+      <td>{how}</td>
+      <td class="num nowrap">{result}</td>
+    </tr>
+  );
+}
+
+const kwh = (amount: string): string => `${decimal(amount)}\u00a0kWh`;
+
+export function BuildingCosts({ sharing, currency }: { sharing: CostSharing; currency: string }) {
+  const { charges, costs, total, heatKwh, hotWaterKwh, hotWaterFormula, parts } = sharing;
+  return (
+    <table class="tbl">
+      <thead>
+        <tr>
+          <th>{w.buildingCosts}</th>
+          <th>{w.calculation}</th>
+          <th class="num">
+            {billing.amount} <span class="u">{currency}</span>
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        {charges.map((it) => (
+          <Step
+            key={`${it.item} ${it.from}`}
+            name={itemName(it.item)}
+            under={`${it.tariff} · ${period(it)}`}
+            how={calculation(it)}
+            result={decimal(it.amount)}
+          />
+        ))}
+        {costs.map((it) => (
+          <Step key={`${it.name} ${it.from}`} name={it.name} under={`${partName(it.part)} · ${period(it)}`} result={decimal(it.amount)} />
+        ))}
+        <Step name={w.allHomes} result={decimal(total)} look="b" />
+        {hotWaterFormula && <Step name={w.hotWaterHeat} how={hotWaterFormula} result={kwh(hotWaterKwh)} />}
+        {parts.map((part) => (
+          <Part key={part.part} part={part} of={parts.length > 1 ? heatKwh : undefined} />
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+/** `of` is the building's heat, if it has another part. */
+function Part({ part, of }: { part: SharedPart; of?: string }) {
+  const [amount, byUse, byArea] = [decimal(part.amount), decimal(part.byUse), decimal(part.byArea)];
+  const own = Number(part.own) === 0 ? "" : ` + ${decimal(part.own)}`;
+  const ofArea = itemName(`${part.part}-area`);
+  return (
+    <>
+      {of && <Step name={partName(part.part)} how={`${decimal(part.joint)} × ${kwh(part.kwh)} ÷ ${kwh(of)}${own}`} result={amount} look="b" />}
+      {part.isByAreaAlone ? (
+        <Step name={ofArea} under={w.byAreaAlone(decimal(part.estimatedAreaPercent))} result={byArea} />
+      ) : (
+        <>
+          <Step name={itemName(`${part.part}-use`)} how={part.usePercent ? `${amount} × ${decimal(part.usePercent)}\u00a0%` : w.heatCharge} result={byUse} />
+          <Step name={ofArea} how={`${amount} − ${byUse}`} result={byArea} />
+        </>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,112 @@
+import { useState } from "preact/hooks";
+import { current, useAnswer } from "../../../api/answer";
+import { api, because } from "../../../api/client";
+import { Billing, type Cost } from "../../../api/generated/billing_pb";
+import { partName } from "../../../codes/bills";
+import { period } from "../../../format/days";
+import { decimal } from "../../../format/number";
+import { Act } from "../../../parts/Act";
+import { Answered } from "../../../parts/Answered";
+import { Ask } from "../../../parts/Ask";
+import { Head } from "../../../parts/Head";
+import { COSTS } from "../example";
+import { Find, Pager, wanted } from "../Paged";
+import { w as billing } from "../words";
+import { SetCost } from "./SetCost";
+import { w } from "./words";
+
+const { setCost, removeCost } = Billing.method;
+
+/** Without a cost a new one is added. */
+interface Open {
+  cost?: Cost;
+  isRemoval?: boolean;
+}
+
+export function Costs() {
+  const request = wanted();
+  const answer = useAnswer((options) => api.billing.listCosts(request, options), [JSON.stringify(request)]);
+  const [open, setOpen] = useState<Open>();
+  const close = () => {
+    setOpen(undefined);
+    answer.again();
+  };
+  const removed = open?.isRemoval && open.cost;
+  return (
+    <>
+      <Head title={billing.costs} answer={w.costsText} acts={[setCost]}>
+        <Act call={setCost} look="main" onClick={() => setOpen({})}>
+          {w.addCost}
+        </Act>
+      </Head>
+      <section class="stack billing-top live">
+        <Find label={w.findCost} />
+        <Answered of={current(answer)} example={COSTS}>
+          {({ costs, total }) => (
+            <>
+              {total > 0 ? <CostTable costs={costs} onOpen={setOpen} /> : <p class="dim">{request.search ? billing.nothingFound : w.noCosts}</p>}
+              <Pager total={total} />
+            </>
+          )}
+        </Answered>
+      </section>
+      {open && !removed && <SetCost known={open.cost} onClose={close} />}
+      {removed && (
+        <Ask
+          title={w.removeCostTitle(removed.name, removed.path)}
+          sub={w.removeText}
+          facts={[[billing.period, period(removed)]]}
+          leave={w.keep}
+          act={w.removeAct}
+          isRisky
+          onAct={(reason) => api.billing.removeCost({ place: removed.place, name: removed.name, from: removed.from }, because(reason))}
+          onClose={close}
+        />
+      )}
+    </>
+  );
+}
+
+function CostTable({ costs, onOpen }: { costs: readonly Cost[]; onOpen: (open: Open) => void }) {
+  const row = (cost: Cost) => (
+    <tr key={JSON.stringify([cost.place, cost.name, cost.from])}>
+      <td class="med own">{cost.path}</td>
+      <td class="grows">
+        {cost.name}
+        <span class="under">
+          {partName(cost.part)} · {period(cost)}
+        </span>
+      </td>
+      <td class="num nowrap">
+        {decimal(cost.amount)} {cost.currency}
+      </td>
+      <td class="own">
+        <div class="billing-acts">
+          <Act call={removeCost} look="bare" onClick={() => onOpen({ cost, isRemoval: true })}>
+            {w.remove}
+          </Act>
+          <Act call={setCost} look="bare" onClick={() => onOpen({ cost })}>
+            {w.change}
+          </Act>
+        </div>
+      </td>
+    </tr>
+  );
+  return (
+    <div class="scroll">
+      <table class="tbl stacked">
+        <thead>
+          <tr>
+            <th>{billing.building}</th>
+            <th>{w.cost}</th>
+            <th class="num">{billing.amount}</th>
+            <th>
+              <span class="unseen">{billing.actions}</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>{costs.map(row)}</tbody>
+      </table>
+    </div>
+  );
+}

@@ -1,0 +1,40 @@
+import { api, because } from "../../../api/client";
+import type { Cost } from "../../../api/generated/billing_pb";
+import { partName } from "../../../codes/bills";
+import { dayAfter, dayBefore } from "../../../format/days";
+import { Ask } from "../../../parts/Ask";
+import { Input, Select, useForm } from "../../../parts/Field";
+import { levelName } from "../../../parts/placeNames";
+import { w as billing } from "../words";
+import { w } from "./words";
+
+const LEVELS = ["region", "station", "community", "building"] as const;
+const PARTS = ["joint", "heating", "hot-water"];
+
+/** Without a `known` one, a cost is added. */
+export function SetCost({ known, onClose }: { known?: Cost; onClose: () => void }) {
+  const { name = "", from = "", to = "", part = "joint", amount = "", currency = "" } = known ?? {};
+  const [form, field] = useForm({ region: "", station: "", community: "", building: "", name, from, last: dayBefore(to), part, amount, currency });
+  const save = async (reason: string) => {
+    const place: Cost["place"] = known?.place ?? Object.fromEntries(LEVELS.map((level) => [level, form[level].trim()]).filter(([, text]) => text));
+    const [name, amount, currency] = [form.name.trim(), form.amount.trim(), form.currency.trim()];
+    const isSame = (other: Cost) => other.name === name && other.from === form.from && LEVELS.every((level) => other.place[level] === place[level]);
+    const search = LEVELS.flatMap((level) => place[level] ?? []).join(" / ");
+    // The cluster would replace the other one.
+    if (!known && (await api.billing.listCosts({ search, limit: 1000 })).costs.some(isSame)) throw new Error(w.costTaken);
+    await api.billing.setCost({ place, name, from: form.from, to: dayAfter(form.last), part: form.part, amount, currency }, because(reason));
+  };
+  return (
+    <Ask title={known?.path ?? w.costTitle} sub={w.costText} leave={billing.cancel} act={w.save} onAct={save} onClose={onClose}>
+      <div class="fields ask">
+        {!known && LEVELS.map((level) => <Input key={level} label={levelName(level)} required={level === "building"} {...field(level)} />)}
+        <Input label={w.name} required disabled={Boolean(known)} {...field("name")} />
+        <Select label={w.part} among={PARTS.map((part) => [part, partName(part)])} {...field("part")} />
+        <Input label={billing.first} kind="date" required disabled={Boolean(known)} {...field("from")} />
+        <Input label={billing.last} kind="date" required min={form.from} {...field("last")} />
+        <Input label={billing.amount} kind="decimal" required {...field("amount")} />
+        <Input label={w.currency} required placeholder="EUR, CNY" {...field("currency")} />
+      </div>
+    </Ask>
+  );
+}

@@ -1,0 +1,60 @@
+//! Setting and listing the cost items of buildings.
+
+use billing::Cost;
+use mysql::BillingStore;
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use tonic::Status;
+
+use super::shared::{failed, page};
+use crate::Admin;
+
+impl Admin {
+    pub(super) async fn add_cost(&self, request: api::Cost) -> Result<api::Cost, Status> {
+        let cost = Cost::parse(&request).map_err(Message::invalid_argument)?;
+        let api::Cost { path, name, from, to, part, currency, amount, .. } = cost.message();
+        let act = coded!(act::CostSet { name, path, from, to, part, amount, currency });
+        self.check_in_area(&cost.building, &act)?;
+        let mut store = self.billing_store().await?;
+        if let Some(fault) = self.place_fault(&cost.building, Some(&self.metered_buildings(&mut store).await?)) {
+            return Err(fault.not_found());
+        }
+        self.enter_cost(&mut store, cost, false, act).await
+    }
+
+    pub(super) async fn drop_cost(&self, request: api::RemoveCostRequest) -> Result<api::Cost, Status> {
+        let building = Cost::building(&request.place).map_err(Message::invalid_argument)?;
+        let (name, path) = (request.name.trim(), building.path());
+        let from = billing::day("from", &request.from).map_err(Message::invalid_argument)?;
+        let act = coded!(act::CostRemoved { name, path, from });
+        self.check_in_area(&building, &act)?;
+        let mut store = self.billing_store().await?;
+        let costs = store.costs_of(&[building.building_key()]).await.map_err(failed)?;
+        let cost = costs.into_iter().find(|cost| cost.name == name && cost.days.from == from);
+        let cost = cost.ok_or_else(|| coded!(error::CostMissing { name, path, from }).not_found())?;
+        self.enter_cost(&mut store, cost, true, act).await
+    }
+
+    async fn enter_cost(
+        &self,
+        store: &mut BillingStore,
+        cost: Cost,
+        removes: bool,
+        act: Message,
+    ) -> Result<api::Cost, Status> {
+        self.require_cost_sharing()?;
+        store.begin().await.map_err(failed)?;
+        store.add_cost_entries(std::slice::from_ref(&cost), removes, &self.author()).await.map_err(failed)?;
+        self.record_and_commit(store, act).await?;
+        Ok(cost.message())
+    }
+
+    pub(super) async fn costs(&self, request: api::ListCostsRequest) -> Result<api::ListCostsReply, Status> {
+        let Some(conditions) = self.place_conditions(&request.selector)? else { return Ok(Default::default()) };
+        let mut store = self.billing_store().await?;
+        let found = store.find_costs(&conditions, &request.search, page(request.offset, request.limit)).await;
+        let (costs, total) = found.map_err(failed)?;
+        Ok(api::ListCostsReply { costs: costs.iter().map(Cost::message).collect(), total })
+    }
+}

@@ -1,0 +1,87 @@
+//! What the labels of a meter say of it. Like all labels they have dates.
+
+use jiff::civil::Date;
+use rust_decimal::Decimal;
+
+use crate::input;
+use crate::place::{Labels, Place};
+
+const MEASURES: &str = "measures";
+pub(crate) const RATING_FACTOR: &str = "rating_factor";
+const DUE_DATE: &str = "due_date";
+const FACTOR_MAX: u64 = 1_000;
+const FACTOR_DECIMALS: u32 = 6;
+
+/// What a meter is, where its readings do not tell.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Device {
+    Allocator,
+    /// In a home, a water meter. Elsewhere, the heat meter of the water heater.
+    HotWater,
+    /// Its operating time is the time for which it was open.
+    Valve,
+}
+
+impl Device {
+    pub fn of(labels: &Labels) -> Option<Self> {
+        match labels.get(MEASURES).map(String::as_str) {
+            Some("hot-water") => Some(Self::HotWater),
+            Some("open-time") => Some(Self::Valve),
+            _ => (labels.contains_key(RATING_FACTOR) || labels.contains_key(DUE_DATE)).then_some(Self::Allocator),
+        }
+    }
+
+    /// Whether it measures the heat that a building puts into its hot water.
+    pub fn is_water_heater(labels: &Labels) -> bool {
+        Self::of(labels) == Some(Self::HotWater) && {
+            let place = Place::of(labels);
+            place.has_building() && !place.is_home()
+        }
+    }
+}
+
+/// 1 without the label; `None` if that is no factor.
+pub(crate) fn rating_factor(labels: &Labels) -> Option<Decimal> {
+    let factor = |text: &String| input::decimal(RATING_FACTOR, text, FACTOR_MAX, FACTOR_DECIMALS).ok();
+    labels.get(RATING_FACTOR).map_or(Some(Decimal::ONE), factor).filter(|factor| !factor.is_zero())
+}
+
+/// When an allocator begins again from zero.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum DueDate {
+    #[default]
+    Unknown,
+    Never,
+    Yearly {
+        month: i8,
+        day: i8,
+    },
+}
+
+impl DueDate {
+    /// `Err`: the label's value, which is neither a day such as 12-31 nor `none`.
+    pub fn of(labels: &Labels) -> Result<Self, &str> {
+        match labels.get(DUE_DATE).map(String::as_str) {
+            None => Ok(Self::Unknown),
+            Some("none") => Ok(Self::Never),
+            Some(text) => Self::yearly(text).ok_or(text),
+        }
+    }
+
+    /// Of `12-31`.
+    pub fn yearly(text: &str) -> Option<Self> {
+        let day = input::day("", &format!("2000-{text}")).ok()?;
+        Some(Self::Yearly { month: day.month(), day: day.day() })
+    }
+
+    /// The day that begins with zero in `year`. Devices name either the last day of their year, or the first of a month.
+    pub fn restart_in(self, year: i16) -> Option<Date> {
+        let Self::Yearly { month, day } = self else { return None };
+        let first = Date::new(year, month, 1).ok()?;
+        if day == 1 {
+            Some(first)
+        } else {
+            Date::new(year, month, day.min(first.days_in_month())).ok()?.tomorrow().ok()
+        }
+    }
+}

@@ -1,0 +1,138 @@
+//! Shares the costs of a building among those who had its homes.
+//!
+//! ```text
+//!   parts   main meter under the tariff, cost items --> heating, hot water --> by use, by area --+
+//!   stays   who had which home when --> uses: what its devices counted, or an estimate ----------+--> pools --> charges
+//! ```
+//!
+//! A building is shared whole or not at all: with any problem, none of its statements has a charge.
+
+mod parts;
+mod pools;
+mod stays;
+mod uses;
+
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use vee::Status;
+
+use self::parts::Costs;
+use self::pools::{Pools, Shared};
+use self::stays::{Stay, stays};
+use self::uses::{Meters, Uses};
+use crate::costs::CostPart;
+use crate::days::Days;
+use crate::place::{BUILDING, Place};
+use crate::reconciliation::{names, nested};
+use crate::row::Row;
+use crate::rules::Rules;
+use crate::slice::{Slice, Terms};
+use crate::tariffs::Tariff;
+use crate::units::{Counter, Unit};
+
+/// `slices` are of one building, in the order of places and time.
+pub(crate) fn share(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
+    if !slices.iter().any(|slice| slice.tariff.is_some_and(|tariff| tariff.rules.is_some())) {
+        let unshared = terms.costs.iter().find(|cost| cost.days.meets(terms.period));
+        let problem = unshared.map(|cost| coded!(remark::CostUnshared { name: cost.name }));
+        return slices.iter_mut().for_each(|slice| slice.problems.extend(problem.clone()));
+    }
+    slices.iter_mut().for_each(|slice| slice.is_shared = true);
+    let outer = || slices.iter().filter(|slice| !slice.place.is_home());
+    let meters: Vec<u64> = outer().flat_map(|slice| &slice.meters).copied().collect();
+    let held = slices.iter().map(|slice| slice.status).filter(|status| *status == Status::Held);
+    let status = outer().map(|slice| slice.status).chain(held).max().unwrap_or(Status::Measured);
+    let stays = stays(slices);
+    match calculate(terms, slices, &stays) {
+        Ok((sharing, shares)) => {
+            for home in slices.iter_mut().filter(|slice| slice.place.is_home()) {
+                home.joules.remove(&Counter::Energy);
+                home.meters.extend(&meters);
+                home.status = home.status.max(status);
+            }
+            for (stay, Shared { charges, kwh, is_estimated }) in stays.iter().zip(shares) {
+                let Some(slice) = slices.get_mut(stay.first_slice) else { continue };
+                slice.joules.insert(Counter::Energy, Unit::KWH.exact(kwh));
+                slice.status = slice.status.max(if is_estimated { Status::Estimated } else { Status::Measured });
+                (slice.charges, slice.sharing) = (charges, Some(sharing.clone()));
+            }
+        }
+        Err(problem) => {
+            let holders = slices.iter_mut().filter(|slice| slice.place.is_home() || stays.is_empty());
+            holders.for_each(|slice| slice.problems.push(problem.clone()));
+        }
+    }
+}
+
+/// With a share for each of `stays`.
+fn calculate(
+    terms: Terms<'_>,
+    slices: &[Slice<'_>],
+    stays: &[Stay<'_>],
+) -> Result<(api::CostSharing, Vec<Shared>), Message> {
+    let (tariffs, tariff, rules) = tariffs(terms, slices)?;
+    if let Some(stay) = stays.iter().find(|stay| stay.area.is_zero()) {
+        return Err(coded!(remark::HomeAreaUnknown { home: stay.place.path() }));
+    }
+    let mains = main_meters(terms, slices, stays)?;
+    let heating = Uses::of(terms.period, stays, Meters::of_heating(stays, rules)?, rules)?;
+    let hot_water = match rules.hot_water {
+        Some(_) => Some(Uses::of(terms.period, stays, Meters::HOT_WATER, rules)?),
+        None => uses::refuse_hot_water(slices, tariff).map(|()| None)?,
+    };
+    let water_heat = slices.iter().filter(|slice| !slice.place.is_home()).flat_map(|slice| &slice.rows);
+    let water_heat: Vec<&Row> = water_heat.copied().filter(|row| row.is_water_heater()).collect();
+    let mut costs = Costs::new(terms, &tariffs, stays, mains.as_deref())?;
+    if let Some((rule, uses)) = rules.hot_water.zip(hot_water.as_ref()) {
+        costs.divide(rule, &water_heat, uses.measured_sum(), stays)?;
+    }
+    let mut pools = Pools::new(terms.period, tariff, rules, stays);
+    pools.share(CostPart::Heating, &costs, &heating)?;
+    if let Some(uses) = &hot_water {
+        pools.share(CostPart::HotWater, &costs, uses)?;
+    }
+    let (parts, shares) = pools.finish();
+    Ok((api::CostSharing { parts, ..costs.message }, shares))
+}
+
+/// The tariffs of the building with their days, and the last one with the rules that all of them have.
+type Tariffs<'a> = (Vec<(Days, &'a Tariff)>, &'a Tariff, &'a Rules);
+
+fn tariffs<'a>(terms: Terms<'a>, slices: &[Slice<'a>]) -> Result<Tariffs<'a>, Message> {
+    let with_rules = |slice: &Slice<'a>| Some((slice.place, slice.tariff?, slice.tariff?.rules.as_ref()?));
+    let (place, last, rules) =
+        slices.iter().rev().find_map(with_rules).ok_or_else(|| coded!(remark::NothingToShareBy))?;
+    let (building, name): (Place, _) = (place.top(BUILDING), last.name());
+    if !terms.has_whole_buildings {
+        return Err(coded!(remark::BuildingIncomplete { tariff: name }));
+    }
+    let of_building = |day| terms.tariffs.on(&building, day).filter(|_| building.has_building());
+    if let Some(other) = slices.iter().find(|slice| slice.tariff != of_building(slice.days.from)) {
+        return Err(coded!(remark::SharingNotForAll { tariff: name, home: other.place.path() }));
+    }
+    let alike = |(days, tariff): (Days, Option<&'a Tariff>)| {
+        let is_alike = |other: &&Tariff| other.rules == last.rules && other.message.currency == last.message.currency;
+        let differs = || coded!(remark::SharingChanges { tariff: name, from: days.from, to: days.to });
+        Ok((days, tariff.filter(is_alike).ok_or_else(differs)?))
+    };
+    let tariffs = terms.period.split(terms.tariffs.dates(), of_building).into_iter().map(alike);
+    Ok((tariffs.collect::<Result<_, Message>>()?, last, rules))
+}
+
+/// The rows of the outermost heat meters; `None` unless every home is below one.
+fn main_meters<'a>(
+    terms: Terms<'_>,
+    slices: &[Slice<'a>],
+    stays: &[Stay<'_>],
+) -> Result<Option<Vec<&'a Row>>, Message> {
+    let doubted: Vec<_> = slices.iter().filter(|slice| slice.is_doubted).flat_map(|slice| &slice.rows).collect();
+    if !doubted.is_empty() {
+        return Err(coded!(remark::MainMeterDoubted { meters: names(doubted.into_iter().copied()) }));
+    }
+    let places = nested(terms, slices, Counter::Energy);
+    let counts = |slice: &&Slice<'a>| !slice.place.is_home() && places.get(slice.place).is_some_and(|it| it.1.counts);
+    let mains: Vec<_> = slices.iter().filter(counts).collect();
+    let covers_all = stays.iter().all(|stay| mains.iter().any(|main| stay.place.is_within(main.place)));
+    Ok(covers_all.then(|| mains.iter().flat_map(|main| main.rows_of(Counter::Energy)).collect()))
+}

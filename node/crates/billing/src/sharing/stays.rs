@@ -1,0 +1,49 @@
+//! Who had which home when. Unlike a slice, a stay goes on where only a price changes.
+
+use rust_decimal::Decimal;
+
+use crate::days::Days;
+use crate::place::Place;
+use crate::row::Row;
+use crate::slice::Slice;
+
+/// Days on which a home has one account, or none, and one area.
+#[derive(Debug, Clone)]
+pub(super) struct Stay<'a> {
+    pub place: &'a Place,
+    pub days: Days,
+    /// m2; 0: unknown.
+    pub area: Decimal,
+    pub rows: Vec<&'a Row>,
+    pub first_slice: usize,
+}
+
+impl Stay<'_> {
+    pub fn area_days(&self) -> Decimal {
+        self.area * Decimal::from(self.days.count())
+    }
+}
+
+/// In the order of `slices`.
+pub(super) fn stays<'a>(slices: &[Slice<'a>]) -> Vec<Stay<'a>> {
+    let homes: Vec<_> = slices.iter().enumerate().filter(|(_, slice)| slice.place.is_home()).collect();
+    let goes_on = |(_, one): &(usize, &Slice<'a>), (_, next): &(usize, &Slice<'a>)| {
+        (one.place, one.account, one.area, one.days.to) == (next.place, next.account, next.area, next.days.from)
+    };
+    let stay = |slices: &[(usize, &Slice<'a>)]| {
+        let ((first_slice, first), (_, last)) = (slices.first()?, slices.last()?);
+        Some(Stay {
+            place: first.place,
+            days: Days { from: first.days.from, to: last.days.to },
+            area: first.area.unwrap_or_default(),
+            rows: slices.iter().flat_map(|(_, slice)| &slice.rows).copied().collect(),
+            first_slice: *first_slice,
+        })
+    };
+    homes.chunk_by(goes_on).filter_map(stay).collect()
+}
+
+/// The stays of each home.
+pub(super) fn homes<'s, 'a>(stays: &'s [Stay<'a>]) -> impl Iterator<Item = &'s [Stay<'a>]> {
+    stays.chunk_by(|one, next| one.place == next.place)
+}

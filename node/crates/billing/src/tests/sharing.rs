@@ -1,0 +1,292 @@
+//! A year of three homes, with amounts that were worked out beforehand. B has a new user on 1 April.
+
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+use protocol::coded;
+
+use super::*;
+
+/// Its home, its labels, its register, and what that counted from the first of each of its slices on.
+type Meter = (&'static str, &'static str, Counter, Vec<Option<i64>>);
+
+#[derive(Debug, Clone)]
+struct House {
+    tariffs: Vec<api::Tariff>,
+    entries: Vec<HouseholdEntry>,
+    meters: Vec<Meter>,
+    costs: Vec<api::Cost>,
+    /// By the position of the meter.
+    remarks: Vec<(usize, protocol::codes::Message)>,
+}
+
+const YEAR: (&str, &str) = ("2026-01-01", "2027-01-01");
+
+fn preset(name: &str, rules: &[(&str, &str)]) -> api::Tariff {
+    let rules = rules.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+    api::Tariff { heat_price: "0.15".into(), preset: name.into(), rules, ..tariff() }
+}
+
+fn cost(amount: &str, part: &str) -> api::Cost {
+    let (place, from, to) = (place("3", "", "").labels(), YEAR.0.into(), YEAR.1.into());
+    let (name, currency, amount, part) = (format!("{part} cost"), "EUR".into(), amount.into(), part.into());
+    api::Cost { place, path: String::new(), name, from, to, part, currency, amount }
+}
+
+fn entry(flat: &str, from: Option<Date>, account: &str, area: i64) -> HouseholdEntry {
+    let (place, account, area) = (place("3", "", flat), Some(account.to_owned()), Some(area.into()));
+    HouseholdEntry { place, from, account, area, ..Default::default() }
+}
+
+fn meter(flat: &'static str, labels: &'static str, counter: Counter, amounts: &[i64]) -> Meter {
+    (flat, labels, counter, amounts.iter().copied().map(Some).collect())
+}
+
+fn house() -> House {
+    let (units, water) = (Counter::AllocatorUnits, "measures=hot-water");
+    House {
+        tariffs: vec![preset("germany", &[])],
+        entries: vec![
+            entry("A", None, "A", 50),
+            entry("B", None, "B1", 70),
+            entry("B", Some(date(2026, 4, 1)), "B2", 70),
+            entry("C", None, "C", 80),
+        ],
+        meters: vec![
+            meter("", "", Counter::Energy, &[60_000]),
+            meter("", water, Counter::Energy, &[15_000]),
+            meter("A", "", units, &[1_000]),
+            meter("A", "rating_factor=2", units, &[500]),
+            meter("B", "", units, &[1_500, 1_500]),
+            meter("C", "rating_factor=1.25", units, &[4_000]),
+            meter("A", water, Counter::Volume, &[20]),
+            meter("B", water, Counter::Volume, &[10, 25]),
+            meter("C", water, Counter::Volume, &[45]),
+        ],
+        costs: vec![cost("600", "joint")],
+        remarks: Vec::new(),
+    }
+}
+
+impl House {
+    fn with(mut self, change: impl FnOnce(&mut Self)) -> Self {
+        change(&mut self);
+        self
+    }
+
+    fn failing(self, meters: &[usize]) -> Self {
+        self.with(|house| meters.iter().for_each(|meter| house.meters[*meter].3.fill(None)))
+    }
+
+    fn charged(&self) -> (Vec<api::Statement>, Vec<Balance>) {
+        let parsed = |given| Tariff::parse(&Tariff::parse(given).expect("a tariff").message).expect("as it is stored");
+        let (period, tariffs) = (days(YEAR.0, YEAR.1), Tariffs(self.tariffs.iter().map(parsed).collect()));
+        let (households, mut rows) = (households(self.entries.clone()), Vec::new());
+        for (nth, (flat, label, counter, amounts)) in self.meters.iter().enumerate() {
+            let (place, unit) = (place("3", "", flat), Unit::KWH.showing(*counter));
+            let label = label.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned()));
+            let slices = tariffs.slices(period, &place, households.get(&place));
+            assert_eq!(slices.len(), amounts.len(), "meter {nth}");
+            rows.extend(slices.into_iter().zip(amounts).map(|(days, amount)| Row {
+                meter_id: nth as u64,
+                meter: format!("m{nth}"),
+                labels: place.labels().into_iter().chain(label.clone()).collect(),
+                counter: *counter,
+                days,
+                used: amount.and_then(|amount| unit.value(amount.into())),
+                status: if amount.is_some() { vee::Status::Measured } else { vee::Status::Estimated },
+                remarks: self.remarks.iter().filter(|(of, _)| *of == nth).map(|(_, it)| it.clone()).collect(),
+                ..row()
+            }));
+        }
+        let costs: Vec<_> = self.costs.iter().map(|cost| Cost::parse(cost).expect("a cost")).collect();
+        let terms =
+            Terms { period, tariffs: &tariffs, has_whole_buildings: true, issued: &[], below: &[], costs: &costs };
+        let (statements, balances) = statements(terms, &rows, &households);
+        (stored(&statements), balances)
+    }
+
+    /// The amounts of each statement's charges.
+    fn amounts(&self) -> Vec<String> {
+        let shown = |statement: &api::Statement| {
+            assert_eq!(statement.problems, []);
+            Vec::from_iter(statement.charges.iter().map(|charge| charge.amount.as_str())).join(" ")
+        };
+        self.charged().0.iter().map(shown).collect()
+    }
+
+    /// The one that holds all its homes.
+    fn problem(&self) -> String {
+        let statements = self.charged().0;
+        assert!(statements.iter().all(|it| it.charges.is_empty() && !it.problems.is_empty()), "{statements:#?}");
+        let problem = statements.last().expect("a statement").problems[0].clone();
+        format!("{}: {}", problem.code, problem.text)
+    }
+}
+
+#[test]
+fn heating_and_hot_water_go_by_use_and_by_area() {
+    let expected = [
+        "1008.00 540.00 336.00 180.00",
+        "756.00 340.20 168.00 62.14",
+        "756.00 415.80 420.00 189.86",
+        "2520.00 864.00 756.00 288.00",
+    ];
+    assert_eq!(house().amounts(), expected);
+    let (statements, balances) = house().charged();
+    assert_eq!(
+        statements.iter().map(|it| it.heat_kwh.as_str()).collect::<Vec<_>>(),
+        ["12000", "8250", "10500", "29250"]
+    );
+    assert_eq!([balances[0].metered, balances[0].billed], [Decimal::from(60_000); 2]);
+}
+
+#[test]
+fn a_failed_device_gets_the_mean_unless_more_than_a_quarter_of_the_area_has_failed() {
+    let by_area = ["1800.00 336.00 180.00", "1134.00 168.00 62.14", "1386.00 420.00 189.86", "2880.00 756.00 288.00"];
+    assert_eq!(house().failing(&[5]).amounts(), by_area);
+    let by_use = |house: House| house.charged().0.iter().map(|it| it.charges[0].amount.clone()).collect::<Vec<_>>();
+    assert_eq!(by_use(house().failing(&[2, 3])), ["1260.00", "708.75", "708.75", "2362.50"]);
+    let statement = house().failing(&[3]).charged().0.remove(0);
+    assert_eq!((statement.charges[0].quantity.as_str(), statement.status.as_str()), ("2333.333", "estimated"));
+}
+
+#[test]
+fn without_a_heat_meter_hot_water_follows_from_its_volume_or_the_area() {
+    let parts = |house: House| {
+        let sharing = house.charged().0.remove(0).sharing.expect("it is shared");
+        [sharing.hot_water_kwh, sharing.parts[1].amount.clone(), sharing.parts[0].amount.clone()]
+    };
+    let unmetered = || house().with(|house| drop(house.meters.remove(1)));
+    assert_eq!(parts(unmetered()), ["10869.565", "1739.13", "7860.87"]);
+    let by_area = unmetered().with(|house| {
+        house.meters.truncate(5);
+        house.tariffs = vec![preset("germany", &[("hot_water_use_percent", "0")])];
+    });
+    assert_eq!(parts(by_area), ["5565.217", "890.43", "8709.57"]);
+}
+
+#[test]
+fn without_a_reading_at_a_change_of_user_degree_days_divide_the_use() {
+    let unread = |before: &str| {
+        let remark = coded!(remark::Estimated { before, after: "2027-01-01" });
+        house().with(|house| house.remarks.push((4, remark))).amounts()[1].clone()
+    };
+    assert_eq!([unread("2026-03-17"), unread("2026-03-18")].map(|it| it[..6].to_owned()), ["680.40", "756.00"]);
+}
+
+#[test]
+fn valves_share_the_heat_price_by_open_time_and_area() {
+    let valve = |flat, hours| meter(flat, "measures=open-time", Counter::OpenTime, &[hours]);
+    let house = house().with(|house| {
+        house.entries.remove(2);
+        house.costs.clear();
+        house.tariffs = vec![api::Tariff { area_price: "12".into(), per: "year".into(), ..preset("china", &[]) }];
+        house.meters = vec![meter("", "", Counter::Energy, &[1_000]), valve("A", 100), valve("B", 50), valve("C", 0)];
+    });
+    assert_eq!(house.amounts(), ["88.24 600.00", "61.76 840.00", "0.00 960.00"]);
+    assert_eq!(house.charged().0.iter().map(|it| it.heat_kwh.clone()).collect::<Vec<_>>(), ["588.235", "411.765", "0"]);
+}
+
+#[test]
+fn a_new_price_changes_the_costs_and_not_the_shares() {
+    let house = house().with(|house| {
+        house.tariffs.push(api::Tariff {
+            from: "2026-07-01".into(),
+            heat_price: "0.2".into(),
+            ..preset("germany", &[])
+        });
+        house.meters.iter_mut().for_each(|(.., amounts)| amounts.push(Some(0)));
+        house.meters[0].3 = vec![Some(36_000), Some(24_000)];
+    });
+    assert_eq!(house.amounts()[0], "1134.00 607.50 378.00 202.50");
+}
+
+#[test]
+fn a_cost_is_taken_by_its_days_and_goes_to_its_part() {
+    let credit = api::Cost { from: "2025-01-01".into(), ..cost("-200", "hot-water") };
+    let sharing = house().with(|house| house.costs.push(credit)).charged().0.remove(0).sharing.expect("it is shared");
+    assert_eq!([&sharing.total, &sharing.parts[0].amount, &sharing.parts[1].amount], ["9500.00", "7200.00", "2300.00"]);
+}
+
+#[test]
+fn what_cannot_be_shared_holds_the_whole_building_with_the_reason() {
+    type Change = fn(&mut House);
+    let cases: [(Change, &str); 14] = [
+        (
+            |it| it.meters[5].2 = Counter::Energy,
+            "devices-mixed: the homes have devices of several kinds (meters, allocators)",
+        ),
+        (|it| drop(it.meters.remove(5)), "home-device-missing: Elm / 3 / C "),
+        (|it| drop(it.meters.remove(6)), "home-water-meter-missing: Elm / 3 / A "),
+        (|it| it.entries[0].area = None, "home-area-unknown"),
+        (|it| drop(it.meters.remove(0)), "building-meter-missing"),
+        (|it| it.meters[1].3 = vec![Some(61_000)], "hot-water-above-main"),
+        (|it| it.meters[3].1 = "rating_factor=1,25", "rating-factor-wrong: the label rating_factor \"1,25\" of m3"),
+        (|it| it.meters[5].3 = vec![Some(40_000)], "use-far-above: m5 counted 15 times"),
+        (|it| it.remarks.push((2, coded!(remark::FirstRead { day: "2026-11-01" }))), "device-partial: m2 "),
+        (|it| it.costs[0].currency = "CNY".into(), "cost-currency-differs"),
+        (|it| it.tariffs = vec![preset("germany", &[("hot_water_use_percent", "")])], "hot-water-unshared"),
+        (|it| it.tariffs.push(api::Tariff { selector: "household=A".into(), ..tariff() }), "sharing-not-for-all"),
+        (|it| it.meters[6..].iter_mut().for_each(|meter| meter.3.fill(Some(0))), "nothing-to-share-by"),
+        (|it| it.tariffs = vec![tariff()], "cost-unshared"),
+    ];
+    for (change, expected) in cases {
+        let problem = house().with(change).problem();
+        assert!(problem.starts_with(expected), "{problem}");
+    }
+}
+
+#[test]
+fn wrong_rules_and_costs_are_refused_with_the_remedy() {
+    for (name, rule, value, why) in [
+        ("bavaria", "reading_days", "1", "china, germany"),
+        ("germany", "heating_percent", "60", "heating_use_percent"),
+        ("germany", "heating_use_percent", "170", "from 0 to 100"),
+        ("germany", "hot_water_celsius", "10", "above 10"),
+        ("germany", "degree_days", "1 2 3", "twelve numbers"),
+        ("china", "hot_water_use_percent", "70", "cold_water_celsius is missing"),
+    ] {
+        let error = Tariff::parse(&preset(name, &[(rule, value)])).expect_err("wrong");
+        assert!(error.contains(why), "{error}");
+    }
+    assert!(Tariff::parse(&api::Tariff { cap: "1".into(), ..preset("china", &[]) }).is_err());
+    assert!(Cost::parse(&cost("1.005", "")).expect_err("wrong").contains("at most 2 decimals"));
+    let of_home = api::Cost { place: place("3", "", "A").labels(), ..cost("1", "") };
+    assert!(Cost::parse(&of_home).expect_err("wrong").contains("is no building"));
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(50), failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn shares_add_up_to_the_costs_and_a_change_of_user_changes_no_other_home(
+        cents in -100_000..10_000_000_i64,
+        areas in proptest::array::uniform3(70..100_i64),
+        uses in proptest::array::uniform7(1_300..2_000_i64),
+        (day, percent, failed) in (1..365_i64, 0..=100_i64, proptest::option::of(2..9_usize)),
+    ) {
+        let whole = house().with(|house| {
+            house.costs = vec![cost(&Decimal::new(cents, 2).to_string(), "joint"), cost("33.33", "heating")];
+            house.entries = ["A", "B", "C"].into_iter().zip(areas).map(|(flat, area)| entry(flat, None, flat, area)).collect();
+            house.meters[2..].iter_mut().zip(uses).for_each(|(meter, used)| meter.3 = vec![Some(used)]);
+        }).failing(&Vec::from_iter(failed));
+        let split = whole.clone().with(|house| {
+            house.entries.push(entry("B", Some(date(2026, 1, 1) + day.days()), "", areas[1]));
+            for (.., amounts) in house.meters.iter_mut().filter(|meter| meter.0 == "B") {
+                *amounts = vec![amounts[0].map(|all| all * percent / 100), amounts[0].map(|all| all - all * percent / 100)];
+            }
+        });
+        let amounts = |house: &House| -> Vec<(String, Decimal)> {
+            house.charged().0.into_iter().map(|it| (it.account, it.amount.parse().expect("an amount"))).collect()
+        };
+        let (whole, split) = (amounts(&whole), amounts(&split));
+        for all in [&whole, &split] {
+            prop_assert_eq!(all.iter().map(|(_, amount)| amount).sum::<Decimal>(), Decimal::new(cents + 903_333, 2));
+        }
+        for other in whole.iter().filter(|(account, _)| account != "B") {
+            prop_assert!(split.contains(other), "{other:?} {split:?}");
+        }
+    }
+}

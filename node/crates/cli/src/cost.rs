@@ -1,0 +1,110 @@
+//! `hearth cost`: what a building costs beside its heat.
+
+use clap::Subcommand;
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::json;
+use client::output::{List, Out, table};
+use client::session::{PAGE_ROWS, Session, all_offsets};
+use protocol::api::admin as api;
+
+use super::billing::text::with_unit;
+use super::billing::{args, edits};
+
+const SET_HELP: &str = "\
+A run shares the costs of a building whose tariff has a --preset. It takes a cost by its days. One with the same building, name and first
+day is replaced. For many costs, use `hearth billing import costs`.
+
+Examples:
+  hearth cost set maintenance community=Elm building=3 --from 2026-01-01 --to 2027-01-01 --amount 600 --currency EUR
+  hearth cost set 'meter rent' community=Elm building=3 --from 2026-01-01 --to 2027-01-01 --amount 84 --currency EUR --part hot-water";
+
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// Add a cost of a building, or replace the one with the same name and first day
+    #[command(after_long_help = SET_HELP)]
+    Set {
+        #[command(flatten)]
+        which: Which,
+        /// The day after the last one
+        #[arg(long, value_name = "DATE")]
+        to: String,
+        /// Negative for a credit
+        #[arg(long, allow_negative_numbers = true)]
+        amount: String,
+        /// Currency, such as EUR or CNY
+        #[arg(long, value_name = "CODE")]
+        currency: String,
+        /// What it is for; a joint cost is divided between the other two by their heat
+        #[arg(long, default_value = "joint", value_parser = ["joint", "heating", "hot-water"])]
+        part: String,
+    },
+    /// List costs by building
+    List {
+        /// Only costs with this text in their name or place
+        #[arg(value_name = "TEXT", default_value = "", hide_default_value = true)]
+        search: String,
+        /// Only buildings that match this selector, such as community=Elm
+        #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
+        selector: String,
+    },
+    /// Remove a cost; issued runs keep it
+    Remove {
+        #[command(flatten)]
+        which: Which,
+        /// Remove it without asking
+        #[arg(long, short)]
+        yes: bool,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Which {
+    /// Name of the cost, as statements show it
+    name: String,
+    /// The building's whole place, such as community=Elm building=3
+    #[arg(value_name = "LABEL=VALUE", required = true)]
+    place: Vec<String>,
+    /// First day, such as 2026-01-01
+    #[arg(long, value_name = "DATE")]
+    from: String,
+}
+
+pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
+    match command {
+        Command::Set { which: Which { name, place, from }, to, amount, currency, part } => {
+            let (place, path) = (args::labels(&place)?, String::new());
+            let cost =
+                session.billing().set_cost(api::Cost { place, path, name, from, to, part, currency, amount }).await;
+            let cost = cost.map_err(Failure::of_change)?.into_inner();
+            out.show(|| json::message(&cost), || costs_table(std::slice::from_ref(&cost)))?;
+        }
+        Command::List { search, selector } => {
+            let request = api::ListCostsRequest { selector, search, offset: 0, limit: PAGE_ROWS };
+            let costs = all_offsets(None, "costs", async |offset| {
+                let request = api::ListCostsRequest { offset, ..request.clone() };
+                let page = session.billing().list_costs(request).await.map_err(Failure::of_read)?.into_inner();
+                Ok((page.costs, page.total))
+            });
+            let costs = costs.await?;
+            return out.list(&List::of("costs", &costs), || costs_table(&costs));
+        }
+        Command::Remove { which: Which { name, place, from }, yes } => {
+            let place = args::labels(&place)?;
+            confirm(&format!("cost {name} from {from}"), "be removed; issued runs keep it", yes)?;
+            let cost = session.billing().remove_cost(api::RemoveCostRequest { place, name, from }).await;
+            let cost = cost.map_err(Failure::of_change)?.into_inner();
+            out.show(|| json::message(&cost), || format!("cost {} of {} is removed", cost.name, cost.path))?;
+        }
+    }
+    eprintln!("{}", edits::NEXT);
+    Ok(())
+}
+
+fn costs_table(costs: &[api::Cost]) -> String {
+    let cells = |cost: &api::Cost| {
+        let api::Cost { path, name, from, to, part, currency, amount, .. } = cost.clone();
+        [path, name, from, to, part, with_unit(&amount, &currency)]
+    };
+    table(["BUILDING", "NAME", "FROM", "TO", "PART", "AMOUNT"], &["AMOUNT"], costs.iter().map(cells))
+}

@@ -1,0 +1,131 @@
+//! A file of the cost items of buildings.
+
+use std::collections::{BTreeMap, HashMap};
+
+use billing::{Cost, CostPart, Decimal};
+use jiff::civil::Date;
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use raft_store::state::registry::BUILDING_LABELS;
+
+use super::columns::COSTS;
+use super::harmless::Subject;
+use super::{Format, Import, Options, Origin, Report, units};
+use crate::table::{Numbers, Row, Table, Times, key, qualifier};
+
+const FORMAT: Format = Format {
+    columns: &COSTS,
+    values: &["amount"],
+    preview: &["place", "name", "first_day", "last_day", "part", "amount", "currency"],
+    subject: |_| Some(Subject::Costs),
+};
+/// The other words for each part, as [`key`] writes them.
+const PARTS: [(CostPart, &[&str]); 3] = [
+    (CostPart::Joint, &["both", "gemeinsam", "共同"]),
+    (CostPart::Heating, &["heizung", "供暖", "采暖"]),
+    (CostPart::HotWater, &["hotwater", "warmwasser", "热水"]),
+];
+
+/// `fault` tells why a cost cannot be set. No two have the same building, name and first day.
+pub fn read(bytes: &[u8], options: &Options, fault: &dyn Fn(&Cost) -> Option<Message>) -> Import<Cost> {
+    FORMAT.read(bytes, options, |table, report| {
+        let missing = |columns| coded!(file::ValueColumnMissing { columns, headings: table.all_headings() });
+        if let Some(column) = ["name", "from", "to"].into_iter().find(|column| !table.columns.contains(column)) {
+            return Err(missing(column));
+        }
+        let (reader, mut costs, mut known) = (Reader::new(table, options), Vec::new(), HashMap::new());
+        for row in table.rows() {
+            let Some(given) = reader.cost(row, report) else { continue };
+            match Cost::parse(&given).and_then(|cost| fault(&cost).map_or(Ok(cost), Err)) {
+                Err(message) => report.error(row, message.parameter("field").unwrap_or("building"), message.clone()),
+                Ok(cost) => match known.insert((cost.building.clone(), cost.name.clone(), cost.days.from), row) {
+                    // Two equal invoices may both be true, so neither is dropped.
+                    Some(first) => {
+                        report.error(
+                            row,
+                            "name",
+                            coded!(file::CostTwice { name: cost.name, row: Origin::from(first) }),
+                        );
+                    }
+                    None => costs.push(cost),
+                },
+            }
+        }
+        describe(&costs, report);
+        Ok(costs)
+    })
+}
+
+struct Reader<'a> {
+    first_days: Times<'a>,
+    last_days: Times<'a>,
+    amounts: Numbers<'a>,
+}
+
+impl<'a> Reader<'a> {
+    fn new(table: &'a Table, options: &Options) -> Self {
+        let (first_days, last_days) = (Times::new(table, "from"), Times::new(table, "to"));
+        Self { first_days, last_days, amounts: Numbers::new(table, "amount", options.marks(&[])) }
+    }
+
+    /// `None` after an error.
+    fn cost(&self, row: Row<'a>, report: &mut Report) -> Option<api::Cost> {
+        report.check_cells(row).then_some(())?;
+        let mut text = |column| report.check(row, column, row.cell(column).text());
+        let place: Vec<_> = BUILDING_LABELS.iter().map(|label| Some(((*label).to_owned(), text(*label)?))).collect();
+        let (name, part) = (text("name"), text("part"));
+        let from = report.check(row, "from", day(&self.first_days, row, "from"));
+        let last = report.check(row, "to", day(&self.last_days, row, "to"));
+        let (amount, currency) = report.check(row, "amount", self.amount(row))?;
+        let part = part.map(|text| {
+            let known = PARTS.iter().find(|(_, words)| words.contains(&key(&text).as_str()));
+            known.map_or(text, |(part, _)| part.name().to_owned())
+        });
+        Some(api::Cost {
+            place: place.into_iter().collect::<Option<_>>()?,
+            path: String::new(),
+            name: name?,
+            from: from?.to_string(),
+            to: last?.tomorrow().ok()?.to_string(),
+            part: part?,
+            currency,
+            amount: amount.normalize().to_string(),
+        })
+    }
+
+    /// Its currency stands in the heading, behind the number, or in a column of its own.
+    fn amount(&self, row: Row<'a>) -> Result<(Decimal, String), Message> {
+        let (amount, behind) = self.amounts.read(row.cell("amount"))?.ok_or_else(|| coded!(file::CellMissing))?;
+        let above = row.heading("amount").and_then(|heading| qualifier(heading, units::fit_currency));
+        let named = [above.unwrap_or_default(), &behind, &row.cell("currency").text()?].map(units::currency);
+        let mut named = named.into_iter().filter(|currency| !currency.is_empty());
+        let one = named.next().ok_or_else(|| coded!(file::CurrencyMissing))?;
+        match named.find(|other| *other != one) {
+            Some(other) => Err(coded!(file::UnitsDiffer { one, other })),
+            None => Ok((amount, one)),
+        }
+    }
+}
+
+fn day<'a>(days: &Times<'a>, row: Row<'a>, column: &str) -> Result<Date, Message> {
+    let moment = days.read(row.cell(column))?.ok_or_else(|| coded!(file::CellMissing))?;
+    Ok(moment.local().ok_or_else(|| row.cell(column).no_time())?.date())
+}
+
+fn describe(costs: &[Cost], report: &mut Report) {
+    let mut by_currency = BTreeMap::<&str, Vec<Decimal>>::new();
+    for cost in costs {
+        by_currency.entry(&cost.currency).or_default().push(cost.amount);
+        report.preview(|| {
+            let api::Cost { path, name, from, part, amount, currency, .. } = cost.message();
+            let last = cost.days.to.yesterday().map(|day| day.to_string()).unwrap_or_default();
+            [path, name, from, last, part, amount, currency]
+        });
+    }
+    for (currency, amounts) in by_currency {
+        let (items, sum) = (amounts.len(), amounts.iter().sum::<Decimal>());
+        let (least, most) = super::extremes(amounts).unwrap_or_default();
+        report.range(coded!(file::RangeOfCosts { items, least, most, sum, currency }));
+    }
+}

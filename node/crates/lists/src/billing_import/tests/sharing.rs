@@ -1,0 +1,47 @@
+//! Files of costs, allocators and valves.
+
+use super::*;
+
+fn costs(file: &str) -> Vec<String> {
+    lines(&costs::read(file.as_bytes(), &options(), &|_| None), |cost| {
+        let it = cost.message();
+        vec![[it.path, it.name, it.from, it.to, it.part, it.amount, it.currency].join(" ")]
+    })
+}
+
+#[test]
+fn costs_are_read_as_offices_write_them() {
+    let expected = ["3 Pump 2026-01-01 2027-01-01 hot-water -1234.50 EUR"];
+    for file in [
+        "building,name,first day,last day,amount,currency,part\n3,Pump,2026-01-01,2026-12-31,-1234.5,eur,hot-water",
+        "Gebäude;Kostenart;von;bis;Betrag (€);Zuordnung;Lieferant\n3;Pump;01.01.2026;31.12.2026;-1.234,50;Warmwasser;Meier",
+        "building;name;from;to;amount;part\n3;Pump;2026-01-01;2026-12-31;-1234,50 €;Hot water",
+    ] {
+        assert_eq!(costs(file), expected, "{file}");
+    }
+}
+
+#[test]
+fn a_cost_that_may_be_misread_stops_the_import() {
+    let (head, row) = ("building,name,from,to,amount", "3,Pump,2026-01-01,2026-12-31,100");
+    for (file, why) in [
+        (format!("{head}\n{row}"), "currency-missing"),
+        (format!("{head} [EUR],currency\n{row},CNY"), "units-differ"),
+        (format!("{head} [EUR]\n{row}\n{row}"), "cost-twice"),
+        (format!("{head} [EUR],part\n{row},lift"), "billing-value-wrong"),
+        (format!("{head} [EUR],VAT amount\n{row},19"), "column"),
+        (format!("{head} [EUR],flat\n{row},401"), "column"),
+        ("building,name,from,amount [EUR]\n3,Pump,2026-01-01,100".to_owned(), "value-column-missing"),
+    ] {
+        let found = costs(&file);
+        assert!(found.len() == 1 && found.iter().all(|error| error.contains(why)), "{file}: {found:?}");
+    }
+}
+
+#[test]
+fn allocators_need_no_unit_and_may_fall_and_open_time_needs_one() {
+    let file = "meter,day,HCA\nM1,2023-12-31,900\nM1,2024-12-31,800.5\nM1,2025-12-31,700";
+    assert_eq!(readings(file), ["1 12-30 23:00 900 units", "1 12-30 23:00 800.5 units", "1 12-30 23:00 700 units"]);
+    assert_eq!(readings("meter,day,open time [h]\nM1,2026-01-01,12.5"), ["1 12-31 23:00 12.5 h"]);
+    assert!(readings("meter,day,open time\nM1,2026-01-01,12.5").concat().ends_with("unit-missing"));
+}
