@@ -75,14 +75,19 @@ fn calculate(
     if let Some(stay) = stays.iter().find(|stay| stay.area.is_zero()) {
         return Err(coded!(remark::HomeAreaUnknown { home: stay.place.path() }));
     }
+    let outside_homes = || slices.iter().filter(|slice| !slice.place.is_home()).flat_map(|slice| &slice.rows).copied();
+    let strays =
+        names(outside_homes().filter(|row| !row.counter.is_energy() && row.used.is_some_and(|used| used != 0)));
+    if !strays.is_empty() {
+        return Err(coded!(remark::MeterUnpaid { meters: strays }));
+    }
     let mains = main_meters(terms, slices, stays)?;
     let heating = Uses::of(terms.period, stays, Meters::of_heating(stays, rules)?, rules)?;
     let hot_water = match rules.hot_water {
         Some(_) => Some(Uses::of(terms.period, stays, Meters::HOT_WATER, rules)?),
         None => uses::refuse_hot_water(slices, tariff).map(|()| None)?,
     };
-    let water_heat = slices.iter().filter(|slice| !slice.place.is_home()).flat_map(|slice| &slice.rows);
-    let water_heat: Vec<&Row> = water_heat.copied().filter(|row| row.is_water_heater()).collect();
+    let water_heat: Vec<&Row> = outside_homes().filter(|row| row.is_water_heater()).collect();
     let mut costs = Costs::new(terms, &tariffs, stays, mains.as_deref())?;
     if let Some((rule, uses)) = rules.hot_water.zip(hot_water.as_ref()) {
         costs.divide(rule, &water_heat, uses.measured_sum(), stays)?;

@@ -87,7 +87,8 @@ impl<'a> Pools<'a> {
             }
         }
         if by_use != amount {
-            let charges = self.charges(of_area, amount - by_use, &areas, "m2").into_iter().flatten();
+            let charges = self.charges(of_area, amount - by_use, &areas, "m2");
+            let charges = charges.ok_or_else(|| coded!(remark::NothingToShareBy))?;
             for ((Shared { charges, .. }, stay), (charge, part)) in
                 self.shares.iter_mut().zip(self.stays).zip(charges.zip(periods))
             {

@@ -213,7 +213,7 @@ fn a_cost_is_taken_by_its_days_and_goes_to_its_part() {
 #[test]
 fn what_cannot_be_shared_holds_the_whole_building_with_the_reason() {
     type Change = fn(&mut House);
-    let cases: [(Change, &str); 14] = [
+    let cases: [(Change, &str); 15] = [
         (
             |it| it.meters[5].2 = Counter::Energy,
             "devices-mixed: the homes have devices of several kinds (meters, allocators)",
@@ -230,6 +230,7 @@ fn what_cannot_be_shared_holds_the_whole_building_with_the_reason() {
         (|it| it.tariffs = vec![preset("germany", &[("hot_water_use_percent", "")])], "hot-water-unshared"),
         (|it| it.tariffs.push(api::Tariff { selector: "household=A".into(), ..tariff() }), "sharing-not-for-all"),
         (|it| it.meters[6..].iter_mut().for_each(|meter| meter.3.fill(Some(0))), "nothing-to-share-by"),
+        (|it| it.meters[2].0 = "", "meter-unpaid: nobody pays for m2"),
         (|it| it.tariffs = vec![tariff()], "cost-unshared"),
     ];
     for (change, expected) in cases {

@@ -97,10 +97,12 @@ impl Calculator {
 
     /// Whether a run has rows for this register. Those that are not charged count only where costs are shared by them.
     pub(super) fn is_billed(&self, meter: &Meter, counter: Counter) -> bool {
-        let is_shared_by = || {
-            (counter != Counter::Volume || meter.device() == Some(Device::HotWater))
-                && meter.stretches.iter().any(|stretch| self.takes_share(&stretch.labels, stretch.days.from))
+        // An allocator or a valve that is in no home gets a row too, and is then a problem of its building.
+        let counts = |(days, place): (Days, Place)| {
+            let is_of_homes = counter != Counter::Volume || place.is_home() && meter.device() == Some(Device::HotWater);
+            is_of_homes && self.tariffs.share_costs(&place, days.from)
         };
+        let is_shared_by = || self.tariffs.0.iter().any(Tariff::shares_costs) && meter.places().any(counts);
         meter.has(counter) && (counter.is_energy() || is_shared_by())
     }
 

@@ -454,7 +454,8 @@ async fn last_readings_are_found_as_their_records_had_them() {
     let meters: Vec<_> = (0..3000).collect();
     let mut found = last_readings(&mut writer.session, &meters).await.unwrap();
     found.sort_by_key(|(meter, _)| *meter);
-    let expected: Vec<_> = records.iter().map(|record| (record.meter, LastReading::of(record).unwrap())).collect();
+    let read_back = |record| LastReading { is_from_table: true, ..LastReading::of(record).unwrap() };
+    let expected: Vec<_> = records.iter().map(|record| (record.meter, read_back(record))).collect();
     assert!(found == expected, "{:?} differs from {:?}", found.first(), expected.first());
 }
 
