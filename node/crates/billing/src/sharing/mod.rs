@@ -46,14 +46,16 @@ pub(crate) fn share(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
     let stays = stays(slices);
     match calculate(terms, slices, &stays) {
         Ok((sharing, shares)) => {
+            // Without a main meter, a home's heat is what its own meters counted.
+            let has_main = !sharing.heat_kwh.is_empty();
             for home in slices.iter_mut().filter(|slice| slice.place.is_home()) {
-                home.joules.remove(&Counter::Energy);
+                home.joules.retain(|counter, _| !has_main || *counter != Counter::Energy);
                 home.meters.extend(&meters);
                 home.status = home.status.max(status);
             }
             for (stay, Shared { charges, kwh, is_estimated }) in stays.iter().zip(shares) {
                 let Some(slice) = slices.get_mut(stay.first_slice) else { continue };
-                slice.joules.insert(Counter::Energy, Unit::KWH.exact(kwh));
+                slice.joules.extend(has_main.then(|| (Counter::Energy, Unit::KWH.exact(kwh))));
                 slice.status = slice.status.max(if is_estimated { Status::Estimated } else { Status::Measured });
                 (slice.charges, slice.sharing) = (charges, Some(sharing.clone()));
             }

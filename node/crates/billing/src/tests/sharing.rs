@@ -190,6 +190,20 @@ fn valves_share_the_heat_price_by_open_time_and_area() {
 }
 
 #[test]
+fn a_building_without_a_main_meter_shares_its_cost_items_and_homes_keep_their_own_heat() {
+    let house = house().with(|house| {
+        house.entries.remove(2);
+        house.tariffs =
+            vec![api::Tariff { heat_price: String::new(), ..preset("germany", &[("hot_water_use_percent", "")]) }];
+        house.meters =
+            [("A", 100), ("B", 200), ("C", 300)].map(|(flat, kwh)| meter(flat, "", Counter::Energy, &[kwh])).into();
+    });
+    assert_eq!(house.amounts(), ["70.00 45.00", "140.00 63.00", "210.00 72.00"]);
+    let (statements, balances) = house.charged();
+    assert_eq!((statements[1].heat_kwh.as_str(), balances[0].billed), ("200", Decimal::from(600)));
+}
+
+#[test]
 fn a_new_price_changes_the_costs_and_not_the_shares() {
     let house = house().with(|house| {
         house.tariffs.push(api::Tariff {
