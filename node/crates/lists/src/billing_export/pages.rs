@@ -76,7 +76,10 @@ impl Pages {
         page.shares(statement);
         page.building_costs(statement);
         page.charges(&self.run, statement);
-        if statement.days > 0 {
+        // Allocators and valves tell no kWh without a main meter.
+        let is_unmetered =
+            statement.heat_kwh == "0" && statement.sharing.as_ref().is_some_and(|it| it.heat_kwh.is_empty());
+        if statement.days > 0 && !is_unmetered {
             page.comparison(printed);
         }
         page.element("footer", "", &self.footer(statement)).markup("\n</article>\n");
