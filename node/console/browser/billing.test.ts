@@ -162,7 +162,7 @@ test("a building's costs are entered and shared, and a failed meter gets the mea
 
   await press(page, "Tariffs", ".billing-tabs");
   await press(page, "Add a tariff…");
-  await fill(page, "dialog", { name: "Shared", from: "2024-11-01", selector: "building=Alder House", allocation: "germany" });
+  await fill(page, "dialog", { name: "Shared", currency: "EUR", from: "2024-11-01", selector: "building=Alder House", allocation: "germany" });
   await answer(page, { heating_use_percent: "60", hotWater: "none" });
   await reads(page, "tbody", "Germany's rules");
 
