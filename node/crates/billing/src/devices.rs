@@ -27,7 +27,8 @@ impl Device {
         match labels.get(MEASURES).map(String::as_str) {
             Some("hot-water") => Some(Self::HotWater),
             Some("open-time") => Some(Self::Valve),
-            _ => (labels.contains_key(RATING_FACTOR) || labels.contains_key(DUE_DATE)).then_some(Self::Allocator),
+            // Heat meters have due dates too.
+            _ => labels.contains_key(RATING_FACTOR).then_some(Self::Allocator),
         }
     }
 

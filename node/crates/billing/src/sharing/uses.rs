@@ -95,9 +95,9 @@ pub(super) struct Uses {
     pub is_complete: bool,
 }
 
-/// What the devices of a building are judged by.
+/// Calculates the uses of one part in one building.
 #[derive(Debug, Clone, Copy)]
-struct Judge<'a> {
+struct UseCalculator<'a> {
     period: Days,
     meters: Meters,
     rules: &'a Rules,
@@ -113,21 +113,21 @@ impl Uses {
         if percent.is_some_and(|percent| percent.is_zero()) && stays.iter().any(|it| meters.rows(it).next().is_none()) {
             return Ok(Self { meters, of_stays: Vec::new(), is_complete: false });
         }
-        let judge = Judge { period, meters, rules };
+        let calculator = UseCalculator { period, meters, rules };
         let mut by_home =
-            homes(stays).map(|home| Ok((home, judge.home(home)?))).collect::<Result<Vec<_>, Message>>()?;
+            homes(stays).map(|home| Ok((home, calculator.home(home)?))).collect::<Result<Vec<_>, Message>>()?;
         let measured = by_home.iter().filter(|(_, uses)| uses.iter().all(|it| it.estimated.is_zero()));
         let measured: Vec<_> = measured
             .map(|(home, uses)| {
-                (*home, uses.iter().map(|it| it.weight).sum(), home.iter().map(|it| judge.size(it)).sum())
+                (*home, uses.iter().map(|it| it.weight).sum(), home.iter().map(|it| calculator.size(it)).sum())
             })
             .collect();
-        judge.check_spread(&measured)?;
+        calculator.check_spread(&measured)?;
         let [weights, sizes] = measured.iter().fold([Decimal::ZERO; 2], |[all, sizes], it| [all + it.1, sizes + it.2]);
         let mut is_complete = true;
         for (stay, used) in by_home.iter_mut().flat_map(|(home, uses)| home.iter().zip(uses)) {
             if !used.failed.is_zero() {
-                let mean = (weights * judge.size(stay) * used.failed).checked_div(sizes);
+                let mean = (weights * calculator.size(stay) * used.failed).checked_div(sizes);
                 (used.weight, is_complete) = (used.weight + mean.unwrap_or_default(), is_complete && mean.is_some());
                 used.remarks.push(coded!(remark::ByBuildingMean));
             }
@@ -160,7 +160,7 @@ fn day_of(at: u64) -> Date {
     TimeZone::UTC.to_datetime(Timestamp::from_millisecond(at as i64).unwrap_or_default()).date()
 }
 
-impl Judge<'_> {
+impl UseCalculator<'_> {
     fn size(&self, stay: &Stay<'_>) -> Decimal {
         stay.area * duration(self.meters, self.rules, stay.days)
     }
