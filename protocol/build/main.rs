@@ -42,9 +42,9 @@ fn codes(out: &std::path::Path) -> std::io::Result<()> {
 #[cfg(feature = "api")]
 fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
     let mut compiler = protox::Compiler::new(["proto"])?;
-    compiler
-        .include_imports(true)
-        .open_files(["admin", "billing", "heat", "radio", "peer"].map(|name| format!("proto/{name}.proto")))?;
+    compiler.include_imports(true).open_files(
+        ["admin", "billing", "delivery", "heat", "radio", "peer"].map(|name| format!("proto/{name}.proto")),
+    )?;
     std::fs::write(out.join("descriptors.bin"), compiler.encode_file_descriptor_set())?;
     std::fs::write(out.join("callers.rs"), callers(&compiler.descriptor_pool())?)?;
     let mut files = compiler.file_descriptor_set();

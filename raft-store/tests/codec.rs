@@ -756,6 +756,11 @@ fn entries_of_level_6_and_states_of_version_9_stay_readable_and_are_written_the_
             inventory(InventoryChange::ArchiveCompared { is_marked: true, faults: vec!["a".into()] }),
         ),
         ("change-inventory undelivered", inventory(InventoryChange::Undelivered { node: NodeId(2), records })),
+        (
+            "change-inventory switch-mail",
+            inventory(InventoryChange::SwitchMail { is_on: true, information_from: "2026-11".into() }),
+        ),
+        ("change-inventory mail-sent", inventory(InventoryChange::MailSent { mailing: "4".into(), sent: 2 })),
         ("recorded with a code", Entry::Recorded { at: AT, act: coded.clone(), entry: Box::new(removal) }),
         ("record-acts with a code", Entry::RecordActs { acts: vec![RecordedAct { act: coded, ..recorded_act() }] }),
     ];

@@ -3,7 +3,7 @@
 use bincode::{Decode, Encode};
 
 use super::layout::{List, layout_enum, layout_struct};
-use crate::state::inventory;
+use crate::state::{inventory, mail};
 
 layout_struct!(Inventory = inventory::Inventory {
     journal: List<(u64, JournalEntry)>,
@@ -16,7 +16,10 @@ layout_struct!(Inventory = inventory::Inventory {
     missing: List<Missing>,
     is_archive_marked: bool,
     archive_faults: List<String>,
+    mail: Mail,
 });
+
+layout_struct!(Mail = mail::Mail { is_on: bool, information_from: String, sent: List<(String, u64)>, restored_at: u64 });
 
 layout_struct!(
     JournalEntry = inventory::JournalEntry { at: u64, node: u64, file: u64, what: String, run: u64, is_lost: bool }
@@ -40,4 +43,6 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] InventoryChange 
     ArchiveCompared { is_marked: bool, faults: List<String> },
     Undelivered { node: u64, records: Option<Undelivered> },
     AcceptLoss(missing: List<Missing>),
+    SwitchMail { is_on: bool, information_from: String },
+    MailSent { mailing: String, sent: u64 },
 });

@@ -5,12 +5,14 @@
 //!   runs          every issued run, for ever
 //!   counts        how many rows each kind of data had when it was last compared
 //!   undelivered   records that have waited long in a spool
+//!   mail          how many messages were sent to residents
 //! ```
 
 use imbl::OrdMap;
 use protocol::coded;
 use protocol::meter::NodeId;
 
+use super::mail::Mail;
 use super::{Refused, Reply, State, UnixMillis};
 
 /// The journal keeps a change for so long, and so many of them.
@@ -40,6 +42,8 @@ pub struct Inventory {
     pub is_archive_marked: bool,
     /// Files of the archive that are missing or damaged, in words.
     pub archive_faults: Vec<String>,
+    /// To residents.
+    pub mail: Mail,
 }
 
 /// A change of billing data.
@@ -152,6 +156,20 @@ pub enum InventoryChange {
     },
     /// A person accepts that these are gone. Refused unless they are exactly what is missing.
     AcceptLoss(Vec<Missing>),
+    /// An administrator turns mail to residents on or off.
+    SwitchMail {
+        /// As in [`Mail`].
+        is_on: bool,
+        /// As in [`Mail`].
+        information_from: String,
+    },
+    /// A mail server has taken a message.
+    MailSent {
+        /// Its mailing.
+        mailing: String,
+        /// The count of that in the database.
+        sent: u64,
+    },
 }
 
 impl Inventory {
@@ -246,6 +264,8 @@ impl State {
                     None => inventory.undelivered.remove(node),
                 };
             }
+            InventoryChange::SwitchMail { is_on, information_from } => inventory.mail.switch(*is_on, information_from),
+            InventoryChange::MailSent { mailing, sent } => inventory.mail.count(mailing, *sent),
             InventoryChange::AcceptLoss(missing) if *missing == inventory.missing => inventory.accept_loss(),
             InventoryChange::AcceptLoss(_) => return Err(Refused::Stale("the list of what is missing".to_owned())),
         }

@@ -42,6 +42,7 @@ pub mod identity;
 pub mod inventory;
 pub mod level;
 pub mod listener;
+pub mod mail;
 pub mod membership;
 mod meter_index;
 mod meter_labels;

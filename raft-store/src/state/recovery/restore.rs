@@ -27,6 +27,9 @@ impl State {
         // They may have been used up or revoked since.
         self.access.join_tokens.clear();
         self.inventory.undelivered.clear();
+        if self.level >= FeatureLevel::INVENTORY {
+            self.inventory.mail.restore(at);
+        }
         self.presence = Presence::default();
         self.assignment.orphan_all(at, "the cluster was restored");
         let last_command = self.commands.next_command;
