@@ -7,6 +7,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 
+use crate::advances::deduct;
 use crate::balance::balances;
 use crate::days::Days;
 use crate::households::Households;
@@ -16,15 +17,13 @@ use crate::row::Row;
 use crate::slice::{Slice, Terms};
 use crate::statement::{Balance, Charge, Correction, Item, Money, Statement};
 use crate::tariffs::{Tariff, money};
+use crate::taxes::taxes;
 use crate::units::Counter;
-use crate::usage::usage;
+use crate::usage::{by_place, usage};
 
 /// `rows` and `households` are of one building. A place that nobody pays for has a statement only to show its problem.
 pub fn statements(terms: Terms<'_>, rows: &[Row], households: &Households) -> (Vec<Statement>, Vec<Balance>) {
-    let mut by_place = BTreeMap::<Place, Vec<&Row>>::new();
-    for row in rows {
-        by_place.entry(row.metered_place()).or_default().push(row);
-    }
+    let by_place = by_place(rows);
     let mut by_account = BTreeMap::<(&Place, &str), Vec<Slice<'_>>>::new();
     let slices = usage(terms, &by_place, households);
     let balances = balances(terms, &slices);
@@ -34,7 +33,9 @@ pub fn statements(terms: Terms<'_>, rows: &[Row], households: &Households) -> (V
         }
         by_account.entry((slice.place, slice.account)).or_default().push(slice);
     }
-    (by_account.values().filter_map(|slices| statement(terms, slices)).collect(), balances)
+    let mut statements: Vec<_> = by_account.values().filter_map(|slices| statement(terms, slices)).collect();
+    deduct(terms.advances, terms.period, terms.has_whole_buildings, &mut statements);
+    (statements, balances)
 }
 
 fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
@@ -65,12 +66,18 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
         cooling_kwh: kwh(Counter::CoolingEnergy),
         status: slices.iter().map(|slice| slice.status).max()?,
         amount: currencies.first().map(|currency| Money::new(sum(&charges), currency)),
+        taxes: currencies
+            .first()
+            .map(|currency| taxes(terms.tariffs, first.place, &charges, currency))
+            .unwrap_or_default(),
         charges,
         problems,
         meter_ids: slices.iter().flat_map(|slice| &slice.meters).copied().collect(),
         shares: slices.iter().flat_map(|slice| &slice.shares).cloned().collect(),
         sharing: slices.iter().find_map(|slice| slice.sharing.clone()),
         correction: None,
+        number: String::new(),
+        advances: None,
     })
 }
 
@@ -178,8 +185,9 @@ pub fn compare(statements: &mut Vec<Statement>, corrected: Vec<Statement>) {
     }
     for old in corrected.into_values() {
         let (days, heat_kwh, cooling_kwh, charges, amount, problems, shares, sharing) = Default::default();
-        let mut new =
-            Statement { days, heat_kwh, cooling_kwh, charges, amount, problems, shares, sharing, ..old.clone() };
+        let (number, taxes, advances) = Default::default();
+        let rest = Statement { number, taxes, advances, ..old.clone() };
+        let mut new = Statement { days, heat_kwh, cooling_kwh, charges, amount, problems, shares, sharing, ..rest };
         note_difference(&mut new, Some(&old));
         statements.push(new);
     }
@@ -195,8 +203,10 @@ fn note_difference(new: &mut Statement, old: Option<&Statement>) {
     }
     let [before, now] = [before, new.amount.as_ref()].map(|money| money.map_or(Decimal::ZERO, |money| money.amount));
     let in_currency = |amount| new.amount.as_ref().map(|own| money(amount, &own.currency));
+    let [paid, to_pay] = [old, Some(&*new)].map(|it| it.and_then(Statement::balance).unwrap_or_default());
     new.correction = Some(Correction {
-        changed: (heat, cooling, before) != (new.heat_kwh, new.cooling_kwh, now),
+        changed: (heat, cooling, before, paid) != (new.heat_kwh, new.cooling_kwh, now, to_pay),
+        previous_balance: in_currency(paid),
         previous_heat_kwh: heat,
         heat_difference_kwh: (new.heat_kwh - heat).normalize(),
         previous_amount: in_currency(before),

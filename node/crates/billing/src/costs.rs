@@ -8,12 +8,10 @@ use rust_decimal::Decimal;
 use crate::days::Days;
 use crate::input;
 use crate::place::{BUILDING, Place};
-use crate::tariffs::money;
-
-const AMOUNT_MAX: u64 = 1_000_000_000_000;
+use crate::tariffs::{money, parse_money};
 
 /// What a cost is for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum CostPart {
     /// It is divided between the other two by their heat.
     Joint,
@@ -51,14 +49,13 @@ impl Cost {
             return Err(coded!(error::BillingFieldMissing { field: "name" }));
         }
         let currency = input::currency(&given.currency)?;
-        let (sign, digits) = given.amount.strip_prefix('-').map_or((1, given.amount.as_str()), |digits| (-1, digits));
-        let amount = input::decimal("amount", digits, AMOUNT_MAX, money(Decimal::ZERO, &currency).scale())?;
+        let amount = parse_money(&given.amount, &currency)?;
         Ok(Self {
             building: Self::building(&given.place)?,
             name,
             days: Days::parse(&given.from, &given.to)?,
             part: input::choice("part", &given.part, &CostPart::ALL.map(|part| (part.name(), part)))?,
-            amount: money(amount * Decimal::from(sign), &currency),
+            amount,
             currency,
         })
     }

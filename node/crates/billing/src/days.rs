@@ -23,6 +23,11 @@ impl Days {
         Self::new(input::day("from", from)?, input::day("to", to)?)
     }
 
+    /// The month that `day` is in.
+    pub fn month(day: Date) -> Self {
+        Self { from: day.first_of_month(), to: day.first_of_month().saturating_add(1.month()) }
+    }
+
     pub fn count(self) -> i32 {
         (self.to - self.from).get_days()
     }

@@ -23,6 +23,8 @@ pub enum Device {
 }
 
 impl Device {
+    pub const LABELS: [&str; 3] = [MEASURES, RATING_FACTOR, DUE_DATE];
+
     pub fn of(labels: &Labels) -> Option<Self> {
         match labels.get(MEASURES).map(String::as_str) {
             Some("hot-water") => Some(Self::HotWater),

@@ -8,6 +8,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 
+use crate::days::Days;
 use crate::input;
 use crate::place::Place;
 
@@ -112,6 +113,17 @@ impl Household {
         let pairs = self.tenancies.iter().zip(self.tenancies.iter().skip(1));
         let moves = pairs.filter(|(one, next)| one.account != next.account).filter_map(|(_, next)| next.from);
         (moves.clone().rfind(|moved| *moved <= day), moves.clone().find(|moved| *moved > day))
+    }
+
+    /// The days on which `account` has it, each with its last name. Open ends are the earliest and the latest day.
+    pub(crate) fn tenancies_of(&self, account: &str) -> Vec<(Days, String)> {
+        let stays = self.tenancies.chunk_by(|one, next| one.account == next.account);
+        let begin = |stay: &[Tenancy]| stay.first().and_then(|first| first.from).unwrap_or(Date::MIN);
+        let own = |(stay, to): (&[Tenancy], Date)| {
+            let last = stay.last().filter(|last| last.account == account)?;
+            Some((Days { from: begin(stay), to }, last.name.clone()))
+        };
+        stays.clone().zip(stays.skip(1).map(begin).chain([Date::MAX])).filter_map(own).collect()
     }
 
     /// The first area that is known also holds for the time before.

@@ -6,7 +6,8 @@ use protocol::codes::{Message, escaped};
 use rust_decimal::Decimal;
 
 /// Of an account, a name or a label.
-const TEXT_CHARACTERS_MAX: usize = 128;
+pub(crate) const TEXT_CHARACTERS_MAX: usize = 128;
+const AMOUNT_MAX: u64 = 1_000_000_000_000;
 
 pub fn day(field: &str, text: &str) -> Result<Date, Message> {
     let day = text.parse::<Date>().ok().filter(|day| text.len() == 10 && (1970..=2200).contains(&day.year()));
@@ -33,6 +34,30 @@ pub fn text(field: &str, text: &str) -> Result<String, Message> {
         return Err(coded!(error::BillingTextWrong { field, text: escaped(text), most: TEXT_CHARACTERS_MAX }));
     }
     Ok(text.to_owned())
+}
+
+/// Without empty lines, and the spaces around each.
+pub(crate) fn lines(field: &str, text: &str, lines: usize, most: usize) -> Result<String, Message> {
+    let all: Vec<&str> = text.split(['\n', '\r']).map(str::trim).filter(|line| !line.is_empty()).collect();
+    if all.len() > lines || all.iter().any(|line| line.chars().count() > most || line.contains(char::is_control)) {
+        return Err(coded!(error::BillingLinesWrong { field, lines, most }));
+    }
+    Ok(all.join("\n"))
+}
+
+pub(crate) fn address(text: &str, most_lines: usize) -> Result<String, Message> {
+    lines("address", text, most_lines, TEXT_CHARACTERS_MAX)
+}
+
+/// Of letters; empty for an empty text.
+pub(crate) fn language(text: &str) -> Result<String, Message> {
+    choice("language", text.trim(), &["", "en", "zh", "de"].map(|code| (code, code))).map(str::to_owned)
+}
+
+/// With at most `decimals`.
+pub(crate) fn signed(text: &str, decimals: u32) -> Result<Decimal, Message> {
+    let (sign, digits) = text.strip_prefix('-').map_or((1, text), |digits| (-1, digits));
+    Ok(decimal("amount", digits, AMOUNT_MAX, decimals)? * Decimal::from(sign))
 }
 
 /// In capitals.

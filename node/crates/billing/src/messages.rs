@@ -12,7 +12,8 @@ use crate::devices::rating_factor;
 use crate::place::Place;
 use crate::row::{Row, RunRow};
 use crate::run::Run;
-use crate::statement::{Balance, Charge, Correction, Item, Money, Share, Statement};
+use crate::statement::{Balance, Charge, Correction, Item, Money, Share, Statement, Tax};
+use crate::tariffs::{TaxRate, money};
 use crate::units::{Counter, Unit};
 
 /// Meters that a balance names.
@@ -157,7 +158,18 @@ impl Statement {
             difference: corrected(|it| it.difference),
             shares: self.shares.iter().map(Share::message).collect(),
             sharing: self.sharing.clone(),
+            number: self.number.clone(),
+            taxes: self.taxes.iter().map(Tax::message).collect(),
+            total: text(self.total()),
+            advances: text(self.advances),
+            balance: text(self.balance()),
+            previous_balance: corrected(|it| it.previous_balance),
+            balance_difference: text(self.balance_difference()),
         }
+    }
+
+    fn balance_difference(&self) -> Option<Decimal> {
+        Some(money(self.balance()? - self.correction?.previous_balance?, &self.amount.as_ref()?.currency))
     }
 
     pub fn read(it: api::Statement) -> Option<Self> {
@@ -169,6 +181,7 @@ impl Statement {
                 heat_difference_kwh: it.heat_difference_kwh.parse().ok()?,
                 previous_amount: optional(&it.previous_amount)?,
                 difference: optional(&it.difference)?,
+                previous_balance: optional(&it.previous_balance)?.or(optional(&it.previous_amount)?),
             }),
         };
         let amount = if it.currency.is_empty() { None } else { Some(it.amount.parse().ok()?) };
@@ -190,6 +203,9 @@ impl Statement {
             shares: it.shares.into_iter().map(Share::read).collect::<Option<_>>()?,
             sharing: it.sharing,
             correction,
+            number: it.number,
+            taxes: it.taxes.iter().map(Tax::read).collect::<Option<_>>()?,
+            advances: optional(&it.advances)?,
         })
     }
 }
@@ -227,6 +243,23 @@ impl Charge {
             amount: it.amount.parse().ok()?,
             pool: optional(&it.pool)?.zip(optional(&it.all_quantity)?),
             remarks: read_remarks(it.remarks),
+        })
+    }
+}
+
+impl Tax {
+    fn message(&self) -> api::Tax {
+        let [percent, net, tax] = [self.rate.percent, self.net, self.tax].map(|number| number.to_string());
+        let (from, to) = (self.days.from.to_string(), self.days.to.to_string());
+        api::Tax { percent, net, tax, is_included: self.rate.is_included, from, to }
+    }
+
+    fn read(it: &api::Tax) -> Option<Self> {
+        Some(Self {
+            rate: TaxRate { percent: it.percent.parse().ok()?, is_included: it.is_included },
+            days: Days::parse(&it.from, &it.to).ok()?,
+            net: it.net.parse().ok()?,
+            tax: it.tax.parse().ok()?,
         })
     }
 }

@@ -49,6 +49,13 @@ impl Place {
         }
     }
 
+    /// A selector by labels of places. An empty one selects all.
+    pub(crate) fn selector(text: &str) -> Result<Selector, Message> {
+        let selector: Selector = if text.is_empty() { Selector::from_iter([]) } else { text.parse()? };
+        selector.names().try_for_each(Self::check_label)?;
+        Ok(selector)
+    }
+
     pub fn check_label(label: &str) -> Result<(), Message> {
         if PLACES.contains(&label) {
             Ok(())

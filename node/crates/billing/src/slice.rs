@@ -7,6 +7,7 @@ use protocol::codes::Message;
 use rust_decimal::Decimal;
 use vee::Status;
 
+use crate::advances::Advance;
 use crate::costs::Cost;
 use crate::days::Days;
 use crate::place::Place;
@@ -31,6 +32,26 @@ pub struct Terms<'a> {
     pub below: &'a [Balance],
     /// The building's cost items.
     pub costs: &'a [Cost],
+    /// Those of the building's accounts.
+    pub advances: &'a [Advance],
+    /// Only heat is shared, for a month's information. What guards money holds nothing: single months vary too much.
+    pub is_information: bool,
+}
+
+impl<'a> Terms<'a> {
+    /// Without anything of a building.
+    pub const fn new(period: Days, tariffs: &'a Tariffs, has_whole_buildings: bool) -> Self {
+        Self {
+            period,
+            tariffs,
+            has_whole_buildings,
+            issued: &[],
+            below: &[],
+            costs: &[],
+            advances: &[],
+            is_information: false,
+        }
+    }
 }
 
 /// A part of the period in which a place has one account, one area and one tariff.
@@ -48,6 +69,8 @@ pub(crate) struct Slice<'a> {
     pub rows: Vec<&'a Row>,
     /// What it is billed for, by register; only those that it has.
     pub joules: BTreeMap<Counter, Decimal>,
+    /// The part of that heat which is for hot water, where the building's costs are shared.
+    pub hot_water_kwh: Option<Decimal>,
     pub status: Status,
     pub meters: BTreeSet<u64>,
     pub shares: Vec<Share>,

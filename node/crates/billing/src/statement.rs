@@ -10,7 +10,7 @@ use vee::Status;
 use crate::days::Days;
 use crate::place::Place;
 use crate::row::Row;
-use crate::tariffs::money;
+use crate::tariffs::{TaxRate, money};
 use crate::units::Counter;
 
 /// Rounded to the smallest unit of its currency.
@@ -42,6 +42,18 @@ pub struct Statement {
     /// Evidence: nothing is calculated from it.
     pub sharing: Option<api::CostSharing>,
     pub correction: Option<Correction>,
+    /// Empty until its run numbers it.
+    pub number: String,
+    pub taxes: Vec<Tax>,
+    pub advances: Option<Decimal>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Tax {
+    pub rate: TaxRate,
+    pub days: Days,
+    pub net: Decimal,
+    pub tax: Decimal,
 }
 
 /// What the corrected run had. Amounts are in the statement's currency.
@@ -52,6 +64,7 @@ pub struct Correction {
     pub heat_difference_kwh: Decimal,
     pub previous_amount: Option<Decimal>,
     pub difference: Option<Decimal>,
+    pub previous_balance: Option<Decimal>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -142,6 +155,23 @@ impl Item {
 }
 
 impl Statement {
+    /// With taxes.
+    pub fn total(&self) -> Option<Decimal> {
+        let Money { amount, currency } = self.amount.as_ref()?;
+        let added: Decimal = self.taxes.iter().filter(|tax| !tax.rate.is_included).map(|tax| tax.tax).sum();
+        Some(money(amount + added, currency))
+    }
+
+    /// What is left to pay after the advances.
+    pub fn balance(&self) -> Option<Decimal> {
+        Some(money(self.total()? - self.advances.unwrap_or_default(), &self.amount.as_ref()?.currency))
+    }
+
+    /// What it has in `run`, also without a serial number.
+    pub fn number_in(&self, run: u64) -> String {
+        if self.number.is_empty() { format!("{run}-{}", self.key) } else { self.number.clone() }
+    }
+
     /// For `row` of one of its meters.
     pub fn rests_on(&self, row: &Row) -> bool {
         let (place, is_shared) =

@@ -19,6 +19,7 @@ use crate::units::{Counter, Unit, rounded};
 
 const PRICE_MAX: u64 = 100_000_000;
 const PRICE_DECIMALS: u32 = 8;
+const TAX_DECIMALS: u32 = 4;
 /// The currencies of ISO 4217 whose smallest unit is not a hundredth.
 const WITHOUT_DECIMALS: &str = "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF";
 const WITH_THREE_DECIMALS: &str = "BHD IQD JOD KWD LYD OMR TND";
@@ -56,6 +57,14 @@ pub struct Tariff {
     pub(crate) allocation: Allocation,
     /// If it shares the costs of whole buildings.
     pub(crate) rules: Option<Rules>,
+    pub tax: Option<TaxRate>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TaxRate {
+    pub percent: Decimal,
+    /// The prices have it already.
+    pub is_included: bool,
 }
 
 /// A number of months, years or terms. A fraction, so that a price is divided last.
@@ -84,8 +93,7 @@ impl Tariff {
         }
         let to = input::optional_day("to", &given.to)?;
         let days = Days::new(input::day("from", &given.from)?, to.unwrap_or(Date::MAX))?;
-        let selector = if given.selector.is_empty() { Selector::from_iter([]) } else { given.selector.parse()? };
-        selector.names().try_for_each(Place::check_label)?;
+        let selector = Place::selector(&given.selector)?;
         let currency = input::currency(&given.currency)?;
         let per = input::choice("per", &given.per, &PERS)?;
         if per == Per::Term && to.is_none() {
@@ -104,6 +112,7 @@ impl Tariff {
             cap: price("cap", &given.cap)?,
             allocation: input::choice("allocation", &given.allocation, &ALLOCATIONS)?,
             rules: rules.as_ref().map(Rules::parse).transpose()?,
+            tax: tax_rate(given)?,
             message: api::Tariff {
                 rules: rules.unwrap_or_default(),
                 preset: given.preset.to_ascii_lowercase(),
@@ -157,6 +166,16 @@ impl Tariff {
     }
 }
 
+fn tax_rate(given: &api::Tariff) -> Result<Option<TaxRate>, Message> {
+    match (given.tax_percent.as_str(), given.is_tax_included) {
+        ("", false) => Ok(None),
+        ("", true) => Err(coded!(error::BillingFieldMissing { field: "tax" })),
+        (text, is_included) => {
+            Ok(Some(TaxRate { percent: input::decimal("tax", text, 100, TAX_DECIMALS)?, is_included }))
+        }
+    }
+}
+
 /// `None` for a tariff that does not share costs.
 fn sharing_rules(given: &api::Tariff) -> Result<Option<HashMap<String, String>>, Message> {
     if given.preset.is_empty() && given.rules.is_empty() {
@@ -176,6 +195,11 @@ pub fn money(amount: Decimal, currency: &str) -> Decimal {
     let mut money = rounded(amount, decimals).normalize();
     money.rescale(decimals);
     money
+}
+
+/// As a person has typed it.
+pub(crate) fn parse_money(text: &str, currency: &str) -> Result<Decimal, Message> {
+    Ok(money(input::signed(text, money(Decimal::ZERO, currency).scale())?, currency))
 }
 
 /// In the order in which they were set.
@@ -238,7 +262,10 @@ impl Tariffs {
         let terms = |day| {
             let tenancy =
                 household.map(|household| (household.on(day).map(|tenancy| &tenancy.account), household.area_on(day)));
-            (tenancy, places.each_ref().map(|place| self.position(place, day)))
+            let positions @ [own, _, of_building] = places.each_ref().map(|place| self.position(place, day));
+            // A building's new price changes no share, and a cut would turn a year's reading into two estimates.
+            let shared = own.filter(|_| own == of_building && place.is_home()).and_then(|own| self.0.get(own));
+            (tenancy, shared.and_then(|tariff| tariff.rules.as_ref()).ok_or(positions))
         };
         period.split(dates(), terms).into_iter().map(|(days, _)| days).collect()
     }

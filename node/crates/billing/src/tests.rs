@@ -102,14 +102,7 @@ impl Building {
             }));
         }
         let (statements, balances) = statements(
-            Terms {
-                period: self.period,
-                tariffs: &self.tariffs,
-                has_whole_buildings: self.is_whole,
-                issued: &read(self.issued.clone()),
-                below: &[],
-                costs: &[],
-            },
+            Terms { issued: &read(self.issued.clone()), ..Terms::new(self.period, &self.tariffs, self.is_whole) },
             &rows,
             &households,
         );

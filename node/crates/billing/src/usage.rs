@@ -19,6 +19,12 @@ use crate::statement::Share;
 use crate::tariffs::{Allocation, Tariff};
 use crate::units::{Counter, Unit};
 
+pub(crate) fn by_place(rows: &[Row]) -> BTreeMap<Place, Vec<&Row>> {
+    let mut by_place = BTreeMap::<Place, Vec<&Row>>::new();
+    rows.iter().for_each(|row| by_place.entry(row.metered_place()).or_default().push(row));
+    by_place
+}
+
 /// All slices, in the order of places and time.
 pub(crate) fn usage<'a>(
     terms: Terms<'a>,
@@ -80,6 +86,7 @@ fn slices<'a>(terms: Terms<'a>, place: &'a Place, rows: &[&'a Row], households: 
             tariff: terms.tariffs.on(place, days.from),
             is_entered: tenancy.is_some(),
             joules,
+            hot_water_kwh: None,
             status: rows.iter().map(|row| row.status).max().unwrap_or(Status::Measured),
             meters: rows.iter().map(|row| row.meter_id).collect(),
             shares: Vec::new(),

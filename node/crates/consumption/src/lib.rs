@@ -2,12 +2,15 @@
 //! their input from the database, and stores their results.
 //!
 //! ```text
-//!   bills           every consumption figure: of reports, series and runs
+//!   bills           every consumption figure: of reports, series, runs and monthly information
 //!   runs            drafting a run, settling a row, and what stands against issuing
 //!   analysis        day summaries, sums of places, findings; the leader's heat_analyser keeps them up to date
 //! ```
 
 pub mod analysis;
 pub mod bills;
+mod error;
 pub mod heat_analyser;
 pub mod runs;
+
+pub use error::RunError;

@@ -4,30 +4,23 @@
 //! one goes on.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use billing::{Row, Run, RunState};
-use mysql::{BillingStore, DatabaseError, PlantZone};
+use futures::future::try_join;
+use mysql::{BillingStore, PlantZone};
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::planted::Bug;
 use raft_store::state::State;
 
 use crate::bills::{Calculated, Draft, PAGE_METERS, is_as_reviewed};
+use crate::error::RunError;
 
 /// Buildings that are charged together.
 const PAGE_BUILDINGS: usize = 25;
 /// A reading so long after midnight is still the value at that boundary.
 const BOUNDARY_MS: u64 = 3_600_000;
-
-#[derive(Debug, thiserror::Error)]
-pub enum RunError {
-    #[error(transparent)]
-    Database(#[from] DatabaseError),
-    #[error("somebody else has changed run {0}")]
-    Changed(u64),
-    #[error("{0}")]
-    Refused(Message),
-}
 
 /// Begins a transaction, unless somebody else has taken the run over.
 async fn go_on(store: &mut BillingStore, run: &Run) -> Result<(), RunError> {
@@ -36,13 +29,14 @@ async fn go_on(store: &mut BillingStore, run: &Run) -> Result<(), RunError> {
     if is_same { Ok(()) } else { Err(RunError::Changed(run.id)) }
 }
 
-/// Replaces the contents of `run`, and commits. `report` gets the phase, and how many of how many are done.
+/// Replaces the contents of `run`, and commits. `report` gets the phase, and how many of how many are done. With a second
+/// connection, the database works for one page while the node calculates another. Returns the number of buildings.
 pub async fn calculate<F: Future<Output = ()>>(
-    store: &mut BillingStore,
+    [store, second]: [&mut BillingStore; 2],
     draft: &Draft,
     run: &mut Run,
-    mut report: impl FnMut(&'static str, usize, usize) -> F,
-) -> Result<(), RunError> {
+    report: impl Fn(&'static str, usize, usize) -> F,
+) -> Result<usize, RunError> {
     let meters = draft.calculator.meter_ids(store).await?;
     report("meters", 0, meters.len()).await;
     let mut has_contents = true;
@@ -51,26 +45,49 @@ pub async fn calculate<F: Future<Output = ()>>(
         has_contents = store.delete_some_contents(run.id).await?;
         store.commit().await?;
     }
-    for (pages, page) in (1..).zip(meters.chunks(PAGE_METERS)) {
+    let (done, (front, back)) = (
+        AtomicUsize::new(0),
+        meters.split_at(meters.len().min(meters.len().div_ceil(2).next_multiple_of(PAGE_METERS))),
+    );
+    let add = |more: usize| report("meters", done.fetch_add(more, Ordering::Relaxed) + more, meters.len());
+    try_join(store_rows(store, draft, run, front, &add), store_rows(second, draft, run, back, &add)).await?;
+    let (buildings, mut done) = (draft.buildings(store).await?, 0);
+    for pages in buildings.chunks(2 * PAGE_BUILDINGS) {
+        let (front, back) = pages.split_at(pages.len().min(PAGE_BUILDINGS));
+        let (front, back) = try_join(draft.charged(store, front, &[]), draft.charged(second, back, &[])).await?;
+        go_on(store, run).await?;
+        for mut charged in [front, back] {
+            draft.number(&mut charged.statements, &[]);
+            charged.store(store, run.id).await?;
+        }
+        store.commit().await?;
+        done += pages.len();
+        report("buildings", done, buildings.len()).await;
+    }
+    go_on(store, run).await?;
+    draft.reconcile_networks(store).await?;
+    run.totals.device_labels = store.device_labels(run.id).await?;
+    (run.totals, run.state) = (draft.totals(store, run).await?, RunState::Draft);
+    store.update_run(run).await?;
+    store.commit().await?;
+    Ok(buildings.len())
+}
+
+async fn store_rows<F: Future<Output = ()>>(
+    store: &mut BillingStore,
+    draft: &Draft,
+    run: &Run,
+    meters: &[u64],
+    add: &impl Fn(usize) -> F,
+) -> Result<(), RunError> {
+    for page in meters.chunks(PAGE_METERS) {
         let rows = draft.rows(store, page).await?;
         go_on(store, run).await?;
         store.add_rows(run.id, &rows, run.drafted_at).await?;
         store.commit().await?;
-        report("meters", meters.len().min(pages * PAGE_METERS), meters.len()).await;
+        add(page.len()).await;
     }
-    let buildings = draft.buildings(store).await?;
-    for (pages, page) in (1..).zip(buildings.chunks(PAGE_BUILDINGS)) {
-        let charged = draft.charged(store, page, &[]).await?;
-        go_on(store, run).await?;
-        charged.store(store, run.id).await?;
-        store.commit().await?;
-        report("buildings", buildings.len().min(pages * PAGE_BUILDINGS), buildings.len()).await;
-    }
-    go_on(store, run).await?;
-    draft.reconcile_networks(store).await?;
-    (run.totals, run.state) = (store.totals(run).await?, RunState::Draft);
-    store.update_run(run).await?;
-    Ok(store.commit().await?)
+    Ok(())
 }
 
 /// What the readings alone say of `row` now, since the stored row may be settled already: its number among the rows of the same days,
@@ -111,7 +128,7 @@ pub async fn recalculate(
     let buildings = Vec::from_iter(places.map(|row| row.place().building_key()).collect::<BTreeSet<_>>());
     draft.replace(store, &buildings, &[]).await?;
     draft.reconcile_networks(store).await?;
-    (run.totals, run.version) = (store.totals(run).await?, run.version + 1);
+    (run.totals, run.version) = (draft.totals(store, run).await?, run.version + 1);
     Ok(store.update_run(run).await?)
 }
 

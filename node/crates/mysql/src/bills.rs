@@ -5,21 +5,32 @@
 //!   registers    what they showed: polled and imported readings, and telegrams
 //!   edits        what people have said about them
 //!   households   accounts and floor areas          tariffs   prices, and outdoor temperatures
-//!   costs        the cost items of buildings
+//!   costs        the cost items of buildings       advances  what accounts have paid
+//!   accounts     their contacts and links          erasure   of a former tenant's name
+//!   issuers      of statements                     months    what each account used; rooms: how warm it is
+//!   messages     those of a mailing                outbox    what waits, and what became of the others
 //!   journal      what a change has written, to be kept outside the database
 //!   runs         the states of billing runs        contents  their rows and statements
 //! ```
 //!
 //! Nothing here commits. Dropping the store rolls back what was begun.
 
+mod accounts;
+mod advances;
 mod balances;
 mod contents;
 mod costs;
 mod edits;
+mod erasure;
 pub(crate) mod households;
+mod issuers;
 mod journal;
+mod messages;
 mod meters;
+mod months;
+mod outbox;
 mod registers;
+mod rooms;
 mod runs;
 mod stored;
 mod tariffs;
@@ -28,8 +39,11 @@ use std::time::Duration;
 
 pub use contents::{RowFilter, StatementFilter};
 pub use edits::{Change, ImportedReading, StoredEdit};
+pub use messages::Messages;
 pub use meters::MeterFacts;
 use mysql_async::{Row, Value};
+pub use outbox::{Attempt, MailingRow, Queued};
+pub use rooms::RoomTemperature;
 use sql::connection::{DatabaseError, Session, cell, millis, only};
 
 use super::read::Reader;
@@ -106,6 +120,23 @@ impl BillingStore {
         self.session.select(sql, values, read).await
     }
 
+    /// A page of the rows of a clause FROM with its values, and the number of all.
+    async fn page<T>(
+        &mut self,
+        columns: &str,
+        (from, values): (&str, Vec<Value>),
+        order: &str,
+        Page { offset, limit }: Page,
+        read: impl Fn(&Row) -> Option<T>,
+    ) -> Result<(Vec<T>, u64), DatabaseError> {
+        let total = self.number(&format!("SELECT COUNT(*) {from}"), values.clone()).await?;
+        Ok((
+            self.select(&format!("SELECT {columns} {from} ORDER BY {order} LIMIT {offset}, {limit}"), values, read)
+                .await?,
+            total,
+        ))
+    }
+
     /// For what a bill can do without, during an upgrade in which the tables of billing are not made yet.
     pub(crate) async fn select_if_there<T>(
         &mut self,
@@ -138,6 +169,11 @@ fn key_list<K: AsRef<[u8]>>(keys: impl IntoIterator<Item = K>) -> String {
     let literal = |key: K| format!("x'{}'", key.as_ref().iter().map(|byte| format!("{byte:02x}")).collect::<String>());
     let keys: Vec<_> = keys.into_iter().map(literal).collect();
     if keys.is_empty() { "NULL".to_owned() } else { keys.join(",") }
+}
+
+/// The places for `IN`, and their values.
+fn places_for(texts: &[impl AsRef<str>]) -> (String, Vec<Value>) {
+    ("?, ".repeat(texts.len()) + "NULL", texts.iter().map(|text| text.as_ref().into()).collect())
 }
 
 /// A condition that `text` is a part of one of `columns`, in any case; it has one place, for the value.

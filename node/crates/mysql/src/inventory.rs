@@ -17,13 +17,15 @@ pub struct Counted {
 }
 
 /// Whatever else has to last is added here.
-pub const COUNTED: [Counted; 8] = [
+pub const COUNTED: [Counted; 10] = [
     Counted { name: "edit", key: "edit_id", from: "billing_edit" },
     Counted { name: "withdrawal", key: "edit_id", from: "billing_edit WHERE withdrawn_at IS NOT NULL" },
     Counted { name: "imported reading", key: "edit_id", from: "imported_reading" },
     Counted { name: "household change", key: "entry_id", from: "household_entry" },
     Counted { name: "tariff change", key: "entry_id", from: "tariff_entry" },
     Counted { name: "cost change", key: "entry_id", from: "cost_entry" },
+    Counted { name: "advance", key: "entry_id", from: "advance_entry" },
+    Counted { name: "issuer change", key: "entry_id", from: "issuer_entry" },
     Counted { name: "outdoor temperature", key: "TO_DAYS(day)", from: "outdoor_day" },
     Counted {
         name: "archived day",

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   analysis     day summaries of meters, sums of places and findings; what has to be analysed
-//!   bills        edits, households, tariffs and billing runs; the registers that bills are made from
+//!   bills        edits, households, tariffs, billing runs and the outbox; the registers that bills are made from
 //!   examine      what a server is like, for people who set it up
 //!   recovery     what a restored cluster learns from its database
 //!   redecode     stored telegrams, and the rows that change when they are decoded again
@@ -29,6 +29,7 @@ mod begun_slots;
 mod bills;
 mod clocks;
 mod counter_days;
+mod counter_months;
 mod duty_pages;
 mod examine;
 mod extra;
@@ -53,10 +54,12 @@ pub use analysis::{
     AnalysedDays, FindingFilter, HeatDay, Member, Members, PlaceDay, Places, Request, Requests, Step, StoredFinding,
 };
 pub use bills::{
-    Author, BillingStore, Change, ImportedReading, MeterFacts, Page, RowFilter, StatementFilter, StoredEdit,
+    Attempt, Author, BillingStore, Change, ImportedReading, MailingRow, Messages, MeterFacts, Page, Queued,
+    RoomTemperature, RowFilter, StatementFilter, StoredEdit,
 };
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
 pub use counter_days::Register;
+pub use counter_months::CounterMonth;
 pub use examine::{Growth, ServerFacts, examine, growth};
 pub use flagged::forget_old_flags;
 pub use kept::{KeptRow, kept_telegrams};

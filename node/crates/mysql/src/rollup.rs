@@ -82,8 +82,10 @@ async fn day_rows(
         |(meter, slot, at)| Some((meter, slot, day::booked_at(samples.get(&meter)?, slot).filter(|now| *now != at)?));
     let moved = crate::late::noted(session, &requests.meters(), bounds).await?.into_iter().filter_map(moved);
     crate::late::note(session, late.chain(moved).collect()).await?;
-    let firsts = samples.iter().flat_map(|(meter, samples)| day::first_counters(*meter, samples)).collect();
+    let firsts = Vec::from_iter(samples.iter().flat_map(|(meter, samples)| day::first_counters(*meter, samples)));
+    let changed = Vec::from_iter(firsts.iter().map(|(counter, first)| (*counter, first.meter)));
     crate::counter_days::store(session, requests.day, firsts).await?;
+    crate::counter_months::update(session, requests.day, &changed).await?;
     let row = |(meter, samples): (u64, Vec<_>)| (meter, day::row(meter, requests.day, (begin, end), &samples));
     Ok(samples.into_iter().map(row).collect())
 }

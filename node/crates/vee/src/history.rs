@@ -108,6 +108,15 @@ pub(crate) enum Tail {
 pub(crate) const STEADY: u64 = DAY + 2 * HOUR;
 
 impl History {
+    /// Whether every reading continues the one before it, or a due date.
+    pub fn is_regular(&self) -> bool {
+        let is_regular = |point: &Point| point.is_known && matches!(point.event, None | Some(Event::DueDate));
+        self.outliers.is_empty()
+            && self.unconfirmed.is_empty()
+            && self.tail.is_none()
+            && self.points.iter().all(is_regular)
+    }
+
     /// The first and the last good reading.
     pub fn ends(&self) -> Option<(&Reading, &Reading)> {
         Some((&self.points.first()?.reading, &self.points.last()?.reading))

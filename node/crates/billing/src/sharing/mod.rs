@@ -53,9 +53,10 @@ pub(crate) fn share(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
                 home.meters.extend(&meters);
                 home.status = home.status.max(status);
             }
-            for (stay, Shared { charges, kwh, is_estimated }) in stays.iter().zip(shares) {
+            for (stay, Shared { charges, kwh, hot_water_kwh, is_estimated }) in stays.iter().zip(shares) {
                 let Some(slice) = slices.get_mut(stay.first_slice) else { continue };
                 slice.joules.extend(has_main.then(|| (Counter::Energy, Unit::KWH.exact(kwh))));
+                slice.hot_water_kwh = hot_water_kwh;
                 slice.status = slice.status.max(if is_estimated { Status::Estimated } else { Status::Measured });
                 (slice.charges, slice.sharing) = (charges, Some(sharing.clone()));
             }
@@ -84,9 +85,9 @@ fn calculate(
         return Err(coded!(remark::MeterUnpaid { meters: strays }));
     }
     let mains = main_meters(terms, slices, stays)?;
-    let heating = Uses::of(terms.period, stays, Meters::of_heating(stays, rules)?, rules)?;
+    let heating = Uses::of(terms, stays, Meters::of_heating(stays, rules)?, rules)?;
     let hot_water = match rules.hot_water {
-        Some(_) => Some(Uses::of(terms.period, stays, Meters::HOT_WATER, rules)?),
+        Some(_) => Some(Uses::of(terms, stays, Meters::HOT_WATER, rules)?),
         None => uses::refuse_hot_water(slices, tariff).map(|()| None)?,
     };
     let water_heat: Vec<&Row> = outside_homes().filter(|row| row.is_water_heater()).collect();
@@ -94,7 +95,7 @@ fn calculate(
     if let Some((rule, uses)) = rules.hot_water.zip(hot_water.as_ref()) {
         costs.divide(rule, &water_heat, uses.measured_sum(), stays)?;
     }
-    let mut pools = Pools::new(terms.period, tariff, rules, stays);
+    let mut pools = Pools::new(terms, tariff, rules, stays);
     pools.share(CostPart::Heating, &costs, &heating)?;
     if let Some(uses) = &hot_water {
         pools.share(CostPart::HotWater, &costs, uses)?;

@@ -33,6 +33,7 @@ pub(super) struct Costs {
     /// `None` without a main meter.
     kwh: Option<Decimal>,
     hot_water_kwh: Decimal,
+    is_information: bool,
 }
 
 fn joules<'a>(rows: impl IntoIterator<Item = &'a &'a Row>) -> Decimal {
@@ -74,9 +75,10 @@ impl Costs {
         if let Some(cost) = items.iter().find(|cost| cost.part == CostPart::HotWater && !has_hot_water) {
             return Err(coded!(remark::HotWaterUnshared { meters: cost.name, tariff }));
         }
-        let all = tariffs.iter().map(|(days, tariff)| charges(*days, tariff, stays, mains));
+        let all =
+            tariffs.iter().filter(|_| !terms.is_information).map(|(days, tariff)| charges(*days, tariff, stays, mains));
         let all = all.collect::<Result<Vec<_>, _>>()?.concat();
-        if all.is_empty() && items.is_empty() {
+        if all.is_empty() && items.is_empty() && !terms.is_information {
             return Err(coded!(remark::CostsMissing { tariff }));
         }
         let charged: Decimal = all.iter().map(|charge| charge.amount).sum();
@@ -89,7 +91,8 @@ impl Costs {
             heat_kwh: kwh.map(|kwh| kwh.to_string()).unwrap_or_default(),
             ..Default::default()
         };
-        Ok(Self { message, items, currency, tariff, charged, heat_charge, kwh, hot_water_kwh: Decimal::ZERO })
+        let (hot_water_kwh, is_information) = (Decimal::ZERO, terms.is_information);
+        Ok(Self { message, items, currency, tariff, charged, heat_charge, kwh, hot_water_kwh, is_information })
     }
 
     /// The heat of hot water is that of its `meters`; or it follows from its `volume` in m3, or else from the floor area.
@@ -117,7 +120,8 @@ impl Costs {
                 ("area", format!("{kwh_per_m2} × {area} m² ÷ {divisor}"), kwh_per_m2 * area / divisor)
             }
         };
-        self.hot_water_kwh = shown(kwh);
+        // In summer all heat is for hot water, and the formula may give more.
+        self.hot_water_kwh = if self.is_information { shown(kwh).min(main) } else { shown(kwh) };
         if self.hot_water_kwh > main {
             return Err(coded!(remark::HotWaterAboveMain { amount: kwh.round(), main: main.round() }));
         }

@@ -10,8 +10,8 @@ use super::stays::{Stay, homes};
 use super::uses::{Uses, duration};
 use crate::allocation::{allocate, allocate_in};
 use crate::costs::CostPart;
-use crate::days::Days;
 use crate::rules::Rules;
+use crate::slice::Terms;
 use crate::statement::{Charge, Item};
 use crate::tariffs::{Tariff, money};
 use crate::units::rounded;
@@ -26,12 +26,14 @@ const PERCENT_DECIMALS: u32 = 2;
 pub(super) struct Shared {
     pub charges: Vec<Charge>,
     pub kwh: Decimal,
+    /// A part of `kwh`.
+    pub hot_water_kwh: Option<Decimal>,
     pub is_estimated: bool,
 }
 
 #[derive(Debug)]
 pub(super) struct Pools<'a> {
-    period: Days,
+    terms: Terms<'a>,
     tariff: &'a Tariff,
     rules: &'a Rules,
     stays: &'a [Stay<'a>],
@@ -40,8 +42,8 @@ pub(super) struct Pools<'a> {
 }
 
 impl<'a> Pools<'a> {
-    pub fn new(period: Days, tariff: &'a Tariff, rules: &'a Rules, stays: &'a [Stay<'a>]) -> Self {
-        Self { period, tariff, rules, stays, parts: Vec::new(), shares: vec![Shared::default(); stays.len()] }
+    pub fn new(terms: Terms<'a>, tariff: &'a Tariff, rules: &'a Rules, stays: &'a [Stay<'a>]) -> Self {
+        Self { terms, tariff, rules, stays, parts: Vec::new(), shares: vec![Shared::default(); stays.len()] }
     }
 
     pub fn finish(self) -> (Vec<api::SharedPart>, Vec<Shared>) {
@@ -71,7 +73,7 @@ impl<'a> Pools<'a> {
             Some(percent) => amount * percent / Decimal::ONE_HUNDRED,
             None => costs.heat_charge(part),
         });
-        let whole = duration(uses.meters, self.rules, self.period);
+        let whole = duration(uses.meters, self.rules, self.terms.period);
         let periods = Vec::from_iter(self.stays.iter().map(|it| duration(uses.meters, self.rules, it.days) / whole));
         let areas: Vec<Decimal> = self.stays.iter().zip(&periods).map(|(stay, part)| stay.area * part).collect();
         let weights: Vec<Decimal> = uses.of_stays.iter().map(|used| used.weight.max(Decimal::ZERO)).collect();
@@ -98,7 +100,12 @@ impl<'a> Pools<'a> {
             }
         }
         let heat = allocate(costs.kwh(part), if is_used { &weights } else { &areas }).unwrap_or_default();
-        self.shares.iter_mut().zip(heat).for_each(|(shared, kwh)| shared.kwh += kwh);
+        for (nth, (shared, kwh)) in self.shares.iter_mut().zip(heat).enumerate() {
+            let is_counted = is_used && uses.of_stays.get(nth).is_some_and(|used| used.remarks.is_empty());
+            shared.is_estimated |= self.terms.is_information && !is_counted && !kwh.is_zero();
+            shared.hot_water_kwh = (part == CostPart::HotWater).then_some(kwh).or(shared.hot_water_kwh);
+            shared.kwh += kwh;
+        }
         self.parts.push(api::SharedPart {
             part: part.name().to_owned(),
             joint: costs.joint().to_string(),

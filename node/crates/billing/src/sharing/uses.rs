@@ -16,13 +16,15 @@ use crate::devices::{Device, RATING_FACTOR, rating_factor};
 use crate::reconciliation::names;
 use crate::row::Row;
 use crate::rules::{HEATING_DEVICES, Rules};
-use crate::slice::Slice;
+use crate::slice::{Slice, Terms};
 use crate::tariffs::Tariff;
-use crate::units::{Counter, Unit};
+use crate::units::{Counter, Unit, rounded};
 
 /// A home may use so many times as much per m2 as the median of the others, unless a person has looked at it.
 const SPREAD_MAX: i64 = 6;
 const OTHERS_MIN: usize = 2;
+/// Of the figures in a remark, from which a resident recalculates a weight.
+const REMARK_DECIMALS: u32 = 6;
 
 /// The devices that measure one part of the costs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,6 +84,8 @@ pub(super) struct Use {
     /// Of its devices, from 0 to 1: those that were estimated, and those of them that have no amount.
     pub estimated: Decimal,
     failed: Decimal,
+    /// What devices counted for it and for other stays together, and its part of that.
+    divided: Option<[Decimal; 2]>,
     /// Why the weight is not what its devices counted in its days.
     pub remarks: Vec<Message>,
 }
@@ -104,7 +108,7 @@ struct UseCalculator<'a> {
 }
 
 impl Uses {
-    pub fn of(period: Days, stays: &[Stay<'_>], meters: Meters, rules: &Rules) -> Result<Self, Message> {
+    pub fn of(terms: Terms<'_>, stays: &[Stay<'_>], meters: Meters, rules: &Rules) -> Result<Self, Message> {
         let percent = if meters == Meters::HOT_WATER {
             rules.hot_water.map(|it| it.use_percent)
         } else {
@@ -113,7 +117,7 @@ impl Uses {
         if percent.is_some_and(|percent| percent.is_zero()) && stays.iter().any(|it| meters.rows(it).next().is_none()) {
             return Ok(Self { meters, of_stays: Vec::new(), is_complete: false });
         }
-        let calculator = UseCalculator { period, meters, rules };
+        let calculator = UseCalculator { period: terms.period, meters, rules };
         let mut by_home =
             homes(stays).map(|home| Ok((home, calculator.home(home)?))).collect::<Result<Vec<_>, Message>>()?;
         let measured = by_home.iter().filter(|(_, uses)| uses.iter().all(|it| it.estimated.is_zero()));
@@ -122,14 +126,22 @@ impl Uses {
                 (*home, uses.iter().map(|it| it.weight).sum(), home.iter().map(|it| calculator.size(it)).sum())
             })
             .collect();
-        calculator.check_spread(&measured)?;
+        if !terms.is_information {
+            calculator.check_spread(&measured)?;
+        }
         let [weights, sizes] = measured.iter().fold([Decimal::ZERO; 2], |[all, sizes], it| [all + it.1, sizes + it.2]);
         let mut is_complete = true;
         for (stay, used) in by_home.iter_mut().flat_map(|(home, uses)| home.iter().zip(uses)) {
+            if let Some([all, own]) = used.divided {
+                let [quantity, factor] = [all, own.checked_div(all).unwrap_or_default()].map(remarked_figure);
+                used.remarks.push(coded!(remark::ChangeUnread { quantity, factor }));
+            }
             if !used.failed.is_zero() {
                 let mean = (weights * calculator.size(stay) * used.failed).checked_div(sizes);
                 (used.weight, is_complete) = (used.weight + mean.unwrap_or_default(), is_complete && mean.is_some());
-                used.remarks.push(coded!(remark::ByBuildingMean));
+                let per_m2 = (weights * duration(meters, rules, stay.days)).checked_div(sizes);
+                let [quantity, factor] = [per_m2.unwrap_or_default(), stay.area * used.failed].map(remarked_figure);
+                used.remarks.push(coded!(remark::ByBuildingMean { quantity, factor }));
             }
         }
         Ok(Self { meters, of_stays: by_home.into_iter().flat_map(|(_, uses)| uses).collect(), is_complete })
@@ -144,6 +156,10 @@ impl Uses {
 /// How much of a part these days stand for.
 pub(super) fn duration(meters: Meters, rules: &Rules, days: Days) -> Decimal {
     if meters == Meters::HOT_WATER { days.count().into() } else { rules.season(days) }
+}
+
+fn remarked_figure(figure: Decimal) -> Decimal {
+    rounded(figure, REMARK_DECIMALS).normalize()
 }
 
 /// The days that each remark of this code names.
@@ -262,8 +278,8 @@ impl UseCalculator<'_> {
                     used.weight += own;
                     continue;
                 }
-                used.weight += sum * duration(*nth) / whole;
-                used.remarks = vec![coded!(remark::ChangeUnread)];
+                let ([all, before], part) = (used.divided.unwrap_or_default(), sum * duration(*nth) / whole);
+                (used.weight, used.divided) = (used.weight + part, Some([all + sum, before + part]));
             }
         }
     }

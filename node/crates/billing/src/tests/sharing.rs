@@ -17,6 +17,7 @@ struct House {
     entries: Vec<HouseholdEntry>,
     meters: Vec<Meter>,
     costs: Vec<api::Cost>,
+    advances: Vec<Advance>,
     /// By the position of the meter.
     remarks: Vec<(usize, protocol::codes::Message)>,
 }
@@ -65,6 +66,7 @@ fn house() -> House {
             meter("C", water, Counter::Volume, &[45]),
         ],
         costs: vec![cost("600", "joint")],
+        advances: Vec::new(),
         remarks: Vec::new(),
     }
 }
@@ -79,7 +81,7 @@ impl House {
         self.with(|house| meters.iter().for_each(|meter| house.meters[*meter].3.fill(None)))
     }
 
-    fn charged(&self) -> (Vec<api::Statement>, Vec<Balance>) {
+    fn calculated<T>(&self, calculate: fn(Terms<'_>, &[Row], &Households) -> T) -> T {
         let parsed = |given| Tariff::parse(&Tariff::parse(given).expect("a tariff").message).expect("as it is stored");
         let (period, tariffs) = (days(YEAR.0, YEAR.1), Tariffs(self.tariffs.iter().map(parsed).collect()));
         let (households, mut rows) = (households(self.entries.clone()), Vec::new());
@@ -101,9 +103,15 @@ impl House {
             }));
         }
         let costs: Vec<_> = self.costs.iter().map(|cost| Cost::parse(cost).expect("a cost")).collect();
-        let terms =
-            Terms { period, tariffs: &tariffs, has_whole_buildings: true, issued: &[], below: &[], costs: &costs };
-        let (statements, balances) = statements(terms, &rows, &households);
+        calculate(
+            Terms { costs: &costs, advances: &self.advances, ..Terms::new(period, &tariffs, true) },
+            &rows,
+            &households,
+        )
+    }
+
+    fn charged(&self) -> (Vec<api::Statement>, Vec<Balance>) {
+        let (statements, balances) = self.calculated(statements);
         (stored(&statements), balances)
     }
 
@@ -143,6 +151,62 @@ fn heating_and_hot_water_go_by_use_and_by_area() {
 }
 
 #[test]
+fn tax_goes_by_the_rate_of_each_day_and_advances_are_deducted() {
+    let advance = |account: &str, day, currency: &str| {
+        let (account, currency) = (account.to_owned(), currency.to_owned());
+        Advance { place: place("3", "", "A"), account, day, currency, amount: 1_200.into() }
+    };
+    let taxed = house().with(|house| {
+        house.tariffs[0].tax_percent = "7".into();
+        house.tariffs.push(api::Tariff {
+            from: "2026-04-01".into(),
+            tax_percent: "19".into(),
+            ..house.tariffs[0].clone()
+        });
+        house.meters.iter_mut().filter(|meter| meter.0.is_empty()).for_each(|meter| meter.3.push(Some(0)));
+        house.advances = [2025, 2026, 2026]
+            .into_iter()
+            .zip(1..)
+            .map(|(year, month)| advance("A", date(year, month, 1), "EUR"))
+            .collect();
+    });
+    let shown = |it: &api::Statement| {
+        let taxes = it.taxes.iter().map(|tax| format!("{} x {} = {}, ", tax.net, tax.percent, tax.tax));
+        format!("{}{} - {} = {}", String::from_iter(taxes), it.total, it.advances, it.balance)
+    };
+    // 45 % of A's 1,548.00 for heating, and 90 days of its 336.00 and 180.00 for hot water, are before April.
+    let expected = [
+        "823.83 x 7 = 57.67, 1240.17 x 19 = 235.63, 2357.30 - 2400.00 = -42.70",
+        "1326.34 x 7 = 92.84, 1419.18 -  = 1419.18",
+    ];
+    assert_eq!(Vec::from_iter(taxed.charged().0.iter().take(2).map(shown)), expected);
+    let included =
+        house().with(|house| (house.tariffs[0].tax_percent, house.tariffs[0].is_tax_included) = ("20".into(), true));
+    assert_eq!(shown(&included.charged().0[0]), "1720.00 x 20 = 344.00, 2064.00 -  = 2064.00");
+    for (account, currency, code) in [("B1", "EUR", "advance-unmatched"), ("A", "CNY", "advance-currency-differs")] {
+        let statements =
+            house().with(|house| house.advances.push(advance(account, date(2026, 5, 1), currency))).charged().0;
+        assert_eq!(statements[0].problems[0].code, code);
+    }
+}
+
+#[test]
+fn information_has_the_heat_of_a_statement_and_needs_no_money() {
+    let informed = |house: House| {
+        let shown = |it: &MonthlyUse| format!("{:?} {:?} {}", it.heating_kwh, it.hot_water_kwh, it.is_estimated);
+        shown(
+            &house
+                .with(|house| (house.tariffs[0].heat_price, house.costs) = Default::default())
+                .calculated(monthly_uses)[0],
+        )
+    };
+    assert_eq!(informed(house()), "Some(9000) Some(3000) false");
+    assert_eq!(informed(house().failing(&[2, 3])), "Some(11250) Some(3000) true");
+    assert_eq!(informed(house().failing(&[5])), "Some(11250) Some(3000) true", "by area alone");
+    assert_eq!(informed(house().with(|house| drop(house.meters.remove(0)))), "None None false");
+}
+
+#[test]
 fn a_failed_device_gets_the_mean_unless_more_than_a_quarter_of_the_area_has_failed() {
     let by_area = ["1800.00 336.00 180.00", "1134.00 168.00 62.14", "1386.00 420.00 189.86", "2880.00 756.00 288.00"];
     assert_eq!(house().failing(&[5]).amounts(), by_area);
@@ -150,6 +214,7 @@ fn a_failed_device_gets_the_mean_unless_more_than_a_quarter_of_the_area_has_fail
     assert_eq!(by_use(house().failing(&[2, 3])), ["1260.00", "708.75", "708.75", "2362.50"]);
     let statement = house().failing(&[3]).charged().0.remove(0);
     assert_eq!((statement.charges[0].quantity.as_str(), statement.status.as_str()), ("2333.333", "estimated"));
+    assert!(statement.charges[0].remarks[0].text.ends_with("adds 53.333333 × 25"));
 }
 
 #[test]
@@ -171,9 +236,10 @@ fn without_a_heat_meter_hot_water_follows_from_its_volume_or_the_area() {
 fn without_a_reading_at_a_change_of_user_degree_days_divide_the_use() {
     let unread = |before: &str| {
         let remark = coded!(remark::Estimated { before, after: "2027-01-01" });
-        house().with(|house| house.remarks.push((4, remark))).amounts()[1].clone()
+        house().with(|house| house.remarks.push((4, remark))).charged().0.remove(1).charges.remove(0)
     };
-    assert_eq!([unread("2026-03-17"), unread("2026-03-18")].map(|it| it[..6].to_owned()), ["680.40", "756.00"]);
+    assert_eq!([unread("2026-03-17").amount, unread("2026-03-18").amount], ["680.40", "756.00"]);
+    assert!(unread("2026-03-17").remarks[0].text.ends_with(": 3000 × 0.45"));
 }
 
 #[test]
@@ -211,7 +277,7 @@ fn a_new_price_changes_the_costs_and_not_the_shares() {
             heat_price: "0.2".into(),
             ..preset("germany", &[])
         });
-        house.meters.iter_mut().for_each(|(.., amounts)| amounts.push(Some(0)));
+        house.meters[1].3.push(Some(0));
         house.meters[0].3 = vec![Some(36_000), Some(24_000)];
     });
     assert_eq!(house.amounts()[0], "1134.00 607.50 378.00 202.50");

@@ -2,13 +2,16 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicU32, Ordering};
 
-use billing::{BUILDING, Balance, Cost, Counter, Households, PlaceKey, Row, Run, RunRow, Statement, Terms, Unit};
+use billing::{BUILDING, Balance, Counter, Households, PlaceKey, Row, Run, RunRow, RunState, Statement, Terms, Unit};
 use mysql::{BillingStore, DatabaseError, MeterCondition};
+use protocol::api::admin::RunTotals;
 use protocol::coded;
 use protocol::meter::Quality;
 use raft_store::state::registry::PLACES;
 
+use super::meters::by_key;
 use super::{Calculator, MeterBill};
 
 #[derive(Debug)]
@@ -21,6 +24,8 @@ pub struct Draft {
     before: Vec<Run>,
     /// The issued runs that share a cap with this one.
     capped: Vec<u64>,
+    /// `None` where release 0.2.0 has changed the draft, and so lost it.
+    last_serial: Option<AtomicU32>,
 }
 
 /// Of some buildings.
@@ -74,17 +79,36 @@ impl Draft {
         let capped = before.iter().filter(|other| calculator.tariffs.share_a_cap(run.period, other.period));
         let capped = capped.map(|other| other.id).collect();
         before.retain(|other| other.period.to == run.period.from);
-        Ok(Self { calculator, run: run.id, corrects: run.corrects, before, capped })
+        let last_serial = Some(run.totals.last_serial).filter(|last| *last > 0 || run.state == RunState::Drafting);
+        Ok(Self {
+            calculator,
+            run: run.id,
+            corrects: run.corrects,
+            before,
+            capped,
+            last_serial: last_serial.map(AtomicU32::new),
+        })
+    }
+
+    /// In the order of places. Those that are among `replaced` keep their numbers.
+    pub fn number(&self, statements: &mut [Statement], replaced: &[Statement]) {
+        statements.sort_by_cached_key(|statement| (statement.place.sort_key(), statement.period.from));
+        for statement in statements {
+            let kept = replaced.iter().find(|old| old.key == statement.key).map(|old| old.number.clone());
+            let next =
+                || Some(format!("{}-{:06}", self.run, self.last_serial.as_ref()?.fetch_add(1, Ordering::Relaxed) + 1));
+            statement.number = kept.or_else(next).unwrap_or_default();
+        }
+    }
+
+    pub async fn totals(&self, store: &mut BillingStore, run: &Run) -> Result<RunTotals, DatabaseError> {
+        let last_serial = self.last_serial.as_ref().map_or(0, |last| last.load(Ordering::Relaxed));
+        Ok(RunTotals { last_serial, device_labels: run.totals.device_labels, ..store.totals(run).await? })
     }
 
     pub async fn rows(&self, store: &mut BillingStore, ids: &[u64]) -> Result<Vec<RunRow>, DatabaseError> {
-        let (meters, mut rows) = (self.calculator.meters(store, ids).await?, Vec::new());
-        for counter in Counter::ALL {
-            let having: Vec<_> = meters.iter().filter(|meter| self.calculator.is_billed(meter, counter)).collect();
-            if having.is_empty() {
-                continue;
-            }
-            let bills = self.calculator.bills(store, &having, counter, &[]).await?;
+        let mut rows = Vec::new();
+        for (counter, bills) in self.calculator.billed(store, ids).await? {
             rows.extend(Calculator::with_evidence(store, &bills, counter).await?);
         }
         for run in &self.before {
@@ -133,13 +157,12 @@ impl Draft {
         below: &[Balance],
     ) -> Result<Charged, DatabaseError> {
         let Calculator { period, tariffs, selector, .. } = &self.calculator;
+        if buildings.is_empty() {
+            return Ok(Charged::default());
+        }
         let terms = Terms {
-            period: *period,
-            tariffs,
-            has_whole_buildings: self.selected_levels().is_some_and(|levels| levels <= BUILDING),
-            issued: &[],
             below,
-            costs: &[],
+            ..Terms::new(*period, tariffs, self.selected_levels().is_some_and(|levels| levels <= BUILDING))
         };
         let (mut by_building, mut metered) = (BTreeMap::<PlaceKey, (Vec<Row>, Households)>::new(), BTreeSet::new());
         for RunRow { row, .. } in store.rows_of_buildings(self.run, buildings).await? {
@@ -152,21 +175,21 @@ impl Draft {
                 by_building.entry(place.building_key()).or_default().1.insert(place, household);
             }
         }
-        let mut issued = BTreeMap::<PlaceKey, Vec<Statement>>::new();
+        let mut issued = Vec::new();
         for run in &self.capped {
-            for statement in store.statements_of_buildings(*run, buildings).await? {
-                issued.entry(statement.place.building_key()).or_default().push(statement);
-            }
+            issued.extend(store.statements_of_buildings(*run, buildings).await?);
         }
-        let mut costs = BTreeMap::<PlaceKey, Vec<Cost>>::new();
-        for cost in store.costs_of(buildings).await? {
-            costs.entry(cost.building.building_key()).or_default().push(cost);
-        }
+        let issued = by_key(issued, |statement| statement.place.building_key());
+        let costs = by_key(store.costs_of(buildings).await?, |cost| cost.building.building_key());
+        let advances = by_key(store.advances_of(buildings, *period).await?, |advance| advance.place.building_key());
         let mut charged = Charged::default();
         for (building, (rows, households)) in &by_building {
-            let (issued, costs) = (issued.get(building), costs.get(building));
-            let terms =
-                Terms { issued: issued.map_or(&[], Vec::as_slice), costs: costs.map_or(&[], Vec::as_slice), ..terms };
+            let terms = Terms {
+                issued: issued.get(building).map_or(&[], Vec::as_slice),
+                costs: costs.get(building).map_or(&[], Vec::as_slice),
+                advances: advances.get(building).map_or(&[], Vec::as_slice),
+                ..terms
+            };
             let (statements, balances) = billing::statements(terms, rows, households);
             charged.statements.extend(statements);
             charged.balances.extend(balances);
@@ -184,7 +207,8 @@ impl Draft {
         buildings: &[PlaceKey],
         below: &[Balance],
     ) -> Result<Charged, DatabaseError> {
-        let charged = self.charged(store, buildings, below).await?;
+        let mut charged = self.charged(store, buildings, below).await?;
+        self.number(&mut charged.statements, &store.statements_of_buildings(self.run, buildings).await?);
         store.delete_statements(self.run, buildings).await?;
         charged.store(store, self.run).await?;
         Ok(charged)

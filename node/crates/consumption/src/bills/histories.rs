@@ -4,6 +4,7 @@
 //!   the first and last reading of every day of the period, and of some around it
 //!       --> where that leaves an end open: days further away
 //!       --> where a register fell, the device changed or a reading was voided: all readings of that day
+//!   in a run, of an allocator or a valve with which nothing has happened: only the first and last day of each month
 //!   a reading of each earlier month, which shows the meter's habits and an old change of unit
 //! ```
 
@@ -14,7 +15,7 @@ use billing::{Counter, Days, DueDate, Labels, Unit};
 use corroboration::{Burst, Series};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::{BillingStore, Change, DatabaseError, PlantZone, Register, StoredEdit};
+use mysql::{BillingStore, Change, CounterMonth, DatabaseError, PlantZone, Register, StoredEdit};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -23,7 +24,7 @@ use raft_store::state::UnixMillis;
 use vee::{DueDates, Edits, Exchange, History, Limits, Reading, Source};
 
 use super::due_dates::{due_dates, may_hide_due_date};
-use super::meters::{Meter, by_meter, edits_of};
+use super::meters::{Meter, by_key, edits_of};
 
 const KILOWATT_HOUR: i64 = 3_600_000;
 const CUBIC_METRE: i64 = 1_000_000;
@@ -169,6 +170,60 @@ impl<'a> Loader<'a> {
         Self { zone, counter, limits: limits(counter, sanity) }
     }
 
+    /// Gives the same rows as [`Self::around`] where they are cut by the stretches alone.
+    pub async fn for_run(
+        &self,
+        store: &mut BillingStore,
+        meters: &[&Meter],
+        period: Days,
+    ) -> Result<Vec<Registers>, DatabaseError> {
+        let is_by_months = |meter: &&&Meter| {
+            meter.edits.is_empty() && meter.stretches.iter().all(|it| it.days.from.day() == 1 && it.days.to.day() == 1)
+        };
+        let ids = Vec::from_iter(meters.iter().filter(is_by_months).map(|meter| meter.place.id));
+        if ids.is_empty() || !matches!(self.counter, Counter::AllocatorUnits | Counter::OpenTime) {
+            return self.around(store, meters, period).await;
+        }
+        let near = widened(period, NEAR_DAYS);
+        let days = Days { from: near.from.first_of_month(), ..near };
+        let needed = Vec::from_iter(days.from.series(1.month()).take_while(|month| *month < period.to));
+        let needed = Vec::from_iter(needed.into_iter().map(|month| (month, self.zone.bounds(Days::month(month).to).0)));
+        let (months, others) = store.counter_months(self.counter, &ids, days, self.zone).await?;
+        let (mut months, mut others) = (by_key(months, |it| it.ends[0].meter), by_key(others, |it| it.meter));
+        let by_months = |meter: &&Meter| {
+            let (months, others) =
+                (months.remove(&meter.place.id)?, others.remove(&meter.place.id).unwrap_or_default());
+            self.by_months(meter, days, &needed, months, others)
+        };
+        let sampled = Vec::from_iter(meters.iter().map(by_months));
+        let rest = Vec::from_iter(
+            meters.iter().zip(&sampled).filter(|(_, sampled)| sampled.is_none()).map(|(meter, _)| *meter),
+        );
+        let mut rest = if rest.is_empty() { Vec::new() } else { self.around(store, &rest, period).await? }.into_iter();
+        Ok(sampled.into_iter().filter_map(|sampled| sampled.or_else(|| rest.next())).collect())
+    }
+
+    /// `None` if its days may tell anything more. It has to have the `needed` months, which come with their ends.
+    fn by_months(
+        &self,
+        meter: &Meter,
+        days: Days,
+        needed: &[(Date, u64)],
+        months: Vec<CounterMonth>,
+        mut registers: Vec<Register>,
+    ) -> Option<Registers> {
+        let has = |(month, end): &(Date, u64)| months.iter().any(|it| it.month == *month && it.ends[1].at < *end);
+        let is_even = |month: &CounterMonth| month.steepest.is_some_and(|rise| rise <= self.limits.floor_per_hour);
+        let end = needed.last()?.1;
+        let is_later = |register: &Register| register.edit == 0 && register.at >= end;
+        (needed.iter().all(has) && months.iter().all(is_even) && registers.iter().all(is_later)).then_some(())?;
+        registers.extend(months.into_iter().flat_map(|month| month.ends));
+        let (due_date, months, validated) =
+            (DueDate::of(meter.labels()).unwrap_or_default(), Vec::new(), Registers::default());
+        let validated = self.validate(&Loaded { days, registers, months, edits: &[], due_date, validated });
+        (validated.history.is_regular() && validated.history.ends()?.1.at >= end).then_some(validated)
+    }
+
     /// In the order of `meters`, which is that of their ids.
     pub async fn around(
         &self,
@@ -217,7 +272,7 @@ impl<'a> Loader<'a> {
         days: Days,
     ) -> Result<BTreeMap<u64, Registers>, DatabaseError> {
         let ids: Vec<u64> = meters.iter().map(|(meter, _)| *meter).collect();
-        let edits = by_meter(store.edits_in_effect(&ids).await?, |edit| edit.message.meter_id);
+        let edits = by_key(store.edits_in_effect(&ids).await?, |edit| edit.message.meter_id);
         let with_edits = ids.iter().map(|meter| (*meter, edits.get(meter).map_or(&[][..], Vec::as_slice)));
         let mut all = self.load(store, with_edits, days).await?;
         let single = meters.iter().flat_map(|(meter, days)| days.iter().map(|day| (*meter, *day)));
@@ -237,8 +292,7 @@ impl<'a> Loader<'a> {
         }
         let earlier = Days { from: widened(period, FAR_DAYS).from, to: period.from };
         let ids: Vec<u64> = all.keys().copied().collect();
-        let mut months =
-            by_meter(store.monthly_registers(self.counter, &ids, earlier).await?, |register| register.meter);
+        let mut months = by_key(store.monthly_registers(self.counter, &ids, earlier).await?, |register| register.meter);
         for (meter, loaded) in all {
             let registers = months.remove(meter).unwrap_or_default();
             let Registers { readings, edits, .. } = self.edited(&registers, loaded.edits, earlier);

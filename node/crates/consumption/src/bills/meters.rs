@@ -82,9 +82,9 @@ pub(super) fn edits_of(edits: &[StoredEdit], counter: Counter) -> impl DoubleEnd
     edits.iter().filter(move |edit| edit.message.counter == counter.name())
 }
 
-pub(super) fn by_meter<T>(items: impl IntoIterator<Item = T>, meter: impl Fn(&T) -> u64) -> BTreeMap<u64, Vec<T>> {
-    let mut all = BTreeMap::<u64, Vec<T>>::new();
-    items.into_iter().for_each(|item| all.entry(meter(&item)).or_default().push(item));
+pub(super) fn by_key<K: Ord, T>(items: impl IntoIterator<Item = T>, key: impl Fn(&T) -> K) -> BTreeMap<K, Vec<T>> {
+    let mut all = BTreeMap::<K, Vec<T>>::new();
+    items.into_iter().for_each(|item| all.entry(key(&item)).or_default().push(item));
     all
 }
 
@@ -127,8 +127,8 @@ impl Calculator {
     /// Those of `ids` whose labels were selected at some time of the period.
     pub async fn meters(&self, store: &mut BillingStore, ids: &[u64]) -> Result<Vec<Meter>, DatabaseError> {
         let mut facts = store.meter_facts(ids).await?;
-        let mut edits = by_meter(store.edits_in_effect(ids).await?, |edit| edit.message.meter_id);
-        let mut changes = by_meter(store.label_changes(ids).await?, |(meter, ..)| *meter);
+        let mut edits = by_key(store.edits_in_effect(ids).await?, |edit| edit.message.meter_id);
+        let mut changes = by_key(store.label_changes(ids).await?, |(meter, ..)| *meter);
         let (selector, mut meters) = (self.terms(true), Vec::new());
         for place in store.meters(ids).await? {
             let edits = edits.remove(&place.id).unwrap_or_default();

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   meters      the period of each, cut where its labels, account or tariff change --+
-//!   histories   its readings and edits, validated by `vee` --------------------------+--> rows --> draft: statements, by `billing`
+//!   histories   its readings and edits, validated by `vee` --------------------------+--> rows --> draft, monthly: by `billing`
 //!   neighbours  the histories of meters near it, where it has a gap -----------------+
 //!   references  what `corroboration` compares each row with -------------------------+
 //! ```
@@ -14,6 +14,7 @@ mod due_dates;
 mod histories;
 mod hours;
 mod meters;
+mod monthly;
 mod neighbours;
 mod references;
 mod remarks;
@@ -103,8 +104,36 @@ impl Calculator {
         counter: Counter,
         cuts: &[Date],
     ) -> Result<Vec<MeterBill>, DatabaseError> {
-        let loader = Loader::new(&self.zone, counter, &self.sanity);
-        let registers = loader.around(store, meters, self.period).await?;
+        let registers = Loader::new(&self.zone, counter, &self.sanity).around(store, meters, self.period).await?;
+        self.bills_from(store, meters, registers, counter, cuts).await
+    }
+
+    /// Of those of `ids` that a run has rows for, by register.
+    async fn billed(
+        &self,
+        store: &mut BillingStore,
+        ids: &[u64],
+    ) -> Result<Vec<(Counter, Vec<MeterBill>)>, DatabaseError> {
+        let (meters, mut all) = (self.meters(store, ids).await?, Vec::new());
+        for counter in Counter::ALL {
+            let having: Vec<_> = meters.iter().filter(|meter| self.is_billed(meter, counter)).collect();
+            if having.is_empty() {
+                continue;
+            }
+            let registers = Loader::new(&self.zone, counter, &self.sanity).for_run(store, &having, self.period).await?;
+            all.push((counter, self.bills_from(store, &having, registers, counter, &[]).await?));
+        }
+        Ok(all)
+    }
+
+    async fn bills_from(
+        &self,
+        store: &mut BillingStore,
+        meters: &[&Meter],
+        registers: Vec<Registers>,
+        counter: Counter,
+        cuts: &[Date],
+    ) -> Result<Vec<MeterBill>, DatabaseError> {
         let weather = matches!(counter, Counter::Energy | Counter::AllocatorUnits).then_some(&self.weather);
         let pieces = |meter, history: &History, neighbours: &[&History]| {
             self.pieces(meter, counter, cuts, history, Estimator { neighbours, weather })

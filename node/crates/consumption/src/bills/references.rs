@@ -13,7 +13,7 @@ use vee::{Estimator, Part, Status};
 
 use super::Calculator;
 use super::histories::{FAR_DAYS, Loader, NEAR_DAYS, Registers, widened};
-use super::meters::{Meter, Stretch, by_meter, edits_of};
+use super::meters::{Meter, Stretch, by_key, edits_of};
 
 /// The meters whose use shows the season at a station.
 const PEERS: usize = 16;
@@ -101,7 +101,7 @@ impl Calculator {
         };
         let faults =
             findings.into_iter().map(|open| (open.meter, open.finding)).filter(|(_, it)| it.kind.is_meter_fault());
-        Ok(Some(References { counter, peer_groups, water, faults: by_meter(faults, |(meter, _)| *meter) }))
+        Ok(Some(References { counter, peer_groups, water, faults: by_key(faults, |(meter, _)| *meter) }))
     }
 
     async fn peer_group(

@@ -8,7 +8,7 @@ use sql::row;
 
 use super::balances::BALANCES;
 use super::stored::Stored;
-use super::{BillingStore, Page, containing, decimal_cell, key_list};
+use super::{BillingStore, Page, containing, decimal_cell, key_list, places_for};
 use crate::read::places::list;
 
 const ROWS: Table = Table { name: "billing_row", on_duplicate: OnDuplicate::Replace { key_columns: 4 } };
@@ -138,11 +138,35 @@ impl BillingStore {
         self.messages(table, run, &format!("building_key IN ({})", key_list(buildings)), Vec::new()).await
     }
 
-    pub async fn statements_with_keys(&mut self, run: u64, keys: &[&str]) -> Result<Vec<Statement>, DatabaseError> {
-        let places = keys.iter().map(|_| "?, ").collect::<String>();
-        let table = "billing_statement FORCE INDEX (by_key)";
-        self.messages(table, run, &format!("statement_key IN ({places}NULL)"), keys.iter().map(Value::from).collect())
-            .await
+    pub async fn statements_with_keys(
+        &mut self,
+        run: u64,
+        keys: &[impl AsRef<str> + Sync],
+    ) -> Result<Vec<Statement>, DatabaseError> {
+        Ok(self.statements_in_runs(&[run], keys).await?.into_iter().map(|(_, statement)| statement).collect())
+    }
+
+    /// Each with its run.
+    pub async fn statements_in_runs(
+        &mut self,
+        runs: &[u64],
+        keys: &[impl AsRef<str> + Sync],
+    ) -> Result<Vec<(u64, Statement)>, DatabaseError> {
+        let ((places, values), runs) = (places_for(keys), list(runs));
+        let sql = format!(
+            "SELECT run_id, message FROM billing_statement FORCE INDEX (by_key) WHERE run_id IN ({runs}) AND statement_key IN ({places})"
+        );
+        self.select(&sql, values, |row| cell(row, "run_id").zip(Statement::of(row))).await
+    }
+
+    /// In the order of places.
+    pub async fn statement_keys(&mut self, run: u64) -> Result<Vec<String>, DatabaseError> {
+        self.select(
+            "SELECT statement_key FROM billing_statement WHERE run_id = ? ORDER BY sort_key",
+            vec![run.into()],
+            only,
+        )
+        .await
     }
 
     /// The statement with this key, or those of this account.
@@ -215,6 +239,12 @@ impl BillingStore {
             StatementFilter::Problems => "has_problem",
             StatementFilter::Changed => "changed",
         };
+        // Only the message has the number.
+        let serial = search.trim().strip_prefix(&format!("{run}-")).filter(|serial| serial.len() >= 6);
+        if let Some(serial) = serial.filter(|serial| serial.bytes().all(|digit| digit.is_ascii_digit())) {
+            let numbered = format!("{filter} AND LOCATE('{run}-{serial}', message) > 0");
+            return self.find((STATEMENTS.name, ""), run, (&numbered, ""), page).await;
+        }
         self.find((STATEMENTS.name, "account, name, place"), run, (filter, search), page).await
     }
 
@@ -264,10 +294,11 @@ impl BillingStore {
         .await
     }
 
-    /// What a home of the run used in a day, kWh. `None` with fewer than `least` homes.
+    /// What a home of the run used in a day, kWh, of those with an account and any heat. `None` with fewer than `least` such homes,
+    /// or accounts.
     pub async fn average_heat(&mut self, run: u64, least: u32) -> Result<Option<Decimal>, DatabaseError> {
         let sql = "SELECT SUM(heat_kwh) AS heat, SUM(days) AS all_days FROM billing_statement WHERE run_id = ? AND is_home \
-                   HAVING COUNT(DISTINCT place) >= ?";
+                   AND account <> '' AND heat_kwh > 0 HAVING LEAST(COUNT(DISTINCT place), COUNT(DISTINCT account)) >= ?";
         let read = |row: &_| Some(decimal_cell(row, "heat")??.checked_div(decimal_cell(row, "all_days")??));
         Ok(self.select(sql, vec![run.into(), least.into()], read).await?.pop().flatten())
     }

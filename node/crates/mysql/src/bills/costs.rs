@@ -14,7 +14,7 @@ const COLUMNS: &str =
     "region, station, community, building, unit, household, name, from_day, to_day, part, currency, amount";
 const IN_EFFECT: &str = "cost_entry m WHERE NOT removes AND NOT EXISTS (SELECT 1 FROM cost_entry n \
     WHERE n.building_key = m.building_key AND n.name = m.name AND n.from_day = m.from_day AND n.entry_id > m.entry_id)";
-const ORDER: &str = "ORDER BY sort_key, from_day DESC, name";
+const ORDER: &str = "sort_key, from_day DESC, name";
 
 fn cost(row: &Row) -> Option<Cost> {
     let (part, currency): (String, String) = (cell(row, "part")?, cell(row, "currency")?);
@@ -36,8 +36,7 @@ impl BillingStore {
         removes: bool,
         author: &Author,
     ) -> Result<(), DatabaseError> {
-        let now = self.now().await.and_then(|now| self.session.moment(now))?;
-        self.keep(ENTRIES.name, format!("entered_at = {}", now.as_sql(false)));
+        let now = self.keep_new(ENTRIES.name, "entered_at").await?;
         let row = |Cost { building: place, name, days, part, currency, amount }: &Cost| {
             let [region, station, community, building, unit, household] = &place.0;
             row! {
@@ -51,7 +50,8 @@ impl BillingStore {
     }
 
     pub async fn costs_of(&mut self, buildings: &[PlaceKey]) -> Result<Vec<Cost>, DatabaseError> {
-        let sql = format!("SELECT {COLUMNS} FROM {IN_EFFECT} AND building_key IN ({}) {ORDER}", key_list(buildings));
+        let sql =
+            format!("SELECT {COLUMNS} FROM {IN_EFFECT} AND building_key IN ({}) ORDER BY {ORDER}", key_list(buildings));
         self.select_if_there(&sql, Vec::new(), cost).await
     }
 
@@ -60,24 +60,12 @@ impl BillingStore {
         &mut self,
         conditions: &[MeterCondition],
         search: &str,
-        Page { offset, limit }: Page,
+        page: Page,
     ) -> Result<(Vec<Cost>, u64), DatabaseError> {
         let (selected, mut values) = MeterCondition::together(conditions);
         let (found, text) = containing(&format!("name, {}", super::households::path()), search);
         values.push(text);
         let from = format!("FROM {IN_EFFECT} AND {selected} AND {found}");
-        let total = self.number(&format!("SELECT COUNT(*) {from}"), values.clone()).await?;
-        Ok((
-            self.select(&format!("SELECT {COLUMNS} {from} {ORDER} LIMIT {offset}, {limit}"), values, cost).await?,
-            total,
-        ))
-    }
-
-    /// Whether a cost of one of the run's buildings was set or removed after `since`, Unix ms.
-    pub(super) async fn has_newer_costs(&mut self, run: u64, since: u64) -> Result<bool, DatabaseError> {
-        let sql = "SELECT 1 FROM cost_entry c WHERE entered_at > ? \
-                   AND EXISTS (SELECT 1 FROM billing_row WHERE run_id = ? AND building_key = c.building_key) LIMIT 1";
-        let values = vec![self.session.moment(since)?, run.into()];
-        Ok(!self.select_if_there(sql, values, |_| Some(())).await?.is_empty())
+        self.page(COLUMNS, (&from, values), ORDER, page, cost).await
     }
 }

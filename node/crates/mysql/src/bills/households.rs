@@ -49,8 +49,7 @@ impl BillingStore {
         let with_area = entries.iter().filter(|entry| entry.area.is_some() || entry.cancels);
         self.request_analysis(with_area.map(|entry| Request::sums(&entry.place, None)).collect()).await?;
         for entries in entries.chunks(ENTRY_ROWS) {
-            let now = self.now().await.and_then(|now| self.session.moment(now))?;
-            self.keep("household_entry", format!("entered_at = {}", now.as_sql(false)));
+            let now = self.keep_new(ENTRIES.name, "entered_at").await?;
             let row = |entry: &HouseholdEntry| {
                 let HouseholdEntry { place, from, account, name, area, cancels } = entry;
                 let [region, station, community, building, unit, household] = &place.0;

@@ -1,5 +1,6 @@
 //! The rows that a change of billing data has written, to be kept outside the database and put back into it.
 
+use mysql_async::Value;
 use sql::connection::DatabaseError;
 use sql::dump::{DumpError, excerpt, write_excerpt};
 
@@ -16,6 +17,19 @@ impl BillingStore {
         if self.kept.iter().all(|(other, rows)| (*other, rows) != (table, &condition)) {
             self.kept.push((table, condition));
         }
+    }
+
+    /// The moment for `column` of the rows that are written next, and have to last.
+    pub(super) async fn keep_new(&mut self, table: &'static str, column: &str) -> Result<Value, DatabaseError> {
+        let now = self.now().await.and_then(|now| self.session.moment(now))?;
+        self.keep(table, format!("{column} = {}", now.as_sql(false)));
+        Ok(now)
+    }
+
+    /// Begins a transaction for a change that depends on what it reads. No other change commits until it ends.
+    pub async fn begin_change(&mut self) -> Result<(), DatabaseError> {
+        self.begin().await?;
+        read_last_change(&mut self.session, " FOR UPDATE").await.map(drop)
     }
 
     pub(super) fn keep_run(&mut self, run: u64) {

@@ -142,7 +142,7 @@ impl BillingStore {
         let read =
             |row: &_| Some((cell::<u64>(row, "meter_id")?, Counter::named(&cell::<String>(row, "counter")?).ok()?));
         let rolled_up = format!(
-            "SELECT meter_id, counter FROM counter_day WHERE meter_id IN ({meters}) GROUP BY meter_id, counter"
+            "SELECT meter_id, counter FROM counter_month WHERE meter_id IN ({meters}) GROUP BY meter_id, counter"
         );
         for sql in [given, rolled_up] {
             for (meter, counter) in self.select_if_there(&sql, Vec::new(), read).await? {

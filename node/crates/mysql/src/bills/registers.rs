@@ -3,6 +3,7 @@
 //! ```text
 //!   reading_day        the first and last value of each day, for ever
 //!   counter_day        the first value of each day of an allocator or a valve
+//!   counter_month      the first and the last of those in each month
 //!   reading            the same for the days that are not summed up yet, and single readings as long as they are kept
 //!   the archive        single readings of older days
 //!   imported_reading   what another system has read
@@ -21,6 +22,7 @@ use sql::schema::progress;
 use super::BillingStore;
 use crate::archive::{ArchiveQuery, archived, merged};
 use crate::counter_days::{self, Register, Sample};
+use crate::counter_months::{self, CounterMonth};
 use crate::late;
 use crate::read::places::list;
 use crate::rollup::{PlantZone, RollupSpan};
@@ -89,6 +91,31 @@ impl BillingStore {
         // In this order no day is missed that is summed up meanwhile.
         let mut registers = self.days_not_summed_up(counter, meters, days, zone).await?;
         registers.extend(self.summed_up_days(counter, meters, days, zone).await?);
+        registers.extend(self.imported(counter, meters, days, zone).await?);
+        Ok(registers)
+    }
+
+    /// Of an allocator or a valve: the months that begin in `days`, and those values of [`Self::registers`] that are in none.
+    pub async fn counter_months(
+        &mut self,
+        counter: Counter,
+        meters: &[u64],
+        days: Days,
+        zone: &PlantZone,
+    ) -> Result<(Vec<CounterMonth>, Vec<Register>), DatabaseError> {
+        let mut others = self.days_not_summed_up(counter, meters, days, zone).await?;
+        others.extend(self.imported(counter, meters, days, zone).await?);
+        Ok((counter_months::load(&mut self.session, counter, meters, days).await?, others))
+    }
+
+    /// The newest import first.
+    async fn imported(
+        &mut self,
+        counter: Counter,
+        meters: &[u64],
+        days: Days,
+        zone: &PlantZone,
+    ) -> Result<Vec<Register>, DatabaseError> {
         let sql = format!(
             "SELECT r.meter_id, {}, r.value, r.identity, 0 AS quality, r.edit_id FROM imported_reading r \
              STRAIGHT_JOIN billing_edit e ON e.edit_id = r.edit_id AND e.withdrawn_at IS NULL \
@@ -102,8 +129,7 @@ impl BillingStore {
         };
         let mut imported = self.select_if_there(&sql, vec![counter.name().into(), from?, to?], read).await?;
         imported.sort_by_key(|register| std::cmp::Reverse(register.edit));
-        registers.extend(imported);
-        Ok(registers)
+        Ok(imported)
     }
 
     async fn summed_up_days(

@@ -146,6 +146,18 @@ impl BillingStore {
         Ok(totals)
     }
 
+    /// A checksum of the present labels that say what the run's devices are. One that is only added holds for the past too, and
+    /// leaves no other trace.
+    pub async fn device_labels(&mut self, run: u64) -> Result<u32, DatabaseError> {
+        let labels = billing::Device::LABELS.map(|label| format!("'$.{label}'")).join(", ");
+        let sql = format!(
+            "SELECT COALESCE(SUM(CRC32(CONCAT(m.meter_id, JSON_EXTRACT(m.labels, {labels})))), 0) % 4294967296 AS checksum FROM meter m \
+             WHERE m.labels IS NOT NULL AND m.meter_id IN (SELECT meter_id FROM billing_row WHERE run_id = ?)"
+        );
+        let read = |row: &Row| decimal_cell(row, "checksum")??.try_into().ok();
+        Ok(self.select(&sql, vec![run.into()], read).await?.pop().unwrap_or_default())
+    }
+
     /// Whether people have changed something that the run was calculated from, or a finding would hold one of its rows now.
     /// Readings that arrive later do not count.
     pub async fn is_stale(&mut self, run: &Run) -> Result<bool, DatabaseError> {
@@ -174,7 +186,13 @@ impl BillingStore {
             format!("outdoor_day WHERE entered_at > {drafted}"),
         ];
         let sql = format!("SELECT {}", newer.map(|newer| format!("EXISTS (SELECT 1 FROM {newer})")).join(" OR "));
-        Ok(self.number(&sql, Vec::new()).await? != 0 || self.has_newer_costs(id, run.drafted_at).await?)
+        let mut is_stale =
+            self.number(&sql, Vec::new()).await? != 0 || self.device_labels(id).await? != run.totals.device_labels;
+        for (table, of_run) in [("cost_entry", "billing_row"), ("advance_entry", "billing_statement")] {
+            let sql = format!("SELECT 1 FROM {table} h WHERE entered_at > {drafted} AND {} LIMIT 1", in_run(of_run));
+            is_stale |= !self.select_if_there(&sql, Vec::new(), |_| Some(())).await?.is_empty();
+        }
+        Ok(is_stale)
     }
 
     /// A meter or a home that both runs bill for the same day.

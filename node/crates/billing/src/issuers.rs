@@ -1,0 +1,100 @@
+//! Who issues the statements of a place.
+
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use raft_store::state::plant::Selector;
+
+use crate::input;
+use crate::place::Place;
+
+const HEAD_LINES: usize = 4;
+const NOTE_LINES: usize = 12;
+const NOTE_CHARACTERS: usize = 500;
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct Issuer {
+    /// As it is stored and shown.
+    pub message: api::Issuer,
+    pub selector: Selector,
+}
+
+impl Issuer {
+    pub fn parse(given: &api::Issuer) -> Result<Self, Message> {
+        let selector = Place::selector(&given.selector)?;
+        let message = api::Issuer {
+            name: input::text("name", &given.name)?,
+            selector: selector.to_string(),
+            address: input::address(&given.address, HEAD_LINES)?,
+            contact: input::lines("contact", &given.contact, HEAD_LINES, input::TEXT_CHARACTERS_MAX)?,
+            note: input::lines("note", &given.note, NOTE_LINES, NOTE_CHARACTERS)?,
+            language: input::language(&given.language)?,
+        };
+        if message.name.is_empty() || message.address.is_empty() {
+            return Err(coded!(error::BillingFieldMissing {
+                field: if message.name.is_empty() { "name" } else { "address" }
+            }));
+        }
+        Ok(Self { message, selector })
+    }
+}
+
+/// Every change of an issuer in order, with its moment in Unix ms and whether it removes it.
+#[derive(Debug, Clone, Default)]
+pub struct IssuerHistory(pub Vec<(u64, Issuer, bool)>);
+
+/// The issuers as they were at one moment.
+#[derive(Debug, Clone, Default)]
+pub struct Issuers {
+    /// In the order in which they were set.
+    pub in_force: Vec<Issuer>,
+    /// For places that had none then.
+    later: Vec<Issuer>,
+}
+
+impl IssuerHistory {
+    fn until(&self, moment: u64) -> Vec<Issuer> {
+        let mut all: Vec<Issuer> = Vec::new();
+        for (_, issuer, removes) in self.0.iter().filter(|(at, ..)| *at <= moment) {
+            all.retain(|other| other.message.name != issuer.message.name);
+            all.extend((!removes).then(|| issuer.clone()));
+        }
+        all
+    }
+
+    /// `None`: now.
+    pub fn at(&self, moment: Option<u64>) -> Issuers {
+        Issuers { in_force: self.until(moment.unwrap_or(u64::MAX)), later: self.until(u64::MAX) }
+    }
+}
+
+impl Issuers {
+    pub fn of(&self, place: &Place) -> Option<&Issuer> {
+        [&self.in_force, &self.later].into_iter().find_map(|all| {
+            let fitting = all.iter().filter(|issuer| place.is_selected_by(&issuer.selector));
+            fitting.max_by_key(|issuer| issuer.selector.terms().count())
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::place::tests::place;
+
+    #[test]
+    fn an_issued_run_keeps_its_issuer_and_one_without_any_gets_the_present_one() {
+        let set = |at, name: &str, selector: &str, address: &str| {
+            let [name, selector, address] = [name, selector, address].map(str::to_owned);
+            (at, Issuer::parse(&api::Issuer { name, selector, address, ..Default::default() }).expect("valid"), false)
+        };
+        let history = IssuerHistory(vec![
+            set(10, "Works", "", "old"),
+            set(15, "Owner", "building=4", "own"),
+            set(20, "Works", "", "new"),
+        ]);
+        let address = |at, building| history.at(at).of(&place(building, "", "1")).map(|it| it.message.address.clone());
+        let found = [address(Some(16), "3"), address(None, "3"), address(Some(5), "3"), address(None, "4")];
+        assert_eq!(found.map(Option::unwrap_or_default), ["old", "new", "new", "own"]);
+    }
+}

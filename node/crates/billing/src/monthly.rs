@@ -1,0 +1,81 @@
+//! What each account used in a month, for its information: the heat that a statement would have, without any money.
+
+use std::collections::BTreeMap;
+
+use protocol::coded;
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+use vee::Status;
+
+use crate::days::Days;
+use crate::households::Households;
+use crate::place::Place;
+use crate::row::Row;
+use crate::slice::{Slice, Terms};
+use crate::units::Counter;
+use crate::usage::{by_place, usage};
+
+/// Of one account in one home.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MonthlyUse {
+    pub place: Place,
+    pub account: String,
+    pub name: String,
+    /// Its part of the month.
+    pub days: Days,
+    pub area: Option<Decimal>,
+    /// `None`: see `problem`.
+    pub heating_kwh: Option<Decimal>,
+    pub hot_water_kwh: Option<Decimal>,
+    /// They are a share of what the building took.
+    pub is_shared: bool,
+    pub is_estimated: bool,
+    pub problem: String,
+}
+
+/// `rows` and `households` are of one building.
+pub fn monthly_uses(terms: Terms<'_>, rows: &[Row], households: &Households) -> Vec<MonthlyUse> {
+    let by_place = by_place(rows);
+    let mut by_account = BTreeMap::<(&Place, &str), Vec<Slice<'_>>>::new();
+    for slice in usage(Terms { is_information: true, costs: &[], ..terms }, &by_place, households) {
+        if slice.place.is_home() && !slice.account.is_empty() {
+            by_account.entry((slice.place, slice.account)).or_default().push(slice);
+        }
+    }
+    by_account.values().filter_map(|slices| monthly_use(slices)).collect()
+}
+
+fn problem(slice: &Slice<'_>) -> Option<Message> {
+    let is_read = slice.rows_of(Counter::Energy).any(|row| row.used.is_some());
+    let is_metered = is_read || slice.is_shared && slice.joules.contains_key(&Counter::Energy);
+    let held = (slice.status == Status::Held).then(|| coded!(remark::Held));
+    // A stay has its share in its first slice.
+    let is_told = is_metered || slice.is_shared && slice.sharing.is_none();
+    slice.problems.first().cloned().or(held).or_else(|| (!is_told).then(|| coded!(remark::HeatUnmetered)))
+}
+
+fn monthly_use(slices: &[Slice<'_>]) -> Option<MonthlyUse> {
+    let (first, last, problem) = (slices.first()?, slices.last()?, slices.iter().find_map(problem));
+    let heat: Decimal = slices.iter().map(|slice| slice.kwh(Counter::Energy)).sum();
+    let hot_water = slices.iter().filter_map(|slice| slice.hot_water_kwh).reduce(|sum, kwh| sum + kwh);
+    let is_partial = |row: &&Row| row.has_remark("first-read") || row.has_remark("last-read");
+    let has_main = |slice: &Slice<'_>| slice.sharing.as_ref().is_some_and(|sharing| !sharing.heat_kwh.is_empty());
+    Some(MonthlyUse {
+        place: first.place.clone(),
+        account: first.account.to_owned(),
+        name: last.name.to_owned(),
+        days: Days { from: first.days.from, to: last.days.to },
+        area: last.area,
+        heating_kwh: problem.is_none().then(|| (heat - hot_water.unwrap_or_default()).normalize()),
+        hot_water_kwh: hot_water.filter(|_| problem.is_none()).map(|kwh| kwh.normalize()),
+        is_shared: slices.iter().any(|slice| has_main(slice) || !slice.shares.is_empty()),
+        is_estimated: slices.iter().any(|slice| slice.status == Status::Estimated || slice.rows.iter().any(is_partial)),
+        problem: problem.map(|problem| problem.text).unwrap_or_default(),
+    })
+}
+
+impl MonthlyUse {
+    pub fn key(&self) -> String {
+        self.place.statement_key(&self.account)
+    }
+}

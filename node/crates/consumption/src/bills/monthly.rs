@@ -1,0 +1,91 @@
+//! Calculates what every account used in a month, some buildings at a time. The rows are those of a run, and are not kept.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use billing::{Households, Mailing, MonthlyUse, PlaceKey, Row, Tallies, Terms};
+use mysql::{BillingStore, DatabaseError, MailingRow};
+use protocol::coded;
+
+use super::{Calculator, PAGE_METERS};
+use crate::error::RunError;
+
+impl Calculator {
+    /// Its period is a month, and it selects all meters. It commits; `report` gets how many of how many meters are done.
+    pub async fn store_month<F: Future<Output = ()>>(
+        &self,
+        store: &mut BillingStore,
+        mut report: impl FnMut(usize, usize) -> F,
+    ) -> Result<(), RunError> {
+        let mailing = Mailing::Month(self.period.from);
+        let row = store.lock_mailing(mailing).await?;
+        let version = row.version + 1;
+        store.update_mailing(mailing, MailingRow { version, ..row }).await?;
+        store.commit().await?;
+        let (buildings, mut tallies) = (self.meters_by_building(store).await?, Tallies::default());
+        let (total, mut done) = (buildings.values().map(BTreeSet::len).sum(), 0);
+        let mut buildings = buildings.into_iter().peekable();
+        while buildings.peek().is_some() {
+            let (mut keys, mut meters) = (Vec::new(), BTreeSet::new());
+            while let Some((key, own)) = buildings.next_if(|_| meters.len() < PAGE_METERS) {
+                done += own.len();
+                keys.push(key);
+                meters.extend(own);
+            }
+            let uses = self.monthly_uses(store, &keys, &Vec::from_iter(meters)).await?;
+            uses.iter().for_each(|used| tallies.add(used));
+            go_on(store, mailing, version).await?;
+            store.add_monthly_uses(&uses, version).await?;
+            store.commit().await?;
+            report(done, total).await;
+        }
+        let row = go_on(store, mailing, version).await?;
+        store.finish_month(self.period.from, version, &tallies.averages()).await?;
+        store.update_mailing(mailing, MailingRow { is_calculated: true, ..row }).await?;
+        Ok(store.commit().await?)
+    }
+
+    /// A meter that has moved is in several.
+    async fn meters_by_building(
+        &self,
+        store: &mut BillingStore,
+    ) -> Result<BTreeMap<PlaceKey, BTreeSet<u64>>, DatabaseError> {
+        let mut buildings = BTreeMap::<PlaceKey, BTreeSet<u64>>::new();
+        for page in self.meter_ids(store).await?.chunks(PAGE_METERS) {
+            for meter in self.meters(store, page).await? {
+                for (_, place) in meter.places().filter(|(_, place)| place.has_building() || place.is_home()) {
+                    buildings.entry(place.building_key()).or_default().insert(meter.place.id);
+                }
+            }
+        }
+        Ok(buildings)
+    }
+
+    async fn monthly_uses(
+        &self,
+        store: &mut BillingStore,
+        buildings: &[PlaceKey],
+        meters: &[u64],
+    ) -> Result<Vec<MonthlyUse>, DatabaseError> {
+        let mut by_building: BTreeMap<PlaceKey, (Vec<Row>, Households)> =
+            buildings.iter().map(|key| (*key, Default::default())).collect();
+        for page in meters.chunks(PAGE_METERS) {
+            let bills = self.billed(store, page).await?.into_iter().flat_map(|(_, bills)| bills);
+            for (row, _) in bills.flat_map(|bill| bill.rows) {
+                if let Some((rows, _)) = by_building.get_mut(&row.place().building_key()) {
+                    rows.push(row);
+                }
+            }
+        }
+        for (place, household) in store.households_in(buildings).await? {
+            by_building.entry(place.building_key()).or_default().1.insert(place, household);
+        }
+        let terms = Terms::new(self.period, &self.tariffs, true);
+        Ok(by_building.values().flat_map(|(rows, households)| billing::monthly_uses(terms, rows, households)).collect())
+    }
+}
+
+/// Begins a transaction, unless somebody else has begun to calculate the month.
+async fn go_on(store: &mut BillingStore, month: Mailing, version: u64) -> Result<MailingRow, RunError> {
+    let row = store.lock_mailing(month).await?;
+    if row.version == version { Ok(row) } else { Err(RunError::Refused(coded!(error::MonthChanged { month }))) }
+}

@@ -1,0 +1,134 @@
+//! Accounts: their homes from `household_entry`, and the tables `account_contact` and `resident_link`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use base::clock::cluster_now;
+use billing::{Account, Contact, Place};
+use mysql_async::{Row, Value};
+use sql::connection::{DatabaseError, OnDuplicate, Table, cell, only};
+use sql::row;
+
+use super::households::{path, place};
+use super::{BillingStore, Page, containing, places_for};
+use crate::selection::MeterCondition;
+
+const CONTACTS: Table = Table { name: "account_contact", on_duplicate: OnDuplicate::Replace { key_columns: 1 } };
+const LINKS: Table = Table { name: "resident_link", on_duplicate: OnDuplicate::Keep };
+/// Accounts that one query names.
+const ACCOUNTS_AT_ONCE: usize = 1_000;
+
+impl BillingStore {
+    /// Of those that have one.
+    pub async fn contacts(&mut self, accounts: &[&str]) -> Result<BTreeMap<String, Contact>, DatabaseError> {
+        let read = |row: &Row| {
+            let contact = Contact {
+                address: cell(row, "address")?,
+                email: cell(row, "email")?,
+                language: cell(row, "language")?,
+                is_erased: cell(row, "is_erased")?,
+                link_generation: cell(row, "link_generation")?,
+            };
+            Some((cell::<String>(row, "account")?, contact))
+        };
+        let mut contacts = BTreeMap::new();
+        for accounts in accounts.chunks(ACCOUNTS_AT_ONCE) {
+            let (places, values) = places_for(accounts);
+            contacts.extend(
+                self.select_if_there(
+                    &format!("SELECT * FROM account_contact WHERE account IN ({places})"),
+                    values,
+                    read,
+                )
+                .await?,
+            );
+        }
+        Ok(contacts)
+    }
+
+    /// Every place for which one of `accounts` was ever entered.
+    async fn homes_of(&mut self, accounts: &[&str]) -> Result<BTreeMap<String, BTreeSet<Place>>, DatabaseError> {
+        let ((places, values), mut homes) = (places_for(accounts), BTreeMap::<String, BTreeSet<Place>>::new());
+        let sql = format!(
+            "SELECT account, region, station, community, building, unit, household FROM household_entry \
+             WHERE account IN ({places}) AND account <> ''"
+        );
+        for (account, place) in self.select(&sql, values, |row| cell(row, "account").zip(place(row))).await? {
+            homes.entry(account).or_default().insert(place);
+        }
+        Ok(homes)
+    }
+
+    /// Those of `numbers` that were ever entered for a household.
+    pub async fn accounts(&mut self, numbers: &[&str]) -> Result<BTreeMap<String, Account>, DatabaseError> {
+        let mut accounts = BTreeMap::new();
+        for numbers in numbers.chunks(ACCOUNTS_AT_ONCE) {
+            let (homes, mut contacts) = (self.homes_of(numbers).await?, self.contacts(numbers).await?);
+            let households = self.households_at(&Vec::from_iter(homes.values().flatten().map(Place::key))).await?;
+            for (number, homes) in homes {
+                let contact = contacts.remove(&number).unwrap_or_default();
+                let account = Account { contact, ..Account::new(&number, Vec::from_iter(homes), &households) };
+                accounts.insert(number, account);
+            }
+        }
+        Ok(accounts)
+    }
+
+    pub async fn account(&mut self, number: &str) -> Result<Option<Account>, DatabaseError> {
+        Ok(self.accounts(&[number]).await?.remove(number))
+    }
+
+    /// A page of their numbers in order, and the number of all.
+    pub async fn find_accounts(
+        &mut self,
+        conditions: &[MeterCondition],
+        search: &str,
+        page: Page,
+    ) -> Result<(Vec<String>, u64), DatabaseError> {
+        let (selected, mut values) = MeterCondition::together(conditions);
+        let (found, text) = containing(&format!("m.account, name, email, {}", path()), search);
+        values.push(text);
+        let from = format!(
+            "FROM (SELECT DISTINCT m.account FROM household_entry m LEFT JOIN account_contact c ON c.account = m.account \
+             WHERE m.account <> '' AND {selected} AND {found}) accounts"
+        );
+        self.page("account", (&from, values), "account", page, only).await
+    }
+
+    /// The contacts have to be read after [`Self::begin_change`].
+    pub async fn set_contacts(&mut self, contacts: &[(&str, Contact)]) -> Result<(), DatabaseError> {
+        let changed_at = &self.keep_new(CONTACTS.name, "changed_at").await?;
+        let row = |(account, contact): &(&str, Contact)| {
+            let Contact { address, email, language, is_erased, link_generation } = contact;
+            row! { account, address, email, language, is_erased, link_generation, changed_at }
+        };
+        CONTACTS.insert(&mut self.session, contacts.iter().map(row).collect()).await
+    }
+
+    /// Some that have expired are deleted with it. `expires_at` is Unix ms.
+    pub async fn add_link(
+        &mut self,
+        token_hash: [u8; 32],
+        account: &Account,
+        expires_at: u64,
+    ) -> Result<(), DatabaseError> {
+        let now = self.session.moment(cluster_now().0)?;
+        self.session
+            .execute_with(
+                "DELETE FROM resident_link WHERE expires_at < ? ORDER BY expires_at, token_hash LIMIT 10",
+                vec![now],
+            )
+            .await?;
+        let (link_generation, expires_at) = (account.contact.link_generation, self.session.moment(expires_at)?);
+        let row = row! { token_hash, account: &account.number, link_generation, expires_at };
+        LINKS.insert(&mut self.session, vec![row]).await
+    }
+
+    /// Unless its link has expired or was revoked.
+    pub async fn account_of_link(&mut self, token_hash: [u8; 32]) -> Result<Option<Account>, DatabaseError> {
+        let sql = "SELECT account, link_generation FROM resident_link WHERE token_hash = ? AND expires_at > ?";
+        let values = vec![Value::from(token_hash), self.session.moment(cluster_now().0)?];
+        let read = |row: &Row| cell::<String>(row, "account").zip(cell::<u32>(row, "link_generation"));
+        let Some((number, generation)) = self.select_if_there(sql, values, read).await?.pop() else { return Ok(None) };
+        Ok(self.account(&number).await?.filter(|account| account.contact.link_generation == generation))
+    }
+}

@@ -1,0 +1,59 @@
+//! The table `advance_entry`.
+
+use billing::{Advance, Days, PlaceKey, money};
+use mysql_async::Row;
+use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_cell, day_value};
+use sql::row;
+
+use super::households::{path, place};
+use super::{Author, BillingStore, Page, containing, decimal_cell, key_list};
+use crate::selection::MeterCondition;
+
+const ENTRIES: Table = Table { name: "advance_entry", on_duplicate: OnDuplicate::Keep };
+const COLUMNS: &str = "region, station, community, building, unit, household, account, day, currency, amount";
+const IN_EFFECT: &str = "advance_entry m WHERE amount <> 0 AND NOT EXISTS (SELECT 1 FROM advance_entry n \
+    WHERE n.statement_key = m.statement_key AND n.day = m.day AND n.entry_id > m.entry_id)";
+
+fn advance(row: &Row) -> Option<Advance> {
+    let currency: String = cell(row, "currency")?;
+    let (amount, day) = (money(decimal_cell(row, "amount")??, &currency), day_cell(row, "day")?);
+    Some(Advance { place: place(row)?, account: cell(row, "account")?, day, currency, amount })
+}
+
+impl BillingStore {
+    pub async fn add_advances(&mut self, advances: &[Advance], author: &Author) -> Result<(), DatabaseError> {
+        let now = self.keep_new(ENTRIES.name, "entered_at").await?;
+        let row = |advance: &Advance| {
+            let Advance { place, account, day, currency, amount } = advance;
+            let [region, station, community, building, unit, household] = &place.0;
+            row! {
+                statement_key: advance.statement_key(), building_key: place.building_key(),
+                region, station, community, building, unit, household, account, day: day_value(*day), currency,
+                amount: amount.to_string(), author: &author.name, reason: &author.reason, entered_at: &now,
+            }
+        };
+        ENTRIES.insert(&mut self.session, advances.iter().map(row).collect()).await
+    }
+
+    pub async fn advances_of(&mut self, buildings: &[PlaceKey], days: Days) -> Result<Vec<Advance>, DatabaseError> {
+        let buildings = key_list(buildings);
+        let sql = format!(
+            "SELECT {COLUMNS} FROM {IN_EFFECT} AND building_key IN ({buildings}) AND day >= ? AND day < ? ORDER BY day"
+        );
+        self.select_if_there(&sql, vec![day_value(days.from), day_value(days.to)], advance).await
+    }
+
+    /// A page by account and the newest first, and the number of all.
+    pub async fn find_advances(
+        &mut self,
+        conditions: &[MeterCondition],
+        search: &str,
+        page: Page,
+    ) -> Result<(Vec<Advance>, u64), DatabaseError> {
+        let (selected, mut values) = MeterCondition::together(conditions);
+        let (found, text) = containing(&format!("account, {}", path()), search);
+        values.push(text);
+        let from = format!("FROM {IN_EFFECT} AND {selected} AND {found}");
+        self.page(COLUMNS, (&from, values), "account, day DESC, statement_key", page, advance).await
+    }
+}
