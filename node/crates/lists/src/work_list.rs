@@ -5,7 +5,6 @@ use std::io::{self, Cursor};
 use protocol::api::admin::Finding;
 use protocol::codes::finding;
 
-use crate::billing_export::Language;
 use crate::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
 use crate::sheet::{Cell, XlsxWriter};
 
@@ -37,6 +36,23 @@ pub type Row = [Cell; HEADINGS.len()];
 pub enum Format {
     Xlsx,
     Csv { has_byte_order_mark: bool },
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Language {
+    English,
+    Chinese,
+}
+
+impl Language {
+    pub const ALL: [(&str, Self); 2] = [("en", Self::English), ("zh", Self::Chinese)];
+
+    const fn pick<'a>(self, english: &'a str, chinese: &'a str) -> &'a str {
+        match self {
+            Self::English => english,
+            Self::Chinese => chinese,
+        }
+    }
 }
 
 /// `name` is that of the household.

@@ -117,7 +117,16 @@ fn statement_record(run: &Run, it: &Statement) -> Record {
         ("difference", number(&it.difference)),
         ("problems", joined(&it.problems, |problem| &problem.text)),
     ];
-    [of_run(run), of_owner(it), of_days(&it.from, &it.to), values, of_place(&it.place)].concat()
+    let tax = it.taxes.iter().filter_map(|tax| tax.tax.parse::<billing::Decimal>().ok()).reduce(|sum, tax| sum + tax);
+    let owed = vec![
+        ("number", text(&it.number)),
+        ("tax", tax.map_or_else(|| text(""), |tax| number(&tax))),
+        ("total", number(&it.total)),
+        ("advances", number(&it.advances)),
+        ("balance", number(&it.balance)),
+        ("balance_difference", number(&it.balance_difference)),
+    ];
+    [of_run(run), of_owner(it), of_days(&it.from, &it.to), values, of_place(&it.place), owed].concat()
 }
 
 fn charge_record(run: &Run, statement: &Statement, it: &Charge) -> Record {

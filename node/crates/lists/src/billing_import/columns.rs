@@ -1,4 +1,4 @@
-//! The headings of files of readings, households, costs and weather, in English, Chinese and German. `docs/reference/billing-files.md`
+//! The headings of the files of billing, in English, Chinese and German. `docs/reference/billing-files.md`
 //! has them, too.
 
 use super::{clock, units};
@@ -19,6 +19,13 @@ const DAY: Column = Column::new(
     &["date", "reading date", "read date", "日期", "抄表日期", "Datum", "Tag", "Ablesedatum", "Stichtag", "YYYYMMDD"],
     &[],
 ).key().sparse().qualified(clock::fit);
+#[rustfmt::skip]
+const ACCOUNT: Column = Column::new(
+    "account",
+    &["account no.", "account number", "customer no.", "customer number", "账号", "账户", "用户编号", "客户编号", "缴费号", "Konto", "Kundennummer", "Kunden-Nr.", "Vertragskonto"],
+    &[],
+);
+const CURRENCY: Column = Column::new("currency", &["货币", "币种", "Währung"], &[]).sparse();
 
 #[rustfmt::skip]
 pub const READINGS: [Column; 13] = [
@@ -74,11 +81,7 @@ pub const HOUSEHOLDS: [Column; 11] = [
         &["move-out", "move-out day", "move-out date", "date (move-out)", "moved out", "last day", "valid to", "until", "end date", "迁出日期", "退租日期", "搬出日期", "结束日期", "截止日期", "bis", "Auszug", "Auszugsdatum", "gültig bis", "Mietende"],
         &["end", "Ende"],
     ).sparse(),
-    Column::new(
-        "account",
-        &["account no.", "account number", "customer no.", "customer number", "账号", "账户", "用户编号", "客户编号", "缴费号", "Konto", "Kundennummer", "Kunden-Nr.", "Vertragskonto"],
-        &[],
-    ),
+    ACCOUNT,
     Column::new(
         "name",
         &["customer name", "tenant", "姓名", "户主", "户名", "用户名称", "客户名称", "Mieter", "Nutzer", "Kundenname"],
@@ -98,8 +101,30 @@ pub const COSTS: [Column; 10] = [
     Column::new("from", &["first day", "start date", "起始日期", "开始日期", "von", "ab"], &["start"]),
     Column::new("to", &["last day", "until", "end date", "结束日期", "截止日期", "bis"], &["end"]),
     Column::new("amount", &["金额", "Betrag"], &["cost", "costs", "费用", "Kosten"]).qualified(units::fit_currency),
-    Column::new("currency", &["货币", "币种", "Währung"], &[]).sparse(),
+    CURRENCY,
     Column::new("part", &["用途", "Zuordnung"], &[]).sparse(),
+];
+
+#[rustfmt::skip]
+pub const ACCOUNTS: [Column; 10] = [
+    ACCOUNT.key(),
+    Column::new("email", &["e-mail", "email address", "e-mail address", "mail", "邮箱", "电子邮箱", "电子邮件", "E-Mail-Adresse"], &[]).sparse(),
+    Column::new("address", &["postal address", "address 1", "address line 1", "地址", "邮寄地址", "通讯地址", "Adresse", "Anschrift"], &[]).sparse(),
+    Column::new("address_2", &["address line 2", "Adresszusatz"], &[]).sparse(),
+    Column::new("street", &["街道", "Straße", "Str."], &[]).sparse(),
+    Column::new("house_number", &["house no.", "门牌号", "Hausnummer", "Haus-Nr."], &[]).sparse(),
+    Column::new("postcode", &["postal code", "ZIP", "ZIP code", "邮编", "邮政编码", "PLZ", "Postleitzahl"], &[]).sparse(),
+    Column::new("city", &["town", "城市", "Ort", "Stadt", "Wohnort"], &[]).sparse(),
+    Column::new("country", &["国家", "Land"], &[]).sparse(),
+    Column::new("language", &["语言", "Sprache"], &[]).sparse(),
+];
+
+#[rustfmt::skip]
+pub const ADVANCES: [Column; 10] = [
+    ACCOUNT.key(), REGION.sparse(), STATION.sparse(), COMMUNITY.sparse(), BUILDING.sparse(), UNIT.sparse(), HOUSEHOLD.sparse(),
+    Column::new("day", &["due", "due date", "应缴日期", "fällig", "Fälligkeit", "fällig am"], &["date", "日期", "Datum"]),
+    Column::new("amount", &["advance", "advances", "金额", "预缴金额", "预付款", "Betrag", "Vorauszahlung", "Abschlag"], &[]).qualified(units::fit_currency),
+    CURRENCY,
 ];
 
 #[rustfmt::skip]

@@ -1,9 +1,8 @@
 //! A file of the cost items of buildings.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 
-use billing::{Cost, CostPart, Decimal};
-use jiff::civil::Date;
+use billing::{Cost, CostPart};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -11,8 +10,9 @@ use raft_store::state::registry::BUILDING_LABELS;
 
 use super::columns::COSTS;
 use super::harmless::Subject;
-use super::{Format, Import, Options, Origin, Report, units};
-use crate::table::{Numbers, Row, Table, Times, key, qualifier};
+use super::money::{Amounts, day, describe_sums};
+use super::{Format, Import, Options, Origin, Report};
+use crate::table::{Row, Table, Times, key};
 
 const FORMAT: Format = Format {
     columns: &COSTS,
@@ -60,13 +60,13 @@ pub fn read(bytes: &[u8], options: &Options, fault: &dyn Fn(&Cost) -> Option<Mes
 struct Reader<'a> {
     first_days: Times<'a>,
     last_days: Times<'a>,
-    amounts: Numbers<'a>,
+    amounts: Amounts<'a>,
 }
 
 impl<'a> Reader<'a> {
     fn new(table: &'a Table, options: &Options) -> Self {
         let (first_days, last_days) = (Times::new(table, "from"), Times::new(table, "to"));
-        Self { first_days, last_days, amounts: Numbers::new(table, "amount", options.marks(&[])) }
+        Self { first_days, last_days, amounts: Amounts::new(table, options) }
     }
 
     /// `None` after an error.
@@ -77,7 +77,7 @@ impl<'a> Reader<'a> {
         let (name, part) = (text("name"), text("part"));
         let from = report.check(row, "from", day(&self.first_days, row, "from"));
         let last = report.check(row, "to", day(&self.last_days, row, "to"));
-        let (amount, currency) = report.check(row, "amount", self.amount(row))?;
+        let (amount, currency) = report.check(row, "amount", self.amounts.read(row))?;
         let part = part.map(|text| {
             let known = PARTS.iter().find(|(_, words)| words.contains(&key(&text).as_str()));
             known.map_or(text, |(part, _)| part.name().to_owned())
@@ -93,39 +93,18 @@ impl<'a> Reader<'a> {
             amount: amount.normalize().to_string(),
         })
     }
-
-    /// Its currency stands in the heading, behind the number, or in a column of its own.
-    fn amount(&self, row: Row<'a>) -> Result<(Decimal, String), Message> {
-        let (amount, behind) = self.amounts.read(row.cell("amount"))?.ok_or_else(|| coded!(file::CellMissing))?;
-        let above = row.heading("amount").and_then(|heading| qualifier(heading, units::fit_currency));
-        let named = [above.unwrap_or_default(), &behind, &row.cell("currency").text()?].map(units::currency);
-        let mut named = named.into_iter().filter(|currency| !currency.is_empty());
-        let one = named.next().ok_or_else(|| coded!(file::CurrencyMissing))?;
-        match named.find(|other| *other != one) {
-            Some(other) => Err(coded!(file::UnitsDiffer { one, other })),
-            None => Ok((amount, one)),
-        }
-    }
-}
-
-fn day<'a>(days: &Times<'a>, row: Row<'a>, column: &str) -> Result<Date, Message> {
-    let moment = days.read(row.cell(column))?.ok_or_else(|| coded!(file::CellMissing))?;
-    Ok(moment.local().ok_or_else(|| row.cell(column).no_time())?.date())
 }
 
 fn describe(costs: &[Cost], report: &mut Report) {
-    let mut by_currency = BTreeMap::<&str, Vec<Decimal>>::new();
     for cost in costs {
-        by_currency.entry(&cost.currency).or_default().push(cost.amount);
         report.preview(|| {
             let api::Cost { path, name, from, part, amount, currency, .. } = cost.message();
             let last = cost.days.to.yesterday().map(|day| day.to_string()).unwrap_or_default();
             [path, name, from, last, part, amount, currency]
         });
     }
-    for (currency, amounts) in by_currency {
-        let (items, sum) = (amounts.len(), amounts.iter().sum::<Decimal>());
-        let (least, most) = super::extremes(amounts).unwrap_or_default();
-        report.range(coded!(file::RangeOfCosts { items, least, most, sum, currency }));
-    }
+    let amounts = costs.iter().map(|cost| (cost.currency.as_str(), cost.amount));
+    describe_sums(amounts, report, |items, [least, most, sum], currency| {
+        coded!(file::RangeOfCosts { items, least, most, sum, currency })
+    });
 }

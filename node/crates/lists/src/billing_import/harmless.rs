@@ -60,6 +60,8 @@ pub enum Subject {
     Weather,
     /// Any other amount may be a tax, or the one that is meant.
     Costs,
+    /// The same, but each row names its account.
+    Advances,
 }
 
 pub fn is_measured(heading: &str) -> bool {
@@ -83,8 +85,8 @@ pub fn is_harmless(column: &Unread<'_>, subject: Subject) -> bool {
     if has(KINDS) || has_times || is_second_series {
         return false;
     }
-    if has(STATES) || subject != Subject::Costs && has(MEASURED) && (has("unit einheit 单位") || cells().all(is_amount))
-    {
+    let is_of_money = matches!(subject, Subject::Costs | Subject::Advances);
+    if has(STATES) || !is_of_money && has(MEASURED) && (has("unit einheit 单位") || cells().all(is_amount)) {
         return true;
     }
     let mut before = None;
@@ -99,6 +101,7 @@ pub fn is_harmless(column: &Unread<'_>, subject: Subject) -> bool {
         || match subject {
             Subject::Named => is_description,
             Subject::Costs => has(INVOICES) && !has(MEASURED) || is_description && !has(HOMES),
+            Subject::Advances => has(INVOICES) && !has(MEASURED) || is_description,
             Subject::OneMeter => is_description && is_constant(),
             Subject::Weather => is_constant() || is_measurement() || has("attributes flag flags"),
         }

@@ -1,10 +1,14 @@
-//! Reads the files that billing imports: past [`readings`], [`households`], [`costs`] and [`weather`] (docs/reference/billing-files.md).
+//! Reads the files that billing imports: past [`readings`], [`households`], [`accounts`], [`costs`], [`advances`] and [`weather`]
+//! (docs/reference/billing-files.md).
 
+pub mod accounts;
+pub mod advances;
 mod clock;
 mod columns;
 pub mod costs;
 mod harmless;
 pub mod households;
+mod money;
 pub mod readings;
 mod scale;
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Files of costs, allocators and valves.
+//! Files of costs, allocators, valves, accounts and advances.
 
 use super::*;
 
@@ -44,4 +44,57 @@ fn allocators_need_no_unit_and_may_fall_and_open_time_needs_one() {
     assert_eq!(readings(file), ["1 12-30 23:00 900 units", "1 12-30 23:00 800.5 units", "1 12-30 23:00 700 units"]);
     assert_eq!(readings("meter,day,open time [h]\nM1,2026-01-01,12.5"), ["1 12-31 23:00 12.5 h"]);
     assert!(readings("meter,day,open time\nM1,2026-01-01,12.5").concat().ends_with("unit-missing"));
+}
+
+/// A has two homes, and B one since April.
+fn known(_: &[&str]) -> std::collections::BTreeMap<String, billing::Account> {
+    let entry = |flat: &str, from, account: &str| billing::HouseholdEntry {
+        place: billing::Place::of([("building", "3"), ("household", flat)]),
+        from,
+        account: Some(account.to_owned()),
+        ..Default::default()
+    };
+    let entries =
+        vec![entry("1", None, "A"), entry("2", None, "A"), entry("3", Some(jiff::civil::date(2026, 4, 1)), "007")];
+    let households = billing::households(entries);
+    ["A", "007"]
+        .map(|number| {
+            (number.to_owned(), billing::Account::new(number, households.keys().cloned().collect(), &households))
+        })
+        .into()
+}
+
+#[test]
+fn an_address_is_put_together_from_its_columns_and_a_wrong_row_stops_the_import() {
+    let read = |file: &str| {
+        lines(&accounts::read(file.as_bytes(), &options(), &known), |it| {
+            vec![format!("{} {:?} {:?} {:?}", it.account, it.address, it.email, it.language)]
+        })
+    };
+    let file = "Kundennummer;Name;Straße;Hausnummer;PLZ;Ort;E-Mail;Sprache\n007;Ada;Am Weg;3a;01234;Ulm;;Deutsch";
+    assert_eq!(read(file), [r#"007 Some("Am Weg 3a\n01234 Ulm") None Some("de")"#]);
+    assert_eq!(read("account,address\nA,\"Flat 1\nElm Road\""), [r#"A Some("Flat 1\nElm Road") None None"#]);
+    for (rows, why) in [("7,a@b.c", "account-missing"), ("A,a@b", "email-wrong"), ("A,a@b.c\nA,d@b.c", "account-twice")]
+    {
+        assert!(read(&format!("account,email\n{rows}")).concat().ends_with(why), "{rows}");
+    }
+}
+
+#[test]
+fn an_advance_belongs_to_one_home_on_a_day_of_its_tenancy() {
+    let read = |rows: &str| {
+        let file = format!("account,household,day,amount [EUR]\n{rows}");
+        lines(&advances::read(file.as_bytes(), &options(), &known), |it| {
+            vec![format!("{} {}", it.place.path(), it.amount)]
+        })
+    };
+    assert_eq!(read("A,2,2026-01-01,80\n007,,2026-04-01,90.5"), ["3 / 2 80.00", "3 / 3 90.50"]);
+    let wrong = [
+        ("A,,2026-01-01,80", "home-ambiguous"),
+        ("007,,2026-03-31,80", "without-home"),
+        ("A,1,2026-01-01,8\nA,1,2026-01-01,8", "twice"),
+    ];
+    for (rows, why) in wrong {
+        assert!(read(rows).concat().ends_with(why), "{rows}: {:?}", read(rows));
+    }
 }

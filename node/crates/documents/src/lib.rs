@@ -1,0 +1,23 @@
+//! What residents read. No I/O and no clock.
+//!
+//! ```text
+//!   statement, information, overview --> Document: blocks of text in one language --> pdf, html, text
+//! ```
+//!
+//! Each says once what is written; the three writers know nothing of heat.
+
+mod document;
+pub mod html;
+pub mod information;
+mod language;
+pub mod overview;
+pub mod pdf;
+pub mod sharing;
+pub mod statement;
+#[cfg(test)]
+mod tests;
+pub mod text;
+mod words;
+
+pub use document::{Document, Envelope};
+pub use language::Language;

@@ -1,0 +1,398 @@
+//! A statement: what is to be paid, and every figure that this follows from.
+
+use std::cmp::Ordering;
+use std::fmt::Write as _;
+
+use billing::Decimal;
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use protocol::api::admin::{BillRow, Charge, Run, Statement, Tax};
+
+use crate::document::{Block, Chart, Document, Envelope, Table};
+use crate::language::Language;
+use crate::sharing::steps;
+use crate::words::{ACCOUNT, COUNTERS, HOME, ITEMS, ONE_PERIOD, PARTS, PERIOD, PERIODS, REMARKS, STATUSES};
+
+/// What is printed of one statement.
+#[derive(Debug, Clone, Default)]
+pub struct Printed {
+    pub statement: Statement,
+    /// Those that it rests on.
+    pub rows: Vec<BillRow>,
+    /// What the account used in this home in the period before, and a year ago; `None`: it is not known.
+    pub period_before: Option<Earlier>,
+    pub year_before: Option<Earlier>,
+    /// kWh of the average home in as many days.
+    pub average_kwh: Option<Decimal>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Earlier {
+    pub from: String,
+    /// The day after the last.
+    pub to: String,
+    pub heat_kwh: Decimal,
+}
+
+pub const fn title(run: &Run, language: Language) -> &'static str {
+    match run.corrects {
+        0 => language.pick(["Heat statement", "热费账单", "Heizkostenabrechnung"]),
+        _ => language.pick(["Corrected heat statement", "热费更正账单", "Berichtigte Heizkostenabrechnung"]),
+    }
+}
+
+pub fn document(run: &Run, zone: &TimeZone, printed: &Printed, envelope: &Envelope) -> Document {
+    let (statement, language) = (&printed.statement, envelope.language);
+    let writer = Writer { run, statement, language };
+    let mut document = Document::letter(envelope, title(run, language), &statement.name, &statement.path);
+    writer.head(zone, &mut document);
+    let tables = [writer.meters(&printed.rows), writer.shares(), writer.building_costs(), writer.charges()];
+    let note = envelope.issuer.iter().flat_map(|issuer| issuer.note.lines()).map(|line| Block::Text(line.to_owned()));
+    let blocks = writer.result().into_iter().chain(writer.notices()).chain(note);
+    let blocks = blocks.chain(tables.into_iter().flatten().map(Block::Table)).chain(writer.heat_difference());
+    document.blocks = blocks.chain(writer.comparison(printed).map(Block::Chart)).collect();
+    document
+}
+
+/// The name of what is left to pay, and its amount. `None` without a tariff.
+pub(crate) fn result(run: &Run, statement: &Statement, language: Language) -> Option<[String; 2]> {
+    let (amount, names) = if run.corrects > 0 {
+        let names = [
+            ["Difference, in your favour", "差额（应退）", "Differenz zu Ihren Gunsten"],
+            ["Difference", "差额", "Differenz"],
+            ["Difference, to be paid", "差额（应补）", "Differenz, zu zahlen"],
+        ];
+        (&statement.balance_difference, names)
+    } else {
+        let to_pay = ["To be paid", "应缴", if statement.advances.is_empty() { "Zu zahlen" } else { "Nachzahlung" }];
+        (&statement.balance, [["In your favour", "应退", "Guthaben"], to_pay, to_pay])
+    };
+    let ([credit, none, debit], amount) = (names, amount.parse::<Decimal>().ok()?);
+    let name = match amount.cmp(&Decimal::ZERO) {
+        Ordering::Less => credit,
+        Ordering::Equal => none,
+        Ordering::Greater => debit,
+    };
+    Some([language.pick(name).to_owned(), language.quantity(&amount.abs().to_string(), &statement.currency)])
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Writer<'a> {
+    run: &'a Run,
+    statement: &'a Statement,
+    language: Language,
+}
+
+impl Writer<'_> {
+    fn head(self, zone: &TimeZone, document: &mut Document) {
+        let Self { run, statement, language } = self;
+        let is_issued = run.state == billing::RunState::Issued.name();
+        let at = Timestamp::from_millisecond(if is_issued { run.issued_at } else { run.drafted_at } as i64);
+        let days = if statement.days == 1 { ["# day", "#天", "# Tag"] } else { ["# days", "#天", "# Tage"] };
+        let period =
+            format!("{}\n{}", language.days(&statement.from, &statement.to), language.fill(days, &statement.days));
+        let run_name = language.fill(["Billing run #", "结算批次 #", "Abrechnungslauf #"], &run.id);
+        if is_issued {
+            document.fact(["Number", "账单编号", "Nummer"], &statement.number);
+            document.footer = format!("{} {} · {run_name}", document.title, statement.number);
+        } else {
+            language
+                .pick(["DRAFT: not a bill", "草稿：不作为缴费依据", "ENTWURF: keine Rechnung"])
+                .clone_into(&mut document.mark);
+            document.footer = format!("{} · {run_name}", document.mark);
+        }
+        document.fact(["Date", "日期", "Datum"], &language.day(zone.to_datetime(at.unwrap_or_default()).date()));
+        document.fact(ACCOUNT, &statement.account);
+        document.fact(HOME, &statement.path);
+        document.fact(["Floor area", "采暖面积", "Fläche"], &language.quantity(&statement.area, "m2"));
+        document.fact(PERIOD, &period);
+    }
+
+    fn result(self) -> Option<Block> {
+        result(self.run, self.statement, self.language)
+            .filter(|_| self.statement.problems.is_empty())
+            .map(Block::Result)
+    }
+
+    /// Empty for the whole period of the statement.
+    fn part(self, from: &str, to: &str) -> String {
+        if from == self.statement.from && to == self.statement.to {
+            String::new()
+        } else {
+            self.language.days(from, to)
+        }
+    }
+
+    fn notices(self) -> Vec<Block> {
+        let (Self { run, statement, language }, mut notices) = (self, Vec::new());
+        if run.corrected_by > 0 {
+            let texts = [
+                "Billing run # has replaced this statement.",
+                "本账单已被结算批次 # 取代。",
+                "Diese Abrechnung wurde durch den Abrechnungslauf # ersetzt.",
+            ];
+            notices.push(Block::Warning(language.fill(texts, &run.corrected_by)));
+        }
+        if run.corrects > 0 {
+            let texts = match statement {
+                Statement { days: 0, .. } => [
+                    "This takes back the statement of billing run #: the account did not have this home.",
+                    "本账单撤销结算批次 # 的账单：该用户在此周期内未使用该房屋。",
+                    "Die Abrechnung aus dem Lauf # wird aufgehoben: Sie haben diese Wohnung nicht genutzt.",
+                ],
+                Statement { changed: true, .. } => [
+                    "This statement corrects billing run #.",
+                    "本账单更正结算批次 #。",
+                    "Diese Abrechnung berichtigt den Abrechnungslauf #.",
+                ],
+                _ => [
+                    "The amounts are the same as in billing run #.",
+                    "用量和金额与结算批次 # 相同。",
+                    "Die Beträge sind dieselben wie im Abrechnungslauf #.",
+                ],
+            };
+            notices.push(Block::Text(language.fill(texts, &run.corrects)));
+        }
+        if !statement.problems.is_empty() || statement.status == "held" {
+            let texts = [
+                "This statement is incomplete, and needs a review.",
+                "本账单尚不完整，需要复核。",
+                "Diese Abrechnung ist unvollständig und muss geprüft werden.",
+            ];
+            notices.push(Block::Warning(language.pick(texts).to_owned()));
+        }
+        notices
+    }
+
+    fn meters(self, rows: &[BillRow]) -> Option<Table> {
+        let language = self.language;
+        let headings = [
+            ["Meter", "热表", "Gerät"],
+            ["Begin", "期初读数", "Anfang"],
+            ["End", "期末读数", "Ende"],
+            ["Used", "用量", "Verbrauch"],
+            ["Basis", "依据", "Grundlage"],
+        ];
+        let mut table = Table::new(language, ["Meter readings", "热表读数", "Ablesewerte"], headings, &[1, 2, 3]);
+        for row in rows {
+            let whose = match billing::Device::of(&row.labels.clone().into_iter().collect()) {
+                _ if row.path == self.statement.path => "",
+                Some(billing::Device::HotWater) => {
+                    language.pick(["hot water of the building", "楼栋热水", "Warmwasser des Gebäudes"])
+                }
+                _ => language.pick(["whole building", "楼栋总表", "ganzes Gebäude"]),
+            };
+            let room = row.labels.get("room").map_or("", String::as_str);
+            let about = [language.word(COUNTERS, &row.counter), whose, room, &row.identity];
+            let about: Vec<_> = about.into_iter().filter(|text| !text.is_empty()).collect();
+            let mut basis = vec![language.word(STATUSES, &row.status)];
+            for remark in row.remarks.iter().filter_map(|remark| language.find(REMARKS, &remark.code)) {
+                basis.extend((!basis.contains(&remark)).then_some(remark));
+            }
+            let meter = format!("{}\n{}\n{}", row.meter, about.join(" · "), self.part(&row.from, &row.to));
+            let [begin, end, factor, rated] =
+                [&row.begin_in_unit, &row.end_in_unit, &row.rating_factor, &row.rated_units]
+                    .map(|it| language.number(it));
+            let mut used = language.quantity(&row.used_in_unit, &row.unit);
+            if !rated.is_empty() {
+                let _ = write!(used, "\n× {factor} = {rated}");
+            }
+            table.add([&meter, &begin, &end, &used, &basis.join("\n")]);
+        }
+        (!rows.is_empty()).then_some(table)
+    }
+
+    fn shares(self) -> Option<Table> {
+        let language = self.language;
+        let headings = [
+            ["Shared", "分摊项目", "Verteilt"],
+            ["Building", "楼栋用量", "Gebäude"],
+            ["× This home", "× 本户", "× Ihre Wohnung"],
+            ["÷ All homes", "÷ 全楼各户", "÷ Alle Wohnungen"],
+            ["= Share", "= 分摊量", "= Anteil"],
+        ];
+        let title = ["Share of the building's meter", "楼栋总表分摊", "Anteil am Zähler des Gebäudes"];
+        let mut table = Table::new(language, title, headings, &[1, 2, 3, 4]);
+        for share in &self.statement.shares {
+            let by = language.pick(match share.by.as_str() {
+                "area" => ["by m² × days", "按面积 × 天数", "nach m² × Tagen"],
+                _ => ["by the kWh of the homes' meters", "按各户热表的 kWh", "nach den kWh der Wohnungszähler"],
+            });
+            let what =
+                format!("{}\n{by}\n{}", language.word(COUNTERS, &share.counter), self.part(&share.from, &share.to));
+            let [building, own] = [&share.building_kwh, &share.share_kwh].map(|kwh| language.quantity(kwh, "kWh"));
+            table.add([&what, &building, &language.number(&share.weight), &language.number(&share.all_weights), &own]);
+        }
+        (!table.lines.is_empty()).then_some(table)
+    }
+
+    fn money_table(self, title: [&str; 3]) -> Table {
+        let headings =
+            [["Item", "项目", "Posten"], ["Calculation", "计算", "Berechnung"], [self.statement.currency.as_str(); 3]];
+        Table::new(self.language, title, headings, &[1, 2])
+    }
+
+    fn money(self, amount: &str) -> String {
+        self.language.quantity(amount, &self.statement.currency)
+    }
+
+    fn building_costs(self) -> Option<Table> {
+        let (sharing, language) = (self.statement.sharing.as_ref()?, self.language);
+        let mut table = self.money_table(["Costs of the building", "楼栋费用", "Kosten des Gebäudes"]);
+        for charge in &sharing.charges {
+            let (item, days) = (language.word(ITEMS, &charge.item), language.days(&charge.from, &charge.to));
+            table.add([
+                &format!("{item} · {}\n{days}", charge.tariff),
+                &self.calculation(charge),
+                &language.number(&charge.amount),
+            ]);
+        }
+        for cost in &sharing.costs {
+            let part = language.find(PARTS, &cost.part).map(|part| format!(" · {part}")).unwrap_or_default();
+            let item = format!("{}{part}\n{}", cost.name, language.days(&cost.from, &cost.to));
+            table.add([&item, "", &language.number(&cost.amount)]);
+        }
+        table.add_total([language.pick(["All homes", "全楼合计", "Alle Wohnungen"]), "", &self.money(&sharing.total)]);
+        for [step, calculation, result] in steps(sharing, language) {
+            table.add([&step, &calculation, &result]);
+        }
+        Some(table)
+    }
+
+    fn charges(self) -> Option<Table> {
+        let Self { run, statement, language } = self;
+        let result = result(run, statement, language)?;
+        let mut table = self.money_table(["Charges", "费用", "Ihre Kosten"]);
+        for charge in &statement.charges {
+            let days = self.part(&charge.from, &charge.to);
+            let mut item = format!("{} · {}\n{days}", language.word(ITEMS, &charge.item), charge.tariff);
+            for remark in &charge.remarks {
+                let _ = write!(item, "\n{}", language.word(REMARKS, &remark.code));
+                if let Some((quantity, factor)) = remark.parameters.get("quantity").zip(remark.parameters.get("factor"))
+                {
+                    let _ = write!(item, ": {} × {}", language.number(quantity), language.number(factor));
+                }
+            }
+            if !charge.pool.is_empty() && !charge.periods.is_empty() {
+                let part = [
+                    "\n# is your part of the period, by days or degree days",
+                    "\n# 为本户在计费周期中所占比例（按天数或度日数）",
+                    "\n# ist Ihr Anteil am Zeitraum, nach Tagen oder Gradtagen",
+                ];
+                item += &language.fill(part, &language.number(&charge.periods));
+            }
+            table.add([&item, &self.calculation(charge), &language.number(&charge.amount)]);
+        }
+        let (included, added): (Vec<_>, Vec<_>) = statement.taxes.iter().partition(|tax| tax.is_included);
+        if !added.is_empty() {
+            table.add([
+                language.pick(["Before tax", "税前金额", "Nettobetrag"]),
+                "",
+                &language.number(&statement.amount),
+            ]);
+        }
+        added.into_iter().for_each(|tax| self.tax(tax, &mut table));
+        table.add_total([language.pick(["Total", "合计", "Gesamtbetrag"]), "", &self.money(&statement.total)]);
+        included.into_iter().for_each(|tax| self.tax(tax, &mut table));
+        let less = [
+            (["Paid in advance", "已预缴", "Vorauszahlungen"], &statement.advances),
+            (["Billed before", "原账单应缴", "Bereits abgerechnet"], &statement.previous_balance),
+        ];
+        for (name, amount) in less {
+            let less = amount.parse::<Decimal>().map(|amount| if amount.is_zero() { amount } else { -amount });
+            less.into_iter().for_each(|less| table.add([language.pick(name), "", &language.number(&less.to_string())]));
+        }
+        if less.iter().any(|(_, amount)| !amount.is_empty()) {
+            let [name, amount] = &result;
+            table.add_total([name, "", amount]);
+        }
+        Some(table)
+    }
+
+    fn tax(self, tax: &Tax, table: &mut Table) {
+        let language = self.language;
+        let name = if tax.is_included {
+            ["Tax included", "其中税额", "Enthaltene Umsatzsteuer"]
+        } else {
+            ["Tax", "税额", "Umsatzsteuer"]
+        };
+        let divided = [
+            "\ncharges are divided between the rates by days or degree days",
+            "\n费用按天数或度日数划分到各税率",
+            "\ndie Kosten sind nach Tagen oder Gradtagen auf die Steuersätze verteilt",
+        ];
+        let days = self.part(&tax.from, &tax.to);
+        let divided = if self.statement.sharing.is_some() && !days.is_empty() { language.pick(divided) } else { "" };
+        let [net, percent, amount] = [&tax.net, &tax.percent, &tax.tax].map(|number| language.number(number));
+        table.add([&format!("{}\n{days}{divided}", language.pick(name)), &format!("{net} × {percent} %"), &amount]);
+    }
+
+    fn heat_difference(self) -> Option<Block> {
+        let Self { run, statement, language } = self;
+        let [now, before, difference] =
+            [&statement.heat_kwh, &statement.previous_heat_kwh, &statement.heat_difference_kwh]
+                .map(|kwh| language.number(kwh));
+        (run.corrects > 0 && statement.changed).then(|| {
+            Block::Text(match language {
+                Language::English => {
+                    format!("Heat: {now} kWh; billed before: {before} kWh; difference: {difference} kWh.")
+                }
+                Language::Chinese => format!("用热量 {now} kWh，原账单 {before} kWh，差额 {difference} kWh。"),
+                Language::German => {
+                    format!("Wärme: {now} kWh; bisher abgerechnet: {before} kWh; Differenz: {difference} kWh.")
+                }
+            })
+        })
+    }
+
+    /// `90 m² × 12 × 0.5 terms`; of a pool, `2,160.00 × 70 m² × 0.45 ÷ 200 m²`
+    fn calculation(self, charge: &Charge) -> String {
+        let language = self.language;
+        if !charge.pool.is_empty() {
+            let [own, all] =
+                [&charge.quantity, &charge.all_quantity].map(|number| language.quantity(number, &charge.unit));
+            let part = if charge.periods.is_empty() {
+                String::new()
+            } else {
+                format!(" × {}", language.number(&charge.periods))
+            };
+            return format!("{} × {own}{part} ÷ {all}", language.number(&charge.pool));
+        }
+        let per = language.word(if charge.periods == "1" { ONE_PERIOD } else { PERIODS }, &charge.per);
+        let amount =
+            if charge.unit.is_empty() { String::new() } else { language.quantity(&charge.quantity, &charge.unit) };
+        let factors = [amount, language.number(&charge.price), language.quantity(&charge.periods, per)];
+        let product = factors.into_iter().filter(|factor| !factor.is_empty()).collect::<Vec<_>>().join(" × ");
+        if charge.item == "cap" { language.fill(["at most #", "上限 #", "höchstens #"], &product) } else { product }
+    }
+
+    fn comparison(self, printed: &Printed) -> Option<Chart> {
+        let Self { run, statement, language } = self;
+        // Allocators and valves tell no kWh without a main meter.
+        let is_unmetered =
+            statement.heat_kwh == "0" && statement.sharing.as_ref().is_some_and(|it| it.heat_kwh.is_empty());
+        if statement.days == 0 || is_unmetered {
+            return None;
+        }
+        let earlier = |name: [&str; 3], earlier: &Option<Earlier>| {
+            let days = earlier.as_ref().map(|it| language.days(&it.from, &it.to)).unwrap_or_default();
+            (format!("{}\n{days}", language.pick(name)), earlier.as_ref().map(|it| it.heat_kwh), false)
+        };
+        let own = language.pick(["This period", "本期", "Dieser Zeitraum"]);
+        let own = format!("{own}\n{}", language.days(&statement.from, &statement.to));
+        let average = [
+            "Average home\nin as many days",
+            "户均用热量\n相同天数",
+            "Durchschnittliche Wohnung\nin ebenso vielen Tagen",
+        ];
+        let is_year = billing::Days::parse(&run.from, &run.to).is_ok_and(|days| days.before() == days.a_year_earlier());
+        let bars = [
+            Some((own, statement.heat_kwh.parse().ok(), false)),
+            (!is_year).then(|| earlier(["Period before", "上期", "Zeitraum davor"], &printed.period_before)),
+            Some(earlier(["Same period last year", "去年同期", "Vorjahreszeitraum"], &printed.year_before)),
+            Some((language.pick(average).to_owned(), printed.average_kwh, false)),
+        ];
+        let title = language.pick(["Heat in comparison", "用热量对比", "Ihr Verbrauch im Vergleich"]);
+        Some(Chart::of_heat(language, title, bars.into_iter().flatten().collect()))
+    }
+}
