@@ -2,9 +2,9 @@
 
 use clap::{Parser, Subcommand};
 use cli::{
-    alarm, audit, authority, billing, calendar, command, completion, context, cost, decode, demo, finding, fleet, heat,
-    household, ledger, line, login, meter, node, profile, reading, report, scan, schedule, status, tariff, token, top,
-    user,
+    account, alarm, audit, authority, billing, calendar, command, completion, context, cost, decode, demo, finding,
+    fleet, heat, household, issuer, ledger, line, login, mail, meter, node, profile, reading, report, scan, schedule,
+    status, tariff, token, top, user,
 };
 use client::Global;
 
@@ -139,6 +139,15 @@ pub enum Command {
     /// Set, list and remove the costs of buildings that their homes share
     #[command(subcommand)]
     Cost(cost::Command),
+    /// Set the addresses and advances of accounts, manage their links, and erase former tenants
+    #[command(subcommand)]
+    Account(account::Command),
+    /// Set, list and remove who issues statements
+    #[command(subcommand)]
+    Issuer(issuer::Command),
+    /// Send statements and monthly information to residents, and print the rest
+    #[command(subcommand, after_long_help = mail::AFTER_HELP)]
+    Mail(mail::Command),
     /// Read meters now, move their valves, set their clocks
     #[command(subcommand)]
     Command(command::Command),

@@ -82,6 +82,8 @@ pub enum DaemonError {
     Identity(#[from] IdentityError),
     #[error("node.listen = {address}: {source}: choose a free port, or stop what holds this one")]
     Port { address: SocketAddr, source: std::io::Error },
+    #[error("node.residents_listen = {address}: {source}: choose a free port, or stop what holds this one")]
+    Residents { address: SocketAddr, source: std::io::Error },
     #[error("dialin.listen = {address}: {source}: choose a free port, or stop what holds this one")]
     DialIn { address: SocketAddr, source: std::io::Error },
     #[error(transparent)]
@@ -230,6 +232,12 @@ impl Node {
 
         let listener = run_in(&urgent, TcpListener::bind(address)).await;
         let listener = listener.map_err(|source| DaemonError::Port { address, source })?;
+        let residents = match config.node.residents_listen {
+            Some(address) => {
+                Some(TcpListener::bind(address).await.map_err(|source| DaemonError::Residents { address, source })?)
+            }
+            None => None,
+        };
         let metrics = Metrics::default();
         let open_files = OpenFileLimit::raise(!config.dialin.is_empty());
         metrics.open_files_allowed(open_files.files, open_files.lines_at_once());
@@ -261,7 +269,7 @@ impl Node {
             config,
         };
         refuse_lost_entries(&shared).await?;
-        let server = server::serve(listener, &identity, &shared, &urgent);
+        let server = server::serve(listener, residents, &identity, &shared, &urgent);
         shared.cluster.check_identity().await.map_err(|why| DaemonError::expelled(why, &shared))?;
         if identity.founder {
             shared.cluster.consensus().found_cluster(&shared.config.advertise()).await?;

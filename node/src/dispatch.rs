@@ -4,9 +4,9 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
 use cli::{
-    alarm, audit, authority, billing, calendar, command, completion, context, cost, decode, demo, finding, fleet, heat,
-    household, ledger, line, login, meter, node, profile, reading, report, scan, schedule, status, tariff, token, top,
-    user,
+    account, alarm, audit, authority, billing, calendar, command, completion, context, cost, decode, demo, finding,
+    fleet, heat, household, issuer, ledger, line, login, mail, meter, node, profile, reading, report, scan, schedule,
+    status, tariff, token, top, user,
 };
 use client::failure::Failure;
 use client::output::Out;
@@ -95,6 +95,9 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         }
         Command::Tariff(command) => with_session(global, async |session| tariff::run(command, session, out).await),
         Command::Cost(command) => with_session(global, async |session| cost::run(command, session, out).await),
+        Command::Account(command) => with_session(global, async |session| account::run(command, session, out).await),
+        Command::Issuer(command) => with_session(global, async |session| issuer::run(command, session, out).await),
+        Command::Mail(command) => with_session(global, async |session| mail::run(command, session, out).await),
         Command::Command(command) => with_runtime(command::run(command, &global.login()?, out)),
         Command::Scan(args) => with_session(global, async |session| scan::run(&args, session, out).await),
         Command::Read(args) => with_runtime(read::run(&args, out)),

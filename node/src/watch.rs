@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use clap::Parser as _;
 use cli::{
-    alarm, billing, calendar, command, cost, finding, heat, household, line, meter, node, reading, schedule, tariff,
+    account, alarm, billing, calendar, command, cost, finding, heat, household, issuer, line, mail, meter, node,
+    reading, schedule, tariff,
 };
 use client::failure::Failure;
 use client::output::Out;
@@ -58,6 +59,11 @@ const fn only_shows(command: &Command) -> bool {
         }
         Command::Household(command) => matches!(command, household::Command::List { .. }),
         Command::Cost(command) => matches!(command, cost::Command::List { .. }),
+        Command::Account(command) => {
+            matches!(command, account::Command::List { .. } | account::Command::Advances { .. })
+        }
+        Command::Issuer(command) => matches!(command, issuer::Command::List),
+        Command::Mail(command) => matches!(command, mail::Command::Status | mail::Command::List { .. }),
         Command::Tariff(command) => matches!(command, tariff::Command::List),
         _ => false,
     }

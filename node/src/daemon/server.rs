@@ -1,4 +1,5 @@
-//! The one port of a node: the web console, gRPC for consoles and other nodes, deliveries, health, reflection, metrics.
+//! The port of a node: the web console, gRPC for consoles and other nodes, deliveries, the resident's page, health, reflection,
+//! metrics. A second one may have the resident's page alone.
 //!
 //! ```text
 //!   threads of the consensus:   connections --> gate; calls of the consensus, heartbeats, proposals
@@ -57,7 +58,13 @@ const HEALTH_INTERVAL: Duration = Duration::from_millis(500);
 const ANSWER_FRAMES: usize = 4;
 
 /// Serves everything of this node on `listener`.
-pub(super) fn serve(listener: TcpListener, identity: &Identity, shared: &Shared, urgent: &Handle) -> RunningPart {
+pub(super) fn serve(
+    listener: TcpListener,
+    residents: Option<TcpListener>,
+    identity: &Identity,
+    shared: &Shared,
+    urgent: &Handle,
+) -> RunningPart {
     let node_threads = Handle::current();
     let _urgent = urgent.enter();
     let stop = CancellationToken::new();
@@ -72,6 +79,8 @@ pub(super) fn serve(listener: TcpListener, identity: &Identity, shared: &Shared,
     let (readyz, cluster) = (shared.cluster.clone(), shared.cluster.clone());
     let deliveries = intake::http::routes(shared.intake.clone(), shared.cluster.clone());
     let deliveries = deliveries.layer(from_fn_with_state(node_threads.clone(), answer_on));
+    let pages =
+        delivery::page::routes(delivery::Plant { cluster: shared.cluster.clone(), config: Arc::clone(&shared.config) });
     let app = add_node_services(routes, identity, shared)
         .into_axum_router()
         .reset_fallback()
@@ -79,12 +88,13 @@ pub(super) fn serve(listener: TcpListener, identity: &Identity, shared: &Shared,
         .route("/metrics", get(move || async move { metrics_page.answer() }))
         .route("/healthz", get(|| async { "ok\n" }))
         .route("/readyz", get(move || async move { readiness(readyz.present_leader()) }))
-        .layer(from_fn_with_state(node_threads, answer_on))
+        .layer(from_fn_with_state(node_threads.clone(), answer_on))
         .merge(urgent_services(shared).into_axum_router().reset_fallback())
         .fallback(unknown)
         .layer(from_fn_with_state(Gate::new(identity, shared), gate::check))
         .layer(from_fn(console::translate))
         .merge(deliveries)
+        .merge(pages.clone().layer(from_fn_with_state(node_threads.clone(), answer_on)))
         .merge(console::files());
     // The gRPC way to ask the same as /readyz.
     let ended = stop.clone();
@@ -99,6 +109,10 @@ pub(super) fn serve(listener: TcpListener, identity: &Identity, shared: &Shared,
     let (credentials, metrics) = (shared.credentials.clone(), shared.metrics.clone());
     let port =
         Port { credentials, app, metrics, unread_limit: shared.config.admin.export_patience, stop: stop.clone() };
+    if let Some(listener) = residents {
+        let app = pages.fallback(async || delivery::page::not_found());
+        node_threads.spawn(Port { app, ..port.clone() }.serve(listener));
+    }
     let task = tokio::spawn(port.serve(listener));
     RunningPart { stop, task }
 }

@@ -3,6 +3,7 @@
 mod archive;
 mod charges;
 mod corroboration;
+mod delivery;
 mod estimates;
 mod faults;
 mod galera;

@@ -8,7 +8,7 @@ use crate::harness::complaint;
 
 const MONTH: &str = "--month 2025-11";
 const TABLES: &str = "CHECKSUM TABLE billing_edit, imported_reading, household_entry, tariff_entry, cost_entry, outdoor_day, \
-                      billing_row, billing_statement, billing_balance";
+                      advance_entry, issuer_entry, account_contact, billing_row, billing_statement, billing_balance";
 
 async fn office() -> Option<Office> {
     let office = Office::open_with(&["flat,Elm,1,1,".to_owned()], "compare_every = '500ms'").await?;
@@ -26,6 +26,9 @@ async fn an_issued_run_and_every_entry_come_back_after_an_older_dump() {
     office.on_its_machine("database dump good.dump").expect("it is dumped");
     clerk.run("tariff set all --from 2025-10-01 --currency EUR --heat-price 0.16");
     clerk.run("household set community=Elm,building=1,household=1 --name 'Ada'");
+    clerk.run("account set A --email ada@example.com");
+    clerk.run("account advance A --day 2025-11-01 --amount 10 --currency EUR");
+    clerk.run("issuer set Works --address 'Mill Lane'");
     clerk.write("past.csv", "meter,time,energy [kWh]\nflat,2025-09-01,4390\n");
     clerk.run("billing import readings past.csv --reason 'the former system'");
     clerk.write("weather.csv", "day,temperature\n2025-11-01,3.5\n");

@@ -125,6 +125,10 @@ async fn a_buildings_costs_are_shared_to_the_cent() {
 
     failed_devices_are_estimated(clerk);
     clerk.run("billing draft 1");
+    clerk.run("meter set b-1 labels.rating_factor=1");
+    office.until("SELECT COUNT(*) FROM meter WHERE name = 'b-1' AND labels LIKE '%rating_factor%'").await;
+    clerk.is_refused("billing issue 1 --yes", "draft it again");
+    clerk.run("billing draft 1");
     clerk.run("billing issue 1 --yes");
     assert_eq!(pick(&clerk.json("billing show 1"), "totals/amounts/EUR totals/heat_kwh"), "9600.00|60000");
     clerk.run("billing export 1 b.html --account B1");
@@ -156,7 +160,59 @@ fn failed_devices_are_estimated(clerk: &Clerk) {
         clerk.run(&format!("billing settle 1 {meter} --failed --reason broken"));
     }
     assert_eq!(first(clerk), ["1260.00", "708.75", "708.75", "2362.50"]);
+    clerk.run("billing export 1 a.html --account A");
+    assert!(clerk.read("a.html").contains("mean per m²: 53.333333 × 50"));
     for edit in clerk.list("billing edits --limit 2", "edits", "id") {
         clerk.run(&format!("billing withdraw {edit} --yes --reason undone"));
     }
+}
+
+#[tokio::test]
+async fn valves_share_a_buildings_heat_by_open_time_and_area() {
+    let valves = ["A", "B", "C"].map(|flat| format!("{flat},Elm,3,{flat},measures=open-time"));
+    let Some(office) = Office::open(&[&[METERS[0].to_owned()], &valves[..]].concat()).await else { return };
+    let clerk = &office.admin;
+    let readings = "meter,day,energy [kWh],开启时间 [h]\nmain,2025-01-01,500,\nmain,2026-01-01,1500,\n\
+        A,2025-01-01,,10\nA,2026-01-01,,110\nB,2025-01-01,,0\nB,2026-01-01,,50\nC,2025-01-01,,7\nC,2026-01-01,,32\n";
+    for (kind, text) in [("households", &*HOUSEHOLDS.replace("Elm,3,B,2025-04-01,B2,\n", "")), ("readings", readings)] {
+        clerk.write("file.csv", text);
+        clerk.run(&format!("billing import {kind} file.csv --reason 'reading cards'"));
+    }
+    clerk.run(
+        "tariff set all --from 2025-01-01 --currency CNY --heat-price 0.21 --area-price 12 --per year --preset china",
+    );
+    clerk.run(&format!("billing draft {YEAR}"));
+    assert_eq!(charges(clerk), ["100.00 600.00", "70.00 840.00", "40.00 960.00"], "{}", clerk.run("billing rows 1"));
+}
+
+/// A run takes an allocator by its months, and a report by its days.
+#[tokio::test]
+async fn the_months_of_an_allocator_give_the_same_rows_as_its_days() {
+    let names = ["even", "spike", "jump", "silent"];
+    let Some(office) = Office::open(&names.map(|name| format!("{name},Elm,3,{name},"))).await else { return };
+    for name in names {
+        let reading = |nth: i64| {
+            let day = jiff::civil::date(2025, 10, 1) + jiff::Span::new().days(nth);
+            let more = if name == "spike" && nth == 45 || name == "jump" && nth >= 45 { 5_000_000 } else { 0 };
+            let units = 100_000 + 3_000 * nth + 500 * (nth % 5) + more;
+            format!("SELECT '{day} 10:00' AS at, '{{\"allocator_units\":{units}}}' AS extra")
+        };
+        let days = (0..if name == "silent" { 55 } else { 80 }).filter(|nth| nth % 3 == 0 || [31, 61].contains(nth));
+        office.sql(&format!(
+            "INSERT INTO reading (meter_id, slot, kind, read_at, node_id, line_id, epoch, quality, attempts, identity, raw, extra) \
+             SELECT meter_id, at, 1, at, 1, 1, 0, 0, 1, '71', '', extra FROM meter, ({}) days WHERE name = '{name}'",
+            Vec::from_iter(days.map(reading)).join(" UNION ALL ")
+        ));
+    }
+    office.roll_up().await;
+    let clerk = &office.admin;
+    clerk.run("tariff set shared --from 2025-01-01 --currency EUR --fixed 100 --preset china");
+    let fields = ["meter", "begin", "end", "used", "status", "remarks"];
+    let by_days = clerk.list("report bill --month 2025-11 --of allocator_units", "rows", &fields.join(" "));
+    let of_run = || clerk.list("billing rows 1", "rows", &fields.map(|field| format!("row/{field}")).join(" "));
+    // Without its days, an allocator that is not taken by its months has no amount.
+    office.sql("DELETE FROM counter_day WHERE meter_id IN (SELECT meter_id FROM meter WHERE name = 'even')");
+    clerk.run("billing draft --month 2025-11");
+    let sorted = |rows: Vec<String>| std::collections::BTreeSet::from_iter(rows);
+    assert_eq!((by_days.len(), sorted(of_run())), (4, sorted(by_days)));
 }

@@ -196,7 +196,8 @@ impl Admin {
             REQUEST_BYTES_MAX: api::cluster_server::ClusterServer<_>, api::lines_server::LinesServer<_>,
                 api::meters_server::MetersServer<_>, api::plant_server::PlantServer<_>, api::readings_server::ReadingsServer<_>,
                 api::ledger_server::LedgerServer<_>, api::reports_server::ReportsServer<_>, api::commands_server::CommandsServer<_>;
-            ACCESS_BYTES_MAX: api::heat_server::HeatServer<_>, api::access_server::AccessServer<_>,
+            ACCESS_BYTES_MAX: api::heat_server::HeatServer<_>, api::delivery_server::DeliveryServer<_>,
+                api::access_server::AccessServer<_>,
                 api::backups_server::BackupsServer<_>, api::alarms_server::AlarmsServer<_>,
                 api::database_server::DatabaseServer<_>, api::fleet_server::FleetServer<_>, api::audit_server::AuditServer<_>;
         }

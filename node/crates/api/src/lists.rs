@@ -80,7 +80,9 @@ async fn send_list<T: Listed + imports::Listed>(
         rows.extend(specs.map(|spec| lists::export_cells(&T::show(&spec), true)));
         let mut csv = CsvWriter::new(std::mem::take(&mut data));
         rows.drain(..).try_for_each(|row| csv.escaped_row(row)).map_err(|error| Status::internal(error.to_string()))?;
-        if sender.send(api::ListPart { data: csv.finish()? }).await.is_err() || names.peek().is_none() {
+        if sender.send(api::ListPart { data: csv.finish()?, ..Default::default() }).await.is_err()
+            || names.peek().is_none()
+        {
             return Ok(());
         }
     }

@@ -117,6 +117,10 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
         Entry::ChangeInventory { change: InventoryChange::AcceptLoss(_), .. } => {
             coded!(act::LossAccepted { what: state.inventory.missing_text() })
         }
+        Entry::ChangeInventory { change: InventoryChange::SwitchMail { is_on, information_from }, .. } => {
+            let month = if information_from.is_empty() { "no month" } else { information_from };
+            if *is_on { coded!(act::MailTurnedOn { month }) } else { coded!(act::MailTurnedOff) }
+        }
         // The first step of drafting a run.
         Entry::ChangeInventory { change: InventoryChange::NumberRun { .. }, .. } => return Audited::Elsewhere,
         // The first step of removing a line, and the audit log itself.

@@ -61,7 +61,9 @@ mod database_move;
 mod database_url;
 mod deprecated;
 mod dialin;
+mod endpoints;
 mod lines;
+mod mail;
 mod openid;
 #[cfg(test)]
 mod reference;
@@ -74,7 +76,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-pub use alarms::{Alarms, Email, LeastSeverity, MailEncryption, Mqtt, Webhook, WebhookFormat, name_and_address};
+pub use alarms::{Alarms, Email, LeastSeverity, Mqtt, Webhook, WebhookFormat};
 pub use archive::{Archive, ArchivePlace};
 pub use backup::Backup;
 pub use check::WrongSetting;
@@ -87,6 +89,7 @@ pub use database_move::{DatabaseMove, MoveLock, Obstacle, Pause};
 pub use database_url::database_url;
 pub use dialin::DialIn;
 pub use lines::{Backfill, Polling, Sanity, Units};
+pub use mail::{Mail, MailEncryption, MailServer, name_and_address};
 pub use openid::{OpenId, is_protected};
 use raft_store::state::level::FeatureLevel;
 pub use sections::{ChangedSetting, changed_settings};
@@ -124,6 +127,7 @@ pub struct Config {
     pub admin: Admin,
     pub access: Access,
     pub alarms: Alarms,
+    pub mail: Mail,
     pub ledger: Ledger,
     pub raft: Raft,
     pub lease: Lease,
@@ -141,6 +145,8 @@ settings! {
         data_dir: PathBuf = PathBuf::new(),
         /// The address and port on which the node serves other nodes, the web console and the API.
         listen: SocketAddr = SocketAddr::from(([127, 0, 0, 1], 7400)),
+        /// A further address and port, which serves the resident's page and nothing else.
+        residents_listen: Option<SocketAddr> = None,
         /// The `host:port` by which others reach this node, where it differs from `listen`.
         advertise: Option<String> = None,
         /// More names by which browsers reach this node, for example that of a load balancer. Its certificate has them.
@@ -203,6 +209,7 @@ impl Config {
             config.archive.read_secret()?;
             config.mysql.archive = config.archive.clone();
             config.alarms.read_secrets()?;
+            config.mail.read_password()?;
             config.backup.read_passphrase()?;
             config.access.openid.read_secret()
         };

@@ -2,6 +2,7 @@
 //!
 //! Answers go to stdout, everything else to stderr. Commands reach a cluster only through its console service.
 
+pub mod account;
 pub mod alarm;
 pub mod audit;
 pub mod authority;
@@ -23,10 +24,12 @@ pub mod fleet;
 pub mod heat;
 pub mod household;
 mod import;
+pub mod issuer;
 pub mod ledger;
 pub mod line;
 pub mod login;
 mod machines;
+pub mod mail;
 pub mod meter;
 pub mod node;
 pub mod profile;

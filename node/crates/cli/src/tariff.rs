@@ -91,6 +91,12 @@ pub struct Set {
     /// A rule in place of the preset's; an empty value turns it off. docs/guide/cost-sharing.md lists them
     #[arg(long = "rule", value_name = "NAME=VALUE", value_parser = rule, requires = "preset")]
     rules: Vec<(String, String)>,
+    /// Tax that is added to the charges; for a new rate, set the tariff again from its first day
+    #[arg(long, value_name = "PERCENT")]
+    tax: Option<String>,
+    /// Prices and costs include the tax already
+    #[arg(long, requires = "tax")]
+    tax_included: bool,
 }
 
 fn rule(text: &str) -> Result<(String, String), &'static str> {
@@ -117,6 +123,8 @@ impl From<Set> for api::Tariff {
             homes: None,
             preset: set.preset.unwrap_or_default(),
             rules: set.rules.into_iter().collect(),
+            tax_percent: set.tax.unwrap_or_default(),
+            is_tax_included: set.tax_included,
         }
     }
 }
@@ -164,13 +172,14 @@ fn tariffs_table(tariffs: &[api::Tariff]) -> String {
             Some(format!(", {part} {percent} % by use"))
         });
         let allocation = [allocation, tariff.preset.clone()].into_iter().chain(percents).collect();
-        [name, from, to, selector, homes, price(&tariff.fixed, &per), area, heat, cooling, cap, allocation]
+        let tax = with_unit(&tariff.tax_percent, if tariff.is_tax_included { "% included" } else { "%" });
+        [name, from, to, selector, homes, price(&tariff.fixed, &per), area, heat, cooling, cap, allocation, tax]
     };
-    let header = ["NAME", "FROM", "TO", "FOR", "HOMES", "FIXED", "AREA", "HEAT", "COOLING", "CAP", "ALLOCATION"];
+    let header = ["NAME", "FROM", "TO", "FOR", "HOMES", "FIXED", "AREA", "HEAT", "COOLING", "CAP", "ALLOCATION", "TAX"];
     sparse_table(
         header,
         &["HOMES"],
-        &["FOR", "HOMES", "FIXED", "AREA", "COOLING", "CAP", "ALLOCATION"],
+        &["FOR", "HOMES", "FIXED", "AREA", "COOLING", "CAP", "ALLOCATION", "TAX"],
         tariffs.iter().map(cells),
     )
 }

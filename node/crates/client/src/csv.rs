@@ -25,7 +25,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 28] = [
+pub const ADDED_FIELDS: [(&str, &str); 39] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -54,6 +54,17 @@ pub const ADDED_FIELDS: [(&str, &str); 28] = [
     ("periods", "all_quantity"),
     ("periods", "pool"),
     ("periods", "remarks"),
+    ("heat_price", "is_tax_included"),
+    ("heat_price", "tax_percent"),
+    ("statements", "last_serial"),
+    ("previous_amount", "advances"),
+    ("previous_amount", "balance"),
+    ("previous_amount", "balance_difference"),
+    ("previous_amount", "number"),
+    ("previous_amount", "previous_balance"),
+    ("previous_amount", "taxes"),
+    ("previous_amount", "total"),
+    ("statements", "device_labels"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];

@@ -9,6 +9,7 @@ use protocol::api::admin::alarms_client::AlarmsClient;
 use protocol::api::admin::billing_client::BillingClient;
 use protocol::api::admin::cluster_client::ClusterClient;
 use protocol::api::admin::commands_client::CommandsClient;
+use protocol::api::admin::delivery_client::DeliveryClient;
 use protocol::api::admin::fleet_client::FleetClient;
 use protocol::api::admin::heat_client::HeatClient;
 use protocol::api::admin::ledger_client::LedgerClient;
@@ -114,6 +115,10 @@ impl Session {
     /// Its calls take as long as the file or the run needs. A node that is gone is noticed by the keep-alive.
     pub fn billing(&self) -> BillingClient<Console> {
         BillingClient::new(self.unlimited.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
+    }
+
+    pub fn delivery(&self) -> DeliveryClient<Console> {
+        DeliveryClient::new(self.unlimited.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
     /// As with billing, a file takes as long as it needs.

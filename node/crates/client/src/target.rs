@@ -16,6 +16,7 @@ use tempfile::NamedTempFile;
 use tonic::{Response, Status, Streaming};
 
 use crate::failure::Failure;
+use crate::format::count;
 use crate::progress;
 
 #[derive(Debug)]
@@ -97,12 +98,16 @@ impl Target {
         self,
         call: impl Future<Output = Result<Response<Streaming<api::ListPart>>, Status>>,
     ) -> Result<(), Failure> {
-        let bar = progress::bar(0, "{spinner} {bytes} written, {elapsed}");
+        let bar = progress::bar(0, "{spinner} {msg}{bytes} written, {elapsed}");
         let mut parts = call.await.map_err(Failure::of_read)?.into_inner();
         let mut file = self.file()?;
         while let Some(part) = parts.message().await.map_err(Failure::of_read)? {
             file.write_all(&part.data).map_err(|error| self.write_error(&error.into()))?;
             bar.inc(part.data.len() as u64);
+            if part.total > 0 {
+                bar.set_message(format!("{} of {} letters, ", count(part.done), count(part.total)));
+            }
+            part.warnings.iter().for_each(|warning| bar.suspend(|| eprintln!("hearth: warning: {}", warning.message)));
         }
         self.finish()
     }
@@ -128,7 +133,8 @@ pub fn format_of(path: &Path, formats: &[&str]) -> Result<String, Failure> {
         None if path == Path::new("-") => Ok("csv".to_owned()),
         _ => {
             let (last, others) = formats.split_last().unwrap_or((&"", &[]));
-            Err(Failure::Usage(format!("{} does not end with .{} or .{last}", path.display(), others.join(", ."))))
+            let others = if others.is_empty() { String::new() } else { format!(".{} or ", others.join(", .")) };
+            Err(Failure::Usage(format!("{} does not end with {others}.{last}", path.display())))
         }
     }
 }

@@ -7,11 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use base::config::{Email, name_and_address};
+use base::smtp::{Refusal, Session};
 use mail_builder::MessageBuilder;
 use mail_builder::headers::address::Address;
 use tokio::time::Instant;
 
-use super::smtp::{Refusal, Session};
 use super::{Notice, Receipt, text};
 
 /// Notices in one mail.
@@ -38,10 +38,14 @@ pub(super) async fn send(settings: &Email, notices: &[Notice], progress: &mut Pr
             groups.entry(first).or_default().push(to);
         }
     }
-    let (mut session, mut refused, mut answer) = (Session::open(settings, &from).await?, Vec::new(), String::new());
+    let (mut session, mut refused, mut answer) =
+        (Session::open(settings.mail_server(), &from).await?, Vec::new(), String::new());
     for (first, to) in groups {
         let notices = notices.get(first..).unwrap_or_default();
         let delivery = session.send(&from, &to, &message(settings, notices)?).await?;
+        if let Some(Refusal { text, .. }) = delivery.rejected {
+            return Err(format!("the server refuses the message: {text}"));
+        }
         for to in delivery.accepted {
             progress.delivered.extend(notices.iter().map(|notice| (to.clone(), notice.id())));
             progress.since.get_or_insert_with(Instant::now);

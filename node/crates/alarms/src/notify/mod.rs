@@ -12,7 +12,6 @@
 mod chat;
 mod email;
 mod mqtt;
-mod smtp;
 mod text;
 mod webhook;
 

@@ -97,17 +97,23 @@ impl Admin {
     ) -> Result<(), Status> {
         let calculator = self.calculator_of(&mut store, &run).await?;
         let draft = Draft::new(&mut store, calculator, &run).await.map_err(failed)?;
-        let (mut last, sender) = (api::DraftProgress { id: run.id, ..Default::default() }, &sender);
-        let report = |phase: &str, done, total| {
-            (last.phase, last.done, last.total) = (phase.to_owned(), done as u64, total as u64);
-            let progress = last.clone();
-            // A client that is gone ends this task.
-            async move {
-                let _ = sender.send(progress).await;
-            }
+        let (mut second, id, sender) = (self.billing_store().await?, run.id, &sender);
+        let progress = move |phase: &str, done, total| api::DraftProgress {
+            id,
+            phase: phase.to_owned(),
+            done: done as u64,
+            total: total as u64,
+            run: None,
         };
-        runs::calculate(&mut store, &draft, &mut run, report).await.map_err(run_failed)?;
-        let _ = sender.send(api::DraftProgress { run: Some(run.into()), phase: "buildings".to_owned(), ..last }).await;
+        // A client that is gone ends this task.
+        let report = |phase, done, total| async move {
+            let _ = sender.send(progress(phase, done, total)).await;
+        };
+        let buildings =
+            runs::calculate([&mut *store, &mut *second], &draft, &mut run, report).await.map_err(run_failed)?;
+        let _ = sender
+            .send(api::DraftProgress { run: Some(run.into()), ..progress("buildings", buildings, buildings) })
+            .await;
         Ok(())
     }
 

@@ -1,16 +1,17 @@
 //! A run as a file: a workbook, a CSV table, or printable statements. It is read page by page, so its size does not matter.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::io::Seek as _;
 use std::sync::Arc;
 
-use billing::{Counter, Days, Decimal, Item, Row, Run, RunRow, Statement, Unit};
-use consumption::bills::{Comparison, comparisons};
-use lists::billing_export::Language;
-use lists::billing_export::pages::{self, Earlier, Pages, Printed};
+use billing::{Row, Run, RunRow, Statement, Unit};
+use delivery::files::{self, LetterFile};
+use delivery::letters::Letters;
+use documents::Language;
 use lists::billing_export::tables::{self, RunTable};
 use lists::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
 use lists::sheet::{Cell, XlsxWriter};
+use mysql::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -23,18 +24,22 @@ use crate::{Admin, run_blocking};
 
 const PAGE_ROWS: u32 = 500;
 const PART_BYTES: usize = 256 << 10;
-const PARTS_QUEUED: usize = 4;
-/// The average of fewer homes would tell what a neighbour uses.
-const AVERAGE_HOMES_MIN: u32 = 3;
+pub(super) const PARTS_QUEUED: usize = 4;
 
 #[derive(Debug, Clone, Copy)]
 enum Format {
     Xlsx,
     Csv,
-    Html,
+    Letters(files::Format),
 }
 
-const FORMATS: [(&str, Format); 3] = [("xlsx", Format::Xlsx), ("csv", Format::Csv), ("html", Format::Html)];
+const FORMATS: [(&str, Format); 5] = [
+    ("xlsx", Format::Xlsx),
+    ("csv", Format::Csv),
+    ("html", Format::Letters(files::Format::Html)),
+    ("pdf", Format::Letters(files::Format::Pdf)),
+    ("zip", Format::Letters(files::Format::Zip)),
+];
 
 struct Export {
     admin: Admin,
@@ -66,6 +71,7 @@ impl Admin {
         let table = billing::choice("table", &request.table, &RunTable::ALL).map_err(Message::invalid_argument)?;
         let language =
             billing::choice("language", &request.language, &Language::ALL).map_err(Message::invalid_argument)?;
+        let language = (!request.language.is_empty()).then_some(language);
         let permit = self.export_permit()?;
         self.require_whole_database()?;
         let mut store = self.billing_store().await?;
@@ -85,7 +91,7 @@ impl Admin {
             match format {
                 Format::Xlsx => export.workbook().await,
                 Format::Csv => export.csv(table, request.byte_order_mark).await,
-                Format::Html => export.pages(language).await,
+                Format::Letters(format) => export.letters(format, language).await,
             }
         }))
     }
@@ -93,11 +99,7 @@ impl Admin {
 
 impl Export {
     async fn send(&mut self, data: &[u8]) -> Result<(), Status> {
-        for part in data.chunks(PART_BYTES) {
-            let sent = self.sender.send(api::ListPart { data: part.to_vec() }).await;
-            sent.map_err(|_| Status::cancelled("the client has gone"))?;
-        }
-        Ok(())
+        send(&self.sender, api::ListPart { data: data.to_vec(), ..Default::default() }).await
     }
 
     /// The next ones; `None` at the end.
@@ -197,45 +199,53 @@ impl Export {
         Ok(())
     }
 
-    async fn pages(&mut self, language: Language) -> Result<(), Status> {
-        let pages = Pages { run: self.run.clone().into(), language, zone: self.admin.time_zone() };
-        let calculator = self.admin.calculator_of(&mut self.store, &self.run).await?;
-        let daily = self.store.average_heat(self.run.id, AVERAGE_HOMES_MIN).await.map_err(failed)?;
-        let mut position = Position::default();
-        self.send(pages.begin().as_bytes()).await?;
-        while let Some(statements) = self.statements(&mut position).await? {
-            let mut by_meter = HashMap::<u64, Vec<Row>>::new();
-            for RunRow { row, .. } in self.rows_of(&statements).await? {
-                by_meter.entry(row.meter_id).or_default().push(row);
-            }
-            let compared = comparisons(&mut self.store, &calculator, &statements, daily).await.map_err(failed)?;
-            let page = |(statement, compared): (Statement, Comparison)| {
-                let rows = statement.meter_ids.iter().filter_map(|meter| by_meter.get(meter)).flatten();
-
-                pages.page(&Printed {
-                    rows: rows.filter(|row| statement.rests_on(row)).map(|row| as_displayed(row, &statement)).collect(),
-                    period_before: earlier(calculator.period.before(), compared.period_before),
-                    year_before: earlier(calculator.period.a_year_earlier(), compared.year_before),
-                    average_kwh: compared.average_home.filter(|_| statement.place.is_home()),
-                    statement: statement.message(),
-                })
-            };
-            let html: String = statements.into_iter().zip(compared).map(page).collect();
-            self.send(html.as_bytes()).await?;
-        }
-
-        self.send(pages::END.as_bytes()).await
+    async fn letters(&mut self, format: files::Format, language: Option<Language>) -> Result<(), Status> {
+        let mut letters =
+            Letters::of_run(&self.admin.delivery_plant(), &mut self.store, &self.run).await.map_err(failed)?;
+        letters.language = language;
+        let keys = match self.named.take() {
+            Some(named) => named.into_iter().map(|statement| statement.key).collect(),
+            None => self.store.statement_keys(self.run.id).await.map_err(failed)?,
+        };
+        send_letters(&mut self.store, &letters, &keys, format, &self.sender).await
     }
 }
 
-/// In the unit of the meter's display, or else in that of the price.
-fn as_displayed(row: &Row, statement: &Statement) -> api::BillRow {
-    let priced = statement.charges.iter().find(|charge| matches!(charge.item, Item::Heat | Item::Cooling));
-    let priced = priced.filter(|charge| !charge.unit.ends_with("Wh"));
-    let priced = priced.and_then(|charge| Unit::named(&charge.unit, Counter::Energy).ok());
-    row.message(row.register_unit.or(priced).unwrap_or(Unit::KWH))
+/// Its `data` is cut into parts of a size that every client takes.
+async fn send(sender: &StreamSender<api::ListPart>, mut last: api::ListPart) -> Result<(), Status> {
+    let data = std::mem::take(&mut last.data);
+    let part =
+        |data: &[u8]| api::ListPart { data: data.to_vec(), done: last.done, total: last.total, warnings: Vec::new() };
+    let mut parts = Vec::from_iter(data.chunks(PART_BYTES).map(part));
+    parts.extend((!last.warnings.is_empty()).then_some(last));
+    for part in parts {
+        sender.send(part).await.map_err(|_| Status::cancelled("the client has gone"))?;
+    }
+    Ok(())
 }
 
-fn earlier(period: Days, heat_kwh: Option<Decimal>) -> Option<Earlier> {
-    Some(Earlier { from: period.from.to_string(), to: period.to.to_string(), heat_kwh: heat_kwh? })
+/// The next letters are read while the last ones are written.
+pub(super) async fn send_letters(
+    store: &mut BillingStore,
+    letters: &Letters,
+    keys: &[String],
+    format: files::Format,
+    sender: &StreamSender<api::ListPart>,
+) -> Result<(), Status> {
+    let (mut pages, total, mut done) = (keys.chunks(PAGE_ROWS as usize), keys.len() as u64, 0);
+    let mut page = letters.with_keys(store, pages.next().unwrap_or_default()).await.map_err(failed)?;
+    let mut file = LetterFile::new(format, page.first()).map_err(unwritten)?;
+    while done < total {
+        let write = run_blocking(move || Ok((file.add(&page).map_err(unwritten)?, file)));
+        let read = async {
+            let Some(keys) = pages.next() else { return Ok(Vec::new()) };
+            letters.with_keys(store, keys).await.map_err(failed)
+        };
+        let data;
+        ((data, file), page) = tokio::try_join!(write, read)?;
+        done = total.min(done + u64::from(PAGE_ROWS));
+        send(sender, api::ListPart { data, done, total, warnings: Vec::new() }).await?;
+    }
+    let (data, warnings) = run_blocking(move || file.finish().map_err(unwritten)).await?;
+    send(sender, api::ListPart { data, done, total, warnings: warnings.into_iter().map(Into::into).collect() }).await
 }

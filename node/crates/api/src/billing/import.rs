@@ -1,4 +1,4 @@
-//! Imports a file of past readings, households, costs or outdoor temperatures: all of it in one transaction, or nothing.
+//! Imports a file of billing: all of it in one transaction, or nothing.
 
 use std::cell::{Cell, OnceCell};
 
@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use lists::billing_import::readings::{Defaults, History};
 use lists::billing_import::weather::Scale;
-use lists::billing_import::{Import, Options, costs, decimal_mark, households, readings, weather};
+use lists::billing_import::{Import, Options, accounts, advances, costs, decimal_mark, households, readings, weather};
 use lists::table::{Choices, shortened};
 use mysql::{Change, ImportedReading, Request};
 use protocol::api::admin as api;
@@ -34,14 +34,18 @@ const REMOVED_METERS_MAX: u32 = 1_000;
 enum Kind {
     Readings,
     Households,
+    Accounts,
     Costs,
+    Advances,
     Weather,
 }
 
-const KINDS: [(&str, Kind); 4] = [
+const KINDS: [(&str, Kind); 6] = [
     ("readings", Kind::Readings),
     ("households", Kind::Households),
+    ("accounts", Kind::Accounts),
     ("costs", Kind::Costs),
+    ("advances", Kind::Advances),
     ("weather", Kind::Weather),
 ];
 
@@ -89,6 +93,8 @@ impl Admin {
             Kind::Readings => self.import_readings(upload, &request).await,
             Kind::Households => self.import_households(upload, &request).await,
             Kind::Costs => self.import_costs(upload, &request).await,
+            Kind::Accounts => self.import_accounts(upload, &request).await,
+            Kind::Advances => self.import_advances(upload, &request).await,
             Kind::Weather => self.import_weather(upload, &request).await,
         }
     }
@@ -222,6 +228,71 @@ impl Admin {
         store.begin().await.map_err(failed)?;
         for batch in items.chunks(BATCH_ROWS) {
             store.add_cost_entries(batch, false, &self.author()).await.map_err(failed)?;
+        }
+        self.record_and_commit(&mut store, act(request, reply.rows)).await?;
+        Ok(reply)
+    }
+
+    /// For a file whose rows name accounts.
+    async fn read_of_accounts<T: Send + 'static>(
+        &self,
+        upload: Upload,
+        read: fn(&[u8], &Options, accounts::Lookup<'_>) -> Import<T>,
+    ) -> Result<(Import<T>, SemaphorePermit<'static>), Status> {
+        let (admin, runtime) = (self.clone(), Handle::current());
+        let read = move |bytes: &[u8], options: &Options| {
+            let failure = OnceCell::new();
+            let lookup = |numbers: &[&str]| {
+                let found = async { admin.visible_accounts(&mut *admin.delivery_store().await?, numbers).await };
+                runtime.block_on(found).map_err(|error| failure.set(error)).unwrap_or_default()
+            };
+            let import = read(bytes, options, &lookup);
+            failure.into_inner().map_or(Ok(import), Err)
+        };
+        upload.read(read).await
+    }
+
+    async fn import_accounts(
+        &self,
+        upload: Upload,
+        request: &api::ImportFileRequest,
+    ) -> Result<api::ImportFileReply, Status> {
+        let (Import { items, report }, _permit) = self.read_of_accounts(upload, accounts::read).await?;
+        let reply = report.reply(items.len());
+        if request.dry_run || reply.error_count > 0 {
+            return Ok(reply);
+        }
+        let mut store = self.delivery_store().await?;
+        store.begin_change().await.map_err(failed)?;
+        for batch in items.chunks(BATCH_ROWS) {
+            let numbers = Vec::from_iter(batch.iter().map(|item| item.account.as_str()));
+            let (mut stored, mut contacts) = (store.contacts(&numbers).await.map_err(failed)?, Vec::new());
+            for (number, item) in numbers.into_iter().zip(batch) {
+                contacts.push((
+                    number,
+                    stored.remove(number).unwrap_or_default().changed(item).map_err(Message::invalid_argument)?,
+                ));
+            }
+            store.set_contacts(&contacts).await.map_err(failed)?;
+        }
+        self.record_and_commit(&mut store, act(request, reply.rows)).await?;
+        Ok(reply)
+    }
+
+    async fn import_advances(
+        &self,
+        upload: Upload,
+        request: &api::ImportFileRequest,
+    ) -> Result<api::ImportFileReply, Status> {
+        let (Import { items, report }, _permit) = self.read_of_accounts(upload, advances::read).await?;
+        let reply = report.reply(items.len());
+        if request.dry_run || reply.error_count > 0 {
+            return Ok(reply);
+        }
+        let mut store = self.delivery_store().await?;
+        store.begin().await.map_err(failed)?;
+        for batch in items.chunks(BATCH_ROWS) {
+            store.add_advances(batch, &self.author()).await.map_err(failed)?;
         }
         self.record_and_commit(&mut store, act(request, reply.rows)).await?;
         Ok(reply)

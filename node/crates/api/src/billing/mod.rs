@@ -6,14 +6,18 @@
 //!
 //! So no change takes effect without its entry. An error on the way drops the connection, and with it the transaction.
 
+mod accounts;
 mod commit;
 mod costs;
+mod delivery;
 mod drafting;
 mod edits;
 mod explain;
 mod export;
 mod households;
 mod import;
+mod issuers;
+mod mailings;
 mod runs;
 mod shared;
 mod tariffs;
@@ -43,6 +47,8 @@ impl Billing for Admin {
         set_cost(api::Cost) -> api::Cost = add_cost;
         remove_cost(api::RemoveCostRequest) -> api::Cost = drop_cost;
         list_costs(api::ListCostsRequest) -> api::ListCostsReply = costs;
+        set_advance(api::Advance) -> api::Advance = add_advance;
+        list_advances(api::ListAdvancesRequest) -> api::ListAdvancesReply = advances;
         draft_run(api::DraftRunRequest) -> Self::DraftRunStream = start_draft;
         list_runs(api::ListRunsRequest) -> api::ListRunsReply = runs;
         get_run(api::RunRequest) -> api::Run = one_run;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use base::clock::cluster_now;
 use billing::Days;
+use consumption::RunError;
 use consumption::bills::Calculator;
-use consumption::runs::RunError;
 use jiff::civil::Date;
 use mysql::{Author, BillingStore, DatabaseError, Page, PlantZone};
 use protocol::coded;
@@ -103,6 +103,21 @@ impl Admin {
     pub(super) fn require_cost_sharing(&self) -> Result<(), Status> {
         let required = self.cluster.state().state.level.require(FeatureLevel::INVENTORY, "sharing costs");
         required.map_err(|refused| refused.message().failed_precondition())
+    }
+
+    /// Its tables wait for the same level, and nodes of an earlier release would leave out taxes and advances.
+    pub(super) async fn delivery_store(&self) -> Result<Store, Status> {
+        self.require_delivery()?;
+        self.billing_store().await
+    }
+
+    pub(super) fn require_delivery(&self) -> Result<(), Status> {
+        let required = self.cluster.state().state.level.require(FeatureLevel::INVENTORY, "sending statements");
+        required.map_err(|refused| refused.message().failed_precondition())
+    }
+
+    pub(super) fn delivery_plant(&self) -> delivery::Plant {
+        delivery::Plant { cluster: self.cluster.clone(), config: Arc::clone(&self.config) }
     }
 
     pub(crate) fn zone(&self) -> PlantZone {

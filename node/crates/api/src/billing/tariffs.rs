@@ -43,9 +43,14 @@ impl Admin {
             homes: _,
             preset,
             rules,
+            tax_percent,
+            is_tax_included,
         } = &tariff.message;
         if tariff.shares_costs() {
             self.require_cost_sharing()?;
+        }
+        if tariff.tax.is_some() {
+            self.require_delivery()?;
         }
         let values = [
             ("to", to),
@@ -60,6 +65,7 @@ impl Admin {
             ("cap", cap),
             ("allocation", allocation),
             ("preset", preset),
+            (if *is_tax_included { "included tax" } else { "tax" }, tax_percent),
         ];
         let rules: BTreeMap<_, _> = rules.iter().map(|(name, value)| (name.as_str(), value)).collect();
         let values = values.into_iter().chain(rules);

@@ -1,6 +1,6 @@
 //! Findings as a file for those who go on site.
 
-use lists::billing_export::Language;
+use lists::work_list::Language;
 use lists::work_list::{self, Format};
 use mysql::Page;
 use protocol::api::admin as api;
@@ -33,7 +33,7 @@ impl Admin {
         let file = run_blocking(move || work_list::file(&rows, language, format).map_err(unwritten)).await?;
         Ok(self.stream(Some(permit), PARTS_QUEUED, self.config.admin.export_patience, async move |sender| {
             for part in file.chunks(PART_BYTES) {
-                let sent = sender.send(api::ListPart { data: part.to_vec() }).await;
+                let sent = sender.send(api::ListPart { data: part.to_vec(), ..Default::default() }).await;
                 sent.map_err(|_| Status::cancelled("the client has gone"))?;
             }
             Ok(())

@@ -8,6 +8,8 @@ use sha2::{Digest as _, Sha256};
 use url::Url;
 
 use super::check::WrongSetting;
+use super::endpoints::{http_address, unprotected};
+use super::mail::{ADDRESS_REMEDY, MailEncryption, MailServer, mail_server, name_and_address};
 use super::openid::is_protected;
 use super::storage::Password;
 
@@ -20,17 +22,6 @@ const FINGERPRINT_BYTES: usize = 8;
 pub enum LeastSeverity {
     Warning,
     Critical,
-}
-
-/// How a mail server is spoken to.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum MailEncryption {
-    /// From the first byte on; mostly port 465.
-    Tls,
-    /// After a first greeting; mostly port 587.
-    Starttls,
-    None,
 }
 
 /// The body that a webhook gets.
@@ -202,17 +193,7 @@ impl Alarms {
     }
 }
 
-fn http_address(key: &'static str, address: &str) -> Result<Url, WrongSetting> {
-    let is_http = |url: &Url| url.has_host() && matches!(url.scheme(), "https" | "http");
-    let remedy = "has to be an address such as https://server.example.com/path";
-    Url::parse(address).ok().filter(is_http).ok_or_else(|| WrongSetting::new(key, address, remedy))
-}
-
-/// A password may go only where nobody can read it on the way.
-fn unprotected(key: &'static str, path: &Option<PathBuf>, remedy: &str) -> WrongSetting {
-    let path = path.as_ref().map(|path| path.display().to_string()).unwrap_or_default();
-    WrongSetting::new(key, path, format!("would be sent without encryption: {remedy}"))
-}
+mail_server!(Email, "alarms.email");
 
 impl Webhook {
     /// The format that is set, or that of the chat service which the address belongs to.
@@ -243,63 +224,17 @@ impl Webhook {
     }
 }
 
-/// The name, which may be empty, and the address of `Duty <duty@example.com>`.
-pub fn name_and_address(text: &str) -> Option<(&str, lettre::Address)> {
-    let (name, address) = match text.trim().strip_suffix('>') {
-        Some(text) => text.rsplit_once('<')?,
-        None => ("", text.trim()),
-    };
-    Some((name.trim().trim_matches('"'), address.parse().ok()?))
-}
-
 impl Email {
-    /// Host and port of the server.
-    pub fn host_and_port(&self) -> Option<(&str, u16)> {
-        let (host, port) = self.server.as_ref()?.rsplit_once(':')?;
-        (!host.is_empty()).then_some((host.trim_matches(['[', ']']), port.parse().ok()?))
-    }
-
     fn check(&self) -> Result<(), WrongSetting> {
-        let Some(server) = &self.server else { return Ok(()) };
-        let Some((host, _)) = self.host_and_port() else {
-            return Err(WrongSetting::new(
-                "alarms.email.server",
-                server,
-                "has to be host:port, such as mail.example.com:587",
-            ));
-        };
-        let is_address = |address: &str| name_and_address(address).is_some();
-        let remedy = "has to be an address such as hearth@example.com";
-        if !is_address(&self.from) {
-            return Err(WrongSetting::new("alarms.email.from", format!("\"{}\"", self.from), remedy));
+        self.mail_server().check()?;
+        if self.server.is_none() {
+            return Ok(());
         }
         if self.to.is_empty() {
             return Err(WrongSetting::new("alarms.email.to", "[]", "has to name who gets the mails"));
         }
-        if let Some(wrong) = self.to.iter().find(|address| !is_address(address)) {
-            return Err(WrongSetting::new("alarms.email.to", format!("\"{wrong}\""), remedy));
-        }
-        let is_name = |name: &String| {
-            !name.is_empty() && name.bytes().all(|c| c.is_ascii_alphanumeric() || b".-[]:".contains(&c))
-        };
-        if let Some(name) = self.hello_name.as_ref().filter(|name| !is_name(name)) {
-            let remedy = "has to be a host name such as hearth.example.com";
-            return Err(WrongSetting::new("alarms.email.hello_name", format!("{name:?}"), remedy));
-        }
-        if self.user.is_some() != self.password_file.is_some() {
-            let user = self.user.as_deref().unwrap_or("nobody");
-            return Err(WrongSetting::new(
-                "alarms.email.user",
-                user,
-                "and alarms.email.password_file need one another",
-            ));
-        }
-        let is_here = ["localhost", "127.0.0.1", "::1"].contains(&host);
-        if self.user.is_some() && self.encryption == MailEncryption::None && !is_here {
-            let remedy = "let alarms.email.encryption be \"starttls\" or \"tls\"";
-            return Err(unprotected("alarms.email.password_file", &self.password_file, remedy));
-        }
-        Ok(())
+        let wrong = self.to.iter().find(|address| name_and_address(address).is_none());
+        wrong.map_or(Ok(()), |wrong| Err(WrongSetting::new("alarms.email.to", format!("\"{wrong}\""), ADDRESS_REMEDY)))
     }
 }
 

@@ -61,6 +61,7 @@ impl Config {
         }
         self.access.openid.check()?;
         self.alarms.check()?;
+        self.mail.check()?;
         self.cloud.check()?;
         at_least_one("admin.import_rows", self.admin.import_rows)?;
         at_least_one("admin.policies", self.admin.policies)?;

@@ -2,7 +2,7 @@
 
 use super::{
     Access, Admin, Alarms, Archive, Assigner, Backfill, Backup, Cloud, Commands, Config, DialIn, Email, Lease, Ledger,
-    Membership, Mqtt, Mysql, Node, OpenId, Polling, Raft, Sanity, Spool, Survey, Trace, Units, Webhook,
+    Mail, Membership, Mqtt, Mysql, Node, OpenId, Polling, Raft, Sanity, Spool, Survey, Trace, Units, Webhook,
     without_passwords,
 };
 
@@ -43,6 +43,7 @@ pub(super) const SECTIONS: &[Section] = &[
     section!("[alarms.webhook]", Webhook),
     section!("[alarms.email]", Email),
     section!("[alarms.mqtt]", Mqtt),
+    section!("[mail]", Mail),
     section!("[ledger]", Ledger),
     section!("[raft]", Raft),
     section!("[lease]", Lease),

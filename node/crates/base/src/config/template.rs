@@ -14,6 +14,7 @@ const HEAD: &str = "\
 /// What a setting without a default could be.
 const EXAMPLES: &[(&str, &str)] = &[
     ("node.advertise", "\"server-1.example.com:7400\""),
+    ("node.residents_listen", "\"0.0.0.0:7443\""),
     ("node.names", "[\"hearth.example.com\"]"),
     ("node.labels", "{ site = \"north\" }"),
     ("node.profiles", "\"/etc/hearth/profiles\""),
@@ -63,6 +64,13 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("alarms.mqtt.password_file", "\"/etc/hearth/mqtt-password\""),
     ("alarms.mqtt.client_id", "\"hearth\""),
     ("alarms.mqtt.authority_file", "\"/etc/hearth/company-ca.pem\""),
+    ("mail.server", "\"mail.example.com:587\""),
+    ("mail.user", "\"hearth\""),
+    ("mail.password_file", "\"/etc/hearth/mail-password\""),
+    ("mail.from", "\"Heating <heating@example.com>\""),
+    ("mail.hello_name", "\"hearth.example.com\""),
+    ("mail.authority_file", "\"/etc/hearth/company-ca.pem\""),
+    ("mail.page_url", "\"https://heating.example.com\""),
     ("polling.source", "\"10.0.0.1\""),
     ("dialin.listen", "\"0.0.0.0:7500\""),
     ("sanity.meter_zone", "\"Asia/Shanghai\""),

@@ -11,6 +11,8 @@ use crate::completion;
 pub const COUNTERS: [&str; 5] = ["energy", "cooling_energy", "volume", "allocator_units", "open_time"];
 /// In which energy is shown and priced.
 pub const UNITS: [&str; 4] = ["kWh", "MWh", "GJ", "Gcal"];
+/// Of letters.
+pub const LANGUAGES: [&str; 3] = ["en", "zh", "de"];
 
 /// Of a run or an edit. In a request, 0 would mean none.
 pub fn number() -> RangedU64ValueParser {

@@ -8,8 +8,8 @@ use client::json;
 use client::output::{Out, table};
 use client::session::Session;
 use client::time::{Zone, parse_moment};
-use lists::billing_export::Language;
-use lists::billing_export::sharing::steps;
+use documents::Language;
+use documents::sharing::steps;
 use protocol::api::admin as api;
 
 use super::args::{self, COUNTERS, Period, UNITS};
@@ -148,10 +148,20 @@ fn statement_text(statement: &api::Statement) -> String {
         statement.charges.iter().flat_map(|charge| charge.remarks.iter().map(|remark| (&charge.item, remark)));
     lines.extend(remarks.map(|(item, remark)| format!("{item}: {}", remark.text)));
     lines.push(named("amount", &with_unit(&statement.amount, currency)));
+    for api::Tax { percent, net, tax, is_included, .. } in &statement.taxes {
+        lines.push(format!("{}tax {net} x {percent} % = {tax}", if *is_included { "included " } else { "" }));
+    }
+    if statement.balance != statement.amount {
+        let sums = [("total", &statement.total), ("advances", &statement.advances), ("balance", &statement.balance)];
+        lines.extend(sums.map(|(name, amount)| named(name, &with_unit(amount, currency))));
+    }
     if statement.changed {
         let both = |kwh: &str, amount: &str| listed(&[&with_unit(kwh, "kWh"), &with_unit(amount, currency)]);
         lines.push(named("before", &both(&statement.previous_heat_kwh, &statement.previous_amount)));
         lines.push(named("difference", &both(&signed(&statement.heat_difference_kwh), &signed(&statement.difference))));
+    }
+    if statement.balance_difference != statement.difference {
+        lines.push(named("difference of the balance", &with_unit(&signed(&statement.balance_difference), currency)));
     }
     lines.extend(statement.problems.iter().map(|problem| format!("problem: {}", problem.text)));
     lines.retain(|line| !line.is_empty());

@@ -11,26 +11,27 @@ use protocol::api::admin as api;
 use super::args;
 
 pub const AFTER_HELP: &str = "\
-An XLSX file has sheets of statements, charges, rows and balances; a CSV file has one of these. An HTML file has a page for each
-statement, to be printed from a browser.
+An XLSX file has sheets of statements, charges, rows and balances; a CSV file has one of these. A PDF file has all statements for a
+print shop, each from the front of a sheet; a ZIP file has a PDF file for each. An HTML file has the same, for a browser.
 
 Examples:
   hearth billing export 7 november.xlsx
   hearth billing export 7 charges.csv --table charges
-  hearth billing export 7 statements.html --language zh
-  hearth billing export 7 ada.html --account A-1001";
+  hearth billing export 7 statements.pdf --language de
+  hearth billing export 7 statements.zip
+  hearth billing export 7 ada.pdf --account A-1001";
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(flatten)]
     run: args::Run,
-    /// File to write, ending with .xlsx, .csv or .html; - for CSV on stdout
+    /// File to write, ending with .xlsx, .csv, .pdf, .zip or .html; - for CSV on stdout
     file: PathBuf,
     /// What a CSV file has; statements if absent
     #[arg(long, value_parser = ["statements", "charges", "rows", "balances"])]
     table: Option<String>,
-    /// Language of an HTML file; en if absent
-    #[arg(long, value_parser = ["en", "zh"])]
+    /// Language of statements; that of each account if absent
+    #[arg(long, value_parser = args::LANGUAGES)]
     language: Option<String>,
     /// Only the statements of this account
     #[arg(long, conflicts_with = "statement")]
@@ -44,13 +45,13 @@ pub struct Args {
 }
 
 pub async fn run(args: Args, session: &Session) -> Result<(), Failure> {
-    let format = format_of(&args.file, &["xlsx", "csv", "html"])?;
-    for (option, is_given, only) in
-        [("table", args.table.is_some(), "csv"), ("language", args.language.is_some(), "html")]
+    let format = format_of(&args.file, &["xlsx", "csv", "pdf", "zip", "html"])?;
+    let options =
+        [("table", args.table.is_some(), ".csv"), ("language", args.language.is_some(), ".html, .pdf or .zip")];
+    if let Some((option, _, only)) =
+        options.into_iter().find(|(_, is_given, only)| *is_given && !only.contains(&format))
     {
-        if is_given && format != only {
-            return Err(Failure::Usage(format!("--{option} is for a .{only} file: leave it out, or name such a file")));
-        }
+        return Err(Failure::Usage(format!("--{option} is for a {only} file: leave it out, or name such a file")));
     }
     let target = Target::open(&args.file, args.force)?;
     let request = api::ExportRunRequest {

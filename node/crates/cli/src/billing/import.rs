@@ -1,4 +1,4 @@
-//! `hearth billing import`: sends a file of past readings, households, costs or outdoor temperatures to the node, which reads it.
+//! `hearth billing import`: sends a file of billing to the node, which reads it.
 
 use std::path::PathBuf;
 
@@ -53,6 +53,12 @@ pub enum Command {
     /// Import accounts, names, floor areas, and the days of moving in and out
     #[command(after_long_help = AFTER_HELP)]
     Households(File),
+    /// Import the postal and e-mail addresses and the languages of accounts
+    #[command(after_long_help = AFTER_HELP)]
+    Accounts(File),
+    /// Import what accounts have paid in advance
+    #[command(after_long_help = AFTER_HELP)]
+    Advances(File),
     /// Import the costs of buildings, to be shared among their homes
     #[command(after_long_help = AFTER_HELP)]
     Costs(File),
@@ -92,6 +98,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             ("readings", "register value", file, request)
         }
         Command::Households(file) => ("households", "household", file, base),
+        Command::Accounts(file) => ("accounts", "account", file, base),
+        Command::Advances(file) => ("advances", "advance", file, base),
         Command::Costs(file) => ("costs", "cost", file, base),
         Command::Weather { file, zone, temperature_unit } => {
             ("weather", "day", file, api::ImportFileRequest { zone, temperature_unit, ..base })

@@ -30,7 +30,7 @@ A month, from draft to file:
   hearth billing issue 1
   hearth billing export 1 november.xlsx
 
-See also: hearth household, hearth tariff, hearth cost, hearth reading enter, hearth meter exchange.";
+See also: hearth household, hearth tariff, hearth cost, hearth mail, hearth reading enter, hearth meter exchange.";
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -63,10 +63,10 @@ pub enum Command {
     /// Show the charges, readings, raw telegrams and edits behind an amount
     #[command(after_long_help = explain::AFTER_HELP)]
     Explain(explain::Args),
-    /// Write a run as XLSX or CSV, or its printable statements as HTML
+    /// Write a run as XLSX or CSV, or its statements as PDF or HTML
     #[command(after_long_help = export::AFTER_HELP)]
     Export(export::Args),
-    /// Import past readings, households, costs or outdoor temperatures from a CSV file or spreadsheet
+    /// Import past readings, households, accounts, costs, advances or outdoor temperatures from a CSV file or spreadsheet
     #[command(subcommand, after_long_help = import::AFTER_HELP)]
     Import(import::Command),
     /// List edits of billing data with their authors and reasons, newest first

@@ -156,6 +156,7 @@ fn next_steps(run: &api::Run) -> Vec<String> {
         (is_draft && is_reviewed(&totals) && totals.rows > 0, format!("make it final: hearth billing issue {id}")),
         (is_draft && totals.rows == 0, format!("check period and selector; to drop it: hearth billing discard {id}")),
         (is_issued && run.corrected_by == 0, format!("write it to a file: hearth billing export {id} run-{id}.xlsx")),
+        (is_issued && run.corrected_by == 0, format!("send its statements: hearth mail send {id}")),
     ];
     steps.into_iter().filter_map(|(applies, step)| applies.then_some(step)).collect()
 }

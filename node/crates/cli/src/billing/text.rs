@@ -58,8 +58,8 @@ pub fn rows_table(rows: &[api::RunRow]) -> String {
 }
 
 pub fn statements_table(statements: &[api::Statement], is_wide: bool) -> String {
-    let numbers = ["HEAT (kWh)", "COOLING (kWh)", "AMOUNT", "HEAT DIFFERENCE", "DIFFERENCE"];
-    let [heat, cooling, amount, heat_difference, difference] = numbers;
+    let numbers = ["HEAT (kWh)", "COOLING (kWh)", "AMOUNT", "BALANCE", "HEAT DIFFERENCE", "DIFFERENCE"];
+    let [heat, cooling, amount, balance, heat_difference, difference] = numbers;
     let header = [
         "PLACE",
         "ACCOUNT",
@@ -69,11 +69,13 @@ pub fn statements_table(statements: &[api::Statement], is_wide: bool) -> String 
         heat,
         cooling,
         amount,
+        balance,
         heat_difference,
         difference,
         "STATUS",
         "PROBLEM",
         "KEY",
+        "NUMBER",
     ];
     let cells = |statement: &api::Statement| {
         let api::Statement { path, account, name, from, to, heat_kwh, status, currency, key, .. } = statement.clone();
@@ -82,10 +84,27 @@ pub fn statements_table(statements: &[api::Statement], is_wide: bool) -> String 
         let heat_difference = if_changed(&statement.heat_difference_kwh);
         let difference = with_unit(&if_changed(&statement.difference), &currency);
         let (amount, problem) = (with_unit(&statement.amount, &currency), remarks(&statement.problems));
-        let key = if is_wide { key } else { String::new() };
-        [path, account, name, from, to, heat_kwh, cooling, amount, heat_difference, difference, status, problem, key]
+        let balance = with_unit(if statement.balance == statement.amount { "" } else { &statement.balance }, &currency);
+        let [key, number] = if is_wide { [key, statement.number.clone()] } else { Default::default() };
+        [
+            path,
+            account,
+            name,
+            from,
+            to,
+            heat_kwh,
+            cooling,
+            amount,
+            balance,
+            heat_difference,
+            difference,
+            status,
+            problem,
+            key,
+            number,
+        ]
     };
-    let optional = ["NAME", cooling, amount, heat_difference, difference, "PROBLEM", "KEY"];
+    let optional = ["NAME", cooling, amount, balance, heat_difference, difference, "PROBLEM", "KEY", "NUMBER"];
     sparse_table(header, &numbers, &optional, statements.iter().map(cells))
 }
 

@@ -5,6 +5,7 @@
 //!   readings, slots, audit log   to the database                                    the crate writer
 //!   heat                         days of meters, sums of places, findings           the crate consumption
 //!   alarms                       what has been wrong for a while, and who is told   the crate alarms
+//!   letters                      monthly information, and the outbox                the crate delivery
 //!   machines                     nodes on the company's cloud                       the crate fleet
 //!
 //!   inventory                    what has to be in the database and the spools      inventory, undelivered
@@ -123,6 +124,9 @@ impl Leader {
         );
         tasks.spawn(undelivered::run(cluster(), stop()));
         tasks.spawn(HeatAnalyser::new(cluster(), status(), config()).run(stop()));
+        let plant = delivery::Plant { cluster: cluster(), config: config() };
+        tasks.spawn(delivery::Informer(plant.clone()).run(stop()));
+        tasks.spawn(delivery::Sender::new(plant).run(stop()));
         tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(membership::Membership::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(fleet::run(cluster(), status(), config(), stop()));

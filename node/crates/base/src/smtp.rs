@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use base::config::{Email, MailEncryption};
 use lettre::Address;
 use lettre::transport::smtp::Error;
 use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
@@ -10,22 +9,30 @@ use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, Certific
 use lettre::transport::smtp::commands::{Data, Mail, Rcpt, Rset};
 use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter, MailParameter};
 
+use crate::config::{MailEncryption, MailServer};
+
 const CONNECT_LIMIT: Duration = Duration::from_secs(10);
 
-pub(super) struct Session(AsyncSmtpConnection);
+pub struct Session {
+    connection: AsyncSmtpConnection,
+    /// Of the settings.
+    section: &'static str,
+}
 
 /// What became of one mail.
 #[derive(Debug, Default)]
-pub(super) struct Delivery {
+pub struct Delivery {
     pub accepted: Vec<Address>,
     pub refused: Vec<Refusal>,
+    /// The server has refused the message itself.
+    pub rejected: Option<Refusal>,
     /// The server's answer to the message.
     pub answer: String,
 }
 
 #[derive(Debug)]
-pub(super) struct Refusal {
-    /// The recipient, and the server's words.
+pub struct Refusal {
+    /// The server's words, after the recipient if they are about one.
     pub text: String,
     /// A code 4xx: the server may take it later.
     pub is_temporary: bool,
@@ -33,8 +40,9 @@ pub(super) struct Refusal {
 
 impl Session {
     /// Connects, encrypts and logs in.
-    pub(super) async fn open(settings: &Email, from: &Address) -> Result<Self, String> {
-        let (host, port) = settings.host_and_port().ok_or("alarms.email.server is not host:port")?;
+    pub async fn open(settings: MailServer<'_>, from: &Address) -> Result<Self, String> {
+        let (section, failed) = (settings.section, |error: Error| failed(settings.section, &error));
+        let (host, port) = settings.host_and_port().ok_or_else(|| format!("{section}.server is not host:port"))?;
         let hello = ClientId::Domain(settings.hello_name.clone().unwrap_or_else(|| own_name(from.domain())));
         let tls = (settings.encryption == MailEncryption::Tls).then(|| encryption(settings, host)).transpose()?;
         let connection =
@@ -43,35 +51,34 @@ impl Session {
         if settings.encryption == MailEncryption::Starttls {
             connection.starttls(encryption(settings, host)?, &hello).await.map_err(failed)?;
         }
-        if let (Some(user), Some(password)) = (&settings.user, settings.password.get()) {
+        if let (Some(user), Some(password)) = (settings.user, settings.password.get()) {
             connection
                 .auth(DEFAULT_MECHANISMS, &Credentials::new(user.clone(), password.to_owned()))
                 .await
                 .map_err(failed)?;
         }
-        Ok(Self(connection))
+        Ok(Self { connection, section })
     }
 
-    pub(super) async fn send(&mut self, from: &Address, to: &[Address], message: &[u8]) -> Result<Delivery, String> {
-        let offers = |extension| self.0.server_info().supports_feature(extension);
+    pub async fn send(&mut self, from: &Address, to: &[Address], message: &[u8]) -> Result<Delivery, String> {
+        let section = self.section;
+        let failed = |error: Error| failed(section, &error);
+        let offers = |extension| self.connection.server_info().supports_feature(extension);
         let is_ascii = to.iter().chain([from]).all(|address| address.to_string().is_ascii());
         let parameters = [
             (!is_ascii && offers(Extension::SmtpUtfEight)).then_some(MailParameter::SmtpUtfEight),
             (!message.is_ascii() && offers(Extension::EightBitMime))
                 .then_some(MailParameter::Body(MailBodyParameter::EightBitMime)),
         ];
-        self.0
+        self.connection
             .command(Mail::new(Some(from.clone()), parameters.into_iter().flatten().collect()))
             .await
             .map_err(failed)?;
         let mut delivery = Delivery::default();
         for address in to {
-            match self.0.command(Rcpt::new(address.clone(), Vec::new())).await {
+            match self.connection.command(Rcpt::new(address.clone(), Vec::new())).await {
                 Ok(_) => delivery.accepted.push(address.clone()),
-                // These are about the session, whoever the recipient is.
-                Err(error) if matches!(error.status().map(u16::from), None | Some(421 | 530)) => {
-                    return Err(failed(error));
-                }
+                Err(error) if is_of_session(&error) => return Err(failed(error)),
                 Err(error) => {
                     let text = format!("{address} ({})", words(&error));
                     delivery.refused.push(Refusal { text, is_temporary: error.is_transient() });
@@ -80,31 +87,44 @@ impl Session {
         }
         if delivery.accepted.is_empty() {
             // A server that has hung up has said all that matters.
-            let _ = self.0.command(Rset).await;
+            let _ = self.connection.command(Rset).await;
             return Ok(delivery);
         }
-        self.0.command(Data).await.map_err(failed)?;
-        let answer = self.0.message(message).await.map_err(failed)?;
-        delivery.answer = format!("{} {}", answer.code(), answer.first_line().unwrap_or_default().escape_debug());
+        self.connection.command(Data).await.map_err(failed)?;
+        match self.connection.message(message).await {
+            Ok(answer) => {
+                delivery.answer =
+                    format!("{} {}", answer.code(), answer.first_line().unwrap_or_default().escape_debug());
+            }
+            Err(error) if is_of_session(&error) => return Err(failed(error)),
+            Err(error) => {
+                delivery.accepted.clear();
+                delivery.rejected = Some(Refusal { is_temporary: error.is_transient(), text: words(&error) });
+            }
+        }
         Ok(delivery)
     }
 
     /// What was accepted stays so, whatever happens now.
-    pub(super) async fn close(mut self) {
-        self.0.abort().await;
+    pub async fn close(mut self) {
+        self.connection.abort().await;
     }
 }
 
-#[expect(clippy::needless_pass_by_value, reason = "for map_err")]
-fn failed(error: Error) -> String {
-    let text = words(&error);
-    let remedy = match error.status().map(u16::from) {
-        Some(530 | 534 | 535 | 538) => ": correct alarms.email.user and password_file",
-        Some(550..=553) => ": correct alarms.email.from, or hello_name",
-        _ if error.is_tls() || text.contains("certificate") => ": correct alarms.email.encryption, or authority_file",
-        _ => "",
+/// Whether it would be the same for any recipient and message.
+fn is_of_session(error: &Error) -> bool {
+    matches!(error.status().map(u16::from), None | Some(421 | 530))
+}
+
+fn failed(section: &str, error: &Error) -> String {
+    let text = words(error);
+    let settings = match error.status().map(u16::from) {
+        Some(530 | 534 | 535 | 538) => "user and password_file",
+        Some(550..=553) => "from, or hello_name",
+        _ if error.is_tls() || text.contains("certificate") => "encryption, or authority_file",
+        _ => return text,
     };
-    format!("{text}{remedy}")
+    format!("{text}: correct {section}.{settings}")
 }
 
 /// Each error of the library has the text of its cause in its own.
@@ -114,11 +134,12 @@ fn words(error: &Error) -> String {
     error.status().map_or_else(|| cause.clone(), |code| format!("{code} {cause}"))
 }
 
-fn encryption(settings: &Email, host: &str) -> Result<TlsParameters, String> {
+fn encryption(settings: MailServer<'_>, host: &str) -> Result<TlsParameters, String> {
     let mut parameters = TlsParameters::builder(host.to_owned());
-    if let Some(path) = &settings.authority_file {
-        let wrong =
-            |error: &dyn std::fmt::Display| format!("{}: {error}: correct alarms.email.authority_file", path.display());
+    if let Some(path) = settings.authority_file {
+        let wrong = |error: &dyn std::fmt::Display| {
+            format!("{}: {error}: correct {}.authority_file", path.display(), settings.section)
+        };
         let text = std::fs::read(path).map_err(|error| wrong(&error))?;
         parameters = parameters.certificate_store(CertificateStore::None);
         parameters = parameters.add_root_certificate(Certificate::from_pem(&text).map_err(|error| wrong(&error))?);

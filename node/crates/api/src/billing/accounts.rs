@@ -1,0 +1,125 @@
+//! The contacts, links and advances of accounts. A user with an area has the accounts whose homes are all within it.
+
+use std::collections::BTreeMap;
+
+use billing::{Account, Advance, Contact};
+use mysql::BillingStore;
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::{Message, escaped};
+use tonic::Status;
+
+use super::shared::{Store, failed, page};
+use crate::Admin;
+
+impl Admin {
+    pub(super) async fn visible_accounts(
+        &self,
+        store: &mut BillingStore,
+        numbers: &[&str],
+    ) -> Result<BTreeMap<String, Account>, Status> {
+        let mut accounts = store.accounts(numbers).await.map_err(failed)?;
+        if let Some(area) = self.area() {
+            accounts.retain(|_, it| it.entered.iter().all(|home| home.is_selected_by(area)));
+        }
+        Ok(accounts)
+    }
+
+    /// Begins a transaction.
+    async fn account_to_change(&self, number: &str) -> Result<(Store, Account), Status> {
+        let mut store = self.delivery_store().await?;
+        store.begin_change().await.map_err(failed)?;
+        let account = self.visible_accounts(&mut store, &[number.trim()]).await?.into_values().next();
+        Ok((store, account.ok_or_else(|| coded!(error::AccountMissing { account: escaped(number) }).not_found())?))
+    }
+
+    async fn enter_contact(
+        &self,
+        mut store: Store,
+        account: Account,
+        contact: Contact,
+        act: Message,
+    ) -> Result<api::Account, Status> {
+        store.set_contacts(&[(&account.number, contact.clone())]).await.map_err(failed)?;
+        self.record_and_commit(&mut store, act).await?;
+        Ok(Account { contact, ..account }.message(self.today()))
+    }
+
+    /// The audit log gets no address: it would outlast an erasure.
+    pub(super) async fn change_account(&self, request: api::SetAccountRequest) -> Result<api::Account, Status> {
+        let fields = [("address", &request.address), ("email", &request.email), ("language", &request.language)];
+        let fields =
+            Vec::from_iter(fields.into_iter().filter(|(_, value)| value.is_some()).map(|(name, _)| name)).join(", ");
+        if fields.is_empty() {
+            return Err(coded!(error::BillingFieldMissing { field: "address, email or language" }).invalid_argument());
+        }
+        let (store, account) = self.account_to_change(&request.account).await?;
+        let contact = account.contact.changed(&request).map_err(Message::invalid_argument)?;
+        let act = coded!(act::AccountSet { account: account.number, fields });
+        self.enter_contact(store, account, contact, act).await
+    }
+
+    pub(super) async fn drop_links(&self, request: api::AccountRequest) -> Result<api::Account, Status> {
+        let (store, account) = self.account_to_change(&request.account).await?;
+        let (contact, act) =
+            (account.contact.with_links_revoked(), coded!(act::ResidentLinksRevoked { account: account.number }));
+        self.enter_contact(store, account, contact, act).await
+    }
+
+    pub(super) async fn add_link(&self, request: api::AccountRequest) -> Result<api::ResidentLink, Status> {
+        let (mut store, account) = self.account_to_change(&request.account).await?;
+        if account.homes_on(self.today()).next().is_none() {
+            return Err(coded!(error::AccountHasLeft { account: account.number }).failed_precondition());
+        }
+        let link = delivery::links::create(&mut store, &self.config, &account).await.map_err(failed)?;
+        self.record_and_commit(&mut store, coded!(act::ResidentLinkCreated { account: account.number })).await?;
+        Ok(link)
+    }
+
+    pub(super) async fn erase(&self, request: api::AccountRequest) -> Result<api::Account, Status> {
+        let (mut store, account) = self.account_to_change(&request.account).await?;
+        if let Some(home) = account.home_from(self.today()) {
+            return Err(
+                coded!(error::AccountHasHome { account: account.number, path: home.path() }).failed_precondition()
+            );
+        }
+        store.erase(&account).await.map_err(failed)?;
+        self.record_and_commit(&mut store, coded!(act::AccountErased { account: account.number })).await?;
+        Ok(api::Account {
+            name: String::new(),
+            ..Account { contact: account.contact.erased(), ..account }.message(self.today())
+        })
+    }
+
+    pub(super) async fn accounts(&self, request: api::ListAccountsRequest) -> Result<api::ListAccountsReply, Status> {
+        let Some(conditions) = self.place_conditions("")? else { return Ok(Default::default()) };
+        let mut store = self.delivery_store().await?;
+        let found = store.find_accounts(&conditions, &request.search, page(request.offset, request.limit)).await;
+        let (numbers, total) = found.map_err(failed)?;
+        let mut visible =
+            self.visible_accounts(&mut store, &Vec::from_iter(numbers.iter().map(String::as_str))).await?;
+        // Of one that also has a home outside the area, the number alone.
+        let shown = |account: String| match visible.remove(&account) {
+            Some(found) => found.message(self.today()),
+            None => api::Account { account, ..Default::default() },
+        };
+        Ok(api::ListAccountsReply { accounts: numbers.into_iter().map(shown).collect(), total })
+    }
+
+    pub(super) async fn add_advance(&self, request: api::Advance) -> Result<api::Advance, Status> {
+        let (mut store, account) = self.account_to_change(&request.account).await?;
+        let advance = Advance::parse(&request, &account).map_err(Message::invalid_argument)?;
+        store.add_advances(std::slice::from_ref(&advance), &self.author()).await.map_err(failed)?;
+        let api::Advance { account, path, day, currency, amount, .. } = advance.message();
+        self.record_and_commit(&mut store, coded!(act::AdvanceSet { account, path, day, amount, currency })).await?;
+        Ok(advance.message())
+    }
+
+    pub(super) async fn advances(&self, request: api::ListAdvancesRequest) -> Result<api::ListAdvancesReply, Status> {
+        let Some(conditions) = self.place_conditions("")? else { return Ok(Default::default()) };
+        let mut store = self.delivery_store().await?;
+        let found = store.find_advances(&conditions, &request.search, page(request.offset, request.limit)).await;
+        let (advances, total) = found.map_err(failed)?;
+        Ok(api::ListAdvancesReply { advances: advances.iter().map(Advance::message).collect(), total })
+    }
+}

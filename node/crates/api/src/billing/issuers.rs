@@ -1,0 +1,54 @@
+//! Setting and listing issuers. Everybody sees all of them; a user with an area changes only those within it.
+
+use billing::Issuer;
+use mysql::BillingStore;
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use tonic::Status;
+
+use super::households::listed;
+use super::shared::failed;
+use crate::Admin;
+
+async fn in_force(store: &mut BillingStore) -> Result<Vec<Issuer>, Status> {
+    Ok(store.issuers().await.map_err(failed)?.at(None).in_force)
+}
+
+impl Admin {
+    pub(super) async fn add_issuer(&self, request: api::Issuer) -> Result<api::Issuer, Status> {
+        let issuer = Issuer::parse(&request).map_err(Message::invalid_argument)?;
+        let api::Issuer { name, selector, address, contact, note, language } = &issuer.message;
+        let values =
+            [("for", selector), ("address", address), ("contact", contact), ("note", note), ("language", language)];
+        let values = listed(values.map(|(name, value)| (name, Some(value.as_str()).filter(|value| !value.is_empty()))));
+        let act = coded!(act::IssuerSet { name, values: values.replace('\n', " / ") });
+        self.enter_issuer(&name.clone(), Some(issuer), act).await
+    }
+
+    pub(super) async fn drop_issuer(&self, request: api::RemoveIssuerRequest) -> Result<api::Issuer, Status> {
+        self.enter_issuer(&request.name, None, coded!(act::IssuerRemoved { name: request.name })).await
+    }
+
+    /// Without a `new` one, it is removed.
+    async fn enter_issuer(&self, name: &str, new: Option<Issuer>, act: Message) -> Result<api::Issuer, Status> {
+        let mut store = self.delivery_store().await?;
+        let old = in_force(&mut store).await?.into_iter().find(|issuer| issuer.message.name == name);
+        if old.iter().chain(&new).any(|issuer| !self.covers(&issuer.selector)) {
+            return Err(self.outside_area(&act, &format!("issuer {name}")));
+        }
+        let removes = new.is_none();
+        let issuer = new.or(old).ok_or_else(|| coded!(error::IssuerMissing { name }).not_found())?;
+        store.begin().await.map_err(failed)?;
+        store.add_issuer_entry(&issuer, removes, &self.author()).await.map_err(failed)?;
+        self.record_and_commit(&mut store, act).await?;
+        Ok(issuer.message)
+    }
+
+    pub(super) async fn issuers(&self, _: api::ListIssuersRequest) -> Result<api::ListIssuersReply, Status> {
+        let mut issuers =
+            Vec::from_iter(in_force(&mut *self.billing_store().await?).await?.into_iter().map(|it| it.message));
+        issuers.sort_by(|one, other| one.name.cmp(&other.name));
+        Ok(api::ListIssuersReply { issuers })
+    }
+}

@@ -1,0 +1,83 @@
+//! `hearth issuer`: who statements are from.
+
+use clap::Subcommand;
+use client::confirm::confirm;
+use client::failure::Failure;
+use client::json;
+use client::output::{List, Out, table};
+use client::session::Session;
+use protocol::api::admin as api;
+
+use super::billing::args::LANGUAGES;
+
+const SET_HELP: &str = "\
+Give --address, --contact and --note once for each line. An issued run keeps the issuer that it was issued with.
+
+Example:
+  hearth issuer set 'Elm Heat' --address '1 Mill Lane' --address 'Elmton EL1 2AB' --contact 'Tel. 0123 4567' --note 'Please pay within 30 days.'";
+
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// Add an issuer, or replace the one with the same name
+    #[command(after_long_help = SET_HELP)]
+    Set {
+        /// Its name, as statements show it
+        name: String,
+        /// A line of its postal address
+        #[arg(long, value_name = "LINE", required = true)]
+        address: Vec<String>,
+        /// A line with its telephone, e-mail address or tax number
+        #[arg(long, value_name = "LINE")]
+        contact: Vec<String>,
+        /// A paragraph below the amount, such as how and when to pay
+        #[arg(long, value_name = "TEXT")]
+        note: Vec<String>,
+        /// Language of accounts that have none; en if absent
+        #[arg(long, value_parser = LANGUAGES)]
+        language: Option<String>,
+        /// Only homes whose place matches this selector, such as community=Elm
+        #[arg(long = "for", value_name = "SELECTOR")]
+        selector: Option<String>,
+    },
+    /// List issuers
+    List,
+    /// Remove an issuer; issued runs keep it
+    Remove {
+        /// Its name
+        name: String,
+        /// Remove it without asking
+        #[arg(long, short)]
+        yes: bool,
+    },
+}
+
+pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
+    match command {
+        Command::Set { name, address, contact, note, language, selector } => {
+            let [address, contact, note] = [address, contact, note].map(|lines| lines.join("\n"));
+            let [language, selector] = [language, selector].map(Option::unwrap_or_default);
+            let issuer =
+                session.delivery().set_issuer(api::Issuer { name, selector, address, contact, note, language }).await;
+            let issuer = issuer.map_err(Failure::of_change)?.into_inner();
+            out.show(|| json::message(&issuer), || issuers_table(std::slice::from_ref(&issuer)))
+        }
+        Command::List => {
+            let reply = session.delivery().list_issuers(api::ListIssuersRequest {}).await;
+            let issuers = reply.map_err(Failure::of_read)?.into_inner().issuers;
+            out.list(&List::of("issuers", &issuers), || issuers_table(&issuers))
+        }
+        Command::Remove { name, yes } => {
+            confirm(&format!("issuer {name}"), "be removed; issued runs keep it", yes)?;
+            let issuer = session.delivery().remove_issuer(api::RemoveIssuerRequest { name }).await;
+            let issuer = issuer.map_err(Failure::of_change)?.into_inner();
+            out.show(|| json::message(&issuer), || format!("issuer {} is removed", issuer.name))
+        }
+    }
+}
+
+fn issuers_table(issuers: &[api::Issuer]) -> String {
+    let cells = |api::Issuer { name, selector, address, contact, language, .. }: &api::Issuer| {
+        [name, selector, address, contact, language].map(|text| text.replace('\n', ", "))
+    };
+    table(["NAME", "FOR", "ADDRESS", "CONTACT", "LANGUAGE"], &[], issuers.iter().map(cells))
+}

@@ -1,0 +1,205 @@
+//! Gathers what the letters of a mailing say, a page of them at a time.
+
+use std::collections::{BTreeSet, HashMap};
+
+use billing::{
+    Contact, Counter, Days, Decimal, Issuers, Item, Mailing, MonthlyUse, Place, Row, Run, RunRow, RunState, Statement,
+    Unit,
+};
+use consumption::bills::{Calculator, Comparison, comparisons};
+use documents::information::{self, Informed};
+use documents::statement::{self, Earlier, Printed};
+use documents::{Document, Envelope, Language};
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use mysql::{BillingStore, DatabaseError};
+use protocol::api::admin as api;
+
+use crate::plant::Plant;
+
+/// The average of fewer homes would tell what a neighbour uses.
+const AVERAGE_HOMES_MIN: u32 = 3;
+
+#[derive(Debug, Clone)]
+pub struct Letter {
+    /// As of a statement.
+    pub key: String,
+    pub account: String,
+    /// Empty: it has none.
+    pub email: String,
+    /// The number of a statement, or the month.
+    pub number: String,
+    pub document: Document,
+}
+
+/// Of one mailing.
+#[derive(Debug)]
+pub struct Letters {
+    pub mailing: Mailing,
+    /// `None`: that of each account.
+    pub language: Option<Language>,
+    issuers: Issuers,
+    subject: Subject,
+}
+
+#[derive(Debug)]
+enum Subject {
+    Run(Box<OfRun>),
+    Month(Date),
+}
+
+#[derive(Debug)]
+struct OfRun {
+    run: api::Run,
+    zone: TimeZone,
+    calculator: Calculator,
+    /// kWh of the average home in a day.
+    daily: Option<Decimal>,
+}
+
+pub(crate) fn envelope(issuers: &Issuers, place: &Place, contact: &Contact, language: Option<Language>) -> Envelope {
+    let issuer = issuers.of(place).map(|issuer| issuer.message.clone());
+    let codes = [contact.language.as_str()].into_iter().chain(issuer.as_ref().map(|issuer| issuer.language.as_str()));
+    Envelope {
+        language: language.unwrap_or_else(|| Language::first_of(codes)),
+        address: contact.address.clone(),
+        issuer,
+    }
+}
+
+/// As it is printed.
+pub(crate) fn numbered(run: u64, statement: &Statement) -> api::Statement {
+    api::Statement { number: statement.number_in(run), ..statement.message() }
+}
+
+impl Letter {
+    /// Safe in an archive and in a header.
+    pub fn file_name(&self) -> String {
+        let account = self.account.replace(|letter: char| !letter.is_ascii_alphanumeric(), "-");
+        format!("{}{}{account}.pdf", self.number, if account.is_empty() { "" } else { "_" })
+    }
+}
+
+impl Letters {
+    pub async fn of_run(plant: &Plant, store: &mut BillingStore, run: &Run) -> Result<Self, DatabaseError> {
+        let calculator = plant.calculator(store, run.period, run.selector()).await?;
+        let daily = store.average_heat(run.id, AVERAGE_HOMES_MIN).await?;
+        let issuers = store.issuers().await?.at((run.state == RunState::Issued).then_some(run.issued_at));
+        let subject =
+            Subject::Run(Box::new(OfRun { run: run.clone().into(), zone: plant.time_zone(), calculator, daily }));
+        Ok(Self { mailing: Mailing::Run(run.id), language: None, issuers, subject })
+    }
+
+    pub async fn of_month(store: &mut BillingStore, month: Date) -> Result<Self, DatabaseError> {
+        let issuers = store.issuers().await?.at(None);
+        Ok(Self { mailing: Mailing::Month(month), language: None, issuers, subject: Subject::Month(month) })
+    }
+
+    /// In the order of `keys`, without those that have no letter.
+    pub async fn with_keys(&self, store: &mut BillingStore, keys: &[String]) -> Result<Vec<Letter>, DatabaseError> {
+        let letters = match &self.subject {
+            Subject::Run(of_run) => self.statements(store, of_run, keys).await?,
+            Subject::Month(month) => self.information(store, *month, keys).await?,
+        };
+        let mut letters: HashMap<_, _> = letters.into_iter().map(|letter| (letter.key.clone(), letter)).collect();
+        Ok(keys.iter().filter_map(|key| letters.remove(key)).collect())
+    }
+
+    async fn statements(
+        &self,
+        store: &mut BillingStore,
+        of_run: &OfRun,
+        keys: &[String],
+    ) -> Result<Vec<Letter>, DatabaseError> {
+        let OfRun { run, zone, calculator, daily } = of_run;
+        let statements = store.statements_with_keys(run.id, keys).await?;
+        let meters: BTreeSet<u64> = statements.iter().flat_map(|statement| &statement.meter_ids).copied().collect();
+        let mut by_meter = HashMap::<u64, Vec<Row>>::new();
+        for RunRow { row, .. } in store.rows_of_meters(run.id, &Vec::from_iter(meters)).await? {
+            by_meter.entry(row.meter_id).or_default().push(row);
+        }
+        let compared = comparisons(store, calculator, &statements, *daily).await?;
+        let contacts = store.contacts(&Vec::from_iter(statements.iter().map(|it| it.account.as_str()))).await?;
+        let letter = |(statement, compared): (Statement, Comparison)| {
+            let rows = statement.meter_ids.iter().filter_map(|meter| by_meter.get(meter)).flatten();
+            let printed = Printed {
+                rows: rows.filter(|row| statement.rests_on(row)).map(|row| as_displayed(row, &statement)).collect(),
+                period_before: earlier(calculator.period.before(), compared.period_before),
+                year_before: earlier(calculator.period.a_year_earlier(), compared.year_before),
+                average_kwh: compared.average_home.filter(|_| statement.place.is_home()),
+                statement: numbered(run.id, &statement),
+            };
+            let contact = contacts.get(&statement.account).cloned().unwrap_or_default();
+            let document = statement::document(
+                run,
+                zone,
+                &printed,
+                &envelope(&self.issuers, &statement.place, &contact, self.language),
+            );
+            Letter {
+                key: statement.key,
+                account: statement.account,
+                email: contact.email,
+                number: printed.statement.number,
+                document,
+            }
+        };
+        Ok(statements.into_iter().zip(compared).map(letter).collect())
+    }
+
+    async fn information(
+        &self,
+        store: &mut BillingStore,
+        month: Date,
+        keys: &[String],
+    ) -> Result<Vec<Letter>, DatabaseError> {
+        let months @ [_, month_before, year_before] = compared_months(month);
+        let uses = store.monthly_uses(keys, &months).await?;
+        let numbers: BTreeSet<&str> = uses.iter().map(|used| used.account.as_str()).collect();
+        let accounts = store.accounts(&Vec::from_iter(numbers)).await?;
+        // A move that was entered after the calculation makes some of these days another tenant's.
+        let own =
+            uses.iter().filter(|used| accounts.get(&used.account).is_some_and(|it| it.had(&used.place, used.days)));
+        let own: HashMap<_, _> = own.map(|used| ((used.key(), used.days.from.first_of_month()), used)).collect();
+        let of = |key: &String, month| own.get(&(key.clone(), month)).copied();
+        let informed: Vec<&MonthlyUse> = keys.iter().filter_map(|key| of(key, month)).collect();
+        let averages = store.averages(month, &informed).await?;
+        let letter = |used: &MonthlyUse| {
+            let (key, contact) = (used.key(), &accounts.get(&used.account)?.contact);
+            let informed = Informed {
+                used,
+                month_before: of(&key, month_before),
+                year_before: of(&key, year_before),
+                averages: &averages,
+            };
+            let document =
+                information::document(informed, &envelope(&self.issuers, &used.place, contact, self.language));
+            Some(Letter {
+                key,
+                account: used.account.clone(),
+                email: contact.email.clone(),
+                number: self.mailing.to_string(),
+                document,
+            })
+        };
+        Ok(informed.into_iter().filter_map(letter).collect())
+    }
+}
+
+/// The month itself, the one before it, and the one a year before.
+pub fn compared_months(month: Date) -> [Date; 3] {
+    let days = Days::month(month);
+    [days, days.before(), days.a_year_earlier()].map(|days| days.from)
+}
+
+/// In the unit of the meter's display, or else in that of the price.
+fn as_displayed(row: &Row, statement: &Statement) -> api::BillRow {
+    let priced = statement.charges.iter().find(|charge| matches!(charge.item, Item::Heat | Item::Cooling));
+    let priced = priced.filter(|charge| !charge.unit.ends_with("Wh"));
+    let priced = priced.and_then(|charge| Unit::named(&charge.unit, Counter::Energy).ok());
+    row.message(row.register_unit.or(priced).unwrap_or(Unit::KWH))
+}
+
+fn earlier(period: Days, heat_kwh: Option<Decimal>) -> Option<Earlier> {
+    Some(Earlier { from: period.from.to_string(), to: period.to.to_string(), heat_kwh: heat_kwh? })
+}

@@ -1,0 +1,152 @@
+//! The resident's page. The token in its path is all that it takes, and opens nothing but one account's page and statements.
+//!
+//! A link that is unknown, has expired, was revoked, or is of an account without a home gets one and the same answer.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Router;
+use axum::extract::{Path, State};
+use axum::http::StatusCode;
+use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
+use axum::response::{Html, IntoResponse as _, Response};
+use axum::routing::get;
+use base::clock::cluster_now;
+use billing::{Account, Days, Decimal, Place, Run, Statement};
+use documents::overview::{self, Home, Room};
+use documents::{html, pdf};
+use jiff::Timestamp;
+use mysql::{BillingStore, RoomTemperature};
+use raft_store::state::UnixMillis;
+use tokio::sync::Semaphore;
+
+use crate::letters::{Letters, envelope, numbered};
+use crate::links::{self, PATH};
+use crate::plant::Plant;
+
+/// Anybody can ask, so residents get few connections to the database, and none of those of billing.
+const AT_ONCE: usize = 4;
+const ANSWER_LIMIT: Duration = Duration::from_secs(15);
+/// An older temperature is not shown, ms.
+const ROOM_AGE_MAX_MS: u64 = 3 * 86_400_000;
+
+/// The address is a secret: nothing keeps it, and no other site learns it.
+const RULES: [(&str, &str); 5] = [
+    (
+        "content-security-policy",
+        "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'",
+    ),
+    ("cache-control", "no-store"),
+    ("referrer-policy", "no-referrer"),
+    ("x-content-type-options", "nosniff"),
+    ("x-robots-tag", "noindex"),
+];
+
+#[derive(Debug, Clone)]
+struct Pages {
+    plant: Plant,
+    permits: Arc<Semaphore>,
+}
+
+pub fn routes(plant: Plant) -> Router {
+    let page = |State(pages): State<Pages>, Path(token): Path<String>| pages.answer(token, None);
+    let file =
+        |State(pages): State<Pages>, Path((token, name)): Path<(String, String)>| pages.answer(token, Some(name));
+    let routes = Router::new()
+        .route(&format!("{PATH}/{{token}}"), get(page))
+        .route(&format!("{PATH}/{{token}}/{{file}}"), get(file));
+    routes.with_state(Pages { plant, permits: Arc::new(Semaphore::new(AT_ONCE)) })
+}
+
+pub fn not_found() -> Response {
+    (StatusCode::NOT_FOUND, RULES, Html(html::file(&overview::notice(false)))).into_response()
+}
+
+impl Pages {
+    async fn answer(self, token: String, file: Option<String>) -> Response {
+        let answer = tokio::time::timeout(ANSWER_LIMIT, self.find(&token, file.as_deref())).await;
+        match answer.unwrap_or_else(|late| Err(late.into())) {
+            Ok(found) => found.map_or_else(not_found, |found| (RULES, found).into_response()),
+            Err(error) => {
+                tracing::warn!(%error, "a resident's page cannot be shown");
+                (StatusCode::SERVICE_UNAVAILABLE, RULES, Html(html::file(&overview::notice(true)))).into_response()
+            }
+        }
+    }
+
+    async fn find(&self, token: &str, file: Option<&str>) -> anyhow::Result<Option<Response>> {
+        let Some(hash) = links::hash(token).filter(|_| !self.plant.config.mysql.endpoints.is_empty()) else {
+            return Ok(None);
+        };
+        let _permit = self.permits.acquire().await?;
+        let mut store = self.plant.whole_store(None).await?;
+        let Some(account) = store.account_of_link(hash).await? else { return Ok(None) };
+        let places: Vec<&Place> = account.homes_on(self.plant.today()).collect();
+        let Some(first) = places.first() else { return Ok(None) };
+        let statements = statements(&mut store, &account).await?;
+        if let Some(file) = file {
+            let asked =
+                statements.into_iter().find(|(run, it)| file.strip_suffix(".pdf") == Some(&it.number_in(run.id)));
+            let Some((run, statement)) = asked else { return Ok(None) };
+            return self.file(&mut store, &run, statement.key).await;
+        }
+        let mut homes = Vec::new();
+        for place in &places {
+            homes.push(self.home(&mut store, &account, place).await?);
+        }
+        let offered = |(run, statement): (Run, Statement)| {
+            let statement = numbered(run.id, &statement);
+            let address = format!("{token}/{}.pdf", statement.number);
+            (run.into(), statement, address)
+        };
+        let envelope = envelope(&store.issuers().await?.at(None), first, &account.contact, None);
+        let document = overview::document(
+            &account.number,
+            &homes,
+            &Vec::from_iter(statements.into_iter().map(offered)),
+            &envelope,
+        );
+        Ok(Some(Html(html::file(&document)).into_response()))
+    }
+
+    async fn file(&self, store: &mut BillingStore, run: &Run, key: String) -> anyhow::Result<Option<Response>> {
+        let letter = Letters::of_run(&self.plant, store, run).await?.with_keys(store, &[key]).await?.pop();
+        Ok(letter.map(|letter| {
+            let name = format!("attachment; filename=\"{}\"", letter.file_name());
+            ([(CONTENT_TYPE, "application/pdf"), (CONTENT_DISPOSITION, &name)], pdf::file(&letter.document).0)
+                .into_response()
+        }))
+    }
+
+    /// Nothing of it is of a day on which another account had the home.
+    async fn home(&self, store: &mut BillingStore, account: &Account, place: &Place) -> anyhow::Result<Home> {
+        let mut months = store.monthly_uses(&[place.statement_key(&account.number)], &[]).await?;
+        months.retain(|used| account.had(place, used.days));
+        let averages = match months.first() {
+            Some(newest) => store.averages(newest.days.from.first_of_month(), &[newest]).await?,
+            None => Default::default(),
+        };
+        let (zone, time_zone) = (self.plant.zone(), self.plant.time_zone());
+        let room = |RoomTemperature { room, milli_celsius, at }| {
+            let from = zone.day_of(UnixMillis(at));
+            let is_shown =
+                at + ROOM_AGE_MAX_MS > cluster_now().0 && account.had(place, Days { from, to: from.tomorrow().ok()? });
+            let at = time_zone.to_datetime(Timestamp::from_millisecond(at as i64).ok()?);
+            is_shown.then(|| Room { name: room, celsius: Decimal::new(milli_celsius, 3), at })
+        };
+        let rooms = store.room_temperatures(place).await?.into_iter().filter_map(room).collect();
+        Ok(Home { place: place.clone(), months, averages, rooms })
+    }
+}
+
+/// Of the runs that are in force, the newest first.
+async fn statements(store: &mut BillingStore, account: &Account) -> anyhow::Result<Vec<(Run, Statement)>> {
+    let mut runs = store.runs().await?;
+    runs.retain(Run::is_in_force);
+    let keys = Vec::from_iter(account.homes().map(|place| place.statement_key(&account.number)));
+    let found = store.statements_in_runs(&Vec::from_iter(runs.iter().map(|run| run.id)), &keys).await?;
+    let with_run = |(id, statement)| Some((runs.iter().find(|run| run.id == id)?.clone(), statement));
+    let mut found: Vec<(Run, Statement)> = found.into_iter().filter_map(with_run).collect();
+    found.sort_by_key(|(run, _)| std::cmp::Reverse(run.period));
+    Ok(found)
+}

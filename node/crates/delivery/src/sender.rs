@@ -1,0 +1,262 @@
+//! The leader hands the messages of the outbox to the mail server, one at a time.
+//!
+//! ```text
+//!   link --> mail server --> the message's state and the mailing's count, in one transaction --> that count, into the Raft log
+//! ```
+//!
+//! A leader that dies between the second step and the third leaves one message that is sent again.
+
+use std::time::Duration;
+
+use anyhow::{Context as _, bail, ensure};
+use base::config::name_and_address;
+use base::smtp::{Refusal, Session};
+use billing::{Mailing, MessageState};
+use mysql::{Attempt, BillingStore, MailingRow, Queued};
+use raft_store::state::Entry;
+use raft_store::state::inventory::InventoryChange;
+use tokio::time::{sleep, timeout};
+use tokio_util::sync::CancellationToken;
+
+use crate::letters::{Letter, Letters};
+use crate::plant::Plant;
+use crate::{links, mail, outbox};
+
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// Messages of one connection. Some mail servers take no more.
+const BATCH: usize = 20;
+const ANSWER_LIMIT: Duration = Duration::from_secs(300);
+/// For the message that is under way when the leadership ends.
+const STOP_LIMIT: Duration = Duration::from_secs(1);
+/// A deferred message waits twice as long each time. It counts as refused after about four days, as RFC 5321, 4.5.4.1 advises.
+const DEFERRAL: [Duration; 2] = [Duration::from_secs(5 * 60), Duration::from_secs(6 * 3_600)];
+const DEFERRALS_MAX: u32 = 22;
+
+#[derive(Debug)]
+pub struct Sender {
+    plant: Plant,
+    store: Option<BillingStore>,
+    /// Those of the last batch.
+    letters: Option<Letters>,
+    /// The database was away when the mail server had answered.
+    unrecorded: Option<(Queued, Attempt)>,
+}
+
+fn attempt(state: MessageState, email: &str, answer: &str) -> Attempt {
+    Attempt { state, email: email.to_owned(), answer: answer.to_owned(), deferral: None }
+}
+
+fn refused(email: &str, refusal: &Refusal, deferrals: u32) -> Attempt {
+    if !refusal.is_temporary || deferrals >= DEFERRALS_MAX {
+        return attempt(MessageState::Refused, email, &refusal.text);
+    }
+    let [shortest, longest] = DEFERRAL;
+    Attempt {
+        deferral: Some(longest.min(shortest * 2_u32.pow(deferrals))),
+        ..attempt(MessageState::Waiting, email, &refusal.text)
+    }
+}
+
+impl Sender {
+    pub const fn new(plant: Plant) -> Self {
+        Self { plant, store: None, letters: None, unrecorded: None }
+    }
+
+    pub async fn run(mut self, stop: CancellationToken) {
+        let work = async {
+            let mut failure = String::new();
+            while !stop.is_cancelled() {
+                let pause = match self.look(&stop).await {
+                    Ok(true) => Duration::ZERO,
+                    Ok(false) => LOOK_EVERY,
+                    Err(error) => {
+                        let error = format!("{error:#}");
+                        if std::mem::replace(&mut failure, error.clone()) != error {
+                            tracing::warn!(error, "mail to residents waits: retrying");
+                        }
+                        self.plant.config.mail.retry_pause
+                    }
+                };
+                stop.run_until_cancelled(sleep(pause)).await;
+            }
+        };
+        let overdue = async {
+            stop.cancelled().await;
+            sleep(STOP_LIMIT).await;
+        };
+        tokio::select! {
+            () = work => {}
+            () = overdue => {}
+        }
+    }
+
+    /// Returns whether anything was due.
+    async fn look(&mut self, stop: &CancellationToken) -> anyhow::Result<bool> {
+        let (state, letters) = (self.plant.state(), self.letters.take());
+        let mail = &state.inventory.mail;
+        if !mail.is_on && mail.sent.is_empty() && self.unrecorded.is_none() {
+            return Ok(false);
+        }
+        // It is kept only if all goes well.
+        let mut store = self.plant.whole_store(self.store.take()).await?;
+        self.doubt_forgotten(&mut store).await?;
+        self.record(&mut store).await?;
+        let due = if mail.is_on { store.due_messages(BATCH).await? } else { Vec::new() };
+        if due.iter().any(|queued| queued.since < mail.restored_at.0) {
+            store.doubt_messages(mail.restored_at.0).await?;
+        } else if let Some(mailing) = due.first().map(|first| first.mailing) {
+            self.letters = self.letters_of(&mut store, mailing, letters).await?;
+            let batch = Vec::from_iter(due.iter().filter(|queued| queued.mailing == mailing).cloned());
+            self.send(&mut store, batch, stop).await?;
+        }
+        self.store = Some(store);
+        Ok(!due.is_empty())
+    }
+
+    async fn doubt_forgotten(&self, store: &mut BillingStore) -> anyhow::Result<()> {
+        let (state, rows) = (self.plant.state(), store.mailings().await?);
+        for (name, sent) in &state.inventory.mail.sent {
+            let Ok(mailing) = Mailing::parse(name) else { continue };
+            let row = rows.get(&mailing).copied().unwrap_or_default();
+            // A month that was lost with its messages is looked at once it is calculated again.
+            if row.sent < *sent && (row.is_calculated || matches!(mailing, Mailing::Run(_))) {
+                outbox::lock(store, &state.inventory.mail, mailing).await?;
+                store.commit().await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// `None` for a run that was corrected meanwhile: its messages leave the outbox.
+    async fn letters_of(
+        &self,
+        store: &mut BillingStore,
+        mailing: Mailing,
+        last: Option<Letters>,
+    ) -> anyhow::Result<Option<Letters>> {
+        let run = match mailing {
+            Mailing::Month(month) => return Ok(Some(Letters::of_month(store, month).await?)),
+            Mailing::Run(run) => store.run(run).await?.filter(billing::Run::is_in_force),
+        };
+        Ok(match (run, last.filter(|last| last.mailing == mailing)) {
+            (None, _) => store.withdraw_messages(mailing).await.map(|()| None)?,
+            (Some(_), Some(last)) => Some(last),
+            (Some(run), None) => Some(Letters::of_run(&self.plant, store, &run).await?),
+        })
+    }
+
+    async fn send(
+        &mut self,
+        store: &mut BillingStore,
+        batch: Vec<Queued>,
+        stop: &CancellationToken,
+    ) -> anyhow::Result<()> {
+        let Some(letters) = &self.letters else { return Ok(()) };
+        let letters = letters.with_keys(store, &Vec::from_iter(batch.iter().map(|queued| queued.key.clone()))).await?;
+        let mut session = None;
+        for queued in batch {
+            if stop.is_cancelled() || !self.plant.state().inventory.mail.is_on {
+                break;
+            }
+            let (attempt, failure) = match letters.iter().find(|letter| letter.key == queued.key) {
+                None => {
+                    (attempt(MessageState::Refused, "", "its figures are outdated: calculate the month again"), None)
+                }
+                Some(letter) if letter.email.is_empty() => (attempt(MessageState::NoAddress, "", ""), None),
+                Some(letter) => match self.hand_over(store, &mut session, &queued, letter).await {
+                    Ok(attempt) => (attempt, None),
+                    Err(error) => (attempt(MessageState::Waiting, "", &format!("{error:#}")), Some(error)),
+                },
+            };
+            self.unrecorded = Some((queued, attempt));
+            self.record(store).await?;
+            failure.map_or(Ok(()), Err)?;
+        }
+        if let Some(session) = session {
+            let _ = timeout(STOP_LIMIT, session.close()).await;
+        }
+        Ok(())
+    }
+
+    /// An error would be the same for any other message.
+    async fn hand_over(
+        &self,
+        store: &mut BillingStore,
+        session: &mut Option<Session>,
+        queued: &Queued,
+        letter: &Letter,
+    ) -> anyhow::Result<Attempt> {
+        let (config, email) = (&self.plant.config, &letter.email);
+        let sender = name_and_address(&config.mail.from).zip(config.mail.server.as_ref());
+        let ((name, from), server) = sender.context("the leader has no mail.server: set it on every node")?;
+        let Ok(to) = email.parse::<lettre::Address>() else {
+            return Ok(attempt(MessageState::Refused, email, "no mail server takes such an address"));
+        };
+        let session = match session {
+            Some(session) => session,
+            None => session.insert(answered(server, Session::open(config.mail.mail_server(), &from)).await?),
+        };
+        let link = self.link(store, letter).await?;
+        let message = match mail::message(config, (name, &from), queued, letter, link.as_deref())? {
+            Ok(message) => message,
+            Err(lacking) => {
+                let answer = format!("the fonts of its PDF file lack the character {lacking}: print it from HTML");
+                return Ok(attempt(MessageState::Refused, email, &answer));
+            }
+        };
+        let delivery = answered(server, session.send(&from, &[to], &message)).await?;
+        Ok(match delivery.refused.first().or(delivery.rejected.as_ref()) {
+            Some(refusal) => refused(email, refusal, queued.deferrals),
+            None => attempt(MessageState::Sent, email, &delivery.answer),
+        })
+    }
+
+    async fn link(&self, store: &mut BillingStore, letter: &Letter) -> anyhow::Result<Option<String>> {
+        let account = store.account(&letter.account).await?.unwrap_or_default();
+        ensure!(account.contact.email == letter.email, "the address of account {} has just changed", letter.account);
+        if !links::is_mailed(&self.plant.config, &account, self.plant.today()) {
+            return Ok(None);
+        }
+        Ok(Some(links::create(store, &self.plant.config, &account).await?.url))
+    }
+
+    async fn record(&mut self, store: &mut BillingStore) -> anyhow::Result<()> {
+        let Some((queued, attempt)) = &self.unrecorded else { return Ok(()) };
+        let (mailing, is_sent) = (queued.mailing, attempt.state == MessageState::Sent);
+        let row = store.lock_mailing(mailing).await?;
+        if row.sent < self.plant.state().inventory.mail.sent_of(&mailing.to_string()) {
+            // It becomes unknown with the rest.
+            self.unrecorded = None;
+            bail!("the database has gone back");
+        }
+        let sent = row.sent + u64::from(is_sent);
+        store.record_attempt(queued, attempt).await?;
+        store.update_mailing(mailing, MailingRow { sent, ..row }).await?;
+        store.commit().await?;
+        self.unrecorded = None;
+        if is_sent {
+            let change = InventoryChange::MailSent { mailing: mailing.to_string(), sent };
+            self.plant.cluster.propose(Entry::ChangeInventory { term: None, change }).await?;
+        }
+        Ok(())
+    }
+}
+
+async fn answered<T>(server: &str, exchange: impl Future<Output = Result<T, String>>) -> anyhow::Result<T> {
+    let answer = timeout(ANSWER_LIMIT, exchange).await.unwrap_or_else(|_| Err("it does not answer".to_owned()));
+    answer.map_err(|error| anyhow::anyhow!("mail server {server}: {error}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_deferred_message_is_retried_for_four_days() {
+        let refusal = Refusal { text: "450 later".to_owned(), is_temporary: true };
+        let waits: Vec<Duration> =
+            (0..).map_while(|deferrals| refused("a@b.c", &refusal, deferrals).deferral).collect();
+        assert_eq!((waits.first(), waits.iter().sum::<Duration>().as_secs() / 86_400), (DEFERRAL.first(), 4));
+        assert_eq!(refused("a@b.c", &refusal, DEFERRALS_MAX).state, MessageState::Refused);
+    }
+}
