@@ -1,7 +1,7 @@
 // A month's bills, from the history of a previous system to a correction. The tests are steps of one story.
 import type { ElementHandle, Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { downloaded, fill, isLoaded, isUsable, press, reads, send, textOf, visits, WORKBOOK } from "./visitor";
+import { answer, downloaded, fill, isLoaded, isUsable, press, reads, send, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits();
 
@@ -28,13 +28,6 @@ function history(): string {
 }
 
 const HOUSEHOLDS = ["1-101", "1-102", "1-201", "1-202"].map((flat) => `north,Harbour,Quay Road,Alder House,1,${flat},A${flat},80`);
-
-async function answer(page: Page, fields: Record<string, string> = {}): Promise<void> {
-  await send(page, fields);
-  await page.waitForSelector("dialog", { hidden: true }).catch(async (cause: unknown) => {
-    throw new Error(await textOf(page, "dialog"), { cause });
-  });
-}
 
 async function upload(page: Page, name: string, text: string): Promise<void> {
   const input = (await page.waitForSelector("input[type=file]")) as ElementHandle<HTMLInputElement>;

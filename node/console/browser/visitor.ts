@@ -14,6 +14,8 @@ export interface Browsing<Cluster> {
   demo: Cluster;
   /** A browser of its own, with nobody logged in. */
   newPage(): Promise<Page>;
+  /** Until the test ends, the browser may complain about this HTTP status. */
+  allow(status: string): void;
 }
 
 export interface Visitor extends Browsing<Demo> {
@@ -24,7 +26,8 @@ export interface Visitor extends Browsing<Demo> {
 export function browses<Cluster extends { stop(): Promise<void> }>(start: () => Promise<Cluster>): Browsing<Cluster> {
   let browser: Browser;
   let complaints: string[] = [];
-  const visitor = {} as Browsing<Cluster>;
+  const allowed: string[] = [];
+  const visitor = { allow: (status: string) => void allowed.push(status) } as Browsing<Cluster>;
   beforeAll(async () => {
     visitor.demo = await start();
     browser = await puppeteer.launch({ executablePath: CHROMIUM, acceptInsecureCerts: true, args: ["--no-sandbox", "--disable-background-networking"] });
@@ -34,7 +37,8 @@ export function browses<Cluster extends { stop(): Promise<void> }>(start: () => 
     await visitor.demo?.stop();
   });
   afterEach(async () => {
-    const seen = [...complaints];
+    const statuses = allowed.splice(0);
+    const seen = complaints.filter((text) => !statuses.some((status) => text.includes(`status of ${status}`)));
     // An open page goes on asking, and would complain during the next test.
     const own = browser.browserContexts().filter((context) => context !== browser.defaultBrowserContext());
     await Promise.all(own.map((context) => context.close()));
@@ -97,6 +101,14 @@ export async function send(page: Page, fields: Record<string, string> = {}): Pro
   await page.waitForSelector("dialog form");
   await fill(page, "dialog", fields);
   await page.locator("dialog .row.end :is(.main, .risk)").click();
+}
+
+/** The same, and waits until it has closed. */
+export async function answer(page: Page, fields: Record<string, string> = {}): Promise<void> {
+  await send(page, fields);
+  await page.waitForSelector("dialog", { hidden: true }).catch(async (cause: unknown) => {
+    throw new Error(await textOf(page, "dialog"), { cause });
+  });
 }
 
 /** Finds and clicks in one step: answers that arrive between two steps move the button from under the pointer. */

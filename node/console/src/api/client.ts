@@ -1,8 +1,9 @@
-// The calls of the cluster: await api.lines.get({ name: "S1" }). What they mean is said in protocol/proto/admin.proto, billing.proto, heat.proto and radio.proto.
+// The calls of the cluster: await api.lines.get({ name: "S1" }). What they mean is said in protocol/proto.
 import { createClient, type Interceptor } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import * as messages from "./generated/admin_pb";
 import { Billing } from "./generated/billing_pb";
+import { Delivery } from "./generated/delivery_pb";
 import { Heat } from "./generated/heat_pb";
 import { Radio } from "./generated/radio_pb";
 import { toNumbers } from "./numbers";
@@ -31,6 +32,7 @@ export const api = {
   cluster: createClient(messages.Cluster, transport),
   commands: createClient(messages.Commands, transport),
   database: createClient(messages.Database, transport),
+  delivery: createClient(Delivery, transport),
   fleet: createClient(messages.Fleet, transport),
   heat: createClient(Heat, transport),
   ledger: createClient(messages.Ledger, transport),

@@ -32,7 +32,8 @@ export const at = {
   alarms: () => "/alarms",
   commands: () => "/commands",
   import: (what?: "lines" | "meters") => where("/import", { what }),
-  billing: (tab?: "households" | "tariffs" | "costs" | "edits" | "import") => where("/billing", { tab }),
+  billing: (tab?: "mail" | "households" | "accounts" | "tariffs" | "costs" | "advances" | "issuers" | "edits" | "import") => where("/billing", { tab }),
+  mailing: (mailing: string) => where("/billing", { tab: "mail", mailing }),
   run: (run: number) => `/billing/${run}`,
   /** An amount of a run; without a run, what a meter counted from `from` to the day before `to`. */
   explain: (what: Partial<Record<"run" | "meter" | "statement" | "from" | "to" | "counter" | "unit", string>>) => where("/explain", what),

@@ -81,6 +81,14 @@ export function Input({ label, hint, class: more, kind, onValue, suggestions, ..
   );
 }
 
+export function Lines({ name, value, onValue, ...labelled }: Labelled & Bound) {
+  return (
+    <Field {...labelled}>
+      <textarea class="in lines" rows={3} name={name} value={value} onInput={(event) => onValue(event.currentTarget.value)} />
+    </Field>
+  );
+}
+
 export function Select({
   name,
   value,

@@ -2,13 +2,15 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { ListPart } from "../api/generated/admin_pb";
 import { noted } from "../api/session";
-import { bytes } from "../format/number";
+import { rowText } from "../codes/rows";
+import { bytes, number } from "../format/number";
 import { words } from "../language/words";
 import { saveFile } from "./csvFile";
 
 const w = words({
   starting: ["Starting…", "正在开始…"],
   received: (size: string) => [`${size} received…`, `已接收 ${size}…`],
+  letters: (done: number, total: number) => [`${number(done)} of ${number(total)} letters…`, `${number(done)} / ${number(total)} 份…`],
   saved: (name: string) => [`Saved: ${name}`, `已保存：${name}`],
 });
 
@@ -16,6 +18,8 @@ const TYPES = {
   xlsx: "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
   csv: "text/csv;charset=utf-8",
   html: "text/html;charset=utf-8",
+  pdf: "application/pdf",
+  zip: "application/zip",
 };
 
 export type Format = keyof typeof TYPES;
@@ -27,15 +31,17 @@ export function useDownload() {
   useEffect(() => () => stop.abort(), []);
   const save = async (name: string, format: Format, call: Call) => {
     const parts: BlobPart[] = [];
+    const notes: string[] = [];
     let size = 0;
     setState({ text: w.starting, isBusy: true });
-    for await (const { data } of call({ signal: stop.signal })) {
+    for await (const { data, done, total, warnings } of call({ signal: stop.signal })) {
       parts.push(data.slice());
       size += data.length;
-      setState({ text: w.received(bytes(size)), isBusy: true });
+      notes.push(...warnings.map(rowText));
+      setState({ text: total ? w.letters(done, total) : w.received(bytes(size)), isBusy: true });
     }
     saveFile(name, parts, TYPES[format]);
-    setState({ text: w.saved(name) });
+    setState({ text: [w.saved(name), ...notes].join(" · "), isWrong: notes.length > 0 });
   };
   const failed = (error: unknown) => setState({ text: noted(error).text, isWrong: true });
   const download = (stem: string, format: Format, call: Call) => void (state.isBusy || save(`${stem}.${format}`, format, call).catch(failed));

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file billing.proto.
  */
 export const file_billing: GenFile = /*@__PURE__*/
-  fileDesc("Cg1iaWxsaW5nLnByb3RvEg9oZWFydGguYWRtaW4udjEioAEKE0VkaXRSZWFkaW5nc1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDAoEa2luZBgCIAEoCRIPCgdjb3VudGVyGAMgASgJEgoKAmF0GAQgASgEEg0KBXVudGlsGAUgASgEEg0KBXZhbHVlGAYgASgJEhMKC2ZpcnN0X3ZhbHVlGAcgASgJEgwKBHVuaXQYCCABKAkSDgoGc2VyaWFsGAkgASgJImcKEUVkaXRSZWFkaW5nc1JlcGx5EiMKBGVkaXQYASABKAsyFS5oZWFydGguYWRtaW4udjEuRWRpdBItCgh3YXJuaW5ncxgCIAMoCzIbLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVtYXJrIvcBCgRFZGl0EgoKAmlkGAEgASgEEgwKBGtpbmQYAiABKAkSEAoIbWV0ZXJfaWQYAyABKAQSDQoFbWV0ZXIYBCABKAkSDwoHY291bnRlchgFIAEoCRIpCgR3aGF0GAYgASgLMhsuaGVhcnRoLmFkbWluLnYxLkJpbGxSZW1hcmsSDgoGYXV0aG9yGAcgASgJEg4KBnJlYXNvbhgIIAEoCRISCgplbnRlcmVkX2F0GAkgASgEEhQKDHdpdGhkcmF3bl9hdBgKIAEoBBIUCgx3aXRoZHJhd25fYnkYCyABKAkSGAoQd2l0aGRyYXduX3JlYXNvbhgMIAEoCSIhChNXaXRoZHJhd0VkaXRSZXF1ZXN0EgoKAmlkGAEgASgEIkAKEExpc3RFZGl0c1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDgoGYmVmb3JlGAIgASgEEg0KBWxpbWl0GAMgASgNIjYKDkxpc3RFZGl0c1JlcGx5EiQKBWVkaXRzGAEgAygLMhUuaGVhcnRoLmFkbWluLnYxLkVkaXQi3gIKEUltcG9ydEZpbGVSZXF1ZXN0EgwKBGtpbmQYASABKAkSDAoEZmlsZRgCIAEoDBIRCglmaWxlX25hbWUYAyABKAkSEAoIZW5jb2RpbmcYBCABKAkSDgoGc2hlZXRzGAUgAygJEkAKB2NvbHVtbnMYBiADKAsyLy5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcXVlc3QuQ29sdW1uc0VudHJ5Eg8KB2RyeV9ydW4YByABKAgSEwoLZW5lcmd5X3VuaXQYCCABKAkSEwoLdm9sdW1lX3VuaXQYCSABKAkSDAoEem9uZRgKIAEoCRINCgVtZXRlchgLIAEoCRIUCgxkZWNpbWFsX21hcmsYDCABKAkSGAoQdGVtcGVyYXR1cmVfdW5pdBgNIAEoCRouCgxDb2x1bW5zRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASLgAgoPSW1wb3J0RmlsZVJlcGx5EgwKBHJvd3MYASABKAQSDgoGc3RvcmVkGAIgASgEEikKBmVycm9ycxgDIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchITCgtlcnJvcl9jb3VudBgEIAEoBBIoCgVub3RlcxgFIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchIMCgRlZGl0GAYgASgEEhcKD3ByZXZpZXdfY29sdW1ucxgHIAMoCRIsCgdwcmV2aWV3GAggAygLMhsuaGVhcnRoLmFkbWluLnYxLlByZXZpZXdSb3cSKQoGcmFuZ2VzGAkgAygLMhkuaGVhcnRoLmFkbWluLnYxLlJvd0Vycm9yEi4KCGhlYWRpbmdzGAogAygLMhwuaGVhcnRoLmFkbWluLnYxLkxpc3RIZWFkaW5nEhUKDWtub3duX2NvbHVtbnMYCyADKAkiGwoKUHJldmlld1JvdxINCgVjZWxscxgBIAMoCSKtAQoSQXNzaWduTWV0ZXJSZXF1ZXN0Eg0KBW1ldGVyGAEgASgJEgwKBGZyb20YAiABKAkSCgoCdG8YAyABKAkSPwoGbGFiZWxzGAQgAygLMi8uaGVhcnRoLmFkbWluLnYxLkFzc2lnbk1ldGVyUmVxdWVzdC5MYWJlbHNFbnRyeRotCgtMYWJlbHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIvsBChNTZXRIb3VzZWhvbGRSZXF1ZXN0Ej4KBXBsYWNlGAEgAygLMi8uaGVhcnRoLmFkbWluLnYxLlNldEhvdXNlaG9sZFJlcXVlc3QuUGxhY2VFbnRyeRIMCgRmcm9tGAIgASgJEhQKB2FjY291bnQYAyABKAlIAIgBARIRCgRuYW1lGAQgASgJSAGIAQESEQoEYXJlYRgFIAEoCUgCiAEBEg4KBmNhbmNlbBgGIAEoCBosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCCgoIX2FjY291bnRCBwoFX25hbWVCBwoFX2FyZWEiqgEKCUhvdXNlaG9sZBI0CgVwbGFjZRgBIAMoCzIlLmhlYXJ0aC5hZG1pbi52MS5Ib3VzZWhvbGQuUGxhY2VFbnRyeRIMCgRwYXRoGAIgASgJEisKCXRlbmFuY2llcxgDIAMoCzIYLmhlYXJ0aC5hZG1pbi52MS5UZW5hbmN5GiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJQCgdUZW5hbmN5EgwKBGZyb20YASABKAkSCgoCdG8YAiABKAkSDwoHYWNjb3VudBgDIAEoCRIMCgRuYW1lGAQgASgJEgwKBGFyZWEYBSABKAkiWAoVTGlzdEhvdXNlaG9sZHNSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg4KBnNlYXJjaBgCIAEoCRIOCgZvZmZzZXQYAyABKA0SDQoFbGltaXQYBCABKA0iVAoTTGlzdEhvdXNlaG9sZHNSZXBseRIuCgpob3VzZWhvbGRzGAEgAygLMhouaGVhcnRoLmFkbWluLnYxLkhvdXNlaG9sZBINCgV0b3RhbBgCIAEoBCLtAgoGVGFyaWZmEgwKBG5hbWUYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIQCghzZWxlY3RvchgEIAEoCRIQCghjdXJyZW5jeRgFIAEoCRILCgNwZXIYBiABKAkSDQoFZml4ZWQYByABKAkSEgoKYXJlYV9wcmljZRgIIAEoCRISCgpoZWF0X3ByaWNlGAkgASgJEhUKDWNvb2xpbmdfcHJpY2UYCiABKAkSDAoEdW5pdBgLIAEoCRILCgNjYXAYDCABKAkSEgoKYWxsb2NhdGlvbhgNIAEoCRISCgVob21lcxgOIAEoBEgAiAEBEg4KBnByZXNldBgPIAEoCRIxCgVydWxlcxgQIAMoCzIiLmhlYXJ0aC5hZG1pbi52MS5UYXJpZmYuUnVsZXNFbnRyeRosCgpSdWxlc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCCAoGX2hvbWVzIjEKE1JlbW92ZVRhcmlmZlJlcXVlc3QSDAoEbmFtZRgBIAEoCRIMCgRmcm9tGAIgASgJIhQKEkxpc3RUYXJpZmZzUmVxdWVzdCI8ChBMaXN0VGFyaWZmc1JlcGx5EigKB3RhcmlmZnMYASADKAsyFy5oZWFydGguYWRtaW4udjEuVGFyaWZmIssBCgRDb3N0Ei8KBXBsYWNlGAEgAygLMiAuaGVhcnRoLmFkbWluLnYxLkNvc3QuUGxhY2VFbnRyeRIMCgRwYXRoGAIgASgJEgwKBG5hbWUYAyABKAkSDAoEZnJvbRgEIAEoCRIKCgJ0bxgFIAEoCRIMCgRwYXJ0GAYgASgJEhAKCGN1cnJlbmN5GAcgASgJEg4KBmFtb3VudBgIIAEoCRosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEimwEKEVJlbW92ZUNvc3RSZXF1ZXN0EjwKBXBsYWNlGAEgAygLMi0uaGVhcnRoLmFkbWluLnYxLlJlbW92ZUNvc3RSZXF1ZXN0LlBsYWNlRW50cnkSDAoEbmFtZRgCIAEoCRIMCgRmcm9tGAMgASgJGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJTChBMaXN0Q29zdHNSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg4KBnNlYXJjaBgCIAEoCRIOCgZvZmZzZXQYAyABKA0SDQoFbGltaXQYBCABKA0iRQoOTGlzdENvc3RzUmVwbHkSJAoFY29zdHMYASADKAsyFS5oZWFydGguYWRtaW4udjEuQ29zdBINCgV0b3RhbBgCIAEoBCJcCg9EcmFmdFJ1blJlcXVlc3QSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCRIQCghzZWxlY3RvchgDIAEoCRILCgNydW4YBCABKAQSEAoIY29ycmVjdHMYBSABKAQiagoNRHJhZnRQcm9ncmVzcxIKCgJpZBgBIAEoBBINCgVwaGFzZRgCIAEoCRIMCgRkb25lGAMgASgEEg0KBXRvdGFsGAQgASgEEiEKA3J1bhgFIAEoCzIULmhlYXJ0aC5hZG1pbi52MS5SdW4iPgoKUnVuUmVxdWVzdBILCgNydW4YASABKAQSDwoHdmVyc2lvbhgCIAEoBBISCgpiaWxsX2FnYWluGAMgASgIIhEKD0xpc3RSdW5zUmVxdWVzdCIzCg1MaXN0UnVuc1JlcGx5EiIKBHJ1bnMYASADKAsyFC5oZWFydGguYWRtaW4udjEuUnVuIv8BCgNSdW4SCgoCaWQYASABKAQSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIQCghzZWxlY3RvchgEIAEoCRINCgVzdGF0ZRgFIAEoCRIPCgd2ZXJzaW9uGAYgASgEEhAKCGNvcnJlY3RzGAcgASgEEhQKDGNvcnJlY3RlZF9ieRgIIAEoBBISCgpkcmFmdGVkX2J5GAkgASgJEhIKCmRyYWZ0ZWRfYXQYCiABKAQSEQoJaXNzdWVkX2J5GAsgASgJEhEKCWlzc3VlZF9hdBgMIAEoBBIqCgZ0b3RhbHMYDSABKAsyGi5oZWFydGguYWRtaW4udjEuUnVuVG90YWxzIuMDCglSdW5Ub3RhbHMSDAoEcm93cxgBIAEoBBIQCghtZWFzdXJlZBgCIAEoBBIOCgZtYW51YWwYAyABKAQSEQoJZXN0aW1hdGVkGAQgASgEEgwKBGhlbGQYBSABKAQSEgoKc3RhdGVtZW50cxgGIAEoBBIQCghwcm9ibGVtcxgHIAEoBBIPCgdjaGFuZ2VkGAggASgEEhAKCGhlYXRfa3doGAkgASgJEhMKC2Nvb2xpbmdfa3doGAogASgJEjgKB2Ftb3VudHMYCyADKAsyJy5oZWFydGguYWRtaW4udjEuUnVuVG90YWxzLkFtb3VudHNFbnRyeRIbChNoZWF0X2RpZmZlcmVuY2Vfa3doGAwgASgJEkAKC2RpZmZlcmVuY2VzGA0gAygLMisuaGVhcnRoLmFkbWluLnYxLlJ1blRvdGFscy5EaWZmZXJlbmNlc0VudHJ5EioKCGJhbGFuY2VzGA4gAygLMhguaGVhcnRoLmFkbWluLnYxLkJhbGFuY2UaLgoMQW1vdW50c0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEaMgoQRGlmZmVyZW5jZXNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIqQCCgdCYWxhbmNlEjIKBXBsYWNlGAEgAygLMiMuaGVhcnRoLmFkbWluLnYxLkJhbGFuY2UuUGxhY2VFbnRyeRIMCgRwYXRoGAIgASgJEg8KB2NvdW50ZXIYAyABKAkSEwoLbWV0ZXJlZF9rd2gYBCABKAkSEgoKYmlsbGVkX2t3aBgFIAEoCRISCgpsb3NzZXNfa3doGAYgASgJEhIKCnZhY2FudF9rd2gYByABKAkSFgoObm90X2JpbGxlZF9rd2gYCCABKAkSGQoRbm90X2JpbGxlZF9tZXRlcnMYCSADKAkSFAoMcmVwZWF0ZWRfa3doGAogASgJGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJRChNMaXN0QmFsYW5jZXNSZXF1ZXN0EgsKA3J1bhgBIAEoBBIOCgZzZWFyY2gYAiABKAkSDgoGb2Zmc2V0GAMgASgNEg0KBWxpbWl0GAQgASgNIk4KEUxpc3RCYWxhbmNlc1JlcGx5EioKCGJhbGFuY2VzGAEgAygLMhguaGVhcnRoLmFkbWluLnYxLkJhbGFuY2USDQoFdG90YWwYAiABKAQibgoSTGlzdFJ1blJvd3NSZXF1ZXN0EgsKA3J1bhgBIAEoBBIOCgZzdGF0dXMYAiABKAkSDgoGc2VhcmNoGAMgASgJEg4KBm9mZnNldBgEIAEoDRINCgVsaW1pdBgFIAEoDRIMCgR1bml0GAYgASgJIkgKEExpc3RSdW5Sb3dzUmVwbHkSJQoEcm93cxgBIAMoCzIXLmhlYXJ0aC5hZG1pbi52MS5SdW5Sb3cSDQoFdG90YWwYAiABKAQivQEKBlJ1blJvdxIlCgNyb3cYASABKAsyGC5oZWFydGguYWRtaW4udjEuQmlsbFJvdxIuCghyZWFkaW5ncxgCIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVhZGluZxIPCgdjaGFuZ2VkGAMgASgIEhoKDXByZXZpb3VzX3VzZWQYBCABKBJIAIgBARIdChVwcmV2aW91c191c2VkX2luX3VuaXQYBSABKAlCEAoOX3ByZXZpb3VzX3VzZWQinAEKC0JpbGxSZWFkaW5nEgoKAmF0GAEgASgEEg0KBXZhbHVlGAIgASgSEhUKDXZhbHVlX2luX3VuaXQYAyABKAkSEAoIaWRlbnRpdHkYBCABKAkSDgoGc291cmNlGAUgASgJEgwKBGVkaXQYBiABKAQSDwoHdmVyZGljdBgHIAEoCRINCgVmbGFncxgIIAMoCRILCgNyYXcYCSABKAwifgoQU2V0dGxlUm93UmVxdWVzdBILCgNydW4YASABKAQSEAoIbWV0ZXJfaWQYAiABKAQSDwoHY291bnRlchgDIAEoCRIMCgRwYXJ0GAQgASgNEg4KBmFjdGlvbhgFIAEoCRIOCgZhbW91bnQYBiABKAkSDAoEdW5pdBgHIAEoCSJhChVMaXN0U3RhdGVtZW50c1JlcXVlc3QSCwoDcnVuGAEgASgEEgwKBG9ubHkYAiABKAkSDgoGc2VhcmNoGAMgASgJEg4KBm9mZnNldBgEIAEoDRINCgVsaW1pdBgFIAEoDSJUChNMaXN0U3RhdGVtZW50c1JlcGx5Ei4KCnN0YXRlbWVudHMYASADKAsyGi5oZWFydGguYWRtaW4udjEuU3RhdGVtZW50Eg0KBXRvdGFsGAIgASgEIvEECglTdGF0ZW1lbnQSCwoDa2V5GAEgASgJEjQKBXBsYWNlGAIgAygLMiUuaGVhcnRoLmFkbWluLnYxLlN0YXRlbWVudC5QbGFjZUVudHJ5EgwKBHBhdGgYAyABKAkSDwoHYWNjb3VudBgEIAEoCRIMCgRuYW1lGAUgASgJEgwKBGZyb20YBiABKAkSCgoCdG8YByABKAkSDAoEZGF5cxgIIAEoDRIMCgRhcmVhGAkgASgJEhAKCGhlYXRfa3doGAogASgJEhMKC2Nvb2xpbmdfa3doGAsgASgJEg4KBnN0YXR1cxgMIAEoCRIoCgdjaGFyZ2VzGA0gAygLMhcuaGVhcnRoLmFkbWluLnYxLkNoYXJnZRIQCghjdXJyZW5jeRgOIAEoCRIOCgZhbW91bnQYDyABKAkSLQoIcHJvYmxlbXMYECADKAsyGy5oZWFydGguYWRtaW4udjEuQmlsbFJlbWFyaxIRCgltZXRlcl9pZHMYESADKAQSDwoHY2hhbmdlZBgSIAEoCBIZChFwcmV2aW91c19oZWF0X2t3aBgTIAEoCRIXCg9wcmV2aW91c19hbW91bnQYFCABKAkSGwoTaGVhdF9kaWZmZXJlbmNlX2t3aBgVIAEoCRISCgpkaWZmZXJlbmNlGBYgASgJEiYKBnNoYXJlcxgXIAMoCzIWLmhlYXJ0aC5hZG1pbi52MS5TaGFyZRItCgdzaGFyaW5nGBggASgLMhwuaGVhcnRoLmFkbWluLnYxLkNvc3RTaGFyaW5nGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASLyAQoLQ29zdFNoYXJpbmcSKAoHY2hhcmdlcxgBIAMoCzIXLmhlYXJ0aC5hZG1pbi52MS5DaGFyZ2USJAoFY29zdHMYAiADKAsyFS5oZWFydGguYWRtaW4udjEuQ29zdBINCgV0b3RhbBgDIAEoCRIQCghoZWF0X2t3aBgEIAEoCRIVCg1ob3Rfd2F0ZXJfa3doGAUgASgJEhQKDGhvdF93YXRlcl9ieRgGIAEoCRIZChFob3Rfd2F0ZXJfZm9ybXVsYRgHIAEoCRIqCgVwYXJ0cxgIIAMoCzIbLmhlYXJ0aC5hZG1pbi52MS5TaGFyZWRQYXJ0ItUBCgpTaGFyZWRQYXJ0EgwKBHBhcnQYASABKAkSDQoFam9pbnQYAiABKAkSCwoDa3doGAMgASgJEhAKCG9mX2pvaW50GAQgASgJEgsKA293bhgFIAEoCRIOCgZhbW91bnQYBiABKAkSEwoLdXNlX3BlcmNlbnQYByABKAkSDgoGYnlfdXNlGAggASgJEg8KB2J5X2FyZWEYCSABKAkSHgoWZXN0aW1hdGVkX2FyZWFfcGVyY2VudBgKIAEoCRIYChBpc19ieV9hcmVhX2Fsb25lGAsgASgIIu8BCgZDaGFyZ2USDAoEaXRlbRgBIAEoCRIOCgZ0YXJpZmYYAiABKAkSDAoEZnJvbRgDIAEoCRIKCgJ0bxgEIAEoCRIQCghxdWFudGl0eRgFIAEoCRIMCgR1bml0GAYgASgJEg0KBXByaWNlGAcgASgJEg8KB3BlcmlvZHMYCCABKAkSCwoDcGVyGAkgASgJEg4KBmFtb3VudBgKIAEoCRIMCgRwb29sGAsgASgJEhQKDGFsbF9xdWFudGl0eRgMIAEoCRIsCgdyZW1hcmtzGA0gAygLMhsuaGVhcnRoLmFkbWluLnYxLkJpbGxSZW1hcmsijAEKBVNoYXJlEg8KB2NvdW50ZXIYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIKCgJieRgEIAEoCRIUCgxidWlsZGluZ19rd2gYBSABKAkSDgoGd2VpZ2h0GAYgASgJEhMKC2FsbF93ZWlnaHRzGAcgASgJEhEKCXNoYXJlX2t3aBgIIAEoCSJ+ChRFeHBsYWluQW1vdW50UmVxdWVzdBILCgNydW4YASABKAQSDQoFbWV0ZXIYAiABKAkSEQoJc3RhdGVtZW50GAMgASgJEgwKBGZyb20YBCABKAkSCgoCdG8YBSABKAkSDwoHY291bnRlchgGIAEoCRIMCgR1bml0GAcgASgJInAKC0V4cGxhbmF0aW9uEi4KCnN0YXRlbWVudHMYASADKAsyGi5oZWFydGguYWRtaW4udjEuU3RhdGVtZW50EjEKBm1ldGVycxgCIAMoCzIhLmhlYXJ0aC5hZG1pbi52MS5NZXRlckV4cGxhbmF0aW9uIswBChBNZXRlckV4cGxhbmF0aW9uEhAKCG1ldGVyX2lkGAEgASgEEg0KBW1ldGVyGAIgASgJEg8KB2NvdW50ZXIYAyABKAkSDAoEdW5pdBgEIAEoCRIlCgRyb3dzGAUgAygLMhcuaGVhcnRoLmFkbWluLnYxLlJ1blJvdxIrCgVjdXJ2ZRgGIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVhZGluZxIkCgVlZGl0cxgHIAMoCzIVLmhlYXJ0aC5hZG1pbi52MS5FZGl0InwKEEV4cG9ydFJ1blJlcXVlc3QSCwoDcnVuGAEgASgEEg4KBmZvcm1hdBgCIAEoCRINCgV0YWJsZRgDIAEoCRIQCghsYW5ndWFnZRgEIAEoCRIRCglzdGF0ZW1lbnQYBSABKAkSFwoPYnl0ZV9vcmRlcl9tYXJrGAYgASgIMu8PCgdCaWxsaW5nEl4KDEVkaXRSZWFkaW5ncxIkLmhlYXJ0aC5hZG1pbi52MS5FZGl0UmVhZGluZ3NSZXF1ZXN0GiIuaGVhcnRoLmFkbWluLnYxLkVkaXRSZWFkaW5nc1JlcGx5IgSAzhgDElEKDFdpdGhkcmF3RWRpdBIkLmhlYXJ0aC5hZG1pbi52MS5XaXRoZHJhd0VkaXRSZXF1ZXN0GhUuaGVhcnRoLmFkbWluLnYxLkVkaXQiBIDOGAMSVQoJTGlzdEVkaXRzEiEuaGVhcnRoLmFkbWluLnYxLkxpc3RFZGl0c1JlcXVlc3QaHy5oZWFydGguYWRtaW4udjEuTGlzdEVkaXRzUmVwbHkiBIDOGAISWAoKSW1wb3J0RmlsZRIiLmhlYXJ0aC5hZG1pbi52MS5JbXBvcnRGaWxlUmVxdWVzdBogLmhlYXJ0aC5hZG1pbi52MS5JbXBvcnRGaWxlUmVwbHkiBIDOGAQSTwoLQXNzaWduTWV0ZXISIy5oZWFydGguYWRtaW4udjEuQXNzaWduTWV0ZXJSZXF1ZXN0GhUuaGVhcnRoLmFkbWluLnYxLkVkaXQiBIDOGAQSVgoMU2V0SG91c2Vob2xkEiQuaGVhcnRoLmFkbWluLnYxLlNldEhvdXNlaG9sZFJlcXVlc3QaGi5oZWFydGguYWRtaW4udjEuSG91c2Vob2xkIgSAzhgEEmQKDkxpc3RIb3VzZWhvbGRzEiYuaGVhcnRoLmFkbWluLnYxLkxpc3RIb3VzZWhvbGRzUmVxdWVzdBokLmhlYXJ0aC5hZG1pbi52MS5MaXN0SG91c2Vob2xkc1JlcGx5IgSAzhgCEkMKCVNldFRhcmlmZhIXLmhlYXJ0aC5hZG1pbi52MS5UYXJpZmYaFy5oZWFydGguYWRtaW4udjEuVGFyaWZmIgSAzhgEElMKDFJlbW92ZVRhcmlmZhIkLmhlYXJ0aC5hZG1pbi52MS5SZW1vdmVUYXJpZmZSZXF1ZXN0GhcuaGVhcnRoLmFkbWluLnYxLlRhcmlmZiIEgM4YBBJbCgtMaXN0VGFyaWZmcxIjLmhlYXJ0aC5hZG1pbi52MS5MaXN0VGFyaWZmc1JlcXVlc3QaIS5oZWFydGguYWRtaW4udjEuTGlzdFRhcmlmZnNSZXBseSIEgM4YAhI9CgdTZXRDb3N0EhUuaGVhcnRoLmFkbWluLnYxLkNvc3QaFS5oZWFydGguYWRtaW4udjEuQ29zdCIEgM4YBBJNCgpSZW1vdmVDb3N0EiIuaGVhcnRoLmFkbWluLnYxLlJlbW92ZUNvc3RSZXF1ZXN0GhUuaGVhcnRoLmFkbWluLnYxLkNvc3QiBIDOGAQSVQoJTGlzdENvc3RzEiEuaGVhcnRoLmFkbWluLnYxLkxpc3RDb3N0c1JlcXVlc3QaHy5oZWFydGguYWRtaW4udjEuTGlzdENvc3RzUmVwbHkiBIDOGAISVAoIRHJhZnRSdW4SIC5oZWFydGguYWRtaW4udjEuRHJhZnRSdW5SZXF1ZXN0Gh4uaGVhcnRoLmFkbWluLnYxLkRyYWZ0UHJvZ3Jlc3MiBIDOGAMwARJSCghMaXN0UnVucxIgLmhlYXJ0aC5hZG1pbi52MS5MaXN0UnVuc1JlcXVlc3QaHi5oZWFydGguYWRtaW4udjEuTGlzdFJ1bnNSZXBseSIEgM4YAhJBCgZHZXRSdW4SGy5oZWFydGguYWRtaW4udjEuUnVuUmVxdWVzdBoULmhlYXJ0aC5hZG1pbi52MS5SdW4iBIDOGAISWwoLTGlzdFJ1blJvd3MSIy5oZWFydGguYWRtaW4udjEuTGlzdFJ1blJvd3NSZXF1ZXN0GiEuaGVhcnRoLmFkbWluLnYxLkxpc3RSdW5Sb3dzUmVwbHkiBIDOGAISZAoOTGlzdFN0YXRlbWVudHMSJi5oZWFydGguYWRtaW4udjEuTGlzdFN0YXRlbWVudHNSZXF1ZXN0GiQuaGVhcnRoLmFkbWluLnYxLkxpc3RTdGF0ZW1lbnRzUmVwbHkiBIDOGAISXgoMTGlzdEJhbGFuY2VzEiQuaGVhcnRoLmFkbWluLnYxLkxpc3RCYWxhbmNlc1JlcXVlc3QaIi5oZWFydGguYWRtaW4udjEuTGlzdEJhbGFuY2VzUmVwbHkiBIDOGAISSgoJU2V0dGxlUm93EiEuaGVhcnRoLmFkbWluLnYxLlNldHRsZVJvd1JlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgDEkMKCElzc3VlUnVuEhsuaGVhcnRoLmFkbWluLnYxLlJ1blJlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgEEkUKCkRpc2NhcmRSdW4SGy5oZWFydGguYWRtaW4udjEuUnVuUmVxdWVzdBoULmhlYXJ0aC5hZG1pbi52MS5SdW4iBIDOGAMSWgoNRXhwbGFpbkFtb3VudBIlLmhlYXJ0aC5hZG1pbi52MS5FeHBsYWluQW1vdW50UmVxdWVzdBocLmhlYXJ0aC5hZG1pbi52MS5FeHBsYW5hdGlvbiIEgM4YAhJRCglFeHBvcnRSdW4SIS5oZWFydGguYWRtaW4udjEuRXhwb3J0UnVuUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5MaXN0UGFydCIEgM4YAjABYgZwcm90bzM", [file_admin, file_rules]);
+  fileDesc("Cg1iaWxsaW5nLnByb3RvEg9oZWFydGguYWRtaW4udjEioAEKE0VkaXRSZWFkaW5nc1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDAoEa2luZBgCIAEoCRIPCgdjb3VudGVyGAMgASgJEgoKAmF0GAQgASgEEg0KBXVudGlsGAUgASgEEg0KBXZhbHVlGAYgASgJEhMKC2ZpcnN0X3ZhbHVlGAcgASgJEgwKBHVuaXQYCCABKAkSDgoGc2VyaWFsGAkgASgJImcKEUVkaXRSZWFkaW5nc1JlcGx5EiMKBGVkaXQYASABKAsyFS5oZWFydGguYWRtaW4udjEuRWRpdBItCgh3YXJuaW5ncxgCIAMoCzIbLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVtYXJrIvcBCgRFZGl0EgoKAmlkGAEgASgEEgwKBGtpbmQYAiABKAkSEAoIbWV0ZXJfaWQYAyABKAQSDQoFbWV0ZXIYBCABKAkSDwoHY291bnRlchgFIAEoCRIpCgR3aGF0GAYgASgLMhsuaGVhcnRoLmFkbWluLnYxLkJpbGxSZW1hcmsSDgoGYXV0aG9yGAcgASgJEg4KBnJlYXNvbhgIIAEoCRISCgplbnRlcmVkX2F0GAkgASgEEhQKDHdpdGhkcmF3bl9hdBgKIAEoBBIUCgx3aXRoZHJhd25fYnkYCyABKAkSGAoQd2l0aGRyYXduX3JlYXNvbhgMIAEoCSIhChNXaXRoZHJhd0VkaXRSZXF1ZXN0EgoKAmlkGAEgASgEIkAKEExpc3RFZGl0c1JlcXVlc3QSDQoFbWV0ZXIYASABKAkSDgoGYmVmb3JlGAIgASgEEg0KBWxpbWl0GAMgASgNIjYKDkxpc3RFZGl0c1JlcGx5EiQKBWVkaXRzGAEgAygLMhUuaGVhcnRoLmFkbWluLnYxLkVkaXQi3gIKEUltcG9ydEZpbGVSZXF1ZXN0EgwKBGtpbmQYASABKAkSDAoEZmlsZRgCIAEoDBIRCglmaWxlX25hbWUYAyABKAkSEAoIZW5jb2RpbmcYBCABKAkSDgoGc2hlZXRzGAUgAygJEkAKB2NvbHVtbnMYBiADKAsyLy5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcXVlc3QuQ29sdW1uc0VudHJ5Eg8KB2RyeV9ydW4YByABKAgSEwoLZW5lcmd5X3VuaXQYCCABKAkSEwoLdm9sdW1lX3VuaXQYCSABKAkSDAoEem9uZRgKIAEoCRINCgVtZXRlchgLIAEoCRIUCgxkZWNpbWFsX21hcmsYDCABKAkSGAoQdGVtcGVyYXR1cmVfdW5pdBgNIAEoCRouCgxDb2x1bW5zRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASLgAgoPSW1wb3J0RmlsZVJlcGx5EgwKBHJvd3MYASABKAQSDgoGc3RvcmVkGAIgASgEEikKBmVycm9ycxgDIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchITCgtlcnJvcl9jb3VudBgEIAEoBBIoCgVub3RlcxgFIAMoCzIZLmhlYXJ0aC5hZG1pbi52MS5Sb3dFcnJvchIMCgRlZGl0GAYgASgEEhcKD3ByZXZpZXdfY29sdW1ucxgHIAMoCRIsCgdwcmV2aWV3GAggAygLMhsuaGVhcnRoLmFkbWluLnYxLlByZXZpZXdSb3cSKQoGcmFuZ2VzGAkgAygLMhkuaGVhcnRoLmFkbWluLnYxLlJvd0Vycm9yEi4KCGhlYWRpbmdzGAogAygLMhwuaGVhcnRoLmFkbWluLnYxLkxpc3RIZWFkaW5nEhUKDWtub3duX2NvbHVtbnMYCyADKAkiGwoKUHJldmlld1JvdxINCgVjZWxscxgBIAMoCSKtAQoSQXNzaWduTWV0ZXJSZXF1ZXN0Eg0KBW1ldGVyGAEgASgJEgwKBGZyb20YAiABKAkSCgoCdG8YAyABKAkSPwoGbGFiZWxzGAQgAygLMi8uaGVhcnRoLmFkbWluLnYxLkFzc2lnbk1ldGVyUmVxdWVzdC5MYWJlbHNFbnRyeRotCgtMYWJlbHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIvsBChNTZXRIb3VzZWhvbGRSZXF1ZXN0Ej4KBXBsYWNlGAEgAygLMi8uaGVhcnRoLmFkbWluLnYxLlNldEhvdXNlaG9sZFJlcXVlc3QuUGxhY2VFbnRyeRIMCgRmcm9tGAIgASgJEhQKB2FjY291bnQYAyABKAlIAIgBARIRCgRuYW1lGAQgASgJSAGIAQESEQoEYXJlYRgFIAEoCUgCiAEBEg4KBmNhbmNlbBgGIAEoCBosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCCgoIX2FjY291bnRCBwoFX25hbWVCBwoFX2FyZWEiqgEKCUhvdXNlaG9sZBI0CgVwbGFjZRgBIAMoCzIlLmhlYXJ0aC5hZG1pbi52MS5Ib3VzZWhvbGQuUGxhY2VFbnRyeRIMCgRwYXRoGAIgASgJEisKCXRlbmFuY2llcxgDIAMoCzIYLmhlYXJ0aC5hZG1pbi52MS5UZW5hbmN5GiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJQCgdUZW5hbmN5EgwKBGZyb20YASABKAkSCgoCdG8YAiABKAkSDwoHYWNjb3VudBgDIAEoCRIMCgRuYW1lGAQgASgJEgwKBGFyZWEYBSABKAkiWAoVTGlzdEhvdXNlaG9sZHNSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg4KBnNlYXJjaBgCIAEoCRIOCgZvZmZzZXQYAyABKA0SDQoFbGltaXQYBCABKA0iVAoTTGlzdEhvdXNlaG9sZHNSZXBseRIuCgpob3VzZWhvbGRzGAEgAygLMhouaGVhcnRoLmFkbWluLnYxLkhvdXNlaG9sZBINCgV0b3RhbBgCIAEoBCKbAwoGVGFyaWZmEgwKBG5hbWUYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIQCghzZWxlY3RvchgEIAEoCRIQCghjdXJyZW5jeRgFIAEoCRILCgNwZXIYBiABKAkSDQoFZml4ZWQYByABKAkSEgoKYXJlYV9wcmljZRgIIAEoCRISCgpoZWF0X3ByaWNlGAkgASgJEhUKDWNvb2xpbmdfcHJpY2UYCiABKAkSDAoEdW5pdBgLIAEoCRILCgNjYXAYDCABKAkSEgoKYWxsb2NhdGlvbhgNIAEoCRISCgVob21lcxgOIAEoBEgAiAEBEg4KBnByZXNldBgPIAEoCRIxCgVydWxlcxgQIAMoCzIiLmhlYXJ0aC5hZG1pbi52MS5UYXJpZmYuUnVsZXNFbnRyeRITCgt0YXhfcGVyY2VudBgRIAEoCRIXCg9pc190YXhfaW5jbHVkZWQYEiABKAgaLAoKUnVsZXNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBQggKBl9ob21lcyIxChNSZW1vdmVUYXJpZmZSZXF1ZXN0EgwKBG5hbWUYASABKAkSDAoEZnJvbRgCIAEoCSIUChJMaXN0VGFyaWZmc1JlcXVlc3QiPAoQTGlzdFRhcmlmZnNSZXBseRIoCgd0YXJpZmZzGAEgAygLMhcuaGVhcnRoLmFkbWluLnYxLlRhcmlmZiLLAQoEQ29zdBIvCgVwbGFjZRgBIAMoCzIgLmhlYXJ0aC5hZG1pbi52MS5Db3N0LlBsYWNlRW50cnkSDAoEcGF0aBgCIAEoCRIMCgRuYW1lGAMgASgJEgwKBGZyb20YBCABKAkSCgoCdG8YBSABKAkSDAoEcGFydBgGIAEoCRIQCghjdXJyZW5jeRgHIAEoCRIOCgZhbW91bnQYCCABKAkaLAoKUGxhY2VFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIpsBChFSZW1vdmVDb3N0UmVxdWVzdBI8CgVwbGFjZRgBIAMoCzItLmhlYXJ0aC5hZG1pbi52MS5SZW1vdmVDb3N0UmVxdWVzdC5QbGFjZUVudHJ5EgwKBG5hbWUYAiABKAkSDAoEZnJvbRgDIAEoCRosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEiUwoQTGlzdENvc3RzUmVxdWVzdBIQCghzZWxlY3RvchgBIAEoCRIOCgZzZWFyY2gYAiABKAkSDgoGb2Zmc2V0GAMgASgNEg0KBWxpbWl0GAQgASgNIkUKDkxpc3RDb3N0c1JlcGx5EiQKBWNvc3RzGAEgAygLMhUuaGVhcnRoLmFkbWluLnYxLkNvc3QSDQoFdG90YWwYAiABKAQiuQEKB0FkdmFuY2USDwoHYWNjb3VudBgBIAEoCRIyCgVwbGFjZRgCIAMoCzIjLmhlYXJ0aC5hZG1pbi52MS5BZHZhbmNlLlBsYWNlRW50cnkSDAoEcGF0aBgDIAEoCRILCgNkYXkYBCABKAkSEAoIY3VycmVuY3kYBSABKAkSDgoGYW1vdW50GAYgASgJGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJEChNMaXN0QWR2YW5jZXNSZXF1ZXN0Eg4KBnNlYXJjaBgBIAEoCRIOCgZvZmZzZXQYAiABKA0SDQoFbGltaXQYAyABKA0iTgoRTGlzdEFkdmFuY2VzUmVwbHkSKgoIYWR2YW5jZXMYASADKAsyGC5oZWFydGguYWRtaW4udjEuQWR2YW5jZRINCgV0b3RhbBgCIAEoBCJcCg9EcmFmdFJ1blJlcXVlc3QSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCRIQCghzZWxlY3RvchgDIAEoCRILCgNydW4YBCABKAQSEAoIY29ycmVjdHMYBSABKAQiagoNRHJhZnRQcm9ncmVzcxIKCgJpZBgBIAEoBBINCgVwaGFzZRgCIAEoCRIMCgRkb25lGAMgASgEEg0KBXRvdGFsGAQgASgEEiEKA3J1bhgFIAEoCzIULmhlYXJ0aC5hZG1pbi52MS5SdW4iPgoKUnVuUmVxdWVzdBILCgNydW4YASABKAQSDwoHdmVyc2lvbhgCIAEoBBISCgpiaWxsX2FnYWluGAMgASgIIhEKD0xpc3RSdW5zUmVxdWVzdCIzCg1MaXN0UnVuc1JlcGx5EiIKBHJ1bnMYASADKAsyFC5oZWFydGguYWRtaW4udjEuUnVuIv8BCgNSdW4SCgoCaWQYASABKAQSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIQCghzZWxlY3RvchgEIAEoCRINCgVzdGF0ZRgFIAEoCRIPCgd2ZXJzaW9uGAYgASgEEhAKCGNvcnJlY3RzGAcgASgEEhQKDGNvcnJlY3RlZF9ieRgIIAEoBBISCgpkcmFmdGVkX2J5GAkgASgJEhIKCmRyYWZ0ZWRfYXQYCiABKAQSEQoJaXNzdWVkX2J5GAsgASgJEhEKCWlzc3VlZF9hdBgMIAEoBBIqCgZ0b3RhbHMYDSABKAsyGi5oZWFydGguYWRtaW4udjEuUnVuVG90YWxzIo8ECglSdW5Ub3RhbHMSDAoEcm93cxgBIAEoBBIQCghtZWFzdXJlZBgCIAEoBBIOCgZtYW51YWwYAyABKAQSEQoJZXN0aW1hdGVkGAQgASgEEgwKBGhlbGQYBSABKAQSEgoKc3RhdGVtZW50cxgGIAEoBBIQCghwcm9ibGVtcxgHIAEoBBIPCgdjaGFuZ2VkGAggASgEEhAKCGhlYXRfa3doGAkgASgJEhMKC2Nvb2xpbmdfa3doGAogASgJEjgKB2Ftb3VudHMYCyADKAsyJy5oZWFydGguYWRtaW4udjEuUnVuVG90YWxzLkFtb3VudHNFbnRyeRIbChNoZWF0X2RpZmZlcmVuY2Vfa3doGAwgASgJEkAKC2RpZmZlcmVuY2VzGA0gAygLMisuaGVhcnRoLmFkbWluLnYxLlJ1blRvdGFscy5EaWZmZXJlbmNlc0VudHJ5EioKCGJhbGFuY2VzGA4gAygLMhguaGVhcnRoLmFkbWluLnYxLkJhbGFuY2USEwoLbGFzdF9zZXJpYWwYDyABKA0SFQoNZGV2aWNlX2xhYmVscxgQIAEoDRouCgxBbW91bnRzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ARoyChBEaWZmZXJlbmNlc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEipAIKB0JhbGFuY2USMgoFcGxhY2UYASADKAsyIy5oZWFydGguYWRtaW4udjEuQmFsYW5jZS5QbGFjZUVudHJ5EgwKBHBhdGgYAiABKAkSDwoHY291bnRlchgDIAEoCRITCgttZXRlcmVkX2t3aBgEIAEoCRISCgpiaWxsZWRfa3doGAUgASgJEhIKCmxvc3Nlc19rd2gYBiABKAkSEgoKdmFjYW50X2t3aBgHIAEoCRIWCg5ub3RfYmlsbGVkX2t3aBgIIAEoCRIZChFub3RfYmlsbGVkX21ldGVycxgJIAMoCRIUCgxyZXBlYXRlZF9rd2gYCiABKAkaLAoKUGxhY2VFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIlEKE0xpc3RCYWxhbmNlc1JlcXVlc3QSCwoDcnVuGAEgASgEEg4KBnNlYXJjaBgCIAEoCRIOCgZvZmZzZXQYAyABKA0SDQoFbGltaXQYBCABKA0iTgoRTGlzdEJhbGFuY2VzUmVwbHkSKgoIYmFsYW5jZXMYASADKAsyGC5oZWFydGguYWRtaW4udjEuQmFsYW5jZRINCgV0b3RhbBgCIAEoBCJuChJMaXN0UnVuUm93c1JlcXVlc3QSCwoDcnVuGAEgASgEEg4KBnN0YXR1cxgCIAEoCRIOCgZzZWFyY2gYAyABKAkSDgoGb2Zmc2V0GAQgASgNEg0KBWxpbWl0GAUgASgNEgwKBHVuaXQYBiABKAkiSAoQTGlzdFJ1blJvd3NSZXBseRIlCgRyb3dzGAEgAygLMhcuaGVhcnRoLmFkbWluLnYxLlJ1blJvdxINCgV0b3RhbBgCIAEoBCK9AQoGUnVuUm93EiUKA3JvdxgBIAEoCzIYLmhlYXJ0aC5hZG1pbi52MS5CaWxsUm93Ei4KCHJlYWRpbmdzGAIgAygLMhwuaGVhcnRoLmFkbWluLnYxLkJpbGxSZWFkaW5nEg8KB2NoYW5nZWQYAyABKAgSGgoNcHJldmlvdXNfdXNlZBgEIAEoEkgAiAEBEh0KFXByZXZpb3VzX3VzZWRfaW5fdW5pdBgFIAEoCUIQCg5fcHJldmlvdXNfdXNlZCKcAQoLQmlsbFJlYWRpbmcSCgoCYXQYASABKAQSDQoFdmFsdWUYAiABKBISFQoNdmFsdWVfaW5fdW5pdBgDIAEoCRIQCghpZGVudGl0eRgEIAEoCRIOCgZzb3VyY2UYBSABKAkSDAoEZWRpdBgGIAEoBBIPCgd2ZXJkaWN0GAcgASgJEg0KBWZsYWdzGAggAygJEgsKA3JhdxgJIAEoDCJ+ChBTZXR0bGVSb3dSZXF1ZXN0EgsKA3J1bhgBIAEoBBIQCghtZXRlcl9pZBgCIAEoBBIPCgdjb3VudGVyGAMgASgJEgwKBHBhcnQYBCABKA0SDgoGYWN0aW9uGAUgASgJEg4KBmFtb3VudBgGIAEoCRIMCgR1bml0GAcgASgJImEKFUxpc3RTdGF0ZW1lbnRzUmVxdWVzdBILCgNydW4YASABKAQSDAoEb25seRgCIAEoCRIOCgZzZWFyY2gYAyABKAkSDgoGb2Zmc2V0GAQgASgNEg0KBWxpbWl0GAUgASgNIlQKE0xpc3RTdGF0ZW1lbnRzUmVwbHkSLgoKc3RhdGVtZW50cxgBIAMoCzIaLmhlYXJ0aC5hZG1pbi52MS5TdGF0ZW1lbnQSDQoFdG90YWwYAiABKAQijgYKCVN0YXRlbWVudBILCgNrZXkYASABKAkSNAoFcGxhY2UYAiADKAsyJS5oZWFydGguYWRtaW4udjEuU3RhdGVtZW50LlBsYWNlRW50cnkSDAoEcGF0aBgDIAEoCRIPCgdhY2NvdW50GAQgASgJEgwKBG5hbWUYBSABKAkSDAoEZnJvbRgGIAEoCRIKCgJ0bxgHIAEoCRIMCgRkYXlzGAggASgNEgwKBGFyZWEYCSABKAkSEAoIaGVhdF9rd2gYCiABKAkSEwoLY29vbGluZ19rd2gYCyABKAkSDgoGc3RhdHVzGAwgASgJEigKB2NoYXJnZXMYDSADKAsyFy5oZWFydGguYWRtaW4udjEuQ2hhcmdlEhAKCGN1cnJlbmN5GA4gASgJEg4KBmFtb3VudBgPIAEoCRItCghwcm9ibGVtcxgQIAMoCzIbLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVtYXJrEhEKCW1ldGVyX2lkcxgRIAMoBBIPCgdjaGFuZ2VkGBIgASgIEhkKEXByZXZpb3VzX2hlYXRfa3doGBMgASgJEhcKD3ByZXZpb3VzX2Ftb3VudBgUIAEoCRIbChNoZWF0X2RpZmZlcmVuY2Vfa3doGBUgASgJEhIKCmRpZmZlcmVuY2UYFiABKAkSJgoGc2hhcmVzGBcgAygLMhYuaGVhcnRoLmFkbWluLnYxLlNoYXJlEi0KB3NoYXJpbmcYGCABKAsyHC5oZWFydGguYWRtaW4udjEuQ29zdFNoYXJpbmcSDgoGbnVtYmVyGBkgASgJEiMKBXRheGVzGBogAygLMhQuaGVhcnRoLmFkbWluLnYxLlRheBINCgV0b3RhbBgbIAEoCRIQCghhZHZhbmNlcxgcIAEoCRIPCgdiYWxhbmNlGB0gASgJEhgKEHByZXZpb3VzX2JhbGFuY2UYHiABKAkSGgoSYmFsYW5jZV9kaWZmZXJlbmNlGB8gASgJGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJfCgNUYXgSDwoHcGVyY2VudBgBIAEoCRILCgNuZXQYAiABKAkSCwoDdGF4GAMgASgJEhMKC2lzX2luY2x1ZGVkGAQgASgIEgwKBGZyb20YBSABKAkSCgoCdG8YBiABKAki8gEKC0Nvc3RTaGFyaW5nEigKB2NoYXJnZXMYASADKAsyFy5oZWFydGguYWRtaW4udjEuQ2hhcmdlEiQKBWNvc3RzGAIgAygLMhUuaGVhcnRoLmFkbWluLnYxLkNvc3QSDQoFdG90YWwYAyABKAkSEAoIaGVhdF9rd2gYBCABKAkSFQoNaG90X3dhdGVyX2t3aBgFIAEoCRIUCgxob3Rfd2F0ZXJfYnkYBiABKAkSGQoRaG90X3dhdGVyX2Zvcm11bGEYByABKAkSKgoFcGFydHMYCCADKAsyGy5oZWFydGguYWRtaW4udjEuU2hhcmVkUGFydCLVAQoKU2hhcmVkUGFydBIMCgRwYXJ0GAEgASgJEg0KBWpvaW50GAIgASgJEgsKA2t3aBgDIAEoCRIQCghvZl9qb2ludBgEIAEoCRILCgNvd24YBSABKAkSDgoGYW1vdW50GAYgASgJEhMKC3VzZV9wZXJjZW50GAcgASgJEg4KBmJ5X3VzZRgIIAEoCRIPCgdieV9hcmVhGAkgASgJEh4KFmVzdGltYXRlZF9hcmVhX3BlcmNlbnQYCiABKAkSGAoQaXNfYnlfYXJlYV9hbG9uZRgLIAEoCCLvAQoGQ2hhcmdlEgwKBGl0ZW0YASABKAkSDgoGdGFyaWZmGAIgASgJEgwKBGZyb20YAyABKAkSCgoCdG8YBCABKAkSEAoIcXVhbnRpdHkYBSABKAkSDAoEdW5pdBgGIAEoCRINCgVwcmljZRgHIAEoCRIPCgdwZXJpb2RzGAggASgJEgsKA3BlchgJIAEoCRIOCgZhbW91bnQYCiABKAkSDAoEcG9vbBgLIAEoCRIUCgxhbGxfcXVhbnRpdHkYDCABKAkSLAoHcmVtYXJrcxgNIAMoCzIbLmhlYXJ0aC5hZG1pbi52MS5CaWxsUmVtYXJrIowBCgVTaGFyZRIPCgdjb3VudGVyGAEgASgJEgwKBGZyb20YAiABKAkSCgoCdG8YAyABKAkSCgoCYnkYBCABKAkSFAoMYnVpbGRpbmdfa3doGAUgASgJEg4KBndlaWdodBgGIAEoCRITCgthbGxfd2VpZ2h0cxgHIAEoCRIRCglzaGFyZV9rd2gYCCABKAkifgoURXhwbGFpbkFtb3VudFJlcXVlc3QSCwoDcnVuGAEgASgEEg0KBW1ldGVyGAIgASgJEhEKCXN0YXRlbWVudBgDIAEoCRIMCgRmcm9tGAQgASgJEgoKAnRvGAUgASgJEg8KB2NvdW50ZXIYBiABKAkSDAoEdW5pdBgHIAEoCSJwCgtFeHBsYW5hdGlvbhIuCgpzdGF0ZW1lbnRzGAEgAygLMhouaGVhcnRoLmFkbWluLnYxLlN0YXRlbWVudBIxCgZtZXRlcnMYAiADKAsyIS5oZWFydGguYWRtaW4udjEuTWV0ZXJFeHBsYW5hdGlvbiLMAQoQTWV0ZXJFeHBsYW5hdGlvbhIQCghtZXRlcl9pZBgBIAEoBBINCgVtZXRlchgCIAEoCRIPCgdjb3VudGVyGAMgASgJEgwKBHVuaXQYBCABKAkSJQoEcm93cxgFIAMoCzIXLmhlYXJ0aC5hZG1pbi52MS5SdW5Sb3cSKwoFY3VydmUYBiADKAsyHC5oZWFydGguYWRtaW4udjEuQmlsbFJlYWRpbmcSJAoFZWRpdHMYByADKAsyFS5oZWFydGguYWRtaW4udjEuRWRpdCJ8ChBFeHBvcnRSdW5SZXF1ZXN0EgsKA3J1bhgBIAEoBBIOCgZmb3JtYXQYAiABKAkSDQoFdGFibGUYAyABKAkSEAoIbGFuZ3VhZ2UYBCABKAkSEQoJc3RhdGVtZW50GAUgASgJEhcKD2J5dGVfb3JkZXJfbWFyaxgGIAEoCDKXEQoHQmlsbGluZxJeCgxFZGl0UmVhZGluZ3MSJC5oZWFydGguYWRtaW4udjEuRWRpdFJlYWRpbmdzUmVxdWVzdBoiLmhlYXJ0aC5hZG1pbi52MS5FZGl0UmVhZGluZ3NSZXBseSIEgM4YAxJRCgxXaXRoZHJhd0VkaXQSJC5oZWFydGguYWRtaW4udjEuV2l0aGRyYXdFZGl0UmVxdWVzdBoVLmhlYXJ0aC5hZG1pbi52MS5FZGl0IgSAzhgDElUKCUxpc3RFZGl0cxIhLmhlYXJ0aC5hZG1pbi52MS5MaXN0RWRpdHNSZXF1ZXN0Gh8uaGVhcnRoLmFkbWluLnYxLkxpc3RFZGl0c1JlcGx5IgSAzhgCElgKCkltcG9ydEZpbGUSIi5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcXVlc3QaIC5oZWFydGguYWRtaW4udjEuSW1wb3J0RmlsZVJlcGx5IgSAzhgEEk8KC0Fzc2lnbk1ldGVyEiMuaGVhcnRoLmFkbWluLnYxLkFzc2lnbk1ldGVyUmVxdWVzdBoVLmhlYXJ0aC5hZG1pbi52MS5FZGl0IgSAzhgEElYKDFNldEhvdXNlaG9sZBIkLmhlYXJ0aC5hZG1pbi52MS5TZXRIb3VzZWhvbGRSZXF1ZXN0GhouaGVhcnRoLmFkbWluLnYxLkhvdXNlaG9sZCIEgM4YBBJkCg5MaXN0SG91c2Vob2xkcxImLmhlYXJ0aC5hZG1pbi52MS5MaXN0SG91c2Vob2xkc1JlcXVlc3QaJC5oZWFydGguYWRtaW4udjEuTGlzdEhvdXNlaG9sZHNSZXBseSIEgM4YAhJDCglTZXRUYXJpZmYSFy5oZWFydGguYWRtaW4udjEuVGFyaWZmGhcuaGVhcnRoLmFkbWluLnYxLlRhcmlmZiIEgM4YBBJTCgxSZW1vdmVUYXJpZmYSJC5oZWFydGguYWRtaW4udjEuUmVtb3ZlVGFyaWZmUmVxdWVzdBoXLmhlYXJ0aC5hZG1pbi52MS5UYXJpZmYiBIDOGAQSWwoLTGlzdFRhcmlmZnMSIy5oZWFydGguYWRtaW4udjEuTGlzdFRhcmlmZnNSZXF1ZXN0GiEuaGVhcnRoLmFkbWluLnYxLkxpc3RUYXJpZmZzUmVwbHkiBIDOGAISPQoHU2V0Q29zdBIVLmhlYXJ0aC5hZG1pbi52MS5Db3N0GhUuaGVhcnRoLmFkbWluLnYxLkNvc3QiBIDOGAQSTQoKUmVtb3ZlQ29zdBIiLmhlYXJ0aC5hZG1pbi52MS5SZW1vdmVDb3N0UmVxdWVzdBoVLmhlYXJ0aC5hZG1pbi52MS5Db3N0IgSAzhgEElUKCUxpc3RDb3N0cxIhLmhlYXJ0aC5hZG1pbi52MS5MaXN0Q29zdHNSZXF1ZXN0Gh8uaGVhcnRoLmFkbWluLnYxLkxpc3RDb3N0c1JlcGx5IgSAzhgCEkYKClNldEFkdmFuY2USGC5oZWFydGguYWRtaW4udjEuQWR2YW5jZRoYLmhlYXJ0aC5hZG1pbi52MS5BZHZhbmNlIgSAzhgEEl4KDExpc3RBZHZhbmNlcxIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0QWR2YW5jZXNSZXF1ZXN0GiIuaGVhcnRoLmFkbWluLnYxLkxpc3RBZHZhbmNlc1JlcGx5IgSAzhgCElQKCERyYWZ0UnVuEiAuaGVhcnRoLmFkbWluLnYxLkRyYWZ0UnVuUmVxdWVzdBoeLmhlYXJ0aC5hZG1pbi52MS5EcmFmdFByb2dyZXNzIgSAzhgDMAESUgoITGlzdFJ1bnMSIC5oZWFydGguYWRtaW4udjEuTGlzdFJ1bnNSZXF1ZXN0Gh4uaGVhcnRoLmFkbWluLnYxLkxpc3RSdW5zUmVwbHkiBIDOGAISQQoGR2V0UnVuEhsuaGVhcnRoLmFkbWluLnYxLlJ1blJlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgCElsKC0xpc3RSdW5Sb3dzEiMuaGVhcnRoLmFkbWluLnYxLkxpc3RSdW5Sb3dzUmVxdWVzdBohLmhlYXJ0aC5hZG1pbi52MS5MaXN0UnVuUm93c1JlcGx5IgSAzhgCEmQKDkxpc3RTdGF0ZW1lbnRzEiYuaGVhcnRoLmFkbWluLnYxLkxpc3RTdGF0ZW1lbnRzUmVxdWVzdBokLmhlYXJ0aC5hZG1pbi52MS5MaXN0U3RhdGVtZW50c1JlcGx5IgSAzhgCEl4KDExpc3RCYWxhbmNlcxIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0QmFsYW5jZXNSZXF1ZXN0GiIuaGVhcnRoLmFkbWluLnYxLkxpc3RCYWxhbmNlc1JlcGx5IgSAzhgCEkoKCVNldHRsZVJvdxIhLmhlYXJ0aC5hZG1pbi52MS5TZXR0bGVSb3dSZXF1ZXN0GhQuaGVhcnRoLmFkbWluLnYxLlJ1biIEgM4YAxJDCghJc3N1ZVJ1bhIbLmhlYXJ0aC5hZG1pbi52MS5SdW5SZXF1ZXN0GhQuaGVhcnRoLmFkbWluLnYxLlJ1biIEgM4YBBJFCgpEaXNjYXJkUnVuEhsuaGVhcnRoLmFkbWluLnYxLlJ1blJlcXVlc3QaFC5oZWFydGguYWRtaW4udjEuUnVuIgSAzhgDEloKDUV4cGxhaW5BbW91bnQSJS5oZWFydGguYWRtaW4udjEuRXhwbGFpbkFtb3VudFJlcXVlc3QaHC5oZWFydGguYWRtaW4udjEuRXhwbGFuYXRpb24iBIDOGAISUQoJRXhwb3J0UnVuEiEuaGVhcnRoLmFkbWluLnYxLkV4cG9ydFJ1blJlcXVlc3QaGS5oZWFydGguYWRtaW4udjEuTGlzdFBhcnQiBIDOGAIwAWIGcHJvdG8z", [file_admin, file_rules]);
 
 /**
  * @generated from message hearth.admin.v1.EditReadingsRequest
@@ -663,6 +663,16 @@ export type Tariff = Message<"hearth.admin.v1.Tariff"> & {
    * @generated from field: map<string, string> rules = 16;
    */
   rules: { [key: string]: string };
+
+  /**
+   * @generated from field: string tax_percent = 17;
+   */
+  taxPercent: string;
+
+  /**
+   * @generated from field: bool is_tax_included = 18;
+   */
+  isTaxIncluded: boolean;
 };
 
 /**
@@ -858,6 +868,97 @@ export const ListCostsReplySchema: GenMessage<ListCostsReply> = /*@__PURE__*/
   messageDesc(file_billing, 22);
 
 /**
+ * @generated from message hearth.admin.v1.Advance
+ */
+export type Advance = Message<"hearth.admin.v1.Advance"> & {
+  /**
+   * @generated from field: string account = 1;
+   */
+  account: string;
+
+  /**
+   * @generated from field: map<string, string> place = 2;
+   */
+  place: { [key: string]: string };
+
+  /**
+   * @generated from field: string path = 3;
+   */
+  path: string;
+
+  /**
+   * @generated from field: string day = 4;
+   */
+  day: string;
+
+  /**
+   * @generated from field: string currency = 5;
+   */
+  currency: string;
+
+  /**
+   * @generated from field: string amount = 6;
+   */
+  amount: string;
+};
+
+/**
+ * Describes the message hearth.admin.v1.Advance.
+ * Use `create(AdvanceSchema)` to create a new message.
+ */
+export const AdvanceSchema: GenMessage<Advance> = /*@__PURE__*/
+  messageDesc(file_billing, 23);
+
+/**
+ * @generated from message hearth.admin.v1.ListAdvancesRequest
+ */
+export type ListAdvancesRequest = Message<"hearth.admin.v1.ListAdvancesRequest"> & {
+  /**
+   * @generated from field: string search = 1;
+   */
+  search: string;
+
+  /**
+   * @generated from field: uint32 offset = 2;
+   */
+  offset: number;
+
+  /**
+   * @generated from field: uint32 limit = 3;
+   */
+  limit: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.ListAdvancesRequest.
+ * Use `create(ListAdvancesRequestSchema)` to create a new message.
+ */
+export const ListAdvancesRequestSchema: GenMessage<ListAdvancesRequest> = /*@__PURE__*/
+  messageDesc(file_billing, 24);
+
+/**
+ * @generated from message hearth.admin.v1.ListAdvancesReply
+ */
+export type ListAdvancesReply = Message<"hearth.admin.v1.ListAdvancesReply"> & {
+  /**
+   * @generated from field: repeated hearth.admin.v1.Advance advances = 1;
+   */
+  advances: Advance[];
+
+  /**
+   * @generated from field: uint64 total = 2;
+   */
+  total: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.ListAdvancesReply.
+ * Use `create(ListAdvancesReplySchema)` to create a new message.
+ */
+export const ListAdvancesReplySchema: GenMessage<ListAdvancesReply> = /*@__PURE__*/
+  messageDesc(file_billing, 25);
+
+/**
  * @generated from message hearth.admin.v1.DraftRunRequest
  */
 export type DraftRunRequest = Message<"hearth.admin.v1.DraftRunRequest"> & {
@@ -892,7 +993,7 @@ export type DraftRunRequest = Message<"hearth.admin.v1.DraftRunRequest"> & {
  * Use `create(DraftRunRequestSchema)` to create a new message.
  */
 export const DraftRunRequestSchema: GenMessage<DraftRunRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 23);
+  messageDesc(file_billing, 26);
 
 /**
  * @generated from message hearth.admin.v1.DraftProgress
@@ -929,7 +1030,7 @@ export type DraftProgress = Message<"hearth.admin.v1.DraftProgress"> & {
  * Use `create(DraftProgressSchema)` to create a new message.
  */
 export const DraftProgressSchema: GenMessage<DraftProgress> = /*@__PURE__*/
-  messageDesc(file_billing, 24);
+  messageDesc(file_billing, 27);
 
 /**
  * @generated from message hearth.admin.v1.RunRequest
@@ -956,7 +1057,7 @@ export type RunRequest = Message<"hearth.admin.v1.RunRequest"> & {
  * Use `create(RunRequestSchema)` to create a new message.
  */
 export const RunRequestSchema: GenMessage<RunRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 25);
+  messageDesc(file_billing, 28);
 
 /**
  * @generated from message hearth.admin.v1.ListRunsRequest
@@ -969,7 +1070,7 @@ export type ListRunsRequest = Message<"hearth.admin.v1.ListRunsRequest"> & {
  * Use `create(ListRunsRequestSchema)` to create a new message.
  */
 export const ListRunsRequestSchema: GenMessage<ListRunsRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 26);
+  messageDesc(file_billing, 29);
 
 /**
  * @generated from message hearth.admin.v1.ListRunsReply
@@ -986,7 +1087,7 @@ export type ListRunsReply = Message<"hearth.admin.v1.ListRunsReply"> & {
  * Use `create(ListRunsReplySchema)` to create a new message.
  */
 export const ListRunsReplySchema: GenMessage<ListRunsReply> = /*@__PURE__*/
-  messageDesc(file_billing, 27);
+  messageDesc(file_billing, 30);
 
 /**
  * @generated from message hearth.admin.v1.Run
@@ -1063,7 +1164,7 @@ export type Run = Message<"hearth.admin.v1.Run"> & {
  * Use `create(RunSchema)` to create a new message.
  */
 export const RunSchema: GenMessage<Run> = /*@__PURE__*/
-  messageDesc(file_billing, 28);
+  messageDesc(file_billing, 31);
 
 /**
  * @generated from message hearth.admin.v1.RunTotals
@@ -1138,6 +1239,16 @@ export type RunTotals = Message<"hearth.admin.v1.RunTotals"> & {
    * @generated from field: repeated hearth.admin.v1.Balance balances = 14;
    */
   balances: Balance[];
+
+  /**
+   * @generated from field: uint32 last_serial = 15;
+   */
+  lastSerial: number;
+
+  /**
+   * @generated from field: uint32 device_labels = 16;
+   */
+  deviceLabels: number;
 };
 
 /**
@@ -1145,7 +1256,7 @@ export type RunTotals = Message<"hearth.admin.v1.RunTotals"> & {
  * Use `create(RunTotalsSchema)` to create a new message.
  */
 export const RunTotalsSchema: GenMessage<RunTotals> = /*@__PURE__*/
-  messageDesc(file_billing, 29);
+  messageDesc(file_billing, 32);
 
 /**
  * @generated from message hearth.admin.v1.Balance
@@ -1207,7 +1318,7 @@ export type Balance = Message<"hearth.admin.v1.Balance"> & {
  * Use `create(BalanceSchema)` to create a new message.
  */
 export const BalanceSchema: GenMessage<Balance> = /*@__PURE__*/
-  messageDesc(file_billing, 30);
+  messageDesc(file_billing, 33);
 
 /**
  * @generated from message hearth.admin.v1.ListBalancesRequest
@@ -1239,7 +1350,7 @@ export type ListBalancesRequest = Message<"hearth.admin.v1.ListBalancesRequest">
  * Use `create(ListBalancesRequestSchema)` to create a new message.
  */
 export const ListBalancesRequestSchema: GenMessage<ListBalancesRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 31);
+  messageDesc(file_billing, 34);
 
 /**
  * @generated from message hearth.admin.v1.ListBalancesReply
@@ -1261,7 +1372,7 @@ export type ListBalancesReply = Message<"hearth.admin.v1.ListBalancesReply"> & {
  * Use `create(ListBalancesReplySchema)` to create a new message.
  */
 export const ListBalancesReplySchema: GenMessage<ListBalancesReply> = /*@__PURE__*/
-  messageDesc(file_billing, 32);
+  messageDesc(file_billing, 35);
 
 /**
  * @generated from message hearth.admin.v1.ListRunRowsRequest
@@ -1303,7 +1414,7 @@ export type ListRunRowsRequest = Message<"hearth.admin.v1.ListRunRowsRequest"> &
  * Use `create(ListRunRowsRequestSchema)` to create a new message.
  */
 export const ListRunRowsRequestSchema: GenMessage<ListRunRowsRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 33);
+  messageDesc(file_billing, 36);
 
 /**
  * @generated from message hearth.admin.v1.ListRunRowsReply
@@ -1325,7 +1436,7 @@ export type ListRunRowsReply = Message<"hearth.admin.v1.ListRunRowsReply"> & {
  * Use `create(ListRunRowsReplySchema)` to create a new message.
  */
 export const ListRunRowsReplySchema: GenMessage<ListRunRowsReply> = /*@__PURE__*/
-  messageDesc(file_billing, 34);
+  messageDesc(file_billing, 37);
 
 /**
  * @generated from message hearth.admin.v1.RunRow
@@ -1362,7 +1473,7 @@ export type RunRow = Message<"hearth.admin.v1.RunRow"> & {
  * Use `create(RunRowSchema)` to create a new message.
  */
 export const RunRowSchema: GenMessage<RunRow> = /*@__PURE__*/
-  messageDesc(file_billing, 35);
+  messageDesc(file_billing, 38);
 
 /**
  * @generated from message hearth.admin.v1.BillReading
@@ -1419,7 +1530,7 @@ export type BillReading = Message<"hearth.admin.v1.BillReading"> & {
  * Use `create(BillReadingSchema)` to create a new message.
  */
 export const BillReadingSchema: GenMessage<BillReading> = /*@__PURE__*/
-  messageDesc(file_billing, 36);
+  messageDesc(file_billing, 39);
 
 /**
  * @generated from message hearth.admin.v1.SettleRowRequest
@@ -1466,7 +1577,7 @@ export type SettleRowRequest = Message<"hearth.admin.v1.SettleRowRequest"> & {
  * Use `create(SettleRowRequestSchema)` to create a new message.
  */
 export const SettleRowRequestSchema: GenMessage<SettleRowRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 37);
+  messageDesc(file_billing, 40);
 
 /**
  * @generated from message hearth.admin.v1.ListStatementsRequest
@@ -1503,7 +1614,7 @@ export type ListStatementsRequest = Message<"hearth.admin.v1.ListStatementsReque
  * Use `create(ListStatementsRequestSchema)` to create a new message.
  */
 export const ListStatementsRequestSchema: GenMessage<ListStatementsRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 38);
+  messageDesc(file_billing, 41);
 
 /**
  * @generated from message hearth.admin.v1.ListStatementsReply
@@ -1525,7 +1636,7 @@ export type ListStatementsReply = Message<"hearth.admin.v1.ListStatementsReply">
  * Use `create(ListStatementsReplySchema)` to create a new message.
  */
 export const ListStatementsReplySchema: GenMessage<ListStatementsReply> = /*@__PURE__*/
-  messageDesc(file_billing, 39);
+  messageDesc(file_billing, 42);
 
 /**
  * @generated from message hearth.admin.v1.Statement
@@ -1650,6 +1761,41 @@ export type Statement = Message<"hearth.admin.v1.Statement"> & {
    * @generated from field: hearth.admin.v1.CostSharing sharing = 24;
    */
   sharing?: CostSharing | undefined;
+
+  /**
+   * @generated from field: string number = 25;
+   */
+  number: string;
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.Tax taxes = 26;
+   */
+  taxes: Tax[];
+
+  /**
+   * @generated from field: string total = 27;
+   */
+  total: string;
+
+  /**
+   * @generated from field: string advances = 28;
+   */
+  advances: string;
+
+  /**
+   * @generated from field: string balance = 29;
+   */
+  balance: string;
+
+  /**
+   * @generated from field: string previous_balance = 30;
+   */
+  previousBalance: string;
+
+  /**
+   * @generated from field: string balance_difference = 31;
+   */
+  balanceDifference: string;
 };
 
 /**
@@ -1657,7 +1803,49 @@ export type Statement = Message<"hearth.admin.v1.Statement"> & {
  * Use `create(StatementSchema)` to create a new message.
  */
 export const StatementSchema: GenMessage<Statement> = /*@__PURE__*/
-  messageDesc(file_billing, 40);
+  messageDesc(file_billing, 43);
+
+/**
+ * @generated from message hearth.admin.v1.Tax
+ */
+export type Tax = Message<"hearth.admin.v1.Tax"> & {
+  /**
+   * @generated from field: string percent = 1;
+   */
+  percent: string;
+
+  /**
+   * @generated from field: string net = 2;
+   */
+  net: string;
+
+  /**
+   * @generated from field: string tax = 3;
+   */
+  tax: string;
+
+  /**
+   * @generated from field: bool is_included = 4;
+   */
+  isIncluded: boolean;
+
+  /**
+   * @generated from field: string from = 5;
+   */
+  from: string;
+
+  /**
+   * @generated from field: string to = 6;
+   */
+  to: string;
+};
+
+/**
+ * Describes the message hearth.admin.v1.Tax.
+ * Use `create(TaxSchema)` to create a new message.
+ */
+export const TaxSchema: GenMessage<Tax> = /*@__PURE__*/
+  messageDesc(file_billing, 44);
 
 /**
  * @generated from message hearth.admin.v1.CostSharing
@@ -1709,7 +1897,7 @@ export type CostSharing = Message<"hearth.admin.v1.CostSharing"> & {
  * Use `create(CostSharingSchema)` to create a new message.
  */
 export const CostSharingSchema: GenMessage<CostSharing> = /*@__PURE__*/
-  messageDesc(file_billing, 41);
+  messageDesc(file_billing, 45);
 
 /**
  * @generated from message hearth.admin.v1.SharedPart
@@ -1776,7 +1964,7 @@ export type SharedPart = Message<"hearth.admin.v1.SharedPart"> & {
  * Use `create(SharedPartSchema)` to create a new message.
  */
 export const SharedPartSchema: GenMessage<SharedPart> = /*@__PURE__*/
-  messageDesc(file_billing, 42);
+  messageDesc(file_billing, 46);
 
 /**
  * @generated from message hearth.admin.v1.Charge
@@ -1853,7 +2041,7 @@ export type Charge = Message<"hearth.admin.v1.Charge"> & {
  * Use `create(ChargeSchema)` to create a new message.
  */
 export const ChargeSchema: GenMessage<Charge> = /*@__PURE__*/
-  messageDesc(file_billing, 43);
+  messageDesc(file_billing, 47);
 
 /**
  * @generated from message hearth.admin.v1.Share
@@ -1905,7 +2093,7 @@ export type Share = Message<"hearth.admin.v1.Share"> & {
  * Use `create(ShareSchema)` to create a new message.
  */
 export const ShareSchema: GenMessage<Share> = /*@__PURE__*/
-  messageDesc(file_billing, 44);
+  messageDesc(file_billing, 48);
 
 /**
  * @generated from message hearth.admin.v1.ExplainAmountRequest
@@ -1952,7 +2140,7 @@ export type ExplainAmountRequest = Message<"hearth.admin.v1.ExplainAmountRequest
  * Use `create(ExplainAmountRequestSchema)` to create a new message.
  */
 export const ExplainAmountRequestSchema: GenMessage<ExplainAmountRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 45);
+  messageDesc(file_billing, 49);
 
 /**
  * @generated from message hearth.admin.v1.Explanation
@@ -1974,7 +2162,7 @@ export type Explanation = Message<"hearth.admin.v1.Explanation"> & {
  * Use `create(ExplanationSchema)` to create a new message.
  */
 export const ExplanationSchema: GenMessage<Explanation> = /*@__PURE__*/
-  messageDesc(file_billing, 46);
+  messageDesc(file_billing, 50);
 
 /**
  * @generated from message hearth.admin.v1.MeterExplanation
@@ -2021,7 +2209,7 @@ export type MeterExplanation = Message<"hearth.admin.v1.MeterExplanation"> & {
  * Use `create(MeterExplanationSchema)` to create a new message.
  */
 export const MeterExplanationSchema: GenMessage<MeterExplanation> = /*@__PURE__*/
-  messageDesc(file_billing, 47);
+  messageDesc(file_billing, 51);
 
 /**
  * @generated from message hearth.admin.v1.ExportRunRequest
@@ -2063,7 +2251,7 @@ export type ExportRunRequest = Message<"hearth.admin.v1.ExportRunRequest"> & {
  * Use `create(ExportRunRequestSchema)` to create a new message.
  */
 export const ExportRunRequestSchema: GenMessage<ExportRunRequest> = /*@__PURE__*/
-  messageDesc(file_billing, 48);
+  messageDesc(file_billing, 52);
 
 /**
  * @generated from service hearth.admin.v1.Billing
@@ -2172,6 +2360,22 @@ export const Billing: GenService<{
     methodKind: "unary";
     input: typeof ListCostsRequestSchema;
     output: typeof ListCostsReplySchema;
+  },
+  /**
+   * @generated from rpc hearth.admin.v1.Billing.SetAdvance
+   */
+  setAdvance: {
+    methodKind: "unary";
+    input: typeof AdvanceSchema;
+    output: typeof AdvanceSchema;
+  },
+  /**
+   * @generated from rpc hearth.admin.v1.Billing.ListAdvances
+   */
+  listAdvances: {
+    methodKind: "unary";
+    input: typeof ListAdvancesRequestSchema;
+    output: typeof ListAdvancesReplySchema;
   },
   /**
    * @generated from rpc hearth.admin.v1.Billing.DraftRun

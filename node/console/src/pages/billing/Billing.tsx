@@ -1,8 +1,12 @@
-// Billing: its runs, and the households, tariffs, costs, edits and files that they are calculated from.
+// Billing: its runs, their mail, and all that they are calculated from.
 import "./billing.css";
 import { asked } from "../../browser/address";
 import { at } from "../../browser/places";
 import { Edits } from "./explain/Edits";
+import { Accounts } from "./mail/Accounts";
+import { Advances } from "./mail/Advances";
+import { Issuers } from "./mail/Issuers";
+import { Outbox } from "./mail/Outbox";
 import { RunPage } from "./RunPage";
 import { Runs } from "./Runs";
 import { Costs } from "./setup/Costs";
@@ -11,7 +15,18 @@ import { ImportFile } from "./setup/ImportFile";
 import { Tariffs } from "./setup/Tariffs";
 import { w } from "./words";
 
-const TABS = { runs: Runs, households: Households, tariffs: Tariffs, costs: Costs, edits: Edits, import: ImportFile };
+const TABS = {
+  runs: Runs,
+  mail: Outbox,
+  households: Households,
+  accounts: Accounts,
+  tariffs: Tariffs,
+  costs: Costs,
+  advances: Advances,
+  issuers: Issuers,
+  edits: Edits,
+  import: ImportFile,
+};
 
 export function Billing({ name }: { name?: string }) {
   if (name) return <RunPage key={name} id={/^\d{1,15}$/.test(name) ? Number(name) : 0} />;

@@ -3,7 +3,9 @@ import { api } from "../../api/client";
 import { Billing } from "../../api/generated/billing_pb";
 import { Act } from "../../parts/Act";
 import { Dialog } from "../../parts/Dialog";
+import { Select, useForm } from "../../parts/Field";
 import { type Format, useDownload } from "../../parts/useDownload";
+import { LANGUAGES } from "./mail/words";
 import { w } from "./words";
 
 interface Wanted {
@@ -21,7 +23,7 @@ export function useDownloads(run: number) {
     download(stem, wanted.format, (options) => api.billing.exportRun({ run, byteOrderMark: wanted.format === "csv", ...wanted }, options));
   };
   const button = (text: string, wanted: Wanted) => (
-    <Act call={Billing.method.exportRun} onClick={() => save(wanted)}>
+    <Act key={text} call={Billing.method.exportRun} onClick={() => save(wanted)}>
       {text}
     </Act>
   );
@@ -30,6 +32,7 @@ export function useDownloads(run: number) {
 
 export function Downloads({ run, onClose }: { run: number; onClose: () => void }) {
   const { button, line } = useDownloads(run);
+  const [{ language }, field] = useForm({ language: "" });
   return (
     <Dialog label={w.downloadTitle(run)} onClose={onClose}>
       <div class="dlg billing-downloads">
@@ -42,10 +45,11 @@ export function Downloads({ run, onClose }: { run: number; onClose: () => void }
           {button(w.charges, { format: "csv", table: "charges" })}
           {button(w.rows, { format: "csv", table: "rows" })}
         </div>
-        <p class="small dim ask">{w.printable}</p>
+        <Select label={w.printable} class="ask" among={[["", w.ownLanguage], ...LANGUAGES]} {...field("language")} />
         <div class="row wrap">
-          {button("English", { format: "html", language: "en" })}
-          {button("中文", { format: "html", language: "zh" })}
+          {button(w.onePdf, { format: "pdf", language })}
+          {button(w.eachPdf, { format: "zip", language })}
+          {button("HTML", { format: "html", language })}
         </div>
         <div class="row end">
           {line}

@@ -47,6 +47,11 @@ function Known({ run, onChange }: Props) {
         <a href={at.billing()}>{w.title}</a>
       </nav>
       <Head title={w.runName(run.id)} answer={`${period(run)} · ${run.selector || w.allMeters}`}>
+        {run.state === "issued" && (
+          <a class="btn" href={at.mailing(String(run.id))}>
+            {w.toMail}
+          </a>
+        )}
         <RunActs run={run} onChange={onChange} />
       </Head>
       <p class="row wrap small dim billing-state">

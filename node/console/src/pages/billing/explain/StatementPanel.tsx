@@ -6,6 +6,7 @@ import { period } from "../../../format/days";
 import { decimal, signed } from "../../../format/number";
 import { Status } from "../../../parts/BillRows";
 import { useDownloads } from "../Downloads";
+import { LANGUAGES } from "../mail/words";
 import { w as billing } from "../words";
 import { BuildingCosts } from "./BuildingCosts";
 import { calculation } from "./calculation";
@@ -15,7 +16,7 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
   const { key, path, account, name, area, days, charges, shares, problems, currency } = statement;
   const { button, line } = useDownloads(run);
   const sum = (text: string, amount: string, look = "") => (
-    <tr class={look}>
+    <tr key={text} class={look}>
       <td colSpan={2}>{text}</td>
       <td class="num nowrap">{amount}</td>
     </tr>
@@ -26,7 +27,7 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
         <h2 class="h2 later">{[path, account || billing.noAccount, name].filter(Boolean).join(" · ")}</h2>
         <p class="row wrap small dim billing-state">
           <Status status={statement.status} />
-          {[period(statement), w.days(days), area && `${decimal(area)} m²`].filter(Boolean).join(" · ")}
+          {[statement.number, period(statement), w.days(days), area && `${decimal(area)} m²`].filter(Boolean).join(" · ")}
         </p>
       </div>
       {problems.length > 0 && <p class="note miss billing-note">{capital(remarksText(problems))}</p>}
@@ -54,17 +55,19 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
               <td class="num nowrap">{decimal(charge.amount)}</td>
             </tr>
           ))}
-          {sum(w.total, decimal(statement.amount), "b")}
-          {statement.changed && sum(w.billedBefore, decimal(statement.previousAmount), "dim")}
-          {statement.changed && sum(billing.difference, signed(statement.difference), "b")}
+          {statement.taxes.map(({ percent, net, tax, isIncluded }) => sum(w.tax(decimal(percent), decimal(net), isIncluded), decimal(tax), "dim"))}
+          {sum(w.total, decimal(statement.total), "b")}
+          {statement.advances && sum(w.advances, decimal(statement.advances), "dim")}
+          {statement.advances && sum(w.balance, decimal(statement.balance), "b")}
+          {statement.changed && sum(w.billedBefore, decimal(statement.previousBalance), "dim")}
+          {statement.changed && sum(billing.difference, signed(statement.balanceDifference), "b")}
         </tbody>
       </table>
       {statement.sharing && <BuildingCosts sharing={statement.sharing} currency={currency} />}
       {shares.length > 0 && <Shares shares={shares} />}
       <div class="row wrap">
         <span class="small dim">{w.print}</span>
-        {button("English", { format: "html", language: "en", statement: key })}
-        {button("中文", { format: "html", language: "zh", statement: key })}
+        {LANGUAGES.map(([language, name]) => button(name, { format: "pdf", language, statement: key }))}
         {line}
       </div>
     </article>

@@ -42,6 +42,12 @@ export const w = words({
   charge: ["Charge", "费用项目"],
   calculation: ["Calculation", "计算方式"],
   total: ["Total", "合计"],
+  tax: (percent: string, net: string, isIncluded: boolean) => [
+    `${isIncluded ? "Included tax" : "Tax"}, ${percent} % of ${net}`,
+    `${isIncluded ? "其中税额" : "税额"}（${net} 的 ${percent} %）`,
+  ],
+  advances: ["Paid in advance", "已预缴"],
+  balance: ["Left to pay", "应缴余额"],
   billedBefore: ["Billed by the corrected run", "原批次已出账"],
   share: ["Share of the building's meter", "楼栋表分摊"],
   byMeters: ["by meters, kWh", "按户用热表，kWh"],
@@ -51,7 +57,7 @@ export const w = words({
   hotWaterHeat: ["Heat of hot water, which has no meter", "热水耗热量（未装热表）"],
   heatCharge: ["the charge for heat", "计量热费"],
   byAreaAlone: (percent: string) => [`${percent} % of the area was estimated, so nothing goes by use`, `${percent} % 的面积为估算，因此全部按面积分摊`],
-  print: ["Printable statement", "可打印的账单"],
+  print: ["As PDF", "下载 PDF"],
 
   // a meter
   ends: (begin: string, end: string) => [`From ${begin} to ${end}`, `期初 ${begin}，期末 ${end}`],

@@ -1,4 +1,4 @@
-// Imports a file of past readings, households, costs or outdoor temperatures. The cluster reads it, first in a dry run.
+// Imports a file of billing. The cluster reads it, first in a dry run.
 import { useRef, useState } from "preact/hooks";
 import { useAnswer } from "../../../api/answer";
 import { api, because } from "../../../api/client";
@@ -23,6 +23,8 @@ const SAMPLES = {
   readings: "meter,time,energy [kWh]\nS1-101,2026-11-01 00:00,10250",
   households: "community,building,unit,household,account,name,area,from\nElm,3,1,401,A-1001,Li Wei,85.5,2026-11-15",
   costs: "community,building,name,first day,last day,amount,currency\nElm,3,Maintenance,2026-01-01,2026-12-31,600.00,EUR",
+  accounts: "account,email,street,postcode,city,language\nA-1001,li@example.com,3 Elm Road,EL1 4CD,Elmton,en",
+  advances: "account,day,amount,currency\nA-1001,2026-11-01,150.00,EUR",
   weather: "day,temperature\n2026-11-01,4.5",
 };
 type Kind = keyof typeof SAMPLES;

@@ -18,13 +18,14 @@ interface Props {
 }
 
 export function SetTariff({ known, all, onClose }: Props) {
-  const { $typeName, $unknown, homes, to, preset, rules, ...first } = known ?? message(TariffSchema, { currency: all[0]?.currency });
+  const { $typeName, $unknown, homes, to, preset, rules, isTaxIncluded, ...first } = known ?? message(TariffSchema, { currency: all[0]?.currency });
   const allocation = first.allocation || preset;
   const [{ last, ...form }, field] = useForm({ ...first, allocation, unit: first.unit || "kWh", per: first.per || "month", last: dayBefore(to) });
   const [{ hotWater, ...typed }, rule] = useForm({
     ...(Object.fromEntries(RULES.map((name) => [name, rules[name] ?? ""])) as Record<(typeof RULES)[number], string>),
     hotWater: preset === "germany" && !rules.hot_water_use_percent ? "none" : "",
   });
+  const [{ included }, tax] = useForm({ included: isTaxIncluded ? "yes" : "" });
   const isShared = PRESETS.includes(form.allocation);
   /** Those that have no field stay, as long as the preset does. */
   const sharing = () => {
@@ -37,7 +38,8 @@ export function SetTariff({ known, all, onClose }: Props) {
     const tariff = Object.fromEntries(Object.entries(form).map(([name, text]) => [name, text.trim()])) as typeof form;
     // The cluster would replace the other one.
     if (!known && all.some(({ name, from }) => name === tariff.name && from === tariff.from)) throw new Error(w.taken);
-    await api.billing.setTariff({ ...tariff, ...(isShared && sharing()), currency: tariff.currency.toUpperCase(), to: dayAfter(last) }, because(reason));
+    const taxed = { ...tariff, isTaxIncluded: Boolean(included && tariff.taxPercent) };
+    await api.billing.setTariff({ ...taxed, ...(isShared && sharing()), currency: tariff.currency.toUpperCase(), to: dayAfter(last) }, because(reason));
   };
   const options = (values: string[], name: (value: string) => string) => values.map((value) => [value, name(value)] as const);
   return (
@@ -80,6 +82,17 @@ export function SetTariff({ known, all, onClose }: Props) {
         {!isShared && <Input label={w.capPrice} kind="decimal" {...field("cap")} />}
       </div>
       <Select label={w.per} class="ask" among={options(["month", "year", "term"], perName)} {...field("per")} />
+      <div class="fields ask">
+        <Input label={w.taxPercent} kind="decimal" {...field("taxPercent")} />
+        <Select
+          label={w.taxIs}
+          among={[
+            ["", w.taxAdded],
+            ["yes", w.taxIncluded],
+          ]}
+          {...tax("included")}
+        />
+      </div>
     </Ask>
   );
 }

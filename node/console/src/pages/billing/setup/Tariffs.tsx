@@ -75,6 +75,7 @@ function Prices({ tariff }: { tariff: Tariff }) {
             </span>
           </li>
         ))}
+      {tariff.taxPercent && <li class="dim">{w.taxed(decimal(tariff.taxPercent), tariff.isTaxIncluded ? w.taxIncluded : w.taxAdded)}</li>}
       {(tariff.allocation || tariff.preset) && <li class="dim">{allocationName(tariff.allocation || tariff.preset)}</li>}
     </ul>
   );

@@ -1,0 +1,94 @@
+import { useState } from "preact/hooks";
+import { useAnswer } from "../../../api/answer";
+import { api, because } from "../../../api/client";
+import { Delivery, type Issuer } from "../../../api/generated/delivery_pb";
+import { Act } from "../../../parts/Act";
+import { Answered } from "../../../parts/Answered";
+import { Ask } from "../../../parts/Ask";
+import { Input, Lines, Select, useForm } from "../../../parts/Field";
+import { Head } from "../../../parts/Head";
+import { w as setup } from "../setup/words";
+import { w as billing } from "../words";
+import { ISSUERS } from "./example";
+import { Buttons, List } from "./List";
+import { LANGUAGES, w } from "./words";
+
+const { setIssuer, removeIssuer } = Delivery.method;
+
+export function Issuers() {
+  const answer = useAnswer((options) => api.delivery.listIssuers({}, options), []);
+  const [open, setOpen] = useState<{ known?: Issuer; isRemoval?: boolean }>();
+  const close = () => {
+    setOpen(undefined);
+    answer.again();
+  };
+  const removed = open?.isRemoval && open.known?.name;
+  const row = (known: Issuer) => (
+    <tr key={known.name}>
+      <td class="own">
+        <span class="med">{known.name}</span>
+        <span class="under">{known.selector || setup.allHomes}</span>
+      </td>
+      <td class="own billing-lines">
+        {known.address}
+        <span class="under">{known.contact}</span>
+      </td>
+      <Buttons>
+        <Act call={removeIssuer} look="bare" onClick={() => setOpen({ known, isRemoval: true })}>
+          {setup.remove}
+        </Act>
+        <Act call={setIssuer} look="bare" onClick={() => setOpen({ known })}>
+          {setup.change}
+        </Act>
+      </Buttons>
+    </tr>
+  );
+  return (
+    <>
+      <Head title={billing.issuers} answer={w.issuersText} acts={[setIssuer]}>
+        <Act call={setIssuer} look="main" onClick={() => setOpen({})}>
+          {w.addIssuer}
+        </Act>
+      </Head>
+      <section class="stack billing-top live">
+        <Answered of={answer} example={ISSUERS}>
+          {({ issuers }) => (issuers.length > 0 ? <List headings={[w.issuer, w.reached]}>{issuers.map(row)}</List> : <p class="dim">{w.noIssuers}</p>)}
+        </Answered>
+      </section>
+      {open && !removed && <SetIssuer known={open.known} all={answer.value?.issuers ?? []} onClose={close} />}
+      {removed && (
+        <Ask
+          title={w.removeIssuer(removed)}
+          sub={w.issuersText}
+          leave={setup.keep}
+          act={setup.removeAct}
+          isRisky
+          onAct={(reason) => api.delivery.removeIssuer({ name: removed }, because(reason))}
+          onClose={close}
+        />
+      )}
+    </>
+  );
+}
+
+function SetIssuer({ known, all, onClose }: { known?: Issuer; all: readonly Issuer[]; onClose: () => void }) {
+  const { name = "", selector = "", address = "", contact = "", note = "", language = "" } = known ?? {};
+  const [form, field] = useForm({ name, selector, address, contact, note, language: language || "en" });
+  const save = async (reason: string) => {
+    // The cluster would replace the other one.
+    if (!known && all.some((other) => other.name === form.name.trim())) throw new Error(w.issuerTaken);
+    await api.delivery.setIssuer({ ...form, selector: form.selector.trim() }, because(reason));
+  };
+  return (
+    <Ask title={known?.name ?? w.issuerTitle} leave={billing.cancel} act={setup.save} onAct={save} onClose={onClose}>
+      <div class="fields ask">
+        <Input label={setup.name} required disabled={Boolean(known)} {...field("name")} />
+        <Select label={w.language} among={LANGUAGES} {...field("language")} />
+        <Lines label={w.address} {...field("address")} />
+        <Lines label={w.contact} {...field("contact")} />
+      </div>
+      <Lines label={w.note} class="ask" {...field("note")} />
+      <Input label={setup.whichHomes} class="ask" placeholder="community=Elm" {...field("selector")} />
+    </Ask>
+  );
+}
