@@ -137,7 +137,7 @@ console-check: console-modules ## the tests of the web console, and whether node
 
 .PHONY: console-browser
 console-browser: console-modules build-tests ## the web console in a real browser, on a real cluster (about 7 minutes)
-	$(WITH_NODE) && $(SKIP) run "all browser tests" mariadb chromium -- npm --prefix node/console run --silent test:browser
+	$(WITH_NODE) && $(SKIP) run "all browser tests" mariadb chromium letters -- npm --prefix node/console run --silent test:browser
 
 .PHONY: console-modules
 console-modules: needs-console
@@ -189,7 +189,7 @@ conformance: needs-compiler ## the tests on telegrams of real meters, if their f
 test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 2 minutes)
 	@$(SKIP) install mysql
 	HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS) --skip galera
-	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named billing::runs billing::restore billing::sharing heat::figures
+	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named billing::runs billing::restore billing::sharing billing::delivery heat::figures
 
 .PHONY: test-long
 test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, and a demo with a long outage of the database (about 4 minutes)
@@ -379,6 +379,10 @@ bench-findings: needs-compiler ## false findings and planted faults in real seri
 bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 3 minutes; ARGS="--meters 1000,10000")
 	$(TARGET)/release/chaos billing --seconds-max 60 --mb-max 500 --ratio-max 12 $(ARGS)
 
+.PHONY: bench-sharing
+bench-sharing: needs-mariadb release ## a year's run for 100,000 homes with five allocators each, and its statements as PDF files (about 20 minutes; ARGS="--homes 10000")
+	$(TARGET)/release/chaos billing --seconds-max 180 --mb-max 600 --pdf-seconds-max 120 $(or $(ARGS),--homes 100000)
+
 .PHONY: bench-heat
 bench-heat: needs-mariadb release ## 100,000 meters with 60 days: the heat analysis, its pages, and planted faults (about 15 minutes)
 	$(TARGET)/release/chaos heat --seconds-max 120 --page-ms-max 1000 --found-percent-min 95 $(ARGS)
@@ -401,7 +405,7 @@ audit: needs-deny ## known vulnerabilities of what we depend on; needs the netwo
 
 .PHONY: tools
 tools: needs-compiler needs-lint needs-shellcheck needs-console ## installs what `make test` needs: by apt, and into .tools
-	@$(SKIP) install mariadb galera faketime openid mosquitto
+	@$(SKIP) install mariadb galera faketime openid mosquitto letters
 
 .PHONY: tools-slow
 tools-slow: tools needs-deny needs-fuzz

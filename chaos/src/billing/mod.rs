@@ -1,4 +1,5 @@
-//! How long a month's billing run takes, how much memory its node needs for it, and whether its total is right.
+//! How long a billing run takes, how much memory its node needs for it, and whether its total is right: for a month of heat meters,
+//! or for a year of allocators, whose statements are then written as PDF files.
 //!
 //! ```text
 //!   one node and a private MariaDB --> meters, households, a tariff, readings --> DraftRun, timed --> totals against the truth
@@ -6,15 +7,19 @@
 //!
 //! The aims are in `docs/develop/benchmarks.md`.
 
+mod estate;
 mod plant;
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail, ensure};
+use estate::Estate;
 use mysql_async::prelude::Queryable as _;
-use plant::{Plant, connect};
-use protocol::api::admin::{DraftRunRequest, ImportFileRequest, RunTotals};
+use plant::{Plant, Truth, connect};
+use protocol::api::admin::{
+    DraftRunRequest, ExportRunRequest, ImportFileRequest, LineSpec, MeterSpec, RunTotals, Tariff,
+};
 use serde::Serialize;
 use tokio::time::{interval, sleep, timeout};
 
@@ -25,6 +30,8 @@ use crate::town::analysis::until_idle;
 const LIMIT: Duration = Duration::from_secs(600);
 /// Between two lines of progress.
 const PROGRESS_EVERY: Duration = Duration::from_secs(2);
+/// That are timed.
+const PDF_FILES: u64 = 10_000;
 /// A silent meter needs neighbours, and the households have to fit into one file.
 const METERS: std::ops::RangeInclusive<i64> = 100..=500_000;
 
@@ -33,6 +40,12 @@ pub struct Options {
     /// How many meters; one node and database for each number
     #[arg(long, value_delimiter = ',', default_values_t = [10_000, 100_000], value_parser = clap::value_parser!(u32).range(METERS))]
     meters: Vec<u32>,
+    /// In place of those meters, so many homes with five allocators each
+    #[arg(long, conflicts_with = "meters", value_parser = clap::value_parser!(u32).range(METERS))]
+    homes: Option<u32>,
+    /// Fail if 10,000 of their PDF files take longer
+    #[arg(long, value_name = "SECONDS", requires = "homes")]
+    pdf_seconds_max: Option<f64>,
     /// The buffer pool of the private server, MiB
     #[arg(long, default_value_t = 1024)]
     pool_mib: u32,
@@ -65,6 +78,15 @@ struct Row {
     rise_mb: u64,
     progress_messages: u64,
     totals: RunTotals,
+    /// Of the first statements.
+    pdf: Option<Files>,
+}
+
+#[derive(Debug, Clone, Copy, Serialize)]
+struct Files {
+    count: u64,
+    seconds: f64,
+    bytes: usize,
 }
 
 /// Measures in `dir`, which must be empty.
@@ -73,14 +95,18 @@ pub async fn run(hearth: &Path, options: &Options, dir: &Path) -> Result<Report>
         .canonicalize()
         .with_context(|| format!("hearth binary {}: build it, or name it by --hearth", hearth.display()))?;
     let (mut rows, mut failures) = (Vec::new(), Vec::new());
-    for &meters in &options.meters {
+    for meters in options.homes.map_or_else(|| options.meters.clone(), |homes| vec![homes]) {
         let dir = dir.join(meters.to_string());
         let mut database = MariaDb::running(&dir.join("database"), options.pool_mib).await?;
         let settings = format!("\n[mysql]\nendpoints = [\"{}\"]\n", database.url());
         let mut cluster = Cluster::start_with(&hearth, &dir, &[settings]).await?;
-        let plant = prepare(&cluster, meters, database.url()).await.with_context(|| format!("{meters} meters"))?;
-        let row = draft(node(&cluster)?, &plant, meters).await.with_context(|| format!("{meters} meters"))?;
-        failures.extend(row.failures(&plant, options));
+        let measured = if options.homes.is_some() {
+            share(&cluster, meters, database.url()).await
+        } else {
+            bill(&cluster, meters, database.url()).await
+        };
+        let (row, truth) = measured.with_context(|| format!("size {meters}"))?;
+        failures.extend(row.failures(truth, options));
         rows.push(row);
         cluster.kill_all().await?;
         database.stop().await?;
@@ -94,39 +120,89 @@ fn node(cluster: &Cluster) -> Result<&Node> {
     cluster.up().next().context("no node runs")
 }
 
-async fn prepare(cluster: &Cluster, meters: u32, url: String) -> Result<Plant> {
-    eprintln!("{meters} meters: importing");
+async fn bill(cluster: &Cluster, meters: u32, url: String) -> Result<(Row, Truth)> {
     let plant = Plant::new(meters, url.clone()).await?;
-    cluster.import_lines(plant.lines()).await?;
-    cluster.import_meters(plant.meters()).await?;
+    prepare(
+        cluster,
+        &url,
+        (plant.lines(), plant.meters()),
+        vec![("households", plant.households_csv())],
+        plant.tariff(),
+    )
+    .await?;
+    plant.store_readings().await?;
+    Ok((draft(node(cluster)?, plant.period(), meters).await?.0, plant.truth()))
+}
+
+async fn share(cluster: &Cluster, homes: u32, url: String) -> Result<(Row, Truth)> {
+    let estate = Estate::new(homes, url.clone()).await?;
+    prepare(cluster, &url, (estate.lines(), estate.meters()), estate.files(), estate.tariff()).await?;
+    estate.store_readings().await?;
+    let (row, run) = draft(node(cluster)?, estate.period(), homes).await?;
+    Ok((Row { pdf: Some(write_files(node(cluster)?, run).await?), ..row }, estate.truth()))
+}
+
+async fn write_files(node: &Node, run: u64) -> Result<Files> {
+    let (request, began) = (ExportRunRequest { run, format: "zip".to_owned(), ..Default::default() }, Instant::now());
+    let (mut parts, mut files) =
+        (node.billing().export_run(request).await?.into_inner(), Files { count: 0, seconds: 0.0, bytes: 0 });
+    while let Some(part) = parts.message().await.context("the PDF files")?.filter(|part| part.done <= PDF_FILES) {
+        files =
+            Files { count: part.done, seconds: began.elapsed().as_secs_f64(), bytes: files.bytes + part.data.len() };
+    }
+    Ok(files)
+}
+
+async fn prepare(
+    cluster: &Cluster,
+    url: &str,
+    (lines, specs): (Vec<LineSpec>, Vec<MeterSpec>),
+    files: Vec<(&str, String)>,
+    tariff: Tariff,
+) -> Result<()> {
+    let meters = specs.len();
+    eprintln!("{meters} meters: importing");
+    cluster.import_lines(lines).await?;
+    cluster.import_meters(specs).await?;
     let is_ready = format!(
         "SELECT COUNT(*) = {meters} AND (SELECT COUNT(*) > 1 FROM information_schema.partitions \
          WHERE table_schema = DATABASE() AND table_name = 'reading') FROM meter"
     );
-    let (mut conn, began) = (connect(&url).await?, Instant::now());
+    let (mut conn, began) = (connect(url).await?, Instant::now());
     // Until the node has made its tables, the question fails.
     while !matches!(conn.query_first(&is_ready).await, Ok(Some(true))) {
         ensure!(began.elapsed() < LIMIT, "the meters are not in the database after {LIMIT:?}: see the node's log");
         sleep(10 * LOOK_EVERY).await;
     }
     let mut billing = node(cluster)?.billing();
-    let (kind, file_name) = ("households".to_owned(), "households.csv".to_owned());
-    let request = ImportFileRequest { kind, file: plant.households_csv().into(), file_name, ..Default::default() };
-    let imported = billing.import_file(request).await.context("import of households")?.into_inner();
-    if let Some(error) = imported.errors.first() {
-        bail!("import of households: row {}: {}", error.row, error.message);
+    for (kind, text) in files {
+        let (kind, file_name) = (kind.to_owned(), format!("{kind}.csv"));
+        let mut request = tonic::Request::new(ImportFileRequest {
+            kind,
+            file: text.into(),
+            file_name: file_name.clone(),
+            ..Default::default()
+        });
+        request
+            .metadata_mut()
+            .insert_bin("hearth-reason-bin", tonic::metadata::MetadataValue::from_bytes(b"benchmark"));
+        if let Some(error) =
+            billing.import_file(request).await.with_context(|| file_name.clone())?.into_inner().errors.first()
+        {
+            bail!("{file_name}: row {}: {}", error.row, error.message);
+        }
     }
-    billing.set_tariff(plant.tariff()).await.context("the tariff")?;
+    billing.set_tariff(tariff).await.context("the tariff")?;
     // Beside statements that fill whole partitions, its queries would scan all rows newer than their snapshot, once for each meter.
     timeout(LIMIT, until_idle(&mut node(cluster)?.heat())).await.context("the analysis of the new meters")??;
-    plant.store_readings().await?;
-    Ok(plant)
+    Ok(())
 }
 
-async fn draft(node: &Node, plant: &Plant, meters: u32) -> Result<Row> {
-    eprintln!("{meters} meters: drafting");
+/// Also returns the number of the run.
+async fn draft(node: &Node, (from, to): (String, String), meters: u32) -> Result<(Row, u64)> {
+    eprintln!("drafting");
     let resident = || node.resident_bytes().context("the node has ended: see its log");
-    let (before, (from, to), began) = (resident()?, plant.period(), Instant::now());
+    let (before, began) = (resident()?, Instant::now());
     let request = DraftRunRequest { from, to, ..Default::default() };
     let mut steps = node.billing().draft_run(request).await.context("the draft")?.into_inner();
     let (mut peak, mut progress_messages, mut told_at, mut looks) = (before, 0, began, interval(LOOK_EVERY));
@@ -148,7 +224,10 @@ async fn draft(node: &Node, plant: &Plant, meters: u32) -> Result<Row> {
     };
     let (seconds, peak) = (began.elapsed().as_secs_f64(), peak.max(resident()?));
     let [peak_mb, rise_mb] = [peak, peak - before].map(|bytes| bytes / 1_000_000);
-    Ok(Row { meters, seconds, peak_mb, rise_mb, progress_messages, totals: run.totals.unwrap_or_default() })
+    Ok((
+        Row { meters, seconds, peak_mb, rise_mb, progress_messages, totals: run.totals.unwrap_or_default(), pdf: None },
+        run.id,
+    ))
 }
 
 impl Row {
@@ -156,12 +235,12 @@ impl Row {
         self.totals.amounts.get("EUR").map_or("", String::as_str)
     }
 
-    fn failures(&self, plant: &Plant, options: &Options) -> Vec<String> {
-        let (Self { meters, totals, .. }, truth) = (self, plant.truth());
+    fn failures(&self, truth: Truth, options: &Options) -> Vec<String> {
+        let Self { meters, totals, .. } = self;
         let compared = [
             ("heat in kWh", totals.heat_kwh.clone(), truth.heat_kwh.to_string()),
             ("amount", self.amount().to_owned(), format!("{}.{:02}", truth.cents / 100, truth.cents % 100)),
-            ("number of statements", totals.statements.to_string(), meters.to_string()),
+            ("number of statements", totals.statements.to_string(), truth.statements.to_string()),
             ("number of estimated rows", totals.estimated.to_string(), truth.silent.to_string()),
             ("number of held rows and problems", (totals.held + totals.problems).to_string(), "0".to_owned()),
         ];
@@ -171,15 +250,19 @@ impl Row {
             (self.progress_messages == 0).then(|| "there was no progress to see".to_owned()),
             options.seconds_max.filter(|most| self.seconds > *most).map(|most| format!("it took more than {most} s")),
             options.mb_max.filter(|most| self.peak_mb > *most).map(|most| format!("it took more than {most} MB")),
+            options
+                .pdf_seconds_max
+                .filter(|most| self.pdf.is_none_or(|pdf| pdf.seconds > *most))
+                .map(|most| format!("its PDF files took more than {most} s")),
         ];
-        wrong.chain(missed.into_iter().flatten()).map(|failure| format!("{meters} meters: {failure}")).collect()
+        wrong.chain(missed.into_iter().flatten()).map(|failure| format!("size {meters}: {failure}")).collect()
     }
 }
 
 impl Report {
     /// The report for people.
     pub fn table(&self) -> String {
-        let head = "| meters | run s | peak memory MB | rise MB | estimated rows | heat kWh | amount EUR |\n\
+        let head = "| meters or homes | run s | peak memory MB | rise MB | estimated rows | heat kWh | amount EUR |\n\
                     |---:|---:|---:|---:|---:|---:|---:|\n";
         let line = |row: &Row| {
             let (Row { meters, seconds, peak_mb, rise_mb, totals, .. }, amount) = (row, row.amount());
@@ -188,7 +271,11 @@ impl Report {
         };
         let rows: String = self.rows.iter().map(line).collect();
         let verdict = if self.is_kept() { "all totals are right".to_owned() } else { self.failures.join("\n") };
-        format!("{head}{rows}\nthe last run took {:.1} times as long as the first\n{verdict}\n", self.ratio)
+        let files = |Files { count, seconds, bytes }| {
+            format!("{count} PDF files took {seconds:.1} s, and have {} MB\n", bytes / 1_000_000)
+        };
+        let files: String = self.rows.iter().filter_map(|row| row.pdf).map(files).collect();
+        format!("{head}{rows}\n{files}the last run took {:.1} times as long as the first\n{verdict}\n", self.ratio)
     }
 
     pub const fn is_kept(&self) -> bool {

@@ -51,6 +51,7 @@ pub struct Truth {
     pub heat_kwh: u64,
     pub cents: u64,
     pub silent: u64,
+    pub statements: u64,
 }
 
 const fn curve(day: u32) -> u32 {
@@ -78,6 +79,20 @@ pub async fn connect(url: &str) -> Result<Conn> {
     Conn::new(Opts::from_url(url)?).await.context("the database")
 }
 
+/// They require a label that the node lacks, so it never connects to them.
+pub fn lines(count: u32) -> Vec<LineSpec> {
+    let line = |number: u32| {
+        let [_, a, b, c] = (number + 1).to_be_bytes();
+        LineSpec {
+            name: format!("line-{number}"),
+            endpoint: format!("tcp://127.{a}.{b}.{c}:1"),
+            requires: [("site".to_owned(), "nowhere".to_owned())].into(),
+            ..LineSpec::default()
+        }
+    };
+    (0..count).map(line).collect()
+}
+
 impl Plant {
     /// Its last reading is three days old.
     pub async fn new(meters: u32, url: String) -> Result<Self> {
@@ -97,18 +112,8 @@ impl Plant {
         (self.date(FIRST_DAY).to_owned(), self.date(END_DAY).to_owned())
     }
 
-    /// They require a label that the node lacks, so it never connects to them.
     pub fn lines(&self) -> Vec<LineSpec> {
-        let line = |number: u32| {
-            let [_, a, b, c] = (number + 1).to_be_bytes();
-            LineSpec {
-                name: format!("line-{number}"),
-                endpoint: format!("tcp://127.{a}.{b}.{c}:1"),
-                requires: [("site".to_owned(), "nowhere".to_owned())].into(),
-                ..LineSpec::default()
-            }
-        };
-        (0..self.meters.div_ceil(METERS_IN_A_BUILDING)).map(line).collect()
+        lines(self.meters.div_ceil(METERS_IN_A_BUILDING))
     }
 
     pub fn meters(&self) -> Vec<MeterSpec> {
@@ -141,7 +146,8 @@ impl Plant {
     pub fn truth(&self) -> Truth {
         let sum = |each: fn(u32) -> u32| (0..self.meters).map(each).map(u64::from).sum::<u64>();
         let heat_kwh = sum(|meter| scale(meter) * (curve(END_DAY) - curve(FIRST_DAY)));
-        Truth { heat_kwh, cents: 100 * sum(area) + 10 * heat_kwh, silent: sum(|meter| (meter % 100 == SILENT).into()) }
+        let silent = sum(|meter| (meter % 100 == SILENT).into());
+        Truth { heat_kwh, cents: 100 * sum(area) + 10 * heat_kwh, silent, statements: self.meters.into() }
     }
 
     /// Fills `reading` and the rollups as the leader would have, with a partition for each day.

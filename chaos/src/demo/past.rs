@@ -73,6 +73,7 @@ impl Past {
         let from = today - i64::from(days) * DAY_S;
         history.write(&moments(from, today, self.until)).await?;
         self.town.enter(BillingClient::new(console.clone()), from).await?;
+        self.town.open_office(console.clone(), from).await?;
         self.events.add(format!("the town has households, a tariff, and {days} days of readings and weather"));
         let mut heat = HeatClient::new(console);
         self.town.until_analysed(&mut heat, from).await?;

@@ -6,6 +6,7 @@ use anyhow::{Context as _, Result, bail};
 use protocol::api::admin::billing_client::BillingClient;
 use protocol::api::admin::{ImportFileRequest, Tariff};
 
+use super::building::Household;
 use super::{DAY_S, Town, date, names, weather};
 use crate::programs::Console;
 
@@ -16,35 +17,27 @@ impl Town {
     ///
     /// The temperatures make hearth analyse these days, so the history has to be written first.
     pub async fn enter(&self, mut billing: BillingClient<Console>, from: i64) -> Result<()> {
-        for (kind, csv) in [("households", self.households()), ("weather", self.weather(from))] {
-            let (kind, file_name) = (kind.to_owned(), format!("{kind}.csv"));
-            // The town has winter all year, which hearth takes for a wrong unit unless it is told.
-            let temperature_unit = "C".to_owned();
-            let request = ImportFileRequest {
-                kind,
-                file: csv.into(),
-                file_name: file_name.clone(),
-                temperature_unit,
-                ..Default::default()
-            };
-            let imported = billing.import_file(request).await.with_context(|| file_name.clone())?.into_inner();
-            if let Some(error) = imported.errors.first() {
-                bail!("{file_name}: row {}: {}", error.row, error.message);
-            }
-        }
+        import(&mut billing, "households", self.households()).await?;
+        import(&mut billing, "weather", self.weather(from)).await?;
         billing.set_tariff(tariff(from)).await.context("the tariff")?;
         Ok(())
     }
 
-    fn households(&self) -> String {
-        let mut csv = "region,station,community,building,unit,household,from,account,name,area\n".to_owned();
+    /// Each with the number of its account, and its place as cells of a CSV file.
+    pub(super) fn homes(&self) -> impl Iterator<Item = (u32, String, &Household)> {
         let homes = self.buildings.iter().enumerate().flat_map(|(number, sites)| {
             sites.iter().filter_map(move |site| Some((number, &site.labels, site.household.as_ref()?)))
         });
-        for (account, (building, labels, household)) in (FIRST_ACCOUNT..).zip(homes) {
+        (FIRST_ACCOUNT..).zip(homes).map(|(account, (building, labels, household))| {
             let place: Vec<_> =
                 names::building(building).into_iter().chain(labels.clone()).map(|(_, name)| name).collect();
-            let place = place.join(",");
+            (account, place.join(","), household)
+        })
+    }
+
+    fn households(&self) -> String {
+        let mut csv = "region,station,community,building,unit,household,from,account,name,area\n".to_owned();
+        for (account, place, household) in self.homes() {
             let _ = writeln!(csv, "{place},,A-{account},{},{}", household.tenant, household.area_m2);
             if let Some(vacated) = household.vacated {
                 let _ = writeln!(csv, "{place},{},vacant,,", date(vacated as i64));
@@ -62,8 +55,26 @@ impl Town {
     }
 }
 
-fn tariff(from: i64) -> Tariff {
-    let [name, currency, fixed, area_price, heat_price] =
-        ["standard", "EUR", "6.50", "0.35", "0.11"].map(str::to_owned);
-    Tariff { name, from: date(from), currency, fixed, area_price, heat_price, ..Tariff::default() }
+pub(super) async fn import(billing: &mut BillingClient<Console>, kind: &str, csv: String) -> Result<()> {
+    let (kind, file_name) = (kind.to_owned(), format!("{kind}.csv"));
+    // The town has winter all year, which hearth takes for a wrong unit unless it is told.
+    let temperature_unit = "C".to_owned();
+    let request = ImportFileRequest {
+        kind,
+        file: csv.into(),
+        file_name: file_name.clone(),
+        temperature_unit,
+        ..Default::default()
+    };
+    let imported = billing.import_file(request).await.with_context(|| file_name.clone())?.into_inner();
+    if let Some(error) = imported.errors.first() {
+        bail!("{file_name}: row {}: {}", error.row, error.message);
+    }
+    Ok(())
+}
+
+pub(super) fn tariff(from: i64) -> Tariff {
+    let [name, currency, fixed, area_price, heat_price, tax_percent] =
+        ["standard", "EUR", "6.50", "0.35", "0.11", "19"].map(str::to_owned);
+    Tariff { name, from: date(from), currency, fixed, area_price, heat_price, tax_percent, ..Tariff::default() }
 }

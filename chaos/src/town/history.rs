@@ -1,4 +1,4 @@
-//! Writes the town's past into the tables `reading` and `reading_day`, as the leader would have done day by day.
+//! Writes the town's past into the tables `reading`, `reading_day` and `counter_day`, as the leader would have done day by day.
 //!
 //! The rows have node 0 and no telegram. Writing them again changes nothing.
 
@@ -84,9 +84,34 @@ impl History {
             let days = format!("{ROLL_UP} WHERE meter_id IN ({}) AND slot < '{today}' GROUP BY 1, 2", ids.join(","));
             self.conn.query_drop(days).await.context("table reading_day")?;
         }
+        self.write_allocators(moments).await?;
         self.set_latest(*last).await?;
         self.request_months(*first).await?;
         Ok(self.conn.query_drop("ANALYZE TABLE reading, reading_day").await?)
+    }
+
+    /// They have only the values of midnight.
+    async fn write_allocators(&mut self, moments: &[i64]) -> Result<()> {
+        let mut rows = Vec::new();
+        for device in self.town.allocators() {
+            let (id, _) = self.ids.get(&device.name).context("an allocator without an id")?;
+            for at in moments.iter().filter(|at| *at % DAY_S == 0) {
+                let (extra, day, identity) =
+                    (device.transmit(0, at * 1_000).0.extra, date(*at), device.transmitter.address());
+                let [units, due, due_date] = ["allocator_units", "due_allocator_units", "due_date"]
+                    .map(|key| extra.get(key).cloned().unwrap_or_default());
+                rows.push(format!(
+                    "({id},'allocator_units','{day}','{day}','{day}',{units},{due},{due_date},'{identity}',0)"
+                ));
+            }
+        }
+        if !rows.is_empty() {
+            self.conn
+                .query_drop(format!("INSERT IGNORE INTO counter_day VALUES {}", rows.join(",")))
+                .await
+                .context("table counter_day")?;
+        }
+        Ok(())
     }
 
     async fn set_latest(&mut self, at: i64) -> Result<()> {
@@ -114,7 +139,6 @@ impl History {
     }
 }
 
-/// Only heat meters have a past.
 #[derive(Clone, Copy)]
 enum HeatMeter<'a> {
     Polled(&'a MeterConfig),

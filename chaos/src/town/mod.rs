@@ -16,6 +16,7 @@ pub mod faults;
 mod files;
 pub mod history;
 mod names;
+mod office;
 #[cfg(test)]
 mod tests;
 mod weather;
@@ -122,6 +123,10 @@ impl Town {
     /// The devices of the district but for the strangers.
     pub fn registered(&self) -> impl Iterator<Item = &Device> {
         self.district.iter().filter(|device| device.registration != Registration::None)
+    }
+
+    fn allocators(&self) -> impl Iterator<Item = &Device> {
+        self.registered().filter(|device| device.kind == Kind::Allocator)
     }
 
     fn radio_heat_meters(&self) -> impl Iterator<Item = &Device> {

@@ -14,6 +14,11 @@ use crate::suite::fault::Fault;
 use crate::suite::history::{History, Ms, Span};
 use crate::suite::radio_plant::{self, RadioMeter};
 
+/// What a node knows of a line can be this old.
+pub(super) const MEMORY: Ms = 3_000;
+/// A stall of the machine can cost a lease, and its lines then take this long to come back.
+pub(super) const AFTER_STALL: Ms = 8_000;
+
 /// How far cluster time may be from the machine's clock, with the time from a node's look at it to the wire.
 pub const CLOCK_TOLERANCE: Ms = 1_000;
 

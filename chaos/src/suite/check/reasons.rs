@@ -1,6 +1,6 @@
 //! The reason of each missed slot, against what happened on its line and the faults that were active.
 
-use super::evidence::Exchange;
+use super::evidence::{AFTER_STALL, Exchange, MEMORY};
 use super::unheard::Unheard;
 use super::{Evidence, Findings};
 use crate::judge::database::{Missed, SCHEDULED};
@@ -9,10 +9,6 @@ use crate::suite::fault::{Fault, Group};
 use crate::suite::history::{Ms, Span};
 use crate::suite::radio_plant::RadioMeter;
 
-/// What a node knows of a line can be this old.
-pub(super) const MEMORY: Ms = 3_000;
-/// A stall of the machine can cost a lease, and its lines then take this long to come back.
-pub(super) const AFTER_STALL: Ms = 8_000;
 /// Something was received, but not the meter's answer.
 const DISTURBED: [&str; 7] =
     ["bad-checksum", "garbled", "collision", "wrong-meter", "late-answer", "wrong-transaction", "line-busy"];

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 
 use super::Evidence;
 use super::evidence::CLOCK_TOLERANCE;
+use super::evidence::{AFTER_STALL, MEMORY};
 use super::pushed::may_be_lost_with_spool;
-use super::reasons::{AFTER_STALL, MEMORY};
 use crate::radio::Delivery;
 use crate::suite::fault::Group;
 use crate::suite::history::{Ms, Span};
