@@ -98,7 +98,7 @@ fn a_two_part_tariff_has_a_cap_and_needs_the_area(clerk: &Clerk) {
         assert!(text.contains(expected), "{file}: {text}");
     }
     clerk.is_refused(&format!("billing export {run} run.csv"), "--force");
-    clerk.is_refused(&format!("billing export {run} run.pdf"), ".xlsx, .csv or .html");
+    clerk.is_refused(&format!("billing export {run} run.docx"), ".xlsx, .csv, .pdf, .zip or .html");
 }
 
 fn shares_add_up_to_the_meter_of_the_building(clerk: &Clerk) {

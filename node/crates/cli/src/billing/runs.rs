@@ -250,13 +250,13 @@ mod tests {
         let steps = |state: &str, held, problems| {
             let totals = api::RunTotals { rows: 5, held, problems, ..Default::default() };
             let run = api::Run { id: 7, state: state.to_owned(), totals: Some(totals), ..Default::default() };
-            let commands = next_steps(&run).into_iter().map(|step| step.split("hearth billing ").skip(1).collect());
+            let commands = next_steps(&run).into_iter().map(|step| step.split("hearth ").skip(1).collect());
             commands.collect::<Vec<String>>()
         };
-        assert_eq!(steps("draft", 1, 1), ["rows 7 --status held", "statements 7 --only problems"]);
-        assert_eq!(steps("draft", 0, 0), ["issue 7"]);
-        assert_eq!(steps("drafting", 0, 0), ["draft 7"]);
-        assert_eq!(steps("issued", 0, 0), ["export 7 run-7.xlsx"]);
+        assert_eq!(steps("draft", 1, 1), ["billing rows 7 --status held", "billing statements 7 --only problems"]);
+        assert_eq!(steps("draft", 0, 0), ["billing issue 7"]);
+        assert_eq!(steps("drafting", 0, 0), ["billing draft 7"]);
+        assert_eq!(steps("issued", 0, 0), ["billing export 7 run-7.xlsx", "mail send 7"]);
         assert!(steps("discarded", 0, 0).is_empty());
     }
 }
