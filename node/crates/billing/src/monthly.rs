@@ -15,6 +15,10 @@ use crate::slice::{Slice, Terms};
 use crate::units::Counter;
 use crate::usage::{by_place, usage};
 
+/// A month has no figures if the heat meters of a place were not there for more days of it.
+const UNMETERED_DAYS_MAX: i64 = 3;
+const DAY_MS: i64 = 86_400_000;
+
 /// Of one account in one home.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MonthlyUse {
@@ -42,7 +46,7 @@ pub fn monthly_uses(terms: Terms<'_>, rows: &[Row], households: &Households) -> 
             by_account.entry((slice.place, slice.account)).or_default().push(slice);
         }
     }
-    by_account.values().filter_map(|slices| monthly_use(slices)).collect()
+    by_account.values().filter_map(|slices| monthly_use(slices, &by_place)).collect()
 }
 
 fn problem(slice: &Slice<'_>) -> Option<Message> {
@@ -54,11 +58,28 @@ fn problem(slice: &Slice<'_>) -> Option<Message> {
     slice.problems.first().cloned().or(held).or_else(|| (!is_told).then(|| coded!(remark::HeatUnmetered)))
 }
 
-fn monthly_use(slices: &[Slice<'_>]) -> Option<MonthlyUse> {
-    let (first, last, problem) = (slices.first()?, slices.last()?, slices.iter().find_map(problem));
+/// The remark that says why a row covers only a part of its days.
+fn partial(row: &Row) -> Option<&Message> {
+    row.remarks.iter().find(|remark| ["first-read", "last-read"].contains(&remark.code.as_str()))
+}
+
+/// A statement charges what was counted, but a few days must not pass for the month. `rows` are of one place.
+fn unmetered(slices: &[Slice<'_>], rows: &[&Row]) -> Option<Message> {
+    let is_used = |row: &&Row| slices.iter().any(|it| it.meters.contains(&row.meter_id) && it.days.meets(row.days));
+    let rows = || rows.iter().copied().filter(|row| row.counter == Counter::Energy).filter(is_used);
+    let days = Days { from: rows().map(|row| row.days.from).min()?, to: rows().map(|row| row.days.to).max()? };
+    let read = || rows().filter(|row| row.begin.is_some());
+    let metered = read().map(|row| row.end_at).max()?.saturating_sub(read().map(|row| row.begin_at).min()?);
+    let is_short = (metered as i64) < (i64::from(days.count()) - UNMETERED_DAYS_MAX) * DAY_MS;
+    rows().find_map(partial).filter(|_| is_short).cloned()
+}
+
+fn monthly_use(slices: &[Slice<'_>], by_place: &BTreeMap<Place, Vec<&Row>>) -> Option<MonthlyUse> {
+    let (first, last) = (slices.first()?, slices.last()?);
+    let problem = slices.iter().find_map(problem).or_else(|| by_place.values().find_map(|it| unmetered(slices, it)));
     let heat: Decimal = slices.iter().map(|slice| slice.kwh(Counter::Energy)).sum();
     let hot_water = slices.iter().filter_map(|slice| slice.hot_water_kwh).reduce(|sum, kwh| sum + kwh);
-    let is_partial = |row: &&Row| row.has_remark("first-read") || row.has_remark("last-read");
+    let is_partial = |row: &&Row| partial(row).is_some();
     let has_main = |slice: &Slice<'_>| slice.sharing.as_ref().is_some_and(|sharing| !sharing.heat_kwh.is_empty());
     Some(MonthlyUse {
         place: first.place.clone(),

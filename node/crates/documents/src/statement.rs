@@ -174,7 +174,11 @@ impl Writer<'_> {
             ["Basis", "依据", "Grundlage"],
         ];
         let mut table = Table::new(language, ["Meter readings", "热表读数", "Ablesewerte"], headings, &[1, 2, 3]);
-        for row in rows {
+        // A reading at the very moment of a due date leaves a part of no length.
+        let is_empty = |row: &&BillRow| {
+            row.part > 1 && row.used_in_unit == "0" && row.end_at.checked_sub(row.begin_at).is_some_and(|ms| ms < 1_000)
+        };
+        for row in rows.iter().filter(|row| !is_empty(row)) {
             let whose = match billing::Device::of(&row.labels.clone().into_iter().collect()) {
                 _ if row.path == self.statement.path => "",
                 Some(billing::Device::HotWater) => {

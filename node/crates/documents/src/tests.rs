@@ -95,6 +95,18 @@ fn a_statement_shows_how_its_amount_comes_about() {
 }
 
 #[test]
+fn a_part_of_no_length_is_not_printed() {
+    let lines = |length| {
+        let mut printed = printed();
+        let own = printed.rows.first().expect("a row");
+        let part = BillRow { part: 2, end_at: own.begin_at + length, ..own.clone() };
+        printed.rows.push(with!(part, used_in_unit: "0"));
+        html("issued", Language::English, &printed).matches("M&lt;1&gt;").count()
+    };
+    assert_eq!([lines(1), lines(60_000)], [1, 2]);
+}
+
+#[test]
 fn a_correction_says_who_owes_the_difference() {
     for (difference, expected) in [("0.01", "Difference, to be paid|0.01"), ("0.00", "Difference|0.00")] {
         let printed = Printed { statement: with!(printed().statement, balance_difference: difference), ..printed() };

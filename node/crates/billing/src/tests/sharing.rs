@@ -207,6 +207,29 @@ fn information_has_the_heat_of_a_statement_and_needs_no_money() {
 }
 
 #[test]
+fn a_meter_that_counted_only_a_few_days_gives_no_information() {
+    const DAY: u64 = 86_400_000;
+    let informed = |counted: &[(u64, u64)]| {
+        let (home, november) = (place("3", "", "A"), row().days);
+        let rows = counted.iter().zip(1..).map(|((begin, end), meter_id)| Row {
+            meter_id,
+            labels: home.labels().into_iter().collect(),
+            begin: Some(0),
+            used: Unit::KWH.value(100.into()),
+            begin_at: begin * DAY,
+            end_at: end * DAY,
+            remarks: vec![coded!(remark::FirstRead { day: begin })],
+            ..row()
+        });
+        let (rows, homes) = (Vec::from_iter(rows), households(vec![entry("A", None, "A", 50)]));
+        let used = monthly_uses(Terms::new(november, &Tariffs(Vec::new()), true), &rows, &homes).remove(0);
+        used.heating_kwh.map_or(used.problem, |kwh| kwh.to_string())
+    };
+    assert_eq!([informed(&[(3, 30)]), informed(&[(4, 30)])], ["100", "first read on 4"]);
+    assert_eq!(informed(&[(0, 20), (20, 30)]), "200", "one took over from the other");
+}
+
+#[test]
 fn a_failed_device_gets_the_mean_unless_more_than_a_quarter_of_the_area_has_failed() {
     let by_area = ["1800.00 336.00 180.00", "1134.00 168.00 62.14", "1386.00 420.00 189.86", "2880.00 756.00 288.00"];
     assert_eq!(house().failing(&[5]).amounts(), by_area);
