@@ -380,7 +380,7 @@ bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,
 	$(TARGET)/release/chaos billing --seconds-max 60 --mb-max 500 --ratio-max 12 $(ARGS)
 
 .PHONY: bench-sharing
-bench-sharing: needs-mariadb release ## a year's run for 100,000 homes with five allocators each, and its statements as PDF files (about 20 minutes; ARGS="--homes 10000")
+bench-sharing: needs-mariadb release ## a year's run for 100,000 homes with five allocators each, and its statements as PDF files (about 8 minutes; ARGS="--homes 10000")
 	$(TARGET)/release/chaos billing --seconds-max 180 --mb-max 600 --pdf-seconds-max 120 $(or $(ARGS),--homes 100000)
 
 .PHONY: bench-heat
