@@ -74,6 +74,9 @@ test("an operator drafts a run and settles its held rows, and may not issue it",
   await page.waitForSelector(".billing-curve .curve-break");
   await page.waitForSelector('main button[aria-disabled=true][title="Needs the role engineer"]');
   await isUsable(page);
+  const engineer = await visitor.logIn("/billing");
+  await press(engineer, "Run 1");
+  await engineer.waitForSelector('main button[aria-disabled=true][title^="Left to do first. Held rows: 2"]');
 
   await press(page, "line-001-m003", ".side");
   await reads(page, ".billing-meter h2", "line-001-m003");

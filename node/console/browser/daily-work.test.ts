@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { isUsable, shows, visits } from "./visitor";
+import { fitsPhone, isUsable, press, reads, shows, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -46,5 +46,22 @@ test("a bill of last month has no row for meters that were added today", async (
   await shows(page, "Calculate bill");
   await page.locator("form .btn.main").click();
   await shows(page, "none existed in this period");
+  await isUsable(page);
+});
+
+test("every page is in one of five areas, on a desk and on a phone", async () => {
+  const page = await visitor.logIn("/meters/line-001-m001");
+  await page.setViewport({ width: 1440, height: 900 });
+  await reads(page, ".tabs [aria-current]", "Meters");
+  await reads(page, ".pages [aria-current]", "Plant");
+  expect(await page.$$eval(".tabs a", (links) => links.map((link) => link.pathname))).toEqual(["/today", "/heat", "/plant", "/billing", "/nodes"]);
+  await press(page, "System", ".tabs");
+  await press(page, "Audit log", ".pages");
+  await reads(page, "h1", "Audit log");
+  await fitsPhone(page);
+  await press(page, "Meters", ".bottom");
+  await press(page, "Schedules", ".pages");
+  await reads(page, "h1", "Schedules");
+  await fitsPhone(page);
   await isUsable(page);
 });

@@ -37,30 +37,59 @@ export interface Page {
   under?: string;
 }
 
-/** In the order of the tabs. A phone has room for the first five. */
-export const TABS: readonly Page[] = [
-  { path: at.today(), title: ["Today", "今日"], key: "t", View: Today },
-  { path: at.heat(), title: ["Heat", "热量"], about: ["energy temperature cooling unit", "能耗 温度 温差 单位"], key: "h", View: Heat },
-  { path: at.findings(), title: ["Findings", "诊断"], about: ["faults work list", "故障 工单"], key: "f", View: Findings },
-  { path: at.missing(), title: ["Missing", "缺抄"], key: "m", View: Missing },
-  { path: at.plant(), title: ["Plant", "热网"], key: "p", View: Plant },
-  { path: at.lines(), title: ["Lines", "线路"], key: "l", View: Lines },
-  { path: at.radio(), title: ["Radio", "无线"], about: ["wireless M-Bus LoRaWAN MQTT gateway keys", "网关 密钥 数据源"], key: "o", View: Radio },
-  { path: at.billing(), title: ["Billing", "计费"], about: ["invoice tariff household", "账单 价格 住户"], key: "b", View: Billing },
-  { path: at.reports(), title: ["Reports", "报表"], about: ["bill consumption export", "账单 用量 导出"], key: "r", View: Reports },
-  { path: at.alarms(), title: ["Alarms", "报警"], key: "w", View: Alarms },
-  { path: at.commands(), title: ["Commands", "指令"], key: "c", View: Commands },
-  { path: at.schedules(), title: ["Schedules", "抄表计划"], about: ["time zone season", "时区 供暖季"], key: "s", View: Schedules },
-  { path: at.nodes(), title: ["Nodes", "节点"], key: "n", View: Nodes },
-  { path: at.import(), title: ["Import", "导入"], key: "i", View: Import },
+/** The pages of one kind of work. It opens with the first. */
+export interface Area {
+  title: Both<string>;
+  pages: readonly [Page, ...Page[]];
+}
+
+/** A phone has room for five. */
+export const AREAS: readonly Area[] = [
+  {
+    title: ["Today", "今日"],
+    pages: [
+      { path: at.today(), title: ["Today", "今日"], key: "t", View: Today },
+      { path: at.alarms(), title: ["Alarms", "报警"], key: "w", View: Alarms },
+    ],
+  },
+  {
+    title: ["Heat", "热量"],
+    pages: [
+      { path: at.heat(), title: ["Heat", "热量"], about: ["energy temperature cooling unit", "能耗 温度 温差 单位"], key: "h", View: Heat },
+      { path: at.findings(), title: ["Findings", "诊断"], about: ["faults work list", "故障 工单"], key: "f", View: Findings },
+    ],
+  },
+  {
+    title: ["Meters", "表计"],
+    pages: [
+      { path: at.plant(), title: ["Plant", "热网"], key: "p", View: Plant },
+      { path: at.missing(), title: ["Missing", "缺抄"], key: "m", View: Missing },
+      { path: at.lines(), title: ["Lines", "线路"], key: "l", View: Lines },
+      { path: at.radio(), title: ["Radio", "无线"], about: ["wireless M-Bus LoRaWAN MQTT gateway keys", "网关 密钥 数据源"], key: "o", View: Radio },
+      { path: at.commands(), title: ["Commands", "指令"], key: "c", View: Commands },
+      { path: at.schedules(), title: ["Schedules", "抄表计划"], about: ["time zone season", "时区 供暖季"], key: "s", View: Schedules },
+      { path: at.import(), title: ["Import", "导入"], key: "i", View: Import },
+    ],
+  },
+  {
+    title: ["Billing", "计费"],
+    pages: [
+      { path: at.billing(), title: ["Billing", "计费"], about: ["invoice tariff household", "账单 价格 住户"], key: "b", View: Billing },
+      { path: at.reports(), title: ["Reports", "报表"], about: ["bill consumption export", "账单 用量 导出"], key: "r", View: Reports },
+    ],
+  },
+  {
+    title: ["System", "系统"],
+    pages: [
+      { path: at.nodes(), title: ["Nodes", "节点"], key: "n", View: Nodes },
+      { path: at.users(), title: ["Users and tokens", "用户与令牌"], key: "u", View: Users },
+      { path: at.audit(), title: ["Audit log", "审计日志"], key: "a", View: Audit },
+      { path: at.settings(), title: ["Settings", "设置"], View: Settings },
+    ],
+  },
 ];
 
-/** In the menu at the right. */
-export const MENU: readonly Page[] = [
-  { path: at.users(), title: ["Users and tokens", "用户与令牌"], key: "u", View: Users },
-  { path: at.audit(), title: ["Audit log", "审计日志"], key: "a", View: Audit },
-  { path: at.settings(), title: ["Settings", "设置"], View: Settings },
-];
+export const PAGES: readonly Page[] = AREAS.flatMap((area) => area.pages);
 
 /** Reached from other pages. */
 const INNER: readonly Page[] = [
@@ -71,10 +100,12 @@ const INNER: readonly Page[] = [
 
 export const isMarked = (tab: Page, page?: Page): boolean => tab === page || tab.path === page?.under;
 
+export const areaOf = (page?: Page): Area | undefined => AREAS.find((area) => area.pages.some((tab) => isMarked(tab, page)));
+
 /** The page at an address, and what stands behind its path. */
 export function pageAt(path: string): { page: Page; name?: string } | undefined {
   const [, first = "", name, ...more] = path.split("/");
-  const page = [...TABS, ...MENU, ...INNER].find((page) => page.path === `/${first || "today"}`);
+  const page = [...PAGES, ...INNER].find((page) => page.path === `/${first || "today"}`);
   if (!page || more.length > 0) return undefined;
   return name ? { page, name: decodeURIComponent(name) } : { page };
 }

@@ -7,12 +7,14 @@ interface Props {
   /** Such as Cluster.method.drain, from api/generated/admin_pb. */
   call: DescMethod;
   look?: "main" | "risk" | "bare";
+  /** What has to be done first. */
+  hindrance?: string;
   onClick: () => void;
   children: ComponentChildren;
 }
 
-export function Act({ call, look, onClick, children }: Props) {
-  const reason = whyNot(call);
+export function Act({ call, look, hindrance, onClick, children }: Props) {
+  const reason = whyNot(call) || hindrance;
   return (
     <button
       type="button"

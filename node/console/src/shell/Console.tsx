@@ -13,6 +13,7 @@ import { Keys } from "./Keys";
 import { NoLeader } from "./NoLeader";
 import { NoPage } from "./NoPage";
 import { StaleNote } from "./StaleNote";
+import { PageTabs } from "./Tabs";
 import { Top } from "./Top";
 
 export function Console() {
@@ -32,6 +33,7 @@ export function Console() {
   return (
     <>
       <Top page={found?.page} />
+      <PageTabs page={found?.page} />
       <main>
         <StaleNote />
         {found ? <Shown page={found.page} name={found.name} /> : <NoPage />}

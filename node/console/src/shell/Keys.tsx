@@ -2,7 +2,7 @@
 import { useEffect } from "preact/hooks";
 import { go } from "../browser/address";
 import { said, words } from "../language/words";
-import { MENU, TABS } from "../pages";
+import { PAGES } from "../pages";
 import { Dialog } from "../parts/Dialog";
 import { areKeysShown, isSearching } from "./open";
 
@@ -14,7 +14,7 @@ const w = words({
   close: ["Close", "关闭"],
 });
 
-const KEYED = [...TABS, ...MENU].filter((page) => page.key);
+const KEYED = PAGES.filter((page) => page.key);
 
 export function Keys() {
   useEffect(() => {

@@ -1,8 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { logOut, me } from "../api/session";
 import { paint, theme } from "../browser/theme";
-import { language, said, speak, words } from "../language/words";
-import { MENU } from "../pages";
+import { language, speak, words } from "../language/words";
 
 const w = words({
   light: ["Light", "浅色"],
@@ -21,12 +20,6 @@ export function MenuItems() {
       <button role="menuitem" onClick={() => paint(isDark ? "light" : "dark")}>
         {isDark ? w.light : w.dark}
       </button>
-      <hr />
-      {MENU.map((page) => (
-        <a key={page.path} role="menuitem" href={page.path}>
-          {said(page.title)}
-        </a>
-      ))}
       <hr />
       <button role="menuitem" onClick={() => void logOut()}>
         {w.logOut}
@@ -66,7 +59,7 @@ export function Menu() {
         {me.value?.name} ▾
       </button>
       {isOpen && (
-        <div class="menu" role="menu" onClick={(event) => (event.target as Element).closest("a") && setOpen(false)}>
+        <div class="menu" role="menu">
           <MenuItems />
         </div>
       )}

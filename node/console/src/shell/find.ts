@@ -6,7 +6,7 @@ import { status } from "../api/status";
 import { at } from "../browser/places";
 import { number } from "../format/number";
 import { said, words } from "../language/words";
-import { MENU, TABS } from "../pages";
+import { PAGES } from "../pages";
 import { placeText, placesAround } from "../parts/placeNames";
 
 export interface Hit {
@@ -30,7 +30,7 @@ const w = words({
 
 function near(text: string): Hit[] {
   const has = (name: string) => name.toLowerCase().includes(text.toLowerCase());
-  const pages = [...TABS, ...MENU].filter((page) => [...page.title, ...(page.about ?? [])].some(has));
+  const pages = PAGES.filter((page) => [...page.title, ...(page.about ?? [])].some(has));
   const nodes = text ? (status.value?.nodes ?? []).filter((node) => has(node.name)) : [];
   return [
     ...pages.map((page) => ({ name: said(page.title), what: w.page, href: page.path })),

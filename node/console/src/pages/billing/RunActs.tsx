@@ -22,19 +22,21 @@ export function RunActs({ run, onChange }: { run: Run; onChange: () => void }) {
     setOpen(undefined);
     onChange();
   };
-  const button = (what: What, call: DescMethod, look?: "main") => (
-    <Act call={call} look={look} onClick={() => setOpen({ what, seen: run })}>
+  const button = (what: What, call: DescMethod, look?: "main", hindrance?: string) => (
+    <Act call={call} look={look} hindrance={hindrance} onClick={() => setOpen({ what, seen: run })}>
       {w[what]}
     </Act>
   );
   const { id, state } = run;
+  const { held = 0, problems = 0 } = run.totals ?? {};
+  const left = held + problems > 0 ? w.leftToDo(held, problems) : undefined;
   const isDraft = state === "draft" || state === "drafting";
   return (
     <>
       {(state === "draft" || state === "issued") && button("download", Billing.method.exportRun)}
       {isDraft && button("discard", Billing.method.discardRun)}
       {isDraft && button("draftAgain", Billing.method.draftRun)}
-      {state === "draft" && button("issue", Billing.method.issueRun, "main")}
+      {state === "draft" && button("issue", Billing.method.issueRun, left ? undefined : "main", left)}
       {state === "issued" && !run.correctedBy && button("correct", Billing.method.draftRun)}
       {open?.what === "download" && <Downloads run={id} onClose={close} />}
       {open?.what === "draftAgain" && <Drafting title={w.againTitle(id)} sub={w.againText} act={w.again} request={{ run: id }} onClose={close} />}
@@ -72,22 +74,11 @@ function IssueDialog({ run, onClose }: { run: Run; onClose: () => void }) {
 }
 
 function facts(run: Run): (Fact | undefined)[] {
-  const { statements = 0, held, problems, amounts, differences } = run.totals ?? {};
-  const open = (name: string, count?: number): Fact | undefined =>
-    count
-      ? [
-          name,
-          <b key={name} class="warn">
-            {number(count)}
-          </b>,
-        ]
-      : undefined;
+  const { statements = 0, amounts, differences } = run.totals ?? {};
   return [
     [w.period, period(run)],
     [w.statements, number(statements)],
     [w.amount, money(amounts)],
     run.corrects ? [w.difference, money(differences, signed)] : undefined,
-    open(w.heldRows, held),
-    open(w.problems, problems),
   ];
 }

@@ -77,6 +77,10 @@ export const w = words({
   statements: ["Statements", "账单"],
   rows: ["Rows", "用量明细"],
   problems: ["Problems", "问题"],
+  leftToDo: (held: number, problems: number) => [
+    `Left to do first. Held rows: ${number(held)}; statements with a problem: ${number(problems)}`,
+    `请先处理：待复核 ${number(held)} 行，有问题的账单 ${number(problems)} 份`,
+  ],
   heldRows: ["Held rows", "待复核"],
   difference: ["Difference", "差额"],
   before: ["Billed before", "原金额"],

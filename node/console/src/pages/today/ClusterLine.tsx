@@ -57,4 +57,4 @@ export function ClusterLine({ status }: { status: StatusReply }) {
 }
 
 const database = (state: DatabaseStatus_State | undefined, lastCommitAt: number): string =>
-  state === DatabaseStatus_State.OK && lastCommitAt ? w.database(ago(lastCommitAt)) : w.noDatabase;
+  state !== DatabaseStatus_State.OK ? w.noDatabase : lastCommitAt ? w.database(ago(lastCommitAt)) : w.nothingWritten;

@@ -68,6 +68,7 @@ export const w = words({
     `${number(held)}/${number(all)} 条线路有归属节点`,
   ],
   database: (ago: string) => [`Last database write ${ago}`, `数据库最近写入：${ago}`],
+  nothingWritten: ["Nothing to write yet", "尚无需要写入的数据"],
   noDatabase: ["Database is not accepting writes", "数据库没有写入"],
   spools: (n: number) => [
     n ? `${counted(n, "reading")} waiting for the database` : "No spool backlog",

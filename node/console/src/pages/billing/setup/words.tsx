@@ -56,7 +56,7 @@ export const w = words({
     "Where several tariffs select a home, the one with the most specific selector applies, then the one that began last.",
     "多个价格同时适用于一户时，取筛选条件最具体的；仍相同则取最晚生效的。",
   ],
-  noTariffs: ["There is no tariff yet. A run cannot be issued without one.", "还没有价格。没有价格无法出账。"],
+  noTariffs: ["There is no tariff yet. Without one, a run has consumption but no money.", "还没有价格。没有价格时，结算只有用量，没有金额。"],
   taxPercent: ["Tax, %", "税率（%）"],
   taxIs: ["The tax is", "计税方式"],
   taxAdded: ["added to the prices", "价外另计"],
