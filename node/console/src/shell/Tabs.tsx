@@ -2,8 +2,10 @@
 import { status } from "../api/status";
 import { at } from "../browser/places";
 import { number } from "../format/number";
-import { said } from "../language/words";
+import { said, words } from "../language/words";
 import { AREAS, areaOf, isMarked, type Page } from "../pages";
+
+const w = words({ pagesOf: (area: string) => [`Pages of ${area}`, `${area}的页面`] });
 
 export function AreaLinks({ page }: { page?: Page }) {
   return (
@@ -21,7 +23,7 @@ export function AreaLinks({ page }: { page?: Page }) {
 export function PageTabs({ page }: { page?: Page }) {
   const area = areaOf(page);
   return area ? (
-    <nav class="pages" aria-label={said(area.title)}>
+    <nav class="pages" aria-label={w.pagesOf(said(area.title))}>
       {area.pages.map((tab) => (
         <a key={tab.path} href={tab.path} aria-current={isMarked(tab, page) ? "page" : undefined}>
           {said(tab.title)}
