@@ -49,7 +49,7 @@ test("a bill of last month has no row for meters that were added today", async (
   await isUsable(page);
 });
 
-test("every page is in one of five areas, on a desk and on a phone", async () => {
+test("every page is in one of five groups, on a desk and on a phone", async () => {
   const page = await visitor.logIn("/meters/line-001-m001");
   await page.setViewport({ width: 1440, height: 900 });
   await reads(page, ".tabs [aria-current]", "Meters");

@@ -38,13 +38,13 @@ export interface Page {
 }
 
 /** The pages of one kind of work. It opens with the first. */
-export interface Area {
+export interface Group {
   title: Both<string>;
   pages: readonly [Page, ...Page[]];
 }
 
 /** A phone has room for five. */
-export const AREAS: readonly Area[] = [
+export const GROUPS: readonly Group[] = [
   {
     title: ["Today", "今日"],
     pages: [
@@ -89,7 +89,7 @@ export const AREAS: readonly Area[] = [
   },
 ];
 
-export const PAGES: readonly Page[] = AREAS.flatMap((area) => area.pages);
+export const PAGES: readonly Page[] = GROUPS.flatMap((group) => group.pages);
 
 /** Reached from other pages. */
 const INNER: readonly Page[] = [
@@ -100,7 +100,7 @@ const INNER: readonly Page[] = [
 
 export const isMarked = (tab: Page, page?: Page): boolean => tab === page || tab.path === page?.under;
 
-export const areaOf = (page?: Page): Area | undefined => AREAS.find((area) => area.pages.some((tab) => isMarked(tab, page)));
+export const groupOf = (page?: Page): Group | undefined => GROUPS.find((group) => group.pages.some((tab) => isMarked(tab, page)));
 
 /** The page at an address, and what stands behind its path. */
 export function pageAt(path: string): { page: Page; name?: string } | undefined {

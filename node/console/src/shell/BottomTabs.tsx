@@ -4,7 +4,7 @@ import { words } from "../language/words";
 import type { Page } from "../pages";
 import { Dialog } from "../parts/Dialog";
 import { MenuItems } from "./Menu";
-import { AreaLinks } from "./Tabs";
+import { GroupLinks } from "./Tabs";
 
 const w = words({
   more: ["More", "更多"],
@@ -16,7 +16,7 @@ export function BottomTabs({ page }: { page?: Page }) {
   return (
     <>
       <nav class="bottom" aria-label={w.pages}>
-        <AreaLinks page={page} />
+        <GroupLinks page={page} />
         <button aria-haspopup="menu" onClick={() => setOpen(true)}>
           {w.more}
         </button>

@@ -1,19 +1,19 @@
-// The two levels of the navigation: the areas of work, and the pages of one.
+// The two levels of the navigation: the groups of pages, and the pages of one.
 import { status } from "../api/status";
 import { at } from "../browser/places";
 import { number } from "../format/number";
 import { said, words } from "../language/words";
-import { AREAS, areaOf, isMarked, type Page } from "../pages";
+import { GROUPS, groupOf, isMarked, type Page } from "../pages";
 
-const w = words({ pagesOf: (area: string) => [`Pages of ${area}`, `${area}的页面`] });
+const w = words({ pagesOf: (group: string) => [`Pages of ${group}`, `${group}的页面`] });
 
-export function AreaLinks({ page }: { page?: Page }) {
+export function GroupLinks({ page }: { page?: Page }) {
   return (
     <>
-      {AREAS.map((area) => (
-        <a key={area.pages[0].path} href={area.pages[0].path} aria-current={area === areaOf(page) ? "true" : undefined}>
-          {said(area.title)}
-          <SilentMeters among={area.pages} />
+      {GROUPS.map((group) => (
+        <a key={group.pages[0].path} href={group.pages[0].path} aria-current={group === groupOf(page) ? "true" : undefined}>
+          {said(group.title)}
+          <SilentMeters among={group.pages} />
         </a>
       ))}
     </>
@@ -21,10 +21,10 @@ export function AreaLinks({ page }: { page?: Page }) {
 }
 
 export function PageTabs({ page }: { page?: Page }) {
-  const area = areaOf(page);
-  return area ? (
-    <nav class="pages" aria-label={w.pagesOf(said(area.title))}>
-      {area.pages.map((tab) => (
+  const group = groupOf(page);
+  return group ? (
+    <nav class="pages" aria-label={w.pagesOf(said(group.title))}>
+      {group.pages.map((tab) => (
         <a key={tab.path} href={tab.path} aria-current={isMarked(tab, page) ? "page" : undefined}>
           {said(tab.title)}
           <SilentMeters among={[tab]} />

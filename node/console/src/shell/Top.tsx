@@ -4,7 +4,7 @@ import { AsOf } from "./AsOf";
 import { Logo } from "./Logo";
 import { Menu } from "./Menu";
 import { SearchButton } from "./Search";
-import { AreaLinks } from "./Tabs";
+import { GroupLinks } from "./Tabs";
 
 export function Top({ page }: { page?: Page }) {
   return (
@@ -14,7 +14,7 @@ export function Top({ page }: { page?: Page }) {
         hearth
       </a>
       <nav class="tabs" aria-label="hearth">
-        <AreaLinks page={page} />
+        <GroupLinks page={page} />
       </nav>
       <span class="grow" />
       <AsOf />
