@@ -1,4 +1,4 @@
-//! What a comparable home used in a month: the mean per m² of the nearest circle of homes that tells nothing of a single one.
+//! What a comparable home used in a month: the mean per m² of the nearest group of homes that tells nothing of a single one.
 //!
 //! These are the threshold rule and the (n, k) dominance rule of statistical disclosure control.
 
@@ -17,16 +17,16 @@ const ACCOUNTS_MIN: usize = 5;
 const DOMINANT_PERCENT: i64 = 85;
 const DECIMALS: u32 = 6;
 
-/// Homes that are compared with one another. Those without a floor area are a circle of their own.
+/// Homes that are compared with one another. Those without a floor area are a group of their own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Circle {
+pub struct ComparisonGroup {
     pub place: PlaceKey,
     pub part: CostPart,
     pub is_by_area: bool,
 }
 
 /// kWh in the whole month: per m², or else per home.
-pub type Averages = BTreeMap<Circle, Decimal>;
+pub type Averages = BTreeMap<ComparisonGroup, Decimal>;
 
 #[derive(Debug, Default)]
 struct Tally {
@@ -38,13 +38,13 @@ struct Tally {
 }
 
 #[derive(Debug, Default)]
-pub struct Tallies(BTreeMap<Circle, Tally>);
+pub struct Tallies(BTreeMap<ComparisonGroup, Tally>);
 
 impl MonthlyUse {
     /// Its building, its community, and the plant.
-    pub fn circles(&self, part: CostPart) -> [Circle; 3] {
+    pub fn groups(&self, part: CostPart) -> [ComparisonGroup; 3] {
         let is_by_area = self.area.is_some_and(|area| !area.is_zero());
-        [self.place.top(BUILDING), self.place.top(BUILDING - 1), Place::default()].map(|place| Circle {
+        [self.place.top(BUILDING), self.place.top(BUILDING - 1), Place::default()].map(|place| ComparisonGroup {
             place: place.key(),
             part,
             is_by_area,
@@ -61,7 +61,7 @@ impl MonthlyUse {
 
     /// Of a home of its size, in as many days.
     pub fn average(&self, part: CostPart, averages: &Averages) -> Option<Decimal> {
-        let mean = self.circles(part).iter().find_map(|circle| averages.get(circle))?;
+        let mean = self.groups(part).iter().find_map(|group| averages.get(group))?;
         Some(mean * self.size() * Decimal::from(self.days.count()) / Decimal::from(self.days.from.days_in_month()))
     }
 }
@@ -71,10 +71,10 @@ impl Tallies {
     pub fn add(&mut self, used: &MonthlyUse) {
         for part in [CostPart::Heating, CostPart::HotWater] {
             let Some(kwh) = used.kwh(part).filter(|_| used.days == Days::month(used.days.from)) else { continue };
-            let mut circles = used.circles(part).to_vec();
-            circles.dedup();
-            for circle in circles {
-                let Tally { kwh: all, size, accounts, largest: [first, second] } = self.0.entry(circle).or_default();
+            let mut groups = used.groups(part).to_vec();
+            groups.dedup();
+            for group in groups {
+                let Tally { kwh: all, size, accounts, largest: [first, second] } = self.0.entry(group).or_default();
                 (*all, *size) = (*all + kwh, *size + used.size());
                 (*first, *second) = (kwh.max(*first), kwh.min(*first).max(*second));
                 if kwh > Decimal::ZERO && accounts.len() < ACCOUNTS_MIN && !accounts.contains(&used.account) {
@@ -90,7 +90,7 @@ impl Tallies {
                 && (first + second) * Decimal::ONE_HUNDRED <= kwh * Decimal::from(DOMINANT_PERCENT)
         };
         let safe = self.0.into_iter().filter(|(_, tally)| hides_all(tally));
-        safe.map(|(circle, tally)| (circle, (tally.kwh / tally.size).round_dp(DECIMALS))).collect()
+        safe.map(|(group, tally)| (group, (tally.kwh / tally.size).round_dp(DECIMALS))).collect()
     }
 }
 

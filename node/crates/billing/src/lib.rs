@@ -45,7 +45,7 @@ mod usage;
 pub use accounts::{Account, Contact};
 pub use advances::Advance;
 pub use assignments::{Assignments, is_move};
-pub use averages::{Averages, Circle, Tallies};
+pub use averages::{Averages, ComparisonGroup, Tallies};
 pub use balance::sum_balances;
 pub use charges::{compare, statements};
 pub use costs::{Cost, CostPart};

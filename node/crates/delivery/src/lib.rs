@@ -4,19 +4,19 @@
 //!   a run, or a month --> letters --> files: PDF, ZIP, HTML
 //!                            |------> mail --> sender: the leader takes them from the outbox --> mail server
 //!                            `------> page: behind the links in those mails
-//!   informer: the leader calculates each month, and puts it into the outbox
+//!   scheduler: the leader calculates each month, and puts it into the outbox
 //! ```
 
 pub mod files;
-mod informer;
 pub mod letters;
 pub mod links;
 pub mod mail;
 pub mod outbox;
 pub mod page;
 mod plant;
+mod scheduler;
 mod sender;
 
-pub use informer::Informer;
 pub use plant::Plant;
+pub use scheduler::InformationScheduler;
 pub use sender::Sender;

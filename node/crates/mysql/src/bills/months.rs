@@ -1,6 +1,6 @@
 //! The tables `monthly_use` and `monthly_average`.
 
-use billing::{Averages, Circle, CostPart, Days, MonthlyUse};
+use billing::{Averages, ComparisonGroup, CostPart, Days, MonthlyUse};
 use jiff::civil::Date;
 use mysql_async::Row;
 use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_cell, day_value};
@@ -51,7 +51,7 @@ impl BillingStore {
             .execute_slow(&format!("DELETE FROM monthly_use WHERE month = '{month}' AND version <> {version}"))
             .await?;
         self.session.execute_slow(&format!("DELETE FROM monthly_average WHERE month = '{month}'")).await?;
-        let row = |(Circle { place, part, is_by_area }, kwh): (&Circle, &billing::Decimal)| {
+        let row = |(ComparisonGroup { place, part, is_by_area }, kwh): (&ComparisonGroup, &billing::Decimal)| {
             row! { month: day_value(month), place_key: *place, part: part.name(), is_by_area, kwh: kwh.to_string() }
         };
         AVERAGES.insert(&mut self.session, averages.iter().map(row).collect()).await
@@ -70,7 +70,7 @@ impl BillingStore {
 
     /// Those that `uses` of `month` may be compared with.
     pub async fn averages(&mut self, month: Date, uses: &[&MonthlyUse]) -> Result<Averages, DatabaseError> {
-        let places = uses.iter().flat_map(|used| used.circles(CostPart::Heating)).map(|circle| circle.place);
+        let places = uses.iter().flat_map(|used| used.groups(CostPart::Heating)).map(|group| group.place);
         let places = key_list(std::collections::BTreeSet::from_iter(places));
         let sql = format!(
             "SELECT place_key, part, is_by_area, kwh FROM monthly_average WHERE month = ? AND place_key IN ({places})"
@@ -79,7 +79,7 @@ impl BillingStore {
             let name: String = cell(row, "part")?;
             let part = CostPart::ALL.into_iter().find(|part| part.name() == name)?;
             Some((
-                Circle { place: cell(row, "place_key")?, part, is_by_area: cell(row, "is_by_area")? },
+                ComparisonGroup { place: cell(row, "place_key")?, part, is_by_area: cell(row, "is_by_area")? },
                 decimal_cell(row, "kwh")??,
             ))
         };

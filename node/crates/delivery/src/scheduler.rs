@@ -19,9 +19,9 @@ use crate::plant::Plant;
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
-pub struct Informer(pub Plant);
+pub struct InformationScheduler(pub Plant);
 
-impl Informer {
+impl InformationScheduler {
     pub async fn run(self, stop: CancellationToken) {
         let (mut ticks, mut done) = (Ticks::every(LOOK_EVERY), None);
         let work = async {
