@@ -9,8 +9,9 @@ use toml::Spanned;
 use super::template::{Step, first_step, render};
 
 /// The console has a function for each.
-pub const FILTERS: [&str; 10] =
-    ["changes", "distance", "flag", "flags", "number", "percent", "reason", "seconds", "term", "time"];
+pub const FILTERS: [&str; 12] = [
+    "changes", "day", "decimal", "distance", "flag", "flags", "number", "percent", "reason", "seconds", "term", "time",
+];
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -35,8 +36,13 @@ pub struct Entry {
     pub en: Option<String>,
     pub zh: Option<String>,
     zh_omits: Vec<String>,
+    pub de: Option<String>,
+    de_omits: Vec<String>,
     pub remedy_en: Option<String>,
     pub remedy_zh: Option<String>,
+    pub remedy_de: Option<String>,
+    /// The filter of a parameter, in all languages.
+    pub formats: BTreeMap<String, String>,
     pub case: Vec<Case>,
     /// `code`, and a template for each parameter of that code.
     pub refines: BTreeMap<String, String>,
@@ -44,14 +50,14 @@ pub struct Entry {
     pub labels: Option<Labels>,
 }
 
-/// Of a finding and its evidence, in English and Chinese.
+/// Of a finding and its evidence, in English, Chinese and German.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Labels {
-    pub name: [String; 2],
-    pub chart: [String; 2],
-    pub value: [String; 2],
-    pub expected: [String; 2],
+    pub name: [String; 3],
+    pub chart: [String; 3],
+    pub value: [String; 3],
+    pub expected: [String; 3],
 }
 
 #[derive(Debug, Deserialize)]
@@ -60,8 +66,19 @@ pub struct Case {
     pub when: BTreeMap<String, Vec<String>>,
     pub en: Option<String>,
     pub zh: Option<String>,
+    pub de: Option<String>,
     pub remedy_en: Option<String>,
     pub remedy_zh: Option<String>,
+    pub remedy_de: Option<String>,
+}
+
+/// A text and its remedy, each in English, Chinese and German.
+pub type Texts<'a> = [Option<&'a String>; 6];
+
+impl Case {
+    pub fn texts(&self) -> Texts<'_> {
+        [&self.en, &self.zh, &self.de, &self.remedy_en, &self.remedy_zh, &self.remedy_de].map(Option::as_ref)
+    }
 }
 
 /// `files` are names with their content. The error names the file, the code and the remedy.
@@ -113,7 +130,27 @@ fn is_name(name: &str, separator: char) -> bool {
     name.starts_with(|c: char| c.is_ascii_lowercase()) && name.chars().all(is_allowed)
 }
 
+fn check_filter(filter: &str) -> Result<(), String> {
+    if FILTERS.contains(&filter) {
+        return Ok(());
+    }
+    Err(format!("{filter} is no filter: use one of {}", FILTERS.join(", ")))
+}
+
+/// What is said in one language is said in Chinese and German. The English may be the node's own.
+fn check_translated(texts: [Option<&String>; 3], prefix: &str) -> Result<(), String> {
+    match texts {
+        [None, None, None] | [_, Some(_), Some(_)] => Ok(()),
+        [_, None, _] => Err(format!("has no Chinese text: write {prefix}zh")),
+        [.., None] => Err(format!("has no German text: write {prefix}de")),
+    }
+}
+
 impl Entry {
+    pub fn texts(&self) -> Texts<'_> {
+        [&self.en, &self.zh, &self.de, &self.remedy_en, &self.remedy_zh, &self.remedy_de].map(Option::as_ref)
+    }
+
     /// Works out the English of a refined error, and the parameters of an English text.
     fn complete(&mut self, errors: &[Self]) -> Result<(), String> {
         if let Some(code) = self.refines.get("code") {
@@ -142,23 +179,30 @@ impl Entry {
         if !is_name(&self.code, '-') || !self.parameters.iter().all(|name| is_name(name, '_')) {
             return Err("write small letters and digits, with - in a code and _ in a parameter".to_owned());
         }
-        // Some names of the standards, such as SER, are the same in both languages.
+        // Some names of the standards, such as SER, are the same in all languages.
         let is_chinese = |text: &String| !text.is_ascii() || text.contains('{') || text.contains(char::is_uppercase);
         let zh = self.zh.as_ref().filter(|text| is_chinese(text)).ok_or("has no Chinese text: write zh")?;
-        let cases = self.case.iter().map(|case| [&case.en, &case.zh, &case.remedy_en, &case.remedy_zh]);
-        for texts in cases.chain([[&self.en, &self.zh, &self.remedy_en, &self.remedy_zh]]) {
-            match texts {
-                [Some(_), None, ..] => return Err("has no Chinese text: write zh in each case with en".to_owned()),
-                [.., Some(_), None] => return Err("has no Chinese text: write remedy_zh".to_owned()),
-                _ => texts.into_iter().flatten().try_for_each(|text| self.check_text(text))?,
-            }
+        let de = self.de.as_ref().filter(|text| !text.is_empty()).ok_or("has no German text: write de")?;
+        for texts in self.case.iter().map(Case::texts).chain([self.texts()]) {
+            let [en, zh, de, remedy_en, remedy_zh, remedy_de] = texts;
+            check_translated([en, zh, de], "")?;
+            check_translated([remedy_en, remedy_zh, remedy_de], "remedy_")?;
+            texts.into_iter().flatten().try_for_each(|text| self.check_text(text))?;
         }
         self.formerly.iter().try_for_each(|text| self.check_text(text))?;
+        self.formats.values().try_for_each(|filter| check_filter(filter))?;
         let conditions = self.case.iter().flat_map(|case| case.when.keys());
-        conditions.chain(&self.zh_omits).try_for_each(|name| self.check_parameter(name))?;
-        let is_missing = |name: &&String| !self.zh_omits.contains(name) && steps(zh).all(|step| step.name != *name);
+        conditions.chain(self.formats.keys()).try_for_each(|name| self.check_parameter(name))?;
+        self.check_complete("zh", zh, &self.zh_omits)?;
+        self.check_complete("de", de, &self.de_omits)
+    }
+
+    /// A translation has all parameters but those that it `omits`.
+    fn check_complete(&self, key: &str, text: &str, omits: &[String]) -> Result<(), String> {
+        omits.iter().try_for_each(|name| self.check_parameter(name))?;
+        let is_missing = |name: &&String| !omits.contains(name) && steps(text).all(|step| step.name != *name);
         match self.parameters.iter().find(is_missing).filter(|_| self.means.is_none()) {
-            Some(name) => Err(format!("zh lacks {{{name}}}: add it, or list it in zh_omits")),
+            Some(name) => Err(format!("{key} lacks {{{name}}}: add it, or list it in {key}_omits")),
             None => Ok(()),
         }
     }
@@ -167,10 +211,7 @@ impl Entry {
         if render(text, |_| String::new()).contains(['{', '}']) {
             return Err(format!("a brace is not closed, or not opened: {text}"));
         }
-        steps(text).try_for_each(|step| match step.filter.filter(|filter| !FILTERS.contains(filter)) {
-            Some(filter) => Err(format!("{filter} is no filter: use one of {}", FILTERS.join(", "))),
-            None => self.check_parameter(step.name),
-        })
+        steps(text).try_for_each(|step| step.filter.map_or(Ok(()), check_filter).and(self.check_parameter(step.name)))
     }
 
     fn check_parameter(&self, name: &str) -> Result<(), String> {

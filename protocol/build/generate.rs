@@ -1,6 +1,6 @@
 //! Writes the catalogue of codes as Rust, as TypeScript for the console, and as a page of the manual.
 
-use super::catalogue::{Entry, FILTERS, Labels, Subject};
+use super::catalogue::{Entry, FILTERS, Labels, Subject, Texts};
 
 const NOTICE: &str = "Generated from protocol/codes by `make codes`. Do not edit.";
 
@@ -47,14 +47,16 @@ fn definition(entry: &Entry) -> String {
         entry.refines.get("code").map_or("None".to_owned(), |code| format!("Some(({code:?}, &{templates:?}))"));
     let means = entry.means.as_deref().unwrap_or_default();
     let fields = format!("code: {code:?}, parameters: &{parameters:?}, means: {means:?}, texts: &{texts:?}");
-    let advice = match (&entry.means, &entry.zh, &entry.remedy_en, &entry.remedy_zh) {
-        (None, Some(zh), Some(remedy_en), Some(remedy_zh)) => {
-            format!("Some(super::Advice {{ zh: {zh:?}, remedy_en: {remedy_en:?}, remedy_zh: {remedy_zh:?} }})")
+    let advice = match (&entry.means, entry.texts()) {
+        (None, [_, Some(zh), Some(de), Some(remedy_en), Some(remedy_zh), Some(remedy_de)]) => {
+            let remedies = format!("remedy_en: {remedy_en:?}, remedy_zh: {remedy_zh:?}, remedy_de: {remedy_de:?}");
+            let formats = Vec::from_iter(&entry.formats);
+            format!("Some(super::Advice {{ zh: {zh:?}, de: {de:?}, formats: &{formats:?}, {remedies} }})")
         }
         _ => "None".to_owned(),
     };
     let series =
-        entry.labels.as_ref().map(|Labels { value: [value, _], expected: [expected, _], .. }| [value, expected]);
+        entry.labels.as_ref().map(|Labels { value: [value, ..], expected: [expected, ..], .. }| [value, expected]);
     format!("Definition {{ {fields}, refines: {refines}, advice: {advice}, series: {series:?} }}")
 }
 
@@ -76,7 +78,7 @@ fn description(entry: &Entry) -> &str {
     entry.means.as_deref().or(entry.en.as_deref()).unwrap_or_default()
 }
 
-/// A table for each subject. The English text that a node sends is left out.
+/// A table for each subject. The English text that a node sends is left out, unless the console formats its parameters.
 pub fn typescript(subjects: &[Subject]) -> String {
     let tables = each(subjects, |Subject { name, codes, .. }| {
         format!("\nexport const {}S: Table = {{\n{}}};\n", name.to_uppercase(), each(codes, typescript_entry))
@@ -94,17 +96,21 @@ pub fn typescript(subjects: &[Subject]) -> String {
 }
 
 fn typescript_entry(entry: &Entry) -> String {
-    let wording = |when: String, texts: [Option<&String>; 4]| {
-        let texts = ["en", "zh", "remedyEn", "remedyZh"].into_iter().zip(texts);
-        let texts: Vec<_> = texts.filter_map(|(key, text)| Some(format!("{key}: {:?}", text?))).collect();
+    let formatted = |text: &String| {
+        let add = |text: String, (name, filter)| text.replace(&format!("{{{name}}}"), &format!("{{{name}|{filter}}}"));
+        entry.formats.iter().fold(text.clone(), add)
+    };
+    let wording = |when: String, texts: Texts<'_>| {
+        let texts = ["en", "zh", "de", "remedyEn", "remedyZh", "remedyDe"].into_iter().zip(texts);
+        let texts: Vec<_> = texts.filter_map(|(key, text)| Some(format!("{key}: {:?}", formatted(text?)))).collect();
         format!("{{ {when}{} }}", texts.join(", "))
     };
-    let cases = each(&entry.case, |case| {
-        let texts = [&case.en, &case.zh, &case.remedy_en, &case.remedy_zh].map(Option::as_ref);
-        wording(format!("when: {:?}, ", case.when), texts) + ", "
-    });
-    let en = entry.en.as_ref().filter(|_| entry.means.is_some());
-    let usual = wording(String::new(), [en, entry.zh.as_ref(), entry.remedy_en.as_ref(), entry.remedy_zh.as_ref()]);
+    let cases = each(&entry.case, |case| wording(format!("when: {:?}, ", case.when), case.texts()) + ", ");
+    let mut texts = entry.texts();
+    if entry.means.is_none() && entry.formats.is_empty() {
+        texts[0] = None;
+    }
+    let usual = wording(String::new(), texts);
     format!("  {:?}: [{cases}{usual}],\n", entry.code)
 }
 

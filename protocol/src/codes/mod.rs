@@ -5,6 +5,7 @@
 //!                                 --> the console's table, the manual's page
 //! ```
 
+mod german;
 #[cfg(feature = "api")]
 mod status;
 mod stored;
@@ -62,20 +63,37 @@ pub struct Definition {
     pub series: Option<[&'static str; 2]>,
 }
 
-/// What a node needs to write a work list in both languages.
+/// What a node needs to write a work list in each language.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Advice {
     zh: &'static str,
+    de: &'static str,
+    /// The filters of parameters, by their names.
+    formats: &'static [(&'static str, &'static str)],
     /// What to check on site, in English.
     pub remedy_en: &'static str,
     /// The same in Chinese.
     pub remedy_zh: &'static str,
+    /// The same in German.
+    pub remedy_de: &'static str,
 }
 
 impl Advice {
     /// The Chinese text of the finding.
     pub fn chinese(&self, parameters: &Parameters) -> String {
         render(self.zh, parameters)
+    }
+
+    /// The German text of the finding, with German days and decimals.
+    pub fn german(&self, parameters: &Parameters) -> String {
+        template::render(self.de, |name| {
+            let value = parameters.get(name).map_or("", String::as_str);
+            match self.formats.iter().find(|(formatted, _)| *formatted == name) {
+                Some((_, "day")) => german::day(value),
+                Some((_, "decimal")) => german::decimal(value),
+                _ => value.to_owned(),
+            }
+        })
     }
 }
 

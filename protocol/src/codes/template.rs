@@ -5,7 +5,7 @@
 pub struct Step<'a> {
     pub before: &'a str,
     pub name: &'a str,
-    /// Follows a number, in the singular or plural.
+    /// Follows a number, in the singular or plural: `meter`, or with both forms `Zeile/Zeilen`.
     pub noun: Option<&'a str>,
     /// How the console formats the value.
     pub filter: Option<&'a str>,
@@ -28,7 +28,8 @@ pub fn render(template: &str, value: impl Fn(&str) -> String) -> String {
         let value = value(step.name);
         text.extend([step.before, &value]);
         if let Some(noun) = step.noun {
-            text.extend([" ", noun, if value == "1" { "" } else { "s" }]);
+            let (one, many, ending) = noun.split_once('/').map_or((noun, noun, "s"), |(one, many)| (one, many, ""));
+            text.extend(if value == "1" { [" ", one, ""] } else { [" ", many, ending] });
         }
         rest = step.rest;
     }

@@ -24,6 +24,28 @@ fn a_message_has_its_code_its_parameters_and_the_text_made_of_them() {
 }
 
 #[test]
+fn a_noun_with_both_forms_follows_its_number() {
+    let rows = |count: &str| template::render("{rows:Zeile/Zeilen}", |_| count.to_owned());
+    assert_eq!([rows("1"), rows("2")], ["1 Zeile", "2 Zeilen"]);
+}
+
+#[test]
+fn a_german_finding_has_german_days_and_decimals_and_leaves_names_alone() {
+    let german = |Message { code, parameters, .. }| {
+        let definition = finding::ALL.iter().find(|known| known.code == code);
+        definition.and_then(|known| known.advice.as_ref()).expect("advice").german(&parameters)
+    };
+    assert_eq!(
+        german(coded!(finding::CalibrationDue { meter: "1-2-3", day: "2026-12-31" })),
+        "Die Eichfrist des Zählers 1-2-3 läuft bis 31.12.2026"
+    );
+    assert_eq!(
+        german(coded!(finding::ValveLeak { meter: "m.1", water: "0.25" })),
+        "Zähler m.1 zählt 0,25 m³ pro Tag, obwohl sein Ventil geschlossen ist"
+    );
+}
+
+#[test]
 fn a_refined_error_becomes_the_general_one_with_the_same_text() {
     let message = coded!(row::DialectWrong { text: "knx", dialects: "a, b" });
     assert_eq!(message, "dialect \"knx\" is not understood: expected one of a, b");
@@ -132,26 +154,38 @@ fn the_table_of_the_console_and_the_page_of_the_manual_are_of_this_catalogue() {
 #[test]
 fn a_faulty_entry_stops_the_build_with_its_file_its_code_and_the_remedy() {
     let subjects = "[error]\ntitle = 'E'\nabout = ''\nfield = 'e'\n[row]\ntitle = 'R'\nabout = ''\nfield = 'e'";
-    let sound = "[gone]\nen = '{name} is gone'\nzh = '{name} 不存在'";
+    let sound = "[gone]\nen = '{name} is gone'\nzh = '{name} 不存在'\nde = '{name} fehlt'";
     let read = |name: &str, text: &str| {
         let files = [("error.toml", sound), (name, text)].map(|(name, text)| (name.to_owned(), text.to_owned()));
         catalogue::read(subjects, &files).map(|subjects| subjects.iter().map(|one| one.codes.len()).sum::<usize>())
     };
-    assert_eq!(read("row.toml", "[a]\nen = '{b:meter} {c}'\nzh = '{b|number} 块'\nzh_omits = ['c']"), Ok(2));
+    assert_eq!(
+        read("row.toml", "[a]\nen = '{b:meter} {c}'\nzh = '{b|number} 块'\nzh_omits = ['c']\nde = '{b} {c}'"),
+        Ok(2)
+    );
     for (text, fault) in [
         ("[a]\nen = 'x'", "a: has no Chinese text: write zh"),
         ("[a]\nen = 'x'\nzh = 'x'", "a: has no Chinese text: write zh"),
-        ("[a]\nzh = '中'", "a: has no English text"),
-        ("[a]\nen = '{b}'\nzh = '中'", "a: zh lacks {b}: add it, or list it in zh_omits"),
-        ("[a]\nen = 'x'\nzh = '中 {b}'", "a: {b} is no parameter"),
-        ("[a]\nen = '{b}'\nzh = '中 {b|loud}'", "a: loud is no filter"),
-        ("[a]\nen = '{b|time}'\nzh = '中 {b}'", "a: the node applies no filter"),
-        ("[a]\nen = '{b'\nzh = '中'", "a: a brace is not closed"),
-        ("[a]\nen = 'x'\nzh = '中'\n[[a.case]]\nwhen.b = ['1']\nzh = '中'", "a: {b} is no parameter"),
-        ("[a]\nmeans = 'x'\nzh = '中'\nremedy_en = 'x'", "a: has no Chinese text: write remedy_zh"),
+        ("[a]\nzh = '中'\nde = 'y'", "a: has no English text"),
+        ("[a]\nen = '{b}'\nzh = '中'\nde = 'y'", "a: zh lacks {b}: add it, or list it in zh_omits"),
+        ("[a]\nen = 'x'\nzh = '中 {b}'\nde = 'y'", "a: {b} is no parameter"),
+        ("[a]\nen = '{b}'\nzh = '中 {b|loud}'\nde = 'y'", "a: loud is no filter"),
+        ("[a]\nen = '{b|time}'\nzh = '中 {b}'\nde = 'y'", "a: the node applies no filter"),
+        ("[a]\nen = '{b'\nzh = '中'\nde = 'y'", "a: a brace is not closed"),
+        (
+            "[a]\nen = 'x'\nzh = '中'\nde = 'y'\n[[a.case]]\nwhen.b = ['1']\nzh = '中'\nde = 'y'",
+            "a: {b} is no parameter",
+        ),
+        ("[a]\nmeans = 'x'\nzh = '中'\nde = 'y'\nremedy_en = 'x'", "a: has no Chinese text: write remedy_zh"),
+        ("[a]\nen = 'x'\nzh = '中'", "a: has no German text: write de"),
+        ("[a]\nen = '{b}'\nzh = '中 {b}'\nde = 'y'", "a: de lacks {b}: add it, or list it in de_omits"),
+        ("[a]\nmeans = 'x'\nzh = '中'\nde = 'y'\nremedy_zh = '中'", "a: has no German text: write remedy_de"),
+        ("[a]\nen = 'x'\nzh = '中'\nde = 'y'\n[[a.case]]\nwhen = {}\nzh = '中'", "a: has no German text: write de"),
+        ("[a]\nen = 'x'\nzh = '中'\nde = 'y'\nformats.b = 'day'", "a: {b} is no parameter"),
+        ("[a]\nen = '{b}'\nzh = '{b}'\nde = '{b}'\nformats.b = 'loud'", "a: loud is no filter"),
         ("[a]\nen = 'x'\nhz = '中'", "unknown field `hz`"),
-        ("[A_b]\nen = 'x'\nzh = '中'", "A_b: write small letters"),
-        ("[a]\nrefines.code = 'b'\nzh = '中'", "a: refines b, which is no earlier error"),
+        ("[A_b]\nen = 'x'\nzh = '中'\nde = 'y'", "A_b: write small letters"),
+        ("[a]\nrefines.code = 'b'\nzh = '中'\nde = 'y'", "a: refines b, which is no earlier error"),
         (sound, "gone: is in error.toml already"),
     ] {
         let said = read("row.toml", text).expect_err(text);
