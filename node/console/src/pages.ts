@@ -1,7 +1,7 @@
 // All pages: what they are called, where they are reached, and what draws them.
 import type { ComponentType } from "preact";
 import { at } from "./browser/places";
-import type { Both } from "./language/words";
+import type { Translated } from "./language/words";
 import { Alarms } from "./pages/alarms/Alarms";
 import { Audit } from "./pages/audit/Audit";
 import { Billing } from "./pages/billing/Billing";
@@ -26,9 +26,9 @@ import { Users } from "./pages/users/Users";
 export interface Page {
   /** Its address. */
   path: string;
-  title: Both<string>;
+  title: Translated<string>;
   /** More words by which the search finds it. */
-  about?: Both<string>;
+  about?: Translated<string>;
   /** `g` and this letter lead to it. */
   key?: string;
   /** Gets what stands behind the path, such as the line in /lines/S1. */
@@ -39,52 +39,52 @@ export interface Page {
 
 /** The pages of one kind of work. It opens with the first. */
 export interface Group {
-  title: Both<string>;
+  title: Translated<string>;
   pages: readonly [Page, ...Page[]];
 }
 
 /** A phone has room for five. */
 export const GROUPS: readonly Group[] = [
   {
-    title: ["Today", "今日"],
+    title: ["Today", "今日", "Heute"],
     pages: [
-      { path: at.today(), title: ["Today", "今日"], key: "t", View: Today },
-      { path: at.alarms(), title: ["Alarms", "报警"], key: "w", View: Alarms },
+      { path: at.today(), title: ["Today", "今日", "Heute"], key: "t", View: Today },
+      { path: at.alarms(), title: ["Alarms", "报警", "Alarme"], key: "w", View: Alarms },
     ],
   },
   {
-    title: ["Heat", "热量"],
+    title: ["Heat", "热量", "Wärme"],
     pages: [
-      { path: at.heat(), title: ["Heat", "热量"], about: ["energy temperature cooling unit", "能耗 温度 温差 单位"], key: "h", View: Heat },
-      { path: at.findings(), title: ["Findings", "诊断"], about: ["faults work list", "故障 工单"], key: "f", View: Findings },
+      { path: at.heat(), title: ["Heat", "热量", "Wärme"], about: ["energy temperature cooling unit", "能耗 温度 温差 单位", "Energie Temperatur Spreizung Einheit"], key: "h", View: Heat },
+      { path: at.findings(), title: ["Findings", "诊断", "Befunde"], about: ["faults work list", "故障 工单", "Störungen Arbeitsliste"], key: "f", View: Findings },
     ],
   },
   {
-    title: ["Meters", "表计"],
+    title: ["Meters", "表计", "Zähler"],
     pages: [
-      { path: at.plant(), title: ["Plant", "热网"], key: "p", View: Plant },
-      { path: at.missing(), title: ["Missing", "缺抄"], key: "m", View: Missing },
-      { path: at.lines(), title: ["Lines", "线路"], key: "l", View: Lines },
-      { path: at.radio(), title: ["Radio", "无线"], about: ["wireless M-Bus LoRaWAN MQTT gateway keys", "网关 密钥 数据源"], key: "o", View: Radio },
-      { path: at.commands(), title: ["Commands", "指令"], key: "c", View: Commands },
-      { path: at.schedules(), title: ["Schedules", "抄表计划"], about: ["time zone season", "时区 供暖季"], key: "s", View: Schedules },
-      { path: at.import(), title: ["Import", "导入"], key: "i", View: Import },
+      { path: at.plant(), title: ["Plant", "热网", "Anlage"], key: "p", View: Plant },
+      { path: at.missing(), title: ["Missing", "缺抄", "Fehlend"], key: "m", View: Missing },
+      { path: at.lines(), title: ["Lines", "线路", "Linien"], key: "l", View: Lines },
+      { path: at.radio(), title: ["Radio", "无线", "Funk"], about: ["wireless M-Bus LoRaWAN MQTT gateway keys", "网关 密钥 数据源", "Wireless M-Bus LoRaWAN MQTT Gateway Schlüssel"], key: "o", View: Radio },
+      { path: at.commands(), title: ["Commands", "指令", "Befehle"], key: "c", View: Commands },
+      { path: at.schedules(), title: ["Schedules", "抄表计划", "Zeitpläne"], about: ["time zone season", "时区 供暖季", "Zeitzone Heizperiode"], key: "s", View: Schedules },
+      { path: at.import(), title: ["Import", "导入", "Import"], key: "i", View: Import },
     ],
   },
   {
-    title: ["Billing", "计费"],
+    title: ["Billing", "计费", "Abrechnung"],
     pages: [
-      { path: at.billing(), title: ["Billing", "计费"], about: ["invoice tariff household", "账单 价格 住户"], key: "b", View: Billing },
-      { path: at.reports(), title: ["Reports", "报表"], about: ["bill consumption export", "账单 用量 导出"], key: "r", View: Reports },
+      { path: at.billing(), title: ["Billing", "计费", "Abrechnung"], about: ["invoice tariff household", "账单 价格 住户", "Rechnung Tarif Nutzeinheit Nutzer"], key: "b", View: Billing },
+      { path: at.reports(), title: ["Reports", "报表", "Berichte"], about: ["bill consumption export", "账单 用量 导出", "Abrechnung Verbrauch Export"], key: "r", View: Reports },
     ],
   },
   {
-    title: ["System", "系统"],
+    title: ["System", "系统", "System"],
     pages: [
-      { path: at.nodes(), title: ["Nodes", "节点"], key: "n", View: Nodes },
-      { path: at.users(), title: ["Users and tokens", "用户与令牌"], key: "u", View: Users },
-      { path: at.audit(), title: ["Audit log", "审计日志"], key: "a", View: Audit },
-      { path: at.settings(), title: ["Settings", "设置"], View: Settings },
+      { path: at.nodes(), title: ["Nodes", "节点", "Knoten"], key: "n", View: Nodes },
+      { path: at.users(), title: ["Users and tokens", "用户与令牌", "Benutzer und Tokens"], key: "u", View: Users },
+      { path: at.audit(), title: ["Audit log", "审计日志", "Audit-Log"], key: "a", View: Audit },
+      { path: at.settings(), title: ["Settings", "设置", "Einstellungen"], View: Settings },
     ],
   },
 ];
@@ -93,9 +93,9 @@ export const PAGES: readonly Page[] = GROUPS.flatMap((group) => group.pages);
 
 /** Reached from other pages. */
 const INNER: readonly Page[] = [
-  { path: "/meters", title: ["Meter", "热表"], View: Meter, under: at.plant() },
-  { path: at.setup(), title: ["Find meters", "搜索热表"], View: Setup, under: at.lines() },
-  { path: at.explain({}), title: ["Explanation", "计费依据"], View: Explain, under: at.billing() },
+  { path: "/meters", title: ["Meter", "热表", "Zähler"], View: Meter, under: at.plant() },
+  { path: at.setup(), title: ["Find meters", "搜索热表", "Zähler suchen"], View: Setup, under: at.lines() },
+  { path: at.explain({}), title: ["Explanation", "计费依据", "Erläuterung"], View: Explain, under: at.billing() },
 ];
 
 export const isMarked = (tab: Page, page?: Page): boolean => tab === page || tab.path === page?.under;

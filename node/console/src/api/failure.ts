@@ -28,14 +28,14 @@ const KINDS: Partial<Record<Code, FailureKind>> = {
 };
 
 const w = words({
-  away: ["This node is not responding", "该节点没有响应"],
-  "no-leader": ["The cluster is unavailable", "集群暂时无法响应"],
-  login: ["Your session has expired", "登录已失效"],
-  right: ["Permission denied", "没有权限"],
-  "not-found": ["Not found", "未找到"],
-  older: ["This node's version does not support this yet", "该节点版本较旧，尚不支持此功能"],
-  database: ["The database is unavailable", "此内容需要数据库"],
-  refused: ["Request refused", "请求未被接受"],
+  away: ["This node is not responding", "该节点没有响应", "Dieser Knoten antwortet nicht"],
+  "no-leader": ["The cluster is unavailable", "集群暂时无法响应", "Der Cluster ist nicht erreichbar"],
+  login: ["Your session has expired", "登录已失效", "Ihre Sitzung ist abgelaufen"],
+  right: ["Permission denied", "没有权限", "Keine Berechtigung"],
+  "not-found": ["Not found", "未找到", "Nicht gefunden"],
+  older: ["This node's version does not support this yet", "该节点版本较旧，尚不支持此功能", "Die Version dieses Knotens kann das noch nicht"],
+  database: ["The database is unavailable", "此内容需要数据库", "Die Datenbank ist nicht erreichbar"],
+  refused: ["Request refused", "请求未被接受", "Anfrage abgelehnt"],
 });
 
 /** The parameters of the error's sentence, as the cluster sends them beside it. */

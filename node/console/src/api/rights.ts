@@ -14,12 +14,12 @@ const ROLES: Record<string, Caller> = {
 };
 
 const w = words({
-  viewer: ["viewer", "查看员"],
-  operator: ["operator", "操作员"],
-  engineer: ["engineer", "工程师"],
-  admin: ["admin", "管理员"],
-  needs: (role: string) => [`Needs the role ${role}`, `需要${role}权限`],
-  stale: ["Unavailable while disconnected", "连接恢复后可用"],
+  viewer: ["viewer", "查看员", "Betrachter"],
+  operator: ["operator", "操作员", "Bediener"],
+  engineer: ["engineer", "工程师", "Techniker"],
+  admin: ["admin", "管理员", "Administrator"],
+  needs: (role: string) => [`Needs the role ${role}`, `需要${role}权限`, `Erfordert die Rolle ${role}`],
+  stale: ["Unavailable while disconnected", "连接恢复后可用", "Ohne Verbindung nicht möglich"],
 });
 
 export const roleName = (role: string): string => (role in ROLES ? w[role as "viewer"] : role);

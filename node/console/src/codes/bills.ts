@@ -1,37 +1,41 @@
 // The words of bills: counters, units, the status of an amount and its remarks.
 import type { BillRemark } from "../api/generated/admin_pb";
-import { type Both, said } from "../language/words";
+import { type Translated, said } from "../language/words";
 import { REMARKS } from "./generated/catalogue";
 import { say } from "./say";
 
 /** A word of a later release stays as it is. */
 export const named =
-  (names: Readonly<Record<string, Both<string>>>) =>
+  (names: Readonly<Record<string, Translated<string>>>) =>
   (word: string): string =>
     names[word] ? said(names[word]) : word;
 
 export const counterName = named({
-  energy: ["Heat", "热量"],
-  cooling_energy: ["Cooling", "冷量"],
-  volume: ["Water", "水量"],
-  allocator_units: ["Allocator", "热分配计"],
-  open_time: ["Open time", "开启时间"],
+  energy: ["Heat", "热量", "Wärme"],
+  cooling_energy: ["Cooling", "冷量", "Kälte"],
+  volume: ["Water", "水量", "Wasser"],
+  allocator_units: ["Allocator", "热分配计", "Heizkostenverteiler"],
+  open_time: ["Open time", "开启时间", "Öffnungszeit"],
 });
 
-export const partName = named({ joint: ["Heating and hot water", "供暖和热水"], heating: ["Heating", "供暖"], "hot-water": ["Hot water", "热水"] });
+export const partName = named({
+  joint: ["Heating and hot water", "供暖和热水", "Heizung und Warmwasser"],
+  heating: ["Heating", "供暖", "Heizung"],
+  "hot-water": ["Hot water", "热水", "Warmwasser"],
+});
 
 export const statusName = named({
-  measured: ["measured", "实测"],
-  manual: ["manual", "人工"],
-  estimated: ["estimated", "估算"],
-  held: ["held", "待复核"],
+  measured: ["measured", "实测", "gemessen"],
+  manual: ["manual", "人工", "manuell"],
+  estimated: ["estimated", "估算", "geschätzt"],
+  held: ["held", "待复核", "in Prüfung"],
 });
 
-export const unitName = named({ m2: ["m²", "m²"], m3: ["m³", "m³"], m2h: ["m²·h", "m²·h"], units: ["units", "单位"] });
+export const unitName = named({ m2: ["m²", "m²", "m²"], m3: ["m³", "m³", "m³"], m2h: ["m²·h", "m²·h", "m²·h"], units: ["units", "单位", "Einheiten"] });
 
 export const remarkText = (remark: BillRemark): string => say(REMARKS, remark) ?? remark.text;
 
-export const remarksText = (remarks: readonly BillRemark[]): string => remarks.map(remarkText).join(said(["; ", "；"]));
+export const remarksText = (remarks: readonly BillRemark[]): string => remarks.map(remarkText).join(said(["; ", "；", "; "]));
 
 /** Without the remark that only repeats the status. */
 export const reasons = (remarks: readonly BillRemark[]): BillRemark[] => remarks.filter(({ code }) => code !== "held");

@@ -16,7 +16,7 @@ export const isCause = (problem: { code: string }): boolean => problem.code in C
 export function problemText(problem: Trouble, table = PROBLEMS): readonly [what: string, remedy: string] {
   const [what, step] = [capital(problem.what), capital(problem.remedy)];
   if (isCause(problem)) return [causeTitle(problem, what), causeStep(problem, step)];
-  return [say(table, problem) ?? what, remedy(table, problem) ?? step];
+  return [capital(say(table, problem) ?? what), remedy(table, problem) ?? step];
 }
 
 /** The cluster's sentences begin with a small letter. */

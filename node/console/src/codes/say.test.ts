@@ -17,14 +17,28 @@ const trouble = (code: string, parameters: Parameters) => ({ code, parameters, w
 
 afterEach(() => speak("en"));
 
-test.each(Object.entries(tables))("each code in %s is said in Chinese with its parameters filled in", (_, table) => {
-  speak("zh");
+test.each(Object.entries(tables))("each code in %s is said in Chinese and German with its parameters filled in", (_, table) => {
   const parameters = new Proxy<Parameters>({}, { get: () => "2" });
   expect(Object.keys(table).length).toBeGreaterThan(2);
-  for (const code of Object.keys(table)) {
-    expect(say(table, { code, parameters }), code).toMatch(/^[^{}]+$/);
-    expect(remedy(table, { code, parameters }) ?? "", code).not.toMatch(/[{}]/);
+  for (const language of ["zh", "de"] as const) {
+    speak(language);
+    for (const code of Object.keys(table)) {
+      expect(say(table, { code, parameters }), code).toMatch(/^[^{}]+$/);
+      expect(remedy(table, { code, parameters }) ?? "", code).not.toMatch(/[{}]/);
+    }
   }
+});
+
+test("days, moments and decimals within a sentence have the form of the language, in English too", () => {
+  const spaced = (code: string, parameters: Parameters) => text(ACTS, code, parameters)?.replaceAll("\u00a0", " ");
+  const reading = { meter: "1.5", counter: "energy", value: "1234.5 kWh", time: "2026-11-01 14:30:00 +01:00" };
+  expect(spaced("reading-entered", reading)).toBe("enter reading of meter 1.5: energy 1,234.5 kWh at 1 Nov 2026 13:30");
+  speak("de");
+  expect(spaced("reading-entered", reading)).toBe("Ablesung für Zähler 1.5 erfassen: Energie 1.234,5 kWh am 01.11.2026 13:30");
+  expect(["1", "1200"].map((lines) => spaced("lines-imported", { lines, changes: "a: new" }))).toEqual([
+    "1 Linie importieren: a: neu",
+    "1.200 Linien importieren: a: neu",
+  ]);
 });
 
 test("words within a sentence are said in Chinese, and names stay", () => {
@@ -57,7 +71,7 @@ test("a problem is worded by the values of its parameters, and numbers are forma
   expect(problemText(trouble("of-a-later-release", {}))).toEqual(["What", "Remedy"]);
 });
 
-test("a cause has a title and a first step by its reason, in both languages", () => {
+test("a cause has a title and a first step by its reason, in English and Chinese", () => {
   const silent = (meters: string, reason: string) => trouble("meters-silent", { meter: "m1", meters, reason });
   expect(causeTitle(silent("1", "late-answer"), "")).toBe("Meter m1 answers too late");
   expect(causeStep(silent("1", "late-answer"), "")).toBe("Raise extra_answer_ms of its line");

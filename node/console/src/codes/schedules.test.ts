@@ -14,3 +14,11 @@ test("a Chinese page has no English in schedules and reasons", () => {
   );
   expect(["no-answer", "line-down", "wrong-meter: 17 answered"].map(missedName)).toEqual(["无应答", "线路不通", "应答的是另一块表"]);
 });
+
+test("nor has a German one", () => {
+  language.value = "de";
+  expect(scheduleText("every 1h30m in season; monthly 1 00:00 within 2h priority high")).toBe(
+    "alle 1 h 30 min in der Heizperiode; monatlich am 1. 00:00, Frist 2 h, hohe Priorität",
+  );
+  expect(["no-answer", "line-down"].map(missedName)).toEqual(["antwortet nicht", "Linie ausgefallen"]);
+});

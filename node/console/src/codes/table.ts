@@ -1,4 +1,5 @@
 // The shape of the tables that are generated from protocol/codes.
+import type { Translated } from "../language/words";
 
 export type Parameters = Readonly<Record<string, string>>;
 
@@ -13,12 +14,14 @@ export interface Wording {
   when?: Readonly<Record<string, readonly string[]>>;
   en?: string;
   zh?: string;
+  de?: string;
   remedyEn?: string;
   remedyZh?: string;
+  remedyDe?: string;
 }
 
 /** By code. The first wording that counts and has the text is used. */
 export type Table = Readonly<Record<string, readonly Wording[]>>;
 
-/** By the kind of a finding, in English and Chinese. */
-export type Labels = Readonly<Record<string, Readonly<Record<"name" | "chart" | "value" | "expected", readonly [string, string]>>>>;
+/** By the kind of a finding. */
+export type Labels = Readonly<Record<string, Readonly<Record<"name" | "chart" | "value" | "expected", Translated<string>>>>>;

@@ -23,10 +23,10 @@ test("only months that are over are offered, with all their days", () => {
 
 test("people see the last day of a period, the API gets the day after it, and an open end stays open", () => {
   expect([dayAfter("2026-12-31"), dayBefore("2028-03-01"), dayAfter(""), dayBefore("")]).toEqual(["2027-01-01", "2028-02-29", "", ""]);
-  expect(period({ from: "2026-11-01", to: "2026-12-01" })).toBe("2026-11-01 to 2026-11-30");
-  expect(period({ from: "2026-11-01", to: "2026-11-02" })).toBe("2026-11-01");
-  expect(period({ from: "", to: "2026-12-01" })).toBe("until 2026-11-30");
-  expect(period({ from: "2026-11-01", to: "" })).toBe("from 2026-11-01");
+  expect(period({ from: "2026-11-01", to: "2026-12-01" })).toBe("1\u00a0Nov\u00a02026 to 30\u00a0Nov\u00a02026");
+  expect(period({ from: "2026-11-01", to: "2026-11-02" })).toBe("1\u00a0Nov\u00a02026");
+  expect(period({ from: "", to: "2026-12-01" })).toBe("until 30\u00a0Nov\u00a02026");
+  expect(period({ from: "2026-11-01", to: "" })).toBe("from 1\u00a0Nov\u00a02026");
 });
 
 test("a typed time is one of the plant's zone, also when clocks change", () => {

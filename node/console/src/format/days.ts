@@ -1,5 +1,6 @@
 // Days as people give them: from 2026-11-01 to 2026-11-30, both counted. In the API a period ends with the day after its last one.
 import { said } from "../language/words";
+import { dayText } from "./calendar";
 import { civil, dayBegins, dayNumber } from "./zoned";
 
 const DAY = 86_400_000;
@@ -48,10 +49,10 @@ export function monthDays(month: string): Days {
 
 /** A period of the API, by its first and its last day. Either end may be open. */
 export function period({ from, to }: { from: string; to: string }): string {
-  const last = dayBefore(to);
-  if (from && to) return from === last ? from : said([`${from} to ${last}`, `${from} 至 ${last}`]);
-  if (from) return said([`from ${from}`, `${from} 起`]);
-  return to ? said([`until ${last}`, `至 ${last}`]) : said(["always", "不限"]);
+  const [first, last] = [dayText(from), dayText(dayBefore(to))];
+  if (from && to) return first === last ? first : said([`${first} to ${last}`, `${first} 至 ${last}`, `${first} bis ${last}`]);
+  if (from) return said([`from ${first}`, `${first} 起`, `ab ${first}`]);
+  return to ? said([`until ${last}`, `至 ${last}`, `bis ${last}`]) : said(["always", "不限", "immer"]);
 }
 
 /** So many months that are over, the last one first: 2026-11, 2026-10 .. */

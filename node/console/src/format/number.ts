@@ -1,6 +1,11 @@
-// Numbers as people read them: thousands with a comma, in both languages.
+// Numbers as people read them: 1,234.5 in English and Chinese, 1.234,5 in German.
+import { locale, said } from "../language/words";
+
+export const decimalMark = (): string => said([".", ".", ","]);
+export const groupMark = (): string => said([",", ",", "."]);
+
 export function number(value: number, decimals = 0): string {
-  return value.toLocaleString("en-US", { minimumFractionDigits: decimals, maximumFractionDigits: decimals });
+  return value.toLocaleString(locale(), { minimumFractionDigits: decimals, maximumFractionDigits: decimals });
 }
 
 /** `99.31 %`. Never 100 % where something is missing. */
@@ -28,14 +33,27 @@ export function decimal(text: string, decimals = 0): string {
   if (!text) return "–";
   const [whole = "", fraction = ""] = text.split(".");
   const padded = fraction.padEnd(decimals, "0");
-  return `${whole.replace(/\B(?=(\d{3})+$)/g, ",")}${padded && "."}${padded}`;
+  return `${whole.replace(/\B(?=(\d{3})+$)/g, groupMark())}${padded && decimalMark()}${padded}`;
 }
 
-/** Writes the decimals of a column so that their points stand under each other. */
-export function aligned(column: readonly string[]): (text: string) => string {
-  const decimals = column.reduce((most, text) => Math.max(most, text.split(".")[1]?.length ?? 0), 0);
-  return (text) => decimal(text, decimals);
+/** Money has at least two decimals, and a price may have more: `8.50`, `0.1234`. */
+export const price = (text: string): string => decimal(text, 2);
+
+const TOTAL_DECIMALS: Readonly<Record<string, number>> = { Wh: 0, kWh: 0, MJ: 0, MWh: 3, GJ: 3, Gcal: 3 };
+
+/** A total of energy without the digits that estimates add, still as the cluster writes it. Other units keep theirs. */
+export function roundedTotal(text: string, unit: string): string {
+  const decimals = TOTAL_DECIMALS[unit];
+  const [, sign, whole, fraction = ""] = /^(-?)(\d+)\.(\d+)$/.exec(text) ?? [];
+  if (decimals === undefined || fraction.length <= decimals) return text;
+  const steps = (BigInt(whole + fraction.slice(0, decimals + 1)) + 5n) / 10n;
+  const digits = String(steps).padStart(decimals + 1, "0");
+  const point = digits.length - decimals;
+  return `${steps ? sign : ""}${digits.slice(0, point)}${decimals ? "." : ""}${digits.slice(point)}`;
 }
+
+/** `193,697` of 193696.856 kWh. */
+export const total = (text: string, unit: string): string => decimal(roundedTotal(text, unit));
 
 /** A difference: `+12.50` */
 export const signed = (text: string): string => (Number(text) > 0 ? `+${decimal(text)}` : decimal(text));

@@ -5,7 +5,7 @@ import { Act } from "./Act";
 import { EditMeter } from "./EditMeter";
 
 const w = words({
-  add: ["Add meter…", "添加热表…"],
+  add: ["Add meter…", "添加热表…", "Neuer Zähler…"],
 });
 
 /** A button and its dialog. The new meter begins with the line or the labels of the page. */

@@ -11,7 +11,7 @@ import { Dialog } from "./Dialog";
 import { type Fact, Facts } from "./Facts";
 
 const w = words({
-  reason: ["Reason (for the audit log)", "原因（记入审计日志）"],
+  reason: ["Reason (for the audit log)", "原因（记入审计日志）", "Grund (für das Audit-Log)"],
 });
 
 /** A refusal that a person may overrule. It is offered once the cluster has refused, and has a box to tick. */

@@ -3,19 +3,19 @@ import "./billRows.css";
 import type { BillRemark, BillRow } from "../api/generated/admin_pb";
 import { counterName, reasonsText, statusName, unitName } from "../codes/bills";
 import { period } from "../format/days";
-import { aligned } from "../format/number";
-import { dayAndTime } from "../format/time";
+import { decimal } from "../format/number";
+import { when } from "../format/time";
 import { words } from "../language/words";
 import { type Kind, Say } from "./Mark";
 
 const w = words({
-  meter: ["Meter", "热表"],
-  account: ["Account", "户号"],
-  begin: ["Start", "期初读数"],
-  end: ["End", "期末读数"],
-  before: ["Before", "更正前"],
-  used: ["Used", "用量"],
-  status: ["Status", "状态"],
+  meter: ["Meter", "热表", "Zähler"],
+  account: ["Account", "户号", "Konto"],
+  begin: ["Start", "期初读数", "Anfangsstand"],
+  end: ["End", "期末读数", "Endstand"],
+  before: ["Before", "更正前", "Bisher"],
+  used: ["Used", "用量", "Verbrauch"],
+  status: ["Status", "状态", "Status"],
 });
 
 const MARKS: Readonly<Record<string, Kind>> = { measured: "ok", manual: "sure", estimated: "fill", held: "late" };
@@ -43,8 +43,6 @@ interface Props {
 }
 
 export function BillRows({ rows, whole, explained, previous }: Props) {
-  const register = aligned(rows.flatMap((row) => [row.beginInUnit, row.endInUnit]));
-  const amount = aligned([...rows.map((row) => row.usedInUnit), ...(previous ?? [])]);
   const isMixed = rows.some((row) => row.counter !== rows[0]?.counter);
   return (
     <div class="scroll">
@@ -73,21 +71,21 @@ export function BillRows({ rows, whole, explained, previous }: Props) {
               </td>
               <td class="wide">{row.account}</td>
               <td class="num from-850">
-                {register(row.beginInUnit)}
-                <span class="under nowrap">{dayAndTime(row.beginAt)}</span>
+                {decimal(row.beginInUnit)}
+                <span class="under nowrap">{when(row.beginAt)}</span>
               </td>
               <td class="num from-850">
-                {register(row.endInUnit)}
-                <span class="under nowrap">{dayAndTime(row.endAt)}</span>
+                {decimal(row.endInUnit)}
+                <span class="under nowrap">{when(row.endAt)}</span>
               </td>
               {previous && (
                 <td class="num dim">
-                  {amount(previous[index] ?? "")}
+                  {decimal(previous[index] ?? "")}
                   <span class="on-phone"> →</span>
                 </td>
               )}
               <td class="num nowrap">
-                <b class="b">{amount(row.usedInUnit)}</b>
+                <b class="b">{decimal(row.usedInUnit)}</b>
                 <span class="u">{unitName(row.unit)}</span>
                 {isMixed && <span class="under">{counterName(row.counter)}</span>}
               </td>

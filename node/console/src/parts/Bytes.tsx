@@ -8,7 +8,7 @@ import { hex } from "../format/hex";
 import { words } from "../language/words";
 
 const w = words({
-  bytes: ["Decoded telegram", "报文及其含义"],
+  bytes: ["Decoded telegram", "报文及其含义", "Dekodiertes Telegramm"],
 });
 
 /** Longer parts are shown with their first and last bytes. */

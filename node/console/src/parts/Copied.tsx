@@ -3,8 +3,8 @@ import { useState } from "preact/hooks";
 import { words } from "../language/words";
 
 const w = words({
-  copy: ["Copy", "复制"],
-  copied: ["Copied", "已复制"],
+  copy: ["Copy", "复制", "Kopieren"],
+  copied: ["Copied", "已复制", "Kopiert"],
 });
 
 export function Copied({ text }: { text: string }) {

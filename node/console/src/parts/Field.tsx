@@ -4,7 +4,7 @@
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
 
-interface Labelled {
+export interface Labelled {
   label: string;
   hint?: string;
   class?: string;
@@ -35,19 +35,16 @@ export function Field({ label, hint, class: more = "", children }: Labelled & { 
 }
 
 interface InputProps extends Labelled, Bound {
-  /** A decimal stays text: the cluster reads it. A key is seen while it is typed, a password is not; the browser fills in neither. */
-  kind?: "date" | "datetime-local" | "decimal" | "number" | "key" | "password";
+  /** A key is seen while it is typed, a password is not; the browser fills in neither. */
+  kind?: "key" | "password";
   required?: boolean;
   disabled?: boolean;
   placeholder?: string;
-  min?: string;
-  max?: string;
   /** Offered while somebody types. */
   suggestions?: readonly string[];
 }
 
 const TYPED = {
-  decimal: { inputMode: "decimal" },
   // A spelling checker may send the text elsewhere.
   key: { class: "in mono", spellcheck: false, autocapitalize: "off" },
   // With "off", browsers would still enter the password of the console.
@@ -56,8 +53,6 @@ const TYPED = {
 
 export function Input({ label, hint, class: more, kind, onValue, suggestions, ...input }: InputProps) {
   const list = useId();
-  const typed = kind === "decimal" || kind === "key" || kind === "password" ? TYPED[kind] : {};
-  const type = kind === "decimal" || kind === "key" ? undefined : kind;
   return (
     <Field label={label} hint={hint} class={more}>
       <input
@@ -65,8 +60,8 @@ export function Input({ label, hint, class: more, kind, onValue, suggestions, ..
         autocomplete="off"
         data-first={!input.disabled || undefined}
         list={suggestions && list}
-        type={type as "date"}
-        {...typed}
+        type={(kind === "password" ? kind : undefined) as "text"}
+        {...(kind && TYPED[kind])}
         {...input}
         onInput={(event) => onValue(event.currentTarget.value)}
       />

@@ -15,6 +15,7 @@ const w = words({
     <>
       您是<b>{own}</b>：可以查看全部内容。更改需要{needed}权限，请联系集群管理员。
     </>,
+    <>Sie sind <b>{own}</b>: Sie sehen hier alles. Für Änderungen ist die Rolle {needed} nötig; wer den Cluster verwaltet, kann sie Ihnen geben.</>,
   ],
 });
 

@@ -4,10 +4,10 @@ import { words } from "../language/words";
 import "./headingMenus.css";
 
 const w = words({
-  headings: ["Column mapping", "列名对应"],
-  columnOf: (heading: string) => [`Column of ${heading}`, `“${heading}”对应的列`],
-  ignored: ["(ignored)", "（忽略）"],
-  undecided: ["Choose…", "请选择…"],
+  headings: ["Column mapping", "列名对应", "Zuordnung der Spalten"],
+  columnOf: (heading: string) => [`Column of ${heading}`, `“${heading}”对应的列`, `Spalte für ${heading}`],
+  ignored: ["(ignored)", "（忽略）", "(ignoriert)"],
+  undecided: ["Choose…", "请选择…", "Wählen…"],
 });
 
 /** A sheet may have thousands. */

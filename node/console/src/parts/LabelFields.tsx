@@ -5,7 +5,7 @@ import type { LabelForm } from "./labelForm";
 import { LEVELS, levelName } from "./placeNames";
 
 const w = words({
-  others: ["Other labels", "其他标签"],
+  others: ["Other labels", "其他标签", "Weitere Labels"],
 });
 
 interface Props {

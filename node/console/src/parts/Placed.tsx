@@ -6,7 +6,7 @@ import { words } from "../language/words";
 import { type Step, placeName } from "./placeNames";
 
 const w = words({
-  place: ["Location", "位置"],
+  place: ["Location", "位置", "Ort"],
 });
 
 interface Props {

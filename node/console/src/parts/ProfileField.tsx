@@ -5,9 +5,9 @@ import { words } from "../language/words";
 import { type Bound, Select } from "./Field";
 
 const w = words({
-  model: ["Model", "型号"],
-  choose: ["choose one", "请选择"],
-  detected: ["auto-detected", "按应答识别"],
+  model: ["Model", "型号", "Modell"],
+  choose: ["choose one", "请选择", "bitte wählen"],
+  detected: ["auto-detected", "按应答识别", "automatisch erkannt"],
 });
 
 export function ProfileField({ dialect, ...bound }: Bound & { dialect: string }) {

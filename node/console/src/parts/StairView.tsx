@@ -6,7 +6,7 @@ import type { Flat, Stair } from "./front";
 import { placeName } from "./placeNames";
 
 const w = words({
-  noUnit: ["Flats", "住户"],
+  noUnit: ["Flats", "住户", "Wohnungen"],
 });
 
 interface Props<T> {

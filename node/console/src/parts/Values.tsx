@@ -1,33 +1,33 @@
 // What the meter said last.
 import type { Reading } from "../api/generated/admin_pb";
+import { dayText } from "../format/calendar";
 import { number } from "../format/number";
-import { dayText } from "../format/time";
-import { type Both, words } from "../language/words";
+import { type Translated, words } from "../language/words";
 import { type Quantity, decimalsOf, measured, unitOf } from "./measured";
 
 /** In the order in which they are shown. */
 const w = words({
-  energy: ["Energy", "热量"],
-  cooling_energy: ["Cooling energy", "冷量"],
-  volume: ["Volume", "累计流量"],
-  allocator_units: ["Allocator units", "热分配计读数"],
-  power: ["Power", "功率"],
-  flow: ["Flow", "流量"],
-  supply_temp: ["Supply", "供水"],
-  return_temp: ["Return", "回水"],
-  temp_difference: ["Difference", "温差"],
-  room_temp: ["Room", "室温"],
-  target_temp: ["Set point", "设定温度"],
-  radiator_temp: ["Radiator", "散热器温度"],
-  humidity: ["Humidity", "相对湿度"],
-  valve_percent: ["Valve opening", "阀门开度"],
-  due_energy: ["Energy at due date", "结算日热量"],
-  due_cooling_energy: ["Cooling at due date", "结算日冷量"],
-  due_volume: ["Volume at due date", "结算日累计流量"],
-  due_allocator_units: ["Units at due date", "结算日读数"],
-} satisfies Record<Quantity, Both<string>>);
+  energy: ["Energy", "热量", "Energie"],
+  cooling_energy: ["Cooling energy", "冷量", "Kälteenergie"],
+  volume: ["Volume", "累计流量", "Volumen"],
+  allocator_units: ["Allocator units", "热分配计读数", "Verbrauchseinheiten"],
+  power: ["Power", "功率", "Leistung"],
+  flow: ["Flow", "流量", "Durchfluss"],
+  supply_temp: ["Supply", "供水", "Vorlauf"],
+  return_temp: ["Return", "回水", "Rücklauf"],
+  temp_difference: ["Difference", "温差", "Spreizung"],
+  room_temp: ["Room", "室温", "Raum"],
+  target_temp: ["Set point", "设定温度", "Sollwert"],
+  radiator_temp: ["Radiator", "散热器温度", "Heizkörper"],
+  humidity: ["Humidity", "相对湿度", "Luftfeuchte"],
+  valve_percent: ["Valve opening", "阀门开度", "Ventilöffnung"],
+  due_energy: ["Energy at due date", "结算日热量", "Energie am Stichtag"],
+  due_cooling_energy: ["Cooling at due date", "结算日冷量", "Kälte am Stichtag"],
+  due_volume: ["Volume at due date", "结算日累计流量", "Volumen am Stichtag"],
+  due_allocator_units: ["Units at due date", "结算日读数", "Einheiten am Stichtag"],
+} satisfies Record<Quantity, Translated<string>>);
 
-const also = words({ dueDate: ["Due date", "结算日"] });
+const also = words({ dueDate: ["Due date", "结算日", "Stichtag"] });
 
 const SHOWN = Object.keys(w) as Quantity[];
 /** So many readings tell how many decimals the meter gives. */

@@ -12,11 +12,11 @@ import { LEVELS, placesAround, placeText } from "./placeNames";
 type Labels = Readonly<Record<string, string>>;
 
 const w = words({
-  location: ["Location", "位置"],
-  nowhere: ["not given", "未填写"],
-  household: ["Household", "住户"],
-  account: (account: string) => [`account ${account}`, `户号 ${account}`],
-  vacant: ["no account", "无户号"],
+  location: ["Location", "位置", "Ort"],
+  nowhere: ["not given", "未填写", "nicht angegeben"],
+  household: ["Household", "住户", "Nutzeinheit"],
+  account: (account: string) => [`account ${account}`, `户号 ${account}`, `Konto ${account}`],
+  vacant: ["no account", "无户号", "kein Konto"],
 });
 
 /** The entry for exactly this place. There is none without a database, which is no reason to fail a page. */

@@ -6,9 +6,17 @@ import { rowText } from "../codes/rows";
 import { words } from "../language/words";
 
 const w = words({
-  taken: (name: string) => [`The name ${name} is taken. Choose another one.`, `名称 ${name} 已被使用，请换一个名称。`],
-  gone: (name: string) => [`${name} has been removed in the meantime.`, `${name} 已被删除。`],
-  anyway: (warnings: string) => [`${warnings}. Press the button again to save it all the same.`, `${warnings}。如仍要保存，请再按一次按钮。`],
+  taken: (name: string) => [
+    `The name ${name} is taken. Choose another one.`,
+    `名称 ${name} 已被使用，请换一个名称。`,
+    `Der Name ${name} ist vergeben. Wählen Sie einen anderen.`,
+  ],
+  gone: (name: string) => [`${name} has been removed in the meantime.`, `${name} 已被删除。`, `${name} wurde inzwischen entfernt.`],
+  anyway: (warnings: string) => [
+    `${warnings}. Press the button again to save it all the same.`,
+    `${warnings}。如仍要保存，请再按一次按钮。`,
+    `${warnings}. Drücken Sie die Schaltfläche erneut, um trotzdem zu speichern.`,
+  ],
 });
 
 interface Row {

@@ -9,7 +9,11 @@ export type LabelForm = Record<(typeof LEVELS)[number] | "labels", string>;
 export const LABEL_COLUMNS = [...LEVELS, "labels"];
 
 const w = words({
-  wrong: (text: string) => [`"${text}" is no label: write name=value; name=value`, `“${text}”不是有效的标签，请写成 名称=值; 名称=值`],
+  wrong: (text: string) => [
+    `"${text}" is no label: write name=value; name=value`,
+    `“${text}”不是有效的标签，请写成 名称=值; 名称=值`,
+    `„${text}“ ist kein Label: Schreiben Sie Name=Wert; Name=Wert`,
+  ],
 });
 
 export function labelForm({ region = "", station = "", community = "", building = "", unit = "", household = "", ...others }: Labels): LabelForm {

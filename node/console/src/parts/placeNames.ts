@@ -1,26 +1,26 @@
 // Places are labels: station=S1,building=12. This is how people say them.
 import { named } from "../codes/bills";
-import { said, type Both } from "../language/words";
+import { said, type Translated } from "../language/words";
 
 /** From the largest to the smallest. */
 export const LEVELS = ["region", "station", "community", "building", "unit", "household"] as const;
 
 export const levelName = named({
-  region: ["Region", "区域"],
-  station: ["Station", "换热站"],
-  community: ["Community", "小区"],
-  building: ["Building", "楼栋"],
-  unit: ["Unit", "单元"],
-  household: ["Flat", "房号"],
+  region: ["Region", "区域", "Region"],
+  station: ["Station", "换热站", "Station"],
+  community: ["Community", "小区", "Liegenschaft"],
+  building: ["Building", "楼栋", "Gebäude"],
+  unit: ["Unit", "单元", "Aufgang"],
+  household: ["Flat", "房号", "Wohnung"],
 });
 
-const NUMBERED: Readonly<Record<string, (value: string) => Both<string>>> = {
-  region: (value) => [`Region ${value}`, `${value} 区域`],
-  station: (value) => [`Station ${value}`, `${value} 换热站`],
-  community: (value) => [`Community ${value}`, `${value} 小区`],
-  building: (value) => [`Building ${value}`, `${value} 号楼`],
-  unit: (value) => [`Unit ${value}`, `${value} 单元`],
-  household: (value) => [`Flat ${value}`, `${value} 室`],
+const NUMBERED: Readonly<Record<string, (value: string) => Translated<string>>> = {
+  region: (value) => [`Region ${value}`, `${value} 区域`, `Region ${value}`],
+  station: (value) => [`Station ${value}`, `${value} 换热站`, `Station ${value}`],
+  community: (value) => [`Community ${value}`, `${value} 小区`, `Liegenschaft ${value}`],
+  building: (value) => [`Building ${value}`, `${value} 号楼`, `Gebäude ${value}`],
+  unit: (value) => [`Unit ${value}`, `${value} 单元`, `Aufgang ${value}`],
+  household: (value) => [`Flat ${value}`, `${value} 室`, `Wohnung ${value}`],
 };
 
 /** `12` is "Building 12"; what has a name of its own keeps it. */

@@ -8,10 +8,14 @@ import { words } from "../language/words";
 import { saveFile } from "./csvFile";
 
 const w = words({
-  starting: ["Starting…", "正在开始…"],
-  received: (size: string) => [`${size} received…`, `已接收 ${size}…`],
-  letters: (done: number, total: number) => [`${number(done)} of ${number(total)} letters…`, `${number(done)} / ${number(total)} 份…`],
-  saved: (name: string) => [`Saved: ${name}`, `已保存：${name}`],
+  starting: ["Starting…", "正在开始…", "Startet…"],
+  received: (size: string) => [`${size} received…`, `已接收 ${size}…`, `${size} empfangen…`],
+  letters: (done: number, total: number) => [
+    `${number(done)} of ${number(total)} letters…`,
+    `${number(done)} / ${number(total)} 份…`,
+    `${number(done)} von ${number(total)} Briefen…`,
+  ],
+  saved: (name: string) => [`Saved: ${name}`, `已保存：${name}`, `Gespeichert: ${name}`],
 });
 
 const TYPES = {

@@ -4,9 +4,9 @@ import { atSecond } from "../format/time";
 import { words } from "../language/words";
 
 const w = words({
-  follows: ["This page updates automatically", "页面自动跟随集群"],
-  asOf: (time: string) => [`as of ${time}`, `截至 ${time}`],
-  noLeader: ["no leader", "无主节点"],
+  follows: ["This page updates automatically", "页面自动跟随集群", "Diese Seite aktualisiert sich selbst"],
+  asOf: (time: string) => [`as of ${time}`, `截至 ${time}`, `Stand ${time}`],
+  noLeader: ["no leader", "无主节点", "kein Leader"],
 });
 
 /** The cluster's time: it moves as long as the page follows. */

@@ -7,8 +7,8 @@ import { MenuItems } from "./Menu";
 import { GroupLinks } from "./Tabs";
 
 const w = words({
-  more: ["More", "更多"],
-  pages: ["Pages", "页面"],
+  more: ["More", "更多", "Mehr"],
+  pages: ["Pages", "页面", "Seiten"],
 });
 
 export function BottomTabs({ page }: { page?: Page }) {

@@ -4,7 +4,7 @@ import { isPlantKnown } from "../api/plant";
 import { begin, me, unknown } from "../api/session";
 import { isStale, status } from "../api/status";
 import { path } from "../browser/address";
-import { language, said } from "../language/words";
+import { locale, said } from "../language/words";
 import { type Page, pageAt } from "../pages";
 import { Login } from "../pages/login/Login";
 import { Trouble } from "../parts/Blank";
@@ -21,7 +21,7 @@ export function Console() {
   const found = pageAt(path());
   const title = [found?.name, found && said(found.page.title), "hearth"].filter(Boolean).join(" · ");
   const state = isStale.value ? "stale" : status.value?.leader === 0 ? "error" : "ready";
-  const lang = language.value === "zh" ? "zh-CN" : "en";
+  const lang = locale();
   useEffect(() => {
     document.title = title;
     document.documentElement.lang = lang;

@@ -7,11 +7,11 @@ import { Dialog } from "../parts/Dialog";
 import { areKeysShown, isSearching } from "./open";
 
 const w = words({
-  title: ["Keyboard shortcuts", "快捷键"],
-  search: ["Search", "搜索"],
-  move: ["Move in a list", "在列表中移动"],
-  open: ["Open", "打开"],
-  close: ["Close", "关闭"],
+  title: ["Keyboard shortcuts", "快捷键", "Tastenkürzel"],
+  search: ["Search", "搜索", "Suchen"],
+  move: ["Move in a list", "在列表中移动", "In einer Liste bewegen"],
+  open: ["Open", "打开", "Öffnen"],
+  close: ["Close", "关闭", "Schließen"],
 });
 
 const KEYED = PAGES.filter((page) => page.key);

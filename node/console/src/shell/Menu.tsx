@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { logOut, me } from "../api/session";
 import { paint, theme } from "../browser/theme";
-import { language, speak, words } from "../language/words";
+import { language, LANGUAGES, speak, words } from "../language/words";
 
 const w = words({
-  light: ["Light", "浅色"],
-  dark: ["Dark", "深色"],
-  logOut: ["Log out", "退出"],
+  light: ["Light", "浅色", "Hell"],
+  dark: ["Dark", "深色", "Dunkel"],
+  logOut: ["Log out", "退出", "Abmelden"],
 });
 
 /** Also what a phone shows under "More". */
@@ -14,9 +14,11 @@ export function MenuItems() {
   const isDark = theme.value === "dark";
   return (
     <>
-      <button role="menuitem" lang={language.value === "zh" ? "en" : "zh"} onClick={() => speak(language.value === "zh" ? "en" : "zh")}>
-        {language.value === "zh" ? "English" : "中文"}
-      </button>
+      {LANGUAGES.filter(([code]) => code !== language.value).map(([code, name]) => (
+        <button key={code} role="menuitem" lang={code} onClick={() => speak(code)}>
+          {name}
+        </button>
+      ))}
       <button role="menuitem" onClick={() => paint(isDark ? "light" : "dark")}>
         {isDark ? w.light : w.dark}
       </button>

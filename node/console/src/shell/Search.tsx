@@ -6,13 +6,21 @@ import { type Hit, find } from "./find";
 import { areKeysShown, isSearching } from "./open";
 
 const w = words({
-  search: ["Search", "搜索"],
-  short: ["Meter, line, page", "热表、线路、页面"],
-  long: ["Meter, serial number, street or flat, resident, line, page…", "热表、表号、小区、楼号、户号、户主、线路、页面…"],
-  nothing: ["No matches. Part of a name or number is enough.", "没有匹配项。输入名称或表号的一部分即可。"],
-  choose: ["choose", "选择"],
-  open: ["open", "打开"],
-  keys: ["shortcuts", "全部快捷键"],
+  search: ["Search", "搜索", "Suchen"],
+  short: ["Meter, line, page", "热表、线路、页面", "Zähler, Linie, Seite"],
+  long: [
+    "Meter, serial number, street or flat, resident, line, page…",
+    "热表、表号、小区、楼号、户号、户主、线路、页面…",
+    "Zähler, Seriennummer, Straße oder Wohnung, Nutzer, Linie, Seite…",
+  ],
+  nothing: [
+    "No matches. Part of a name or number is enough.",
+    "没有匹配项。输入名称或表号的一部分即可。",
+    "Keine Treffer. Ein Teil des Namens oder der Nummer genügt.",
+  ],
+  choose: ["choose", "选择", "wählen"],
+  open: ["open", "打开", "öffnen"],
+  keys: ["shortcuts", "全部快捷键", "Tastenkürzel"],
 });
 
 /** From the last key to the question. */

@@ -5,11 +5,11 @@ import { words } from "../language/words";
 import { Mark } from "../parts/Mark";
 
 const w = words({
-  lost: (since: string) => [`No connection for ${since}.`, `连接已中断 ${since}。`],
-  shown: (at: string) => [`Showing data from ${at}.`, `当前显示的是 ${at} 的数据。`],
-  next: (after: string) => [`Retrying in ${after}.`, `${after}后重试。`],
-  trying: ["Retrying.", "正在重试。"],
-  now: ["Retry now", "立即重试"],
+  lost: (since: string) => [`No connection for ${since}.`, `连接已中断 ${since}。`, `Keine Verbindung, Dauer: ${since}.`],
+  shown: (at: string) => [`Showing data from ${at}.`, `当前显示的是 ${at} 的数据。`, `Stand der Daten: ${at}.`],
+  next: (after: string) => [`Retrying in ${after}.`, `${after}后重试。`, `Nächster Versuch in ${after}.`],
+  trying: ["Retrying.", "正在重试。", "Neuer Versuch läuft."],
+  now: ["Retry now", "立即重试", "Erneut versuchen"],
 });
 
 export function StaleNote() {

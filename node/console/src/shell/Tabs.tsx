@@ -5,7 +5,7 @@ import { number } from "../format/number";
 import { said, words } from "../language/words";
 import { GROUPS, groupOf, isMarked, type Page } from "../pages";
 
-const w = words({ pagesOf: (group: string) => [`Pages of ${group}`, `${group}的页面`] });
+const w = words({ pagesOf: (group: string) => [`Pages of ${group}`, `${group}的页面`, `Seiten von ${group}`] });
 
 export function GroupLinks({ page }: { page?: Page }) {
   return (

@@ -22,10 +22,10 @@ const PLACES = 3;
 const DATABASE_MS = 1_000;
 
 const w = words({
-  page: ["Page", "页面"],
-  node: ["Node", "节点"],
-  line: (meters: number) => [`Line, ${number(meters)} meters`, `线路，${number(meters)} 块热表`],
-  meter: (line: string) => [`Meter on ${line}`, `热表，线路 ${line}`],
+  page: ["Page", "页面", "Seite"],
+  node: ["Node", "节点", "Knoten"],
+  line: (meters: number) => [`Line, ${number(meters)} meters`, `线路，${number(meters)} 块热表`, `Linie, ${number(meters)} Zähler`],
+  meter: (line: string) => [`Meter on ${line}`, `热表，线路 ${line}`, `Zähler an ${line}`],
 });
 
 function near(text: string): Hit[] {

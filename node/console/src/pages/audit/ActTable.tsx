@@ -1,7 +1,7 @@
 import type { Act } from "../../api/generated/admin_pb";
 import { ACTS, ERRORS, RESULTS } from "../../codes/generated/catalogue";
 import { say } from "../../codes/say";
-import { at, when } from "../../format/time";
+import { when } from "../../format/time";
 import { Say } from "../../parts/Mark";
 import { Sentence } from "../../parts/Sentence";
 import { w } from "./words";
@@ -39,7 +39,7 @@ function ActRow({ act }: { act: Act }) {
   return (
     <tr>
       <td class="nowrap">
-        <time dateTime={new Date(act.at).toISOString()}>{moment(act.at)}</time>
+        <time dateTime={new Date(act.at).toISOString()}>{when(act.at)}</time>
       </td>
       <td>
         <span class="med">{act.user || w.somebody}</span>
@@ -65,12 +65,6 @@ function ActRow({ act }: { act: Act }) {
       </td>
     </tr>
   );
-}
-
-/** Also old ones with their time of day. */
-function moment(ms: number): string {
-  const text = when(ms);
-  return text.includes(":") ? text : `${text} ${at(ms)}`;
 }
 
 function Text({ text }: { text: string }) {

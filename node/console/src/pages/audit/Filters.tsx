@@ -3,6 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { asked, changed, go, query } from "../../browser/address";
 import { Choice } from "../../parts/Choice";
 import { useSettled } from "../../parts/useSettled";
+import { ValueInput } from "../../parts/ValueInput";
 import { w } from "./words";
 
 export function Filters() {
@@ -49,15 +50,5 @@ function Written({ name, label, example }: { name: string; label: string; exampl
 }
 
 function Day({ name, label }: { name: string; label: string }) {
-  return (
-    <label class="field">
-      <span>{label}</span>
-      <input
-        class="in"
-        type="date"
-        value={asked<string>(name, "")}
-        onChange={(event) => go(changed({ [name]: event.currentTarget.value || undefined }), true)}
-      />
-    </label>
-  );
+  return <ValueInput label={label} kind="day" value={asked<string>(name, "")} onValue={(day) => go(changed({ [name]: day || undefined }), true)} />;
 }

@@ -3,7 +3,7 @@ import { current, useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import type { Balance, Run } from "../../api/generated/billing_pb";
 import { counterName } from "../../codes/bills";
-import { decimal } from "../../format/number";
+import { total } from "../../format/number";
 import { Answered } from "../../parts/Answered";
 import { BALANCES } from "./example";
 import { Find, Pager, wanted } from "./Paged";
@@ -24,7 +24,7 @@ export function Balances({ run }: { run: Run }) {
       </td>
       {AMOUNTS.map((amount) => (
         <td key={amount} class="num">
-          {decimal(balance[amount])}
+          {total(balance[amount], "kWh")}
         </td>
       ))}
     </tr>

@@ -1,11 +1,11 @@
 // A run as files. The cluster writes them.
 import { api } from "../../api/client";
 import { Billing } from "../../api/generated/billing_pb";
+import { LANGUAGES } from "../../language/words";
 import { Act } from "../../parts/Act";
 import { Dialog } from "../../parts/Dialog";
 import { Select, useForm } from "../../parts/Field";
 import { type Format, useDownload } from "../../parts/useDownload";
-import { LANGUAGES } from "./mail/words";
 import { w } from "./words";
 
 interface Wanted {

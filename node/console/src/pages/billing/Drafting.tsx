@@ -5,10 +5,12 @@ import { api, because } from "../../api/client";
 import type { DraftProgress, DraftRunRequest } from "../../api/generated/billing_pb";
 import { go } from "../../browser/address";
 import { at } from "../../browser/places";
+import { monthText } from "../../format/calendar";
 import { now, plantZone } from "../../format/clock";
 import { dayAfter, dayBefore, dayOf, lastMonth, monthDays, pastMonths } from "../../format/days";
 import { Ask } from "../../parts/Ask";
 import { Input, Select, useForm } from "../../parts/Field";
+import { ValueInput } from "../../parts/ValueInput";
 import { w } from "./words";
 
 const MONTHS = 24;
@@ -73,12 +75,12 @@ export function NewRun({ onClose }: { onClose: () => void }) {
         class="ask"
         name="month"
         value={month}
-        among={[...months, ["", w.otherPeriod]]}
+        among={[...months.map((month) => [month, monthText(month)] as const), ["", w.otherPeriod]]}
         onValue={(month) => set(month ? monthDays(month) : { first: "", last: "" })}
       />
       <div class="fields ask">
-        <Input label={w.first} kind="date" required max={yesterday} {...field("first")} />
-        <Input label={w.last} kind="date" required min={form.first} max={yesterday} {...field("last")} />
+        <ValueInput label={w.first} kind="day" required max={yesterday} {...field("first")} />
+        <ValueInput label={w.last} kind="day" required min={form.first} max={yesterday} {...field("last")} />
       </div>
       <Input label={w.which} class="ask" placeholder="station=S1,building=12*" {...field("selector")} />
     </Drafting>

@@ -6,7 +6,7 @@ import type { Run } from "../../api/generated/billing_pb";
 import { asked } from "../../browser/address";
 import { at } from "../../browser/places";
 import { period } from "../../format/days";
-import { dayAndTime } from "../../format/time";
+import { when } from "../../format/time";
 import { Answered } from "../../parts/Answered";
 import { Head } from "../../parts/Head";
 import { Balances } from "./Balances";
@@ -56,7 +56,7 @@ function Known({ run, onChange }: Props) {
       </Head>
       <p class="row wrap small dim billing-state">
         <RunState run={run} />
-        {run.state === "issued" ? w.issued(run.issuedBy, dayAndTime(run.issuedAt)) : w.drafted(run.draftedBy, dayAndTime(run.draftedAt))}
+        {run.state === "issued" ? w.issued(run.issuedBy, when(run.issuedAt)) : w.drafted(run.draftedBy, when(run.draftedAt))}
         {other(run.corrects, w.corrects(run.corrects))}
         {other(run.correctedBy, w.correctedBy(run.correctedBy))}
       </p>

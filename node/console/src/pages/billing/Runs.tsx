@@ -4,7 +4,7 @@ import { api } from "../../api/client";
 import { Billing, type Run } from "../../api/generated/billing_pb";
 import { at } from "../../browser/places";
 import { period } from "../../format/days";
-import { aligned, number } from "../../format/number";
+import { number, total } from "../../format/number";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
@@ -48,7 +48,6 @@ export function Runs() {
 }
 
 function RunTable({ runs }: { runs: readonly Run[] }) {
-  const heat = aligned(runs.map((run) => run.totals?.heatKwh ?? ""));
   return (
     <div class="scroll live">
       <table class="tbl stacked" data-list>
@@ -87,7 +86,7 @@ function RunTable({ runs }: { runs: readonly Run[] }) {
                 {open(totals?.held)}
                 {open(totals?.problems)}
                 <td class="num from-850">{totals ? number(totals.statements) : "–"}</td>
-                <td class="num from-850">{heat(totals?.heatKwh ?? "")}</td>
+                <td class="num from-850">{total(totals?.heatKwh ?? "", "kWh")}</td>
                 <td class="num b">{money(totals?.amounts)}</td>
               </tr>
             );

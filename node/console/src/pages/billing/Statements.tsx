@@ -5,7 +5,7 @@ import type { Run, Statement } from "../../api/generated/billing_pb";
 import { at } from "../../browser/places";
 import { remarksText } from "../../codes/bills";
 import { period } from "../../format/days";
-import { aligned, decimal, signed } from "../../format/number";
+import { decimal, roundedTotal, signed, total } from "../../format/number";
 import { Answered } from "../../parts/Answered";
 import { Status } from "../../parts/BillRows";
 import { STATEMENTS } from "./example";
@@ -44,7 +44,6 @@ export function Statements({ run, only }: { run: Run; only: "" | "problems" | "c
 }
 
 function StatementTable({ run, statements }: { run: Run; statements: readonly Statement[] }) {
-  const heat = aligned(statements.map((statement) => statement.heatKwh));
   const isCorrection = run.corrects > 0;
   return (
     <div class="scroll">
@@ -81,7 +80,7 @@ function StatementTable({ run, statements }: { run: Run; statements: readonly St
                   {account || <span class="faint">{w.noAccount}</span>}
                   <span class="under">{name}</span>
                 </td>
-                <td class="num from-770">{heat(statement.heatKwh)}</td>
+                <td class="num from-770">{total(statement.heatKwh, "kWh")}</td>
                 {isCorrection && <td class="num from-850 dim">{decimal(statement.previousAmount)}</td>}
                 <td class="num nowrap">
                   <b class="b">{decimal(statement.amount)}</b>
@@ -90,7 +89,7 @@ function StatementTable({ run, statements }: { run: Run; statements: readonly St
                 {isCorrection && (
                   <td class="num nowrap">
                     {changed ? <b class="b">{signed(statement.difference)}</b> : "–"}
-                    {changed && <span class="under">{signed(statement.heatDifferenceKwh)} kWh</span>}
+                    {changed && <span class="under">{signed(roundedTotal(statement.heatDifferenceKwh, "kWh"))} kWh</span>}
                   </td>
                 )}
                 <td class="own">

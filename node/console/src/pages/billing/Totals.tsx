@@ -1,6 +1,6 @@
 import type { Run } from "../../api/generated/billing_pb";
 import { statusName } from "../../codes/bills";
-import { decimal, number, signed } from "../../format/number";
+import { decimal, number, roundedTotal, signed, total } from "../../format/number";
 import { type Kind, Say } from "../../parts/Mark";
 import { stateName, w } from "./words";
 
@@ -29,15 +29,15 @@ export function Totals({ run: { totals, corrects } }: { run: Run }) {
         <div>
           <span>{w.difference}</span>
           <b>{money(totals.differences, signed)}</b>
-          <span>{signed(totals.heatDifferenceKwh)} kWh</span>
+          <span>{signed(roundedTotal(totals.heatDifferenceKwh, "kWh"))} kWh</span>
         </div>
       )}
       <div>
         <span>{w.heat}</span>
-        <b>{decimal(totals.heatKwh)} kWh</b>
+        <b>{total(totals.heatKwh, "kWh")} kWh</b>
         {Number(totals.coolingKwh) > 0 && (
           <span>
-            {w.cooling} {decimal(totals.coolingKwh)} kWh
+            {w.cooling} {total(totals.coolingKwh, "kWh")} kWh
           </span>
         )}
       </div>

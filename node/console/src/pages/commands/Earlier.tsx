@@ -46,7 +46,7 @@ function Row({ asked }: { asked: Asked }) {
   const href = toAsked(asked.id);
   return (
     <tr data-href={href}>
-      <td class="nowrap">{when(asked.at)}</td>
+      <td class="moment">{when(asked.at)}</td>
       <td>
         <a class="med" href={href}>
           {actionName(asked.action)}

@@ -2,7 +2,7 @@
 import type { EvidenceDay, Finding } from "../../api/generated/heat_pb";
 import { unitName } from "../../codes/bills";
 import { FINDING_LABELS } from "../../codes/generated/catalogue";
-import { dayText } from "../../format/time";
+import { dayText } from "../../format/calendar";
 import { said } from "../../language/words";
 import { DayCharts, type Plot } from "../../parts/heat/DayCharts";
 import { decimalsFor, shown } from "../../parts/heat/figures";

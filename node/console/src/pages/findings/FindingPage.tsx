@@ -6,8 +6,9 @@ import { type Finding, Heat } from "../../api/generated/heat_pb";
 import { energyUnit } from "../../api/plant";
 import { at } from "../../browser/places";
 import { findingText, kindName } from "../../codes/findings";
-import { decimal } from "../../format/number";
-import { dayText, when } from "../../format/time";
+import { dayText } from "../../format/calendar";
+import { price } from "../../format/number";
+import { when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Ask } from "../../parts/Ask";
@@ -67,7 +68,7 @@ function Known({ finding, onChange }: { finding: Finding; onChange: () => void }
 function Costs({ finding: { cost, unit, costAmount, currency, waterM3, since } }: { finding: Finding }) {
   const cells = [
     cost > 0 && [w.heatAtStake, shown(cost, decimalsFor(unit, [cost])), unit],
-    cost > 0 && costAmount && [w.money, decimal(costAmount), currency],
+    cost > 0 && costAmount && [w.money, price(costAmount), currency],
     waterM3 > 0 && [w.water, shown(waterM3, decimalsFor("m³", [waterM3])), "m³"],
     [w.since, dayText(since)],
   ];

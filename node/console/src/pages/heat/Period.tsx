@@ -3,6 +3,7 @@ import type { GetHeatReply } from "../../api/generated/heat_pb";
 import { asked, changed, go } from "../../browser/address";
 import { now, plantZone } from "../../format/clock";
 import { dayAfter, dayBefore, lastMonth } from "../../format/days";
+import { ValueInput } from "../../parts/ValueInput";
 import { w } from "./words";
 
 type Asked = Partial<Record<"days" | "from" | "to", string>>;
@@ -27,13 +28,7 @@ export function Period({ heat }: { heat?: GetHeatReply }) {
   ];
   const days = { from: asked("from", heat?.from ?? ""), to: asked("to", dayBefore(heat?.to ?? "")) };
   const day = (name: "from" | "to", label: string) => (
-    <input
-      class="in"
-      type="date"
-      aria-label={label}
-      value={days[name]}
-      onChange={({ currentTarget: { value } }) => value && go(linkTo({ ...days, [name]: value }), true)}
-    />
+    <ValueInput label={label} kind="day" isBare value={days[name]} onValue={(day) => day && go(linkTo({ ...days, [name]: day }), true)} />
   );
   return (
     <div class="row wrap heat-period">

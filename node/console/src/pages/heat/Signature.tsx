@@ -1,7 +1,7 @@
 // The energy signature: each day's heat over its outdoor temperature.
 import type { GetHeatReply, HeatDay } from "../../api/generated/heat_pb";
+import { dayText } from "../../format/calendar";
 import { number } from "../../format/number";
-import { dayText } from "../../format/time";
 import { Drawing } from "../../parts/Drawing";
 import { Caption, LEFT, valueAxis } from "../../parts/heat/DayCharts";
 import { amount } from "../../parts/heat/figures";

@@ -1,7 +1,7 @@
 // The figures in sentences.
 import type { GetHeatReply } from "../../api/generated/heat_pb";
+import { period } from "../../format/days";
 import { number } from "../../format/number";
-import { daysText } from "../../format/time";
 import { amount } from "../../parts/heat/figures";
 import { w } from "./words";
 
@@ -16,10 +16,10 @@ function weather({ outdoorCelsius: present, previousOutdoorCelsius: before }: Ge
 export function answer(heat: GetHeatReply): string {
   const { figures, change } = heat.total ?? {};
   if (figures?.energy === undefined) return w.nothing;
-  const used = w.used(amount(figures.energy, heat.unit), daysText(heat));
+  const used = w.used(amount(figures.energy, heat.unit), period(heat));
   if (change === undefined) return used;
   const percent = Math.round(100 * change);
-  const before = daysText({ from: heat.previousFrom, to: heat.from });
+  const before = period({ from: heat.previousFrom, to: heat.from });
   return `${used} ${percent === 0 ? w.same(before) : (percent > 0 ? w.more : w.less)(Math.abs(percent), before)}${weather(heat)}`;
 }
 

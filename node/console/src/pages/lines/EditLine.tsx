@@ -9,6 +9,7 @@ import { Input, Select, useForm } from "../../parts/Field";
 import { useImportOne } from "../../parts/importOne";
 import { LabelFields } from "../../parts/LabelFields";
 import { LABEL_COLUMNS, labelForm, labelsOf } from "../../parts/labelForm";
+import { ValueInput } from "../../parts/ValueInput";
 import { w } from "./words";
 
 const COLUMNS = ["name", "endpoint", "baud", "parity", "stop_bits", "extra_answer_ms", "repeats", "schedule", ...LABEL_COLUMNS];
@@ -39,11 +40,11 @@ export function EditLine({ spec, onClose }: { spec?: LineSpec; onClose: () => vo
       <Input label={w.endpoint} class="ask" hint={listens ? w.optionsHint : w.endpointHint} required {...field("endpoint")} />
       {!listens && (
         <div class="fields ask">
-          <Input label={w.baud} kind="number" min="1" required {...field("baud")} />
+          <ValueInput label={w.baud} kind="whole" min="1" required {...field("baud")} />
           <Select label={w.parity} among={PARITIES.map((parity) => [parity, w[`${parity}Parity`]])} {...field("parity")} />
           <Select label={w.stopBits} among={STOP_BITS} {...field("stopBits")} />
-          <Input label={w.extra} kind="number" min="0" required {...field("extraAnswerMs")} />
-          <Input label={w.repeats} kind="number" min="0" required {...field("repeats")} />
+          <ValueInput label={w.extra} kind="whole" min="0" required {...field("extraAnswerMs")} />
+          <ValueInput label={w.repeats} kind="whole" min="0" required {...field("repeats")} />
         </div>
       )}
       <Input label={w.schedule} class="ask" {...field("schedule")} />

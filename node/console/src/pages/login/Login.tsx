@@ -2,7 +2,7 @@ import { useEffect, useState } from "preact/hooks";
 import { logIn, type LoginEnd, me, takesCompanyAccounts } from "../../api/session";
 import { asked, go } from "../../browser/address";
 import { at } from "../../browser/places";
-import { speak } from "../../language/words";
+import { LANGUAGES, speak } from "../../language/words";
 import { Logo } from "../../shell/Logo";
 import { Days } from "./Days";
 import { w } from "./words";
@@ -74,12 +74,11 @@ export function Login() {
         )}
         <p class="small dim">{w.forgotten}</p>
         <p class="small row">
-          <button type="button" class="btn bare" lang="en" onClick={() => speak("en")}>
-            English
-          </button>
-          <button type="button" class="btn bare" lang="zh" onClick={() => speak("zh")}>
-            中文
-          </button>
+          {LANGUAGES.map(([code, name]) => (
+            <button key={code} type="button" class="btn bare" lang={code} onClick={() => speak(code)}>
+              {name}
+            </button>
+          ))}
         </p>
       </form>
       <Days />

@@ -4,6 +4,7 @@ import { status } from "../../api/status";
 import { at } from "../../browser/places";
 import { doubtName } from "../../codes/doubts";
 import { scheduleText } from "../../codes/schedules";
+import { momentText } from "../../format/calendar";
 import { when } from "../../format/time";
 import { Facts } from "../../parts/Facts";
 import { Changes } from "./Changes";
@@ -38,7 +39,7 @@ export function About({ meter, isRadio, tenancy, readings, next, onChange }: Pro
           [w.read, scheduleText(meter.schedule)],
           [w.by, rule(meter.scheduleBy)],
           next && [w.next, slot ? when(slot.begin) : w.nothingDue],
-          last?.meterTime ? [w.clock, last.meterTime.replace("T", " ")] : undefined,
+          last?.meterTime ? [w.clock, momentText(last.meterTime)] : undefined,
           last?.doubts.length ? [w.doubts, <span class="warn">{last.doubts.map(doubtName).join(", ")}</span>] : undefined,
         ]}
       />

@@ -32,7 +32,7 @@ export function CommandPanel({ commands }: { commands: readonly Command[] }) {
               <td>
                 <Say kind={KINDS[command.state] ?? "miss"}>{stateName(command.state)}</Say>
               </td>
-              <td class="num faint nowrap">{when(command.requestedAt)}</td>
+              <td class="num faint moment">{when(command.requestedAt)}</td>
             </tr>
           ))}
         </tbody>

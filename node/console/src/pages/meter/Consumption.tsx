@@ -1,6 +1,7 @@
 // What a meter counted on each day or in each month, validated as a bill is. The newest comes first.
 import type { SeriesStep } from "../../api/generated/admin_pb";
 import { at } from "../../browser/places";
+import { dayText, monthText } from "../../format/calendar";
 import { now, plantZone } from "../../format/clock";
 import { dayOf } from "../../format/days";
 import { number } from "../../format/number";
@@ -24,7 +25,6 @@ export function Consumption({ meter, steps, isOfMonths, isOpen }: Props) {
     return energy ? [{ from: dayOf(step.begin, plantZone.value), to: dayOf(Math.min(step.end, now()), plantZone.value), energy, used }] : [];
   });
   if (rows.length === 0) return null;
-  const decimals = decimalsOf(rows.map(({ used }) => used ?? 0));
   return (
     <details class="sec consumption" open={isOpen}>
       <summary class="h2">{isOfMonths ? w.byMonth : w.byDay}</summary>
@@ -41,10 +41,10 @@ export function Consumption({ meter, steps, isOfMonths, isOpen }: Props) {
         <tbody>
           {rows.map(({ from, to, energy, used }) => (
             <tr key={from}>
-              <td class="nowrap">{isOfMonths ? from.slice(0, -3) : from}</td>
+              <td class="nowrap">{isOfMonths ? monthText(from.slice(0, -3)) : dayText(from)}</td>
               <td class="num b">
                 <a class="link" href={at.explain({ meter, from, to, counter: energy.quantity, unit: unitOf("energy") })}>
-                  {used === undefined ? "–" : number(used, decimals)}
+                  {used === undefined ? "–" : number(used, decimalsOf([used]))}
                 </a>
               </td>
               <td>

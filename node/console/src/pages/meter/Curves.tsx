@@ -7,7 +7,7 @@ import { api } from "../../api/client";
 import type { Reading } from "../../api/generated/admin_pb";
 import { energyUnit } from "../../api/plant";
 import { now, plantZone } from "../../format/clock";
-import { dayAndTime } from "../../format/time";
+import { when } from "../../format/time";
 import { Choice } from "../../parts/Choice";
 import type { ChartsProps } from "./charts/Charts";
 import { Consumption } from "./Consumption";
@@ -74,7 +74,7 @@ export function Curves({ meter, readings, span }: Props) {
             ["year", w.year],
           ]}
         />
-        <span class="small faint wide">{w.fromTo(dayAndTime(from), dayAndTime(to), plantZone.value)}</span>
+        <span class="small faint wide">{w.fromTo(when(from), when(to), plantZone.value)}</span>
       </div>
       {isLost && <p class="sub">{w.noCurves}</p>}
       {!steps && failure && <p class="sub">{failure.text}</p>}

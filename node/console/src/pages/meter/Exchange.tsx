@@ -5,14 +5,15 @@ import type { MeterSpec } from "../../api/generated/admin_pb";
 import { energyUnit } from "../../api/plant";
 import { remarkText } from "../../codes/bills";
 import { capital } from "../../codes/problems";
+import { momentText } from "../../format/calendar";
 import { now, plantZone } from "../../format/clock";
-import { dayAndTime } from "../../format/time";
-import { momentOf } from "../../format/zoned";
+import { civilText, momentOf } from "../../format/zoned";
 import { Ask } from "../../parts/Ask";
 import type { Fact } from "../../parts/Facts";
 import { Input, Select, useForm } from "../../parts/Field";
 import { useImportOne } from "../../parts/importOne";
 import { ProfileField } from "../../parts/ProfileField";
+import { ValueInput } from "../../parts/ValueInput";
 import { w } from "./words";
 
 const COLUMNS = ["name", "address", "profile", "identity"];
@@ -28,7 +29,7 @@ interface Props {
 
 export function Exchange({ spec: { name, dialect, ...spec }, facts, onDone, onClose }: Props) {
   const first = { address: spec.address, profile: spec.profile, serial: "", value: "", firstValue: "", unit: energyUnit.value as string };
-  const [form, field] = useForm({ ...first, time: dayAndTime(now()).replace(" ", "T") });
+  const [form, field] = useForm({ ...first, time: civilText(now(), plantZone.value).slice(0, -3).replace(" ", "T") });
   const check = useImportOne();
   // If the second of the two changes fails, another attempt must not record the values again.
   const recorded = useRef<string[]>(undefined);
@@ -36,7 +37,7 @@ export function Exchange({ spec: { name, dialect, ...spec }, facts, onDone, onCl
   const serial = form.serial.trim();
   const record = async (reason: string) => {
     const at = momentOf(form.time, plantZone.value);
-    if (at === undefined) throw new Error(w.noSuchTime(form.time.replace("T", " ")));
+    if (at === undefined) throw new Error(w.noSuchTime(momentText(form.time)));
     const edit = { meter: name, kind: "exchange", at, value: form.value.trim(), firstValue: form.firstValue.trim(), unit: form.unit, serial };
     return (await api.billing.editReadings(edit, because(reason))).warnings.map((warning) => capital(remarkText(warning)));
   };
@@ -58,11 +59,11 @@ export function Exchange({ spec: { name, dialect, ...spec }, facts, onDone, onCl
       </div>
       <p class="small dim ask">{w.valuesText}</p>
       <div class="fields of-three ask">
-        <Input label={w.finalValue} kind="decimal" required={hasValues} {...field("value")} />
-        <Input label={w.firstValue} kind="decimal" required={hasValues} {...field("firstValue")} />
+        <ValueInput label={w.finalValue} kind="decimal" required={hasValues} {...field("value")} />
+        <ValueInput label={w.firstValue} kind="decimal" required={hasValues} {...field("firstValue")} />
         <Select label={w.unit} among={UNITS} {...field("unit")} />
       </div>
-      <Input label={w.timeIn(plantZone.value)} class="ask" kind="datetime-local" required={hasValues} {...field("time")} />
+      <ValueInput label={w.timeIn(plantZone.value)} class="ask" kind="moment" required={hasValues} {...field("time")} />
     </Ask>
   );
 }

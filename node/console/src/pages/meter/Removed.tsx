@@ -9,7 +9,7 @@ import { Consumption } from "./Consumption";
 import { newestReading } from "./calls";
 import { Values } from "../../parts/Values";
 import { w } from "./words";
-import { dayAndTime } from "../../format/time";
+import { when } from "../../format/time";
 
 async function past(meter: string, options: { signal: AbortSignal }) {
   const [months, last] = await Promise.all([api.readings.series({ meter, step: "month", fillGaps: true }, options), newestReading(meter, options)]);
@@ -23,7 +23,7 @@ export function Removed({ name, notFound }: { name: string; notFound: Failure })
   if (months.length === 0 && !last) return <Trouble failure={notFound} again={again} />;
   return (
     <>
-      <Head title={name} answer={[w.removed, last && w.old(dayAndTime(last.readAt))].filter(Boolean).join(" ")} />
+      <Head title={name} answer={[w.removed, last && w.old(when(last.readAt))].filter(Boolean).join(" ")} />
       <Values readings={last ? [last] : []} />
       <HeatSummary meter={name} />
       <Consumption meter={name} steps={months} isOfMonths isOpen />

@@ -127,9 +127,9 @@ function Row({ row }: { row: Unread }) {
         {missedName(reason)}
       </td>
       <td class="num bad b">{number(slots)}</td>
-      <td class="num wide nowrap">{when(first)}</td>
-      <td class="num wide nowrap">{when(last)}</td>
-      <td class="num nowrap">{lastRead ? when(lastRead) : w.never}</td>
+      <td class="num wide moment">{when(first)}</td>
+      <td class="num wide moment">{when(last)}</td>
+      <td class="num moment">{lastRead ? when(lastRead) : w.never}</td>
     </tr>
   );
 }

@@ -79,7 +79,7 @@ function Row({ silent, isOpen }: { silent: SilentMeter; isOpen: boolean }) {
         <td>
           <Drawing height={16}>{(width) => <Paths of={outcomes(width, 16, sinceWhen(since))} />}</Drawing>
         </td>
-        <td class="num nowrap">{since ? when(since) : "–"}</td>
+        <td class="num moment">{since ? when(since) : "–"}</td>
       </tr>
       {hasBytes && isOpen && <HeardRow silent={silent} columns={COLUMNS} />}
     </>

@@ -86,7 +86,7 @@ function NodeRow({ node, machine, newest, onAsk }: RowProps) {
       <td class="wide from-850 nowrap">
         {report?.version ?? "–"} {report && report.version !== newest && <span class="warn">{w.older}</span>}
       </td>
-      <td class="wide nowrap">{report?.certificateEndsAt ? when(report.certificateEndsAt) : "–"}</td>
+      <td class="wide moment">{report?.certificateEndsAt ? when(report.certificateEndsAt) : "–"}</td>
       <td class="num nowrap">
         <NodeActs node={node} machine={machine} onAsk={onAsk} />
       </td>

@@ -109,7 +109,7 @@ function Places({ places: { label, places } }: { places: ListPlacesReply }) {
                 <td class="num wide">{number(place.lines)}</td>
                 <td class="num">{number(place.meters)}</td>
                 <td class={`num ${place.silent ? "bad b" : "faint"}`}>{number(place.silent)}</td>
-                <td class="num wide nowrap">{place.silentSince > 0 && when(place.silentSince)}</td>
+                <td class="num wide moment">{place.silentSince > 0 && when(place.silentSince)}</td>
               </tr>
             );
           })}

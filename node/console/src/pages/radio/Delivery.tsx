@@ -91,7 +91,7 @@ function Table({ tokens, onRevoke }: { tokens: readonly DeliveryToken[]; onRevok
                 <div class="tiny faint">{token.id}</div>
               </td>
               <td class="radio-name">{token.line}</td>
-              <td class="wide nowrap">{when(token.createdAt)}</td>
+              <td class="wide moment">{when(token.createdAt)}</td>
               <td class="num">
                 <Act call={Radio.method.revokeDeliveryToken} look="bare" onClick={() => onRevoke(token)}>
                   {w.revoke}

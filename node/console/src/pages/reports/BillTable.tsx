@@ -4,7 +4,7 @@ import { at } from "../../browser/places";
 import { unitName } from "../../codes/bills";
 import { plantZone } from "../../format/clock";
 import { dayOf } from "../../format/days";
-import { aligned, number } from "../../format/number";
+import { number, total } from "../../format/number";
 import { BillRows } from "../../parts/BillRows";
 import type { BillRequest } from "./useBill";
 import { w } from "./words";
@@ -36,7 +36,6 @@ export function BillTable({ rows, request }: { rows: readonly BillRow[]; request
 
 export function SumTable({ groups, unit }: { groups: readonly BillGroup[]; unit: string }) {
   const [shown, more] = useFirst(groups);
-  const amount = aligned(shown.map((group) => group.usedInUnit));
   return (
     <div class="scroll">
       <table class="tbl">
@@ -58,7 +57,7 @@ export function SumTable({ groups, unit }: { groups: readonly BillGroup[]; unit:
               <td class="num wide">{number(rows)}</td>
               <td class={`num wide ${toCheck ? "" : "faint"}`}>{number(toCheck)}</td>
               <td class={`num ${held ? "warn b" : "faint"}`}>{number(held)}</td>
-              <td class="num b">{amount(usedInUnit)}</td>
+              <td class="num b">{total(usedInUnit, unit)}</td>
             </tr>
           ))}
         </tbody>

@@ -4,7 +4,7 @@ import type { BillGroup, BillRow } from "../../api/generated/admin_pb";
 import { asked } from "../../browser/address";
 import { unitName } from "../../codes/bills";
 import { now, plantZone } from "../../format/clock";
-import { decimal } from "../../format/number";
+import { total } from "../../format/number";
 import { Choice } from "../../parts/Choice";
 import { saveCsv } from "../../parts/csvFile";
 import { rowsFile, sorted, sumsFile } from "./bill";
@@ -65,7 +65,7 @@ function Whole({ rows: unsorted, groups, sum, request }: WholeProps) {
     <section class="below live">
       <div class="between">
         <div role="status">
-          <p class="lead">{w.sum(`${decimal(sum.usedInUnit)} ${unitName(sum.unit)}`)}</p>
+          <p class="lead">{w.sum(`${total(sum.usedInUnit, sum.unit)} ${unitName(sum.unit)}`)}</p>
           <p class="sub">{parts.filter(Boolean).join(w.comma)}</p>
         </div>
         <div class="row wrap">

@@ -7,6 +7,7 @@ import { type Days, lastMonth, moments, thisMonth } from "../../format/days";
 import { Choice } from "../../parts/Choice";
 import { Field } from "../../parts/Field";
 import { Head } from "../../parts/Head";
+import { ValueInput } from "../../parts/ValueInput";
 import { BillView } from "./BillView";
 import { ReadingsFile } from "./ReadingsFile";
 import { w } from "./words";
@@ -92,9 +93,7 @@ interface FieldsProps {
 
 function Fields({ form, set, isBill }: FieldsProps) {
   const day = (label: string, name: "first" | "last") => (
-    <Field label={label}>
-      <input class="in" type="date" required value={form[name]} onInput={(event) => set({ [name]: event.currentTarget.value })} />
-    </Field>
+    <ValueInput label={label} kind="day" required value={form[name]} onValue={(day) => set({ [name]: day })} />
   );
   return (
     <>

@@ -3,6 +3,7 @@ import { api, because } from "../../api/client";
 import type { Calendar } from "../../api/generated/admin_pb";
 import { plantZone } from "../../format/clock";
 import { Ask } from "../../parts/Ask";
+import { ValueInput } from "../../parts/ValueInput";
 import { Effect } from "./Effect";
 import { type Days, calendarOf, filled } from "./season";
 import { w } from "./words";
@@ -22,18 +23,8 @@ export function EditCalendar({ calendar: known, onClose, onSaved }: Props) {
     plantZone.value = calendar.zone;
     onSaved();
   };
-  const yearly = (label: string, value: string, onInput: (value: string) => void) => (
-    <label class="field">
-      <span>{label}</span>
-      <input class="in" value={value} onInput={(event) => onInput(event.currentTarget.value)} />
-    </label>
-  );
-  const day = (label: string, value: string, onInput: (value: string) => void) => (
-    <label class="field">
-      <span>{label}</span>
-      <input class="in" type="date" required value={value} onInput={(event) => onInput(event.currentTarget.value)} />
-    </label>
-  );
+  const yearly = (label: string, value: string, onValue: (value: string) => void) => <ValueInput label={label} kind="yearly" value={value} onValue={onValue} />;
+  const day = (label: string, value: string, onValue: (value: string) => void) => <ValueInput label={label} kind="day" required value={value} onValue={onValue} />;
   const setOther = (index: number, days: Days) => change({ ...form, others: form.others.with(index, days) });
   return (
     <Ask title={w.calendarTitle} sub={w.calendarText} leave={w.leave} act={w.save} onAct={save} onClose={onClose}>

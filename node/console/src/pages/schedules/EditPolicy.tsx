@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import type { SchedulePolicy } from "../../api/generated/admin_pb";
 import { Ask } from "../../parts/Ask";
+import { ValueInput } from "../../parts/ValueInput";
 import { Effect } from "./Effect";
 import { HowToWrite } from "./HowToWrite";
 import { w } from "./words";
@@ -56,17 +57,15 @@ export function EditPolicy({ policy: known, all, onClose, onSaved }: Props) {
     >
       <div class="fields">
         {field(w.name, "name", isTaken ? w.taken : undefined)}
-        <label class="field ask">
-          <span>{w.rank}</span>
-          <input
-            class="in num"
-            type="number"
-            min="0"
-            value={policy.rank}
-            onInput={(event) => change({ ...policy, rank: event.currentTarget.valueAsNumber || 0 })}
-          />
-          <small class="tiny faint">{w.rankHint}</small>
-        </label>
+        <ValueInput
+          label={w.rank}
+          hint={w.rankHint}
+          class="ask"
+          kind="whole"
+          min="0"
+          value={String(policy.rank)}
+          onValue={(rank) => change({ ...policy, rank: Number(rank) })}
+        />
       </div>
       {field(w.selector, "selector", w.selectorHint)}
       {field(w.schedule, "schedule")}

@@ -5,6 +5,7 @@ import { api, because } from "../../api/client";
 import { type Calendar, Plant, type SchedulePolicy } from "../../api/generated/admin_pb";
 import { lackedRole } from "../../api/rights";
 import { asked, changed, go } from "../../browser/address";
+import { dayText, yearlyText } from "../../format/calendar";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Ask } from "../../parts/Ask";
@@ -83,15 +84,15 @@ function CalendarPanel({ calendar }: { calendar: Calendar }) {
       <Facts
         of={[
           [w.zone, calendar.zone || "UTC"],
-          [w.season, days(calendar.season) || w.allYear],
-          ...calendar.seasons.map((season) => [w.seasonOf(season.year), days(season.days)] as const),
+          [w.season, days(calendar.season, yearlyText) || w.allYear],
+          ...calendar.seasons.map((season) => [w.seasonOf(season.year), days(season.days, dayText)] as const),
         ]}
       />
     </div>
   );
 }
 
-const days = (text: string): string => text.replace("..", " – ");
+const days = (text: string, written: (day: string) => string): string => text.split("..").map(written).join(" – ");
 
 function Remove({ name, onClose, onDone }: { name: string; onClose: () => void; onDone: () => void }) {
   return (

@@ -1,11 +1,6 @@
 import { type Theme, paint, theme } from "../../browser/theme";
-import { type Language, language, speak } from "../../language/words";
+import { language, LANGUAGES, speak } from "../../language/words";
 import { w } from "./words";
-
-const LANGUAGES: readonly (readonly [Language, string])[] = [
-  ["en", "English"],
-  ["zh", "中文"],
-];
 
 export function Look() {
   const themes: readonly (readonly [Theme, string])[] = [

@@ -26,7 +26,7 @@ export function NodeList() {
                     <td class="med nowrap">{name}</td>
                     <td class="mono">{address}</td>
                     <td class="wide">{report?.version || "–"}</td>
-                    <td class="nowrap">{report?.certificateEndsAt ? when(report.certificateEndsAt) : "–"}</td>
+                    <td class="moment">{report?.certificateEndsAt ? when(report.certificateEndsAt) : "–"}</td>
                   </tr>
                 ))}
               </tbody>

@@ -6,6 +6,7 @@ import { go } from "../../browser/address";
 import { at } from "../../browser/places";
 import { type Bound, Input, Select } from "../../parts/Field";
 import { useImportOne } from "../../parts/importOne";
+import { ValueInput } from "../../parts/ValueInput";
 import { type Change, type Draft, keepDraft, NEW_DRAFT } from "./draft";
 import { COLUMNS, fieldsOf, type LineFields, SCHEMES, type Scheme, specOf } from "./lineFields";
 import { StepForm } from "./StepForm";
@@ -71,7 +72,7 @@ export function LineForm({ spec, draft, change, onSaved }: Props) {
         <Select label={w.baud} among={BAUDS} {...field("baud")} />
         <Select label={w.parity} among={PARITIES.map((parity) => [parity, w[`${parity}Parity`]])} {...field("parity")} />
         <Select label={w.stopBits} among={STOP_BITS} {...field("stopBits")} />
-        <Input label={w.extra} kind="number" min="0" required {...field("extraAnswerMs")} />
+        <ValueInput label={w.extra} kind="whole" min="0" required {...field("extraAnswerMs")} />
         <Select label={w.protocol} among={methods} {...field("methods")} />
       </div>
       <p class="small dim setup-hint">{isOfPort ? w.setByHearth : w.setOnGateway}</p>

@@ -5,7 +5,7 @@ import { at } from "../../browser/places";
 import { causeStep, causeTitle } from "../../codes/causes";
 import { capital } from "../../codes/problems";
 import { number } from "../../format/number";
-import { when } from "../../format/time";
+import { at as clockAt, when } from "../../format/time";
 import { Drawing } from "../../parts/Drawing";
 import type { Hours } from "./history";
 import { w } from "./words";
@@ -72,7 +72,7 @@ function Since({ cause, past, most, width }: { cause: Silence; past: Hours; most
       />
       {left > 60 && (
         <text x={left - 8} y="12" text-anchor="end">
-          {when(cause.since).slice(-5)}
+          {clockAt(cause.since)}
         </text>
       )}
     </>

@@ -6,7 +6,7 @@ import { Placed } from "../Placed";
 import type { Step } from "../placeNames";
 
 const w = words({
-  whole: ["Whole plant", "整个热网"],
+  whole: ["Whole plant", "整个热网", "Ganze Anlage"],
 });
 
 export const wholePlant = (): string => w.whole;

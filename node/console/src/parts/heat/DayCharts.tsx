@@ -1,8 +1,8 @@
 // Charts under each other on one axis of days, with one tip through all.
 import "./heat.css";
 import { useState } from "preact/hooks";
+import { dayText } from "../../format/calendar";
 import { number } from "../../format/number";
-import { dayText } from "../../format/time";
 import { Drawing } from "../Drawing";
 import { decimalsOf } from "../measured";
 import { gridLines } from "../scale";
@@ -35,8 +35,8 @@ interface Props {
 /** Room for the labels of the scale, above the grid, for a day's name and for that of marked days. */
 export const LEFT = 60;
 export const TOP = 10;
-const DAY_NAME = 76;
-const MARK_NAME = 100;
+const DAY_NAME = 96;
+const MARK_NAME = 120;
 const LINE_GAP = 36;
 
 const isKnown = (value?: number): value is number => value !== undefined;
@@ -128,7 +128,7 @@ function Drawn({ plot, width, days, marked, pointed }: Omit<Props, "plots"> & { 
 /** Counted back from the last day, so that the newest one is near a name. */
 function DayNames({ days, width }: { days: readonly string[]; width: number }) {
   const step = (width - LEFT) / days.length;
-  const each = Math.ceil((days.some((day) => dayText(day).length > 10) ? 1.6 * DAY_NAME : DAY_NAME) / step);
+  const each = Math.ceil(DAY_NAME / step);
   const last = days.length - 1 - Math.floor(DAY_NAME / 2 / step);
   return (
     <>

@@ -3,8 +3,8 @@ import "./heat.css";
 import type { Finding } from "../../api/generated/heat_pb";
 import { at } from "../../browser/places";
 import { findingText, kindName } from "../../codes/findings";
-import { decimal } from "../../format/number";
-import { dayText } from "../../format/time";
+import { dayText } from "../../format/calendar";
+import { price } from "../../format/number";
 import { Say } from "../Mark";
 import { placeText } from "../placeNames";
 import { amount } from "./figures";
@@ -61,7 +61,7 @@ function Row({ finding, most }: { finding: Finding; most: number }) {
         <FindingState finding={finding} />
       </td>
       <td class="num nowrap cost">
-        {costAmount && cost > 0 && <span class="dim">{`${decimal(costAmount)} ${currency} · `}</span>}
+        {costAmount && cost > 0 && <span class="dim">{`${price(costAmount)} ${currency} · `}</span>}
         <b class="b">{cost > 0 ? amount(cost, unit) : "–"}</b>
         <i class="share wide" style={{ "--v": `${most > 0 ? (100 * cost) / most : 0}%` }} />
       </td>

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { api } from "../../api/client";
 import { at, type Subject } from "../../browser/places";
-import { daysText } from "../../format/time";
+import { period } from "../../format/days";
 import { FigureRow } from "./FigureRow";
 import { FindingTable } from "./FindingTable";
 import { useAnalysed } from "./useAnalysed";
@@ -15,7 +15,7 @@ export function HeatSummary({ place, meter }: Subject) {
   const heat = useAnalysed((options) => api.heat.getHeat({ selector: place, meter, limit: 1 }, options), [place, meter]).value;
   if (!heat?.total?.figures?.days) return null;
   return (
-    <Section title={w.heat(daysText(heat))} href={at.heat({ place, meter })} more={w.more}>
+    <Section title={w.heat(period(heat))} href={at.heat({ place, meter })} more={w.more}>
       <FigureRow heat={heat} />
     </Section>
   );

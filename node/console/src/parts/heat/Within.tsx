@@ -6,7 +6,7 @@ import { words } from "../../language/words";
 import { placeName } from "../placeNames";
 
 const w = words({
-  goTo: ["Go to…", "转到…"],
+  goTo: ["Go to…", "转到…", "Gehe zu…"],
 });
 
 export function Within({ place }: { place: string }) {

@@ -1,12 +1,12 @@
 // The figures of heat: their names, units and decimals, and the share of each that is estimated. The cluster calculates them.
 import type { HeatFigures } from "../../api/generated/heat_pb";
 import { number } from "../../format/number";
-import { type Both, said } from "../../language/words";
+import { type Translated, said } from "../../language/words";
 
 export interface Figure {
   /** Its name in the address. */
   key: string;
-  name: Both<string>;
+  name: Translated<string>;
   /** Empty: the unit of energy. */
   unit: string;
   value: (figures: HeatFigures) => number | undefined;
@@ -19,18 +19,18 @@ export interface Figure {
 const ofEnergy = (figures: HeatFigures) => figures.estimatedShare;
 const ofVolume = (figures: HeatFigures) => figures.estimatedVolumeShare;
 
-export const ENERGY: Figure = { key: "energy", name: ["Energy", "热量"], unit: "", value: (figures) => figures.energy, estimated: ofEnergy };
+export const ENERGY: Figure = { key: "energy", name: ["Energy", "热量", "Energie"], unit: "", value: (figures) => figures.energy, estimated: ofEnergy };
 
 export const FIGURES: readonly Figure[] = [
   ENERGY,
-  { key: "power", name: ["Mean power", "平均功率"], unit: "kW", value: (figures) => figures.powerKw, estimated: ofEnergy },
-  { key: "area", name: ["Per floor area", "单位面积耗热"], unit: "kWh/m²", value: (figures) => figures.kwhPerM2, estimated: ofEnergy },
-  { key: "volume", name: ["Volume", "水量"], unit: "m³", value: (figures) => figures.volumeM3, estimated: ofVolume },
-  { key: "supply", name: ["Supply", "供水温度"], unit: "°C", value: (figures) => figures.supplyCelsius },
-  { key: "return", name: ["Return", "回水温度"], unit: "°C", value: (figures) => figures.returnCelsius },
+  { key: "power", name: ["Mean power", "平均功率", "Mittlere Leistung"], unit: "kW", value: (figures) => figures.powerKw, estimated: ofEnergy },
+  { key: "area", name: ["Per floor area", "单位面积耗热", "Je Wohnfläche"], unit: "kWh/m²", value: (figures) => figures.kwhPerM2, estimated: ofEnergy },
+  { key: "volume", name: ["Volume", "水量", "Volumen"], unit: "m³", value: (figures) => figures.volumeM3, estimated: ofVolume },
+  { key: "supply", name: ["Supply", "供水温度", "Vorlauf"], unit: "°C", value: (figures) => figures.supplyCelsius },
+  { key: "return", name: ["Return", "回水温度", "Rücklauf"], unit: "°C", value: (figures) => figures.returnCelsius },
   {
     key: "cooling",
-    name: ["Cooling ΔT", "供回水温差"],
+    name: ["Cooling ΔT", "供回水温差", "Spreizung"],
     unit: "K",
     value: (figures) => figures.coolingKelvin,
     estimated: (figures) => Math.max(ofEnergy(figures), ofVolume(figures)),

@@ -1,6 +1,8 @@
 // How a sender is heard.
 import type { GatewaySignal, HeardSender } from "../../api/generated/radio_pb";
+import { number } from "../../format/number";
 import { Say } from "../Mark";
+import { decimalsOf } from "../measured";
 import { outcomeOf } from "./outcomes";
 import "./radio.css";
 import { w } from "./words";
@@ -23,10 +25,10 @@ export function Strength({ of: { rssiDbm, snrDb } }: { of: GatewaySignal }) {
       {rssiDbm !== undefined && (
         <span class="load">
           <i style={{ "--v": `${percent}%` }} />
-          <b>{rssiDbm} dBm</b>
+          <b>{number(rssiDbm)} dBm</b>
         </span>
       )}
-      {snrDb !== undefined && <span class="tiny faint nowrap">{w.snr(snrDb)}</span>}
+      {snrDb !== undefined && <span class="tiny faint nowrap">{w.snr(number(snrDb, decimalsOf([snrDb], 2)))}</span>}
     </span>
   );
 }

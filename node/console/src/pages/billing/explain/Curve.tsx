@@ -2,8 +2,9 @@
 import type { BillReading, MeterExplanation } from "../../../api/generated/billing_pb";
 import { unitName } from "../../../codes/bills";
 import { plantZone } from "../../../format/clock";
-import { dayBefore, dayOf, moments } from "../../../format/days";
+import { dayBefore, moments } from "../../../format/days";
 import { decimal } from "../../../format/number";
+import { dayAt } from "../../../format/time";
 import { Drawing } from "../../../parts/Drawing";
 import { type Band, bands, heightOf } from "./axis";
 import { kindOf, readingKey } from "./readings";
@@ -117,10 +118,10 @@ function Plot({ meter, picked, onPick, scale, width }: Props & { scale: readonly
         <path key={band.least} class="curve-break" d={`M${left} ${yOf((band.bottom + scale[index]!.top) / 2)}H${right}`} />
       ))}
       <text x={Math.max(0, Math.min(begins, (begins + ends) / 2 - dayWidth, width - 2 * dayWidth))} y={HEIGHT - 4}>
-        {dayOf(billed?.from ?? from, zone)}
+        {dayAt(billed?.from ?? from)}
       </text>
       <text x={Math.min(width, Math.max(ends, (begins + ends) / 2 + dayWidth + 8))} y={HEIGHT - 4} text-anchor="end">
-        {dayOf((billed?.to ?? to) - 1, zone)}
+        {dayAt((billed?.to ?? to) - 1)}
       </text>
       <path class="curve-line" d={line(false).join("")} />
       <path class="curve-line across" d={line(true).join("")} />

@@ -6,7 +6,7 @@ import { api } from "../../../api/client";
 import { Billing, type Edit } from "../../../api/generated/billing_pb";
 import { asked, changed } from "../../../browser/address";
 import { capital } from "../../../codes/problems";
-import { dayAndTime } from "../../../format/time";
+import { when } from "../../../format/time";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
@@ -73,11 +73,11 @@ export function EditTable({ edits, onWithdraw }: { edits: readonly Edit[]; onWit
               <td class="own billing-edit">
                 <span class={edit.withdrawnAt ? "was" : ""}>{capital(editText(edit))}</span>
                 <span class="under">{edit.reason}</span>
-                {edit.withdrawnAt > 0 && <span class="under">{w.withdrawnBy(edit.withdrawnBy, dayAndTime(edit.withdrawnAt), edit.withdrawnReason)}</span>}
+                {edit.withdrawnAt > 0 && <span class="under">{w.withdrawnBy(edit.withdrawnBy, when(edit.withdrawnAt), edit.withdrawnReason)}</span>}
               </td>
               <td class="grows">
                 {edit.author}
-                <span class="under">{dayAndTime(edit.enteredAt)}</span>
+                <span class="under">{when(edit.enteredAt)}</span>
               </td>
               <td class="num">
                 {edit.withdrawnAt === 0 && (

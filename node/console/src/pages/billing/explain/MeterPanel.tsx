@@ -7,7 +7,7 @@ import { counterName, reasons, remarkText, unitName } from "../../../codes/bills
 import { capital } from "../../../codes/problems";
 import { period } from "../../../format/days";
 import { decimal } from "../../../format/number";
-import { dayAndTime } from "../../../format/time";
+import { when } from "../../../format/time";
 import { Act } from "../../../parts/Act";
 import { Status } from "../../../parts/BillRows";
 import { w as billing } from "../words";
@@ -79,7 +79,7 @@ function Row({ row, changed, previousUsedInUnit, changes }: RunRow & { row: Bill
         </ul>
         <p class="tiny dim ends">{[row.path, row.account, period(row)].filter(Boolean).join(" · ")}</p>
         {(row.beginInUnit || row.endInUnit) && (
-          <p class="tiny dim">{w.ends(w.end(decimal(row.beginInUnit), dayAndTime(row.beginAt)), w.end(decimal(row.endInUnit), dayAndTime(row.endAt)))}</p>
+          <p class="tiny dim">{w.ends(w.end(decimal(row.beginInUnit), when(row.beginAt)), w.end(decimal(row.endInUnit), when(row.endAt)))}</p>
         )}
         {row.ratedUnits && <p class="tiny dim">{w.rated(decimal(row.ratingFactor), `${decimal(row.ratedUnits)} ${unit}`)}</p>}
         {changed && <p class="tiny b">{w.was(`${decimal(previousUsedInUnit)} ${unit}`)}</p>}

@@ -5,8 +5,8 @@ import { api } from "../../../api/client";
 import { Billing, type BillReading, type MeterExplanation } from "../../../api/generated/billing_pb";
 import { unitName } from "../../../codes/bills";
 import { doubtName } from "../../../codes/doubts";
-import { aligned } from "../../../format/number";
-import { dayAndTime } from "../../../format/time";
+import { decimal } from "../../../format/number";
+import { when } from "../../../format/time";
 import { Act } from "../../../parts/Act";
 import { Telegram } from "../../../parts/Telegram";
 import { w as billing } from "../words";
@@ -32,7 +32,6 @@ export function ReadingTable({ meter, picked, onEdit }: Props) {
   }, [picked]);
   const readings = listed(meter, (reading) => isAll || readingKey(reading) === picked);
   if (readings.length + meter.curve.length === 0) return null;
-  const value = aligned(readings.map((reading) => reading.valueInUnit));
   return (
     <>
       <div class="row h3">
@@ -59,9 +58,9 @@ export function ReadingTable({ meter, picked, onEdit }: Props) {
           <tbody>
             {readings.map((reading) => (
               <tr key={readingKey(reading)} aria-selected={readingKey(reading) === picked || undefined}>
-                <td>{dayAndTime(reading.at)}</td>
+                <td>{when(reading.at)}</td>
                 <td class="num">
-                  {value(reading.valueInUnit)}
+                  {decimal(reading.valueInUnit)}
                   <span class="u on-phone">{unitName(meter.unit)}</span>
                 </td>
                 <td class="own">
@@ -109,7 +108,7 @@ function Raw({ meter, reading }: { meter: string; reading: BillReading }) {
   return (
     <>
       <h3 class="h3" ref={title}>
-        {w.telegramOf(dayAndTime(reading.at))}
+        {w.telegramOf(when(reading.at))}
       </h3>
       <Telegram data={reading.raw} dialect={spec?.dialect} profile={spec?.profile} />
     </>

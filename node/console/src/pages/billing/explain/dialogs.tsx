@@ -3,13 +3,15 @@ import type { BillRow } from "../../../api/generated/admin_pb";
 import type { BillReading, MeterExplanation } from "../../../api/generated/billing_pb";
 import { reasonsText, unitName } from "../../../codes/bills";
 import { capital } from "../../../codes/problems";
+import { momentText } from "../../../format/calendar";
 import { plantZone } from "../../../format/clock";
 import { period } from "../../../format/days";
 import { decimal } from "../../../format/number";
-import { dayAndTime } from "../../../format/time";
+import { when } from "../../../format/time";
 import { momentOf } from "../../../format/zoned";
 import { Ask } from "../../../parts/Ask";
 import { Input, Select, useForm } from "../../../parts/Field";
+import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import type { Changes, Settlement } from "./changes";
 import { w } from "./words";
@@ -42,7 +44,7 @@ export function SettleRow({ row, action, changes, onClose }: Common & { row: Bil
     >
       {action === "amount" && (
         <div class="fields ask">
-          <Input label={w.used} kind="decimal" required {...field("amount")} />
+          <ValueInput label={w.used} kind="decimal" required {...field("amount")} />
           <Select label={w.unit} among={unitsOf(row.counter)} {...field("unit")} />
         </div>
       )}
@@ -61,11 +63,11 @@ export function EditReadings({ meter, editing: { kind, reading }, changes, onClo
   const zone = plantZone.value;
   const save = async (reason: string) => {
     const at = reading?.at ?? momentOf(form.time, zone);
-    if (at === undefined) throw new Error(w.noSuchTime(form.time.replace("T", " "), zone));
+    if (at === undefined) throw new Error(w.noSuchTime(momentText(form.time), zone));
     const { value, firstValue, unit, serial, until } = form;
     await changes.edit(meter, { kind, at, until: Number(until), value: value.trim(), firstValue: firstValue.trim(), unit, serial }, reason);
   };
-  const text = ({ at, valueInUnit }: BillReading) => `${dayAndTime(at)} · ${decimal(valueInUnit)} ${unitName(meter.unit)}`;
+  const text = ({ at, valueInUnit }: BillReading) => `${when(at)} · ${decimal(valueInUnit)} ${unitName(meter.unit)}`;
   const later = meter.curve.filter(({ at }) => reading && at > reading.at).map((next): [string, string] => [String(next.at), text(next)]);
   return (
     <Ask
@@ -78,13 +80,13 @@ export function EditReadings({ meter, editing: { kind, reading }, changes, onClo
       onAct={save}
       onClose={onClose}
     >
-      {!reading && <Input label={w.timeIn(zone)} class="ask" kind="datetime-local" required {...field("time")} />}
+      {!reading && <ValueInput label={w.timeIn(zone)} class="ask" kind="moment" required {...field("time")} />}
       {kind === "void" ? (
         <Select label={w.until} class="ask" among={[["", w.onlyThis], ...later]} {...field("until")} />
       ) : (
         <div class="fields ask">
-          <Input label={{ reading: w.value, correction: w.rightValue, exchange: w.finalValue }[kind]} kind="decimal" required {...field("value")} />
-          {kind === "exchange" && <Input label={w.firstValue} kind="decimal" required {...field("firstValue")} />}
+          <ValueInput label={{ reading: w.value, correction: w.rightValue, exchange: w.finalValue }[kind]} kind="decimal" required {...field("value")} />
+          {kind === "exchange" && <ValueInput label={w.firstValue} kind="decimal" required {...field("firstValue")} />}
           <Select label={w.unit} among={unitsOf(meter.counter)} {...field("unit")} />
           {kind === "exchange" && <Input label={w.serial} {...field("serial")} />}
         </div>

@@ -4,7 +4,8 @@ import { current, useAnswer } from "../../../api/answer";
 import { api, because } from "../../../api/client";
 import { type Account, Delivery } from "../../../api/generated/delivery_pb";
 import { noted } from "../../../api/session";
-import { dayAndTime } from "../../../format/time";
+import { when } from "../../../format/time";
+import { LANGUAGES } from "../../../language/words";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
@@ -17,7 +18,7 @@ import { w as setup } from "../setup/words";
 import { w as billing } from "../words";
 import { ACCOUNTS } from "./example";
 import { Buttons, List } from "./List";
-import { LANGUAGES, w } from "./words";
+import { w } from "./words";
 
 const { setAccount, eraseAccount, createLink, revokeLinks } = Delivery.method;
 
@@ -105,7 +106,7 @@ function Erase({ known: { account, name }, onClose }: Props) {
 function Links({ known: { account }, onClose }: Props) {
   const [shown, show] = useState<{ text: string; url?: string; isWrong?: boolean }>({ text: "" });
   const failed = (error: unknown) => show({ text: noted(error).text, isWrong: true });
-  const create = () => api.delivery.createLink({ account }).then(({ url, expiresAt }) => show({ url, text: w.validUntil(dayAndTime(expiresAt)) }), failed);
+  const create = () => api.delivery.createLink({ account }).then(({ url, expiresAt }) => show({ url, text: w.validUntil(when(expiresAt)) }), failed);
   const revoke = () => api.delivery.revokeLinks({ account }).then(() => show({ text: w.revoked }), failed);
   return (
     <Dialog label={w.linksTitle(account)} onClose={onClose}>

@@ -2,13 +2,15 @@ import { useState } from "preact/hooks";
 import { current, useAnswer } from "../../../api/answer";
 import { api, because } from "../../../api/client";
 import { type Advance, Billing } from "../../../api/generated/billing_pb";
-import { decimal } from "../../../format/number";
+import { dayText } from "../../../format/calendar";
+import { price } from "../../../format/number";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
 import { Input, useForm } from "../../../parts/Field";
 import { Head } from "../../../parts/Head";
 import { levelName } from "../../../parts/placeNames";
+import { ValueInput } from "../../../parts/ValueInput";
 import { Find, Pager, wanted } from "../Paged";
 import { w as setup } from "../setup/words";
 import { w as billing } from "../words";
@@ -33,9 +35,9 @@ export function Advances() {
         <span class="med">{known.account}</span>
         <span class="under">{known.path}</span>
       </td>
-      <td class="nowrap">{known.day}</td>
+      <td class="nowrap">{dayText(known.day)}</td>
       <td class="nowrap">
-        {decimal(known.amount)} {known.currency}
+        {price(known.amount)} {known.currency}
       </td>
       <Buttons>
         <Act call={setAdvance} look="bare" onClick={() => setOpen({ known })}>
@@ -79,8 +81,8 @@ function SetAdvance({ known, onClose }: { known?: Advance; onClose: () => void }
     <Ask title={w.advanceTitle} sub={w.advanceText} leave={billing.cancel} act={setup.save} onAct={save} onClose={onClose}>
       <div class="fields ask">
         <Input label={billing.account} required disabled={Boolean(known)} {...field("account")} />
-        <Input label={w.day} kind="date" required disabled={Boolean(known)} {...field("day")} />
-        <Input label={billing.amount} kind="decimal" required {...field("amount")} />
+        <ValueInput label={w.day} kind="day" required disabled={Boolean(known)} {...field("day")} />
+        <ValueInput label={billing.amount} kind="decimal" required {...field("amount")} />
         <Input label={setup.currency} required placeholder="EUR, CNY" {...field("currency")} />
       </div>
       {!known && (

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { useAnswer } from "../../../api/answer";
 import { api, because } from "../../../api/client";
 import { Delivery, type Issuer } from "../../../api/generated/delivery_pb";
+import { LANGUAGES } from "../../../language/words";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
@@ -11,7 +12,7 @@ import { w as setup } from "../setup/words";
 import { w as billing } from "../words";
 import { ISSUERS } from "./example";
 import { Buttons, List } from "./List";
-import { LANGUAGES, w } from "./words";
+import { w } from "./words";
 
 const { setIssuer, removeIssuer } = Delivery.method;
 

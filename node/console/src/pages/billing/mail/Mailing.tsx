@@ -5,8 +5,9 @@ import { api, because } from "../../../api/client";
 import { Delivery, type MailMessage } from "../../../api/generated/delivery_pb";
 import { asked, changed } from "../../../browser/address";
 import { at } from "../../../browser/places";
+import { monthText } from "../../../format/calendar";
 import { number } from "../../../format/number";
-import { dayAndTime } from "../../../format/time";
+import { when } from "../../../format/time";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
@@ -23,7 +24,7 @@ import { STATES, stateName, w } from "./words";
 export const EVERY_MS = 3_000;
 const { sendMailing, printMailing, previewMessage } = Delivery.method;
 
-export const mailingName = (mailing: string): string => (mailing.includes("-") ? w.ofMonth(mailing) : w.ofRun(mailing));
+export const mailingName = (mailing: string): string => (mailing.includes("-") ? w.ofMonth(monthText(mailing)) : w.ofRun(mailing));
 
 /** Which messages are to be sent, and how many those are. */
 interface Sending {
@@ -113,7 +114,7 @@ function Messages({ messages, onPreview }: { messages: readonly MailMessage[]; o
       </td>
       <td class="own billing-answer">
         <span class={["refused", "unknown"].includes(message.state) ? "bad" : undefined}>{stateName(message.state)}</span>
-        <span class="under">{[message.at > 0 && dayAndTime(message.at), message.answer].filter(Boolean).join(" · ")}</span>
+        <span class="under">{[message.at > 0 && when(message.at), message.answer].filter(Boolean).join(" · ")}</span>
       </td>
       <Buttons>
         {message.state !== "no-figures" && (

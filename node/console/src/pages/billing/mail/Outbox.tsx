@@ -5,13 +5,15 @@ import { api, because } from "../../../api/client";
 import { Delivery, type MailingSummary, type Outbox as Known } from "../../../api/generated/delivery_pb";
 import { asked, go } from "../../../browser/address";
 import { at } from "../../../browser/places";
+import { monthText } from "../../../format/calendar";
 import { period } from "../../../format/days";
 import { number } from "../../../format/number";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
-import { Input, useForm } from "../../../parts/Field";
+import { useForm } from "../../../parts/Field";
 import { Head } from "../../../parts/Head";
+import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import { OUTBOX } from "./example";
 import { EVERY_MS, Mailing, mailingName } from "./Mailing";
@@ -27,7 +29,7 @@ export function Outbox() {
     setOpen(undefined);
     answer.again();
   };
-  const state = outbox && (outbox.isOn ? (outbox.informationFrom ? w.informs(outbox.informationFrom) : w.isOn) : w.isOff);
+  const state = outbox && (outbox.isOn ? (outbox.informationFrom ? w.informs(monthText(outbox.informationFrom)) : w.isOn) : w.isOff);
   if (mailing) return <Mailing key={mailing} mailing={mailing} state={state} />;
   return (
     <>
@@ -90,10 +92,10 @@ function Mailings({ mailings }: { mailings: readonly MailingSummary[] }) {
 function Switch({ outbox, isOn, onClose }: { outbox: Known; isOn: boolean; onClose: () => void }) {
   const [form, field] = useForm({ informationFrom: outbox.informationFrom });
   const [title, sub, act] = isOn ? [w.onTitle, w.onText, w.onAct] : [w.offTitle, w.offText, w.offAct];
-  const turn = (reason: string) => api.delivery.switchMail({ isOn, informationFrom: form.informationFrom.trim() }, because(reason));
+  const turn = (reason: string) => api.delivery.switchMail({ isOn, informationFrom: form.informationFrom }, because(reason));
   return (
     <Ask title={title} sub={sub} facts={[[w.server, outbox.server || "–"]]} leave={billing.cancel} act={act} onAct={turn} onClose={onClose}>
-      {isOn && <Input label={w.firstMonth} hint={w.firstMonthHint} class="ask" placeholder="2026-11" {...field("informationFrom")} />}
+      {isOn && <ValueInput label={w.firstMonth} hint={w.firstMonthHint} class="ask" kind="month" {...field("informationFrom")} />}
     </Ask>
   );
 }
@@ -102,13 +104,14 @@ function Calculate({ onClose }: { onClose: () => void }) {
   const [form, field] = useForm({ month: "" });
   const [progress, setProgress] = useState("");
   const calculate = async (reason: string) => {
-    const mailing = form.month.trim();
-    for await (const { phase, done, total } of api.delivery.calculateMonth({ mailing }, because(reason))) setProgress(w.calculating(phase, done, total));
+    const mailing = form.month;
+    for await (const { phase, done, total } of api.delivery.calculateMonth({ mailing }, because(reason)))
+      setProgress(w.calculating(monthText(phase), done, total));
     go(at.mailing(mailing));
   };
   return (
     <Ask title={w.calculateTitle} sub={w.calculateText} leave={billing.cancel} act={w.calculateAct} onAct={calculate} onClose={onClose}>
-      <Input label={w.month} class="ask" required placeholder="2026-11" {...field("month")} />
+      <ValueInput label={w.month} class="ask" required kind="month" {...field("month")} />
       <p class="small dim" role="status">
         {progress}
       </p>

@@ -4,7 +4,7 @@ import { api, because } from "../../../api/client";
 import { Billing, type Cost } from "../../../api/generated/billing_pb";
 import { partName } from "../../../codes/bills";
 import { period } from "../../../format/days";
-import { decimal } from "../../../format/number";
+import { price } from "../../../format/number";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
@@ -78,7 +78,7 @@ function CostTable({ costs, onOpen }: { costs: readonly Cost[]; onOpen: (open: O
         </span>
       </td>
       <td class="num nowrap">
-        {decimal(cost.amount)} {cost.currency}
+        {price(cost.amount)} {cost.currency}
       </td>
       <td class="own">
         <div class="billing-acts">

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { current, useAnswer } from "../../../api/answer";
 import { api, because } from "../../../api/client";
 import { Billing, type Household, type Tenancy } from "../../../api/generated/billing_pb";
+import { dayText } from "../../../format/calendar";
 import { period } from "../../../format/days";
 import { decimal } from "../../../format/number";
 import { Act } from "../../../parts/Act";
@@ -56,7 +57,7 @@ export function Households() {
       {open && !open.isRemoval && <SetHousehold household={open.household} from={open.from} onClose={close} />}
       {open?.isRemoval && (
         <Ask
-          title={w.cancelTitle(open.household?.path ?? "", open.from ?? "")}
+          title={w.cancelTitle(open.household?.path ?? "", dayText(open.from ?? ""))}
           sub={w.cancelText}
           leave={w.keep}
           act={w.removeAct}

@@ -5,6 +5,7 @@ import { dayAfter, dayBefore } from "../../../format/days";
 import { Ask } from "../../../parts/Ask";
 import { Input, Select, useForm } from "../../../parts/Field";
 import { levelName } from "../../../parts/placeNames";
+import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import { w } from "./words";
 
@@ -30,9 +31,9 @@ export function SetCost({ known, onClose }: { known?: Cost; onClose: () => void 
         {!known && LEVELS.map((level) => <Input key={level} label={levelName(level)} required={level === "building"} {...field(level)} />)}
         <Input label={w.name} required disabled={Boolean(known)} {...field("name")} />
         <Select label={w.part} among={PARTS.map((part) => [part, partName(part)])} {...field("part")} />
-        <Input label={billing.first} kind="date" required disabled={Boolean(known)} {...field("from")} />
-        <Input label={billing.last} kind="date" required min={form.from} {...field("last")} />
-        <Input label={billing.amount} kind="decimal" required {...field("amount")} />
+        <ValueInput label={billing.first} kind="day" required disabled={Boolean(known)} {...field("from")} />
+        <ValueInput label={billing.last} kind="day" required min={form.from} {...field("last")} />
+        <ValueInput label={billing.amount} kind="decimal" required {...field("amount")} />
         <Input label={w.currency} required placeholder="EUR, CNY" {...field("currency")} />
       </div>
     </Ask>

@@ -4,6 +4,7 @@ import type { Household } from "../../../api/generated/billing_pb";
 import { Ask } from "../../../parts/Ask";
 import { Input, useForm } from "../../../parts/Field";
 import { LEVELS, levelName } from "../../../parts/placeNames";
+import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import { w } from "./words";
 
@@ -50,17 +51,17 @@ export function SetHousehold({ household, from, onClose }: Props) {
         </div>
       )}
       <div class="fields ask">
-        <Input
+        <ValueInput
           label={w.moveInDay}
           hint={isMove || from ? undefined : w.fromStart}
-          kind="date"
+          kind="day"
           required={isMove}
           disabled={from !== undefined}
           {...field("day")}
         />
         <Input label={billing.account} hint={household && w.vacantHint} {...value("account")} />
         <Input label={w.holder} {...value("name")} />
-        <Input label={w.area} kind="decimal" {...value("area")} />
+        <ValueInput label={w.area} kind="decimal" {...value("area")} />
       </div>
     </Ask>
   );

@@ -4,6 +4,7 @@ import { message } from "../../../api/numbers";
 import { dayAfter, dayBefore } from "../../../format/days";
 import { Ask } from "../../../parts/Ask";
 import { Input, Select, useForm } from "../../../parts/Field";
+import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import { allocationName, perName, ruleName, w } from "./words";
 
@@ -47,15 +48,15 @@ export function SetTariff({ known, all, onClose }: Props) {
       <div class="fields ask">
         <Input label={w.name} required disabled={Boolean(known)} {...field("name")} />
         <Input label={w.currency} required placeholder="EUR, CNY" {...field("currency")} />
-        <Input label={billing.first} kind="date" required disabled={Boolean(known)} {...field("from")} />
-        <Input label={form.per === "term" ? billing.last : w.lastOpen} kind="date" required={form.per === "term"} min={form.from} {...field("last")} />
+        <ValueInput label={billing.first} kind="day" required disabled={Boolean(known)} {...field("from")} />
+        <ValueInput label={form.per === "term" ? billing.last : w.lastOpen} kind="day" required={form.per === "term"} min={form.from} {...field("last")} />
       </div>
       <Input label={w.whichHomes} class="ask" placeholder="station=S1" {...field("selector")} />
       <Select label={w.allocation} class="ask" among={options(["", "meters", "area", ...PRESETS], allocationName)} {...field("allocation")} />
       {isShared && (
         <div class="fields ask">
           <Select label={ruleName("heating_by")} among={options(["", "meters", "allocators", "open-time"], ruleName)} {...rule("heating_by")} />
-          <Input label={ruleName("heating_use_percent")} hint={w.ruleHint} kind="decimal" {...rule("heating_use_percent")} />
+          <ValueInput label={ruleName("heating_use_percent")} hint={w.ruleHint} kind="decimal" {...rule("heating_use_percent")} />
           {form.allocation === "germany" && (
             <Select
               label={w.hotWater}
@@ -69,21 +70,21 @@ export function SetTariff({ known, all, onClose }: Props) {
           {form.allocation === "germany" &&
             !hotWater &&
             (["hot_water_use_percent", "hot_water_celsius"] as const).map((name) => (
-              <Input key={name} label={ruleName(name)} hint={w.ruleHint} kind="decimal" {...rule(name)} />
+              <ValueInput key={name} label={ruleName(name)} hint={w.ruleHint} kind="decimal" {...rule(name)} />
             ))}
         </div>
       )}
       <div class="fields of-three ask">
-        <Input label={w.heatPrice} kind="decimal" {...field("heatPrice")} />
-        {!isShared && <Input label={w.coolingPrice} kind="decimal" {...field("coolingPrice")} />}
+        <ValueInput label={w.heatPrice} kind="decimal" {...field("heatPrice")} />
+        {!isShared && <ValueInput label={w.coolingPrice} kind="decimal" {...field("coolingPrice")} />}
         <Select label={w.perUnit} among={["kWh", "MWh", "GJ", "Gcal"]} {...field("unit")} />
-        <Input label={w.fixed} kind="decimal" {...field("fixed")} />
-        <Input label={w.areaPrice} kind="decimal" {...field("areaPrice")} />
-        {!isShared && <Input label={w.capPrice} kind="decimal" {...field("cap")} />}
+        <ValueInput label={w.fixed} kind="decimal" {...field("fixed")} />
+        <ValueInput label={w.areaPrice} kind="decimal" {...field("areaPrice")} />
+        {!isShared && <ValueInput label={w.capPrice} kind="decimal" {...field("cap")} />}
       </div>
       <Select label={w.per} class="ask" among={options(["month", "year", "term"], perName)} {...field("per")} />
       <div class="fields ask">
-        <Input label={w.taxPercent} kind="decimal" {...field("taxPercent")} />
+        <ValueInput label={w.taxPercent} kind="decimal" {...field("taxPercent")} />
         <Select
           label={w.taxIs}
           among={[

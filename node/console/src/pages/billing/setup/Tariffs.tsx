@@ -3,7 +3,7 @@ import { useAnswer } from "../../../api/answer";
 import { api, because } from "../../../api/client";
 import { Billing, type Tariff } from "../../../api/generated/billing_pb";
 import { period } from "../../../format/days";
-import { decimal } from "../../../format/number";
+import { decimal, price } from "../../../format/number";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
@@ -66,12 +66,12 @@ function Prices({ tariff }: { tariff: Tariff }) {
   return (
     <ul>
       {prices
-        .filter(([, price]) => price)
-        .map(([name, price, of]) => (
+        .filter(([, amount]) => amount)
+        .map(([name, amount, of]) => (
           <li key={name}>
             <span class="dim">{name}</span>{" "}
             <span class="nowrap">
-              {decimal(price)} {tariff.currency}/{of}
+              {price(amount)} {tariff.currency}/{of}
             </span>
           </li>
         ))}

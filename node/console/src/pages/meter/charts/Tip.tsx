@@ -6,7 +6,6 @@ import { missedName } from "../../../codes/missed";
 import { when } from "../../../format/time";
 import { type Quantity, decimalsOf, measured, unitOf } from "../../../parts/measured";
 import { number } from "../../../format/number";
-import { at as clock } from "../../../format/time";
 import { dayName } from "../dayName";
 import { w } from "../words";
 import type { Used } from "./used";
@@ -47,8 +46,7 @@ function usedText({ from, amount, status = "measured" }: Used): string {
 function readText(reading: Reading, isOfDays: boolean): string {
   const water = [said(reading, "supply_temp"), said(reading, "return_temp")].filter(Boolean).join(" → ");
   const values = [said(reading, "power"), said(reading, "flow"), water, ...OF_ROOMS.map((quantity) => said(reading, quantity))].filter(Boolean).join("   ");
-  const day = when(bookedAt(reading));
-  const time = isOfDays ? dayName(bookedAt(reading)) : day.includes(":") ? day : `${day} ${clock(bookedAt(reading))}`;
+  const time = isOfDays ? dayName(bookedAt(reading)) : when(bookedAt(reading));
   const text = reading.missed ? (isOfDays ? w.gapDays(1) : w.missedAs(missedName(reading.missed))) : values;
   return text && `${time}   ${text}`;
 }

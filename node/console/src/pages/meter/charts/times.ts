@@ -6,6 +6,8 @@ import { dayName } from "../dayName";
 
 const MINUTE = 60_000;
 const DAY = 86_400_000;
+/** The room that a day needs, where a time of day needs 1. */
+const DAY_WIDTH = 1.4;
 
 /** Midnights from the last one before `from` to the first one after `to`. */
 function days(from: number, to: number): number[] {
@@ -35,7 +37,7 @@ export function times(from: number, to: number, most: number): Time[] {
     return minutes(from, to, step).map((moment) => ({ at: moment, text: at(moment) }));
   }
   const midnights = days(from, to).filter((moment) => moment >= from && moment <= to);
-  const each = Math.ceil(midnights.length / most);
+  const each = Math.ceil((DAY_WIDTH * midnights.length) / most);
   return midnights
     .filter((_, index) => (midnights.length - 1 - index) % each === 0)
     .map((moment) => ({ at: moment, text: dayName(moment) }));

@@ -1,3 +1,5 @@
+import { ValueInput } from "../../../parts/ValueInput";
+
 interface Props {
   label: string;
   value: number;
@@ -6,20 +8,17 @@ interface Props {
   onChange: (value: number) => void;
 }
 
-/** A whole number to type. The browser says what is wrong with it before anything is sent. */
+/** A whole number to type. The field says what is wrong with it before anything is sent. */
 export function Amount({ label, value, min, max, onChange }: Props) {
   return (
-    <label class="field">
-      <span>{label}</span>
-      <input
-        class="in num"
-        type="number"
-        required
-        min={min}
-        max={max}
-        value={value || ""}
-        onInput={(event) => onChange(event.currentTarget.valueAsNumber || 0)}
-      />
-    </label>
+    <ValueInput
+      label={label}
+      kind="whole"
+      required
+      min={String(min)}
+      max={max?.toString()}
+      value={String(value || "")}
+      onValue={(text) => onChange(Number(text))}
+    />
   );
 }
