@@ -53,14 +53,15 @@ test("a history, households and a tariff are entered; a file with an error store
   await press(page, "Households", ".billing-tabs");
   await press(page, "Move in…", "tbody tr:first-child");
   await answer(page, { day: "2024-11-16", account: "B1-101", name: "Li Wei" });
-  await reads(page, "tbody", "until 2024-11-15");
+  await reads(page, "tbody", "until 15 Nov 2024");
 
   await press(page, "Tariffs", ".billing-tabs");
   await press(page, "Add a tariff…");
-  await send(page, { name: "Standard", currency: "EUR", from: "2024-01-01", last: "2024-11-30", heatPrice: "0,10" });
-  await reads(page, "dialog [role=alert]", '"0,10" is not understood');
-  await answer(page, { heatPrice: "0.10" });
-  await reads(page, "tbody", "2024-01-01 to 2024-11-30");
+  await send(page, { name: "Standard", currency: "EUR", from: "2024-01-01", last: "30 Nov 2024", heatPrice: "0,1,0" });
+  await reads(page, "dialog [role=alert]", '"0,1,0" is not clear as a number: write it like 1,234.56');
+  await answer(page, { heatPrice: "0,10" });
+  await reads(page, "tbody", "1 Jan 2024 to 30 Nov 2024");
+  await reads(page, "tbody", "0.10 EUR");
 });
 
 test("an operator drafts a run and settles its held rows, and may not issue it", async () => {
@@ -81,7 +82,7 @@ test("an operator drafts a run and settles its held rows, and may not issue it",
   await press(page, "line-001-m003", ".side");
   await reads(page, ".billing-meter h2", "line-001-m003");
   await press(page, "Record an exchange…");
-  await answer(page, { time: "2024-11-15T12:00", value: "3435", firstValue: "700000", reason: "work order 17" });
+  await answer(page, { time: "2024-11-15T12:00", value: "3435", firstValue: "700,000", reason: "work order 17" });
   await reads(page, ".billing-tabs", "Review, 1");
   await reads(page, ".billing-meter h2", "line-001-m002");
   await press(page, "Give an amount…");
@@ -105,8 +106,8 @@ test("the reviewed run is issued, and a corrected reading gives a correction wit
   await page.locator(".billing-find").fill("A1-202");
   await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);
   await page.locator("tbody td.num.nowrap").click();
-  await reads(page, ".billing-statement", "1,200 kWh × 0.1");
-  await page.locator("::-p-xpath(//tr[td='2024-12-01 00:00']//button[.='Correct…'])").click();
+  await reads(page, ".billing-statement", "1,200 kWh × 0.10");
+  await page.locator("::-p-xpath(//tr[td='1\u00a0Dec\u00a02024 00:00']//button[.='Correct…'])").click();
   await answer(page, { value: "5230", reason: "photo of the customer" });
   await reads(page, ".billing-note", "The issued run stays as it is.");
   await page.waitForSelector(".billing-curve figcaption .curve-replaced");
@@ -146,9 +147,9 @@ test("a building's costs are entered and shared, and a failed meter gets the mea
   const building = { region: "north", station: "Harbour", community: "Quay Road", building: "Alder House" };
   const cost = { ...building, name: "<i>Gas", from: "2024-11-01", last: "2024-11-30", currency: "EUR" };
   await press(page, "Add a cost…");
-  await send(page, { ...cost, amount: "1,000" });
-  await reads(page, "dialog [role=alert]", '"1,000" is not understood');
-  await answer(page, { amount: "1000" });
+  await send(page, { ...cost, amount: "1.000,00" });
+  await reads(page, "dialog [role=alert]", '"1.000,00" is not clear as a number');
+  await answer(page, { amount: "1,000.00" });
   await reads(page, "tbody", "<i>Gas");
   await press(page, "Add a cost…");
   await send(page, { ...cost, amount: "5" });

@@ -1,6 +1,7 @@
 // The console as people use it: a real browser, a real cluster.
 import { expect, test } from "vitest";
-import { fitsPhone, isLoaded, isUsable, shows, visits } from "./visitor";
+import { PASSWORD, USER } from "./demo";
+import { fill, fitsPhone, isLoaded, isUsable, shows, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -33,6 +34,29 @@ test.each(PAGES.split(" "))("/%s is usable by everybody, in light and dark, and 
   await isLoaded(page);
   await isUsable(page);
   await fitsPhone(page);
+});
+
+test.each(PAGES.split(" "))("/%s fits a phone in German, whose words are the longest", async (path) => {
+  const page = await visitor.logIn(`/${path}`);
+  await page.locator(".who > button").click();
+  await page.locator("[role=menuitem][lang=de]").click();
+  await page.waitForSelector("html[lang=de]");
+  await isLoaded(page);
+  await fitsPhone(page);
+});
+
+test("a German browser starts in German, and days are shown and typed in German", async () => {
+  const page = await visitor.newPage();
+  await page.evaluateOnNewDocument(() => Object.defineProperty(navigator, "language", { value: "de-AT" }));
+  await page.goto(`${visitor.demo.address}/reports?from=2024-11-01&to=2024-11-30`);
+  await shows(page, "Benutzername");
+  await fill(page, "form", { username: USER, password: PASSWORD });
+  await page.locator("button.main").click();
+  const first = await page.waitForSelector(".report .value-box .in");
+  expect(await first?.evaluate((field) => (field as HTMLInputElement).value)).toBe("01.11.2024");
+  await first?.click({ count: 3 });
+  await page.keyboard.type("2.11.2024\n");
+  await page.waitForFunction(() => location.search.includes("from=2024-11-02"));
 });
 
 test("the login page is usable by everybody", async () => {

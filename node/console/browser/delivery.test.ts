@@ -89,7 +89,7 @@ test("a clerk shares a building's costs, and sends the statements", async () => 
   await press(page, "Mail", ".crumbs");
   await press(page, "Calculate a month…");
   await answer(page, { month: "2024-11" });
-  await reads(page, "h1", "Information of 2024-11");
+  await reads(page, "h1", "Information of November 2024");
 }, 180_000);
 
 test("a resident's link opens that account on a phone, and nothing else", async () => {
