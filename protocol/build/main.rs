@@ -63,6 +63,7 @@ fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
 #[cfg(feature = "api")]
 fn callers(pool: &protox::prost_reflect::DescriptorPool) -> Result<String, Box<dyn std::error::Error>> {
     let option = pool.get_extension_by_name("hearth.rules.caller").ok_or("rules.proto has no option `caller`")?;
+    let clerk = pool.get_extension_by_name("hearth.rules.clerk").ok_or("rules.proto has no option `clerk`")?;
     let mut calls = Vec::new();
     for method in pool.services().flat_map(|service| service.methods().collect::<Vec<_>>()) {
         let (service, name) = (method.parent_service().full_name().to_owned(), method.name().to_owned());
@@ -71,7 +72,8 @@ fn callers(pool: &protox::prost_reflect::DescriptorPool) -> Result<String, Box<d
         if value == 0 {
             return Err(format!("{service}.{name} does not say who may call it: write option (rules.caller)").into());
         }
-        calls.push(format!("(\"/{service}/{name}\", {value}),"));
+        let is_of_clerks = options.get_extension(&clerk).as_bool().unwrap_or_default();
+        calls.push(format!("(\"/{service}/{name}\", {value}, {is_of_clerks}),"));
     }
     calls.sort();
     Ok(format!("[{}]", calls.join("\n")))

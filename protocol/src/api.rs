@@ -16,17 +16,25 @@ pub use generated::hearth::peer::v1 as peer;
 pub use generated::hearth::rules::Caller;
 
 /// Each call, `/package.Service/Method`, and who may make it; in the order of the paths.
-const CALLERS: &[(&str, i32)] = &include!(concat!(env!("OUT_DIR"), "/callers.rs"));
+const CALLERS: &[(&str, i32, bool)] = &include!(concat!(env!("OUT_DIR"), "/callers.rs"));
 
 /// All calls, and who may make them.
 pub fn callers() -> impl Iterator<Item = (&'static str, Caller)> {
-    CALLERS.iter().map(|(path, caller)| (*path, Caller::try_from(*caller).unwrap_or_default()))
+    CALLERS.iter().map(|(path, caller, _)| (*path, Caller::try_from(*caller).unwrap_or_default()))
 }
 
 /// Who may make the call with this path; `None`: there is no such call.
 pub fn caller_of(path: &str) -> Option<Caller> {
-    let place = CALLERS.binary_search_by_key(&path, |(path, _)| path).ok()?;
-    Caller::try_from(CALLERS.get(place)?.1).ok()
+    Caller::try_from(rule_of(path)?.1).ok()
+}
+
+/// Whether the role clerk may make the call with this path, though a viewer may not.
+pub fn is_open_to_clerks(path: &str) -> bool {
+    rule_of(path).is_some_and(|rule| rule.2)
+}
+
+fn rule_of(path: &str) -> Option<&'static (&'static str, i32, bool)> {
+    CALLERS.get(CALLERS.binary_search_by_key(&path, |(path, ..)| path).ok()?)
 }
 
 impl peer::SpoolRecord {

@@ -764,6 +764,13 @@ fn entries_of_level_6_and_states_of_version_9_stay_readable_and_are_written_the_
         ("recorded with a code", Entry::Recorded { at: AT, act: coded.clone(), entry: Box::new(removal) }),
         ("record-acts with a code", Entry::RecordActs { acts: vec![RecordedAct { act: coded, ..recorded_act() }] }),
     ];
+    let change = AccessChange::SetUser { name: "c".to_owned(), role: Role::Clerk, area: None, password: None };
+    assert_frozen(
+        "entry set-user clerk",
+        &Entry::ChangeAccess { at: AT, change },
+        codec::encode_entry,
+        codec::decode_entry,
+    );
     let mut state = state_with_fleet();
     let source = LineId(state.registry.next_line + 4);
     for (name, entry) in entries.into_iter().chain(radio_entries(source)) {

@@ -25,7 +25,7 @@ use cluster::Cluster;
 use futures::stream;
 use http_body_util::{BodyExt as _, Limited, StreamBody};
 use hyper::body::Frame;
-use protocol::api::{Caller as Needed, caller_of};
+use protocol::api::{Caller as Needed, caller_of, is_open_to_clerks};
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::planted::Bug;
@@ -76,7 +76,8 @@ pub(super) async fn check(State(gate): State<Gate>, mut request: Request, next: 
         }
         Err(status) => return refuse(status),
     };
-    if let Err(status) = caller.check(needed) {
+    let is_clerks_work = caller.is_clerk() && is_open_to_clerks(request.uri().path());
+    if !is_clerks_work && let Err(status) = caller.check(needed) {
         let call = Message::uncoded(request.uri().path().trim_start_matches('/'));
         gate.cluster.refusals().note(&caller, &call, &Message::from(&status));
         return refuse(status);

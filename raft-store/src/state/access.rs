@@ -20,11 +20,13 @@ const FOR_MACHINE: &str = "machine ";
 /// The most authorities: the present one, and those that are being replaced.
 const AUTHORITIES_MAX: usize = 4;
 
-/// What a user may do. Each role may also do what those before it may.
+/// What a user may do. Each role may also do what those before it may, but an operator not all that a clerk may.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
     /// Reads everything and changes nothing.
     Viewer,
+    /// Keeps households and tariffs, and issues and sends bills. Sends nothing to meters.
+    Clerk,
     /// Sends commands to meters, and listens to lines.
     Operator,
     /// Changes lines, meters and schedules.
@@ -35,12 +37,13 @@ pub enum Role {
 
 impl Role {
     /// All of them, from the least to the most.
-    pub const ALL: [Self; 4] = [Self::Viewer, Self::Operator, Self::Engineer, Self::Admin];
+    pub const ALL: [Self; 5] = [Self::Viewer, Self::Clerk, Self::Operator, Self::Engineer, Self::Admin];
 
     /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Viewer => "viewer",
+            Self::Clerk => "clerk",
             Self::Operator => "operator",
             Self::Engineer => "engineer",
             Self::Admin => "admin",

@@ -6,7 +6,7 @@ use std::fmt;
 use protocol::coded;
 use protocol::meter::{Action, Address, NodeId};
 
-use super::access::AccessChange;
+use super::access::{AccessChange, Role};
 use super::record::{RecordedAct, drop_code};
 use super::registry::{Endpoint, LineSpec, MeterSpec, RowFault, StopBits};
 use super::{Entry, Refused, Reply, State};
@@ -24,7 +24,7 @@ impl FeatureLevel {
     pub const FIELD_DEVICES: Self = Self(4);
     /// State version 8: the rules for closing valves.
     pub const VALVE_RULES: Self = Self(5);
-    /// State version 9: the inventory, codes in the audit log, lines with two stop bits, and meters that push.
+    /// State version 9: the inventory, codes in the audit log, lines with two stop bits, meters that push, and the role clerk.
     pub const INVENTORY: Self = Self(6);
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::INVENTORY;
@@ -95,7 +95,7 @@ impl FeatureLevel {
     }
 }
 
-/// A line's setting or an address in an entry that needs more than the lowest level.
+/// A line's setting, an address or a role in an entry that needs more than the lowest level.
 struct GatedValue {
     level: FeatureLevel,
     text: String,
@@ -162,6 +162,11 @@ impl Entry {
             Self::ImportMeters { meters: rows, .. } => meters(rows.iter()),
             Self::UpdateMeters { meters: rows, .. } => meters(rows.iter().map(|row| &row.after)),
             Self::AdoptMeters { meters: rows, .. } => meters(rows.iter().map(|(_, meter)| meter)),
+            Self::ChangeAccess {
+                change:
+                    AccessChange::SetUser { role: Role::Clerk, .. } | AccessChange::SetOpenIdUser { role: Role::Clerk, .. },
+                ..
+            } => vec![GatedValue { level: FeatureLevel::INVENTORY, text: "the role clerk".to_owned(), cell: None }],
             Self::SubmitCommand { request, .. } => Vec::from_iter(GatedValue::of_action(&request.action)),
             Self::SubmitBatch { batch, .. } | Self::SubmitPausedBatch { batch, .. } => {
                 Vec::from_iter(GatedValue::of_action(&batch.action))

@@ -82,9 +82,9 @@ proptest! {
 
     #[test]
     fn a_token_always_has_the_role_of_the_last_login_of_its_own_person(
-        steps in proptest::collection::vec((0..4_u8, prop::sample::select(vec!["li", "li~2", "wu"]), 0..5_usize), 0..30)
+        steps in proptest::collection::vec((0..4_u8, prop::sample::select(vec!["li", "li~2", "wu"]), 0..=Role::ALL.len()), 0..30)
     ) {
-        let mut state = cluster(FeatureLevel::FIELD_DEVICES);
+        let mut state = cluster(FeatureLevel::INVENTORY);
         let (mut holders, mut roles) = (std::collections::BTreeMap::new(), std::collections::BTreeMap::new());
         for (id, (subject, wanted, role)) in (1..).zip(steps) {
             let identity = person("a", &subject.to_string());

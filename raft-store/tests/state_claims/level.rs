@@ -1,6 +1,7 @@
 //! Lines and addresses that older nodes cannot use wait for their feature level.
 
 use protocol::meter::Address;
+use raft_store::state::access::{AccessChange, Role};
 use raft_store::state::batch::NewBatch;
 use raft_store::state::record::Act;
 use raft_store::state::registry::StopBits;
@@ -41,6 +42,15 @@ fn every_entry_with_two_stop_bits_waits_for_level_6_and_names_them() {
         faulty(&mut at_level(FeatureLevel::VALVE_RULES), &entry, 1, "stop_bits", words);
         all(&mut at_level(FeatureLevel::INVENTORY), [entry]);
     }
+}
+
+#[test]
+fn a_clerk_waits_for_level_6() {
+    let change = AccessChange::SetUser { name: "carla".to_owned(), role: Role::Clerk, area: None, password: None };
+    let entry = Entry::ChangeAccess { at: AT, change };
+    let refused = FeatureLevel::VALVE_RULES.admit(&entry).expect_err("older nodes cannot read it");
+    assert!(refused.message().text.starts_with("the role clerk needs feature level 6"), "{refused:?}");
+    all(&mut at_level(FeatureLevel::INVENTORY), [entry]);
 }
 
 #[test]

@@ -18,7 +18,9 @@ use super::login::read_password;
 pub enum Role {
     /// Reads everything and changes nothing
     Viewer,
-    /// Also sends commands and traces lines
+    /// Also does all of billing, and sends nothing to meters
+    Clerk,
+    /// As a viewer, and sends commands and traces lines
     Operator,
     /// Also changes lines, meters and schedules
     Engineer,
@@ -30,6 +32,7 @@ impl Role {
     const fn name(self) -> &'static str {
         match self {
             Self::Viewer => "viewer",
+            Self::Clerk => "clerk",
             Self::Operator => "operator",
             Self::Engineer => "engineer",
             Self::Admin => "admin",

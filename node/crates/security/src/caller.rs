@@ -72,6 +72,10 @@ impl Caller {
         self.is_node() || self.user().is_some_and(|user| user.role == Role::Admin)
     }
 
+    pub fn is_clerk(&self) -> bool {
+        self.user().is_some_and(|user| user.role == Role::Clerk)
+    }
+
     /// Refuses a node that speaks for another one.
     pub fn refuse_other_node(&self, node: NodeId) -> Result<(), Status> {
         match self.who {
@@ -130,7 +134,7 @@ mod tests {
     #[test]
     fn each_role_may_do_what_those_before_it_may_and_no_more() {
         let needed = [Needed::Viewer, Needed::Operator, Needed::Engineer, Needed::Admin];
-        for (role, highest) in Role::ALL.into_iter().zip(0..) {
+        for (role, highest) in Role::ALL.into_iter().zip([0, 0, 1, 2, 3]) {
             for (rule, rank) in needed.into_iter().zip(0..) {
                 assert_eq!(user(role).check(rule).is_ok(), rank <= highest, "{role:?} {rule:?}");
             }
@@ -155,7 +159,8 @@ mod tests {
     const HEAD: &str = "# RPCs and roles
 
 This is the lowest [role](../operate/access.md#users-and-roles) that may make each call of the [API](../guide/api.md). The roles are
-viewer, operator, engineer and admin, and each includes those before it.
+viewer, operator, engineer and admin, and each includes those before it. The role clerk may make the calls of a viewer, and those that
+name it.
 
 This page is [generated](../develop/contributing.md#generated-files) from the proto files.
 ";
@@ -174,7 +179,8 @@ This page is [generated](../develop/contributing.md#generated-files) from the pr
                 document += &format!("\n## `{service}`\n\n| Call | Role |\n|---|---|\n");
                 last = service;
             }
-            document += &format!("| `{call}` | {} |\n", word(needed));
+            let clerk = if protocol::api::is_open_to_clerks(path) { ", clerk" } else { "" };
+            document += &format!("| `{call}` | {}{clerk} |\n", word(needed));
         }
         if std::env::var_os("UPDATE_DOCS").is_some() {
             std::fs::write(DOCUMENT, &document).expect("docs/reference/calls.md can be written");

@@ -11,7 +11,7 @@ use super::check::WrongSetting;
 use super::storage::Password;
 
 /// What the values of `access.openid.roles` can be, from the least to the most.
-const ROLES: [&str; 4] = ["viewer", "operator", "engineer", "admin"];
+const ROLES: [&str; 5] = ["viewer", "clerk", "operator", "engineer", "admin"];
 
 settings! {
     /// Single sign-on by OpenID Connect (docs/operate/sso.md). Has to be the same on every node.
@@ -28,7 +28,7 @@ settings! {
         name_claim: String = "preferred_username".to_owned(),
         /// The claim whose values give the role. Dots lead into objects, as in `realm_access.roles`.
         roles_claim: String = "groups".to_owned(),
-        /// Which value gives which role: viewer, operator, engineer or admin. Of several, the highest counts.
+        /// Which value gives which role: viewer, clerk, operator, engineer or admin. Of several, the highest counts.
         roles: BTreeMap<String, String> = BTreeMap::new(),
         /// The claim with the user's area, a selector such as `station=S1`; absent: everybody may see everything.
         area_claim: Option<String> = None,
