@@ -189,7 +189,7 @@ conformance: needs-compiler ## the tests on telegrams of real meters, if their f
 test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 2 minutes)
 	@$(SKIP) install mysql
 	HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS) --skip galera
-	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named billing::runs billing::restore billing::sharing billing::delivery heat::figures
+	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named billing::runs billing::lists billing::restore billing::sharing billing::delivery heat::figures heat::rooms
 
 .PHONY: test-long
 test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, and a demo with a long outage of the database (about 4 minutes)
@@ -374,6 +374,10 @@ bench-bills: needs-compiler ## damaged and clean histories through the high/low 
 .PHONY: bench-findings
 bench-findings: needs-compiler ## false findings and planted faults in real series: make bench-findings DATA=FOLDER (docs/develop/benchmarks.md)
 	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- $(DATA) $(ARGS)
+
+.PHONY: bench-towns
+bench-towns: needs-compiler ## false findings and planted faults in generated towns, on which the rules are never tuned (about 3 minutes; SEEDS="1 2")
+	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- towns $(or $(SEEDS),7 8 9 10 11 12)
 
 .PHONY: bench-billing
 bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 3 minutes; ARGS="--meters 1000,10000")

@@ -72,6 +72,6 @@ impl fmt::Display for Detection {
         for (kind, Counts { planted, found, side_effects, false_alarms }) in &self.kinds {
             writeln!(f, "| {kind} | {planted} | {found} | {side_effects} | {false_alarms} |")?;
         }
-        writeln!(f, "\n{:.1} % of the planted faults are found within three days", self.found_percent())
+        writeln!(f, "\n{:.1} % of the planted faults are found in time", self.found_percent())
     }
 }

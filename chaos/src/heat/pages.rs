@@ -29,6 +29,10 @@ pub(super) async fn time(heat: &mut HeatClient<Console>, days: u32) -> Result<Ve
         costliest = costliest.or(listed.findings.into_iter().next());
         next = reply.places.into_iter().next().map(|place| (place.label, place.selector));
     }
+    let began = Instant::now();
+    let request = GetHeatRequest { selector: "unit=1".to_owned(), days, ..GetHeatRequest::default() };
+    heat.get_heat(request).await.context("heat of units")?;
+    pages.push(Page { name: "unit=1".to_owned(), ms: began.elapsed().as_millis() });
     let finding = costliest.context("there is no finding")?;
     let began = Instant::now();
     heat.get_finding(GetFindingRequest { id: finding.id, ..GetFindingRequest::default() })

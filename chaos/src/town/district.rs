@@ -22,6 +22,8 @@ pub const SOURCE: &str = "radio";
 pub(super) const HEAT_METERS: usize = 6;
 pub(super) const RESOLUTION: Resolution =
     Resolution { energy: 3_600_000, volume: 1_000, power: 1_000, flow: 1_000, temperature: 10, time: 3_600 };
+/// The number of the room sensor whose home is too cold: that of the second home.
+const COLD_SENSOR: u32 = 5;
 const FIRST_SERIAL: u32 = 61_000_001;
 const JOULE_PER_UNIT: f64 = 10.0 * 3_600_000.0;
 
@@ -49,6 +51,8 @@ pub struct Device {
     pub transmitter: Transmitter,
     /// Where it is, from 0 at the district's west end to 1 at its east end.
     pub position: f64,
+    /// By how much its home is warmer than others that take as much heat, in hundredths of a kelvin.
+    room_offset: i16,
     pub(super) labels: Labels,
     pub(super) load: Arc<Load>,
 }
@@ -61,7 +65,8 @@ pub(super) fn devices(seed: u64, first: usize, buildings: &[Vec<Site>]) -> Vec<D
         let name = format!("{SOURCE}-{}{:03}", kind.letter(), number + 1);
         let registration = if number == 0 { Registration::WithoutKey } else { registration };
         let transmitter = Transmitter::new(seed, FIRST_SERIAL + number, kind.medium());
-        devices.push(Device { name, kind, registration, transmitter, position, labels, load });
+        let room_offset = if number == COLD_SENSOR { -500 } else { (number * 7 % 5) as i16 * 50 - 100 };
+        devices.push(Device { name, kind, registration, transmitter, position, room_offset, labels, load });
     };
     for (number, sites) in buildings.iter().enumerate() {
         let position = (number as f64 + 0.5) / buildings.len() as f64;
@@ -149,7 +154,7 @@ impl Device {
     /// A home is the warmer, the more heat it takes.
     fn measure_room(&self, sent: &mut Telegram) -> Vec<Record> {
         let (rates, _) = self.load.moment((sent.at / 1_000) as f64);
-        let hundredths = (1_700.0 + 600.0 * rates.heat / (rates.heat + 1_500.0)) as i16;
+        let hundredths = (1_700.0 + 600.0 * rates.heat / (rates.heat + 1_500.0)) as i16 + self.room_offset;
         sent.extra.insert("room_temp".to_owned(), (i64::from(hundredths) * 10).into());
         vec![Record::room_temp(hundredths)]
     }

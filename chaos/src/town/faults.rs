@@ -51,6 +51,11 @@ impl Fault {
         }
     }
 
+    /// A flat may have guests, so its use has to last before it is unusual.
+    pub(super) const fn days_earlier(self) -> f64 {
+        if matches!(self, Self::OpenWindows) { 9.0 } else { 0.0 }
+    }
+
     pub(super) const fn is_at_main_meter(self) -> bool {
         matches!(self, Self::Bypass | Self::Tapped)
     }

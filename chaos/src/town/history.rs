@@ -11,7 +11,7 @@ use mysql_async::prelude::Queryable as _;
 use mysql_async::{Conn, Opts};
 use tokio::task::spawn_blocking;
 
-use super::district::{Device, RESOLUTION};
+use super::district::{Device, Kind, RESOLUTION};
 use super::{DAY_S, Town, date, stamp};
 use crate::field::calendar::Civil;
 use crate::field::config::MeterConfig;
@@ -85,6 +85,7 @@ impl History {
             self.conn.query_drop(days).await.context("table reading_day")?;
         }
         self.write_allocators(moments).await?;
+        self.write_rooms(moments).await?;
         self.set_latest(*last).await?;
         self.request_months(*first).await?;
         Ok(self.conn.query_drop("ANALYZE TABLE reading, reading_day").await?)
@@ -110,6 +111,23 @@ impl History {
                 .query_drop(format!("INSERT IGNORE INTO counter_day VALUES {}", rows.join(",")))
                 .await
                 .context("table counter_day")?;
+        }
+        Ok(())
+    }
+
+    async fn write_rooms(&mut self, moments: &[i64]) -> Result<()> {
+        for device in self.town.registered().filter(|device| device.kind == Kind::RoomSensor) {
+            let (id, line) = self.ids.get(&device.name).context("a room sensor without an id")?;
+            let row = |at: &i64| {
+                let (slot, extra) = (Civil::of(stamp(*at)), serde_json::json!(device.transmit(0, at * 1_000).0.extra));
+                format!("({id},'{slot}',1,'{slot}',0,{line},0,0,1,'','{}','{extra}')", device.transmitter.address())
+            };
+            let sql = format!(
+                "INSERT IGNORE INTO reading (meter_id, slot, kind, read_at, node_id, line_id, epoch, quality, attempts, raw, identity, extra) \
+                 VALUES {}",
+                Vec::from_iter(moments.iter().map(row)).join(",")
+            );
+            self.conn.query_drop(sql).await.context("table reading")?;
         }
         Ok(())
     }

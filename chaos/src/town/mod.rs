@@ -84,6 +84,7 @@ impl Town {
             let (station, in_station) = (number / names::STATION_BUILDINGS, number % names::STATION_BUILDINGS);
             let fault = (in_station == station % names::STATION_BUILDINGS).then(|| faults.next()).flatten();
             let from = today as f64 - builder.random.within(days_ago.clone()) * weather::DAY;
+            let from = from - fault.map_or(0.0, Fault::days_earlier) * weather::DAY;
             let sites = builder.building(line.named.len(), fault.map(|fault| (fault, from)));
             for (meter, site) in line.named.iter_mut().zip(&sites) {
                 meter.mbus.kilowatt_hours = meter.dialect == "mbus";

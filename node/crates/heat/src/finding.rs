@@ -24,6 +24,62 @@ pub enum Kind {
     UnusualUse,
     /// The value is the number of days left, and the evidence is the energy that is billed by the meter.
     CalibrationDue,
+    /// Cooling against what it used to be.
+    SensorDrift,
+    /// Room temperature against its target.
+    ColdHome,
+    /// The median room temperature of a building against its target.
+    ColdBuilding,
+    OverheatedBuilding,
+    /// The coldest against the warmest quarter of a building's homes.
+    UnevenBuilding,
+}
+
+/// What the evidence of a finding points to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Indication {
+    Calculator,
+    FlowSensor,
+    SupplySensor,
+    ReturnSensor,
+    NewBypass,
+    CoolWater,
+    LittleWater,
+    CoolSupply,
+    LowFlow,
+}
+
+impl Indication {
+    const ALL: [Self; 9] = [
+        Self::Calculator,
+        Self::FlowSensor,
+        Self::SupplySensor,
+        Self::ReturnSensor,
+        Self::NewBypass,
+        Self::CoolWater,
+        Self::LittleWater,
+        Self::CoolSupply,
+        Self::LowFlow,
+    ];
+
+    /// Its code is stored in the database.
+    pub fn sentence(self) -> Message {
+        match self {
+            Self::Calculator => coded!(indication::Calculator),
+            Self::FlowSensor => coded!(indication::FlowSensor),
+            Self::SupplySensor => coded!(indication::SupplySensor),
+            Self::ReturnSensor => coded!(indication::ReturnSensor),
+            Self::NewBypass => coded!(indication::NewBypass),
+            Self::CoolWater => coded!(indication::CoolWater),
+            Self::LittleWater => coded!(indication::LittleWater),
+            Self::CoolSupply => coded!(indication::CoolSupply),
+            Self::LowFlow => coded!(indication::LowFlow),
+        }
+    }
+
+    pub fn named(code: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|indication| indication.sentence().code == code)
+    }
 }
 
 /// What the evidence of a kind is in.
@@ -40,7 +96,7 @@ pub enum Measure {
 }
 
 impl Kind {
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 13] = [
         Self::PoorCooling,
         Self::SwappedSensors,
         Self::StuckMeter,
@@ -49,6 +105,11 @@ impl Kind {
         Self::Imbalance,
         Self::UnusualUse,
         Self::CalibrationDue,
+        Self::SensorDrift,
+        Self::ColdHome,
+        Self::ColdBuilding,
+        Self::OverheatedBuilding,
+        Self::UnevenBuilding,
     ];
 
     /// Stored in the database: it never changes.
@@ -62,6 +123,11 @@ impl Kind {
             Self::Imbalance => "imbalance",
             Self::UnusualUse => "unusual-use",
             Self::CalibrationDue => "calibration-due",
+            Self::SensorDrift => "sensor-drift",
+            Self::ColdHome => "cold-home",
+            Self::ColdBuilding => "cold-building",
+            Self::OverheatedBuilding => "overheated-building",
+            Self::UnevenBuilding => "uneven-building",
         }
     }
 
@@ -71,8 +137,12 @@ impl Kind {
 
     pub const fn measure(self) -> Measure {
         match self {
-            Self::PoorCooling => Measure::Cooling,
-            Self::SwappedSensors => Measure::Temperature,
+            Self::PoorCooling | Self::SensorDrift => Measure::Cooling,
+            Self::SwappedSensors
+            | Self::ColdHome
+            | Self::ColdBuilding
+            | Self::OverheatedBuilding
+            | Self::UnevenBuilding => Measure::Temperature,
             Self::ValveLeak => Measure::Volume,
             Self::StuckMeter | Self::EnergyMismatch | Self::Imbalance | Self::UnusualUse | Self::CalibrationDue => {
                 Measure::Energy
@@ -84,7 +154,7 @@ impl Kind {
     pub fn sentence(
         self,
         meter: &str,
-        [is, should, water]: [impl Display; 3],
+        [is, should, water, cost]: [impl Display; 4],
         unit: &str,
         day: impl FnOnce() -> Date,
     ) -> Message {
@@ -99,21 +169,41 @@ impl Kind {
             Self::CalibrationDue => {
                 coded!(finding::CalibrationDue { meter, day: day() })
             }
+            Self::SensorDrift => coded!(finding::SensorDrift { meter, cooling: is, usual: should }),
+            Self::ColdHome => coded!(finding::ColdHome { meter, room: is, target: should }),
+            Self::ColdBuilding => coded!(finding::ColdBuilding { meter, room: is, target: should }),
+            Self::OverheatedBuilding => {
+                coded!(finding::OverheatedBuilding { meter, room: is, target: should, wasted: cost, unit })
+            }
+            Self::UnevenBuilding => coded!(finding::UnevenBuilding { meter, coldest: is, warmest: should }),
         }
     }
 
     /// Whether it says that the meter counts wrongly, and so holds its rows of a bill.
     pub const fn is_meter_fault(self) -> bool {
-        match self {
-            Self::SwappedSensors | Self::StuckMeter | Self::EnergyMismatch => true,
-            Self::PoorCooling | Self::ValveLeak | Self::Imbalance | Self::UnusualUse | Self::CalibrationDue => false,
-        }
+        matches!(self, Self::SwappedSensors | Self::StuckMeter | Self::EnergyMismatch | Self::SensorDrift)
+    }
+
+    /// Whether its days are no reference for later ones: a repair would look like a new fault.
+    pub const fn upsets_past(self) -> bool {
+        self.is_meter_fault() || matches!(self, Self::PoorCooling)
+    }
+
+    /// Whether it is about the rooms of a whole building, whichever meter has it.
+    pub const fn is_of_building(self) -> bool {
+        matches!(self, Self::ColdBuilding | Self::OverheatedBuilding | Self::UnevenBuilding)
+    }
+
+    /// Whether it may be no more than what people do. It ranks below all faults of equipment.
+    pub const fn is_behaviour(self) -> bool {
+        matches!(self, Self::UnusualUse)
     }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
     pub kind: Kind,
+    pub indication: Option<Indication>,
     /// The first day that showed it.
     pub since: Date,
     /// The heat that is wasted or wrongly billed, J a day. Findings are ranked by it.
@@ -142,6 +232,6 @@ mod tests {
     fn each_code_of_the_catalogue_is_a_kind_with_its_own_sentence() {
         let codes: Vec<_> = protocol::codes::finding::ALL.iter().map(|known| known.code).collect();
         assert_eq!(codes, Kind::ALL.map(Kind::name), "list both in the same order");
-        assert_eq!(codes, Kind::ALL.map(|kind| kind.sentence("m", [0; 3], "kWh", Date::default).code));
+        assert_eq!(codes, Kind::ALL.map(|kind| kind.sentence("m", [0; 4], "kWh", Date::default).code));
     }
 }

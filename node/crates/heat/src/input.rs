@@ -2,7 +2,7 @@
 
 use jiff::civil::Date;
 
-use crate::finding::Finding;
+use crate::finding::{Finding, Kind};
 use crate::summary::DaySummary;
 
 /// The days that rules look at.
@@ -26,6 +26,11 @@ pub struct Meter<'a> {
     pub calibration_due: Option<Date>,
     /// mK. `None`: the median of its neighbours.
     pub target_cooling: Option<i32>,
+    /// Its home is entered as having no account, or one. Neither holds for a home that is not entered.
+    pub is_vacant: bool,
+    pub has_account: bool,
+    /// The last day of its last closed finding that [upsets its past](Kind::upsets_past).
+    pub faulty_until: Option<Date>,
     /// What held before. The evidence is not needed.
     pub open: &'a [Finding],
 }
@@ -33,6 +38,16 @@ pub struct Meter<'a> {
 impl Meter<'_> {
     pub(crate) fn day(&self, day: usize) -> Option<&DaySummary> {
         self.days.get(day)?.as_ref()
+    }
+
+    pub(crate) fn is_of_home(&self) -> bool {
+        crate::place::trimmed(self.place).len() == crate::place::HOME
+    }
+
+    /// Also one that has fallen silent, and keeps its finding.
+    pub(crate) fn is_room_sensor(&self) -> bool {
+        let is_of_rooms = |finding: &Finding| finding.kind == Kind::ColdHome || finding.kind.is_of_building();
+        self.days.iter().flatten().any(|day| day.room.is_some()) || self.open.iter().any(is_of_rooms)
     }
 
     pub(crate) fn has_energy(&self) -> bool {

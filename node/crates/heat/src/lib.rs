@@ -12,14 +12,17 @@ mod input;
 mod neighbours;
 mod physics;
 mod place;
+mod regression;
+mod rooms;
 mod rules;
 mod statistics;
 mod summary;
 mod sums;
 mod used;
 
-pub use finding::{Finding, Kind, Measure, Point};
+pub use finding::{Finding, Indication, Kind, Measure, Point};
 pub use input::{Meter, Period, WINDOW_DAYS};
+pub use rooms::{RoomDay, RoomSums};
 pub use rules::findings;
 pub use summary::{DaySummary, Sample};
 pub use sums::{Figures, Sums};

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use crate::input::Meter;
 use crate::physics;
-use crate::place::{above, trimmed};
+use crate::place::{BUILDING, above, trimmed};
 use crate::statistics::{mean, median};
 use crate::summary::DaySummary;
 
@@ -16,10 +16,22 @@ const VALUES_MIN: usize = 3;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Neighbours {
-    /// The median of each one's energy over its own mean.
-    pub load: Vec<Option<f64>>,
-    /// The median, mK.
-    pub cooling: Vec<Option<f64>>,
+    days: Vec<Medians>,
+    /// They are in one building, and so get the same water.
+    pub share_supply: bool,
+}
+
+/// Of one day. An index is the median of each meter's value over its own mean: it does not change with which of them were read.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Medians {
+    /// The index of the energy.
+    pub load: Option<f64>,
+    pub energy: Option<f64>,
+    pub volume: Option<f64>,
+    pub volume_index: Option<f64>,
+    pub cooling: Option<f64>,
+    pub cooling_index: Option<f64>,
+    pub supply: Option<f64>,
 }
 
 /// In the order of `meters`.
@@ -32,7 +44,9 @@ pub(crate) fn neighbours(meters: &[Meter<'_>]) -> Vec<Rc<Neighbours>> {
     let mut made = HashMap::new();
     let of_meter = |meter| {
         let (group, members) = groups_of(meter).find_map(|group| groups.get_key_value(&group))?;
-        Some(Rc::clone(made.entry(group).or_insert_with(|| Rc::new(Neighbours::of(members)))))
+        Some(Rc::clone(
+            made.entry(group).or_insert_with(|| Rc::new(Neighbours::of(members, group.1.len() >= BUILDING))),
+        ))
     };
     meters.iter().map(of_meter).map(Option::unwrap_or_default).collect()
 }
@@ -44,21 +58,37 @@ fn groups_of<'a>(meter: &Meter<'a>) -> impl Iterator<Item = (usize, &'a [String]
 }
 
 impl Neighbours {
-    fn of(members: &[&Meter<'_>]) -> Self {
-        let usual = |meter: &&Meter<'_>| mean(meter.days.iter().flatten().filter_map(DaySummary::measured_energy));
-        let usual: Vec<Option<f64>> = members.iter().map(usual).map(|mean| mean.filter(|mean| *mean > 0.0)).collect();
+    fn of(members: &[&Meter<'_>], share_supply: bool) -> Self {
         let days = members.iter().map(|meter| meter.days.len()).max().unwrap_or(0);
-        let medians = |figure: fn(&DaySummary, f64) -> Option<f64>| {
-            let on = |day: usize| {
-                let of_meter = |(meter, usual): (&&Meter<'_>, &Option<f64>)| figure(meter.day(day)?, (*usual)?);
-                let values: Vec<f64> = members.iter().zip(&usual).filter_map(of_meter).collect();
-                Some(values).filter(|values| values.len() >= VALUES_MIN).and_then(median)
-            };
-            (0..days).map(on).collect()
+        // For each day the median, and the index.
+        let medians = |figure: fn(&DaySummary) -> Option<f64>| {
+            let usual =
+                |meter: &&Meter<'_>| mean(meter.days.iter().flatten().filter_map(figure)).filter(|mean| *mean > 0.0);
+            let usual = Vec::from_iter(members.iter().map(usual));
+            move |day: usize| {
+                let of_meter = |(meter, usual): (&&Meter<'_>, &Option<f64>)| figure(meter.day(day)?).zip(*usual);
+                let values = Vec::from_iter(members.iter().zip(&usual).filter_map(of_meter));
+                let values = if values.len() < VALUES_MIN { &[][..] } else { &values };
+                (
+                    median(values.iter().map(|(value, _)| *value)),
+                    median(values.iter().map(|(value, usual)| value / usual)),
+                )
+            }
         };
-        Self {
-            load: medians(|day, usual| Some(day.measured_energy()? / usual)),
-            cooling: medians(|day, _| physics::cooling(day.measured_energy()?, day.volume? as f64)),
-        }
+        let energy = medians(DaySummary::measured_energy);
+        let volume = medians(|day| Some(day.measured_energy().and(day.volume)? as f64));
+        let cooling = medians(|day| physics::cooling(day.measured_energy()?, day.volume? as f64));
+        let supply = medians(|day| day.supply.map(f64::from));
+        let on = |day| {
+            let [(energy, load), (volume, volume_index), (cooling, cooling_index), (supply, _)] =
+                [energy(day), volume(day), cooling(day), supply(day)];
+            let [volume_index, cooling_index] = [volume_index, cooling_index].map(|index| index.filter(|it| *it > 0.0));
+            Medians { load, energy, volume, volume_index, cooling, cooling_index, supply }
+        };
+        Self { days: (0..days).map(on).collect(), share_supply }
+    }
+
+    pub fn on(&self, day: usize) -> Medians {
+        self.days.get(day).copied().unwrap_or_default()
     }
 }

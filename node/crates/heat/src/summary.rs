@@ -7,6 +7,7 @@
 //! ```
 
 use crate::physics::{self, KELVIN};
+use crate::rooms::RoomDay;
 use crate::used::Used;
 use crate::{DAILY, HOUR, MINUTE};
 
@@ -45,6 +46,9 @@ pub struct DaySummary {
     /// Weighted by flow; `None` if no water flowed.
     pub supply: Option<i32>,
     pub return_: Option<i32>,
+    /// Of the reading with the warmest supply, if none is of flowing water.
+    pub still_supply: Option<i32>,
+    pub still_return: Option<i32>,
     /// How far the registers rose in the intervals; `None` if one fell.
     pub counted_energy: Option<i64>,
     pub counted_volume: Option<i64>,
@@ -59,6 +63,8 @@ pub struct DaySummary {
     /// With flow, and the return warmer than the supply.
     pub reversed_minutes: u16,
     pub closed_minutes: u16,
+    /// A room sensor has this alone.
+    pub room: Option<RoomDay>,
 }
 
 impl DaySummary {
@@ -69,7 +75,13 @@ impl DaySummary {
         let stays_closed = intervals.len() >= CLOSED_INTERVALS && intervals.iter().all(Interval::has_closed_ends);
         let closed = || intervals.iter().filter(|interval| stays_closed || interval.is_closed());
         let temperatures = weighted_temperatures(&intervals);
+        let still =
+            intervals.iter().filter(|_| temperatures.is_none()).filter_map(|interval| interval.end.temperatures());
+        let still = still.max_by(|one, other| one.0.total_cmp(&other.0));
         Self {
+            room: None,
+            still_supply: still.map(|(supply, _)| supply.round() as i32),
+            still_return: still.map(|(_, return_)| return_.round() as i32),
             energy: energy.map(|used| used.amount),
             estimated_energy: energy.map_or(0, |used| used.estimated),
             volume: volume.map(|used| used.amount),
@@ -78,7 +90,7 @@ impl DaySummary {
             return_: temperatures.map(|(_, return_)| return_.round() as i32),
             counted_energy: total(&intervals, Interval::energy),
             counted_volume: total(&intervals, Interval::volume),
-            implied_energy: total(&intervals, Interval::implied_energy),
+            implied_energy: total(&intervals, |interval| interval.implied_energy(temperatures)),
             closed_volume: closed().filter_map(Interval::volume).fold(0, i64::saturating_add),
             intervals: u16::try_from(intervals.len()).unwrap_or(u16::MAX),
             observed_minutes: minutes(intervals.iter()),
@@ -86,6 +98,25 @@ impl DaySummary {
             reversed_minutes: minutes(flowing().filter(|interval| interval.is_reversed())),
             closed_minutes: minutes(closed()),
         }
+    }
+
+    /// Its readings cover most of it.
+    pub(crate) const fn is_whole(&self) -> bool {
+        self.observed_minutes >= 16 * 60
+    }
+
+    /// Its readings are too few to give its mean temperatures.
+    pub(crate) const fn is_sparse(&self) -> bool {
+        self.intervals < 8
+    }
+
+    /// mL in 24 hours.
+    pub(crate) fn daily_volume(&self) -> Option<f64> {
+        Some(self.counted_volume.filter(|_| self.is_whole())? as f64 * 24.0 * 60.0 / f64::from(self.observed_minutes))
+    }
+
+    pub(crate) const fn is_mostly_closed(&self) -> bool {
+        self.closed_minutes > self.observed_minutes / 2
     }
 
     /// Supply minus return, mK.
@@ -132,7 +163,7 @@ fn boundary(samples: &[&Sample], midnight: u64) -> u64 {
     close.min_by_key(|at| at.abs_diff(midnight)).unwrap_or(midnight)
 }
 
-fn total<'a>(intervals: &[Interval<'a>], amount: fn(&Interval<'a>) -> Option<i64>) -> Option<i64> {
+fn total<'a>(intervals: &[Interval<'a>], amount: impl Fn(&Interval<'a>) -> Option<i64>) -> Option<i64> {
     intervals.first()?;
     intervals.iter().try_fold(0_i64, |sum, interval| sum.checked_add(amount(interval)?))
 }
@@ -187,12 +218,14 @@ impl Interval<'_> {
     /// Standing water cools down, so each end counts by its flow where that is known.
     fn temperatures(&self) -> Option<(f64, f64)> {
         let by_flow = self.ends().filter_map(|end| Some((end.flow?.max(0) as f64, end.temperatures()?)));
-        weighted(by_flow).or_else(|| weighted(self.ends().filter_map(|end| Some((1.0, end.temperatures()?)))))
+        let unknown = self.ends().filter(|end| end.flow.is_none());
+        weighted(by_flow).or_else(|| weighted(unknown.filter_map(|end| Some((1.0, end.temperatures()?)))))
     }
 
-    fn implied_energy(&self) -> Option<i64> {
+    /// Water that passed between two readings without flow is taken to have had the temperatures `of_day`.
+    fn implied_energy(&self, of_day: Option<(f64, f64)>) -> Option<i64> {
         let volume = self.volume()?;
-        let (supply, return_) = self.temperatures().or((volume == 0).then_some((0.0, 0.0)))?;
+        let (supply, return_) = self.temperatures().or(of_day).or((volume == 0).then_some((0.0, 0.0)))?;
         Some(physics::energy(volume as f64, (supply - return_).max(0.0)) as i64)
     }
 

@@ -4,6 +4,7 @@ use std::iter::Sum;
 use std::ops::{Add, AddAssign};
 
 use crate::physics::{self, LITRE};
+use crate::rooms::RoomSums;
 use crate::summary::DaySummary;
 
 const DAY_SECONDS: f64 = 86_400.0;
@@ -27,6 +28,7 @@ pub struct Sums {
     pub area_days: i64,
     /// The meters that count, once for each day. Zero: nothing is known.
     pub meter_days: i64,
+    pub rooms: RoomSums,
 }
 
 /// `None` where the meters do not tell.
@@ -49,9 +51,11 @@ pub struct Figures {
 }
 
 impl Sums {
-    /// Nothing for a day without energy, so that a water meter does not count.
+    /// No heat for a day without energy, so that a water meter does not count.
     pub fn of(day: &DaySummary) -> Self {
-        let Some(energy) = day.energy else { return Self::default() };
+        let Some(energy) = day.energy else {
+            return Self { rooms: day.room.map(RoomSums::of).unwrap_or_default(), ..Self::default() };
+        };
         let volume = day.volume.map(|volume| volume as f64);
         let weight = day.difference().and_then(|difference| volume.or(physics::volume(energy as f64, difference)));
         let weight = weight.map_or(0, |volume| (volume / LITRE).ceil().max(0.0) as i64);
@@ -78,6 +82,7 @@ impl Sums {
     pub fn of_place(own: Self, below: Self, area: Option<i64>) -> Self {
         let is_beside = own.energy > 0 && own.energy <= below.energy / 2;
         let sums = if own.meter_days == 0 || is_beside { own + below } else { own };
+        let sums = Self { rooms: own.rooms.as_one_home() + below.rooms, ..sums };
         match area.filter(|area| *area > 0 && sums.meter_days > 0 && sums.area_days == 0) {
             Some(area) => Self { energy_with_area: sums.energy, area_days: area, ..sums },
             None => sums,
@@ -125,6 +130,7 @@ impl Add for Sums {
             energy_with_area: sum(|sums| sums.energy_with_area),
             area_days: sum(|sums| sums.area_days),
             meter_days: sum(|sums| sums.meter_days),
+            rooms: self.rooms + other.rooms,
         }
     }
 }

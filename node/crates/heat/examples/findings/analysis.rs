@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use hearth_heat::{DaySummary, Finding, Meter, Period, Sample, Used, WINDOW_DAYS, findings};
+use hearth_heat::{DaySummary, Finding, Meter, Period, RoomDay, Sample, Used, WINDOW_DAYS, findings};
 use jiff::ToSpan as _;
 use jiff::civil::{Date, date};
 use vee::{Estimator, History, Limits, Reading};
@@ -40,9 +40,18 @@ pub fn within(samples: &[Sample], days: Range<u64>) -> &[Sample] {
 }
 
 pub fn summaries(samples: &[Sample], days: Range<u64>) -> Days {
+    revisions(days).map(|(day, known)| ((day, known), summary(samples, day, known))).collect()
+}
+
+fn revisions(days: Range<u64>) -> impl Iterator<Item = (u64, u64)> {
     let end = days.end;
-    let known = days.flat_map(|day| (day..end.min(day + REVISIONS + 1)).map(move |known| (day, known)));
-    known.map(|(day, known)| ((day, known), summary(samples, day, known))).collect()
+    days.flat_map(move |day| (day..end.min(day + REVISIONS + 1)).map(move |known| (day, known)))
+}
+
+fn room_summaries(temperatures: &[(u64, i64)], days: Range<u64>) -> Days {
+    let on = |day| temperatures.iter().filter(move |(at, _)| at / DAY == day).map(|(_, temperature)| *temperature);
+    let summary = |day| DaySummary { room: RoomDay::of(on(day), RoomDay::USUAL_TARGET), ..DaySummary::default() };
+    revisions(days).map(|(day, known)| ((day, known), summary(day))).collect()
 }
 
 fn summary(samples: &[Sample], day: u64, known: u64) -> DaySummary {
@@ -70,7 +79,10 @@ impl<'a> Analysis<'a> {
     pub fn of(site: &'a Site) -> Self {
         let all = || site.meters.values().flatten().map(|sample| sample.at / DAY);
         let days = all().min().unwrap_or(0)..all().max().unwrap_or(0);
-        let summaries = site.meters.values().map(|samples| summaries(samples, days.clone()));
+        let summaries = site.meters.iter().map(|(name, samples)| match site.rooms.get(name) {
+            Some(temperatures) => room_summaries(temperatures, days.clone()),
+            None => summaries(samples, days.clone()),
+        });
         let mut analysis = Self { site, days: days.clone(), summaries: summaries.collect(), found: BTreeMap::new() };
         for day in days {
             let open = analysis.found.get(&(day - 1)).map_or(&[][..], Vec::as_slice);
@@ -89,6 +101,14 @@ impl<'a> Analysis<'a> {
         whole.filter(|day| day.energy != day.counted_energy).count()
     }
 
+    /// Of the findings that had closed before `last`.
+    fn faulty_until(&self, meter: usize, last: u64) -> Option<Date> {
+        let kinds =
+            |day: u64| self.found.get(&day).and_then(|all| all.get(meter)).into_iter().flatten().map(|it| it.kind);
+        let closes = |day: &u64| kinds(*day).any(|kind| kind.upsets_past() && kinds(day + 1).all(|next| next != kind));
+        (last - WINDOW_DAYS as u64..last - 1).rfind(closes).map(date_of)
+    }
+
     /// After `last`, if some days of one meter had been different.
     pub fn findings(&self, last: u64, open: &[Vec<Finding>], (changed, other): (usize, &Days)) -> Vec<Vec<Finding>> {
         let window = || last + 1 - WINDOW_DAYS as u64..=last;
@@ -97,9 +117,11 @@ impl<'a> Analysis<'a> {
             known.map(|day| other.get(&day).filter(|_| meter == changed).or(days.get(&day)).copied()).collect()
         });
         let days: Vec<Vec<_>> = days.collect();
-        let meters = days.iter().enumerate().map(|(meter, days)| Meter {
+        let meters = days.iter().zip(self.site.meters.keys()).enumerate().map(|(meter, (days, name))| Meter {
+            place: self.site.places.get(name).map_or(&[], |place| place),
             days,
             target_cooling: self.site.target_cooling,
+            faulty_until: self.faulty_until(meter, last),
             open: open.get(meter).map_or(&[], Vec::as_slice),
             ..Meter::default()
         });

@@ -18,6 +18,10 @@ const KELVIN: f64 = 1_000.0;
 pub struct Site {
     pub name: &'static str,
     pub meters: BTreeMap<String, Vec<Sample>>,
+    /// Of those of `meters` that have one.
+    pub places: BTreeMap<String, [String; 6]>,
+    /// Of those that are room sensors: times, each with its m°C.
+    pub rooms: BTreeMap<String, Vec<(u64, i64)>>,
     /// By the number of the day since 1970, m°C.
     pub outdoor: BTreeMap<u64, i32>,
     /// Heat is drawn all year, for hot water.
@@ -84,6 +88,7 @@ pub fn aalborg(folder: &Path) -> Result<Site, Box<dyn Error>> {
         has_hot_water: true,
         // The usual demand of Danish utilities.
         target_cooling: Some(30_000),
+        ..Site::default()
     })
 }
 

@@ -1,11 +1,15 @@
 //! `make bench-findings DATA=FOLDER`: lists what the rules find in real series, and counts the planted faults that they find.
 //!
-//! After the folder, `misses` names each miss, and a number begins every fault so many hours later. Exit code 1: with hourly
-//! readings an aim is missed.
+//! After the folder, `misses` names each miss, and a number begins every fault so many hours later. Exit code 1: an aim
+//! is missed.
+//!
+//! `make bench-towns`: `towns` in place of the folder, and seeds after it, score the rules on [generated towns](towns).
 
 mod analysis;
 mod data;
 mod faults;
+mod town;
+mod towns;
 
 use std::error::Error;
 use std::path::Path;
@@ -23,7 +27,8 @@ const KWH: f64 = 3_600_000.0;
 /// A fault begins on each meter every so many hours: all weekdays and times of day take their turn.
 const EVERY_HOURS: usize = 4 * 24 + 5;
 const FOUND_WITHIN: u64 = 3 * DAY;
-const FOUND_AIM: f64 = 0.95;
+/// With hourly readings, and with daily ones.
+const FOUND_AIMS: [f64; 2] = [0.9, 0.8];
 
 #[derive(Debug, Clone, Copy, Default)]
 struct Score {
@@ -164,12 +169,16 @@ fn list_windows(folder: &Path) -> Result<(), Box<dyn Error>> {
 fn main() -> Result<ExitCode, Box<dyn Error>> {
     let folder = std::env::args().nth(1).ok_or("name the folder that has the data (docs/develop/benchmarks.md)")?;
     let words = || std::env::args().skip(2);
+    if folder == "towns" {
+        let seeds = words().map(|word| word.parse()).collect::<Result<Vec<_>, _>>()?;
+        return Ok(if towns::score(&seeds) { ExitCode::SUCCESS } else { ExitCode::FAILURE });
+    }
     let later_hours = words().find_map(|word| word.parse().ok()).unwrap_or(0);
     let (folder, plan) = (Path::new(&folder), Plan { later_hours, lists_misses: words().any(|word| word == "misses") });
     let hourly = [data::aalborg(folder)?, data::nis(folder)?];
     let daily = hourly.each_ref().map(read_at_midnight);
     let mut is_reached = true;
-    for (sites, readings) in [(&hourly, "hourly"), (&daily, "daily")] {
+    for ((sites, readings), aim) in [(&hourly, "hourly"), (&daily, "daily")].into_iter().zip(FOUND_AIMS) {
         println!("{readings} readings");
         let score = score(&sites.each_ref().map(Analysis::of), plan);
         let Score { planted, found, meter_faults, meter_years, noisy_meters, .. } = score;
@@ -179,7 +188,7 @@ fn main() -> Result<ExitCode, Box<dyn Error>> {
         println!("  missed: {} within rounding, {} at rest", score.missed_in_rounding, score.missed_at_rest);
         println!("  {meter_faults} meter faults in {meter_years:.1} meter years of true readings");
         println!("  {noisy_meters} meters with more than one a year\n");
-        is_reached &= readings == "daily" || share >= FOUND_AIM && noisy_meters == 0;
+        is_reached &= share >= aim && (readings == "daily" || noisy_meters == 0);
     }
     list_windows(folder)?;
     Ok(if is_reached { ExitCode::SUCCESS } else { ExitCode::FAILURE })

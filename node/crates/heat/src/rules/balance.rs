@@ -6,21 +6,24 @@ use super::check::{Check, Verdict};
 use super::verdict::conclude;
 use super::window::Window;
 use crate::finding::{Finding, Kind};
-use crate::place::{above, trimmed};
+use crate::place::{BUILDING, above, trimmed};
 use crate::statistics::median;
 
-/// The levels down to a building. The meters below a higher place may be judged in several batches.
-const BUILDING: usize = 4;
 /// Shares of the main meter's energy: by which the homes may exceed it, that pipes lose at most in the heating season, and by
 /// which the loss may leave its usual value.
 const SURPLUS_MAX: f64 = 0.05;
 const LOSS_MAX: f64 = 0.3;
 const CHANGE_MAX: f64 = 0.1;
+/// The same for a loss that rises, which is the usual fault.
+const RISE_MAX: f64 = 0.07;
+/// By this share the heat that a faulty meter has missed may be misjudged.
+const GUESS_ERROR: f64 = 0.4;
 /// A day is judged if at most this share of either side is estimated.
 const ESTIMATED_MAX: f64 = 0.2;
 
 /// Each with the number of its main meter. `found` has the other findings of each meter.
 pub(super) fn findings(windows: &[Window<'_>], found: &[Vec<Finding>]) -> Vec<(usize, Finding)> {
+    // The meters below a place above buildings may be judged in several batches.
     let mut places = BTreeMap::<&[String], (Vec<usize>, Vec<usize>)>::new();
     let counts = |window: &Window<'_>| window.meter.has_energy() || window.open(Kind::Imbalance).is_some();
     let meters = || windows.iter().enumerate().filter(|(_, window)| counts(window));
@@ -36,10 +39,15 @@ pub(super) fn findings(windows: &[Window<'_>], found: &[Vec<Finding>]) -> Vec<(u
     let of = |meters: &[usize]| meters.iter().filter_map(|meter| windows.get(*meter)).collect::<Vec<_>>();
     let judge = |(mains, homes): (Vec<usize>, Vec<usize>)| {
         let number = *mains.first().filter(|_| !homes.is_empty())?;
-        let faults = mains.iter().chain(&homes).filter_map(|meter| found.get(*meter)).flatten();
-        let miscounted =
-            faults.filter(|finding| finding.kind.is_meter_fault()).map(|finding| finding.cost as f64).sum();
-        let building = Building { main: windows.get(number)?, mains: of(&mains), homes: of(&homes), miscounted };
+        let faults = |meters: &[usize]| {
+            let of_meter = |meter: &usize| {
+                let fault = found.get(*meter)?.iter().find(|finding| finding.kind.is_meter_fault())?;
+                Some((windows.get(*meter)?, fault))
+            };
+            meters.iter().filter_map(of_meter).collect()
+        };
+        let faults = [faults(&mains), faults(&homes)];
+        let building = Building { main: windows.get(number)?, mains: of(&mains), homes: of(&homes), faults };
         Some((number, conclude(Kind::Imbalance, &building.checks(), building.main)?))
     };
     places.into_values().filter_map(judge).collect()
@@ -50,13 +58,18 @@ struct Building<'a> {
     main: &'a Window<'a>,
     mains: Vec<&'a Window<'a>>,
     homes: Vec<&'a Window<'a>>,
-    /// J a day that known meter faults explain.
-    miscounted: f64,
+    /// The meters that are known to count wrongly: main meters, and homes.
+    faults: [Vec<(&'a Window<'a>, &'a Finding)>; 2],
 }
 
 impl Building<'_> {
     fn checks(&self) -> Vec<Check> {
-        let sides = self.main.series(|day, _| total(&self.mains, day).zip(total(&self.homes, day)));
+        let [of_mains, of_homes] = &self.faults;
+        let missed = |faults: &[(&Window<'_>, &Finding)], day| {
+            Vec::from_iter(faults.iter().filter_map(|(meter, fault)| uncounted(meter, fault, day)))
+        };
+        let side = |meters, faults, day| Some(total(meters, day)? + missed(faults, day).iter().sum::<f64>());
+        let sides = self.main.series(|day, _| side(&self.mains, of_mains, day).zip(side(&self.homes, of_homes, day)));
         let shares: Vec<Option<f64>> = sides.iter().map(|sides| sides.and_then(loss_share)).collect();
         let usual = self.main.reference(Kind::Imbalance, &shares, |share, middle| (share - middle).abs() > CHANGE_MAX);
         let loads = sides.iter().flatten().map(|(main, _)| *main);
@@ -65,8 +78,11 @@ impl Building<'_> {
         let usual = usual.zip(median(loads));
         // Rounding errors of many meters partly cancel.
         let steps = self.mains.iter().chain(&self.homes).map(|meter| meter.energy_step.powi(2));
-        let explained = steps.sum::<f64>().sqrt() + self.miscounted;
+        let rounding = steps.sum::<f64>();
         self.main.checks(|day, _| {
+            let guessed = [missed(of_mains, day), missed(of_homes, day)].concat();
+            let explained =
+                (rounding + guessed.iter().map(|energy| (GUESS_ERROR * energy).powi(2)).sum::<f64>()).sqrt();
             let (main, homes) = (*sides.get(day)?)?;
             let (least, usual, most) = self.losses(day, main, usual);
             let (loss, margin) = (main - homes, CHANGE_MAX / 4.0 * main);
@@ -82,7 +98,7 @@ impl Building<'_> {
         let most = if self.main.is_mild(day) { main } else { LOSS_MAX * main };
         if let Some((share, load)) = usual {
             // Pipes lose about as much on a day of little use.
-            let most = most.min(share * main.max(load) + CHANGE_MAX * main);
+            let most = most.min(share * main.max(load) + RISE_MAX * main);
             return (least, if (0.0..=LOSS_MAX).contains(&share) { share * main } else { 0.0 }, most);
         }
         // The days before an old finding are out of sight: its loss has to fall back from where it was.
@@ -90,6 +106,15 @@ impl Building<'_> {
         let known = open.and_then(loss_share).filter(|share| *share > CHANGE_MAX);
         (least, 0.0, known.map_or(most, |share| most.min((share - CHANGE_MAX / 2.0) * main)))
     }
+}
+
+/// About how much more a faulty meter should have counted on a day.
+fn uncounted(meter: &Window<'_>, fault: &Finding, day: usize) -> Option<f64> {
+    let counted = meter.day(day).filter(|_| meter.date(day) >= fault.since)?.energy? as f64;
+    Some(match fault.kind {
+        Kind::StuckMeter | Kind::SwappedSensors => (fault.cost as f64 - counted).max(0.0),
+        _ => counted * (fault.expected as f64 / fault.value.max(1) as f64 - 1.0),
+    })
 }
 
 fn loss_share((main, homes): (f64, f64)) -> Option<f64> {

@@ -22,6 +22,7 @@ pub(super) fn finding(window: &Window<'_>) -> Option<Finding> {
     let daily = mean(checks.iter().filter_map(|check| check.value)).unwrap_or(0.0).max(0.0);
     Some(Finding {
         kind: Kind::CalibrationDue,
+        indication: None,
         since: due.saturating_sub(NOTICE_DAYS.days()),
         cost: (daily * if days_left < 0 { OVERDUE_SHARE } else { DUE_SHARE }) as i64,
         value: days_left.into(),

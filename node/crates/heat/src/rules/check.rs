@@ -1,9 +1,12 @@
 //! What a rule says of one day.
 
+use crate::finding::{Finding, Indication};
 use crate::physics::KWH;
 
+/// A fault that begins during a day is thus found within three days.
+pub(super) const USUAL_DAYS: usize = 2;
 /// J a day: more than a home uses, so that a day on which its tenant is away opens nothing.
-const URGENT_COST: f64 = 200.0 * KWH;
+pub(super) const URGENT_COST: f64 = 200.0 * KWH;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Verdict {
@@ -13,6 +16,11 @@ pub(super) enum Verdict {
 }
 
 impl Verdict {
+    /// For a finding whose earlier days are out of sight: good once `value` is back, nearer to what was expected than to what it was.
+    pub fn without_reference(open: &Finding, value: f64) -> Option<Self> {
+        ((value - open.expected as f64).abs() < (value - open.value as f64).abs()).then_some(Self::Good)
+    }
+
     pub const fn of(is_bad: bool, is_good: bool) -> Self {
         match (is_bad, is_good) {
             (true, _) => Self::Bad,
@@ -30,18 +38,29 @@ pub(super) struct Check {
     pub expected: Option<f64>,
     pub cost: f64,
     pub water: f64,
-    /// If the day is bad, no second one is needed.
-    pub is_decisive: bool,
+    pub indication: Option<Indication>,
+    /// So many bad days like this one open a finding.
+    pub days_needed: usize,
 }
 
 impl Check {
     pub fn new(verdict: Option<Verdict>, value: f64, expected: Option<f64>, cost: f64) -> Self {
-        Self { verdict, value: Some(value), expected, cost, ..Self::default() }
+        Self { verdict, value: Some(value), expected, cost, days_needed: USUAL_DAYS, ..Self::default() }
     }
 
-    /// Decisive if a second day of waiting would cost more than a visit.
+    /// Of a day on which there is nothing to measure.
+    pub fn good() -> Self {
+        Self { verdict: Some(Verdict::Good), ..Self::default() }
+    }
+
+    /// It opens no finding.
+    pub fn excused(self) -> Self {
+        if self.is_bad() { Self { verdict: Some(Verdict::Between), ..self } } else { self }
+    }
+
+    /// One day is enough if a second day of waiting would cost more than a visit.
     pub fn urgent_if_costly(self) -> Self {
-        Self { is_decisive: self.cost >= URGENT_COST, ..self }
+        if self.cost >= URGENT_COST { Self { days_needed: 1, ..self } } else { self }
     }
 
     pub fn is_bad(&self) -> bool {

@@ -5,8 +5,13 @@
 mod balance;
 mod calibration;
 mod check;
+mod climate;
+mod cold;
 mod cooling;
+mod drift;
 mod mismatch;
+mod past;
+mod site;
 mod stuck;
 mod swapped;
 #[cfg(test)]
@@ -16,12 +21,15 @@ mod valve;
 mod verdict;
 mod window;
 
+use std::collections::HashSet;
+
 use self::check::Check;
 use self::verdict::conclude;
 use self::window::Window;
-use crate::finding::{Finding, Kind};
+use crate::finding::{Finding, Indication, Kind};
 use crate::input::{Meter, Period};
 use crate::neighbours::neighbours;
+use crate::place::{above, trimmed};
 
 type Rule = fn(&Window<'_>) -> Vec<Check>;
 
@@ -30,18 +38,23 @@ const OF_METERS: [(Kind, Rule); 3] = [
     (Kind::StuckMeter, stuck::checks),
     (Kind::EnergyMismatch, mismatch::checks),
 ];
-const OF_BUILDINGS: [(Kind, Rule); 2] = [(Kind::PoorCooling, cooling::checks), (Kind::UnusualUse, unusual::checks)];
 
 /// For each of `meters`, the findings that hold after the period. An open finding that is not among them has closed.
 ///
 /// Neighbours are taken from `meters`, and a building is balanced with those of its meters that are there.
 pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> {
     let neighbours = neighbours(meters);
-    let windows: Vec<Window<'_>> =
-        meters.iter().zip(&neighbours).map(|(meter, neighbours)| Window::new(period, meter, neighbours)).collect();
+    let outer: HashSet<_> =
+        meters.iter().filter(|meter| meter.has_energy()).flat_map(|meter| above(meter.place)).collect();
+    let is_main = |meter: &Meter<'_>| outer.contains(trimmed(meter.place));
+    let windows: Vec<Window<'_>> = meters
+        .iter()
+        .zip(&neighbours)
+        .map(|(meter, around)| Window::new(period, meter, around, is_main(meter)))
+        .collect();
     let mut all: Vec<Vec<Finding>> = windows.iter().map(of_meter).collect();
-    for (main, finding) in balance::findings(&windows, &all) {
-        if let Some(found) = all.get_mut(main) {
+    for (meter, finding) in [balance::findings(&windows, &all), climate::findings(&windows)].concat() {
+        if let Some(found) = all.get_mut(meter) {
             found.push(finding);
         }
     }
@@ -57,8 +70,14 @@ fn of_meter(window: &Window<'_>) -> Vec<Finding> {
         found.extend(conclude(kind, &checks, window));
         sound.hide(checks.iter().map(Check::is_bad));
     }
-    if !found.iter().any(|finding| finding.kind.is_meter_fault()) {
-        found.extend(OF_BUILDINGS.into_iter().filter_map(|(kind, rule)| conclude(kind, &rule(&sound), window)));
+    // A meter needs one visit, whatever else its fault looks like.
+    if found.iter().any(|finding| finding.kind.is_meter_fault()) {
+        return found;
     }
+    let judge = |kind, rule: Rule| conclude(kind, &rule(&sound), window);
+    let (drift, cooling) = (judge(Kind::SensorDrift, drift::checks), judge(Kind::PoorCooling, cooling::checks));
+    // No sensor makes more water flow.
+    found.extend(cooling.filter(|cooling| drift.is_none() || cooling.indication == Some(Indication::NewBypass)));
+    found.extend(drift.or_else(|| judge(Kind::UnusualUse, unusual::checks)));
     found
 }

@@ -1,17 +1,22 @@
-//! A stuck meter: the energy register stands still for a day on which it should have moved. An empty home can look the same.
+//! A stuck meter: the energy register stands still for a day on which it should have moved. In a home that is turned off, the
+//! pipes cool down.
 
-use super::check::{Check, Verdict};
+use super::check::{Check, URGENT_COST, Verdict};
 use super::window::{Load, Window};
-use crate::physics::{KELVIN, KWH};
+use crate::finding::Indication;
+use crate::physics::{KELVIN, KWH, ROOM};
 use crate::statistics::{median, quantile};
 use crate::summary::DaySummary;
 
-const OBSERVED_MINUTES_MIN: u16 = 16 * 60;
 /// Less than this may go uncounted: steps of the display, and J.
 const STEPS_MIN: f64 = 3.0;
 const ENERGY_MIN: f64 = 2.0 * KWH;
 /// Meters need not count at a smaller temperature difference, mK. Such water is a case of poor cooling.
 const DIFFERENCE_MIN: f64 = 3.0 * KELVIN;
+/// Pipes that keep this share of their usual warmth above the room have water flowing through them. Neighbours tell how warm the
+/// water is today.
+const WARM_AMONG_NEIGHBOURS: f64 = 0.85;
+const WARM_ALONE: f64 = 0.6;
 /// A meter that rests on more than this share of its days is not expected to count.
 const RESTING_SHARE: f64 = 0.15;
 /// So many heated days make a habit. They are few, because meters stick when the season begins and dirt comes loose.
@@ -23,6 +28,7 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let counted = window.series(|_, day| counted(day));
     let habit = Habit::of(window, &counted);
     let noticeable = ENERGY_MIN.max(STEPS_MIN * window.energy_step);
+    let is_warm = warm_pipes(window);
     window.checks(|number, day| {
         let counted = day.counted_energy? as f64;
         // Water that flows tells more than any habit.
@@ -30,17 +36,36 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let is_cooled = day.difference().is_none_or(|difference| difference >= DIFFERENCE_MIN);
         let expected = by_water.or_else(|| habit.expected(window, number)).filter(|_| is_cooled);
         let is_bad = self::counted(day) == Some(0.0) && expected.is_some_and(|expected| expected >= noticeable);
+        let (has_water, is_warm) = (day.counted_volume > Some(0), *is_warm.get(number)?);
+        // A large consumer that is off is worth a call, too.
+        let is_bad = is_bad && (has_water || is_warm != Some(false) || expected >= Some(URGENT_COST));
+        let indication = match day.counted_volume {
+            Some(0) => (is_warm == Some(true)).then_some(Indication::FlowSensor),
+            _ => by_water.map(|_| Indication::Calculator),
+        };
         let verdict = (is_bad || counted > 0.0).then_some(Verdict::of(is_bad, true));
         // While the meter counts, its water only repeats its energy.
         let shown = if is_bad { expected } else { habit.expected(window, number).or(expected) };
-        Some(Check::new(verdict, counted, shown, expected.unwrap_or(0.0)).urgent_if_costly())
+        Some(Check { indication, ..Check::new(verdict, counted, shown, expected.unwrap_or(0.0)) }.urgent_if_costly())
+    })
+}
+
+/// For each day without counted water, whether its supply was as warm as when water flows.
+fn warm_pipes(window: &Window<'_>) -> Vec<Option<bool>> {
+    let around = |number| window.supply_around(number).map_or(1.0, |supply| (supply - ROOM).max(KELVIN));
+    let usual = median(
+        window.series(|number, day| Some((f64::from(day.supply?) - ROOM) / around(number))).into_iter().flatten(),
+    );
+    let share = if window.neighbours.share_supply { WARM_AMONG_NEIGHBOURS } else { WARM_ALONE };
+    window.series(|number, day| {
+        let warmth = f64::from(day.still_supply?) - ROOM;
+        if warmth < DIFFERENCE_MIN { Some(false) } else { Some(warmth >= share * usual? * around(number)) }
     })
 }
 
 /// Of most of a day with the valve open.
 fn counted(day: &DaySummary) -> Option<f64> {
-    let is_whole = day.observed_minutes >= OBSERVED_MINUTES_MIN && day.closed_minutes <= day.observed_minutes / 2;
-    day.counted_energy.filter(|_| is_whole).map(|energy| energy as f64)
+    day.counted_energy.filter(|_| day.is_whole() && !day.is_mostly_closed()).map(|energy| energy as f64)
 }
 
 /// What the meter used up to the last day on which it counted.

@@ -2,14 +2,29 @@
 
 use super::check::{Check, Verdict};
 use super::window::Window;
-use crate::physics::{self, KELVIN};
+use crate::finding::Kind;
+use crate::physics::{self, KELVIN, ROOM};
+use crate::statistics::median;
 
 const FLOW_MINUTES_MIN: u16 = 3 * 60;
+/// A meter whose supply is usually warmer by so many mK has turned if its return is, and has this share of the usual supply's warmth.
+const FAR: f64 = 5.0 * KELVIN;
+const HOT_SHARE: f64 = 0.6;
 
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
-    window.checks(|_, day| {
+    let usual = window
+        .reference(Kind::SwappedSensors, &window.series(|_, day| day.difference()), |it, middle| it * middle < 0.0);
+    let is_usually_right =
+        usual.and_then(median).is_some_and(|usual| usual > FAR) || window.open(Kind::SwappedSensors).is_some();
+    let hot = median(window.series(|_, day| Some(f64::from(day.supply?.max(day.return_?)))).into_iter().flatten());
+    let is_hot = |return_: i32| hot.is_some_and(|hot| f64::from(return_) - ROOM > (HOT_SHARE * (hot - ROOM)).max(FAR));
+    window.checks(|number, day| {
+        // In summer a meter for hot water mostly has standing water.
+        let is_chance = window.is_mild(number) && day.counted_volume.is_some();
         let difference = day.difference()?;
-        let is_bad = day.reversed_minutes >= FLOW_MINUTES_MIN && difference < -KELVIN;
+        // One reading without its flow may be of standing water, but then it would always be.
+        let has_turned = is_usually_right && difference < -FAR && !is_chance && day.return_.is_some_and(is_hot);
+        let is_bad = (day.reversed_minutes >= FLOW_MINUTES_MIN || has_turned) && difference < -KELVIN;
         let verdict = Verdict::of(is_bad, difference > KELVIN || day.reversed_minutes == 0);
         // Most calculators count nothing then, so all of the heat is at stake.
         let heat = day.counted_volume.map(|volume| physics::energy(volume as f64, difference.abs()));

@@ -1,7 +1,9 @@
 //! Unusual use: a meter leaves its own proportion to its neighbours, or else to the weather. After three weeks the new proportion
 //! is the usual one.
 
-use super::check::{Check, Verdict};
+use jiff::civil::Weekday;
+
+use super::check::{Check, URGENT_COST, USUAL_DAYS, Verdict};
 use super::window::{Load, REFERENCE_DAYS, Window};
 use crate::finding::Kind;
 use crate::physics::KWH;
@@ -21,18 +23,26 @@ const STEPS_MIN: f64 = 3.0;
 /// So many days that differ by no more than this factor make a habit.
 const CLOSE_DAYS: usize = 3;
 const CLOSE_FACTOR: f64 = 1.2;
+/// A flat has to use these multiples of its usual heat and of its neighbours' median, for so many days.
+const FLAT_HIGH: f64 = 1.6;
+const FLAT_AMONG_NEIGHBOURS: f64 = 1.5;
+const FLAT_DAYS: usize = 10;
+/// A house that uses little for fewer days is on holiday.
+const HOLIDAY_DAYS: usize = 15;
+/// A change that has lasted so many days longer than a finding needs opens none.
+const LATE_DAYS: usize = 5;
 /// So long after a finding began, a day is good if there is nothing left to compare it with.
 const USUAL_AFTER_DAYS: i32 = 18;
 
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let by = window.best_load();
-    let is_open = |closed_minutes: u16, observed_minutes: u16| closed_minutes <= observed_minutes / 2;
     let ratios = window.series(|number, day| {
-        let energy = day.measured_energy().filter(|_| is_open(day.closed_minutes, day.observed_minutes))?;
+        let energy = day.measured_energy().filter(|_| !day.is_mostly_closed())?;
         Some(energy / window.load(by, number)?)
     });
     let is_far = |ratio: f64, middle: f64| !(LOW * middle..=HIGH * middle).contains(&ratio);
     let usual = window.usual_values(Kind::UnusualUse, &ratios, is_far).filter(|usual| is_habit(usual, by));
+    let changed_days = ratios.iter().flatten().count() - usual.as_ref().map_or(0, Vec::len);
     let usual = usual.and_then(|usual| Usual::of(&usual));
     let since = window.open(Kind::UnusualUse).map(|open| open.since);
     let has_lasted = |day| since.is_some_and(|since| (window.date(day) - since).get_days() >= USUAL_AFTER_DAYS);
@@ -47,8 +57,28 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let (off, difference) = (usual.distance(ratio), (energy - expected).abs());
         let verdict =
             Verdict::of(off > 1.0 && difference >= noticeable, off <= 2.0 / 3.0 || difference < noticeable / 2.0);
-        Some(Check::new(Some(verdict), energy, Some(expected), difference).urgent_if_costly())
+        let check = Check::new(Some(verdict), energy, Some(expected), difference);
+        let check = allowing_for_people(check, window, number, (energy, expected));
+        // Otherwise the end of a long holiday would become unusual once the days before it are out of sight.
+        let is_settled = since.is_none() && check.days_needed > 1 && changed_days > check.days_needed + LATE_DAYS;
+        Some(if is_settled { check.excused() } else { check })
     })
+}
+
+/// People have guests, go away and turn thermostats. The fewer of them a meter serves, the more that shows.
+fn allowing_for_people(check: Check, window: &Window<'_>, day: usize, (energy, expected): (f64, f64)) -> Check {
+    if window.meter.is_of_home() {
+        let around = window.neighbours.on(day).energy.unwrap_or(0.0);
+        let stands_out = energy >= FLAT_HIGH * expected && energy >= FLAT_AMONG_NEIGHBOURS * around;
+        let check = Check { days_needed: FLAT_DAYS, ..check };
+        return if stands_out || window.open(Kind::UnusualUse).is_some() { check } else { check.excused() };
+    }
+    let is_weekend = matches!(window.date(day).weekday(), Weekday::Saturday | Weekday::Sunday);
+    match energy.max(expected) {
+        URGENT_COST.. => check.urgent_if_costly(),
+        _ if energy < expected => Check { days_needed: HOLIDAY_DAYS, ..check },
+        _ => Check { days_needed: USUAL_DAYS + usize::from(is_weekend), ..check },
+    }
 }
 
 /// Few days do if the meter has followed its neighbours closely: valves fail when the season begins.

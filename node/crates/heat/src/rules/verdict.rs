@@ -1,19 +1,17 @@
 //! From judged days to a finding.
 //!
 //! ```text
-//!   none --2 bad days on end, or a decisive one--> open --3 good days on end--> none
+//!   none --as many bad days on end as they need--> open --3 good days on end--> none
 //! ```
 //!
 //! A day that is neither good nor bad breaks both runs, so a value near its limit does not flap. A day that cannot be judged is
 //! skipped, so missing data neither open nor close a finding.
 
-use super::check::{Check, Verdict};
+use super::check::{Check, USUAL_DAYS, Verdict};
 use super::window::Window;
 use crate::finding::{Finding, Kind, Point};
 use crate::statistics::mean;
 
-/// A fault that begins during a day is thus found within three days.
-const OPENS_AFTER_DAYS: usize = 2;
 const CLOSES_AFTER_DAYS: usize = 3;
 /// The cost is the mean of the newest bad days.
 const COST_DAYS: usize = 7;
@@ -26,14 +24,16 @@ pub(super) fn conclude(kind: Kind, checks: &[Check], window: &Window<'_>) -> Opt
         // Good days before the finding do not speak against it, unless its own days have turned out good as well.
         Some(open) => {
             let good_since = run(Verdict::Good).filter(|(day, _)| window.date(*day) >= open.since).count();
-            let is_withdrawn = good_since >= OPENS_AFTER_DAYS && run(Verdict::Good).count() > good_since;
+            let is_withdrawn = good_since >= USUAL_DAYS && run(Verdict::Good).count() > good_since;
             good_since < CLOSES_AFTER_DAYS && !is_withdrawn
         }
-        None if run(Verdict::Bad).take(1).any(|(_, check)| check.is_decisive) => true,
         // Noise changes sides, and a fault does not.
         None => {
-            let mut sides = run(Verdict::Bad).map(|(_, check)| check.value > check.expected);
-            sides.next().is_some_and(|side| 1 + sides.take_while(|other| *other == side).count() >= OPENS_AFTER_DAYS)
+            let side = |(_, check): &(usize, &Check)| check.value > check.expected;
+            let last = run(Verdict::Bad).next().map(|day| side(&day));
+            let needs = run(Verdict::Bad).take_while(|day| Some(side(day)) == last);
+            let needs = Vec::from_iter(needs.map(|(_, check)| check.days_needed));
+            (1..=needs.len()).any(|days| needs.iter().take(days).all(|needed| *needed <= days))
         }
     };
     if !holds {
@@ -47,6 +47,7 @@ pub(super) fn conclude(kind: Kind, checks: &[Check], window: &Window<'_>) -> Opt
     let daily = |amount: fn(&Check) -> f64| mean(bad.iter().take(COST_DAYS).map(|(_, check)| amount(check)));
     Some(Finding {
         kind,
+        indication: latest.indication.or(open.and_then(|open| open.indication)),
         since: open.map_or_else(|| window.date(*first), |open| open.since),
         cost: rounded(daily(|check| check.cost)).unwrap_or(0),
         value: rounded(latest.value).unwrap_or(0),

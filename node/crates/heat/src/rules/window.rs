@@ -7,7 +7,7 @@ use super::check::Check;
 use crate::finding::{Finding, Kind};
 use crate::input::{Meter, Period};
 use crate::neighbours::Neighbours;
-use crate::physics::{CUBIC_METRE, KELVIN, KWH};
+use crate::physics::{CUBIC_METRE, KELVIN, KWH, ROOM};
 use crate::statistics::median;
 use crate::summary::DaySummary;
 
@@ -28,6 +28,8 @@ pub(super) struct Window<'a> {
     /// One step of each register's display.
     pub energy_step: f64,
     pub volume_step: f64,
+    /// Other meters are below it.
+    pub is_main: bool,
     outdoor: &'a [Option<i32>],
     days: Vec<Option<&'a DaySummary>>,
 }
@@ -40,7 +42,7 @@ pub(super) enum Load {
 }
 
 impl<'a> Window<'a> {
-    pub fn new(period: &Period<'a>, meter: &'a Meter<'a>, neighbours: &'a Neighbours) -> Self {
+    pub fn new(period: &Period<'a>, meter: &'a Meter<'a>, neighbours: &'a Neighbours, is_main: bool) -> Self {
         let days = || meter.days.iter().flatten();
         let energy = step(days().filter_map(|day| day.counted_energy), &[1, 3_600], 1_000.0 * KWH);
         let volume = step(days().filter_map(|day| day.counted_volume), &[1], 10.0 * CUBIC_METRE);
@@ -51,6 +53,7 @@ impl<'a> Window<'a> {
             // A register that has not moved is taken to be a coarse one.
             energy_step: energy.unwrap_or(10.0 * KWH),
             volume_step: volume.unwrap_or(0.1 * CUBIC_METRE),
+            is_main,
             outdoor: period.outdoor,
             days: meter.days.iter().map(Option::as_ref).collect(),
         }
@@ -85,6 +88,22 @@ impl<'a> Window<'a> {
         self.meter.open.iter().find(|finding| finding.kind == kind)
     }
 
+    /// With the first day that showed it; 0 without such a finding.
+    pub fn days_open(&self, kind: Kind) -> usize {
+        self.open(kind).and_then(|open| usize::try_from((self.last - open.since).get_days() + 1).ok()).unwrap_or(0)
+    }
+
+    /// The median of its building, m°C.
+    pub fn supply_around(&self, day: usize) -> Option<f64> {
+        self.neighbours.on(day).supply.filter(|_| self.neighbours.share_supply)
+    }
+
+    /// The most that its water can be cooled, mK.
+    pub fn cooling_max(&self, day: usize) -> Option<f64> {
+        let supply = self.supply_around(day).or_else(|| Some(self.day(day)?.supply?.into()))?;
+        Some(supply - ROOM).filter(|most| *most > 2.0 * KELVIN)
+    }
+
     /// °C.
     pub fn outdoor(&self, day: usize) -> Option<f64> {
         let mean = self.outdoor.get((self.outdoor.len() + day).checked_sub(self.len())?)?;
@@ -97,13 +116,17 @@ impl<'a> Window<'a> {
 
     /// The neighbours if they have figures for most of the window: they also show when the plant is off.
     pub fn best_load(&self) -> Load {
-        if self.neighbours.load.iter().flatten().count() * 2 >= self.len() { Load::Neighbours } else { Load::Weather }
+        if (0..self.len()).filter_map(|day| self.neighbours.on(day).load).count() * 2 >= self.len() {
+            Load::Neighbours
+        } else {
+            Load::Weather
+        }
     }
 
     /// `None` if it is not known, or too low to expect any use.
     pub fn load(&self, by: Load, day: usize) -> Option<f64> {
         match by {
-            Load::Neighbours => self.neighbours.load.get(day)?.filter(|load| *load >= LOAD_MIN),
+            Load::Neighbours => self.neighbours.on(day).load.filter(|load| *load >= LOAD_MIN),
             Load::Weather => self.outdoor(day).filter(|outdoor| *outdoor < COLD).map(|outdoor| NO_LOAD - outdoor),
         }
     }
@@ -121,8 +144,7 @@ impl<'a> Window<'a> {
         series: &[Option<f64>],
         is_far: impl Fn(f64, f64) -> bool,
     ) -> Option<Vec<f64>> {
-        let days = self.open(kind).map_or(0, |open| (self.last - open.since).get_days() + 1);
-        let before = series.iter().take(self.len().saturating_sub(usize::try_from(days).unwrap_or(0)));
+        let before = series.iter().take(self.len().saturating_sub(self.days_open(kind)));
         let mut values: Vec<f64> = before.flatten().copied().collect();
         let middle = median(values.iter().take((values.len() * 3).div_ceil(4)).copied())?;
         while values.pop_if(|value| is_far(*value, middle)).is_some() {}

@@ -1,5 +1,8 @@
 //! Rules on a made-up building, from its readings on: a main meter and six homes, in changing winter weather.
 
+mod people;
+mod rooms;
+
 use std::ops::Range;
 
 use jiff::ToSpan as _;
@@ -33,7 +36,7 @@ struct Hour {
 
 type Fault = fn(Hour) -> Hour;
 
-const FAULTS: [(Kind, usize, Fault); 10] = [
+const FAULTS: [(Kind, usize, Fault); 9] = [
     (Kind::PoorCooling, HOME, |hour| Hour { volume: hour.volume * 2.0, return_: 55.0 * KELVIN, ..hour }),
     (Kind::SwappedSensors, HOME, |hour| Hour { energy: 0.0, supply: hour.return_, return_: hour.supply, ..hour }),
     (Kind::StuckMeter, HOME, |hour| Hour { energy: 0.0, volume: 0.0, ..hour }),
@@ -42,8 +45,7 @@ const FAULTS: [(Kind, usize, Fault); 10] = [
     (Kind::ValveLeak, HOME, |hour| Hour { is_closed: true, ..scaled(hour, 0.3) }),
     (Kind::Imbalance, MAIN, |hour| scaled(hour, 1.2)),
     (Kind::Imbalance, MAIN, |hour| scaled(hour, 0.8)),
-    (Kind::UnusualUse, HOME, |hour| scaled(hour, 2.0)),
-    (Kind::UnusualUse, HOME, |hour| scaled(hour, 0.3)),
+    (Kind::SensorDrift, HOME, |hour| Hour { energy: hour.energy * 0.8, return_: 46.0 * KELVIN, ..hour }),
 ];
 
 fn scaled(hour: Hour, factor: f64) -> Hour {
@@ -101,13 +103,22 @@ struct Building {
     meters: Vec<Vec<Option<DaySummary>>>,
     calibration_due: Option<Date>,
     target_cooling: Option<i32>,
+    /// Each meter has a building of its own.
+    is_street: bool,
+    has_accounts: Option<bool>,
 }
 
 impl Building {
     /// `change` gets the meter, the number of the hour, and what a healthy meter has in it.
     fn new(every: usize, change: impl Fn(usize, usize, Hour) -> Hour) -> Self {
         let meter = |meter| days(every, |hour| change(meter, hour, healthy(meter, hour)));
-        Self { meters: (0..=6).map(meter).collect(), calibration_due: None, target_cooling: None }
+        Self {
+            meters: (0..=6).map(meter).collect(),
+            calibration_due: None,
+            target_cooling: None,
+            is_street: false,
+            has_accounts: None,
+        }
     }
 
     fn with_fault(every: usize, (_, faulty, fault): (Kind, usize, Fault), end: usize) -> Self {
@@ -116,16 +127,34 @@ impl Building {
     }
 
     fn findings(&self, last: usize, open: &[Vec<Finding>]) -> Vec<Vec<Finding>> {
+        self.findings_after(last, open, &[])
+    }
+
+    fn findings_after(
+        &self,
+        last: usize,
+        open: &[Vec<Finding>],
+        story: &[(usize, Kind, Range<usize>)],
+    ) -> Vec<Vec<Finding>> {
+        let closed = || story.iter().filter(|(_, kind, days)| kind.upsets_past() && days.end < last);
         let known = |back: usize| last.checked_sub(WINDOW_DAYS - 1 - back);
         let window = |days: &Vec<_>| (0..WINDOW_DAYS).map(|day| *days.get(known(day)?)?).collect::<Vec<_>>();
         let windows: Vec<_> = self.meters.iter().map(window).collect();
-        let name = |meter: usize| if meter == MAIN { String::new() } else { meter.to_string() };
-        let places: Vec<_> = (0..=6).map(|meter| ["", "", "Elm", "3", "", &name(meter)].map(str::to_owned)).collect();
+        // Room sensors follow the meters.
+        let place = |meter: usize| match (meter, self.is_street) {
+            (_, true) => ["", "", "Elm", &meter.to_string(), "", ""].map(str::to_owned),
+            (MAIN, _) => ["", "", "Elm", "3", "", ""].map(str::to_owned),
+            _ => ["", "", "Elm", "3", "", &(meter % 6).to_string()].map(str::to_owned),
+        };
+        let places: Vec<_> = (0..windows.len()).map(place).collect();
         let meters = windows.iter().zip(&places).enumerate().map(|(meter, (days, place))| Meter {
             place,
             days,
             calibration_due: self.calibration_due,
             target_cooling: self.target_cooling,
+            is_vacant: self.has_accounts == Some(false),
+            has_account: self.has_accounts == Some(true),
+            faulty_until: closed().filter(|told| told.0 == meter).map(|told| day_of(told.2.end - 1)).max(),
             open: open.get(meter).map_or(&[], Vec::as_slice),
         });
         let outdoor: Vec<_> = (0..=last).map(|day| Some((outdoor(day) * KELVIN) as i32)).collect();
@@ -136,7 +165,7 @@ impl Building {
     fn story(&self) -> Vec<(usize, Kind, Range<usize>)> {
         let (mut open, mut story) = (Vec::new(), Vec::<(usize, Kind, Range<usize>)>::new());
         for day in 0..DAYS {
-            open = self.findings(day, &open);
+            open = self.findings_after(day, &open, &story);
             for (meter, kind) in
                 open.iter().enumerate().flat_map(|(meter, all)| all.iter().map(move |one| (meter, one.kind)))
             {
@@ -167,7 +196,9 @@ fn each_fault_is_found_within_three_days_as_one_finding_that_closes_after_the_re
         let story = Building::with_fault(every, fault, 40).story_of(fault.1);
         let is_told = |(kind, days): &(Kind, Range<usize>)| {
             let closed_by = if *kind == Kind::ValveLeak { 49 } else { 43 };
-            *kind == fault.0 && (BEGIN + 1..=BEGIN + 2).contains(&days.start) && (41..=closed_by).contains(&days.end)
+            // One temperature a day says less of a sensor.
+            let opened_by = BEGIN + 2 + usize::from(*kind == Kind::SensorDrift && every == 24);
+            *kind == fault.0 && (BEGIN + 1..=opened_by).contains(&days.start) && (41..=closed_by).contains(&days.end)
         };
         assert!(matches!(&story[..], [only] if is_told(only)), "{:?}, every {every} h: {story:?}", fault.0);
     }
@@ -189,16 +220,6 @@ fn one_bad_day_opens_a_finding_of_a_large_consumer_and_none_of_a_home() {
 }
 
 #[test]
-fn unusual_use_is_found_in_the_first_week_of_the_season() {
-    let building = Building::new(1, |meter, number, hour| match number / 24 {
-        ..BEGIN => scaled(hour, 0.0),
-        day if meter == HOME && day >= BEGIN + 4 => scaled(hour, 2.0),
-        _ => healthy(HOME, number),
-    });
-    assert_eq!(first_day(&building, Kind::UnusualUse), Some(BEGIN + 5));
-}
-
-#[test]
 fn two_days_together_show_an_energy_error_that_rounding_hides_in_each() {
     // Displayed tens of litres and whole kWh explain over a fifth of 4 kWh.
     let hourly = |kwh: f64| kwh * KWH / 24.0;
@@ -214,11 +235,18 @@ fn two_days_together_show_an_energy_error_that_rounding_hides_in_each() {
 }
 
 #[test]
-fn a_fault_that_outlasts_the_window_stays_open_and_only_unusual_use_becomes_usual() {
+fn a_fault_that_outlasts_the_window_stays_open() {
     for fault in FAULTS {
         let story = Building::with_fault(1, fault, DAYS + 1).story_of(fault.1);
-        let lasts = fault.0 != Kind::UnusualUse;
-        assert!(matches!(&story[..], [(_, days)] if (days.end == DAYS) == lasts), "{:?}: {story:?}", fault.0);
+        assert!(matches!(&story[..], [(_, days)] if days.end == DAYS), "{:?}: {story:?}", fault.0);
+    }
+}
+
+#[test]
+fn the_repair_of_an_old_fault_closes_its_finding_and_opens_no_other() {
+    for fault in FAULTS.into_iter().filter(|fault| fault.1 == HOME) {
+        let story = Building::with_fault(1, fault, BEGIN + 32).story_of(HOME);
+        assert!(matches!(&story[..], [(_, days)] if days.end < DAYS), "{:?}: {story:?}", fault.0);
     }
 }
 

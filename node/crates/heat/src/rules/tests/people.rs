@@ -1,0 +1,64 @@
+//! What people do, and the faults that look like it.
+
+use super::*;
+use crate::finding::Indication;
+
+fn on_days(days: Range<usize>, change: Fault) -> Building {
+    Building::new(
+        1,
+        |meter, number, hour| if meter == HOME && days.contains(&(number / 24)) { change(hour) } else { hour },
+    )
+}
+
+/// Each home is a customer with a building of its own.
+fn houses(building: Building) -> Building {
+    Building { is_street: true, ..building }
+}
+
+#[test]
+fn guests_and_holidays_are_not_unusual() {
+    let saturday = (BEGIN..).find(|day| day_of(*day).weekday() == jiff::civil::Weekday::Saturday).expect("a week");
+    for street in [|building| building, houses] {
+        assert_eq!(street(on_days(saturday..saturday + 2, |hour| scaled(hour, 2.0))).story_of(HOME), []);
+        assert_eq!(street(on_days(BEGIN..BEGIN + 14, |hour| scaled(hour, 0.3))).story_of(HOME), []);
+    }
+    let turned_off = |hour| Hour { supply: 17.0 * KELVIN, return_: 17.0 * KELVIN, ..scaled(hour, 0.0) };
+    assert_eq!(on_days(BEGIN..DAYS, turned_off).story_of(HOME), []);
+}
+
+#[test]
+fn much_more_heat_is_unusual_after_two_days_in_a_house_and_ten_in_a_flat_until_it_has_become_usual() {
+    let more = || on_days(BEGIN..DAYS, |hour| scaled(hour, 2.5));
+    for (building, first) in [(houses(more()), BEGIN + 1), (more(), BEGIN + 9)] {
+        let story = building.story_of(HOME);
+        assert!(
+            matches!(&story[..], [(Kind::UnusualUse, days)] if days.start == first && days.end < DAYS),
+            "{story:?}"
+        );
+    }
+}
+
+#[test]
+fn unusual_use_is_found_in_the_first_week_of_the_season() {
+    let building = Building::new(1, |meter, number, hour| match number / 24 {
+        ..BEGIN => scaled(hour, 0.0),
+        day if meter == HOME && day >= BEGIN + 4 => scaled(hour, 2.0),
+        _ => healthy(HOME, number),
+    });
+    assert_eq!(first_day(&houses(building), Kind::UnusualUse), Some(BEGIN + 5));
+}
+
+#[test]
+fn the_evidence_says_which_part_to_check() {
+    let cases: [(Fault, _); 5] = [
+        (|hour| scaled(hour, 0.0), Indication::FlowSensor),
+        (|hour| Hour { energy: 0.0, ..hour }, Indication::Calculator),
+        (|hour| Hour { volume: hour.volume * 3.0, return_: 60.0 * KELVIN, ..hour }, Indication::NewBypass),
+        (|hour| Hour { energy: hour.energy * 0.8, return_: 46.0 * KELVIN, ..hour }, Indication::ReturnSensor),
+        (|hour| Hour { energy: hour.energy * 1.2, supply: 76.0 * KELVIN, ..hour }, Indication::SupplySensor),
+    ];
+    for (fault, indication) in cases {
+        let found = on_days(BEGIN..DAYS, fault).findings(BEGIN + 4, &[]).swap_remove(HOME);
+        assert_eq!(Vec::from_iter(found.iter().map(|finding| finding.indication)), [Some(indication)]);
+    }
+}

@@ -1,0 +1,92 @@
+//! The same building with a room sensor in each home.
+
+use super::*;
+use crate::RoomDay;
+use crate::finding::Indication;
+
+/// Of the home with the meter [`HOME`].
+const SENSOR: usize = 7;
+
+/// `water` changes each meter's hours from [`BEGIN`] on, and `celsius` gives each home's temperature from then on.
+fn with_rooms(water: impl Fn(usize, usize, Hour) -> Hour, celsius: impl Fn(usize) -> f64) -> Building {
+    let mut building = Building::new(1, |meter, number, hour| match (number / 24).checked_sub(BEGIN) {
+        Some(day) => water(meter, day, hour),
+        None => hour,
+    });
+    for home in 1..=6 {
+        let room = |day| RoomDay::of([(if day < BEGIN { 21.0 } else { celsius(home) } * KELVIN) as i64], 20_000);
+        building
+            .meters
+            .push((0..DAYS).map(|day| Some(DaySummary { room: room(day), ..DaySummary::default() })).collect());
+    }
+    building
+}
+
+/// Those about rooms, so many days after the change.
+fn found(building: &Building, days: usize) -> Vec<(usize, Kind, Option<Indication>)> {
+    let all = (BEGIN..=BEGIN + days).fold(Vec::new(), |open, day| building.findings(day, &open));
+    let all = all
+        .into_iter()
+        .enumerate()
+        .flat_map(|(meter, all)| all.into_iter().map(move |it| (meter, it.kind, it.indication)));
+    all.filter(|(_, kind, _)| *kind == Kind::ColdHome || kind.is_of_building()).collect()
+}
+
+fn one_cold(water: fn(usize, Hour) -> Hour) -> Building {
+    let celsius = |home| if home == HOME { 15.5 } else { 21.0 };
+    with_rooms(|meter, day, hour| if meter == HOME { water(day, hour) } else { hour }, celsius)
+}
+
+/// A fixed opening passes the same water in any weather.
+fn trickle(hour: Hour) -> Hour {
+    scaled(hour, 20.0 * LITRE / hour.volume)
+}
+
+#[test]
+fn a_cold_home_names_its_valve_or_its_water() {
+    assert_eq!(found(&one_cold(|_, hour| trickle(hour)), 3), [(SENSOR, Kind::ColdHome, Some(Indication::LittleWater))]);
+    let cool =
+        one_cold(|_, hour| Hour { supply: 50.0 * KELVIN, return_: 30.0 * KELVIN, energy: hour.energy / 1.5, ..hour });
+    assert_eq!(found(&cool, 3), [(SENSOR, Kind::ColdHome, Some(Indication::CoolWater))]);
+    let unexplained = one_cold(|_, hour| hour);
+    assert_eq!([found(&unexplained, 12), found(&unexplained, 13)], [vec![], vec![(SENSOR, Kind::ColdHome, None)]]);
+}
+
+#[test]
+fn a_home_that_is_turned_down_shut_off_or_vacant_is_cold_by_choice() {
+    let turned_down = || one_cold(|day, hour| if day == 0 { scaled(hour, 0.0) } else { trickle(hour) });
+    assert_eq!(found(&turned_down(), 12), []);
+    assert_eq!(found(&one_cold(|_, hour| Hour { is_closed: true, ..scaled(hour, 0.0) }), 20), []);
+    assert_eq!(found(&Building { has_accounts: Some(false), ..one_cold(|_, hour| trickle(hour)) }, 20), []);
+    let dry = |has_accounts| Building { has_accounts, ..one_cold(|_, hour| scaled(hour, 0.0)) };
+    assert_eq!([None, Some(true)].map(|known| found(&dry(known), 14).len()), [0, 1]);
+}
+
+#[test]
+fn a_cold_building_is_one_finding_of_its_main_meter() {
+    let throttled = with_rooms(|_, _, hour| trickle(hour), |_| 16.0);
+    assert_eq!(found(&throttled, 20), [(MAIN, Kind::ColdBuilding, Some(Indication::LowFlow))]);
+    let lukewarm = with_rooms(
+        |_, _, hour| Hour { supply: 45.0 * KELVIN, return_: 30.0 * KELVIN, energy: hour.energy / 2.0, ..hour },
+        |_| 16.0,
+    );
+    assert_eq!(found(&lukewarm, 2), [(MAIN, Kind::ColdBuilding, Some(Indication::CoolSupply))]);
+}
+
+#[test]
+fn an_overheated_building_wastes_the_share_of_its_heat_that_is_above_the_target() {
+    let (building, day) = (with_rooms(|_, _, hour| hour, |_| 26.0), BEGIN + 1);
+    let found = building.findings(day, &[]).swap_remove(MAIN);
+    let wasted = |day: usize| healthy(MAIN, day * 24).energy * 24.0 * 6.0 / (26.0 - outdoor(day));
+    let [Finding { kind: Kind::OverheatedBuilding, cost, value: 26_000, expected: 20_000, .. }] = found[..] else {
+        unreachable!("{found:?}")
+    };
+    assert!((cost as f64 / wasted(day).midpoint(wasted(day - 1)) - 1.0).abs() < 0.01, "{cost}");
+}
+
+#[test]
+fn warm_homes_beside_cold_ones_are_out_of_balance_but_two_that_are_away_are_not() {
+    let uneven = with_rooms(|_, _, hour| hour, |home| if home <= 3 { 17.0 } else { 24.0 });
+    assert_eq!(found(&uneven, 30), [(MAIN, Kind::UnevenBuilding, None)]);
+    assert_eq!(found(&with_rooms(|_, _, hour| hour, |home| if home <= 2 { 14.0 } else { 21.0 }), 10), []);
+}
