@@ -8,6 +8,7 @@ mod estimates;
 mod faults;
 mod galera;
 mod imports;
+mod lists;
 pub mod office;
 mod reconciliation;
 mod restore;

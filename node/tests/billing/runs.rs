@@ -100,6 +100,11 @@ fn a_held_row_is_settled_before_the_run_is_issued(olga: &Clerk, admin: &Clerk) {
     admin.is_refused("billing issue 1", "--yes");
     admin.is_refused(&format!("billing issue 1 --yes --if-version {}", reviewed["version"]), "look at it again");
     assert_eq!(pick(&admin.json("billing issue 1 --yes"), TOTALS), "issued|0|2350|235.00");
+    admin.run("billing export 1 settled.html");
+    let printed = admin.read("settled.html");
+    for part in ["checked", "3,240", "803,260"] {
+        assert!(printed.contains(part) && !printed.contains("by hand"), "{part} in {printed}");
+    }
 }
 
 fn an_issued_run_never_changes(admin: &Clerk) {

@@ -38,7 +38,12 @@ async fn an_engineer_goes_from_the_figures_to_a_work_list() {
     assert_shows(
         &town,
         "finding show 1",
-        &["state open, ", "note Monday", "strainer", &format!("{} 0.000 0.144", town.day(1))],
+        &[
+            "state open, ",
+            "note Monday",
+            "The home is heated: check the flow sensor",
+            &format!("{} 0.000 0.144", town.day(1)),
+        ],
     );
     assert_shows(&town, "finding export - --kind stuck-meter", &[",a4,", "Monday"]);
     assert!(complaint(&town.try_run("finding export work.pdf")).contains("does not end with .xlsx or .csv"));

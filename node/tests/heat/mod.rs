@@ -1,6 +1,7 @@
 //! Heat figures and findings, on real nodes and a real database.
 
 mod commands;
+mod rooms;
 mod town;
 
 use futures::TryStreamExt as _;
@@ -133,7 +134,10 @@ async fn a_finding_opens_is_told_is_acknowledged_and_closes_although_the_leader_
     town.until_analysed().await;
 
     let opened = told("opened").await;
-    assert_eq!(opened["text"], "warning: meter a4 counts 0 kWh a day where 40 kWh are usual");
+    assert_eq!(
+        opened["text"],
+        "warning: meter a4 counts 0 kWh a day where 40 kWh are usual: the pipes are as warm as when water flows, and no volume is counted"
+    );
     let [north, south] =
         ["N", "S"].map(|area| town.console_of(area, &format!("--role operator --area station={area}")));
     let list = async |console: &Console, state: &str| {

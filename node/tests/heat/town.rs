@@ -68,6 +68,11 @@ impl Town {
         (self.today - ago.days()).to_string()
     }
 
+    /// In UTC. Days count from 0, and [`DAYS`] is today.
+    pub fn midnight(&self, day: i64) -> jiff::civil::DateTime {
+        (self.today - (DAYS - day).days()).at(0, 0, 0, 0) - self.hours_ahead.hours()
+    }
+
     /// Words with spaces between them.
     #[track_caller]
     pub fn run(&self, line: &str) -> String {
@@ -109,7 +114,7 @@ impl Town {
         let mut sql = String::new();
         for (name, _, kwh) in METERS {
             let row = |day: i64| {
-                let slot = (self.today - (DAYS - day).days()).at(0, 0, 0, 0) - self.hours_ahead.hours();
+                let slot = self.midnight(day);
                 let used = kwh * (100 + shown(name, day)?);
                 let (slot, joules, millilitres) = (slot.strftime("%F %T"), used * KWH, used * 29_000);
                 Some(format!(

@@ -47,6 +47,7 @@ mod names;
 mod natural_order;
 mod page;
 mod place_index;
+mod place_search;
 mod places;
 mod plant;
 mod radio;
@@ -59,6 +60,7 @@ mod scanned;
 mod search;
 mod selection;
 mod series;
+mod sorted_meters;
 
 use std::sync::{Arc, MutexGuard};
 use std::time::{Duration, Instant};

@@ -22,7 +22,7 @@ use super::page::{Page, rows};
 use super::place_index::PlaceIndex;
 use super::search::{MeterSearch, Search};
 use super::selection::selector;
-use super::{Admin, places, run_blocking};
+use super::{Admin, place_search, places, run_blocking, sorted_meters};
 
 /// So many meters are sorted for one page of a list. Of more, a page is found sooner among all names, which are sorted already.
 const SORTED_METERS_MAX: u32 = 20_000;
@@ -74,6 +74,10 @@ impl Admin {
             return self.search(state, request).await;
         }
         run_blocking(move || {
+            if !request.sort.is_empty() {
+                let limit = rows(request.limit, &admin.config.admin)? as usize;
+                return sorted(&state, &admin.place_index(&state), &request, limit);
+            }
             let page = Page::new(request.limit, &request.page_token, &admin.config.admin)?;
             list(&state, &admin.place_index(&state), &request, page)
         })
@@ -105,7 +109,11 @@ impl Admin {
     }
 
     async fn list_places(&self, request: api::ListPlacesRequest) -> Result<api::ListPlacesReply, Status> {
-        let within = request.within;
+        let api::ListPlacesRequest { within, search } = request;
+        if !search.trim().is_empty() {
+            let state = self.read().await?.state;
+            return run_blocking(move || Ok(place_search::find(&state.registry, &search))).await;
+        }
         let silent = self.all_silent_meters().await?;
         let (admin, state) = (self.clone(), self.state());
         run_blocking(move || places::within(&state, &admin.place_index(&state), &within, &silent)).await
@@ -194,6 +202,15 @@ fn silent_page(
     };
     let meters: Vec<_> = meters.iter().filter(|silent| has_cause(silent) && is_selected(silent)).collect();
     let total = u32::try_from(meters.len()).unwrap_or(u32::MAX);
+    if !request.sort.is_empty() {
+        let (sort, page) = ((&*request.sort, sorted_meters::SILENT_COLUMNS), (&*request.page_token, limit));
+        let (page, next_page_token) = sorted_meters::page(&state.registry, meters, sort, page)?;
+        return Ok(api::ListSilentReply {
+            meters: page.iter().map(|it| it.message(state)).collect(),
+            next_page_token,
+            total,
+        });
+    }
     // A token is the line and the meter that the page before ended with.
     let is_after = |silent: &&ListedMeter| token(silent.names()) > request.page_token;
     let mut rest = meters.into_iter().skip_while(|silent| !is_after(silent));
@@ -217,6 +234,21 @@ fn few_names<'a>(state: &'a State, index: &PlaceIndex, selector: &Selector) -> O
     let are_few = lines.iter().map(|(_, meters)| meters.count).sum::<u32>() <= SORTED_METERS_MAX;
     let meters = lines.iter().flat_map(|(line, _)| state.registry.meters_of(line.id));
     are_few.then(|| meters.map(|meter| (meter.name.clone(), meter)).collect())
+}
+
+fn sorted(
+    state: &State,
+    index: &PlaceIndex,
+    request: &api::ListMetersRequest,
+    limit: usize,
+) -> Result<api::ListMetersReply, Status> {
+    let (line, selector) = (asked_line(state, request)?, selector(state, &request.selector)?);
+    let selector = selector.unwrap_or_else(|| Selector::from_iter([]));
+    let is_listed = |it: &&Meter| it.name.contains(&request.name_contains) && line.is_none_or(|line| it.line == line);
+    let all = index.selected(&state.registry, &selector).filter(is_listed);
+    let sort = (&*request.sort, sorted_meters::METER_COLUMNS);
+    let (page, next_page_token) = sorted_meters::page(&state.registry, all, sort, (&request.page_token, limit))?;
+    Ok(api::ListMetersReply { meters: page.iter().map(|meter| meter_message(state, meter)).collect(), next_page_token })
 }
 
 fn list(

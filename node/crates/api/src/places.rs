@@ -120,6 +120,7 @@ fn place(within: Option<&Selector>, label: &str, name: &str, counts: &Counts) ->
         silent: counts.silent,
         lines: counts.lines,
         silent_since: counts.silent_since,
+        ..Default::default()
     }
 }
 

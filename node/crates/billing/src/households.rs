@@ -40,7 +40,7 @@ impl HouseholdEntry {
             account: text("account", &request.account)?,
             name: text("name", &request.name)?,
             area: area.transpose()?,
-            cancels: request.cancel,
+            cancels: request.cancel || request.remove,
         };
         if !entry.cancels && entry.account.is_none() && entry.name.is_none() && entry.area.is_none() {
             return Err(coded!(error::BillingFieldMissing { field: "account, name or area" }));
@@ -97,6 +97,17 @@ impl Household {
 
     pub fn dates(&self) -> impl Iterator<Item = Date> {
         self.tenancies.iter().filter_map(|tenancy| tenancy.from)
+    }
+
+    /// The entries that take all of it back.
+    pub fn cancellations(&self, place: &Place) -> Vec<HouseholdEntry> {
+        let cancel = |from| HouseholdEntry { place: place.clone(), from, cancels: true, ..HouseholdEntry::default() };
+        self.tenancies.iter().map(|tenancy| cancel(tenancy.from)).collect()
+    }
+
+    /// One that has not may have been entered for its floor area alone.
+    pub fn has_had_account(&self) -> bool {
+        self.tenancies.iter().any(|tenancy| !tenancy.account.is_empty())
     }
 
     pub fn has_entry(&self, from: Option<Date>) -> bool {

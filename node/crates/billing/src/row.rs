@@ -47,9 +47,33 @@ pub struct RunRow {
     pub previous_used: Option<i64>,
 }
 
+impl RunRow {
+    /// What the register showed last before it broke off, and first after that. `None` unless it did so once.
+    pub fn register_break(&self) -> Option<[i64; 2]> {
+        let breaks = ["unit-changed", "register-jumped", "register-reset", "rolled-over"];
+        let Row { begin_at, end_at, remarks, .. } = &self.row;
+        let is_once = remarks.iter().filter(|remark| breaks.contains(&remark.code.as_str())).count() == 1;
+        let is_within = |it: &&api::BillReading| it.verdict == "used" && (*begin_at..=*end_at).contains(&it.at);
+        let readings = self.readings.iter().filter(|_| is_once).filter(is_within);
+        // A fall, or else the steepest rise.
+        let steepness = |(one, next): &(&api::BillReading, &api::BillReading)| {
+            (next.value < one.value, next.value.abs_diff(one.value) / next.at.abs_diff(one.at).max(1))
+        };
+        readings.clone().zip(readings.skip(1)).max_by_key(steepness).map(|(one, next)| [one.value, next.value])
+    }
+}
+
 impl Row {
     pub fn place(&self) -> Place {
         Place::of(&self.labels)
+    }
+
+    /// Whether a typed `amount` may be a slip: it is not what a second calculation expects, and less than half or more than twice
+    /// the row's.
+    pub fn is_far_from(&self, amount: i64) -> bool {
+        let is_expected = self.expected.as_ref().is_some_and(|(low, high, _)| (*low..=*high).contains(&amount));
+        let is_near = |used: i64| (used / 2..=used.saturating_mul(2)).contains(&amount);
+        !is_expected && self.used.map_or(self.expected.is_some(), |used| !is_near(used))
     }
 
     pub(crate) fn is_water_heater(&self) -> bool {

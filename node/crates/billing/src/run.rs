@@ -53,6 +53,14 @@ impl RunState {
 }
 
 impl Run {
+    /// Those of `runs` that are issued, not corrected, and end last before this one begins.
+    pub fn earlier<'a>(&self, runs: &'a [Self]) -> Vec<&'a Self> {
+        let counts = |run: &&Self| run.state == RunState::Issued && run.corrected_by == 0;
+        let before = || runs.iter().filter(counts).filter(|run| run.period.to <= self.period.from);
+        let end = before().map(|run| run.period.to).max();
+        before().filter(|run| Some(run.period.to) == end).collect()
+    }
+
     /// With an area it may have more terms than a request may.
     pub fn selector(&self) -> Selector {
         let terms = self.selector.split(',').filter_map(|term| term.split_once('='));

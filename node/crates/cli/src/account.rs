@@ -101,7 +101,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         }
         Command::List { search } => {
             let accounts = all_offsets(None, "accounts", async |offset| {
-                let request = api::ListAccountsRequest { search: search.clone(), offset, limit: PAGE_ROWS };
+                let request =
+                    api::ListAccountsRequest { search: search.clone(), offset, limit: PAGE_ROWS, ..Default::default() };
                 let page = session.delivery().list_accounts(request).await.map_err(Failure::of_read)?.into_inner();
                 Ok((page.accounts, page.total))
             });
@@ -118,7 +119,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         }
         Command::Advances { search } => {
             let advances = all_offsets(None, "advances", async |offset| {
-                let request = api::ListAdvancesRequest { search: search.clone(), offset, limit: PAGE_ROWS };
+                let request =
+                    api::ListAdvancesRequest { search: search.clone(), offset, limit: PAGE_ROWS, ..Default::default() };
                 let page = session.billing().list_advances(request).await.map_err(Failure::of_read)?.into_inner();
                 Ok((page.advances, page.total))
             });

@@ -80,7 +80,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             out.show(|| json::message(&cost), || costs_table(std::slice::from_ref(&cost)))?;
         }
         Command::List { search, selector } => {
-            let request = api::ListCostsRequest { selector, search, offset: 0, limit: PAGE_ROWS };
+            let request = api::ListCostsRequest { selector, search, offset: 0, limit: PAGE_ROWS, ..Default::default() };
             let costs = all_offsets(None, "costs", async |offset| {
                 let request = api::ListCostsRequest { offset, ..request.clone() };
                 let page = session.billing().list_costs(request).await.map_err(Failure::of_read)?.into_inner();

@@ -64,7 +64,15 @@ pub struct Set {
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
         Command::Set(Set { place, from, account, name, area, cancel }) => {
-            let request = api::SetHouseholdRequest { place: args::labels(&place)?, from, account, name, area, cancel };
+            let request = api::SetHouseholdRequest {
+                place: args::labels(&place)?,
+                from,
+                account,
+                name,
+                area,
+                cancel,
+                ..Default::default()
+            };
             let household = session.billing().set_household(request).await.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&household), || households_table(std::slice::from_ref(&household)))?;
             eprintln!("{}", edits::NEXT);
@@ -89,7 +97,7 @@ pub(super) async fn list(
     most: Option<usize>,
     session: &Session,
 ) -> Result<Vec<api::Household>, Failure> {
-    let request = api::ListHouseholdsRequest { selector, search, offset: 0, limit: PAGE_ROWS };
+    let request = api::ListHouseholdsRequest { selector, search, offset: 0, limit: PAGE_ROWS, ..Default::default() };
     let households = all_offsets(most, "households", async |offset| {
         let request = api::ListHouseholdsRequest { offset, ..request.clone() };
         let page = session.billing().list_households(request).await.map_err(Failure::of_read)?.into_inner();

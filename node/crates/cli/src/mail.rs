@@ -126,6 +126,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 search,
                 offset: 0,
                 limit: PAGE_ROWS,
+                ..Default::default()
             };
             let messages = all_offsets(None, "messages", async |offset| {
                 let request = api::ListMessagesRequest { offset, ..request.clone() };

@@ -25,7 +25,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 39] = [
+pub const ADDED_FIELDS: [(&str, &str); 43] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -65,6 +65,10 @@ pub const ADDED_FIELDS: [(&str, &str); 39] = [
     ("previous_amount", "taxes"),
     ("previous_amount", "total"),
     ("statements", "device_labels"),
+    ("cost_amount", "indication"),
+    ("cost_amount", "visits"),
+    ("estimated_share", "rooms"),
+    ("silent_since", "labels"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];

@@ -3,8 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use billing::{
-    Contact, Counter, Days, Decimal, Issuers, Item, Mailing, MonthlyUse, Place, Row, Run, RunRow, RunState, Statement,
-    Unit,
+    Contact, Counter, Days, Decimal, Issuers, Item, Mailing, MonthlyUse, Place, Run, RunRow, RunState, Statement, Unit,
 };
 use consumption::bills::{Calculator, Comparison, comparisons};
 use documents::information::{self, Informed};
@@ -114,16 +113,19 @@ impl Letters {
         let OfRun { run, zone, calculator, daily } = of_run;
         let statements = store.statements_with_keys(run.id, keys).await?;
         let meters: BTreeSet<u64> = statements.iter().flat_map(|statement| &statement.meter_ids).copied().collect();
-        let mut by_meter = HashMap::<u64, Vec<Row>>::new();
-        for RunRow { row, .. } in store.rows_of_meters(run.id, &Vec::from_iter(meters)).await? {
-            by_meter.entry(row.meter_id).or_default().push(row);
+        let mut by_meter = HashMap::<u64, Vec<RunRow>>::new();
+        for row in store.rows_of_meters(run.id, &Vec::from_iter(meters)).await? {
+            by_meter.entry(row.row.meter_id).or_default().push(row);
         }
         let compared = comparisons(store, calculator, &statements, *daily).await?;
         let contacts = store.contacts(&Vec::from_iter(statements.iter().map(|it| it.account.as_str()))).await?;
         let letter = |(statement, compared): (Statement, Comparison)| {
             let rows = statement.meter_ids.iter().filter_map(|meter| by_meter.get(meter)).flatten();
+            let (rows, breaks) =
+                rows.filter(|it| statement.rests_on(&it.row)).map(|it| as_displayed(it, &statement)).unzip();
             let printed = Printed {
-                rows: rows.filter(|row| statement.rests_on(row)).map(|row| as_displayed(row, &statement)).collect(),
+                rows,
+                breaks,
                 period_before: earlier(calculator.period.before(), compared.period_before),
                 year_before: earlier(calculator.period.a_year_earlier(), compared.year_before),
                 average_kwh: compared.average_home.filter(|_| statement.place.is_home()),
@@ -193,11 +195,15 @@ pub fn compared_months(month: Date) -> [Date; 3] {
 }
 
 /// In the unit of the meter's display, or else in that of the price.
-fn as_displayed(row: &Row, statement: &Statement) -> api::BillRow {
+fn as_displayed(whole @ RunRow { row, .. }: &RunRow, statement: &Statement) -> (api::BillRow, Option<[String; 2]>) {
     let priced = statement.charges.iter().find(|charge| matches!(charge.item, Item::Heat | Item::Cooling));
     let priced = priced.filter(|charge| !charge.unit.ends_with("Wh"));
     let priced = priced.and_then(|charge| Unit::named(&charge.unit, Counter::Energy).ok());
-    row.message(row.register_unit.or(priced).unwrap_or(Unit::KWH))
+    let unit = row.register_unit.or(priced).unwrap_or(Unit::KWH);
+    (
+        row.message(unit),
+        whole.register_break().map(|values| values.map(|value| unit.showing(row.counter).text(Some(value)))),
+    )
 }
 
 fn earlier(period: Days, heat_kwh: Option<Decimal>) -> Option<Earlier> {

@@ -19,6 +19,8 @@ pub struct Printed {
     pub statement: Statement,
     /// Those that it rests on.
     pub rows: Vec<BillRow>,
+    /// For each of them: the values before and after its register broke off, if it did.
+    pub breaks: Vec<Option<[String; 2]>>,
     /// What the account used in this home in the period before, and a year ago; `None`: it is not known.
     pub period_before: Option<Earlier>,
     pub year_before: Option<Earlier>,
@@ -46,7 +48,7 @@ pub fn document(run: &Run, zone: &TimeZone, printed: &Printed, envelope: &Envelo
     let writer = Writer { run, statement, language };
     let mut document = Document::letter(envelope, title(run, language), &statement.name, &statement.path);
     writer.head(zone, &mut document);
-    let tables = [writer.meters(&printed.rows), writer.shares(), writer.building_costs(), writer.charges()];
+    let tables = [writer.meters(printed), writer.shares(), writer.building_costs(), writer.charges()];
     let note = envelope.issuer.iter().flat_map(|issuer| issuer.note.lines()).map(|line| Block::Text(line.to_owned()));
     let blocks = writer.result().into_iter().chain(writer.notices()).chain(note);
     let blocks = blocks.chain(tables.into_iter().flatten().map(Block::Table)).chain(writer.heat_difference());
@@ -164,7 +166,7 @@ impl Writer<'_> {
         notices
     }
 
-    fn meters(self, rows: &[BillRow]) -> Option<Table> {
+    fn meters(self, Printed { rows, breaks, .. }: &Printed) -> Option<Table> {
         let language = self.language;
         let headings = [
             ["Meter", "热表", "Gerät"],
@@ -178,7 +180,7 @@ impl Writer<'_> {
         let is_empty = |row: &&BillRow| {
             row.part > 1 && row.used_in_unit == "0" && row.end_at.checked_sub(row.begin_at).is_some_and(|ms| ms < 1_000)
         };
-        for row in rows.iter().filter(|row| !is_empty(row)) {
+        for (number, row) in rows.iter().enumerate().filter(|(_, row)| !is_empty(row)) {
             let whose = match billing::Device::of(&row.labels.clone().into_iter().collect()) {
                 _ if row.path == self.statement.path => "",
                 Some(billing::Device::HotWater) => {
@@ -189,7 +191,8 @@ impl Writer<'_> {
             let room = row.labels.get("room").map_or("", String::as_str);
             let about = [language.word(COUNTERS, &row.counter), whose, room, &row.identity];
             let about: Vec<_> = about.into_iter().filter(|text| !text.is_empty()).collect();
-            let mut basis = vec![language.word(STATUSES, &row.status)];
+            let is_settled = row.remarks.iter().any(|remark| remark.code == "settled");
+            let mut basis = vec![language.word(STATUSES, if is_settled { "checked" } else { &row.status })];
             for remark in row.remarks.iter().filter_map(|remark| language.find(REMARKS, &remark.code)) {
                 basis.extend((!basis.contains(&remark)).then_some(remark));
             }
@@ -197,6 +200,12 @@ impl Writer<'_> {
             let [begin, end, factor, rated] =
                 [&row.begin_in_unit, &row.end_in_unit, &row.rating_factor, &row.rated_units]
                     .map(|it| language.number(it));
+            let (begin, end) = match breaks.get(number) {
+                Some(Some([before, after])) => {
+                    (format!("{begin}\n{}", language.number(after)), format!("{}\n{end}", language.number(before)))
+                }
+                _ => (begin, end),
+            };
             let mut used = language.quantity(&row.used_in_unit, &row.unit);
             if !rated.is_empty() {
                 let _ = write!(used, "\n× {factor} = {rated}");

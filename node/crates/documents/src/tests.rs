@@ -52,6 +52,7 @@ fn printed() -> Printed {
     Printed {
         statement,
         rows: vec![own, building],
+        breaks: Vec::new(),
         period_before: Some(before),
         year_before: None,
         average_kwh: Some(4_500.into()),

@@ -9,6 +9,7 @@ pub const PERIOD: [&str; 3] = ["Period", "计费周期", "Zeitraum"];
 pub const STATUSES: &Words = &[
     ("measured", ["measured", "实测", "gemessen"]),
     ("manual", ["entered by hand", "人工录入", "von Hand erfasst"]),
+    ("checked", ["checked", "已核定", "geprüft"]),
     ("estimated", ["estimated", "估算", "geschätzt"]),
     ("held", ["held for review", "待复核", "in Prüfung"]),
 ];

@@ -3,31 +3,31 @@
 use std::io::{self, Cursor};
 
 use protocol::api::admin::Finding;
-use protocol::codes::finding;
+use protocol::codes::{Advice, Definition, finding, indication};
 
 use crate::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
 use crate::sheet::{Cell, XlsxWriter};
 
-/// In English and Chinese.
-const HEADINGS: [(&str, &str); 18] = [
-    ("finding", "编号"),
-    ("kind", "类型"),
-    ("state", "状态"),
-    ("place", "位置"),
-    ("name", "户名"),
-    ("meter", "热表"),
-    ("line", "线路"),
-    ("since", "开始日期"),
-    ("what", "问题"),
-    ("check", "现场检查"),
-    ("heat_per_day", "每日影响热量"),
-    ("unit", "单位"),
-    ("amount_per_day", "每日金额"),
-    ("currency", "币种"),
-    ("water_m3_per_day", "每日多用水量（m3）"),
-    ("alarm", "告警"),
-    ("acknowledged_by", "确认人"),
-    ("note", "备注"),
+/// In English, Chinese and German.
+const HEADINGS: [[&str; 3]; 18] = [
+    ["finding", "编号", "Befund"],
+    ["kind", "类型", "Art"],
+    ["state", "状态", "Status"],
+    ["place", "位置", "Ort"],
+    ["name", "户名", "Name"],
+    ["meter", "热表", "Zähler"],
+    ["line", "线路", "Linie"],
+    ["since", "开始日期", "seit"],
+    ["what", "问题", "Feststellung"],
+    ["check", "现场检查", "Prüfung vor Ort"],
+    ["heat_per_day", "每日影响热量", "Wärme pro Tag"],
+    ["unit", "单位", "Einheit"],
+    ["amount_per_day", "每日金额", "Betrag pro Tag"],
+    ["currency", "币种", "Währung"],
+    ["water_m3_per_day", "每日多用水量（m3）", "Wasser pro Tag (m³)"],
+    ["alarm", "告警", "Alarm"],
+    ["acknowledged_by", "确认人", "quittiert von"],
+    ["note", "备注", "Notiz"],
 ];
 
 pub type Row = [Cell; HEADINGS.len()];
@@ -42,31 +42,48 @@ pub enum Format {
 pub enum Language {
     English,
     Chinese,
+    German,
 }
 
 impl Language {
-    pub const ALL: [(&str, Self); 2] = [("en", Self::English), ("zh", Self::Chinese)];
+    pub const ALL: [(&str, Self); 3] = [("en", Self::English), ("zh", Self::Chinese), ("de", Self::German)];
 
-    const fn pick<'a>(self, english: &'a str, chinese: &'a str) -> &'a str {
+    const fn pick(self, [english, chinese, german]: [&str; 3]) -> &str {
         match self {
             Self::English => english,
             Self::Chinese => chinese,
+            Self::German => german,
         }
     }
 }
 
+/// What was found, and what to check.
+fn sentences(it: &Finding, language: Language) -> (String, &str) {
+    let advice = |all: &'static [Definition], code: &str| all.iter().find(|known| known.code == code)?.advice.as_ref();
+    let all = [advice(finding::ALL, &it.kind), advice(indication::ALL, &it.indication)].into_iter().flatten();
+    let translated = |advice: &'static Advice| match language {
+        Language::English => None,
+        Language::Chinese => Some((advice.chinese(&it.parameters), advice.remedy_zh)),
+        Language::German => Some((advice.german(&it.parameters), advice.remedy_de)),
+    };
+    let joined = |(what, _): (String, _), (more, check)| {
+        (what + language.pick([": ", "：", ": "]) + String::as_str(&more), check)
+    };
+    all.filter_map(translated).reduce(joined).unwrap_or_else(|| (it.what.clone(), &it.check))
+}
+
 /// `name` is that of the household.
 pub fn row(it: &Finding, name: &str, language: Language) -> Row {
-    let advice = finding::ALL.iter().find(|known| known.code == it.kind).and_then(|known| known.advice.as_ref());
-    let (what, check) = match advice.filter(|_| language == Language::Chinese) {
-        Some(advice) => (advice.chinese(&it.parameters), advice.remedy_zh),
-        None => (it.what.clone(), it.check.as_str()),
-    };
+    let (what, check) = sentences(it, language);
     let (text, alarm) = (|text: &str| Cell::Text(text.to_owned()), it.alarm.clone().unwrap_or_default());
     [
         Cell::Number(it.id.to_string()),
         text(&it.kind),
-        text(language.pick(&it.state, if it.closed_at == 0 { "未关闭" } else { "已关闭" })),
+        text(language.pick(if it.closed_at == 0 {
+            ["open", "未关闭", "offen"]
+        } else {
+            ["closed", "已关闭", "geschlossen"]
+        })),
         text(&it.path),
         text(name),
         text(&it.meter),
@@ -86,7 +103,7 @@ pub fn row(it: &Finding, name: &str, language: Language) -> Row {
 }
 
 pub fn file(rows: &[Row], language: Language, format: Format) -> io::Result<Vec<u8>> {
-    let header = HEADINGS.map(|(english, chinese)| language.pick(english, chinese).to_owned());
+    let header = HEADINGS.map(|heading| language.pick(heading).to_owned());
     if let Format::Csv { has_byte_order_mark } = format {
         let mut csv = CsvWriter::new(Vec::from(if has_byte_order_mark { BYTE_ORDER_MARK } else { "" }));
         csv.row(header)?;
@@ -94,7 +111,7 @@ pub fn file(rows: &[Row], language: Language, format: Format) -> io::Result<Vec<
         return csv.finish();
     }
     let (mut xlsx, mut file) = (XlsxWriter::in_memory(), Cursor::new(Vec::new()));
-    xlsx.sheet(language.pick("findings", "工单"), header.into()).map_err(io::Error::other)?;
+    xlsx.sheet(language.pick(["findings", "工单", "Befunde"]), header.into()).map_err(io::Error::other)?;
     rows.iter().try_for_each(|row| xlsx.row(row)).map_err(io::Error::other)?;
     xlsx.finish(&mut file).map_err(io::Error::other)?;
     Ok(file.into_inner())

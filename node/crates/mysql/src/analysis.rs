@@ -14,9 +14,11 @@ mod progress;
 mod queue;
 pub mod requests;
 mod samples;
+mod visits;
 
 pub use days::{HeatDay, PlaceDay};
-pub use findings::{FindingFilter, StoredFinding};
+pub use findings::{FINDING_COLUMNS, FindingFilter, StoredFinding};
 pub use places::{Member, Members, Places};
 pub use progress::AnalysedDays;
 pub use requests::{Request, Requests, Step};
+pub use visits::VisitResult;

@@ -22,28 +22,38 @@ mod contents;
 mod costs;
 mod edits;
 mod erasure;
+mod household_lists;
 pub(crate) mod households;
 mod issuers;
 mod journal;
 mod messages;
 mod meters;
 mod months;
+pub(crate) mod order;
 mod outbox;
 mod registers;
 mod rooms;
+mod run_lists;
 mod runs;
 mod stored;
 mod tariffs;
 
 use std::time::Duration;
 
-pub use contents::{RowFilter, StatementFilter};
+pub use accounts::ACCOUNT_COLUMNS;
+pub use advances::ADVANCE_COLUMNS;
+pub use costs::COST_COLUMNS;
 pub use edits::{Change, ImportedReading, StoredEdit};
-pub use messages::Messages;
+pub use household_lists::{HOUSEHOLD_COLUMNS, HouseholdFilter};
+pub use messages::{MESSAGE_COLUMNS, Messages};
 pub use meters::MeterFacts;
 use mysql_async::{Row, Value};
+pub use order::{Columns, Order};
 pub use outbox::{Attempt, MailingRow, Queued};
 pub use rooms::RoomTemperature;
+pub use run_lists::{
+    BALANCE_COLUMNS, ROW_COLUMNS, RowFilter, RunColumn, RunPage, RunQuery, STATEMENT_COLUMNS, StatementFilter,
+};
 use sql::connection::{DatabaseError, Session, cell, millis, only};
 
 use super::read::Reader;

@@ -51,11 +51,14 @@ pub mod testing;
 mod write;
 
 pub use analysis::{
-    AnalysedDays, FindingFilter, HeatDay, Member, Members, PlaceDay, Places, Request, Requests, Step, StoredFinding,
+    AnalysedDays, FINDING_COLUMNS, FindingFilter, HeatDay, Member, Members, PlaceDay, Places, Request, Requests, Step,
+    StoredFinding, VisitResult,
 };
 pub use bills::{
-    Attempt, Author, BillingStore, Change, ImportedReading, MailingRow, Messages, MeterFacts, Page, Queued,
-    RoomTemperature, RowFilter, StatementFilter, StoredEdit,
+    ACCOUNT_COLUMNS, ADVANCE_COLUMNS, Attempt, Author, BALANCE_COLUMNS, BillingStore, COST_COLUMNS, Change, Columns,
+    HOUSEHOLD_COLUMNS, HouseholdFilter, ImportedReading, MESSAGE_COLUMNS, MailingRow, Messages, MeterFacts, Order,
+    Page, Queued, ROW_COLUMNS, RoomTemperature, RowFilter, RunColumn, RunPage, RunQuery, STATEMENT_COLUMNS,
+    StatementFilter, StoredEdit,
 };
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
 pub use counter_days::Register;

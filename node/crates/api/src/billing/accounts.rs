@@ -1,15 +1,16 @@
 //! The contacts, links and advances of accounts. A user with an area has the accounts whose homes are all within it.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use billing::{Account, Advance, Contact};
+use billing::{Account, Advance, Contact, Place, Run, RunState};
 use mysql::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::{Message, escaped};
 use tonic::Status;
 
-use super::shared::{Store, failed, page};
+use super::shared::{PAGE_MAX, Store, failed, order, page};
 use crate::Admin;
 
 impl Admin {
@@ -25,12 +26,42 @@ impl Admin {
         Ok(accounts)
     }
 
+    async fn visible_account(&self, store: &mut BillingStore, number: &str) -> Result<Account, Status> {
+        let account = self.visible_accounts(store, &[number.trim()]).await?.into_values().next();
+        account.ok_or_else(|| coded!(error::AccountMissing { account: escaped(number) }).not_found())
+    }
+
+    pub(super) async fn account_history(&self, request: api::AccountRequest) -> Result<api::AccountHistory, Status> {
+        let mut store = self.delivery_store().await?;
+        let account = self.visible_account(&mut store, &request.account).await?;
+        let keys = Vec::from_iter(account.entered.iter().map(|home| home.statement_key(&account.number)));
+        let mut runs = store.runs().await.map_err(failed)?;
+        runs.retain(|run| matches!(run.state, RunState::Draft | RunState::Issued) && self.covers(&run.selector()));
+        runs.sort_by_key(|run| Reverse((run.period.to, run.id)));
+        let ids = Vec::from_iter(runs.iter().map(|run| run.id));
+        let found = store.statements_in_runs(&ids, &keys).await.map_err(failed)?;
+        let of_run = |run: &Run| {
+            let statements =
+                found.iter().filter(|(id, _)| *id == run.id).map(|(_, statement)| Some(statement.message()));
+            let run = Some(api::Run { totals: None, ..run.clone().into() });
+            Vec::from_iter(statements.map(|statement| api::StatementOfRun { run: run.clone(), statement }))
+        };
+        let households = store.households_at(&Vec::from_iter(account.homes().map(Place::key))).await.map_err(failed)?;
+        let advances = store.advances_of_statements(&keys, PAGE_MAX).await.map_err(failed)?;
+        Ok(api::AccountHistory {
+            account: Some(account.message(self.today())),
+            households: households.iter().map(|(place, household)| household.message(place)).collect(),
+            statements: runs.iter().flat_map(of_run).collect(),
+            advances: advances.iter().map(Advance::message).collect(),
+        })
+    }
+
     /// Begins a transaction.
     async fn account_to_change(&self, number: &str) -> Result<(Store, Account), Status> {
         let mut store = self.delivery_store().await?;
         store.begin_change().await.map_err(failed)?;
-        let account = self.visible_accounts(&mut store, &[number.trim()]).await?.into_values().next();
-        Ok((store, account.ok_or_else(|| coded!(error::AccountMissing { account: escaped(number) }).not_found())?))
+        let account = self.visible_account(&mut store, number).await?;
+        Ok((store, account))
     }
 
     async fn enter_contact(
@@ -94,7 +125,13 @@ impl Admin {
     pub(super) async fn accounts(&self, request: api::ListAccountsRequest) -> Result<api::ListAccountsReply, Status> {
         let Some(conditions) = self.place_conditions("")? else { return Ok(Default::default()) };
         let mut store = self.delivery_store().await?;
-        let found = store.find_accounts(&conditions, &request.search, page(request.offset, request.limit)).await;
+        let found = store
+            .find_accounts(
+                &conditions,
+                &request.search,
+                (order(&request.sort, mysql::ACCOUNT_COLUMNS)?, page(request.offset, request.limit)),
+            )
+            .await;
         let (numbers, total) = found.map_err(failed)?;
         let mut visible =
             self.visible_accounts(&mut store, &Vec::from_iter(numbers.iter().map(String::as_str))).await?;
@@ -118,7 +155,13 @@ impl Admin {
     pub(super) async fn advances(&self, request: api::ListAdvancesRequest) -> Result<api::ListAdvancesReply, Status> {
         let Some(conditions) = self.place_conditions("")? else { return Ok(Default::default()) };
         let mut store = self.delivery_store().await?;
-        let found = store.find_advances(&conditions, &request.search, page(request.offset, request.limit)).await;
+        let found = store
+            .find_advances(
+                &conditions,
+                &request.search,
+                (order(&request.sort, mysql::ADVANCE_COLUMNS)?, page(request.offset, request.limit)),
+            )
+            .await;
         let (advances, total) = found.map_err(failed)?;
         Ok(api::ListAdvancesReply { advances: advances.iter().map(Advance::message).collect(), total })
     }

@@ -7,7 +7,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use tonic::Status;
 
-use super::shared::{failed, page};
+use super::shared::{failed, order, page};
 use crate::Admin;
 
 impl Admin {
@@ -53,7 +53,13 @@ impl Admin {
     pub(super) async fn costs(&self, request: api::ListCostsRequest) -> Result<api::ListCostsReply, Status> {
         let Some(conditions) = self.place_conditions(&request.selector)? else { return Ok(Default::default()) };
         let mut store = self.billing_store().await?;
-        let found = store.find_costs(&conditions, &request.search, page(request.offset, request.limit)).await;
+        let found = store
+            .find_costs(
+                &conditions,
+                &request.search,
+                (order(&request.sort, mysql::COST_COLUMNS)?, page(request.offset, request.limit)),
+            )
+            .await;
         let (costs, total) = found.map_err(failed)?;
         Ok(api::ListCostsReply { costs: costs.iter().map(Cost::message).collect(), total })
     }

@@ -16,6 +16,7 @@ impl Delivery for Admin {
         list_issuers(api::ListIssuersRequest) -> api::ListIssuersReply = issuers;
         set_account(api::SetAccountRequest) -> api::Account = change_account;
         list_accounts(api::ListAccountsRequest) -> api::ListAccountsReply = accounts;
+        get_account(api::AccountRequest) -> api::AccountHistory = account_history;
         erase_account(api::AccountRequest) -> api::Account = erase;
         create_link(api::AccountRequest) -> api::ResidentLink = add_link;
         revoke_links(api::AccountRequest) -> api::Account = drop_links;

@@ -171,6 +171,11 @@ impl Admin {
                 row.used.ok_or_else(|| coded!(error::RowWithoutAmount { meter: row.meter }).failed_precondition())?,
             ),
         };
+        if let Some(amount) = amount.filter(|amount| request.refuse_far_off && row.is_far_from(*amount)) {
+            let usual = row.used.or(row.expected.as_ref().map(|(low, high, _)| low.midpoint(*high))).unwrap_or(0);
+            let [amount, calculated] = [amount, usual].map(|value| unit.amount(value));
+            return Err(coded!(error::AmountFarOff { amount, calculated, unit: unit.name() }).failed_precondition());
+        }
         let unsettled = runs::unsettled(store, draft, (request.run, row), action == Action::Accept).await;
         let (device, calculated) = unsettled.map_err(run_failed)?;
         let before = calculated.map_or_else(|| "nothing".to_owned(), |used| shown(used, unit));

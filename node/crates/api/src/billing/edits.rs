@@ -211,7 +211,9 @@ impl Admin {
                 return Err(missing());
             }
         }
-        if matches!(change, Change::Import | Change::Assignment { .. }) && self.caller.check(Needed::Engineer).is_err()
+        if matches!(change, Change::Import | Change::Assignment { .. })
+            && !self.caller.is_clerk()
+            && self.caller.check(Needed::Engineer).is_err()
         {
             return Err(coded!(error::EditNeedsEngineer { edit: id }).permission_denied());
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use billing::{Days, HouseholdEntry, Labels, Place, PlaceKey};
 use jiff::civil::{Date, date};
-use mysql::{BillingStore, Change, MeterCondition};
+use mysql::{BillingStore, Change, HouseholdFilter, MeterCondition};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -13,11 +13,17 @@ use raft_store::state::plant::Selector;
 use tonic::Status;
 
 use super::edits::stored_meter;
-use super::shared::{failed, page};
+use super::shared::{failed, order, page};
 use crate::Admin;
 
 /// The first day of an assignment that holds from the beginning.
 const BEGINNING: Date = date(1970, 1, 1);
+const FILTERS: [(&str, HouseholdFilter); 4] = [
+    ("", HouseholdFilter::All),
+    ("vacant", HouseholdFilter::Vacant),
+    ("not-entered", HouseholdFilter::NotEntered),
+    ("no-meter", HouseholdFilter::NoMeter),
+];
 
 fn day_or_beginning(day: Option<Date>) -> String {
     day.map_or_else(|| "the beginning".to_owned(), |day| day.to_string())
@@ -116,7 +122,9 @@ impl Admin {
             ("name", entry.name.as_deref()),
             ("area", request.area.as_deref()),
         ]);
-        let act = if entry.cancels {
+        let act = if request.remove {
+            coded!(act::HouseholdRemoved { path })
+        } else if entry.cancels {
             coded!(act::HouseholdEntryCancelled { path, from })
         } else {
             coded!(act::HouseholdSet { path, from, values })
@@ -124,7 +132,8 @@ impl Admin {
         self.check_in_area(&place, &act)?;
         let mut store = self.billing_store().await?;
         let stored = store.households_at(&[place.key()]).await.map_err(failed)?.remove(&place);
-        if entry.cancels && !stored.as_ref().is_some_and(|household| household.has_entry(entry.from)) {
+        if entry.cancels && !stored.as_ref().is_some_and(|household| request.remove || household.has_entry(entry.from))
+        {
             return Err(coded!(error::HouseholdEntryMissing { path, from }).not_found());
         }
         if stored.is_none()
@@ -132,8 +141,9 @@ impl Admin {
         {
             return Err(fault.not_found());
         }
+        let removal = stored.filter(|_| request.remove).map(|household| household.cancellations(&place));
         store.begin().await.map_err(failed)?;
-        store.add_household_entries(&[entry], &self.author()).await.map_err(failed)?;
+        store.add_household_entries(&removal.unwrap_or_else(|| vec![entry]), &self.author()).await.map_err(failed)?;
         let household = store.households_at(&[place.key()]).await.map_err(failed)?.remove(&place);
         self.record_and_commit(&mut store, act).await?;
         Ok(household.unwrap_or_default().message(&place))
@@ -144,17 +154,19 @@ impl Admin {
         request: api::ListHouseholdsRequest,
     ) -> Result<api::ListHouseholdsReply, Status> {
         let Some(conditions) = self.place_conditions(&request.selector)? else { return Ok(Default::default()) };
+        let filter = billing::choice("only", &request.only, &FILTERS).map_err(Message::invalid_argument)?;
         let mut store = self.billing_store().await?;
         let (places, total) = store
-            .find_households(&conditions, &request.search, page(request.offset, request.limit))
+            .find_households(
+                (&conditions, filter),
+                &request.search,
+                (order(&request.sort, mysql::HOUSEHOLD_COLUMNS)?, page(request.offset, request.limit)),
+            )
             .await
             .map_err(failed)?;
-        let mut found = Vec::from_iter(store.households_at(&places).await.map_err(failed)?);
-        found.sort_by_cached_key(|(place, _)| place.sort_key());
-        Ok(api::ListHouseholdsReply {
-            households: found.iter().map(|(place, household)| household.message(place)).collect(),
-            total,
-        })
+        let mut found = store.households_at(&Vec::from_iter(places.iter().map(Place::key))).await.map_err(failed)?;
+        let households = places.iter().map(|place| found.remove(place).unwrap_or_default().message(place)).collect();
+        Ok(api::ListHouseholdsReply { households, total })
     }
 }
 

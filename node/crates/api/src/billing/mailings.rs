@@ -12,7 +12,7 @@ use raft_store::state::inventory::InventoryChange;
 use tonic::Status;
 
 use super::export::{PARTS_QUEUED, send_letters};
-use super::shared::{everything, failed, page, run_failed};
+use super::shared::{everything, failed, order, page, run_failed};
 use crate::Admin;
 use crate::client_stream::ClientStream;
 
@@ -145,8 +145,10 @@ impl Admin {
         let (all, _) = self.mailing(&mut store, &request.mailing).await?;
         let counts = store.count_messages(&all).await.map_err(failed)?;
         let asked = Messages { states: states(&[request.state])?, search: request.search, ..all };
-        let (messages, total) =
-            store.find_messages(&asked, page(request.offset, request.limit)).await.map_err(failed)?;
+        let (messages, total) = store
+            .find_messages(&asked, (order(&request.sort, mysql::MESSAGE_COLUMNS)?, page(request.offset, request.limit)))
+            .await
+            .map_err(failed)?;
         Ok(api::ListMessagesReply { messages, total, counts })
     }
 

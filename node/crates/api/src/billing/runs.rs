@@ -1,15 +1,15 @@
 //! Looking at billing runs, and ending a draft: it is issued or discarded.
 
-use billing::{Balance, Counter, Days, Run, RunRow, RunState, Statement, Unit};
+use billing::{Balance, Counter, Days, Run, RunState, Unit};
 use consumption::bills::Calculator;
 use consumption::runs::check_issue;
-use mysql::{BillingStore, RowFilter, StatementFilter};
+use mysql::{BillingStore, RowFilter, RunQuery, StatementFilter};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use tonic::Status;
 
-use super::shared::{failed, page, run_failed};
+use super::shared::{failed, order, page, run_failed};
 use crate::Admin;
 
 const STATEMENT_FILTERS: [(&str, StatementFilter); 3] =
@@ -55,12 +55,9 @@ impl Admin {
         let unit = Unit::named(&request.unit, Counter::Energy).map_err(Message::invalid_argument)?;
         let mut store = self.billing_store().await?;
         let run = self.complete_run(&mut store, request.run).await?;
-        let (rows, total) = store
-            .find_rows(run.id, filter, &request.search, page(request.offset, request.limit))
-            .await
-            .map_err(failed)?;
-        let shown = |row| RunRow { readings: Vec::new(), ..row }.message(unit);
-        Ok(api::ListRunRowsReply { rows: rows.into_iter().map(shown).collect(), total })
+        let (order, page) = (order(&request.sort, mysql::ROW_COLUMNS)?, page(request.offset, request.limit));
+        let found = store.find_rows(RunQuery { run: &run, search: &request.search, order, page }, filter).await;
+        Ok(found.map_err(failed)?.reply(unit))
     }
 
     pub(super) async fn statements(
@@ -70,17 +67,16 @@ impl Admin {
         let filter = billing::choice("only", &request.only, &STATEMENT_FILTERS).map_err(Message::invalid_argument)?;
         let mut store = self.billing_store().await?;
         let run = self.complete_run(&mut store, request.run).await?;
-        let (statements, total) = store
-            .find_statements(run.id, filter, &request.search, page(request.offset, request.limit))
-            .await
-            .map_err(failed)?;
-        Ok(api::ListStatementsReply { statements: statements.iter().map(Statement::message).collect(), total })
+        let (order, page) = (order(&request.sort, mysql::STATEMENT_COLUMNS)?, page(request.offset, request.limit));
+        let found = store.find_statements(RunQuery { run: &run, search: &request.search, order, page }, filter).await;
+        Ok(found.map_err(failed)?.reply())
     }
 
     pub(super) async fn balances(&self, request: api::ListBalancesRequest) -> Result<api::ListBalancesReply, Status> {
         let mut store = self.billing_store().await?;
         let run = self.complete_run(&mut store, request.run).await?;
-        let found = store.find_balances(run.id, &request.search, page(request.offset, request.limit)).await;
+        let (order, page) = (order(&request.sort, mysql::BALANCE_COLUMNS)?, page(request.offset, request.limit));
+        let found = store.find_balances(RunQuery { run: &run, search: &request.search, order, page }).await;
         let (balances, total) = found.map_err(failed)?;
         Ok(api::ListBalancesReply { balances: balances.iter().map(Balance::message).collect(), total })
     }

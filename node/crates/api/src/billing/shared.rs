@@ -8,7 +8,7 @@ use billing::Days;
 use consumption::RunError;
 use consumption::bills::Calculator;
 use jiff::civil::Date;
-use mysql::{Author, BillingStore, DatabaseError, Page, PlantZone};
+use mysql::{Author, BillingStore, Columns, DatabaseError, Order, Page, PlantZone};
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
@@ -25,7 +25,7 @@ use crate::{Admin, selection};
 /// Connections of one node for billing. Further calls wait.
 pub const CONNECTIONS_MAX: usize = 16;
 const PAGE_USUAL: u32 = 100;
-const PAGE_MAX: u32 = 1_000;
+pub(super) const PAGE_MAX: u32 = 1_000;
 
 #[derive(Debug)]
 pub struct Store {
@@ -61,6 +61,10 @@ pub(super) fn run_failed(error: RunError) -> Status {
 
 pub(crate) fn page(offset: u32, limit: u32) -> Page {
     Page { offset, limit: if limit == 0 { PAGE_USUAL } else { limit.min(PAGE_MAX) } }
+}
+
+pub(crate) fn order<By: Copy>(sort: &str, columns: &Columns<By>) -> Result<Order<By>, Status> {
+    Order::named(sort, columns).map_err(Message::invalid_argument)
 }
 
 fn allows(pattern: &str, value: &str) -> bool {

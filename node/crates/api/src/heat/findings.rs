@@ -1,20 +1,21 @@
-//! Lists and shows findings, and acknowledges their alarms.
+//! Lists and shows findings, acknowledges their alarms, and records visits.
 
 use base::clock::cluster_now;
 use billing::Unit;
 use consumption::analysis::{alarms, wording};
 use heat::Kind;
-use mysql::{BillingStore, FindingFilter, MeterCondition, Page, StoredFinding};
+use mysql::{BillingStore, FindingFilter, MeterCondition, Order, Page, StoredFinding, VisitResult};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
 use raft_store::state::alarms::AlarmChange;
+use raft_store::state::level::FeatureLevel;
 use tonic::Status;
 
 use super::{failed, progress};
 use crate::alarms::{alarm_message, short_text};
-use crate::billing::page;
+use crate::billing::{order, page};
 use crate::errors::not_found;
 use crate::{Admin, selection};
 
@@ -24,6 +25,7 @@ const STATES: [(&str, Option<bool>); 3] = [("open", Some(true)), ("closed", Some
 pub(super) struct Asked {
     filter: FindingFilter,
     kind: Option<Kind>,
+    order: Option<Order>,
 }
 
 impl Asked {
@@ -36,11 +38,11 @@ impl Asked {
     }
 
     pub async fn ranked(&self, store: &mut BillingStore, page: Page) -> Result<Vec<StoredFinding>, Status> {
-        store.ranked_findings(&self.filter, self.kind, page).await.map_err(failed)
+        store.ranked_findings(&self.filter, self.kind, (self.order, page)).await.map_err(failed)
     }
 }
 
-/// Each with its alarm.
+/// Each with its alarm and its visits.
 pub(super) async fn messages(
     store: &mut BillingStore,
     state: &State,
@@ -48,11 +50,13 @@ pub(super) async fn messages(
     unit: Unit,
 ) -> Result<Vec<api::Finding>, Status> {
     let alarms = alarms::by_finding(&state.alarms);
+    let visits = store.visits(&Vec::from_iter(findings.iter().map(|it| it.id))).await.map_err(failed)?;
     let with_alarm = |finding: api::Finding| {
         // A restored database gives its ids anew.
         let alarm =
             alarms.get(&finding.id).filter(|(_, alarm)| alarm.trouble.meter_of_finding() == Some(&finding.meter));
-        api::Finding { alarm: alarm.map(|(number, alarm)| alarm_message(state, *number, alarm)), ..finding }
+        let visits = visits.iter().filter(|(id, _)| *id == finding.id).map(|(_, visit)| visit.clone()).collect();
+        api::Finding { visits, alarm: alarm.map(|(number, alarm)| alarm_message(state, *number, alarm)), ..finding }
     };
     Ok(wording::messages(store, findings, unit).await.map_err(failed)?.into_iter().map(with_alarm).collect())
 }
@@ -70,7 +74,8 @@ impl Admin {
         if !request.meter.is_empty() {
             meters.push(MeterCondition::of_meter(self.edited_meter(&request.meter).await?));
         }
-        Ok(Asked { filter: FindingFilter { meters, is_open }, kind })
+        let order = (!request.sort.is_empty()).then(|| order(&request.sort, mysql::FINDING_COLUMNS)).transpose()?;
+        Ok(Asked { filter: FindingFilter { meters, is_open }, kind, order })
     }
 
     pub(super) async fn findings(&self, request: api::ListFindingsRequest) -> Result<api::ListFindingsReply, Status> {
@@ -81,7 +86,14 @@ impl Admin {
         let (kinds, total) = asked.count(store).await?;
         let ranked = asked.ranked(store, page(request.offset, request.limit)).await?;
         let findings = messages(store, &state, &ranked, unit).await?;
-        Ok(api::ListFindingsReply { findings, total, kinds: kinds.into_iter().collect(), analysis: Some(analysis) })
+        let visits = store.count_visits(&asked.filter).await.map_err(failed)?;
+        Ok(api::ListFindingsReply {
+            findings,
+            total,
+            visits,
+            kinds: kinds.into_iter().collect(),
+            analysis: Some(analysis),
+        })
     }
 
     pub(super) async fn finding(&self, id: u64, unit: &str) -> Result<api::Finding, Status> {
@@ -115,6 +127,34 @@ impl Admin {
         let too_many = || coded!(error::FindingAlarmsTooMany { most: alarms::OPEN_MAX }).resource_exhausted();
         let number = open_alarm(&finding).ok_or_else(too_many)?;
         self.change_alarms(vec![AlarmChange::Acknowledge { number, by: self.caller.name(), note }]).await?;
+        self.finding(id, "").await
+    }
+
+    pub(super) async fn add_visit(&self, request: api::RecordVisitRequest) -> Result<api::Finding, Status> {
+        if request.result.is_empty() {
+            return Err(coded!(error::BillingFieldMissing { field: "result" }).invalid_argument());
+        }
+        let result =
+            billing::choice("result", &request.result, &VisitResult::ALL.map(|result| (result.name(), result)));
+        let (result, note) = (result.map_err(Message::invalid_argument)?, short_text("note", request.note)?);
+        let required = self.cluster.state().state.level.require(FeatureLevel::INVENTORY, "recording a visit");
+        required.map_err(|refused| refused.message().failed_precondition())?;
+        let api::Finding { id, meter, alarm, .. } = self.finding(request.id, "").await?;
+        let act = match result {
+            VisitResult::Confirmed => coded!(act::FindingConfirmed { id, meter }),
+            VisitResult::Dismissed => coded!(act::FindingDismissed { id, meter }),
+            VisitResult::Open => coded!(act::FindingVisited { id, meter }),
+        };
+        let visit = api::Visit { note, by: self.caller.name(), at: cluster_now().0, ..Default::default() };
+        let mut store = self.store().await?;
+        store.begin().await.map_err(failed)?;
+        store.add_visit(id, result, &visit).await.map_err(failed)?;
+        self.record_and_commit(&mut store, act).await?;
+        drop(store);
+        if let Some(alarm) = alarm.filter(|alarm| result == VisitResult::Dismissed && alarm.ended_at == 0) {
+            // If this fails, the leader ends it within a minute.
+            let _ = self.change_alarms(vec![AlarmChange::End { number: alarm.number, part_of: String::new() }]).await;
+        }
         self.finding(id, "").await
     }
 

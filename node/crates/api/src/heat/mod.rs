@@ -37,6 +37,7 @@ impl Heat for Admin {
         list_findings(api::ListFindingsRequest) -> api::ListFindingsReply = findings;
         get_finding(api::GetFindingRequest) -> api::Finding = get_finding;
         acknowledge_finding(api::AcknowledgeFindingRequest) -> api::Finding = acknowledge_open_finding;
+        record_visit(api::RecordVisitRequest) -> api::Finding = add_visit;
         export_findings(api::ExportFindingsRequest) -> Self::ExportFindingsStream = start_work_list;
     }
 }

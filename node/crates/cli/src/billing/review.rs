@@ -99,7 +99,8 @@ pub struct Settle {
 pub async fn rows(args: Rows, session: &Session, out: Out) -> Result<(), Failure> {
     let Rows { run: args::Run { run }, search, status, unit, limit } = args;
     let status = status.unwrap_or_default();
-    let request = api::ListRunRowsRequest { run, status, search, offset: 0, limit: PAGE_ROWS, unit };
+    let request =
+        api::ListRunRowsRequest { run, status, search, offset: 0, limit: PAGE_ROWS, unit, ..Default::default() };
     let rows = all_offsets(limit, "rows", async |offset| {
         let request = api::ListRunRowsRequest { offset, ..request.clone() };
         let page = session.billing().list_run_rows(request).await.map_err(Failure::of_read)?.into_inner();
@@ -118,7 +119,7 @@ pub async fn rows(args: Rows, session: &Session, out: Out) -> Result<(), Failure
 pub async fn statements(args: Statements, session: &Session, out: Out) -> Result<(), Failure> {
     let Statements { run: args::Run { run }, search, only, limit } = args;
     let only = only.unwrap_or_default();
-    let request = api::ListStatementsRequest { run, only, search, offset: 0, limit: PAGE_ROWS };
+    let request = api::ListStatementsRequest { run, only, search, offset: 0, limit: PAGE_ROWS, ..Default::default() };
     let statements = all_offsets(limit, "statements", async |offset| {
         let request = api::ListStatementsRequest { offset, ..request.clone() };
         let page = session.billing().list_statements(request).await.map_err(Failure::of_read)?.into_inner();
@@ -135,7 +136,8 @@ pub async fn statements(args: Statements, session: &Session, out: Out) -> Result
 pub async fn balance(args: Balance, session: &Session, out: Out) -> Result<(), Failure> {
     let Balance { run: args::Run { run }, search, limit } = args;
     let balances = all_offsets(limit, "balances", async |offset| {
-        let request = api::ListBalancesRequest { run, search: search.clone(), offset, limit: PAGE_ROWS };
+        let request =
+            api::ListBalancesRequest { run, search: search.clone(), offset, limit: PAGE_ROWS, ..Default::default() };
         let page = session.billing().list_balances(request).await.map_err(Failure::of_read)?.into_inner();
         Ok((page.balances, page.total))
     });
@@ -159,7 +161,7 @@ pub async fn settle(args: Settle, session: &Session, out: Out) -> Result<(), Fai
         (None, false) => "recalculate",
     };
     let (action, amount, unit) = (action.to_owned(), args.amount.unwrap_or_default(), args.unit.unwrap_or_default());
-    let request = api::SettleRowRequest { run, meter_id, counter, part, action, amount, unit };
+    let request = api::SettleRowRequest { run, meter_id, counter, part, action, amount, unit, ..Default::default() };
     let run = session.billing().settle_row(request).await.map_err(Failure::of_change)?.into_inner();
     runs::show(&run, session, out).await
 }

@@ -19,13 +19,14 @@ use super::completion;
 use super::heat::warn_if_behind;
 
 pub const AFTER_HELP: &str = "\
-A finding opens after two bad days and closes by itself after three good ones. Its cost is the heat that is wasted or wrongly billed in a
+A finding opens after two or more bad days, and closes after three good ones. Its cost is the heat that is wasted or wrongly billed in a
 day. Days and times are those of the plant's time zone.
 
 Examples:
   hearth finding list --for station=S1                       # the costliest first
   hearth finding show 12                                     # its evidence, and what to check on site
   hearth finding acknowledge 12 --note \"Li goes on Monday\"
+  hearth finding visit 12 confirmed --note \"strainer cleaned\"
   hearth finding export work.xlsx --language zh              # the work list";
 
 #[derive(Debug, Subcommand)]
@@ -51,6 +52,17 @@ pub enum Command {
         /// As `hearth finding list` shows it
         number: u64,
         /// Note for other users, such as "Li goes on Monday"
+        #[arg(long, default_value = "", hide_default_value = true)]
+        note: String,
+    },
+    /// Record what a visit has shown
+    Visit {
+        /// As `hearth finding list` shows it
+        number: u64,
+        /// confirmed: the fault was there. dismissed: the finding is false, and closes. open: the visit did not tell
+        #[arg(value_parser = ["confirmed", "dismissed", "open"])]
+        result: String,
+        /// What was seen and done
         #[arg(long, default_value = "", hide_default_value = true)]
         note: String,
     },
@@ -84,7 +96,7 @@ pub struct Export {
     #[command(flatten)]
     filter: Filter,
     /// Language of headings and texts
-    #[arg(long, default_value = "en", value_parser = ["en", "zh"])]
+    #[arg(long, default_value = "en", value_parser = ["en", "zh", "de"])]
     language: String,
     /// Overwrite the file if it exists
     #[arg(long)]
@@ -95,7 +107,16 @@ impl Filter {
     fn request(self) -> api::ListFindingsRequest {
         let [meter, kind, unit] = [self.meter, self.kind, self.unit].map(Option::unwrap_or_default);
         let Self { selector, state, .. } = self;
-        api::ListFindingsRequest { selector, meter, kind, state, unit, offset: 0, limit: PAGE_ROWS }
+        api::ListFindingsRequest {
+            selector,
+            meter,
+            kind,
+            state,
+            unit,
+            offset: 0,
+            limit: PAGE_ROWS,
+            ..Default::default()
+        }
     }
 }
 
@@ -114,6 +135,11 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         Command::Acknowledge { number, note } => {
             let request = api::AcknowledgeFindingRequest { id: number, note };
             let finding = session.heat().acknowledge_finding(request).await.map_err(Failure::of_change)?.into_inner();
+            out.show(|| json::message(&finding), || findings_table(std::slice::from_ref(&finding), out.is_wide()))
+        }
+        Command::Visit { number, result, note } => {
+            let request = api::RecordVisitRequest { id: number, result, note };
+            let finding = session.heat().record_visit(request).await.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&finding), || findings_table(std::slice::from_ref(&finding), out.is_wide()))
         }
         Command::Export(args) => export(args, session).await,

@@ -41,6 +41,7 @@ pub(super) fn finding_text(finding: &api::Finding, zone: &Zone) -> String {
     let alarm = finding.alarm.as_ref();
     let money = with_unit(&finding.cost_amount, &finding.currency);
     let cost = if money.is_empty() { cost_text(finding) } else { format!("{} or {money}", cost_text(finding)) };
+    let visit = |it: &api::Visit| format!("{} {}, {}. {}", minute(it.at, zone), it.by, it.result, it.note);
     let facts = fields(&[
         ("finding", finding.id.to_string()),
         ("kind", finding.kind.clone()),
@@ -55,6 +56,7 @@ pub(super) fn finding_text(finding: &api::Finding, zone: &Zone) -> String {
         ("closed", time(finding.closed_at)),
         ("alarm", alarm.map(|alarm| alarm.number.to_string()).unwrap_or_default()),
         ("note", alarm.map(|alarm| alarm.note.clone()).unwrap_or_default()),
+        ("last visit", finding.visits.last().map(visit).unwrap_or_default()),
     ]);
     let evidence = finding.evidence.as_ref().map(|evidence| evidence_table(&finding.kind, evidence));
     format!("{facts}\n\n{}", evidence.unwrap_or_default())

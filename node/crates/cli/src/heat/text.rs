@@ -21,9 +21,12 @@ impl Row {
         Self { name, figures: place.figures, change: place.change, outdoor: None, findings: place.open_findings }
     }
 
-    fn cells(self, unit: &str) -> [String; 12] {
+    fn cells(self, unit: &str) -> [String; 15] {
         let figures = self.figures.unwrap_or_default();
         let share = figures.estimated_share.max(figures.estimated_volume_share);
+        let of_homes = |class: fn(api::RoomFigures) -> u64| {
+            figures.rooms.map(|rooms| percent(class(rooms) as f64 / rooms.home_days as f64)).unwrap_or_default()
+        };
         [
             self.name,
             figures.energy.map_or_else(|| "-".to_owned(), |energy| amount(energy, unit)),
@@ -36,6 +39,9 @@ impl Row {
             rounded(figures.kwh_per_m2, 2),
             figures.energy.map(|_| percent(share)).unwrap_or_default(),
             rounded(self.outdoor, 1),
+            rounded(figures.rooms.map(|rooms| rooms.mean_celsius), 1),
+            of_homes(|rooms| rooms.cold),
+            of_homes(|rooms| rooms.hot),
             if self.findings == 0 { String::new() } else { self.findings.to_string() },
         ]
     }
@@ -83,6 +89,9 @@ pub(super) fn heat_text(reply: &api::GetHeatReply, by: By) -> String {
         "kWh/m2",
         "ESTIMATED",
         "OUTDOOR (°C)",
+        "ROOMS (°C)",
+        "COLD",
+        "HOT",
         "FINDINGS",
     ];
     let ([_, numbers @ ..], [_, _, optional @ ..]) = (&header, &header);

@@ -32,6 +32,8 @@ pub fn trouble(finding: &api::Finding, zone: &PlantZone) -> Trouble {
     let thing =
         [("meter", &finding.meter), ("line", &finding.line)].map(|(name, value)| (name.to_owned(), value.clone()));
     let parameters = finding.parameters.clone().into_iter().chain([(ID.to_owned(), finding.id.to_string())]);
+    let indication = Some(finding.indication.clone()).filter(|code| !code.is_empty());
+    let parameters = parameters.chain(indication.map(|code| ("indication".to_owned(), code)));
     Trouble {
         code: finding.kind.clone(),
         thing: thing.into(),
@@ -58,7 +60,7 @@ pub async fn changes(
     let with_alarm: Vec<u64> = state.alarms.open().filter_map(|(_, alarm)| finding_id(&alarm.trouble)).collect();
     let open = FindingFilter { meters: Vec::new(), is_open: Some(true) };
     let page = Page { offset: 0, limit: (COSTLIEST + with_alarm.len()) as u32 };
-    let mut findings = store.ranked_findings(&open, None, page).await?;
+    let mut findings = store.ranked_findings(&open, None, (None, page)).await?;
     let cheaper = Vec::from_iter(with_alarm.into_iter().filter(|id| findings.iter().all(|it| it.id != *id)));
     findings.extend(store.findings(&cheaper).await?.into_iter().filter(|it| it.closed_at.is_none()));
     let (unit, zone) = (store.heat_unit().await?, PlantZone::new(&state.plant.calendar.zone));

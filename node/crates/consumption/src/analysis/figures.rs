@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{BUILDING, Days, Place, Unit};
-use heat::Sums;
+use heat::{RoomSums, Sums};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use mysql::{BillingStore, DatabaseError, FindingFilter, MeterCondition, PlantZone};
@@ -35,6 +35,8 @@ pub struct Report {
     outdoor: Vec<Option<f64>>,
     asked: Option<Selector>,
     totals: Totals,
+    /// Of [`Selection::units`].
+    of_units: Option<Vec<Sums>>,
     /// By the places of their meters.
     open_findings: BTreeMap<Place, u32>,
     meter_names: BTreeMap<Place, Vec<String>>,
@@ -75,6 +77,21 @@ fn mean(values: &[Option<f64>]) -> Option<f64> {
     (count > 0).then(|| values.iter().flatten().sum::<f64>() / count as f64)
 }
 
+fn rooms(sums: RoomSums) -> Option<api::RoomFigures> {
+    let ((mean, target), home_days) = (sums.means()?, sums.home_days().unsigned_abs());
+    let [cold, cool, on_target, warm, hot] = sums.classes.map(i64::unsigned_abs);
+    Some(api::RoomFigures {
+        home_days,
+        mean_celsius: degrees(mean),
+        target_celsius: degrees(target),
+        cold,
+        cool,
+        on_target,
+        warm,
+        hot,
+    })
+}
+
 impl Report {
     pub async fn new(
         store: &mut BillingStore,
@@ -93,6 +110,7 @@ impl Report {
             outdoor: both.each().map(|day| Some(degrees((*outdoor.get(&day)?).into()))).collect(),
             asked,
             totals: Totals::new(),
+            of_units: None,
             open_findings: BTreeMap::new(),
             meter_names: BTreeMap::new(),
         })
@@ -114,6 +132,9 @@ impl Report {
         // The stored total comes last, and replaces that of a page.
         for sources in all() {
             self.totals.extend(sources.add_up(store, self.both, selection.depth).await?);
+        }
+        if !selection.units.is_empty() {
+            self.of_units = Some(store.sum_of_units(&selection.units, self.both).await?);
         }
         Ok(Ok(()))
     }
@@ -153,9 +174,9 @@ impl Report {
     pub fn reply(&self, selection: &Selection, page: &[Place], has_all: bool) -> api::GetHeatReply {
         let (asked, days): (Vec<_>, Vec<_>) =
             self.totals.iter().filter(|(place, _)| place.depth() == selection.depth).unzip();
-        let total = added(self.seconds.len(), days);
+        let total = self.of_units.clone().unwrap_or_else(|| added(self.seconds.len(), days));
         let place = match asked.as_slice() {
-            [one] => (*one).clone(),
+            [one] if self.of_units.is_none() => (*one).clone(),
             _ => Place::default(),
         };
         let listed = |place: &Place| Some(self.of_place(place, self.totals.get(place)?, place));
@@ -235,6 +256,7 @@ impl Report {
             estimated_share: it.estimated_share,
             estimated_volume_share: it.estimated_volume_share,
             days: known.count() as u32,
+            rooms: rooms(days.iter().take(part.end).skip(part.start).copied().sum::<Sums>().rooms),
         }
     }
 }

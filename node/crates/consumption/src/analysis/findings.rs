@@ -58,16 +58,27 @@ impl Analysis<'_> {
         window: Days,
         outdoor: &[Option<i32>],
     ) -> Result<(), DatabaseError> {
-        let open = self.store.open_findings_of(ids).await?;
+        let open = self.store.holding_findings_of(ids).await?;
         let judged = self.load_judged(ids, window, &open).await?;
+        let with_rooms = judged.iter().filter(|it| it.days.iter().flatten().any(|day| day.room.is_some()));
+        let households = self.store.households_at(&Vec::from_iter(with_rooms.map(|it| it.place.key()))).await?;
+        let last_day = self.last_day();
+        let has_account = |it: &Judged| {
+            let household = households.get(&it.place).filter(|household| household.has_had_account())?;
+            Some(!household.on(last_day)?.account.is_empty())
+        };
+        let mut ended = self.store.ended_findings_of(ids, window.from).await?;
+        ended.retain(|it| it.finding.kind.upsets_past());
         let meters = judged.iter().map(|it| heat::Meter {
+            faulty_until: ended.iter().filter(|ended| ended.meter == it.meter.id).map(|ended| ended.last_day).max(),
+            is_vacant: has_account(it) == Some(false),
+            has_account: has_account(it) == Some(true),
             place: &it.place.0,
             days: &it.days,
             calibration_due: labels::calibration_due(&it.meter.labels),
             target_cooling: labels::target_cooling(&it.meter.labels),
             open: &it.open,
         });
-        let last_day = self.last_day();
         let found = heat::findings(&Period { last: last_day, outdoor }, &meters.collect::<Vec<_>>());
         let mut open: BTreeMap<_, _> = open.iter().map(|it| ((it.meter, it.finding.kind), it.id)).collect();
         let mut holding = Vec::new();

@@ -14,7 +14,7 @@ use jiff::civil::Date;
 use mysql::{DatabaseError, HeatDay, Member, Members, Request, Requests};
 use raft_store::state::plant::Selector;
 
-use super::{Analysis, slices};
+use super::{Analysis, rooms, slices};
 use crate::bills::{Calculator, DailyUse, Meter};
 
 /// Days before the requested ones that are compared, and by how many a meter is taken back further.
@@ -107,10 +107,16 @@ impl Analysis<'_> {
         let (state, everything) = (Arc::clone(&self.state), Selector::from_iter([]));
         let calculator = Calculator::new(self.store, state, self.sanity, period, everything).await?;
         let mut meters = calculator.meters(self.store, &batch.ids).await?;
+        let sensors = Vec::from_iter(meters.extract_if(.., |meter| rooms::may_be_sensor(meter)));
         meters.retain(|meter| meter.has(Counter::Energy) && !Device::is_water_heater(&meter.place.labels));
         let all = self.load(&calculator, &meters).await?;
         batch.found.extend(all.iter().flat_map(|days| days.members(period)));
-        let Changes { written, removed } = self.changes(&calculator, &all, batch.from).await?;
+        let Changes { mut written, mut removed } = self.changes(&calculator, &all, batch.from).await?;
+        let known = batch.known.iter().map(|member| member.meter).collect();
+        let rooms = self.room_days(&calculator, &sensors, (batch.from, &known)).await?;
+        batch.found.extend(rooms.members);
+        written.extend(rooms.written);
+        removed.extend(rooms.removed);
         let analysed_from = self.days.requested.from;
         let further = period.from.saturating_sub(FURTHER_DAYS.days()).max(analysed_from);
         let may_go_back = period.from == batch.compared_from && period.from > analysed_from;
@@ -165,7 +171,7 @@ impl Analysis<'_> {
             self.store.remove_members_without_days(&former).await?;
             let placed: BTreeSet<u64> = batch.found.iter().map(|member| member.meter).collect();
             let gone = Vec::from_iter(former.iter().map(|member| member.meter).filter(|meter| !placed.contains(meter)));
-            let findings = self.store.open_findings_of(&gone).await?;
+            let findings = self.store.holding_findings_of(&gone).await?;
             self.store.close_findings(&findings.iter().map(|it| it.id).collect(), self.now.0).await?;
             self.store.commit().await?;
         }

@@ -15,6 +15,7 @@ pub mod figures;
 mod findings;
 pub mod labels;
 mod meters;
+mod rooms;
 pub mod selection;
 mod sums;
 pub mod tree;

@@ -3,6 +3,7 @@
 //! | Selector and area name | Total | Places within |
 //! |---|---|---|
 //! | places, down to a building | the sums of those places | the sums of their places, the days of their homes |
+//! | units of several buildings | the sums of those units | the days of their homes |
 //! | a unit or a home | the days of its meters | the same |
 //! | any other label or field | the sums of whole buildings, the days of the other meters | the same |
 
@@ -13,7 +14,7 @@ use mysql::{BillingStore, DatabaseError, Members, MeterCondition, Places};
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
-use super::tree::Sources;
+use super::tree::{Sources, UNIT};
 
 #[derive(Debug, Default)]
 pub struct Selection {
@@ -22,6 +23,8 @@ pub struct Selection {
     pub parts: Sources,
     /// Where the total is stored, so that it needs none of `parts`.
     pub whole: Option<Sources>,
+    /// The same, if it is the sum of several units.
+    pub units: Vec<u64>,
 }
 
 fn depth_of(selector: &Selector) -> usize {
@@ -64,16 +67,21 @@ impl Selection {
         (lowest, conditions): (usize, &[MeterCondition]),
     ) -> Result<Self, DatabaseError> {
         let places = store.heat_places(Places::Selected(lowest, conditions)).await?;
+        if (depth, lowest) == (UNIT, UNIT) && places.len() > 1 && store.has_rooms().await? {
+            let units = Vec::from_iter(places.iter().map(Place::id));
+            let parts = Sources { stored: Vec::new(), members: store.members(Members::OfUnits(&units)).await? };
+            return Ok(Self { depth, parts, whole: Some(Sources::default()), units });
+        }
         let sites = ids(&places);
         let stored = Sources { stored: places, members: Vec::new() };
         if depth < lowest && lowest <= BUILDING {
-            return Ok(Self { depth, parts: stored, whole: None });
+            return Ok(Self { depth, parts: stored, whole: None, units: Vec::new() });
         }
         let mut parts = Sources { stored: Vec::new(), members: store.members(Members::OfSites(&sites)).await? };
         if lowest < BUILDING {
             parts.stored = store.heat_places(Places::Within(&sites)).await?;
         }
-        Ok(Self { depth, parts, whole: (lowest <= BUILDING).then_some(stored) })
+        Ok(Self { depth, parts, whole: (lowest <= BUILDING).then_some(stored), units: Vec::new() })
     }
 
     async fn of_meters(
@@ -91,7 +99,7 @@ impl Selection {
         let mut members = store.members(Members::OfMeters(&meters)).await?;
         // A meter that has moved may have been in one of those buildings.
         members.retain(|member| !buildings.contains(&member.place.top(BUILDING).id()));
-        Ok(Self { depth, parts: Sources { stored, members }, whole: None })
+        Ok(Self { depth, parts: Sources { stored, members }, whole: None, units: Vec::new() })
     }
 
     /// The place directly within the asked one that `place` is in; `None` for the asked one itself.

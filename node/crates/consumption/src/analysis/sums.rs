@@ -1,11 +1,11 @@
-//! The stored sums of sites: buildings, and the places above them.
+//! The stored sums of sites: buildings, the places above them, and their units.
 
 use std::collections::HashMap;
 
 use billing::{Days, Place};
 use mysql::{DatabaseError, Members, PlaceDay, Places, Request, Requests};
 
-use super::tree::Sources;
+use super::tree::{Sources, Totals, UNIT};
 use super::{Analysis, slices};
 
 /// Days of meters and places that are in memory at once.
@@ -24,22 +24,33 @@ impl Analysis<'_> {
         let sites = self.store.heat_places(Places::WithIds(&ids)).await?;
         let stored = self.store.heat_places(Places::Within(&ids)).await?;
         let sources = Sources { stored, members: self.store.members(Members::OfSites(&ids)).await? };
+        let has_units = self.store.has_rooms().await?;
         for slice in slices(period, ROWS_AT_ONCE / sources.len().max(1)) {
             let totals = sources.add_up(self.store, slice, depth).await?;
-            let before = self.store.place_days(&ids, slice).await?;
-            let before: HashMap<_, _> = before.into_iter().map(|it| ((it.place, it.day), it.sums)).collect();
-            let of_sites = totals.into_iter().filter(|(place, _)| place.depth() == depth).flat_map(|(site, days)| {
-                let place = site.id();
-                days.into_iter().enumerate().map(move |(day, sums)| PlaceDay { place, day, sums })
-            });
-            let is_changed = |it: &PlaceDay| before.get(&(it.place, it.day)).copied().unwrap_or_default() != it.sums;
-            let changed: Vec<_> = of_sites.filter(is_changed).collect();
+            let of_sites = changed(&totals, depth, self.store.place_days(&ids, slice).await?);
+            let units = Vec::from_iter(totals.keys().filter(|place| has_units && place.depth() == UNIT).map(Place::id));
+            let of_units = if units.is_empty() {
+                Vec::new()
+            } else {
+                changed(&totals, UNIT, self.store.unit_days(&units, slice).await?)
+            };
             if self.store.begin_results(requests).await? {
-                self.store.set_place_days(slice, &changed).await?;
+                self.store.set_place_days(slice, &of_sites).await?;
+                self.store.set_unit_days(slice, &of_units).await?;
                 self.store.commit().await?;
             }
         }
         let parents = sites.iter().filter_map(Place::parent);
         Ok(parents.map(|parent| Request::sums(&parent, Some(period.from))).collect())
     }
+}
+
+/// The days of the places of `depth` that differ from the `stored` ones.
+fn changed(totals: &Totals, depth: usize, stored: Vec<PlaceDay>) -> Vec<PlaceDay> {
+    let stored: HashMap<_, _> = stored.into_iter().map(|it| ((it.place, it.day), it.sums)).collect();
+    let days = totals.iter().filter(|(place, _)| place.depth() == depth).flat_map(|(place, days)| {
+        let place = place.id();
+        days.iter().enumerate().map(move |(day, sums)| PlaceDay { place, day, sums: *sums })
+    });
+    days.filter(|it| stored.get(&(it.place, it.day)).copied().unwrap_or_default() != it.sums).collect()
 }

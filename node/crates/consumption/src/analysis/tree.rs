@@ -6,6 +6,8 @@ use billing::{Days, Decimal, Household, Households, Place};
 use heat::Sums;
 use mysql::{BillingStore, DatabaseError, Member};
 
+/// The [`Place::depth`] of a unit.
+pub const UNIT: usize = billing::BUILDING + 1;
 /// Meters, places or buildings that one query is about.
 const QUERIED_AT_ONCE: usize = 1_000;
 

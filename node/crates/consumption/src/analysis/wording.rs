@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use billing::{Decimal, Place, Tariffs, Unit};
-use heat::{Finding, Measure};
+use billing::{BUILDING, Decimal, Place, Tariffs, Unit};
+use heat::{Finding, Indication, Measure};
 use jiff::ToSpan as _;
 use mysql::{BillingStore, DatabaseError, MeterPlace, StoredFinding};
 use protocol::api::admin as api;
-use protocol::codes::{Message, finding};
+use protocol::codes::{Message, finding, indication};
+use raft_store::state::registry::PLACES;
 
 /// Of the amounts in a sentence.
 const SIGNIFICANT_DIGITS: u32 = 3;
@@ -35,15 +36,26 @@ pub fn degrees(value: i64) -> f64 {
 }
 
 fn message(stored: &StoredFinding, meter: &MeterPlace, unit: Unit, tariffs: &Tariffs) -> api::Finding {
-    let (it, place) = (&stored.finding, Place::of(&meter.labels));
+    let (it, mut labels) = (&stored.finding, meter.labels.clone());
+    if it.kind.is_of_building() {
+        labels.retain(|label, _| !PLACES.iter().skip(BUILDING).any(|within| within == label));
+    }
+    let place = Place::of(&labels);
     let Message { code, parameters, text } = sentence(stored, &meter.name, unit);
-    let advice = finding::ALL.iter().find(|known| known.code == code).and_then(|known| known.advice.as_ref());
+    let indicated = it.indication.map(Indication::sentence);
+    let advice = match &indicated {
+        Some(indicated) => indication::ALL.iter().find(|known| known.code == indicated.code),
+        None => finding::ALL.iter().find(|known| known.code == code),
+    };
+    let advice = advice.and_then(|known| known.advice.as_ref());
     let price = tariffs.heat_cost(&place, stored.last_day, it.cost);
     api::Finding {
         id: stored.id,
         kind: code,
         parameters,
-        what: text,
+        what: indicated.as_ref().map_or_else(|| text.clone(), |indicated| format!("{text}: {}", indicated.text)),
+        indication: indicated.map(|indicated| indicated.code).unwrap_or_default(),
+        visits: Vec::new(),
         check: advice.map_or("", |advice| advice.remedy_en).to_owned(),
         state: if stored.closed_at.is_some() { "closed" } else { "open" }.to_owned(),
         since: it.since.to_string(),
@@ -53,7 +65,7 @@ fn message(stored: &StoredFinding, meter: &MeterPlace, unit: Unit, tariffs: &Tar
         meter_id: meter.id,
         meter: meter.name.clone(),
         line: meter.line.clone(),
-        labels: meter.labels.clone().into_iter().collect(),
+        labels: labels.into_iter().collect(),
         path: place.path(),
         cost: amount(unit, it.cost),
         unit: unit.name().to_owned(),
@@ -70,14 +82,14 @@ fn rounded(unit: Unit, value: i64) -> Decimal {
 }
 
 fn sentence(stored: &StoredFinding, meter: &str, energy: Unit) -> Message {
-    let Finding { kind, value, expected, water, .. } = stored.finding;
+    let Finding { kind, value, expected, water, cost, .. } = stored.finding;
     let [is, should] = [value, expected].map(|value| match kind.measure() {
         Measure::Energy => rounded(energy, value),
         Measure::Volume => rounded(Unit::M3, value),
         Measure::Temperature | Measure::Cooling => Decimal::new(value, 3).round_dp(1),
     });
     let day = || stored.last_day.saturating_add(value.days());
-    kind.sentence(meter, [is, should, rounded(Unit::M3, water)], energy.name(), day)
+    kind.sentence(meter, [is, should, rounded(Unit::M3, water), rounded(energy, cost)], energy.name(), day)
 }
 
 fn evidence(finding: &Finding, energy: Unit) -> api::Evidence {
@@ -105,7 +117,8 @@ mod tests {
 
     fn shown(kind: Kind, [value, expected]: [i64; 2]) -> api::Finding {
         let (since, last_day) = (date(2026, 11, 1), date(2026, 11, 5));
-        let finding = Finding { kind, since, cost: 0, value, expected, water: 1_234_567, evidence: Vec::new() };
+        let finding =
+            Finding { kind, indication: None, since, cost: 0, value, expected, water: 1_234_567, evidence: Vec::new() };
         let stored = StoredFinding { id: 1, meter: 1, finding, last_day, opened_at: 1, closed_at: None };
         message(&stored, &MeterPlace { name: "m1".to_owned(), ..Default::default() }, Unit::KWH, &Tariffs::default())
     }

@@ -72,6 +72,11 @@ impl Meter {
         Device::of(self.labels())
     }
 
+    /// On each day of the period.
+    pub fn daily_labels(&self) -> impl Iterator<Item = &Labels> {
+        self.stretches.iter().flat_map(|stretch| std::iter::repeat_n(&stretch.labels, stretch.days.each().len()))
+    }
+
     /// Where it was, for each part of the period.
     pub fn places(&self) -> impl Iterator<Item = (Days, Place)> {
         self.stretches.iter().map(|stretch| (stretch.days, Place::of(&stretch.labels)))

@@ -84,7 +84,13 @@ impl Calculator {
                 coded!(remark::Estimated { before: day(before), after: day(after) })
             }
             Remark::Unmeasured { before, after, .. } => {
-                coded!(remark::Unmeasured { before: day(before), after: day(after) })
+                let (before, after) = (day(before), day(after));
+                let between = coded!(remark::Unmeasured { before, after });
+                if before == after {
+                    Message { text: format!("not measured for a time on {after}"), ..between }
+                } else {
+                    between
+                }
             }
             Remark::Silent { since: at, .. } | Remark::Ended { at } => coded!(remark::LastRead { day: day(at) }),
             Remark::FirstRead { at } => coded!(remark::FirstRead { day: day(at) }),

@@ -1,7 +1,7 @@
-//! The tables `heat_meter_day` and `heat_place_day`.
+//! The tables `heat_meter_day`, `heat_place_day` and `heat_unit_day`.
 
 use billing::Days;
-use heat::{DaySummary, Sums};
+use heat::{DaySummary, RoomDay, RoomSums, Sums};
 use mysql_async::Row;
 use sql::connection::{DatabaseError, Delete, NamedRow, OnDuplicate, Table, cell, day_value};
 use sql::row;
@@ -11,6 +11,9 @@ use crate::read::places::list;
 
 const METER_DAYS: Table = Table { name: "heat_meter_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 const PLACE_DAYS: Table = Table { name: "heat_place_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
+const UNIT_DAYS: Table = Table { name: "heat_unit_day", ..PLACE_DAYS };
+/// Units that one query adds up.
+const UNITS_AT_ONCE: usize = 5_000;
 const METER_DAY: Delete = Delete { table: "heat_meter_day", key: &["meter_id", "day"], condition: "" };
 
 /// One day of one meter.
@@ -34,7 +37,17 @@ pub struct PlaceDay {
 
 impl HeatDay {
     fn of(row: &Row) -> Option<Self> {
+        let [still_supply, still_return, room, target] = [
+            "still_supply_milli_celsius",
+            "still_return_milli_celsius",
+            "room_milli_celsius",
+            "room_target_milli_celsius",
+        ]
+        .map(|column| cell::<Option<i32>>(row, column).flatten());
         let summary = DaySummary {
+            still_supply,
+            still_return,
+            room: room.zip(target).map(|(mean, target)| RoomDay { mean, target }),
             energy: cell(row, "energy_joule")?,
             volume: cell(row, "volume_millilitre")?,
             estimated_energy: cell(row, "estimated_energy_joule")?,
@@ -65,13 +78,19 @@ impl HeatDay {
             implied_energy_joule: it.implied_energy, closed_volume_millilitre: it.closed_volume,
             intervals: it.intervals, observed_minutes: it.observed_minutes, flow_minutes: it.flow_minutes,
             reversed_minutes: it.reversed_minutes, closed_minutes: it.closed_minutes,
+            still_supply_milli_celsius: it.still_supply, still_return_milli_celsius: it.still_return,
+            room_milli_celsius: it.room.map(|room| room.mean), room_target_milli_celsius: it.room.map(|room| room.target),
         }
     }
 }
 
 impl PlaceDay {
     fn of(row: &Row) -> Option<Self> {
+        let [classes @ .., temperature, target] =
+            ["cold_homes", "cool_homes", "on_target_homes", "warm_homes", "hot_homes", "room_sum", "room_target_sum"]
+                .map(|column| cell(row, column).unwrap_or(0));
         let sums = Sums {
+            rooms: RoomSums { classes, temperature, target },
             energy: cell(row, "energy_joule")?,
             estimated_energy: cell(row, "estimated_energy_joule")?,
             volume: cell(row, "volume_millilitre")?,
@@ -89,6 +108,7 @@ impl PlaceDay {
 
     fn values(&self, period: Days) -> NamedRow {
         let it = &self.sums;
+        let [cold_homes, cool_homes, on_target_homes, warm_homes, hot_homes] = it.rooms.classes;
         row! {
             place_id: self.place, day: day_value(period.day(self.day)),
             energy_joule: it.energy, estimated_energy_joule: it.estimated_energy,
@@ -96,6 +116,8 @@ impl PlaceDay {
             energy_with_volume_joule: it.energy_with_volume, energy_with_area_joule: it.energy_with_area,
             weight: it.weight, weighted_supply: it.weighted_supply, weighted_return: it.weighted_return,
             area_days: it.area_days, meter_days: it.meter_days,
+            cold_homes, cool_homes, on_target_homes, warm_homes, hot_homes,
+            room_sum: it.rooms.temperature, room_target_sum: it.rooms.target,
         }
     }
 }
@@ -107,6 +129,34 @@ impl BillingStore {
 
     pub async fn place_days(&mut self, places: &[u64], period: Days) -> Result<Vec<PlaceDay>, DatabaseError> {
         self.days_of((PLACE_DAYS.name, "place_id"), places, period, PlaceDay::of).await
+    }
+
+    pub async fn unit_days(&mut self, units: &[u64], period: Days) -> Result<Vec<PlaceDay>, DatabaseError> {
+        self.days_of((UNIT_DAYS.name, "place_id"), units, period, PlaceDay::of).await
+    }
+
+    /// For each day of the period.
+    pub async fn sum_of_units(&mut self, units: &[u64], period: Days) -> Result<Vec<Sums>, DatabaseError> {
+        let (columns, _) = PlaceDay { place: 0, day: 0, sums: Sums::default() }.values(period);
+        let sums = Vec::from_iter(columns.iter().skip(2).map(|column| format!("SUM({column}) AS {column}"))).join(", ");
+        let mut days = vec![Sums::default(); period.each().len()];
+        for units in units.chunks(UNITS_AT_ONCE) {
+            let sql = format!(
+                "SELECT 0 AS place_id, DATEDIFF(day, ?) AS number, {sums} FROM heat_unit_day FORCE INDEX (PRIMARY) \
+                 WHERE place_id IN ({}) AND day >= ? AND day < ? GROUP BY day",
+                list(units)
+            );
+            for more in
+                self.select(&sql, [period.from, period.from, period.to].map(day_value).to_vec(), PlaceDay::of).await?
+            {
+                days.get_mut(more.day).into_iter().for_each(|sum| *sum += more.sums);
+            }
+        }
+        Ok(days)
+    }
+
+    pub async fn set_unit_days(&mut self, period: Days, days: &[PlaceDay]) -> Result<(), DatabaseError> {
+        UNIT_DAYS.insert(&mut self.session, days.iter().map(|day| day.values(period)).collect()).await
     }
 
     async fn days_of<T>(
@@ -124,7 +174,7 @@ impl BillingStore {
     }
 
     pub async fn set_heat_days(&mut self, period: Days, days: &[HeatDay]) -> Result<(), DatabaseError> {
-        METER_DAYS.insert(&mut self.session, days.iter().map(|day| day.values(period)).collect()).await
+        self.insert_analysed(&METER_DAYS, days.iter().map(|day| day.values(period)).collect(), 4).await
     }
 
     pub async fn remove_heat_days(&mut self, period: Days, days: &[HeatDay]) -> Result<(), DatabaseError> {
@@ -133,6 +183,6 @@ impl BillingStore {
     }
 
     pub async fn set_place_days(&mut self, period: Days, days: &[PlaceDay]) -> Result<(), DatabaseError> {
-        PLACE_DAYS.insert(&mut self.session, days.iter().map(|day| day.values(period)).collect()).await
+        self.insert_analysed(&PLACE_DAYS, days.iter().map(|day| day.values(period)).collect(), 7).await
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::Place;
-use heat::{Finding, Kind, Point};
+use heat::{Finding, Indication, Kind, Point};
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
 use raft_store::state::registry::PLACES;
@@ -11,12 +11,25 @@ use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Table, as_ms, cell, 
 use sql::row;
 
 use crate::bills::households::place;
+use crate::bills::order::{Columns, Order};
 use crate::bills::{BillingStore, Page, json_cell};
 use crate::read::places::list;
 use crate::selection::MeterCondition;
 
 const FINDINGS: Table = Table { name: "finding", on_duplicate: OnDuplicate::Replace { key_columns: 5 } };
-const WITH_METERS: &str = "finding f JOIN meter m ON m.meter_id = f.meter_id LEFT JOIN line l ON l.line_id = m.line_id";
+pub(super) const WITH_METERS: &str =
+    "finding f JOIN meter m ON m.meter_id = f.meter_id LEFT JOIN line l ON l.line_id = m.line_id";
+pub const FINDING_COLUMNS: &Columns = &[
+    ("kind", "f.kind"),
+    (
+        "place",
+        "CONCAT_WS('\\t', m.region, m.station, m.community, LPAD(m.building, 20, ' '), LPAD(m.unit, 20, ' '), LPAD(m.household, 20, ' '))",
+    ),
+    ("meter", "m.name"),
+    ("since", "f.since_day"),
+    ("state", "(f.closed_at IS NOT NULL)"),
+    ("cost", "f.cost_joule"),
+];
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct StoredFinding {
@@ -44,7 +57,7 @@ impl FindingFilter {
         let (selected, values) = MeterCondition::together(&self.meters);
         let state = match self.is_open {
             Some(true) => "f.is_open = 1",
-            Some(false) => "f.is_open IS NULL",
+            Some(false) => "(f.is_open IS NULL OR f.is_open = 0)",
             None => "TRUE",
         };
         (format!("FROM {WITH_METERS} WHERE {state} AND {selected}"), values)
@@ -56,6 +69,7 @@ impl StoredFinding {
         let point = |(day, value, expected): (String, _, _)| Some(Point { day: day.parse().ok()?, value, expected });
         let finding = Finding {
             kind: Kind::named(&cell::<String>(row, "kind")?)?,
+            indication: cell::<String>(row, "indication").and_then(|code| Indication::named(&code)),
             since: day_cell(row, "since_day")?,
             cost: cell(row, "cost_joule")?,
             water: cell(row, "water_millilitre")?,
@@ -75,12 +89,13 @@ impl StoredFinding {
     }
 
     fn values(&self, opened_at: Value) -> NamedRow {
-        let Finding { kind, since, cost, water, value, expected, evidence } = &self.finding;
+        let Finding { kind, indication, since, cost, water, value, expected, evidence } = &self.finding;
         let evidence: Vec<_> = evidence.iter().map(|it| (it.day.to_string(), it.value, it.expected)).collect();
         row! {
             finding_id: Some(self.id).filter(|id| *id > 0), meter_id: self.meter, kind: kind.name(), is_open: true, opened_at,
             since_day: day_value(*since), last_day: day_value(self.last_day),
             cost_joule: cost, water_millilitre: water, value, expected, evidence: serde_json::json!(evidence).to_string(),
+            indication: indication.map(|it| it.sentence().code).unwrap_or_default(),
         }
     }
 }
@@ -98,8 +113,9 @@ impl BillingStore {
         evidence: &str,
     ) -> Result<Vec<StoredFinding>, DatabaseError> {
         let [opened, closed] = ["opened_at", "closed_at"].map(as_ms);
+        let indication = if self.has_rooms().await? { "indication," } else { "" };
         let sql = format!(
-            "SELECT finding_id, meter_id, kind, since_day, last_day, cost_joule, water_millilitre, \
+            "SELECT finding_id, meter_id, kind, {indication} since_day, last_day, cost_joule, water_millilitre, \
              value, expected, {opened}, {closed}, {evidence} AS evidence FROM finding FORCE INDEX ({index}) WHERE kind IN ({}) AND {condition}",
             known_kinds()
         );
@@ -122,18 +138,38 @@ impl BillingStore {
         self.findings_where("by_meter", &format!("meter_id IN ({}) AND is_open = 1", list(meters)), "'[]'").await
     }
 
-    /// Open ones by their cost, then closed ones by the time of closing.
+    /// Those that held on `day` or later, and hold no more.
+    pub async fn ended_findings_of(&mut self, meters: &[u64], day: Date) -> Result<Vec<StoredFinding>, DatabaseError> {
+        self.findings_where(
+            "by_meter",
+            &format!("meter_id IN ({}) AND is_open IS NULL AND last_day >= '{day}'", list(meters)),
+            "'[]'",
+        )
+        .await
+    }
+
+    /// With those that were dismissed, and that the readings still show.
+    pub async fn holding_findings_of(&mut self, meters: &[u64]) -> Result<Vec<StoredFinding>, DatabaseError> {
+        self.findings_where("by_meter", &format!("meter_id IN ({}) AND is_open IS NOT NULL", list(meters)), "'[]'")
+            .await
+    }
+
+    /// Without an `order` by rank: open ones by their cost, behaviour after all others; then closed ones by the time of closing.
     pub async fn ranked_findings(
         &mut self,
         filter: &FindingFilter,
         kind: Option<Kind>,
-        page: Page,
+        (order, page): (Option<Order>, Page),
     ) -> Result<Vec<StoredFinding>, DatabaseError> {
         let (from, values) = filter.sql();
         let kinds = kind.map_or_else(known_kinds, |kind| format!("'{}'", kind.name()));
-        let closed_last = if filter.is_open == Some(true) { "" } else { "f.is_open DESC, f.closed_at DESC," };
+        let behaviour =
+            Vec::from_iter(Kind::ALL.into_iter().filter(|kind| kind.is_behaviour()).map(Kind::name)).join("','");
+        let closed_last = if filter.is_open == Some(true) { "" } else { "f.closed_at IS NOT NULL, f.closed_at DESC," };
+        let rank = format!("{closed_last} f.kind IN ('{behaviour}'), f.cost_joule DESC, f.finding_id");
+        let order = order.map_or_else(|| rank.clone(), |order| order.sql(&rank));
         let sql = format!(
-            "SELECT f.finding_id {from} AND f.kind IN ({kinds}) ORDER BY {closed_last} f.cost_joule DESC, f.finding_id LIMIT {}, {}",
+            "SELECT f.finding_id {from} AND f.kind IN ({kinds}) ORDER BY {order} LIMIT {}, {}",
             page.offset, page.limit
         );
         let ids = self.select(&sql, values, only).await?;
@@ -168,7 +204,7 @@ impl BillingStore {
             let row = |finding: &StoredFinding| Ok(finding.values(self.session.moment(finding.opened_at)?));
             let rows = findings.iter().filter(|finding| (finding.id == 0) == is_new).map(row);
             let rows = rows.collect::<Result<_, DatabaseError>>()?;
-            FINDINGS.insert(&mut self.session, rows).await?;
+            self.insert_analysed(&FINDINGS, rows, 1).await?;
         }
         Ok(())
     }
@@ -177,7 +213,10 @@ impl BillingStore {
         if ids.is_empty() {
             return Ok(());
         }
-        let sql = format!("UPDATE finding SET is_open = NULL, closed_at = ? WHERE finding_id IN ({})", list(ids));
+        let sql = format!(
+            "UPDATE finding SET is_open = NULL, closed_at = COALESCE(closed_at, ?) WHERE finding_id IN ({})",
+            list(ids)
+        );
         let at = self.session.moment(at)?;
         self.session.execute_with(&sql, vec![at]).await
     }

@@ -30,6 +30,8 @@ pub enum Members<'a> {
     OfMeters(&'a [u64]),
     /// At these places, and in their units and homes.
     OfSites(&'a [u64]),
+    /// At these units, and in their homes.
+    OfUnits(&'a [u64]),
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -59,16 +61,24 @@ impl BillingStore {
 
     /// In the order of meters.
     pub async fn members(&mut self, members: Members<'_>) -> Result<Vec<Member>, DatabaseError> {
-        let (column, ids) = match members {
-            Members::OfMeters(ids) => ("meter_id", ids),
-            Members::OfSites(ids) => ("site_id", ids),
-        };
         // With stale statistics MySQL scans this table, even with FORCE INDEX. MariaDB does not, and ignores the hint.
-        let sql = format!(
-            "SELECT /*+ SET_VAR(eq_range_index_dive_limit = 0) */ h.meter_id, {LEVELS} FROM heat_meter h \
-             STRAIGHT_JOIN heat_place m ON m.place_id = h.place_id WHERE h.{column} IN ({}) ORDER BY h.meter_id",
-            list(ids)
-        );
+        let select = format!("SELECT /*+ SET_VAR(eq_range_index_dive_limit = 0) */ h.meter_id, {LEVELS} FROM");
+        let by = |column: &str, ids: &[u64]| {
+            format!(
+                "{select} heat_meter h STRAIGHT_JOIN heat_place m ON m.place_id = h.place_id WHERE h.{column} IN ({})",
+                list(ids)
+            )
+        };
+        let sql = match members {
+            Members::OfMeters(ids) => by("meter_id", ids),
+            Members::OfSites(ids) => by("site_id", ids),
+            Members::OfUnits(ids) => format!(
+                "{} UNION ALL SELECT h.meter_id, {LEVELS} FROM heat_place m FORCE INDEX (by_parent) \
+                 STRAIGHT_JOIN heat_meter h ON h.place_id = m.place_id WHERE m.parent_id IN ({})",
+                by("place_id", ids),
+                list(ids)
+            ),
+        } + " ORDER BY 1";
         self.select(&sql, Vec::new(), |row| Some(Member { meter: cell(row, "meter_id")?, place: place(row)? })).await
     }
 
@@ -142,7 +152,8 @@ impl BillingStore {
             );
             let empty = self.select(&sql, Vec::new(), place).await?;
             let ids = list(&Vec::from_iter(empty.iter().map(Place::id)));
-            for table in ["heat_place_day", "heat_place"] {
+            let units = self.has_rooms().await?.then_some("heat_unit_day");
+            for table in units.into_iter().chain(["heat_place_day", "heat_place"]) {
                 self.session.execute(&format!("DELETE FROM {table} WHERE place_id IN ({ids})")).await?;
             }
             places = empty.iter().filter_map(Place::parent).collect();

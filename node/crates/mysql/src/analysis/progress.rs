@@ -3,7 +3,7 @@
 use billing::{Counter, Days, Unit};
 use jiff::civil::Date;
 use sql::connection::checkpoint::require_checkpoint;
-use sql::connection::{DatabaseError, cell, day_cell, day_value, only, optional_day};
+use sql::connection::{DatabaseError, NamedRow, Table, cell, day_cell, day_value, only, optional_day};
 use sql::schema::progress;
 
 use crate::bills::BillingStore;
@@ -28,6 +28,28 @@ impl BillingStore {
 
     pub async fn clocks(&mut self) -> Result<Clocks, DatabaseError> {
         Clocks::read(&mut self.session).await
+    }
+
+    /// Whether the tables have rooms, indications and units, which wait for their feature level during an upgrade.
+    pub async fn has_rooms(&mut self) -> Result<bool, DatabaseError> {
+        Ok(self.number("SELECT 1 FROM hearth_migration WHERE version = 17 AND done = statements", Vec::new()).await?
+            > 0)
+    }
+
+    /// The last `newer` columns of `rows` are those that [`Self::has_rooms`] is about.
+    pub(super) async fn insert_analysed(
+        &mut self,
+        table: &Table,
+        mut rows: Vec<NamedRow>,
+        newer: usize,
+    ) -> Result<(), DatabaseError> {
+        if !rows.is_empty() && !self.has_rooms().await? {
+            for (columns, values) in &mut rows {
+                values.truncate(columns.len() - newer);
+                *columns = columns.split_at(values.len()).0;
+            }
+        }
+        table.insert(&mut self.session, rows).await
     }
 
     /// `None` before the first analysis.

@@ -8,7 +8,8 @@ use mysql_async::{Row, Value};
 use sql::connection::{DatabaseError, OnDuplicate, Table, cell, only};
 use sql::row;
 
-use super::households::{path, place};
+use super::households::{newest, path, place};
+use super::order::{Columns, Order};
 use super::{BillingStore, Page, containing, places_for};
 use crate::selection::MeterCondition;
 
@@ -16,6 +17,13 @@ const CONTACTS: Table = Table { name: "account_contact", on_duplicate: OnDuplica
 const LINKS: Table = Table { name: "resident_link", on_duplicate: OnDuplicate::Keep };
 /// Accounts that one query names.
 const ACCOUNTS_AT_ONCE: usize = 1_000;
+pub const ACCOUNT_COLUMNS: &Columns = &[
+    ("account", "account"),
+    ("name", "NULLIF(LOWER(newest_name), '')"),
+    ("place", "first_place"),
+    ("email", "NULLIF(LOWER(email), '')"),
+    ("address", "NULLIF(LOWER(address), '')"),
+];
 
 impl BillingStore {
     /// Of those that have one.
@@ -77,21 +85,28 @@ impl BillingStore {
         Ok(self.accounts(&[number]).await?.remove(number))
     }
 
-    /// A page of their numbers in order, and the number of all.
+    /// A page of their numbers, and the number of all.
     pub async fn find_accounts(
         &mut self,
         conditions: &[MeterCondition],
         search: &str,
-        page: Page,
+        (order, page): (Order, Page),
     ) -> Result<(Vec<String>, u64), DatabaseError> {
         let (selected, mut values) = MeterCondition::together(conditions);
         let (found, text) = containing(&format!("m.account, name, email, {}", path()), search);
         values.push(text);
+        let sorted_by = match order.by {
+            "account" => String::new(),
+            _ => format!(
+                ", {} AS newest_name, MIN(sort_key) AS first_place, MIN(email) AS email, MIN(LEFT(address, 100)) AS address",
+                newest("name")
+            ),
+        };
         let from = format!(
-            "FROM (SELECT DISTINCT m.account FROM household_entry m LEFT JOIN account_contact c ON c.account = m.account \
-             WHERE m.account <> '' AND {selected} AND {found}) accounts"
+            "FROM (SELECT m.account {sorted_by} FROM household_entry m LEFT JOIN account_contact c ON c.account = m.account \
+             WHERE m.account <> '' AND {selected} AND {found} GROUP BY m.account) accounts"
         );
-        self.page("account", (&from, values), "account", page, only).await
+        self.page("account", (&from, values), &order.sql("account"), page, only).await
     }
 
     /// The contacts have to be read after [`Self::begin_change`].

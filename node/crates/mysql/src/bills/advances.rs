@@ -6,13 +6,24 @@ use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_cell, day_val
 use sql::row;
 
 use super::households::{path, place};
-use super::{Author, BillingStore, Page, containing, decimal_cell, key_list};
+use super::order::{Columns, Order};
+use super::{Author, BillingStore, Page, containing, decimal_cell, key_list, places_for};
 use crate::selection::MeterCondition;
 
 const ENTRIES: Table = Table { name: "advance_entry", on_duplicate: OnDuplicate::Keep };
 const COLUMNS: &str = "region, station, community, building, unit, household, account, day, currency, amount";
 const IN_EFFECT: &str = "advance_entry m WHERE amount <> 0 AND NOT EXISTS (SELECT 1 FROM advance_entry n \
     WHERE n.statement_key = m.statement_key AND n.day = m.day AND n.entry_id > m.entry_id)";
+const ORDER: &str = "account, day DESC, statement_key";
+pub const ADVANCE_COLUMNS: &Columns = &[
+    ("account", "account"),
+    (
+        "place",
+        "(SELECT MIN(h.sort_key) FROM household_entry h WHERE h.account = m.account AND h.building_key = m.building_key)",
+    ),
+    ("day", "day"),
+    ("amount", "amount"),
+];
 
 fn advance(row: &Row) -> Option<Advance> {
     let currency: String = cell(row, "currency")?;
@@ -43,17 +54,25 @@ impl BillingStore {
         self.select_if_there(&sql, vec![day_value(days.from), day_value(days.to)], advance).await
     }
 
-    /// A page by account and the newest first, and the number of all.
+    /// The newest first.
+    pub async fn advances_of_statements(&mut self, keys: &[String], limit: u32) -> Result<Vec<Advance>, DatabaseError> {
+        let (places, values) = places_for(keys);
+        let sql =
+            format!("SELECT {COLUMNS} FROM {IN_EFFECT} AND statement_key IN ({places}) ORDER BY {ORDER} LIMIT {limit}");
+        self.select(&sql, values, advance).await
+    }
+
+    /// A page, and the number of all.
     pub async fn find_advances(
         &mut self,
         conditions: &[MeterCondition],
         search: &str,
-        page: Page,
+        (order, page): (Order, Page),
     ) -> Result<(Vec<Advance>, u64), DatabaseError> {
         let (selected, mut values) = MeterCondition::together(conditions);
         let (found, text) = containing(&format!("account, {}", path()), search);
         values.push(text);
         let from = format!("FROM {IN_EFFECT} AND {selected} AND {found}");
-        self.page(COLUMNS, (&from, values), "account, day DESC, statement_key", page, advance).await
+        self.page(COLUMNS, (&from, values), &order.sql(ORDER), page, advance).await
     }
 }

@@ -5,8 +5,8 @@ use prost::Message as _;
 use sql::connection::{DatabaseError, OnDuplicate, Table};
 use sql::row;
 
+use super::BillingStore;
 use super::stored::Stored;
-use super::{BillingStore, Page};
 
 pub(super) const BALANCES: Table =
     Table { name: "billing_balance", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
@@ -29,15 +29,5 @@ impl BillingStore {
     pub async fn balances(&mut self, run: u64) -> Result<Vec<Balance>, DatabaseError> {
         let sql = "SELECT message FROM billing_balance FORCE INDEX (PRIMARY) WHERE run_id = ? ORDER BY sort_key";
         self.select(sql, vec![run.into()], Balance::of).await
-    }
-
-    /// A page in the order of places, and the number of all.
-    pub async fn find_balances(
-        &mut self,
-        run: u64,
-        search: &str,
-        page: Page,
-    ) -> Result<(Vec<Balance>, u64), DatabaseError> {
-        self.find((BALANCES.name, "place"), run, ("TRUE", search), page).await
     }
 }

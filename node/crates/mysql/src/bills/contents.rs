@@ -8,27 +8,13 @@ use sql::row;
 
 use super::balances::BALANCES;
 use super::stored::Stored;
-use super::{BillingStore, Page, containing, decimal_cell, key_list, places_for};
+use super::{BillingStore, decimal_cell, key_list, places_for};
 use crate::read::places::list;
 
 const ROWS: Table = Table { name: "billing_row", on_duplicate: OnDuplicate::Replace { key_columns: 4 } };
 const STATEMENTS: Table = Table { name: "billing_statement", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 /// Rows that one statement deletes.
 const DELETE_ROWS: u64 = 5_000;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RowFilter {
-    All,
-    Status(&'static str),
-    Changed,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum StatementFilter {
-    All,
-    Problems,
-    Changed,
-}
 
 fn row_sort_key(row: &Row) -> Vec<u8> {
     let mut key = row.place().sort_key();
@@ -208,65 +194,6 @@ impl BillingStore {
     ) -> Result<Vec<T>, DatabaseError> {
         let rest = format!("sort_key > {} ORDER BY sort_key LIMIT {limit}", key_list([sort_key.unwrap_or_default()]));
         self.messages(table, run, &rest, Vec::new()).await
-    }
-
-    /// A page in the order of places, and the number of all.
-    pub async fn find_rows(
-        &mut self,
-        run: u64,
-        filter: RowFilter,
-        search: &str,
-        page: Page,
-    ) -> Result<(Vec<RunRow>, u64), DatabaseError> {
-        let filter = match filter {
-            RowFilter::All => "TRUE".to_owned(),
-            RowFilter::Status(status) => format!("status = '{status}'"),
-            RowFilter::Changed => "changed".to_owned(),
-        };
-        self.find((ROWS.name, "meter, account, place"), run, (&filter, search), page).await
-    }
-
-    /// A page in the order of places, and the number of all.
-    pub async fn find_statements(
-        &mut self,
-        run: u64,
-        filter: StatementFilter,
-        search: &str,
-        page: Page,
-    ) -> Result<(Vec<Statement>, u64), DatabaseError> {
-        let filter = match filter {
-            StatementFilter::All => "TRUE",
-            StatementFilter::Problems => "has_problem",
-            StatementFilter::Changed => "changed",
-        };
-        // Only the message has the number.
-        let serial = search.trim().strip_prefix(&format!("{run}-")).filter(|serial| serial.len() >= 6);
-        if let Some(serial) = serial.filter(|serial| serial.bytes().all(|digit| digit.is_ascii_digit())) {
-            let numbered = format!("{filter} AND LOCATE('{run}-{serial}', message) > 0");
-            return self.find((STATEMENTS.name, ""), run, (&numbered, ""), page).await;
-        }
-        self.find((STATEMENTS.name, "account, name, place"), run, (filter, search), page).await
-    }
-
-    pub(super) async fn find<T: Stored>(
-        &mut self,
-        (table, searched): (&str, &str),
-        run: u64,
-        (filter, search): (&str, &str),
-        Page { offset, limit }: Page,
-    ) -> Result<(Vec<T>, u64), DatabaseError> {
-        let (found, text) = containing(searched, search);
-        let (found, values) =
-            if search.is_empty() { (String::new(), Vec::new()) } else { (format!(" AND {found}"), vec![text]) };
-        let from = format!("FROM {table} WHERE run_id = {run} AND {filter}{found}");
-        let total = self.number(&format!("SELECT COUNT(*) {from}"), values.clone()).await?;
-        // Only the keys are sorted: the messages may be too large for the server's buffer.
-        let sql = format!("SELECT sort_key {from} ORDER BY sort_key LIMIT {offset}, {limit}");
-        let keys: Vec<Vec<u8>> = self.select(&sql, values, only).await?;
-        let page = self
-            .messages(table, run, &format!("sort_key IN ({}) ORDER BY sort_key", key_list(keys)), Vec::new())
-            .await?;
-        Ok((page, total))
     }
 
     /// The buildings that a run has rows or statements in, each with bytes that sort it.

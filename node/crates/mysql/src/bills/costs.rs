@@ -6,6 +6,7 @@ use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_cell, day_val
 use sql::row;
 
 use super::households::place;
+use super::order::{Columns, Order};
 use super::{Author, BillingStore, Page, containing, decimal_cell, key_list};
 use crate::selection::MeterCondition;
 
@@ -15,6 +16,8 @@ const COLUMNS: &str =
 const IN_EFFECT: &str = "cost_entry m WHERE NOT removes AND NOT EXISTS (SELECT 1 FROM cost_entry n \
     WHERE n.building_key = m.building_key AND n.name = m.name AND n.from_day = m.from_day AND n.entry_id > m.entry_id)";
 const ORDER: &str = "sort_key, from_day DESC, name";
+pub const COST_COLUMNS: &Columns =
+    &[("place", "sort_key"), ("name", "LOWER(name)"), ("from", "from_day"), ("part", "part"), ("amount", "amount")];
 
 fn cost(row: &Row) -> Option<Cost> {
     let (part, currency): (String, String) = (cell(row, "part")?, cell(row, "currency")?);
@@ -55,17 +58,17 @@ impl BillingStore {
         self.select_if_there(&sql, Vec::new(), cost).await
     }
 
-    /// A page in the order of buildings, and the number of all.
+    /// A page, and the number of all.
     pub async fn find_costs(
         &mut self,
         conditions: &[MeterCondition],
         search: &str,
-        page: Page,
+        (order, page): (Order, Page),
     ) -> Result<(Vec<Cost>, u64), DatabaseError> {
         let (selected, mut values) = MeterCondition::together(conditions);
         let (found, text) = containing(&format!("name, {}", super::households::path()), search);
         values.push(text);
         let from = format!("FROM {IN_EFFECT} AND {selected} AND {found}");
-        self.page(COLUMNS, (&from, values), ORDER, page, cost).await
+        self.page(COLUMNS, (&from, values), &order.sql(ORDER), page, cost).await
     }
 }

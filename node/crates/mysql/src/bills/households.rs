@@ -2,16 +2,25 @@
 
 use billing::{HouseholdEntry, Households, Place, PlaceKey};
 use mysql_async::Row;
-use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_value, only, optional_day};
+use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_value, optional_day};
 use sql::row;
 
-use super::{Author, BillingStore, Page, containing, key_list};
+use super::{Author, BillingStore, key_list};
 use crate::analysis::Request;
 use crate::selection::MeterCondition;
 
 const ENTRIES: Table = Table { name: "household_entry", on_duplicate: OnDuplicate::Keep };
 /// Entries that are made into values at once.
 const ENTRY_ROWS: usize = 5_000;
+
+/// Of an entry `m`: it is no cancellation, and none has taken it back.
+pub(super) const IN_EFFECT: &str = "NOT m.cancels AND m.entry_id NOT IN (SELECT e.entry_id FROM household_entry c \
+    STRAIGHT_JOIN household_entry e ON e.place_key = c.place_key AND e.from_day <=> c.from_day AND e.entry_id < c.entry_id WHERE c.cancels)";
+
+/// The SQL for the last value of `column` in a group of entries `m`, as text.
+pub(super) fn newest(column: &str) -> String {
+    format!("SUBSTRING(MAX(CONCAT(COALESCE(m.from_day, '0001-01-01'), LPAD(m.entry_id, 20, '0'), m.{column})), 31)")
+}
 
 /// From this column on.
 pub(crate) fn place(row: &Row) -> Option<Place> {
@@ -99,28 +108,9 @@ impl BillingStore {
         let ((selected, values), levels) =
             (MeterCondition::together(conditions), raft_store::state::registry::PLACES.join(", "));
         let sql = format!(
-            "SELECT COUNT(*) FROM (SELECT {levels} FROM household_entry m WHERE {selected} \
+            "SELECT COUNT(*) FROM (SELECT {levels} FROM household_entry m WHERE {selected} AND {IN_EFFECT} \
              UNION SELECT {levels} FROM meter m WHERE household <> '' AND removed_at IS NULL AND {selected}) homes"
         );
         self.number(&sql, [values.clone(), values].concat()).await
-    }
-
-    /// A page of the places that have or had an entry, in their order, and the number of all.
-    pub async fn find_households(
-        &mut self,
-        conditions: &[MeterCondition],
-        search: &str,
-        page: Page,
-    ) -> Result<(Vec<PlaceKey>, u64), DatabaseError> {
-        let (selected, mut values) = MeterCondition::together(conditions);
-        let (found, text) = containing(&format!("account, name, {}", path()), search);
-        values.push(text);
-        let from = format!("FROM household_entry m WHERE {selected} AND {found}");
-        let total = self.number(&format!("SELECT COUNT(DISTINCT place_key) {from}"), values.clone()).await?;
-        let sql = format!(
-            "SELECT place_key {from} GROUP BY sort_key, place_key ORDER BY sort_key LIMIT {}, {}",
-            page.offset, page.limit
-        );
-        Ok((self.select(&sql, values, only).await?, total))
     }
 }

@@ -7,6 +7,7 @@ use mysql_async::{Row, Value};
 use protocol::api::admin as api;
 use sql::connection::{DatabaseError, as_ms, cell, only};
 
+use super::order::{Columns, Order};
 use super::{BillingStore, Page, containing};
 use crate::selection::MeterCondition;
 
@@ -24,6 +25,14 @@ pub struct Messages {
 }
 
 const HAS_EMAIL: &str = "COALESCE(c.email, '') <> ''";
+pub const MESSAGE_COLUMNS: &Columns = &[
+    ("place", "m.sort_key"),
+    ("account", "m.account"),
+    ("name", "NULLIF(LOWER(m.name), '')"),
+    ("email", "NULLIF(LOWER(c.email), '')"),
+    ("state", "shown"),
+    ("at", "o.state_at"),
+];
 
 impl Messages {
     pub const fn of(mailing: Mailing) -> Self {
@@ -110,11 +119,11 @@ impl BillingStore {
         Ok(self.select(&sql, values, |row| cell(row, "shown").zip(cell(row, "count"))).await?.into_iter().collect())
     }
 
-    /// A page in the order of places, and the number of all.
+    /// A page, and the number of all.
     pub async fn find_messages(
         &mut self,
         messages: &Messages,
-        page: Page,
+        (order, page): (Order, Page),
     ) -> Result<(Vec<api::MailMessage>, u64), DatabaseError> {
         let (from, values) = self.of_messages(messages).await?;
         let columns = format!(
@@ -136,6 +145,6 @@ impl BillingStore {
                 at: cell::<Option<u64>>(row, "state_at_ms")?.unwrap_or(0),
             })
         };
-        self.page(&columns, (&from, values), "m.sort_key", page, read).await
+        self.page(&columns, (&from, values), &order.sql("m.sort_key"), page, read).await
     }
 }

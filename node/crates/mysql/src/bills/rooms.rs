@@ -1,10 +1,14 @@
 //! The last room temperatures of a home.
 
+use std::collections::BTreeMap;
+
+use crate::read::places::list;
 use billing::{Labels, Place};
+use heat::RoomDay;
 use mysql_async::{Row, Value};
 use protocol::wmbus::ExtraQuantity;
 use raft_store::state::registry::PLACES;
-use sql::connection::{DatabaseError, as_ms, cell};
+use sql::connection::{DatabaseError, as_ms, cell, millis};
 
 use super::{BillingStore, json_cell};
 use crate::extra;
@@ -19,6 +23,36 @@ pub struct RoomTemperature {
 }
 
 impl BillingStore {
+    /// By sensor: a time within each hour, with the hour's mean in m°C. Devices on a radiator feel that more than the room, and
+    /// have none.
+    pub async fn room_hours(
+        &mut self,
+        sensors: &[u64],
+        (from, to): (u64, u64),
+    ) -> Result<BTreeMap<u64, Vec<(u64, i64)>>, DatabaseError> {
+        let path = |quantity: ExtraQuantity| format!("'$.{}'", quantity.name());
+        let on_radiator = [ExtraQuantity::RadiatorTemp, ExtraQuantity::ValvePercent].map(path).join(", ");
+        let (room, slot) = (format!("JSON_EXTRACT(extra, {}) + 0E0", path(ExtraQuantity::RoomTemp)), millis("slot"));
+        let sql = format!(
+            "SELECT meter_id, MIN({slot}) AS first_ms, AVG({room}) AS mean FROM reading FORCE INDEX (PRIMARY) \
+             WHERE meter_id IN ({}) AND slot >= ? AND slot < ? AND {room} BETWEEN {} AND {} \
+             AND NOT JSON_CONTAINS_PATH(extra, 'one', {on_radiator}) GROUP BY meter_id, DATE(slot), HOUR(slot)",
+            list(sensors),
+            RoomDay::PLAUSIBLE.start(),
+            RoomDay::PLAUSIBLE.end()
+        );
+        let bounds = vec![self.session.moment(from)?, self.session.moment(to)?];
+        let read = |row: &Row| {
+            Some((cell(row, "meter_id")?, (cell(row, "first_ms")?, cell::<f64>(row, "mean")?.round() as i64)))
+        };
+        let mut hours = BTreeMap::<u64, Vec<_>>::new();
+        self.select(&sql, bounds, read)
+            .await?
+            .into_iter()
+            .for_each(|(sensor, hour)| hours.entry(sensor).or_default().push(hour));
+        Ok(hours)
+    }
+
     /// Of each device in `home` whose last reading has one.
     pub async fn room_temperatures(&mut self, home: &Place) -> Result<Vec<RoomTemperature>, DatabaseError> {
         let sql = format!(

@@ -143,6 +143,7 @@ fn request(row: Row<'_>, days: &Times<'_>, areas: &Numbers<'_>, report: &mut Rep
         name: present(name?),
         area: area?,
         cancel: false,
+        ..Default::default()
     })
 }
 

@@ -1,0 +1,140 @@
+//! What a clerk looks up: sorted lists, the period before, an account, and homes that lack an entry or a meter.
+
+use protocol::api::admin as api;
+use protocol::api::admin::billing_client::BillingClient;
+use protocol::api::admin::delivery_client::DeliveryClient;
+use tonic::Code;
+
+use super::office::{Office, daily};
+
+const METERS: [&str; 5] = ["m1,Elm,1,1,", "m2,Elm,1,2,", "m9,Elm,1,9,", "m10,Elm,1,10,", "oak,Oak,1,1,"];
+
+/// kWh a day in October and in November. Three homes use a quarter more, and one does not.
+const USES: [(&str, i64, i64); 4] = [("m1", 8, 10), ("m2", 36, 36), ("m9", 32, 40), ("m10", 16, 20)];
+
+async fn office() -> Option<Office> {
+    let office = Office::open(&METERS.map(str::to_owned)).await?;
+    let history = |(name, october, november)| {
+        (name, daily(-35..=32, |day| 9_000 + day * if day < 0 { october } else { november }))
+    };
+    office.store(&USES.map(history));
+    let clerk = office.user("carla", "--role clerk");
+    for (home, account, name, area) in [(1, 4, "ada", 100), (2, 3, "Zoe", 50), (9, 2, "Bo", 90), (10, 1, "Cy", 25)] {
+        clerk.run(&format!(
+            "household set community=Elm building=1 household={home} --account A-{account} --name {name} --area {area}"
+        ));
+    }
+    clerk.run("tariff set standard --from 2025-01-01 --currency EUR --heat-price 0.10");
+    clerk.run("billing draft --month 2025-10 --for community=Elm");
+    clerk.run("billing issue 1 --yes");
+    clerk.run("billing draft --month 2025-11 --for community=Elm");
+    clerk.is_refused("meter remove m1 --yes", "needs the role engineer");
+    Some(office)
+}
+
+#[tokio::test]
+async fn a_clerk_sorts_a_run_answers_for_an_account_and_tidies_the_households() {
+    let Some(office) = office().await else { return };
+    a_run_is_sorted_and_compared(&office).await;
+    an_account_has_its_statements(&office).await;
+    households_are_sorted_matched_with_meters_and_removed(&office).await;
+}
+
+async fn a_run_is_sorted_and_compared(office: &Office) {
+    let billing = || BillingClient::new(office.node.channel());
+    let statements = async |sort: &str, offset| {
+        let request = api::ListStatementsRequest { run: 2, sort: sort.to_owned(), offset, ..Default::default() };
+        billing().list_statements(request).await.map(tonic::Response::into_inner)
+    };
+    for (sort, homes) in [
+        ("", "1 2 9 10"),
+        ("-place", "10 9 2 1"),
+        ("account", "10 9 2 1"),
+        ("name", "1 9 10 2"),
+        ("area", "10 2 9 1"),
+        ("-heat", "9 2 10 1"),
+        ("kwh-per-m2", "1 9 2 10"),
+        ("amount", "1 10 2 9"),
+        ("status", "1 2 9 10"),
+        ("earlier", "1 10 9 2"),
+        ("change", "2 1 9 10"),
+        ("-unexpected", "2 1 9 10"),
+    ] {
+        let listed = statements(sort, 0).await.expect(sort).statements;
+        assert_eq!(Vec::from_iter(listed.iter().map(|it| it.place["household"].as_str())).join(" "), homes, "{sort}");
+    }
+    let page = statements("-unexpected", 3).await.expect("a page");
+    let comparison = api::Comparison { earlier: "496".to_owned(), change: Some(0.25), kwh_per_m2: Some(24.0) };
+    let earlier =
+        api::EarlierPeriod { from: "2025-10-01".to_owned(), to: "2025-11-01".to_owned(), usual_change: Some(0.25) };
+    assert_eq!((page.total, page.comparisons, page.earlier), (4, vec![comparison], Some(earlier)));
+    let refused = statements("colour", 0).await.expect_err("no column");
+    assert!(refused.code() == Code::InvalidArgument && refused.message().contains("kwh-per-m2"), "{refused}");
+
+    for (sort, first) in [("begin", "m1"), ("-end", "m9"), ("-used", "m9"), ("-meter", "m9"), ("-unexpected", "m2")] {
+        let request = api::ListRunRowsRequest { run: 2, sort: sort.to_owned(), limit: 1, ..Default::default() };
+        let reply = billing().list_run_rows(request).await.expect(sort).into_inner();
+        let (_, october, _) = USES.into_iter().find(|(name, ..)| *name == first).expect("a meter");
+        assert_eq!(reply.rows[0].row.as_ref().map(|row| row.meter.as_str()), Some(first), "{sort}");
+        assert_eq!(reply.comparisons[0].earlier, (31 * october).to_string());
+    }
+    let request = api::ListBalancesRequest { run: 2, sort: "-losses".to_owned(), ..Default::default() };
+    assert_eq!(billing().list_balances(request).await.expect("balances").get_ref().balances[0].billed_kwh, "3180");
+
+    let meter_id = office.sql("SELECT meter_id FROM meter WHERE name = 'm2'").trim().parse().expect("an id");
+    let settle = async |amount: &str, refuse_far_off| {
+        let (action, amount) = ("amount".to_owned(), amount.to_owned());
+        let row =
+            api::SettleRowRequest { run: 2, meter_id, part: 1, action, amount, refuse_far_off, ..Default::default() };
+        let mut request = tonic::Request::new(row);
+        request.metadata_mut().insert_bin("hearth-reason-bin", tonic::metadata::MetadataValue::from_bytes(b"agreed"));
+        billing().settle_row(request).await.map(drop).map_err(|error| error.message().to_owned())
+    };
+    let asked = "1.25 kWh is far from the calculated 1080 kWh: check the amount and its decimal mark";
+    assert_eq!(settle("1.250", true).await, Err(asked.to_owned()));
+    assert_eq!([settle("1.250", false).await, settle("1250", true).await], [Ok(()), Ok(())]);
+}
+
+async fn an_account_has_its_statements(office: &Office) {
+    let mut delivery = DeliveryClient::new(office.node.channel());
+    let account = |account: &str| api::AccountRequest { account: account.to_owned() };
+    let history = delivery.get_account(account("A-2")).await.expect("an account").into_inner();
+    let shown = |it: api::StatementOfRun| Some(format!("{} {}", it.run?.state, it.statement?.amount));
+    assert_eq!(Vec::from_iter(history.statements.into_iter().filter_map(shown)), ["draft 120.00", "issued 99.20"]);
+    assert_eq!(history.households[0].path, "Elm / 1 / 9");
+    assert_eq!(delivery.get_account(account("A-7")).await.expect_err("none").code(), Code::NotFound);
+    for (sort, first) in [("", "A-1"), ("-name", "A-3"), ("place", "A-4"), ("email", "A-1")] {
+        let request = api::ListAccountsRequest { sort: sort.to_owned(), ..Default::default() };
+        assert_eq!(delivery.list_accounts(request).await.expect(sort).get_ref().accounts[0].account, first, "{sort}");
+    }
+    let request = api::ListMessagesRequest { mailing: "1".to_owned(), sort: "state".to_owned(), ..Default::default() };
+    assert_eq!(delivery.list_messages(request).await.expect("messages").get_ref().total, 4);
+    let mut billing = BillingClient::new(office.node.channel());
+    let request = api::ListAdvancesRequest { sort: "-place".to_owned(), ..Default::default() };
+    assert_eq!(billing.list_advances(request).await.expect("advances").get_ref().total, 0);
+}
+
+async fn households_are_sorted_matched_with_meters_and_removed(office: &Office) {
+    let billing = || BillingClient::new(office.node.channel());
+    let listed = async |only: &str, sort: &str| {
+        let request = api::ListHouseholdsRequest { only: only.to_owned(), sort: sort.to_owned(), ..Default::default() };
+        let reply = billing().list_households(request).await.expect("households").into_inner();
+        assert_eq!(reply.total, reply.households.len() as u64);
+        Vec::from_iter(reply.households.iter().map(|it| it.path.replace("Elm / 1 / ", ""))).join(", ")
+    };
+    let home = "household set community=Elm building=1 household";
+    office.admin.run(&format!("{home}=5004 --account A-2"));
+    office.admin.run(&format!("{home}=5004 --account A-8 --from 2025-06-01"));
+    office.admin.run(&format!("{home}=2 --account '' --from 2025-12-01"));
+    assert_eq!([listed("", "-account").await, listed("", "area").await], ["5004, 1, 9, 10, 2", "10, 2, 9, 1, 5004"]);
+    assert_eq!(listed("", "name").await, "1, 9, 10, 2, 5004");
+    assert_eq!([listed("vacant", "").await, listed("no-meter", "").await], ["2", "5004"]);
+    assert_eq!(listed("not-entered", "").await, "Oak / 1 / 1");
+    let place = [("community", "Elm"), ("building", "1"), ("household", "5004")]
+        .map(|(label, name)| (label.into(), name.into()));
+    let removal = api::SetHouseholdRequest { place: place.into(), remove: true, ..Default::default() };
+    billing().set_household(removal.clone()).await.expect("it is removed");
+    assert_eq!([listed("", "").await, listed("no-meter", "").await], ["1, 2, 9, 10", ""]);
+    assert_eq!(office.admin.list("tariff list", "tariffs", "homes"), ["5"]);
+    assert_eq!(billing().set_household(removal).await.expect_err("it is gone").code(), Code::NotFound);
+}
