@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { isUsable, shows, visits } from "./visitor";
+import { isUsable, press, shows, visits } from "./visitor";
 
 /** Nobody waits two minutes for an alarm here. */
 const visitor = visits(undefined, '[alarms]\nopen_after = "1s"\n');
@@ -36,7 +36,8 @@ test("an alarm is acknowledged with a note, and everybody sees by whom", async (
 test("messages about a place are silenced for some hours, until somebody ends that", async () => {
   const page = await visitor.logIn("/alarms");
   await page.locator("::-p-text(Silence)").click();
-  await page.locator("dialog input.mono").fill("station=S9");
+  await page.locator("dialog [name=at]").fill("S9");
+  await press(page, "Station S9", "dialog");
   await page.locator("dialog .btn.main").click();
   await shows(page, "Active silences");
   await shows(page, "silenced until");

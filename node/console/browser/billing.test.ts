@@ -71,9 +71,11 @@ test("an operator drafts a run and settles its held rows, and may not issue it",
   await press(page, "Draft a run…");
   await answer(page, { first: "2024-11-01", last: "2024-11-30", selector: "building=Alder House" });
   await reads(page, ".billing-tabs", "Review, 2");
+  await reads(page, ".billing-to-do", "2 rows are held.");
+  await press(page, "Start the review");
   await reads(page, ".billing-row.held", "The register jumped");
   await page.waitForSelector(".billing-curve .curve-break");
-  await page.waitForSelector('main button[aria-disabled=true][title="Needs the role engineer"]');
+  await page.waitForSelector('main button[aria-disabled=true][title="Needs the role clerk or engineer"]');
   await isUsable(page);
   const engineer = await visitor.logIn("/billing");
   await press(engineer, "Run 1");
@@ -103,9 +105,10 @@ test("the reviewed run is issued, and a corrected reading gives a correction wit
   expect(await downloaded(page, "XLSX", "dialog")).toMatch(WORKBOOK);
   await press(page, "Close", "dialog");
 
+  await press(page, "Statements", ".billing-tabs");
   await page.locator(".billing-find").fill("A1-202");
   await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);
-  await page.locator("tbody td.num.nowrap").click();
+  await page.locator("tbody .billing-last").click();
   await reads(page, ".billing-statement", "1,200 kWh × 0.10");
   await page.locator("::-p-xpath(//tr[td='1\u00a0Dec\u00a02024 00:00']//button[.='Correct…'])").click();
   await answer(page, { value: "5230", reason: "photo of the customer" });
@@ -167,9 +170,10 @@ test("a building's costs are entered and shared, and a failed meter gets the mea
   await press(page, "Draft a run…");
   await answer(page, { first: "2024-11-01", last: "2024-11-30", selector: "building=Alder House" });
   await reads(page, ".billing-totals", "1,000.00 EUR");
+  await press(page, "Statements", ".billing-tabs");
   await page.locator(".billing-find").fill("A1-202");
   await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);
-  await page.locator("tbody td.num.nowrap").click();
+  await page.locator("tbody .billing-last").click();
   await reads(page, ".billing-statement", "600.00 × 1,230 kWh ÷ 3,130 kWh");
   await reads(page, ".billing-statement", "1,000.00 × 60 %");
   await press(page, "It has failed…");

@@ -9,8 +9,8 @@ const visitor = visits();
 
 test("many meters are asked at once, after the page has said how many, and each outcome is seen", async () => {
   const page = await visitor.logIn("/commands");
+  await page.locator(".place-picker summary").click();
   await page.locator("input[name=for]").fill("line=line-001");
-  await page.keyboard.press("Enter");
   await shows(page, "4 meters on 1 line");
   await isUsable(page);
   await page.locator("aside .field input").fill("a customer asked");
@@ -41,9 +41,9 @@ test("a meter for which another one answers is missing, with the bytes that were
   await shows(page, "Nothing is missing");
 });
 
-test("a bill of last month has no row for meters that were added today", async () => {
+test("a report of last month has no row for meters that were added today", async () => {
   const page = await visitor.logIn("/reports");
-  await shows(page, "Calculate bill");
+  await shows(page, "Calculate consumption");
   await page.locator("form .btn.main").click();
   await shows(page, "none existed in this period");
   await isUsable(page);

@@ -51,8 +51,8 @@ test("a clerk shares a building's costs, and sends the statements", async () => 
   await answer(page, { account: "A101", day: NOVEMBER.from, amount: "400", currency: "EUR" });
   await reads(page, "tbody", "400.00 EUR");
   await press(page, "Accounts", ".billing-tabs");
-  await reads(page, "tbody", "A101 <i>Tenant 101");
-  await press(page, "Change…", "tbody tr:first-child");
+  await reads(page, "tbody", "A101<i>Tenant 101");
+  await press(page, "Addresses…", "tbody tr:first-child");
   await send(page, { email: "a at example.com" });
   await reads(page, "dialog [role=alert]", "write one address");
   await answer(page, { email: "a@example.com", address: "1 Quay Road\nHarbour" });
@@ -114,7 +114,7 @@ test("a resident's link opens that account on a phone, and nothing else", async 
   const office = await visitor.logIn("/billing?tab=accounts");
   await press(office, "Erase…", "tbody tr:first-child");
   await answer(office);
-  await reads(office, "tbody", "A101 erased");
+  await reads(office, "tbody", "A101erased");
   await press(office, "Links…", "tbody tr:nth-child(2)");
   await press(office, "Revoke all links", "dialog");
   await reads(office, "dialog", "Its links are revoked.");

@@ -36,6 +36,7 @@ test("a building's homes are coloured by a figure, and the plant's unit counts o
   await reads(page, ".heat-remarks", "Main meters count");
   await page.select("[name=colour]", "energy");
   await reads(page, ".ramp", "kWh");
+  expect(await textOf(page)).not.toContain("Room temperature");
   expect(await page.$eval(".home:has(.g-late)", (home) => [home.className, Number(home.querySelector("b")?.textContent)])).toEqual(["home shade-0", 0]);
 
   await press(page, "7 days");

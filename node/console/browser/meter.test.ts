@@ -1,6 +1,6 @@
 // A meter as people use it: found, read, its valve moved.
 import { expect, test } from "vitest";
-import { reads, shows, visits } from "./visitor";
+import { press, reads, shows, textOf, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -21,7 +21,7 @@ test("a meter is found by its name, and its valve is closed when that was read b
   await shows(page, "Close valve…");
   // The charts are loaded with the first meter.
   await page.waitForSelector(".plot canvas");
-  await page.locator(".act button:last-child").click();
+  await press(page, "Close valve…");
   await reads(page, "dialog", "Flat");
   await page.locator("dialog .btn.risk").click();
   await shows(page, "Read back: closed");
@@ -29,14 +29,15 @@ test("a meter is found by its name, and its valve is closed when that was read b
   expect(visitor.demo.hearth("command", "list", "--meter", meter)).toContain("verified");
 });
 
-test("a meter is found by the serial number that its page shows, and a bill by that word", async () => {
+test("a meter is found by the serial number that its page shows, and billing by the word bill", async () => {
   const page = await visitor.logIn("/meters/line-001-m001");
   const serial = await page.waitForSelector("::-p-xpath(//dt[.='Serial number']/following-sibling::dd[1])");
   await page.keyboard.press("/");
   await page.locator(".search input").fill((await serial!.evaluate((value) => value.textContent)).slice(0, 8));
   await page.waitForSelector('.hits a[href="/meters/line-001-m001"]');
   await page.locator(".search input").fill("bill");
-  await reads(page, ".hits", "BillingPageReportsPage");
+  await reads(page, ".hits", "BillingPage");
+  expect(await textOf(page, ".hits")).toBe("BillingPage");
 });
 
 test("down the tree stands a house, and each of its flats leads to its meter", async () => {

@@ -1,6 +1,6 @@
 // Roles and areas, as their users see them.
 import { expect, test } from "vitest";
-import { isLoaded, shows, textOf, visits } from "./visitor";
+import { isLoaded, press, shows, textOf, visits } from "./visitor";
 
 const visitor = visits();
 const METER = "line-001-m001";
@@ -20,6 +20,18 @@ test("a viewer may not command and is told which role may; an operator reads the
   const operator = await visitor.logIn(`/meters/${METER}`, "li");
   await operator.locator(`${READ_NOW}:not([aria-disabled])`).click();
   await expect.poll(() => commands(METER), { timeout: 30_000 }).toMatchObject([{ action: "read-now", state: "verified" }]);
+});
+
+test("a clerk enters readings and sends no commands; a viewer is told of both roles that may enter one", async () => {
+  visitor.demo.addUser("anna", "clerk");
+  visitor.demo.addUser("visitor", "viewer");
+  const clerk = await visitor.logIn(`/meters/${METER}`, "anna");
+  await clerk.waitForSelector(`${READ_NOW}[aria-disabled=true][title="Needs the role operator"]`);
+  await press(clerk, "Enter a reading…");
+  await shows(clerk, "Enter a manual reading");
+
+  const viewer = await visitor.logIn(`/meters/${METER}`, "visitor");
+  await viewer.waitForSelector('.act button[title="Needs the role clerk or operator"]');
 });
 
 test("an area hides the rest: in lists, in sums, in the search, and at the address of a meter", async () => {

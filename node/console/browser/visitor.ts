@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import puppeteer, { type Browser, type Page } from "puppeteer-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
+import { serveFrom } from "./built";
 import { Demo, PASSWORD, USER } from "./demo";
 
 const CHROMIUM = process.env.CHROMIUM ?? "/usr/bin/chromium";
@@ -50,6 +51,7 @@ export function browses<Cluster extends { stop(): Promise<void> }>(start: () => 
     page.on("pageerror", (error) => complaints.push(String(error)));
     // The browser notes every refused request as an error, also those that show whether somebody is logged in.
     page.on("console", (message) => message.type() === "error" && !message.text().includes("401") && complaints.push(message.text()));
+    if (process.env.CONSOLE_DIST) await serveFrom(process.env.CONSOLE_DIST, page);
     // Colours that are just changing are not judged.
     await page.emulateMediaFeatures([{ name: "prefers-reduced-motion", value: "reduce" }]);
     return page;

@@ -22,6 +22,7 @@ async function take(name, height, last) {
 try {
   await page.goto(link);
   await page.waitForSelector(".figures");
+  await page.waitForSelector(".needs[aria-busy=false]");
   await page.waitForSelector(".problems li", { hidden: true });
   await take("console.png", 1000, ".findings");
   await page.locator(".findings a::-p-text(Poor cooling)").click();

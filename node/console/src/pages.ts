@@ -4,6 +4,7 @@ import { at } from "./browser/places";
 import type { Translated } from "./language/words";
 import { Alarms } from "./pages/alarms/Alarms";
 import { Audit } from "./pages/audit/Audit";
+import { AccountPage } from "./pages/billing/account/AccountPage";
 import { Billing } from "./pages/billing/Billing";
 import { Explain } from "./pages/billing/explain/Explain";
 import { Commands } from "./pages/commands/Commands";
@@ -75,7 +76,7 @@ export const GROUPS: readonly Group[] = [
     title: ["Billing", "计费", "Abrechnung"],
     pages: [
       { path: at.billing(), title: ["Billing", "计费", "Abrechnung"], about: ["invoice tariff household", "账单 价格 住户", "Rechnung Tarif Nutzeinheit Nutzer"], key: "b", View: Billing },
-      { path: at.reports(), title: ["Reports", "报表", "Berichte"], about: ["bill consumption export", "账单 用量 导出", "Abrechnung Verbrauch Export"], key: "r", View: Reports },
+      { path: at.reports(), title: ["Reports", "报表", "Berichte"], about: ["consumption export", "用量 导出", "Verbrauch Export"], key: "r", View: Reports },
     ],
   },
   {
@@ -95,6 +96,7 @@ export const PAGES: readonly Page[] = GROUPS.flatMap((group) => group.pages);
 const INNER: readonly Page[] = [
   { path: "/meters", title: ["Meter", "热表", "Zähler"], View: Meter, under: at.plant() },
   { path: at.setup(), title: ["Find meters", "搜索热表", "Zähler suchen"], View: Setup, under: at.lines() },
+  { path: "/accounts", title: ["Account", "用户", "Konto"], View: AccountPage, under: at.billing() },
   { path: at.explain({}), title: ["Explanation", "计费依据", "Erläuterung"], View: Explain, under: at.billing() },
 ];
 

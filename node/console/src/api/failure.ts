@@ -1,5 +1,6 @@
 // What went wrong with a call, as far as people have to tell it apart.
 import { Code, ConnectError, decodeBinaryHeader } from "@connectrpc/connect";
+import { withPages } from "../codes/commandLine";
 import { errorText } from "../codes/rows";
 import type { Coded } from "../codes/table";
 import { words } from "../language/words";
@@ -52,7 +53,7 @@ export function failure(error: unknown): Failure {
   const coded = { code: metadata.get("hearth-code") ?? "", parameters: parametersOf(metadata) };
   const isDatabase = coded.code === "database-failed";
   const kind = isDatabase ? "database" : (KINDS[code] ?? (isUnanswered ? "away" : "no-leader"));
-  const text = errorText(coded) ?? rawMessage;
+  const text = withPages(errorText(coded) ?? rawMessage);
   return { kind, text, code: Code[code].toLowerCase(), coded };
 }
 

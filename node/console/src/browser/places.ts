@@ -33,8 +33,9 @@ export const at = {
   commands: () => "/commands",
   import: (what?: "lines" | "meters") => where("/import", { what }),
   billing: (tab?: "mail" | "households" | "accounts" | "tariffs" | "costs" | "advances" | "issuers" | "edits" | "import") => where("/billing", { tab }),
+  account: (account: string) => `/accounts/${name(account)}`,
   mailing: (mailing: string) => where("/billing", { tab: "mail", mailing }),
-  run: (run: number) => `/billing/${run}`,
+  run: (run: number, list: { show?: string; sort?: string } = {}) => where(`/billing/${run}`, list),
   /** An amount of a run; without a run, what a meter counted from `from` to the day before `to`. */
   explain: (what: Partial<Record<"run" | "meter" | "statement" | "from" | "to" | "counter" | "unit", string>>) => where("/explain", what),
   reports: () => "/reports",

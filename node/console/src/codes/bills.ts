@@ -1,5 +1,5 @@
 // The words of bills: counters, units, the status of an amount and its remarks.
-import type { BillRemark } from "../api/generated/admin_pb";
+import type { BillRemark, BillRow } from "../api/generated/admin_pb";
 import { type Translated, said } from "../language/words";
 import { REMARKS } from "./generated/catalogue";
 import { say } from "./say";
@@ -9,6 +9,8 @@ export const named =
   (names: Readonly<Record<string, Translated<string>>>) =>
   (word: string): string =>
     names[word] ? said(names[word]) : word;
+
+export const COUNTERS = ["energy", "cooling_energy", "volume", "allocator_units", "open_time"] as const;
 
 export const counterName = named({
   energy: ["Heat", "热量", "Wärme"],
@@ -24,14 +26,27 @@ export const partName = named({
   "hot-water": ["Hot water", "热水", "Warmwasser"],
 });
 
+/** Of a statement or of many rows, where the cluster counts checked ones as manual. */
 export const statusName = named({
   measured: ["measured", "实测", "gemessen"],
-  manual: ["manual", "人工", "manuell"],
+  manual: ["checked or manual", "已核定或人工", "geprüft oder manuell"],
   estimated: ["estimated", "估算", "geschätzt"],
   held: ["held", "待复核", "in Prüfung"],
 });
 
+/** A row that a person has accepted or settled is checked: nobody need have entered a reading. */
+export function rowStatusName({ status, remarks }: Pick<BillRow, "status" | "remarks">): string {
+  if (status !== "manual") return statusName(status);
+  return said(remarks.some(({ code }) => code === "settled") ? ["checked", "已核定", "geprüft"] : ["manual", "人工", "manuell"]);
+}
+
 export const unitName = named({ m2: ["m²", "m²", "m²"], m3: ["m³", "m³", "m³"], m2h: ["m²·h", "m²·h", "m²·h"], units: ["units", "单位", "Einheiten"] });
+
+const UNITS: Readonly<Record<string, readonly string[]>> = { volume: ["m3", "L"], allocator_units: ["units"], open_time: ["h"] };
+
+/** In which a value of the counter can be given, with their names. The cluster takes the first where none is named. */
+export const unitsOf = (counter: string): [string, string][] =>
+  (UNITS[counter] ?? ["kWh", "MWh", "GJ", "MJ", "Gcal", "Wh"]).map((unit) => [unit, unitName(unit)]);
 
 export const remarkText = (remark: BillRemark): string => say(REMARKS, remark) ?? remark.text;
 

@@ -1,4 +1,5 @@
 // The cluster's problems in the language of the page.
+import { language } from "../language/words";
 import { causeStep, causeTitle } from "./causes";
 import { CAUSES, PROBLEMS } from "./generated/catalogue";
 import { remedy, say } from "./say";
@@ -16,7 +17,9 @@ export const isCause = (problem: { code: string }): boolean => problem.code in C
 export function problemText(problem: Trouble, table = PROBLEMS): readonly [what: string, remedy: string] {
   const [what, step] = [capital(problem.what), capital(problem.remedy)];
   if (isCause(problem)) return [causeTitle(problem, what), causeStep(problem, step)];
-  return [capital(say(table, problem) ?? what), remedy(table, problem) ?? step];
+  const sentence = say(table, problem) ?? what;
+  // A Chinese sentence may begin with a name, which has to stay as it is.
+  return [language.value === "zh" ? sentence : capital(sentence), remedy(table, problem) ?? step];
 }
 
 /** The cluster's sentences begin with a small letter. */

@@ -37,7 +37,7 @@ const FILTERS: Readonly<Record<Filter, (value: string) => string>> = {
 
 function filled(table: Table, { code, parameters }: Coded, key: Exclude<keyof Wording, "when">): string | undefined {
   const counts = (wording: Wording) =>
-    Object.entries(wording.when ?? {}).every(([name, values]) => values.includes(parameters[name] ?? ""));
+    Object.entries(wording.when ?? {}).every(([name, values]) => values.some((value) => (parameters[/^\{(\w+)\}$/.exec(value)?.[1] ?? ""] ?? value) === (parameters[name] ?? "")));
   const text = table[code]?.find((wording) => wording[key] !== undefined && counts(wording))?.[key];
   return text?.replace(/\{(\w+)(?::([^|}]+))?(?:\|(\w+))?\}/g, (_, name: string, noun: string | undefined, filter: Filter | undefined) => {
     const value = parameters[name] ?? "";

@@ -33,6 +33,7 @@ const TERMS: Glossary = {
   off: ["关闭", "aus"],
   // roles
   viewer: ["查看员", "Betrachter"],
+  clerk: ["计费员", "Sachbearbeiter"],
   operator: ["操作员", "Bediener"],
   engineer: ["工程师", "Techniker"],
   admin: ["管理员", "Administrator"],
@@ -151,7 +152,7 @@ const FLAGS: Glossary = {
 export const flagText = (flag: string): string => lookUp(FLAGS, flag) ?? flag;
 
 /** What a user may do: "viewer for everything", "operator for station=S1". */
-const RIGHTS = /^(viewer|operator|engineer|admin) for (.+)$/;
+const RIGHTS = /^(viewer|clerk|operator|engineer|admin) for (.+)$/;
 
 /** A word alone, or at the beginning: "energy 12 kWh", "energy, 10^3 Wh". */
 export function term(value: string): string {

@@ -1,14 +1,16 @@
 // Asks before something is changed: the effect in numbers first, then a reason, then the button.
 //     <Ask title="Drain node-2?" facts={[["Lines that move", "55"]]} leave="Leave it" act="Drain node-2"
 //          onAct={(reason) => api.cluster.drain({ node: 2 }, because(reason))} onClose={..} />
+import "./dialog.css";
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Failure } from "../api/failure";
 import { noted } from "../api/session";
 import type { Parameters } from "../codes/table";
 import { words } from "../language/words";
 import { Dialog } from "./Dialog";
 import { type Fact, Facts } from "./Facts";
+import { Refusal, refusedField } from "./refusal";
 
 const w = words({
   reason: ["Reason (for the audit log)", "原因（记入审计日志）", "Grund (für das Audit-Log)"],
@@ -52,6 +54,18 @@ export function Ask({ title, sub, facts, leave, act, isRisky, needsReason, onAct
   const [failure, setFailure] = useState<Failure>();
   const [isAgreed, setAgreed] = useState(false);
   const offered = anyway?.find(({ after }) => after === failure?.coded.code);
+  const form = useRef<HTMLFormElement>(null);
+  const refused = failure && form.current ? refusedField(form.current, failure.coded) : undefined;
+  useLayoutEffect(() => {
+    refused?.focus();
+    refused?.scrollIntoView({ block: "center" });
+  }, [failure]);
+  // A refusal, and the consent to overrule it, hold only for the values that were refused.
+  const forget = ({ target }: Event) => {
+    if (!(refused || offered) || ["reason", "consent"].includes((target as HTMLInputElement).name)) return;
+    setFailure(undefined);
+    setAgreed(false);
+  };
   const doIt = (event: Event) => {
     event.preventDefault();
     setBusy(true);
@@ -68,33 +82,35 @@ export function Ask({ title, sub, facts, leave, act, isRisky, needsReason, onAct
   };
   return (
     <Dialog label={title} onClose={onClose}>
-      <form class="dlg" onSubmit={doIt}>
+      <form class="dlg" ref={form} onSubmit={doIt} onInput={forget}>
         <h2 class="h2">{title}</h2>
         {sub && <p class="sub">{sub}</p>}
         {facts && <Facts of={facts} class="ask" />}
-        {children}
+        <Refusal.Provider value={failure && refused && { field: refused.name, text: failure.text }}>{children}</Refusal.Provider>
         <label class="field ask">
           <span>{w.reason}</span>
           <input class="in" name="reason" required={needsReason} pattern={needsReason ? ".*\\S.*" : undefined} value={reason} onInput={(event) => setReason(event.currentTarget.value)} />
         </label>
-        {failure && (
-          <p class="note miss ask" role="alert">
-            {failure.text}
-          </p>
-        )}
-        {offered && failure && (
-          <label class="row consent">
-            <input type="checkbox" name="consent" required checked={isAgreed} onChange={(event) => setAgreed(event.currentTarget.checked)} />
-            {offered.consent(failure.coded.parameters)}
-          </label>
-        )}
-        <div class="row end">
-          <button type="button" class="btn" data-first onClick={onClose}>
-            {leave}
-          </button>
-          <button class={`btn ${isRisky || offered ? "risk" : "main"}`} disabled={isBusy}>
-            {offered?.act ?? act}
-          </button>
+        <div class="dlg-foot">
+          {failure && !refused && (
+            <p class="note miss" role="alert">
+              {failure.text}
+            </p>
+          )}
+          {offered && failure && (
+            <label class="row consent">
+              <input type="checkbox" name="consent" required checked={isAgreed} onChange={(event) => setAgreed(event.currentTarget.checked)} />
+              {offered.consent(failure.coded.parameters)}
+            </label>
+          )}
+          <div class="row end">
+            <button type="button" class="btn" data-first onClick={onClose}>
+              {leave}
+            </button>
+            <button class={`btn ${isRisky || offered ? "risk" : "main"}`} disabled={isBusy}>
+              {offered?.act ?? act}
+            </button>
+          </div>
         </div>
       </form>
     </Dialog>

@@ -1,12 +1,15 @@
 // The rows of a bill or of a billing run. Each amount leads to its explanation.
 import "./billRows.css";
-import type { BillRemark, BillRow } from "../api/generated/admin_pb";
-import { counterName, reasonsText, statusName, unitName } from "../codes/bills";
+import type { BillRow } from "../api/generated/admin_pb";
+import type { Comparison } from "../api/generated/billing_pb";
+import { counterName, reasonsText, rowStatusName, statusName, unitName } from "../codes/bills";
 import { period } from "../format/days";
-import { decimal } from "../format/number";
+import { decimal, number } from "../format/number";
 import { when } from "../format/time";
 import { words } from "../language/words";
+import { AccountLink } from "./AccountLinks";
 import { type Kind, Say } from "./Mark";
+import { SortHeading } from "./SortHeading";
 
 const w = words({
   meter: ["Meter", "热表", "Zähler"],
@@ -15,19 +18,29 @@ const w = words({
   end: ["End", "期末读数", "Endstand"],
   before: ["Before", "更正前", "Bisher"],
   used: ["Used", "用量", "Verbrauch"],
+  place: ["Place", "位置", "Ort"],
+  earlier: ["Period before", "上期", "Vorperiode"],
+  change: ["Change", "变化", "Änderung"],
   status: ["Status", "状态", "Status"],
 });
 
 const MARKS: Readonly<Record<string, Kind>> = { measured: "ok", manual: "sure", estimated: "fill", held: "late" };
 
-export function Status({ status, remarks = [] }: { status: string; remarks?: readonly BillRemark[] }) {
-  const reasons = reasonsText(remarks);
+/** Of a statement, or with `remarks` of a row. */
+export function Status({ status, remarks }: { status: string; remarks?: BillRow["remarks"] }) {
+  if (!status) return null;
   return (
     <span class="bill-status">
-      {status && <Say kind={MARKS[status] ?? "open"}>{statusName(status)}</Say>}
-      {reasons && <span class="why-so">{reasons}</span>}
+      <Say kind={MARKS[status] ?? "open"}>{remarks ? rowStatusName({ status, remarks }) : statusName(status)}</Say>
     </span>
   );
+}
+
+/** `+12 %` of 0.12 */
+export function changeText(change?: number): string {
+  if (change === undefined) return "–";
+  const percent = Math.round(100 * change) || 0;
+  return `${percent > 0 ? "+" : ""}${number(percent)}\u00a0%`;
 }
 
 /** What identifies a row. */
@@ -40,22 +53,36 @@ interface Props {
   explained: (row: BillRow) => string;
   /** In a correction: the amounts of the corrected run, in the order of the rows. */
   previous?: readonly string[];
+  /** With the period before, in the order of the rows. */
+  comparisons?: readonly Comparison[];
 }
 
-export function BillRows({ rows, whole, explained, previous }: Props) {
+export function BillRows({ rows, whole, explained, previous, comparisons }: Props) {
   const isMixed = rows.some((row) => row.counter !== rows[0]?.counter);
+  const heading = (by: "meter" | "place" | "account" | "begin" | "end" | "earlier" | "change" | "used" | "status", look?: string) => (
+    <SortHeading by={by} usual="place" class={look}>
+      {w[by]}
+    </SortHeading>
+  );
   return (
     <div class="scroll">
       <table class="tbl stacked" data-list>
         <thead>
           <tr>
-            <th>{w.meter}</th>
-            <th class="wide">{w.account}</th>
-            <th class="num from-850">{w.begin}</th>
-            <th class="num from-850">{w.end}</th>
-            {previous && <th class="num">{w.before}</th>}
-            <th class="num">{w.used}</th>
-            <th class="bill-remark">{w.status}</th>
+            {heading("meter")}
+            {heading("place", "from-850")}
+            {heading("account", "wide")}
+            {heading("begin", "num from-1100")}
+            {heading("end", "num from-1100")}
+            {previous && (
+              <SortHeading by="previous" class="num">
+                {w.before}
+              </SortHeading>
+            )}
+            {heading("used", "num")}
+            {comparisons && heading("earlier", "num from-770")}
+            {comparisons && heading("change", "num")}
+            {heading("status", "bill-remark")}
           </tr>
         </thead>
         <tbody>
@@ -65,16 +92,17 @@ export function BillRows({ rows, whole, explained, previous }: Props) {
                 <a class="med" href={explained(row)}>
                   {row.meter}
                 </a>
-                <span class="under">{row.path}</span>
-                <span class="under on-phone">{row.account}</span>
+                <span class="under below-850">{row.path}</span>
+                <span class="under on-phone">{row.account && <AccountLink account={row.account} />}</span>
                 {(row.from !== whole.from || row.to !== whole.to) && <span class="under">{period(row)}</span>}
               </td>
-              <td class="wide">{row.account}</td>
-              <td class="num from-850">
+              <td class="from-850">{row.path}</td>
+              <td class="wide nowrap">{row.account && <AccountLink account={row.account} />}</td>
+              <td class="num from-1100">
                 {decimal(row.beginInUnit)}
                 <span class="under nowrap">{when(row.beginAt)}</span>
               </td>
-              <td class="num from-850">
+              <td class="num from-1100">
                 {decimal(row.endInUnit)}
                 <span class="under nowrap">{when(row.endAt)}</span>
               </td>
@@ -89,8 +117,11 @@ export function BillRows({ rows, whole, explained, previous }: Props) {
                 <span class="u">{unitName(row.unit)}</span>
                 {isMixed && <span class="under">{counterName(row.counter)}</span>}
               </td>
+              {comparisons && <td class="num from-770 dim">{decimal(comparisons[index]?.earlier ?? "")}</td>}
+              {comparisons && <td class="num nowrap">{changeText(comparisons[index]?.change)}</td>}
               <td class="own">
                 <Status status={row.status} remarks={row.remarks} />
+                <span class="why-so">{reasonsText(row.remarks)}</span>
               </td>
             </tr>
           ))}

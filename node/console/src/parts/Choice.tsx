@@ -5,18 +5,21 @@ interface Props<T extends string> {
   /** Its name in the address, behind `?`. */
   name: string;
   chosen: T;
-  /** The first one is chosen where the address says nothing. */
   among: readonly (readonly [T, string])[];
+  /** Chosen where the address says nothing; otherwise the first one. */
+  usual?: T;
+  /** Another name in the address, which a choice removes. */
+  ends?: string;
   label: string;
 }
 
-export function Choice<T extends string>({ name, chosen, among, label }: Props<T>) {
+export function Choice<T extends string>({ name, chosen, among, usual = among[0]?.[0], ends = "page", label }: Props<T>) {
   return (
     <nav class="seg" aria-label={label}>
-      {among.map(([value, text], index) => (
+      {among.map(([value, text]) => (
         <a
           key={value}
-          href={changed({ [name]: index === 0 ? undefined : value, page: undefined })}
+          href={changed({ [name]: value === usual ? undefined : value, page: undefined, [ends]: undefined })}
           aria-current={value === chosen ? "true" : undefined}
         >
           {text}

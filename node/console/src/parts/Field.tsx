@@ -3,6 +3,7 @@
 //     <Input label="Name" required {...field("name")} />
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
+import { useRefusal } from "./refusal";
 
 export interface Labelled {
   label: string;
@@ -16,6 +17,10 @@ export interface Bound {
   onValue: (value: string) => void;
 }
 
+type Option = string | readonly [value: string, text: string];
+
+const paired = (option: Option) => (typeof option === "string" ? [option, option] : option);
+
 export function useForm<T extends Record<keyof T, string>>(first: T) {
   const [form, setForm] = useState(first);
   const set = (part: Partial<T>) => setForm((form) => ({ ...form, ...part }));
@@ -23,16 +28,23 @@ export function useForm<T extends Record<keyof T, string>>(first: T) {
   return [form, field, set] as const;
 }
 
-export function Field({ label, hint, class: more = "", children }: Labelled & { children: ComponentChildren }) {
+export function Field({ label, hint, class: more = "", refusal, children }: Labelled & { refusal?: string; children: ComponentChildren }) {
   return (
     // biome-ignore lint/a11y/noLabelWithoutControl: the control is among the children
     <label class={`field ${more}`}>
       <span>{label}</span>
       {children}
-      {hint && <small class="tiny faint">{hint}</small>}
+      {refusal && (
+        <small class="tiny bad" role="alert">
+          {refusal}
+        </small>
+      )}
+      {hint && !refusal && <small class="tiny faint">{hint}</small>}
     </label>
   );
 }
+
+const refusable = (refusal?: string) => ({ "data-refusable": true, "aria-invalid": refusal ? true : undefined });
 
 interface InputProps extends Labelled, Bound {
   /** A key is seen while it is typed, a password is not; the browser fills in neither. */
@@ -41,7 +53,7 @@ interface InputProps extends Labelled, Bound {
   disabled?: boolean;
   placeholder?: string;
   /** Offered while somebody types. */
-  suggestions?: readonly string[];
+  suggestions?: readonly Option[];
 }
 
 const TYPED = {
@@ -53,12 +65,14 @@ const TYPED = {
 
 export function Input({ label, hint, class: more, kind, onValue, suggestions, ...input }: InputProps) {
   const list = useId();
+  const refusal = useRefusal(input.name);
   return (
-    <Field label={label} hint={hint} class={more}>
+    <Field label={label} hint={hint} class={more} refusal={refusal}>
       <input
         class="in"
         autocomplete="off"
         data-first={!input.disabled || undefined}
+        {...refusable(refusal)}
         list={suggestions && list}
         type={(kind === "password" ? kind : undefined) as "text"}
         {...(kind && TYPED[kind])}
@@ -67,8 +81,8 @@ export function Input({ label, hint, class: more, kind, onValue, suggestions, ..
       />
       {suggestions && (
         <datalist id={list}>
-          {suggestions.map((value) => (
-            <option key={value} value={value} />
+          {suggestions.map(paired).map(([value, text]) => (
+            <option key={value} value={value} label={text} />
           ))}
         </datalist>
       )}
@@ -77,25 +91,20 @@ export function Input({ label, hint, class: more, kind, onValue, suggestions, ..
 }
 
 export function Lines({ name, value, onValue, ...labelled }: Labelled & Bound) {
+  const refusal = useRefusal(name);
   return (
-    <Field {...labelled}>
-      <textarea class="in lines" rows={3} name={name} value={value} onInput={(event) => onValue(event.currentTarget.value)} />
+    <Field {...labelled} refusal={refusal}>
+      <textarea class="in lines" rows={3} {...refusable(refusal)} name={name} value={value} onInput={(event) => onValue(event.currentTarget.value)} />
     </Field>
   );
 }
 
-export function Select({
-  name,
-  value,
-  onValue,
-  among,
-  ...labelled
-}: Labelled & Bound & { among: readonly (string | readonly [value: string, text: string])[] }) {
-  const options = among.map((option) => (typeof option === "string" ? [option, option] : option));
+export function Select({ name, value, onValue, among, ...labelled }: Labelled & Bound & { among: readonly Option[] }) {
+  const refusal = useRefusal(name);
   return (
-    <Field {...labelled}>
-      <select class="in" data-first name={name} value={value} onChange={(event) => onValue(event.currentTarget.value)}>
-        {options.map(([value, text]) => (
+    <Field {...labelled} refusal={refusal}>
+      <select class="in" {...refusable(refusal)} data-first name={name} value={value} onChange={(event) => onValue(event.currentTarget.value)}>
+        {among.map(paired).map(([value, text]) => (
           <option key={value} value={value}>
             {text}
           </option>

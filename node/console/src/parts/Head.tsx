@@ -39,7 +39,7 @@ export function Head(props: Props) {
       {lacked && (
         <div class="note">
           <Mark kind="open" />
-          <span>{w.lacks(roleName(me.value?.role ?? ""), roleName(lacked))}</span>
+          <span>{w.lacks(roleName(me.value?.role ?? ""), lacked)}</span>
         </div>
       )}
       <div class="between">

@@ -1,5 +1,11 @@
-// A sentence of the cluster: commands stand in it `like this`.
+// A sentence of the cluster. A command in it is a link where the console has a page for it.
+import { type Piece, pieces } from "../codes/commandLine";
+
+function Shown({ text, href, isCommand }: Piece) {
+  if (href) return <a class="link" href={href}>{text}</a>;
+  return isCommand ? <code class="mono">{text}</code> : <>{text}</>;
+}
+
 export function Sentence({ text }: { text: string }) {
-  const parts = text.split("`");
-  return <>{parts.map((part, index) => (index % 2 ? <code key={index} class="mono">{part}</code> : part))}</>;
+  return <>{pieces(text).map((piece, index) => <Shown key={index} {...piece} />)}</>;
 }

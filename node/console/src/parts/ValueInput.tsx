@@ -6,6 +6,7 @@ import { language, words } from "../language/words";
 import { DayPicker } from "./DayPicker";
 import type { Bound, Labelled } from "./Field";
 import { faultOf, type Kind, NOTATIONS, printed } from "./notations";
+import { useRefusal } from "./refusal";
 import "./valueInput.css";
 
 const w = words({
@@ -54,8 +55,9 @@ export function ValueInput({ label, hint, class: more = "", kind, value, onValue
     setTyping(false);
     if (!fault) setTyped(undefined);
   };
-  const isWrong = Boolean(fault) && !isTyping;
-  const note = isWrong ? fault : isGrouped && /^-?\d+$/.test(value) ? w.readAs(value) : hint;
+  const refusal = useRefusal(rest.name);
+  const isWrong = Boolean(refusal) || (Boolean(fault) && !isTyping);
+  const note = isWrong ? fault || refusal : isGrouped && /^-?\d+$/.test(value) ? w.readAs(value) : hint;
   return (
     <div class={`field value-field ${more}`}>
       <span class={isBare ? "unseen" : undefined}>
@@ -70,6 +72,7 @@ export function ValueInput({ label, hint, class: more = "", kind, value, onValue
           inputMode={inputMode}
           placeholder={inputMode || rest.disabled ? undefined : w.like(printed(kind, example))}
           data-first={!rest.disabled || undefined}
+          data-refusable
           aria-invalid={isWrong}
           aria-describedby={note ? `${id}-note` : undefined}
           {...rest}

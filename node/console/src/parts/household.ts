@@ -1,7 +1,7 @@
 // Who lives at a place today.
 import { useAnswer } from "../api/answer";
 import { api } from "../api/client";
-import type { Tenancy } from "../api/generated/billing_pb";
+import type { Household, Tenancy } from "../api/generated/billing_pb";
 import { now, plantZone } from "../format/clock";
 import { dayOf } from "../format/days";
 import { decimal } from "../format/number";
@@ -20,12 +20,15 @@ const w = words({
 });
 
 /** The entry for exactly this place. There is none without a database, which is no reason to fail a page. */
-export function useTenancy(labels: Labels): Tenancy | undefined {
+export function useHousehold(labels: Labels): Household | undefined {
   const selector = placesAround(labels).at(-1)?.selector;
   const found = useAnswer(async (options) => (selector ? (await api.billing.listHouseholds({ selector }, options)).households : []), [selector]);
-  const household = found.value?.find(({ place }) => LEVELS.every((level) => (place[level] ?? "") === (labels[level] ?? "")));
+  return found.value?.find(({ place }) => LEVELS.every((level) => (place[level] ?? "") === (labels[level] ?? "")));
+}
+
+export function useTenancy(labels: Labels): Tenancy | undefined {
   const today = dayOf(now(), plantZone.value);
-  return household?.tenancies.find(({ from, to }) => from <= today && (!to || today < to));
+  return useHousehold(labels)?.tenancies.find(({ from, to }) => from <= today && (!to || today < to));
 }
 
 /** "Wang Fang · account 10401 · 86.5 m²" */

@@ -25,7 +25,8 @@ interface Row {
   send: (options: { dryRun?: boolean; plan?: string }) => Promise<ImportReply>;
 }
 
-function sound(reply: ImportReply): ImportReply {
+/** Throws what the cluster has against the rows. */
+export function sound(reply: ImportReply): ImportReply {
   if (reply.errors.length > 0) throw new Error(reply.errors.map((error) => capital(rowText(error))).join(" · "));
   return reply;
 }

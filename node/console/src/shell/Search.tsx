@@ -7,7 +7,7 @@ import { areKeysShown, isSearching } from "./open";
 
 const w = words({
   search: ["Search", "搜索", "Suchen"],
-  short: ["Meter, line, page", "热表、线路、页面", "Zähler, Linie, Seite"],
+  short: ["Place, meter, account", "位置、热表、户号", "Ort, Zähler, Konto"],
   long: [
     "Meter, serial number, street or flat, resident, line, page…",
     "热表、表号、小区、楼号、户号、户主、线路、页面…",
@@ -60,6 +60,7 @@ function Search() {
       stop.abort();
     };
   }, [text]);
+  useEffect(() => void document.getElementById(`hit-${chosen}`)?.scrollIntoView({ block: "nearest" }), [chosen]);
   const press = (event: KeyboardEvent) => {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     const hit = event.key === "Enter" && hits[chosen];
@@ -99,7 +100,7 @@ function Search() {
         ))}
       </div>
       {text.trim() && !hits.length && <p class="hits h">{w.nothing}</p>}
-      <footer>
+      <p class="search-keys">
         <span>
           <kbd>↑</kbd> <kbd>↓</kbd> {w.choose}
         </span>
@@ -109,7 +110,7 @@ function Search() {
         <span>
           <kbd>?</kbd> {w.keys}
         </span>
-      </footer>
+      </p>
     </Dialog>
   );
 }

@@ -6,7 +6,7 @@ import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegen
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
 import type { ListPartSchema } from "./admin_pb";
 import { file_admin } from "./admin_pb";
-import type { DraftProgressSchema } from "./billing_pb";
+import type { Advance, DraftProgressSchema, Household, Run, Statement } from "./billing_pb";
 import { file_billing } from "./billing_pb";
 import { file_rules } from "./rules_pb";
 import type { Message } from "@bufbuild/protobuf";
@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file delivery.proto.
  */
 export const file_delivery: GenFile = /*@__PURE__*/
-  fileDesc("Cg5kZWxpdmVyeS5wcm90bxIPaGVhcnRoLmFkbWluLnYxImoKBklzc3VlchIMCgRuYW1lGAEgASgJEhAKCHNlbGVjdG9yGAIgASgJEg8KB2FkZHJlc3MYAyABKAkSDwoHY29udGFjdBgEIAEoCRIMCgRub3RlGAUgASgJEhAKCGxhbmd1YWdlGAYgASgJIiMKE1JlbW92ZUlzc3VlclJlcXVlc3QSDAoEbmFtZRgBIAEoCSIUChJMaXN0SXNzdWVyc1JlcXVlc3QiPAoQTGlzdElzc3VlcnNSZXBseRIoCgdpc3N1ZXJzGAEgAygLMhcuaGVhcnRoLmFkbWluLnYxLklzc3VlciKIAQoRU2V0QWNjb3VudFJlcXVlc3QSDwoHYWNjb3VudBgBIAEoCRIUCgdhZGRyZXNzGAIgASgJSACIAQESEgoFZW1haWwYAyABKAlIAYgBARIVCghsYW5ndWFnZRgEIAEoCUgCiAEBQgoKCF9hZGRyZXNzQggKBl9lbWFpbEILCglfbGFuZ3VhZ2UijgEKB0FjY291bnQSDwoHYWNjb3VudBgBIAEoCRIMCgRuYW1lGAIgASgJEg0KBWhvbWVzGAMgAygJEhAKCGhhc19sZWZ0GAQgASgIEg8KB2FkZHJlc3MYBSABKAkSDQoFZW1haWwYBiABKAkSEAoIbGFuZ3VhZ2UYByABKAkSEQoJaXNfZXJhc2VkGAggASgIIiEKDkFjY291bnRSZXF1ZXN0Eg8KB2FjY291bnQYASABKAkiRAoTTGlzdEFjY291bnRzUmVxdWVzdBIOCgZzZWFyY2gYASABKAkSDgoGb2Zmc2V0GAIgASgNEg0KBWxpbWl0GAMgASgNIk4KEUxpc3RBY2NvdW50c1JlcGx5EioKCGFjY291bnRzGAEgAygLMhguaGVhcnRoLmFkbWluLnYxLkFjY291bnQSDQoFdG90YWwYAiABKAQiLwoMUmVzaWRlbnRMaW5rEgsKA3VybBgBIAEoCRISCgpleHBpcmVzX2F0GAIgASgEIhIKEEdldE91dGJveFJlcXVlc3QiPAoRU3dpdGNoTWFpbFJlcXVlc3QSDQoFaXNfb24YASABKAgSGAoQaW5mb3JtYXRpb25fZnJvbRgCIAEoCSJ0CgZPdXRib3gSDQoFaXNfb24YASABKAgSGAoQaW5mb3JtYXRpb25fZnJvbRgCIAEoCRIOCgZzZXJ2ZXIYAyABKAkSMQoIbWFpbGluZ3MYBCADKAsyHy5oZWFydGguYWRtaW4udjEuTWFpbGluZ1N1bW1hcnkiuQEKDk1haWxpbmdTdW1tYXJ5Eg8KB21haWxpbmcYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRI7CgZjb3VudHMYBCADKAsyKy5oZWFydGguYWRtaW4udjEuTWFpbGluZ1N1bW1hcnkuQ291bnRzRW50cnkSEAoIb2JzdGFjbGUYBSABKAkaLQoLQ291bnRzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgEOgI4ASJCCg5NYWlsaW5nUmVxdWVzdBIPCgdtYWlsaW5nGAEgASgJEg8KB2FjY291bnQYAiABKAkSDgoGc3RhdGVzGAMgAygJImQKE0xpc3RNZXNzYWdlc1JlcXVlc3QSDwoHbWFpbGluZxgBIAEoCRINCgVzdGF0ZRgCIAEoCRIOCgZzZWFyY2gYAyABKAkSDgoGb2Zmc2V0GAQgASgNEg0KBWxpbWl0GAUgASgNIsEBChFMaXN0TWVzc2FnZXNSZXBseRIuCghtZXNzYWdlcxgBIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5NYWlsTWVzc2FnZRINCgV0b3RhbBgCIAEoBBI+CgZjb3VudHMYAyADKAsyLi5oZWFydGguYWRtaW4udjEuTGlzdE1lc3NhZ2VzUmVwbHkuQ291bnRzRW50cnkaLQoLQ291bnRzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgEOgI4ASKBAQoLTWFpbE1lc3NhZ2USCwoDa2V5GAEgASgJEgwKBHBhdGgYAiABKAkSDwoHYWNjb3VudBgDIAEoCRIMCgRuYW1lGAQgASgJEg0KBWVtYWlsGAUgASgJEg0KBXN0YXRlGAYgASgJEg4KBmFuc3dlchgHIAEoCRIKCgJhdBgIIAEoBCJSCg5NZXNzYWdlUHJldmlldxINCgVlbWFpbBgBIAEoCRIPCgdzdWJqZWN0GAIgASgJEgwKBHRleHQYAyABKAkSEgoKYXR0YWNobWVudBgEIAEoCSIxChBTZW5kTWFpbGluZ1JlcGx5Eg4KBnF1ZXVlZBgBIAEoBBINCgVpc19vbhgCIAEoCDKKCgoIRGVsaXZlcnkSQwoJU2V0SXNzdWVyEhcuaGVhcnRoLmFkbWluLnYxLklzc3VlchoXLmhlYXJ0aC5hZG1pbi52MS5Jc3N1ZXIiBIDOGAQSUwoMUmVtb3ZlSXNzdWVyEiQuaGVhcnRoLmFkbWluLnYxLlJlbW92ZUlzc3VlclJlcXVlc3QaFy5oZWFydGguYWRtaW4udjEuSXNzdWVyIgSAzhgEElsKC0xpc3RJc3N1ZXJzEiMuaGVhcnRoLmFkbWluLnYxLkxpc3RJc3N1ZXJzUmVxdWVzdBohLmhlYXJ0aC5hZG1pbi52MS5MaXN0SXNzdWVyc1JlcGx5IgSAzhgCElAKClNldEFjY291bnQSIi5oZWFydGguYWRtaW4udjEuU2V0QWNjb3VudFJlcXVlc3QaGC5oZWFydGguYWRtaW4udjEuQWNjb3VudCIEgM4YBBJeCgxMaXN0QWNjb3VudHMSJC5oZWFydGguYWRtaW4udjEuTGlzdEFjY291bnRzUmVxdWVzdBoiLmhlYXJ0aC5hZG1pbi52MS5MaXN0QWNjb3VudHNSZXBseSIEgM4YAhJPCgxFcmFzZUFjY291bnQSHy5oZWFydGguYWRtaW4udjEuQWNjb3VudFJlcXVlc3QaGC5oZWFydGguYWRtaW4udjEuQWNjb3VudCIEgM4YBRJSCgpDcmVhdGVMaW5rEh8uaGVhcnRoLmFkbWluLnYxLkFjY291bnRSZXF1ZXN0Gh0uaGVhcnRoLmFkbWluLnYxLlJlc2lkZW50TGluayIEgM4YBBJOCgtSZXZva2VMaW5rcxIfLmhlYXJ0aC5hZG1pbi52MS5BY2NvdW50UmVxdWVzdBoYLmhlYXJ0aC5hZG1pbi52MS5BY2NvdW50IgSAzhgDEk0KCUdldE91dGJveBIhLmhlYXJ0aC5hZG1pbi52MS5HZXRPdXRib3hSZXF1ZXN0GhcuaGVhcnRoLmFkbWluLnYxLk91dGJveCIEgM4YAhJPCgpTd2l0Y2hNYWlsEiIuaGVhcnRoLmFkbWluLnYxLlN3aXRjaE1haWxSZXF1ZXN0GhcuaGVhcnRoLmFkbWluLnYxLk91dGJveCIEgM4YBRJZCg5DYWxjdWxhdGVNb250aBIfLmhlYXJ0aC5hZG1pbi52MS5NYWlsaW5nUmVxdWVzdBoeLmhlYXJ0aC5hZG1pbi52MS5EcmFmdFByb2dyZXNzIgSAzhgDMAESXgoMTGlzdE1lc3NhZ2VzEiQuaGVhcnRoLmFkbWluLnYxLkxpc3RNZXNzYWdlc1JlcXVlc3QaIi5oZWFydGguYWRtaW4udjEuTGlzdE1lc3NhZ2VzUmVwbHkiBIDOGAISWAoOUHJldmlld01lc3NhZ2USHy5oZWFydGguYWRtaW4udjEuTWFpbGluZ1JlcXVlc3QaHy5oZWFydGguYWRtaW4udjEuTWVzc2FnZVByZXZpZXciBIDOGAISVwoLU2VuZE1haWxpbmcSHy5oZWFydGguYWRtaW4udjEuTWFpbGluZ1JlcXVlc3QaIS5oZWFydGguYWRtaW4udjEuU2VuZE1haWxpbmdSZXBseSIEgM4YBBJSCgxQcmludE1haWxpbmcSHy5oZWFydGguYWRtaW4udjEuTWFpbGluZ1JlcXVlc3QaGS5oZWFydGguYWRtaW4udjEuTGlzdFBhcnQiBIDOGAIwAWIGcHJvdG8z", [file_admin, file_billing, file_rules]);
+  fileDesc("Cg5kZWxpdmVyeS5wcm90bxIPaGVhcnRoLmFkbWluLnYxImoKBklzc3VlchIMCgRuYW1lGAEgASgJEhAKCHNlbGVjdG9yGAIgASgJEg8KB2FkZHJlc3MYAyABKAkSDwoHY29udGFjdBgEIAEoCRIMCgRub3RlGAUgASgJEhAKCGxhbmd1YWdlGAYgASgJIiMKE1JlbW92ZUlzc3VlclJlcXVlc3QSDAoEbmFtZRgBIAEoCSIUChJMaXN0SXNzdWVyc1JlcXVlc3QiPAoQTGlzdElzc3VlcnNSZXBseRIoCgdpc3N1ZXJzGAEgAygLMhcuaGVhcnRoLmFkbWluLnYxLklzc3VlciKIAQoRU2V0QWNjb3VudFJlcXVlc3QSDwoHYWNjb3VudBgBIAEoCRIUCgdhZGRyZXNzGAIgASgJSACIAQESEgoFZW1haWwYAyABKAlIAYgBARIVCghsYW5ndWFnZRgEIAEoCUgCiAEBQgoKCF9hZGRyZXNzQggKBl9lbWFpbEILCglfbGFuZ3VhZ2UijgEKB0FjY291bnQSDwoHYWNjb3VudBgBIAEoCRIMCgRuYW1lGAIgASgJEg0KBWhvbWVzGAMgAygJEhAKCGhhc19sZWZ0GAQgASgIEg8KB2FkZHJlc3MYBSABKAkSDQoFZW1haWwYBiABKAkSEAoIbGFuZ3VhZ2UYByABKAkSEQoJaXNfZXJhc2VkGAggASgIIiEKDkFjY291bnRSZXF1ZXN0Eg8KB2FjY291bnQYASABKAkiUgoTTGlzdEFjY291bnRzUmVxdWVzdBIOCgZzZWFyY2gYASABKAkSDgoGb2Zmc2V0GAIgASgNEg0KBWxpbWl0GAMgASgNEgwKBHNvcnQYBCABKAkiTgoRTGlzdEFjY291bnRzUmVwbHkSKgoIYWNjb3VudHMYASADKAsyGC5oZWFydGguYWRtaW4udjEuQWNjb3VudBINCgV0b3RhbBgCIAEoBCLMAQoOQWNjb3VudEhpc3RvcnkSKQoHYWNjb3VudBgBIAEoCzIYLmhlYXJ0aC5hZG1pbi52MS5BY2NvdW50Ei4KCmhvdXNlaG9sZHMYAiADKAsyGi5oZWFydGguYWRtaW4udjEuSG91c2Vob2xkEjMKCnN0YXRlbWVudHMYAyADKAsyHy5oZWFydGguYWRtaW4udjEuU3RhdGVtZW50T2ZSdW4SKgoIYWR2YW5jZXMYBCADKAsyGC5oZWFydGguYWRtaW4udjEuQWR2YW5jZSJiCg5TdGF0ZW1lbnRPZlJ1bhIhCgNydW4YASABKAsyFC5oZWFydGguYWRtaW4udjEuUnVuEi0KCXN0YXRlbWVudBgCIAEoCzIaLmhlYXJ0aC5hZG1pbi52MS5TdGF0ZW1lbnQiLwoMUmVzaWRlbnRMaW5rEgsKA3VybBgBIAEoCRISCgpleHBpcmVzX2F0GAIgASgEIhIKEEdldE91dGJveFJlcXVlc3QiPAoRU3dpdGNoTWFpbFJlcXVlc3QSDQoFaXNfb24YASABKAgSGAoQaW5mb3JtYXRpb25fZnJvbRgCIAEoCSJ0CgZPdXRib3gSDQoFaXNfb24YASABKAgSGAoQaW5mb3JtYXRpb25fZnJvbRgCIAEoCRIOCgZzZXJ2ZXIYAyABKAkSMQoIbWFpbGluZ3MYBCADKAsyHy5oZWFydGguYWRtaW4udjEuTWFpbGluZ1N1bW1hcnkiuQEKDk1haWxpbmdTdW1tYXJ5Eg8KB21haWxpbmcYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRI7CgZjb3VudHMYBCADKAsyKy5oZWFydGguYWRtaW4udjEuTWFpbGluZ1N1bW1hcnkuQ291bnRzRW50cnkSEAoIb2JzdGFjbGUYBSABKAkaLQoLQ291bnRzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgEOgI4ASJCCg5NYWlsaW5nUmVxdWVzdBIPCgdtYWlsaW5nGAEgASgJEg8KB2FjY291bnQYAiABKAkSDgoGc3RhdGVzGAMgAygJInIKE0xpc3RNZXNzYWdlc1JlcXVlc3QSDwoHbWFpbGluZxgBIAEoCRINCgVzdGF0ZRgCIAEoCRIOCgZzZWFyY2gYAyABKAkSDgoGb2Zmc2V0GAQgASgNEg0KBWxpbWl0GAUgASgNEgwKBHNvcnQYBiABKAkiwQEKEUxpc3RNZXNzYWdlc1JlcGx5Ei4KCG1lc3NhZ2VzGAEgAygLMhwuaGVhcnRoLmFkbWluLnYxLk1haWxNZXNzYWdlEg0KBXRvdGFsGAIgASgEEj4KBmNvdW50cxgDIAMoCzIuLmhlYXJ0aC5hZG1pbi52MS5MaXN0TWVzc2FnZXNSZXBseS5Db3VudHNFbnRyeRotCgtDb3VudHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAQ6AjgBIoEBCgtNYWlsTWVzc2FnZRILCgNrZXkYASABKAkSDAoEcGF0aBgCIAEoCRIPCgdhY2NvdW50GAMgASgJEgwKBG5hbWUYBCABKAkSDQoFZW1haWwYBSABKAkSDQoFc3RhdGUYBiABKAkSDgoGYW5zd2VyGAcgASgJEgoKAmF0GAggASgEIlIKDk1lc3NhZ2VQcmV2aWV3Eg0KBWVtYWlsGAEgASgJEg8KB3N1YmplY3QYAiABKAkSDAoEdGV4dBgDIAEoCRISCgphdHRhY2htZW50GAQgASgJIjEKEFNlbmRNYWlsaW5nUmVwbHkSDgoGcXVldWVkGAEgASgEEg0KBWlzX29uGAIgASgIMvwKCghEZWxpdmVyeRJHCglTZXRJc3N1ZXISFy5oZWFydGguYWRtaW4udjEuSXNzdWVyGhcuaGVhcnRoLmFkbWluLnYxLklzc3VlciIIgM4YBIjOGAESVwoMUmVtb3ZlSXNzdWVyEiQuaGVhcnRoLmFkbWluLnYxLlJlbW92ZUlzc3VlclJlcXVlc3QaFy5oZWFydGguYWRtaW4udjEuSXNzdWVyIgiAzhgEiM4YARJbCgtMaXN0SXNzdWVycxIjLmhlYXJ0aC5hZG1pbi52MS5MaXN0SXNzdWVyc1JlcXVlc3QaIS5oZWFydGguYWRtaW4udjEuTGlzdElzc3VlcnNSZXBseSIEgM4YAhJUCgpTZXRBY2NvdW50EiIuaGVhcnRoLmFkbWluLnYxLlNldEFjY291bnRSZXF1ZXN0GhguaGVhcnRoLmFkbWluLnYxLkFjY291bnQiCIDOGASIzhgBEl4KDExpc3RBY2NvdW50cxIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0QWNjb3VudHNSZXF1ZXN0GiIuaGVhcnRoLmFkbWluLnYxLkxpc3RBY2NvdW50c1JlcGx5IgSAzhgCElQKCkdldEFjY291bnQSHy5oZWFydGguYWRtaW4udjEuQWNjb3VudFJlcXVlc3QaHy5oZWFydGguYWRtaW4udjEuQWNjb3VudEhpc3RvcnkiBIDOGAISTwoMRXJhc2VBY2NvdW50Eh8uaGVhcnRoLmFkbWluLnYxLkFjY291bnRSZXF1ZXN0GhguaGVhcnRoLmFkbWluLnYxLkFjY291bnQiBIDOGAUSVgoKQ3JlYXRlTGluaxIfLmhlYXJ0aC5hZG1pbi52MS5BY2NvdW50UmVxdWVzdBodLmhlYXJ0aC5hZG1pbi52MS5SZXNpZGVudExpbmsiCIDOGASIzhgBElIKC1Jldm9rZUxpbmtzEh8uaGVhcnRoLmFkbWluLnYxLkFjY291bnRSZXF1ZXN0GhguaGVhcnRoLmFkbWluLnYxLkFjY291bnQiCIDOGAOIzhgBEk0KCUdldE91dGJveBIhLmhlYXJ0aC5hZG1pbi52MS5HZXRPdXRib3hSZXF1ZXN0GhcuaGVhcnRoLmFkbWluLnYxLk91dGJveCIEgM4YAhJPCgpTd2l0Y2hNYWlsEiIuaGVhcnRoLmFkbWluLnYxLlN3aXRjaE1haWxSZXF1ZXN0GhcuaGVhcnRoLmFkbWluLnYxLk91dGJveCIEgM4YBRJdCg5DYWxjdWxhdGVNb250aBIfLmhlYXJ0aC5hZG1pbi52MS5NYWlsaW5nUmVxdWVzdBoeLmhlYXJ0aC5hZG1pbi52MS5EcmFmdFByb2dyZXNzIgiAzhgDiM4YATABEl4KDExpc3RNZXNzYWdlcxIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0TWVzc2FnZXNSZXF1ZXN0GiIuaGVhcnRoLmFkbWluLnYxLkxpc3RNZXNzYWdlc1JlcGx5IgSAzhgCElgKDlByZXZpZXdNZXNzYWdlEh8uaGVhcnRoLmFkbWluLnYxLk1haWxpbmdSZXF1ZXN0Gh8uaGVhcnRoLmFkbWluLnYxLk1lc3NhZ2VQcmV2aWV3IgSAzhgCElsKC1NlbmRNYWlsaW5nEh8uaGVhcnRoLmFkbWluLnYxLk1haWxpbmdSZXF1ZXN0GiEuaGVhcnRoLmFkbWluLnYxLlNlbmRNYWlsaW5nUmVwbHkiCIDOGASIzhgBElIKDFByaW50TWFpbGluZxIfLmhlYXJ0aC5hZG1pbi52MS5NYWlsaW5nUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5MaXN0UGFydCIEgM4YAjABYgZwcm90bzM", [file_admin, file_billing, file_rules]);
 
 /**
  * @generated from message hearth.admin.v1.Issuer
@@ -225,6 +225,11 @@ export type ListAccountsRequest = Message<"hearth.admin.v1.ListAccountsRequest">
    * @generated from field: uint32 limit = 3;
    */
   limit: number;
+
+  /**
+   * @generated from field: string sort = 4;
+   */
+  sort: string;
 };
 
 /**
@@ -257,6 +262,60 @@ export const ListAccountsReplySchema: GenMessage<ListAccountsReply> = /*@__PURE_
   messageDesc(file_delivery, 8);
 
 /**
+ * @generated from message hearth.admin.v1.AccountHistory
+ */
+export type AccountHistory = Message<"hearth.admin.v1.AccountHistory"> & {
+  /**
+   * @generated from field: hearth.admin.v1.Account account = 1;
+   */
+  account?: Account | undefined;
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.Household households = 2;
+   */
+  households: Household[];
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.StatementOfRun statements = 3;
+   */
+  statements: StatementOfRun[];
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.Advance advances = 4;
+   */
+  advances: Advance[];
+};
+
+/**
+ * Describes the message hearth.admin.v1.AccountHistory.
+ * Use `create(AccountHistorySchema)` to create a new message.
+ */
+export const AccountHistorySchema: GenMessage<AccountHistory> = /*@__PURE__*/
+  messageDesc(file_delivery, 9);
+
+/**
+ * @generated from message hearth.admin.v1.StatementOfRun
+ */
+export type StatementOfRun = Message<"hearth.admin.v1.StatementOfRun"> & {
+  /**
+   * @generated from field: hearth.admin.v1.Run run = 1;
+   */
+  run?: Run | undefined;
+
+  /**
+   * @generated from field: hearth.admin.v1.Statement statement = 2;
+   */
+  statement?: Statement | undefined;
+};
+
+/**
+ * Describes the message hearth.admin.v1.StatementOfRun.
+ * Use `create(StatementOfRunSchema)` to create a new message.
+ */
+export const StatementOfRunSchema: GenMessage<StatementOfRun> = /*@__PURE__*/
+  messageDesc(file_delivery, 10);
+
+/**
  * @generated from message hearth.admin.v1.ResidentLink
  */
 export type ResidentLink = Message<"hearth.admin.v1.ResidentLink"> & {
@@ -276,7 +335,7 @@ export type ResidentLink = Message<"hearth.admin.v1.ResidentLink"> & {
  * Use `create(ResidentLinkSchema)` to create a new message.
  */
 export const ResidentLinkSchema: GenMessage<ResidentLink> = /*@__PURE__*/
-  messageDesc(file_delivery, 9);
+  messageDesc(file_delivery, 11);
 
 /**
  * @generated from message hearth.admin.v1.GetOutboxRequest
@@ -289,7 +348,7 @@ export type GetOutboxRequest = Message<"hearth.admin.v1.GetOutboxRequest"> & {
  * Use `create(GetOutboxRequestSchema)` to create a new message.
  */
 export const GetOutboxRequestSchema: GenMessage<GetOutboxRequest> = /*@__PURE__*/
-  messageDesc(file_delivery, 10);
+  messageDesc(file_delivery, 12);
 
 /**
  * @generated from message hearth.admin.v1.SwitchMailRequest
@@ -311,7 +370,7 @@ export type SwitchMailRequest = Message<"hearth.admin.v1.SwitchMailRequest"> & {
  * Use `create(SwitchMailRequestSchema)` to create a new message.
  */
 export const SwitchMailRequestSchema: GenMessage<SwitchMailRequest> = /*@__PURE__*/
-  messageDesc(file_delivery, 11);
+  messageDesc(file_delivery, 13);
 
 /**
  * @generated from message hearth.admin.v1.Outbox
@@ -343,7 +402,7 @@ export type Outbox = Message<"hearth.admin.v1.Outbox"> & {
  * Use `create(OutboxSchema)` to create a new message.
  */
 export const OutboxSchema: GenMessage<Outbox> = /*@__PURE__*/
-  messageDesc(file_delivery, 12);
+  messageDesc(file_delivery, 14);
 
 /**
  * @generated from message hearth.admin.v1.MailingSummary
@@ -380,7 +439,7 @@ export type MailingSummary = Message<"hearth.admin.v1.MailingSummary"> & {
  * Use `create(MailingSummarySchema)` to create a new message.
  */
 export const MailingSummarySchema: GenMessage<MailingSummary> = /*@__PURE__*/
-  messageDesc(file_delivery, 13);
+  messageDesc(file_delivery, 15);
 
 /**
  * @generated from message hearth.admin.v1.MailingRequest
@@ -407,7 +466,7 @@ export type MailingRequest = Message<"hearth.admin.v1.MailingRequest"> & {
  * Use `create(MailingRequestSchema)` to create a new message.
  */
 export const MailingRequestSchema: GenMessage<MailingRequest> = /*@__PURE__*/
-  messageDesc(file_delivery, 14);
+  messageDesc(file_delivery, 16);
 
 /**
  * @generated from message hearth.admin.v1.ListMessagesRequest
@@ -437,6 +496,11 @@ export type ListMessagesRequest = Message<"hearth.admin.v1.ListMessagesRequest">
    * @generated from field: uint32 limit = 5;
    */
   limit: number;
+
+  /**
+   * @generated from field: string sort = 6;
+   */
+  sort: string;
 };
 
 /**
@@ -444,7 +508,7 @@ export type ListMessagesRequest = Message<"hearth.admin.v1.ListMessagesRequest">
  * Use `create(ListMessagesRequestSchema)` to create a new message.
  */
 export const ListMessagesRequestSchema: GenMessage<ListMessagesRequest> = /*@__PURE__*/
-  messageDesc(file_delivery, 15);
+  messageDesc(file_delivery, 17);
 
 /**
  * @generated from message hearth.admin.v1.ListMessagesReply
@@ -471,7 +535,7 @@ export type ListMessagesReply = Message<"hearth.admin.v1.ListMessagesReply"> & {
  * Use `create(ListMessagesReplySchema)` to create a new message.
  */
 export const ListMessagesReplySchema: GenMessage<ListMessagesReply> = /*@__PURE__*/
-  messageDesc(file_delivery, 16);
+  messageDesc(file_delivery, 18);
 
 /**
  * @generated from message hearth.admin.v1.MailMessage
@@ -523,7 +587,7 @@ export type MailMessage = Message<"hearth.admin.v1.MailMessage"> & {
  * Use `create(MailMessageSchema)` to create a new message.
  */
 export const MailMessageSchema: GenMessage<MailMessage> = /*@__PURE__*/
-  messageDesc(file_delivery, 17);
+  messageDesc(file_delivery, 19);
 
 /**
  * @generated from message hearth.admin.v1.MessagePreview
@@ -555,7 +619,7 @@ export type MessagePreview = Message<"hearth.admin.v1.MessagePreview"> & {
  * Use `create(MessagePreviewSchema)` to create a new message.
  */
 export const MessagePreviewSchema: GenMessage<MessagePreview> = /*@__PURE__*/
-  messageDesc(file_delivery, 18);
+  messageDesc(file_delivery, 20);
 
 /**
  * @generated from message hearth.admin.v1.SendMailingReply
@@ -577,7 +641,7 @@ export type SendMailingReply = Message<"hearth.admin.v1.SendMailingReply"> & {
  * Use `create(SendMailingReplySchema)` to create a new message.
  */
 export const SendMailingReplySchema: GenMessage<SendMailingReply> = /*@__PURE__*/
-  messageDesc(file_delivery, 19);
+  messageDesc(file_delivery, 21);
 
 /**
  * @generated from service hearth.admin.v1.Delivery
@@ -622,6 +686,14 @@ export const Delivery: GenService<{
     methodKind: "unary";
     input: typeof ListAccountsRequestSchema;
     output: typeof ListAccountsReplySchema;
+  },
+  /**
+   * @generated from rpc hearth.admin.v1.Delivery.GetAccount
+   */
+  getAccount: {
+    methodKind: "unary";
+    input: typeof AccountRequestSchema;
+    output: typeof AccountHistorySchema;
   },
   /**
    * @generated from rpc hearth.admin.v1.Delivery.EraseAccount

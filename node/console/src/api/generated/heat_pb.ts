@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file heat.proto.
  */
 export const file_heat: GenFile = /*@__PURE__*/
-  fileDesc("CgpoZWF0LnByb3RvEg9oZWFydGguYWRtaW4udjEihgEKDkdldEhlYXRSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg0KBW1ldGVyGAIgASgJEgwKBGZyb20YAyABKAkSCgoCdG8YBCABKAkSDAoEZGF5cxgFIAEoDRIMCgR1bml0GAYgASgJEg4KBm9mZnNldBgHIAEoDRINCgVsaW1pdBgIIAEoDSKUBAoMR2V0SGVhdFJlcGx5EgwKBHVuaXQYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIVCg1wcmV2aW91c19mcm9tGAQgASgJEisKBXRvdGFsGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEiYKBGRheXMYBiADKAsyGC5oZWFydGguYWRtaW4udjEuSGVhdERheRIvCg1wcmV2aW91c19kYXlzGAcgAygLMhguaGVhcnRoLmFkbWluLnYxLkhlYXREYXkSHAoPb3V0ZG9vcl9jZWxzaXVzGAggASgBSACIAQESJQoYcHJldmlvdXNfb3V0ZG9vcl9jZWxzaXVzGAkgASgBSAGIAQESLAoGcGxhY2VzGAogAygLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEhQKDHBsYWNlc190b3RhbBgLIAEoDRIrCgVob21lcxgMIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0T2ZQbGFjZRIrCgViZWxvdxgNIAEoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0RmlndXJlcxIrCghhbmFseXNpcxgOIAEoCzIZLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNpc0ISChBfb3V0ZG9vcl9jZWxzaXVzQhsKGV9wcmV2aW91c19vdXRkb29yX2NlbHNpdXMiyAIKC0hlYXRPZlBsYWNlEg0KBWxhYmVsGAEgASgJEgwKBG5hbWUYAiABKAkSEAoIc2VsZWN0b3IYAyABKAkSNgoFcGxhY2UYBCADKAsyJy5oZWFydGguYWRtaW4udjEuSGVhdE9mUGxhY2UuUGxhY2VFbnRyeRItCgdmaWd1cmVzGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEi4KCHByZXZpb3VzGAYgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEhMKBmNoYW5nZRgHIAEoAUgAiAEBEg4KBm1ldGVycxgIIAMoCRIVCg1vcGVuX2ZpbmRpbmdzGAkgASgNGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4AUIJCgdfY2hhbmdlIqIDCgtIZWF0RmlndXJlcxITCgZlbmVyZ3kYASABKAFIAIgBARIZCgxlbmVyZ3lfam91bGUYAiABKBJIAYgBARIVCghwb3dlcl9rdxgDIAEoAUgCiAEBEhYKCXZvbHVtZV9tMxgEIAEoAUgDiAEBEhsKDnN1cHBseV9jZWxzaXVzGAUgASgBSASIAQESGwoOcmV0dXJuX2NlbHNpdXMYBiABKAFIBYgBARIbCg5jb29saW5nX2tlbHZpbhgHIAEoAUgGiAEBEhcKCmt3aF9wZXJfbTIYCCABKAFIB4gBARIXCg9lc3RpbWF0ZWRfc2hhcmUYCSABKAESHgoWZXN0aW1hdGVkX3ZvbHVtZV9zaGFyZRgKIAEoARIMCgRkYXlzGAsgASgNQgkKB19lbmVyZ3lCDwoNX2VuZXJneV9qb3VsZUILCglfcG93ZXJfa3dCDAoKX3ZvbHVtZV9tM0IRCg9fc3VwcGx5X2NlbHNpdXNCEQoPX3JldHVybl9jZWxzaXVzQhEKD19jb29saW5nX2tlbHZpbkINCgtfa3doX3Blcl9tMiJ3CgdIZWF0RGF5EgsKA2RheRgBIAEoCRItCgdmaWd1cmVzGAIgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEhwKD291dGRvb3JfY2Vsc2l1cxgDIAEoAUgAiAEBQhIKEF9vdXRkb29yX2NlbHNpdXMiGAoWR2V0SGVhdFNldHRpbmdzUmVxdWVzdCIcCgxIZWF0U2V0dGluZ3MSDAoEdW5pdBgBIAEoCSIUChJHZXRBbmFseXNpc1JlcXVlc3QiQAoIQW5hbHlzaXMSEQoJZmlyc3RfZGF5GAEgASgJEhAKCGxhc3RfZGF5GAIgASgJEg8KB3dhaXRpbmcYAyABKAQiMAoOQW5hbHlzZVJlcXVlc3QSEAoIc2VsZWN0b3IYASABKAkSDAoEZnJvbRgCIAEoCSKAAQoTTGlzdEZpbmRpbmdzUmVxdWVzdBIQCghzZWxlY3RvchgBIAEoCRINCgVtZXRlchgCIAEoCRIMCgRraW5kGAMgASgJEg0KBXN0YXRlGAQgASgJEg4KBm9mZnNldBgFIAEoDRINCgVsaW1pdBgGIAEoDRIMCgR1bml0GAcgASgJIucBChFMaXN0RmluZGluZ3NSZXBseRIqCghmaW5kaW5ncxgBIAMoCzIYLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nEg0KBXRvdGFsGAIgASgEEjwKBWtpbmRzGAMgAygLMi0uaGVhcnRoLmFkbWluLnYxLkxpc3RGaW5kaW5nc1JlcGx5LktpbmRzRW50cnkSKwoIYW5hbHlzaXMYBCABKAsyGS5oZWFydGguYWRtaW4udjEuQW5hbHlzaXMaLAoKS2luZHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAQ6AjgBIi0KEUdldEZpbmRpbmdSZXF1ZXN0EgoKAmlkGAEgASgEEgwKBHVuaXQYAiABKAki0gQKB0ZpbmRpbmcSCgoCaWQYASABKAQSDAoEa2luZBgCIAEoCRI8CgpwYXJhbWV0ZXJzGAMgAygLMiguaGVhcnRoLmFkbWluLnYxLkZpbmRpbmcuUGFyYW1ldGVyc0VudHJ5EgwKBHdoYXQYBCABKAkSDQoFY2hlY2sYBSABKAkSDQoFc3RhdGUYBiABKAkSDQoFc2luY2UYByABKAkSEAoIbGFzdF9kYXkYCCABKAkSEQoJb3BlbmVkX2F0GAkgASgEEhEKCWNsb3NlZF9hdBgKIAEoBBIQCghtZXRlcl9pZBgLIAEoBBINCgVtZXRlchgMIAEoCRIMCgRsaW5lGA0gASgJEjQKBmxhYmVscxgOIAMoCzIkLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nLkxhYmVsc0VudHJ5EgwKBHBhdGgYDyABKAkSDAoEY29zdBgQIAEoARIMCgR1bml0GBEgASgJEhMKC2Nvc3RfYW1vdW50GBIgASgJEhAKCGN1cnJlbmN5GBMgASgJEhAKCHdhdGVyX20zGBQgASgBEisKCGV2aWRlbmNlGBUgASgLMhkuaGVhcnRoLmFkbWluLnYxLkV2aWRlbmNlEiUKBWFsYXJtGBYgASgLMhYuaGVhcnRoLmFkbWluLnYxLkFsYXJtGjEKD1BhcmFtZXRlcnNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBGi0KC0xhYmVsc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEiRAoIRXZpZGVuY2USDAoEdW5pdBgBIAEoCRIqCgRkYXlzGAIgAygLMhwuaGVhcnRoLmFkbWluLnYxLkV2aWRlbmNlRGF5IlwKC0V2aWRlbmNlRGF5EgsKA2RheRgBIAEoCRISCgV2YWx1ZRgCIAEoAUgAiAEBEhUKCGV4cGVjdGVkGAMgASgBSAGIAQFCCAoGX3ZhbHVlQgsKCV9leHBlY3RlZCI1ChlBY2tub3dsZWRnZUZpbmRpbmdSZXF1ZXN0EgoKAmlkGAEgASgEEgwKBG5vdGUYAiABKAkiigEKFUV4cG9ydEZpbmRpbmdzUmVxdWVzdBI2CghmaW5kaW5ncxgBIAEoCzIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXF1ZXN0Eg4KBmZvcm1hdBgCIAEoCRIQCghsYW5ndWFnZRgDIAEoCRIXCg9ieXRlX29yZGVyX21hcmsYBCABKAgyogYKBEhlYXQSTwoHR2V0SGVhdBIfLmhlYXJ0aC5hZG1pbi52MS5HZXRIZWF0UmVxdWVzdBodLmhlYXJ0aC5hZG1pbi52MS5HZXRIZWF0UmVwbHkiBIDOGAISXwoPR2V0SGVhdFNldHRpbmdzEicuaGVhcnRoLmFkbWluLnYxLkdldEhlYXRTZXR0aW5nc1JlcXVlc3QaHS5oZWFydGguYWRtaW4udjEuSGVhdFNldHRpbmdzIgSAzhgCElUKD1NldEhlYXRTZXR0aW5ncxIdLmhlYXJ0aC5hZG1pbi52MS5IZWF0U2V0dGluZ3MaHS5oZWFydGguYWRtaW4udjEuSGVhdFNldHRpbmdzIgSAzhgEElMKC0dldEFuYWx5c2lzEiMuaGVhcnRoLmFkbWluLnYxLkdldEFuYWx5c2lzUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNpcyIEgM4YAhJLCgdBbmFseXNlEh8uaGVhcnRoLmFkbWluLnYxLkFuYWx5c2VSZXF1ZXN0GhkuaGVhcnRoLmFkbWluLnYxLkFuYWx5c2lzIgSAzhgEEl4KDExpc3RGaW5kaW5ncxIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXF1ZXN0GiIuaGVhcnRoLmFkbWluLnYxLkxpc3RGaW5kaW5nc1JlcGx5IgSAzhgCElAKCkdldEZpbmRpbmcSIi5oZWFydGguYWRtaW4udjEuR2V0RmluZGluZ1JlcXVlc3QaGC5oZWFydGguYWRtaW4udjEuRmluZGluZyIEgM4YAhJgChJBY2tub3dsZWRnZUZpbmRpbmcSKi5oZWFydGguYWRtaW4udjEuQWNrbm93bGVkZ2VGaW5kaW5nUmVxdWVzdBoYLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nIgSAzhgDElsKDkV4cG9ydEZpbmRpbmdzEiYuaGVhcnRoLmFkbWluLnYxLkV4cG9ydEZpbmRpbmdzUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5MaXN0UGFydCIEgM4YAjABYgZwcm90bzM", [file_admin, file_rules]);
+  fileDesc("CgpoZWF0LnByb3RvEg9oZWFydGguYWRtaW4udjEihgEKDkdldEhlYXRSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg0KBW1ldGVyGAIgASgJEgwKBGZyb20YAyABKAkSCgoCdG8YBCABKAkSDAoEZGF5cxgFIAEoDRIMCgR1bml0GAYgASgJEg4KBm9mZnNldBgHIAEoDRINCgVsaW1pdBgIIAEoDSKUBAoMR2V0SGVhdFJlcGx5EgwKBHVuaXQYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIVCg1wcmV2aW91c19mcm9tGAQgASgJEisKBXRvdGFsGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEiYKBGRheXMYBiADKAsyGC5oZWFydGguYWRtaW4udjEuSGVhdERheRIvCg1wcmV2aW91c19kYXlzGAcgAygLMhguaGVhcnRoLmFkbWluLnYxLkhlYXREYXkSHAoPb3V0ZG9vcl9jZWxzaXVzGAggASgBSACIAQESJQoYcHJldmlvdXNfb3V0ZG9vcl9jZWxzaXVzGAkgASgBSAGIAQESLAoGcGxhY2VzGAogAygLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEhQKDHBsYWNlc190b3RhbBgLIAEoDRIrCgVob21lcxgMIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0T2ZQbGFjZRIrCgViZWxvdxgNIAEoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0RmlndXJlcxIrCghhbmFseXNpcxgOIAEoCzIZLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNpc0ISChBfb3V0ZG9vcl9jZWxzaXVzQhsKGV9wcmV2aW91c19vdXRkb29yX2NlbHNpdXMiyAIKC0hlYXRPZlBsYWNlEg0KBWxhYmVsGAEgASgJEgwKBG5hbWUYAiABKAkSEAoIc2VsZWN0b3IYAyABKAkSNgoFcGxhY2UYBCADKAsyJy5oZWFydGguYWRtaW4udjEuSGVhdE9mUGxhY2UuUGxhY2VFbnRyeRItCgdmaWd1cmVzGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEi4KCHByZXZpb3VzGAYgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEhMKBmNoYW5nZRgHIAEoAUgAiAEBEg4KBm1ldGVycxgIIAMoCRIVCg1vcGVuX2ZpbmRpbmdzGAkgASgNGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4AUIJCgdfY2hhbmdlIs8DCgtIZWF0RmlndXJlcxITCgZlbmVyZ3kYASABKAFIAIgBARIZCgxlbmVyZ3lfam91bGUYAiABKBJIAYgBARIVCghwb3dlcl9rdxgDIAEoAUgCiAEBEhYKCXZvbHVtZV9tMxgEIAEoAUgDiAEBEhsKDnN1cHBseV9jZWxzaXVzGAUgASgBSASIAQESGwoOcmV0dXJuX2NlbHNpdXMYBiABKAFIBYgBARIbCg5jb29saW5nX2tlbHZpbhgHIAEoAUgGiAEBEhcKCmt3aF9wZXJfbTIYCCABKAFIB4gBARIXCg9lc3RpbWF0ZWRfc2hhcmUYCSABKAESHgoWZXN0aW1hdGVkX3ZvbHVtZV9zaGFyZRgKIAEoARIMCgRkYXlzGAsgASgNEisKBXJvb21zGAwgASgLMhwuaGVhcnRoLmFkbWluLnYxLlJvb21GaWd1cmVzQgkKB19lbmVyZ3lCDwoNX2VuZXJneV9qb3VsZUILCglfcG93ZXJfa3dCDAoKX3ZvbHVtZV9tM0IRCg9fc3VwcGx5X2NlbHNpdXNCEQoPX3JldHVybl9jZWxzaXVzQhEKD19jb29saW5nX2tlbHZpbkINCgtfa3doX3Blcl9tMiKYAQoLUm9vbUZpZ3VyZXMSEQoJaG9tZV9kYXlzGAEgASgEEhQKDG1lYW5fY2Vsc2l1cxgCIAEoARIWCg50YXJnZXRfY2Vsc2l1cxgDIAEoARIMCgRjb2xkGAQgASgEEgwKBGNvb2wYBSABKAQSEQoJb25fdGFyZ2V0GAYgASgEEgwKBHdhcm0YByABKAQSCwoDaG90GAggASgEIncKB0hlYXREYXkSCwoDZGF5GAEgASgJEi0KB2ZpZ3VyZXMYAiABKAsyHC5oZWFydGguYWRtaW4udjEuSGVhdEZpZ3VyZXMSHAoPb3V0ZG9vcl9jZWxzaXVzGAMgASgBSACIAQFCEgoQX291dGRvb3JfY2Vsc2l1cyIYChZHZXRIZWF0U2V0dGluZ3NSZXF1ZXN0IhwKDEhlYXRTZXR0aW5ncxIMCgR1bml0GAEgASgJIhQKEkdldEFuYWx5c2lzUmVxdWVzdCJACghBbmFseXNpcxIRCglmaXJzdF9kYXkYASABKAkSEAoIbGFzdF9kYXkYAiABKAkSDwoHd2FpdGluZxgDIAEoBCIwCg5BbmFseXNlUmVxdWVzdBIQCghzZWxlY3RvchgBIAEoCRIMCgRmcm9tGAIgASgJIo4BChNMaXN0RmluZGluZ3NSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg0KBW1ldGVyGAIgASgJEgwKBGtpbmQYAyABKAkSDQoFc3RhdGUYBCABKAkSDgoGb2Zmc2V0GAUgASgNEg0KBWxpbWl0GAYgASgNEgwKBHVuaXQYByABKAkSDAoEc29ydBgIIAEoCSL0AgoRTGlzdEZpbmRpbmdzUmVwbHkSKgoIZmluZGluZ3MYASADKAsyGC5oZWFydGguYWRtaW4udjEuRmluZGluZxINCgV0b3RhbBgCIAEoBBI8CgVraW5kcxgDIAMoCzItLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXBseS5LaW5kc0VudHJ5EisKCGFuYWx5c2lzGAQgASgLMhkuaGVhcnRoLmFkbWluLnYxLkFuYWx5c2lzEj4KBnZpc2l0cxgFIAMoCzIuLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXBseS5WaXNpdHNFbnRyeRosCgpLaW5kc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoBDoCOAEaSwoLVmlzaXRzRW50cnkSCwoDa2V5GAEgASgJEisKBXZhbHVlGAIgASgLMhwuaGVhcnRoLmFkbWluLnYxLlZpc2l0Q291bnRzOgI4ASIzCgtWaXNpdENvdW50cxIRCgljb25maXJtZWQYASABKAQSEQoJZGlzbWlzc2VkGAIgASgEIi0KEUdldEZpbmRpbmdSZXF1ZXN0EgoKAmlkGAEgASgEEgwKBHVuaXQYAiABKAkijgUKB0ZpbmRpbmcSCgoCaWQYASABKAQSDAoEa2luZBgCIAEoCRI8CgpwYXJhbWV0ZXJzGAMgAygLMiguaGVhcnRoLmFkbWluLnYxLkZpbmRpbmcuUGFyYW1ldGVyc0VudHJ5EgwKBHdoYXQYBCABKAkSDQoFY2hlY2sYBSABKAkSDQoFc3RhdGUYBiABKAkSDQoFc2luY2UYByABKAkSEAoIbGFzdF9kYXkYCCABKAkSEQoJb3BlbmVkX2F0GAkgASgEEhEKCWNsb3NlZF9hdBgKIAEoBBIQCghtZXRlcl9pZBgLIAEoBBINCgVtZXRlchgMIAEoCRIMCgRsaW5lGA0gASgJEjQKBmxhYmVscxgOIAMoCzIkLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nLkxhYmVsc0VudHJ5EgwKBHBhdGgYDyABKAkSDAoEY29zdBgQIAEoARIMCgR1bml0GBEgASgJEhMKC2Nvc3RfYW1vdW50GBIgASgJEhAKCGN1cnJlbmN5GBMgASgJEhAKCHdhdGVyX20zGBQgASgBEisKCGV2aWRlbmNlGBUgASgLMhkuaGVhcnRoLmFkbWluLnYxLkV2aWRlbmNlEiUKBWFsYXJtGBYgASgLMhYuaGVhcnRoLmFkbWluLnYxLkFsYXJtEiYKBnZpc2l0cxgXIAMoCzIWLmhlYXJ0aC5hZG1pbi52MS5WaXNpdBISCgppbmRpY2F0aW9uGBggASgJGjEKD1BhcmFtZXRlcnNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBGi0KC0xhYmVsc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEiPQoFVmlzaXQSDgoGcmVzdWx0GAEgASgJEgwKBG5vdGUYAiABKAkSCgoCYnkYAyABKAkSCgoCYXQYBCABKAQiRAoIRXZpZGVuY2USDAoEdW5pdBgBIAEoCRIqCgRkYXlzGAIgAygLMhwuaGVhcnRoLmFkbWluLnYxLkV2aWRlbmNlRGF5IlwKC0V2aWRlbmNlRGF5EgsKA2RheRgBIAEoCRISCgV2YWx1ZRgCIAEoAUgAiAEBEhUKCGV4cGVjdGVkGAMgASgBSAGIAQFCCAoGX3ZhbHVlQgsKCV9leHBlY3RlZCI1ChlBY2tub3dsZWRnZUZpbmRpbmdSZXF1ZXN0EgoKAmlkGAEgASgEEgwKBG5vdGUYAiABKAkiPgoSUmVjb3JkVmlzaXRSZXF1ZXN0EgoKAmlkGAEgASgEEg4KBnJlc3VsdBgCIAEoCRIMCgRub3RlGAMgASgJIooBChVFeHBvcnRGaW5kaW5nc1JlcXVlc3QSNgoIZmluZGluZ3MYASABKAsyJC5oZWFydGguYWRtaW4udjEuTGlzdEZpbmRpbmdzUmVxdWVzdBIOCgZmb3JtYXQYAiABKAkSEAoIbGFuZ3VhZ2UYAyABKAkSFwoPYnl0ZV9vcmRlcl9tYXJrGAQgASgIMvYGCgRIZWF0Ek8KB0dldEhlYXQSHy5oZWFydGguYWRtaW4udjEuR2V0SGVhdFJlcXVlc3QaHS5oZWFydGguYWRtaW4udjEuR2V0SGVhdFJlcGx5IgSAzhgCEl8KD0dldEhlYXRTZXR0aW5ncxInLmhlYXJ0aC5hZG1pbi52MS5HZXRIZWF0U2V0dGluZ3NSZXF1ZXN0Gh0uaGVhcnRoLmFkbWluLnYxLkhlYXRTZXR0aW5ncyIEgM4YAhJVCg9TZXRIZWF0U2V0dGluZ3MSHS5oZWFydGguYWRtaW4udjEuSGVhdFNldHRpbmdzGh0uaGVhcnRoLmFkbWluLnYxLkhlYXRTZXR0aW5ncyIEgM4YBBJTCgtHZXRBbmFseXNpcxIjLmhlYXJ0aC5hZG1pbi52MS5HZXRBbmFseXNpc1JlcXVlc3QaGS5oZWFydGguYWRtaW4udjEuQW5hbHlzaXMiBIDOGAISSwoHQW5hbHlzZRIfLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNlUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNpcyIEgM4YBBJeCgxMaXN0RmluZGluZ3MSJC5oZWFydGguYWRtaW4udjEuTGlzdEZpbmRpbmdzUmVxdWVzdBoiLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXBseSIEgM4YAhJQCgpHZXRGaW5kaW5nEiIuaGVhcnRoLmFkbWluLnYxLkdldEZpbmRpbmdSZXF1ZXN0GhguaGVhcnRoLmFkbWluLnYxLkZpbmRpbmciBIDOGAISYAoSQWNrbm93bGVkZ2VGaW5kaW5nEiouaGVhcnRoLmFkbWluLnYxLkFja25vd2xlZGdlRmluZGluZ1JlcXVlc3QaGC5oZWFydGguYWRtaW4udjEuRmluZGluZyIEgM4YAxJSCgtSZWNvcmRWaXNpdBIjLmhlYXJ0aC5hZG1pbi52MS5SZWNvcmRWaXNpdFJlcXVlc3QaGC5oZWFydGguYWRtaW4udjEuRmluZGluZyIEgM4YAxJbCg5FeHBvcnRGaW5kaW5ncxImLmhlYXJ0aC5hZG1pbi52MS5FeHBvcnRGaW5kaW5nc1JlcXVlc3QaGS5oZWFydGguYWRtaW4udjEuTGlzdFBhcnQiBIDOGAIwAWIGcHJvdG8z", [file_admin, file_rules]);
 
 /**
  * @generated from message hearth.admin.v1.GetHeatRequest
@@ -264,6 +264,11 @@ export type HeatFigures = Message<"hearth.admin.v1.HeatFigures"> & {
    * @generated from field: uint32 days = 11;
    */
   days: number;
+
+  /**
+   * @generated from field: hearth.admin.v1.RoomFigures rooms = 12;
+   */
+  rooms?: RoomFigures | undefined;
 };
 
 /**
@@ -272,6 +277,58 @@ export type HeatFigures = Message<"hearth.admin.v1.HeatFigures"> & {
  */
 export const HeatFiguresSchema: GenMessage<HeatFigures> = /*@__PURE__*/
   messageDesc(file_heat, 3);
+
+/**
+ * @generated from message hearth.admin.v1.RoomFigures
+ */
+export type RoomFigures = Message<"hearth.admin.v1.RoomFigures"> & {
+  /**
+   * @generated from field: uint64 home_days = 1;
+   */
+  homeDays: number;
+
+  /**
+   * @generated from field: double mean_celsius = 2;
+   */
+  meanCelsius: number;
+
+  /**
+   * @generated from field: double target_celsius = 3;
+   */
+  targetCelsius: number;
+
+  /**
+   * @generated from field: uint64 cold = 4;
+   */
+  cold: number;
+
+  /**
+   * @generated from field: uint64 cool = 5;
+   */
+  cool: number;
+
+  /**
+   * @generated from field: uint64 on_target = 6;
+   */
+  onTarget: number;
+
+  /**
+   * @generated from field: uint64 warm = 7;
+   */
+  warm: number;
+
+  /**
+   * @generated from field: uint64 hot = 8;
+   */
+  hot: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.RoomFigures.
+ * Use `create(RoomFiguresSchema)` to create a new message.
+ */
+export const RoomFiguresSchema: GenMessage<RoomFigures> = /*@__PURE__*/
+  messageDesc(file_heat, 4);
 
 /**
  * @generated from message hearth.admin.v1.HeatDay
@@ -298,7 +355,7 @@ export type HeatDay = Message<"hearth.admin.v1.HeatDay"> & {
  * Use `create(HeatDaySchema)` to create a new message.
  */
 export const HeatDaySchema: GenMessage<HeatDay> = /*@__PURE__*/
-  messageDesc(file_heat, 4);
+  messageDesc(file_heat, 5);
 
 /**
  * @generated from message hearth.admin.v1.GetHeatSettingsRequest
@@ -311,7 +368,7 @@ export type GetHeatSettingsRequest = Message<"hearth.admin.v1.GetHeatSettingsReq
  * Use `create(GetHeatSettingsRequestSchema)` to create a new message.
  */
 export const GetHeatSettingsRequestSchema: GenMessage<GetHeatSettingsRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 5);
+  messageDesc(file_heat, 6);
 
 /**
  * @generated from message hearth.admin.v1.HeatSettings
@@ -328,7 +385,7 @@ export type HeatSettings = Message<"hearth.admin.v1.HeatSettings"> & {
  * Use `create(HeatSettingsSchema)` to create a new message.
  */
 export const HeatSettingsSchema: GenMessage<HeatSettings> = /*@__PURE__*/
-  messageDesc(file_heat, 6);
+  messageDesc(file_heat, 7);
 
 /**
  * @generated from message hearth.admin.v1.GetAnalysisRequest
@@ -341,7 +398,7 @@ export type GetAnalysisRequest = Message<"hearth.admin.v1.GetAnalysisRequest"> &
  * Use `create(GetAnalysisRequestSchema)` to create a new message.
  */
 export const GetAnalysisRequestSchema: GenMessage<GetAnalysisRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 7);
+  messageDesc(file_heat, 8);
 
 /**
  * @generated from message hearth.admin.v1.Analysis
@@ -368,7 +425,7 @@ export type Analysis = Message<"hearth.admin.v1.Analysis"> & {
  * Use `create(AnalysisSchema)` to create a new message.
  */
 export const AnalysisSchema: GenMessage<Analysis> = /*@__PURE__*/
-  messageDesc(file_heat, 8);
+  messageDesc(file_heat, 9);
 
 /**
  * @generated from message hearth.admin.v1.AnalyseRequest
@@ -390,7 +447,7 @@ export type AnalyseRequest = Message<"hearth.admin.v1.AnalyseRequest"> & {
  * Use `create(AnalyseRequestSchema)` to create a new message.
  */
 export const AnalyseRequestSchema: GenMessage<AnalyseRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 9);
+  messageDesc(file_heat, 10);
 
 /**
  * @generated from message hearth.admin.v1.ListFindingsRequest
@@ -430,6 +487,11 @@ export type ListFindingsRequest = Message<"hearth.admin.v1.ListFindingsRequest">
    * @generated from field: string unit = 7;
    */
   unit: string;
+
+  /**
+   * @generated from field: string sort = 8;
+   */
+  sort: string;
 };
 
 /**
@@ -437,7 +499,7 @@ export type ListFindingsRequest = Message<"hearth.admin.v1.ListFindingsRequest">
  * Use `create(ListFindingsRequestSchema)` to create a new message.
  */
 export const ListFindingsRequestSchema: GenMessage<ListFindingsRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 10);
+  messageDesc(file_heat, 11);
 
 /**
  * @generated from message hearth.admin.v1.ListFindingsReply
@@ -462,6 +524,11 @@ export type ListFindingsReply = Message<"hearth.admin.v1.ListFindingsReply"> & {
    * @generated from field: hearth.admin.v1.Analysis analysis = 4;
    */
   analysis?: Analysis | undefined;
+
+  /**
+   * @generated from field: map<string, hearth.admin.v1.VisitCounts> visits = 5;
+   */
+  visits: { [key: string]: VisitCounts };
 };
 
 /**
@@ -469,7 +536,29 @@ export type ListFindingsReply = Message<"hearth.admin.v1.ListFindingsReply"> & {
  * Use `create(ListFindingsReplySchema)` to create a new message.
  */
 export const ListFindingsReplySchema: GenMessage<ListFindingsReply> = /*@__PURE__*/
-  messageDesc(file_heat, 11);
+  messageDesc(file_heat, 12);
+
+/**
+ * @generated from message hearth.admin.v1.VisitCounts
+ */
+export type VisitCounts = Message<"hearth.admin.v1.VisitCounts"> & {
+  /**
+   * @generated from field: uint64 confirmed = 1;
+   */
+  confirmed: number;
+
+  /**
+   * @generated from field: uint64 dismissed = 2;
+   */
+  dismissed: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.VisitCounts.
+ * Use `create(VisitCountsSchema)` to create a new message.
+ */
+export const VisitCountsSchema: GenMessage<VisitCounts> = /*@__PURE__*/
+  messageDesc(file_heat, 13);
 
 /**
  * @generated from message hearth.admin.v1.GetFindingRequest
@@ -491,7 +580,7 @@ export type GetFindingRequest = Message<"hearth.admin.v1.GetFindingRequest"> & {
  * Use `create(GetFindingRequestSchema)` to create a new message.
  */
 export const GetFindingRequestSchema: GenMessage<GetFindingRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 12);
+  messageDesc(file_heat, 14);
 
 /**
  * @generated from message hearth.admin.v1.Finding
@@ -606,6 +695,16 @@ export type Finding = Message<"hearth.admin.v1.Finding"> & {
    * @generated from field: hearth.admin.v1.Alarm alarm = 22;
    */
   alarm?: Alarm | undefined;
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.Visit visits = 23;
+   */
+  visits: Visit[];
+
+  /**
+   * @generated from field: string indication = 24;
+   */
+  indication: string;
 };
 
 /**
@@ -613,7 +712,39 @@ export type Finding = Message<"hearth.admin.v1.Finding"> & {
  * Use `create(FindingSchema)` to create a new message.
  */
 export const FindingSchema: GenMessage<Finding> = /*@__PURE__*/
-  messageDesc(file_heat, 13);
+  messageDesc(file_heat, 15);
+
+/**
+ * @generated from message hearth.admin.v1.Visit
+ */
+export type Visit = Message<"hearth.admin.v1.Visit"> & {
+  /**
+   * @generated from field: string result = 1;
+   */
+  result: string;
+
+  /**
+   * @generated from field: string note = 2;
+   */
+  note: string;
+
+  /**
+   * @generated from field: string by = 3;
+   */
+  by: string;
+
+  /**
+   * @generated from field: uint64 at = 4;
+   */
+  at: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.Visit.
+ * Use `create(VisitSchema)` to create a new message.
+ */
+export const VisitSchema: GenMessage<Visit> = /*@__PURE__*/
+  messageDesc(file_heat, 16);
 
 /**
  * @generated from message hearth.admin.v1.Evidence
@@ -635,7 +766,7 @@ export type Evidence = Message<"hearth.admin.v1.Evidence"> & {
  * Use `create(EvidenceSchema)` to create a new message.
  */
 export const EvidenceSchema: GenMessage<Evidence> = /*@__PURE__*/
-  messageDesc(file_heat, 14);
+  messageDesc(file_heat, 17);
 
 /**
  * @generated from message hearth.admin.v1.EvidenceDay
@@ -662,7 +793,7 @@ export type EvidenceDay = Message<"hearth.admin.v1.EvidenceDay"> & {
  * Use `create(EvidenceDaySchema)` to create a new message.
  */
 export const EvidenceDaySchema: GenMessage<EvidenceDay> = /*@__PURE__*/
-  messageDesc(file_heat, 15);
+  messageDesc(file_heat, 18);
 
 /**
  * @generated from message hearth.admin.v1.AcknowledgeFindingRequest
@@ -684,7 +815,34 @@ export type AcknowledgeFindingRequest = Message<"hearth.admin.v1.AcknowledgeFind
  * Use `create(AcknowledgeFindingRequestSchema)` to create a new message.
  */
 export const AcknowledgeFindingRequestSchema: GenMessage<AcknowledgeFindingRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 16);
+  messageDesc(file_heat, 19);
+
+/**
+ * @generated from message hearth.admin.v1.RecordVisitRequest
+ */
+export type RecordVisitRequest = Message<"hearth.admin.v1.RecordVisitRequest"> & {
+  /**
+   * @generated from field: uint64 id = 1;
+   */
+  id: number;
+
+  /**
+   * @generated from field: string result = 2;
+   */
+  result: string;
+
+  /**
+   * @generated from field: string note = 3;
+   */
+  note: string;
+};
+
+/**
+ * Describes the message hearth.admin.v1.RecordVisitRequest.
+ * Use `create(RecordVisitRequestSchema)` to create a new message.
+ */
+export const RecordVisitRequestSchema: GenMessage<RecordVisitRequest> = /*@__PURE__*/
+  messageDesc(file_heat, 20);
 
 /**
  * @generated from message hearth.admin.v1.ExportFindingsRequest
@@ -716,7 +874,7 @@ export type ExportFindingsRequest = Message<"hearth.admin.v1.ExportFindingsReque
  * Use `create(ExportFindingsRequestSchema)` to create a new message.
  */
 export const ExportFindingsRequestSchema: GenMessage<ExportFindingsRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 17);
+  messageDesc(file_heat, 21);
 
 /**
  * @generated from service hearth.admin.v1.Heat
@@ -784,6 +942,14 @@ export const Heat: GenService<{
   acknowledgeFinding: {
     methodKind: "unary";
     input: typeof AcknowledgeFindingRequestSchema;
+    output: typeof FindingSchema;
+  },
+  /**
+   * @generated from rpc hearth.admin.v1.Heat.RecordVisit
+   */
+  recordVisit: {
+    methodKind: "unary";
+    input: typeof RecordVisitRequestSchema;
     output: typeof FindingSchema;
   },
   /**

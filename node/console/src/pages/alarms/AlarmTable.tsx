@@ -6,35 +6,47 @@ import { at } from "../../browser/places";
 import { alarmText } from "../../codes/alarms";
 import { ago, when } from "../../format/time";
 import { Act } from "../../parts/Act";
-import { Ask } from "../../parts/Ask";
+import { AskNote } from "../../parts/AskNote";
 import { type Kind, Say } from "../../parts/Mark";
 import { placeText } from "../../parts/placeNames";
 import { Sentence } from "../../parts/Sentence";
+import { headingOf } from "../../parts/headingOf";
+import { type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { w } from "./words";
+
+const KEYS: SortKeys<Alarm> = {
+  what: (alarm) => alarmText(alarm)[0],
+  place: ({ place }) => placeText(place),
+  since: ({ since }) => since,
+  state: ({ endedAt, acknowledgedAt }) => endedAt || acknowledgedAt,
+};
 
 interface Props {
   alarms: readonly Alarm[];
+  /** There are no older ones. */
+  isWhole: boolean;
   onChanged: () => void;
 }
 
-export function AlarmTable({ alarms, onChanged }: Props) {
+export function AlarmTable({ alarms, isWhole, onChanged }: Props) {
+  const Heading = headingOf(isWhole);
   const [asked, ask] = useState<Alarm>();
   return (
     <div class="scroll live">
       <table class="tbl cards alarms">
         <thead>
           <tr>
-            <th>{w.what}</th>
-            <th>{w.place}</th>
-            <th>{w.since}</th>
-            <th>{w.state}</th>
+            <Heading by="what">{w.what}</Heading>
+            <Heading by="place">{w.place}</Heading>
+            <Heading by="since">{w.since}</Heading>
+            <Heading by="state">{w.state}</Heading>
             <th class="num">
               <span class="unseen">{w.actions}</span>
             </th>
           </tr>
         </thead>
         <tbody>
-          {alarms.map((alarm) => (
+          {(isWhole ? sortedBy(alarms, KEYS) : alarms).map((alarm) => (
             <AlarmRow key={alarm.number} alarm={alarm} onAsk={() => ask(alarm)} />
           ))}
         </tbody>
@@ -61,11 +73,18 @@ function AlarmRow({ alarm, onAsk }: { alarm: Alarm; onAsk: () => void }) {
         <Say kind={mark(alarm)}>
           <span class="b" style={{ whiteSpace: "normal" }}>{what}</span>
         </Say>
+        {alarm.parameters.finding && (
+          <p>
+            <a class="link small" href={at.finding(alarm.parameters.finding)}>
+              {w.evidence}
+            </a>
+          </p>
+        )}
         {isOpen && (
           <>
             <br />
             <span class="small dim">
-              <Sentence text={remedy} /> <FindingLink alarm={alarm} />
+              <Sentence text={remedy} />
             </span>
           </>
         )}
@@ -100,15 +119,6 @@ function AlarmRow({ alarm, onAsk }: { alarm: Alarm; onAsk: () => void }) {
   );
 }
 
-function FindingLink({ alarm: { code, parameters } }: { alarm: Alarm }) {
-  if (!parameters.finding && code !== "findings-without-alarm") return null;
-  return (
-    <a class="link nowrap" href={parameters.finding ? at.finding(parameters.finding) : at.findings()}>
-      {parameters.finding ? w.evidence : w.findings}
-    </a>
-  );
-}
-
 function mark({ state, severity }: Alarm): Kind {
   if (state !== "open") return "sure";
   return severity === "critical" ? "miss" : "late";
@@ -120,20 +130,15 @@ function state({ state, endedAt, partOf, acknowledgedAt, acknowledgedBy }: Alarm
 }
 
 function Acknowledge({ alarm, onClose }: { alarm: Alarm; onClose: () => void }) {
-  const [note, setNote] = useState("");
   return (
-    <Ask
+    <AskNote
       title={w.acknowledgeTitle(alarm.number)}
       sub={w.acknowledgeText}
-      leave={w.leave}
+      label={w.note}
+      example={w.noteExample}
       act={w.acknowledge}
-      onAct={(reason) => api.alarms.acknowledge({ numbers: [alarm.number], note }, because(reason))}
+      onAct={(note) => api.alarms.acknowledge({ numbers: [alarm.number], note }, because(note))}
       onClose={onClose}
-    >
-      <label class="field ask">
-        <span>{w.note}</span>
-        <input class="in" value={note} placeholder={w.noteExample} onInput={(event) => setNote(event.currentTarget.value)} />
-      </label>
-    </Ask>
+    />
   );
 }

@@ -4,11 +4,14 @@ import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import { Alarms as Calls, type ListAlarmsReply } from "../../api/generated/admin_pb";
 import { asked, changed } from "../../browser/address";
+import { at } from "../../browser/places";
+import { isOfFindings } from "../../codes/alarms";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
 import { Choice } from "../../parts/Choice";
 import { Head } from "../../parts/Head";
+import { Mark } from "../../parts/Mark";
 import { AlarmTable } from "./AlarmTable";
 import { EXAMPLE } from "./example";
 import { SilenceDialog, Silences } from "./Silences";
@@ -47,6 +50,7 @@ export function Alarms() {
       </Head>
       {isSilencing && (
         <SilenceDialog
+          alarms={alarms.value?.alarms ?? []}
           onClose={() => {
             setSilencing(false);
             again();
@@ -54,19 +58,36 @@ export function Alarms() {
         />
       )}
       <Answered of={alarms} example={EXAMPLE}>
-        {({ alarms: rows, nextBefore }) => (
-          <>
-            {rows.length > 0 ? <AlarmTable alarms={rows} onChanged={again} /> : <NoAlarms state={state} />}
-            {nextBefore > 0 && (
-              <button class="btn" onClick={() => setLimit(limit + PAGE)}>
-                {w.older}
-              </button>
-            )}
-          </>
-        )}
+        {({ alarms: all, nextBefore }) => {
+          const rows = all.filter((alarm) => alarm.state !== "open" || !isOfFindings(alarm));
+          return (
+            <>
+              {rows.length < all.length && <OfFindings count={all.length - rows.length} />}
+              {rows.length > 0 && <AlarmTable alarms={rows} isWhole={nextBefore === 0} onChanged={again} />}
+              {all.length === 0 && <NoAlarms state={state} />}
+              {nextBefore > 0 && (
+                <button class="btn" onClick={() => setLimit(limit + PAGE)}>
+                  {w.older}
+                </button>
+              )}
+            </>
+          );
+        }}
       </Answered>
       <Silences silences={silences.value?.silences ?? []} onChanged={again} />
     </>
+  );
+}
+
+function OfFindings({ count }: { count: number }) {
+  return (
+    <p class="note of-findings live">
+      <Mark kind="late" />
+      <span>{w.ofFindings(count)}</span>
+      <a class="btn" href={at.findings()}>
+        {w.findings}
+      </a>
+    </p>
   );
 }
 

@@ -1,48 +1,32 @@
-import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
-import { type AlarmSilence, Alarms } from "../../api/generated/admin_pb";
+import { type Alarm, type AlarmSilence, Alarms } from "../../api/generated/admin_pb";
 import { noted } from "../../api/session";
+import { alarmText } from "../../codes/alarms";
 import { now } from "../../format/clock";
 import { when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
+import { Input, Select, useForm } from "../../parts/Field";
+import { PlacePicker, selectorText } from "../../parts/PlacePicker";
 import { w } from "./words";
 
 const HOUR_MS = 3_600_000;
 const HOURS = [1, 4, 12, 24, 168, 720];
 
-export function SilenceDialog({ onClose }: { onClose: () => void }) {
-  const [silence, change] = useState({ selector: "", code: "", hours: 4 });
-  const field = (name: "selector" | "code", label: string, example: string, hint: string) => (
-    <label class="field ask">
-      <span>{label}</span>
-      <input
-        class="in mono"
-        value={silence[name]}
-        placeholder={example}
-        onInput={(event) => change({ ...silence, [name]: event.currentTarget.value.trim() })}
-      />
-      <small class="tiny faint">{hint}</small>
-    </label>
-  );
-  const save = (reason: string) => {
-    const { selector, code, hours } = silence;
-    return api.alarms.silence({ selector, code, until: now() + hours * HOUR_MS }, because(reason));
-  };
+/** The codes of `alarms` are offered. */
+export function SilenceDialog({ alarms, onClose }: { alarms: readonly Alarm[]; onClose: () => void }) {
+  const [form, field] = useForm({ selector: "", code: "", hours: "4" });
+  const codes = [...new Map(alarms.map((alarm) => [alarm.code, alarmText(alarm)[0]]))];
+  const save = (reason: string) =>
+    api.alarms.silence({ selector: form.selector.trim(), code: form.code.trim(), until: now() + Number(form.hours) * HOUR_MS }, because(reason));
+  const durations = HOURS.map((hours) => [String(hours), hours < 24 ? w.hour(hours) : w.day(hours / 24)] as const);
   return (
     <Ask title={w.silenceTitle} sub={w.silenceText} leave={w.leave} act={w.silence} onAct={save} onClose={onClose}>
-      {field("selector", w.silencePlace, "station=S1,building=12*", w.everywhere)}
-      {field("code", w.silenceCode, "line-silent", w.every)}
-      <label class="field ask">
-        <span>{w.hours}</span>
-        <select class="in" value={silence.hours} onChange={(event) => change({ ...silence, hours: Number(event.currentTarget.value) })}>
-          {HOURS.map((hours) => (
-            <option key={hours} value={hours}>
-              {hours < 24 ? w.hour(hours) : w.day(hours / 24)}
-            </option>
-          ))}
-        </select>
-      </label>
+      <PlacePicker label={w.silencePlace} class="ask" {...field("selector")} />
+      <div class="fields ask">
+        <Input label={w.silenceCode} placeholder={w.all} suggestions={codes} {...field("code")} />
+        <Select label={w.hours} among={durations} {...field("hours")} />
+      </div>
     </Ask>
   );
 }
@@ -58,7 +42,7 @@ export function Silences({ silences, onChanged }: { silences: readonly AlarmSile
           {silences.map(({ number, code, selector, until, by, reason }) => (
             <tr key={number}>
               <td>
-                <span class="med">{[selector, code].filter(Boolean).join(" · ") || w.all}</span>
+                <span class="med">{[selectorText(selector), code].filter(Boolean).join(" · ") || w.all}</span>
               </td>
               <td>{w.until(when(until), by)}</td>
               <td>{reason}</td>

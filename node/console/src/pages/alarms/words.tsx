@@ -38,6 +38,11 @@ export const w = words({
 
   // acknowledge
   evidence: ["See the evidence", "查看依据", "Zum Nachweis"],
+  ofFindings: (n: number) => [
+    `${n === 1 ? "1 alarm is" : `${number(n)} alarms are`} about findings. The Findings page has them by rank, with their evidence.`,
+    `${number(n)} 个报警来自诊断。“诊断”页按优先级列出，并附有依据。`,
+    `${counted(n, "Alarm betrifft", "Alarme betreffen")} Befunde. Die Seite „Befunde“ zeigt sie nach Rang und mit Nachweis.`,
+  ],
   findings: ["See the findings", "查看诊断", "Zu den Befunden"],
   acknowledge: ["Acknowledge", "确认", "Quittieren"],
   acknowledgeTitle: (number: number) => [`Acknowledge alarm ${number}?`, `处理报警 ${number}？`, `Alarm ${number} quittieren?`],
@@ -59,9 +64,7 @@ export const w = words({
     "Die Alarme bleiben in der Liste. Was bei Ablauf noch offen ist, wird dann gesendet.",
   ],
   silencePlace: ["Location", "位置", "Ort"],
-  silenceCode: ["Only alarms with this code", "仅此代码的报警", "Nur Alarme mit diesem Code"],
-  everywhere: ["empty: everywhere", "留空：全部位置", "leer: überall"],
-  every: ["empty: all alarms", "留空：所有报警", "leer: alle Alarme"],
+  silenceCode: ["Only this code", "仅此代码的报警", "Nur dieser Code"],
   hours: ["Duration", "时长", "Dauer"],
   hour: (count: number) => [counted(count, "hour"), `${count} 小时`, counted(count, "Stunde", "Stunden")],
   day: (count: number) => [counted(count, "day"), `${count} 天`, counted(count, "Tag", "Tage")],

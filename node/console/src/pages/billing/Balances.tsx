@@ -6,10 +6,18 @@ import { counterName } from "../../codes/bills";
 import { total } from "../../format/number";
 import { Answered } from "../../parts/Answered";
 import { BALANCES } from "./example";
+import { type Column, List, withUnit } from "./List";
 import { Find, Pager, wanted } from "./Paged";
 import { w } from "./words";
 
-const AMOUNTS = ["meteredKwh", "billedKwh", "lossesKwh", "vacantKwh", "notBilledKwh"] as const;
+/** The first is the sum of the others. Each with the name by which the cluster sorts. */
+export const AMOUNTS = [
+  ["meteredKwh", "metered"],
+  ["billedKwh", "billed"],
+  ["lossesKwh", "losses"],
+  ["vacantKwh", "vacant"],
+  ["notBilledKwh", "not-billed"],
+] as const;
 
 export function Balances({ run }: { run: Run }) {
   const request = { run: run.id, ...wanted() };
@@ -17,13 +25,14 @@ export function Balances({ run }: { run: Run }) {
   const sums = run.totals?.balances ?? [];
   const row = (balance: Balance, name: string) => (
     <tr key={`${name} ${balance.counter}`}>
-      <td>
-        <span class="med">{name}</span>
+      <td class="own">
+        <span class="b">{name}</span>
         {sums.length > 1 && <span class="under">{counterName(balance.counter)}</span>}
         {balance.notBilledMeters.length > 0 && <span class="under">{w.notBilledMeters(balance.notBilledMeters.join(", "))}</span>}
       </td>
-      {AMOUNTS.map((amount) => (
-        <td key={amount} class="num">
+      {AMOUNTS.map(([amount]) => (
+        <td key={amount} class="num billing-named">
+          <span class="on-phone dim">{w[amount]}</span>
           {total(balance[amount], "kWh")}
         </td>
       ))}
@@ -37,24 +46,10 @@ export function Balances({ run }: { run: Run }) {
       <Answered of={current(answer)} example={BALANCES}>
         {({ balances, total }) => (
           <>
-            <div class="scroll">
-              <table class="tbl">
-                <thead>
-                  <tr>
-                    <th>{w.building}</th>
-                    {AMOUNTS.map((amount) => (
-                      <th key={amount} class="num">
-                        {w[amount]}
-                      </th>
-                    ))}
-                  </tr>
-                </thead>
-                <tbody>
-                  {sums.map((sum) => row(sum, w.allBuildings))}
-                  {balances.map((balance) => row(balance, balance.path || w.noPlace))}
-                </tbody>
-              </table>
-            </div>
+            <List columns={[["place", w.building], ...AMOUNTS.map(([amount, by]): Column => [by, withUnit(w[amount], "kWh"), "num"])]} usual="place" leads>
+              {sums.map((sum) => row(sum, w.allBuildings))}
+              {balances.map((balance) => row(balance, balance.path || w.noPlace))}
+            </List>
             <Pager total={total} />
           </>
         )}

@@ -44,6 +44,7 @@ export function Downloads({ run, onClose }: { run: number; onClose: () => void }
           {button(w.statements, { format: "csv", table: "statements" })}
           {button(w.charges, { format: "csv", table: "charges" })}
           {button(w.rows, { format: "csv", table: "rows" })}
+          {button(w.balance, { format: "csv", table: "balances" })}
         </div>
         <Select label={w.printable} class="ask" among={[["", w.ownLanguage], ...LANGUAGES]} {...field("language")} />
         <div class="row wrap">

@@ -9,7 +9,8 @@ import { monthText } from "../../format/calendar";
 import { now, plantZone } from "../../format/clock";
 import { dayAfter, dayBefore, dayOf, lastMonth, monthDays, pastMonths } from "../../format/days";
 import { Ask } from "../../parts/Ask";
-import { Input, Select, useForm } from "../../parts/Field";
+import { Select, useForm } from "../../parts/Field";
+import { PlacePicker } from "../../parts/PlacePicker";
 import { ValueInput } from "../../parts/ValueInput";
 import { w } from "./words";
 
@@ -82,7 +83,7 @@ export function NewRun({ onClose }: { onClose: () => void }) {
         <ValueInput label={w.first} kind="day" required max={yesterday} {...field("first")} />
         <ValueInput label={w.last} kind="day" required min={form.first} max={yesterday} {...field("last")} />
       </div>
-      <Input label={w.which} class="ask" placeholder="station=S1,building=12*" {...field("selector")} />
+      <PlacePicker label={w.meters} class="ask" {...field("selector")} />
     </Drafting>
   );
 }

@@ -1,15 +1,16 @@
-// A long list, of which the cluster gives one page. What is searched for and the page stand in the address.
+// A long list, of which the cluster gives one page. What is searched for, the order and the page stand in the address.
 import { useEffect, useState } from "preact/hooks";
 import { asked, changed, go } from "../../browser/address";
+import { askedSort } from "../../parts/SortHeading";
 import { useSettled } from "../../parts/useSettled";
 import { w } from "./words";
 
 const PAGE = 50;
 
 /** The part of a list that the address asks for. */
-export function wanted(): { search: string; offset: number; limit: number } {
+export function wanted(): { search: string; sort: string; offset: number; limit: number } {
   const page = asked<string>("page", "");
-  return { search: asked<string>("q", "").trim(), offset: /^[1-9]\d{0,5}$/.test(page) ? (Number(page) - 1) * PAGE : 0, limit: PAGE };
+  return { search: asked<string>("q", "").trim(), sort: askedSort(), offset: /^[1-9]\d{0,5}$/.test(page) ? (Number(page) - 1) * PAGE : 0, limit: PAGE };
 }
 
 export function Find({ label }: { label: string }) {
@@ -21,7 +22,15 @@ export function Find({ label }: { label: string }) {
     if (settled !== inAddress) go(changed({ q: settled || undefined, page: undefined, row: undefined }), true);
   }, [settled]);
   return (
-    <input class="in billing-find" type="search" aria-label={label} placeholder={label} value={text} onInput={(event) => write(event.currentTarget.value)} />
+    <input
+      class="in billing-find"
+      type="search"
+      name="q"
+      aria-label={label}
+      placeholder={label}
+      value={text}
+      onInput={(event) => write(event.currentTarget.value)}
+    />
   );
 }
 

@@ -9,8 +9,10 @@ import { period } from "../../format/days";
 import { when } from "../../format/time";
 import { Answered } from "../../parts/Answered";
 import { Head } from "../../parts/Head";
+import { selectorText } from "../../parts/PlacePicker";
 import { Balances } from "./Balances";
 import { RUN } from "./example";
+import { Overview } from "./Overview";
 import { Review } from "./Review";
 import { RunActs } from "./RunActs";
 import { RunRows } from "./RunRows";
@@ -46,7 +48,7 @@ function Known({ run, onChange }: Props) {
       <nav class="crumbs" aria-label={w.title}>
         <a href={at.billing()}>{w.title}</a>
       </nav>
-      <Head title={w.runName(run.id)} answer={`${period(run)} · ${run.selector || w.allMeters}`}>
+      <Head title={w.runName(run.id)} answer={`${period(run)} · ${selectorText(run.selector) || w.allMeters}`}>
         {run.state === "issued" && (
           <a class="btn" href={at.mailing(String(run.id))}>
             {w.toMail}
@@ -72,13 +74,14 @@ function Known({ run, onChange }: Props) {
   );
 }
 
-type Shown = "review" | "problems" | "changed" | "statements" | "rows" | "balance";
+type Shown = "overview" | "review" | "problems" | "changed" | "statements" | "rows" | "balance";
 
 function Lists({ run, onChange }: Props) {
   const { held = 0, problems = 0, changed = 0 } = run.totals ?? {};
-  // It stays when the last held row is settled: the clerk has to see what came of that.
-  const [first] = useState<Shown>(held ? "review" : problems ? "problems" : run.corrects ? "changed" : "statements");
+  // A correction that needs no more work is about its differences. The view stays while the run changes.
+  const [first] = useState<Shown>(run.corrects && held + problems === 0 ? "changed" : "overview");
   const tabs: [Shown, string, boolean][] = [
+    ["overview", w.overview, true],
     ["review", w.reviewTab(held), run.state === "draft"],
     ["problems", w.problemsTab(problems), run.state === "draft"],
     ["changed", w.changesTab(changed), run.corrects > 0],
@@ -92,15 +95,18 @@ function Lists({ run, onChange }: Props) {
     <>
       <nav class="seg billing-tabs" aria-label={w.shown}>
         {offered.map(([tab, text]) => (
-          <a key={tab} href={`${at.run(run.id)}?show=${tab}`} aria-current={tab === shown ? "true" : undefined}>
+          <a key={tab} href={at.run(run.id, { show: tab })} aria-current={tab === shown ? "true" : undefined}>
             {text}
           </a>
         ))}
       </nav>
+      {shown === "overview" && <Overview run={run} />}
       {shown === "review" && <Review run={run} onChange={onChange} />}
       {shown === "rows" && <RunRows run={run} />}
       {shown === "balance" && <Balances run={run} />}
-      {shown !== "review" && shown !== "rows" && shown !== "balance" && <Statements key={shown} run={run} only={shown === "statements" ? "" : shown} />}
+      {(shown === "statements" || shown === "problems" || shown === "changed") && (
+        <Statements key={shown} run={run} only={shown === "statements" ? "" : shown} />
+      )}
     </>
   );
 }

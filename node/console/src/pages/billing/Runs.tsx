@@ -9,10 +9,13 @@ import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
 import { Head } from "../../parts/Head";
+import { selectorText } from "../../parts/PlacePicker";
+import { byAmount, type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { NewRun } from "./Drafting";
 import { RUNS } from "./example";
+import { type Column, List, withUnit } from "./List";
 import { RunState, money } from "./Totals";
-import { w } from "./words";
+import { stateName, w } from "./words";
 
 const EVERY_MS = 10_000;
 
@@ -47,52 +50,61 @@ export function Runs() {
   );
 }
 
+const totalsOf = (run: Run) => (run.state === "draft" || run.state === "issued" ? run.totals : undefined);
+
+const KEYS: SortKeys<Run> = {
+  run: ({ id }) => id,
+  period: ({ from, to }) => `${from} ${to}`,
+  meters: ({ selector }) => selectorText(selector) || w.allMeters,
+  state: ({ state }) => stateName(state),
+  held: (run) => totalsOf(run)?.held,
+  problems: (run) => totalsOf(run)?.problems,
+  statements: (run) => totalsOf(run)?.statements,
+  heat: (run) => byAmount(totalsOf(run)?.heatKwh),
+  amount: (run) => byAmount(Object.values(totalsOf(run)?.amounts ?? {})[0]),
+};
+
 function RunTable({ runs }: { runs: readonly Run[] }) {
+  const columns: Column[] = [
+    ["run", w.run],
+    ["period", w.period],
+    ["meters", w.meters, "from-770"],
+    ["state", w.state],
+    ["held", w.heldRows, "num from-600"],
+    ["problems", w.problems, "num from-600"],
+    ["statements", w.statements, "num from-850"],
+    ["heat", withUnit(w.heat, "kWh"), "num from-850"],
+    ["amount", w.amount, "num"],
+  ];
   return (
-    <div class="scroll live">
-      <table class="tbl stacked" data-list>
-        <thead>
-          <tr>
-            <th>{w.run}</th>
-            <th class="from-770">{w.meters}</th>
-            <th>{w.state}</th>
-            <th class="num from-600">{w.heldRows}</th>
-            <th class="num from-600">{w.problems}</th>
-            <th class="num from-850">{w.statements}</th>
-            <th class="num from-850">
-              {w.heat} <span class="u">kWh</span>
-            </th>
-            <th class="num">{w.amount}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {runs.map((run) => {
-            const totals = run.state === "draft" || run.state === "issued" ? run.totals : undefined;
-            const open = (count?: number) => <td class={`num from-600 ${count ? "warn b" : "faint"}`}>{count === undefined ? "–" : number(count)}</td>;
-            return (
-              <tr key={run.id} data-href={at.run(run.id)}>
-                <td>
-                  <a class="med" href={at.run(run.id)}>
-                    {w.runName(run.id)}
-                  </a>
-                  <span class="under">{period(run)}</span>
-                </td>
-                <td class={`from-770 ${run.selector ? "mono" : "dim"}`}>{run.selector || w.allMeters}</td>
-                <td class="billing-run-state">
-                  <RunState run={run} />
-                  {run.corrects > 0 && <span class="under">{w.corrects(run.corrects)}</span>}
-                  {run.correctedBy > 0 && <span class="under">{w.correctedBy(run.correctedBy)}</span>}
-                </td>
-                {open(totals?.held)}
-                {open(totals?.problems)}
-                <td class="num from-850">{totals ? number(totals.statements) : "–"}</td>
-                <td class="num from-850">{total(totals?.heatKwh ?? "", "kWh")}</td>
-                <td class="num b">{money(totals?.amounts)}</td>
-              </tr>
-            );
-          })}
-        </tbody>
-      </table>
+    <div class="billing-top live">
+      <List columns={columns} usual="-run" leads>
+        {sortedBy(runs, KEYS).map((run) => {
+          const totals = totalsOf(run);
+          const open = (count?: number) => <td class={`num from-600 ${count ? "warn b" : "faint"}`}>{count === undefined ? "–" : number(count)}</td>;
+          return (
+            <tr key={run.id} data-href={at.run(run.id)}>
+              <td>
+                <a class="med" href={at.run(run.id)}>
+                  {w.runName(run.id)}
+                </a>
+              </td>
+              <td class="billing-run-period">{period(run)}</td>
+              <td class={`from-770 ${run.selector ? "" : "dim"}`}>{selectorText(run.selector) || w.allMeters}</td>
+              <td class="billing-run-state">
+                <RunState run={run} />
+                {run.corrects > 0 && <span class="under">{w.corrects(run.corrects)}</span>}
+                {run.correctedBy > 0 && <span class="under">{w.correctedBy(run.correctedBy)}</span>}
+              </td>
+              {open(totals?.held)}
+              {open(totals?.problems)}
+              <td class="num from-850">{totals ? number(totals.statements) : "–"}</td>
+              <td class="num from-850">{total(totals?.heatKwh ?? "", "kWh")}</td>
+              <td class="num b">{money(totals?.amounts)}</td>
+            </tr>
+          );
+        })}
+      </List>
     </div>
   );
 }

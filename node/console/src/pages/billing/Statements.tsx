@@ -1,14 +1,17 @@
 // The statements of a run: all, those with a problem, or those that differ from the corrected run.
 import { current, useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
-import type { Run, Statement } from "../../api/generated/billing_pb";
+import type { ListStatementsReply, Run } from "../../api/generated/billing_pb";
 import { at } from "../../browser/places";
 import { remarksText } from "../../codes/bills";
 import { period } from "../../format/days";
-import { decimal, roundedTotal, signed, total } from "../../format/number";
+import { decimal, number, roundedTotal, signed, total } from "../../format/number";
+import { AccountLink } from "../../parts/AccountLinks";
 import { Answered } from "../../parts/Answered";
-import { Status } from "../../parts/BillRows";
+import { changeText, Status } from "../../parts/BillRows";
+import { Compared } from "./Compared";
 import { STATEMENTS } from "./example";
+import { type Column, List, withUnit } from "./List";
 import { Find, Pager, wanted } from "./Paged";
 import { w } from "./words";
 
@@ -23,7 +26,7 @@ export function Statements({ run, only }: { run: Run; only: "" | "problems" | "c
         {only === "problems" && Boolean(run.totals?.problems) && (
           <p class="row wrap small dim">
             {w.mendProblems}
-            {(["tariffs", "households"] as const).map((tab) => (
+            {(["tariffs", "households", "costs"] as const).map((tab) => (
               <a key={tab} class="link" href={at.billing(tab)}>
                 {w[tab]}
               </a>
@@ -32,10 +35,11 @@ export function Statements({ run, only }: { run: Run; only: "" | "problems" | "c
         )}
       </div>
       <Answered of={current(statements)} example={STATEMENTS}>
-        {({ statements, total }) => (
+        {(reply) => (
           <>
-            {total === 0 ? <p class="dim">{nothing}</p> : <StatementTable run={run} statements={statements} />}
-            <Pager total={total} />
+            {reply.total > 0 && <Compared earlier={reply.earlier} />}
+            {reply.total === 0 ? <p class="dim">{nothing}</p> : <StatementTable run={run} reply={reply} />}
+            <Pager total={reply.total} />
           </>
         )}
       </Answered>
@@ -43,64 +47,70 @@ export function Statements({ run, only }: { run: Run; only: "" | "problems" | "c
   );
 }
 
-function StatementTable({ run, statements }: { run: Run; statements: readonly Statement[] }) {
+/** An excerpt keeps its order. */
+export function StatementTable({ run, reply: { statements, comparisons, earlier }, isExcerpt }: { run: Run; reply: ListStatementsReply; isExcerpt?: boolean }) {
   const isCorrection = run.corrects > 0;
+  const columns: (Column | false)[] = [
+    ["place", w.home],
+    ["account", w.account, "wide"],
+    ["name", w.holder, "from-1100"],
+    ["heat", withUnit(w.heat, "kWh"), "num"],
+    ["kwh-per-m2", "kWh/m²", "num"],
+    Boolean(earlier) && ["earlier", withUnit(w.earlier, "kWh"), "num from-850"],
+    Boolean(earlier) && ["change", w.change, "num"],
+    isCorrection && ["previous", w.before, "num from-1100"],
+    ["amount", w.amount, "num"],
+    isCorrection && ["difference", w.difference, "num"],
+    ["status", w.status, "bill-remark"],
+  ];
   return (
-    <div class="scroll">
-      <table class="tbl stacked" data-list>
-        <thead>
-          <tr>
-            <th>{w.home}</th>
-            <th class="wide">{w.account}</th>
-            <th class="num from-770">
-              {w.heat} <span class="u">kWh</span>
-            </th>
-            {isCorrection && <th class="num from-850">{w.before}</th>}
-            <th class="num">{w.amount}</th>
-            {isCorrection && <th class="num">{w.difference}</th>}
-            <th class="bill-remark">{w.status}</th>
+    <List columns={columns.map((column) => column && (isExcerpt ? ["", column[1], column[2]] : column))} usual="place" leads>
+      {statements.map((statement, index) => {
+        const { key, path, account, name, changed, problems } = statement;
+        const { earlier: before = "", change, kwhPerM2 } = comparisons[index] ?? {};
+        const href = at.explain({ run: String(run.id), statement: key });
+        const holder = account ? <AccountLink account={account} /> : <span class="faint">{w.noAccount}</span>;
+        return (
+          <tr key={key} data-href={href}>
+            <td class="own">
+              <a class="med billing-path" href={href}>
+                {path || key}
+              </a>
+              <span class="under on-phone">
+                {holder} {name}
+              </span>
+              {(statement.from !== run.from || statement.to !== run.to) && <span class="under">{period(statement)}</span>}
+            </td>
+            <td class="wide nowrap">{holder}</td>
+            <td class="from-1100">{name}</td>
+            <td class="num">
+              {total(statement.heatKwh, "kWh")}
+              <span class="u on-phone">kWh</span>
+            </td>
+            <td class="num">
+              {kwhPerM2 === undefined ? "–" : number(kwhPerM2, 1)}
+              <span class="u on-phone">kWh/m²</span>
+            </td>
+            {earlier && <td class="num from-850 dim">{total(before, "kWh")}</td>}
+            {earlier && <td class="num nowrap">{changeText(change)}</td>}
+            {isCorrection && <td class="num from-1100 dim">{decimal(statement.previousAmount)}</td>}
+            <td class="num nowrap billing-last">
+              <b class="b">{decimal(statement.amount)}</b>
+              <span class="u">{statement.currency}</span>
+            </td>
+            {isCorrection && (
+              <td class="num nowrap">
+                {changed ? <b class="b">{signed(statement.difference)}</b> : "–"}
+                {changed && <span class="under">{signed(roundedTotal(statement.heatDifferenceKwh, "kWh"))} kWh</span>}
+              </td>
+            )}
+            <td class="own">
+              <Status status={statement.status} />
+              {problems.length > 0 && <p class="tiny bad">{remarksText(problems)}</p>}
+            </td>
           </tr>
-        </thead>
-        <tbody>
-          {statements.map((statement) => {
-            const { key, path, account, name, changed, problems } = statement;
-            const href = at.explain({ run: String(run.id), statement: key });
-            return (
-              <tr key={key} data-href={href}>
-                <td>
-                  <a class="med billing-path" href={href}>
-                    {path || key}
-                  </a>
-                  <span class="under on-phone">
-                    {account} {name}
-                  </span>
-                  {(statement.from !== run.from || statement.to !== run.to) && <span class="under">{period(statement)}</span>}
-                </td>
-                <td class="wide">
-                  {account || <span class="faint">{w.noAccount}</span>}
-                  <span class="under">{name}</span>
-                </td>
-                <td class="num from-770">{total(statement.heatKwh, "kWh")}</td>
-                {isCorrection && <td class="num from-850 dim">{decimal(statement.previousAmount)}</td>}
-                <td class="num nowrap">
-                  <b class="b">{decimal(statement.amount)}</b>
-                  <span class="u">{statement.currency}</span>
-                </td>
-                {isCorrection && (
-                  <td class="num nowrap">
-                    {changed ? <b class="b">{signed(statement.difference)}</b> : "–"}
-                    {changed && <span class="under">{signed(roundedTotal(statement.heatDifferenceKwh, "kWh"))} kWh</span>}
-                  </td>
-                )}
-                <td class="own">
-                  <Status status={statement.status} />
-                  {problems.length > 0 && <p class="tiny bad">{remarksText(problems)}</p>}
-                </td>
-              </tr>
-            );
-          })}
-        </tbody>
-      </table>
-    </div>
+        );
+      })}
+    </List>
   );
 }

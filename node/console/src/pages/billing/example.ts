@@ -25,6 +25,7 @@ export const RUN = RUNS.runs[0]!;
 export const ROWS = message(ListRunRowsReplySchema, { rows: some(row), total: 5 });
 export const STATEMENTS = message(ListStatementsReplySchema, {
   statements: some((key) => ({ key: `${key}`, heatKwh: "812.5", amount: "130.00", currency: "EUR", status: "measured", ...home })),
+  earlier: days,
   total: 5,
 });
 export const BALANCES = message(ListBalancesReplySchema, {

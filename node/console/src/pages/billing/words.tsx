@@ -21,7 +21,7 @@ export const w = words({
   issuers: ["Issuers", "出账单位", "Aussteller"],
   toMail: ["Send or print", "发送或打印", "Senden oder drucken"],
   edits: ["Edits", "修改记录", "Änderungen"],
-  import: ["Import", "导入", "Import"],
+  import: ["Upload", "上传文件", "Hochladen"],
   cancel: ["Cancel", "取消", "Abbrechen"],
   close: ["Close", "关闭", "Schließen"],
   actions: ["Actions", "操作", "Aktionen"],
@@ -58,7 +58,6 @@ export const w = words({
   otherPeriod: ["Another period", "其他周期", "Anderer Zeitraum"],
   first: ["First day", "起始日", "Erster Tag"],
   last: ["Last day", "截止日", "Letzter Tag"],
-  which: ["Meters; empty: all", "选择热表；留空为全部", "Zähler; leer: alle"],
   progress: ["Progress", "进度", "Fortschritt"],
   doneMeters: (done: number, total: number) => [
     `${number(done)} of ${counted(total, "meter")}`,
@@ -146,13 +145,73 @@ export const w = words({
   previous: ["Previous", "上一页", "Zurück"],
   next: ["Next", "下一页", "Weiter"],
 
+  holder: ["Name", "姓名", "Name"],
+  unit: ["Unit", "单位", "Einheit"],
+
+  // the overview of a run
+  overview: ["Overview", "概览", "Übersicht"],
+  beforeIssue: ["Before it is issued", "出账之前", "Vor dem Ausstellen"],
+  heldLeft: (n: number) => [`${counted(n, "row is", "rows are")} held.`, `${number(n)} 行待复核。`, `${counted(n, "Zeile ist", "Zeilen sind")} in Prüfung.`],
+  toReview: ["Start the review", "开始复核", "Jetzt prüfen"],
+  problemsLeft: (n: number) => [
+    `${counted(n, "statement has", "statements have")} a problem.`,
+    `${number(n)} 份账单有问题。`,
+    `${counted(n, "Abrechnung hat", "Abrechnungen haben")} ein Problem.`,
+  ],
+  toProblems: ["See what is missing", "查看缺少的内容", "Ansehen, was fehlt"],
+  nothingLeft: [
+    "No row is held, and no statement has a problem.",
+    "没有待复核的行，账单也没有问题。",
+    "Keine Zeile ist in Prüfung, und keine Abrechnung hat ein Problem.",
+  ],
+  noMoney: [
+    "No tariff applies: the run has consumption but no money.",
+    "没有适用的价格：该批次只有用量，没有金额。",
+    "Kein Tarif gilt: Der Lauf hat Verbrauch, aber keine Beträge.",
+  ],
+  noIssuer: [
+    "There is no issuer, so its statements would have no sender.",
+    "还没有出账单位，账单上将没有落款。",
+    "Es gibt keinen Aussteller; die Abrechnungen hätten keinen Absender.",
+  ],
+  reconciliation: ["Reconciliation", "热量核对", "Abstimmung"],
+  byBuilding: ["By building", "按楼栋查看", "Nach Gebäuden"],
+  repeated: (kwh: string) => [
+    `${kwh} kWh are on the statement of a main meter, and again on those below it.`,
+    `${kwh} kWh 同时计入总表的账单和其下各表的账单。`,
+    `${kwh} kWh stehen auf der Abrechnung eines Hauptzählers und nochmals auf denen darunter.`,
+  ],
+
+  // the period before
+  changedMost: ["Changed most", "变化最大", "Am stärksten verändert"],
+  changedMostFirst: ["Sort by what changed most", "按变化最大排序", "Stärkste Änderungen zuerst"],
+  allStatements: ["All in this order", "按此顺序查看全部", "Alle in dieser Reihenfolge"],
+  byKwhPerM2: ["Statements by kWh/m²", "按 kWh/m² 查看账单", "Abrechnungen nach kWh/m²"],
+  earlier: ["Period before", "上期", "Vorperiode"],
+  change: ["Change", "变化", "Änderung"],
+  comparedWith: (period: string) => [
+    `The change is that of the use per day, against ${period}.`,
+    `变化指日均用量与 ${period} 相比。`,
+    `Die Änderung ist die des Verbrauchs je Tag gegenüber ${period}.`,
+  ],
+  usualChange: (period: string, change: string) => [
+    `Against ${period}, the usual change of the use per day is ${change}. Those furthest from it in kWh come first.`,
+    `与 ${period} 相比，日均用量通常变化 ${change}。按 kWh 计偏离最大的排在前面。`,
+    `Gegenüber ${period} ändert sich der Verbrauch je Tag üblicherweise um ${change}. Zuerst steht, was in kWh am weitesten davon abweicht.`,
+  ],
+  noEarlier: [
+    "No run was issued for an earlier period, so there is nothing to compare with. The heat per m² shows odd statements, too.",
+    "更早的周期没有已出账的批次，无法比较。也可以按每平方米用热量查找异常账单。",
+    "Für einen früheren Zeitraum ist kein Lauf ausgestellt, daher fehlt der Vergleich. Auch die Wärme je m² zeigt auffällige Abrechnungen.",
+  ],
+
   // balances
   balance: ["Balance", "热量平衡", "Bilanz"],
   findBuilding: ["Find a building", "查找楼栋", "Gebäude suchen"],
   building: ["Building", "楼栋", "Gebäude"],
-  allBuildings: ["Total", "合计", "Gesamtbetrag"],
+  allBuildings: ["Total", "合计", "Summe"],
   noPlace: ["No place", "无位置", "Ohne Ort"],
-  meteredKwh: ["Metered, kWh", "计量，kWh", "Gemessen, kWh"],
+  meteredKwh: ["Metered", "计量", "Gemessen"],
   billedKwh: ["Billed", "已计费", "Abgerechnet"],
   lossesKwh: ["Losses", "损耗", "Verluste"],
   vacantKwh: ["Vacant", "空置", "Leerstand"],

@@ -1,7 +1,10 @@
 // The same command for many meters: which, what and how fast at the left, and what that would do at the right.
-import type { ComponentChildren } from "preact";
-import { changed, go } from "../../browser/address";
+import { asked, changed, go } from "../../browser/address";
 import { actionName } from "../../codes/actions";
+import { Field } from "../../parts/Field";
+import { PlacePicker } from "../../parts/PlacePicker";
+import { useSettled } from "../../parts/useSettled";
+import { ValueInput } from "../../parts/ValueInput";
 import { Effect } from "./Effect";
 import { ACTIONS, type Order, orderInAddress } from "./order";
 import { Selected } from "./Selected";
@@ -12,18 +15,28 @@ const DAYS = [1, 3, 7];
 
 export function AskMany() {
   const order = orderInAddress();
+  // While somebody types, there is no preview: its button would send what was there before.
+  const isSettled = useSettled(JSON.stringify(order)) === JSON.stringify(order);
   return (
     <section class="sec">
       <h2 class="h2">{w.many}</h2>
       <div class="pane r pick live asking">
         <div>
           <Form order={order} />
-          <Selected order={order} />
+          {order.selector && isSettled && <Selected order={order} />}
         </div>
         <aside>
           <div class="panel">
             <h2 class="h2">{w.effect}</h2>
-            {order.selector ? <Effect key={JSON.stringify(order)} order={order} /> : <p class="small dim">{w.choose}</p>}
+            {order.selector && (isSettled ? <Effect key={JSON.stringify(order)} order={order} /> : <p class="small dim">{w.counting}</p>)}
+            {!order.selector && (
+              <p class="small dim">
+                {w.choose}{" "}
+                <a class="link" href={changed({ for: "name=*" })}>
+                  {w.plant}
+                </a>
+              </p>
+            )}
           </div>
         </aside>
       </div>
@@ -31,7 +44,6 @@ export function AskMany() {
   );
 }
 
-/** A typed word counts when it is complete: at Enter, or when the next field is chosen. */
 const set = (words: Record<string, string>) => {
   const given = Object.entries(words).map(([name, value]) => [name, value.trim() || undefined]);
   go(changed(Object.fromEntries(given)), true);
@@ -41,17 +53,7 @@ function Form({ order }: { order: Order }) {
   const percent = order.action.split("=")[1];
   return (
     <form class="row wrap order" onSubmit={(event) => event.preventDefault()}>
-      <Field label={w.which} class="wider">
-        <input
-          class="in mono"
-          name="for"
-          value={order.selector}
-          placeholder="station=S1,building=12*"
-          autocomplete="off"
-          spellcheck={false}
-          onChange={(event) => set({ for: event.currentTarget.value })}
-        />
-      </Field>
+      <PlacePicker label={w.which} name="for" value={asked("for", "")} onValue={(place) => go(changed({ for: place || undefined }), true)} />
       <Field label={w.what}>
         <select class="in" name="do" value={order.name} onChange={(event) => set({ do: event.currentTarget.value })}>
           {ACTIONS.map((action) => (
@@ -62,27 +64,28 @@ function Form({ order }: { order: Order }) {
         </select>
       </Field>
       {percent !== undefined && (
-        <Field label={w.percent} class="small-field">
-          <input
-            class="in num"
-            type="number"
-            min="0"
-            max="100"
-            value={percent}
-            onChange={(event) => set({ do: `valve-percent=${event.currentTarget.value}` })}
-          />
-        </Field>
-      )}
-      <Field label={w.perMinute} class="small-field">
-        <input
-          class="in num"
-          type="number"
+        <ValueInput
+          label={w.percent}
+          class="small-field"
+          name="percent"
+          kind="whole"
           min="0"
-          placeholder={w.asMany}
-          value={order.perMinute || ""}
-          onChange={(event) => set({ pace: event.currentTarget.value })}
+          max="100"
+          required
+          value={percent}
+          onValue={(percent) => set({ do: `valve-percent=${percent}` })}
         />
-      </Field>
+      )}
+      <ValueInput
+        label={w.perMinute}
+        hint={order.perMinute ? undefined : w.asMany}
+        class="small-field"
+        name="pace"
+        kind="whole"
+        min="0"
+        value={asked("pace", "")}
+        onValue={(pace) => set({ pace })}
+      />
       <Field label={w.until} class="small-field">
         <select
           class="in"
@@ -103,14 +106,5 @@ function Form({ order }: { order: Order }) {
         </select>
       </Field>
     </form>
-  );
-}
-
-function Field({ label, class: more = "", children }: { label: string; class?: string; children: ComponentChildren }) {
-  return (
-    <label class={`field ${more}`}>
-      <span>{label}</span>
-      {children}
-    </label>
   );
 }

@@ -12,6 +12,7 @@ import { EXAMPLE } from "./example";
 import { One } from "./One";
 import { isOpen } from "./outcomes";
 import { Running } from "./Running";
+import { ValveRules } from "./ValveRules";
 import { w } from "./words";
 import "./commands.css";
 
@@ -44,6 +45,7 @@ function All() {
           )}
         </Answered>
       </section>
+      <ValveRules />
     </>
   );
 }

@@ -3,11 +3,22 @@ import { actionName, stateName } from "../../codes/actions";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
 import { Say } from "../../parts/Mark";
+import { headingOf } from "../../parts/headingOf";
+import { type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { type Asked, type Recent, toAsked } from "./asked";
 import { inOrder, outcome, worst } from "./outcomes";
 import { w } from "./words";
 
+const KEYS: SortKeys<Asked> = {
+  at: ({ at }) => at,
+  action: ({ action }) => actionName(action),
+  meters: ({ selector, meter }) => selector || meter,
+  result: ({ states }) => Object.keys(states).join(),
+  by: ({ by }) => by,
+};
+
 export function Earlier({ asked, before, historyError, onOlder }: Recent & { onOlder: () => void }) {
+  const Heading = headingOf(before === 0);
   return (
     <>
       {historyError && <p class="small warn">{w.noHistory(historyError)}</p>}
@@ -18,15 +29,15 @@ export function Earlier({ asked, before, historyError, onOlder }: Recent & { onO
           <table class="tbl" data-list>
             <thead>
               <tr>
-                <th>{w.askedAt}</th>
-                <th>{w.action}</th>
-                <th class="wide">{w.meters}</th>
-                <th>{w.result}</th>
-                <th class="wide">{w.by}</th>
+                <Heading by="at" usual="-at">{w.askedAt}</Heading>
+                <Heading by="action">{w.action}</Heading>
+                <Heading by="meters" class="wide">{w.meters}</Heading>
+                <Heading by="result">{w.result}</Heading>
+                <Heading by="by" class="wide">{w.by}</Heading>
               </tr>
             </thead>
             <tbody>
-              {asked.map((one) => (
+              {(before === 0 ? sortedBy(asked, KEYS) : asked).map((one) => (
                 <Row key={one.id} asked={one} />
               ))}
             </tbody>

@@ -11,6 +11,7 @@ import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Head } from "../../parts/Head";
 import { Say } from "../../parts/Mark";
+import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { type Whole, whole } from "./asked";
 import { EXAMPLE_WHOLE } from "./example";
 import { outcome } from "./outcomes";
@@ -102,6 +103,12 @@ function Single({ command }: { command: Command }) {
   );
 }
 
+const KEYS: SortKeys<Command> = {
+  meter: ({ meter }) => meter,
+  result: ({ state }) => stateName(state),
+  ended: ({ history }) => history.at(-1)?.at,
+};
+
 /** What needs a look first. */
 function Each({ commands }: { commands: readonly Command[] }) {
   const sorted = [...commands].sort((a, b) => outcome(b.state).rank - outcome(a.state).rank || a.id - b.id);
@@ -110,13 +117,13 @@ function Each({ commands }: { commands: readonly Command[] }) {
       <table class="tbl" data-list>
         <thead>
           <tr>
-            <th>{w.meter}</th>
-            <th>{w.result}</th>
-            <th class="num">{w.ended}</th>
+            <SortHeading by="meter">{w.meter}</SortHeading>
+            <SortHeading by="result">{w.result}</SortHeading>
+            <SortHeading by="ended" class="num">{w.ended}</SortHeading>
           </tr>
         </thead>
         <tbody>
-          {sorted.map(({ id, meter, state, detail, history }) => (
+          {sortedBy(sorted, KEYS).map(({ id, meter, state, detail, history }) => (
             <tr key={id} data-href={at.meter(meter)}>
               <td class="nowrap">
                 <a class="med" href={at.meter(meter)}>

@@ -1,6 +1,6 @@
 // What is to be asked of many meters. All of it stands in the address.
 import { api, because } from "../../api/client";
-import type { Meter, Place, SubmitBatchReply } from "../../api/generated/admin_pb";
+import type { Meter, SubmitBatchReply } from "../../api/generated/admin_pb";
 import { asked } from "../../browser/address";
 
 type Options = { signal: AbortSignal };
@@ -64,25 +64,16 @@ const silentOf = (selector: string, limit: number, options: Options) =>
   api.meters.listSilent({ selector, limit }, options).catch(() => undefined);
 
 export interface Inside {
-  /** What the places are: station, building .. */
-  label: string;
-  places: Place[];
-  /** Where there are no places within: the first meters, and which of them are silent. */
+  /** The first ones, and which of them are silent. */
   meters: Meter[];
   silent: ReadonlySet<string>;
-  /** Of all of them. */
-  total: number;
+  hasMore: boolean;
 }
 
-/** What is within a place, or what a selector names. */
 export async function inside(selector: string, options: Options): Promise<Inside> {
-  const none = { label: "", places: [], meters: 0 };
-  // Selectors that are no place have no places within.
-  const { label, places, meters: total } = await api.meters.listPlaces({ within: selector }, options).catch(() => none);
-  if (places.length > 0 || !selector) return { label, places, meters: [], silent: new Set(), total };
-  const [{ meters }, silent] = await Promise.all([
+  const [{ meters, nextPageToken }, silent] = await Promise.all([
     api.meters.list({ selector, limit: SHOWN }, options),
     silentOf(selector, SILENT_LOOKED_AT, options),
   ]);
-  return { label, places, meters, silent: new Set(silent?.meters.map(({ meter }) => meter)), total };
+  return { meters, silent: new Set(silent?.meters.map(({ meter }) => meter)), hasMore: Boolean(nextPageToken) };
 }

@@ -4,22 +4,31 @@ import { unitName } from "../../codes/bills";
 import { FINDING_LABELS } from "../../codes/generated/catalogue";
 import { dayText } from "../../format/calendar";
 import { said } from "../../language/words";
-import { DayCharts, type Plot } from "../../parts/heat/DayCharts";
+import { DayCharts, type Plot, type Series } from "../../parts/heat/DayCharts";
 import { decimalsFor, shown } from "../../parts/heat/figures";
 import { w } from "./words";
+
+type Look = Pick<Series, "shape" | "colour">;
+
+const WARM: Look = { shape: "line", colour: "supply" };
+const COLD: Look = { shape: "line", colour: "return" };
+/** Kinds whose two series are both measured. In all others the second is what the first is held against. */
+const PAIRS: Readonly<Record<string, readonly [Look, Look]>> = { "swapped-sensors": [WARM, COLD], "uneven-building": [COLD, WARM] };
 
 function plotOf(kind: string, unit: string, days: readonly EvidenceDay[]): Plot {
   const labels = FINDING_LABELS[kind];
   const [title = "", value = "", expected = ""] = labels ? [labels.chart, labels.value, labels.expected].map(said) : [];
-  const isWater = unit === "°C";
+  const measured: Look = { shape: unit === "°C" || unit === "K" ? "line" : "bars", colour: "heat" };
+  const [first, second] = PAIRS[kind] ?? [measured, { shape: "dashed", colour: "supply" }];
   return {
     title,
     unit,
     height: 300,
-    fromZero: !isWater,
+    // A drift of a few kelvin would be lost on a scale from 0.
+    fromZero: unit !== "°C" && kind !== "sensor-drift",
     series: [
-      { name: value, values: days.map((day) => day.value), shape: isWater || unit === "K" ? "line" : "bars", colour: isWater ? "supply" : "heat" },
-      { name: expected, values: days.map((day) => day.expected), shape: isWater ? "line" : "dashed", colour: isWater ? "return" : "supply" },
+      { name: value, values: days.map((day) => day.value), ...first },
+      { name: expected, values: days.map((day) => day.expected), ...second },
     ],
   };
 }

@@ -1,19 +1,15 @@
 // One finding: what it costs, what shows it, where to go and what to check there.
-import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
-import { api, because } from "../../api/client";
+import { api } from "../../api/client";
 import { type Finding, Heat } from "../../api/generated/heat_pb";
 import { energyUnit } from "../../api/plant";
 import { at } from "../../browser/places";
-import { findingText, kindName } from "../../codes/findings";
+import { BUILDING_KINDS, findingText, kindName } from "../../codes/findings";
 import { dayText } from "../../format/calendar";
 import { price } from "../../format/number";
 import { when } from "../../format/time";
-import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
-import { Ask } from "../../parts/Ask";
 import { Facts } from "../../parts/Facts";
-import { Input, useForm } from "../../parts/Field";
 import { Head } from "../../parts/Head";
 import { FINDINGS } from "../../parts/heat/example";
 import { FindingState } from "../../parts/heat/FindingTable";
@@ -21,9 +17,13 @@ import { decimalsFor, shown } from "../../parts/heat/figures";
 import { tenancyText, useTenancy } from "../../parts/household";
 import { placesAround, placeText } from "../../parts/placeNames";
 import { Evidence } from "./Evidence";
+import { FindingActs } from "./FindingActs";
+import { Visits } from "./Visits";
 import { w } from "./words";
 
 const EVERY_MS = 30_000;
+const ROOM_KINDS = ["cold-home", ...BUILDING_KINDS];
+const COOLING_KINDS = ["poor-cooling", "swapped-sensors", "sensor-drift"];
 
 export function FindingPage({ id }: { id: number }) {
   const finding = useAnswer((options) => api.heat.getFinding({ id }, options), [energyUnit.value], EVERY_MS);
@@ -41,12 +41,16 @@ export function FindingPage({ id }: { id: number }) {
 
 function Known({ finding, onChange }: { finding: Finding; onChange: () => void }) {
   const [what, check] = findingText(finding);
-  const isNew = finding.state === "open" && !finding.alarm?.acknowledgedAt;
   return (
     <>
       <Head title={kindName(finding.kind) || w.title} about={placeText(finding.labels)} answer={what} acts={[Heat.method.acknowledgeFinding]}>
-        {isNew && <Acknowledge id={finding.id} onDone={onChange} />}
+        <FindingActs finding={finding} onDone={onChange} />
       </Head>
+      {finding.state !== "open" && (
+        <p class="b answer">
+          <FindingState finding={finding} />
+        </p>
+      )}
       <Costs finding={finding} />
       <div class="pane r finding live">
         <section>
@@ -57,6 +61,7 @@ function Known({ finding, onChange }: { finding: Finding; onChange: () => void }
             <h2 class="h2">{w.check}</h2>
             <p>{check}</p>
           </div>
+          <Visits visits={finding.visits} />
           <Where finding={finding} />
           <Progress finding={finding} />
         </aside>
@@ -96,23 +101,32 @@ const link = (href: string, text: string) => (
 function Where({ finding: { labels, meter, line, kind } }: { finding: Finding }) {
   const tenancy = useTenancy(labels);
   const around = placesAround(labels);
-  // A home is compared within its building, and so is a building that does not balance.
-  const building = labels.household || kind === "imbalance" ? around.find(({ label }) => label === "building") : undefined;
+  // A home is compared within its building, and so are the homes of a building that is at fault.
+  const isOfRooms = ROOM_KINDS.includes(kind);
+  const building = labels.household || isOfRooms || kind === "imbalance" ? around.find(({ label }) => label === "building") : undefined;
   const wider = building ?? around.at(-2);
-  const by = kind === "poor-cooling" || kind === "swapped-sensors" ? "cooling" : undefined;
+  const by = isOfRooms ? "room" : COOLING_KINDS.includes(kind) ? "cooling" : undefined;
+  const here = around.at(-1);
   return (
     <div class="panel">
       <h2 class="h2">{w.where}</h2>
       <Facts
-        of={[tenancy && [w.household, tenancyText(tenancy)], [w.meter, link(at.meter(meter), meter)], line ? [w.line, link(at.line(line), line)] : undefined]}
+        of={[
+          here && [w.place, link(at.plant(here.selector), placeText(labels, 2))],
+          tenancy && [w.household, tenancyText(tenancy)],
+          [w.meter, link(at.meter(meter), meter)],
+          line ? [w.line, link(at.line(line), line)] : undefined,
+        ]}
       />
       <div class="row wrap acts">
-        <a class="btn" href={at.heat({ meter })}>
-          {w.heat}
-        </a>
+        {!isOfRooms && (
+          <a class="btn" href={at.heat({ meter })}>
+            {w.heat}
+          </a>
+        )}
         {wider && (
           <a class="btn" href={at.heat({ place: wider.selector, colour: by, by })}>
-            {w.neighbours}
+            {BUILDING_KINDS.includes(kind) ? w.homes : w.neighbours}
           </a>
         )}
       </div>
@@ -129,30 +143,11 @@ function Progress({ finding }: { finding: Finding }) {
         of={[
           [w.state, <FindingState key="state" finding={finding} />],
           [w.found, when(openedAt)],
-          alarm && [w.alarm, link(at.alarms(), String(alarm.number))],
           alarm?.acknowledgedAt ? [w.acknowledged, when(alarm.acknowledgedAt)] : undefined,
           alarm?.note ? [w.note, alarm.note] : undefined,
         ]}
       />
       {state === "open" && <p class="small dim next">{w.closes}</p>}
     </div>
-  );
-}
-
-function Acknowledge({ id, onDone }: { id: number; onDone: () => void }) {
-  const [isAsking, ask] = useState(false);
-  const [{ note }, field] = useForm({ note: "" });
-  const act = (reason: string) => api.heat.acknowledgeFinding({ id, note }, because(reason)).then(onDone);
-  return (
-    <>
-      <Act call={Heat.method.acknowledgeFinding} look="main" onClick={() => ask(true)}>
-        {w.acknowledging}
-      </Act>
-      {isAsking && (
-        <Ask title={w.acknowledgeTitle} sub={w.acknowledgeText} leave={w.cancel} act={w.acknowledge} onAct={act} onClose={() => ask(false)}>
-          <Input label={w.noteLabel} class="ask" {...field("note")} />
-        </Ask>
-      )}
-    </>
   );
 }

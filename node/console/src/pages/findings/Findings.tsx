@@ -1,4 +1,4 @@
-// What should be fixed first? Findings by their cost, or one of them.
+// What should be fixed first? Findings by their rank, or one of them.
 import "./findings.css";
 import { useState } from "preact/hooks";
 import { api } from "../../api/client";
@@ -17,7 +17,9 @@ import { FindingTable } from "../../parts/heat/FindingTable";
 import { CatchingUp, useAnalysed } from "../../parts/heat/useAnalysed";
 import { Within } from "../../parts/heat/Within";
 import { placeName, placesOf } from "../../parts/placeNames";
+import { askedSort } from "../../parts/SortHeading";
 import { FindingPage } from "./FindingPage";
+import { VisitsByKind } from "./Visits";
 import { WorkList } from "./WorkList";
 import { w } from "./words";
 
@@ -31,7 +33,13 @@ export function Findings({ name }: { name?: string }) {
 
 function List() {
   const text = (name: string) => asked<string>(name, "");
-  const filter = { selector: text("place"), meter: text("meter"), kind: text("kind"), state: text("state") === "closed" ? "closed" : "open" };
+  const filter = {
+    selector: text("place"),
+    meter: text("meter"),
+    kind: text("kind"),
+    state: text("state") === "closed" ? "closed" : "open",
+    sort: askedSort(),
+  };
   const [limit, setLimit] = useState(PAGE);
   const found = useAnalysed((options) => api.heat.listFindings({ ...filter, limit }, options), [JSON.stringify(filter), limit]);
   const steps = placesOf(filter.selector);
@@ -56,6 +64,7 @@ function List() {
           <>
             <Kinds kinds={found.kinds} chosen={filter.kind} />
             {found.total > 0 ? <Table found={found} onMore={() => setLimit(Math.min(MOST, limit + PAGE))} /> : <None found={found} state={filter.state} />}
+            <VisitsByKind visits={found.visits} />
           </>
         )}
       </Answered>
@@ -87,16 +96,24 @@ function Table({ found: { findings, total }, onMore }: { found: ListFindingsRepl
   const isCut = total > findings.length;
   return (
     <>
-      <FindingTable findings={findings} />
+      <FindingTable findings={findings} isSortable />
       {isCut && findings.length < MOST && (
         <button type="button" class="btn bare more" onClick={onMore}>
           {w.more}
         </button>
       )}
       <p class="small faint findings-foot">
-        {isCut && findings.length >= MOST && w.cut(MOST)} {w.ranking}
+        {isCut && findings.length >= MOST && w.cut(MOST)} {askedSort() ? <ByRank /> : w.ranking}
       </p>
     </>
+  );
+}
+
+function ByRank() {
+  return (
+    <a class="link" href={changed({ sort: undefined })}>
+      {w.byRank}
+    </a>
   );
 }
 

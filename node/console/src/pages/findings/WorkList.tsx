@@ -9,7 +9,7 @@ import { useDownload } from "../../parts/useDownload";
 import { w } from "./words";
 
 interface Props {
-  filter: Pick<ListFindingsRequest, "selector" | "meter" | "kind" | "state">;
+  filter: Pick<ListFindingsRequest, "selector" | "meter" | "kind" | "state" | "sort">;
   count: number;
 }
 

@@ -1,7 +1,10 @@
-// The days of the period: energy against the period before, the weather, and the water's temperatures.
+// The days of the period: energy against the period before, the weather, and the temperatures of water and rooms.
 import type { GetHeatReply, HeatDay } from "../../api/generated/heat_pb";
 import { at } from "../../browser/places";
-import { DayCharts, type Plot } from "../../parts/heat/DayCharts";
+import { said } from "../../language/words";
+import { DayCharts, type Plot, type Series } from "../../parts/heat/DayCharts";
+import { figureName, ROOM } from "../../parts/heat/figures";
+import { ROOM_CLASSES } from "../../parts/heat/Rooms";
 import { Signature } from "./Signature";
 import { w } from "./words";
 
@@ -45,11 +48,32 @@ function plots({ days, previousDays, unit }: GetHeatReply): Plot[] {
   ];
 }
 
+/** Plots without values are not drawn, so these need room sensors. */
+function roomPlots({ days }: GetHeatReply): Plot[] {
+  const rooms = days.map((day) => day.figures?.rooms);
+  const temperature: Plot = {
+    title: figureName(ROOM),
+    unit: "°C",
+    height: 90,
+    fromZero: false,
+    series: [
+      { name: w.mean, values: rooms.map((day) => day?.meanCelsius), shape: "line", colour: "heat" },
+      { name: w.target, values: rooms.map((day) => day?.targetCelsius), shape: "dashed", colour: "supply" },
+    ],
+  };
+  const series = ROOM_CLASSES.map(
+    ({ key, sign, name }): Series => ({ name: `${sign} ${said(name)}`, values: rooms.map((day) => day?.[key]), shape: "stack", colour: key }),
+  );
+  const hasSeveral = rooms.some((day) => day && day.homeDays > 1);
+  return hasSeveral ? [temperature, { title: w.spread, unit: "", height: 120, fromZero: true, series }] : [temperature];
+}
+
 export function Charts({ heat }: { heat: GetHeatReply }) {
-  if (!heat.total?.figures?.days) return null;
+  const figures = heat.total?.figures;
+  if (!figures?.days && !figures?.rooms) return null;
   return (
     <div class="sec heat-charts">
-      <DayCharts days={heat.days.map(({ day }) => day)} plots={plots(heat)} />
+      <DayCharts days={heat.days.map(({ day }) => day)} plots={[...plots(heat), ...roomPlots(heat)]} />
       {heat.outdoorCelsius === undefined ? (
         <p class="small dim">
           {w.noWeather}{" "}
@@ -58,7 +82,7 @@ export function Charts({ heat }: { heat: GetHeatReply }) {
           </a>
         </p>
       ) : (
-        <Signature heat={heat} />
+        figures.days > 0 && <Signature heat={heat} />
       )}
     </div>
   );

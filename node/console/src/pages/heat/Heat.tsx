@@ -11,10 +11,12 @@ import { Crumbs, wholePlant } from "../../parts/heat/Crumbs";
 import { HEAT } from "../../parts/heat/example";
 import { Within } from "../../parts/heat/Within";
 import { FigureRow } from "../../parts/heat/FigureRow";
+import { Rooms } from "../../parts/heat/Rooms";
 import { TopFindings } from "../../parts/heat/Summaries";
 import { CatchingUp, useAnalysed } from "../../parts/heat/useAnalysed";
 import { tenancyText, useTenancy } from "../../parts/household";
 import { placeName, placesAround, placesOf } from "../../parts/placeNames";
+import { Analyse } from "./Analyse";
 import { answer, remarks } from "./answer";
 import { Charts } from "./Charts";
 import { Homes } from "./Homes";
@@ -52,17 +54,17 @@ function HeatOf({ place, meter }: Required<Subject>) {
       <Answered of={heat} example={HEAT}>
         {(heat) => <Shown heat={heat} subject={{ place, meter }} />}
       </Answered>
+      {heat.value?.analysis && <Analyse analysis={heat.value.analysis} place={meter ? `name=${meter}` : place} onAsked={heat.again} />}
     </>
   );
 }
 
 function Shown({ heat, subject }: { heat: GetHeatReply; subject: Subject }) {
+  const hasOnlyRooms = heat.total?.figures?.rooms && !heat.total.figures.days;
   const meters = subject.meter ? [] : (heat.total?.meters ?? []);
   return (
     <>
-      <div class="summary">
-        <FigureRow heat={heat} />
-      </div>
+      <div class="summary">{!hasOnlyRooms && <FigureRow heat={heat} />}</div>
       <p class="small dim heat-remarks">
         {remarks(heat).join(" ")} {meters.length > 0 && w.meters}
         {meters.map((meter) => (
@@ -71,6 +73,7 @@ function Shown({ heat, subject }: { heat: GetHeatReply; subject: Subject }) {
           </a>
         ))}
       </p>
+      <Rooms rooms={heat.total?.figures?.rooms} />
       <CatchingUp analysis={heat.analysis} />
       {heat.homes.length > 0 && <Homes heat={heat} />}
       {heat.days.length > 1 && <Charts heat={heat} />}

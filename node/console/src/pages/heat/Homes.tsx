@@ -2,7 +2,8 @@
 import type { GetHeatReply, HeatOfPlace } from "../../api/generated/heat_pb";
 import { asked, changed, go } from "../../browser/address";
 import { front } from "../../parts/front";
-import { decimalsFor, ENERGY, FIGURES, type Figure, figureName, shareText, shown, valueIn } from "../../parts/heat/figures";
+import { decimalsFor, ENERGY, FIGURES, type Figure, figureName, ROOM, shareText, shown, valueIn } from "../../parts/heat/figures";
+import { RoomLegend, usualClass } from "../../parts/heat/Rooms";
 import { Mark, Say } from "../../parts/Mark";
 import { placeText } from "../../parts/placeNames";
 import { StairView } from "../../parts/StairView";
@@ -16,10 +17,13 @@ interface Colouring {
   decimals: number;
 }
 
+const figuresOf = (homes: readonly HeatOfPlace[]): readonly Figure[] => (homes.some((home) => home.figures?.rooms) ? [...FIGURES, ROOM] : FIGURES);
+
 function colouringOf({ homes, unit: energyUnit }: GetHeatReply): Colouring {
   // Homes differ in size, so they are compared per square metre where that is known.
   const usual = homes.some((home) => home.figures?.kwhPerM2 !== undefined) ? "area" : ENERGY.key;
-  const figure = FIGURES.find(({ key }) => key === asked("colour", usual)) ?? ENERGY;
+  const hasHeat = homes.some((home) => home.figures?.energy !== undefined);
+  const figure = figuresOf(homes).find(({ key }) => key === asked("colour", hasHeat ? usual : ROOM.key)) ?? ENERGY;
   const limits = limitsOf(homes.flatMap((home) => valueIn(home.figures, figure) ?? []));
   const unit = figure.unit || energyUnit;
   return { figure, unit, limits, decimals: decimalsFor(unit, limits.length > 0 ? limits : [valueIn(homes[0]?.figures, figure)]) };
@@ -35,7 +39,7 @@ export function Homes({ heat }: { heat: GetHeatReply }) {
         <label class="row small dim nowrap">
           {w.colourBy}
           <select class="in" name="colour" value={colouring.figure.key} onChange={(event) => go(changed({ colour: event.currentTarget.value }), true)}>
-            {FIGURES.map((figure) => (
+            {figuresOf(heat.homes).map((figure) => (
               <option key={figure.key} value={figure.key}>
                 {figureName(figure)}
               </option>
@@ -64,14 +68,17 @@ function Home({ home, name, colouring: { figure, limits, decimals } }: { home: H
   const value = valueIn(home.figures, figure);
   const share = (value !== undefined && home.figures && figure.estimated?.(home.figures)) || 0;
   const title = [placeText(home.place, 2), share > 0 && w.shareOf(shareText(share)), home.openFindings > 0 && w.withFinding].filter(Boolean).join(" · ");
+  const room = figure === ROOM && home.figures?.rooms ? usualClass(home.figures.rooms) : undefined;
+  const shade = value === undefined ? "" : `shade-${shadeOf(value, limits, figure.isLowBad)}`;
   return (
-    <a class={`home ${value === undefined ? "" : `shade-${shadeOf(value, limits, figure.isLowBad)}`}`} href={changed({ place: home.selector })} title={title}>
+    <a class={`home ${room ? `room in-${room.key}` : shade}`} href={changed({ place: home.selector })} title={title}>
       <span class="say">
         {name}
         {home.openFindings > 0 && <Mark kind="late" />}
       </span>
       <b>
         {share > 0 && "≈ "}
+        {room && <small>{room.sign} </small>}
         {shown(value, decimals)}
       </b>
     </a>
@@ -79,6 +86,15 @@ function Home({ home, name, colouring: { figure, limits, decimals } }: { home: H
 }
 
 function Legend({ figure, unit, limits, decimals }: Colouring) {
+  if (figure === ROOM) {
+    return (
+      <div class="legend">
+        <RoomLegend />
+        <Say kind="late">{w.withFinding}</Say>
+        <span>{w.byMostDays}</span>
+      </div>
+    );
+  }
   const shades = Array.from({ length: limits.length > 0 ? SHADES : 0 }, (_, index) => (figure.isLowBad ? SHADES - 1 - index : index));
   return (
     <div class="legend">

@@ -1,13 +1,15 @@
-// The places within, or a building's homes, beside each other. A heading sorts by its column, the worst first.
+// The places within, or a building's homes, beside each other.
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import type { GetHeatReply, HeatOfPlace } from "../../api/generated/heat_pb";
 import { asked, changed } from "../../browser/address";
 import { number } from "../../format/number";
-import { changeText, decimalsFor, ENERGY, FIGURES, figureName, shareText, shown, valueIn } from "../../parts/heat/figures";
+import { changeText, decimalsFor, ENERGY, FIGURES, figureName, ROOM, shareText, shown, valueIn } from "../../parts/heat/figures";
+import { RoomBar } from "../../parts/heat/Rooms";
 import { Say } from "../../parts/Mark";
 import { placeName, placeText } from "../../parts/placeNames";
+import { askedSort, SortHeading, sortedBy } from "../../parts/SortHeading";
 import { w } from "./words";
 
 const SHOWN_FIRST = 50;
@@ -29,24 +31,30 @@ interface Column {
 }
 
 function columnsOf(places: readonly HeatOfPlace[], energyUnit: string): Column[] {
-  const figures = FIGURES.map((figure): Column => {
+  const figures = [...FIGURES, ROOM].map((figure): Column => {
     const [unit, value] = [figure.unit || energyUnit, (place: HeatOfPlace) => valueIn(place.figures, figure)];
     const decimals = decimalsFor(unit, places.map(value));
-    return { key: figure.key, name: figureName(figure), unit, look: NARROW[figure.key], value, text: (it) => shown(it, decimals), isLowBad: figure.isLowBad };
+    return {
+      key: figure.key,
+      name: figure === ROOM ? w.room : figureName(figure),
+      unit,
+      look: NARROW[figure.key],
+      value,
+      text: (it) => shown(it, decimals),
+      isLowBad: figure.isLowBad,
+    };
   });
   const change = { key: "change", name: w.change, unit: w.ofPower, look: "from-600", value: (place: HeatOfPlace) => place.change, text: changeText };
   const share = { key: "estimated", name: w.share, look: "from-600", value: estimatedShare, text: shareText };
-  return [...figures.toSpliced(2, 0, change), share].filter(({ value }) => places.some((place) => value(place) !== undefined));
+  // The room comes last, beside its bar.
+  return figures
+    .toSpliced(2, 0, change)
+    .toSpliced(-1, 0, share)
+    .filter(({ value }) => places.some((place) => value(place) !== undefined));
 }
 
+const onTarget = ({ figures }: HeatOfPlace) => figures?.rooms && figures.rooms.onTarget / figures.rooms.homeDays;
 const estimatedShare = ({ figures }: HeatOfPlace) => (figures?.days ? Math.max(figures.estimatedShare, figures.estimatedVolumeShare) : undefined);
-
-/** Places without the figure come last. */
-function sorted(places: readonly HeatOfPlace[], by?: Pick<Column, "value" | "isLowBad">): readonly HeatOfPlace[] {
-  if (!by) return places;
-  const rank = (place: HeatOfPlace) => (by.isLowBad ? 1 : -1) * (by.value(place) ?? (by.isLowBad ? Number.MAX_VALUE : -Number.MAX_VALUE));
-  return places.toSorted((a, b) => rank(a) - rank(b));
-}
 
 /** One place is no comparison: a station with one community shows that one's buildings. */
 export function Places({ heat }: { heat: GetHeatReply }) {
@@ -68,9 +76,13 @@ function Table({ heat }: { heat: GetHeatReply }) {
   const places = areHomes ? heat.homes : heat.places;
   if (places.length === 0) return null;
   const columns = columnsOf(places, heat.unit);
-  const findings = { key: "findings", value: (place: HeatOfPlace) => place.openFindings };
-  const by = [...columns, findings].find(({ key }) => key === asked("by", ""));
-  const rows = sorted(places, by);
+  const hasRooms = columns.some(({ key }) => key === ROOM.key);
+  const nameOf = (place: HeatOfPlace) => (areHomes && place.place.unit ? placeText(place.place, 2) : placeName(place.label, place.name));
+  // Links from other pages name a column with `by`, and mean the worst first.
+  const by = asked<string>("by", "");
+  const usual = by ? `${columns.find(({ key }) => key === by)?.isLowBad ? "" : "-"}${by}` : "place";
+  const keys = Object.fromEntries(columns.map(({ key, value }) => [key, value]));
+  const rows = sortedBy(places, { ...keys, place: nameOf, spread: onTarget, findings: (place) => place.openFindings }, askedSort(usual));
   const most = Math.max(...places.map((place) => place.figures?.energy ?? 0));
   return (
     <div class="sec scroll live">
@@ -78,16 +90,27 @@ function Table({ heat }: { heat: GetHeatReply }) {
       <table class="tbl heat-places" data-list>
         <thead>
           <tr>
-            <Heading name={w.place} isSorted={!by} isLowBad />
-            {columns.map(({ key, ...column }) => (
-              <Heading key={key} by={key} {...column} isSorted={by?.key === key} />
+            <SortHeading by="place" usual={usual}>
+              {w.place}
+            </SortHeading>
+            {columns.map(({ key, name, unit, look = "" }) => (
+              <SortHeading key={key} by={key} usual={usual} class={`num ${look}`}>
+                {name} {unit && <span class="unit">{unit}</span>}
+              </SortHeading>
             ))}
-            <Heading by={findings.key} name={w.findings} isSorted={by === findings} />
+            {hasRooms && (
+              <SortHeading by="spread" class="from-770">
+                {w.spreadShort}
+              </SortHeading>
+            )}
+            <SortHeading by="findings" usual={usual} class="num">
+              {w.findings}
+            </SortHeading>
           </tr>
         </thead>
         <tbody>
           {(isWhole ? rows : rows.slice(0, SHOWN_FIRST)).map((place) => (
-            <Row key={place.selector} place={place} name={areHomes && place.place.unit ? placeText(place.place, 2) : undefined} columns={columns} most={most} />
+            <Row key={place.selector} place={place} name={nameOf(place)} columns={columns} hasRooms={hasRooms} most={most} />
           ))}
         </tbody>
       </table>
@@ -101,24 +124,14 @@ function Table({ heat }: { heat: GetHeatReply }) {
   );
 }
 
-function Heading({ by, name, unit, look = "", isSorted, isLowBad }: Partial<Column> & { by?: string; isSorted: boolean }) {
-  return (
-    <th class={by && `num ${look}`} aria-sort={isSorted ? (isLowBad ? "ascending" : "descending") : undefined}>
-      <a href={changed({ by })}>
-        {name} {unit && <span class="unit">{unit}</span>}
-      </a>
-    </th>
-  );
-}
-
-function Row({ place, name, columns, most }: { place: HeatOfPlace; name?: string; columns: readonly Column[]; most: number }) {
+function Row({ place, name, columns, hasRooms, most }: { place: HeatOfPlace; name: string; columns: readonly Column[]; hasRooms: boolean; most: number }) {
   const href = changed({ place: place.selector, offset: undefined });
   const isEstimated = Boolean(estimatedShare(place));
   return (
     <tr data-href={href}>
       <td>
         <a class="med" href={href}>
-          {name ?? placeName(place.label, place.name)}
+          {name}
         </a>
       </td>
       {columns.map(({ key, look = "", value, text }) => {
@@ -131,6 +144,7 @@ function Row({ place, name, columns, most }: { place: HeatOfPlace; name?: string
           </td>
         );
       })}
+      {hasRooms && <td class="from-770">{place.figures?.rooms && <RoomBar rooms={place.figures.rooms} />}</td>}
       <td class="num">{place.openFindings > 0 && <Say kind="late">{number(place.openFindings)}</Say>}</td>
     </tr>
   );

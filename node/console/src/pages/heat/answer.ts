@@ -15,7 +15,7 @@ function weather({ outdoorCelsius: present, previousOutdoorCelsius: before }: Ge
 
 export function answer(heat: GetHeatReply): string {
   const { figures, change } = heat.total ?? {};
-  if (figures?.energy === undefined) return w.nothing;
+  if (figures?.energy === undefined) return figures?.rooms ? "" : w.nothing;
   const used = w.used(amount(figures.energy, heat.unit), period(heat));
   if (change === undefined) return used;
   const percent = Math.round(100 * change);

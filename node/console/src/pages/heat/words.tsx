@@ -59,7 +59,7 @@ export const w = words({
   year: ["1 year", "1 年", "1 Jahr"],
   first: ["First day", "开始日期", "Erster Tag"],
   last: ["Last day", "结束日期", "Letzter Tag"],
-  readings: ["Readings", "抄表情况", "Ablesungen"],
+  readings: ["Overview", "概览", "Übersicht"],
   meterPage: ["Open meter", "查看热表", "Zum Zähler"],
 
   // the unit
@@ -74,6 +74,17 @@ export const w = words({
   save: ["Save", "保存", "Speichern"],
   cancel: ["Cancel", "取消", "Abbrechen"],
 
+  // the analysis
+  analysed: (first: string, last: string) => [`Analysed from ${first} to ${last}.`, `已分析 ${first} 至 ${last}。`, `Ausgewertet von ${first} bis ${last}.`],
+  analysing: ["Analyse again…", "重新分析…", "Erneut auswerten…"],
+  analyseTitle: ["Analyse days again?", "重新分析？", "Tage erneut auswerten?"],
+  analyseText: [
+    "For days before the first analysed one, or after labels have changed. Late readings, imports and edits are taken in without it.",
+    "用于分析更早的日期，或在修改标签后重新计算。迟到的读数、导入和修改会自动纳入，无需此操作。",
+    "Für Tage vor dem ersten ausgewerteten oder nach geänderten Labels. Späte Ablesungen, Importe und Änderungen fließen auch ohne das ein.",
+  ],
+  analyse: ["Analyse", "开始分析", "Auswerten"],
+
   // charts
   perDay: ["Energy per day", "每日热量", "Energie pro Tag"],
   energy: ["energy", "热量", "Energie"],
@@ -86,6 +97,9 @@ export const w = words({
   water: ["Water", "水温", "Wasser"],
   supply: ["supply", "供水", "Vorlauf"],
   return: ["return", "回水", "Rücklauf"],
+  mean: ["mean", "平均", "Mittel"],
+  target: ["target", "目标", "Soll"],
+  spread: ["Homes by room temperature", "各室温档的户数", "Wohnungen nach Raumtemperatur"],
   signature: ["Energy against the weather", "热量与室外温度的关系", "Energie und Witterung"],
   signatureUnit: (unit: string) => [`${unit} per day`, `${unit}/天`, `${unit} pro Tag`],
   signatureAxis: ["outdoor °C", "室外温度 °C", "außen °C"],
@@ -104,6 +118,9 @@ export const w = words({
   // homes and places
   homes: ["Homes", "住户", "Wohnungen"],
   colourBy: ["Colour by", "着色依据", "Färben nach"],
+  byMostDays: ["A home has the colour of most of its days.", "每户按多数日期所在的档位着色。", "Jede Wohnung hat die Farbe der meisten ihrer Tage."],
+  room: ["Room", "室温", "Raum"],
+  spreadShort: ["Around the target", "室温分布", "Um das Soll"],
   withFinding: ["has a finding", "有诊断结果", "hat einen Befund"],
   partlyEstimated: ["partly estimated", "含估算", "teils geschätzt"],
   shareOf: (share: string) => [`${share} estimated`, `估算占 ${share}`, `${share} geschätzt`],

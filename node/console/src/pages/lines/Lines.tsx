@@ -44,6 +44,7 @@ export function Lines({ name }: { name?: string }) {
           name="by"
           label={w.order}
           chosen={order}
+          ends="sort"
           among={[
             ["worst", w.worst],
             ["station", w.station],

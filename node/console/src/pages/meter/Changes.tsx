@@ -2,15 +2,18 @@
 import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { Commands, type MeterSpec, Meters } from "../../api/generated/admin_pb";
+import { go } from "../../browser/address";
+import { at } from "../../browser/places";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
 import { EditMeter } from "../../parts/EditMeter";
 import type { Fact } from "../../parts/Facts";
 import { Input, useForm } from "../../parts/Field";
+import { Redecode } from "../../parts/Redecode";
 import { Exchange } from "./Exchange";
 import { w } from "./words";
 
-type Change = "edit" | "exchange" | "address" | "switch" | "remove";
+type Change = "edit" | "exchange" | "address" | "raw" | "switch" | "remove";
 
 interface Props {
   spec: MeterSpec;
@@ -35,10 +38,11 @@ export function Changes(props: Props) {
     ["edit", Meters.method.import, w.edit],
     ["exchange", Meters.method.import, w.exchange],
     ["address", Commands.method.submit, w.setAddress],
+    ["raw", Commands.method.submit, w.sendBytes],
     ["switch", Meters.method.setEnabled, spec.disabled ? w.switchOn : w.switchOff],
     ["remove", Meters.method.remove, w.remove],
   ] as const;
-  const possible = buttons.filter(([change]) => change !== "address" || !isRadio);
+  const possible = buttons.filter(([change]) => !isRadio || (change !== "address" && change !== "raw"));
   return (
     <>
       <div class="row wrap acts changes">
@@ -47,6 +51,7 @@ export function Changes(props: Props) {
             {text}
           </Act>
         ))}
+        <Redecode meter={spec.name} />
       </div>
       {warnings && (
         <p class={`note ask said ${warnings.length > 0 ? "late" : "fill"}`} role="status">
@@ -56,6 +61,7 @@ export function Changes(props: Props) {
       {open === "edit" && <EditMeter spec={spec} onSaved={onChange} onClose={onClose} />}
       {open === "exchange" && <Exchange spec={spec} facts={facts} onDone={exchanged} onClose={onClose} />}
       {open === "address" && <SetAddress {...props} onClose={onClose} />}
+      {open === "raw" && <SendBytes {...props} onClose={onClose} />}
       {open === "switch" && <Switch {...props} onClose={onClose} />}
       {open === "remove" && <Remove {...props} onClose={onClose} />}
     </>
@@ -79,6 +85,22 @@ function SetAddress({ spec, facts, onChange, onClose }: DialogProps) {
       onClose={onClose}
     >
       <Input label={w.newAddress} class="ask" required {...field("address")} />
+    </Ask>
+  );
+}
+
+/** The command's page shows what comes back. */
+function SendBytes({ spec, facts, onClose }: DialogProps) {
+  const [{ bytes }, field] = useForm({ bytes: "" });
+  const [key] = useState(() => crypto.randomUUID());
+  const hex = bytes.replace(/\s/g, "");
+  const send = async (reason: string) => {
+    const { id } = await api.commands.submit({ meter: spec.name, action: `raw=${hex}`, key }, because(reason));
+    go(`${at.commands()}/${id}`);
+  };
+  return (
+    <Ask title={w.bytesTitle(spec.name)} sub={w.bytesText} facts={facts} leave={w.cancel} act={w.bytesAct} isRisky onAct={send} onClose={onClose}>
+      <Input label={w.hexBytes} class="ask" kind="key" placeholder="10 40 05 45 16" required {...field("bytes")} />
     </Ask>
   );
 }

@@ -1,5 +1,6 @@
 // What was asked of this meter lately.
 import type { Command } from "../../api/generated/admin_pb";
+import { at } from "../../browser/places";
 import { actionName, stateName } from "../../codes/actions";
 import { when } from "../../format/time";
 import { type Kind, Say } from "../../parts/Mark";
@@ -16,7 +17,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
   unknown: "late",
 };
 
-export function CommandPanel({ commands }: { commands: readonly Command[] }) {
+export function CommandPanel({ meter, commands }: { meter: string; commands: readonly Command[] }) {
   return (
     <div class="panel">
       <h2 class="h2">{w.commands}</h2>
@@ -37,6 +38,11 @@ export function CommandPanel({ commands }: { commands: readonly Command[] }) {
           ))}
         </tbody>
       </table>
+      <p class="small next">
+        <a class="link" href={`${at.commands()}?${new URLSearchParams({ for: `name=${meter}` })}`}>
+          {w.otherCommands}
+        </a>
+      </p>
     </div>
   );
 }

@@ -26,6 +26,8 @@ interface Props {
   /** undefined as long as they are on their way. */
   readings?: readonly Reading[];
   span: Span;
+  /** Where the address names none. */
+  usual: Span;
 }
 
 /** The hours of a span, its days or its months. None where `step` is undefined. */
@@ -38,7 +40,7 @@ function useSeries(meter: string, span: Span, from: number, step?: "hour" | "day
   return { steps: value?.span === span ? value.steps : undefined, failure };
 }
 
-export function Curves({ meter, readings, span }: Props) {
+export function Curves({ meter, readings, span, usual }: Props) {
   const [loaded, setLoaded] = useState<{ Charts?: ComponentType<ChartsProps>; isLost?: boolean }>({});
   useEffect(() => {
     import("./charts/Charts").then(
@@ -67,6 +69,7 @@ export function Curves({ meter, readings, span }: Props) {
           name="span"
           label={w.span}
           chosen={span}
+          usual={usual}
           among={[
             ["day", w.day],
             ["week", w.week],

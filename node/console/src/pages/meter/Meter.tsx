@@ -6,7 +6,8 @@ import { api } from "../../api/client";
 import type { Reading } from "../../api/generated/admin_pb";
 import { asked } from "../../browser/address";
 import { Answered } from "../../parts/Answered";
-import { HeatSummary, TopFindings } from "../../parts/heat/Summaries";
+import { BuildingFindings, HeatSummary, TopFindings } from "../../parts/heat/Summaries";
+import { HomeAccounts } from "../../parts/HomeAccounts";
 import { useTenancy } from "../../parts/household";
 import { About } from "./About";
 import { dueSince, type Found, meterOf, newestReading } from "./calls";
@@ -17,7 +18,7 @@ import { LastAnswer } from "./LastAnswer";
 import { RadioPanel } from "./RadioPanel";
 import { useReadings } from "./readings";
 import { Removed } from "./Removed";
-import { DAYS, type Span } from "./spans";
+import { DAYS, type Span, usualSpan } from "./spans";
 import { Slots, weekBegins } from "./Slots";
 import { Top } from "./Top";
 import { isOpen } from "./valve";
@@ -61,10 +62,11 @@ function useWithNewest(meter: string, recent?: Reading[]): Reading[] | undefined
 
 function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
   const name = meter.spec?.name ?? "";
-  const span = asked<Span>("span", "day");
+  const due = useAnswer((options) => dueSince(name, weekBegins(), options), [name], SLOTS_EVERY_MS);
+  const usual = usualSpan(due.value?.since.slots ?? NONE);
+  const span = asked<Span>("span", usual);
   // Of a year the cluster gives days in place of readings.
   const readings = useReadings(name, span === "month" ? DAYS.month : DAYS.week);
-  const due = useAnswer((options) => dueSince(name, weekBegins(), options), [name], SLOTS_EVERY_MS);
   const { commands, again } = useCommands(name);
   const tenancy = useTenancy(meter.labels);
   const withNewest = useWithNewest(name, readings.value);
@@ -84,9 +86,10 @@ function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
       <div class="pane r live meter">
         <section>
           <TopFindings meter={name} />
+          <BuildingFindings labels={meter.labels} />
           {!isLost && (
             <>
-              <Curves meter={name} readings={readings.value} span={span} />
+              {due.value || due.failure ? <Curves meter={name} readings={readings.value} span={span} usual={usual} /> : <div class="curves" />}
               <HeatSummary meter={name} />
               <Slots due={due.value?.since.slots ?? NONE} readings={readings.value ?? NONE} />
               <LastAnswer meter={meter} isRadio={isRadio} readings={known} />
@@ -96,7 +99,8 @@ function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
         <aside>
           <ValvePanel readings={known} commands={commands} onCancel={again} />
           {isRadio && <RadioPanel meter={name} source={meter.spec?.line ?? ""} />}
-          {(!isRadio || commands.length > 0) && <CommandPanel commands={commands} />}
+          {(!isRadio || commands.length > 0) && <CommandPanel meter={name} commands={commands} />}
+          <HomeAccounts labels={meter.labels} class="panel small" />
           <About meter={meter} isRadio={isRadio} tenancy={tenancy} readings={known} next={due.value?.next} onChange={changed} />
         </aside>
       </div>

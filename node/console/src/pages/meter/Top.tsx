@@ -4,12 +4,13 @@ import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import type { Failure } from "../../api/failure";
 import { type Command, Commands, type Meter, type Reading } from "../../api/generated/admin_pb";
-import type { Tenancy } from "../../api/generated/billing_pb";
+import { Billing, type Tenancy } from "../../api/generated/billing_pb";
 import { noted } from "../../api/session";
 import { missedName } from "../../codes/missed";
 import { exactly, when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
+import { EnterReading, readingWords } from "../../parts/EnterReading";
 import type { Fact } from "../../parts/Facts";
 import { Head } from "../../parts/Head";
 import { measured, newest } from "../../parts/measured";
@@ -18,6 +19,8 @@ import { placesAround } from "../../parts/placeNames";
 import { homeFacts, tenancyText } from "../../parts/household";
 import { isOpen, valve, valveCommands } from "./valve";
 import { w } from "./words";
+
+const REGISTERS = ["energy", "cooling_energy", "volume", "allocator_units"] as const;
 
 interface Props {
   meter: Meter;
@@ -31,10 +34,14 @@ interface Props {
 
 export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: Props) {
   const [isAsking, ask] = useState(false);
+  const [isEntering, enter] = useState(false);
   const [failure, setFailure] = useState<Failure>();
   const name = meter.spec?.name ?? "";
   const stands = valve(readings ?? [], commands);
   const canMove = stands && (!isRadio || meter.spec?.dialect === "lorawan");
+  const last = readings?.findLast((reading) => !reading.missed);
+  // A room sensor has no register. Of a meter that was never read, nobody knows.
+  const counter = REGISTERS.find((register) => !last || measured(last, register) !== undefined);
   const isClosed = stands?.state === "closed";
   const isReading = commands.some((command) => command.action === "read-now" && isOpen(command));
   const isMoving = valveCommands(commands).some(isOpen);
@@ -59,6 +66,11 @@ export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: P
                 {isMoving ? w.moving : isClosed ? w.openValve : w.closeValve}
               </Act>
             )}
+            {counter && (
+              <Act call={Billing.method.editReadings} onClick={() => enter(true)}>
+                {readingWords.enter}
+              </Act>
+            )}
           </div>
         </Head>
       </Placed>
@@ -67,6 +79,7 @@ export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: P
           {failure.text}
         </p>
       )}
+      {isEntering && <EnterReading meter={name} counter={counter === "allocator_units" ? counter : undefined} onClose={() => enter(false)} />}
       {isAsking && <Move name={name} isRadio={isRadio} facts={homeFacts(meter.labels, tenancy)} isClosed={isClosed} readings={readings ?? []} onAct={submit} onClose={() => ask(false)} />}
     </>
   );

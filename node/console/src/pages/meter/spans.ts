@@ -12,3 +12,13 @@ export function lengthOf(span: Span, sinceFirstSlot = Infinity): number {
   const shorter = span === "day" ? PARTS_OF_A_DAY.find((length) => length >= sinceFirstSlot) : undefined;
   return shorter ?? (DAYS[span] ?? 1) * DAY;
 }
+
+/** A curve needs at least so many readings. */
+const POINTS = 8;
+
+/** The shortest span that shows curves of a meter with these slots. */
+export function usualSpan(slots: readonly { begin: number; end: number }[]): Span {
+  const [before, last] = slots.slice(-2);
+  const every = last ? last.begin - (before?.begin ?? 0) : before ? before.end - before.begin : 0;
+  return (["day", "week", "month"] as const).find((span) => DAYS[span] * DAY >= POINTS * every) ?? "year";
+}

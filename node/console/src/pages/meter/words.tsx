@@ -238,6 +238,16 @@ export const w = words({
     `热网所在时区没有 ${time} 这个时刻，请另选时间。`,
     `Die Zeit ${time} gab es in der Anlage nicht. Wählen Sie eine andere.`,
   ],
+  sendBytes: ["Send bytes…", "发送报文…", "Bytes senden…"],
+  bytesTitle: (meter: string) => [`Send bytes to ${meter}?`, `向 ${meter} 发送报文？`, `Bytes an ${meter} senden?`],
+  bytesText: [
+    "They go onto the line once and as they are, so other meters may act on them too. You then see what came back.",
+    "报文将原样发送一次，线路上的其他热表也可能响应。随后会显示返回的内容。",
+    "Sie gehen einmal und unverändert auf die Linie; auch andere Zähler können darauf reagieren. Danach sehen Sie die Antwort.",
+  ],
+  hexBytes: ["Bytes in hex", "报文（十六进制）", "Bytes, hexadezimal"],
+  bytesAct: ["Send", "发送", "Senden"],
+  otherCommands: ["Other commands…", "其他指令…", "Weitere Befehle…"],
   setAddress: ["Set address…", "改写地址…", "Adresse setzen…"],
   addressTitle: (meter: string) => [
     `Write another address into ${meter}?`,

@@ -11,6 +11,7 @@ import { civilText } from "../../format/zoned";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { saveCsv } from "../../parts/csvFile";
+import { askedSort } from "../../parts/SortHeading";
 import { Again } from "./Again";
 import { silentMeters } from "./calls";
 import { EXAMPLE_METERS } from "./example";
@@ -29,7 +30,8 @@ export function Cause({ cause }: { cause: Silence }) {
   const [most, setMost] = useState(FIRST);
   const [isAsking, ask] = useState(false);
   const [asked, setAsked] = useState(0);
-  const found = useAnswer((options) => silentMeters(cause, most, options), [cause.subject, most], EVERY_MS);
+  const sort = askedSort();
+  const found = useAnswer((options) => silentMeters(cause, most, options, sort), [cause.subject, most, sort], EVERY_MS);
   return (
     <>
       <div class="between top-aligned">

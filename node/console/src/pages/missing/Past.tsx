@@ -16,6 +16,8 @@ import { Blank } from "../../parts/Blank";
 import { saveCsv } from "../../parts/csvFile";
 import { Head } from "../../parts/Head";
 import { Mark } from "../../parts/Mark";
+import { headingOf } from "../../parts/headingOf";
+import { type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { EXAMPLE_UNREAD } from "./example";
 import { Export } from "./Export";
 import { type Span, Spans } from "./Spans";
@@ -84,25 +86,36 @@ function Reasons({ sums }: { sums?: LedgerSummaryReply }) {
   );
 }
 
+const KEYS: SortKeys<Unread> = {
+  meter: ({ meter }) => meter,
+  line: ({ line }) => line,
+  reason: ({ reason }) => missedName(reason),
+  slots: ({ slots }) => slots,
+  first: ({ first }) => first,
+  last: ({ last }) => last,
+  read: ({ lastRead }) => lastRead,
+};
+
 function UnreadTable({ rows, isCut, onMore }: { rows: Unread[]; isCut: boolean; onMore: () => void }) {
   if (rows.length === 0) return <Blank title={w.goodTitle}>{w.goodSpan}</Blank>;
+  const Heading = headingOf(!isCut);
   return (
     <>
       <div class="scroll">
         <table class="tbl pad" data-list>
           <thead>
             <tr>
-              <th>{w.meter}</th>
-              <th class="wide">{w.line}</th>
-              <th>{w.reason}</th>
-              <th class="num">{w.slots}</th>
-              <th class="num wide">{w.first}</th>
-              <th class="num wide">{w.lastOne}</th>
-              <th class="num">{w.lastRead}</th>
+              <Heading by="meter">{w.meter}</Heading>
+              <Heading by="line" class="wide">{w.line}</Heading>
+              <Heading by="reason">{w.reason}</Heading>
+              <Heading by="slots" class="num">{w.slots}</Heading>
+              <Heading by="first" class="num wide">{w.first}</Heading>
+              <Heading by="last" class="num wide">{w.lastOne}</Heading>
+              <Heading by="read" class="num">{w.lastRead}</Heading>
             </tr>
           </thead>
           <tbody>
-            {rows.map((row) => (
+            {(isCut ? rows : sortedBy(rows, KEYS)).map((row) => (
               <Row key={`${row.meterId} ${row.reason}`} row={row} />
             ))}
           </tbody>

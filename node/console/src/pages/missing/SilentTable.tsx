@@ -9,6 +9,7 @@ import { when } from "../../format/time";
 import { Drawing, Paths } from "../../parts/Drawing";
 import { Mark } from "../../parts/Mark";
 import { type Outcome, outcomes } from "../../parts/strips";
+import { SortHeading } from "../../parts/SortHeading";
 import type { Silent } from "./calls";
 import { HeardRow } from "./HeardRow";
 import { isHeard } from "./kinds";
@@ -32,11 +33,11 @@ export function SilentTable({ found, onMore }: { found: Silent; onMore: () => vo
         <table class="tbl pad" data-list>
           <thead>
             <tr>
-              <th>{w.meter}</th>
-              <th class="wide">{w.place}</th>
-              <th class="wide">{w.reason}</th>
+              <SortHeading by="meter">{w.meter}</SortHeading>
+              <SortHeading by="place" class="wide">{w.place}</SortHeading>
+              <SortHeading by="reason" class="wide">{w.reason}</SortHeading>
               <th class="strip">{w.day}</th>
-              <th class="num">{w.since}</th>
+              <SortHeading by="since" class="num">{w.since}</SortHeading>
             </tr>
           </thead>
           <tbody>

@@ -7,6 +7,7 @@ export type Span = "today" | "week";
 export function Spans({ chosen }: { chosen: Span | "last" }) {
   return (
     <Choice
+      ends="sort"
       name="span"
       label={w.span}
       chosen={chosen}

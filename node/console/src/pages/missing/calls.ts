@@ -25,9 +25,9 @@ export interface Silent {
 }
 
 /** The silent meters of a cause, or of all; at most so many. */
-export async function silentMeters(cause: Silence | undefined, most: number, options?: Options): Promise<Silent> {
+export async function silentMeters(cause: Silence | undefined, most: number, options?: Options, sort = ""): Promise<Silent> {
   const found: Silent = { meters: [], total: 0 };
-  const about = { code: cause?.code ?? "", subject: cause?.subject ?? "" };
+  const about = { code: cause?.code ?? "", subject: cause?.subject ?? "", sort };
   let pageToken = "";
   do {
     const limit = Math.min(PAGE, most - found.meters.length);

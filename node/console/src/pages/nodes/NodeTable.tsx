@@ -5,8 +5,21 @@ import { number } from "../../format/number";
 import { when } from "../../format/time";
 import { Load } from "../../parts/Load";
 import { type Kind, Say } from "../../parts/Mark";
+import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { DrainDialog, type NodeAct, NodeActs, RemoveDialog } from "./NodeActs";
 import { w } from "./words";
+
+const KEYS: SortKeys<Node> = {
+  name: ({ name }) => name,
+  condition: (node) => condition(node)[1],
+  role: (node) => node.role,
+  lines: ({ linesHeld }) => linesHeld,
+  silent: ({ report }) => report?.meters?.silent,
+  spool: ({ report }) => report?.spoolPercent,
+  clock: ({ report }) => report && Math.abs(report.clockOffsetMs),
+  release: ({ report }) => report?.version,
+  certificate: ({ report }) => report?.certificateEndsAt,
+};
 
 interface Props {
   status: StatusReply;
@@ -24,22 +37,22 @@ export function NodeTable({ status, machines = [], onRetire }: Props) {
       <table class="tbl nodes">
         <thead>
           <tr>
-            <th>{w.node}</th>
-            <th>{w.condition}</th>
-            <th class="wide">{w.role}</th>
-            <th class="num wide">{w.lines}</th>
-            {!me.value?.area && <th class="num">{w.silent}</th>}
-            <th class="wide from-850">{w.spool}</th>
-            <th class="num wide">{w.clock}</th>
-            <th class="wide from-850">{w.release}</th>
-            <th class="wide">{w.certificate}</th>
+            <SortHeading by="name">{w.node}</SortHeading>
+            <SortHeading by="condition">{w.condition}</SortHeading>
+            <SortHeading by="role" class="wide">{w.role}</SortHeading>
+            <SortHeading by="lines" class="num wide">{w.lines}</SortHeading>
+            {!me.value?.area && <SortHeading by="silent" class="num">{w.silent}</SortHeading>}
+            <SortHeading by="spool" class="wide from-850">{w.spool}</SortHeading>
+            <SortHeading by="clock" class="num wide">{w.clock}</SortHeading>
+            <SortHeading by="release" class="wide from-850">{w.release}</SortHeading>
+            <SortHeading by="certificate" class="wide">{w.certificate}</SortHeading>
             <th class="num">
               <span class="unseen">{w.actions}</span>
             </th>
           </tr>
         </thead>
         <tbody>
-          {status.nodes.map((node) => {
+          {sortedBy(status.nodes, KEYS).map((node) => {
             const machine = machines.find((machine) => machine.node === node.id);
             const onAsk = (act: NodeAct) => (act === "retire" && machine ? onRetire?.(machine) : ask({ node, act }));
             return <NodeRow key={node.id} node={node} machine={machine} newest={newest} onAsk={onAsk} />;

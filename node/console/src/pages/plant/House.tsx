@@ -7,6 +7,7 @@ import { when } from "../../format/time";
 import { Answered } from "../../parts/Answered";
 import { type Flat, type Stair, front } from "../../parts/front";
 import { measured } from "../../parts/measured";
+import { askedSort } from "../../parts/SortHeading";
 import { StairView } from "../../parts/StairView";
 import { type House as Known, house } from "./calls";
 import { HOUSE } from "./example";
@@ -15,12 +16,17 @@ import { w } from "./words";
 
 const EVERY_MS = 15_000;
 
-export function House({ selector }: { selector: string }) {
-  const known = useAnswer((options) => house(selector, options), [selector], EVERY_MS);
+export function House({ selector, isHome }: { selector: string; isHome: boolean }) {
+  // It decides which meters come where there are too many.
+  const sort = /^-?(name|place)$/.exec(askedSort())?.[0] ?? "";
+  const known = useAnswer((options) => house(selector, sort, options), [selector, sort], EVERY_MS);
   return (
     <Answered of={known} example={HOUSE}>
       {(known) => {
-        const { stairs, others } = front(known.meters, (meter) => meter.labels);
+        // A flat stands for its heat meter, and not for a sensor beside it.
+        const countsHeat = (meter: Meter) => Number(energyOf(known.readings.get(meter.spec?.name ?? "")) !== undefined);
+        const meters = known.meters.toSorted((a, b) => countsHeat(b) - countsHeat(a) || a.id - b.id);
+        const { stairs, others } = isHome ? { stairs: [], others: meters } : front(meters, (meter) => meter.labels);
         return (
           <>
             {stairs.length > 0 && <Front stairs={stairs} house={known} />}
@@ -60,6 +66,7 @@ function Front({ stairs, house }: { stairs: Stair<Meter>[]; house: Known }) {
 }
 
 const nameOf = (flat: Flat<Meter>): string => flat.of.spec?.name ?? "";
+const energyOf = (reading?: Reading): number | undefined => reading && measured(reading, "energy");
 const powerOf = (reading?: Reading): number | undefined => reading && measured(reading, "power");
 
 function OneStair({ stair, house }: { stair: Stair<Meter>; house: Known }) {

@@ -1,13 +1,34 @@
-import type { Meter } from "../../api/generated/admin_pb";
+import type { Meter, Reading } from "../../api/generated/admin_pb";
 import { at } from "../../browser/places";
 import { reason } from "../../codes/reasons";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
 import { Say } from "../../parts/Mark";
-import { measured } from "../../parts/measured";
-import { placeName, placesAround } from "../../parts/placeNames";
+import { measured, type Quantity, unitOf } from "../../parts/measured";
+import { placeName, placesAround, placeText } from "../../parts/placeNames";
+import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { type House, MOST_METERS } from "./calls";
 import { w } from "./words";
+
+/** What tells most of a meter, a room sensor and an allocator. */
+const MAIN: readonly Quantity[] = ["power", "energy", "room_temp", "allocator_units"];
+
+function mainValue(reading?: Reading): { value: number; unit: string } | undefined {
+  for (const quantity of MAIN) {
+    const value = reading && measured(reading, quantity);
+    if (value !== undefined) return { value, unit: unitOf(quantity) };
+  }
+  return undefined;
+}
+
+const nameOf = (meter: Meter): string => meter.spec?.name ?? "";
+
+const keysOf = ({ readings, silent }: House): SortKeys<Meter> => ({
+  name: nameOf,
+  place: ({ labels }) => placeText(labels),
+  state: (meter) => silent.get(nameOf(meter))?.since ?? readings.get(nameOf(meter))?.readAt,
+  value: (meter) => mainValue(readings.get(nameOf(meter)))?.value,
+});
 
 export function MeterTable({ title, meters, house }: { title: string; meters: readonly Meter[]; house: House }) {
   return (
@@ -16,14 +37,14 @@ export function MeterTable({ title, meters, house }: { title: string; meters: re
       <table class="tbl" data-list>
         <thead>
           <tr>
-            <th>{w.meter}</th>
-            <th class="wide">{w.where}</th>
-            <th>{w.state}</th>
-            <th class="num">{w.power}</th>
+            <SortHeading by="name">{w.meter}</SortHeading>
+            <SortHeading by="place" class="wide">{w.where}</SortHeading>
+            <SortHeading by="state">{w.state}</SortHeading>
+            <SortHeading by="value" class="num">{w.value}</SortHeading>
           </tr>
         </thead>
         <tbody>
-          {meters.map((meter) => (
+          {sortedBy(meters, keysOf(house)).map((meter) => (
             <Row key={meter.id} meter={meter} house={house} />
           ))}
         </tbody>
@@ -34,10 +55,10 @@ export function MeterTable({ title, meters, house }: { title: string; meters: re
 }
 
 function Row({ meter, house }: { meter: Meter; house: House }) {
-  const name = meter.spec?.name ?? "";
+  const name = nameOf(meter);
   const silent = house.silent.get(name);
   const reading = house.readings.get(name);
-  const power = reading && measured(reading, "power");
+  const main = silent ? undefined : mainValue(reading);
   const last = placesAround(meter.labels).at(-1);
   return (
     <tr data-href={at.meter(name)}>
@@ -49,8 +70,8 @@ function Row({ meter, house }: { meter: Meter; house: House }) {
       <td class="wide">{last && placeName(last.label, last.value)}</td>
       <td>{state(silent?.since, silent?.reason, reading?.readAt)}</td>
       <td class="num nowrap">
-        {power === undefined || silent ? <span class="faint">–</span> : number(power, 1)}
-        <span class="u">kW</span>
+        {main ? number(main.value, 1) : <span class="faint">–</span>}
+        <span class="u">{main?.unit}</span>
       </td>
     </tr>
   );

@@ -1,7 +1,7 @@
-// One place: how many of its meters were not read, and where they are.
+// All about one place: its findings, its heat and rooms, its meters and their state, and of a home its accounts.
 import { useState } from "preact/hooks";
 import { type Answer, useAnswer } from "../../api/answer";
-import { Commands, type ListPlacesReply } from "../../api/generated/admin_pb";
+import { Commands, type ListPlacesReply, type Place as Listed } from "../../api/generated/admin_pb";
 import { changed } from "../../browser/address";
 import { at } from "../../browser/places";
 import { number } from "../../format/number";
@@ -11,13 +11,17 @@ import { AddMeter } from "../../parts/AddMeter";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
 import { Head } from "../../parts/Head";
-import { HeatSummary, TopFindings } from "../../parts/heat/Summaries";
+import { BuildingFindings, HeatSummary, TopFindings } from "../../parts/heat/Summaries";
+import { HomeAccounts } from "../../parts/HomeAccounts";
 import { Placed } from "../../parts/Placed";
 import { placeName, placesOf } from "../../parts/placeNames";
+import { Redecode } from "../../parts/Redecode";
+import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { placesIn } from "./calls";
 import { PLACES } from "./example";
 import { House } from "./House";
 import { ReadAll } from "./ReadAll";
+import { Relabel } from "./Relabel";
 import { Week } from "./Week";
 import { w } from "./words";
 
@@ -32,6 +36,7 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
   const [isReading, read] = useState(false);
   const around = selector ? placesOf(selector) : [];
   const here = around.at(-1);
+  const labels = Object.fromEntries(around.map(({ label, value }) => [label, value]));
   const isHouse = places.value && ["", "unit", "household"].includes(places.value.label);
   if (places.value?.meters === 0) return <Nobody />;
   return (
@@ -53,19 +58,25 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
           <a class="btn" href={selector ? `${at.commands()}?${new URLSearchParams({ for: selector })}` : at.commands()}>
             {w.commands}
           </a>
-          <AddMeter labels={Object.fromEntries(around.map(({ label, value }) => [label, value]))} />
+          <AddMeter labels={labels} />
         </Head>
       </Placed>
+      {labels.household && <HomeAccounts labels={labels} class="sec" />}
+      <TopFindings place={selector} />
+      <BuildingFindings labels={labels} />
       <HeatSummary place={selector} />
       {isHouse ? (
-        <House selector={selector} />
+        <House selector={selector} isHome={Boolean(labels.household)} />
       ) : (
         <Answered of={places} example={PLACES}>
           {(places) => <Places places={places} />}
         </Answered>
       )}
-      <TopFindings place={selector} />
       {places.value && <Week selector={selector} meters={places.value.meters} />}
+      <div class="sec row wrap">
+        <Relabel place={selector} onChanged={places.again} />
+        <Redecode place={selector} />
+      </div>
       {isReading && <ReadAll selector={selector} onClose={() => read(false)} />}
     </section>
   );
@@ -83,21 +94,29 @@ export function answer({ label, places, meters, silent }: ListPlacesReply) {
   );
 }
 
+const KEYS: SortKeys<Listed> = {
+  place: ({ name }) => name,
+  lines: ({ lines }) => lines,
+  meters: ({ meters }) => meters,
+  silent: ({ silent }) => silent,
+  since: ({ silentSince }) => silentSince || undefined,
+};
+
 function Places({ places: { label, places } }: { places: ListPlacesReply }) {
   return (
     <div class="sec scroll">
       <table class="tbl" data-list>
         <thead>
           <tr>
-            <th>{w.place}</th>
-            <th class="num wide">{w.lines}</th>
-            <th class="num">{w.meters}</th>
-            <th class="num">{w.notRead}</th>
-            <th class="num wide">{w.since}</th>
+            <SortHeading by="place" usual="place">{w.place}</SortHeading>
+            <SortHeading by="lines" class="num wide">{w.lines}</SortHeading>
+            <SortHeading by="meters" class="num">{w.meters}</SortHeading>
+            <SortHeading by="silent" class="num">{w.notRead}</SortHeading>
+            <SortHeading by="since" class="num wide">{w.since}</SortHeading>
           </tr>
         </thead>
         <tbody>
-          {places.map((place) => {
+          {sortedBy(places, KEYS).map((place) => {
             const href = changed({ place: place.selector });
             return (
               <tr key={place.selector} data-href={href}>

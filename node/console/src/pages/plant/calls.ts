@@ -22,9 +22,9 @@ export interface House {
 }
 
 /** The meters of a place, with what they said last. */
-export async function house(selector: string, options: Options): Promise<House> {
+export async function house(selector: string, sort: string, options: Options): Promise<House> {
   const [{ meters }, silent] = await Promise.all([
-    api.meters.list({ selector, limit: MOST_METERS }, options),
+    api.meters.list({ selector, sort, limit: MOST_METERS }, options),
     api.meters.listSilent({ selector, limit: MOST_METERS }, options),
   ]);
   const readings = new Map<string, Reading>();

@@ -60,7 +60,7 @@ export const w = words({
   // meters
   meter: ["Meter", "热表", "Zähler"],
   where: ["Location", "位置", "Ort"],
-  power: ["Power", "功率", "Leistung"],
+  value: ["Last value", "最新值", "Letzter Wert"],
   state: ["State", "状态", "Zustand"],
   readAt: (at: string) => [`read at ${at}`, `抄读于 ${at}`, `abgelesen am ${at}`],
   notYet: ["not read yet", "尚未抄读", "noch nicht abgelesen"],

@@ -15,6 +15,7 @@ import { Blank } from "../../parts/Blank";
 import { Head } from "../../parts/Head";
 import { Say } from "../../parts/Mark";
 import { gatewayName } from "../../parts/radio/Heard";
+import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { GATEWAYS } from "./example";
 import { SourceFilter } from "./Filters";
 import { w } from "./words";
@@ -69,6 +70,13 @@ function answer(gateways: readonly RadioGateway[]) {
   return silent ? <b class="bad">{w.silentGateways(silent, gateways.length)}</b> : w.noneSilent(gateways.length);
 }
 
+const KEYS: SortKeys<RadioGateway> = {
+  name: ({ name }) => gatewayName(name),
+  source: ({ line }) => line,
+  state: ({ lastDelivery }) => lastDelivery,
+  meters: ({ meters }) => meters,
+};
+
 function Table({ gateways, onForget }: { gateways: readonly RadioGateway[]; onForget: (gateway: RadioGateway) => void }) {
   const silentFirst = gateways.toSorted((a, b) => Number(isSilent(b)) - Number(isSilent(a)));
   return (
@@ -76,17 +84,19 @@ function Table({ gateways, onForget }: { gateways: readonly RadioGateway[]; onFo
       <table class="tbl stacked">
         <thead>
           <tr>
-            <th>{w.gateway}</th>
-            <th>{w.source}</th>
-            <th>{w.state}</th>
-            <th class="num wide">{w.metersHeard}</th>
+            <SortHeading by="name">{w.gateway}</SortHeading>
+            <SortHeading by="source">{w.source}</SortHeading>
+            <SortHeading by="state">{w.state}</SortHeading>
+            <SortHeading by="meters" class="num wide">
+              {w.metersHeard}
+            </SortHeading>
             <th class="num">
               <span class="unseen">{w.forgetAct}</span>
             </th>
           </tr>
         </thead>
         <tbody>
-          {silentFirst.map((gateway) => (
+          {sortedBy(silentFirst, KEYS).map((gateway) => (
             <tr key={JSON.stringify([gateway.line, gateway.name])}>
               <td>
                 <span class="med">{gatewayName(gateway.name)}</span>

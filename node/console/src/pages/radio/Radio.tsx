@@ -3,7 +3,7 @@ import "./radio.css";
 import { useAnswer } from "../../api/answer";
 import type { Line } from "../../api/generated/admin_pb";
 import { Radio as Calls } from "../../api/generated/radio_pb";
-import { lackedRole, roleName } from "../../api/rights";
+import { lackedRole } from "../../api/rights";
 import { listeningLines } from "../../api/sources";
 import { asked } from "../../browser/address";
 import { at } from "../../browser/places";
@@ -55,7 +55,7 @@ function Shown({ tab, lines, onAdded }: { tab: Tab; lines: readonly Line[]; onAd
   const { View, call } = TABS[tab];
   // The cluster would record each refusal.
   const lacked = lackedRole([call]);
-  if (lacked) return <Blank title={w[tab]}>{w.needs(roleName(lacked))}</Blank>;
+  if (lacked) return <Blank title={w[tab]}>{w.needs(lacked)}</Blank>;
   // Keys often come before the meters do.
   if (lines.length > 0 || tab === "keys") return <View lines={lines} />;
   return (

@@ -1,15 +1,34 @@
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import type { BillGroup, BillRow } from "../../api/generated/admin_pb";
 import { at } from "../../browser/places";
-import { unitName } from "../../codes/bills";
+import { rowStatusName, unitName } from "../../codes/bills";
 import { plantZone } from "../../format/clock";
 import { dayOf } from "../../format/days";
 import { number, total } from "../../format/number";
 import { BillRows } from "../../parts/BillRows";
+import { askedSort, byAmount, SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
 import type { BillRequest } from "./useBill";
 import { w } from "./words";
 
 const FIRST = 200;
+
+const ROW_KEYS: SortKeys<BillRow> = {
+  meter: ({ meter }) => meter,
+  place: ({ path }) => path,
+  account: ({ account }) => account,
+  begin: ({ beginInUnit }) => byAmount(beginInUnit),
+  end: ({ endInUnit }) => byAmount(endInUnit),
+  used: ({ usedInUnit }) => byAmount(usedInUnit),
+  status: rowStatusName,
+};
+
+const GROUP_KEYS: SortKeys<BillGroup> = {
+  name: ({ name }) => name,
+  rows: ({ rows }) => rows,
+  check: ({ toCheck }) => toCheck,
+  held: ({ held }) => held,
+  used: ({ usedInUnit }) => byAmount(usedInUnit),
+};
 
 /** The first of many, and the button that shows more. */
 function useFirst<T>(all: readonly T[]) {
@@ -23,7 +42,8 @@ function useFirst<T>(all: readonly T[]) {
 }
 
 export function BillTable({ rows, request }: { rows: readonly BillRow[]; request: BillRequest }) {
-  const [shown, more] = useFirst(rows);
+  const sort = askedSort();
+  const [shown, more] = useFirst(useMemo(() => sortedBy(rows, ROW_KEYS, sort), [rows, sort]));
   const whole = { from: dayOf(request.from, plantZone.value), to: dayOf(request.to, plantZone.value) };
   const explained = (row: BillRow) => at.explain({ meter: `#${row.meterId}`, ...whole, counter: request.counter, unit: request.unit });
   return (
@@ -35,19 +55,19 @@ export function BillTable({ rows, request }: { rows: readonly BillRow[]; request
 }
 
 export function SumTable({ groups, unit }: { groups: readonly BillGroup[]; unit: string }) {
-  const [shown, more] = useFirst(groups);
+  const [shown, more] = useFirst(sortedBy(groups, GROUP_KEYS));
   return (
     <div class="scroll">
       <table class="tbl">
         <thead>
           <tr>
-            <th>{w.group}</th>
-            <th class="num wide">{w.meters}</th>
-            <th class="num wide">{w.checkColumn}</th>
-            <th class="num">{w.heldColumn}</th>
-            <th class="num">
+            <SortHeading by="name" usual="name">{w.group}</SortHeading>
+            <SortHeading by="rows" class="num wide">{w.meters}</SortHeading>
+            <SortHeading by="check" class="num wide">{w.checkColumn}</SortHeading>
+            <SortHeading by="held" class="num">{w.heldColumn}</SortHeading>
+            <SortHeading by="used" class="num">
               {w.used} <span class="u">{unitName(unit)}</span>
-            </th>
+            </SortHeading>
           </tr>
         </thead>
         <tbody>

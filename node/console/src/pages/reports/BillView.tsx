@@ -60,13 +60,14 @@ function Whole({ rows: unsorted, groups, sum, request }: WholeProps) {
   const [chosen] = among.find(([shown]) => shown === asked<string>("rows", "")) ?? among[0]!;
   const parts = [w.count(sum.rows), sum.toCheck && w.check(sum.toCheck), sum.held && w.held(sum.held), sum.missing && w.noValue(sum.missing)];
   const save = () =>
-    chosen === "sums" ? saveCsv("bill-sums.csv", sumsFile(request.by, groups, sum)) : saveCsv("bill.csv", rowsFile(rows, groups, sum.unit, plantZone.value));
+    chosen === "sums" ? saveCsv("consumption-sums.csv", sumsFile(request.by, groups, sum)) : saveCsv("consumption.csv", rowsFile(rows, groups, sum.unit, plantZone.value));
   return (
     <section class="below live">
       <div class="between">
         <div role="status">
           <p class="lead">{w.sum(`${total(sum.usedInUnit, sum.unit)} ${unitName(sum.unit)}`)}</p>
           <p class="sub">{parts.filter(Boolean).join(w.comma)}</p>
+          <p class="small dim answer">{w.mainMeters}</p>
         </div>
         <div class="row wrap">
           <Choice name="rows" label={w.shown} chosen={chosen} among={among} />

@@ -1,12 +1,13 @@
-// What did each meter count, and which readings are there? For bills and for other programs.
+// What did each meter count, and which readings are there? For people and for other programs.
 import { useState } from "preact/hooks";
 import { asked, changed, go } from "../../browser/address";
-import { counterName } from "../../codes/bills";
+import { COUNTERS, counterName } from "../../codes/bills";
 import { now, plantZone } from "../../format/clock";
 import { type Days, lastMonth, moments, thisMonth } from "../../format/days";
 import { Choice } from "../../parts/Choice";
 import { Field } from "../../parts/Field";
 import { Head } from "../../parts/Head";
+import { PlacePicker } from "../../parts/PlacePicker";
 import { ValueInput } from "../../parts/ValueInput";
 import { BillView } from "./BillView";
 import { ReadingsFile } from "./ReadingsFile";
@@ -14,9 +15,9 @@ import { w } from "./words";
 import "./reports.css";
 
 type What = "bill" | "readings";
-const COUNTERS = ["energy", "cooling_energy", "volume"] as const;
+const isEnergy = (counter: string): boolean => counter.endsWith("energy");
 const UNITS = ["kWh", "MWh", "GJ", "Gcal"];
-const GROUPS = ["household", "building", "community", "station", "account", "line"] as const;
+const GROUPS = ["household", "building", "community", "station", "region", "account", "line"] as const;
 
 export function Reports() {
   const what = asked<What>("what", "bill");
@@ -60,7 +61,7 @@ function Form({ what }: { what: What }) {
   const zone = plantZone.value;
   const [form, setForm] = useState<Asked>(given.first ? given : { ...given, ...lastMonth(now(), zone) });
   const [turn, setTurn] = useState(0);
-  const set = (part: Partial<Asked>) => setForm({ ...form, ...part });
+  const set = (part: Partial<Asked>) => setForm((form) => ({ ...form, ...part }));
   const make = (event: Event) => {
     event.preventDefault();
     const { first, last, selector, counter, unit, by } = form;
@@ -69,11 +70,14 @@ function Form({ what }: { what: What }) {
     setTurn(turn + 1);
   };
   const { selector, counter, by } = given;
-  const unit = counter === "volume" ? "" : given.unit;
+  const unit = isEnergy(counter) ? given.unit : "";
   const span = moments(given, zone);
   return (
     <>
       <form class="row wrap report" onSubmit={make}>
+        <div class="wider">
+          <PlacePicker label={w.which} value={form.selector} onValue={(selector) => set({ selector })} />
+        </div>
         <Fields form={form} set={set} isBill={what === "bill"} />
         {what === "bill" && <button class="btn main">{w.make}</button>}
       </form>
@@ -99,15 +103,6 @@ function Fields({ form, set, isBill }: FieldsProps) {
     <>
       {day(w.first, "first")}
       {day(w.last, "last")}
-      <Field label={w.which} class="wider">
-        <input
-          class="in mono"
-          value={form.selector}
-          placeholder="station=S1,building=12*"
-          spellcheck={false}
-          onInput={(event) => set({ selector: event.currentTarget.value })}
-        />
-      </Field>
       {isBill && (
         <Field label={w.counter}>
           <select class="in" value={form.counter} onChange={(event) => set({ counter: event.currentTarget.value })}>
@@ -119,7 +114,7 @@ function Fields({ form, set, isBill }: FieldsProps) {
           </select>
         </Field>
       )}
-      {isBill && form.counter !== "volume" && (
+      {isBill && isEnergy(form.counter) && (
         <Field label={w.unit}>
           <select class="in" value={form.unit} onChange={(event) => set({ unit: event.currentTarget.value })}>
             {UNITS.map((unit) => (

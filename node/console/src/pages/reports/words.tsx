@@ -4,7 +4,7 @@ import { words } from "../../language/words";
 export const w = words({
   title: ["Reports", "报表", "Berichte"],
   what: ["Report", "报表类型", "Bericht"],
-  bill: ["Bill", "用量结算", "Verbrauch"],
+  bill: ["Consumption", "用量", "Verbrauch"],
   readings: ["Readings", "抄读明细", "Ablesungen"],
   billText: [
     "Consumption per meter, from the start of the first day to the end of the last",
@@ -12,8 +12,8 @@ export const w = words({
     "Verbrauch je Zähler, vom Beginn des ersten bis zum Ende des letzten Tages",
   ],
   billHas: [
-    "The bill lists every meter with its register at the start and the end, and marks the rows to check.",
-    "结算表列出每块热表的期初读数、期末读数和用量，并标出需要核对的行。",
+    "The report lists every meter with its register at the start and the end, and marks the rows to check.",
+    "报表列出每块热表的期初读数、期末读数和用量，并标出需要核对的行。",
     "Die Aufstellung nennt jeden Zähler mit Anfangs- und Endstand und markiert die zu prüfenden Zeilen.",
   ],
   readingsText: [
@@ -25,7 +25,7 @@ export const w = words({
   // what is asked for
   first: ["First day", "起始日", "Erster Tag"],
   last: ["Last day", "截止日", "Letzter Tag"],
-  which: ["Meters; empty: all", "选择热表；留空为全部", "Zähler; leer: alle"],
+  which: ["Meters", "范围", "Zähler"],
   counter: ["Quantity", "项目", "Messgröße"],
   unit: ["Unit", "单位", "Einheit"],
   by: ["Sum by", "汇总方式", "Summieren nach"],
@@ -33,10 +33,11 @@ export const w = words({
   household: ["Household", "住户", "Nutzeinheit"],
   building: ["Building", "楼栋", "Gebäude"],
   community: ["Community", "小区", "Liegenschaft"],
+  region: ["Region", "区域", "Region"],
   station: ["Station", "换热站", "Station"],
   account: ["Account", "户号", "Konto"],
   line: ["Line", "线路", "Linie"],
-  make: ["Calculate bill", "生成结算", "Verbrauch berechnen"],
+  make: ["Calculate consumption", "计算用量", "Verbrauch berechnen"],
   lastMonth: ["Last month", "上月", "Vormonat"],
   thisMonth: ["This month, until yesterday", "本月至昨日", "Dieser Monat, bis gestern"],
   wrongDays: ["The first day is after the last one.", "起始日晚于截止日。", "Der erste Tag liegt nach dem letzten."],
@@ -51,8 +52,13 @@ export const w = words({
   progress: ["Progress", "进度", "Fortschritt"],
   cut: ["The node stopped before the end. Try again.", "节点在完成前停止，请重新生成。", "Der Knoten hat vorzeitig abgebrochen. Versuchen Sie es erneut."],
 
-  // the bill
+  // the consumption
   sum: (used: string) => [`${used} used`, `合计 ${used}`, `${used} verbraucht`],
+  mainMeters: [
+    "In sums, a main meter counts in place of the homes below it, so they include the building's losses. This report has no money: that is in a billing run.",
+    "汇总时以总表代替其下各户的热表，因此包含楼栋损耗。本报表不含金额，金额见结算批次。",
+    "In Summen zählt ein Hauptzähler anstelle seiner Wohnungen; sie enthalten also die Verluste des Gebäudes. Beträge stehen nicht hier, sondern im Abrechnungslauf.",
+  ],
   count: (rows: number) => [counted(rows, "row"), `共 ${number(rows)} 行`, counted(rows, "Zeile", "Zeilen")],
   comma: [", ", "，", ", "],
   check: (n: number) => [n === 1 ? "one to check" : `${number(n)} to check`, `${number(n)} 行需核对`, `${number(n)} zu prüfen`],

@@ -2,9 +2,11 @@ import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import type { SchedulePolicy } from "../../api/generated/admin_pb";
 import { Ask } from "../../parts/Ask";
+import { PlacePicker } from "../../parts/PlacePicker";
 import { ValueInput } from "../../parts/ValueInput";
 import { Effect } from "./Effect";
 import { HowToWrite } from "./HowToWrite";
+import { ALL } from "./Policies";
 import { w } from "./words";
 
 const RANK = 100;
@@ -21,10 +23,10 @@ export function EditPolicy({ policy: known, all, onClose, onSaved }: Props) {
   const [policy, change] = useState({
     name: known?.name ?? "",
     rank: known?.rank ?? RANK,
-    selector: known?.selector ?? "",
+    selector: known?.selector ?? ALL,
     schedule: known?.schedule ?? "",
   });
-  const isWhole = Boolean(policy.name.trim() && policy.selector.trim() && policy.schedule.trim());
+  const isWhole = Boolean(policy.name.trim() && policy.schedule.trim());
   // The cluster would replace the other one.
   const isTaken = !known && all.some((other) => other.name === policy.name.trim());
   const save = async (reason: string) => {
@@ -32,7 +34,7 @@ export function EditPolicy({ policy: known, all, onClose, onSaved }: Props) {
     await api.plant.setPolicy({ policy }, because(reason));
     onSaved();
   };
-  const field = (label: string, name: "name" | "selector" | "schedule", hint?: string) => (
+  const field = (label: string, name: "name" | "schedule", hint?: string) => (
     <label class="field ask">
       <span>{label}</span>
       <input
@@ -41,7 +43,7 @@ export function EditPolicy({ policy: known, all, onClose, onSaved }: Props) {
         data-first={name === (known ? "schedule" : "name") || undefined}
         value={policy[name]}
         disabled={name === "name" && known !== undefined}
-        placeholder={{ name: "winter", selector: "station=S1,building=12*", schedule: "every 15m in season; daily 00:00" }[name]}
+        placeholder={{ name: "winter", schedule: "every 15m in season; daily 00:00" }[name]}
         onInput={(event) => change({ ...policy, [name]: event.currentTarget.value })}
       />
       {hint && <small class="tiny faint">{hint}</small>}
@@ -67,7 +69,12 @@ export function EditPolicy({ policy: known, all, onClose, onSaved }: Props) {
           onValue={(rank) => change({ ...policy, rank: Number(rank) })}
         />
       </div>
-      {field(w.selector, "selector", w.selectorHint)}
+      <PlacePicker
+        label={w.selector}
+        class="ask"
+        value={policy.selector === ALL ? "" : policy.selector}
+        onValue={(selector) => change({ ...policy, selector: selector.trim() ? selector : ALL })}
+      />
       {field(w.schedule, "schedule")}
       <HowToWrite />
       <Effect about={policy} tried={isWhole ? (options) => api.plant.setPolicy({ policy, dryRun: true }, options) : undefined} />

@@ -3,10 +3,21 @@ import { changed } from "../../browser/address";
 import { scheduleText } from "../../codes/schedules";
 import { number } from "../../format/number";
 import { Act } from "../../parts/Act";
+import { selectorText } from "../../parts/PlacePicker";
+import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { w } from "./words";
 
 /** All meters, as a selector. */
-const ALL = "name=*";
+export const ALL = "name=*";
+
+const KEYS: SortKeys<SchedulePolicy> = {
+  rank: ({ rank }) => rank,
+  name: ({ name }) => name,
+  selector: ({ selector }) => selectorText(selector),
+  schedule: ({ schedule }) => scheduleText(schedule),
+  selected: ({ selected }) => selected,
+  following: ({ following }) => following,
+};
 
 interface Props {
   policies: readonly SchedulePolicy[];
@@ -20,19 +31,19 @@ export function Policies({ policies, onRemove }: Props) {
       <table class="tbl" data-list>
         <thead>
           <tr>
-            <th class="num">{w.rank}</th>
-            <th>{w.name}</th>
-            <th class="wide">{w.selector}</th>
-            <th>{w.schedule}</th>
-            <th class="num wide">{w.selects}</th>
-            <th class="num">{w.following}</th>
+            <SortHeading by="rank" class="num">{w.rank}</SortHeading>
+            <SortHeading by="name">{w.name}</SortHeading>
+            <SortHeading by="selector" class="wide">{w.selector}</SortHeading>
+            <SortHeading by="schedule">{w.schedule}</SortHeading>
+            <SortHeading by="selected" class="num wide">{w.selects}</SortHeading>
+            <SortHeading by="following" class="num">{w.following}</SortHeading>
             <th class="num wide">
               <span class="unseen">{w.actions}</span>
             </th>
           </tr>
         </thead>
         <tbody>
-          {policies.map((policy) => (
+          {sortedBy(policies, KEYS).map((policy) => (
             <PolicyRow key={policy.name} policy={policy} onRemove={() => onRemove(policy)} />
           ))}
         </tbody>
@@ -52,7 +63,7 @@ function PolicyRow({ policy, onRemove }: { policy: SchedulePolicy; onRemove: () 
           {name}
         </a>
       </td>
-      <td class="wide mono">{selector === ALL ? w.allMeters : selector}</td>
+      <td class="wide">{selector === ALL ? w.allMeters : selectorText(selector)}</td>
       <td>{scheduleText(schedule)}</td>
       <td class="num wide">{number(selected)}</td>
       <td class={`num ${following ? "" : "faint"}`}>{number(following)}</td>

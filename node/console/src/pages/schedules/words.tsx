@@ -29,7 +29,7 @@ export const w = words({
   add: ["Add a policy", "添加策略", "Richtlinie anlegen"],
   rank: ["Rank", "次序", "Rang"],
   name: ["Name", "名称", "Name"],
-  selector: ["Selector", "适用范围", "Selektor"],
+  selector: ["Applies to", "适用范围", "Gilt für"],
   schedule: ["Schedule", "计划", "Zeitplan"],
   selects: ["Selects", "选中", "Wählt aus"],
   following: ["Followed by", "按此抄读", "Gilt für"],
@@ -40,11 +40,6 @@ export const w = words({
   // one policy
   addTitle: ["Add a policy", "添加策略", "Richtlinie anlegen"],
   editTitle: (name: string) => [`Change ${name}`, `更改 ${name}`, `${name} ändern`],
-  selectorHint: [
-    "name=* selects all; several conditions are joined by a comma",
-    "name=* 表示全部；多个条件用逗号连接",
-    "name=* wählt alle; mehrere Bedingungen werden mit Komma verbunden",
-  ],
   taken: [
     "A policy with this name exists. Edit it, or choose another name.",
     "已有同名策略：请更改该策略，或换一个名称。",

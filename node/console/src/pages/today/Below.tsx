@@ -14,6 +14,7 @@ import { number } from "../../format/number";
 import { when } from "../../format/time";
 import { dayBegins, dayNumber } from "../../format/zoned";
 import { Facts } from "../../parts/Facts";
+import { problemsOf } from "./ClusterLine";
 import { w } from "./words";
 
 const REFRESHED_MS = 60_000;
@@ -26,7 +27,7 @@ export function Below({ status }: { status: StatusReply }) {
     <div class="three sec live">
       <Doubts />
       <Commands />
-      <Happened status={status} />
+      {problemsOf(status, false).length > 0 && <Happened status={status} />}
     </div>
   );
 }
@@ -95,7 +96,7 @@ function Commands() {
   return <Section title={w.commands} rows={rows} none={found.value ? w.noCommands : "–"} />;
 }
 
-/** Events since this browser showed the page before; the newest where there are none. */
+/** The events of the cluster, which may explain its problems: those since this browser showed the page before; the newest where there are none. */
 function Happened({ status }: { status: StatusReply }) {
   const [looked] = useState(() => Number(kept("looked") ?? 0));
   useEffect(() => () => keep("looked", String(now())), []);

@@ -1,7 +1,6 @@
 import type { LedgerGroup, StatusReply } from "../../api/generated/admin_pb";
 import { me } from "../../api/session";
 import { number, percent } from "../../format/number";
-import { longDay } from "../../format/time";
 import { Say } from "../../parts/Mark";
 import type { History } from "./history";
 import { w } from "./words";
@@ -18,22 +17,16 @@ export function Numbers({ status, past, isLooking }: Props) {
   const pushing = status.reading?.pushing ?? 0;
   const polled = status.meters - pushing;
   const asked = wereDue(status, polled);
-  const [figure, lead] = silent
-    ? [number(silent), w.unread(polled)]
-    : asked
-      ? [w.all, w.read(asked)]
-      : polled
-        ? [w.none, w.noneDue(polled)]
-        : [number(pushing), w.pushing];
+  const fine = asked ? w.read(asked) : polled ? w.noneDue(polled) : w.pushing(pushing);
+  const hasCounts = isLooking || [past?.today, past?.yesterday].some((group) => group && over(group) > 0);
   return (
     <div>
-      <p class="sub">{longDay(status.at)}</p>
-      <p class={`big ${silent ? "bad" : ""}`}>{figure}</p>
-      <h1 class="lead">{lead}</h1>
+      {silent > 0 && <p class="big bad">{number(silent)}</p>}
+      <h2 class={silent ? "lead" : "h2"}>{silent ? w.unread(polled) : fine}</h2>
       {asked > 0 && asked < polled && <p class="sub">{w.notDue(polled - asked)}</p>}
       {pushing > 0 && polled > 0 && <p class="sub">{w.morePushing(pushing)}</p>}
       <p class="sub compared">{past && compared(silent, past.dayEarlier.at(-1))}</p>
-      <Readings past={past} isLooking={isLooking} />
+      {hasCounts && <Readings past={past} isLooking={isLooking} />}
     </div>
   );
 }

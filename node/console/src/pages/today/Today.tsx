@@ -1,7 +1,8 @@
-// Who was not read, is that worse than yesterday, and what comes first?
+// What needs a person? Then who was not read, and how the plant heats.
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import type { StatusReply } from "../../api/generated/admin_pb";
+import { me } from "../../api/session";
 import { theStatus } from "../../api/status";
 import { at } from "../../browser/places";
 import { Answered } from "../../parts/Answered";
@@ -10,9 +11,9 @@ import { HeatSummary, TopFindings } from "../../parts/heat/Summaries";
 import { Below } from "./Below";
 import { Causes } from "./Causes";
 import { Chart } from "./Chart";
-import { ClusterLine } from "./ClusterLine";
 import { EXAMPLE, EXAMPLE_HISTORY } from "./example";
 import { type History, history, unknownHours } from "./history";
+import { Needs } from "./Needs";
 import { Numbers } from "./Numbers";
 import { w } from "./words";
 
@@ -36,13 +37,14 @@ export function Today() {
 
 function Live({ status }: { status: StatusReply }) {
   const past = useAnswer(({ signal }) => history(signal), [], HISTORY_EVERY_MS);
+  const isClerk = me.value?.role === "clerk";
   return (
     <>
+      <Needs status={status} />
+      {!isClerk && <TopFindings />}
       <Day status={status} past={past.value ?? undefined} isPastKnown={past.value === undefined ? !past.failure : past.value !== null} />
-      <ClusterLine status={status} />
-      <TopFindings />
       <HeatSummary />
-      <Below status={status} />
+      {!isClerk && <Below status={status} />}
     </>
   );
 }
@@ -57,10 +59,11 @@ interface DayProps {
 function Day({ status, past, isPastKnown = true }: DayProps) {
   const [lit, light] = useState<number>();
   const causes = status.reading?.causes ?? [];
+  const hasUnread = Boolean(status.reading?.silent) || [...(past?.columns ?? []), ...(past?.dayEarlier ?? [])].some(Boolean);
   return (
-    <div class="day live">
+    <div class="day sec live">
       <Numbers status={status} past={past} isLooking={isPastKnown && !past} />
-      <Chart past={past} causes={causes} lit={lit} isKnown={isPastKnown} />
+      {hasUnread && <Chart past={past} causes={causes} lit={lit} isKnown={isPastKnown} />}
       <Causes causes={causes} past={past ?? (isPastKnown ? undefined : unknownHours(status.at))} onLight={light} />
     </div>
   );

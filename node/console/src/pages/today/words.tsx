@@ -6,25 +6,23 @@ const lines = (n: number) => [counted(n, "line"), `${number(n)} 条线路`, coun
 
 export const w = words({
   // the answer
-  all: ["All", "全部", "Alle"],
   unread: (of: number) => [
     `of ${number(of)} meters were not read`,
     `块热表未抄到（共 ${number(of)} 块）`,
     `von ${number(of)} Zählern nicht abgelesen`,
   ],
-  read: (n: number) => [`${number(n)} meters were read`, `${number(n)} 块热表均已抄到`, `${number(n)} Zähler wurden abgelesen`],
-  none: ["None", "暂无", "Keiner"],
+  read: (n: number) => [`All ${number(n)} meters were read`, `${number(n)} 块热表均已抄到`, `Alle ${number(n)} Zähler wurden abgelesen`],
   noneDue: (of: number) => [
-    `of ${number(of)} meters was due yet`,
+    `None of ${number(of)} meters was due yet`,
     `${number(of)} 块热表均未到抄读时间`,
-    `von ${number(of)} Zählern war bisher fällig`,
+    `Keiner von ${number(of)} Zählern war bisher fällig`,
   ],
   notDue: (n: number) => [
     n === 1 ? "1 more was not due yet" : `${number(n)} more were not due yet`,
     `另有 ${number(n)} 块未到抄读时间`,
     `${counted(n, "weiterer war", "weitere waren")} noch nicht fällig`,
   ],
-  pushing: ["meters send their readings", "块热表主动上报", "Zähler senden ihre Ablesungen"],
+  pushing: (n: number) => [`${number(n)} meters send their readings`, `${number(n)} 块热表主动上报`, `${number(n)} Zähler senden ihre Ablesungen`],
   morePushing: (n: number) => [
     n === 1 ? "1 more sends its readings" : `${number(n)} more send their readings`,
     `另有 ${number(n)} 块主动上报`,
@@ -84,8 +82,7 @@ export const w = words({
     <>{where}; etwa {meter}</>,
   ],
 
-  // the cluster in one line
-  well: ["Cluster healthy", "集群正常", "Cluster in Ordnung"],
+  // what is wrong with the cluster
   unwell: (n: number) => [`Cluster: ${counted(n, "problem")}`, `集群：${n} 项需要关注`, `Cluster: ${counted(n, "Problem", "Probleme")}`],
   nodes: (alive: number, all: number, leader: string) => [
     `${alive} of ${all} nodes alive, leader ${leader}`,
@@ -97,13 +94,11 @@ export const w = words({
     `${number(held)}/${number(all)} 条线路有归属节点`,
     `${number(held)} von ${number(all)} Linien haben einen Knoten`,
   ],
-  database: (ago: string) => [`Last database write ${ago}`, `数据库最近写入：${ago}`, `Zuletzt ${ago} in die Datenbank geschrieben`],
-  nothingWritten: ["Nothing to write yet", "尚无需要写入的数据", "Noch nichts zu schreiben"],
   noDatabase: ["Database is not accepting writes", "数据库没有写入", "Datenbank nimmt keine Daten an"],
   spools: (n: number) => [
-    n ? `${counted(n, "reading")} waiting for the database` : "No spool backlog",
-    n ? `${number(n)} 条读数等待写入` : "缓存没有积压",
-    n ? `${counted(n, "Ablesung wartet", "Ablesungen warten")} auf die Datenbank` : "Kein Rückstand im Puffer",
+    `${counted(n, "reading")} waiting for the database`,
+    `${number(n)} 条读数等待写入`,
+    `${counted(n, "Ablesung wartet", "Ablesungen warten")} auf die Datenbank`,
   ],
 
   // what the database lacks

@@ -1,12 +1,11 @@
 import { useState } from "preact/hooks";
-import { useAnswer } from "../../api/answer";
 import { api, because } from "../../api/client";
 import type { User } from "../../api/generated/admin_pb";
 import { Ask } from "../../parts/Ask";
-import { useSettled } from "../../parts/useSettled";
+import { PlacePicker } from "../../parts/PlacePicker";
 import { w } from "./words";
 
-const ROLES = ["viewer", "operator", "engineer", "admin"] as const;
+const ROLES = ["viewer", "clerk", "operator", "engineer", "admin"] as const;
 
 interface Props {
   /** undefined: a new one. */
@@ -45,32 +44,10 @@ export function EditUser({ user: known, all, onClose, onSaved }: Props) {
           ))}
         </select>
       </label>
-      {user.role !== "admin" && (
-        <label class="field ask">
-          <span>{w.areaHint}</span>
-          <input
-            class="in mono"
-            placeholder="station=S1,building=12*"
-            value={user.area}
-            onInput={(event) => set({ area: event.currentTarget.value })}
-          />
-          <AreaNote area={area} />
-        </label>
-      )}
+      {user.role !== "admin" && <PlacePicker label={w.areaHint} class="ask" name="area" value={user.area} onValue={(area) => set({ area })} />}
       <Password isNew={!known} value={user.password} onChange={(password) => set({ password })} />
     </Ask>
   );
-}
-
-/** An area may be set before its meters are imported, but more often it is written wrong. */
-function AreaNote({ area }: { area: string }) {
-  const selector = useSettled(area);
-  const found = useAnswer(
-    async (options) => (selector ? (await api.meters.list({ selector, limit: 1 }, options)).meters.length : 1),
-    [selector],
-  );
-  const text = found.failure?.text ?? (found.value === 0 ? w.areaEmpty : undefined);
-  return text ? <small class="tiny warn">{text}</small> : null;
 }
 
 /** It is readable: whoever writes it here has to tell it to somebody. */

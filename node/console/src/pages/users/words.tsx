@@ -36,15 +36,15 @@ export const w = words({
   leave: ["Cancel", "不做更改", "Abbrechen"],
   name: ["Name", "名称", "Name"],
   viewer: ["viewer: sees everything, changes nothing", "查看员：可查看，不能更改", "Betrachter: sieht alles, ändert nichts"],
-  operator: ["operator: also sends commands, traces lines", "操作员：还可下发指令、监听线路", "Bediener: sendet auch Befehle, liest Linien mit"],
+  clerk: ["clerk: does the billing, sends no commands", "计费员：办理计费，不能下发指令", "Sachbearbeiter: rechnet ab, sendet keine Befehle"],
+  operator: ["operator: sends commands, traces lines", "操作员：可下发指令、监听线路", "Bediener: sendet Befehle, liest Linien mit"],
   engineer: [
     "engineer: also changes lines, meters and schedules",
     "工程师：还可更改线路、热表和计划",
     "Techniker: ändert auch Linien, Zähler und Zeitpläne",
   ],
   admin: ["admin: also changes the cluster and its users", "管理员：还可更改集群和用户", "Administrator: ändert auch den Cluster und seine Benutzer"],
-  areaHint: ["Only these lines and meters; empty: all", "仅限这些线路和热表；留空表示全部", "Nur diese Linien und Zähler; leer: alle"],
-  areaEmpty: ["No meters in this area yet", "此区域内还没有热表", "Noch keine Zähler in diesem Bereich"],
+  areaHint: ["Area: only these lines and meters", "区域：仅限这些线路和热表", "Bereich: nur diese Linien und Zähler"],
   newPassword: ["New password; empty: unchanged", "新密码；留空则不变", "Neues Passwort; leer: unverändert"],
   firstPassword: [
     "Password; empty for a program, which needs a token",

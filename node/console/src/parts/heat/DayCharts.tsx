@@ -13,8 +13,9 @@ export interface Series {
   name: string;
   /** One for each day. */
   values: Values;
-  shape: "bars" | "line" | "dashed";
-  colour: "heat" | "estimated" | "faint" | "supply" | "return" | "outdoor";
+  /** A stack stands on the series before it. */
+  shape: "bars" | "stack" | "line" | "dashed";
+  colour: "heat" | "estimated" | "faint" | "supply" | "return" | "outdoor" | "cold" | "cool" | "onTarget" | "warm" | "hot";
 }
 
 export interface Plot {
@@ -97,10 +98,18 @@ export function valueAxis(values: readonly number[], fromZero: boolean, width: n
   return { y, grid };
 }
 
+/** Stacks as bars that reach up to their top, the tallest first: the lower ones cover it. */
+function piled(series: readonly Series[]): readonly Series[] {
+  if (series[0]?.shape !== "stack") return series;
+  const top = (count: number, day: number) => series.slice(0, count).reduce((sum, { values }) => sum + (values[day] ?? 0), 0) || undefined;
+  return series.map((one, index) => ({ ...one, values: one.values.map((_, day) => top(index + 1, day)) })).reverse();
+}
+
 function Drawn({ plot, width, days, marked, pointed }: Omit<Props, "plots"> & { plot: Plot; width: number; pointed?: number }) {
   const bottom = plot.height - 6;
+  const series = piled(plot.series);
   const { y, grid } = valueAxis(
-    plot.series.flatMap(({ values }) => values.filter(isKnown)),
+    series.flatMap(({ values }) => values.filter(isKnown)),
     plot.fromZero,
     width,
     bottom,
@@ -118,8 +127,8 @@ function Drawn({ plot, width, days, marked, pointed }: Omit<Props, "plots"> & { 
       )}
       {pointed !== undefined && <rect class="pointed" x={x(pointed)} width={x(1) - x(0)} y={TOP} height={bottom - TOP} />}
       {grid}
-      {plot.series.map(({ name, values, shape, colour }) => (
-        <path key={name} class={`as-${shape} in-${colour}`} d={shape === "bars" ? barsPath(values, x, y) : linePath(values, x, y)} />
+      {series.map(({ name, values, shape, colour }) => (
+        <path key={name} class={`as-${shape} in-${colour}`} d={shape === "bars" || shape === "stack" ? barsPath(values, x, y) : linePath(values, x, y)} />
       ))}
     </>
   );

@@ -1,10 +1,11 @@
-// Findings in the order of their cost. Each leads to its evidence.
+// Findings in the order in which the cluster gives them. Each leads to its evidence.
 import "./heat.css";
 import type { Finding } from "../../api/generated/heat_pb";
 import { at } from "../../browser/places";
 import { findingText, kindName } from "../../codes/findings";
 import { dayText } from "../../format/calendar";
 import { price } from "../../format/number";
+import { headingOf } from "../headingOf";
 import { Say } from "../Mark";
 import { placeText } from "../placeNames";
 import { amount } from "./figures";
@@ -13,18 +14,23 @@ import { w } from "./words";
 /** The narrowest ones tell a place from others. */
 const PLACES = 4;
 
-export function FindingTable({ findings }: { findings: readonly Finding[] }) {
+export function FindingTable({ findings, isSortable = false }: { findings: readonly Finding[]; isSortable?: boolean }) {
+  const Heading = headingOf(isSortable);
   const most = Math.max(...findings.map(({ cost }) => cost));
   return (
     <div class="scroll live">
       <table class="tbl stacked findings" data-list>
         <thead>
           <tr>
-            <th>{w.finding}</th>
-            <th>{w.where}</th>
-            <th>{w.since}</th>
-            <th class="from-850">{w.state}</th>
-            <th class="num">{w.cost}</th>
+            <Heading by="kind">{w.finding}</Heading>
+            <Heading by="place">{w.where}</Heading>
+            <Heading by="since">{w.since}</Heading>
+            <Heading by="state" class="from-850">
+              {w.state}
+            </Heading>
+            <Heading by="cost" class="num">
+              {w.cost}
+            </Heading>
           </tr>
         </thead>
         <tbody>
@@ -51,7 +57,7 @@ function Row({ finding, most }: { finding: Finding; most: number }) {
       <td class="nowrap grows">
         <span class="on-phone faint">{w.since} </span>
         {dayText(since)}
-        {(finding.state !== "open" || Boolean(finding.alarm?.acknowledgedAt)) && (
+        {!isUntaken(finding) && (
           <p class="on-phone">
             <FindingState finding={finding} />
           </p>
@@ -69,7 +75,15 @@ function Row({ finding, most }: { finding: Finding; most: number }) {
   );
 }
 
-export function FindingState({ finding: { state, lastDay, alarm } }: { finding: Finding }) {
-  if (state !== "open") return <Say kind="sure">{w.closed(dayText(lastDay))}</Say>;
-  return alarm?.acknowledgedAt ? <Say kind="fill">{w.taken(alarm.acknowledgedBy)}</Say> : <Say kind="late">{w.fresh}</Say>;
+export const isDismissed = ({ visits }: Finding): boolean => visits.at(-1)?.result === "dismissed";
+
+/** It is open, and nobody has acknowledged it or been there. */
+export const isUntaken = ({ state, alarm, visits }: Finding): boolean => state === "open" && !alarm?.acknowledgedAt && visits.length === 0;
+
+export function FindingState({ finding }: { finding: Finding }) {
+  const { state, lastDay, alarm, visits } = finding;
+  if (state !== "open") return isDismissed(finding) ? <Say kind="ok">{w.dismissed}</Say> : <Say kind="sure">{w.closed(dayText(lastDay))}</Say>;
+  if (isUntaken(finding)) return <Say kind="late">{w.fresh}</Say>;
+  const visit = visits.at(-1);
+  return <Say kind="fill">{visit?.result === "confirmed" ? w.confirmed(visit.by) : w.taken(alarm?.acknowledgedBy || visit?.by || "")}</Say>;
 }

@@ -1,10 +1,15 @@
 // Heat on pages about something else. They show nothing until there is something to show: the Heat page says why.
 import type { ComponentChildren } from "preact";
+import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
+import { energyUnit } from "../../api/plant";
 import { at, type Subject } from "../../browser/places";
+import { BUILDING_KINDS } from "../../codes/findings";
 import { period } from "../../format/days";
+import { placesAround } from "../placeNames";
 import { FigureRow } from "./FigureRow";
 import { FindingTable } from "./FindingTable";
+import { Rooms } from "./Rooms";
 import { useAnalysed } from "./useAnalysed";
 import { w } from "./words";
 
@@ -13,10 +18,12 @@ const FINDINGS_SHOWN = 5;
 /** The last 30 days. */
 export function HeatSummary({ place, meter }: Subject) {
   const heat = useAnalysed((options) => api.heat.getHeat({ selector: place, meter, limit: 1 }, options), [place, meter]).value;
-  if (!heat?.total?.figures?.days) return null;
+  const figures = heat?.total?.figures;
+  if (!heat || !(figures?.days || figures?.rooms)) return null;
   return (
-    <Section title={w.heat(period(heat))} href={at.heat({ place, meter })} more={w.more}>
-      <FigureRow heat={heat} />
+    <Section title={figures.days > 0 ? w.heat(period(heat)) : period(heat)} href={at.heat({ place, meter })} more={w.more}>
+      {figures.days > 0 && <FigureRow heat={heat} />}
+      <Rooms rooms={figures.rooms} />
     </Section>
   );
 }
@@ -27,6 +34,20 @@ export function TopFindings({ place, meter }: Subject) {
   return (
     <Section title={w.first} href={at.findings({ place, meter })} more={found.total > found.findings.length ? w.all(found.total) : w.workList}>
       <FindingTable findings={found.findings} />
+    </Section>
+  );
+}
+
+/** What is wrong with the rooms of the building in which a home lies. */
+export function BuildingFindings({ labels }: { labels: Readonly<Record<string, string>> }) {
+  const place = labels.household && placesAround(labels).find(({ label }) => label === "building")?.selector;
+  const ask = (options: { signal: AbortSignal }) =>
+    Promise.all(place ? BUILDING_KINDS.map((kind) => api.heat.listFindings({ selector: place, kind }, options)) : []);
+  const findings = useAnswer(ask, [place, energyUnit.value]).value?.flatMap((found) => found.findings) ?? [];
+  if (findings.length === 0) return null;
+  return (
+    <Section title={w.ofBuilding} href={at.findings({ place })} more={w.workList}>
+      <FindingTable findings={findings} />
     </Section>
   );
 }

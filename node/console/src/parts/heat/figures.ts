@@ -38,6 +38,15 @@ export const FIGURES: readonly Figure[] = [
   },
 ];
 
+/** It exists only where there are room sensors. */
+export const ROOM: Figure = {
+  key: "room",
+  name: ["Room temperature", "室温", "Raumtemperatur"],
+  unit: "°C",
+  value: (figures) => figures.rooms?.meanCelsius,
+  isLowBad: true,
+};
+
 export const figureName = (figure: Figure): string => said(figure.name);
 export const valueIn = (figures: HeatFigures | undefined, figure: Figure): number | undefined => figures && figure.value(figures);
 
@@ -45,6 +54,8 @@ const DECIMALS_MAX = 4;
 
 /** The decimals that show three digits of the largest of these values; of temperatures always one. */
 export function decimalsFor(unit: string, values: readonly (number | undefined)[]): number {
+  // Without a unit it is a count.
+  if (unit === "") return 0;
   if (unit === "°C" || unit === "K") return 1;
   const most = values.reduce((most: number, value) => Math.max(most, Math.abs(value ?? 0)), 0);
   return most === 0 ? 0 : Math.min(DECIMALS_MAX, Math.max(0, 2 - Math.floor(Math.log10(most))));

@@ -13,6 +13,11 @@ export const w = words({
   heat: (period: string) => [`Heat, ${period}`, `热量，${period}`, `Wärme, ${period}`],
   more: ["Charts and comparison", "图表与对比", "Diagramme und Vergleich"],
 
+  // rooms
+  rooms: ["Room temperature", "室温", "Raumtemperatur"],
+  meanAndTarget: (mean: string, target: string) => [`mean ${mean}, target ${target}`, `平均 ${mean}，目标 ${target}`, `Mittel ${mean}, Soll ${target}`],
+  homeDays: ["Each day of a home with a room sensor counts once.", "装有室温传感器的住户每天计一次。", "Jeder Tag einer Wohnung mit Raumfühler zählt einmal."],
+
   // the analysis
   waiting: (steps: number) => [
     `The analysis is catching up: ${counted(steps, "step")} to go. Figures and findings may still change.`,
@@ -23,6 +28,7 @@ export const w = words({
   // findings
   first: ["What to fix first", "优先处理", "Zuerst zu beheben"],
   all: (n: number) => [`All ${counted(n, "finding")}`, `全部 ${number(n)} 条诊断`, n === 1 ? "Zum Befund" : `Alle ${number(n)} Befunde`],
+  ofBuilding: ["Findings of its building", "所在楼栋的诊断", "Befunde des Gebäudes"],
   workList: ["Work list", "工单", "Arbeitsliste"],
   finding: ["Finding", "诊断", "Befund"],
   where: ["Location", "位置", "Ort"],
@@ -31,5 +37,7 @@ export const w = words({
   state: ["State", "状态", "Zustand"],
   fresh: ["new", "待处理", "neu"],
   taken: (user: string) => [`with ${user}`, `${user} 处理中`, `bei ${user}`],
+  confirmed: (user: string) => [`confirmed by ${user}`, `${user} 已核实`, `bestätigt von ${user}`],
+  dismissed: ["dismissed as false", "误报", "als falsch verworfen"],
   closed: (day: string) => [`closed, last seen ${day}`, `已关闭，持续至 ${day}`, `geschlossen, zuletzt am ${day}`],
 });

@@ -10,9 +10,11 @@ import { when } from "../../../format/time";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
+import { EnterReading, readingWords } from "../../../parts/EnterReading";
 import { Head } from "../../../parts/Head";
 import { EDITS } from "../example";
 import { w as billing } from "../words";
+import { AssignMeter } from "./AssignMeter";
 import { editText, useChanges } from "./changes";
 import { w } from "./words";
 
@@ -22,11 +24,21 @@ const NEEDS: Readonly<Record<string, DescMethod>> = { import: Billing.method.imp
 
 export function Edits() {
   const changes = useChanges();
+  const [open, setOpen] = useState<"reading" | "assignment">();
   const before = /^\d{1,15}$/.test(asked("before", "")) ? Number(asked("before", "")) : 0;
   const edits = useAnswer((options) => api.billing.listEdits({ before, limit: PAGE }, options), [before, changes.count]);
   return (
     <>
-      <Head title={billing.edits} answer={w.editsText} acts={[Billing.method.withdrawEdit]} />
+      <Head title={billing.edits} answer={w.editsText} acts={[Billing.method.withdrawEdit]}>
+        <Act call={Billing.method.assignMeter} onClick={() => setOpen("assignment")}>
+          {w.assign}
+        </Act>
+        <Act call={Billing.method.editReadings} look="main" onClick={() => setOpen("reading")}>
+          {readingWords.enter}
+        </Act>
+      </Head>
+      {open === "reading" && <EnterReading onSaved={(reply) => changes.edited(undefined, reply)} onClose={() => setOpen(undefined)} />}
+      {open === "assignment" && <AssignMeter changes={changes} onClose={() => setOpen(undefined)} />}
       <section class="stack billing-top live">
         {changes.note}
         <Answered of={current(edits)} example={EDITS}>

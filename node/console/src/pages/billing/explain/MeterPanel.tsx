@@ -8,8 +8,10 @@ import { capital } from "../../../codes/problems";
 import { period } from "../../../format/days";
 import { decimal } from "../../../format/number";
 import { when } from "../../../format/time";
+import { AccountLink } from "../../../parts/AccountLinks";
 import { Act } from "../../../parts/Act";
 import { Status } from "../../../parts/BillRows";
+import { readingWords } from "../../../parts/EnterReading";
 import { w as billing } from "../words";
 import type { Changes, Settlement } from "./changes";
 import { Curve } from "./Curve";
@@ -39,7 +41,7 @@ export function MeterPanel({ meter, changes }: { meter: MeterExplanation; change
       <div class="row wrap">
         {(["reading", "exchange"] as const).map((kind) => (
           <Act key={kind} call={Billing.method.editReadings} onClick={() => setEditing({ kind })}>
-            {w[kind]}
+            {kind === "reading" ? readingWords.enter : w.exchange}
           </Act>
         ))}
         {changes.isDraft && (
@@ -71,13 +73,18 @@ function Row({ row, changed, previousUsedInUnit, changes }: RunRow & { row: Bill
           {decimal(row.usedInUnit)}
           <span class="u">{unit}</span>
         </span>
-        <Status status={row.status} />
+        <Status status={row.status} remarks={row.remarks} />
         <ul class="billing-reasons">
           {reasons(row.remarks).map((remark) => (
             <li key={remark.text}>{capital(remarkText(remark))}</li>
           ))}
         </ul>
-        <p class="tiny dim ends">{[row.path, row.account, period(row)].filter(Boolean).join(" · ")}</p>
+        <p class="tiny dim ends">
+          {row.path && `${row.path} · `}
+          {row.account && <AccountLink account={row.account} />}
+          {row.account && " · "}
+          {period(row)}
+        </p>
         {(row.beginInUnit || row.endInUnit) && (
           <p class="tiny dim">{w.ends(w.end(decimal(row.beginInUnit), when(row.beginAt)), w.end(decimal(row.endInUnit), when(row.endAt)))}</p>
         )}

@@ -5,6 +5,7 @@ import { capital } from "../../../codes/problems";
 import { period } from "../../../format/days";
 import { decimal, signed } from "../../../format/number";
 import { LANGUAGES } from "../../../language/words";
+import { AccountLink } from "../../../parts/AccountLinks";
 import { Status } from "../../../parts/BillRows";
 import { useDownloads } from "../Downloads";
 import { w as billing } from "../words";
@@ -24,7 +25,11 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
   return (
     <article class="billing-statement stack live">
       <div>
-        <h2 class="h2 later">{[path, account || billing.noAccount, name].filter(Boolean).join(" · ")}</h2>
+        <h2 class="h2 later">
+          {path && `${path} · `}
+          {account ? <AccountLink account={account} /> : billing.noAccount}
+          {name && ` · ${name}`}
+        </h2>
         <p class="row wrap small dim billing-state">
           <Status status={statement.status} />
           {[statement.number, period(statement), w.days(days), area && `${decimal(area)} m²`].filter(Boolean).join(" · ")}

@@ -4,7 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { api, because } from "../../../api/client";
 import type { BillRow } from "../../../api/generated/admin_pb";
-import type { Edit, EditReadingsRequest, MeterExplanation, Run } from "../../../api/generated/billing_pb";
+import type { AssignMeterRequest, Edit, EditReadingsReply, EditReadingsRequest, MeterExplanation, Run } from "../../../api/generated/billing_pb";
 import { noted } from "../../../api/session";
 import { remarkText } from "../../../codes/bills";
 import { ACTS } from "../../../codes/generated/catalogue";
@@ -21,8 +21,11 @@ export interface Changes {
   /** Rises with each change: whatever shows the data asks again. */
   count: number;
   note: ComponentChildren;
-  settle(row: BillRow, how: { action: Settlement; amount?: string; unit?: string }, reason: string): Promise<void>;
+  settle(row: BillRow, how: { action: Settlement; amount?: string; unit?: string; refuseFarOff?: boolean }, reason: string): Promise<void>;
   edit(meter: MeterExplanation, entered: Entered, reason: string): Promise<void>;
+  /** After an edit that a dialog has sent itself. */
+  edited(meter: MeterExplanation | undefined, reply: EditReadingsReply): Promise<void>;
+  assign(request: Omit<AssignMeterRequest, "$typeName">, reason: string): Promise<void>;
   withdraw(edit: Edit, reason: string, meter?: MeterExplanation): Promise<void>;
   recalculate(meter: MeterExplanation): Promise<void>;
 }
@@ -51,6 +54,8 @@ export function useChanges(run?: Run, onChange?: () => void): Changes {
       (error: unknown) => [w.notRecalculated(noted(error).text)],
     );
   };
+  const edited: Changes["edited"] = async (meter, { edit, warnings }) =>
+    tell(w.saved(editText(edit!)), [...warnings.map((warning) => capital(remarkText(warning))), ...(await follow(meter))]);
   return {
     isDraft: run?.state === "draft",
     count: outcome.count,
@@ -60,8 +65,11 @@ export function useChanges(run?: Run, onChange?: () => void): Changes {
       tell(w.settled(meter));
     },
     async edit(meter, entered, reason) {
-      const { edit, warnings } = await api.billing.editReadings({ meter: `#${meter.meterId}`, counter: meter.counter, ...entered }, because(reason));
-      tell(w.saved(editText(edit!)), [...warnings.map((warning) => capital(remarkText(warning))), ...(await follow(meter))]);
+      await edited(meter, await api.billing.editReadings({ meter: `#${meter.meterId}`, counter: meter.counter, ...entered }, because(reason)));
+    },
+    edited,
+    async assign(request, reason) {
+      tell(w.saved(editText(await api.billing.assignMeter(request, because(reason)))));
     },
     async withdraw(edit, reason, meter) {
       await api.billing.withdrawEdit({ id: edit.id }, because(reason));

@@ -1,32 +1,37 @@
 // The dialogs that settle a row and edit readings. Each needs a reason.
 import type { BillRow } from "../../../api/generated/admin_pb";
 import type { BillReading, MeterExplanation } from "../../../api/generated/billing_pb";
-import { reasonsText, unitName } from "../../../codes/bills";
+import { reasonsText, unitName, unitsOf } from "../../../codes/bills";
 import { capital } from "../../../codes/problems";
-import { momentText } from "../../../format/calendar";
 import { plantZone } from "../../../format/clock";
 import { period } from "../../../format/days";
-import { decimal } from "../../../format/number";
+import { decimal, decimalMark } from "../../../format/number";
 import { when } from "../../../format/time";
-import { momentOf } from "../../../format/zoned";
 import { Ask } from "../../../parts/Ask";
+import { EnterReading, readingWords, typedMoment } from "../../../parts/EnterReading";
 import { Input, Select, useForm } from "../../../parts/Field";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import type { Changes, Settlement } from "./changes";
 import { w } from "./words";
 
-const UNITS: Readonly<Record<string, readonly string[]>> = { volume: ["m3", "L"], allocator_units: ["units"], open_time: ["h"] };
-
-const unitsOf = (counter: string): [string, string][] => (UNITS[counter] ?? ["kWh", "MWh", "GJ", "MJ", "Gcal", "Wh"]).map((unit) => [unit, unitName(unit)]);
-
 interface Common {
   changes: Changes;
   onClose: () => void;
 }
 
+/** Without marks between thousands and zeros at the end: `1250` and `1.25` cannot be taken for each other. */
+const ungrouped = (amount: string): string =>
+  amount
+    .replace(/(\.\d*?)0+$/, "$1")
+    .replace(/\.$/, "")
+    .replace(".", decimalMark());
+
 export function SettleRow({ row, action, changes, onClose }: Common & { row: BillRow; action: Settlement }) {
   const [{ amount, unit }, field] = useForm({ amount: "", unit: row.unit });
+  const settle = (refuseFarOff: boolean) => (reason: string) =>
+    changes.settle(row, action === "amount" ? { action, amount, unit, refuseFarOff } : { action }, reason);
+  const read = `${ungrouped(amount)}\u00a0${unitName(unit)}`;
   return (
     <Ask
       title={w[`${action}Title`]}
@@ -39,14 +44,20 @@ export function SettleRow({ row, action, changes, onClose }: Common & { row: Bil
       leave={billing.cancel}
       act={w[`${action}Act`]}
       needsReason
-      onAct={(reason) => changes.settle(row, action === "amount" ? { action, amount: amount.trim(), unit } : { action }, reason)}
+      onAct={settle(true)}
+      anyway={[{ after: "amount-far-off", consent: () => w.isRight(read), act: w.amountAct, onAct: settle(false) }]}
       onClose={onClose}
     >
       {action === "amount" && (
-        <div class="fields ask">
-          <ValueInput label={w.used} kind="decimal" required {...field("amount")} />
-          <Select label={w.unit} among={unitsOf(row.counter)} {...field("unit")} />
-        </div>
+        <>
+          <div class="fields ask">
+            <ValueInput label={w.used} kind="decimal" required {...field("amount")} />
+            <Select label={w.unit} among={unitsOf(row.counter)} {...field("unit")} />
+          </div>
+          <p class="billing-read b" role="status">
+            {amount && w.toBill(read)}
+          </p>
+        </>
       )}
     </Ask>
   );
@@ -60,10 +71,12 @@ export interface Editing {
 
 export function EditReadings({ meter, editing: { kind, reading }, changes, onClose }: Common & { meter: MeterExplanation; editing: Editing }) {
   const [form, field] = useForm({ time: "", value: "", firstValue: "", unit: meter.unit, serial: "", until: "" });
-  const zone = plantZone.value;
+  if (kind === "reading") {
+    const { meterId, counter, unit } = meter;
+    return <EnterReading meter={meter.meter} {...{ meterId, counter, unit, onClose }} onSaved={(reply) => changes.edited(meter, reply)} />;
+  }
   const save = async (reason: string) => {
-    const at = reading?.at ?? momentOf(form.time, zone);
-    if (at === undefined) throw new Error(w.noSuchTime(momentText(form.time), zone));
+    const at = reading?.at ?? typedMoment(form.time);
     const { value, firstValue, unit, serial, until } = form;
     await changes.edit(meter, { kind, at, until: Number(until), value: value.trim(), firstValue: firstValue.trim(), unit, serial }, reason);
   };
@@ -72,7 +85,7 @@ export function EditReadings({ meter, editing: { kind, reading }, changes, onClo
   return (
     <Ask
       title={w[`${kind}Title`]}
-      sub={w.editText}
+      sub={readingWords.text}
       facts={[[w.meter, meter.meter], reading && [w.value, text(reading)]]}
       leave={billing.cancel}
       act={kind === "void" ? w.voidAct : w.save}
@@ -80,12 +93,12 @@ export function EditReadings({ meter, editing: { kind, reading }, changes, onClo
       onAct={save}
       onClose={onClose}
     >
-      {!reading && <ValueInput label={w.timeIn(zone)} class="ask" kind="moment" required {...field("time")} />}
+      {!reading && <ValueInput label={readingWords.timeIn(plantZone.value)} class="ask" kind="moment" required {...field("time")} />}
       {kind === "void" ? (
         <Select label={w.until} class="ask" among={[["", w.onlyThis], ...later]} {...field("until")} />
       ) : (
         <div class="fields ask">
-          <ValueInput label={{ reading: w.value, correction: w.rightValue, exchange: w.finalValue }[kind]} kind="decimal" required {...field("value")} />
+          <ValueInput label={{ correction: w.rightValue, exchange: w.finalValue }[kind]} kind="decimal" required {...field("value")} />
           {kind === "exchange" && <ValueInput label={w.firstValue} kind="decimal" required {...field("firstValue")} />}
           <Select label={w.unit} among={unitsOf(meter.counter)} {...field("unit")} />
           {kind === "exchange" && <Input label={w.serial} {...field("serial")} />}

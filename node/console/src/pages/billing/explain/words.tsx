@@ -106,28 +106,17 @@ export const w = words({
   calculated: ["Calculated", "计算用量", "Berechnet"],
   used: ["Amount", "用量", "Verbrauch"],
   unit: ["Unit", "单位", "Einheit"],
+  toBill: (amount: string) => [`To be billed: ${amount}`, `将按此计费：${amount}`, `Abgerechnet werden: ${amount}`],
+  isRight: (amount: string) => [`I have checked it: ${amount} is right`, `我已核实：${amount} 正确无误`, `Ich habe es geprüft: ${amount} ist richtig`],
   recalculate: ["Recalculate", "重新计算该表", "Neu berechnen"],
 
   // editing readings
-  reading: ["Enter a reading…", "补录读数…", "Ablesung erfassen…"],
-  readingTitle: ["Enter a manual reading", "补录人工读数", "Ablesung von Hand erfassen"],
   exchange: ["Record an exchange…", "登记换表…", "Tausch erfassen…"],
   exchangeTitle: ["Record a meter exchange", "登记换表", "Zählertausch erfassen"],
   correction: ["Correct…", "更正…", "Berichtigen…"],
   correctionTitle: ["Correct a reading", "更正读数", "Ablesung berichtigen"],
   void: ["Void…", "作废…", "Stornieren…"],
   voidTitle: ["Void readings", "作废读数", "Ablesungen stornieren"],
-  editText: [
-    "What the meter sent stays stored, and the edit can be withdrawn.",
-    "热表上传的原始数据会保留，修改可以撤销。",
-    "Was der Zähler gesendet hat, bleibt gespeichert, und die Änderung lässt sich zurücknehmen.",
-  ],
-  timeIn: (zone: string) => [`Time (${zone})`, `时间（${zone}）`, `Zeit (${zone})`],
-  noSuchTime: (time: string, zone: string) => [
-    `There is no time ${time} in ${zone}: give another one.`,
-    `${zone} 不存在时间 ${time}：请填写其他时间。`,
-    `Die Zeit ${time} gibt es in ${zone} nicht: Geben Sie eine andere an.`,
-  ],
   rightValue: ["Right value", "正确读数", "Richtiger Wert"],
   finalValue: ["Final value of the old device", "旧表止码", "Endstand des alten Geräts"],
   firstValue: ["First value of the new device", "新表起码", "Anfangsstand des neuen Geräts"],
@@ -136,6 +125,17 @@ export const w = words({
   onlyThis: ["only this reading", "仅此读数", "nur diese Ablesung"],
   save: ["Save", "保存", "Speichern"],
   voidAct: ["Void", "作废", "Stornieren"],
+
+  // assigning a meter
+  assign: ["Assign a meter…", "指定历史位置…", "Zähler zuordnen…"],
+  assignTitle: ["Assign a meter for a past period", "指定热表在过去某段时间的位置", "Zähler rückwirkend zuordnen"],
+  assignText: [
+    "Its use on these days is billed to this place. Where it is today does not change.",
+    "这些日期的用量将计入该位置，热表当前的位置不变。",
+    "Sein Verbrauch dieser Tage wird diesem Ort berechnet. Sein heutiger Ort ändert sich nicht.",
+  ],
+  untilYesterday: ["Empty: yesterday", "留空表示昨日", "Leer: gestern"],
+  wasAt: ["Where it was", "当时的位置", "Damaliger Ort"],
 
   // what came of it
   saved: (what: string) => [`Saved: ${what}`, `已保存：${what}`, `Gespeichert: ${what}`],

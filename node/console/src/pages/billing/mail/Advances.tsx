@@ -4,43 +4,84 @@ import { api, because } from "../../../api/client";
 import { type Advance, Billing } from "../../../api/generated/billing_pb";
 import { dayText } from "../../../format/calendar";
 import { price } from "../../../format/number";
+import { AccountLink } from "../../../parts/AccountLinks";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
-import { Input, useForm } from "../../../parts/Field";
+import { Input, Select, useForm } from "../../../parts/Field";
 import { Head } from "../../../parts/Head";
-import { levelName } from "../../../parts/placeNames";
+import { useSettled } from "../../../parts/useSettled";
 import { ValueInput } from "../../../parts/ValueInput";
+import { Buttons, List } from "../List";
 import { Find, Pager, wanted } from "../Paged";
 import { w as setup } from "../setup/words";
 import { w as billing } from "../words";
 import { ADVANCES } from "./example";
-import { Buttons, List } from "./List";
 import { w } from "./words";
 
 const { setAdvance } = Billing.method;
-const LEVELS = ["building", "unit", "household"] as const;
 
 export function Advances() {
   const request = wanted();
   const answer = useAnswer((options) => api.billing.listAdvances(request, options), [JSON.stringify(request)]);
-  const [open, setOpen] = useState<{ known?: Advance }>();
+  return (
+    <>
+      <Head title={billing.advances} answer={w.advancesText} acts={[setAdvance]}>
+        <AddAdvance look="main" onChange={answer.again} />
+      </Head>
+      <section class="stack billing-top live">
+        <Find label={w.findAdvance} />
+        <Answered of={current(answer)} example={ADVANCES}>
+          {({ advances, total }) => (
+            <>
+              {total > 0 && <AdvanceTable advances={advances} onChange={answer.again} />}
+              {total === 0 && <p class="dim">{request.search ? billing.nothingFound : w.noAdvances}</p>}
+              <Pager total={total} />
+            </>
+          )}
+        </Answered>
+      </section>
+    </>
+  );
+}
+
+export function AddAdvance({ account, look, onChange }: { account?: string; look?: "main"; onChange: () => void }) {
+  const [isOpen, setOpen] = useState(false);
+  const close = () => {
+    setOpen(false);
+    onChange();
+  };
+  return (
+    <>
+      <Act call={setAdvance} look={look} onClick={() => setOpen(true)}>
+        {w.addAdvance}
+      </Act>
+      {isOpen && <SetAdvance given={{ account }} onClose={close} />}
+    </>
+  );
+}
+
+/** On the page of one account, that is not repeated. */
+export function AdvanceTable({ advances, isOfOne, onChange }: { advances: readonly Advance[]; isOfOne?: boolean; onChange: () => void }) {
+  const [open, setOpen] = useState<Advance>();
   const close = () => {
     setOpen(undefined);
-    answer.again();
+    onChange();
   };
   const row = (known: Advance) => (
     <tr key={`${known.account} ${known.path} ${known.day}`}>
-      <td class="own">
-        <span class="med">{known.account}</span>
-        <span class="under">{known.path}</span>
-      </td>
-      <td class="nowrap">{dayText(known.day)}</td>
-      <td class="nowrap">
+      {!isOfOne && (
+        <td class="own">
+          <AccountLink account={known.account} />
+        </td>
+      )}
+      <td class="own">{known.path}</td>
+      <td class="nowrap grows">{dayText(known.day)}</td>
+      <td class="num nowrap">
         {price(known.amount)} {known.currency}
       </td>
       <Buttons>
-        <Act call={setAdvance} look="bare" onClick={() => setOpen({ known })}>
+        <Act call={setAdvance} look="bare" onClick={() => setOpen(known)}>
           {setup.change}
         </Act>
       </Buttons>
@@ -48,53 +89,38 @@ export function Advances() {
   );
   return (
     <>
-      <Head title={billing.advances} answer={w.advancesText} acts={[setAdvance]}>
-        <Act call={setAdvance} look="main" onClick={() => setOpen({})}>
-          {w.addAdvance}
-        </Act>
-      </Head>
-      <section class="stack billing-top live">
-        <Find label={w.findAdvance} />
-        <Answered of={current(answer)} example={ADVANCES}>
-          {({ advances, total }) => (
-            <>
-              {total > 0 && <List headings={[billing.account, w.day, billing.amount]}>{advances.map(row)}</List>}
-              {total === 0 && <p class="dim">{request.search ? billing.nothingFound : w.noAdvances}</p>}
-              <Pager total={total} />
-            </>
-          )}
-        </Answered>
-      </section>
-      {open && <SetAdvance known={open.known} onClose={close} />}
+      <List
+        columns={[!isOfOne && ["account", billing.account], ["place", billing.home], ["day", w.dayColumn], ["amount", billing.amount, "num"]]}
+        usual={isOfOne ? "-day" : "account"}
+      >
+        {advances.map(row)}
+      </List>
+      {open && <SetAdvance given={open} onClose={close} />}
     </>
   );
 }
 
-function SetAdvance({ known, onClose }: { known?: Advance; onClose: () => void }) {
-  const { account = "", day = "", amount = "", currency = "" } = known ?? {};
-  const [form, field] = useForm({ account, day, amount, currency, building: "", unit: "", household: "" });
+/** The account, the home and the day cannot be changed where they are given. */
+function SetAdvance({ given, onClose }: { given: Partial<Advance>; onClose: () => void }) {
+  const { account = "", day = "", amount = "", currency = "" } = given;
+  const [form, field] = useForm({ account, day, amount, currency, home: "" });
+  const typed = useSettled(form.account.trim());
+  const history = current(useAnswer(async (options) => (typed ? api.delivery.getAccount({ account: typed }, options) : undefined), [typed])).value;
+  const known = history?.account?.account === form.account.trim() ? history : undefined;
+  const homes = given.place ? [] : (known?.households ?? []);
   const save = (reason: string) => {
-    const place = known?.place ?? Object.fromEntries(LEVELS.map((level) => [level, form[level].trim()]).filter(([, text]) => text));
-    return api.billing.setAdvance({ account: form.account, place, day: form.day, amount: form.amount.trim(), currency: form.currency.trim() }, because(reason));
+    const place = given.place ?? homes.find(({ path }) => path === form.home)?.place;
+    return api.billing.setAdvance({ account: form.account.trim(), place, day: form.day, amount: form.amount, currency: form.currency.trim() }, because(reason));
   };
   return (
     <Ask title={w.advanceTitle} sub={w.advanceText} leave={billing.cancel} act={setup.save} onAct={save} onClose={onClose}>
       <div class="fields ask">
-        <Input label={billing.account} required disabled={Boolean(known)} {...field("account")} />
-        <ValueInput label={w.day} kind="day" required disabled={Boolean(known)} {...field("day")} />
+        <Input label={billing.account} hint={known?.account?.name} required disabled={Boolean(account)} {...field("account")} />
+        <ValueInput label={w.day} kind="day" required disabled={Boolean(day)} {...field("day")} />
         <ValueInput label={billing.amount} kind="decimal" required {...field("amount")} />
         <Input label={setup.currency} required placeholder="EUR, CNY" {...field("currency")} />
       </div>
-      {!known && (
-        <details class="billing-options ask">
-          <summary>{w.severalHomes}</summary>
-          <div class="fields of-three">
-            {LEVELS.map((level) => (
-              <Input key={level} label={levelName(level)} {...field(level)} />
-            ))}
-          </div>
-        </details>
-      )}
+      {homes.length > 1 && <Select label={billing.home} class="ask" among={[["", "–"], ...homes.map(({ path }) => path)]} {...field("home")} />}
     </Ask>
   );
 }

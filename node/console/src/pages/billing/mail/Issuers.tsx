@@ -8,13 +8,20 @@ import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
 import { Input, Lines, Select, useForm } from "../../../parts/Field";
 import { Head } from "../../../parts/Head";
+import { PlacePicker, selectorText } from "../../../parts/PlacePicker";
+import { type SortKeys, sortedBy } from "../../../parts/SortHeading";
+import { Buttons, type Column, List } from "../List";
 import { w as setup } from "../setup/words";
 import { w as billing } from "../words";
 import { ISSUERS } from "./example";
-import { Buttons, List } from "./List";
 import { w } from "./words";
 
 const { setIssuer, removeIssuer } = Delivery.method;
+const KEYS: SortKeys<Issuer> = {
+  name: ({ name }) => name,
+  place: ({ selector }) => selectorText(selector) || setup.allHomes,
+  address: ({ address }) => address,
+};
 
 export function Issuers() {
   const answer = useAnswer((options) => api.delivery.listIssuers({}, options), []);
@@ -24,12 +31,15 @@ export function Issuers() {
     answer.again();
   };
   const removed = open?.isRemoval && open.known?.name;
+  const columns: Column[] = [
+    ["name", w.issuer],
+    ["place", setup.whichHomes],
+    ["address", w.reached],
+  ];
   const row = (known: Issuer) => (
     <tr key={known.name}>
-      <td class="own">
-        <span class="med">{known.name}</span>
-        <span class="under">{known.selector || setup.allHomes}</span>
-      </td>
+      <td class="own med">{known.name}</td>
+      <td class="own">{selectorText(known.selector) || setup.allHomes}</td>
       <td class="own billing-lines">
         {known.address}
         <span class="under">{known.contact}</span>
@@ -53,7 +63,7 @@ export function Issuers() {
       </Head>
       <section class="stack billing-top live">
         <Answered of={answer} example={ISSUERS}>
-          {({ issuers }) => (issuers.length > 0 ? <List headings={[w.issuer, w.reached]}>{issuers.map(row)}</List> : <p class="dim">{w.noIssuers}</p>)}
+          {({ issuers }) => (issuers.length > 0 ? <List columns={columns}>{sortedBy(issuers, KEYS).map(row)}</List> : <p class="dim">{w.noIssuers}</p>)}
         </Answered>
       </section>
       {open && !removed && <SetIssuer known={open.known} all={answer.value?.issuers ?? []} onClose={close} />}
@@ -89,7 +99,7 @@ function SetIssuer({ known, all, onClose }: { known?: Issuer; all: readonly Issu
         <Lines label={w.contact} {...field("contact")} />
       </div>
       <Lines label={w.note} class="ask" {...field("note")} />
-      <Input label={setup.whichHomes} class="ask" placeholder="community=Elm" {...field("selector")} />
+      <PlacePicker label={setup.whichHomes} class="ask" {...field("selector")} />
     </Ask>
   );
 }

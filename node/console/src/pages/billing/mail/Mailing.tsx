@@ -8,6 +8,7 @@ import { at } from "../../../browser/places";
 import { monthText } from "../../../format/calendar";
 import { number } from "../../../format/number";
 import { when } from "../../../format/time";
+import { AccountLink } from "../../../parts/AccountLinks";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
@@ -15,10 +16,10 @@ import { Dialog } from "../../../parts/Dialog";
 import { Facts } from "../../../parts/Facts";
 import { Head } from "../../../parts/Head";
 import { useDownload } from "../../../parts/useDownload";
+import { Buttons, type Column, List } from "../List";
 import { Find, Pager, wanted } from "../Paged";
 import { w as billing } from "../words";
 import { MESSAGES } from "./example";
-import { Buttons, List } from "./List";
 import { STATES, stateName, w } from "./words";
 
 export const EVERY_MS = 3_000;
@@ -42,6 +43,8 @@ export function Mailing({ mailing, state }: { mailing: string; state?: string })
   const { download, line } = useDownload();
   const counts = answer.value?.counts ?? {};
   const again = ["refused", "unknown"].includes(request.state) && counts[request.state];
+  // Without figures there is no letter.
+  const states = ["", "no-figures"].includes(request.state) ? [] : [request.state];
   const send = async (reason: string) => {
     const { queued } = await api.delivery.sendMailing({ mailing, account: sending?.account, states: sending?.states }, because(reason));
     if (queued === 0) throw new Error(w.noneQueued);
@@ -56,8 +59,8 @@ export function Mailing({ mailing, state }: { mailing: string; state?: string })
         <a href={at.billing("mail")}>{billing.mail}</a>
       </nav>
       <Head title={mailingName(mailing)} answer={state} acts={[sendMailing]}>
-        <Act call={printMailing} onClick={() => download(`letters-${mailing}`, "pdf", (options) => api.delivery.printMailing({ mailing }, options))}>
-          {w.printRest}
+        <Act call={printMailing} onClick={() => download(`letters-${mailing}`, "pdf", (options) => api.delivery.printMailing({ mailing, states }, options))}>
+          {states.length > 0 ? w.printThese(stateName(request.state)) : w.printRest}
         </Act>
         {again ? (
           <Act call={sendMailing} onClick={() => setSending({ states: [request.state], count: again })}>
@@ -108,14 +111,14 @@ function Messages({ messages, onPreview }: { messages: readonly MailMessage[]; o
   const row = (message: MailMessage) => (
     <tr key={message.key}>
       <td class="med own">{message.path}</td>
-      <td class="own">
-        {message.account} {message.name}
-        <span class="under">{message.email}</span>
-      </td>
+      <td class="nowrap">{message.account && <AccountLink account={message.account} />}</td>
+      <td>{message.name}</td>
+      <td class="own billing-answer">{message.email || null}</td>
       <td class="own billing-answer">
         <span class={["refused", "unknown"].includes(message.state) ? "bad" : undefined}>{stateName(message.state)}</span>
-        <span class="under">{[message.at > 0 && when(message.at), message.answer].filter(Boolean).join(" · ")}</span>
+        <span class="under">{message.answer}</span>
       </td>
+      <td class="own moment dim">{message.at > 0 && when(message.at)}</td>
       <Buttons>
         {message.state !== "no-figures" && (
           <Act call={previewMessage} look="bare" onClick={() => onPreview(message)}>
@@ -125,7 +128,19 @@ function Messages({ messages, onPreview }: { messages: readonly MailMessage[]; o
       </Buttons>
     </tr>
   );
-  return <List headings={[billing.home, billing.account, billing.status]}>{messages.map(row)}</List>;
+  const columns: Column[] = [
+    ["place", billing.home],
+    ["account", billing.account],
+    ["name", billing.holder],
+    ["email", w.email],
+    ["state", billing.status],
+    ["at", w.since],
+  ];
+  return (
+    <List columns={columns} usual="place">
+      {messages.map(row)}
+    </List>
+  );
 }
 
 function Preview({ mailing, message, onClose }: { mailing: string; message: MailMessage; onClose: (sends: boolean) => void }) {

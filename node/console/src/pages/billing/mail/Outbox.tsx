@@ -13,13 +13,20 @@ import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
 import { useForm } from "../../../parts/Field";
 import { Head } from "../../../parts/Head";
+import { type SortKeys, sortedBy } from "../../../parts/SortHeading";
 import { ValueInput } from "../../../parts/ValueInput";
+import { List } from "../List";
 import { w as billing } from "../words";
 import { OUTBOX } from "./example";
 import { EVERY_MS, Mailing, mailingName } from "./Mailing";
 import { STATES, stateName, w } from "./words";
 
 const { switchMail, calculateMonth } = Delivery.method;
+const KEYS: SortKeys<MailingSummary> = {
+  mailing: ({ mailing }) => mailingName(mailing),
+  from: ({ from }) => from,
+  counts: ({ counts }) => Object.values(counts).reduce((sum, count) => sum + count, 0),
+};
 
 export function Outbox() {
   const answer = useAnswer((options) => api.delivery.getOutbox({}, options), [], EVERY_MS);
@@ -62,30 +69,29 @@ export function Outbox() {
 function Mailings({ mailings }: { mailings: readonly MailingSummary[] }) {
   const counts = ({ counts }: MailingSummary) => STATES.flatMap((state) => (counts[state] ? `${number(counts[state])} ${stateName(state)}` : [])).join(" · ");
   return (
-    <table class="tbl stacked" data-list>
-      <thead>
-        <tr>
-          <th>{w.mailing}</th>
-          <th>{w.inOutbox}</th>
+    <List
+      columns={[
+        ["mailing", w.mailing],
+        ["from", billing.period],
+        ["counts", w.inOutbox],
+      ]}
+      leads
+    >
+      {sortedBy(mailings, KEYS).map((summary) => (
+        <tr key={summary.mailing} data-href={at.mailing(summary.mailing)}>
+          <td class="own">
+            <a class="med" href={at.mailing(summary.mailing)}>
+              {mailingName(summary.mailing)}
+            </a>
+          </td>
+          <td class="own dim">{period(summary)}</td>
+          <td class="own">
+            {counts(summary) || "–"}
+            {summary.obstacle && <span class="under bad">{summary.obstacle}</span>}
+          </td>
         </tr>
-      </thead>
-      <tbody>
-        {mailings.map((summary) => (
-          <tr key={summary.mailing} data-href={at.mailing(summary.mailing)}>
-            <td>
-              <a class="med" href={at.mailing(summary.mailing)}>
-                {mailingName(summary.mailing)}
-              </a>
-              <span class="under">{period(summary)}</span>
-            </td>
-            <td class="own">
-              {counts(summary) || "–"}
-              {summary.obstacle && <span class="under bad">{summary.obstacle}</span>}
-            </td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+      ))}
+    </List>
   );
 }
 

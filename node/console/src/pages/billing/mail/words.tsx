@@ -87,6 +87,8 @@ export const w = words({
     "Nichts gesendet: Keine dieser Nachrichten hat Adresse und Werte.",
   ],
   printRest: ["Print those not delivered", "打印未送达的信件", "Nicht zugestellte drucken"],
+  printThese: (state: string) => [`Print these: ${state}`, `打印“${state}”的信件`, `Drucken: ${state}`],
+  since: ["Since", "时间", "Seit"],
   preview: ["Preview…", "预览…", "Vorschau…"],
   to: ["To", "收件人", "An"],
   subject: ["Subject", "主题", "Betreff"],
@@ -100,9 +102,12 @@ export const w = words({
   ],
   noAccounts: ["No household has an account yet.", "还没有住户设置户号。", "Noch hat keine Nutzeinheit ein Konto."],
   reached: ["Reached at", "联系方式", "Erreichbar unter"],
+  changeContact: ["Addresses…", "联系方式…", "Adressen…"],
+  contactTitle: ["Where the account is reached", "用户的联系方式", "Wo das Konto erreichbar ist"],
   hasLeft: ["has left", "已迁出", "ausgezogen"],
   erased: ["erased", "已清除", "gelöscht"],
   address: ["Postal address", "邮寄地址", "Postanschrift"],
+  addressColumn: ["Postal address, language", "邮寄地址、语言", "Postanschrift, Sprache"],
   addressHint: ["Without the name. Empty: the place of the home", "不含姓名。留空则使用房屋位置", "Ohne den Namen. Leer: der Ort der Wohnung"],
   emailHint: ["Another address revokes its links", "更换邮箱会撤销已有链接", "Eine andere Adresse widerruft die Links"],
   language: ["Language", "语言", "Sprache"],
@@ -154,8 +159,8 @@ export const w = words({
     "将替换同一房屋、同一日期的预付款。金额为 0 表示删除。",
     "Sie ersetzt eine für dieselbe Wohnung und denselben Tag. Der Betrag 0 entfernt sie.",
   ],
+  dayColumn: ["Day", "日期", "Tag"],
   day: ["The day that it is for", "对应日期", "Tag, für den sie gilt"],
-  severalHomes: ["Only if the account has several homes", "仅当该用户有多处房屋时填写", "Nur wenn das Konto mehrere Wohnungen hat"],
 
   // issuers
   issuersText: [

@@ -10,6 +10,7 @@ import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
 import { Head } from "../../../parts/Head";
 import { COSTS } from "../example";
+import { Buttons, List } from "../List";
 import { Find, Pager, wanted } from "../Paged";
 import { w as billing } from "../words";
 import { SetCost } from "./SetCost";
@@ -71,42 +72,34 @@ function CostTable({ costs, onOpen }: { costs: readonly Cost[]; onOpen: (open: O
   const row = (cost: Cost) => (
     <tr key={JSON.stringify([cost.place, cost.name, cost.from])}>
       <td class="med own">{cost.path}</td>
-      <td class="grows">
-        {cost.name}
-        <span class="under">
-          {partName(cost.part)} · {period(cost)}
-        </span>
-      </td>
+      <td class="own">{cost.name}</td>
+      <td class="own dim">{partName(cost.part)}</td>
+      <td class="grows dim">{period(cost)}</td>
       <td class="num nowrap">
         {price(cost.amount)} {cost.currency}
       </td>
-      <td class="own">
-        <div class="billing-acts">
-          <Act call={removeCost} look="bare" onClick={() => onOpen({ cost, isRemoval: true })}>
-            {w.remove}
-          </Act>
-          <Act call={setCost} look="bare" onClick={() => onOpen({ cost })}>
-            {w.change}
-          </Act>
-        </div>
-      </td>
+      <Buttons>
+        <Act call={removeCost} look="bare" onClick={() => onOpen({ cost, isRemoval: true })}>
+          {w.remove}
+        </Act>
+        <Act call={setCost} look="bare" onClick={() => onOpen({ cost })}>
+          {w.change}
+        </Act>
+      </Buttons>
     </tr>
   );
   return (
-    <div class="scroll">
-      <table class="tbl stacked">
-        <thead>
-          <tr>
-            <th>{billing.building}</th>
-            <th>{w.cost}</th>
-            <th class="num">{billing.amount}</th>
-            <th>
-              <span class="unseen">{billing.actions}</span>
-            </th>
-          </tr>
-        </thead>
-        <tbody>{costs.map(row)}</tbody>
-      </table>
-    </div>
+    <List
+      columns={[
+        ["place", billing.building],
+        ["name", w.cost],
+        ["part", w.part],
+        ["from", billing.period],
+        ["amount", billing.amount, "num"],
+      ]}
+      usual="place"
+    >
+      {costs.map(row)}
+    </List>
   );
 }

@@ -1,124 +1,84 @@
+// The list of homes, with those that would spoil a run: not entered, or without a meter.
 import { useState } from "preact/hooks";
 import { current, useAnswer } from "../../../api/answer";
-import { api, because } from "../../../api/client";
-import { Billing, type Household, type Tenancy } from "../../../api/generated/billing_pb";
-import { dayText } from "../../../format/calendar";
-import { period } from "../../../format/days";
-import { decimal } from "../../../format/number";
+import { api } from "../../../api/client";
+import { Billing } from "../../../api/generated/billing_pb";
+import { asked, changed } from "../../../browser/address";
+import { at } from "../../../browser/places";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
-import { Ask } from "../../../parts/Ask";
+import { Choice } from "../../../parts/Choice";
 import { Head } from "../../../parts/Head";
 import { HOUSEHOLDS } from "../example";
 import { Find, Pager, wanted } from "../Paged";
 import { w as billing } from "../words";
+import { HouseholdTable } from "./HouseholdTable";
 import { SetHousehold } from "./SetHousehold";
-import { w } from "./words";
+import { onlyName, w } from "./words";
 
 const SET = Billing.method.setHousehold;
-
-/** Without a household a new one is set; without `from` somebody moves in. */
-interface Open {
-  household?: Household;
-  from?: string;
-  isRemoval?: boolean;
-}
+/** The cluster lists these only by place. */
+const ODD = ["not-entered", "no-meter"] as const;
+const FILTERS = ["", "vacant", ...ODD] as const;
 
 export function Households() {
-  const request = wanted();
-  const households = useAnswer((options) => api.billing.listHouseholds(request, options), [JSON.stringify(request)]);
-  const [open, setOpen] = useState<Open>();
-  const close = () => {
-    setOpen(undefined);
-    households.again();
+  const only = FILTERS.find((filter) => filter === asked<string>("only", "")) ?? "";
+  const odd = ODD.find((kind) => kind === only);
+  const request = { only, ...wanted(), ...(odd && { sort: "" }) };
+  const [turn, setTurn] = useState(0);
+  const households = useAnswer((options) => api.billing.listHouseholds(request, options), [JSON.stringify(request), turn]);
+  const [isAdding, setAdding] = useState(false);
+  const again = () => {
+    setAdding(false);
+    setTurn(turn + 1);
   };
   return (
     <>
       <Head title={billing.households} answer={w.householdsText} acts={[SET]}>
-        <Act call={SET} look="main" onClick={() => setOpen({})}>
+        <a class="btn" href={`${at.billing("import")}&kind=households`}>
+          {w.fromFile}
+        </a>
+        <Act call={SET} look="main" onClick={() => setAdding(true)}>
           {w.addHousehold}
         </Act>
       </Head>
       <section class="stack billing-top live">
-        <Find label={billing.findStatement} />
+        {ODD.map((kind) => (
+          <Hint key={kind} only={kind} turn={turn} isListed={kind === only} />
+        ))}
+        <div class="row wrap billing-filters">
+          <Find label={billing.findStatement} />
+          <Choice name="only" label={billing.shown} chosen={only} among={FILTERS.map((filter) => [filter, onlyName(filter)])} />
+        </div>
         <Answered of={current(households)} example={HOUSEHOLDS}>
           {({ households, total }) => (
             <>
               {total === 0 ? (
-                <p class="dim">{request.search ? billing.nothingFound : w.noHouseholds}</p>
+                <p class="dim">{request.search || only ? billing.nothingFound : w.noHouseholds}</p>
               ) : (
-                <HouseholdTable households={households} onOpen={setOpen} />
+                <HouseholdTable households={households} isSortable={!odd} onChange={again} />
               )}
               <Pager total={total} />
             </>
           )}
         </Answered>
       </section>
-      {open && !open.isRemoval && <SetHousehold household={open.household} from={open.from} onClose={close} />}
-      {open?.isRemoval && (
-        <Ask
-          title={w.cancelTitle(open.household?.path ?? "", dayText(open.from ?? ""))}
-          sub={w.cancelText}
-          leave={w.keep}
-          act={w.removeAct}
-          isRisky
-          onAct={(reason) => api.billing.setHousehold({ place: open.household?.place, from: open.from, cancel: true }, because(reason))}
-          onClose={close}
-        />
-      )}
+      {isAdding && <SetHousehold onClose={again} />}
     </>
   );
 }
 
-function HouseholdTable({ households, onOpen }: { households: readonly Household[]; onOpen: (open: Open) => void }) {
-  const row = (household: Household, { from = "", to = "", account = "", name = "", area = "" }: Partial<Tenancy>, index: number) => {
-    const act = (text: string, open: Open) => (
-      <Act call={SET} look="bare" onClick={() => onOpen({ household, ...open })}>
-        {text}
-      </Act>
-    );
-    return (
-      <tr key={`${JSON.stringify(household.place)} ${from}`}>
-        {index === 0 && (
-          <td class="med own billing-home" rowSpan={household.tenancies.length || 1}>
-            {household.path}
-          </td>
-        )}
-        <td class="grows">
-          {account || <span class="faint">{w.vacant}</span>} <span class="dim">{name}</span>
-          {(from || to) && <span class="under">{period({ from, to })}</span>}
-        </td>
-        <td class="num">
-          {decimal(area)}
-          <span class="u on-phone">m²</span>
-        </td>
-        <td class="own">
-          <div class="billing-acts">
-            {!to && act(w.moveIn, {})}
-            {from && act(w.remove, { from, isRemoval: true })}
-            {act(w.change, { from })}
-          </div>
-        </td>
-      </tr>
-    );
-  };
+function Hint({ only, turn, isListed }: { only: (typeof ODD)[number]; turn: number; isListed: boolean }) {
+  const count = useAnswer((options) => api.billing.listHouseholds({ only, limit: 1 }, options), [turn]).value?.total;
+  if (!count) return null;
   return (
-    <div class="scroll">
-      <table class="tbl stacked">
-        <thead>
-          <tr>
-            <th>{billing.home}</th>
-            <th>{billing.account}</th>
-            <th class="num">m²</th>
-            <th>
-              <span class="unseen">{billing.actions}</span>
-            </th>
-          </tr>
-        </thead>
-        <tbody>
-          {households.flatMap((household) => (household.tenancies.length ? household.tenancies : [{}]).map((tenancy, index) => row(household, tenancy, index)))}
-        </tbody>
-      </table>
-    </div>
+    <p class="note late billing-note billing-hint">
+      {w[only](count)}{" "}
+      {!isListed && (
+        <a class="link" href={changed({ only, page: undefined, q: undefined })}>
+          {w.showThem}
+        </a>
+      )}
+    </p>
   );
 }

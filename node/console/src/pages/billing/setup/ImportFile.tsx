@@ -4,6 +4,7 @@ import { useAnswer } from "../../../api/answer";
 import { api, because } from "../../../api/client";
 import type { RowError } from "../../../api/generated/admin_pb";
 import { Billing, type ImportFileReply, type ImportFileRequest } from "../../../api/generated/billing_pb";
+import { asked } from "../../../browser/address";
 import { unitName } from "../../../codes/bills";
 import { rowText } from "../../../codes/rows";
 import { plantZone } from "../../../format/clock";
@@ -38,10 +39,10 @@ interface Chosen {
   refusal?: string;
 }
 
-const CHOICES = { kind: "readings", energyUnit: "", volumeUnit: "", temperatureUnit: "", decimalMark: "", zone: "", meter: "", encoding: "", sheet: "" };
+const CHOICES = { energyUnit: "", volumeUnit: "", temperatureUnit: "", decimalMark: "", zone: "", meter: "", encoding: "", sheet: "" };
 
 export function ImportFile() {
-  const [form, field] = useForm(CHOICES);
+  const [form, field] = useForm({ ...CHOICES, kind: Object.keys(SAMPLES).find((kind) => kind === asked<string>("kind", "")) ?? "readings" });
   const [file, setFile] = useState<Chosen>({ turn: 0, name: "" });
   const input = useRef<HTMLInputElement>(null);
   const choose = async (picker: HTMLInputElement) => {

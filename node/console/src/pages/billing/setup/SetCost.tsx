@@ -1,10 +1,11 @@
+import { useState } from "preact/hooks";
 import { api, because } from "../../../api/client";
 import type { Cost } from "../../../api/generated/billing_pb";
 import { partName } from "../../../codes/bills";
 import { dayAfter, dayBefore } from "../../../format/days";
 import { Ask } from "../../../parts/Ask";
 import { Input, Select, useForm } from "../../../parts/Field";
-import { levelName } from "../../../parts/placeNames";
+import { PathPicker, trimmed } from "../../../parts/PlacePicker";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import { w } from "./words";
@@ -15,9 +16,11 @@ const PARTS = ["joint", "heating", "hot-water"];
 /** Without a `known` one, a cost is added. */
 export function SetCost({ known, onClose }: { known?: Cost; onClose: () => void }) {
   const { name = "", from = "", to = "", part = "joint", amount = "", currency = "" } = known ?? {};
-  const [form, field] = useForm({ region: "", station: "", community: "", building: "", name, from, last: dayBefore(to), part, amount, currency });
+  const [form, field] = useForm({ name, from, last: dayBefore(to), part, amount, currency });
+  const [picked, pick] = useState({});
   const save = async (reason: string) => {
-    const place: Cost["place"] = known?.place ?? Object.fromEntries(LEVELS.map((level) => [level, form[level].trim()]).filter(([, text]) => text));
+    const place: Cost["place"] = known?.place ?? trimmed(picked);
+    if (!place.building) throw new Error(w.pickBuilding);
     const [name, amount, currency] = [form.name.trim(), form.amount.trim(), form.currency.trim()];
     const isSame = (other: Cost) => other.name === name && other.from === form.from && LEVELS.every((level) => other.place[level] === place[level]);
     const search = LEVELS.flatMap((level) => place[level] ?? []).join(" / ");
@@ -27,8 +30,8 @@ export function SetCost({ known, onClose }: { known?: Cost; onClose: () => void 
   };
   return (
     <Ask title={known?.path ?? w.costTitle} sub={w.costText} leave={billing.cancel} act={w.save} onAct={save} onClose={onClose}>
+      {!known && <PathPicker label={billing.building} class="ask" deepest="building" value={picked} onValue={pick} />}
       <div class="fields ask">
-        {!known && LEVELS.map((level) => <Input key={level} label={levelName(level)} required={level === "building"} {...field(level)} />)}
         <Input label={w.name} required disabled={Boolean(known)} {...field("name")} />
         <Select label={w.part} among={PARTS.map((part) => [part, partName(part)])} {...field("part")} />
         <ValueInput label={billing.first} kind="day" required disabled={Boolean(known)} {...field("from")} />

@@ -1,9 +1,13 @@
 import { useState } from "preact/hooks";
 import { api, because } from "../../../api/client";
 import type { Household } from "../../../api/generated/billing_pb";
+import { dayText } from "../../../format/calendar";
+import { dayBefore } from "../../../format/days";
 import { Ask } from "../../../parts/Ask";
+import type { Fact } from "../../../parts/Facts";
 import { Input, useForm } from "../../../parts/Field";
-import { LEVELS, levelName } from "../../../parts/placeNames";
+import { tenancyText } from "../../../parts/household";
+import { PathPicker, trimmed } from "../../../parts/PlacePicker";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import { w } from "./words";
@@ -19,10 +23,12 @@ interface Props {
 }
 
 export function SetHousehold({ household, from, onClose }: Props) {
-  const [{ day, ...levels }, field] = useForm({ day: from ?? "", region: "", station: "", community: "", building: "", unit: "", household: "" });
+  const [{ day }, field] = useForm({ day: from ?? "" });
+  const [picked, pick] = useState({});
   const isMove = household !== undefined && from === undefined;
+  const isKnown = Boolean(household?.tenancies.length);
   // Only what was typed is sent: the rest stays as it is on that day. A new tenant keeps nothing of the old one but the area.
-  const [typed, setTyped] = useState<Partial<Record<Value, string>>>(isMove ? { account: "", name: "" } : {});
+  const [typed, setTyped] = useState<Partial<Record<Value, string>>>(isMove ? { account: "", name: "" } : household && !isKnown ? { account: "" } : {});
   const present = household?.tenancies.findLast((tenancy) => tenancy.from <= day || (isMove && !day));
   const value = (name: Value) => ({
     name,
@@ -30,33 +36,35 @@ export function SetHousehold({ household, from, onClose }: Props) {
     onValue: (text: string) => setTyped((typed) => ({ ...typed, [name]: text })),
   });
   const save = async (reason: string) => {
+    const place = household?.place ?? trimmed(picked);
+    if (Object.keys(place).length === 0) throw new Error(w.pickPlace);
     if (Object.keys(typed).length === 0) throw new Error(w.nothingChanged);
-    const place = household?.place ?? Object.fromEntries(LEVELS.map((level) => [level, levels[level].trim()]).filter(([, text]) => text));
     await api.billing.setHousehold({ place, from: day, ...typed, area: typed.area?.trim() }, because(reason));
   };
+  // On the first day of an entry, that entry is replaced.
+  const isReplaced = Boolean(day) && present?.from === day;
+  const moveFacts: (Fact | undefined)[] = [
+    [isReplaced ? w.replaced : w.movesOut, present?.account ? tenancyText({ ...present, area: "" }) : w.nobody],
+    present?.account && day && !isReplaced ? [w.lastDay, dayText(dayBefore(day))] : undefined,
+  ];
   return (
     <Ask
-      title={household?.path ?? w.householdTitle}
-      sub={household ? undefined : w.placeText}
+      title={isMove ? w.moveInTitle : isKnown ? w.changeHomeTitle : w.householdTitle}
+      sub={household?.path ?? w.placeText}
+      facts={isMove ? moveFacts : undefined}
       leave={billing.cancel}
       act={w.save}
       onAct={save}
       onClose={onClose}
     >
-      {!household && (
-        <div class="fields of-three ask">
-          {LEVELS.map((level) => (
-            <Input key={level} label={levelName(level)} {...field(level)} />
-          ))}
-        </div>
-      )}
+      {!household && <PathPicker label={billing.home} class="ask" value={picked} onValue={pick} />}
       <div class="fields ask">
         <ValueInput
           label={w.moveInDay}
           hint={isMove || from ? undefined : w.fromStart}
           kind="day"
           required={isMove}
-          disabled={from !== undefined}
+          disabled={isKnown && !isMove}
           {...field("day")}
         />
         <Input label={billing.account} hint={household && w.vacantHint} {...value("account")} />

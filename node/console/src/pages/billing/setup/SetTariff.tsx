@@ -1,15 +1,23 @@
+import { useState } from "preact/hooks";
 import { api, because } from "../../../api/client";
 import { type Tariff, TariffSchema } from "../../../api/generated/billing_pb";
 import { message } from "../../../api/numbers";
 import { dayAfter, dayBefore } from "../../../format/days";
 import { Ask } from "../../../parts/Ask";
-import { Input, Select, useForm } from "../../../parts/Field";
+import { Input, Lines, Select, useForm } from "../../../parts/Field";
+import { PlacePicker } from "../../../parts/PlacePicker";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import { allocationName, perName, ruleName, w } from "./words";
 
 const PRESETS = ["germany", "china"];
 const RULES = ["heating_by", "heating_use_percent", "hot_water_use_percent", "hot_water_celsius"] as const;
+
+function ruleOf(line: string): [string, string] {
+  const [, name, value = ""] = /^([^=]+)=(.*)$/.exec(line) ?? [];
+  if (!name) throw new Error(w.ruleWrong(line));
+  return [name.trim(), value.trim()];
+}
 
 interface Props {
   /** undefined: a new one. */
@@ -28,9 +36,19 @@ export function SetTariff({ known, all, onClose }: Props) {
   });
   const [{ included }, tax] = useForm({ included: isTaxIncluded ? "yes" : "" });
   const isShared = PRESETS.includes(form.allocation);
-  /** Those that have no field stay, as long as the preset does. */
+  // The rules that have no field of their own, as lines of name=value. Each preset has its own.
+  const others = Object.entries(rules).filter(([name]) => !(name in typed));
+  const [lines, setLines] = useState({
+    [preset]: others
+      .map((rule) => rule.join("="))
+      .sort()
+      .join("\n"),
+  });
   const sharing = () => {
-    const kept = Object.entries(form.allocation === preset ? rules : {}).filter(([name]) => !(name in typed));
+    const kept = (lines[form.allocation] ?? "")
+      .split("\n")
+      .filter((line) => line.trim())
+      .map(ruleOf);
     const given = Object.entries(typed).filter(([, value]) => value.trim());
     const none = hotWater ? [["hot_water_use_percent", ""]] : [];
     return { allocation: "", cap: "", coolingPrice: "", preset: form.allocation, rules: Object.fromEntries([...kept, ...given, ...none]) };
@@ -51,7 +69,7 @@ export function SetTariff({ known, all, onClose }: Props) {
         <ValueInput label={billing.first} kind="day" required disabled={Boolean(known)} {...field("from")} />
         <ValueInput label={form.per === "term" ? billing.last : w.lastOpen} kind="day" required={form.per === "term"} min={form.from} {...field("last")} />
       </div>
-      <Input label={w.whichHomes} class="ask" placeholder="station=S1" {...field("selector")} />
+      <PlacePicker label={w.whichHomes} class="ask" {...field("selector")} />
       <Select label={w.allocation} class="ask" among={options(["", "meters", "area", ...PRESETS], allocationName)} {...field("allocation")} />
       {isShared && (
         <div class="fields ask">
@@ -73,6 +91,12 @@ export function SetTariff({ known, all, onClose }: Props) {
               <ValueInput key={name} label={ruleName(name)} hint={w.ruleHint} kind="decimal" {...rule(name)} />
             ))}
         </div>
+      )}
+      {isShared && (
+        <details class="billing-options ask">
+          <summary>{w.moreRules}</summary>
+          <Lines label={w.rulesAs} name="rules" value={lines[form.allocation] ?? ""} onValue={(text) => setLines({ ...lines, [form.allocation]: text })} />
+        </details>
       )}
       <div class="fields of-three ask">
         <ValueInput label={w.heatPrice} kind="decimal" {...field("heatPrice")} />

@@ -8,7 +8,10 @@ import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
 import { Head } from "../../../parts/Head";
+import { selectorText } from "../../../parts/PlacePicker";
+import { byAmount, type SortKeys, sortedBy } from "../../../parts/SortHeading";
 import { TARIFFS } from "../example";
+import { Buttons, List } from "../List";
 import { w as billing } from "../words";
 import { SetTariff } from "./SetTariff";
 import { allocationName, perName, w } from "./words";
@@ -81,45 +84,53 @@ function Prices({ tariff }: { tariff: Tariff }) {
   );
 }
 
+const KEYS: SortKeys<Tariff> = {
+  name: ({ name }) => name,
+  from: ({ from }) => from,
+  place: ({ selector }) => selectorText(selector) || w.allHomes,
+  homes: ({ homes }) => homes,
+  price: ({ heatPrice }) => byAmount(heatPrice),
+};
+
 function TariffTable({ tariffs, onOpen }: { tariffs: readonly Tariff[]; onOpen: (open: Open) => void }) {
+  const row = (tariff: Tariff) => (
+    <tr key={`${tariff.name} ${tariff.from}`}>
+      <td class="med">{tariff.name}</td>
+      <td>{period(tariff)}</td>
+      <td class="own">{selectorText(tariff.selector) || w.allHomes}</td>
+      <td class={tariff.homes === 0 ? "own bad b" : "own"}>{tariff.homes === undefined ? "" : w.selectsHomes(tariff.homes)}</td>
+      <td class="own">
+        <Prices tariff={tariff} />
+      </td>
+      <Buttons>
+        <Act call={Billing.method.removeTariff} look="bare" onClick={() => onOpen({ tariff, isRemoval: true })}>
+          {w.remove}
+        </Act>
+        <Act call={Billing.method.setTariff} look="bare" onClick={() => onOpen({ tariff })}>
+          {w.change}
+        </Act>
+      </Buttons>
+    </tr>
+  );
+  const idle = tariffs.filter(({ homes, selector }) => homes === 0 && selector);
   return (
-    <div class="scroll live">
-      <table class="tbl stacked">
-        <thead>
-          <tr>
-            <th>{w.tariff}</th>
-            <th>{w.prices}</th>
-            <th>
-              <span class="unseen">{billing.actions}</span>
-            </th>
-          </tr>
-        </thead>
-        <tbody>
-          {tariffs.map((tariff) => (
-            <tr key={`${tariff.name} ${tariff.from}`}>
-              <td>
-                <span class="med">{tariff.name}</span>
-                <span class="under">{period(tariff)}</span>
-                <span class="under">{tariff.selector || w.allHomes}</span>
-                {tariff.homes !== undefined && <span class={tariff.homes || !tariff.selector ? "under" : "under bad"}>{w.selectsHomes(tariff.homes)}</span>}
-              </td>
-              <td class="own">
-                <Prices tariff={tariff} />
-              </td>
-              <td class="own">
-                <div class="billing-acts">
-                  <Act call={Billing.method.removeTariff} look="bare" onClick={() => onOpen({ tariff, isRemoval: true })}>
-                    {w.remove}
-                  </Act>
-                  <Act call={Billing.method.setTariff} look="bare" onClick={() => onOpen({ tariff })}>
-                    {w.change}
-                  </Act>
-                </div>
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <section class="stack billing-top live">
+      {idle.map(({ name, from }) => (
+        <p key={`${name} ${from}`} class="note late billing-note billing-hint" role="status">
+          {w.selectsNone(name)}
+        </p>
+      ))}
+      <List
+        columns={[
+          ["name", w.tariff],
+          ["from", billing.period],
+          ["place", w.where],
+          ["homes", w.whichHomes],
+          ["price", w.prices],
+        ]}
+      >
+        {sortedBy(tariffs, KEYS).map(row)}
+      </List>
+    </section>
   );
 }

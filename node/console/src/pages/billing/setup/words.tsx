@@ -23,6 +23,13 @@ export const ruleName = named({
   "open-time": ["open time", "开启时间", "Öffnungszeit"],
 });
 
+export const onlyName = named({
+  "": ["entered", "已录入", "erfasst"],
+  vacant: ["vacant", "空置", "Leerstand"],
+  "not-entered": ["not entered", "未录入", "nicht erfasst"],
+  "no-meter": ["no meter", "无表计", "ohne Zähler"],
+});
+
 export const w = words({
   save: ["Save", "保存", "Speichern"],
   change: ["Change…", "修改…", "Ändern…"],
@@ -44,10 +51,40 @@ export const w = words({
   ],
   addHousehold: ["Set a household…", "设置住户…", "Nutzeinheit erfassen…"],
   householdTitle: ["Set a household", "设置住户", "Nutzeinheit erfassen"],
-  placeText: [
-    "Give its whole place, as its meter has it. Without a flat, it is the customer of a whole building.",
-    "请按热表的位置填写完整路径。不填房号表示整栋楼的用户。",
-    "Geben Sie den ganzen Ort an, wie er am Zähler steht. Ohne Wohnung ist es der Kunde eines ganzen Gebäudes.",
+  placeText: ["Without a flat, it is the customer of a whole building.", "不选房号表示整栋楼的用户。", "Ohne Wohnung ist es der Kunde eines ganzen Gebäudes."],
+  pickPlace: ["Pick a place.", "请选择位置。", "Wählen Sie einen Ort."],
+  fromFile: ["Upload a list", "上传名单", "Liste hochladen"],
+  notEntered: ["not entered", "未录入", "nicht erfasst"],
+  enter: ["Enter…", "录入…", "Erfassen…"],
+  "not-entered": (n: number) => [
+    `${counted(n, "home has", "homes have")} a meter but no entry. Enter an account, or leave it empty for a vacant home.`,
+    `${number(n)} 户有表计但未录入。请填写户号；空置的留空即可。`,
+    `${counted(n, "Wohnung hat", "Wohnungen haben")} einen Zähler, aber keinen Eintrag. Erfassen Sie das Konto, oder lassen Sie es bei Leerstand leer.`,
+  ],
+  "no-meter": (n: number) => [
+    `${counted(n, "household has", "households have")} no meter. If a place was mistyped, remove it.`,
+    `${number(n)} 个住户没有表计。如果位置填错了，请将其删除。`,
+    `${counted(n, "Nutzeinheit hat", "Nutzeinheiten haben")} keinen Zähler. Ist ein Ort vertippt, entfernen Sie ihn.`,
+  ],
+  showThem: ["Show", "查看", "Anzeigen"],
+  changeHomeTitle: ["Change a household's entry", "修改住户记录", "Eintrag der Nutzeinheit ändern"],
+  moveInTitle: ["Move a tenant in", "登记入住", "Einzug erfassen"],
+  movesOut: ["Moves out", "迁出", "Zieht aus"],
+  replaced: ["Is replaced", "将被替换", "Wird ersetzt"],
+  nobody: ["nobody: it is vacant", "无：当前空置", "niemand: Leerstand"],
+  lastDay: ["Billed until", "计费截止日", "Abgerechnet bis"],
+  removeHomeTitle: (path: string) => [`Remove the household ${path}?`, `删除住户 ${path}？`, `Nutzeinheit ${path} entfernen?`],
+  removeHomeText: [
+    "All its entries go, also those of former tenants. For a tenant who leaves, use Move in. Issued runs do not change.",
+    "其全部记录都将删除，包括以前的住户。住户迁出请使用“入住”。已出账的批次不受影响。",
+    "Alle Einträge entfallen, auch die früherer Nutzer. Für einen Auszug wählen Sie „Einzug“. Ausgestellte Läufe ändern sich nicht.",
+  ],
+  takeBack: ["Take back…", "撤销…", "Zurücknehmen…"],
+  takeBackAct: ["Take back", "撤销", "Zurücknehmen"],
+  cancelTitle: (path: string, from: string) => [
+    `Take back what was set for ${path} from ${from}?`,
+    `撤销 ${path} 自 ${from} 起的记录？`,
+    `Den Eintrag für ${path} ab ${from} zurücknehmen?`,
   ],
   moveIn: ["Move in…", "入住…", "Einzug…"],
   moveInDay: ["Move-in day", "入住日", "Einzugstag"],
@@ -61,22 +98,17 @@ export const w = words({
     "没有任何改动：请填写户号、姓名或面积。",
     "Nichts geändert: Geben Sie Konto, Name oder Fläche an.",
   ],
-  cancelTitle: (path: string, from: string) => [
-    `Remove what was set for ${path} from ${from}?`,
-    `删除 ${path} 自 ${from} 起的记录？`,
-    `Den Eintrag für ${path} ab ${from} entfernen?`,
-  ],
   cancelText: [
     "The entry before it then goes on. Issued runs do not change.",
-    "删除后沿用上一条记录。已出账的批次不受影响。",
+    "撤销后沿用上一条记录。已出账的批次不受影响。",
     "Dann gilt der vorige Eintrag weiter. Ausgestellte Läufe ändern sich nicht.",
   ],
 
   // tariffs
   tariffsText: [
-    "Where several tariffs select a home, the one with the most specific selector applies, then the one that began last.",
-    "多个价格同时适用于一户时，取筛选条件最具体的；仍相同则取最晚生效的。",
-    "Passen mehrere Tarife zu einer Wohnung, gilt der mit dem genauesten Selektor, dann der zuletzt begonnene.",
+    "Where several tariffs select a home, the one with the narrowest place applies, then the one that began last.",
+    "多个价格同时适用于一户时，取范围最小的；仍相同则取最晚生效的。",
+    "Passen mehrere Tarife zu einer Wohnung, gilt der mit dem engsten Ort, dann der zuletzt begonnene.",
   ],
   noTariffs: [
     "There is no tariff yet. Without one, a run has consumption but no money.",
@@ -108,7 +140,13 @@ export const w = words({
     "Ausgestellte Läufe ändern sich nicht. Entwürfe müssen neu berechnet werden.",
   ],
   tariff: ["Tariff", "价格", "Tarif"],
-  whichHomes: ["Homes; empty: all", "适用范围；留空为全部", "Wohnungen; leer: alle"],
+  whichHomes: ["Homes", "适用住户", "Wohnungen"],
+  where: ["Place", "位置", "Ort"],
+  selectsNone: (name: string) => [
+    `Tariff ${name} selects no home. Change it, and pick its place from the list.`,
+    `价格 ${name} 不适用于任何住户。请修改并从列表中选择位置。`,
+    `Tarif ${name} gilt für keine Wohnung. Ändern Sie ihn, und wählen Sie den Ort aus der Liste.`,
+  ],
   selectsHomes: (homes: number) => [`selects ${counted(homes, "home")}`, `适用于 ${number(homes)} 户`, `gilt für ${counted(homes, "Wohnung", "Wohnungen")}`],
   allHomes: ["all homes", "全部住户", "alle Wohnungen"],
   lastOpen: ["Last day; empty: open", "截止日；留空为长期", "Letzter Tag; leer: offen"],
@@ -125,6 +163,17 @@ export const w = words({
   per: ["Fixed part, area and cap are per", "固定费用、基本热价和封顶的周期", "Grundpreis, Flächenpreis und Höchstbetrag je"],
   allocation: ["Allocation", "分摊方式", "Verteilung"],
 
+  moreRules: ["More rules", "更多规则", "Weitere Regeln"],
+  rulesAs: [
+    "One in each line, such as reading_days=14. An empty value turns a rule off.",
+    "每行一条，如 reading_days=14。值留空表示关闭该规则。",
+    "Eine je Zeile, etwa reading_days=14. Ein leerer Wert schaltet eine Regel ab.",
+  ],
+  ruleWrong: (line: string) => [
+    `Write the rule "${line}" as name=value.`,
+    `请将规则“${line}”写成 名称=值。`,
+    `Schreiben Sie die Regel „${line}“ als Name=Wert.`,
+  ],
   ruleHint: ["Empty: as the preset has it", "留空表示按预设", "Leer: wie in der Vorlage"],
   hotWater: ["Hot water", "热水", "Warmwasser"],
   withHotWater: ["as the preset has it", "按预设", "wie in der Vorlage"],
@@ -144,6 +193,7 @@ export const w = words({
   findCost: ["Cost or building", "费用名称或楼栋", "Kostenart oder Gebäude"],
   cost: ["Cost", "费用", "Kostenart"],
   addCost: ["Add a cost…", "添加费用…", "Neue Kosten…"],
+  pickBuilding: ["Pick a building.", "请选择楼栋。", "Wählen Sie ein Gebäude."],
   costTitle: ["Add a cost", "添加费用", "Kosten anlegen"],
   costText: [
     "A run takes a cost by its days. A credit is negative.",
@@ -247,5 +297,5 @@ export const w = words({
   preview: ["The first rows, as they were understood", "前几行的识别结果", "Die ersten Zeilen, wie sie verstanden wurden"],
   import: ["Import…", "导入…", "Importieren…"],
   importTitle: (what: string) => [`Import ${what}?`, `导入 ${what}？`, `${what} importieren?`],
-  importAct: ["Import", "导入", "Import"],
+  importAct: ["Import", "导入", "Importieren"],
 });

@@ -1,0 +1,203 @@
+// A billing clerk's month and a tenant's call: for one building at a desk, for another on a phone. The tests are steps of one story.
+import type { Page } from "puppeteer-core";
+import { beforeAll, describe, expect, test } from "vitest";
+import { answer, downloaded, fill, isLoaded, isUsable, press, reads, send, visits } from "./visitor";
+
+const visitor = visits();
+
+const DAY = 86_400_000;
+const NOVEMBER = Date.parse("2024-11-01T00:00Z");
+const FLATS = ["1-101", "1-102", "1-201"];
+/** kWh a day in October and in November: each flat takes a tenth more, but the third one 40 %. */
+const USE = [
+  [10, 11],
+  [20, 22],
+  [30, 42],
+  [40, 44],
+] as const;
+const HOUSES = [
+  { width: 1440, building: "Alder House", line: "line-001", code: "A" },
+  { width: 390, building: "Birch Court", line: "line-002", code: "B" },
+];
+
+beforeAll(() => {
+  const { demo } = visitor;
+  const readings = ["meter,time,energy [kWh]"];
+  const homes = ["region,station,community,building,unit,household,account,name,area"];
+  for (const { building, line, code } of HOUSES) {
+    for (const [index, [october, november]] of USE.entries()) {
+      const meter = `${line}-m00${index + 1}`;
+      for (let day = -33; day <= 32; day++)
+        readings.push(`${meter},${new Date(NOVEMBER + day * DAY).toISOString()},${5_000 + day * (day < 0 ? october : november)}`);
+      // The clerk enters the last flat.
+      if (FLATS[index]) homes.push(`north,Harbour,Quay Road,${building},1,${FLATS[index]},${code}-700${index + 1},Tenant ${code}${index + 1},60`);
+    }
+  }
+  for (const [kind, rows] of Object.entries({ readings, households: homes }))
+    demo.hearth("billing", "import", kind, demo.file("file.csv", rows.join("\n")), "--reason", "previous system");
+  demo.addUser("clara", "clerk");
+});
+
+async function logIn(path: string, width: number): Promise<Page> {
+  const page = await visitor.logIn(path, "clara");
+  await page.setViewport({ width, height: 800 });
+  return page;
+}
+
+async function looksRight(page: Page): Promise<void> {
+  await isLoaded(page);
+  expect(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth)).toBe(true);
+  await isUsable(page);
+}
+
+async function draft(page: Page, building: string, days: { first: string; last: string }): Promise<void> {
+  await press(page, "Draft a run…");
+  await fill(page, "dialog", { at: building });
+  await press(page, building, ".place-search");
+  await answer(page, days);
+}
+
+describe.each(HOUSES)("at $width px", ({ width, building, line, code }) => {
+  test("a clerk enters a household, picks the homes of a tariff, and removes a mistyped household", async () => {
+    const page = await logIn("/billing?tab=households", width);
+    await press(page, "Set a household…");
+    await fill(page, "dialog", { at: `${building} 202` });
+    await press(page, "Flat 1-202", ".place-search");
+    await reads(page, ".place-picked", "1 meter");
+    await press(page, "Cancel", "dialog");
+    await press(page, "Show", ".billing-hint");
+    await fill(page, "main", { q: building });
+    await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);
+    await reads(page, "tbody", `${building} / 1 / 1-202not entered`);
+    await press(page, "Enter…");
+    await answer(page, { account: `${code}-7004`, name: "Li Wei", area: "110" });
+    await reads(page, "main", "Nothing was found.");
+
+    await press(page, "Tariffs", ".billing-tabs");
+    await press(page, "Add a tariff…");
+    await fill(page, "dialog", { name: code, currency: "euro", from: "2024-01-01", heatPrice: "0.10", "at-region": "north", "at-building": building });
+    await reads(page, ".place-picked", `${building} · 4 meters`);
+    expect(await (await page.$("dialog .btn.main"))?.isIntersectingViewport({ threshold: 0.99 })).toBe(true);
+    await send(page);
+    await reads(page, "label:has([name=currency]) [role=alert]", "is not understood");
+    await looksRight(page);
+    await answer(page, { currency: "EUR" });
+    await reads(page, "tbody", `${building}selects 4 homes`);
+
+    await press(page, "Households", ".billing-tabs");
+    await press(page, "Set a household…");
+    await fill(page, "dialog", { at: building });
+    await press(page, building, ".place-search");
+    await page.locator("dialog summary").click();
+    await fill(page, "dialog", { household: "5004", account: "Typo" });
+    await reads(page, ".place-picked", "no meter is there");
+    await looksRight(page);
+    await answer(page);
+    await reads(page, ".billing-hint", "1 household has no meter.");
+    await press(page, "no meter", ".billing-filters");
+    await reads(page, "tbody", "5004Typo");
+    await press(page, "Remove…", 'tr:has(a[href$="5004"])');
+    await answer(page);
+    await reads(page, "main", "Nothing was found.");
+  });
+
+  test("she drafts a month, finds what changed most, is asked about a far-off amount, and issues it", async () => {
+    const page = await logIn("/billing", width);
+    await draft(page, building, { first: "2024-10-01", last: "2024-10-31" });
+    await reads(page, ".billing-overview", "No run was issued for an earlier period");
+    await press(page, "Issue…");
+    await answer(page);
+    await press(page, "Billing", ".crumbs");
+    await draft(page, building, { first: "2024-11-01", last: "2024-11-30" });
+    await reads(page, ".billing-equation", "Metered3,570kWh=Billed3,570kWh+Losses0kWh+Vacant0kWh+Not billed0kWh");
+    await reads(page, ".billing-overview", "the usual change of the use per day is +10 %");
+    await reads(page, "tbody tr:first-child", `${code}-7003Tenant ${code}31,260kWh21.0kWh/m²930+40 %126.00EUR`);
+    await looksRight(page);
+
+    await press(page, "All in this order");
+    for (const first of ["7004", "7001"]) {
+      await press(page, "Amount", "thead");
+      await reads(page, "tbody tr:first-child", `${code}-${first}`);
+    }
+    await reads(page, "th[aria-sort=ascending]", "Amount");
+    await press(page, "1-201", "tbody");
+    await press(page, "Give an amount…");
+    await send(page, { amount: "1.250", reason: "agreed with the tenant" });
+    await reads(page, "dialog [role=alert]", "is far from the calculated 1,260 kWh");
+    await reads(page, ".consent", "1.25 kWh is right");
+    await looksRight(page);
+    // The question is about that amount only.
+    await fill(page, "dialog", { amount: "1,250" });
+    await reads(page, ".billing-read", "To be billed: 1250 kWh");
+    expect(await page.$(".consent")).toBeNull();
+    await send(page, { amount: "12" });
+    await page.locator("[name=consent]").click();
+    await answer(page);
+    await reads(page, ".billing-row", "12kWhchecked");
+    await press(page, "Give an amount…");
+    await answer(page, { amount: "1,250", reason: "agreed with the tenant" });
+    await reads(page, ".billing-row", "1,250kWhchecked");
+
+    await press(page, "Run", ".crumbs");
+    await press(page, "Issue…");
+    await answer(page);
+    await reads(page, ".billing-state", "Issued by clara");
+    await press(page, "Download…");
+    expect(await downloaded(page, "Statements", "dialog")).toMatch(new RegExp(`${code}-7003.*,125\\.00`));
+  });
+
+  test("a tenant calls: from the account's number to the statement, its PDF and its explanation", async () => {
+    const page = await logIn("/billing", width);
+    await page.locator(".top .find").click();
+    await page.locator(".search input").fill(`${code}-7003`);
+    await press(page, `Account ${code}-7003`, ".hits");
+    await reads(page, "tbody tr:first-child", "1 Nov 2024 to 30 Nov 2024");
+    await reads(page, "tbody tr:first-child", "Left to pay125.00EUR");
+    await reads(page, ".billing-meters", `${line}-m003`);
+    await looksRight(page);
+    expect(await downloaded(page, "PDF", "tbody tr:first-child")).toMatch(/^%PDF/);
+    await press(page, "Explanation", "tbody tr:first-child");
+    await reads(page, ".billing-statement", "1,250 kWh × 0.10");
+    await looksRight(page);
+    await press(page, `${code}-7003`, ".billing-statement");
+    await press(page, "Move in…");
+    await reads(page, "dialog", `Moves outTenant ${code}3 · account ${code}-7003`);
+  });
+});
+
+test("the cluster sorts by every heading of billing", async () => {
+  const page = await logIn("/billing?tab=advances", 1440);
+  await press(page, "Add an advance…");
+  await answer(page, { account: "A-7001", day: "2024-12-01", amount: "30", currency: "EUR" });
+  await press(page, "Costs", ".billing-tabs");
+  await press(page, "Add a cost…");
+  await fill(page, "dialog", { at: "Alder" });
+  await press(page, "Alder House", ".place-search");
+  await answer(page, { name: "Gas", from: "2025-01-01", last: "2025-01-31", amount: "90", currency: "EUR" });
+  const lists = ["households", "accounts", "costs", "advances", "mail&mailing=2"].map((tab) => `?tab=${tab}`);
+  for (const list of [...lists, ...["statements", "rows", "balance"].map((show) => `/2?show=${show}`)]) {
+    await page.goto(`${visitor.demo.address}/billing${list}`);
+    await page.waitForSelector(".sort:not([inert] *)");
+    for (const heading of await page.$$(".sort")) {
+      const asked = page.waitForResponse((response) => /\/List/.test(response.url()) && response.request().method() === "POST");
+      await heading.click();
+      expect((await asked).headers()["grpc-message"], page.url()).toBeUndefined();
+    }
+  }
+});
+
+test("a clerk enters a reading card and assigns a meter for past days, and cannot close a valve", async () => {
+  const page = await logIn("/billing?tab=edits", 1440);
+  await press(page, "Enter a reading…");
+  await answer(page, { meter: "line-001-m001", time: "2024-12-04 09:00", value: "5,367", reason: "card" });
+  await reads(page, "tbody tr:first-child", "5,367");
+  await press(page, "Assign a meter…");
+  await fill(page, "dialog", { at: "Alder 102" });
+  await press(page, "Flat 1-102", ".place-search");
+  await answer(page, { meter: "line-001-m001", from: "2024-12-01", last: "2024-12-02", reason: "swapped" });
+  await reads(page, "tbody tr:first-child", "household=1-102");
+
+  const { readings } = JSON.parse(visitor.demo.hearth("reading", "list", "-o", "json")) as { readings: { meter: string; valve: string }[] };
+  await page.goto(`${visitor.demo.address}/meters/${readings.find(({ valve }) => valve === "open")?.meter}`);
+  await page.waitForSelector('button[aria-disabled=true][title^="Needs the role"]::-p-text(Close valve)');
+});

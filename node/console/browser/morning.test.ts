@@ -1,0 +1,142 @@
+// An engineer's morning in a town with a stuck meter and a cold home, at a desk and on a phone.
+import type { Page } from "puppeteer-core";
+import { beforeAll, expect, test } from "vitest";
+import { TOWN } from "./demo";
+import { answer, fill, isUsable, press, reads, send, textOf, visits } from "./visitor";
+
+const visitor = visits(undefined, undefined, [...TOWN, "--radio-buildings", "1"]);
+
+const DESK = { width: 1440, height: 900 };
+const PHONE = { width: 390, height: 844 };
+
+beforeAll(async () => {
+  for (const role of ["engineer", "clerk", "viewer"]) visitor.demo.addUser(role, role);
+  await visitor.demo.prints("the past is analysed");
+});
+
+async function begin(user: string, size: typeof DESK): Promise<Page> {
+  const page = await visitor.logIn("/", user);
+  await page.setViewport(size);
+  await page.waitForSelector(".needs[aria-busy=false]");
+  return page;
+}
+
+async function isFine(page: Page): Promise<void> {
+  await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth);
+  await isUsable(page);
+}
+
+async function search(page: Page, text: string): Promise<void> {
+  await page.locator("button.find").click();
+  await page.locator(".search input").fill(text);
+}
+
+test("each role begins with its own work, and nobody with the cluster", async () => {
+  const clerk = await begin("clerk", PHONE);
+  expect(await textOf(clerk, ".to-do")).toMatch(/^\w+ \d{4} has not been drafted yetDraft$/);
+  await isFine(clerk);
+  const viewer = await begin("viewer", DESK);
+  expect(await textOf(viewer, ".to-do")).toMatch(/2 findings that nobody has taken.*has not been drafted yet$/);
+  expect(await viewer.$(".to-do .btn")).toBeNull();
+  expect(await textOf(viewer)).not.toMatch(/voter|leader|spool|database/i);
+
+  const today = new Date();
+  const lastMonth = new Date(Date.UTC(today.getUTCFullYear(), today.getUTCMonth(), 0)).toISOString().slice(0, 7);
+  visitor.demo.hearth("billing", "draft", "--month", lastMonth);
+  visitor.demo.hearth("meter", "set", "line-002-m001", "household=9-901", "--yes");
+  await clerk.reload();
+  await reads(clerk, ".to-do", "Run 1, ");
+  expect(await textOf(clerk, ".to-do")).not.toContain("not been drafted");
+  await press(clerk, "1 home has a meter and no entry");
+  await reads(clerk, "tbody", "9-901");
+});
+
+test("at a desk, a finding is taken on, and a visit confirms it", async () => {
+  const page = await begin("engineer", DESK);
+  expect(await textOf(page, ".to-do")).not.toContain("drafted");
+  await isFine(page);
+  await press(page, "2 findings that nobody has taken");
+  await reads(page, ".findings-foot", "rank above unusual use");
+  await press(page, "Location", "thead");
+  await page.waitForSelector("[aria-sort=ascending]");
+  await press(page, "Location", "thead");
+  await reads(page, ".findings tbody tr:first-child", "Cold home");
+  await press(page, "Stuck meter", ".findings");
+  await reads(page, ".answer", "and no volume is counted");
+  await reads(page, ".check", "The home is heated");
+  await page.waitForSelector(".day-charts .marked");
+  await press(page, "Acknowledge…");
+  expect(await page.$$eval("dialog input", (fields) => fields.length)).toBe(1);
+  await answer(page, { note: "I drive there" });
+  await reads(page, "aside", "with engineer");
+  await press(page, "Record a visit…");
+  await isFine(page);
+  await answer(page, { result: "confirmed", note: "The impeller was blocked" });
+  await reads(page, ".visits", "ConfirmedThe impeller was blocked");
+  await isFine(page);
+});
+
+test("on a phone, another is dismissed as false, and the kinds are counted", async () => {
+  const page = await begin("engineer", PHONE);
+  await reads(page, ".to-do", "1 finding that nobody has taken");
+  await press(page, "Cold home", ".findings");
+  await reads(page, ".check", "thermostats are open");
+  await reads(page, ".day-charts", "Room temperature");
+  await press(page, "Acknowledge…");
+  await answer(page);
+  await press(page, "Record a visit…");
+  await answer(page, { result: "open", note: "Nobody at home" });
+  await reads(page, ".visits", "No resultNobody at home");
+  await press(page, "Dismiss as false…");
+  await isFine(page);
+  await answer(page, { note: "The sensor lies on the balcony" });
+  await reads(page, ".answer", "dismissed as false");
+  await isFine(page);
+  await press(page, "Findings", ".crumbs");
+  await reads(page, ".visit-counts tbody", "Cold home01Stuck meter10");
+  await isFine(page);
+  await press(page, "Today", ".bottom");
+  await page.waitForSelector(".needs[aria-busy=false]");
+  expect(await textOf(page, ".needs")).not.toContain("finding");
+  await press(page, "Alarms", ".pages");
+  await reads(page, ".of-findings", "about findings");
+});
+
+test.each([DESK, PHONE])("at $width px, the search finds a building, and its rooms lead to the cold home", async (size) => {
+  const page = await begin("engineer", size);
+  await search(page, "hazel");
+  await page.waitForSelector('.hits a[href^="/meters/"] ~ a[href*="A-1"]');
+  await isFine(page);
+  await page.keyboard.press("Enter");
+  await reads(page, "section h1", "Hazel Tower");
+  await reads(page, ".rooms", "target 20.0 °C");
+  await isFine(page);
+  await press(page, "Charts and comparison");
+  await fill(page, ".heat-homes", { colour: "room" });
+  await reads(page, ".home.in-cold", "102");
+  await reads(page, ".day-charts", "Homes by room temperature");
+  await isFine(page);
+  await page.locator(".home.in-cold").click();
+  await reads(page, "h1", "Flat 1-102");
+  await press(page, "Overview");
+  await reads(page, ".home-accounts", "A-1");
+});
+
+test("a building gets another target, and its homes show the finding that follows", async () => {
+  const page = await begin("engineer", DESK);
+  await search(page, "hazel");
+  await press(page, "Hazel Tower", ".hits");
+  await press(page, "Change labels…");
+  await send(page, { value: "25" });
+  await reads(page, "dialog", "16 of 16 meters would change");
+  await isFine(page);
+  await answer(page);
+  await press(page, "Charts and comparison");
+  await press(page, "Analyse again…");
+  await answer(page);
+  await expect.poll(() => visitor.demo.hearth("finding", "list"), { timeout: 30_000 }).toContain("cold-building");
+  await search(page, "hazel 201");
+  await press(page, "Flat 1-201", ".hits");
+  await reads(page, "main", "Findings of its building");
+  await reads(page, ".findings", "against a target of 25.0 °C");
+});

@@ -1,0 +1,60 @@
+import { counted, number } from "../../format/number";
+import { words } from "../../language/words";
+
+const list = (comma: string, ...parts: (string | 0)[]) => parts.filter(Boolean).join(comma);
+
+export const w = words({
+  title: ["What needs attention", "待办事项", "Was zu tun ist"],
+  nothing: ["Nothing needs anybody now", "当前没有待办事项", "Im Moment ist nichts zu tun"],
+  unknown: (why: string) => [`This list may be incomplete: ${why}`, `列表可能不完整：${why}`, `Die Liste ist vielleicht unvollständig: ${why}`],
+  atLeast: (text: string) => [`At least ${text}`, `至少 ${text}`, `Mindestens ${text}`],
+
+  // the plant
+  unread: (n: number) => [
+    `${counted(n, "meter was", "meters were")} not read`,
+    `${number(n)} 块热表未抄到`,
+    `${counted(n, "Zähler wurde", "Zähler wurden")} nicht abgelesen`,
+  ],
+  toCauses: ["See why", "查看原因", "Ursachen"],
+  alarms: (n: number) => [
+    `${counted(n, "open alarm")} that nobody has acknowledged`,
+    `${number(n)} 个报警无人确认`,
+    `${counted(n, "offener Alarm ist", "offene Alarme sind")} nicht quittiert`,
+  ],
+  acknowledge: ["Acknowledge", "去确认", "Quittieren"],
+  findings: (n: number) => [
+    `${counted(n, "finding")} that nobody has taken`,
+    `${number(n)} 条诊断无人处理`,
+    `${counted(n, "Befund", "Befunde")} hat noch niemand übernommen`,
+  ],
+  openFindings: (n: number) => [`${counted(n, "open finding")}`, `${number(n)} 条未关闭的诊断`, counted(n, "offener Befund", "offene Befunde")],
+  takeOn: ["Take on", "去处理", "Übernehmen"],
+
+  // billing
+  toReview: (run: number, period: string, held: number, problems: number) => [
+    `Run ${run}, ${period}, has ${list(" and ", held && counted(held, "held row"), problems && counted(problems, "problem"))}`,
+    `批次 ${run}（${period}）有 ${list("、", held && `${number(held)} 行待复核`, problems && `${number(problems)} 个问题`)}`,
+    `Lauf ${run}, ${period}, hat ${list(" und ", held && counted(held, "Zeile in Prüfung", "Zeilen in Prüfung"), problems && counted(problems, "Problem", "Probleme"))}`,
+  ],
+  review: ["Review", "去复核", "Prüfen"],
+  ready: (run: number, period: string) => [
+    `Run ${run}, ${period}, is ready to be issued`,
+    `批次 ${run}（${period}）可以出账`,
+    `Lauf ${run}, ${period}, kann ausgestellt werden`,
+  ],
+  issue: ["Issue", "去出账", "Ausstellen"],
+  undrafted: (month: string) => [`${month} has not been drafted yet`, `${month} 尚未生成结算草稿`, `Für ${month} gibt es noch keinen Entwurf`],
+  draft: ["Draft", "去生成", "Entwerfen"],
+  mail: (period: string, waiting: number, refused: number) => [
+    `Mail for ${period}: ${list(", ", waiting && `${number(waiting)} waiting`, refused && `${number(refused)} refused`)}`,
+    `${period} 的邮件：${list("，", waiting && `${number(waiting)} 封等待发送`, refused && `${number(refused)} 封被拒收`)}`,
+    `E-Mails für ${period}: ${list(", ", waiting && `${number(waiting)} wartend`, refused && `${number(refused)} abgewiesen`)}`,
+  ],
+  toMail: ["Send or print", "发送或打印", "Senden oder drucken"],
+  notEntered: (n: number) => [
+    `${counted(n, "home has", "homes have")} a meter and no entry in Households`,
+    `${number(n)} 户装有热表，但尚未登记`,
+    `${counted(n, "Wohnung hat", "Wohnungen haben")} einen Zähler, aber keinen Eintrag als Nutzeinheit`,
+  ],
+  enter: ["Enter", "去登记", "Erfassen"],
+});
