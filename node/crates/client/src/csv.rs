@@ -25,7 +25,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 43] = [
+pub const ADDED_FIELDS: [(&str, &str); 46] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -69,6 +69,9 @@ pub const ADDED_FIELDS: [(&str, &str); 43] = [
     ("cost_amount", "visits"),
     ("estimated_share", "rooms"),
     ("silent_since", "labels"),
+    ("kinds", "visits"),
+    ("total", "comparisons"),
+    ("total", "earlier"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];

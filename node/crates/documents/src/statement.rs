@@ -191,7 +191,7 @@ impl Writer<'_> {
             let room = row.labels.get("room").map_or("", String::as_str);
             let about = [language.word(COUNTERS, &row.counter), whose, room, &row.identity];
             let about: Vec<_> = about.into_iter().filter(|text| !text.is_empty()).collect();
-            let is_settled = row.remarks.iter().any(|remark| remark.code == "settled");
+            let is_settled = row.status == "manual" && row.remarks.iter().any(|remark| remark.code == "settled");
             let mut basis = vec![language.word(STATUSES, if is_settled { "checked" } else { &row.status })];
             for remark in row.remarks.iter().filter_map(|remark| language.find(REMARKS, &remark.code)) {
                 basis.extend((!basis.contains(&remark)).then_some(remark));

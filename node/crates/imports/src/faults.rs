@@ -193,6 +193,7 @@ pub(super) mod tests {
             ("label-signs", labelled("a", "x*")),
             ("label-day-wrong", labelled("calibration_due", "soon")),
             ("label-kelvin-wrong", labelled("target_cooling", "warm")),
+            ("label-celsius-wrong", labelled("target_room_temp", "68")),
             ("labels-too-many", MeterSpec { labels: many, ..meter("m", "mbus", "7") }),
             ("identity-wrong", MeterSpec { identity: text("1 2"), ..meter("m", "mbus", "7") }),
             ("schedule-too-long", scheduled(&"x".repeat(1_025))),

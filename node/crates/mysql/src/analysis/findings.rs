@@ -114,9 +114,10 @@ impl BillingStore {
     ) -> Result<Vec<StoredFinding>, DatabaseError> {
         let [opened, closed] = ["opened_at", "closed_at"].map(as_ms);
         let indication = if self.has_rooms().await? { "indication," } else { "" };
+        // IN would look each meter up once for every kind.
         let sql = format!(
             "SELECT finding_id, meter_id, kind, {indication} since_day, last_day, cost_joule, water_millilitre, \
-             value, expected, {opened}, {closed}, {evidence} AS evidence FROM finding FORCE INDEX ({index}) WHERE kind IN ({}) AND {condition}",
+             value, expected, {opened}, {closed}, {evidence} AS evidence FROM finding FORCE INDEX ({index}) WHERE FIELD(kind, {}) > 0 AND {condition}",
             known_kinds()
         );
         self.select(&sql, Vec::new(), StoredFinding::of).await
