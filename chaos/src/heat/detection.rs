@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use crate::programs::Console;
 use crate::town::Town;
+use crate::town::faults::Fault;
 
 const PAGE: u32 = 1_000;
 
@@ -46,8 +47,10 @@ impl Detection {
         Ok(detection)
     }
 
+    /// Of the faults of equipment.
     pub(super) fn found_percent(&self) -> f64 {
-        let sum = |count: fn(&Counts) -> u32| f64::from(self.kinds.values().map(count).sum::<u32>());
+        let of_equipment = || self.kinds.iter().filter(|(kind, _)| *kind != Fault::OpenWindows.finding());
+        let sum = |count: fn(&Counts) -> u32| f64::from(of_equipment().map(|(_, counts)| count(counts)).sum::<u32>());
         100.0 * sum(|counts| counts.found) / sum(|counts| counts.planted).max(1.0)
     }
 }
@@ -72,6 +75,6 @@ impl fmt::Display for Detection {
         for (kind, Counts { planted, found, side_effects, false_alarms }) in &self.kinds {
             writeln!(f, "| {kind} | {planted} | {found} | {side_effects} | {false_alarms} |")?;
         }
-        writeln!(f, "\n{:.1} % of the planted faults are found in time", self.found_percent())
+        writeln!(f, "\n{:.1} % of the planted faults of equipment are found within three days", self.found_percent())
     }
 }

@@ -3,10 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Days, Place};
-use heat::{DaySummary, Finding, Period, WINDOW_DAYS};
+use heat::{DaySummary, Finding, Kind, Period, WINDOW_DAYS};
 use jiff::ToSpan as _;
 use mysql::{DatabaseError, Member, MeterPlace, Places, Request, Requests, StoredFinding};
 use protocol::meter::MeterId;
+use raft_store::state::level::FeatureLevel;
 
 use super::{Analysis, labels};
 
@@ -82,8 +83,11 @@ impl Analysis<'_> {
         let found = heat::findings(&Period { last: last_day, outdoor }, &meters.collect::<Vec<_>>());
         let mut open: BTreeMap<_, _> = open.iter().map(|it| ((it.meter, it.finding.kind), it.id)).collect();
         let mut holding = Vec::new();
+        // An older node would show the alarm of a kind that it does not know to users outside its area. Rooms wait for their tables.
+        let is_known =
+            |finding: &Finding| finding.kind != Kind::SensorDrift || self.state.level >= FeatureLevel::INVENTORY;
         for (meter, findings) in judged.iter().map(|it| it.meter.id).zip(found) {
-            holding.extend(findings.into_iter().map(|finding| {
+            holding.extend(findings.into_iter().filter(is_known).map(|finding| {
                 let id = open.remove(&(meter, finding.kind)).unwrap_or(0);
                 StoredFinding { id, meter, finding, last_day, opened_at: self.now.0, closed_at: None }
             }));
