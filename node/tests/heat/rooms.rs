@@ -21,6 +21,8 @@ async fn add_sensors(town: &Town) {
     let rows: String = (20..).zip(SENSORS).map(row).collect();
     town.import("meter import", &format!("name,station,building,household,line,dialect,address,schedule\n{rows}"));
     town.until("SELECT COUNT(*) = 14 FROM meter").await;
+    // A pass of the analysis judges only the meters that were there when it began.
+    town.until_analysed().await;
     let noon = |ago: i64| format!("SELECT '{}' AS slot", town.midnight(DAYS - ago) + 12.hours());
     let noons = Vec::from_iter((1..=DAYS).map(noon)).join(" UNION ");
     let of_sensor = |(name, _, extra)| {

@@ -30,7 +30,7 @@ impl Verdict {
     }
 }
 
-/// One day, as one rule sees it. The fields are those of a [`Finding`](crate::Finding).
+/// One day, as one rule sees it. The fields are those of a [`Finding`].
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Check {
     pub verdict: Option<Verdict>,

@@ -1,4 +1,4 @@
-//! The rooms of a building: all too cold, all too warm, or some of either. Single homes that are [cold](super::cold) follow.
+//! The rooms of a building: all too cold, all too warm, or some of either. Single homes that are [`cold`] follow.
 
 use std::collections::BTreeMap;
 
