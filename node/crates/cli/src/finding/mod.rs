@@ -23,7 +23,7 @@ A finding opens after two or more bad days, and closes after three good ones. It
 day. Days and times are those of the plant's time zone.
 
 Examples:
-  hearth finding list --for station=S1                       # the costliest first
+  hearth finding list --for station=S1                       # what to fix first
   hearth finding show 12                                     # its evidence, and what to check on site
   hearth finding acknowledge 12 --note \"Li goes on Monday\"
   hearth finding visit 12 confirmed --note \"strainer cleaned\"
@@ -31,7 +31,7 @@ Examples:
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// List findings, the costliest first
+    /// List findings: faults of equipment, then unusual use, each the costliest first
     List {
         #[command(flatten)]
         filter: Filter,

@@ -24,6 +24,10 @@ const STEADY_FOR_SUPPLY: f64 = 1.5;
 /// Less than this multiple of the limit has to last for so many days.
 const CLEAR: f64 = 1.6;
 const FAINT_DAYS: usize = 4;
+/// A day is good below this multiple of the limit.
+const GOOD: f64 = 0.5;
+/// The supply sensor is named if it explains this share of the change.
+const SUPPLY_SHARE: f64 = 0.5;
 
 impl Limit {
     /// 1 at the limit, towards the sign of `side`.
@@ -58,8 +62,8 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
             // On mild days hot water, which is cooled differently, is much of the use.
             (of_cooling, is_within(STEADY_FOR_COOLING) && !window.is_mild(number))
         };
-        let verdict = if off > 1.0 { is_steady.then_some(Verdict::Bad) } else { Some(Verdict::of(false, off < 0.5)) };
-        let is_supply = of_supply > 1.0 || supply.is_some_and(|supply| supply.difference() / side > 0.5);
+        let verdict = if off > 1.0 { is_steady.then_some(Verdict::Bad) } else { Some(Verdict::of(false, off < GOOD)) };
+        let is_supply = of_supply > 1.0 || supply.is_some_and(|supply| supply.difference() / side > SUPPLY_SHARE);
         Some(Check {
             indication: supply.map(|_| if is_supply { Indication::SupplySensor } else { Indication::ReturnSensor }),
             days_needed: if off > CLEAR { USUAL_DAYS + usize::from(day.is_sparse()) } else { FAINT_DAYS },

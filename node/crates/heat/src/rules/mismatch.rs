@@ -36,6 +36,10 @@ const CONFIRMED_DEVIATIONS: f64 = 4.0;
 /// Logarithms: the least change that is confirmed, and by how much the ratio of a sound meter is usually off.
 const CONFIRMED_MIN: f64 = 0.1;
 const SAMPLE_BIAS: f64 = 0.04;
+/// The cooling has to follow half of a change, counted up to this logarithm.
+const FOLLOWED_MAX: f64 = 0.4;
+/// The change of the ratio agrees with that of the cooling between these multiples of it.
+const AGREEING: (f64, f64) = (0.6, 2.0);
 /// Days that a change has to last: within the tolerance but confirmed; with another volume; in few readings alone.
 const CONFIRMED_DAYS: usize = 3;
 const UNSTEADY_DAYS: usize = 4;
@@ -117,7 +121,8 @@ impl Change {
     }
 
     fn is_contradicted(&self) -> bool {
-        self.followed().is_some_and(|(moved, distance)| moved < self.log.abs().min(0.4) / 2.0 || distance < FOLLOWING)
+        self.followed()
+            .is_some_and(|(moved, distance)| moved < self.log.abs().min(FOLLOWED_MAX) / 2.0 || distance < FOLLOWING)
     }
 
     /// Both together show what neither does alone. `own` is the scatter of the ratio.
@@ -126,7 +131,7 @@ impl Change {
         let agrees = |(moved, distance): (f64, f64)| {
             let together = distance.hypot(self.log / own.unwrap_or(1.0).max(SAMPLE_BIAS / 2.0));
             moved > CONFIRMED_MIN
-                && (0.6 * moved..2.0 * moved).contains(&self.log.abs())
+                && (AGREEING.0 * moved..AGREEING.1 * moved).contains(&self.log.abs())
                 && together > CONFIRMED_DEVIATIONS
         };
         self.is_steady
