@@ -48,7 +48,7 @@ settings! {
         /// The most bytes in one pull of the leader, and in one record.
         pull_bytes: ByteSize = ByteSize::mib(4),
         /// Memory for pages of the file.
-        cache_bytes: ByteSize = ByteSize::mib(32),
+        cache_bytes: ByteSize = ByteSize::mib(8),
     }
 }
 
