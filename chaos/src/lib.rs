@@ -7,6 +7,7 @@
 //!   town         buildings, weather and faults for a field, with a past
 //!   judge        the ledger against the tables                           --> kept | broken
 //!   programs     starts `hearth` nodes and MariaDB servers
+//!   pages        the calls of the web console, timed
 //!   demo         all of these, to look at and to break
 //!   scenario     one fault in a whole site                               --> what has to hold, check by check
 //!   suite        random faults under a workload        --> a verdict on every promise, a report
@@ -38,6 +39,7 @@ pub mod field;
 pub mod heat;
 pub mod judge;
 pub mod ledger;
+pub mod pages;
 mod partitions;
 pub mod programs;
 pub mod push;

@@ -6,7 +6,6 @@
 //!
 //! Latency, CPU and pages are those of the two halves. Memory is the peak from the import to the end of the second half.
 
-mod console;
 mod every_minute;
 pub mod growth;
 mod outage;
@@ -19,12 +18,12 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use clap::Args;
-use console::{Pages, Times};
 pub use report::Report;
 use report::{Failover, Silence};
 use tokio::time::{Instant, sleep};
 
 use crate::clock::Stamp;
+use crate::pages::{Pages, Times};
 use crate::programs::{Node, peak_bytes};
 use crate::steady::plant::Plant;
 use crate::steady::rig::Rig;
@@ -117,7 +116,7 @@ async fn follower(rig: &Rig) -> Result<&Node> {
 }
 
 async fn watch(rig: &Rig, until: Instant, times: &mut Times) -> Result<(Range<Stamp>, Usage)> {
-    let (pages, processes, from) = (Pages::daily(follower(rig).await?), rig.watched()?, Stamp::now());
+    let (pages, processes, from) = (Pages::daily(&follower(rig).await?.console()), rig.watched()?, Stamp::now());
     tokio::select! {
         usage = usage::watch(&processes, until) => Ok((from..Stamp::now(), usage?)),
         () = pages.keep_open(times) => anyhow::bail!("the console has closed"),
@@ -162,7 +161,7 @@ async fn silence(rig: &Rig) -> Result<Silence> {
     }
     every_minute::end(node).await?;
     rig.until_calm().await?;
-    let (pages, mut times) = (Pages::daily(node), Times::default());
+    let (pages, mut times) = (Pages::daily(&node.console()).and(Pages::of_meters(&node.console())), Times::default());
     for _ in 0..5 {
         pages.open_once(&mut times).await;
         sleep(LOOK_EVERY).await;

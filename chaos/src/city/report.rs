@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use super::console::Times;
 use super::outage::Outage;
+use crate::pages::Times;
 use crate::steady::check::Counts;
 use crate::steady::report::Latency;
 
@@ -69,14 +69,14 @@ impl Report {
     fn aims(&self) -> [(String, Option<bool>); 5] {
         let most_mb = if self.meters <= 200_000 { 250 } else { 900 };
         let is_quick = |pages: &Times, page| pages.longest(page).is_some_and(|ms| ms <= 1_000);
-        let is_silence_quick =
-            |silence: &Silence| is_quick(&silence.pages, "status") && is_quick(&silence.pages, "lines");
+        let most_ms = if self.meters <= 100_000 { 1_000 } else { 3_000 };
+        let is_silence_quick = |silence: &Silence| silence.pages.slower_than(most_ms).count() == 0;
         [
             (format!("at most {most_mb} MB a node"), Some(self.peaks.values().all(|peak| *peak <= most_mb * MB))),
             ("at most twice the CPU of the dense load".into(), self.dense_us.map(|dense| self.cpu_us <= 2.0 * dense)),
             ("restart within 10 s".into(), Some(self.failover.restart_s <= 10.0)),
             ("the plant's ledger within 1 s".into(), Some(is_quick(&self.pages, "ledger of the plant"))),
-            ("status and lines within 1 s, all silent".into(), self.silence.as_ref().map(is_silence_quick)),
+            (format!("every page within {most_ms} ms, all silent"), self.silence.as_ref().map(is_silence_quick)),
         ]
     }
 

@@ -2,23 +2,23 @@
 //!
 //! ```text
 //!   one node and a private MariaDB --> a town with a past --> all days analysed --> findings against the planted faults
-//!                                      --> yesterday analysed again, timed, while some lines are read --> pages, timed
+//!                                      --> yesterday analysed again, timed, while some lines are read
+//!                                      --> a month drafted, the past made a year long --> pages, timed
 //! ```
 //!
 //! The aims are in `docs/develop/benchmarks.md`.
 
 mod delay;
 mod detection;
-mod pages;
+mod past;
 
-use std::fmt::Write as _;
 use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
-use protocol::api::admin::{LineSpec, MeterSpec};
+use protocol::api::admin::{DraftRunRequest, LineSpec, MeterSpec};
 use serde::Serialize;
 use tokio::time::sleep;
 
@@ -26,13 +26,13 @@ use crate::clock::Stamp;
 use crate::field::Field;
 use crate::field::config::Config;
 use crate::field::generate::{self, Numbers};
+use crate::pages::{Pages, Times};
 use crate::programs::{Cluster, MariaDb, Node};
 use crate::town::analysis::request_analysis;
 use crate::town::history::History;
-use crate::town::{DAY_S, Town};
+use crate::town::{DAY_S, Town, date};
 use delay::Delay;
 use detection::Detection;
-use pages::Page;
 
 const METERS_IN_A_BUILDING: u32 = 40;
 /// These lines are really read, so many seconds apart.
@@ -42,6 +42,8 @@ const INTERVAL_S: u32 = 10;
 const FAULTS_DAYS_AGO: Range<f64> = 2.0..3.0;
 /// How long readings are watched while nothing is analysed.
 const REST: Duration = Duration::from_secs(20);
+/// How often each call of a page is made. The longest counts.
+const PAGE_ROUNDS: usize = 3;
 /// For the meters to be in the database.
 const READY_LIMIT: Duration = Duration::from_secs(600);
 
@@ -64,7 +66,7 @@ pub struct Options {
     seconds_max: Option<f64>,
     /// Fail if the data of a page take longer
     #[arg(long, value_name = "MS")]
-    page_ms_max: Option<u128>,
+    page_ms_max: Option<u64>,
     /// Fail if fewer of the planted faults are found
     #[arg(long, value_name = "PERCENT")]
     found_percent_min: Option<f64>,
@@ -78,7 +80,7 @@ pub struct Report {
     day_seconds: f64,
     at_rest: Delay,
     during_analysis: Delay,
-    pages: Vec<Page>,
+    pages: Times,
     detection: Detection,
     /// Missed aims.
     failures: Vec<String>,
@@ -146,9 +148,17 @@ async fn measure(node: &Node, town: &Arc<Town>, url: &str, options: &Options) ->
     let (during_analysis, analysed) = Delay::during(url, town.until_analysed(&mut heat, from)).await?;
     let day_seconds = analysed.map(|()| began.elapsed().as_secs_f64())?;
 
-    let (meters, pages) = (options.meters, pages::time(&mut heat, options.days).await?);
+    eprintln!("drafting a run, and copying the past");
+    let run = draft(node, today - i64::from(options.days.min(30)) * DAY_S..today).await?;
+    past::lengthen(url, options.days).await?;
+    let (console, mut pages) = (node.console(), Times::default());
+    let all = Pages::daily(&console).and(Pages::of_meters(&console)).and(Pages::of_billing(&console, run));
+    let all = all.and(Pages::of_heat(&console).await?);
+    for _ in 0..PAGE_ROUNDS {
+        all.open_once(&mut pages).await;
+    }
     Ok(Report {
-        meters,
+        meters: options.meters,
         history_seconds,
         day_seconds,
         at_rest,
@@ -157,6 +167,16 @@ async fn measure(node: &Node, town: &Arc<Town>, url: &str, options: &Options) ->
         detection,
         failures: Vec::new(),
     })
+}
+
+async fn draft(node: &Node, days: Range<i64>) -> Result<u64> {
+    let request = DraftRunRequest { from: date(days.start), to: date(days.end), ..Default::default() };
+    let mut steps = node.billing().draft_run(request).await.context("the draft")?.into_inner();
+    loop {
+        if let Some(run) = steps.message().await.context("the draft")?.context("the draft ended without a run")?.run {
+            return Ok(run.id);
+        }
+    }
 }
 
 async fn open_history(town: &Arc<Town>, url: &str) -> Result<History> {
@@ -172,28 +192,25 @@ async fn open_history(town: &Arc<Town>, url: &str) -> Result<History> {
 
 impl Report {
     fn missed_aims(&self, options: &Options) -> Vec<String> {
-        let slow = self.pages.iter().filter(|page| options.page_ms_max.is_some_and(|most| page.ms > most));
+        let slow = options.page_ms_max.into_iter().flat_map(|most| self.pages.slower_than(most));
         let missed = [
             options.seconds_max.filter(|most| self.day_seconds > *most).map(|most| format!("a day took over {most} s")),
             (self.during_analysis.missed_slots > 0).then(|| "slots were missed during the analysis".to_owned()),
             (options.found_percent_min.filter(|least| self.detection.found_percent() < *least))
                 .map(|least| format!("under {least} % of the faults were found")),
         ];
-        slow.map(|page| format!("the page of {} is too slow", page.name)).chain(missed.into_iter().flatten()).collect()
+        slow.map(|page| format!("too slow: {page}")).chain(missed.into_iter().flatten()).collect()
     }
 
     /// The report for people.
     pub fn table(&self) -> String {
         let Self { meters, history_seconds, day_seconds, at_rest, during_analysis, detection, .. } = self;
-        let mut text = format!(
-            "{meters} meters: all days analysed in {history_seconds:.0} s, one day in {day_seconds:.1} s\n\
-             readings at rest: {at_rest}\nreadings during the analysis: {during_analysis}\n\n| page | ms |\n|---|---:|\n"
-        );
-        for Page { name, ms } in &self.pages {
-            let _ = writeln!(text, "| {name} | {ms} |");
-        }
         let verdict = if self.is_kept() { "no aim is missed".to_owned() } else { self.failures.join("\n") };
-        format!("{text}\n{detection}\n{verdict}\n")
+        format!(
+            "{meters} meters: all days analysed in {history_seconds:.0} s, one day in {day_seconds:.1} s\n\
+             readings at rest: {at_rest}\nreadings during the analysis: {during_analysis}\n\n{}\n\n{detection}\n{verdict}\n",
+            self.pages.table().join("\n")
+        )
     }
 
     pub const fn is_kept(&self) -> bool {
