@@ -21,8 +21,6 @@ async fn add_sensors(town: &Town) {
     let rows: String = (20..).zip(SENSORS).map(row).collect();
     town.import("meter import", &format!("name,station,building,household,line,dialect,address,schedule\n{rows}"));
     town.until("SELECT COUNT(*) = 14 FROM meter").await;
-    // A pass of the analysis judges only the meters that were there when it began.
-    town.until_analysed().await;
     let noon = |ago: i64| format!("SELECT '{}' AS slot", town.midnight(DAYS - ago) + 12.hours());
     let noons = Vec::from_iter((1..=DAYS).map(noon)).join(" UNION ");
     let of_sensor = |(name, _, extra)| {
@@ -93,6 +91,19 @@ async fn homes_are_spread_around_their_target_and_a_dismissed_finding_stays_clos
         town.run(&format!("meter set {meter} unit=1"));
     }
     super::until_kwh(&town, "unit=1", "400 1=100 2=200 1=100").await;
-    let request = api::GetHeatRequest { selector: "unit=1".to_owned(), days: 10, limit: 1, ..Default::default() };
-    assert_eq!(kwh(town.heat().get_heat(request).await.expect("a page").get_ref()), "400 1=100");
+    for (offset, limit, expected) in
+        [(0, 1, "400 1=100"), (1, 2, "400 2=200 1=100"), (2, 5, "400 1=100"), (3, 1, "400")]
+    {
+        let request =
+            api::GetHeatRequest { selector: "unit=1".to_owned(), days: 10, offset, limit, ..Default::default() };
+        let page = town.heat().get_heat(request).await.expect("a page").into_inner();
+        assert_eq!((kwh(&page).as_str(), page.places_total), (expected, 3));
+    }
+
+    // Heat per m2 is that of the selected homes alone.
+    town.import("billing import households", "station,building,unit,household,area\nN,1,1,1,50\nN,1,1,2,25\n");
+    for (selector, expected) in [("household=1", ("200", Some(2.0))), ("name=a3", ("300", None))] {
+        let reply = heat(&town.heat(), selector).await;
+        assert_eq!((figures(&reply).energy().to_string().as_str(), figures(&reply).kwh_per_m2), expected, "{selector}");
+    }
 }

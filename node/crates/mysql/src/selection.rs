@@ -83,6 +83,10 @@ impl MeterCondition {
         (format!("TRUE{sql}"), conditions.iter().flat_map(Self::values).collect())
     }
 
+    pub(crate) fn is_about(&self, column: &str) -> bool {
+        matches!(self.field, Field::Column { table: 'm', name } if name == column)
+    }
+
     pub fn is_about_lines(&self) -> bool {
         matches!(self.field, Field::Column { table: 'l', .. })
     }

@@ -55,9 +55,14 @@ impl Admin {
         let (unit, analysis) = (progress::unit(store, &request.unit).await?, progress::analysis(store).await?);
         let analysed_to = analysis.last_day.parse().and_then(Date::tomorrow).unwrap_or_else(|_| self.today());
         let period = period(&request, analysed_to).map_err(Message::invalid_argument)?;
+        let limit = if request.limit == 0 { PLACES_MAX } else { request.limit.min(PLACES_MAX) };
+        let wanted = request.offset as usize..request.offset as usize + limit as usize;
         let (selection, conditions) = match meter {
             Some(meter) => (Selection::of_meter(store, meter).await, vec![MeterCondition::of_meter(meter)]),
-            None => (Selection::of(store, asked.as_ref(), &selected).await, MeterCondition::all_of(&selected)),
+            None => (
+                Selection::of(store, asked.as_ref(), &selected, wanted.clone()).await,
+                MeterCondition::all_of(&selected),
+            ),
         };
         let selection = selection.map_err(failed)?;
         if selection.parts.is_empty() && self.area().is_none() {
@@ -65,14 +70,12 @@ impl Admin {
                 self.check_value(&state, label, value).await?;
             }
         }
-        let children = if meter.is_some() { Vec::new() } else { selection.children() };
-        let limit = if request.limit == 0 { PLACES_MAX } else { request.limit.min(PLACES_MAX) };
-        let page = Vec::from_iter(children.iter().skip(request.offset as usize).take(limit as usize).cloned());
+        let (page, children) = if meter.is_some() { (Vec::new(), 0) } else { selection.children(wanted) };
         let mut report = Report::new(store, &self.zone(), unit, period, asked).await.map_err(failed)?;
         report.read_sums(store, &selection, &page).await.map_err(failed)?.map_err(Message::invalid_argument)?;
         report.read_details(store, &selection, &page, (conditions, meter)).await.map_err(failed)?;
-        let reply = report.reply(&selection, &page, page.len() == children.len() && meter.is_none());
-        let (from, to, places_total) = (period.from.to_string(), period.to.to_string(), children.len() as u32);
+        let reply = report.reply(&selection, &page, page.len() == children && meter.is_none());
+        let (from, to, places_total) = (period.from.to_string(), period.to.to_string(), children as u32);
         Ok(api::GetHeatReply { from, to, places_total, analysis: Some(analysis), ..reply })
     }
 

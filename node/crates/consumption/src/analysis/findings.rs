@@ -109,7 +109,9 @@ impl Analysis<'_> {
     ) -> Result<Vec<Judged>, DatabaseError> {
         let mut judged = BTreeMap::new();
         for meter in self.store.meters(ids).await? {
-            if self.state.registry.meters.get(&MeterId(meter.id)).is_some_and(|meter| meter.enabled) {
+            let registry = &self.state.registry;
+            // A meter that was imported during this pass is not in its state yet.
+            if registry.meter(MeterId(meter.id)).map_or(meter.id > registry.next_meter, |meter| meter.enabled) {
                 let (place, days) = (Place::of(&meter.labels), vec![None; WINDOW_DAYS]);
                 judged.insert(meter.id, Judged { meter, place, days, open: Vec::new() });
             }

@@ -3,11 +3,12 @@
 //! | Selector and area name | Total | Places within |
 //! |---|---|---|
 //! | places, down to a building | the sums of those places | the sums of their places, the days of their homes |
-//! | units of several buildings | the sums of those units | the days of their homes |
+//! | units of several buildings | the sums of those units | the days of the homes on the page |
 //! | a unit or a home | the days of its meters | the same |
 //! | any other label or field | the sums of whole buildings, the days of the other meters | the same |
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use billing::{BUILDING, Place};
 use mysql::{BillingStore, DatabaseError, Members, MeterCondition, Places};
@@ -15,6 +16,8 @@ use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
 use super::tree::{Sources, UNIT};
+
+const HOME: usize = UNIT + 1;
 
 #[derive(Debug, Default)]
 pub struct Selection {
@@ -25,6 +28,8 @@ pub struct Selection {
     pub whole: Option<Sources>,
     /// The same, if it is the sum of several units.
     pub units: Vec<u64>,
+    /// How many children come before and after those of `parts`, which has at least those of the page.
+    left_out: (usize, usize),
 }
 
 fn depth_of(selector: &Selector) -> usize {
@@ -39,20 +44,21 @@ fn ids<'a>(places: impl IntoIterator<Item = &'a Place>) -> Vec<u64> {
 impl Selection {
     pub async fn of_meter(store: &mut BillingStore, meter: u64) -> Result<Self, DatabaseError> {
         let members = store.members(Members::OfMeters(&[meter])).await?;
-        Ok(Self { parts: Sources { stored: Vec::new(), members }, ..Self::default() })
+        Ok(Self { parts: Sources { members, ..Sources::default() }, ..Self::default() })
     }
 
-    /// `selected` is `asked` within the caller's area.
+    /// `selected` is `asked` within the caller's area. `page` has the numbers of the children that are wanted.
     pub async fn of(
         store: &mut BillingStore,
         asked: Option<&Selector>,
         selected: &Selector,
+        page: Range<usize>,
     ) -> Result<Self, DatabaseError> {
         let (depth, conditions) = (asked.map_or(0, depth_of), MeterCondition::all_of(selected));
         let of_places = selected.terms().filter(|(name, _)| PLACES.contains(name));
         let of_places: Selector = of_places.map(|(name, wanted)| (name.to_owned(), wanted.to_owned())).collect();
         let mut selection = if of_places == *selected {
-            Self::of_places(store, depth, (depth_of(selected), &conditions)).await?
+            Self::of_places(store, depth, (depth_of(selected), &conditions), page).await?
         } else {
             Self::of_meters(store, depth, &conditions).await?
         };
@@ -65,23 +71,55 @@ impl Selection {
         store: &mut BillingStore,
         depth: usize,
         (lowest, conditions): (usize, &[MeterCondition]),
+        page: Range<usize>,
     ) -> Result<Self, DatabaseError> {
         let places = store.heat_places(Places::Selected(lowest, conditions)).await?;
         if (depth, lowest) == (UNIT, UNIT) && places.len() > 1 && store.has_rooms().await? {
-            let units = Vec::from_iter(places.iter().map(Place::id));
-            let parts = Sources { stored: Vec::new(), members: store.members(Members::OfUnits(&units)).await? };
-            return Ok(Self { depth, parts, whole: Some(Sources::default()), units });
+            return Self::of_units(store, places, page).await;
+        }
+        if (depth, lowest) == (HOME, HOME) {
+            let members = store.members(Members::AtPlaces(&Vec::from_iter(places.iter().map(Place::id)))).await?;
+            return Ok(Self {
+                depth,
+                parts: Sources { stored: Vec::new(), members, is_partial: true },
+                ..Self::default()
+            });
         }
         let sites = ids(&places);
-        let stored = Sources { stored: places, members: Vec::new() };
+        let stored = Sources { stored: places, ..Sources::default() };
         if depth < lowest && lowest <= BUILDING {
-            return Ok(Self { depth, parts: stored, whole: None, units: Vec::new() });
+            return Ok(Self { depth, parts: stored, ..Self::default() });
         }
-        let mut parts = Sources { stored: Vec::new(), members: store.members(Members::OfSites(&sites)).await? };
+        let mut parts = Sources { members: store.members(Members::OfSites(&sites)).await?, ..Sources::default() };
         if lowest < BUILDING {
             parts.stored = store.heat_places(Places::Within(&sites)).await?;
         }
-        Ok(Self { depth, parts, whole: (lowest <= BUILDING).then_some(stored), units: Vec::new() })
+        Ok(Self { depth, parts, whole: (lowest <= BUILDING).then_some(stored), ..Self::default() })
+    }
+
+    async fn of_units(
+        store: &mut BillingStore,
+        mut places: Vec<Place>,
+        page: Range<usize>,
+    ) -> Result<Self, DatabaseError> {
+        places.sort_by_cached_key(Place::sort_key);
+        let units = Vec::from_iter(places.iter().map(Place::id));
+        let homes = store.count_places_within(&units).await?;
+        let (mut listed, mut left_out, mut first) = (Vec::new(), (0, 0), 0);
+        for unit in &units {
+            let count = homes.get(unit).copied().unwrap_or(0);
+            if first >= page.end {
+                left_out.1 += count;
+            } else if first + count <= page.start && first < page.start {
+                left_out.0 += count;
+            } else {
+                listed.push(*unit);
+            }
+            first += count;
+        }
+        let parts =
+            Sources { stored: Vec::new(), members: store.members(Members::OfUnits(&listed)).await?, is_partial: true };
+        Ok(Self { depth: UNIT, parts, whole: Some(Sources::default()), units, left_out })
     }
 
     async fn of_meters(
@@ -99,7 +137,7 @@ impl Selection {
         let mut members = store.members(Members::OfMeters(&meters)).await?;
         // A meter that has moved may have been in one of those buildings.
         members.retain(|member| !buildings.contains(&member.place.top(BUILDING).id()));
-        Ok(Self { depth, parts: Sources { stored, members }, whole: None, units: Vec::new() })
+        Ok(Self { depth, parts: Sources { stored, members, is_partial: depth < BUILDING }, ..Self::default() })
     }
 
     /// The place directly within the asked one that `place` is in; `None` for the asked one itself.
@@ -108,12 +146,14 @@ impl Selection {
         Some(place.top(self.depth + below + 1))
     }
 
-    /// In their order.
-    pub fn children(&self) -> Vec<Place> {
+    /// Those with these numbers in their order, and how many there are in all.
+    pub fn children(&self, page: Range<usize>) -> (Vec<Place>, usize) {
         let children: BTreeSet<Place> = self.parts.places().filter_map(|place| self.child(place)).collect();
         let mut children = Vec::from_iter(children);
         children.sort_by_cached_key(Place::sort_key);
-        children
+        let (before, after) = self.left_out;
+        let total = before + children.len() + after;
+        (children.into_iter().skip(page.start.saturating_sub(before)).take(page.len()).collect(), total)
     }
 
     /// The parts that have to be read for these children and for the total.
@@ -124,6 +164,7 @@ impl Selection {
         Sources {
             stored: self.parts.stored.iter().filter(|place| is_needed(place)).cloned().collect(),
             members: self.parts.members.iter().filter(|member| is_needed(&member.place)).cloned().collect(),
+            is_partial: self.parts.is_partial,
         }
     }
 }

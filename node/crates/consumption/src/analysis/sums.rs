@@ -23,7 +23,7 @@ impl Analysis<'_> {
         let period = Days { from: self.first_day(from), to: self.days.requested.to };
         let sites = self.store.heat_places(Places::WithIds(&ids)).await?;
         let stored = self.store.heat_places(Places::Within(&ids)).await?;
-        let sources = Sources { stored, members: self.store.members(Members::OfSites(&ids)).await? };
+        let sources = Sources { stored, members: self.store.members(Members::OfSites(&ids)).await?, is_partial: false };
         let has_units = self.store.has_rooms().await?;
         for slice in slices(period, ROWS_AT_ONCE / sources.len().max(1)) {
             let totals = sources.add_up(self.store, slice, depth).await?;

@@ -18,6 +18,8 @@ pub struct Sources {
     pub stored: Vec<Place>,
     /// Each counts on the days on which the meter was at that place.
     pub members: Vec<Member>,
+    /// The members are some meters of their buildings: the floor areas of the other homes do not count.
+    pub is_partial: bool,
 }
 
 /// The sums of each day of the period, for every source and the places above it.
@@ -64,10 +66,16 @@ impl Sources {
         }
         for members in self.members.chunks(QUERIED_AT_ONCE) {
             let by_id: HashMap<_, &Place> = members.iter().map(|it| ((it.meter, it.place.id()), &it.place)).collect();
-            let days = store.heat_days(&Vec::from_iter(members.iter().map(|member| member.meter)), period).await?;
+            let days =
+                store.heat_days_to_add(&Vec::from_iter(members.iter().map(|member| member.meter)), period).await?;
             tree.add_meters(&by_id, days.iter().map(|day| ((day.meter, day.place), day.day, Sums::of(&day.summary))));
         }
-        let mut buildings: Vec<_> = self.members.iter().map(|member| member.place.building_key()).collect();
+        let places = self.members.iter().map(|member| &member.place);
+        let (homes, others): (Vec<_>, Vec<_>) = places.partition(|place| self.is_partial && place.is_home());
+        for homes in homes.chunks(QUERIED_AT_ONCE) {
+            tree.households.extend(store.households_at(&Vec::from_iter(homes.iter().map(|home| home.key()))).await?);
+        }
+        let mut buildings = Vec::from_iter(others.into_iter().map(Place::building_key));
         buildings.sort_unstable();
         buildings.dedup();
         for buildings in buildings.chunks(QUERIED_AT_ONCE) {

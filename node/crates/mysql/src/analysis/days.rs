@@ -3,6 +3,7 @@
 use billing::Days;
 use heat::{DaySummary, RoomDay, RoomSums, Sums};
 use mysql_async::Row;
+use mysql_async::prelude::FromValue;
 use sql::connection::{DatabaseError, Delete, NamedRow, OnDuplicate, Table, cell, day_value};
 use sql::row;
 
@@ -67,6 +68,25 @@ impl HeatDay {
         Some(Self { meter: cell(row, "meter_id")?, day: cell(row, "number")?, place: cell(row, "place_id")?, summary })
     }
 
+    /// By the positions of the columns: a page may read a million of these.
+    fn to_add(row: &Row) -> Option<Self> {
+        fn at<T: FromValue>(row: &Row, position: usize) -> Option<T> {
+            row.get_opt(position)?.ok()
+        }
+        let (room, target): (Option<i32>, Option<i32>) = (at(row, 8)?, at(row, 9)?);
+        let summary = DaySummary {
+            energy: at(row, 2)?,
+            estimated_energy: at(row, 3)?,
+            volume: at(row, 4)?,
+            estimated_volume: at(row, 5)?,
+            supply: at(row, 6)?,
+            return_: at(row, 7)?,
+            room: room.zip(target).map(|(mean, target)| RoomDay { mean, target }),
+            ..DaySummary::default()
+        };
+        Some(Self { meter: at(row, 0)?, place: at(row, 1)?, day: at(row, 10)?, summary })
+    }
+
     fn values(&self, period: Days) -> NamedRow {
         let it = &self.summary;
         row! {
@@ -124,15 +144,26 @@ impl PlaceDay {
 
 impl BillingStore {
     pub async fn heat_days(&mut self, meters: &[u64], period: Days) -> Result<Vec<HeatDay>, DatabaseError> {
-        self.days_of((METER_DAYS.name, "meter_id"), meters, period, HeatDay::of).await
+        self.days_of(("t.*", METER_DAYS.name, "meter_id"), meters, period, HeatDay::of).await
+    }
+
+    /// Only with what [`Sums::of`] needs, which is read in half the time.
+    pub async fn heat_days_to_add(&mut self, meters: &[u64], period: Days) -> Result<Vec<HeatDay>, DatabaseError> {
+        let rooms =
+            if self.has_rooms().await? { "room_milli_celsius, room_target_milli_celsius" } else { "NULL, NULL" };
+        let columns = format!(
+            "meter_id, place_id, energy_joule, estimated_energy_joule, volume_millilitre, estimated_volume_millilitre, \
+             supply_milli_celsius, return_milli_celsius, {rooms}"
+        );
+        self.days_of((&columns, METER_DAYS.name, "meter_id"), meters, period, HeatDay::to_add).await
     }
 
     pub async fn place_days(&mut self, places: &[u64], period: Days) -> Result<Vec<PlaceDay>, DatabaseError> {
-        self.days_of((PLACE_DAYS.name, "place_id"), places, period, PlaceDay::of).await
+        self.days_of(("t.*", PLACE_DAYS.name, "place_id"), places, period, PlaceDay::of).await
     }
 
     pub async fn unit_days(&mut self, units: &[u64], period: Days) -> Result<Vec<PlaceDay>, DatabaseError> {
-        self.days_of((UNIT_DAYS.name, "place_id"), units, period, PlaceDay::of).await
+        self.days_of(("t.*", UNIT_DAYS.name, "place_id"), units, period, PlaceDay::of).await
     }
 
     /// For each day of the period.
@@ -161,13 +192,13 @@ impl BillingStore {
 
     async fn days_of<T>(
         &mut self,
-        (table, id): (&str, &str),
+        (columns, table, id): (&str, &str, &str),
         ids: &[u64],
         period: Days,
         read: impl Fn(&Row) -> Option<T>,
     ) -> Result<Vec<T>, DatabaseError> {
         let sql = format!(
-            "SELECT t.*, DATEDIFF(day, ?) AS number FROM {table} t WHERE {id} IN ({}) AND day >= ? AND day < ?",
+            "SELECT {columns}, DATEDIFF(day, ?) AS number FROM {table} t WHERE {id} IN ({}) AND day >= ? AND day < ?",
             list(ids)
         );
         self.select(&sql, [period.from, period.from, period.to].map(day_value).to_vec(), read).await

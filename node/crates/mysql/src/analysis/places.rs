@@ -32,6 +32,7 @@ pub enum Members<'a> {
     OfSites(&'a [u64]),
     /// At these units, and in their homes.
     OfUnits(&'a [u64]),
+    AtPlaces(&'a [u64]),
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -52,11 +53,27 @@ impl BillingStore {
             }
             Places::Selected(depth, conditions) => {
                 let (selected, values) = MeterCondition::together(conditions);
-                ("by_depth", format!("depth = {depth} AND {selected}"), values)
+                // Most places are homes: without a building, the index would lead to nearly every row.
+                let is_narrowed =
+                    depth <= BUILDING + 1 || conditions.iter().any(|condition| condition.is_about("building"));
+                (if is_narrowed { "by_depth" } else { "PRIMARY" }, format!("depth = {depth} AND {selected}"), values)
             }
         };
         let sql = format!("SELECT {LEVELS} FROM heat_place m FORCE INDEX ({index}) WHERE {condition}");
         self.select(&sql, values, place).await
+    }
+
+    /// How many places lie directly within each of these.
+    pub async fn count_places_within(&mut self, places: &[u64]) -> Result<BTreeMap<u64, usize>, DatabaseError> {
+        let sql = format!(
+            "SELECT parent_id, COUNT(*) AS count FROM heat_place FORCE INDEX (by_parent) WHERE parent_id IN ({}) GROUP BY parent_id",
+            list(places)
+        );
+        Ok(self
+            .select(&sql, Vec::new(), |row| cell(row, "parent_id").zip(cell(row, "count")))
+            .await?
+            .into_iter()
+            .collect())
     }
 
     /// In the order of meters.
@@ -72,6 +89,7 @@ impl BillingStore {
         let sql = match members {
             Members::OfMeters(ids) => by("meter_id", ids),
             Members::OfSites(ids) => by("site_id", ids),
+            Members::AtPlaces(ids) => by("place_id", ids),
             Members::OfUnits(ids) => format!(
                 "{} UNION ALL SELECT h.meter_id, {LEVELS} FROM heat_place m FORCE INDEX (by_parent) \
                  STRAIGHT_JOIN heat_meter h ON h.place_id = m.place_id WHERE m.parent_id IN ({})",
