@@ -17,6 +17,12 @@ test("lines are sorted, paged and searched by the cluster, and the address says 
   await shows(page, "new-97");
   expect([new URL(page.url()).search, await textOf(page, "tbody a")]).toEqual(["?by=station&page=2", "new-48"]);
   await isUsable(page);
+  await press(page, "Meters", "thead");
+  await reads(page, "tbody tr:first-child", "line-001");
+  await press(page, "Line", "thead");
+  await press(page, "Line", "th[aria-sort=ascending]");
+  await reads(page, "tbody tr:first-child", "new-120");
+  await press(page, "By station");
 
   await page.locator(".find-line").fill("harbour 7");
   await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);

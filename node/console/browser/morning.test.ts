@@ -140,3 +140,22 @@ test("a building gets another target, and its homes show the finding that follow
   await reads(page, "main", "Findings of its building");
   await reads(page, ".findings", "against a target of 25.0 °C");
 });
+
+test("the cluster sorts lines, heard senders and the audit log by every heading", async () => {
+  const page = await visitor.logIn("/");
+  await page.setViewport(DESK);
+  for (const [address, call] of [
+    ["/lines", "Lines/List"],
+    ["/radio", "Radio/ListHeard"],
+    ["/audit", "Audit/List"],
+  ] as const) {
+    await page.goto(`${visitor.demo.address}${address}`);
+    await page.waitForSelector(".sort:not([inert] *)");
+    for (let column = 1; column <= 5; column++) {
+      const asked = page.waitForResponse((response) => response.url().endsWith(call));
+      await page.locator(`th:nth-child(${column}) .sort:not([inert] *)`).click();
+      expect((await asked).headers()["grpc-message"], page.url()).toBeUndefined();
+      await page.waitForSelector(`th:nth-child(${column})[aria-sort]:not([inert] *)`);
+    }
+  }
+});

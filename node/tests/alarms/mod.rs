@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use protocol::api::admin::access_client::AccessClient;
 use protocol::api::admin::alarms_client::AlarmsClient;
-use protocol::api::admin::{AcknowledgeAlarmsRequest, CreateTokenRequest, SetUserRequest};
+use protocol::api::admin::{AcknowledgeAlarmsRequest, CreateTokenRequest, ListAlarmsRequest, SetUserRequest};
 use serde_json::Value;
 use tonic::Code;
 
@@ -154,6 +154,14 @@ async fn mail_and_mqtt_tell_alarms_and_a_silence_keeps_one_back_until_it_ends() 
     let text =
         eventually("a mail comes", || async { mail.messages().into_iter().find(|m| m.contains("line L1")) }).await;
     assert!(text.contains("duty@example.com") && text.contains("what to do"), "{text}");
+
+    for (sort, offset, station) in [("place", 0, "S1"), ("place", 1, "S2"), ("-place", 0, "S2")] {
+        let (code, sort) = ("line-silent".to_owned(), sort.to_owned());
+        let request =
+            ListAlarmsRequest { code, sort, offset, limit: 1, state: "open".to_owned(), ..Default::default() };
+        let page = AlarmsClient::new(nodes[0].channel()).list(request).await.expect("a page").into_inner();
+        assert_eq!((page.alarms[0].place["station"].as_str(), page.next_before > 0), (station, offset == 0));
+    }
 
     let (area, all) = (token(&nodes[0], "s1", "operator", Some("station=S1")).await, silenced["number"].as_u64());
     let request = AcknowledgeAlarmsRequest { numbers: vec![all.expect("a number")], note: String::new() };

@@ -1,6 +1,7 @@
 //! What a clerk looks up: sorted lists, the period before, an account, and homes that lack an entry or a meter.
 
 use protocol::api::admin as api;
+use protocol::api::admin::audit_client::AuditClient;
 use protocol::api::admin::billing_client::BillingClient;
 use protocol::api::admin::delivery_client::DeliveryClient;
 use tonic::Code;
@@ -38,6 +39,7 @@ async fn a_clerk_sorts_a_run_answers_for_an_account_and_tidies_the_households() 
     a_run_is_sorted_and_compared(&office).await;
     an_account_has_its_statements(&office).await;
     households_are_sorted_matched_with_meters_and_removed(&office).await;
+    edits_and_the_audit_log_are_sorted(&office).await;
 }
 
 async fn a_run_is_sorted_and_compared(office: &Office) {
@@ -136,5 +138,33 @@ async fn households_are_sorted_matched_with_meters_and_removed(office: &Office) 
     billing().set_household(removal.clone()).await.expect("it is removed");
     assert_eq!([listed("", "").await, listed("no-meter", "").await], ["1, 2, 9, 10", ""]);
     assert_eq!(office.admin.list("tariff list", "tariffs", "homes"), ["5"]);
-    assert_eq!(billing().set_household(removal).await.expect_err("it is gone").code(), Code::NotFound);
+    assert_eq!(billing().set_household(removal.clone()).await.expect_err("it is gone").code(), Code::NotFound);
+    let mut billed = removal;
+    billed.place.insert("household".to_owned(), "9".to_owned());
+    let refused = billing().set_household(billed).await.expect_err("it was billed");
+    assert!(refused.message().contains("a statement in the issued run 1"), "{refused}");
+}
+
+async fn edits_and_the_audit_log_are_sorted(office: &Office) {
+    let edits = async |sort: &str, offset| {
+        let request = api::ListEditsRequest { sort: sort.to_owned(), offset, ..Default::default() };
+        let reply = BillingClient::new(office.node.channel()).list_edits(request).await.expect(sort).into_inner();
+        Vec::from_iter(reply.edits.into_iter().map(|edit| edit.id))
+    };
+    assert_eq!([edits("", 0).await, edits("entered", 0).await, edits("-author", 0).await], [[2, 1], [1, 2], [2, 1]]);
+    assert_eq!(edits("what", 1).await, [1]);
+
+    let acts = async |sort: &str, offset, limit| {
+        let request = api::ListActsRequest { sort: sort.to_owned(), offset, limit, ..Default::default() };
+        AuditClient::new(office.node.channel()).list(request).await.map(|reply| reply.into_inner().acts)
+    };
+    let mut all = acts("", 0, 1_000).await.expect("the log");
+    all.sort_by(|one, other| other.user.cmp(&one.user));
+    assert_ne!(all[0].user, all[all.len() - 1].user);
+    assert_eq!(acts("-user", 3, 7).await.expect("a page"), all[3..10]);
+    all.sort_by_key(|act| (act.what.clone(), std::cmp::Reverse(act.number)));
+    assert_eq!(acts("what", 5, 5).await.expect("a page"), all[5..10]);
+    assert!(!acts("result", 0, 1).await.expect("a page")[0].done);
+    assert_eq!(acts("at", 0, 1).await.expect("a page")[0].number, 1);
+    assert_eq!(acts("user", 100_001, 1).await.expect_err("too deep").code(), Code::InvalidArgument);
 }

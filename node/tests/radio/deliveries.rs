@@ -1,5 +1,7 @@
 //! Deliveries by HTTP: their slots, their refusals, the ledger and the bill.
 
+use protocol::api::admin::ListHeardRequest;
+use protocol::api::admin::radio_client::RadioClient;
 use serde_json::json;
 use test_support::wmbus::{ALLOCATOR, ROOM_SENSOR, RadioMeter, Record, hex};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -150,6 +152,14 @@ async fn strangers_are_listed_without_values_and_are_registered_from_the_list() 
     );
     admin.says("radio heard 00000022", &["room_sensor", "a -71 dBm, mast -74 dBm"]);
     admin.run("radio register 00000021 --name 21");
+    for (sort, page_token, expected) in
+        [("-sender", "", "00000023 1"), ("kind", "2", "00000022 "), ("-meter", "", "00000021 1")]
+    {
+        let (sort, page_token) = (sort.to_owned(), page_token.to_owned());
+        let request = ListHeardRequest { sort, page_token, limit: 1, ..Default::default() };
+        let page = RadioClient::new(network.nodes[0].channel()).list_heard(request).await.expect("a page").into_inner();
+        assert_eq!(format!("{} {}", page.senders[0].serial_number, page.next_page_token), expected);
+    }
     admin.run("radio register 00000022");
     admin.is_refused("radio register 00000022", "registered already");
     assert_eq!(network.post(0, &all(1)).await, "2|2|2|0|0");

@@ -1,13 +1,26 @@
 //! Who changed what, for administrators: from the database, and what is not there yet from the replicated state.
 
-use mysql::{ActQuery, ActRow};
+use mysql::{ActQuery, ActRow, Columns, Order};
 use protocol::api::admin as api;
 use protocol::api::admin::audit_server::Audit;
+use protocol::coded;
 use protocol::codes::{Message, act};
 use tonic::Status;
 
-use super::Admin;
 use super::page::rows;
+use super::{Admin, sorting};
+
+/// All rows before a page are read.
+const OFFSET_MAX: u32 = 100_000;
+/// Each for the table, and for the acts that are not in it yet.
+const COLUMNS: &Columns<(Option<&str>, sorting::Compare<(), ActRow>)> = &[
+    ("", (None, |(), _, _| std::cmp::Ordering::Equal)),
+    ("at", (Some("act_id"), |(), one, other| one.number.cmp(&other.number))),
+    ("user", (Some("user"), |(), one, other| one.act.act.by.cmp(&other.act.act.by))),
+    ("what", (Some("what"), |(), one, other| one.act.act.what.text.cmp(&other.act.act.what.text))),
+    ("reason", (Some("reason"), |(), one, other| one.act.act.reason.cmp(&other.act.act.reason))),
+    ("result", (Some("is_done"), |(), one, other| one.act.is_done.cmp(&other.act.is_done))),
+];
 
 impl Audit for Admin {
     calls! {
@@ -17,7 +30,11 @@ impl Audit for Admin {
 
 impl Admin {
     async fn list_acts(&self, request: api::ListActsRequest) -> Result<api::ListActsReply, Status> {
-        let limit = rows(request.limit, &self.config.admin)?;
+        let (limit, offset) = (rows(request.limit, &self.config.admin)?, request.offset);
+        let Order { by: (column, compare), is_descending } = sorting::order(&request.sort, COLUMNS)?;
+        if offset > OFFSET_MAX {
+            return Err(coded!(error::TooManyToSort { most: OFFSET_MAX }).invalid_argument());
+        }
         let (text, number) = (|text: String| Some(text).filter(|t| !t.is_empty()), |n: u64| Some(n).filter(|n| *n > 0));
         let query = ActQuery {
             user: text(request.user),
@@ -26,11 +43,12 @@ impl Admin {
             from: number(request.from),
             to: number(request.to),
             before: number(request.before),
-            limit,
+            order: column.map(|by| Order { by, is_descending }),
+            limit: offset + limit,
         };
         let state = self.read().await?.state;
         let newest = state.record.acts.iter().rev().filter(|(number, act)| query.takes(**number, act));
-        let mut acts: Vec<_> = newest.take(limit as usize).map(|(number, act)| ActRow::of(*number, act)).collect();
+        let mut acts: Vec<_> = newest.map(|(number, act)| ActRow::of(*number, act)).collect();
         let mut history_error = String::new();
         if !self.config.mysql.endpoints.is_empty() {
             match self.reader.acts(&query).await {
@@ -41,8 +59,8 @@ impl Admin {
         // Acts are in the database before they leave the state.
         acts.sort_by_key(|act| std::cmp::Reverse(act.number));
         acts.dedup_by_key(|act| act.number);
-        acts.truncate(limit as usize);
-        Ok(api::ListActsReply { acts: acts.into_iter().map(message).collect(), history_error })
+        let (page, _) = sorting::page(&(), &acts, Order { by: compare, is_descending }, (offset, limit as usize));
+        Ok(api::ListActsReply { acts: page.into_iter().cloned().map(message).collect(), history_error })
     }
 }
 

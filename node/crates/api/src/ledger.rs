@@ -4,7 +4,10 @@
 
 use base::clock::cluster_now;
 use base::timetable::Zone;
-use mysql::{GROUPS, Group, MeterCondition, PlantZone, SlotCounts, SlotFilter, UnreadRow};
+use mysql::{
+    GROUPS, Group, LedgerSummary, MeterCondition, PlantZone, SlotCounts, SlotFilter, UNREAD_COLUMNS, UnreadPage,
+    UnreadQuery, UnreadRow,
+};
 use protocol::api::admin as api;
 use protocol::api::admin::ledger_server::Ledger;
 use protocol::coded;
@@ -15,6 +18,7 @@ use super::errors::database_error;
 use super::names::id_of;
 use super::page::rows;
 use super::selection::selector;
+use super::sorting::{order, rows_before};
 
 /// The most groups in one answer.
 const GROUPS_MAX: u32 = 10_000;
@@ -33,25 +37,33 @@ impl Admin {
     async fn ledger_summary(&self, request: api::LedgerSummaryRequest) -> Result<api::LedgerSummaryReply, Status> {
         let (filter, by) = (self.slot_filter(request.span).await?, groups(&request.by)?);
         let plant = self.plant_zone(&request.zone)?;
-        let counts = self.ledger.summary(&filter, &by, &plant, GROUPS_MAX + 1).await.map_err(database_error)?;
+        let LedgerSummary { groups: counts, counted_at } =
+            self.ledger.summary(&filter, &by, &plant, GROUPS_MAX + 1).await.map_err(database_error)?;
         if counts.len() > GROUPS_MAX as usize {
             return Err(coded!(error::GroupsTooMany { most: GROUPS_MAX }).invalid_argument());
         }
         let (begins, horizon) = self.ledger.horizon().await.map_err(database_error)?;
         let groups: Vec<_> = counts.into_iter().map(group_message).collect();
         let total = groups.iter().fold(api::LedgerGroup::default(), |total, group| sum(&total, group));
-        let zone = plant.name().to_owned();
-        Ok(api::LedgerSummaryReply { groups, total: Some(total), horizon, begins, zone })
+        let (zone, counted_at) = (plant.name().to_owned(), counted_at.unwrap_or(0));
+        Ok(api::LedgerSummaryReply { groups, total: Some(total), horizon, begins, zone, counted_at })
     }
 
     async fn unread(&self, request: api::UnreadRequest) -> Result<api::UnreadReply, Status> {
         let (filter, limit) = (self.slot_filter(request.span).await?, rows(request.limit, &self.config.admin)?);
-        let after = page_start(&request.page_token)?;
-        let mut found = self.ledger.unread(&filter, after, limit.saturating_add(1)).await.map_err(database_error)?;
+        let page = match request.sort.as_str() {
+            "" => UnreadPage::After(page_start(&request.page_token)?),
+            sort => UnreadPage::Sorted(order(sort, UNREAD_COLUMNS)?, rows_before(&request.page_token)?),
+        };
+        let query = UnreadQuery { filter, with_waiting: !request.only_missed, page, limit: limit.saturating_add(1) };
+        let mut found = self.ledger.unread(&query).await.map_err(database_error)?;
         let is_more = found.len() > limit as usize;
         found.truncate(limit as usize);
-        let last = found.last().filter(|_| is_more);
-        let next_page_token = last.map(|row| format!("{}:{}", row.meter_id, row.reason)).unwrap_or_default();
+        let token = |last: &UnreadRow| match query.page {
+            UnreadPage::After(_) => format!("{}:{}", last.meter_id, last.reason),
+            UnreadPage::Sorted(_, before) => before.saturating_add(limit).to_string(),
+        };
+        let next_page_token = found.last().filter(|_| is_more).map(token).unwrap_or_default();
         Ok(api::UnreadReply { rows: found.into_iter().map(unread_message).collect(), next_page_token })
     }
 

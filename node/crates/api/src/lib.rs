@@ -61,6 +61,7 @@ mod search;
 mod selection;
 mod series;
 mod sorted_meters;
+mod sorting;
 
 use std::sync::{Arc, MutexGuard};
 use std::time::{Duration, Instant};

@@ -1,4 +1,4 @@
-//! Pages of the list of lines: by name, or sorted by condition, place or node.
+//! Pages of the list of lines: by name, or sorted.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -19,12 +19,12 @@ use super::natural_order::NaturalOrder;
 use super::page::{Page, rows};
 use super::search::line_filter;
 use super::selection::line_selector;
-use super::{Admin, run_blocking};
+use super::{Admin, run_blocking, sorting};
 
 impl Admin {
     pub(super) async fn list_lines(&self, request: api::ListLinesRequest) -> Result<api::ListLinesReply, Status> {
         let state = self.read().await?.state;
-        let needs_faults = request.down || request.order() != Order::Unspecified;
+        let needs_faults = request.down || is_sorted(&request);
         let needs_conditions = needs_faults || request.with_condition;
         let faults = if needs_faults { self.line_faults(&state).await } else { BTreeMap::new() };
         let (admin, listed) = (self.clone(), state.clone());
@@ -37,6 +37,10 @@ impl Admin {
         }
         Ok(reply)
     }
+}
+
+fn is_sorted(request: &api::ListLinesRequest) -> bool {
+    request.order() != Order::Unspecified || !request.sort.is_empty()
 }
 
 pub(super) fn with_load(line: api::Line, loads: &LineLoads) -> api::Line {
@@ -58,11 +62,43 @@ enum LineHealth {
     Up,
 }
 
+#[derive(Debug, Clone, Copy)]
+enum Column {
+    Name,
+    Condition,
+    Place,
+    Node,
+    Meters,
+    Missing,
+    Load,
+}
+
+const COLUMNS: &mysql::Columns<Column> = &[
+    ("name", Column::Name),
+    ("condition", Column::Condition),
+    ("node", Column::Node),
+    ("meters", Column::Meters),
+    ("missing", Column::Missing),
+    ("load", Column::Load),
+];
+
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum SortKey<'a> {
-    Worst(LineHealth, Reverse<u32>),
+    Name(NaturalOrder<'a>),
+    Condition(LineHealth, Reverse<u32>),
     Place([NaturalOrder<'a>; 3]),
     Node(Option<NodeId>),
+    Number(usize),
+}
+
+fn order_of(request: &api::ListLinesRequest) -> Result<mysql::Order<Column>, Status> {
+    let by = match request.order() {
+        _ if !request.sort.is_empty() => return sorting::order(&request.sort, COLUMNS),
+        Order::Worst | Order::Unspecified => Column::Condition,
+        Order::Place => Column::Place,
+        Order::Node => Column::Node,
+    };
+    Ok(mysql::Order { by, is_descending: false })
 }
 
 impl<'a> LineList<'a> {
@@ -76,10 +112,10 @@ impl<'a> LineList<'a> {
                 && selector.as_ref().is_none_or(|selector| selector.selects_line(line))
                 && has_words(line)
         };
-        if request.order() != Order::Unspecified {
+        if is_sorted(request) {
             let lines: Vec<_> = registry.lines.values().filter(is_selected).collect();
             let (skip, limit) = (lines_before(&request.page_token)?, rows(request.limit, settings)? as usize);
-            return Ok(self.sorted_page(&lines, request.order(), skip, limit));
+            return Ok(self.sorted_page(lines, order_of(request)?, (skip, limit)));
         }
         let show = |_: &str, id| registry.lines.get(&id).filter(is_selected).map(|line| self.message(line));
         let (lines, next_page_token) =
@@ -87,27 +123,31 @@ impl<'a> LineList<'a> {
         Ok(api::ListLinesReply { lines, next_page_token, counts: None })
     }
 
-    fn sorted_page(&self, lines: &[&'a Line], order: Order, skip: usize, limit: usize) -> api::ListLinesReply {
-        let keyed = |line: &&'a Line| ((self.key(line, order), NaturalOrder(&line.spec.name)), *line);
-        let mut sorted: Vec<_> = lines.iter().map(keyed).collect();
-        let (end, mut next_page_token) = (skip.saturating_add(limit), String::new());
-        if end < sorted.len() {
-            // What comes after the page need not be in order.
-            sorted.select_nth_unstable_by(end, |a, b| a.0.cmp(&b.0));
-            sorted.truncate(end);
-            next_page_token = end.to_string();
-        }
-        sorted.sort_unstable_by(|a, b| a.0.cmp(&b.0));
-        let page = sorted.iter().skip(skip).map(|(_, line)| self.message(line)).collect();
-        api::ListLinesReply { lines: page, next_page_token, counts: Some(self.counts(lines)) }
+    fn sorted_page(
+        &self,
+        mut lines: Vec<&'a Line>,
+        order: mysql::Order<Column>,
+        page: (u32, usize),
+    ) -> api::ListLinesReply {
+        lines.sort_unstable_by_key(|line| NaturalOrder(&line.spec.name));
+        let keyed = Vec::from_iter(lines.iter().map(|line| (self.key(line, order.by), *line)));
+        let by: sorting::Compare<(), (SortKey<'a>, &Line)> = |(), one, other| one.0.cmp(&other.0);
+        let order = mysql::Order { by, is_descending: order.is_descending };
+        let (page, next_page_token) = sorting::page(&(), &keyed, order, page);
+        let page = page.into_iter().map(|(_, line)| self.message(line)).collect();
+        api::ListLinesReply { lines: page, next_page_token, counts: Some(self.counts(&lines)) }
     }
 
-    fn key(&self, line: &'a Line, order: Order) -> SortKey<'a> {
+    fn key(&self, line: &'a Line, column: Column) -> SortKey<'a> {
         let place = |label: &str| NaturalOrder(line.spec.labels.get(label).map_or("", String::as_str));
-        match order {
-            Order::Worst | Order::Unspecified => SortKey::Worst(self.health(line), Reverse(self.fault(line).silent)),
-            Order::Place => SortKey::Place(["station", "community", "building"].map(place)),
-            Order::Node => SortKey::Node(self.state.assignment.owner(line.id)),
+        match column {
+            Column::Name => SortKey::Name(NaturalOrder(&line.spec.name)),
+            Column::Condition => SortKey::Condition(self.health(line), Reverse(self.fault(line).silent)),
+            Column::Place => SortKey::Place(["station", "community", "building"].map(place)),
+            Column::Node => SortKey::Node(self.state.assignment.owner(line.id)),
+            Column::Meters => SortKey::Number(self.state.registry.meters_of(line.id).count()),
+            Column::Missing => SortKey::Number(self.fault(line).silent as usize),
+            Column::Load => SortKey::Number(self.loads.of(line.id).map_or(0, |load| load.permille as usize)),
         }
     }
 
@@ -138,7 +178,7 @@ impl<'a> LineList<'a> {
     }
 }
 
-fn lines_before(token: &str) -> Result<usize, Status> {
+fn lines_before(token: &str) -> Result<u32, Status> {
     let wrong = |_| coded!(error::PageTokenNoNumber { token }).invalid_argument();
     if token.is_empty() { Ok(0) } else { token.parse().map_err(wrong) }
 }
@@ -190,6 +230,19 @@ mod tests {
         assert_eq!(names(&by(Order::Worst)), ["l3", "l2", "l1"]);
         assert_eq!(names(&by(Order::Place)), ["l2", "l1", "l3"]);
         assert_eq!(names(&by(Order::Node)), ["l3", "l1", "l2"]);
+    }
+
+    #[test]
+    fn lines_are_sorted_by_any_column_either_way_and_ties_go_by_name() {
+        let sorted = |sort: &str| Request { sort: sort.to_owned(), ..by(Order::Place) };
+        let found = ["-name", "condition", "-missing", "missing", "-node"].map(|sort| names(&sorted(sort)).concat());
+        assert_eq!(found, ["l3l2l1", "l3l2l1", "l2l1l3", "l1l3l2", "l2l1l3"]);
+        for sort in ["-meters", "-load"] {
+            let lines = list(&sorted(sort)).expect("a column").lines;
+            let values = lines.iter().map(|line| if sort == "-load" { line.load_permille } else { Some(line.meters) });
+            assert!(values.rev().is_sorted(), "{sort}: {lines:?}");
+        }
+        assert!(list(&sorted("colour")).expect_err("no column").message().contains("missing"));
     }
 
     #[test]

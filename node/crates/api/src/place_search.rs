@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use protocol::api::admin as api;
 use raft_store::state::plant::Selector;
-use raft_store::state::registry::{PLACES, Registry};
+use raft_store::state::registry::{Meter, PLACES, Registry};
 
 const FOUND_MAX: usize = 20;
 /// Further words are ignored.
@@ -34,9 +34,9 @@ pub fn find(registry: &Registry, text: &str) -> api::ListPlacesReply {
     };
     let (mut known, mut found) = (HashMap::new(), Vec::<Path<'_>>::new());
     for meter in registry.meters.values() {
-        let (mut path, mut missing): (Path<'_>, u32) = (Path::default(), (1 << words.len()) - 1);
-        for (level, label) in path.iter_mut().zip(PLACES) {
-            *level = registry.label(meter, label).filter(|_| missing != 0);
+        let (mut path, mut missing): (Path<'_>, u32) = (path_of(registry, meter), (1 << words.len()) - 1);
+        for level in &mut path {
+            *level = level.filter(|_| missing != 0);
             missing &= !level.map_or(0, |name| *known.entry(name).or_insert_with(|| words_in(name)));
         }
         if missing == 0 && path != Path::default() && !found.contains(&path) {
@@ -48,6 +48,17 @@ pub fn find(registry: &Registry, text: &str) -> api::ListPlacesReply {
     }
     found.sort_by_key(|path| path.iter().rposition(Option::is_some));
     api::ListPlacesReply { places: found.iter().map(place).collect(), ..Default::default() }
+}
+
+/// Reads the labels once.
+fn path_of<'a>(registry: &'a Registry, meter: &'a Meter) -> Path<'a> {
+    let mut path = Path::default();
+    for (label, name) in registry.labels(meter) {
+        if let Some((_, level)) = PLACES.iter().zip(&mut path).find(|(level, _)| **level == label) {
+            *level = Some(name);
+        }
+    }
+    path
 }
 
 fn place(path: &Path<'_>) -> api::Place {

@@ -1,17 +1,15 @@
-//! Pages of meters in an order that no index has. A page token is the number of meters before the page.
+//! The columns by which lists of meters are sorted.
 
 use std::cmp::Ordering;
 
-use mysql::Order;
-use protocol::coded;
-use protocol::codes::Message;
 use raft_store::state::registry::{Meter, PLACES, Registry};
 use status::silent_meters::ListedMeter;
 use tonic::Status;
 
 use super::natural_order::NaturalOrder;
+use super::sorting;
 
-type Compare<T> = fn(&Registry, &T, &T) -> Ordering;
+type Compare<T> = sorting::Compare<Registry, T>;
 
 pub const METER_COLUMNS: &[(&str, Compare<Meter>)] = &[("name", by_name), ("line", by_line), ("place", by_place)];
 pub const SILENT_COLUMNS: &[(&str, Compare<ListedMeter>)] = &[
@@ -42,22 +40,7 @@ pub fn page<'a, T>(
     (sort, columns): (&str, &[(&'static str, Compare<T>)]),
     (token, limit): (&str, usize),
 ) -> Result<(Vec<&'a T>, String), Status> {
-    let Order { by, is_descending } = Order::named(sort, columns).map_err(Message::invalid_argument)?;
-    let wrong = |_| coded!(error::PageTokenWrong { token }).invalid_argument();
-    let before: usize = if token.is_empty() { 0 } else { token.parse().map_err(wrong)? };
-    let compare = |(first, one): &(usize, &T), (second, other): &(usize, &T)| {
-        let order = by(registry, one, other);
-        if is_descending { order.reverse() } else { order }.then(first.cmp(second))
-    };
-    let (mut all, end) = (Vec::from_iter(all.into_iter().enumerate()), before.saturating_add(limit));
-    let has_more = all.len() > end;
-    if has_more {
-        all.select_nth_unstable_by(end, compare);
-        all.truncate(end);
-    }
-    all.sort_unstable_by(compare);
-    let page = all.into_iter().skip(before).map(|(_, item)| item).collect();
-    Ok((page, if has_more { end.to_string() } else { String::new() }))
+    Ok(sorting::page(registry, all, sorting::order(sort, columns)?, (sorting::rows_before(token)?, limit)))
 }
 
 #[cfg(test)]

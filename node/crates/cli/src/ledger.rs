@@ -87,7 +87,7 @@ pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure>
     let span = Some(api::LedgerSpan { from, to, meter, line, region, station, community, building, selector });
     if unread {
         let rows = all_pages(async |page_token| {
-            let request = api::UnreadRequest { span: span.clone(), limit: PAGE_ROWS, page_token };
+            let request = api::UnreadRequest { span: span.clone(), limit: PAGE_ROWS, page_token, ..Default::default() };
             let reply = session.ledger().unread(request).await.map_err(Failure::of_read)?.into_inner();
             Ok((reply.rows, reply.next_page_token))
         });
@@ -151,7 +151,9 @@ fn footer(reply: &api::LedgerSummaryReply, zone: &Zone) -> String {
         (_, 0) => "nothing is accounted for yet".to_owned(),
         (begins, horizon) => {
             let (begins, horizon) = (zone.local_text(begins), zone.local_text(horizon));
-            format!("accounted for: slots since {begins} that were over by {horizon} {}", zone.name())
+            let counted = Some(reply.counted_at).filter(|at| *at > 0);
+            let counted = counted.map(|at| format!("; counted at {}", zone.local_text(at))).unwrap_or_default();
+            format!("accounted for: slots since {begins} that were over by {horizon} {}{counted}", zone.name())
         }
     }
 }

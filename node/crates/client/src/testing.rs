@@ -238,6 +238,7 @@ impl FullAnswers {
             },
             reading: full_reading(),
             ledger: api::LedgerSummaryReply {
+                counted_at: 0,
                 groups: vec![full_group()],
                 total: Some(full_group()),
                 horizon: 1,

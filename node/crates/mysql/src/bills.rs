@@ -43,7 +43,7 @@ use std::time::Duration;
 pub use accounts::ACCOUNT_COLUMNS;
 pub use advances::ADVANCE_COLUMNS;
 pub use costs::COST_COLUMNS;
-pub use edits::{Change, ImportedReading, StoredEdit};
+pub use edits::{Change, EDIT_COLUMNS, ImportedReading, StoredEdit};
 pub use household_lists::{HOUSEHOLD_COLUMNS, HouseholdFilter};
 pub use messages::{MESSAGE_COLUMNS, Messages};
 pub use meters::MeterFacts;
@@ -136,15 +136,25 @@ impl BillingStore {
         columns: &str,
         (from, values): (&str, Vec<Value>),
         order: &str,
+        page: Page,
+        read: impl Fn(&Row) -> Option<T>,
+    ) -> Result<(Vec<T>, u64), DatabaseError> {
+        let (rows, count) = (format!("SELECT {columns} {from} ORDER BY {order}"), format!("SELECT COUNT(*) {from}"));
+        self.page_counted_by(&count, (&rows, values), page, read).await
+    }
+
+    /// The same with a statement of its own for the number of all rows, which takes the same values.
+    async fn page_counted_by<T>(
+        &mut self,
+        count: &str,
+        (rows, values): (&str, Vec<Value>),
         Page { offset, limit }: Page,
         read: impl Fn(&Row) -> Option<T>,
     ) -> Result<(Vec<T>, u64), DatabaseError> {
-        let total = self.number(&format!("SELECT COUNT(*) {from}"), values.clone()).await?;
-        Ok((
-            self.select(&format!("SELECT {columns} {from} ORDER BY {order} LIMIT {offset}, {limit}"), values, read)
-                .await?,
-            total,
-        ))
+        let rows = self.select(&format!("{rows} LIMIT {offset}, {limit}"), values.clone(), read).await?;
+        let is_last = rows.len() < limit as usize && (offset == 0 || !rows.is_empty());
+        let total = if is_last { u64::from(offset) + rows.len() as u64 } else { self.number(count, values).await? };
+        Ok((rows, total))
     }
 
     /// For what a bill can do without, during an upgrade in which the tables of billing are not made yet.
@@ -188,5 +198,12 @@ fn places_for(texts: &[impl AsRef<str>]) -> (String, Vec<Value>) {
 
 /// A condition that `text` is a part of one of `columns`, in any case; it has one place, for the value.
 fn containing(columns: &str, text: &str) -> (String, Value) {
-    (format!("LOCATE(?, LOWER(CONCAT_WS('\\n', {columns}))) > 0"), text.trim().to_lowercase().into())
+    let text = text.trim().to_lowercase();
+    // Every row has the empty text, and looking for it would take as long as any search.
+    let sql = if text.is_empty() {
+        "? = ''".to_owned()
+    } else {
+        format!("LOCATE(?, LOWER(CONCAT_WS('\\n', {columns}))) > 0")
+    };
+    (sql, text.into())
 }

@@ -20,16 +20,18 @@ mod query;
 mod summary;
 mod sweep;
 mod unaccounted;
+mod unread;
 
 use base::config;
 pub use coverage::{GatewayCoverage, SourceCoverage};
 use mysql_async::{Row, Value};
 pub use open_count::count_open_slots;
-pub use query::{GROUPS, Group, LedgerQuery, LedgerSlot, SlotFilter, UnreadRow};
+pub use query::{GROUPS, Group, LedgerQuery, LedgerSlot, SlotFilter};
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, SessionPurpose, Table, as_ms, cell, millis};
 use sql::row;
-pub use summary::SlotCounts;
+pub use summary::{LedgerSummary, SlotCounts};
 pub use sweep::SweepLimits;
+pub use unread::{UNREAD_COLUMNS, UnreadPage, UnreadQuery, UnreadRow};
 
 use super::clocks::{CLOCK_TOLERANCE_MS, Clocks};
 use super::duty_pages::{DutyPage, DutyPages, ROWS_PER_QUERY};

@@ -56,9 +56,9 @@ pub use analysis::{
 };
 pub use bills::{
     ACCOUNT_COLUMNS, ADVANCE_COLUMNS, Attempt, Author, BALANCE_COLUMNS, BillingStore, COST_COLUMNS, Change, Columns,
-    HOUSEHOLD_COLUMNS, HouseholdFilter, ImportedReading, MESSAGE_COLUMNS, MailingRow, Messages, MeterFacts, Order,
-    Page, Queued, ROW_COLUMNS, RoomTemperature, RowFilter, RunColumn, RunPage, RunQuery, STATEMENT_COLUMNS,
-    StatementFilter, StoredEdit,
+    EDIT_COLUMNS, HOUSEHOLD_COLUMNS, HouseholdFilter, ImportedReading, MESSAGE_COLUMNS, MailingRow, Messages,
+    MeterFacts, Order, Page, Queued, ROW_COLUMNS, RoomTemperature, RowFilter, RunColumn, RunPage, RunQuery,
+    STATEMENT_COLUMNS, StatementFilter, StoredEdit,
 };
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
 pub use counter_days::Register;
@@ -68,7 +68,8 @@ pub use flagged::forget_old_flags;
 pub use kept::{KeptRow, kept_telegrams};
 pub use ledger::{
     DutyRow, GROUPS, GatewayCoverage, GeneratedSlots, Group, Ledger, LedgerError, LedgerQuery, LedgerSlot, LedgerState,
-    ScheduleRow, SlotCounts, SlotFilter, SlotRow, SourceCoverage, SweepLimits, UnreadRow, count_open_slots,
+    LedgerSummary, ScheduleRow, SlotCounts, SlotFilter, SlotRow, SourceCoverage, SweepLimits, UNREAD_COLUMNS,
+    UnreadPage, UnreadQuery, UnreadRow, count_open_slots,
 };
 pub use read::{
     ActQuery, CommandQuery, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters, MeterDay, MeterPlace,

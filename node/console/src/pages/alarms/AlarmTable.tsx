@@ -10,43 +10,32 @@ import { AskNote } from "../../parts/AskNote";
 import { type Kind, Say } from "../../parts/Mark";
 import { placeText } from "../../parts/placeNames";
 import { Sentence } from "../../parts/Sentence";
-import { headingOf } from "../../parts/headingOf";
-import { type SortKeys, sortedBy } from "../../parts/SortHeading";
+import { SortHeading } from "../../parts/SortHeading";
 import { w } from "./words";
-
-const KEYS: SortKeys<Alarm> = {
-  what: (alarm) => alarmText(alarm)[0],
-  place: ({ place }) => placeText(place),
-  since: ({ since }) => since,
-  state: ({ endedAt, acknowledgedAt }) => endedAt || acknowledgedAt,
-};
 
 interface Props {
   alarms: readonly Alarm[];
-  /** There are no older ones. */
-  isWhole: boolean;
   onChanged: () => void;
 }
 
-export function AlarmTable({ alarms, isWhole, onChanged }: Props) {
-  const Heading = headingOf(isWhole);
+export function AlarmTable({ alarms, onChanged }: Props) {
   const [asked, ask] = useState<Alarm>();
   return (
     <div class="scroll live">
       <table class="tbl cards alarms">
         <thead>
           <tr>
-            <Heading by="what">{w.what}</Heading>
-            <Heading by="place">{w.place}</Heading>
-            <Heading by="since">{w.since}</Heading>
-            <Heading by="state">{w.state}</Heading>
+            <SortHeading by="what">{w.what}</SortHeading>
+            <SortHeading by="place">{w.place}</SortHeading>
+            <SortHeading by="since">{w.since}</SortHeading>
+            <SortHeading by="state">{w.state}</SortHeading>
             <th class="num">
               <span class="unseen">{w.actions}</span>
             </th>
           </tr>
         </thead>
         <tbody>
-          {(isWhole ? sortedBy(alarms, KEYS) : alarms).map((alarm) => (
+          {alarms.map((alarm) => (
             <AlarmRow key={alarm.number} alarm={alarm} onAsk={() => ask(alarm)} />
           ))}
         </tbody>

@@ -12,6 +12,7 @@ import { Blank } from "../../parts/Blank";
 import { Choice } from "../../parts/Choice";
 import { Head } from "../../parts/Head";
 import { Mark } from "../../parts/Mark";
+import { askedSort } from "../../parts/SortHeading";
 import { AlarmTable } from "./AlarmTable";
 import { EXAMPLE } from "./example";
 import { SilenceDialog, Silences } from "./Silences";
@@ -25,7 +26,8 @@ export function Alarms() {
   const state = asked<"open" | "ended">("which", "open");
   const [limit, setLimit] = useState(PAGE);
   const [isSilencing, setSilencing] = useState(false);
-  const alarms = useAnswer((options) => api.alarms.list({ state, limit }, options), [state, limit], EVERY_MS);
+  const sort = askedSort();
+  const alarms = useAnswer((options) => api.alarms.list({ state, sort, limit }, options), [state, sort, limit], EVERY_MS);
   const silences = useAnswer((options) => api.alarms.listSilences({}, options), [], EVERY_MS);
   const again = () => {
     alarms.again();
@@ -63,7 +65,7 @@ export function Alarms() {
           return (
             <>
               {rows.length < all.length && <OfFindings count={all.length - rows.length} />}
-              {rows.length > 0 && <AlarmTable alarms={rows} isWhole={nextBefore === 0} onChanged={again} />}
+              {rows.length > 0 && <AlarmTable alarms={rows} onChanged={again} />}
               {all.length === 0 && <NoAlarms state={state} />}
               {nextBefore > 0 && (
                 <button class="btn" onClick={() => setLimit(limit + PAGE)}>

@@ -22,7 +22,7 @@ export const w = words({
     "Ein Alarm entsteht, wenn die Störung eines Zählers, einer Linie oder eines Knotens anhält.",
   ],
   showEnded: ["Show ended alarms", "查看已结束的报警", "Beendete Alarme zeigen"],
-  older: ["Show older", "显示更早", "Ältere zeigen"],
+  older: ["Show more", "继续显示", "Mehr zeigen"],
 
   // rows
   what: ["Alarm", "内容", "Alarm"],

@@ -4,6 +4,7 @@ import { say } from "../../codes/say";
 import { when } from "../../format/time";
 import { Say } from "../../parts/Mark";
 import { Sentence } from "../../parts/Sentence";
+import { SortHeading } from "../../parts/SortHeading";
 import { w } from "./words";
 
 /** Longer texts are opened by a click: an import names many meters. */
@@ -17,11 +18,13 @@ export function ActTable({ acts }: { acts: readonly Act[] }) {
       <table class="tbl cards acts-table">
         <thead>
           <tr>
-            <th>{w.time}</th>
-            <th>{w.user}</th>
-            <th>{w.what}</th>
-            <th>{w.reason}</th>
-            <th>{w.result}</th>
+            <SortHeading by="at" usual="-at">
+              {w.time}
+            </SortHeading>
+            <SortHeading by="user">{w.user}</SortHeading>
+            <SortHeading by="what">{w.what}</SortHeading>
+            <SortHeading by="reason">{w.reason}</SortHeading>
+            <SortHeading by="result">{w.result}</SortHeading>
           </tr>
         </thead>
         <tbody>

@@ -5,8 +5,9 @@ import { at } from "../../browser/places";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
 import { Head } from "../../parts/Head";
+import { askedSort } from "../../parts/SortHeading";
 import { ActTable } from "./ActTable";
-import { type Filter, filter, useActs } from "./acts";
+import { type Acts, type Filter, filter, useActs, useSortedActs } from "./acts";
 import "./audit.css";
 import { EXAMPLE } from "./example";
 import { Filters } from "./Filters";
@@ -15,20 +16,28 @@ import { w } from "./words";
 
 export function Audit() {
   if (lackedRole([Calls.method.list])) return <NoRight />;
-  const chosen = filter();
+  const [chosen, sort] = [filter(), askedSort("-at")];
+  const key = JSON.stringify([chosen, sort]);
   return (
     <>
       <Head title={w.title} answer={w.answer}>
         <SaveActs filter={chosen} />
       </Head>
       <Filters />
-      <Acts key={JSON.stringify(chosen)} filter={chosen} />
+      {sort === "-at" ? <Newest key={key} filter={chosen} /> : <Sorted key={key} filter={chosen} sort={sort} />}
     </>
   );
 }
 
-function Acts({ filter }: { filter: Filter }) {
-  const acts = useActs(filter);
+function Newest({ filter }: { filter: Filter }) {
+  return <Log acts={useActs(filter)} />;
+}
+
+function Sorted({ filter, sort }: { filter: Filter; sort: string }) {
+  return <Log acts={useSortedActs(filter, sort)} />;
+}
+
+function Log({ acts }: { acts: Acts }) {
   return (
     <Answered of={acts} example={EXAMPLE}>
       {({ acts: rows, historyError }) => (

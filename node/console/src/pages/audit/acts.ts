@@ -72,6 +72,21 @@ export function useActs(filter: Filter): Acts {
   return { ...newest, value: { ...newest.value, acts: [...acts] }, older: isWhole ? undefined : () => void older(), isBusy };
 }
 
+/** The same for a sorted log: new acts may come anywhere, so all that is shown is asked for again. */
+export function useSortedActs(filter: Filter, sort: string): Acts {
+  const [pages, setPages] = useState(1);
+  const ask = async (options: { signal: AbortSignal }) => {
+    const all = await api.audit.list({ ...filter, sort, limit: PAGE }, options);
+    for (let page = 1; page < pages; page++) {
+      all.acts.push(...(await api.audit.list({ ...filter, sort, offset: page * PAGE, limit: PAGE }, options)).acts);
+    }
+    return all;
+  };
+  const sorted = useAnswer(ask, [pages]);
+  const hasMore = (sorted.value?.acts.length ?? 0) >= pages * PAGE;
+  return { ...sorted, older: hasMore ? () => setPages(pages + 1) : undefined, isBusy: false };
+}
+
 /** More than this is a task for the database. */
 const FILE_MOST = 100_000;
 const FILE_PAGE = 5_000;

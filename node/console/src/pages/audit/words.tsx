@@ -38,7 +38,7 @@ export const w = words({
     times > 1 ? `${number(times)}-mal abgelehnt` : "abgelehnt",
   ],
   somebody: ["unknown", "未知", "unbekannt"],
-  older: ["Show older", "显示更早", "Ältere zeigen"],
+  older: ["Show more", "继续显示", "Mehr zeigen"],
   end: (rows: number) => [
     `End of log: ${counted(rows, "row")}.`,
     `已全部显示，共 ${number(rows)} 行。`,

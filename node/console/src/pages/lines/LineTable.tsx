@@ -8,22 +8,12 @@ import { Drawing, Paths } from "../../parts/Drawing";
 import { Load } from "../../parts/Load";
 import { Say } from "../../parts/Mark";
 import { shares } from "../../parts/strips";
-import { headingOf } from "../../parts/headingOf";
-import { type SortKeys, sortedBy } from "../../parts/SortHeading";
+import { SortHeading } from "../../parts/SortHeading";
 import { condition, placeOf } from "./condition";
 import { type Day, ROWS, lastDay } from "./calls";
 import { w } from "./words";
 
 const DAY_EVERY_MS = 60_000;
-
-const KEYS: SortKeys<Line> = {
-  name: ({ spec }) => spec?.name,
-  condition: (line) => condition(line).text,
-  node: ({ node }) => node,
-  meters: ({ meters }) => meters,
-  missing: ({ condition }) => condition?.silent,
-  load: ({ loadPermille }) => loadPermille,
-};
 
 interface Props {
   lines: readonly Line[];
@@ -37,25 +27,22 @@ interface Props {
 export function LineTable({ lines, selected, page, total }: Props) {
   const names = lines.map((line) => line.spec?.name ?? "");
   const day = useAnswer((options) => lastDay(names, options), [names.join("\n")], DAY_EVERY_MS).value;
-  // More lines have only the orders that the cluster knows.
-  const isWhole = total <= ROWS;
-  const Heading = headingOf(isWhole);
   return (
     <section class="scroll">
       <table class="tbl pad lines" data-list>
         <thead>
           <tr>
-            <Heading by="name">{w.line}</Heading>
-            <Heading by="condition">{w.condition}</Heading>
-            <Heading by="node" class="wide from-600">{w.owner}</Heading>
-            <Heading by="meters" class="num wide from-600">{w.meters}</Heading>
-            <Heading by="missing" class="num">{w.missing}</Heading>
-            <Heading by="load" class="wide from-770">{w.load}</Heading>
+            <SortHeading by="name">{w.line}</SortHeading>
+            <SortHeading by="condition">{w.condition}</SortHeading>
+            <SortHeading by="node" class="wide from-600">{w.owner}</SortHeading>
+            <SortHeading by="meters" class="num wide from-600">{w.meters}</SortHeading>
+            <SortHeading by="missing" class="num">{w.missing}</SortHeading>
+            <SortHeading by="load" class="wide from-770">{w.load}</SortHeading>
             <th class="wide hours">{w.day}</th>
           </tr>
         </thead>
         <tbody>
-          {(isWhole ? sortedBy(lines, KEYS) : lines).map((line) => (
+          {lines.map((line) => (
             <LineRow key={line.id} line={line} isSelected={line.spec?.name === selected} day={day} />
           ))}
         </tbody>

@@ -16,17 +16,18 @@ import { EditLine } from "./EditLine";
 import { EXAMPLE } from "./example";
 import { LinePanel } from "./LinePanel";
 import { LineTable } from "./LineTable";
+import { askedSort } from "../../parts/SortHeading";
 import { type Order, linesPage } from "./calls";
 import { w } from "./words";
 
 const LINES_EVERY_MS = 5_000;
 
 export function Lines({ name }: { name?: string }) {
-  const order = asked<Order>("by", "worst");
+  const [order, sort] = [asked<Order>("by", "worst"), askedSort()];
   const typed = asked<string>("find", "");
   const search = useSettled(typed);
   const page = Math.max(1, Number.parseInt(asked("page", "")) || 1);
-  const lines = useAnswer((options) => linesPage(order, search, page, options), [order, search, page], LINES_EVERY_MS);
+  const lines = useAnswer((options) => linesPage(order, sort, search, page, options), [order, sort, search, page], LINES_EVERY_MS);
   const counts = lines.value?.counts;
   if (counts?.total === 0 && status.value?.lines?.total === 0) return <Empty />;
   return (

@@ -13,8 +13,8 @@ const ORDERS = { worst: ListLinesRequest_Order.WORST, station: ListLinesRequest_
 export type Order = keyof typeof ORDERS;
 
 /** The cluster searches, sorts and counts. Pages are numbered from 1. */
-export const linesPage = (order: Order, search: string, page: number, options: Options) =>
-  api.lines.list({ order: ORDERS[order] ?? ORDERS.worst, search, limit: ROWS, pageToken: String((page - 1) * ROWS) }, options);
+export const linesPage = (order: Order, sort: string, search: string, page: number, options: Options) =>
+  api.lines.list({ order: ORDERS[order] ?? ORDERS.worst, sort, search, limit: ROWS, pageToken: String((page - 1) * ROWS) }, options);
 
 /** By a line's name: which part of its readings was missed in each of the last 24 hours. */
 export type Day = Map<string, (number | undefined)[]>;

@@ -13,11 +13,11 @@ import { civilText } from "../../format/zoned";
 import { dayBegins, dayNumber } from "../../format/zoned";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
+import { CountedAt } from "../../parts/CountedAt";
 import { saveCsv } from "../../parts/csvFile";
 import { Head } from "../../parts/Head";
 import { Mark } from "../../parts/Mark";
-import { headingOf } from "../../parts/headingOf";
-import { type SortKeys, sortedBy } from "../../parts/SortHeading";
+import { askedSort, SortHeading } from "../../parts/SortHeading";
 import { EXAMPLE_UNREAD } from "./example";
 import { Export } from "./Export";
 import { type Span, Spans } from "./Spans";
@@ -32,14 +32,13 @@ const EXPORTED_MAX = 50_000;
 /** Midnight in the plant's zone: of today, or six days before. */
 const begins = (span: Span): number => dayBegins(dayNumber(now(), plantZone.value) - (span === "week" ? 6 : 0), plantZone.value);
 
-async function unread(from: number, most: number, options?: { signal: AbortSignal }): Promise<Unread[]> {
+async function unread(from: number, most: number, sort = "", options?: { signal: AbortSignal }): Promise<Unread[]> {
   const rows: Unread[] = [];
   let pageToken = "";
   do {
     const limit = Math.min(PAGE_MAX, most - rows.length);
-    const page = await api.ledger.unread({ span: { from }, limit, pageToken }, options);
-    // A reading that is on its way to the database is not missed.
-    rows.push(...page.rows.filter((row) => row.reason !== "waiting"));
+    const page = await api.ledger.unread({ span: { from }, onlyMissed: true, sort, limit, pageToken }, options);
+    rows.push(...page.rows);
     pageToken = page.nextPageToken;
   } while (pageToken && rows.length < most);
   return rows;
@@ -47,9 +46,9 @@ async function unread(from: number, most: number, options?: { signal: AbortSigna
 
 export function Past({ span }: { span: Span }) {
   const [most, setMost] = useState(PAGE);
-  const from = begins(span);
+  const [from, sort] = [begins(span), askedSort()];
   const sums = useAnswer((options) => api.ledger.summary({ span: { from }, by: ["reason"] }, options), [from], EVERY_MS);
-  const rows = useAnswer((options) => unread(from, most, options), [from, most], EVERY_MS);
+  const rows = useAnswer((options) => unread(from, most, sort, options), [from, most, sort], EVERY_MS);
   return (
     <>
       <Head title={w.title} answer={sums.value && answer(sums.value)}>
@@ -58,6 +57,7 @@ export function Past({ span }: { span: Span }) {
       </Head>
       <div class="live missing">
         <Reasons sums={sums.value} />
+        <CountedAt at={sums.value?.countedAt} />
         <Answered of={rows} example={EXAMPLE_UNREAD}>
           {(rows) => <UnreadTable rows={rows} isCut={rows.length >= most} onMore={() => setMost(most + PAGE_MAX)} />}
         </Answered>
@@ -86,36 +86,25 @@ function Reasons({ sums }: { sums?: LedgerSummaryReply }) {
   );
 }
 
-const KEYS: SortKeys<Unread> = {
-  meter: ({ meter }) => meter,
-  line: ({ line }) => line,
-  reason: ({ reason }) => missedName(reason),
-  slots: ({ slots }) => slots,
-  first: ({ first }) => first,
-  last: ({ last }) => last,
-  read: ({ lastRead }) => lastRead,
-};
-
 function UnreadTable({ rows, isCut, onMore }: { rows: Unread[]; isCut: boolean; onMore: () => void }) {
   if (rows.length === 0) return <Blank title={w.goodTitle}>{w.goodSpan}</Blank>;
-  const Heading = headingOf(!isCut);
   return (
     <>
       <div class="scroll">
         <table class="tbl pad" data-list>
           <thead>
             <tr>
-              <Heading by="meter">{w.meter}</Heading>
-              <Heading by="line" class="wide">{w.line}</Heading>
-              <Heading by="reason">{w.reason}</Heading>
-              <Heading by="slots" class="num">{w.slots}</Heading>
-              <Heading by="first" class="num wide">{w.first}</Heading>
-              <Heading by="last" class="num wide">{w.lastOne}</Heading>
-              <Heading by="read" class="num">{w.lastRead}</Heading>
+              <SortHeading by="meter">{w.meter}</SortHeading>
+              <SortHeading by="line" class="wide">{w.line}</SortHeading>
+              <SortHeading by="reason">{w.reason}</SortHeading>
+              <SortHeading by="slots" class="num">{w.slots}</SortHeading>
+              <SortHeading by="first" class="num wide">{w.first}</SortHeading>
+              <SortHeading by="last" class="num wide">{w.lastOne}</SortHeading>
+              <SortHeading by="read" class="num">{w.lastRead}</SortHeading>
             </tr>
           </thead>
           <tbody>
-            {(isCut ? rows : sortedBy(rows, KEYS)).map((row) => (
+            {rows.map((row) => (
               <Row key={`${row.meterId} ${row.reason}`} row={row} />
             ))}
           </tbody>

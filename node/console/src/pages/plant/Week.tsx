@@ -5,12 +5,13 @@ import { now, plantZone } from "../../format/clock";
 import { number, percent } from "../../format/number";
 import { longDay } from "../../format/time";
 import { dayNumber } from "../../format/zoned";
+import { CountedAt } from "../../parts/CountedAt";
 import { type Day, lastDays } from "./calls";
 import { w } from "./words";
 
 const EVERY_MS = 60_000;
 /** For more meters the database needs seconds: it is asked once, and only if somebody wants it. */
-const FEW_METERS = 20_000;
+const FEW_METERS = 3_000;
 
 export function Week({ selector, meters }: { selector: string; meters: number }) {
   const [isWanted, want] = useState(false);
@@ -24,7 +25,7 @@ export function Week({ selector, meters }: { selector: string; meters: number })
 
 function Days({ selector, isWanted }: { selector: string; isWanted: boolean }) {
   const days = useAnswer((options) => lastDays(selector, options), [selector], isWanted ? undefined : EVERY_MS);
-  if (!days.value?.length) {
+  if (!days.value?.days.length) {
     const text = days.failure?.text ?? (days.value ? w.noneDue : w.counting);
     return isWanted ? <p class="sec dim" role="status">{text}</p> : null;
   }
@@ -45,12 +46,13 @@ function Days({ selector, isWanted }: { selector: string; isWanted: boolean }) {
             </tr>
           </thead>
           <tbody>
-            {days.value.map((day) => (
+            {days.value.days.map((day) => (
               <Row key={day.begins} day={day} />
             ))}
           </tbody>
         </table>
       </div>
+      <CountedAt at={days.value.countedAt} />
     </div>
   );
 }

@@ -40,11 +40,11 @@ export interface Day {
 }
 
 /** The newest first. */
-export async function lastDays(selector: string, options: Options): Promise<Day[]> {
+export async function lastDays(selector: string, options: Options): Promise<{ days: Day[]; countedAt: number }> {
   const zone = plantZone.value;
   const from = dayBegins(dayNumber(now(), zone) - DAYS + 1, zone);
-  const { groups } = await api.ledger.summary({ span: { from, selector }, by: ["day"] }, options);
+  const { groups, countedAt } = await api.ledger.summary({ span: { from, selector }, by: ["day"] }, options);
   // `2026-12-17`
   const begins = (group: LedgerGroup) => dayBegins(Date.parse(group.names[0] ?? "") / 86_400_000, zone);
-  return groups.map((slots) => ({ begins: begins(slots), slots })).reverse();
+  return { days: groups.map((slots) => ({ begins: begins(slots), slots })).reverse(), countedAt };
 }

@@ -13,6 +13,7 @@ import { Choice } from "../../parts/Choice";
 import { Head } from "../../parts/Head";
 import { AddKey } from "../../parts/radio/AddKey";
 import { w as shared } from "../../parts/radio/words";
+import { askedSort } from "../../parts/SortHeading";
 import { useSettled } from "../../parts/useSettled";
 import { HEARD } from "./example";
 import { Find, Pages, SourceFilter, sourceNames } from "./Filters";
@@ -24,11 +25,11 @@ const EVERY_MS = 5_000;
 const ROWS = 50;
 
 export function Heard({ lines }: { lines: readonly Line[] }) {
-  const [line, pageToken] = [asked("source", ""), asked("page", "")];
+  const [line, sort, pageToken] = [asked("source", ""), askedSort(), asked("page", "")];
   const which = asked<"all" | "unregistered">("which", "all");
   const search = useSettled(asked("find", "").trim());
-  const request = { line, onlyUnregistered: which === "unregistered", search, limit: ROWS, pageToken };
-  const heard = useAnswer((options) => api.radio.listHeard(request, options), [line, which, search, pageToken], EVERY_MS);
+  const request = { line, onlyUnregistered: which === "unregistered", search, sort, limit: ROWS, pageToken };
+  const heard = useAnswer((options) => api.radio.listHeard(request, options), [line, which, search, sort, pageToken], EVERY_MS);
   const [keyless, askForKey] = useState<HeardSender>();
   const [done, setDone] = useState<{ meter?: string; keyOf?: string }>();
   const changed = (what: typeof done) => {

@@ -6,6 +6,7 @@ import { Act } from "../../parts/Act";
 import { gatewayName, Outcome, Strength } from "../../parts/radio/Heard";
 import { lacksKey } from "../../parts/radio/outcomes";
 import { w as shared } from "../../parts/radio/words";
+import { SortHeading } from "../../parts/SortHeading";
 import { mediumName } from "./media";
 import { needsProfile } from "./Register";
 import { w } from "./words";
@@ -27,11 +28,13 @@ export function HeardTable({ senders, ...props }: Props) {
       <table class="tbl stacked radio-heard">
         <thead>
           <tr>
-            <th>{w.sender}</th>
-            <th>{w.kind}</th>
-            <th>{w.signal}</th>
-            <th>{w.lastMessage}</th>
-            <th class="num">{w.meter}</th>
+            <SortHeading by="sender">{w.sender}</SortHeading>
+            <SortHeading by="kind">{w.kind}</SortHeading>
+            <SortHeading by="signal">{w.signal}</SortHeading>
+            <SortHeading by="heard">{w.lastMessage}</SortHeading>
+            <SortHeading by="meter" class="num">
+              {w.meter}
+            </SortHeading>
           </tr>
         </thead>
         <tbody>

@@ -76,11 +76,10 @@ function ofMailing({ mailing, counts: { waiting = 0, refused = 0 }, ...days }: M
 
 /** A plant without runs and households is not told to begin billing, unless a clerk looks. */
 export async function billing(isClerk: boolean, options: Options): Promise<Need[]> {
-  const [{ runs }, { mailings }, entered, lacking] = await Promise.all([
+  const [{ runs }, { mailings }, entered] = await Promise.all([
     api.billing.listRuns({}, options),
     api.delivery.getOutbox({}, options),
     api.billing.listHouseholds({ limit: 1 }, options),
-    api.billing.listHouseholds({ only: "not-entered", limit: 1 }, options),
   ]);
   if (!isClerk && runs.length + entered.total === 0) return [];
   const month = lastMonth(now(), plantZone.value);
@@ -95,6 +94,7 @@ export async function billing(isClerk: boolean, options: Options): Promise<Need[
     });
   }
   needs.push(...mailings.flatMap(ofMailing));
+  const lacking = await api.billing.listHouseholds({ only: "not-entered", limit: 1 }, options);
   if (lacking.total > 0) {
     const href = `${at.billing("households")}&only=not-entered`;
     needs.push({ mark: "late", text: () => w.notEntered(lacking.total), href, act: () => w.enter, call: Billing.method.setHousehold });

@@ -16,14 +16,16 @@ use protocol::coded;
 use protocol::codes::{Message, alarm, cause, finding, problem};
 use raft_store::state::alarms::{Alarm, AlarmChange, Event, EventKind, Severity, Silence, Trouble};
 use raft_store::state::plant::Selector;
+use raft_store::state::registry::PLACES;
 use raft_store::state::{Entry, State, UnixMillis};
 use tonic::Status;
 
-use super::Admin;
 use super::area::is_narrower;
 use super::errors::not_found;
+use super::natural_order::NaturalOrder;
 use super::page::rows;
 use super::selection::check_names;
+use super::{Admin, sorting};
 
 /// The longest note or reason, characters.
 const TEXT_MAX: usize = 500;
@@ -32,6 +34,19 @@ const NUMBERS_MAX: usize = 1_000;
 /// What alarms are about beside labels: names that a selector may have, too.
 const THINGS: [&str; 10] =
     ["meter", "line", "node", "gateway", "profile", "reason", "error", "mark", "channel", "requires"];
+
+/// Without a column, they stay in the order of their numbers.
+const COLUMNS: &mysql::Columns<sorting::Compare<(), api::Alarm>> = &[
+    ("", |(), _, _| std::cmp::Ordering::Equal),
+    ("what", |(), one, other| one.code.cmp(&other.code)),
+    ("place", |(), one, other| levels(one).cmp(&levels(other))),
+    ("since", |(), one, other| one.since.cmp(&other.since)),
+    ("state", |(), one, other| (one.ended_at, one.acknowledged_at).cmp(&(other.ended_at, other.acknowledged_at))),
+];
+
+fn levels(alarm: &api::Alarm) -> Vec<NaturalOrder<'_>> {
+    PLACES.iter().chain(&THINGS).filter_map(|level| alarm.place.get(*level)).map(|name| NaturalOrder(name)).collect()
+}
 
 impl Alarms for Admin {
     calls! {
@@ -79,10 +94,12 @@ impl Admin {
         let seen: Vec<_> = self.seen(&state).collect();
         let open = seen.iter().filter(|(_, alarm)| alarm.end.is_none());
         let critical = open.clone().filter(|(_, alarm)| alarm.trouble.severity == Severity::Critical).count();
-        let mut taken = seen.iter().filter(|(number, alarm)| filter.takes(*number, alarm));
-        let alarms: Vec<_> =
-            taken.by_ref().take(limit).map(|(number, alarm)| message(&state, *number, alarm)).collect();
-        let next_before = taken.next().and(alarms.last()).map_or(0, |last| last.number);
+        let taken = seen.iter().filter(|(number, alarm)| filter.takes(*number, alarm));
+        let taken = Vec::from_iter(taken.map(|(number, alarm)| message(&state, *number, alarm)));
+        let (alarms, next) =
+            sorting::page(&(), &taken, sorting::order(&request.sort, COLUMNS)?, (request.offset, limit));
+        let alarms = Vec::from_iter(alarms.into_iter().cloned());
+        let next_before = alarms.last().filter(|_| !next.is_empty()).map_or(0, |last| last.number);
         let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
         Ok(api::ListAlarmsReply { alarms, open: count(open.count()), open_critical: count(critical), next_before })
     }

@@ -10,8 +10,9 @@ use protocol::coded;
 use protocol::codes::{Message, escaped};
 use tonic::Status;
 
-use super::shared::{PAGE_MAX, Store, failed, order, page};
+use super::shared::{PAGE_MAX, Store, failed, page};
 use crate::Admin;
+use crate::sorting::order;
 
 impl Admin {
     pub(super) async fn visible_accounts(

@@ -7,8 +7,9 @@ use protocol::coded;
 use protocol::codes::Message;
 use tonic::Status;
 
-use super::shared::{failed, order, page};
+use super::shared::{failed, page};
 use crate::Admin;
+use crate::sorting::order;
 
 impl Admin {
     pub(super) async fn add_cost(&self, request: api::Cost) -> Result<api::Cost, Status> {

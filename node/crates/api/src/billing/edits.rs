@@ -13,6 +13,7 @@ use tonic::Status;
 use super::shared::{everything, failed, page};
 use crate::Admin;
 use crate::errors::not_found;
+use crate::sorting::order;
 
 /// 1971-01-01. An earlier time is one in seconds, or none.
 const EARLIEST_MS: u64 = 31_536_000_000;
@@ -238,8 +239,10 @@ impl Admin {
         } else {
             Some(vec![self.edited_meter(&request.meter).await?])
         };
-        let (before, limit) = (Some(request.before).filter(|id| *id != 0), page(0, request.limit).limit);
-        let edits = self.billing_store().await?.edits(meters.as_deref(), before, limit).await.map_err(failed)?;
+        let order = (!request.sort.is_empty()).then(|| order(&request.sort, mysql::EDIT_COLUMNS)).transpose()?;
+        let (before, page) = (Some(request.before).filter(|id| *id != 0), page(request.offset, request.limit));
+        let edits =
+            self.billing_store().await?.edits(meters.as_deref(), before, (order, page)).await.map_err(failed)?;
         Ok(api::ListEditsReply { edits })
     }
 }

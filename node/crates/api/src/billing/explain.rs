@@ -108,7 +108,10 @@ async fn explained(
         let rows: Vec<_> = rows_of(rows, bill.meter, counter).map(|row| row.message(energy)).collect();
         let times = || rows.iter().flat_map(|row| &row.readings).map(|reading| reading.at);
         let span = (times().fold(from, u64::min).saturating_sub(MARGIN_MS), times().fold(to, u64::max) + MARGIN_MS);
-        let mut edits = store.edits(Some(&[bill.meter]), None, EDITS_MAX).await.map_err(failed)?;
+        let mut edits = store
+            .edits(Some(&[bill.meter]), None, (None, mysql::Page { offset: 0, limit: EDITS_MAX }))
+            .await
+            .map_err(failed)?;
         edits.retain(|edit| edit.counter.is_empty() || edit.counter == counter.name());
         all.push(api::MeterExplanation {
             meter_id: bill.meter,

@@ -13,8 +13,9 @@ use raft_store::state::plant::Selector;
 use tonic::Status;
 
 use super::edits::stored_meter;
-use super::shared::{failed, order, page};
+use super::shared::{failed, page};
 use crate::Admin;
+use crate::sorting::order;
 
 /// The first day of an assignment that holds from the beginning.
 const BEGINNING: Date = date(1970, 1, 1);
@@ -140,6 +141,11 @@ impl Admin {
             && let Some(fault) = self.household_fault(&entry, &self.metered_buildings(&mut store).await?)
         {
             return Err(fault.not_found());
+        }
+        if request.remove
+            && let Some(run) = store.run_that_billed(&place).await.map_err(failed)?
+        {
+            return Err(coded!(error::HouseholdBilled { path, run }).failed_precondition());
         }
         let removal = stored.filter(|_| request.remove).map(|household| household.cancellations(&place));
         store.begin().await.map_err(failed)?;

@@ -12,9 +12,10 @@ use raft_store::state::inventory::InventoryChange;
 use tonic::Status;
 
 use super::export::{PARTS_QUEUED, send_letters};
-use super::shared::{everything, failed, order, page, run_failed};
+use super::shared::{everything, failed, page, run_failed};
 use crate::Admin;
 use crate::client_stream::ClientStream;
+use crate::sorting::order;
 
 /// Runs that the outbox lists, and months.
 const LISTED: usize = 24;

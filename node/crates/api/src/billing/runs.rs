@@ -9,8 +9,9 @@ use protocol::coded;
 use protocol::codes::Message;
 use tonic::Status;
 
-use super::shared::{failed, order, page, run_failed};
+use super::shared::{failed, page, run_failed};
 use crate::Admin;
+use crate::sorting::order;
 
 const STATEMENT_FILTERS: [(&str, StatementFilter); 3] =
     [("", StatementFilter::All), ("problems", StatementFilter::Problems), ("changed", StatementFilter::Changed)];

@@ -8,7 +8,7 @@ use billing::Days;
 use consumption::RunError;
 use consumption::bills::Calculator;
 use jiff::civil::Date;
-use mysql::{Author, BillingStore, Columns, DatabaseError, Order, Page, PlantZone};
+use mysql::{Author, BillingStore, DatabaseError, Page, PlantZone};
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
@@ -61,10 +61,6 @@ pub(super) fn run_failed(error: RunError) -> Status {
 
 pub(crate) fn page(offset: u32, limit: u32) -> Page {
     Page { offset, limit: if limit == 0 { PAGE_USUAL } else { limit.min(PAGE_MAX) } }
-}
-
-pub(crate) fn order<By: Copy>(sort: &str, columns: &Columns<By>) -> Result<Order<By>, Status> {
-    Order::named(sort, columns).map_err(Message::invalid_argument)
 }
 
 fn allows(pattern: &str, value: &str) -> bool {

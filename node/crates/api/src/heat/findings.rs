@@ -15,8 +15,9 @@ use tonic::Status;
 
 use super::{failed, progress};
 use crate::alarms::{alarm_message, short_text};
-use crate::billing::{order, page};
+use crate::billing::page;
 use crate::errors::not_found;
+use crate::sorting::order;
 use crate::{Admin, selection};
 
 const STATES: [(&str, Option<bool>); 3] = [("open", Some(true)), ("closed", Some(false)), ("all", None)];

@@ -15,12 +15,27 @@ use tonic::Status;
 use super::find_source;
 use crate::area::sees_whole_line;
 use crate::names::find_meter;
-use crate::{Admin, page};
+use crate::natural_order::NaturalOrder;
+use crate::{Admin, page, sorting};
+
+/// Each node hears a sender differently, so all of them have to be collected before they are sorted.
+const SORTED_MAX: u32 = 20_000;
+const COLUMNS: &mysql::Columns<sorting::Compare<(), api::HeardSender>> = &[
+    ("sender", |(), one, other| one.serial_number.cmp(&other.serial_number)),
+    ("kind", |(), one, other| (&one.medium, &one.manufacturer).cmp(&(&other.medium, &other.manufacturer))),
+    ("signal", |(), one, other| strongest(one).cmp(&strongest(other))),
+    ("heard", |(), one, other| one.last_heard.cmp(&other.last_heard)),
+    ("meter", |(), one, other| NaturalOrder(&one.meter).cmp(&NaturalOrder(&other.meter))),
+];
+
+fn strongest(sender: &api::HeardSender) -> Option<i32> {
+    sender.gateways.first()?.rssi_dbm
+}
 
 impl Admin {
     pub(super) async fn heard_senders(&self, request: api::ListHeardRequest) -> Result<api::ListHeardReply, Status> {
-        let api::ListHeardRequest { line, meter, only_unregistered, search, limit, page_token } = request;
-        if !page_token.is_empty() && position(&page_token).is_none() {
+        let api::ListHeardRequest { line, meter, only_unregistered, search, limit, page_token, sort } = request;
+        if sort.is_empty() && !page_token.is_empty() && position(&page_token).is_none() {
             return Err(coded!(error::PageTokenWrong { token: page_token }).invalid_argument());
         }
         let (state, limit) = (self.read().await?.state, page::rows(limit, &self.config.admin)?);
@@ -29,11 +44,18 @@ impl Admin {
             name => find_meter(&state, name).map(|meter| (vec![meter.line], meter.id.0))?,
         };
         let lines = lines.into_iter().map(|line| line.0).collect();
-        Ok(ask_senders(
-            &self.cluster,
-            SendersRequest { lines, meter, only_unregistered, search, limit, after: page_token },
-        )
-        .await)
+        let asked = SendersRequest { lines, meter, only_unregistered, search, limit: SORTED_MAX, after: String::new() };
+        if sort.is_empty() {
+            return Ok(ask_senders(&self.cluster, SendersRequest { limit, after: page_token, ..asked }).await);
+        }
+        let (order, before) = (sorting::order(&sort, COLUMNS)?, sorting::rows_before(&page_token)?);
+        let all = ask_senders(&self.cluster, asked).await;
+        if !all.next_page_token.is_empty() {
+            return Err(coded!(error::TooManyToSort { most: SORTED_MAX }).invalid_argument());
+        }
+        let (page, next_page_token) = sorting::page(&(), &all.senders, order, (before, limit as usize));
+        let senders = page.into_iter().cloned().collect();
+        Ok(api::ListHeardReply { senders, next_page_token, silent_nodes: all.silent_nodes })
     }
 
     pub(super) async fn radio_gateways(

@@ -175,7 +175,7 @@ pub async fn assign(args: Assign, session: &Session, out: Out) -> Result<(), Fai
 
 pub async fn withdraw(args: Withdraw, session: &Session, out: Out) -> Result<(), Failure> {
     let id = args.edit;
-    let request = api::ListEditsRequest { meter: String::new(), before: id.saturating_add(1), limit: 1 };
+    let request = api::ListEditsRequest { before: id.saturating_add(1), limit: 1, ..Default::default() };
     let found = session.billing().list_edits(request).await.map_err(Failure::of_read)?.into_inner().edits;
     let subject = match found.iter().find(|edit| edit.id == id) {
         Some(edit) => format!("edit {id} ({})", what(edit)),
@@ -202,7 +202,8 @@ pub async fn list(args: List, session: &Session, out: Out) -> Result<(), Failure
     let most = args.limit.unwrap_or(usize::MAX);
     while edits.len() < most {
         let before = edits.last().map_or(0, |edit| edit.id);
-        let request = api::ListEditsRequest { meter: args.meter.clone(), before, limit: PAGE_ROWS };
+        let request =
+            api::ListEditsRequest { meter: args.meter.clone(), before, limit: PAGE_ROWS, ..Default::default() };
         let page = session.billing().list_edits(request).await.map_err(Failure::of_read)?.into_inner().edits;
         if page.is_empty() {
             break;

@@ -90,7 +90,8 @@ async fn fetch(session: &Session, zone: &Zone, day: Date) -> Result<Report, Fail
     }
     let total = summary(&[]).await?.total.unwrap_or_default();
     let mut unread = all_pages(async |page_token| {
-        let request = api::UnreadRequest { span: Some(span.clone()), limit: PAGE_ROWS, page_token };
+        let request =
+            api::UnreadRequest { span: Some(span.clone()), limit: PAGE_ROWS, page_token, ..Default::default() };
         let reply = session.ledger().unread(request).await.map_err(Failure::of_read)?.into_inner();
         Ok((reply.rows, reply.next_page_token))
     })

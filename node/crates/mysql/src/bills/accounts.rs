@@ -95,18 +95,30 @@ impl BillingStore {
         let (selected, mut values) = MeterCondition::together(conditions);
         let (found, text) = containing(&format!("m.account, name, email, {}", path()), search);
         values.push(text);
-        let sorted_by = match order.by {
-            "account" => String::new(),
-            _ => format!(
-                ", {} AS newest_name, MIN(sort_key) AS first_place, MIN(email) AS email, MIN(LEFT(address, 100)) AS address",
-                newest("name")
+        // The index of accounts has nothing else: for other columns it is faster to read the entries, and to sort them.
+        let is_indexed = order.by == "account" && conditions.is_empty() && search.trim().is_empty();
+        let entries = format!(
+            "household_entry m {} LEFT JOIN account_contact c ON c.account = m.account WHERE m.account <> '' AND {selected} AND {found}",
+            if is_indexed { "" } else { "USE INDEX ()" }
+        );
+        let sorted_by = [
+            ("newest_name", newest("name")),
+            ("first_place", "MIN(sort_key)".to_owned()),
+            ("email", "MIN(email)".to_owned()),
+            ("address", "MIN(LEFT(address, 100))".to_owned()),
+        ];
+        let rows = match sorted_by.into_iter().find(|(name, _)| order.by.contains(name)) {
+            None => format!(
+                "SELECT DISTINCT m.account FROM {entries} ORDER BY 1{}",
+                if order.is_descending { " DESC" } else { "" }
+            ),
+            Some((name, value)) => format!(
+                "SELECT account FROM (SELECT SQL_BIG_RESULT m.account, {value} AS {name} FROM {entries} GROUP BY m.account) accounts ORDER BY {}",
+                order.sql("account")
             ),
         };
-        let from = format!(
-            "FROM (SELECT m.account {sorted_by} FROM household_entry m LEFT JOIN account_contact c ON c.account = m.account \
-             WHERE m.account <> '' AND {selected} AND {found} GROUP BY m.account) accounts"
-        );
-        self.page("account", (&from, values), &order.sql("account"), page, only).await
+        self.page_counted_by(&format!("SELECT COUNT(DISTINCT m.account) FROM {entries}"), (&rows, values), page, only)
+            .await
     }
 
     /// The contacts have to be read after [`Self::begin_change`].

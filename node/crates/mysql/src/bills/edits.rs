@@ -7,12 +7,16 @@ use protocol::codes::Message;
 use sql::connection::{DatabaseError, OnDuplicate, Table, as_ms, cell, day_cell, day_value, millis, only};
 use sql::row;
 
-use super::{Author, BillingStore, json_cell};
+use super::{Author, BillingStore, Order, Page, json_cell};
 use crate::read::places::list;
 
 const IMPORTED: Table = Table { name: "imported_reading", on_duplicate: OnDuplicate::Keep };
 /// Imported readings that are made into values at once.
 const IMPORT_ROWS: usize = 10_000;
+const NEWEST_FIRST: &str = "e.edit_id DESC";
+
+pub const EDIT_COLUMNS: &super::Columns =
+    &[("what", "CONCAT_WS(' ', e.kind, m.name)"), ("author", "e.author"), ("entered", "e.entered_at")];
 
 /// What an edit does. Times are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -239,12 +243,12 @@ impl BillingStore {
         self.select_if_there(&sql, Vec::new(), edit).await
     }
 
-    /// The newest first, with the imports that have readings of these meters. `None`: of all meters.
+    /// The newest first unless there is an order, with the imports that have readings of these meters. `None`: of all meters.
     pub async fn edits(
         &mut self,
         meters: Option<&[u64]>,
         before: Option<u64>,
-        limit: u32,
+        (order, Page { offset, limit }): (Option<Order>, Page),
     ) -> Result<Vec<api::Edit>, DatabaseError> {
         let of_meters = meters.map(list).map_or("TRUE".to_owned(), |meters| {
             format!(
@@ -252,7 +256,8 @@ impl BillingStore {
                  AND EXISTS (SELECT 1 FROM imported_reading r WHERE r.edit_id = e.edit_id AND r.meter_id IN ({meters})))"
             )
         });
-        let sql = query(None, &format!("{of_meters} AND e.edit_id < ? ORDER BY e.edit_id DESC LIMIT {limit}"));
+        let order = order.map_or(NEWEST_FIRST.to_owned(), |order| order.sql(NEWEST_FIRST));
+        let sql = query(None, &format!("{of_meters} AND e.edit_id < ? ORDER BY {order} LIMIT {offset}, {limit}"));
         self.select_if_there(&sql, vec![before.unwrap_or(u64::MAX).into()], |row| Some(edit(row)?.message)).await
     }
 }

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use billing::Place;
 use raft_store::state::registry::PLACES;
-use sql::connection::DatabaseError;
+use sql::connection::{DatabaseError, only};
 
 use super::households::{IN_EFFECT, newest, path, place};
 use super::order::{Columns, Order};
@@ -47,19 +47,22 @@ impl BillingStore {
         let (found, text) = containing(&format!("account, name, {}", path()), search);
         values.push(text);
         let is_vacant = filter == HouseholdFilter::Vacant;
-        let tenancy = if is_vacant || order.by != "sort_key" {
-            let [account, name, area] = ["account", "name", "area_m2"].map(newest);
-            format!(", {account} AS newest_account, {name} AS newest_name, {area} AS newest_area")
-        } else {
-            String::new()
-        };
+        let needed = [("account", "newest_account"), ("name", "newest_name"), ("area_m2", "newest_area")].into_iter();
+        let needed = needed.filter(|(column, name)| order.by.contains(name) || is_vacant && *column == "account");
+        let tenancy: String = needed.map(|(column, name)| format!(", {} AS {name}", newest(column))).collect();
+        // Sorting the entries is faster than following the index of their places.
+        let entries = format!("household_entry m IGNORE INDEX (by_place) WHERE {selected} AND {IN_EFFECT}");
         let from = format!(
-            "FROM (SELECT MIN(sort_key) AS sort_key, MIN(entry_id) AS first_id {tenancy} FROM household_entry m \
-             WHERE {selected} AND {IN_EFFECT} GROUP BY place_key HAVING MAX({found})) homes WHERE {}",
+            "FROM (SELECT SQL_BIG_RESULT MIN(sort_key) AS sort_key, MIN(entry_id) AS first_id {tenancy} FROM {entries} \
+             GROUP BY place_key HAVING MAX({found})) homes WHERE {}",
             if is_vacant { "COALESCE(newest_account, '') = ''" } else { "TRUE" }
         );
-        let (ids, total): (Vec<u64>, _) =
-            self.page("first_id", (&from, values), &order.sql("sort_key"), page, sql::connection::only).await?;
+        let count = match is_vacant {
+            true => format!("SELECT COUNT(*) {from}"),
+            false => format!("SELECT COUNT(DISTINCT place_key) FROM {entries} AND {found}"),
+        };
+        let rows = format!("SELECT first_id {from} ORDER BY {}", order.sql("sort_key"));
+        let (ids, total): (Vec<u64>, _) = self.page_counted_by(&count, (&rows, values), page, only).await?;
         let (levels, ids) = (PLACES.join(", "), crate::read::places::list(&ids));
         let sql =
             format!("SELECT {levels} FROM household_entry WHERE entry_id IN ({ids}) ORDER BY FIELD(entry_id, {ids})");
@@ -73,18 +76,21 @@ impl BillingStore {
         search: &str,
     ) -> Result<Vec<Place>, DatabaseError> {
         let (selected, values) = MeterCondition::together(conditions);
-        let of = |table: &str, condition: &str| {
-            format!("SELECT {} FROM {table} m WHERE household <> '' AND {selected} AND {condition}", PLACES.join(", "))
+        let (levels, is_home) = (PLACES.join(", "), format!("household <> '' AND {selected}"));
+        let metered = format!("FROM meter m WHERE {is_home} AND removed_at IS NULL");
+        let entered = format!("FROM household_entry m WHERE {is_home} AND {IN_EFFECT}");
+        let (wanted, searched, matched) = if filter == HouseholdFilter::NotEntered {
+            (metered, path(), self.select(&format!("SELECT place_key {entered}"), values.clone(), only).await?)
+        } else {
+            let keys = self
+                .select(&format!("SELECT {levels} {metered}"), values.clone(), |row| Some(place(row)?.key()))
+                .await?;
+            (entered, format!("account, name, {}", path()), keys)
         };
-        let (metered, entered) = (of("meter", "removed_at IS NULL"), of("household_entry", IN_EFFECT));
-        let (wanted, matched, searched) = match filter {
-            HouseholdFilter::NotEntered => (metered, entered, path()),
-            _ => (entered, metered, format!("account, name, {}", path())),
-        };
-        let mut seen =
-            HashSet::<_>::from_iter(self.select(&matched, values.clone(), |row| Some(place(row)?.key())).await?);
+        let mut seen = HashSet::<_>::from_iter(matched);
         let (found, text) = containing(&searched, search);
-        let mut homes = self.select(&format!("{wanted} AND {found}"), [values, vec![text]].concat(), place).await?;
+        let mut homes =
+            self.select(&format!("SELECT {levels} {wanted} AND {found}"), [values, vec![text]].concat(), place).await?;
         homes.retain(|home| seen.insert(home.key()));
         Ok(homes)
     }

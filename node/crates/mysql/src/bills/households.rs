@@ -2,7 +2,7 @@
 
 use billing::{HouseholdEntry, Households, Place, PlaceKey};
 use mysql_async::Row;
-use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_value, optional_day};
+use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_value, only, optional_day};
 use sql::row;
 
 use super::{Author, BillingStore, key_list};
@@ -89,6 +89,14 @@ impl BillingStore {
             key_list(keys)
         );
         Ok(billing::households(self.select_if_there(&sql, Vec::new(), entry).await?))
+    }
+
+    /// The newest issued run that has a statement for an account at `place`.
+    pub async fn run_that_billed(&mut self, place: &Place) -> Result<Option<u64>, DatabaseError> {
+        let sql = "SELECT STRAIGHT_JOIN r.run_id FROM billing_run r JOIN billing_statement s FORCE INDEX (by_building) \
+                   ON s.run_id = r.run_id AND s.building_key = ? WHERE r.state = 'issued' AND s.place = ? AND s.account <> '' \
+                   ORDER BY r.run_id DESC LIMIT 1";
+        Ok(self.select(sql, vec![place.building_key().into(), place.path().into()], only).await?.pop())
     }
 
     /// The buildings with a household for which all conditions hold, each with bytes that sort it.

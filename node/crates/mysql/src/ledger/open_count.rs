@@ -4,7 +4,7 @@ use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, if_t
 use sql::row;
 
 use super::clock::LedgerClock;
-use super::open_totals::LIFE_MS;
+use super::open_totals::AHEAD_MS;
 use super::plant_totals::PlantTotals;
 use crate::rollup::slot_total::{self, QUARTER_MS, SlotTotal, quarter_of};
 
@@ -39,7 +39,7 @@ async fn counted_rows(session: &mut Session) -> Result<Vec<NamedRow>, DatabaseEr
     let first_outdated = outdated.iter().map(|block| block.quarter).find(|quarter| *quarter >= reach);
     let uncounted = slot_total::quarters(session).await?.map_or(reach, |quarters| quarters.end);
     let from = first_outdated.unwrap_or(uncounted);
-    let plant = PlantTotals::exact(session, from..clock.now + LIFE_MS).await?;
+    let plant = PlantTotals::exact(session, from..clock.now + AHEAD_MS).await?;
     if !plant.rest.is_empty() {
         return Ok(Vec::new());
     }

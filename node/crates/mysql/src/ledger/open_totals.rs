@@ -1,6 +1,6 @@
 //! The slots of a large plant that are not closed yet, counted in advance: rows of `open_total`. Counting a million takes seconds.
 //!
-//! A count is the ledger of a moment ago. It also has the slots that begin during its life, as due.
+//! A count is the ledger of a moment ago. It also has the slots that begin in the next minutes, as due.
 
 use std::ops::Range;
 
@@ -10,14 +10,17 @@ use sql::connection::{DatabaseError, Session, as_ms, cell, if_table_exists};
 use super::clock::LedgerClock;
 use crate::rollup::slot_total::{QUARTER_MS, SlotTotal, quarter_of};
 
-/// An older count is not used.
-pub(super) const LIFE_MS: u64 = 3 * 60_000;
+/// A count has the slots that begin so long after it. The next one is usually there by then.
+pub(super) const AHEAD_MS: u64 = 3 * 60_000;
+/// An older count is not used. A count is late where counting is slow, and then counting for a query would time out.
+const LIFE_MS: u64 = 30 * 60_000;
 
 /// The end of a span, from the last count.
 #[derive(Debug)]
 pub(super) struct OpenTotals {
     /// Unix ms.
     pub(super) from: u64,
+    pub(super) counted_at: u64,
     pub(super) totals: Vec<SlotTotal>,
 }
 
@@ -52,6 +55,6 @@ impl OpenTotals {
         for total in totals.iter_mut().filter(|total| total.ends > 0) {
             total.ends = total.ends.max(clock.horizon + 1);
         }
-        Ok(Some(Self { from, totals }))
+        Ok(Some(Self { from, counted_at, totals }))
     }
 }

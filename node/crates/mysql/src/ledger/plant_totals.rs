@@ -21,6 +21,8 @@ pub struct PlantTotals {
     pub totals: Vec<SlotTotal>,
     /// The times that they leave out: from, and to, Unix ms.
     pub rest: Vec<(u64, u64)>,
+    /// When the newest slots were counted, if that was in advance.
+    pub counted_at: Option<u64>,
 }
 
 impl PlantTotals {
@@ -29,7 +31,7 @@ impl PlantTotals {
         let Some(open) = OpenTotals::of(session, &span, clock).await? else { return Self::exact(session, span).await };
         let mut all = Self::exact(session, span.start..open.from).await?;
         all.totals.extend(open.totals);
-        Ok(all)
+        Ok(Self { counted_at: Some(open.counted_at), ..all })
     }
 
     /// The same without what was counted in advance.

@@ -47,6 +47,13 @@ pub struct SlotCounts {
     pub unaccounted: u64,
 }
 
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LedgerSummary {
+    pub groups: Vec<SlotCounts>,
+    /// When the newest slots were counted, if that was in advance; Unix ms.
+    pub counted_at: Option<u64>,
+}
+
 /// Where the end of a slot may lie: 0 before the horizon, 1 between that and now, 2 after now.
 const END_CLASSES: usize = 3;
 const END_CLASS: &str = "CASE WHEN s.ends > ? THEN 2 WHEN s.ends > ? THEN 1 ELSE 0 END";
@@ -105,14 +112,15 @@ impl LedgerQuery {
         by: &[Group],
         zone: &PlantZone,
         limit: u32,
-    ) -> Result<Vec<SlotCounts>, DatabaseError> {
-        let sums = self.in_snapshot(async |session| count(session, filter, by, zone, limit).await).await?;
+    ) -> Result<LedgerSummary, DatabaseError> {
+        let (sums, counted_at) =
+            self.in_snapshot(async |session| count(session, filter, by, zone, limit).await).await?;
         let counts = sums.into_iter().map(|(names, sum)| sum.counts(names));
         let mut counts: Vec<_> = counts.filter(|counts| counts.due > 0).take(limit as usize).collect();
         if by.is_empty() && counts.is_empty() {
             counts.push(SlotCounts::default());
         }
-        Ok(counts)
+        Ok(LedgerSummary { groups: counts, counted_at })
     }
 }
 
@@ -122,9 +130,9 @@ async fn count(
     by: &[Group],
     zone: &PlantZone,
     limit: u32,
-) -> Result<OutcomeSums, DatabaseError> {
-    let mut sums = OutcomeSums::new();
-    let Some(moments) = moments(session, filter).await? else { return Ok(sums) };
+) -> Result<(OutcomeSums, Option<u64>), DatabaseError> {
+    let (mut sums, mut counted_at) = (OutcomeSums::new(), None);
+    let Some(moments) = moments(session, filter).await? else { return Ok((sums, None)) };
     let mut spans = vec![(filter.from, filter.to)];
     if filter.only.is_empty() && by.iter().all(|group| matches!(group.name, "hour" | "day" | "reason")) {
         let plant = PlantTotals::of(session, filter.from..filter.to.min(moments.clock.now + 1), moments.clock).await?;
@@ -132,7 +140,7 @@ async fn count(
             let names = by.iter().map(|group| total_name(&total, group, zone)).collect();
             add(&mut sums, by, names, moments.clock.end_class(total.ends), total.counts);
         }
-        spans = plant.rest;
+        (spans, counted_at) = (plant.rest, plant.counted_at);
     }
     let is_by_time = by.iter().any(|group| matches!(group.name, "hour" | "day"));
     let mut statements = Vec::new();
@@ -149,7 +157,7 @@ async fn count(
         let added = rows.iter().try_for_each(|row| add_row(&mut sums, by, row));
         added.ok_or_else(|| session.unexpected("table", "slot_ledger"))?;
     }
-    Ok(sums)
+    Ok((sums, counted_at))
 }
 
 fn total_name(total: &SlotTotal, group: &Group, zone: &PlantZone) -> String {

@@ -7,11 +7,11 @@ use raft_store::state::record::{Act, RecordedAct};
 use sql::connection::{DatabaseError, Session, as_ms, cell, moment};
 
 use super::Reader;
-use crate::ActRow;
 use crate::bills::json_cell;
+use crate::{ActRow, Order};
 
 /// Which acts are asked for. Moments are Unix ms.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct ActQuery {
     /// Only of this user.
     pub user: Option<String>,
@@ -24,6 +24,8 @@ pub struct ActQuery {
     pub to: Option<u64>,
     /// Only numbers below this one.
     pub before: Option<u64>,
+    /// By a column of the table; `None`: the newest first.
+    pub order: Option<Order>,
     /// Rows, at most.
     pub limit: u32,
 }
@@ -41,14 +43,13 @@ impl ActQuery {
 }
 
 impl Reader {
-    /// The newest first.
     pub async fn acts(&self, query: &ActQuery) -> Result<Vec<ActRow>, DatabaseError> {
         self.connection.run(async |session| acts(session, query).await).await
     }
 }
 
 async fn acts(session: &mut Session, query: &ActQuery) -> Result<Vec<ActRow>, DatabaseError> {
-    let ActQuery { user, contains, refused, from, to, before, limit } = query;
+    let ActQuery { user, contains, refused, from, to, before, order, limit } = query;
     let (mut conditions, mut values) = ("1 = 1".to_owned(), Vec::<Value>::new());
     let mut add = |condition: &str, value: Value| {
         conditions.push_str(&format!(" AND {condition}"));
@@ -71,8 +72,9 @@ async fn acts(session: &mut Session, query: &ActQuery) -> Result<Vec<ActRow>, Da
     if let Some(before) = before {
         add("act_id < ?", Value::UInt(*before));
     }
-    let at = as_ms("at");
-    let sql = format!("SELECT audit.*, {at} FROM audit WHERE {conditions} ORDER BY act_id DESC LIMIT {limit}");
+    let by = |Order { by, is_descending }: Order| format!("{by}{}, ", if is_descending { " DESC" } else { "" });
+    let (at, order) = (as_ms("at"), order.map(by).unwrap_or_default());
+    let sql = format!("SELECT audit.*, {at} FROM audit WHERE {conditions} ORDER BY {order}act_id DESC LIMIT {limit}");
     let rows = session.query(&sql, values).await?;
     let rows: Option<_> = rows.iter().map(act).collect();
     rows.ok_or_else(|| session.unexpected("table", "audit"))

@@ -9,8 +9,9 @@ use super::ledger::{duty, plant, settings, slot, sweep, until};
 use super::{NINE, QUARTER, miss, reading};
 use crate::testing::TestDatabase;
 use crate::{
-    DutyRow, GROUPS, Group, LedgerQuery, MeterCondition, PlantZone, Session, SessionPurpose, SlotCounts, SlotFilter,
-    SlotRow, connect, count_open_slots, roll_up, update_last_readings,
+    DutyRow, GROUPS, Group, LedgerQuery, MeterCondition, Order, PlantZone, Session, SessionPurpose, SlotCounts,
+    SlotFilter, SlotRow, UNREAD_COLUMNS, UnreadPage, UnreadQuery, connect, count_open_slots, roll_up,
+    update_last_readings,
 };
 
 const HOUR: u64 = 4 * QUARTER;
@@ -38,7 +39,7 @@ async fn slots_counted_by_any_group_add_up() {
     let ledger_query = LedgerQuery::new(&db.config(), &settings());
     let filter = SlotFilter { from: NINE, to: NINE + 4 * QUARTER, only: Vec::new() };
     for by in GROUPS {
-        let counts = ledger_query.summary(&filter, &[by], &PlantZone::utc(), 100).await.unwrap();
+        let counts = ledger_query.summary(&filter, &[by], &PlantZone::utc(), 100).await.unwrap().groups;
         assert_eq!(counts.iter().map(|count| count.due).sum::<u64>(), 16, "{}", by.name);
         for c in counts {
             let sum = c.on_time + c.late + c.backfilled + c.missed + c.waiting + c.open + c.unaccounted;
@@ -46,14 +47,14 @@ async fn slots_counted_by_any_group_add_up() {
         }
     }
     let by = [group("region"), group("hour")];
-    let counts = ledger_query.summary(&filter, &by, &PlantZone::utc(), 100).await.unwrap();
+    let counts = ledger_query.summary(&filter, &by, &PlantZone::utc(), 100).await.unwrap().groups;
     let shown: Vec<_> = counts.iter().map(|c| (c.names.join(" "), c.due, c.on_time, c.missed, c.waiting)).collect();
     let row =
         |name: &str, due, on_time, missed, waiting| (format!("{name} 2026-11-23 09:00"), due, on_time, missed, waiting);
     assert_eq!(shown, [row("", 4, 0, 2, 2), row("north", 8, 1, 3, 4), row("south", 4, 1, 1, 2)]);
     let south = SlotFilter { only: vec![MeterCondition::new("region", "south")], ..filter.clone() };
     assert_eq!(
-        ledger_query.summary(&south, &[], &PlantZone::utc(), 2).await.unwrap().first().map(|count| count.due),
+        ledger_query.summary(&south, &[], &PlantZone::utc(), 2).await.unwrap().groups.first().map(|count| count.due),
         Some(4)
     );
     assert_eq!(ledger_query.horizon().await.unwrap(), (NINE, NINE + 2 * QUARTER));
@@ -240,8 +241,20 @@ async fn open_slots_that_were_counted_in_advance_are_the_ledger_of_that_moment()
     assert_eq!(summary_in(&db, all, &zone).await.on_time, 4);
 
     writer.write_all(&[reading(1, first + 3 * QUARTER, 5)]).await.unwrap();
-    db.sql("UPDATE open_total SET counted_at = counted_at - INTERVAL 3 MINUTE").await;
-    assert_eq!(summary_in(&db, all, &zone).await.on_time, 5, "an old count is not used");
+    let (ledger_query, filter) =
+        (LedgerQuery::new(&db.config(), &settings()), SlotFilter { from: all.0, to: all.1, only: Vec::new() });
+    let on_time_and_age = async || {
+        let summary = ledger_query.summary(&filter, &[], &zone, 1).await.unwrap();
+        (summary.groups[0].on_time, summary.counted_at.map(|at| (now + 1_000).saturating_sub(at) / 600_000))
+    };
+    db.sql("UPDATE open_total SET counted_at = counted_at - INTERVAL 15 MINUTE").await;
+    assert_eq!(on_time_and_age().await, (4, Some(1)), "a late count is used, and says how old it is");
+    db.sql("UPDATE open_total SET counted_at = counted_at - INTERVAL 15 MINUTE").await;
+    assert_eq!(on_time_and_age().await, (5, None), "an old count is not used");
+}
+
+fn unread_query(filter: &SlotFilter, page: UnreadPage, limit: u32) -> UnreadQuery {
+    UnreadQuery { filter: filter.clone(), with_waiting: true, page, limit }
 }
 
 fn sql_time(moment: u64) -> String {
@@ -264,7 +277,7 @@ async fn summary(db: &TestDatabase, span: (u64, u64)) -> SlotCounts {
 
 async fn summary_in(db: &TestDatabase, (from, to): (u64, u64), zone: &PlantZone) -> SlotCounts {
     let ledger_query = LedgerQuery::new(&db.config(), &settings());
-    let counts = ledger_query.summary(&SlotFilter { from, to, only: Vec::new() }, &[], zone, 1).await.unwrap();
+    let counts = ledger_query.summary(&SlotFilter { from, to, only: Vec::new() }, &[], zone, 1).await.unwrap().groups;
     counts.into_iter().next().unwrap()
 }
 
@@ -295,7 +308,8 @@ async fn compare_with_view(db: &TestDatabase, spans: &[(u64, u64)], zone: &Plant
                 first.1, second.1
             );
             let filter = SlotFilter { from: *from, to: *to, only };
-            let counts = ledger_query.summary(&filter, &[group(first.0), group(second.0)], zone, 100).await.unwrap();
+            let counts =
+                ledger_query.summary(&filter, &[group(first.0), group(second.0)], zone, 100).await.unwrap().groups;
             let rows = counts.iter().map(|c| {
                 let numbers = [c.due, c.on_time, c.late, c.backfilled, c.missed, c.waiting, c.open, c.unaccounted];
                 format!("{}|{}", c.names.join("|"), numbers.map(|number| number.to_string()).join("|"))
@@ -305,6 +319,42 @@ async fn compare_with_view(db: &TestDatabase, spans: &[(u64, u64)], zone: &Plant
         }
     }
     compared
+}
+
+#[tokio::test]
+async fn unread_meters_are_found_across_wide_gaps_and_sorted_by_any_column() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let duties = [1, 2, 3, 90_000].map(|meter| duty(meter, 0, None));
+    let (mut writer, mut ledger) = plant(&db, &settings(), &duties, 2).await;
+    add_meters(&db).await;
+    let later = NINE + QUARTER;
+    writer.write_all(&[reading(1, NINE, 5), reading(3, NINE, 5), reading(3, later, 5)]).await.unwrap();
+    update_last_readings(&mut writer.session, &[(1, NINE, 1)]).await.unwrap();
+    sweep(&mut ledger, &until(later)).await;
+    let (ledger_query, filter) =
+        (LedgerQuery::new(&db.config(), &settings()), SlotFilter { from: NINE, to: NINE + HOUR, only: Vec::new() });
+    let listed = async |query: UnreadQuery| {
+        let rows = ledger_query.unread(&query).await.unwrap();
+        Vec::from_iter(rows.iter().map(|row| format!("{} {}", row.meter_id, row.reason))).join(", ")
+    };
+    let first = |limit| unread_query(&filter, UnreadPage::After(None), limit);
+    assert_eq!(listed(first(9)).await, "1 waiting, 2 no-owner, 2 waiting, 90000 no-owner, 90000 waiting");
+    assert_eq!(listed(UnreadQuery { with_waiting: false, ..first(2) }).await, "2 no-owner, 90000 no-owner");
+    sweep(&mut ledger, &until(later + QUARTER)).await;
+    for (sort, before, expected) in [
+        ("-slots", 0, [2, 90_000, 1].as_slice()),
+        ("-slots", 2, &[1]),
+        ("-meter", 0, &[2, 1, 90_000]),
+        ("first", 0, &[2, 90_000, 1]),
+        ("last", 0, &[1, 2, 90_000]),
+        ("read", 1, &[2, 90_000]),
+        ("line", 0, &[1, 2, 90_000]),
+        ("-reason", 0, &[1, 2, 90_000]),
+    ] {
+        let page = UnreadPage::Sorted(Order::named(sort, UNREAD_COLUMNS).unwrap(), before);
+        let rows = ledger_query.unread(&unread_query(&filter, page, 9)).await.unwrap();
+        assert_eq!(Vec::from_iter(rows.iter().map(|row| row.meter_id)), expected, "{sort}");
+    }
 }
 
 #[tokio::test]
@@ -322,7 +372,7 @@ async fn meters_that_were_not_read_are_listed_by_reason_page_by_page() {
         let filter = SlotFilter { from: NINE - 9 * HOUR, to: NINE + 15 * HOUR, only: Vec::new() };
         let (mut rows, mut after) = (Vec::new(), None);
         loop {
-            let page = ledger_query.unread(&filter, after, 1).await.unwrap();
+            let page = ledger_query.unread(&unread_query(&filter, UnreadPage::After(after), 1)).await.unwrap();
             let Some(row) = page.into_iter().next() else { break };
             after = Some((row.meter_id, row.reason.clone()));
             rows.push((row.meter, row.line, row.reason, row.slots, row.first - NINE, row.last_read));
@@ -360,7 +410,8 @@ async fn a_slot_of_twenty_thousand_meters_is_closed_in_one_sweep() {
     assert_eq!(sweep(&mut ledger, &until(NINE + 2 * QUARTER)).await, meters);
     let ledger_query = LedgerQuery::new(&db.config(), &settings());
     let filter = SlotFilter { from: NINE, to: NINE + 2 * QUARTER, only: Vec::new() };
-    let counts = ledger_query.summary(&filter, &[group("model"), group("hour")], &PlantZone::utc(), 10).await.unwrap();
+    let counts =
+        ledger_query.summary(&filter, &[group("model"), group("hour")], &PlantZone::utc(), 10).await.unwrap().groups;
     assert_eq!(counts.first().map(|count| (count.on_time, count.missed)), Some((meters, meters)));
 }
 
@@ -402,11 +453,11 @@ async fn a_month_of_a_thousand_meters_is_added_up_from_its_tallies() {
     let ledger_query = LedgerQuery::new(&db.config(), &settings());
     let october = SlotFilter { from: 1_790_812_800_000, to: 1_790_812_800_000 + 31 * 24 * HOUR, only: Vec::new() };
     for by in [&[][..], &[group("region")], &[group("region"), group("reason")]] {
-        let counts = ledger_query.summary(&october, by, &PlantZone::utc(), 1_000).await.unwrap();
+        let counts = ledger_query.summary(&october, by, &PlantZone::utc(), 1_000).await.unwrap().groups;
         let due: u64 = counts.iter().map(|counts| counts.due).sum();
         let read: u64 = counts.iter().map(|counts| counts.on_time).sum();
         assert_eq!((due, read), (31 * 96 * 1_000, 31 * 95 * 1_000));
     }
-    let unread = ledger_query.unread(&october, None, 100).await.unwrap();
+    let unread = ledger_query.unread(&unread_query(&october, UnreadPage::After(None), 100)).await.unwrap();
     assert_eq!((unread.len(), unread[0].slots), (100, 31));
 }

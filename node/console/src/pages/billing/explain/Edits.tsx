@@ -12,21 +12,24 @@ import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
 import { EnterReading, readingWords } from "../../../parts/EnterReading";
 import { Head } from "../../../parts/Head";
+import { headingOf } from "../../../parts/headingOf";
 import { EDITS } from "../example";
+import { wanted } from "../Paged";
 import { w as billing } from "../words";
 import { AssignMeter } from "./AssignMeter";
 import { editText, useChanges } from "./changes";
 import { w } from "./words";
 
-const PAGE = 50;
 /** These are withdrawn by whoever may make them. */
 const NEEDS: Readonly<Record<string, DescMethod>> = { import: Billing.method.importFile, assignment: Billing.method.assignMeter };
 
 export function Edits() {
   const changes = useChanges();
   const [open, setOpen] = useState<"reading" | "assignment">();
+  const { sort, offset, limit } = wanted();
   const before = /^\d{1,15}$/.test(asked("before", "")) ? Number(asked("before", "")) : 0;
-  const edits = useAnswer((options) => api.billing.listEdits({ before, limit: PAGE }, options), [before, changes.count]);
+  const edits = useAnswer((options) => api.billing.listEdits({ before, sort, offset, limit }, options), [before, sort, offset, changes.count]);
+  const toPage = (page: number) => changed({ page: page > 1 ? String(page) : undefined });
   return (
     <>
       <Head title={billing.edits} answer={w.editsText} acts={[Billing.method.withdrawEdit]}>
@@ -44,16 +47,16 @@ export function Edits() {
         <Answered of={current(edits)} example={EDITS}>
           {({ edits }) => (
             <>
-              {edits.length > 0 ? <EditTable edits={edits} onWithdraw={changes.withdraw} /> : <p class="dim">{w.noEdits}</p>}
+              {edits.length > 0 ? <EditTable edits={edits} isSortable onWithdraw={changes.withdraw} /> : <p class="dim">{w.noEdits}</p>}
               <div class="row">
-                {before > 0 && (
-                  <a class="btn" href={changed({ before: undefined })}>
-                    {w.newest}
+                {offset > 0 && (
+                  <a class="btn" href={toPage(offset / limit)}>
+                    {billing.previous}
                   </a>
                 )}
-                {edits.length === PAGE && (
-                  <a class="btn" href={changed({ before: String(edits.at(-1)?.id) })}>
-                    {w.older}
+                {edits.length === limit && (
+                  <a class="btn" href={toPage(offset / limit + 2)}>
+                    {billing.next}
                   </a>
                 )}
               </div>
@@ -65,15 +68,22 @@ export function Edits() {
   );
 }
 
-export function EditTable({ edits, onWithdraw }: { edits: readonly Edit[]; onWithdraw: (edit: Edit, reason: string) => Promise<void> }) {
+interface TableProps {
+  edits: readonly Edit[];
+  isSortable?: boolean;
+  onWithdraw: (edit: Edit, reason: string) => Promise<void>;
+}
+
+export function EditTable({ edits, isSortable = false, onWithdraw }: TableProps) {
+  const Heading = headingOf(isSortable);
   const [chosen, choose] = useState<Edit>();
   return (
     <div class="scroll">
       <table class="tbl stacked">
         <thead>
           <tr>
-            <th>{w.edit}</th>
-            <th>{w.author}</th>
+            <Heading by="what">{w.edit}</Heading>
+            <Heading by="author">{w.author}</Heading>
             <th>
               <span class="unseen">{billing.actions}</span>
             </th>

@@ -158,8 +158,6 @@ export const w = words({
   noEdits: ["Nothing was edited.", "没有修改记录。", "Es wurde nichts geändert."],
   edit: ["Edit", "修改", "Änderung"],
   author: ["Author", "操作人", "Bearbeiter"],
-  older: ["Older", "更早", "Ältere"],
-  newest: ["Newest", "最新", "Neueste"],
   withdraw: ["Withdraw…", "撤销…", "Zurücknehmen…"],
   withdrawTitle: ["Withdraw this edit?", "撤销该修改？", "Diese Änderung zurücknehmen?"],
   withdrawImport: [
