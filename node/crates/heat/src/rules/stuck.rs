@@ -1,15 +1,15 @@
 //! A stuck meter: the energy register stands still for a day on which it should have moved. In a home that is turned off, the
 //! pipes cool down.
 
-use super::check::{Check, URGENT_COST, Verdict};
+use super::check::{Check, URGENT_COST, USUAL_DAYS, Verdict};
 use super::window::{Load, Window};
 use crate::finding::Indication;
-use crate::physics::{KELVIN, KWH, ROOM};
+use crate::physics::{self, KELVIN, KWH, ROOM};
 use crate::statistics::{median, quantile};
 use crate::summary::DaySummary;
 
-/// Less than this may go uncounted: steps of the display, and J.
-const STEPS_MIN: f64 = 3.0;
+/// Less than this may go uncounted: steps of the display on all days together, and J a day.
+const STEPS_MIN: f64 = 5.0;
 const ENERGY_MIN: f64 = 2.0 * KWH;
 /// Meters need not count at a smaller temperature difference, mK. Such water is a case of poor cooling.
 const DIFFERENCE_MIN: f64 = 3.0 * KELVIN;
@@ -27,15 +27,18 @@ const MILD_DAYS_MIN: usize = 5;
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let counted = window.series(|_, day| counted(day));
     let habit = Habit::of(window, &counted);
-    let noticeable = ENERGY_MIN.max(STEPS_MIN * window.energy_step);
     let is_warm = warm_pipes(window);
     window.checks(|number, day| {
         let counted = day.counted_energy? as f64;
         // Water that flows tells more than any habit.
         let by_water = day.implied_energy.filter(|_| day.counted_volume > Some(0)).map(|implied| implied as f64);
         let is_cooled = day.difference().is_none_or(|difference| difference >= DIFFERENCE_MIN);
-        let expected = by_water.or_else(|| habit.expected(window, number)).filter(|_| is_cooled);
-        let is_bad = self::counted(day) == Some(0.0) && expected.is_some_and(|expected| expected >= noticeable);
+        let water = day.counted_volume.filter(|volume| *volume > 0);
+        let most =
+            water.zip(window.cooling_max(number)).map_or(f64::MAX, |(it, most)| physics::energy(it as f64, most));
+        let expected = by_water.or_else(|| Some(habit.expected(window, number)?.min(most))).filter(|_| is_cooled);
+        let is_bad = self::counted(day) == Some(0.0)
+            && expected.is_some_and(|expected| expected >= ENERGY_MIN.max(window.energy_step));
         let (has_water, is_warm) = (day.counted_volume > Some(0), *is_warm.get(number)?);
         // A large consumer that is off is worth a call, too.
         let is_bad = is_bad && (has_water || is_warm != Some(false) || expected >= Some(URGENT_COST));
@@ -46,7 +49,10 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let verdict = (is_bad || counted > 0.0).then_some(Verdict::of(is_bad, true));
         // While the meter counts, its water only repeats its energy.
         let shown = if is_bad { expected } else { habit.expected(window, number).or(expected) };
-        Some(Check { indication, ..Check::new(verdict, counted, shown, expected.unwrap_or(0.0)) }.urgent_if_costly())
+        let cost = expected.unwrap_or(0.0);
+        let days_needed = USUAL_DAYS.max((STEPS_MIN * window.energy_step / cost).ceil() as usize);
+        let check = Check { indication, days_needed, ..Check::new(verdict, counted, shown, cost) };
+        Some(if days_needed == USUAL_DAYS { check.urgent_if_costly() } else { check })
     })
 }
 

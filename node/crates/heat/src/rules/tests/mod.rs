@@ -235,6 +235,20 @@ fn two_days_together_show_an_energy_error_that_rounding_hides_in_each() {
 }
 
 #[test]
+fn a_small_use_shows_a_stuck_meter_after_more_days() {
+    // Under two steps of the display a day.
+    let small = |hour: Hour| scaled(hour, 18.0 * KWH / 24.0 / hour.energy);
+    let mut building = Building::new(1, |meter, number, hour| Hour {
+        energy: if meter == HOME && number / 24 >= BEGIN { 0.0 } else { small(hour).energy / 10.0 },
+        ..small(hour)
+    });
+    for day in building.meters.iter_mut().flatten().flatten() {
+        (day.energy, day.counted_energy) = (day.energy.map(|it| it * 10), day.counted_energy.map(|it| it * 10));
+    }
+    assert_eq!(first_day(&building, Kind::StuckMeter), Some(BEGIN + 2));
+}
+
+#[test]
 fn a_fault_that_outlasts_the_window_stays_open() {
     for fault in FAULTS {
         let story = Building::with_fault(1, fault, DAYS + 1).story_of(fault.1);
