@@ -24,9 +24,11 @@ const STEPS_MIN: f64 = 3.0;
 const CLOSE_DAYS: usize = 3;
 const CLOSE_FACTOR: f64 = 1.2;
 /// A flat has to use these multiples of its usual heat and of its neighbours' median, for so many days.
-const FLAT_HIGH: f64 = 1.6;
-const FLAT_AMONG_NEIGHBOURS: f64 = 1.5;
+const FLAT_HIGH: f64 = 2.0;
+const FLAT_AMONG_NEIGHBOURS: f64 = 1.7;
 const FLAT_DAYS: usize = 10;
+/// A flat that used less than this share of its neighbours' median was empty, and somebody has come back.
+const FLAT_LIVED_IN: f64 = 0.7;
 /// A house that uses little for fewer days is on holiday.
 const HOLIDAY_DAYS: usize = 15;
 /// A change that has lasted so many days longer than a finding needs opens none.
@@ -69,7 +71,8 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
 fn allowing_for_people(check: Check, window: &Window<'_>, day: usize, (energy, expected): (f64, f64)) -> Check {
     if window.meter.is_of_home() {
         let around = window.neighbours.on(day).energy.unwrap_or(0.0);
-        let stands_out = energy >= FLAT_HIGH * expected && energy >= FLAT_AMONG_NEIGHBOURS * around;
+        let stands_out =
+            energy >= (FLAT_HIGH * expected).max(FLAT_AMONG_NEIGHBOURS * around) && expected >= FLAT_LIVED_IN * around;
         let check = Check { days_needed: FLAT_DAYS, ..check };
         return if stands_out || window.open(Kind::UnusualUse).is_some() { check } else { check.excused() };
     }
