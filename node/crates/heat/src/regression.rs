@@ -1,10 +1,18 @@
-//! A linear regression on two variables that knows roughly what its slopes are, so a few days are enough (Bayesian ridge regression).
+//! A linear regression that knows roughly what its slopes are, so a few days are enough (Bayesian ridge regression). Wild points
+//! count less (Cauchy weights).
 
 use crate::statistics::{deviation, mean, median};
 
-/// Points further from one fit, in standard deviations, are left out of the next.
+/// A point so many standard deviations from one fit counts half in the next.
 const OUTLIER: f64 = 3.0;
-const ROUNDS: usize = 4;
+const ROUNDS: usize = 3;
+/// A meter that has had wild days will have more. They widen its noise, counted up to so many standard deviations.
+const WILD_MAX: f64 = 6.0;
+/// One day resembles the next: this share of the variance does not average out, and a day is worth this share of a point.
+const LASTING: f64 = 0.3;
+const WORTH: f64 = 0.5;
+/// The true relation is no straight line, so the variance of the slopes is taken so many times.
+const DOUBT: f64 = 2.0;
 
 /// What physics says of a slope.
 #[derive(Debug, Clone, Copy)]
@@ -13,59 +21,106 @@ pub(crate) struct Prior {
     pub deviation: f64,
 }
 
-pub(crate) type Point = ([f64; 2], f64);
-
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Regression {
-    centre: Point,
-    slopes: [f64; 2],
-    /// Of the slopes: the two variances, then the covariance.
-    covariance: [f64; 3],
-    /// The standard deviation of one point.
-    noise: f64,
+pub(crate) struct Point<const N: usize> {
+    pub at: [f64; N],
+    pub value: f64,
+    /// The standard deviation that the steps of displays add to the value.
+    pub rounding: f64,
 }
 
-impl Regression {
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Regression<const N: usize> {
+    centre: [f64; N],
+    /// The value where all variables are zero.
+    level: f64,
+    slopes: [f64; N],
+    /// Of the slopes.
+    covariance: [[f64; N]; N],
+    /// The variance of one point, without its rounding.
+    noise: f64,
+    count: f64,
+}
+
+impl<const N: usize> Regression<N> {
     /// `points` are in the order of time. No point is taken to be known better than `noise_min`.
-    pub fn of(points: &[Point], priors: [Prior; 2], noise_min: f64) -> Option<Self> {
-        let mut fit =
-            Self { centre: ([0.0; 2], 0.0), slopes: priors.map(|it| it.slope), covariance: [0.0; 3], noise: 0.0 };
-        for round in 0..ROUNDS {
-            // The newest points may be of a fault already.
-            let points =
-                points.get(..if round < ROUNDS / 2 { (points.len() * 2).div_ceil(3) } else { points.len() })?;
-            let residuals = Vec::from_iter(points.iter().map(|(at, value)| value - fit.at(*at).0));
-            let (middle, noise) = (median(residuals.iter().copied())?, deviation(&residuals).max(noise_min));
-            let kept =
-                points.iter().zip(&residuals).filter(|(_, residual)| (*residual - middle).abs() <= OUTLIER * noise);
-            fit = Self::fit(&Vec::from_iter(kept.map(|(point, _)| *point)), priors, noise, noise_min)?;
+    pub fn of(points: &[Point<N>], priors: [Prior; N], noise_min: f64) -> Option<Self> {
+        let mut covariance = [[0.0; N]; N];
+        for (number, (row, prior)) in covariance.iter_mut().zip(priors).enumerate() {
+            *row.get_mut(number)? = prior.deviation.powi(2);
         }
-        Some(fit)
+        let (slopes, count) = (priors.map(|prior| prior.slope), points.len() as f64);
+        let prior = Self { centre: [0.0; N], level: 0.0, slopes, covariance, noise: 0.0, count };
+        let rounding = median(points.iter().map(|point| point.rounding))?;
+        let levelled = |fit: Self, points: &[Point<N>]| {
+            let rests = Vec::from_iter(points.iter().map(|point| point.value - dot(fit.slopes, point.at)));
+            let noise = (deviation(&rests).powi(2) - rounding.powi(2)).max(0.0) + noise_min.powi(2);
+            Some(Self { level: median(rests)?, noise, ..fit })
+        };
+        // The newest points may be of a fault already, so only the last round has them, and they are not taken for wild days.
+        let older = points.get(..(points.len() * 2).div_ceil(3))?;
+        let fit = (1..=ROUNDS).try_fold(levelled(prior, older)?, |fit, round| {
+            let points = if round < ROUNDS { older } else { points };
+            let weight = |point| WORTH / (fit.variance(point) + (fit.residual(point) / OUTLIER).powi(2));
+            levelled(prior.having_seen(&Vec::from_iter(points.iter().map(|point| (weight(point), *point)))), points)
+        })?;
+        let usual = fit.noise + rounding.powi(2);
+        let squares = points.iter().rev().map(|point| fit.residual(point).powi(2));
+        let squares = squares.skip_while(|square| *square > OUTLIER.powi(2) * usual);
+        let squares = mean(squares.map(|square| square.min(WILD_MAX.powi(2) * usual)))?;
+        Some(Self { noise: fit.noise.max(squares - rounding.powi(2)), ..fit })
     }
 
-    fn fit(points: &[Point], [first, second]: [Prior; 2], noise: f64, noise_min: f64) -> Option<Self> {
-        let mean_of = |part: fn(&Point) -> f64| mean(points.iter().map(part));
-        let centre =
-            ([mean_of(|([one, _], _)| *one)?, mean_of(|([_, other], _)| *other)?], mean_of(|(_, value)| *value)?);
-        let ([x, z], y) = centre;
-        let centred = Vec::from_iter(points.iter().map(|([one, other], value)| (one - x, other - z, value - y)));
-        let sum = |term: fn(&(f64, f64, f64)) -> f64| centred.iter().map(term).sum::<f64>() / noise.powi(2);
-        let [a, b] = [first, second].map(|prior| prior.deviation.powi(-2));
-        let (xx, zz, xz) = (sum(|(x, ..)| x * x) + a, sum(|(_, z, _)| z * z) + b, sum(|(x, z, _)| x * z));
-        let (xy, zy) = (sum(|(x, _, y)| x * y) + a * first.slope, sum(|(_, z, y)| z * y) + b * second.slope);
-        let determinant = xx * zz - xz * xz;
-        let slopes @ [p, q] = [(zz * xy - xz * zy) / determinant, (xx * zy - xz * xy) / determinant];
-        let squares: f64 = centred.iter().map(|(x, z, y)| (y - p * x - q * z).powi(2)).sum();
-        let noise = (squares / points.len().saturating_sub(2).max(1) as f64).sqrt().max(noise_min);
-        Some(Self { centre, slopes, covariance: [zz, xx, -xz].map(|term| term / determinant), noise })
+    /// Recursive least squares, which inverts no matrix. A weight is the inverse of a variance.
+    fn having_seen(mut self, points: &[(f64, Point<N>)]) -> Self {
+        let centre = centre(points);
+        for (weight, point) in points {
+            let at = added(point.at, -1.0, centre.at);
+            let gain = self.covariance.map(|row| dot(row, at));
+            let variance = weight.recip() + dot(at, gain);
+            self.slopes = added(self.slopes, (point.value - centre.value - dot(self.slopes, at)) / variance, gain);
+            self.covariance.iter_mut().zip(gain).for_each(|(row, own)| *row = added(*row, -own / variance, gain));
+        }
+        Self { centre: centre.at, ..self }
     }
 
-    /// The expected value and its standard deviation, which grows with the distance from the points.
-    pub fn at(&self, [one, other]: [f64; 2]) -> (f64, f64) {
-        let Self { centre: ([x, z], y), slopes: [p, q], covariance: [pp, qq, pq], noise } = *self;
-        let (x, z) = (one - x, other - z);
-        (y + p * x + q * z, (noise.powi(2) + pp * x * x + qq * z * z + 2.0 * pq * x * z).sqrt())
+    fn variance(&self, point: &Point<N>) -> f64 {
+        self.noise + point.rounding.powi(2)
     }
+
+    /// By how much the point is above what was expected.
+    pub fn residual(&self, point: &Point<N>) -> f64 {
+        point.value - self.level - dot(self.slopes, point.at)
+    }
+
+    /// The standard deviation of the mean residual of new points. It grows with their distance from the old ones.
+    pub fn deviation(&self, points: &[Point<N>]) -> Option<f64> {
+        let weighted = Vec::from_iter(points.iter().map(|point| (self.variance(point).recip(), *point)));
+        let own = (1.0 - LASTING) / mean(weighted.iter().map(|(weight, _)| *weight))? / points.len() as f64;
+        let at = added(centre(&weighted).at, -1.0, self.centre);
+        let of_slopes = DOUBT * dot(at, self.covariance.map(|row| dot(row, at)));
+        Some((own + self.noise * (LASTING + 1.0 / (WORTH * self.count)) + of_slopes).sqrt())
+    }
+}
+
+/// The weighted mean.
+fn centre<const N: usize>(points: &[(f64, Point<N>)]) -> Point<N> {
+    let total: f64 = points.iter().map(|(weight, _)| weight).sum();
+    points.iter().fold(Point { at: [0.0; N], value: 0.0, rounding: 0.0 }, |sum, (weight, point)| Point {
+        at: added(sum.at, weight / total, point.at),
+        value: sum.value + weight / total * point.value,
+        ..sum
+    })
+}
+
+fn dot<const N: usize>(one: [f64; N], other: [f64; N]) -> f64 {
+    one.iter().zip(other).map(|(one, other)| one * other).sum()
+}
+
+/// `sum` + `factor` x `more`.
+fn added<const N: usize>(mut sum: [f64; N], factor: f64, more: [f64; N]) -> [f64; N] {
+    sum.iter_mut().zip(more).for_each(|(sum, more)| *sum += factor * more);
+    sum
 }
 
 #[cfg(test)]
@@ -74,11 +129,13 @@ mod tests {
 
     #[test]
     fn points_overrule_a_prior_where_they_vary_and_a_wild_one_is_ignored() {
-        let mut points = Vec::from_iter((0..10).map(f64::from).map(|x| ([x, 5.0], 3.0 + 2.0 * x)));
-        points.push(([4.0, 5.0], 90.0));
+        let point = |at, value| Point { at, value, rounding: 0.0 };
+        let mut points = Vec::from_iter((0..10).map(f64::from).map(|x| point([x, 5.0], 3.0 + 2.0 * x)));
+        points.push(point([4.0, 5.0], 90.0));
         let fit = Regression::of(&points, [Prior { slope: 1.0, deviation: 1.0 }; 2], 0.01).expect("points");
-        let [(within, sure), (beyond, unsure)] = [[4.5, 5.0], [4.5, 7.0]].map(|at| fit.at(at));
+        let at = |at| (-fit.residual(&point(at, 0.0)), fit.deviation(&[point(at, 0.0)]).expect("a point"));
+        let [(within, sure), (beyond, unsure)] = [[4.5, 5.0], [4.5, 7.0]].map(at);
         assert!((within - 12.0).abs() < 0.01 && sure < 0.1, "{fit:?}");
-        assert!((beyond - 14.0).abs() < 0.01 && (unsure - 2.0).abs() < 0.01, "{fit:?}");
+        assert!((beyond - 14.0).abs() < 0.01 && (unsure - 2.0 * DOUBT.sqrt()).abs() < 0.01, "{fit:?}");
     }
 }

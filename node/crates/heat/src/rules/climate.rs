@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::check::{Check, USUAL_DAYS, Verdict};
 use super::cold;
-use super::past::{Expected, Past};
+use super::past::Past;
 use super::site::{Room, Site, holder};
 use super::verdict::conclude;
 use super::window::{REFERENCE_DAYS, Window};
@@ -159,11 +159,12 @@ impl Building<'_> {
     fn causes(&self) -> Vec<Option<Indication>> {
         let Some((_, main)) = self.own.meters.first() else { return Vec::new() };
         let past = Past::of(main, Kind::ColdBuilding);
-        let cause = |(supply, volume): (Option<Expected>, Option<f64>)| {
-            let is_cool = supply.is_some_and(|supply| supply.difference() < -cold::COOL_WATER);
+        let supply = past.supply_by_weather();
+        let cause = |(day, volume): (usize, Option<f64>)| {
+            let is_cool = supply.residual(day).is_some_and(|residual| residual < -cold::COOL_WATER);
             let is_scarce = volume.is_some_and(|volume| volume < cold::LITTLE_WATER);
             is_scarce.then_some(Indication::LowFlow).or(is_cool.then_some(Indication::CoolSupply))
         };
-        past.supply_by_weather().into_iter().zip(past.volume()).map(cause).collect()
+        past.volume().into_iter().enumerate().map(cause).collect()
     }
 }

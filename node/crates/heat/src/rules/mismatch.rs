@@ -1,9 +1,12 @@
 //! Energy that does not fit volume and temperatures. Single hours never fit, because registers move in steps and temperatures are
 //! samples; whole days do. Samples can mislead, so a change counts only if the registers show it too, against their
-//! [own past](super::past).
+//! [own past](super::past). A faint change, or one in few readings, is left to [`factor`].
+
+use std::cell::LazyCell;
 
 use super::check::{Check, USUAL_DAYS, Verdict};
-use super::past::{Expected, Past};
+use super::factor::{self, STEADY};
+use super::past::{Fit, Past};
 use super::window::{REFERENCE_DAYS, Window};
 use crate::finding::Kind;
 use crate::physics::{self, KELVIN, KWH};
@@ -18,32 +21,28 @@ const BIAS_MAX: f64 = 1.25;
 const SPARSE_BIAS_MAX: f64 = 1.5;
 /// Few readings a day are judged only if the ratio usually scatters less than this.
 const SPARSE_SCATTER_MAX: f64 = 0.15;
+/// A wrong factor is the same on every day. A ratio that scatters by more than this is of samples that miss draws of hot water.
+const FACTOR_SCATTER_MAX: f64 = 0.08;
 /// Standard deviations of the meter's own days that are tolerated, if that is more.
 const DEVIATIONS: f64 = 3.0;
 /// How far a displayed temperature difference may be off, mK.
 const DIFFERENCE_ERROR: f64 = 0.5 * KELVIN;
-/// A day is judged if rounding explains at most this share of its energy.
+/// A day is judged if rounding explains at most this share of its energy, and is fine below this one.
 const ROUNDING_MAX: f64 = 0.2;
+const FINE: f64 = 0.14;
 const ENERGY_MIN: f64 = 2.0 * KWH;
-/// The factor within which the volume has stayed as it was, and one that no samples explain: with enough intervals, and with fewer.
-const STEADY: f64 = 2.0;
-const SPARSE_STEADY: f64 = 1.4;
+/// Ratios that no samples explain: with enough intervals, and with fewer.
 const GROSS: f64 = 2.0;
 const ABSURD: f64 = 5.0;
-/// Standard deviations by which the cooling has to follow a change, and that it and the ratio need together to confirm one.
-const FOLLOWING: f64 = 1.5;
-const CONFIRMED_DEVIATIONS: f64 = 4.0;
-/// Logarithms: the least change that is confirmed, and by how much the ratio of a sound meter is usually off.
-const CONFIRMED_MIN: f64 = 0.1;
-const SAMPLE_BIAS: f64 = 0.04;
-/// The cooling has to follow half of a change, counted up to this logarithm.
-const FOLLOWED_MAX: f64 = 0.4;
-/// The change of the ratio agrees with that of the cooling between these multiples of it.
-const AGREEING: (f64, f64) = (0.6, 2.0);
-/// Days that a change has to last: within the tolerance but confirmed; with another volume; in few readings alone.
-const CONFIRMED_DAYS: usize = 3;
+/// Radiators cool their water by more, mK.
+const COOLING_MIN: f64 = 5.0 * KELVIN;
+/// A supply that is sampled as cooler may be this hot at other hours, m°C.
+const HOT_WATER: f64 = 70.0 * KELVIN;
+/// Days that a change has to last if the volume has changed too.
 const UNSTEADY_DAYS: usize = 4;
-const UNCONFIRMED_DAYS: usize = 10;
+/// The cooling has to follow half of a change, counted up to this logarithm, and by so many standard deviations.
+const FOLLOWED_MAX: f64 = 0.4;
+const FOLLOWING: f64 = 1.5;
 
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let ratios = window.series(|_, day| ratio(window, &[day]));
@@ -55,8 +54,19 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let usual = usual.and_then(median);
     let is_open = window.open(Kind::EnergyMismatch).is_some();
     let past = Past::of(window, Kind::EnergyMismatch);
-    let (cooling, volume) = (past.cooling(), past.volume());
-    window.checks(|number, day| {
+    let (cooling, volume) = (LazyCell::new(|| past.cooling()), LazyCell::new(|| past.volume()));
+    let is_steady =
+        |day: usize| volume.get(day).copied().flatten().is_none_or(|volume| volume.ln().abs() < STEADY.ln());
+    let is_of_samples = |day: usize, change: Option<f64>| {
+        // Coarse days scatter anyway, and without neighbours the cooling is too little known to contradict.
+        let fine = ratios.get(day).copied().flatten().filter(|ratio| ratio.rounding < FINE);
+        let change = change.filter(|change| window.neighbours.share_supply && change.abs() > TOLERANCE.ln() / 2.0);
+        fine.is_some_and(|ratio| {
+            own > Some(FACTOR_SCATTER_MAX.hypot(ratio.rounding))
+                || change.is_some_and(|change| is_contradicted(&cooling, day, change))
+        })
+    };
+    let mut checks = window.checks(|number, day| {
         let (counted, implied) = (day.counted_energy? as f64, day.implied_energy? as f64);
         let verdict = ratios.get(number)?.and_then(|Ratio { log, rounding }| {
             let is_sparse = day.is_sparse();
@@ -75,70 +85,41 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
             Some(Verdict::of(off > 1.0, off <= 0.75))
         });
         let is_pair = pairs.get(number) == Some(&true);
-        let (verdict, whole) = (if is_pair { Some(Verdict::Bad) } else { verdict }, (counted / implied).ln());
-        let change = Change {
-            whole,
-            log: whole - usual.filter(|usual| usual.abs() <= SPARSE_BIAS_MAX.ln()).unwrap_or(0.0),
-            is_new: usual.is_some_and(|usual| (whole - usual).abs() > TOLERANCE.ln() / 2.0),
-            is_steady: volume
-                .get(number)?
-                .is_none_or(|volume| volume.ln().abs() < if day.is_sparse() { SPARSE_STEADY } else { STEADY }.ln()),
-            cooling: *cooling.get(number)?,
-        };
-        let is_confirmed = ratios.get(number)?.is_some_and(|ratio| change.is_confirmed(ratio.rounding, own));
-        let is_faint = |factor: f64| change.whole.abs().min(change.log.abs()) < factor.ln();
-        let (verdict, days_needed) = match verdict {
-            Some(Verdict::Bad) if !is_open && change.is_contradicted() => (Some(Verdict::Between), 0),
-            Some(Verdict::Bad) if day.is_sparse() && !is_confirmed && is_faint(ABSURD) => (verdict, UNCONFIRMED_DAYS),
-            Some(Verdict::Bad) if !change.is_steady && is_faint(if day.is_sparse() { ABSURD } else { GROSS }) => {
-                (verdict, UNSTEADY_DAYS)
+        let verdict = if is_pair { Some(Verdict::Bad) } else { verdict };
+        let check = Check::new(verdict, counted, Some(implied), (counted - implied).abs());
+        let change = usual.map(|usual| (counted / implied).ln() - usual);
+        Some(match verdict {
+            _ if is_open => check,
+            // Otherwise bad days far apart would count as on end.
+            None if day.is_whole() && !day.is_sparse() => Check { verdict: Some(Verdict::Between), ..check },
+            Some(Verdict::Bad) if day.is_sparse() && is_absurd(window, number, day) => check,
+            Some(Verdict::Bad) if day.is_sparse() || is_of_samples(number, change) => check.excused(),
+            Some(Verdict::Bad) if !is_steady(number) && (counted / implied).ln().abs() < GROSS.ln() => {
+                Check { days_needed: UNSTEADY_DAYS, ..check }
             }
-            Some(Verdict::Bad) => (verdict, if is_pair { 1 } else { USUAL_DAYS }),
-            _ if is_confirmed => {
-                (Some(Verdict::Bad), if is_faint(SPARSE_TOLERANCE) { CONFIRMED_DAYS } else { USUAL_DAYS })
-            }
-            _ => (verdict, 0),
-        };
-        Some(Check { days_needed, ..Check::new(verdict, counted, Some(implied), (counted - implied).abs()) })
+            _ => Check { days_needed: if is_pair { 1 } else { USUAL_DAYS }, ..check },
+        })
+    });
+    factor::condemn(window, &past, &mut checks);
+    checks
+}
+
+/// The ratio of `day` has changed by this logarithm, and the registers' cooling has not followed it.
+fn is_contradicted(cooling: &Fit<3>, day: usize, change: f64) -> bool {
+    cooling.residual(day).zip(cooling.deviation(&[day])).is_some_and(|(residual, deviation)| {
+        residual * change.signum() < (change.abs().min(FOLLOWED_MAX) / 2.0).max(FOLLOWING * deviation)
     })
 }
 
-/// A day's ratio beside the registers. A wrong factor changes both alike, and leaves the volume as it was.
-struct Change {
-    /// Logarithms: of the ratio, and of its change from the usual one.
-    whole: f64,
-    log: f64,
-    is_new: bool,
-    is_steady: bool,
-    cooling: Option<Expected>,
-}
-
-impl Change {
-    /// How far the cooling has moved with the ratio: as a logarithm, and in standard deviations.
-    fn followed(&self) -> Option<(f64, f64)> {
-        let cooling = self.cooling.filter(|_| self.is_new)?;
-        Some((cooling.ratio().ln() * self.log.signum(), cooling.distance * self.log.signum()))
-    }
-
-    fn is_contradicted(&self) -> bool {
-        self.followed()
-            .is_some_and(|(moved, distance)| moved < self.log.abs().min(FOLLOWED_MAX) / 2.0 || distance < FOLLOWING)
-    }
-
-    /// Both together show what neither does alone. `own` is the scatter of the ratio.
-    fn is_confirmed(&self, rounding: f64, own: Option<f64>) -> bool {
-        let off = self.log.abs().min(self.whole * self.log.signum() + SAMPLE_BIAS);
-        let agrees = |(moved, distance): (f64, f64)| {
-            let together = distance.hypot(self.log / own.unwrap_or(1.0).max(SAMPLE_BIAS / 2.0));
-            moved > CONFIRMED_MIN
-                && (AGREEING.0 * moved..AGREEING.1 * moved).contains(&self.log.abs())
-                && together > CONFIRMED_DEVIATIONS
-        };
-        self.is_steady
-            && off > CONFIRMED_MIN.hypot(rounding)
-            && !self.is_contradicted()
-            && self.followed().is_some_and(agrees)
-    }
+/// A sample may be of a trickle that is hardly cooled, every night. So more energy than it implies proves nothing, unless the
+/// water would have had to freeze.
+fn is_absurd(window: &Window<'_>, number: usize, day: &DaySummary) -> bool {
+    let [counted, implied, volume] =
+        [day.counted_energy, day.implied_energy, day.counted_volume].map(|amount| amount.unwrap_or(0) as f64);
+    let supply = window.supply_around(number).unwrap_or(0.0).max(day.supply.map_or(0.0, f64::from)).max(HOT_WATER);
+    // The water of a tap is cooled far more than that of a whole day.
+    let is_little = counted * ABSURD < implied && physics::cooling(counted, volume) < Some(COOLING_MIN);
+    is_little || counted - window.energy_step > physics::energy(volume + window.volume_step, supply)
 }
 
 /// For each day, whether it is off together with the day before. Two days are rounded no more than one, so they show what a small
@@ -160,7 +141,8 @@ fn pairs_off(window: &Window<'_>) -> Vec<bool> {
             let towards = ((counted / implied).ln() - middle) * (log - middle).signum();
             towards > TOLERANCE.ln() && (counted - implied).abs() >= ENERGY_MIN
         };
-        distance(log, middle) > TOLERANCE.ln().hypot(rounding).max(own).max(2.0 * rounding) && pair.iter().all(leans)
+        let limit = TOLERANCE.ln().hypot(rounding).max(own).max(2.0 * rounding);
+        distance(log, middle) > limit && log.abs() > 2.0 * rounding && pair.iter().all(leans)
     };
     pairs.into_iter().map(|pair| pair.zip(middle).is_some_and(is_off)).collect()
 }
@@ -188,7 +170,8 @@ fn ratio(window: &Window<'_>, days: &[&DaySummary]) -> Option<Ratio> {
         |amount: fn(&DaySummary) -> Option<i64>| days.iter().map(|day| Some(amount(day)? as f64)).sum::<Option<f64>>();
     let (counted, implied) = (sum(|day| day.counted_energy)?, sum(|day| day.implied_energy)?);
     let (volume, day) = (sum(|day| day.counted_volume)?, days.last()?);
-    let greater = counted.max(implied);
+    // Otherwise only the days that were rounded up would be judged.
+    let greater = implied.max(if days.len() == 1 { counted - window.energy_step } else { counted });
     let of_volume = physics::energy(window.volume_step, day.difference().unwrap_or(50.0 * KELVIN).abs());
     // What one day is rounded up by, the next is rounded down by: two days can both be off by only half a step.
     let rounding = (window.energy_step.midpoint(of_volume) + physics::energy(volume, DIFFERENCE_ERROR)) / greater;

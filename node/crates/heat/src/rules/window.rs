@@ -8,7 +8,7 @@ use crate::finding::{Finding, Kind};
 use crate::input::{Meter, Period};
 use crate::neighbours::Neighbours;
 use crate::physics::{CUBIC_METRE, KELVIN, KWH, ROOM};
-use crate::statistics::median;
+use crate::statistics::{mean, median};
 use crate::summary::DaySummary;
 
 /// What is usual for a meter is taken from at least so many days.
@@ -108,6 +108,11 @@ impl<'a> Window<'a> {
     pub fn outdoor(&self, day: usize) -> Option<f64> {
         let mean = self.outdoor.get((self.outdoor.len() + day).checked_sub(self.len())?)?;
         mean.map(|mean| f64::from(mean) / KELVIN)
+    }
+
+    /// Most of `days` have too few readings to give their mean temperatures.
+    pub fn is_sparse(&self, days: impl IntoIterator<Item = usize>) -> bool {
+        mean(days.into_iter().filter_map(|day| Some(f64::from(self.day(day)?.is_sparse())))) > Some(0.5)
     }
 
     pub fn is_mild(&self, day: usize) -> bool {
