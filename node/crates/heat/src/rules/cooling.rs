@@ -1,5 +1,6 @@
 //! Poor cooling: a meter takes more water than its heat needs, by its own past, by its target, or else by its neighbours.
 
+use super::bypass::{self, Shares};
 use super::check::{Check, USUAL_DAYS, Verdict};
 use super::past::Past;
 use super::window::{REFERENCE_DAYS, Window};
@@ -19,13 +20,6 @@ const EXCESS_MIN: f64 = 0.25 * CUBIC_METRE;
 /// J that a mL of excess water costs in pumping and losses. Near a target of 30 K that is 1 % of the heat for each K, which is
 /// what Danish tariffs charge.
 pub(super) const WATER_COST: f64 = 10.0 * KWH / CUBIC_METRE;
-/// A bypass multiplies the water by at least this.
-const BYPASS_WATER: f64 = 1.45;
-/// A radiator that gets more water gives more heat: more than this factor times that of the water to this power.
-const RADIATOR: (f64, f64) = (1.1, 0.2);
-/// Unless the cooling has fallen to this share, a bypass has to last for so many days.
-const CLEAR_BYPASS: f64 = 0.55;
-const FAINT_DAYS: usize = 5;
 
 fn amounts(day: &DaySummary) -> Option<(f64, f64)> {
     Some((day.measured_energy()?, day.volume.filter(|volume| day.estimated_volume <= volume / 10)? as f64))
@@ -48,8 +42,7 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let by_target = window.meter.target_cooling.and_then(|target| against(window, day, target.into()));
         if let Some(check) = by_past.filter(|check| check.is_bad() && (check.indication.is_some() || bypass.is_some()))
         {
-            let days_needed = by_target.filter(Check::is_bad).unwrap_or(check).days_needed;
-            return Some(Check { indication: Some(Indication::NewBypass), days_needed, ..check });
+            return Some(Check { indication: Some(Indication::NewBypass), ..check });
         }
         let by_neighbours = of_neighbours(window, number).and_then(|target| against(window, day, target));
         Some(match (by_target, bypass) {
@@ -59,11 +52,8 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
             }
             _ if open.is_some() || is_always_poor => {
                 let check = by_neighbours.unwrap_or(unjudged);
-                if check.expected > Some(cooling / UNCOOLED) {
-                    check
-                } else {
-                    Check { days_needed: REFERENCE_DAYS, ..check }
-                }
+                let is_uncooled = check.expected > Some(cooling / UNCOOLED);
+                Check { days_needed: if is_uncooled { USUAL_DAYS } else { REFERENCE_DAYS }, ..check }
             }
             _ => by_past.or(by_neighbours).map_or(unjudged, Check::excused),
         })
@@ -77,7 +67,7 @@ fn of_neighbours(window: &Window<'_>, day: usize) -> Option<f64> {
     Some(around.cooling? * share)
 }
 
-/// A day has an indication if its water has risen and its heat has not.
+/// A day has an indication if its water has risen in a step, and its heat has not.
 fn against_past(window: &Window<'_>) -> Vec<Option<Check>> {
     let past = Past::of(window, Kind::PoorCooling);
     let (water, heat) = (past.volume(), past.energy());
@@ -90,16 +80,14 @@ fn against_past(window: &Window<'_>) -> Vec<Option<Check>> {
         }
     };
     let usual = past.usual(&window.series(|number, day| Some(cooling(day)? / index(number)?)));
-    window.series(|number, day| {
-        let usual = usual? * index(number)?;
+    let shares = window.series(|number, day| {
         let (water, heat) = (water.get(number)?.unwrap_or(1.0), heat.get(number)?.unwrap_or(1.0));
-        let is_bypass = water >= BYPASS_WATER && heat <= RADIATOR.0 * water.powf(RADIATOR.1);
-        let is_clear = cooling(day)? <= CLEAR_BYPASS * usual;
-        Some(Check {
-            indication: is_bypass.then_some(Indication::NewBypass),
-            days_needed: if is_clear { USUAL_DAYS } else { FAINT_DAYS },
-            ..against(window, day, usual)?
-        })
+        Some(Shares { cooling: cooling(day)? / usual? / index(number)?, water, heat, volume: amounts(day)?.1 })
+    });
+    window.series(|number, day| {
+        let check = against(window, day, usual? * index(number)?)?;
+        let is_bypass = check.is_bad() && shares.get(..=number).is_some_and(bypass::is_open);
+        Some(Check { indication: is_bypass.then_some(Indication::NewBypass), ..check })
     })
 }
 

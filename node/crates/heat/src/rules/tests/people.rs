@@ -62,3 +62,55 @@ fn the_evidence_says_which_part_to_check() {
         assert_eq!(Vec::from_iter(found.iter().map(|finding| finding.indication)), [Some(indication)]);
     }
 }
+
+/// From [`BEGIN`] on, at the home's meter, which is read every so many hours. `change` gets the days since then.
+fn since_begin(every: usize, change: impl Fn(usize, Hour) -> Hour) -> Building {
+    Building::new(every, |meter, number, hour| match (number / 24).checked_sub(BEGIN) {
+        Some(day) if meter == HOME => change(day, hour),
+        _ => hour,
+    })
+}
+
+/// The same heat, from water that is cooled by so many K.
+fn cooled_by(kelvin: f64, hour: Hour) -> Hour {
+    Hour { volume: hour.volume * 30.0 / kelvin, return_: hour.supply - kelvin * KELVIN, ..hour }
+}
+
+#[test]
+fn a_faint_drift_adds_up_over_days_and_closed_radiators_are_none() {
+    for every in [1, 24] {
+        let warmer = |_, hour: Hour| Hour { energy: hour.energy * 1.1, supply: 73.0 * KELVIN, ..hour };
+        let first = first_day(&since_begin(every, warmer), Kind::SensorDrift);
+        assert!(first.is_some_and(|day| day < BEGIN + 6), "every {every} h: {first:?}");
+        assert_eq!(since_begin(every, |_, hour| cooled_by(22.0, hour)).story_of(HOME), []);
+    }
+}
+
+#[test]
+fn a_bypass_opens_in_a_step_and_a_thermostat_gradually() {
+    assert_eq!(first_day(&since_begin(1, |_, hour| cooled_by(16.0, hour)), Kind::PoorCooling), Some(BEGIN + 1));
+    let gradually = since_begin(1, |day, hour| cooled_by((30.0 - 1.5 * day as f64).max(16.0), hour));
+    assert_eq!(first_day(&gradually, Kind::PoorCooling), None);
+}
+
+#[test]
+fn a_trickle_at_the_daily_reading_is_no_mismatch_but_a_wrong_unit_is() {
+    let always = |change: Fault| Building::new(24, |meter, _, hour| if meter == HOME { change(hour) } else { hour });
+    assert_eq!(always(|hour| Hour { return_: 67.0 * KELVIN, ..hour }).story_of(HOME), []);
+    for wrong in [
+        |hour: Hour| Hour { energy: hour.energy * 10.0, ..hour },
+        |hour: Hour| Hour { energy: hour.energy / 10.0, ..hour },
+    ] {
+        assert!(first_day(&always(wrong), Kind::EnergyMismatch).is_some());
+    }
+}
+
+#[test]
+fn a_flat_that_is_lived_in_again_uses_nothing_unusual() {
+    let moved_in = Building::new(1, |meter, number, hour| match (meter, number / 24) {
+        (HOME, ..BEGIN) => scaled(hour, 0.3),
+        (HOME, _) => scaled(hour, 2.5),
+        _ => hour,
+    });
+    assert_eq!(first_day(&moved_in, Kind::UnusualUse), None);
+}
