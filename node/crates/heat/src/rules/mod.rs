@@ -3,6 +3,7 @@
 //! Days on which the meter counted wrongly say nothing about the building, so the other rules do not see them.
 
 mod balance;
+mod blockage;
 mod bypass;
 mod calibration;
 mod check;

@@ -63,6 +63,26 @@ fn a_home_that_is_turned_down_shut_off_or_vacant_is_cold_by_choice() {
 }
 
 #[test]
+fn a_blocked_valve_is_found_before_the_room_is_cold_and_a_thermostat_that_holds_it_is_none() {
+    let home = |celsius: f64, water: fn(usize, Hour) -> Hour| {
+        let water = |meter, day, hour| if meter == HOME { water(day, hour) } else { hour };
+        with_rooms(water, |home| if home == HOME { celsius } else { 21.0 })
+    };
+    let blocked = home(18.5, |_, hour| trickle(hour));
+    assert_eq!(found(&blocked, 3), [(SENSOR, Kind::ColdHome, Some(Indication::LittleWater))]);
+    assert_eq!(found(&home(15.5, |day, hour| scaled(trickle(hour), 1.0 + 0.2 * (day % 2) as f64)), 20), []);
+}
+
+#[test]
+fn a_cold_home_whose_heat_has_fallen_too_needs_an_account() {
+    let lowered = |has_accounts| Building {
+        has_accounts,
+        ..one_cold(|_, hour| Hour { energy: hour.energy * 0.75, return_: 47.5 * KELVIN, ..hour })
+    };
+    assert_eq!([None, Some(true)].map(|known| found(&lowered(known), 14).len()), [0, 1]);
+}
+
+#[test]
 fn a_cold_building_is_one_finding_of_its_main_meter() {
     let throttled = with_rooms(|_, _, hour| trickle(hour), |_| 16.0);
     assert_eq!(found(&throttled, 20), [(MAIN, Kind::ColdBuilding, Some(Indication::LowFlow))]);
