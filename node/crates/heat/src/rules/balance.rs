@@ -18,6 +18,8 @@ const CHANGE_MAX: f64 = 0.1;
 const RISE_MAX: f64 = 0.07;
 /// By this share the heat that a faulty meter has missed may be misjudged.
 const GUESS_ERROR: f64 = 0.4;
+/// It is at most this multiple of its finding's cost.
+const COST_MAX: f64 = 1.5;
 /// A day is judged if at most this share of either side is estimated.
 const ESTIMATED_MAX: f64 = 0.2;
 
@@ -113,7 +115,8 @@ fn uncounted(meter: &Window<'_>, fault: &Finding, day: usize) -> Option<f64> {
     let counted = meter.day(day).filter(|_| meter.date(day) >= fault.since)?.energy? as f64;
     Some(match fault.kind {
         Kind::StuckMeter | Kind::SwappedSensors => (fault.cost as f64 - counted).max(0.0),
-        _ => counted * (fault.expected as f64 / fault.value.max(1) as f64 - 1.0),
+        // The finding's sides are of one day, on which the meter may have counted next to nothing.
+        _ => (counted * (fault.expected as f64 / fault.value.max(1) as f64 - 1.0)).min(COST_MAX * fault.cost as f64),
     })
 }
 
