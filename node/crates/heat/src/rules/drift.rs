@@ -7,6 +7,7 @@ use super::shift::{Shift, Span};
 use super::window::Window;
 use crate::finding::{Indication, Kind};
 use crate::physics::{self, KELVIN};
+use crate::summary::DaySummary;
 
 /// Standard deviations: of the cooling alone, and of cooling and supply together, with enough readings and with few.
 const OF_COOLING: f64 = 3.6;
@@ -21,6 +22,8 @@ const PIPES: f64 = 0.4 * KELVIN;
 /// The factors within which the volume has stayed as it was. Beyond them the home has changed, and a day proves nothing.
 const STEADY_FOR_COOLING: f64 = 1.55;
 const STEADY_FOR_SUPPLY: f64 = 3.0;
+/// A home that takes less than this share of its neighbours' water is hardly heated.
+const HEATED: f64 = 0.2;
 /// A day is good within so many standard deviations.
 const GOOD: f64 = 1.75;
 /// The supply sensor is named if it explains this share of the change.
@@ -35,10 +38,9 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let (cooling, supply, volume) = (past.cooling(), past.supply(), past.volume());
     let by_cooling = Span::all(&cooling, &volume, STEADY_FOR_COOLING).into_iter().filter(|span| {
         let limit = OF_COOLING * if window.neighbours.share_supply { 1.0 } else { ALONE };
-        // On mild days hot water, which is cooled differently, is much of the use.
         span.beyond(span.cooling.distance(), limit) > 0.0
             && span.difference().size.abs() >= DRIFT_MIN
-            && !span.days.iter().any(|day| window.is_mild(*day))
+            && span.days.iter().all(|day| is_heating(window, *day))
     });
     let by_supply = Span::all(&cooling, &volume, STEADY_FOR_SUPPLY).into_iter().filter(|span| {
         let is_sampled = window.is_sparse(span.days.iter().copied());
@@ -72,4 +74,10 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         span.condemn(&mut checks, |day| cooling.residual(day));
     }
     checks
+}
+
+/// Otherwise much of its water is for taps, or only keeps a pipe warm, and is cooled differently.
+fn is_heating(window: &Window<'_>, day: usize) -> bool {
+    let volumes = window.day(day).and_then(DaySummary::daily_volume).zip(window.neighbours.on(day).volume);
+    !window.is_mild(day) && volumes.is_none_or(|(own, around)| own >= HEATED * around)
 }

@@ -58,13 +58,17 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let is_steady =
         |day: usize| volume.get(day).copied().flatten().is_none_or(|volume| volume.ln().abs() < STEADY.ln());
     let is_of_samples = |day: usize, change: Option<f64>| {
-        // Coarse days scatter anyway, and without neighbours the cooling is too little known to contradict.
-        let fine = ratios.get(day).copied().flatten().filter(|ratio| ratio.rounding < FINE);
+        // Without neighbours the cooling is too little known to be a witness.
         let change = change.filter(|change| window.neighbours.share_supply && change.abs() > TOLERANCE.ln() / 2.0);
-        fine.is_some_and(|ratio| {
-            own > Some(FACTOR_SCATTER_MAX.hypot(ratio.rounding))
-                || change.is_some_and(|change| is_contradicted(&cooling, day, change))
-        })
+        // Samples that miss draws of hot water make the ratio rise, so a rise is left to `factor` wherever that can judge.
+        let has_risen = change > Some(0.0) && cooling.residual(day).is_some() && is_steady(day);
+        // Coarse days scatter anyway.
+        let fine = ratios.get(day).copied().flatten().filter(|ratio| ratio.rounding < FINE);
+        has_risen
+            || fine.is_some_and(|ratio| {
+                own > Some(FACTOR_SCATTER_MAX.hypot(ratio.rounding))
+                    || change.is_some_and(|change| is_contradicted(&cooling, day, change))
+            })
     };
     let mut checks = window.checks(|number, day| {
         let (counted, implied) = (day.counted_energy? as f64, day.implied_energy? as f64);

@@ -114,3 +114,18 @@ fn a_flat_that_is_lived_in_again_uses_nothing_unusual() {
     });
     assert_eq!(first_day(&moved_in, Kind::UnusualUse), None);
 }
+
+#[test]
+fn a_factor_that_counts_too_much_is_found_and_taps_that_the_samples_miss_are_none() {
+    let more = since_begin(1, |_, hour| Hour { energy: hour.energy * 1.3, ..hour });
+    assert_eq!(first_day(&more, Kind::EnergyMismatch), Some(BEGIN + 1));
+    assert_eq!(on_days(BEGIN..BEGIN + 8, |hour| Hour { return_: 55.0 * KELVIN, ..hour }).story_of(HOME), []);
+}
+
+#[test]
+fn a_meter_that_counts_next_to_nothing_unbalances_no_building() {
+    let building =
+        since_begin(24, |day, hour| Hour { energy: hour.energy * if day % 4 == 3 { 0.02 } else { 0.4 }, ..hour });
+    assert_eq!(first_day(&building, Kind::EnergyMismatch), Some(BEGIN + 1));
+    assert!(building.story_of(MAIN).iter().all(|(_, days)| days.start > BEGIN + 18), "{:?}", building.story_of(MAIN));
+}
