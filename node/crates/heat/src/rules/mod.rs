@@ -3,14 +3,18 @@
 //! Days on which the meter counted wrongly say nothing about the building, so the other rules do not see them.
 
 mod balance;
+mod blockage;
+mod bypass;
 mod calibration;
 mod check;
 mod climate;
 mod cold;
 mod cooling;
 mod drift;
+mod factor;
 mod mismatch;
 mod past;
+mod shift;
 mod site;
 mod stuck;
 mod swapped;
