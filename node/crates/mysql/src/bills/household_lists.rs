@@ -52,9 +52,14 @@ impl BillingStore {
         let tenancy: String = needed.map(|(column, name)| format!(", {} AS {name}", newest(column))).collect();
         // Sorting the entries is faster than following the index of their places.
         let entries = format!("household_entry m IGNORE INDEX (by_place) WHERE {selected} AND {IN_EFFECT}");
+        // The newest values may be in entries that the search does not find.
+        let homes = match tenancy.as_str() {
+            "" => format!("AND {found} GROUP BY place_key"),
+            _ => format!("GROUP BY place_key HAVING MAX({found})"),
+        };
         let from = format!(
             "FROM (SELECT SQL_BIG_RESULT MIN(sort_key) AS sort_key, MIN(entry_id) AS first_id {tenancy} FROM {entries} \
-             GROUP BY place_key HAVING MAX({found})) homes WHERE {}",
+             {homes}) homes WHERE {}",
             if is_vacant { "COALESCE(newest_account, '') = ''" } else { "TRUE" }
         );
         let count = match is_vacant {

@@ -49,3 +49,16 @@ async fn batches_of_keys_are_looked_up_without_a_scan_whatever_the_statistics() 
     ];
     assert!(lookups.iter().all(|(_, scans)| !scans), "{lookups:?}");
 }
+
+#[tokio::test]
+async fn one_day_of_many_meters_is_read_without_their_other_days() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    db.migrated().await;
+    let days = "n % 1200, '2026-01-01' + INTERVAL n DIV 1200 DAY";
+    db.sql(&format!("INSERT IGNORE INTO heat_meter_day (meter_id, day) SELECT {days} FROM {} t", numbers(8 * ROWS)))
+        .await;
+    db.sql("ANALYZE TABLE heat_meter_day").await;
+    let (ids, day) = (Vec::from_iter(0..1_200), billing::Days::parse("2026-01-09", "2026-01-10").unwrap());
+    let store = &mut Reader::new(db.config()).billing().await.unwrap();
+    assert!(!scans(store, async |it| assert_eq!(it.heat_days(&ids, day).await.unwrap().len(), 1_200)).await);
+}

@@ -22,6 +22,8 @@ use super::{socket, tls, values};
 
 /// How long table maintenance waits for a lock before it gives way; others wait behind it meanwhile.
 const MAINTENANCE_LOCK_WAIT: Duration = Duration::from_secs(2);
+/// MariaDB makes a join of a longer list of keys, by default from 1,000 on, and then reads all days of each key for the few that are wanted.
+const IN_LIST_MAX: u32 = 10_000;
 /// The server ends a query so long after the session has given it up.
 const ABANDONED_QUERY_GRACE: Duration = Duration::from_secs(1);
 
@@ -192,7 +194,8 @@ impl Session {
         let (lock_wait, silence) = (lock_wait.as_secs().max(1), self.silence_limit().as_secs().max(1));
         self.execute(&format!(
             "SET SESSION autocommit = 1, time_zone = '+00:00', lc_messages = 'en_US', sql_mode = '{SQL_MODE}', \
-             innodb_lock_wait_timeout = {lock_wait}, lock_wait_timeout = {lock_wait}, net_read_timeout = {silence}"
+             innodb_lock_wait_timeout = {lock_wait}, lock_wait_timeout = {lock_wait}, net_read_timeout = {silence} \
+             /*M! , in_predicate_conversion_threshold = {IN_LIST_MAX} */"
         ))
         .await?;
         self.try_transaction(purpose).await?;
