@@ -41,13 +41,17 @@ impl PlantTotals {
         let rows = session.query(&sql, vec![session.moment(span.start)?, session.moment(span.end)?]).await?;
         let Some(first) = rows.first().and_then(only::<u64>) else { return Ok(all) };
         let quarters = slot_total::quarters(session).await?.unwrap_or_default();
-        // The slots before the first one may have been pruned since their quarter was counted.
-        let counted = first.next_multiple_of(QUARTER_MS).max(quarters.start)..quarter_of(span.end).min(quarters.end);
+        let sql = format!("SELECT {} FROM ledger_horizon WHERE id = 1", millis("begins"));
+        let begins = session.select(&sql, Vec::new(), only).await?.pop().unwrap_or(u64::MAX);
+        // A quarter before the ledger's beginning is being pruned, and has fewer slots than were counted.
+        let is_whole = quarter_of(first) >= span.start && first >= begins;
+        let whole_from = if is_whole { quarter_of(first) } else { first.next_multiple_of(QUARTER_MS) };
+        let counted = whole_from.max(quarters.start)..quarter_of(span.end).min(quarters.end);
         if counted.is_empty() {
             all.add_uncounted(session, span.start, first..span.end).await?;
             return Ok(all);
         }
-        all.add_uncounted(session, span.start, first..counted.start).await?;
+        all.add_uncounted(session, span.start, first.min(counted.start)..counted.start).await?;
         all.add_uncounted(session, counted.end, counted.end..span.end).await?;
         all.totals.extend(slot_total::counted(session, counted.clone()).await?);
         let mut outdated = slot_total::outdated_blocks(session).await?;

@@ -153,7 +153,8 @@ impl Ledger {
     /// Deletes some of the slots and duties that were over before `before`, Unix ms, and of the days whose readings
     /// were dropped. Returns where the ledger begins.
     pub async fn prune(&mut self, known: u64, before: u64) -> Result<u64, LedgerError> {
-        let before = before.max(self.first_day().await?);
+        // Whole quarters, so that the totals of those that are left stay valid.
+        let before = crate::rollup::slot_total::quarter_of(before).max(self.first_day().await?);
         let (moment, limit) = (self.session.moment(before)?, self.settings.slots_per_look);
         let statements = [
             "UPDATE ledger_horizon SET begins = GREATEST(begins, ?) WHERE id = 1".to_owned(),

@@ -201,6 +201,21 @@ async fn the_totals_of_the_plant_are_those_of_the_view_also_after_late_records()
 }
 
 #[tokio::test]
+async fn a_first_slot_within_a_quarter_is_taken_from_the_totals() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (mut writer, mut ledger) = plant(&db, &settings(), &[DutyRow { schedule: 6, ..duty(1, 0, None) }], 0).await;
+    let first = slot(NINE + 5 * 60_000);
+    ledger.write_slots(7, 6, (NINE, NINE + HOUR), &[first]).await.unwrap();
+    writer.write_all(&[reading(1, first.begin, 1)]).await.unwrap();
+    sweep(&mut ledger, &until(NINE + HOUR)).await;
+    roll_up_all(&mut maintenance(&db).await, &PlantZone::utc()).await;
+    let spans = [(0, cluster_now().0), (NINE + 1, NINE + HOUR), (first.begin + 1, NINE + HOUR)];
+    compare_with_view(&db, &spans, &PlantZone::utc(), 0).await;
+    db.sql("DELETE FROM reading").await;
+    assert_eq!(summary(&db, spans[0]).await.on_time, 1, "no reading is looked at");
+}
+
+#[tokio::test]
 async fn open_slots_that_were_counted_in_advance_are_the_ledger_of_that_moment() {
     let Some(db) = TestDatabase::shared().await else { return };
     let duties = [duty(1, 0, None), duty(10_000, 0, None), DutyRow { schedule: 6, ..duty(2, 0, None) }];
