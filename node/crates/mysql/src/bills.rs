@@ -21,6 +21,7 @@ mod balances;
 mod contents;
 mod costs;
 mod edits;
+mod entry_groups;
 mod erasure;
 mod household_lists;
 pub(crate) mod households;
@@ -31,6 +32,7 @@ mod meters;
 mod months;
 pub(crate) mod order;
 mod outbox;
+mod ranking;
 mod registers;
 mod rooms;
 mod run_lists;
@@ -110,6 +112,11 @@ impl BillingStore {
     /// By the database's clock, which orders the edits and calculations of all nodes. Unix ms.
     pub async fn now(&mut self) -> Result<u64, DatabaseError> {
         self.number(&format!("SELECT {}", millis("UTC_TIMESTAMP(3)")), Vec::new()).await
+    }
+
+    pub(crate) async fn has_migration(&mut self, version: u32) -> Result<bool, DatabaseError> {
+        let sql = "SELECT 1 FROM hearth_migration WHERE version = ? AND done = statements";
+        Ok(self.number(sql, vec![version.into()]).await? > 0)
     }
 
     async fn last_id(&mut self) -> Result<u64, DatabaseError> {

@@ -49,6 +49,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (15, "cost sharing", include_str!("../../../../migrations/0015_cost_sharing.sql")),
     (16, "delivery", include_str!("../../../../migrations/0016_delivery.sql")),
     (17, "rooms", include_str!("../../../../migrations/0017_rooms.sql")),
+    (18, "household lists", include_str!("../../../../migrations/0018_household_lists.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -66,6 +67,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,

@@ -169,7 +169,9 @@ impl BillingStore {
     /// For each day of the period.
     pub async fn sum_of_units(&mut self, units: &[u64], period: Days) -> Result<Vec<Sums>, DatabaseError> {
         let (columns, _) = PlaceDay { place: 0, day: 0, sums: Sums::default() }.values(period);
-        let sums = Vec::from_iter(columns.iter().skip(2).map(|column| format!("SUM({column}) AS {column}"))).join(", ");
+        // Twice as fast as the sum of integers, which the server makes in decimals. Joules are exact up to 2,500 GWh a day.
+        let sum = |column| format!("CAST(SUM({column} + 0E0) AS SIGNED) AS {column}");
+        let sums = Vec::from_iter(columns.iter().skip(2).map(sum)).join(", ");
         let mut days = vec![Sums::default(); period.each().len()];
         for units in units.chunks(UNITS_AT_ONCE) {
             let sql = format!(

@@ -32,8 +32,7 @@ impl BillingStore {
 
     /// Whether the tables have rooms, indications and units, which wait for their feature level during an upgrade.
     pub async fn has_rooms(&mut self) -> Result<bool, DatabaseError> {
-        Ok(self.number("SELECT 1 FROM hearth_migration WHERE version = 17 AND done = statements", Vec::new()).await?
-            > 0)
+        self.has_migration(17).await
     }
 
     /// The last `newer` columns of `rows` are those that [`Self::has_rooms`] is about.

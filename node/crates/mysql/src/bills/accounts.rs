@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use base::clock::cluster_now;
 use billing::{Account, Contact, Place};
 use mysql_async::{Row, Value};
-use sql::connection::{DatabaseError, OnDuplicate, Table, cell, only};
+use sql::connection::{DatabaseError, OnDuplicate, Table, cell};
 use sql::row;
 
-use super::households::{newest, path, place};
+use super::entry_groups::{EntryGroups, newest};
+use super::households::{path, place};
 use super::order::{Columns, Order};
 use super::{BillingStore, Page, containing, places_for};
 use crate::selection::MeterCondition;
@@ -17,12 +18,15 @@ const CONTACTS: Table = Table { name: "account_contact", on_duplicate: OnDuplica
 const LINKS: Table = Table { name: "resident_link", on_duplicate: OnDuplicate::Keep };
 /// Accounts that one query names.
 const ACCOUNTS_AT_ONCE: usize = 1_000;
-pub const ACCOUNT_COLUMNS: &Columns = &[
-    ("account", "account"),
-    ("name", "NULLIF(LOWER(newest_name), '')"),
-    ("place", "first_place"),
-    ("email", "NULLIF(LOWER(email), '')"),
-    ("address", "NULLIF(LOWER(address), '')"),
+const KEY: &str = "m.account";
+const CONTACTS_JOINED: &str = "LEFT JOIN account_contact c ON c.account = m.account";
+/// Each with the table that it needs.
+pub const ACCOUNT_COLUMNS: &Columns<(&str, &str)> = &[
+    ("account", (KEY, "")),
+    ("name", (concat!("NULLIF(LOWER(", newest!("name"), "), '')"), "")),
+    ("place", ("MIN(m.sort_key)", "")),
+    ("email", ("NULLIF(LOWER(MIN(c.email)), '')", CONTACTS_JOINED)),
+    ("address", ("NULLIF(LOWER(MIN(LEFT(c.address, 100))), '')", CONTACTS_JOINED)),
 ];
 
 impl BillingStore {
@@ -90,35 +94,31 @@ impl BillingStore {
         &mut self,
         conditions: &[MeterCondition],
         search: &str,
-        (order, page): (Order, Page),
+        (Order { by: (by, join), is_descending }, page): (Order<(&str, &str)>, Page),
     ) -> Result<(Vec<String>, u64), DatabaseError> {
-        let (selected, mut values) = MeterCondition::together(conditions);
-        let (found, text) = containing(&format!("m.account, name, email, {}", path()), search);
-        values.push(text);
-        // The index of accounts has nothing else: for other columns it is faster to read the entries, and to sort them.
-        let is_indexed = order.by == "account" && conditions.is_empty() && search.trim().is_empty();
-        let entries = format!(
-            "household_entry m {} LEFT JOIN account_contact c ON c.account = m.account WHERE m.account <> '' AND {selected} AND {found}",
-            if is_indexed { "" } else { "USE INDEX ()" }
-        );
-        let sorted_by = [
-            ("newest_name", newest("name")),
-            ("first_place", "MIN(sort_key)".to_owned()),
-            ("email", "MIN(email)".to_owned()),
-            ("address", "MIN(LEFT(address, 100))".to_owned()),
-        ];
-        let rows = match sorted_by.into_iter().find(|(name, _)| order.by.contains(name)) {
-            None => format!(
-                "SELECT DISTINCT m.account FROM {entries} ORDER BY 1{}",
-                if order.is_descending { " DESC" } else { "" }
-            ),
-            Some((name, value)) => format!(
-                "SELECT account FROM (SELECT SQL_BIG_RESULT m.account, {value} AS {name} FROM {entries} GROUP BY m.account) accounts ORDER BY {}",
-                order.sql("account")
-            ),
+        let (counted, (selected, values)) = ("m.account <> ''", MeterCondition::together(conditions));
+        let mut searches = Vec::new();
+        let mut search_in = |rows: &str, columns: &str| {
+            let (found, text) = containing(columns, search);
+            searches.push((
+                format!("SELECT {KEY} FROM {rows} AND {selected} AND {found}"),
+                [values.clone(), vec![text]].concat(),
+            ));
         };
-        self.page_counted_by(&format!("SELECT COUNT(DISTINCT m.account) FROM {entries}"), (&rows, values), page, only)
-            .await
+        let (is_search, is_selection) = (!search.trim().is_empty(), !conditions.is_empty());
+        if is_search || is_selection {
+            search_in(
+                &format!("household_entry m USE INDEX () WHERE {counted}"),
+                &format!("account, name, {}", path()),
+            );
+        }
+        if is_search {
+            let in_places = "account_contact c STRAIGHT_JOIN household_entry m ON m.account = c.account WHERE TRUE";
+            search_in(if is_selection { in_places } else { "account_contact m WHERE TRUE" }, "email");
+        }
+        let groups = EntryGroups { key: KEY, index: "accounts_in_order", join, counted, having: None, searches };
+        let (keys, total) = self.page_of_groups(groups, Order { by, is_descending }, page).await?;
+        Ok((keys.iter().map(|key| String::from_utf8_lossy(key).into_owned()).collect(), total))
     }
 
     /// The contacts have to be read after [`Self::begin_change`].

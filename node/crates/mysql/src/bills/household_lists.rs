@@ -1,22 +1,28 @@
 //! Pages of households, and the homes that lack either an entry or a meter.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
-use billing::Place;
+use billing::{Place, PlaceKey};
+use mysql_async::{Row, Value};
 use raft_store::state::registry::PLACES;
-use sql::connection::{DatabaseError, only};
+use sql::connection::{DatabaseError, cell};
 
-use super::households::{IN_EFFECT, newest, path, place};
+use super::entry_groups::{EntryGroups, newest};
+use super::households::{IN_EFFECT, path, place};
 use super::order::{Columns, Order};
-use super::{BillingStore, Page, containing};
+use super::ranking::Ranking;
+use super::{BillingStore, Page, containing, key_list};
 use crate::selection::MeterCondition;
 
+const KEY: &str = "m.sort_key";
 pub const HOUSEHOLD_COLUMNS: &Columns = &[
-    ("place", "sort_key"),
-    ("account", "NULLIF(newest_account, '')"),
-    ("name", "IF(newest_account <> '', LOWER(newest_name), NULL)"),
-    ("area", "newest_area + 0"),
+    ("place", KEY),
+    ("account", concat!("NULLIF(", newest!("account"), ", '')")),
+    ("name", concat!("IF(", newest!("account"), " <> '', NULLIF(LOWER(", newest!("name"), "), ''), NULL)")),
+    ("area", concat!("LPAD(", newest!("area_m2"), ", 13, '0')")),
 ];
+const IS_VACANT: &str = concat!("COALESCE(", newest!("account"), ", '') = ''");
+const METERED: &str = "meter m WHERE household <> '' AND removed_at IS NULL";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HouseholdFilter {
@@ -24,6 +30,22 @@ pub enum HouseholdFilter {
     Vacant,
     NotEntered,
     NoMeter,
+}
+
+/// By [`Place::id`], which takes half the memory of a key.
+type Homes = HashSet<u64>;
+
+/// Of a row that has just the levels.
+fn levels(row: Row) -> Option<Place> {
+    let mut place = Place::default();
+    for (level, value) in place.0.iter_mut().zip(row.unwrap()) {
+        *level = mysql_async::from_value_opt(value).ok()?;
+    }
+    Some(place)
+}
+
+fn entered() -> String {
+    format!("household_entry m USE INDEX () WHERE {IN_EFFECT}")
 }
 
 impl BillingStore {
@@ -34,69 +56,91 @@ impl BillingStore {
         search: &str,
         (order, page): (Order, Page),
     ) -> Result<(Vec<Place>, u64), DatabaseError> {
-        if let HouseholdFilter::NotEntered | HouseholdFilter::NoMeter = filter {
-            let mut homes = self.unmatched_homes(conditions, filter, search).await?;
-            homes.sort_by_cached_key(Place::sort_key);
-            if order.is_descending {
-                homes.reverse();
+        let (selected, values) = MeterCondition::together(conditions);
+        let searched = |columns: &str| {
+            let (found, text) = containing(columns, search);
+            (format!("{selected} AND {found}"), [values.clone(), vec![text]].concat())
+        };
+        let (of_entries, ranking) =
+            (searched(&format!("account, name, {}", path())), Ranking::new(order.is_descending, page));
+        let having = match filter {
+            HouseholdFilter::All => None,
+            HouseholdFilter::Vacant => Some(IS_VACANT),
+            HouseholdFilter::NotEntered => {
+                let matched = self.entered_homes(conditions).await?;
+                return self.homes_except(matched, METERED, searched(&path()), ranking).await;
             }
-            let total = homes.len() as u64;
-            return Ok((homes.into_iter().skip(page.offset as usize).take(page.limit as usize).collect(), total));
-        }
-        let (selected, mut values) = MeterCondition::together(conditions);
-        let (found, text) = containing(&format!("account, name, {}", path()), search);
-        values.push(text);
-        let is_vacant = filter == HouseholdFilter::Vacant;
-        let needed = [("account", "newest_account"), ("name", "newest_name"), ("area_m2", "newest_area")].into_iter();
-        let needed = needed.filter(|(column, name)| order.by.contains(name) || is_vacant && *column == "account");
-        let tenancy: String = needed.map(|(column, name)| format!(", {} AS {name}", newest(column))).collect();
-        // Sorting the entries is faster than following the index of their places.
-        let entries = format!("household_entry m IGNORE INDEX (by_place) WHERE {selected} AND {IN_EFFECT}");
-        // The newest values may be in entries that the search does not find.
-        let homes = match tenancy.as_str() {
-            "" => format!("AND {found} GROUP BY place_key"),
-            _ => format!("GROUP BY place_key HAVING MAX({found})"),
+            HouseholdFilter::NoMeter => {
+                let matched = self.with_metered_homes(Homes::new(), conditions).await?;
+                return self
+                    .homes_except(matched, &format!("{} AND household <> ''", entered()), of_entries, ranking)
+                    .await;
+            }
         };
-        let from = format!(
-            "FROM (SELECT SQL_BIG_RESULT MIN(sort_key) AS sort_key, MIN(entry_id) AS first_id {tenancy} FROM {entries} \
-             {homes}) homes WHERE {}",
-            if is_vacant { "COALESCE(newest_account, '') = ''" } else { "TRUE" }
+        let ((sought, values), is_narrowed) = (of_entries, !conditions.is_empty() || !search.trim().is_empty());
+        let searches =
+            Vec::from_iter(is_narrowed.then(|| (format!("SELECT {KEY} FROM {} AND {sought}", entered()), values)));
+        let groups = EntryGroups { key: KEY, index: "homes_in_order", join: "", counted: IN_EFFECT, having, searches };
+        let (keys, total) = self.page_of_groups(groups, order, page).await?;
+        let sql = format!(
+            "SELECT sort_key, {} FROM household_entry WHERE sort_key IN ({})",
+            PLACES.join(", "),
+            key_list(&keys)
         );
-        let count = match is_vacant {
-            true => format!("SELECT COUNT(*) {from}"),
-            false => format!("SELECT COUNT(DISTINCT place_key) FROM {entries} AND {found}"),
-        };
-        let rows = format!("SELECT first_id {from} ORDER BY {}", order.sql("sort_key"));
-        let (ids, total): (Vec<u64>, _) = self.page_counted_by(&count, (&rows, values), page, only).await?;
-        let (levels, ids) = (PLACES.join(", "), crate::read::places::list(&ids));
-        let sql =
-            format!("SELECT {levels} FROM household_entry WHERE entry_id IN ({ids}) ORDER BY FIELD(entry_id, {ids})");
-        Ok((self.select(&sql, Vec::new(), place).await?, total))
+        let places = self.select(&sql, Vec::new(), |row| cell::<Vec<u8>>(row, "sort_key").zip(place(row))).await?;
+        let mut places = HashMap::<_, _>::from_iter(places);
+        Ok((keys.iter().filter_map(|key| places.remove(key)).collect(), total))
     }
 
-    async fn unmatched_homes(
-        &mut self,
-        conditions: &[MeterCondition],
-        filter: HouseholdFilter,
-        search: &str,
-    ) -> Result<Vec<Place>, DatabaseError> {
+    /// The homes, by their entries or their meters, and the customers with a whole building, for which all conditions hold.
+    pub async fn count_homes(&mut self, conditions: &[MeterCondition]) -> Result<u64, DatabaseError> {
+        let entered = self.entered_homes(conditions).await?;
+        Ok(self.with_metered_homes(entered, conditions).await?.len() as u64)
+    }
+
+    async fn entered_homes(&mut self, conditions: &[MeterCondition]) -> Result<Homes, DatabaseError> {
         let (selected, values) = MeterCondition::together(conditions);
-        let (levels, is_home) = (PLACES.join(", "), format!("household <> '' AND {selected}"));
-        let metered = format!("FROM meter m WHERE {is_home} AND removed_at IS NULL");
-        let entered = format!("FROM household_entry m WHERE {is_home} AND {IN_EFFECT}");
-        let (wanted, searched, matched) = if filter == HouseholdFilter::NotEntered {
-            (metered, path(), self.select(&format!("SELECT place_key {entered}"), values.clone(), only).await?)
-        } else {
-            let keys = self
-                .select(&format!("SELECT {levels} {metered}"), values.clone(), |row| Some(place(row)?.key()))
-                .await?;
-            (entered, format!("account, name, {}", path()), keys)
+        let add = |homes: &mut Homes, mut row: Row| {
+            homes.insert(Place::id_of(&row.take_opt::<PlaceKey, _>(0)?.ok()?));
+            Some(())
         };
-        let mut seen = HashSet::<_>::from_iter(matched);
-        let (found, text) = containing(&searched, search);
-        let mut homes =
-            self.select(&format!("SELECT {levels} {wanted} AND {found}"), [values, vec![text]].concat(), place).await?;
-        homes.retain(|home| seen.insert(home.key()));
-        Ok(homes)
+        self.session
+            .fold(&format!("SELECT place_key FROM {} AND {selected}", entered()), values, Homes::new(), add)
+            .await
+    }
+
+    async fn with_metered_homes(
+        &mut self,
+        homes: Homes,
+        conditions: &[MeterCondition],
+    ) -> Result<Homes, DatabaseError> {
+        let (selected, values) = MeterCondition::together(conditions);
+        let add = |homes: &mut Homes, row| {
+            homes.insert(levels(row)?.id());
+            Some(())
+        };
+        self.session
+            .fold(&format!("SELECT {} FROM {METERED} AND {selected}", PLACES.join(", ")), values, homes, add)
+            .await
+    }
+
+    /// A page of the homes in `rows` that are sought and not `matched`, by place.
+    async fn homes_except(
+        &mut self,
+        matched: Homes,
+        rows: &str,
+        (sought, values): (String, Vec<Value>),
+        ranking: Ranking<Place>,
+    ) -> Result<(Vec<Place>, u64), DatabaseError> {
+        let rank = |(seen, ranking): &mut (Homes, Ranking<Place>), row| {
+            let home = levels(row)?;
+            if seen.insert(home.id()) {
+                ranking.add(Some(home.sort_key()), Vec::new(), home);
+            }
+            Some(())
+        };
+        let sql = format!("SELECT {} FROM {rows} AND {sought}", PLACES.join(", "));
+        let (page, total) = self.session.fold(&sql, values, (matched, ranking), rank).await?.1.finish();
+        Ok((page.into_iter().map(|(_, home)| home).collect(), total))
     }
 }

@@ -17,11 +17,6 @@ const ENTRY_ROWS: usize = 5_000;
 pub(super) const IN_EFFECT: &str = "NOT m.cancels AND m.entry_id NOT IN (SELECT e.entry_id FROM household_entry c \
     STRAIGHT_JOIN household_entry e ON e.place_key = c.place_key AND e.from_day <=> c.from_day AND e.entry_id < c.entry_id WHERE c.cancels)";
 
-/// The SQL for the last value of `column` in a group of entries `m`, as text.
-pub(super) fn newest(column: &str) -> String {
-    format!("SUBSTRING(MAX(CONCAT(COALESCE(m.from_day, '0001-01-01'), LPAD(m.entry_id, 20, '0'), m.{column})), 31)")
-}
-
 /// From this column on.
 pub(crate) fn place(row: &Row) -> Option<Place> {
     let mut place = Place::default();
@@ -109,16 +104,5 @@ impl BillingStore {
             "SELECT MIN(sort_key) AS first_key, building_key FROM household_entry m WHERE {condition} GROUP BY building_key"
         );
         self.select(&sql, values, |row| Some((cell(row, "first_key")?, cell(row, "building_key")?))).await
-    }
-
-    /// The homes, by their entries or their meters, and the customers with a whole building, for which all conditions hold.
-    pub async fn count_homes(&mut self, conditions: &[MeterCondition]) -> Result<u64, DatabaseError> {
-        let ((selected, values), levels) =
-            (MeterCondition::together(conditions), raft_store::state::registry::PLACES.join(", "));
-        let sql = format!(
-            "SELECT COUNT(*) FROM (SELECT {levels} FROM household_entry m WHERE {selected} AND {IN_EFFECT} \
-             UNION SELECT {levels} FROM meter m WHERE household <> '' AND removed_at IS NULL AND {selected}) homes"
-        );
-        self.number(&sql, [values.clone(), values].concat()).await
     }
 }

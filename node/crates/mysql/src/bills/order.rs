@@ -3,7 +3,7 @@
 use protocol::codes::Message;
 
 /// Ties keep the list's usual order, and what has no value comes last.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Order<By = &'static str> {
     pub by: By,
     pub is_descending: bool,

@@ -254,8 +254,7 @@ impl Session {
         read: impl Fn(&Row) -> Option<T>,
     ) -> Result<Vec<T>, DatabaseError> {
         let rows = self.query(sql, values).await?;
-        let table = sql.split(" FROM ").nth(1).and_then(|rest| rest.split(' ').next());
-        self.read_all(table.unwrap_or_default(), &rows, read)
+        self.read_all(table_of(sql), &rows, read)
     }
 
     pub fn read_all<T>(
@@ -360,6 +359,23 @@ impl Session {
         rows
     }
 
+    /// Passes each row to `take` as it comes, and returns `state`. `take` says `None` of a row that is not as expected.
+    pub async fn fold<S: Send + 'static>(
+        &mut self,
+        sql: &str,
+        values: Vec<Value>,
+        state: S,
+        take: fn(&mut S, Row) -> Option<()>,
+    ) -> Result<S, DatabaseError> {
+        let (text, step) = (sql.to_owned(), move |state: Option<S>, row| {
+            let mut state = state?;
+            take(&mut state, row).map(|()| state)
+        });
+        let limit = self.settings.statement_timeout;
+        let folded = self.with_limit(limit, |conn| conn.exec_fold(text, values, Some(state), step)).await?;
+        folded.ok_or_else(|| self.unexpected("table", table_of(sql)))
+    }
+
     /// For a query whose text is hardly ever the same twice: preparing it would be in vain.
     pub async fn query_text(&mut self, sql: String) -> Result<Vec<Row>, DatabaseError> {
         self.with_limit(self.settings.statement_timeout, |conn| conn.query(sql)).await
@@ -426,6 +442,10 @@ impl Session {
             Err(_) => Err(DatabaseError::timed_out(&self.endpoint, limit)),
         }
     }
+}
+
+fn table_of(sql: &str) -> &str {
+    sql.split(" FROM ").nth(1).and_then(|rest| rest.split(' ').next()).unwrap_or_default()
 }
 
 /// `@@read_only` is a number in MySQL and up to MariaDB 11, and an enumeration since MariaDB 12.
