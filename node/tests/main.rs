@@ -14,6 +14,7 @@ mod certificates;
 mod cloud;
 mod cluster;
 mod codes;
+mod command_history;
 mod database_recovery;
 mod decode;
 mod dialin;

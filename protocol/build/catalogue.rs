@@ -9,8 +9,8 @@ use toml::Spanned;
 use super::template::{Step, first_step, render};
 
 /// The console has a function for each.
-pub const FILTERS: [&str; 12] = [
-    "changes", "day", "decimal", "distance", "flag", "flags", "number", "percent", "reason", "seconds", "term", "time",
+pub const FILTERS: [&str; 13] = [
+    "changes", "day", "decimal", "distance", "end", "flag", "flags", "number", "percent", "reason", "seconds", "term", "time",
 ];
 
 #[derive(Debug, Deserialize)]

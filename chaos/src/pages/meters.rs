@@ -2,6 +2,7 @@
 
 use protocol::api::admin as api;
 use protocol::api::admin::cluster_client::ClusterClient;
+use protocol::api::admin::commands_client::CommandsClient;
 use protocol::api::admin::ledger_client::LedgerClient;
 use protocol::api::admin::lines_client::LinesClient;
 use protocol::api::admin::list_lines_request::Order;
@@ -55,6 +56,10 @@ impl Pages {
             ("silent meters", call!(meters(), list_silent, silent(""))),
             ("silent meters by place", call!(meters(), list_silent, silent("place"))),
             ("lines by meters", call!(LinesClient::new(console.clone()), list, lines)),
+            (
+                "commands",
+                call!(CommandsClient::new(console.clone()), list_submissions, api::ListSubmissionsRequest::default()),
+            ),
             ("search for a meter", call!(meters(), list, meter)),
             ("search for a place", call!(meters(), list_places, place)),
         ];

@@ -36,10 +36,57 @@ async fn office() -> Option<Office> {
 #[tokio::test]
 async fn a_clerk_sorts_a_run_answers_for_an_account_and_tidies_the_households() {
     let Some(office) = office().await else { return };
+    super::workbooks::are_those_of_the_command_line(&office).await;
     a_run_is_sorted_and_compared(&office).await;
+    assert_eq!([refusal(&office, 1).await, refusal(&office, 2).await], ["run-issued", ""]);
     an_account_has_its_statements(&office).await;
     households_are_sorted_matched_with_meters_and_removed(&office).await;
+    assert_eq!(refusal(&office, 2).await, "run-stale");
     edits_and_the_audit_log_are_sorted(&office).await;
+
+    searches_are_sorted_and_counted(&office).await;
+    // As during an upgrade, before their migration.
+    office.sql(
+        "ALTER TABLE household_entry DROP KEY homes_in_order, DROP KEY accounts_in_order; \
+         DELETE FROM hearth_migration WHERE version = 18",
+    );
+    searches_are_sorted_and_counted(&office).await;
+}
+
+/// Its code.
+async fn refusal(office: &Office, run: u64) -> String {
+    let reply =
+        BillingClient::new(office.node.channel()).check_run(api::RunRequest { run, ..Default::default() }).await;
+    reply.expect("checked").into_inner().refusal.unwrap_or_default().code
+}
+
+async fn searches_are_sorted_and_counted(office: &Office) {
+    office.admin.run("account set A-3 --email Zed@quince.example");
+    for (selector, search, sort, total, homes) in [
+        ("", "", "-place", 4, "9 2"),
+        ("", "o", "", 2, "9"),
+        ("", "ELM / 1 / 1", "-area", 2, "10"),
+        ("household=1*", "", "-name", 2, "1"),
+        ("household=1*", "zoe", "name", 0, ""),
+    ] {
+        let [selector, search, sort] = [selector, search, sort].map(str::to_owned);
+        let request = api::ListHouseholdsRequest { selector, search, sort, offset: 1, limit: 2, ..Default::default() };
+        let reply = BillingClient::new(office.node.channel()).list_households(request.clone()).await.expect("a page");
+        let listed = Vec::from_iter(reply.get_ref().households.iter().map(|it| it.place["household"].as_str()));
+        assert_eq!((reply.get_ref().total, listed.join(" ").as_str()), (total, homes), "{request:?}");
+    }
+    for (search, sort, accounts) in
+        [("QUINCE", "", "A-3"), ("z", "place", "A-3"), ("o", "-name", "A-3 A-2"), ("a-", "-email", "A-3 A-1")]
+    {
+        let request =
+            api::ListAccountsRequest { search: search.to_owned(), sort: sort.to_owned(), offset: 0, limit: 2 };
+        let reply = DeliveryClient::new(office.node.channel()).list_accounts(request).await.expect("a page");
+        assert_eq!(
+            Vec::from_iter(reply.get_ref().accounts.iter().map(|it| it.account.as_str())).join(" "),
+            accounts,
+            "{search}"
+        );
+    }
 }
 
 async fn a_run_is_sorted_and_compared(office: &Office) {

@@ -14,3 +14,4 @@ mod reconciliation;
 mod restore;
 mod runs;
 mod sharing;
+pub mod workbooks;

@@ -36,20 +36,22 @@ impl Admin {
         &self,
         request: api::ExportReadingsRequest,
     ) -> Result<ClientStream<api::ExportPart>, Status> {
-        let settings = &self.config.admin;
+        let export = self.reading_export(&request).await?;
+        Ok(self.stream(None, EXPORT_QUEUE, self.config.admin.export_patience, move |sender| export.send(sender)))
+    }
+
+    pub(super) async fn reading_export(&self, request: &api::ExportReadingsRequest) -> Result<ReadingExport, Status> {
         let permit = self.export_permit()?;
         let state = self.read().await?.state;
         self.require_whole_database()?;
-        let meters = self.asked_meters(&state, &AskedMeters::from(&request)).await?;
-        let query = query(&state, &request, meters)?;
-        let export = self.reader.export(query).await.map_err(database_error)?;
-        let admin = self.clone();
-        let task = move |sender| async move {
-            // Given back with the database connection, though the console may still have to read what is queued.
-            let _permit = permit;
-            admin.stream_export(sender, export, state).await
-        };
-        Ok(self.stream(None, EXPORT_QUEUE, settings.export_patience, task))
+        let meters = self.asked_meters(&state, &AskedMeters::from(request)).await?;
+        let export = self.reader.export(query(&state, request, meters)?).await.map_err(database_error)?;
+        Ok(ReadingExport {
+            admin: self.clone(),
+            export,
+            names: MeterNames { state, removed: HashMap::new() },
+            _permit: permit,
+        })
     }
 
     /// The right to a database connection of one's own.
@@ -59,29 +61,38 @@ impl Admin {
             coded!(error::ExportsTooMany { most }).resource_exhausted()
         })
     }
+}
 
-    async fn stream_export(
-        self,
-        sender: Arc<StreamSender<api::ExportPart>>,
-        mut export: Export,
-        state: Arc<State>,
-    ) -> Result<(), Status> {
-        let about = export.about();
+pub(super) struct ReadingExport {
+    admin: Admin,
+    export: Export,
+    names: MeterNames,
+    /// Given back with the database connection, though the console may still have to read what is queued.
+    _permit: OwnedSemaphorePermit,
+}
+
+impl ReadingExport {
+    /// The rows of the next page, in parts; `None` at the end.
+    pub(super) async fn next(&mut self) -> Result<Option<Vec<Vec<api::ExportRow>>>, Status> {
+        let Some(rows) = self.export.next().await.map_err(database_error)? else { return Ok(None) };
+        let unknown = self.names.unknown(&rows);
+        if !unknown.is_empty() {
+            self.names.add(&unknown, self.admin.reader.places_of(&unknown).await.map_err(database_error)?);
+        }
+        Ok(Some(parts(rows, &self.names, &self.admin.config.admin).collect()))
+    }
+
+    async fn send(mut self, sender: Arc<StreamSender<api::ExportPart>>) -> Result<(), Status> {
+        let (about, mut sent) = (self.export.about(), 0);
         if sender.send(api::ExportPart { about, ..Default::default() }).await.is_err() {
             return Ok(());
         }
-        let (mut sent, mut names) = (0, MeterNames { state, removed: HashMap::new() });
-        while let Some(rows) = export.next().await.map_err(database_error)? {
-            let unknown = names.unknown(&rows);
-            if !unknown.is_empty() {
-                names.add(&unknown, self.reader.places_of(&unknown).await.map_err(database_error)?);
-            }
-            for rows in parts(rows, &names, &self.config.admin) {
-                let (about, count) = (export.about(), rows.len() as u64);
-                if sender.send(api::ExportPart { about, rows, total: None }).await.is_err() {
+        while let Some(parts) = self.next().await? {
+            for rows in parts {
+                sent += rows.len() as u64;
+                if sender.send(api::ExportPart { about: self.export.about(), rows, total: None }).await.is_err() {
                     return Ok(());
                 }
-                sent += count;
             }
         }
         // Without this part the console takes the export for incomplete.

@@ -28,6 +28,7 @@ mod cluster;
 mod commands;
 mod conditions;
 mod database;
+mod download;
 mod errors;
 mod explain;
 mod exports;
@@ -62,6 +63,7 @@ mod selection;
 mod series;
 mod sorted_meters;
 mod sorting;
+mod workbooks;
 
 use std::sync::{Arc, MutexGuard};
 use std::time::{Duration, Instant};
@@ -198,7 +200,8 @@ impl Admin {
                 api::radio_server::RadioServer<_>;
             REQUEST_BYTES_MAX: api::cluster_server::ClusterServer<_>, api::lines_server::LinesServer<_>,
                 api::meters_server::MetersServer<_>, api::plant_server::PlantServer<_>, api::readings_server::ReadingsServer<_>,
-                api::ledger_server::LedgerServer<_>, api::reports_server::ReportsServer<_>, api::commands_server::CommandsServer<_>;
+                api::ledger_server::LedgerServer<_>, api::reports_server::ReportsServer<_>, api::commands_server::CommandsServer<_>,
+                api::workbooks_server::WorkbooksServer<_>;
             ACCESS_BYTES_MAX: api::heat_server::HeatServer<_>, api::delivery_server::DeliveryServer<_>,
                 api::access_server::AccessServer<_>,
                 api::backups_server::BackupsServer<_>, api::alarms_server::AlarmsServer<_>,

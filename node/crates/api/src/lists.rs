@@ -31,6 +31,7 @@ impl Lists for Admin {
 
     calls! {
         read(api::ReadListRequest) -> api::ReadListReply = read_list;
+        read_meter_names(api::ReadMeterNamesRequest) -> api::ReadMeterNamesReply = read_names;
     }
 
     async fn export(&self, request: Request<api::ExportListRequest>) -> Result<Response<Self::ExportStream>, Status> {
@@ -52,6 +53,22 @@ impl Admin {
         run_blocking(move || {
             let _permit = permit;
             read(&request)
+        })
+        .await
+    }
+
+    async fn read_names(&self, request: api::ReadMeterNamesRequest) -> Result<api::ReadMeterNamesReply, Status> {
+        let permit = READER.acquire().await;
+        run_blocking(move || {
+            let _permit = permit;
+            Ok(match lists::meter_names::read(&request.file, UPLOAD_LIMITS) {
+                Ok((names, notes)) => api::ReadMeterNamesReply {
+                    names,
+                    notes: notes.into_iter().map(Into::into).collect(),
+                    refusal: None,
+                },
+                Err(refusal) => api::ReadMeterNamesReply { refusal: Some(*refusal), ..Default::default() },
+            })
         })
         .await
     }

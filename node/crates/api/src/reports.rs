@@ -33,9 +33,14 @@ impl Reports for Admin {
 
 impl Admin {
     async fn bill_report(&self, request: api::BillRequest) -> Result<ClientStream<api::BillPart>, Status> {
+        let report = self.report(&request).await?;
+        Ok(self.stream(None, QUEUE, self.config.admin.export_patience, move |sender| report.send(sender)))
+    }
+
+    pub(super) async fn report(&self, request: &api::BillRequest) -> Result<Report, Status> {
         let state = self.read().await?.state;
         self.require_whole_database()?;
-        let period = days(&request, &PlantZone::new(&state.plant.calendar.zone)).map_err(Message::invalid_argument)?;
+        let period = days(request, &PlantZone::new(&state.plant.calendar.zone)).map_err(Message::invalid_argument)?;
         self.check_over(period)?;
         let counter = Counter::named(&request.counter).map_err(Message::invalid_argument)?;
         let unit = Unit::named(&request.unit, Counter::Energy).map_err(Message::invalid_argument)?.showing(counter);
@@ -43,8 +48,8 @@ impl Admin {
         let mut store = self.billing_store().await?;
         check_group(&mut store, &state, &request.by).await?;
         let calculator = self.calculator(&mut store, period, selector).await?;
-        let report = Report { store, calculator, counter, groups: Groups::new(&request.by, unit, counter) };
-        Ok(self.stream(None, QUEUE, self.config.admin.export_patience, move |sender| report.send(sender)))
+        let ids = calculator.meter_ids(&mut store).await.map_err(database_error)?;
+        Ok(Report { store, calculator, counter, groups: Groups::new(&request.by, unit, counter), ids })
     }
 }
 
@@ -75,17 +80,19 @@ async fn check_group(store: &mut BillingStore, state: &State, by: &str) -> Resul
     Err(coded!(error::BillGroupUnknown { by, choices: choices.join(", ") }).invalid_argument())
 }
 
-struct Report {
+pub(super) struct Report {
     store: Store,
     calculator: Calculator,
     counter: Counter,
-    groups: Groups,
+    pub(super) groups: Groups,
+    /// Of its meters.
+    pub(super) ids: Vec<u64>,
 }
 
 impl Report {
     /// Only the last part says that it is the last: without it a client takes the bill for incomplete.
     async fn send(mut self, sender: Arc<StreamSender<api::BillPart>>) -> Result<(), Status> {
-        let ids = self.calculator.meter_ids(&mut self.store).await.map_err(database_error)?;
+        let ids = std::mem::take(&mut self.ids);
         let (mut done, total) = (0, ids.len() as u64);
         for page in ids.chunks(PAGE_METERS) {
             let rows = self.rows(page).await.map_err(database_error)?;
@@ -105,7 +112,7 @@ impl Report {
         Ok(())
     }
 
-    async fn rows(&mut self, ids: &[u64]) -> Result<Vec<api::BillRow>, mysql::DatabaseError> {
+    pub(super) async fn rows(&mut self, ids: &[u64]) -> Result<Vec<api::BillRow>, mysql::DatabaseError> {
         let mut meters = self.calculator.meters(&mut self.store, ids).await?;
         meters.retain(|meter| meter.should_have(self.counter));
         let bills = self.calculator.bills(&mut self.store, &Vec::from_iter(&meters), self.counter, &[]).await?;

@@ -118,6 +118,12 @@ impl Commands for FakeNode {
     ) -> Result<Response<api::ListBatchesReply>, Status> {
         no_answer()
     }
+    async fn list_submissions(
+        &self,
+        _: Request<api::ListSubmissionsRequest>,
+    ) -> Result<Response<api::ListSubmissionsReply>, Status> {
+        no_answer()
+    }
     async fn get_valve_rules(
         &self,
         _: Request<api::GetValveRulesRequest>,

@@ -4,21 +4,12 @@ use std::io::{BufWriter, Cursor, Write as _};
 use std::path::Path;
 
 use lists::csv_writer::CsvWriter;
-pub use lists::sheet::Cell;
+pub use lists::sheet::{Cell, FileTable};
 use lists::sheet::{SHEET_ROWS_MAX, XlsxWriter};
 
 use super::bom;
 use super::failure::Failure;
 use super::target::Target;
-
-/// A table. All rows have as many cells as the header.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct FileTable {
-    /// Of the sheet.
-    pub name: String,
-    pub header: Vec<String>,
-    pub rows: Vec<Vec<Cell>>,
-}
 
 /// The ending of `path` says the format.
 pub fn is_xlsx(path: &Path) -> Result<bool, Failure> {

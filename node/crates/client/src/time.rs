@@ -81,14 +81,17 @@ impl Zone {
         &self.name
     }
 
+    pub const fn rules(&self) -> &TimeZone {
+        &self.rules
+    }
+
     pub fn is_utc(&self) -> bool {
         self.name == UTC
     }
 
     /// `None` beyond the years that dates can have.
     pub fn local_time(&self, unix_ms: u64) -> Option<DateTime> {
-        let timestamp = Timestamp::from_millisecond(i64::try_from(unix_ms).ok()?).ok()?;
-        Some(self.rules.to_datetime(timestamp))
+        lists::local_time::local_time(&self.rules, unix_ms)
     }
 
     /// For people; empty where there is no local time.
@@ -98,7 +101,7 @@ impl Zone {
 
     /// The local time as if it were one of UTC, Unix ms: how XLSX and Parquet files write local times.
     pub fn local_ms(&self, unix_ms: u64) -> Option<i64> {
-        TimeZone::UTC.to_timestamp(self.local_time(unix_ms)?).ok().map(Timestamp::as_millisecond)
+        lists::local_time::local_ms(&self.rules, unix_ms)
     }
 
     /// The moment given with `option`, Unix ms; 0 where it was not given.

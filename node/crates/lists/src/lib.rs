@@ -2,14 +2,19 @@
 //! this, and a node those that the console uploads.
 //!
 //! The files of billing are in [`billing_import`] and [`billing_export`], findings in [`work_list`], and the keys of
-//! radio meters in [`keys`].
+//! radio meters in [`keys`]. Both the command line and a node write [`bill_report`], [`reading_export`] and [`command_export`].
 
+pub mod bill_report;
 pub mod billing_export;
 pub mod billing_import;
 mod columns;
+pub mod command_export;
 pub mod csv_writer;
 pub mod import_columns;
 pub mod keys;
+pub mod local_time;
+pub mod meter_names;
+pub mod reading_export;
 mod rows;
 mod serial_day;
 pub mod sheet;
@@ -22,7 +27,6 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::Arc;
 
-pub use columns::METER_NAME;
 use protocol::api::admin::{LineSpec, MeterSpec, RowError};
 use protocol::coded;
 use protocol::codes::Message;

@@ -48,6 +48,15 @@ impl Cell {
     }
 }
 
+/// A table. All rows have as many cells as the header.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FileTable {
+    /// Of the sheet.
+    pub name: String,
+    pub header: Vec<String>,
+    pub rows: Vec<Vec<Cell>>,
+}
+
 impl<W: Write> CsvWriter<W> {
     pub fn cells(&mut self, cells: &[Cell]) -> csv::Result<()> {
         self.escaped_row(cells.iter().map(|cell| match cell {

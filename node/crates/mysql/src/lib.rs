@@ -72,8 +72,8 @@ pub use ledger::{
     UnreadPage, UnreadQuery, UnreadRow, count_open_slots,
 };
 pub use read::{
-    ActQuery, CommandQuery, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters, MeterDay, MeterPlace,
-    MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, StoredCommand,
+    ActQuery, CommandColumn, CommandCount, CommandQuery, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters,
+    MeterDay, MeterPlace, MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, StoredCommand,
 };
 pub use redecode::{Correction, SlotSpan, StoredRecord, TelegramStore};
 pub use retention::Retention;

@@ -15,7 +15,7 @@ use std::cmp::Reverse;
 use archive::Reading;
 pub use audit::ActQuery;
 use base::config;
-pub use commands::{CommandQuery, StoredCommand};
+pub use commands::{CommandColumn, CommandCount, CommandQuery, StoredCommand};
 pub use days::MeterDay;
 pub use export::Export;
 pub use export_page::ExportedRow;

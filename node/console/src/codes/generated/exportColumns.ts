@@ -1,4 +1,4 @@
-// Written by a test of node/crates/cli/src/export/columns.rs with UPDATE_DOCS=1.
+// Written by a test of node/crates/lists/src/reading_export/columns.rs with UPDATE_DOCS=1.
 export const COLUMNS = [
   ["meter", "text", "meter"],
   ["line", "text", "line"],

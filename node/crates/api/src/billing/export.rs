@@ -1,7 +1,6 @@
 //! A run as a file: a workbook, a CSV table, or printable statements. It is read page by page, so its size does not matter.
 
 use std::collections::BTreeSet;
-use std::io::Seek as _;
 use std::sync::Arc;
 
 use billing::{Row, Run, RunRow, Statement, Unit};
@@ -15,16 +14,14 @@ use mysql::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
-use tokio::io::AsyncReadExt as _;
 use tonic::Status;
 
 use super::shared::{Store, failed};
 use crate::client_stream::{ClientStream, StreamSender};
+use crate::download::{PARTS_QUEUED, send, send_workbook, unwritten};
 use crate::{Admin, run_blocking};
 
 const PAGE_ROWS: u32 = 500;
-const PART_BYTES: usize = 256 << 10;
-pub(super) const PARTS_QUEUED: usize = 4;
 
 #[derive(Debug, Clone, Copy)]
 enum Format {
@@ -56,10 +53,6 @@ struct Position {
     statement: Option<Statement>,
     row: Option<Row>,
     has_balances: bool,
-}
-
-fn unwritten(error: impl std::fmt::Display) -> Status {
-    Status::internal(format!("the file was not written: {error}"))
 }
 
 impl Admin {
@@ -171,7 +164,6 @@ impl Export {
         Ok(())
     }
 
-    /// Its files have no names, so nothing is left of them, however the export ends.
     async fn workbook(&mut self) -> Result<(), Status> {
         let dir = self.admin.config.node.data_dir.clone();
         let mut xlsx = XlsxWriter::on_disk(&dir).map_err(unwritten)?;
@@ -185,18 +177,7 @@ impl Export {
                 xlsx = run_blocking(write).await?;
             }
         }
-
-        let file = run_blocking(move || {
-            let mut file = tempfile::tempfile_in(dir).map_err(unwritten)?;
-            xlsx.finish(&mut file).map_err(unwritten)?;
-            file.rewind().map(|()| file).map_err(unwritten)
-        });
-        let (mut file, mut part) = (tokio::fs::File::from_std(file.await?), Vec::with_capacity(PART_BYTES));
-        while file.read_buf(&mut part).await.map_err(unwritten)? > 0 {
-            self.send(&part).await?;
-            part.clear();
-        }
-        Ok(())
+        send_workbook(dir, |file| xlsx.finish(file), &self.sender).await
     }
 
     async fn letters(&mut self, format: files::Format, language: Option<Language>) -> Result<(), Status> {
@@ -209,19 +190,6 @@ impl Export {
         };
         send_letters(&mut self.store, &letters, &keys, format, &self.sender).await
     }
-}
-
-/// Its `data` is cut into parts of a size that every client takes.
-async fn send(sender: &StreamSender<api::ListPart>, mut last: api::ListPart) -> Result<(), Status> {
-    let data = std::mem::take(&mut last.data);
-    let part =
-        |data: &[u8]| api::ListPart { data: data.to_vec(), done: last.done, total: last.total, warnings: Vec::new() };
-    let mut parts = Vec::from_iter(data.chunks(PART_BYTES).map(part));
-    parts.extend((!last.warnings.is_empty()).then_some(last));
-    for part in parts {
-        sender.send(part).await.map_err(|_| Status::cancelled("the client has gone"))?;
-    }
-    Ok(())
 }
 
 /// The next letters are read while the last ones are written.

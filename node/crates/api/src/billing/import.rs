@@ -75,7 +75,7 @@ fn act(request: &api::ImportFileRequest, rows: u64) -> Message {
 }
 
 impl Admin {
-    pub(super) fn time_zone(&self) -> TimeZone {
+    pub(crate) fn time_zone(&self) -> TimeZone {
         TimeZone::get(self.zone().name()).unwrap_or(TimeZone::UTC)
     }
 

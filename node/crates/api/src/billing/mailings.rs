@@ -11,10 +11,11 @@ use raft_store::state::Entry;
 use raft_store::state::inventory::InventoryChange;
 use tonic::Status;
 
-use super::export::{PARTS_QUEUED, send_letters};
+use super::export::send_letters;
 use super::shared::{everything, failed, page, run_failed};
 use crate::Admin;
 use crate::client_stream::ClientStream;
+use crate::download::PARTS_QUEUED;
 use crate::sorting::order;
 
 /// Runs that the outbox lists, and months.

@@ -52,6 +52,7 @@ impl Billing for Admin {
         draft_run(api::DraftRunRequest) -> Self::DraftRunStream = start_draft;
         list_runs(api::ListRunsRequest) -> api::ListRunsReply = runs;
         get_run(api::RunRequest) -> api::Run = one_run;
+        check_run(api::RunRequest) -> api::CheckRunReply = refusal_of_run;
         list_run_rows(api::ListRunRowsRequest) -> api::ListRunRowsReply = run_rows;
         list_statements(api::ListStatementsRequest) -> api::ListStatementsReply = statements;
         list_balances(api::ListBalancesRequest) -> api::ListBalancesReply = balances;

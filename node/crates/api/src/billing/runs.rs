@@ -1,6 +1,7 @@
 //! Looking at billing runs, and ending a draft: it is issued or discarded.
 
 use billing::{Balance, Counter, Days, Run, RunState, Unit};
+use consumption::RunError;
 use consumption::bills::Calculator;
 use consumption::runs::check_issue;
 use mysql::{BillingStore, RowFilter, RunQuery, StatementFilter};
@@ -92,13 +93,9 @@ impl Admin {
         if request.version != 0 && request.version != run.version {
             return Err(coded!(error::RunChanged { run: run.id }).aborted());
         }
-        if run.corrects != 0 {
-            self.visible_run(&mut store, run.corrects)
-                .await?
-                .check_correctable()
-                .map_err(Message::failed_precondition)?;
+        if let Some(why) = self.refusal(&mut store, &run, request.bill_again).await? {
+            return Err(why.failed_precondition());
         }
-        check_issue(&mut store, &self.cluster.state().state, &run, request.bill_again).await.map_err(run_failed)?;
         let issued_at = store.now().await.map_err(failed)?;
         let run = Run { state: RunState::Issued, issued_by: self.caller.name(), issued_at, ..run };
         store.update_run(&run).await.map_err(failed)?;
@@ -106,6 +103,30 @@ impl Admin {
         self.commit(&mut store, coded!(act::BillingRunIssued { run: run.id, from, to, statements }), Some(&run))
             .await?;
         Ok(run.into())
+    }
+
+    pub(super) async fn refusal_of_run(&self, request: api::RunRequest) -> Result<api::CheckRunReply, Status> {
+        self.require_whole_database()?;
+        let mut store = self.billing_store().await?;
+        let run = self.complete_run(&mut store, request.run).await?;
+        let refusal = match run.check_open() {
+            Ok(()) => self.refusal(&mut store, &run, request.bill_again).await?,
+            Err(why) => Some(why),
+        };
+        Ok(api::CheckRunReply { refusal: refusal.map(Into::into) })
+    }
+
+    /// Why a draft cannot be issued.
+    async fn refusal(&self, store: &mut BillingStore, run: &Run, bills_again: bool) -> Result<Option<Message>, Status> {
+        if run.corrects != 0
+            && let Err(why) = self.visible_run(store, run.corrects).await?.check_correctable()
+        {
+            return Ok(Some(why));
+        }
+        match check_issue(store, &self.cluster.state().state, run, bills_again).await {
+            Err(RunError::Refused(why)) => Ok(Some(why)),
+            checked => checked.map(|()| None).map_err(run_failed),
+        }
     }
 
     /// If it is interrupted, repeating it deletes the rest.

@@ -1,14 +1,16 @@
 //! Finding commands: first in the replicated state, then in the database, as long as that keeps them.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use mysql::CommandQuery;
+use mysql::{Columns, CommandColumn, CommandQuery, Order};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::meter::CommandId;
 use raft_store::state::State;
-use raft_store::state::command::Command;
+use raft_store::state::command::{Command, Phase};
 use raft_store::state::registry::Meter;
+use status::names::meter_name;
 use tonic::Status;
 
 use super::find;
@@ -16,14 +18,82 @@ use super::messages::{command_message, state_name, stored_message};
 use crate::errors::{database_error, not_found};
 use crate::names::{find_meter, id_of};
 use crate::selection::AskedMeters;
+use crate::sorting::order;
 use crate::{Admin, selection};
 
 const OPEN_STATES: [&str; 2] = ["queued", "running"];
 const ENDED_STATES: [&str; 8] =
     ["verified", "acknowledged", "answered", "refused", "failed", "expired", "cancelled", "unknown"];
+/// The later, the more somebody has to look.
+const BY_URGENCY: &[&str] = &[
+    "verified",
+    "answered",
+    "acknowledged",
+    "running",
+    "queued",
+    "cancelled",
+    "unknown",
+    "expired",
+    "refused",
+    "failed",
+];
+const COLUMNS: &Columns<CommandColumn> = &[
+    ("id", CommandColumn::Id),
+    ("meter", CommandColumn::Meter),
+    ("result", CommandColumn::State(BY_URGENCY)),
+    ("ended", CommandColumn::Ended),
+];
+/// The rows before a page are read too.
+const OFFSET_MAX: u32 = 100_000;
+
+pub(super) fn urgency(state: &str) -> usize {
+    BY_URGENCY.iter().position(|known| *known == state).unwrap_or(0)
+}
+
+/// What a command is sorted by, in the order that the database has too.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum SortKey {
+    Ascending(u64, String),
+    Descending(Reverse<(u64, String)>),
+    /// It has not ended.
+    Absent,
+}
+
+impl SortKey {
+    fn new(
+        order: Order<CommandColumn>,
+        id: u64,
+        state: &str,
+        ended: Option<u64>,
+        meter: impl Fn() -> String,
+    ) -> (Self, Reverse<u64>) {
+        let value = match order.by {
+            CommandColumn::Id => Some((id, String::new())),
+            CommandColumn::Meter => Some((0, meter())),
+            CommandColumn::State(_) => Some((urgency(state) as u64, String::new())),
+            CommandColumn::Ended => ended.map(|at| (at, String::new())),
+        };
+        let key = match value {
+            Some(value) if order.is_descending => Self::Descending(Reverse(value)),
+            Some((number, text)) => Self::Ascending(number, text),
+            None => Self::Absent,
+        };
+        (key, Reverse(id))
+    }
+
+    fn of_command(order: Order<CommandColumn>, state: &State, command: &Command) -> (Self, Reverse<u64>) {
+        let ended = if let Phase::Ended { at, .. } = command.phase { Some(at.0) } else { None };
+        Self::new(order, command.id.0, state_name(command), ended, || meter_name(state, command.request.meter))
+    }
+
+    fn of_message(order: Order<CommandColumn>, command: &api::Command) -> (Self, Reverse<u64>) {
+        let ended = command.history.last().filter(|_| !OPEN_STATES.contains(&command.state.as_str()));
+        Self::new(order, command.id, &command.state, ended.map(|end| end.at), || command.meter.clone())
+    }
+}
 
 impl Admin {
-    fn has_database(&self) -> bool {
+    pub(super) fn has_database(&self) -> bool {
         !self.config.mysql.endpoints.is_empty()
     }
 
@@ -41,17 +111,21 @@ impl Admin {
             return Err(missing);
         }
         let meters = self.asked_meters(&state, &AskedMeters::default()).await?;
-        let query = CommandQuery { id: Some(id), meters, limit: 1, ..CommandQuery::default() };
+        let query = CommandQuery { ids: Some(vec![id]), meters, limit: 1, ..CommandQuery::default() };
         let stored = self.reader.commands(&query).await.map_err(database_error)?;
         stored.into_iter().next().map(stored_message).ok_or(missing)
     }
 
-    /// The newest first.
-    pub(super) async fn list_commands(
+    pub(crate) async fn list_commands(
         &self,
         request: &api::ListCommandsRequest,
         limit: u32,
     ) -> Result<api::ListCommandsReply, Status> {
+        let (offset, sort) = (request.offset, if request.sort.is_empty() { "-id" } else { &request.sort });
+        if offset > OFFSET_MAX {
+            return Err(coded!(error::OffsetTooLarge { offset, most: OFFSET_MAX }).invalid_argument());
+        }
+        let (order, end) = (order(sort, COLUMNS)?, offset + limit);
         let state = self.read().await?.state;
         let mut filter = Filter::new(&state, request)?;
         if self.area().is_some() {
@@ -75,19 +149,22 @@ impl Admin {
             }
             filter.add_meters(meters);
         }
-        let newest = state.commands.commands.values().rev().filter(|command| filter.takes(&state, command));
-        let mut commands: Vec<_> =
-            newest.take(limit as usize).map(|command| command_message(&state, command)).collect();
+        let mut first =
+            Vec::from_iter(state.commands.commands.values().filter(|command| filter.takes(&state, command)));
+        first.sort_by_cached_key(|command| SortKey::of_command(order, &state, command));
+        let mut commands =
+            Vec::from_iter(first.iter().take(end as usize).map(|command| command_message(&state, command)));
         if is_history_asked && history_error.is_empty() {
-            match self.reader.commands(&filter.query(limit)).await {
+            match self.reader.commands(&CommandQuery { order: Some(order), ..filter.query(end) }).await {
                 Ok(stored) => commands.extend(stored.into_iter().map(stored_message)),
                 Err(error) => history_error = error.to_string(),
             }
         }
         // Ended commands are in the database before they leave the state.
-        commands.sort_by_key(|command| std::cmp::Reverse(command.id));
-        commands.dedup_by_key(|command| command.id);
-        commands.truncate(limit as usize);
+        let mut seen = BTreeSet::new();
+        commands.retain(|command| seen.insert(command.id));
+        commands.sort_by_cached_key(|command| SortKey::of_message(order, command));
+        let commands = commands.into_iter().take(end as usize).skip(offset as usize).collect();
         Ok(api::ListCommandsReply { commands, history_error })
     }
 }
@@ -155,7 +232,8 @@ impl Filter {
 
     fn query(&self, limit: u32) -> CommandQuery {
         CommandQuery {
-            id: None,
+            ids: None,
+            order: None,
             meters: self.meters.as_ref().map(|meters| meters.iter().copied().collect()),
             state: self.state.clone(),
             from: self.from,

@@ -13,6 +13,7 @@ mod chosen;
 mod history;
 mod messages;
 mod rules;
+mod submissions;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -58,6 +59,7 @@ impl Commands for Admin {
         submit_batch(api::SubmitBatchRequest) -> api::SubmitBatchReply = submit_batch;
         get_batch(api::GetBatchRequest) -> api::Batch = get_batch;
         list_batches(api::ListBatchesRequest) -> api::ListBatchesReply = list_batches;
+        list_submissions(api::ListSubmissionsRequest) -> api::ListSubmissionsReply = submissions;
         control_batch(api::ControlBatchRequest) -> api::Batch = control;
     }
 

@@ -10,13 +10,12 @@ use tonic::Status;
 
 use super::{failed, findings, progress};
 use crate::client_stream::ClientStream;
+use crate::download::{PARTS_QUEUED, send, unwritten};
 use crate::{Admin, run_blocking};
 
 /// The file is made in memory.
 const FINDINGS_MAX: u32 = 50_000;
 const PAGE_FINDINGS: usize = 1_000;
-const PART_BYTES: usize = 256 << 10;
-const PARTS_QUEUED: usize = 4;
 
 impl Admin {
     pub(super) async fn start_work_list(
@@ -29,14 +28,9 @@ impl Admin {
             billing::choice("language", &request.language, &Language::ALL).map_err(Message::invalid_argument)?;
         let permit = self.export_permit()?;
         let rows = self.work_list_rows(&request.findings.unwrap_or_default(), language).await?;
-        let unwritten = |error| Status::internal(format!("the file was not written: {error}"));
         let file = run_blocking(move || work_list::file(&rows, language, format).map_err(unwritten)).await?;
         Ok(self.stream(Some(permit), PARTS_QUEUED, self.config.admin.export_patience, async move |sender| {
-            for part in file.chunks(PART_BYTES) {
-                let sent = sender.send(api::ListPart { data: part.to_vec(), ..Default::default() }).await;
-                sent.map_err(|_| Status::cancelled("the client has gone"))?;
-            }
-            Ok(())
+            send(&sender, api::ListPart { data: file, ..Default::default() }).await
         }))
     }
 

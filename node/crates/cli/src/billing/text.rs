@@ -2,6 +2,7 @@
 
 use client::output::table_of;
 use client::time::Zone;
+pub use lists::bill_report::remarks;
 use protocol::api::admin as api;
 
 /// A table without those columns of `optional` that are empty in every row.
@@ -19,10 +20,6 @@ pub fn sparse_table<const N: usize>(
         cells.into_iter().zip(&shown).filter_map(|(cell, is_shown)| is_shown.then_some(cell)).collect()
     };
     table_of(&kept(header.map(str::to_owned)), right, rows.iter().cloned().map(kept))
-}
-
-pub fn remarks(remarks: &[api::BillRemark]) -> String {
-    remarks.iter().map(|remark| remark.text.as_str()).collect::<Vec<_>>().join("; ")
 }
 
 pub fn or_dash(text: &str) -> String {

@@ -3,11 +3,9 @@
 use std::path::PathBuf;
 
 use client::failure::Failure;
-use client::format::utc_time;
 use client::output::{List, Out};
 use client::session::{PAGE_ROWS, Session};
 use client::table_file;
-use client::table_file::{Cell, FileTable};
 use client::time::parse_utc_ms;
 use protocol::api::admin as api;
 
@@ -73,7 +71,7 @@ impl Filter {
             to: self.to.unwrap_or(0),
             asked_by: self.by.clone(),
             batch: self.batch.unwrap_or(0),
-            before: 0,
+            ..Default::default()
         }
     }
 }
@@ -86,7 +84,7 @@ pub(super) async fn list(args: &ListArgs, session: &Session, out: Out) -> Result
 
 pub(super) async fn export(args: &ExportArgs, session: &Session) -> Result<(), Failure> {
     let found = find(session, args.filter.request(), usize::MAX).await?;
-    table_file::write(&args.file, args.force, &[commands_sheet(&found)])
+    table_file::write(&args.file, args.force, &[lists::command_export::table(&found)])
 }
 
 /// Page by page, the newest first.
@@ -107,40 +105,4 @@ async fn find(session: &Session, request: api::ListCommandsRequest, most: usize)
         }
     }
     Ok(found)
-}
-
-fn commands_sheet(commands: &[api::Command]) -> FileTable {
-    let header = ["id", "batch", "meter", "action", "asked_by", "asked_utc", "ended_utc", "state", "detail"];
-    let row = |command: &api::Command| {
-        let ended = match command.state.as_str() {
-            "queued" | "running" => 0,
-            _ => command.history.last().map_or(0, |step| step.at),
-        };
-        let batch = if command.batch == 0 { String::new() } else { command.batch.to_string() };
-        let api::Command { id, meter, action, asked_by, requested_at, state, detail, .. } = command.clone();
-        let cells =
-            [id.to_string(), batch, meter, action, asked_by, utc_time(requested_at), utc_time(ended), state, detail];
-        cells.into_iter().map(Cell::Text).collect()
-    };
-    FileTable {
-        name: "commands".to_owned(),
-        header: header.map(str::to_owned).to_vec(),
-        rows: commands.iter().map(row).collect(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_file_says_when_a_command_ended_and_nothing_where_it_has_not() {
-        let end = api::Transition { at: 1_767_225_600_000, state: "verified".to_owned(), ..Default::default() };
-        let ended = api::Command { id: 7, state: "verified".to_owned(), history: vec![end], ..Default::default() };
-        let running = api::Command { state: "running".to_owned(), ..ended.clone() };
-        let sheet = commands_sheet(&[ended, running]);
-        let cell = |row: usize| sheet.rows.get(row).and_then(|row| row.get(6)).cloned();
-        assert_eq!(cell(0), Some(Cell::Text("2026-01-01 00:00:00".to_owned())));
-        assert_eq!(cell(1), Some(Cell::Text(String::new())));
-    }
 }

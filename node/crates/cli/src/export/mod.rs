@@ -7,12 +7,10 @@
 //!
 //! FILE appears only when it is complete: when it has as many rows as the node says in its last part.
 
-mod columns;
 mod parquet;
 #[cfg(test)]
 mod tests;
 mod writer;
-mod xlsx;
 
 use std::path::{Path, PathBuf};
 

@@ -15,7 +15,7 @@ use parquet::file::writer::SerializedFileWriter;
 use parquet::schema::parser::parse_message_type;
 use protocol::api::admin::ExportRow;
 
-use super::columns::quality_words;
+use lists::reading_export::columns::quality_words;
 
 /// Rows of a row group: so many are kept in memory.
 pub(super) const GROUP_ROWS: usize = 50_000;

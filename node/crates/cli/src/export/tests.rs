@@ -20,8 +20,8 @@ use tonic::Status;
 
 use super::parquet::GROUP_ROWS;
 use super::writer::{self, WriteJob};
-use super::xlsx::XlsxWriter;
 use super::{Args, Format, format_by_ending, run};
+use lists::reading_export::xlsx::XlsxWriter;
 
 /// 2026-11-23 09:00:00 UTC.
 const NINE: u64 = 1_795_424_400_000;
@@ -171,7 +171,7 @@ fn xlsx_has_numbers_and_text_where_a_spreadsheet_would_round_them() {
 fn a_sheet_that_is_full_is_continued_on_the_next_one_under_the_same_header() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let path = dir.path().join("a.xlsx");
-    let mut xlsx = XlsxWriter::new(dir.path(), &Zone::named("UTC").expect("a zone"), 3).expect("a workbook");
+    let mut xlsx = XlsxWriter::new(dir.path(), &jiff::tz::TimeZone::UTC, 3).expect("a workbook");
     let row = |n: i64| ExportRow { meter: "m".to_owned(), energy_joule: Some(n * 3_600_000), ..ExportRow::default() };
     xlsx.rows(&(1..=5).map(row).collect::<Vec<_>>()).expect("written");
     xlsx.finish(File::create(&path).expect("a file")).expect("packed");
@@ -222,7 +222,7 @@ fn parquet_has_the_stored_integers_and_null_for_absent_values() {
         assert_eq!(field(row, "valve"), words(&stored.valve));
         assert_eq!(field(row, "quality"), stored.quality.map_or(Field::Null, Field::UInt));
         assert_eq!(field(row, "missed"), words(&stored.missed));
-        let marks = super::columns::quality_words(stored.quality).unwrap_or_default();
+        let marks = lists::reading_export::columns::quality_words(stored.quality).unwrap_or_default();
         assert_eq!(field(row, "quality_words"), words(&marks));
         assert_eq!(field(row, "slot_local"), Field::TimestampMillis(stored.slot as i64));
         assert_eq!(field(row, "read_at_local"), Field::TimestampMillis(stored.read_at as i64));

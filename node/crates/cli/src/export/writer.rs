@@ -8,13 +8,13 @@ use anyhow::Result;
 use client::bom;
 use client::time::Zone;
 use lists::csv_writer::CsvWriter;
+use lists::reading_export::columns::{Cell, Column, columns, utc_text};
+use lists::reading_export::xlsx::{self, XlsxWriter};
 use protocol::api::admin::ExportRow;
 use tokio::sync::mpsc::Receiver;
 
-use super::columns::{Cell, Column, columns, utc_text};
+use super::Format;
 use super::parquet::ParquetWriter;
-use super::xlsx::XlsxWriter;
-use super::{Format, xlsx};
 
 /// What the writing thread is sent.
 #[derive(Debug)]
@@ -58,7 +58,7 @@ impl FormatWriter {
         let file = BufWriter::new(file);
         Ok(match format {
             Format::Csv => Self::Csv(Box::new(CsvReadings::new(file, zone)?)),
-            Format::Xlsx => Self::Xlsx(Box::new(XlsxWriter::new(dir, zone, xlsx::SHEET_ROWS)?), file),
+            Format::Xlsx => Self::Xlsx(Box::new(XlsxWriter::new(dir, zone.rules(), xlsx::SHEET_ROWS)?), file),
             Format::Parquet => Self::Parquet(Box::new(ParquetWriter::new(file, zone)?)),
         })
     }
@@ -66,7 +66,7 @@ impl FormatWriter {
     fn rows(&mut self, rows: &[ExportRow]) -> Result<()> {
         match self {
             Self::Csv(csv) => csv.rows(rows),
-            Self::Xlsx(xlsx, _) => xlsx.rows(rows),
+            Self::Xlsx(xlsx, _) => Ok(xlsx.rows(rows)?),
             Self::Parquet(parquet) => parquet.rows(rows),
         }
     }
@@ -104,7 +104,7 @@ struct CsvReadings {
 impl CsvReadings {
     fn new(file: BufWriter<File>, zone: &Zone) -> Result<Self> {
         let mut csv = CsvWriter::with_line_feeds(bom::begin(file)?);
-        let columns = columns(zone);
+        let columns = columns(zone.rules());
         csv.row(columns.iter().map(|(name, _)| name))?;
         Ok(Self { csv, zone: zone.clone(), columns })
     }

@@ -6,8 +6,8 @@ use std::path::Path;
 use client::failure::Failure;
 use client::progress;
 use encoding_rs::Encoding;
-use lists::table::{self, Choices, Column, Table};
-use lists::{Edits, FILE_LIMITS, ListRow, Listed, METER_NAME};
+use lists::table::Choices;
+use lists::{Edits, FILE_LIMITS, ListRow, Listed};
 use protocol::codes::Message;
 
 use super::advance;
@@ -105,27 +105,16 @@ pub fn with_option(code: &str, message: &str) -> String {
 
 /// The meters that a list names; it may have other columns.
 pub fn read_meter_names(path: &Path) -> Result<Vec<String>, Failure> {
-    const COLUMNS: [Column; 1] = [METER_NAME];
     let (name, bytes) = read_bytes(path)?;
-    let refused = |text: String| Failure::Refused(format!("{name}: {text}"));
-    let table: Table = table::read(&bytes, &COLUMNS, &Choices::default(), FILE_LIMITS).map_err(|refusal| {
-        let is_missing = refusal.message.code == "key-column-missing";
-        refused(if is_missing {
-            "has no column name or meter: write one of them above the names".to_owned()
-        } else {
-            refusal.message.text
-        })
+    let (names, notes) = lists::meter_names::read(&bytes, FILE_LIMITS).map_err(|fault| {
+        let row =
+            if fault.row == 0 { String::new() } else { format!("row {}: ", lists::place(&fault.sheet, fault.row)) };
+        Failure::Refused(format!("{name}: {row}{}", fault.message))
     })?;
-    for note in table.notes.iter().filter(|note| note.code != "columns-ignored") {
+    for note in notes {
         eprintln!("hearth: {name}: {note}");
     }
-    let names = table.rows().map(|row| {
-        let fault = |message| refused(format!("row {}: {message}", lists::place(row.sheet(), row.number())));
-        row.cell(METER_NAME.name).unfolded().map(str::to_owned).map_err(fault)
-    });
-    let mut names = names.collect::<Result<Vec<_>, _>>()?;
-    names.retain(|name| !name.is_empty());
-    if names.is_empty() { Err(Failure::Refused(format!("{name} names no meter"))) } else { Ok(names) }
+    Ok(names)
 }
 
 /// What people call a file, and its bytes; `-` is stdin.

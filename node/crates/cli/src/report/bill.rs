@@ -5,20 +5,18 @@
 //!                     --> FILE.xlsx: sheets bill, groups, to check        FILE.csv: the bill
 //! ```
 
-use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 
 use client::failure::Failure;
 use client::format::count;
 use client::output::{List, Out, table};
 use client::session::Session;
-use client::table_file::{Cell, FileTable};
 use client::time::{Moment, Zone, parse_moment};
 use client::{json, progress, table_file};
 use jiff::civil::Date;
+use lists::bill_report::{self, BillReport};
 use protocol::api::admin as api;
 use protocol::codes::counted;
-use raft_store::state::registry::PLACES;
 use serde_json::{Value, json};
 
 use crate::billing::args::{COUNTERS, UNITS, month};
@@ -117,7 +115,7 @@ pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure
     let Some(file) = &args.file else {
         return if out.is_csv() { bill.show_rows(out) } else { out.show(|| bill.json(), || bill.text(sum, &zone)) };
     };
-    table_file::write(file, args.force, &bill.sheets(&sum.unit, &zone))?;
+    table_file::write(file, args.force, &bill.report(&sum.unit).tables(zone.rules()))?;
     eprintln!("{}", summary(sum));
     Ok(())
 }
@@ -132,16 +130,11 @@ pub async fn fetch(session: &Session, request: api::BillRequest) -> Result<Bill,
         bill.rows.extend(part.rows);
         bill.groups.extend(part.groups);
         if part.is_last {
-            let order = |row: &api::BillRow| (PLACES.map(|place| label(row, place)), row.meter.clone(), row.part);
-            bill.rows.sort_by_cached_key(order);
+            bill_report::sort(&mut bill.rows);
             return Ok(Bill { sum: part.sum, ..bill });
         }
     }
     Err(Failure::Refused("the node stopped before the end of the bill: ask again".to_owned()))
-}
-
-fn label(row: &api::BillRow, name: &str) -> String {
-    row.labels.get(name).cloned().unwrap_or_default()
 }
 
 fn summary(sum: &api::BillGroup) -> String {
@@ -150,11 +143,11 @@ fn summary(sum: &api::BillGroup) -> String {
     format!("{rows}: {used} {unit} used; {to_check} to check, {missing} without a value, {held} held")
 }
 
-fn number(text: &str) -> Cell {
-    if text.is_empty() { Cell::Text(String::new()) } else { Cell::Number(text.to_owned()) }
-}
-
 impl Bill {
+    fn report<'a>(&'a self, unit: &'a str) -> BillReport<'a> {
+        BillReport { rows: &self.rows, by: &self.by, groups: &self.groups, unit }
+    }
+
     fn json(&self) -> Value {
         let (rows, groups) = (json::message(&self.rows), json::message(&self.groups));
         json!({ "rows": rows, "groups": groups, "sum": json::message(&self.sum) })
@@ -162,7 +155,7 @@ impl Bill {
 
     /// As one list, in which each row has the sum of its group.
     fn show_rows(&self, out: Out) -> Result<(), Failure> {
-        let totals = self.totals();
+        let totals = self.report("").totals();
         let item = |row: &api::BillRow| {
             let mut item = json::message(row);
             if let (Some(fields), Some(total)) = (item.as_object_mut(), totals.get(row.group.as_str())) {
@@ -171,11 +164,6 @@ impl Bill {
             item
         };
         out.list(&List { json: &item, first: FIRST_COLUMNS, ..List::of("rows", &self.rows) }, String::new)
-    }
-
-    /// By the names of the groups.
-    fn totals(&self) -> HashMap<&str, &str> {
-        self.groups.iter().map(|group| (group.name.as_str(), group.used_in_unit.as_str())).collect()
     }
 
     fn text(&self, sum: &api::BillGroup, zone: &Zone) -> String {
@@ -205,92 +193,11 @@ impl Bill {
         };
         table(header, header.split_at(1).1, self.groups.iter().map(cells))
     }
-
-    fn sheets(&self, unit: &str, zone: &Zone) -> Vec<FileTable> {
-        let bill = self.bill_sheet(unit, zone);
-        let remarked = bill.rows.iter().zip(&self.rows).filter(|(_, row)| !row.remarks.is_empty());
-        let rows = remarked.map(|(cells, _)| cells.clone()).collect();
-        let to_check = FileTable { name: "to check".to_owned(), header: bill.header.clone(), rows };
-        let groups = (!self.by.is_empty()).then(|| self.groups_sheet(unit));
-        [Some(bill), groups, Some(to_check)].into_iter().flatten().collect()
-    }
-
-    /// Programs may count columns: new ones go behind the others, and the labels last.
-    fn bill_sheet(&self, unit: &str, zone: &Zone) -> FileTable {
-        let mut header = Vec::from(PLACES.map(str::to_owned));
-        header.extend(["meter", "identity", "line"].map(str::to_owned));
-        for end in ["begin", "end"] {
-            header.extend([format!("{end} [{unit}]"), format!("{end} read [{}]", zone.name())]);
-        }
-        header.push(format!("used [{unit}]"));
-        header.extend(["remark", "status", "from", "to", "account"].map(str::to_owned));
-        if !self.by.is_empty() {
-            header.extend(["group".to_owned(), format!("group total [{unit}]")]);
-        }
-        let labels = self.rows.iter().flat_map(|row| row.labels.keys().map(String::as_str));
-        let labels: BTreeSet<_> = labels.filter(|name| !PLACES.contains(name)).collect();
-        for name in &labels {
-            let is_taken = header.iter().any(|column| column == name);
-            header.push(if is_taken { format!("label {name}") } else { (*name).to_owned() });
-        }
-        let totals = self.totals();
-        let time = |at: u64| zone.local_time(at).filter(|_| at > 0).map_or(Cell::Text(String::new()), Cell::Time);
-        let cells = |row: &api::BillRow| {
-            let text = |text: &String| Cell::Text(text.clone());
-            let mut cells = Vec::from(PLACES.map(|place| Cell::Text(label(row, place))));
-            cells.extend([&row.meter, &row.identity, &row.line].map(text));
-            cells.extend([number(&row.begin_in_unit), time(row.begin_at), number(&row.end_in_unit), time(row.end_at)]);
-            cells.extend([number(&row.used_in_unit), Cell::Text(remarks(&row.remarks)), text(&row.status)]);
-            cells.extend([Cell::day(&row.from), Cell::day(&row.to), text(&row.account)]);
-            if !self.by.is_empty() {
-                cells.extend([text(&row.group), number(totals.get(row.group.as_str()).unwrap_or(&""))]);
-            }
-            cells.extend(labels.iter().map(|name| Cell::Text(label(row, name))));
-            cells
-        };
-        FileTable { name: "bill".to_owned(), header, rows: self.rows.iter().map(cells).collect() }
-    }
-
-    fn groups_sheet(&self, unit: &str) -> FileTable {
-        let header = [&self.by, "rows", &format!("used [{unit}]"), "to check", "without value", "held"];
-        let cells = |group: &api::BillGroup| {
-            let counts = [group.rows, group.to_check, group.missing, group.held];
-            let [rows, to_check, missing, held] = counts.map(|count| Cell::Number(count.to_string()));
-            vec![Cell::Text(group.name.clone()), rows, number(&group.used_in_unit), to_check, missing, held]
-        };
-        let (name, header) = (format!("by {}", self.by), header.map(str::to_owned).to_vec());
-        FileTable { name, header, rows: self.groups.iter().map(cells).collect() }
-    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_file_has_its_first_columns_in_place_and_the_group_and_own_labels_behind() {
-        let text = |text: &str| text.to_owned();
-        let labels = [("building", "3"), ("tenant", "Ada"), ("status", "let")];
-        let row = api::BillRow {
-            labels: labels.map(|(name, value)| (text(name), text(value))).into(),
-            used_in_unit: text("10.8"),
-            status: text("measured"),
-            group: text("Elm / 3"),
-            ..Default::default()
-        };
-        let group = api::BillGroup { name: text("Elm / 3"), used_in_unit: text("21.6"), ..Default::default() };
-        let bill = Bill { rows: vec![row], by: text("building"), groups: vec![group], sum: None };
-        let sheet = bill.bill_sheet("GJ", &Zone::named("UTC").expect("a zone"));
-        assert_eq!(
-            sheet.header.join(","),
-            "region,station,community,building,unit,household,meter,identity,line,begin [GJ],begin read [UTC],end [GJ],\
-             end read [UTC],used [GJ],remark,status,from,to,account,group,group total [GJ],label status,tenant"
-        );
-        let cells = sheet.rows.first().expect("a row");
-        let (total, own) = (number("21.6"), ["let", "Ada"].map(|label| Cell::Text(text(label))));
-        assert_eq!((cells.len(), cells.get(13)), (sheet.header.len(), Some(&number("10.8"))));
-        assert!(cells.ends_with(&[&[total][..], &own].concat()), "{cells:?}");
-    }
 
     #[test]
     fn the_columns_of_a_bill_keep_their_released_positions() {

@@ -5,13 +5,13 @@ use serde::Deserialize;
 use sql::connection::{DatabaseError, Session, as_ms, cell, moment, only};
 
 use super::Reader;
-use crate::CommandRow;
+use crate::{CommandRow, Order};
 
 /// Which commands are asked for. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct CommandQuery {
-    /// The one with this id.
-    pub id: Option<u64>,
+    /// Only these.
+    pub ids: Option<Vec<u64>>,
     /// Only to these meters.
     pub meters: Option<Vec<u64>>,
     /// Only those that ended so.
@@ -26,8 +26,35 @@ pub struct CommandQuery {
     pub batch: Option<u64>,
     /// Only ids below this one.
     pub before: Option<u64>,
+    /// Ties and `None`: the newest first.
+    pub order: Option<Order<CommandColumn>>,
     /// Rows, at most.
     pub limit: u32,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CommandColumn {
+    Id,
+    /// The bytes of its name.
+    Meter,
+    /// The position of its state among these.
+    State(&'static [&'static str]),
+    Ended,
+}
+
+/// The ended commands of one submission that have the same state.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CommandCount {
+    /// The first command of the submission.
+    pub first: u64,
+    pub state: String,
+    pub count: u32,
+    /// One of these commands.
+    pub example: u64,
+    pub action: String,
+    pub asked_by: String,
+    /// Unix ms.
+    pub requested_at: u64,
 }
 
 /// A command with the name of its meter, which may have been removed.
@@ -45,9 +72,14 @@ struct Start {
 }
 
 impl Reader {
-    /// Commands that have ended, the newest first.
+    /// Commands that have ended.
     pub async fn commands(&self, query: &CommandQuery) -> Result<Vec<StoredCommand>, DatabaseError> {
         self.connection.run(async |session| commands(session, query).await).await
+    }
+
+    /// Of all commands that `query` selects, whatever its order and limit.
+    pub async fn command_counts(&self, query: &CommandQuery) -> Result<Vec<CommandCount>, DatabaseError> {
+        self.connection.run(async |session| counts(session, query).await).await
     }
 
     /// The ids of all meters that have or had this name.
@@ -60,11 +92,20 @@ impl Reader {
 async fn commands(session: &mut Session, query: &CommandQuery) -> Result<Vec<StoredCommand>, DatabaseError> {
     let (conditions, values) = conditions(query).map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
     let [requested, deadline, ended] = ["c.requested_at", "c.deadline", "c.ended_at"].map(as_ms);
+    let order = query.order.map_or(String::new(), |Order { by, is_descending }| {
+        let by = match by {
+            CommandColumn::Id => "c.command_id".to_owned(),
+            CommandColumn::Meter => "CAST(COALESCE(m.name, CONCAT('#', c.meter_id)) AS BINARY)".to_owned(),
+            CommandColumn::State(states) => format!("FIELD(c.state, '{}')", states.join("', '")),
+            CommandColumn::Ended => "c.ended_at".to_owned(),
+        };
+        format!("{by} {}, ", if is_descending { "DESC" } else { "ASC" })
+    });
     let sql = format!(
         "SELECT c.command_id, c.meter_id, COALESCE(m.name, '') AS meter, c.line_id, c.action, c.argument, c.idempotency_key, \
          {requested}, {deadline}, {ended}, c.state, c.detail, c.starts, c.batch_id, c.asked_by \
          FROM command c LEFT JOIN meter m ON m.meter_id = c.meter_id WHERE {conditions} \
-         ORDER BY c.command_id DESC LIMIT {}",
+         ORDER BY {order}c.command_id DESC LIMIT {}",
         query.limit
     );
     let rows = session.query(&sql, values).await?;
@@ -72,10 +113,32 @@ async fn commands(session: &mut Session, query: &CommandQuery) -> Result<Vec<Sto
     rows.ok_or_else(|| session.unexpected("table", "command"))
 }
 
+async fn counts(session: &mut Session, query: &CommandQuery) -> Result<Vec<CommandCount>, DatabaseError> {
+    let (conditions, values) = conditions(query).map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
+    let sql = format!(
+        "SELECT g.first_id, g.count, e.state, e.command_id, CONCAT_WS('=', e.action, NULLIF(e.argument, '')) AS action, e.asked_by, {} \
+         FROM (SELECT IF(c.batch_id = 0, c.command_id, c.batch_id) AS first_id, COUNT(*) AS count, MIN(c.command_id) AS example \
+         FROM command c WHERE {conditions} GROUP BY first_id, c.state) g STRAIGHT_JOIN command e ON e.command_id = g.example",
+        as_ms("e.requested_at")
+    );
+    let read = |row: &Row| {
+        Some(CommandCount {
+            first: cell(row, "first_id")?,
+            state: cell(row, "state")?,
+            count: cell(row, "count")?,
+            example: cell(row, "command_id")?,
+            action: cell(row, "action")?,
+            asked_by: cell(row, "asked_by")?,
+            requested_at: cell(row, "requested_at_ms")?,
+        })
+    };
+    session.select(&sql, values, read).await
+}
+
 fn conditions(query: &CommandQuery) -> Result<(String, Vec<Value>), String> {
     let (mut conditions, mut values) = ("1 = 1".to_owned(), Vec::new());
-    let CommandQuery { id, meters, state, from, to, asked_by, batch, before, limit: _ } = query;
-    let numbers = [("c.command_id =", id), ("c.batch_id =", batch), ("c.command_id <", before)];
+    let CommandQuery { ids, meters, state, from, to, asked_by, batch, before, order: _, limit: _ } = query;
+    let numbers = [("c.batch_id =", batch), ("c.command_id <", before)];
     for (condition, number) in numbers {
         if let Some(number) = number {
             conditions.push_str(&format!(" AND {condition} ?"));
@@ -94,11 +157,10 @@ fn conditions(query: &CommandQuery) -> Result<(String, Vec<Value>), String> {
             values.push(moment("requested_at", *bound)?);
         }
     }
-    if let Some(meters) = meters {
-        // Numbers, and as text: a statement has at most 65,535 places for values.
-        let list: Vec<_> = meters.iter().map(u64::to_string).collect();
-        let list = if list.is_empty() { "NULL".to_owned() } else { list.join(",") };
-        conditions.push_str(&format!(" AND c.meter_id IN ({list})"));
+    for (column, numbers) in [("c.command_id", ids), ("c.meter_id", meters)] {
+        if let Some(numbers) = numbers {
+            conditions.push_str(&format!(" AND {column} IN ({})", super::places::list(numbers)));
+        }
     }
     Ok((conditions, values))
 }

@@ -202,6 +202,6 @@ async fn commands_are_found_by_everything_they_have_also_those_of_a_removed_mete
     assert_eq!(found(CommandQuery { batch: Some(2), ..none() }).await, [3, 2]);
     let (from, to) = (Some(1_795_424_400_002), Some(1_795_424_400_003));
     assert_eq!(found(CommandQuery { from, to, ..none() }).await, [2]);
-    let first = reader.commands(&CommandQuery { id: Some(1), limit: 1, ..none() }).await.unwrap();
+    let first = reader.commands(&CommandQuery { ids: Some(vec![1]), limit: 1, ..none() }).await.unwrap();
     assert_eq!(first, [StoredCommand { command: rows[0].clone(), meter: "m1".to_owned() }]);
 }

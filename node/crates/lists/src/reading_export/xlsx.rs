@@ -5,15 +5,15 @@
 use std::io::{Seek, Write};
 use std::path::Path;
 
-use anyhow::Result;
-use client::time::Zone;
+use jiff::tz::TimeZone;
 use protocol::api::admin::ExportRow;
-use rust_xlsxwriter::{Format, Workbook, Worksheet};
+use rust_xlsxwriter::{Format, Workbook, Worksheet, XlsxError};
 
 use super::columns::{Cell, Column, Decimal, columns, utc_text};
+use crate::local_time::local_ms;
 
 /// With the header: spreadsheets cannot read more.
-pub(super) const SHEET_ROWS: u32 = 1_048_576;
+pub const SHEET_ROWS: u32 = 1_048_576;
 /// A sheet above 4 GiB would need ZIP64, which LibreOffice 7.4 cannot open.
 const SHEET_BYTES_MAX: u64 = 4_200_000_000;
 /// The XML of a cell without its text is shorter, and that of a byte of text is no longer than `_x0001_`.
@@ -27,9 +27,9 @@ const MILLIS_A_DAY: f64 = 86_400_000.0;
 /// 1970-01-01 in days, as spreadsheets count them.
 const UNIX_EPOCH_DAYS: f64 = 25_569.0;
 
-pub(super) struct XlsxWriter {
+pub struct XlsxWriter {
     workbook: Workbook,
-    zone: Zone,
+    zone: TimeZone,
     columns: Vec<(String, &'static Column)>,
     sheet_rows: u32,
     sheets: usize,
@@ -44,7 +44,7 @@ pub(super) struct XlsxWriter {
 
 impl XlsxWriter {
     /// Rows are kept in `dir` until the file is finished.
-    pub(super) fn new(dir: &Path, zone: &Zone, sheet_rows: u32) -> Result<Self> {
+    pub fn new(dir: &Path, zone: &TimeZone, sheet_rows: u32) -> Result<Self, XlsxError> {
         let mut workbook = Workbook::new();
         workbook.set_tempdir(dir)?;
         let format = |text| Format::new().set_num_format(text);
@@ -64,7 +64,7 @@ impl XlsxWriter {
         Ok(xlsx)
     }
 
-    fn next_sheet(&mut self) -> Result<()> {
+    fn next_sheet(&mut self) -> Result<(), XlsxError> {
         self.sheets += 1;
         (self.rows, self.bytes) = (1, 0);
         let bold = Format::new().set_bold();
@@ -78,7 +78,7 @@ impl XlsxWriter {
         Ok(())
     }
 
-    pub(super) fn rows(&mut self, rows: &[ExportRow]) -> Result<()> {
+    pub fn rows(&mut self, rows: &[ExportRow]) -> Result<(), XlsxError> {
         for row in rows {
             if self.rows >= self.sheet_rows || self.bytes >= SHEET_BYTES_MAX {
                 self.next_sheet()?;
@@ -96,7 +96,7 @@ impl XlsxWriter {
                     Cell::Text(text) => drop(sheet.write_string(self.rows, at, text)?),
                     Cell::Utc(unix_ms) => write_time(sheet, self.rows, at, unix_ms, &self.time)?,
                     Cell::Local(unix_ms) => {
-                        let local = self.zone.local_ms(unix_ms).and_then(|local| u64::try_from(local).ok());
+                        let local = local_ms(&self.zone, unix_ms).and_then(|local| u64::try_from(local).ok());
                         write_time(sheet, self.rows, at, local.unwrap_or(unix_ms), &self.time)?;
                     }
                     Cell::Number(decimal) => {
@@ -111,8 +111,8 @@ impl XlsxWriter {
         Ok(())
     }
 
-    pub(super) fn finish(mut self, file: impl Write + Seek + Send) -> Result<()> {
-        Ok(self.workbook.save_to_writer(file)?)
+    pub fn finish(mut self, file: impl Write + Seek + Send) -> Result<(), XlsxError> {
+        self.workbook.save_to_writer(file)
     }
 }
 
@@ -120,7 +120,7 @@ fn escaped_bytes(byte: u8) -> u64 {
     if byte.is_ascii_control() || b"&<>_".contains(&byte) { ESCAPED_BYTES_MAX } else { 1 }
 }
 
-fn write_time(sheet: &mut Worksheet, row: u32, column: u16, unix_ms: u64, format: &Format) -> Result<()> {
+fn write_time(sheet: &mut Worksheet, row: u32, column: u16, unix_ms: u64, format: &Format) -> Result<(), XlsxError> {
     if unix_ms > LAST_TIME {
         sheet.write_string(row, column, utc_text(unix_ms))?;
     } else {
@@ -131,7 +131,13 @@ fn write_time(sheet: &mut Worksheet, row: u32, column: u16, unix_ms: u64, format
     Ok(())
 }
 
-fn write_number(sheet: &mut Worksheet, row: u32, column: u16, decimal: Decimal, format: &Format) -> Result<()> {
+fn write_number(
+    sheet: &mut Worksheet,
+    row: u32,
+    column: u16,
+    decimal: Decimal,
+    format: &Format,
+) -> Result<(), XlsxError> {
     let text = decimal.to_string();
     // A number with up to 15 digits is read back exactly.
     match text.parse::<f64>() {

@@ -6,17 +6,18 @@
 use std::borrow::Cow;
 use std::fmt;
 
-use client::time::Zone;
+use jiff::tz::TimeZone;
 use protocol::api::admin::ExportRow;
 use protocol::meter::Quality;
 
-pub(super) struct Column {
+#[derive(Debug)]
+pub struct Column {
     header: &'static str,
-    pub(super) cell: for<'r> fn(&'r ExportRow) -> Cell<'r>,
+    pub cell: for<'r> fn(&'r ExportRow) -> Cell<'r>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Cell<'r> {
+pub enum Cell<'r> {
     Empty,
     Text(Cow<'r, str>),
     /// Unix ms, shown in UTC.
@@ -28,9 +29,9 @@ pub(super) enum Cell<'r> {
 
 /// 1.25 is 125 units with 2 digits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Decimal {
-    pub(super) units: i128,
-    pub(super) digits: u8,
+pub struct Decimal {
+    pub units: i128,
+    pub digits: u8,
 }
 
 /// Stands for the export's time zone in the name of a column.
@@ -87,14 +88,15 @@ columns! {
 }
 
 /// The columns with their names. Those for local times are left out where the zone is UTC.
-pub(super) fn columns(zone: &Zone) -> Vec<(String, &'static Column)> {
-    let zone_name = format!("[{}]", zone.name());
-    let shown = COLUMNS.iter().filter(|column| !zone.is_utc() || !column.header.ends_with(ZONE));
+pub fn columns(zone: &TimeZone) -> Vec<(String, &'static Column)> {
+    let name = zone.iana_name().unwrap_or("UTC");
+    let zone_name = format!("[{name}]");
+    let shown = COLUMNS.iter().filter(|column| name != "UTC" || !column.header.ends_with(ZONE));
     shown.map(|column| (column.header.replace(ZONE, &zone_name), column)).collect()
 }
 
 /// `low-battery+jump`; `None` where the reading has no marks.
-pub(super) fn quality_words(quality: Option<u32>) -> Option<String> {
+pub fn quality_words(quality: Option<u32>) -> Option<String> {
     quality.filter(|marks| *marks != 0).map(|marks| Quality(marks).words().join("+"))
 }
 
@@ -136,7 +138,7 @@ impl fmt::Display for Decimal {
 }
 
 /// `2026-01-01T00:00:00.007Z`
-pub(super) fn utc_text(unix_ms: u64) -> String {
+pub fn utc_text(unix_ms: u64) -> String {
     let stamp = i64::try_from(unix_ms).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
     stamp.map_or_else(|| unix_ms.to_string(), |stamp| format!("{stamp:.3}"))
 }
@@ -187,7 +189,7 @@ mod tests {
         let column = |[header, format, field]: &[&str; 3]| format!("  [{header:?}, {format:?}, {:?}],\n", camel(field));
         let flags: Vec<_> = (0..32).map(|bit| Quality(1 << bit).words().concat()).collect();
         let text = format!(
-            "// Written by a test of node/crates/cli/src/export/columns.rs with UPDATE_DOCS=1.\n\
+            "// Written by a test of node/crates/lists/src/reading_export/columns.rs with UPDATE_DOCS=1.\n\
              export const COLUMNS = [\n{}] as const;\n\n/** By their bits. */\nexport const FLAGS = {flags:?};\n",
             SOURCES.iter().map(column).collect::<String>()
         );

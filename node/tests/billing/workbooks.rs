@@ -1,0 +1,43 @@
+//! A node writes the same workbooks as the command line.
+
+use std::io::Cursor;
+
+use calamine::{Data, Reader as _, Xlsx};
+use futures::TryStreamExt as _;
+use protocol::api::admin as api;
+use protocol::api::admin::workbooks_client::WorkbooksClient;
+use tonic::{Response, Status, Streaming};
+
+use super::office::Office;
+
+/// Each with its name and rows.
+pub type Sheets = Vec<(String, Vec<Vec<Data>>)>;
+
+pub fn sheets(file: Vec<u8>) -> Sheets {
+    let all = Xlsx::new(Cursor::new(file)).expect("a workbook").worksheets();
+    all.into_iter().map(|(name, cells)| (name, cells.rows().map(<[Data]>::to_vec).collect())).collect()
+}
+
+pub async fn downloaded(parts: Result<Response<Streaming<api::ListPart>>, Status>) -> Sheets {
+    sheets(parts.expect("it begins").into_inner().map_ok(|part| part.data).try_concat().await.expect("it ends"))
+}
+
+/// Four meters have a reading on each day of November 2025.
+pub async fn are_those_of_the_command_line(office: &Office) {
+    let written = |line: &str| {
+        office.admin.run(&format!("{line} --from 2025-11-01 --to 2025-12-01 --for community=Elm --force a.xlsx"));
+        sheets(std::fs::read(office.admin.path("a.xlsx")).expect("written"))
+    };
+    // Midnights in Berlin.
+    let (from, to, selector) = (1_761_951_600_000, 1_764_543_600_000, "community=Elm".to_owned());
+    let mut workbooks = WorkbooksClient::new(office.node.channel());
+    let [by, unit] = ["account", "GJ"].map(str::to_owned);
+    let request = api::BillRequest { from, to, selector: selector.clone(), by, unit, ..Default::default() };
+    let bill = downloaded(workbooks.bill(request).await).await;
+    assert_eq!((bill.len(), bill[0].1.len()), (3, 1 + 4));
+    assert_eq!(bill, written("report bill --by account --unit GJ"));
+    let request = api::ExportReadingsRequest { from, to, selector, ..Default::default() };
+    let readings = downloaded(workbooks.readings(request).await).await;
+    assert_eq!((readings[0].1.len(), readings[0].1[0][3].to_string().as_str()), (1 + 4 * 30, "slot [Europe/Berlin]"));
+    assert_eq!(readings, written("reading export"));
+}
