@@ -133,10 +133,19 @@ test("the reviewed run is issued, and a corrected reading gives a correction wit
   await reads(page, ".billing-totals", "310.00 EUR");
 });
 
+test("a draft for days that are billed says so before anybody tries to issue it", async () => {
+  visitor.demo.hearth("billing", "draft", "--month", "2024-11");
+  const page = await visitor.logIn("/billing");
+  await press(page, "Run 3");
+  await reads(page, ".billing-note", "is billed already for a part of this period, by run 2");
+  await page.waitForSelector("button[aria-disabled]::-p-text(Issue…)");
+});
+
 test("a report has the cluster's sums in the chosen unit, also in its file", async () => {
   const page = await visitor.logIn("/reports?from=2024-11-01&to=2024-11-30&for=building%3DAlder+House&unit=MWh&by=account");
   await reads(page, ".lead", "3.13 MWh used");
   expect(await downloaded(page, "Download CSV", "main")).toContain("B1-101,1,0.15,");
+  expect(await downloaded(page, "Download XLSX", "main")).toMatch(WORKBOOK);
   await press(page, "Each meter");
   await reads(page, "tbody", "1 false reading ignored");
   await isUsable(page);

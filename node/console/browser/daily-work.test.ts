@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { fitsPhone, isUsable, press, reads, shows, visits } from "./visitor";
+import { downloaded, fitsPhone, isUsable, press, reads, shows, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits();
 
@@ -19,6 +19,30 @@ test("many meters are asked at once, after the page has said how many, and each 
   await shows(page, "4 verified");
   await isUsable(page);
   expect(visitor.demo.hearth("audit")).toContain("a customer asked");
+});
+
+test("a file names the meters, after a wrong one was refused, and the history is sorted and saved", async () => {
+  const list = join(tmpdir(), `hearth-meters-${process.pid}.csv`);
+  const page = await visitor.logIn("/commands");
+  const choose = async (text: string) => {
+    writeFileSync(list, text);
+    await (await page.waitForSelector("input[type=file]"))?.uploadFile(list);
+  };
+  await choose("tenant,flat\nAda,1\n");
+  await reads(page, ".meter-file", "has no column name or meter");
+  await choose("tenant;meter\nAda;line-001-m002\nBo;line-001-m003\n");
+  await shows(page, "2 meters on 1 line");
+  rmSync(list);
+  await isUsable(page);
+  await press(page, "Read 2 meters now");
+  await shows(page, "2 verified");
+  await press(page, "Meter", "thead");
+  await reads(page, "tbody tr:first-child", "line-001-m002");
+  await press(page, "All commands");
+  await press(page, "Meters", "[data-list] thead");
+  await reads(page, "[data-list] tbody tr:first-child", "2 meters");
+  expect(await downloaded(page, "Download XLSX", "main")).toMatch(WORKBOOK);
+  await fitsPhone(page);
 });
 
 test("a meter for which another one answers is missing, with the bytes that were heard", async () => {

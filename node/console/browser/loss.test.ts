@@ -54,7 +54,7 @@ test("the days of the lost run are billed again only after the refusal, and with
   await press(page, "Issue…");
   expect(await textOf(page, "dialog")).not.toContain("anyway");
   await send(page);
-  await reads(page, "dialog [role=alert]", "run 1 was issued for 1 Nov 2024");
+  await reads(page, "dialog [role=alert]", "run 1 was issued for 1 Nov 2024 to 30 Nov 2024");
   await press(page, "Issue anyway", "dialog");
   await page.waitForSelector("dialog [name=consent]:focus:invalid");
   await isUsable(page);

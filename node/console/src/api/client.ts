@@ -43,6 +43,7 @@ export const api = {
   radio: createClient(Radio, transport),
   readings: createClient(messages.Readings, transport),
   reports: createClient(messages.Reports, transport),
+  workbooks: createClient(messages.Workbooks, transport),
 };
 
 /** The reason of a change, for the audit: api.cluster.drain({ node }, because(reason)) */

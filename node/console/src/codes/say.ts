@@ -1,5 +1,6 @@
 // Messages of the cluster in the language of the page. It sends them in English, with a code and parameters.
 import { dayText, momentText, monthText } from "../format/calendar";
+import { dayBefore } from "../format/days";
 import { counted, decimal, number } from "../format/number";
 import { when } from "../format/time";
 import { language, said } from "../language/words";
@@ -25,6 +26,7 @@ const FILTERS: Readonly<Record<Filter, (value: string) => string>> = {
   day: (value) => calendarText(value) ?? term(value),
   decimal: (value) => value.replace(/^-?\d+(\.\d+)?(?= |$)/, (digits) => decimal(digits)),
   distance: (ms) => number(Math.abs(Number(ms)) / 1000),
+  end: (value) => (/^\d{4}-\d\d-\d\d$/.test(value) ? dayText(dayBefore(value)) : FILTERS.day(value)),
   flag: flagText,
   flags: (list) => list.split(", ").map((flag) => midSentence(doubtName(flag))).join(said([", ", "，", ", "])),
   number: (value) => number(Number(value)),

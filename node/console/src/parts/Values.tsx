@@ -1,7 +1,7 @@
 // What the meter said last.
 import type { Reading } from "../api/generated/admin_pb";
 import { dayText } from "../format/calendar";
-import { number } from "../format/number";
+import { decimal, number } from "../format/number";
 import { type Translated, words } from "../language/words";
 import { type Quantity, decimalsOf, measured, unitOf } from "./measured";
 
@@ -26,6 +26,12 @@ const w = words({
   due_volume: ["Volume at due date", "结算日累计流量", "Volumen am Stichtag"],
   due_allocator_units: ["Units at due date", "结算日读数", "Einheiten am Stichtag"],
 } satisfies Record<Quantity, Translated<string>>);
+
+/** The detail of a command. That of a read is like `energy 540.6 kWh, volume 12.3 m3 (mbus-generic)`. */
+export const detailText = (detail: string): string =>
+  detail.replace(/(?<=^|, )(\w+) (-?\d+(?:\.\d+)?) (kWh|m3|kW|°C)/g, (all, name: string, digits: string, unit: string) =>
+    Object.hasOwn(w, name) ? `${w[name as Quantity]} ${decimal(digits)}\u00a0${unit.replace("3", "³")}` : all,
+  );
 
 const also = words({ dueDate: ["Due date", "结算日", "Stichtag"] });
 

@@ -5,9 +5,10 @@ import type { Balance, Run } from "../../api/generated/billing_pb";
 import { counterName } from "../../codes/bills";
 import { total } from "../../format/number";
 import { Answered } from "../../parts/Answered";
+import { Pager } from "../../parts/Pager";
 import { BALANCES } from "./example";
 import { type Column, List, withUnit } from "./List";
-import { Find, Pager, wanted } from "./Paged";
+import { Find, wanted } from "./Paged";
 import { w } from "./words";
 
 /** The first is the sum of the others. Each with the name by which the cluster sorts. */

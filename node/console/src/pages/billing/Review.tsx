@@ -7,10 +7,11 @@ import { asked, changed } from "../../browser/address";
 import { reasonsText } from "../../codes/bills";
 import { Answered } from "../../parts/Answered";
 import { rowKey } from "../../parts/BillRows";
+import { Pager } from "../../parts/Pager";
 import { EXPLANATION, ROWS } from "./example";
 import { type Changes, useChanges } from "./explain/changes";
 import { MeterPanel } from "./explain/MeterPanel";
-import { Find, Pager, wanted } from "./Paged";
+import { Find, wanted } from "./Paged";
 import { w } from "./words";
 
 export function Review({ run, onChange }: { run: Run; onChange: () => void }) {

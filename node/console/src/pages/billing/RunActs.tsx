@@ -15,7 +15,7 @@ import { w } from "./words";
 
 type What = "download" | "draftAgain" | "discard" | "issue" | "correct";
 
-export function RunActs({ run, onChange }: { run: Run; onChange: () => void }) {
+export function RunActs({ run, refusal, onChange }: { run: Run; refusal?: string; onChange: () => void }) {
   // The run as it was when the dialog opened: that version is the one that is shown and issued.
   const [open, setOpen] = useState<{ what: What; seen: Run }>();
   const close = () => {
@@ -29,7 +29,7 @@ export function RunActs({ run, onChange }: { run: Run; onChange: () => void }) {
   );
   const { id, state } = run;
   const { held = 0, problems = 0 } = run.totals ?? {};
-  const left = held + problems > 0 ? w.leftToDo(held, problems) : undefined;
+  const left = held + problems > 0 ? w.leftToDo(held, problems) : refusal;
   const isDraft = state === "draft" || state === "drafting";
   return (
     <>

@@ -1,10 +1,11 @@
 // One run: its totals, what keeps it from being issued, and its statements and rows.
 import { useState } from "preact/hooks";
-import { useAnswer } from "../../api/answer";
+import { current, useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import type { Run } from "../../api/generated/billing_pb";
 import { asked } from "../../browser/address";
 import { at } from "../../browser/places";
+import { rowText } from "../../codes/rows";
 import { period } from "../../format/days";
 import { when } from "../../format/time";
 import { Answered } from "../../parts/Answered";
@@ -21,6 +22,7 @@ import { RunState, Totals } from "./Totals";
 import { w } from "./words";
 
 const EVERY_MS = 5_000;
+const CHECK_EVERY_MS = 30_000;
 
 interface Props {
   run: Run;
@@ -36,7 +38,17 @@ export function RunPage({ id }: { id: number }) {
   );
 }
 
+/** What keeps a draft from being issued, beyond what its totals show. The dialog asks about days that a lost run had billed. */
+function useRefusal({ id, state, version }: Run): string | undefined {
+  const check = async (options: { signal: AbortSignal }) =>
+    state === "draft" ? { version, refusal: (await api.billing.checkRun({ run: id, billAgain: true }, options)).refusal } : undefined;
+  const checked = current(useAnswer(check, [id, state, version], CHECK_EVERY_MS)).value;
+  const refusal = state === "draft" && checked?.version === version ? checked.refusal : undefined;
+  return refusal && refusal.code !== "run-not-reviewed" ? rowText(refusal) : undefined;
+}
+
 function Known({ run, onChange }: Props) {
+  const refusal = useRefusal(run);
   const other = (id: number, text: string) =>
     id > 0 && (
       <a class="link" href={at.run(id)}>
@@ -54,7 +66,7 @@ function Known({ run, onChange }: Props) {
             {w.toMail}
           </a>
         )}
-        <RunActs run={run} onChange={onChange} />
+        <RunActs run={run} refusal={refusal} onChange={onChange} />
       </Head>
       <p class="row wrap small dim billing-state">
         <RunState run={run} />
@@ -62,6 +74,7 @@ function Known({ run, onChange }: Props) {
         {other(run.corrects, w.corrects(run.corrects))}
         {other(run.correctedBy, w.correctedBy(run.correctedBy))}
       </p>
+      {refusal && <p class="note late ask billing-note">{w.notIssuable(refusal)}</p>}
       {run.state === "drafting" && <p class="note late ask billing-note">{w.unfinished}</p>}
       {run.state === "discarded" && <p class="note ask billing-note">{w.discarded}</p>}
       {(run.state === "draft" || run.state === "issued") && (

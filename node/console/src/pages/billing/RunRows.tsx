@@ -7,9 +7,10 @@ import { statusName } from "../../codes/bills";
 import { Answered } from "../../parts/Answered";
 import { BillRows } from "../../parts/BillRows";
 import { Choice } from "../../parts/Choice";
+import { Pager } from "../../parts/Pager";
 import { Compared } from "./Compared";
 import { ROWS } from "./example";
-import { Find, Pager, wanted } from "./Paged";
+import { Find, wanted } from "./Paged";
 import { w } from "./words";
 
 const UNITS = ["kWh", "MWh", "GJ", "Gcal"];

@@ -9,10 +9,11 @@ import { decimal, number, roundedTotal, signed, total } from "../../format/numbe
 import { AccountLink } from "../../parts/AccountLinks";
 import { Answered } from "../../parts/Answered";
 import { changeText, Status } from "../../parts/BillRows";
+import { Pager } from "../../parts/Pager";
 import { Compared } from "./Compared";
 import { STATEMENTS } from "./example";
 import { type Column, List, withUnit } from "./List";
-import { Find, Pager, wanted } from "./Paged";
+import { Find, wanted } from "./Paged";
 import { w } from "./words";
 
 export function Statements({ run, only }: { run: Run; only: "" | "problems" | "changed" }) {
@@ -97,6 +98,7 @@ export function StatementTable({ run, reply: { statements, comparisons, earlier 
             <td class="num nowrap billing-last">
               <b class="b">{decimal(statement.amount)}</b>
               <span class="u">{statement.currency}</span>
+              {statement.total && statement.total !== statement.amount && <span class="under">{w.withTax(decimal(statement.total))}</span>}
             </td>
             {isCorrection && (
               <td class="num nowrap">

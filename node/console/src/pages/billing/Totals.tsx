@@ -24,6 +24,7 @@ export function Totals({ run: { totals, corrects } }: { run: Run }) {
       <div>
         <span>{w.amount}</span>
         <b>{money(totals.amounts)}</b>
+        <span>{w.beforeTax}</span>
       </div>
       {corrects > 0 && (
         <div>

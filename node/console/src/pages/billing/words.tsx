@@ -47,6 +47,8 @@ export const w = words({
   heat: ["Heat", "热量", "Wärme"],
   cooling: ["Cooling", "冷量", "Kälte"],
   amount: ["Amount", "金额", "Betrag"],
+  withTax: (total: string) => [`${total} with tax`, `含税 ${total}`, `${total} mit Steuer`],
+  beforeTax: ["before any added tax", "不含另计税额", "ohne aufgeschlagene Steuer"],
   corrects: (id: number) => [`corrects run ${id}`, `更正批次 ${id}`, `berichtigt Lauf ${id}`],
   correctedBy: (id: number) => [`corrected by run ${id}`, `已由批次 ${id} 更正`, `berichtigt durch Lauf ${id}`],
 
@@ -136,15 +138,8 @@ export const w = words({
   ],
   noHeld: ["No row is held for review.", "没有待复核的行。", "Keine Zeile ist in Prüfung."],
   toQueue: ["← Held rows", "← 待复核列表", "← Zeilen in Prüfung"],
-  page: (first: number, last: number, total: number) => [
-    `${number(first)}–${number(last)} of ${number(total)}`,
-    `第 ${number(first)}–${number(last)} 条，共 ${number(total)} 条`,
-    `${number(first)}–${number(last)} von ${number(total)}`,
-  ],
-  pages: ["Pages", "分页", "Seiten"],
-  previous: ["Previous", "上一页", "Zurück"],
-  next: ["Next", "下一页", "Weiter"],
 
+  notIssuable: (why: string) => [`This run cannot be issued: ${why}`, `此批次无法出账：${why}`, `Dieser Lauf kann nicht ausgestellt werden: ${why}`],
   holder: ["Name", "姓名", "Name"],
   unit: ["Unit", "单位", "Einheit"],
 

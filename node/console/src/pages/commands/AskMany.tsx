@@ -1,4 +1,6 @@
 // The same command for many meters: which, what and how fast at the left, and what that would do at the right.
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
 import { asked, changed, go } from "../../browser/address";
 import { actionName } from "../../codes/actions";
 import { Field } from "../../parts/Field";
@@ -6,6 +8,7 @@ import { PlacePicker } from "../../parts/PlacePicker";
 import { useSettled } from "../../parts/useSettled";
 import { ValueInput } from "../../parts/ValueInput";
 import { Effect } from "./Effect";
+import { type ListedMeters, MeterFile } from "./MeterFile";
 import { ACTIONS, type Order, orderInAddress } from "./order";
 import { Selected } from "./Selected";
 import { w } from "./words";
@@ -14,7 +17,9 @@ const HOURS = [1, 4, 12];
 const DAYS = [1, 3, 7];
 
 export function AskMany() {
-  const order = orderInAddress();
+  const [listed, setListed] = useState<ListedMeters>();
+  const order: Order = { ...orderInAddress(), ...(listed && { selector: "", meters: listed.names }) };
+  const hasMeters = Boolean(listed ?? order.selector);
   // While somebody types, there is no preview: its button would send what was there before.
   const isSettled = useSettled(JSON.stringify(order)) === JSON.stringify(order);
   return (
@@ -22,14 +27,16 @@ export function AskMany() {
       <h2 class="h2">{w.many}</h2>
       <div class="pane r pick live asking">
         <div>
-          <Form order={order} />
+          <Form order={order}>
+            <MeterFile listed={listed} onListed={setListed} />
+          </Form>
           {order.selector && isSettled && <Selected order={order} />}
         </div>
         <aside>
           <div class="panel">
             <h2 class="h2">{w.effect}</h2>
-            {order.selector && (isSettled ? <Effect key={JSON.stringify(order)} order={order} /> : <p class="small dim">{w.counting}</p>)}
-            {!order.selector && (
+            {hasMeters && (isSettled ? <Effect key={JSON.stringify(order)} order={order} /> : <p class="small dim">{w.counting}</p>)}
+            {!hasMeters && (
               <p class="small dim">
                 {w.choose}{" "}
                 <a class="link" href={changed({ for: "name=*" })}>
@@ -49,11 +56,14 @@ const set = (words: Record<string, string>) => {
   go(changed(Object.fromEntries(given)), true);
 };
 
-function Form({ order }: { order: Order }) {
+function Form({ order, children }: { order: Order; children: ComponentChildren }) {
   const percent = order.action.split("=")[1];
   return (
     <form class="row wrap order" onSubmit={(event) => event.preventDefault()}>
-      <PlacePicker label={w.which} name="for" value={asked("for", "")} onValue={(place) => go(changed({ for: place || undefined }), true)} />
+      {!order.meters && (
+        <PlacePicker label={w.which} name="for" value={asked("for", "")} onValue={(place) => go(changed({ for: place || undefined }), true)} />
+      )}
+      {children}
       <Field label={w.what}>
         <select class="in" name="do" value={order.name} onChange={(event) => set({ do: event.currentTarget.value })}>
           {ACTIONS.map((action) => (

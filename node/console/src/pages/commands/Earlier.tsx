@@ -3,22 +3,14 @@ import { actionName, stateName } from "../../codes/actions";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
 import { Say } from "../../parts/Mark";
-import { headingOf } from "../../parts/headingOf";
-import { type SortKeys, sortedBy } from "../../parts/SortHeading";
+import { Pager } from "../../parts/Pager";
+import { SortHeading } from "../../parts/SortHeading";
+import { detailText } from "../../parts/Values";
 import { type Asked, type Recent, toAsked } from "./asked";
 import { inOrder, outcome, worst } from "./outcomes";
 import { w } from "./words";
 
-const KEYS: SortKeys<Asked> = {
-  at: ({ at }) => at,
-  action: ({ action }) => actionName(action),
-  meters: ({ selector, meter }) => selector || meter,
-  result: ({ states }) => Object.keys(states).join(),
-  by: ({ by }) => by,
-};
-
-export function Earlier({ asked, before, historyError, onOlder }: Recent & { onOlder: () => void }) {
-  const Heading = headingOf(before === 0);
+export function Earlier({ asked, total, historyError }: Recent) {
   return (
     <>
       {historyError && <p class="small warn">{w.noHistory(historyError)}</p>}
@@ -29,26 +21,22 @@ export function Earlier({ asked, before, historyError, onOlder }: Recent & { onO
           <table class="tbl" data-list>
             <thead>
               <tr>
-                <Heading by="at" usual="-at">{w.askedAt}</Heading>
-                <Heading by="action">{w.action}</Heading>
-                <Heading by="meters" class="wide">{w.meters}</Heading>
-                <Heading by="result">{w.result}</Heading>
-                <Heading by="by" class="wide">{w.by}</Heading>
+                <SortHeading by="at" usual="-at">{w.askedAt}</SortHeading>
+                <SortHeading by="action">{w.action}</SortHeading>
+                <SortHeading by="meters" class="wide">{w.meters}</SortHeading>
+                <SortHeading by="result">{w.result}</SortHeading>
+                <SortHeading by="by" class="wide">{w.by}</SortHeading>
               </tr>
             </thead>
             <tbody>
-              {(before === 0 ? sortedBy(asked, KEYS) : asked).map((one) => (
+              {asked.map((one) => (
                 <Row key={one.id} asked={one} />
               ))}
             </tbody>
           </table>
         </div>
       )}
-      {before > 0 && (
-        <button class="btn bare more" onClick={onOlder}>
-          {w.older}
-        </button>
-      )}
+      <Pager total={total} />
     </>
   );
 }
@@ -57,7 +45,7 @@ function Row({ asked }: { asked: Asked }) {
   const href = toAsked(asked.id);
   return (
     <tr data-href={href}>
-      <td class="moment">{when(asked.at)}</td>
+      <td class="moment">{when(asked.askedAt)}</td>
       <td>
         <a class="med" href={href}>
           {actionName(asked.action)}
@@ -68,16 +56,13 @@ function Row({ asked }: { asked: Asked }) {
       <td>
         <Result asked={asked} />
       </td>
-      <td class="wide dim">{asked.by}</td>
+      <td class="wide dim">{asked.askedBy}</td>
     </tr>
   );
 }
 
 function meters({ meters, selector, meter }: Asked): string {
-  if (selector) return w.ofMany(meters, selector);
-  // Only of what the cluster has forgotten it is not known how many there were.
-  if (!meter) return w.count(meters);
-  return meters > 1 ? w.atLeast(meters, meter) : meter;
+  return meter || (selector ? w.ofMany(meters, selector) : w.count(meters));
 }
 
 export function Result({ asked: { states, meters, detail } }: { asked: Asked }) {
@@ -85,7 +70,7 @@ export function Result({ asked: { states, meters, detail } }: { asked: Asked }) 
   const each = parts.map(([state, count]) => (meters > 1 ? `${number(count)} ${stateName(state)}` : stateName(state)));
   return (
     <span class="wrapped">
-      <Say kind={outcome(worst(states)).mark}>{each.join(w.comma)}</Say> {detail && <span class="dim">{detail}</span>}
+      <Say kind={outcome(worst(states)).mark}>{each.join(w.comma)}</Say> {detail && <span class="dim">{detailText(detail)}</span>}
     </span>
   );
 }

@@ -1,7 +1,7 @@
 // One request: of a single meter with all that became of it, or of many with the outcome of each.
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
-import { type Command, Commands } from "../../api/generated/admin_pb";
+import { type Command, Commands, Workbooks } from "../../api/generated/admin_pb";
 import { noted } from "../../api/session";
 import { status } from "../../api/status";
 import { at } from "../../browser/places";
@@ -11,7 +11,10 @@ import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Head } from "../../parts/Head";
 import { Say } from "../../parts/Mark";
-import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
+import { askedPage, Pager } from "../../parts/Pager";
+import { SortHeading } from "../../parts/SortHeading";
+import { useDownload } from "../../parts/useDownload";
+import { detailText } from "../../parts/Values";
 import { type Whole, whole } from "./asked";
 import { EXAMPLE_WHOLE } from "./example";
 import { outcome } from "./outcomes";
@@ -22,7 +25,7 @@ const EVERY_MS = 10_000;
 
 export function One({ id }: { id: number }) {
   const { queued, running, ended } = status.value?.commands ?? {};
-  const found = useAnswer((options) => whole(id, options), [id, queued, running, ended], EVERY_MS);
+  const found = useAnswer((options) => whole(id, options), [id, JSON.stringify(askedPage()), queued, running, ended], EVERY_MS);
   return (
     <>
       <nav class="crumbs">
@@ -38,6 +41,8 @@ export function One({ id }: { id: number }) {
 
 function Shown({ whole: { asked, commands }, onChanged }: { whole: Whole; onChanged: () => void }) {
   const [only] = commands;
+  const { download, line } = useDownload();
+  const save = () => download(`commands-${asked.id}`, "xlsx", (options) => api.workbooks.commands({ batch: asked.id }, options));
   const title = `${actionName(asked.action)}${w.comma}${asked.meters > 1 ? w.count(asked.meters) : asked.meter}`;
   const answer = [asked.selector, history(asked)].filter(Boolean).join(" · ");
   if (asked.meters === 1 && only) {
@@ -57,11 +62,16 @@ function Shown({ whole: { asked, commands }, onChanged }: { whole: Whole; onChan
     <>
       <Head title={title} answer={answer}>
         <Control asked={asked} onChanged={onChanged} />
+        <Act call={Workbooks.method.commands} onClick={save}>
+          {w.download}
+        </Act>
       </Head>
+      {line}
       <section class="live running">
         <Progress states={asked.states} />
       </section>
       <Each commands={commands} />
+      <Pager total={asked.meters} />
     </>
   );
 }
@@ -88,7 +98,7 @@ function Single({ command }: { command: Command }) {
               <td class="num nowrap time">{atSecond(at)}</td>
               <td>
                 <Say kind={outcome(state).mark}>{node ? w.byNode(stateName(state), nodeName(node)) : stateName(state)}</Say>
-                {detail && <span class="dim"> {detail}</span>}
+                {detail && <span class="dim"> {detailText(detail)}</span>}
               </td>
             </tr>
           ))}
@@ -103,27 +113,19 @@ function Single({ command }: { command: Command }) {
   );
 }
 
-const KEYS: SortKeys<Command> = {
-  meter: ({ meter }) => meter,
-  result: ({ state }) => stateName(state),
-  ended: ({ history }) => history.at(-1)?.at,
-};
-
-/** What needs a look first. */
 function Each({ commands }: { commands: readonly Command[] }) {
-  const sorted = [...commands].sort((a, b) => outcome(b.state).rank - outcome(a.state).rank || a.id - b.id);
   return (
     <div class="scroll live each">
       <table class="tbl" data-list>
         <thead>
           <tr>
             <SortHeading by="meter">{w.meter}</SortHeading>
-            <SortHeading by="result">{w.result}</SortHeading>
+            <SortHeading by="result" usual="-result">{w.result}</SortHeading>
             <SortHeading by="ended" class="num">{w.ended}</SortHeading>
           </tr>
         </thead>
         <tbody>
-          {sortedBy(sorted, KEYS).map(({ id, meter, state, detail, history }) => (
+          {commands.map(({ id, meter, state, detail, history }) => (
             <tr key={id} data-href={at.meter(meter)}>
               <td class="nowrap">
                 <a class="med" href={at.meter(meter)}>
@@ -131,7 +133,7 @@ function Each({ commands }: { commands: readonly Command[] }) {
                 </a>
               </td>
               <td>
-                <Say kind={outcome(state).mark}>{stateName(state)}</Say> {state !== "queued" && <span class="dim">{detail}</span>}
+                <Say kind={outcome(state).mark}>{stateName(state)}</Say> {state !== "queued" && <span class="dim">{detailText(detail)}</span>}
               </td>
               <td class="num nowrap">{outcome(state).mark === "open" && state !== "cancelled" ? "–" : atSecond(history.at(-1)?.at ?? 0)}</td>
             </tr>

@@ -38,28 +38,25 @@ export function Running({ asked, onChanged }: Props) {
 }
 
 /** When, by whom, how fast. */
-export function history({ at, by, batch }: Asked): string {
-  const { intervalMs = 0, pausedAt = 0, askedAt = 0 } = batch ?? {};
+export function history({ askedAt, askedBy, intervalMs, pausedAt }: Asked): string {
   const perMinute = intervalMs ? w.pace(Math.round(60_000 / intervalMs)) : "";
   // Where closing a valve needs two persons, it is paused from the first moment on.
   const paused = pausedAt && (pausedAt === askedAt ? w.second : w.paused(when(pausedAt)));
-  return [w.asked(when(at), by), perMinute, paused].filter(Boolean).join(" · ");
+  return [w.asked(when(askedAt), askedBy), perMinute, paused].filter(Boolean).join(" · ");
 }
 
 export function Control({ asked, onChanged }: Props) {
   const [isAsking, ask] = useState(false);
-  const { id, batch, states } = asked;
+  const { id, pausedAt, states } = asked;
   const [waiting, started] = [states.queued ?? 0, states.running ?? 0];
   if (waiting + started === 0) return null;
   const order = (order: string, reason = "") => api.commands.controlBatch({ id, order }, because(reason)).then(onChanged);
-  const isPaused = Boolean(batch?.pausedAt);
+  const isPaused = pausedAt > 0;
   return (
     <div class="row">
-      {batch && (
-        <Act call={Commands.method.controlBatch} onClick={() => void order(isPaused ? "resume" : "pause").catch(noted)}>
-          {isPaused ? w.resume : w.pause}
-        </Act>
-      )}
+      <Act call={Commands.method.controlBatch} onClick={() => void order(isPaused ? "resume" : "pause").catch(noted)}>
+        {isPaused ? w.resume : w.pause}
+      </Act>
       {waiting > 0 && (
         <Act call={Commands.method.controlBatch} look="bare" onClick={() => ask(true)}>
           {w.cancelWaiting(waiting)}

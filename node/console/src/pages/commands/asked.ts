@@ -1,97 +1,52 @@
 // What somebody asked for: of one meter, or of many at once.
 import { api } from "../../api/client";
-import type { Batch, Command } from "../../api/generated/admin_pb";
+import { type Batch, BatchSchema, type Command, type Submission } from "../../api/generated/admin_pb";
+import { message } from "../../api/numbers";
 import { at } from "../../browser/places";
-import type { States } from "./outcomes";
+import { now } from "../../format/clock";
+import { askedPage } from "../../parts/Pager";
 
 type Options = { signal: AbortSignal };
 
-/** Single commands stand among those of batches, so many are looked at. */
-const LOOKED_AT = 500;
-const BATCHES = 100;
+const DAY_MS = 86_400_000;
 
-export interface Asked {
-  /** Of the first command. */
-  id: number;
-  action: string;
-  meters: number;
-  /** Of many: what selected them; empty where only the database knows them. */
-  selector: string;
-  /** A meter: the only one, or the first one seen. */
-  meter: string;
-  by: string;
-  at: number;
-  states: States;
-  /** What goes with the state of a single one. */
-  detail: string;
-  /** Of many that the cluster still has in its memory. */
-  batch?: Batch;
-}
+export type Asked = Batch & Pick<Submission, "meter" | "detail">;
 
 export const toAsked = (id: number): string => `${at.commands()}/${id}`;
 
-export function ofBatch(batch: Batch): Asked {
-  const { id, action, meters, selector, askedBy, askedAt, states } = batch;
-  return { id, action, meters, selector, meter: "", by: askedBy, at: askedAt, states, detail: "", batch };
-}
+const flat = ({ batch = message(BatchSchema, {}), meter, detail }: Submission): Asked => ({ ...batch, meter, detail });
 
-export function ofCommand(command: Command): Asked {
-  const { id, action, meter, askedBy, requestedAt, state, detail } = command;
-  return { id, action, meters: 1, selector: "", meter, by: askedBy, at: requestedAt, states: { [state]: 1 }, detail };
-}
-
-/** Each request once, the newest first. */
-export function grouped(batches: readonly Batch[], commands: readonly Command[]): Asked[] {
-  const found = new Map(batches.map((batch) => [batch.id, ofBatch(batch)]));
-  for (const command of commands) {
-    const id = command.batch || command.id;
-    const known = found.get(id);
-    if (known?.batch) continue;
-    const one = ofCommand(command);
-    const states = { ...known?.states };
-    states[command.state] = (states[command.state] ?? 0) + 1;
-    found.set(id, known ? { ...known, states, meters: known.meters + 1, detail: "" } : { ...one, id });
-  }
-  return [...found.values()].sort((a, b) => b.at - a.at || b.id - a.id);
-}
+/** Unix ms; 0 for all days. */
+export const since = (days: number): number => (days ? now() - days * DAY_MS : 0);
 
 export interface Recent {
+  running: Asked[];
+  /** A page of the others. */
   asked: Asked[];
-  /** The number of the oldest command that was looked at; 0: there are no older ones. */
-  before: number;
+  total: number;
   historyError: string;
 }
 
-/** `pages` times as many as one call gives. */
-export async function recent(pages: number, options: Options): Promise<Recent> {
-  const { batches } = await api.commands.listBatches({ limit: BATCHES }, options);
-  const commands: Command[] = [];
-  let [before, historyError] = [0, ""];
-  for (let page = 0; page < pages; page++) {
-    const answer = await api.commands.list({ limit: LOOKED_AT, before }, options);
-    commands.push(...answer.commands);
-    historyError = answer.historyError;
-    before = answer.commands.length < LOOKED_AT ? 0 : (answer.commands.at(-1)?.id ?? 0);
-    if (!before) break;
-  }
-  return { asked: grouped(batches, commands), before, historyError };
+export async function recent(days: number, options: Options): Promise<Recent> {
+  const { running, submissions, total, historyError } = await api.commands.listSubmissions({ from: since(days), ...askedPage() }, options);
+  return { running: running.map(flat), asked: submissions.map(flat), total, historyError };
 }
 
 export interface Whole {
   asked: Asked;
+  /** A page of them; what needs a look comes first. */
   commands: Command[];
 }
-
-/** Commands of one request, at most. */
-const SHOWN = 1_000;
 
 /** By the number of any of its commands. */
 export async function whole(id: number, options: Options): Promise<Whole> {
   const command = await api.commands.get({ id }, options);
-  if (!command.batch) return { asked: ofCommand(command), commands: [command] };
-  const { commands } = await api.commands.list({ batch: command.batch, limit: SHOWN }, options);
-  // The cluster forgets a batch a day after its end.
-  const batch = await api.commands.getBatch({ id: command.batch }, options).catch(() => undefined);
-  const asked = batch ? ofBatch(batch) : grouped([], commands)[0];
-  return { asked: asked ?? ofCommand(command), commands };
+  const { batch } = command;
+  const page = askedPage();
+  const [{ submissions, historyError }, { commands }] = await Promise.all([
+    api.commands.listSubmissions({ id: batch || id }, options),
+    batch ? api.commands.list({ batch, ...page, sort: page.sort || "-result" }, options) : { commands: [command] },
+  ]);
+  if (!submissions[0]) throw new Error(historyError);
+  return { asked: flat(submissions[0]), commands };
 }

@@ -1,4 +1,4 @@
-// What is to be asked of many meters. All of it stands in the address.
+// What is to be asked of many meters. All of it but the meters of a file stands in the address.
 import { api, because } from "../../api/client";
 import type { Meter, SubmitBatchReply } from "../../api/generated/admin_pb";
 import { asked } from "../../browser/address";
@@ -15,6 +15,8 @@ const SILENT_LOOKED_AT = 500;
 
 export interface Order {
   selector: string;
+  /** From a file, in place of a selector. */
+  meters?: string[];
   name: ActionName;
   /** With its value: valve-percent=40 */
   action: string;
@@ -39,7 +41,7 @@ export function orderInAddress(): Order {
 export const isRisky = ({ action }: Order): boolean =>
   action === "valve-close" || (action.startsWith("valve-percent=") && action !== "valve-percent=100");
 
-const request = ({ selector, action, perMinute, deadlineMs }: Order) => ({ selector, action, perMinute, deadlineMs });
+const request = ({ selector, meters, action, perMinute, deadlineMs }: Order) => ({ selector, meters, action, perMinute, deadlineMs });
 
 export interface Preview {
   reply: SubmitBatchReply;
@@ -50,7 +52,7 @@ export interface Preview {
 export async function preview(order: Order, options: Options): Promise<Preview> {
   const [reply, silent] = await Promise.all([
     api.commands.submitBatch({ ...request(order), dryRun: true }, options),
-    silentOf(order.selector, 1, options),
+    order.meters ? undefined : silentOf(order.selector, 1, options),
   ]);
   return { reply, silent: silent?.total };
 }

@@ -3,12 +3,11 @@ import { signal } from "@preact/signals";
 import { me } from "../../api/session";
 import { go } from "../../browser/address";
 import { at } from "../../browser/places";
+import { uploaded } from "../../parts/tableFiles";
 import type { What } from "./kinds";
 import type { Place } from "./place";
 import type { Applied } from "./plan";
 
-/** A byte more than a node reads: it then names its limit, and a larger file is never in memory. */
-const UPLOAD_BYTES = (32 << 20) + 1;
 
 interface Edit extends Place {
   cells: Record<string, string>;
@@ -46,9 +45,7 @@ export const forget = (): void => void (last.value = undefined);
 
 /** `what` says what it lists where its headings do not. */
 export async function openFile(chosen: File, what: What): Promise<void> {
-  // It may have been moved or removed since it was chosen: then it is empty.
-  const read = await chosen.slice(0, UPLOAD_BYTES).arrayBuffer().catch(() => undefined);
-  const file = new Uint8Array(read ?? []);
+  const file = await uploaded(chosen);
   show({ user: me.value?.name ?? "", what, name: chosen.name, file, encoding: "", sheets: [], columns: {}, edits: [] });
 }
 

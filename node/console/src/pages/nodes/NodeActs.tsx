@@ -60,7 +60,7 @@ export function DrainDialog({ node, status, onClose }: DialogProps & { status: S
   const spare = spareVoters(status.nodes) - (votes(node) ? 1 : 0);
   const facts: (Fact | undefined)[] = [
     ...takenOver(node, status.nodes),
-    [w.afterwards, spare > 0 ? w.afterSpare(spare) : <b class="warn">{w.afterNoSpare}</b>],
+    [w.afterwards, spare > 0 ? w.afterSpare(spare) : <b class="warn">{spare < 0 ? w.afterNoQuorum : w.afterNoSpare}</b>],
   ];
   return (
     <Ask

@@ -90,5 +90,5 @@ function OnCloud({ status, fleet, onChanged }: OnCloudProps) {
 
 function answer({ nodes }: StatusReply): string {
   const spare = spareVoters(nodes);
-  return w.both(w.alive(nodes.filter(isAlive).length, nodes.length), spare ? w.spare(spare) : w.noSpare);
+  return w.both(w.alive(nodes.filter(isAlive).length, nodes.length), spare ? w.spare(spare) : nodes.length === 1 ? w.onlyNode : w.noSpare);
 }

@@ -10,6 +10,6 @@ export function takenOver(node: Node, nodes: readonly Node[]): (Fact | undefined
   const voters = others.filter(votes);
   return [
     [w.move, names ? w.moveTo(node.linesHeld, names) : w.nobody],
-    node.role === NodeRole.LEADER ? [w.lead, voters.length === 1 ? voters[0]?.name : w.another] : undefined,
+    node.role === NodeRole.LEADER && others.length > 0 ? [w.lead, voters.length === 1 ? voters[0]?.name : w.another] : undefined,
   ];
 }

@@ -16,6 +16,7 @@ export const w = words({
     `允许再有 ${n} 个节点故障，不影响抄表。`,
     `${n === 1 ? "Einer darf" : `${n} dürfen`} ausfallen, ohne dass das Quorum verloren geht.`,
   ],
+  onlyNode: ["If it fails, polling stops.", "该节点故障时，抄表就会停止。", "Fällt er aus, stoppt die Abfrage."],
   noSpare: [
     "If one more fails, quorum is lost and polling stops.",
     "再有一个节点故障，抄表就会停止。",
@@ -72,6 +73,7 @@ export const w = words({
   another: ["another node", "另一个节点", "ein anderer Knoten"],
   afterwards: ["Once it is stopped", "停机之后", "Sobald er gestoppt ist"],
   afterNoSpare: ["one more failure loses quorum", "再有一个节点故障，抄表就会停止", "ein weiterer Ausfall kostet das Quorum"],
+  afterNoQuorum: ["there is no quorum, and polling stops", "集群失去多数，抄表停止", "fehlt das Quorum, und die Abfrage stoppt"],
   afterSpare: (n: number) => [`${n} more can fail`, `还可有 ${n} 个节点故障`, `noch ${counted(n, "Ausfall", "Ausfälle")} möglich`],
   resume: ["Resume", "恢复工作", "Freigeben"],
 

@@ -4,7 +4,7 @@ import { reason } from "../../codes/reasons";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
 import { Say } from "../../parts/Mark";
-import { measured, type Quantity, unitOf } from "../../parts/measured";
+import { decimalsOf, measured, type Quantity, unitOf } from "../../parts/measured";
 import { placeName, placesAround, placeText } from "../../parts/placeNames";
 import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { type House, MOST_METERS } from "./calls";
@@ -70,7 +70,7 @@ function Row({ meter, house }: { meter: Meter; house: House }) {
       <td class="wide">{last && placeName(last.label, last.value)}</td>
       <td>{state(silent?.since, silent?.reason, reading?.readAt)}</td>
       <td class="num nowrap">
-        {main ? number(main.value, 1) : <span class="faint">–</span>}
+        {main ? number(main.value, decimalsOf([main.value])) : <span class="faint">–</span>}
         <span class="u">{main?.unit}</span>
       </td>
     </tr>

@@ -1,5 +1,6 @@
 // A bill: its sum in a sentence, then its rows or the sums of places, and all of it as a file.
 import { useMemo } from "preact/hooks";
+import { api } from "../../api/client";
 import type { BillGroup, BillRow } from "../../api/generated/admin_pb";
 import { asked } from "../../browser/address";
 import { unitName } from "../../codes/bills";
@@ -7,6 +8,7 @@ import { now, plantZone } from "../../format/clock";
 import { total } from "../../format/number";
 import { Choice } from "../../parts/Choice";
 import { saveCsv } from "../../parts/csvFile";
+import { useDownload } from "../../parts/useDownload";
 import { rowsFile, sorted, sumsFile } from "./bill";
 import { BillTable, SumTable } from "./BillTable";
 import { type BillRequest, useBill } from "./useBill";
@@ -55,6 +57,7 @@ interface WholeProps {
 
 function Whole({ rows: unsorted, groups, sum, request }: WholeProps) {
   const rows = useMemo(() => sorted(unsorted), [unsorted]);
+  const { download, line } = useDownload();
   const among: [Shown, string][] = [["each", w.each], ["check", w.toCheck(sum.toCheck)]];
   if (request.by) among.unshift(["sums", w.sums]);
   const [chosen] = among.find(([shown]) => shown === asked<string>("rows", "")) ?? among[0]!;
@@ -74,8 +77,12 @@ function Whole({ rows: unsorted, groups, sum, request }: WholeProps) {
           <button class="btn" onClick={save}>
             {w.download}
           </button>
+          <button class="btn" onClick={() => download("consumption", "xlsx", (options) => api.workbooks.bill(request, options))}>
+            {w.workbook}
+          </button>
         </div>
       </div>
+      {line}
       {chosen === "sums" ? (
         <SumTable groups={groups} unit={sum.unit} />
       ) : (

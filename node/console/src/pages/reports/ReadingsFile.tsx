@@ -1,9 +1,11 @@
 // Takes all readings of a span and saves them as a file.
 import { useEffect, useRef, useState } from "preact/hooks";
+import { api } from "../../api/client";
 import { noted } from "../../api/session";
 import { plantZone } from "../../format/clock";
 import { Copied } from "../../parts/Copied";
 import { saveText } from "../../parts/csvFile";
+import { useDownload } from "../../parts/useDownload";
 import { exported } from "./readings";
 import { type Days, moments } from "../../format/days";
 import { w } from "./words";
@@ -29,6 +31,13 @@ export function ReadingsFile({ days, selector }: { days: Days; selector: string 
     saveText(`readings-${days.first}-${days.last}.csv`, end.parts);
     setPresent({ text: w.saved(end.rows) });
   };
+  const { download, line } = useDownload();
+  const saveWorkbook = () => {
+    const span = moments(days, zone);
+    if (!span || span.from >= span.to) return setPresent({ text: w.wrongDays, isWrong: true });
+    setPresent(undefined);
+    download(`readings-${days.first}-${days.last}`, "xlsx", (options) => api.workbooks.readings({ ...span, selector, missed: withMissed }, options));
+  };
   const begin = () => {
     setRunning(true);
     save()
@@ -51,6 +60,10 @@ export function ReadingsFile({ days, selector }: { days: Days; selector: string 
             {w.save}
           </button>
         )}
+        <button class="btn" onClick={saveWorkbook}>
+          {w.workbook}
+        </button>
+        {line}
         <span class={`small ${present?.isWrong ? "bad" : "dim"}`} role="status">
           {present?.text}
         </span>

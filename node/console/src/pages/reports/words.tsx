@@ -68,6 +68,7 @@ export const w = words({
   each: ["Each meter", "每块热表", "Jeder Zähler"],
   toCheck: (n: number) => [`To check, ${number(n)}`, `需核对 ${number(n)}`, `Zu prüfen, ${number(n)}`],
   sums: ["Sums", "汇总", "Summen"],
+  workbook: ["Download XLSX", "下载 XLSX", "XLSX herunterladen"],
   download: ["Download CSV", "下载 CSV", "CSV herunterladen"],
   group: ["Group", "分组", "Gruppe"],
   used: ["Used", "用量", "Verbrauch"],

@@ -19,7 +19,7 @@ import { w } from "./words";
 
 const REFRESHED_MS = 60_000;
 const DOUBTS_LOOKED_AT = 1_000;
-const COMMANDS_LOOKED_AT = 50;
+const COMMAND_DAYS = 7;
 const SHOWN = 4;
 
 export function Below({ status }: { status: StatusReply }) {
@@ -57,41 +57,20 @@ function Doubts() {
   return <Section title={w.doubts} rows={rows} none={found.value ? w.noDoubts : "–"} />;
 }
 
-interface Asked {
-  action: string;
-  /** A meter's name, or a selector. */
-  meters: string;
-  askedAt: number;
-  /** What became of it. */
-  end: string;
-}
-
-/** The newest: those for one meter, and those for many. */
-async function commands(options: { signal: AbortSignal }): Promise<Asked[]> {
-  const [many, all] = await Promise.all([
-    api.commands.listBatches({ limit: SHOWN }, options),
-    api.commands.list({ limit: COMMANDS_LOOKED_AT }, options),
-  ]);
-  const batches = many.batches.map(({ action, selector, meters, states, askedAt }) => {
-    const open = (states.queued ?? 0) + (states.running ?? 0);
-    return { action, meters: selector, askedAt, end: open ? w.ended(meters - open, meters) : when(askedAt) };
-  });
-  const single = all.commands.filter((command) => !command.batch);
-  const one = single.map(({ action, meter, requestedAt, state }) => {
-    return { action, meters: meter, askedAt: requestedAt, end: `${stateName(state)} ${when(requestedAt)}` };
-  });
-  return [...batches, ...one].sort((a, b) => b.askedAt - a.askedAt).slice(0, SHOWN);
-}
-
 function Commands() {
-  const found = useAnswer(commands, [], REFRESHED_MS);
-  const rows = (found.value ?? []).map(({ action, meters, end }) => {
+  const found = useAnswer((options) => api.commands.listSubmissions({ from: now() - COMMAND_DAYS * 86_400_000, limit: SHOWN }, options), [], REFRESHED_MS);
+  const { running = [], submissions = [] } = found.value ?? {};
+  const rows = [...running, ...submissions].slice(0, SHOWN).flatMap(({ batch, meter }): [ComponentChildren, string][] => {
+    if (!batch) return [];
+    const { id, action, selector, meters, states, askedAt } = batch;
+    const open = (states.queued ?? 0) + (states.running ?? 0);
     const what = (
-      <a class="link" href={at.commands()}>
-        {[actionName(action), meters].filter(Boolean).join(", ")}
+      <a class="link" href={`${at.commands()}/${id}`}>
+        {[actionName(action), meter || selector].filter(Boolean).join(", ")}
       </a>
     );
-    return [what, end] as [ComponentChildren, string];
+    if (meters === 1) return [[what, `${stateName(Object.keys(states).join())} ${when(askedAt)}`]];
+    return [[what, open ? w.ended(meters - open, meters) : when(askedAt)]];
   });
   return <Section title={w.commands} rows={rows} none={found.value ? w.noCommands : "–"} />;
 }

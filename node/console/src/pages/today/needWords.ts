@@ -42,6 +42,11 @@ export const w = words({
     `批次 ${run}（${period}）可以出账`,
     `Lauf ${run}, ${period}, kann ausgestellt werden`,
   ],
+  refused: (run: number, period: string) => [
+    `Run ${run}, ${period}, cannot be issued as it is`,
+    `批次 ${run}（${period}）目前无法出账`,
+    `Lauf ${run}, ${period}, kann so nicht ausgestellt werden`,
+  ],
   issue: ["Issue", "去出账", "Ausstellen"],
   undrafted: (month: string) => [`${month} has not been drafted yet`, `${month} 尚未生成结算草稿`, `Für ${month} gibt es noch keinen Entwurf`],
   draft: ["Draft", "去生成", "Entwerfen"],

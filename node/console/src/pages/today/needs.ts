@@ -54,11 +54,14 @@ export async function findings(options: Options): Promise<Need[]> {
 
 const atLeast = (text: string, isCut: boolean): string => (isCut ? w.atLeast(text) : text);
 
-function ofDraft(run: Run): Need {
+async function ofDraft(run: Run, options: Options): Promise<Need> {
   const { held = 0, problems = 0 } = run.totals ?? {};
   const href = at.run(run.id);
-  if (held + problems === 0) return { mark: "fill", text: () => w.ready(run.id, period(run)), href, act: () => w.issue, call: Billing.method.issueRun };
-  return { mark: "late", text: () => w.toReview(run.id, period(run), held, problems), href, act: () => w.review, call: Billing.method.settleRow };
+  const toReview = { mark: "late", href, act: () => w.review, call: Billing.method.settleRow } as const;
+  if (held + problems > 0) return { ...toReview, text: () => w.toReview(run.id, period(run), held, problems) };
+  const { refusal } = await api.billing.checkRun({ run: run.id, billAgain: true }, options);
+  if (refusal) return { ...toReview, text: () => w.refused(run.id, period(run)) };
+  return { mark: "fill", text: () => w.ready(run.id, period(run)), href, act: () => w.issue, call: Billing.method.issueRun };
 }
 
 /** A plant whose newest run is longer than a month does not bill by the month. */
@@ -83,7 +86,9 @@ export async function billing(isClerk: boolean, options: Options): Promise<Need[
   ]);
   if (!isClerk && runs.length + entered.total === 0) return [];
   const month = lastMonth(now(), plantZone.value);
-  const needs = runs.filter(({ state }) => state === "draft").map(ofDraft);
+  const needs: Need[] = [];
+  // One after the other: a node runs only a few calls of billing at once.
+  for (const run of runs.filter(({ state }) => state === "draft")) needs.push(await ofDraft(run, options));
   if (isUndrafted(runs, month)) {
     needs.push({
       mark: "fill",

@@ -13,6 +13,12 @@ import { w } from "./words";
 
 /** The narrowest ones tell a place from others. */
 const PLACES = 4;
+/** Such as "Flat 1-101". */
+const SHORT_NAME = 16;
+
+/** A line ends between two places, unless a name is long. */
+const unbroken = (place: string) =>
+  place.split(" · ").flatMap((name, index) => [index > 0 && " · ", name.length > SHORT_NAME ? name : <span key={name} class="nowrap">{name}</span>]);
 
 export function FindingTable({ findings, isSortable = false }: { findings: readonly Finding[]; isSortable?: boolean }) {
   const Heading = headingOf(isSortable);
@@ -53,7 +59,7 @@ function Row({ finding, most }: { finding: Finding; most: number }) {
         </a>
         <p class="dim">{findingText(finding)[0]}</p>
       </td>
-      <td class="own">{placeText(labels, PLACES) || meter}</td>
+      <td class="own">{unbroken(placeText(labels, PLACES) || meter)}</td>
       <td class="nowrap grows">
         <span class="on-phone faint">{w.since} </span>
         {dayText(since)}

@@ -13,6 +13,7 @@ import { Ask } from "../../../parts/Ask";
 import { EnterReading, readingWords } from "../../../parts/EnterReading";
 import { Head } from "../../../parts/Head";
 import { headingOf } from "../../../parts/headingOf";
+import { w as pagerWords } from "../../../parts/Pager";
 import { EDITS } from "../example";
 import { wanted } from "../Paged";
 import { w as billing } from "../words";
@@ -51,12 +52,12 @@ export function Edits() {
               <div class="row">
                 {offset > 0 && (
                   <a class="btn" href={toPage(offset / limit)}>
-                    {billing.previous}
+                    {pagerWords.previous}
                   </a>
                 )}
                 {edits.length === limit && (
                   <a class="btn" href={toPage(offset / limit + 2)}>
-                    {billing.next}
+                    {pagerWords.next}
                   </a>
                 )}
               </div>

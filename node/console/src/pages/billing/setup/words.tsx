@@ -147,7 +147,7 @@ export const w = words({
     `价格 ${name} 不适用于任何住户。请修改并从列表中选择位置。`,
     `Tarif ${name} gilt für keine Wohnung. Ändern Sie ihn, und wählen Sie den Ort aus der Liste.`,
   ],
-  selectsHomes: (homes: number) => [`selects ${counted(homes, "home")}`, `适用于 ${number(homes)} 户`, `gilt für ${counted(homes, "Wohnung", "Wohnungen")}`],
+  selectsHomes: (homes: number) => [`selects ${counted(homes, "home")}`, `适用于 ${number(homes)} 户`, `umfasst ${counted(homes, "Wohnung", "Wohnungen")}`],
   allHomes: ["all homes", "全部住户", "alle Wohnungen"],
   lastOpen: ["Last day; empty: open", "截止日；留空为长期", "Letzter Tag; leer: offen"],
   currency: ["Currency", "货币", "Währung"],
