@@ -9,7 +9,7 @@ use crate::finding::{Finding, Kind};
 use crate::place::{BUILDING, above, trimmed};
 use crate::statistics::median;
 
-/// Shares of the main meter's energy: by which the homes may exceed it, that pipes lose at most in the heating season, and by
+/// RelativeDay of the main meter's energy: by which the homes may exceed it, that pipes lose at most in the heating season, and by
 /// which the loss may leave its usual value.
 const SURPLUS_MAX: f64 = 0.05;
 const LOSS_MAX: f64 = 0.3;

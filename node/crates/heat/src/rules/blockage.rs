@@ -4,7 +4,7 @@
 //! A blocked valve passes the same little water throughout, and the room floats with the weather.
 
 use super::cold::LITTLE_WATER;
-use super::site::Room;
+use super::devices::Room;
 use super::window::Window;
 use crate::physics;
 use crate::statistics::{mean, median};

@@ -18,7 +18,7 @@ const BEFORE_DAYS: usize = 3;
 
 /// A day, as multiples of what is usual.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Shares {
+pub(super) struct RelativeDay {
     pub cooling: f64,
     pub water: f64,
     pub heat: f64,
@@ -26,7 +26,7 @@ pub(super) struct Shares {
     pub volume: f64,
 }
 
-impl Shares {
+impl RelativeDay {
     fn is_bypass(self, (factor, power): (f64, f64)) -> bool {
         self.cooling <= BYPASS_COOLING && self.heat <= factor * self.water.powf(power)
     }
@@ -48,12 +48,12 @@ impl Shares {
 }
 
 /// On the last of `days`.
-pub(super) fn is_open(days: &[Option<Shares>]) -> bool {
+pub(super) fn is_open(days: &[Option<RelativeDay>]) -> bool {
     days.last().copied().flatten().is_some_and(|last| last.is_bypass(RADIATOR)) && is_step(days)
 }
 
 /// Whether the newest days of poor cooling began as a bypass does, beside the days just before them.
-fn is_step(days: &[Option<Shares>]) -> bool {
+fn is_step(days: &[Option<RelativeDay>]) -> bool {
     let newest = || days.iter().rev().flatten().copied();
     let run = Vec::from_iter(newest().take_while(|day| day.cooling <= BYPASS_COOLING));
     // The day on which a bypass opens is partly of it.
@@ -62,7 +62,7 @@ fn is_step(days: &[Option<Shares>]) -> bool {
     let most = quantile(earlier().map(|day| day.water), KNOWN_WATER.0).unwrap_or(0.0);
     // Its first days together, because a household's use scatters.
     let first = Vec::from_iter(run.iter().rev().take(USUAL_DAYS + 1).copied());
-    Shares::median(&first).zip(Shares::median(&before)).is_some_and(|(first, before)| {
+    RelativeDay::median(&first).zip(RelativeDay::median(&before)).is_some_and(|(first, before)| {
         let step = first.over(before);
         step.is_bypass(RADIATOR_LATELY) && step.volume >= BYPASS_WATER && first.water >= KNOWN_WATER.1 * most
     })

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::check::{Check, USUAL_DAYS, Verdict};
 use super::cold;
-use super::past::Past;
-use super::site::{Room, Site, holder};
+use super::devices::{PlaceDevices, Room, holder};
+use super::past::OwnPast;
 use super::verdict::conclude;
 use super::window::{REFERENCE_DAYS, Window};
 use crate::finding::{Finding, Indication, Kind};
@@ -55,14 +55,14 @@ struct Spread {
 
 /// Each with the number of the meter or sensor that has it.
 pub(super) fn findings(windows: &[Window<'_>]) -> Vec<(usize, Finding)> {
-    let mut buildings = BTreeMap::<&[String], BTreeMap<&[String], Site<'_>>>::new();
+    let mut buildings = BTreeMap::<&[String], BTreeMap<&[String], PlaceDevices<'_>>>::new();
     for (number, window) in windows.iter().enumerate() {
         let place = trimmed(window.meter.place);
-        let site = buildings.entry(place.get(..BUILDING).unwrap_or(place)).or_default().entry(place).or_default();
+        let devices = buildings.entry(place.get(..BUILDING).unwrap_or(place)).or_default().entry(place).or_default();
         if window.meter.has_energy() {
-            site.meters.push((number, window));
+            devices.meters.push((number, window));
         } else if window.meter.is_room_sensor() {
-            site.sensors.push((number, window));
+            devices.sensors.push((number, window));
         }
     }
     let judge = |(place, mut within): (&[String], BTreeMap<_, _>)| {
@@ -79,9 +79,9 @@ pub(super) fn findings(windows: &[Window<'_>]) -> Vec<(usize, Finding)> {
 }
 
 struct Building<'a> {
-    own: Site<'a>,
+    own: PlaceDevices<'a>,
     /// And units.
-    homes: Vec<Site<'a>>,
+    homes: Vec<PlaceDevices<'a>>,
 }
 
 impl Building<'_> {
@@ -111,7 +111,7 @@ impl Building<'_> {
     }
 
     fn checks(&self, kind: Kind, holder: &Window<'_>, spreads: &[Option<Spread>]) -> Vec<Check> {
-        let (past, is_open) = (Past::of(holder, kind), holder.open(kind).is_some());
+        let (past, is_open) = (OwnPast::of(holder, kind), holder.open(kind).is_some());
         let exceeded = |limits: Limits, off: fn(Spread) -> f64, spread: Spread| {
             limits.exceeded(off(spread), past.usual(&Vec::from_iter(spreads.iter().map(|it| it.map(off)))), is_open)
         };
@@ -158,7 +158,7 @@ impl Building<'_> {
     /// For each day, what its main meter says of why it is cold.
     fn causes(&self) -> Vec<Option<Indication>> {
         let Some((_, main)) = self.own.meters.first() else { return Vec::new() };
-        let past = Past::of(main, Kind::ColdBuilding);
+        let past = OwnPast::of(main, Kind::ColdBuilding);
         let supply = past.supply_by_weather();
         let cause = |(day, volume): (usize, Option<f64>)| {
             let is_cool = supply.residual(day).is_some_and(|residual| residual < -cold::COOL_WATER);

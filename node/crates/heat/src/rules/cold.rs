@@ -2,8 +2,8 @@
 
 use super::blockage;
 use super::check::{Check, Verdict};
-use super::past::Past;
-use super::site::{Room, Site, holder};
+use super::devices::{PlaceDevices, Room, holder};
+use super::past::OwnPast;
 use super::verdict::conclude;
 use super::window::Window;
 use crate::finding::{Finding, Indication, Kind};
@@ -24,7 +24,7 @@ const EXPLAINED_DAYS: usize = 3;
 const UNEXPLAINED_DAYS: usize = 14;
 
 struct Home<'a> {
-    site: &'a Site<'a>,
+    devices: &'a PlaceDevices<'a>,
     sensor: &'a Window<'a>,
     meter: Option<&'a Window<'a>>,
     rooms: Vec<Option<Room>>,
@@ -37,15 +37,15 @@ struct Home<'a> {
 }
 
 /// With the number of the sensor that has it.
-pub(super) fn finding(site: &Site<'_>) -> Option<(usize, Finding)> {
-    let (number, sensor) = holder(site.sensors.iter().copied(), Kind::ColdHome)?;
-    let rooms = Vec::from_iter((0..sensor.len()).map(|day| site.room(day)));
+pub(super) fn finding(devices: &PlaceDevices<'_>) -> Option<(usize, Finding)> {
+    let (number, sensor) = holder(devices.sensors.iter().copied(), Kind::ColdHome)?;
+    let rooms = Vec::from_iter((0..sensor.len()).map(|day| devices.room(day)));
     let is_cool = |room: &Room| room.above_target() < -WARM;
     if sensor.open(Kind::ColdHome).is_none() && !rooms.iter().flatten().next_back().is_some_and(is_cool) {
         return None;
     }
-    let meter = site.meters.first().map(|(_, meter)| *meter);
-    let past = meter.map(|meter| Past::of(meter, Kind::ColdHome));
+    let meter = devices.meters.first().map(|(_, meter)| *meter);
+    let past = meter.map(|meter| OwnPast::of(meter, Kind::ColdHome));
     let (water, heat) = past.map(|past| (past.volume(), past.energy())).unwrap_or_default();
     let heat_if = |is_cold: bool| {
         let days = rooms.iter().zip(&heat).filter_map(|(room, heat)| room.zip(*heat));
@@ -56,7 +56,7 @@ pub(super) fn finding(site: &Site<'_>) -> Option<(usize, Finding)> {
         None => meter.is_some_and(takes_less_than_neighbours),
     };
     let blocked_from = meter.and_then(|meter| blockage::first_day(meter, &water, &rooms));
-    let home = Home { site, sensor, meter, rooms, blocked_from, is_turned_down, water };
+    let home = Home { devices, sensor, meter, rooms, blocked_from, is_turned_down, water };
     let checks =
         home.rooms.iter().enumerate().map(|(day, room)| room.map(|it| home.check(day, it)).unwrap_or_default());
     Some((number, conclude(Kind::ColdHome, &Vec::from_iter(checks), sensor)?))
@@ -70,10 +70,10 @@ fn takes_less_than_neighbours(meter: &Window<'_>) -> bool {
 impl Home<'_> {
     fn check(&self, day: usize, room: Room) -> Check {
         let (open, (indication, days_needed)) = (self.sensor.open(Kind::ColdHome), self.cause(day));
-        let is_good = !self.site.is_heated(day) || room.above_target() >= -WARM;
+        let is_good = !self.devices.is_heated(day) || room.above_target() >= -WARM;
         let is_cold = room.above_target() < -COLD || self.is_blocked(day);
         let is_bad = !is_good && is_cold && (days_needed.is_some() || open.is_some());
-        let energy = self.meter.and_then(|meter| meter.neighbours.on(day).energy).or(self.site.energy(day));
+        let energy = self.meter.and_then(|meter| meter.neighbours.on(day).energy).or(self.devices.energy(day));
         let cost = room.heat_off_target(energy.unwrap_or(0.0), self.sensor.outdoor(day));
         Check {
             indication: open.and_then(|open| open.indication).or(indication),

@@ -1,15 +1,15 @@
 //! Poor cooling: a meter takes more water than its heat needs, by its own past, by its target, or else by its neighbours.
 
-use super::bypass::{self, Shares};
+use super::bypass::{self, RelativeDay};
 use super::check::{Check, USUAL_DAYS, Verdict};
-use super::past::Past;
+use super::past::OwnPast;
 use super::window::{REFERENCE_DAYS, Window};
 use crate::finding::{Indication, Kind};
 use crate::physics::{self, CUBIC_METRE, KELVIN, KWH, ROOM};
 use crate::statistics::median;
 use crate::summary::DaySummary;
 
-/// Shares of the target below which cooling is poor, and from which it is good again.
+/// RelativeDay of the target below which cooling is poor, and from which it is good again.
 const POOR: f64 = 0.7;
 const GOOD: f64 = 0.8;
 /// Homes differ. Against its neighbours, a meter's median day has to be below this share, for a week unless it is hardly cooled.
@@ -69,7 +69,7 @@ fn of_neighbours(window: &Window<'_>, day: usize) -> Option<f64> {
 
 /// A day has an indication if its water has risen in a step, and its heat has not.
 fn against_past(window: &Window<'_>) -> Vec<Option<Check>> {
-    let past = Past::of(window, Kind::PoorCooling);
+    let past = OwnPast::of(window, Kind::PoorCooling);
     let (water, heat) = (past.volume(), past.energy());
     let has_temperatures = (0..window.len()).any(|number| window.cooling_max(number).is_some());
     let index = |number| {
@@ -82,7 +82,7 @@ fn against_past(window: &Window<'_>) -> Vec<Option<Check>> {
     let usual = past.usual(&window.series(|number, day| Some(cooling(day)? / index(number)?)));
     let shares = window.series(|number, day| {
         let (water, heat) = (water.get(number)?.unwrap_or(1.0), heat.get(number)?.unwrap_or(1.0));
-        Some(Shares { cooling: cooling(day)? / usual? / index(number)?, water, heat, volume: amounts(day)?.1 })
+        Some(RelativeDay { cooling: cooling(day)? / usual? / index(number)?, water, heat, volume: amounts(day)?.1 })
     });
     window.series(|number, day| {
         let check = against(window, day, usual? * index(number)?)?;

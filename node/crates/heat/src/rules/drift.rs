@@ -2,8 +2,8 @@
 //! supply leaves the neighbours', or the cooling leaves the meter's [own past](super::past) while the water stays as it was.
 
 use super::check::{Check, Verdict};
-use super::past::Past;
-use super::shift::{Shift, Span};
+use super::past::OwnPast;
+use super::shift::{RecentDays, Shift};
 use super::window::Window;
 use crate::finding::{Indication, Kind};
 use crate::physics::{self, KELVIN};
@@ -34,15 +34,15 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     if window.is_main {
         return window.checks(|_, _| Some(Check::good()));
     }
-    let (past, open) = (Past::of(window, Kind::SensorDrift), window.open(Kind::SensorDrift));
+    let (past, open) = (OwnPast::of(window, Kind::SensorDrift), window.open(Kind::SensorDrift));
     let (cooling, supply, volume) = (past.cooling(), past.supply(), past.volume());
-    let by_cooling = Span::all(&cooling, &volume, STEADY_FOR_COOLING).into_iter().filter(|span| {
+    let by_cooling = RecentDays::all(&cooling, &volume, STEADY_FOR_COOLING).into_iter().filter(|span| {
         let limit = OF_COOLING * if window.neighbours.share_supply { 1.0 } else { ALONE };
         span.beyond(span.cooling.distance(), limit) > 0.0
             && span.difference().size.abs() >= DRIFT_MIN
             && span.days.iter().all(|day| is_heating(window, *day))
     });
-    let by_supply = Span::all(&cooling, &volume, STEADY_FOR_SUPPLY).into_iter().filter(|span| {
+    let by_supply = RecentDays::all(&cooling, &volume, STEADY_FOR_SUPPLY).into_iter().filter(|span| {
         let is_sampled = window.is_sparse(span.days.iter().copied());
         let limit = if is_sampled { WITH_SAMPLED_SUPPLY } else { WITH_SUPPLY };
         let supply = Shift::of(&supply, &span.days, PIPES).filter(|supply| supply.size.abs() >= DRIFT_MIN);

@@ -2,8 +2,8 @@
 //! registers' cooling alike. People change only the cooling, and samples only the ratio.
 
 use super::check::Check;
-use super::past::{Fit, Past};
-use super::shift::{Shift, Span};
+use super::past::{Fit, OwnPast};
+use super::shift::{RecentDays, Shift};
 use super::window::Window;
 use crate::statistics::median;
 
@@ -16,20 +16,20 @@ const OFF_MIN: f64 = 0.1;
 const SAMPLE_BIAS: f64 = 0.02;
 
 /// Makes those of `checks` bad that show it.
-pub(super) fn condemn(window: &Window<'_>, past: &Past<'_>, checks: &mut [Check]) {
+pub(super) fn condemn(window: &Window<'_>, past: &OwnPast<'_>, checks: &mut [Check]) {
     let ratio = past.ratio();
     // Most meters need no more than this glance.
     let newest = (0..window.len()).rev().find_map(|day| ratio.residual(day));
     if newest.is_none_or(|residual| residual.abs() <= OFF_MIN / 2.0) {
         return;
     }
-    let spans = Span::all(&past.cooling(), &past.volume(), STEADY);
+    let spans = RecentDays::all(&past.cooling(), &past.volume(), STEADY);
     if let Some(span) = spans.iter().find(|span| is_factor(window, span, &ratio)) {
         span.condemn(checks, |day| ratio.residual(day));
     }
 }
 
-fn is_factor(window: &Window<'_>, span: &Span, ratio: &Fit<1>) -> bool {
+fn is_factor(window: &Window<'_>, span: &RecentDays, ratio: &Fit<1>) -> bool {
     let whole = median(span.days.iter().filter_map(|day| ratio.value(*day))).unwrap_or(0.0);
     // Both share the rounding of the energy.
     let energy: f64 = span.days.iter().filter_map(|day| Some(window.day(*day)?.counted_energy? as f64)).sum();

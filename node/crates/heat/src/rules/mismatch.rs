@@ -6,7 +6,7 @@ use std::cell::LazyCell;
 
 use super::check::{Check, USUAL_DAYS, Verdict};
 use super::factor::{self, STEADY};
-use super::past::{Fit, Past};
+use super::past::{Fit, OwnPast};
 use super::window::{REFERENCE_DAYS, Window};
 use crate::finding::Kind;
 use crate::physics::{self, KELVIN, KWH};
@@ -53,7 +53,7 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let own = (all.len() >= REFERENCE_DAYS).then(|| scatter(usual.as_ref().unwrap_or(&all)));
     let usual = usual.and_then(median);
     let is_open = window.open(Kind::EnergyMismatch).is_some();
-    let past = Past::of(window, Kind::EnergyMismatch);
+    let past = OwnPast::of(window, Kind::EnergyMismatch);
     let (cooling, volume) = (LazyCell::new(|| past.cooling()), LazyCell::new(|| past.volume()));
     let is_steady =
         |day: usize| volume.get(day).copied().flatten().is_none_or(|volume| volume.ln().abs() < STEADY.ln());

@@ -10,12 +10,12 @@ mod check;
 mod climate;
 mod cold;
 mod cooling;
+mod devices;
 mod drift;
 mod factor;
 mod mismatch;
 mod past;
 mod shift;
-mod site;
 mod stuck;
 mod swapped;
 #[cfg(test)]

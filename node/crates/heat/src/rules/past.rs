@@ -67,14 +67,14 @@ impl<const N: usize> Fit<N> {
     }
 }
 
-pub(super) struct Past<'a> {
+pub(super) struct OwnPast<'a> {
     window: &'a Window<'a>,
     reference: Range<usize>,
     by: Load,
     has_weather: bool,
 }
 
-impl<'a> Past<'a> {
+impl<'a> OwnPast<'a> {
     /// From the last repair up to the open finding of `kind`, if there is one.
     pub fn of(window: &'a Window<'a>, kind: Kind) -> Self {
         let end = window.len().saturating_sub(RECENT_DAYS.max(window.days_open(kind) + 1));

@@ -56,7 +56,7 @@ impl Shift {
 
 /// The newest days of a meter's cooling.
 #[derive(Debug, Clone)]
-pub(super) struct Span {
+pub(super) struct RecentDays {
     pub days: Vec<usize>,
     /// As a logarithm.
     pub cooling: Shift,
@@ -64,7 +64,7 @@ pub(super) struct Span {
     expected: f64,
 }
 
-impl Span {
+impl RecentDays {
     /// One for each day on which a fault may have begun. Days are left out whose `volume` is not within `factor` of the usual one.
     pub fn all(cooling: &Fit<3>, volume: &[Option<f64>], factor: f64) -> Vec<Self> {
         let water = |day: usize| volume.get(day).copied().flatten().map_or(0.0, f64::ln);

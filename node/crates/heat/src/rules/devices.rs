@@ -13,7 +13,7 @@ const USUAL_OUTDOOR: f64 = 4.0;
 pub(super) type Device<'a> = (usize, &'a Window<'a>);
 
 #[derive(Debug, Default)]
-pub(super) struct Site<'a> {
+pub(super) struct PlaceDevices<'a> {
     pub sensors: Vec<Device<'a>>,
     pub meters: Vec<Device<'a>>,
 }
@@ -38,7 +38,7 @@ impl Room {
     }
 }
 
-impl Site<'_> {
+impl PlaceDevices<'_> {
     pub fn room(&self, day: usize) -> Option<Room> {
         let rooms = || self.sensors.iter().filter_map(|(_, sensor)| sensor.day(day)?.room);
         let (temperatures, targets) = (rooms().map(|room| room.mean.into()), rooms().map(|room| room.target.into()));
