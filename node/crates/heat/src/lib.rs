@@ -18,6 +18,7 @@ mod rules;
 mod statistics;
 mod summary;
 mod sums;
+mod throughput;
 mod used;
 
 pub use finding::{Finding, Indication, Kind, Measure, Point};

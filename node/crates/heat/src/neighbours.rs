@@ -75,9 +75,9 @@ impl Neighbours {
                 )
             }
         };
-        let energy = medians(DaySummary::measured_energy);
-        let volume = medians(|day| Some(day.measured_energy().and(day.volume)? as f64));
-        let cooling = medians(|day| physics::cooling(day.measured_energy()?, day.volume? as f64));
+        let energy = medians(|day| day.measured_energy().or(day.daily_energy()));
+        let volume = medians(DaySummary::daily_volume);
+        let cooling = medians(|day| physics::cooling(day.daily_energy()?, day.daily_volume()?));
         let supply = medians(|day| day.supply.map(f64::from));
         let on = |day| {
             let [(energy, load), (volume, volume_index), (cooling, cooling_index), (supply, _)] =

@@ -11,6 +11,8 @@ const WILD_MAX: f64 = 6.0;
 /// One day resembles the next: this share of the variance does not average out, and a day is worth this share of a point.
 const LASTING: f64 = 0.3;
 const WORTH: f64 = 0.5;
+/// Of the rounding of days on end only that of the two ends is left. Figures of one register share it, so it is taken so many times.
+const ENDS: f64 = 3.0;
 /// The true relation is no straight line, so the variance of the slopes is taken so many times.
 const DOUBT: f64 = 2.0;
 
@@ -25,8 +27,10 @@ pub(crate) struct Prior {
 pub(crate) struct Point<const N: usize> {
     pub at: [f64; N],
     pub value: f64,
-    /// The standard deviation that the steps of displays add to the value.
+    /// The standard deviation that the steps of displays add to the value. What one day lacks by them, the next one gets.
     pub rounding: f64,
+    /// That which estimates add.
+    pub doubt: f64,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -85,7 +89,12 @@ impl<const N: usize> Regression<N> {
     }
 
     fn variance(&self, point: &Point<N>) -> f64 {
-        self.noise + point.rounding.powi(2)
+        self.noise + point.rounding.powi(2) + point.doubt.powi(2)
+    }
+
+    /// In a mean of days on end, whose rounding cancels.
+    pub fn weight(&self, point: &Point<N>) -> f64 {
+        (self.noise + point.doubt.powi(2)).recip()
     }
 
     /// By how much the point is above what was expected.
@@ -96,7 +105,9 @@ impl<const N: usize> Regression<N> {
     /// The standard deviation of the mean residual of new points. It grows with their distance from the old ones.
     pub fn deviation(&self, points: &[Point<N>]) -> Option<f64> {
         let weighted = Vec::from_iter(points.iter().map(|point| (self.variance(point).recip(), *point)));
-        let own = (1.0 - LASTING) / mean(weighted.iter().map(|(weight, _)| *weight))? / points.len() as f64;
+        let (count, rounding) = (points.len() as f64, mean(points.iter().map(|point| point.rounding.powi(2)))?);
+        let doubt = mean(points.iter().map(|point| self.weight(point)))?.recip() - self.noise;
+        let own = ((1.0 - LASTING) * self.noise + doubt + ENDS * rounding / count) / count;
         let at = added(centre(&weighted).at, -1.0, self.centre);
         let of_slopes = DOUBT * dot(at, self.covariance.map(|row| dot(row, at)));
         Some((own + self.noise * (LASTING + 1.0 / (WORTH * self.count)) + of_slopes).sqrt())
@@ -106,7 +117,7 @@ impl<const N: usize> Regression<N> {
 /// The weighted mean.
 fn centre<const N: usize>(points: &[(f64, Point<N>)]) -> Point<N> {
     let total: f64 = points.iter().map(|(weight, _)| weight).sum();
-    points.iter().fold(Point { at: [0.0; N], value: 0.0, rounding: 0.0 }, |sum, (weight, point)| Point {
+    points.iter().fold(Point { at: [0.0; N], value: 0.0, rounding: 0.0, doubt: 0.0 }, |sum, (weight, point)| Point {
         at: added(sum.at, weight / total, point.at),
         value: sum.value + weight / total * point.value,
         ..sum
@@ -129,7 +140,7 @@ mod tests {
 
     #[test]
     fn points_overrule_a_prior_where_they_vary_and_a_wild_one_is_ignored() {
-        let point = |at, value| Point { at, value, rounding: 0.0 };
+        let point = |at, value| Point { at, value, rounding: 0.0, doubt: 0.0 };
         let mut points = Vec::from_iter((0..10).map(f64::from).map(|x| point([x, 5.0], 3.0 + 2.0 * x)));
         points.push(point([4.0, 5.0], 90.0));
         let fit = Regression::of(&points, [Prior { slope: 1.0, deviation: 1.0 }; 2], 0.01).expect("points");

@@ -5,10 +5,10 @@ const MAD: f64 = 0.6745;
 
 pub(crate) fn quantile(values: impl IntoIterator<Item = f64>, share: f64) -> Option<f64> {
     let mut values: Vec<f64> = values.into_iter().collect();
-    values.sort_unstable_by(f64::total_cmp);
     let place = values.len().checked_sub(1)? as f64 * share;
-    let (below, above) = (values.get(place.floor() as usize)?, values.get(place.ceil() as usize)?);
-    Some(below + (above - below) * place.fract())
+    let (_, below, rest) = values.select_nth_unstable_by(place as usize, f64::total_cmp);
+    let above = rest.iter().copied().reduce(f64::min).unwrap_or(*below);
+    Some(*below + (above - *below) * place.fract())
 }
 
 pub(crate) fn median(values: impl IntoIterator<Item = f64>) -> Option<f64> {

@@ -110,9 +110,18 @@ impl DaySummary {
         self.intervals < 8
     }
 
-    /// mL in 24 hours.
+    /// J in 24 hours, between its own readings. Unlike the validated energy, that of the newest day needs no estimate.
+    pub(crate) fn daily_energy(&self) -> Option<f64> {
+        self.in_24_hours(self.counted_energy?)
+    }
+
+    /// The same in mL.
     pub(crate) fn daily_volume(&self) -> Option<f64> {
-        Some(self.counted_volume.filter(|_| self.is_whole())? as f64 * 24.0 * 60.0 / f64::from(self.observed_minutes))
+        self.in_24_hours(self.counted_volume?)
+    }
+
+    fn in_24_hours(&self, amount: i64) -> Option<f64> {
+        self.is_whole().then(|| amount as f64 * 24.0 * 60.0 / f64::from(self.observed_minutes))
     }
 
     pub(crate) const fn is_mostly_closed(&self) -> bool {

@@ -1,12 +1,11 @@
 //! A building that does not balance: its main meter counts less than its homes, or more than they and its pipes explain.
 
-use std::collections::BTreeMap;
-
 use super::check::{Check, Verdict};
+use super::loss::Loss;
+use super::mains::{Circuit, windows_of};
 use super::verdict::conclude;
 use super::window::Window;
 use crate::finding::{Finding, Kind};
-use crate::place::{BUILDING, above, trimmed};
 use crate::statistics::median;
 
 /// RelativeDay of the main meter's energy: by which the homes may exceed it, that pipes lose at most in the heating season, and by
@@ -24,23 +23,9 @@ const COST_MAX: f64 = 1.5;
 const ESTIMATED_MAX: f64 = 0.2;
 
 /// Each with the number of its main meter. `found` has the other findings of each meter.
-pub(super) fn findings(windows: &[Window<'_>], found: &[Vec<Finding>]) -> Vec<(usize, Finding)> {
-    // The meters below a place above buildings may be judged in several batches.
-    let mut places = BTreeMap::<&[String], (Vec<usize>, Vec<usize>)>::new();
-    let counts = |window: &Window<'_>| window.meter.has_energy() || window.open(Kind::Imbalance).is_some();
-    let meters = || windows.iter().enumerate().filter(|(_, window)| counts(window));
-    for (meter, window) in meters().filter(|(_, window)| trimmed(window.meter.place).len() >= BUILDING) {
-        places.entry(trimmed(window.meter.place)).or_default().0.push(meter);
-    }
-    for (meter, window) in meters() {
-        let main = above(window.meter.place).find(|place| places.contains_key(place));
-        if let Some((_, homes)) = main.and_then(|main| places.get_mut(main)) {
-            homes.push(meter);
-        }
-    }
-    let of = |meters: &[usize]| meters.iter().filter_map(|meter| windows.get(*meter)).collect::<Vec<_>>();
-    let judge = |(mains, homes): (Vec<usize>, Vec<usize>)| {
-        let number = *mains.first().filter(|_| !homes.is_empty())?;
+pub(super) fn findings(windows: &[Window<'_>], circuits: &[Circuit], found: &[Vec<Finding>]) -> Vec<(usize, Finding)> {
+    let judge = |circuit: &Circuit| {
+        let (Circuit { mains, homes, .. }, number) = (circuit, *circuit.mains.first()?);
         let faults = |meters: &[usize]| {
             let of_meter = |meter: &usize| {
                 let fault = found.get(*meter)?.iter().find(|finding| finding.kind.is_meter_fault())?;
@@ -48,11 +33,17 @@ pub(super) fn findings(windows: &[Window<'_>], found: &[Vec<Finding>]) -> Vec<(u
             };
             meters.iter().filter_map(of_meter).collect()
         };
-        let faults = [faults(&mains), faults(&homes)];
-        let building = Building { main: windows.get(number)?, mains: of(&mains), homes: of(&homes), faults };
+        let faults = [faults(mains), faults(homes)];
+        let building = Building {
+            main: windows.get(number)?,
+            mains: windows_of(mains, windows),
+            homes: windows_of(homes, windows),
+            faults,
+            risen: circuit.loss.as_ref().map(Loss::risen).unwrap_or_default(),
+        };
         Some((number, conclude(Kind::Imbalance, &building.checks(), building.main)?))
     };
-    places.into_values().filter_map(judge).collect()
+    circuits.iter().filter_map(judge).collect()
 }
 
 struct Building<'a> {
@@ -62,6 +53,8 @@ struct Building<'a> {
     homes: Vec<&'a Window<'a>>,
     /// The meters that are known to count wrongly: main meters, and homes.
     faults: [Vec<(&'a Window<'a>, &'a Finding)>; 2],
+    /// By how much the loss of each day has [risen](Loss::risen).
+    risen: Vec<Option<f64>>,
 }
 
 impl Building<'_> {
@@ -90,7 +83,8 @@ impl Building<'_> {
             let (loss, margin) = (main - homes, CHANGE_MAX / 4.0 * main);
             let is_within = |margin: f64| (least - explained + margin..=most + explained - margin).contains(&loss);
             let verdict = Verdict::of(!is_within(0.0), is_within(margin));
-            Some(Check::new((main.max(homes) > 0.0).then_some(verdict), main, Some(homes), (loss - usual).abs()))
+            let check = Check::new((main.max(homes) > 0.0).then_some(verdict), main, Some(homes), (loss - usual).abs());
+            Some(self.risen.get(day).copied().flatten().map_or(check, |cost| Check { cost, ..check.condemned() }))
         })
     }
 

@@ -1,69 +1,61 @@
-//! A bypass that has opened: the water rises in a step, and the heat does not. A thermostat opens gradually, or for more heat.
+//! A bypass that has opened: the water rises in a step, the cooling falls far below what the meter has known, and the heat stays.
+//! A thermostat opens gradually, or for more heat. People who come home return to a cooling that they had before.
 
 use super::check::USUAL_DAYS;
-use crate::statistics::{median, quantile};
+use super::window::{RECENT_DAYS, REFERENCE_DAYS, ROUNDED};
+use crate::statistics::{mean, median, quantile};
 
-/// A bypass multiplies the water by at least this, from one day to the next but one.
-const BYPASS_WATER: f64 = 1.4;
-/// A radiator that gets more water gives more heat: more than this factor times that of the water to this power.
-const RADIATOR: (f64, f64) = (1.1, 0.2);
-/// The same beside a few days, which scatter more than the usual day.
-const RADIATOR_LATELY: (f64, f64) = (1.1, 0.3);
-/// It leaves at most this share of the cooling. People who close radiators leave more.
-const BYPASS_COOLING: f64 = 0.6;
-/// People who come home turn back to water that they took before. A bypass exceeds this quantile of it by this factor.
-const KNOWN_WATER: (f64, f64) = (0.95, 1.2);
-/// A step is measured from so many days before it.
-const BEFORE_DAYS: usize = 3;
+/// A bypass leaves at most this share of the known cooling, which is halfway between the usual one and the poorest but one. People
+/// who close radiators leave more.
+const COOLING_LEFT: f64 = 0.63;
+/// Radiators that give more heat take much more water, and lose cooling by up to this power of the heat.
+const BY_HEAT: f64 = 1.4;
+/// Over this multiple of the heat, it is they that have opened.
+const HEAT_MAX: f64 = 1.4;
+/// It multiplies the water by at least this, from one day to the next but one, and leaves no day below this share of those before.
+const STEP: f64 = 1.25;
+const LASTING: f64 = 0.9;
+/// A step is measured from so many days before it, and is looked for in so many of the newest days.
+const BEFORE_DAYS: usize = 4;
+const NEWEST_DAYS: usize = 12;
+/// One that is no longer recent has fewer earlier days left to tell what is known, so it may leave only this share as much.
+const LATE: f64 = 0.9;
 
-/// A day, as multiples of what is usual.
+/// Cooling and heat are multiples of what is usual beside the neighbours, or in such weather.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct RelativeDay {
     pub cooling: f64,
-    pub water: f64,
+    /// What one step of the energy's display adds to the cooling.
+    pub step: f64,
     pub heat: f64,
     /// mL, whatever the neighbours take.
     pub volume: f64,
 }
 
-impl RelativeDay {
-    fn is_bypass(self, (factor, power): (f64, f64)) -> bool {
-        self.cooling <= BYPASS_COOLING && self.heat <= factor * self.water.powf(power)
-    }
-
-    fn median(days: &[Self]) -> Option<Self> {
-        let of = |figure: fn(&Self) -> f64| median(days.iter().map(figure));
-        let (cooling, volume) = (of(|it| it.cooling)?, of(|it| it.volume)?);
-        Some(Self { cooling, water: of(|it| it.water)?, heat: of(|it| it.heat)?, volume })
-    }
-
-    fn over(self, other: Self) -> Self {
-        Self {
-            cooling: self.cooling / other.cooling,
-            water: self.water / other.water,
-            heat: self.heat / other.heat,
-            volume: self.volume / other.volume,
-        }
-    }
+/// Of a bypass that is open until now.
+pub(super) fn first_day(days: &[Option<RelativeDay>]) -> Option<usize> {
+    let newest = days.iter().enumerate().rev().take(NEWEST_DAYS).filter_map(|(number, day)| Some((number, (*day)?)));
+    let poor = newest.take_while(|(_, day)| day.cooling < COOLING_LEFT.sqrt());
+    poor.map(|(first, _)| first).filter(|first| has_opened(days, *first) == Some(true)).last()
 }
 
-/// On the last of `days`.
-pub(super) fn is_open(days: &[Option<RelativeDay>]) -> bool {
-    days.last().copied().flatten().is_some_and(|last| last.is_bypass(RADIATOR)) && is_step(days)
-}
-
-/// Whether the newest days of poor cooling began as a bypass does, beside the days just before them.
-fn is_step(days: &[Option<RelativeDay>]) -> bool {
-    let newest = || days.iter().rev().flatten().copied();
-    let run = Vec::from_iter(newest().take_while(|day| day.cooling <= BYPASS_COOLING));
+fn has_opened(days: &[Option<RelativeDay>], first: usize) -> Option<bool> {
     // The day on which a bypass opens is partly of it.
-    let earlier = || newest().skip(run.len() + 1);
-    let before = Vec::from_iter(earlier().take(BEFORE_DAYS));
-    let most = quantile(earlier().map(|day| day.water), KNOWN_WATER.0).unwrap_or(0.0);
-    // Its first days together, because a household's use scatters.
-    let first = Vec::from_iter(run.iter().rev().take(USUAL_DAYS + 1).copied());
-    RelativeDay::median(&first).zip(RelativeDay::median(&before)).is_some_and(|(first, before)| {
-        let step = first.over(before);
-        step.is_bypass(RADIATOR_LATELY) && step.volume >= BYPASS_WATER && first.water >= KNOWN_WATER.1 * most
-    })
+    let earlier = Vec::from_iter(days.get(..first.checked_sub(1)?)?.iter().flatten().copied());
+    let since = Vec::from_iter(days.get(first..)?.iter().flatten().copied());
+    if earlier.len() < REFERENCE_DAYS || since.len() < USUAL_DAYS {
+        return None;
+    }
+    let before = earlier.get(earlier.len() - BEFORE_DAYS..)?;
+    let volumes = |days: &[RelativeDay], share| quantile(days.iter().map(|day| day.volume), share);
+    let start = since.get(..BEFORE_DAYS).unwrap_or(&since);
+    let is_step =
+        volumes(start, 0.5)? >= STEP * volumes(before, 0.5)? && volumes(start, 0.0)? >= LASTING * volumes(before, 1.0)?;
+    let coolings = |share| quantile(earlier.iter().map(|day| day.cooling), share);
+    let known = coolings(0.5)?.midpoint(coolings(1.0 / (earlier.len() - 1) as f64)?);
+    let heat = |days: &[RelativeDay]| mean(days.iter().map(|day| day.heat));
+    let more_heat = heat(start)? / heat(before)?.midpoint(median(earlier.iter().map(|day| day.heat))?);
+    let cooling = mean(start.iter().map(|day| day.cooling + ROUNDED * day.step / start.len() as f64))?;
+    let left = COOLING_LEFT * if days.len() - first > RECENT_DAYS { LATE } else { 1.0 };
+    Some(is_step && more_heat <= HEAT_MAX && cooling * more_heat.max(1.0).powf(BY_HEAT) <= left * known)
 }

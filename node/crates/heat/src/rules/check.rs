@@ -58,6 +58,11 @@ impl Check {
         if self.is_bad() { Self { verdict: Some(Verdict::Between), ..self } } else { self }
     }
 
+    /// It is one of several days that together have shown a fault, and opens a finding.
+    pub fn condemned(self) -> Self {
+        Self { verdict: Some(Verdict::Bad), days_needed: 1, ..self }
+    }
+
     /// One day is enough if a second day of waiting would cost more than a visit.
     pub fn urgent_if_costly(self) -> Self {
         if self.cost >= URGENT_COST { Self { days_needed: 1, ..self } } else { self }

@@ -6,14 +6,16 @@ use super::past::OwnPast;
 use super::window::{REFERENCE_DAYS, Window};
 use crate::finding::{Indication, Kind};
 use crate::physics::{self, CUBIC_METRE, KELVIN, KWH, ROOM};
-use crate::statistics::median;
-use crate::summary::DaySummary;
+use crate::statistics::quantile;
+use crate::throughput::Throughput;
 
 /// RelativeDay of the target below which cooling is poor, and from which it is good again.
 const POOR: f64 = 0.7;
 const GOOD: f64 = 0.8;
-/// Homes differ. Against its neighbours, a meter's median day has to be below this share, for a week unless it is hardly cooled.
+/// Homes differ. Against its neighbours, a meter has to be below this share on this share of its heated days, and for a week
+/// on end unless it is hardly cooled.
 const ALWAYS_POOR: f64 = 0.42;
+const ALWAYS_DAYS: f64 = 0.75;
 const UNCOOLED: f64 = 0.2;
 /// Less excess water a day is not worth a visit, mL.
 const EXCESS_MIN: f64 = 0.25 * CUBIC_METRE;
@@ -21,30 +23,21 @@ const EXCESS_MIN: f64 = 0.25 * CUBIC_METRE;
 /// what Danish tariffs charge.
 pub(super) const WATER_COST: f64 = 10.0 * KWH / CUBIC_METRE;
 
-fn amounts(day: &DaySummary) -> Option<(f64, f64)> {
-    Some((day.measured_energy()?, day.volume.filter(|volume| day.estimated_volume <= volume / 10)? as f64))
-}
-
-fn cooling(day: &DaySummary) -> Option<f64> {
-    amounts(day).and_then(|(energy, volume)| physics::cooling(energy, volume))
-}
-
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let (open, by_past) = (window.open(Kind::PoorCooling), against_past(window));
-    let shares = window.series(|number, day| Some(cooling(day)? / of_neighbours(window, number)?));
-    let is_always_poor = median(shares.into_iter().flatten()).is_some_and(|share| share < ALWAYS_POOR);
+    let shares = window.series(|number, _| Some(window.heated(number)?.cooling()? / of_neighbours(window, number)?));
+    let is_always_poor = quantile(shares.into_iter().flatten(), ALWAYS_DAYS).is_some_and(|share| share < ALWAYS_POOR);
     let bypass = open.filter(|open| open.indication == Some(Indication::NewBypass));
-    window.checks(|number, day| {
-        amounts(day)?;
+    window.checks(|number, _| {
         // No water is no excess water: a finding does not outlast the season.
-        let Some(cooling) = cooling(day) else { return Some(Check::good()) };
+        let Some(cooling) = window.throughput(number)?.cooling() else { return Some(Check::good()) };
         let (by_past, unjudged) = (*by_past.get(number)?, Check::new(None, cooling, None, 0.0));
-        let by_target = window.meter.target_cooling.and_then(|target| against(window, day, target.into()));
+        let by_target = window.meter.target_cooling.and_then(|target| against(window, number, target.into()));
         if let Some(check) = by_past.filter(|check| check.is_bad() && (check.indication.is_some() || bypass.is_some()))
         {
             return Some(Check { indication: Some(Indication::NewBypass), ..check });
         }
-        let by_neighbours = of_neighbours(window, number).and_then(|target| against(window, day, target));
+        let by_neighbours = of_neighbours(window, number).and_then(|target| against(window, number, target));
         Some(match (by_target, bypass) {
             (Some(check), _) if check.is_bad() || bypass.is_none() => check,
             (_, Some(open)) => {
@@ -67,37 +60,41 @@ fn of_neighbours(window: &Window<'_>, day: usize) -> Option<f64> {
     Some(around.cooling? * share)
 }
 
-/// A day has an indication if its water has risen in a step, and its heat has not.
+/// The days of a new bypass have its indication.
 fn against_past(window: &Window<'_>) -> Vec<Option<Check>> {
     let past = OwnPast::of(window, Kind::PoorCooling);
-    let (water, heat) = (past.volume(), past.energy());
     let has_temperatures = (0..window.len()).any(|number| window.cooling_max(number).is_some());
-    let index = |number| {
-        if has_temperatures {
-            window.cooling_max(number)
-        } else {
-            window.neighbours.on(number).cooling_index.or(Some(1.0))
-        }
+    let index = |number| match window.neighbours.on(number).cooling_index {
+        _ if has_temperatures && !window.neighbours.share_supply => window.cooling_max(number),
+        index => index.or(Some(1.0).filter(|_| !window.neighbours.share_supply)),
     };
-    let usual = past.usual(&window.series(|number, day| Some(cooling(day)? / index(number)?)));
-    let shares = window.series(|number, day| {
-        let (water, heat) = (water.get(number)?.unwrap_or(1.0), heat.get(number)?.unwrap_or(1.0));
-        Some(RelativeDay { cooling: cooling(day)? / usual? / index(number)?, water, heat, volume: amounts(day)?.1 })
+    let coolings = window.series(|number, _| Some(window.heated(number)?.cooling()? / index(number)?));
+    let (usual, heat) = (past.usual(&coolings), past.energy());
+    let days = window.series(|number, _| {
+        let (cooling, heat) = ((*coolings.get(number)?)? / usual?, heat.get(number)?.unwrap_or(1.0));
+        let volume = window.heated(number)?.volume;
+        let step = physics::cooling(window.energy_step, volume)? / usual? / index(number)?;
+        Some(RelativeDay { cooling, step, heat, volume })
     });
-    window.series(|number, day| {
-        let check = against(window, day, usual? * index(number)?)?;
-        let is_bypass = check.is_bad() && shares.get(..=number).is_some_and(bypass::is_open);
-        Some(Check { indication: is_bypass.then_some(Indication::NewBypass), ..check })
+    let first = bypass::first_day(&days);
+    window.series(|number, _| {
+        let check = against(window, number, usual? * index(number)?)?;
+        // The days together have shown it, whatever the rounding of each.
+        let is_bypass =
+            first.is_some_and(|first| number >= first) && check.verdict.is_some() && check.water >= EXCESS_MIN;
+        let bad = Check { verdict: Some(Verdict::Bad), indication: Some(Indication::NewBypass), ..check };
+        Some(if is_bypass { bad } else { check })
     })
 }
 
-fn against(window: &Window<'_>, day: &DaySummary, target: f64) -> Option<Check> {
-    let ((energy, volume), cooling) = (amounts(day)?, cooling(day)?);
+fn against(window: &Window<'_>, day: usize, target: f64) -> Option<Check> {
+    let own @ Throughput { energy, volume, .. } = window.throughput(day)?;
+    let cooling = own.cooling()?;
     let water = (volume - physics::volume(energy, target)?).max(0.0);
     let at_best = physics::cooling(energy + window.energy_step, volume - window.volume_step).unwrap_or(f64::MAX);
     let is_bad = at_best < POOR * target && water >= EXCESS_MIN;
     let verdict = Verdict::of(is_bad, cooling >= GOOD * target || water < EXCESS_MIN / 2.0);
     // Chilled water carries no heat.
-    let is_heating = day.difference().is_none_or(|difference| difference >= -KELVIN);
+    let is_heating = window.day(day)?.difference().is_none_or(|difference| difference >= -KELVIN);
     Some(Check { water, ..Check::new(is_heating.then_some(verdict), cooling, Some(target), water * WATER_COST) })
 }

@@ -1,12 +1,13 @@
 //! Energy that does not fit volume and temperatures. Single hours never fit, because registers move in steps and temperatures are
 //! samples; whole days do. Samples can mislead, so a change counts only if the registers show it too, against their
-//! [own past](super::past). A faint change, or one in few readings, is left to [`factor`].
+//! [own past](super::past). A faint change, or one in few readings, is left to [`Miscount`].
 
 use std::cell::LazyCell;
 
 use super::check::{Check, USUAL_DAYS, Verdict};
-use super::factor::{self, STEADY};
-use super::past::{Fit, OwnPast};
+use super::fit::Fit;
+use super::miscount::Miscount;
+use super::past::OwnPast;
 use super::window::{REFERENCE_DAYS, Window};
 use crate::finding::Kind;
 use crate::physics::{self, KELVIN, KWH};
@@ -23,6 +24,8 @@ const SPARSE_BIAS_MAX: f64 = 1.5;
 const SPARSE_SCATTER_MAX: f64 = 0.15;
 /// A wrong factor is the same on every day. A ratio that scatters by more than this is of samples that miss draws of hot water.
 const FACTOR_SCATTER_MAX: f64 = 0.08;
+/// So is one that is too high, and scatters by this share of that.
+const TAPS_SCATTER: f64 = 0.15;
 /// Standard deviations of the meter's own days that are tolerated, if that is more.
 const DEVIATIONS: f64 = 3.0;
 /// How far a displayed temperature difference may be off, mK.
@@ -38,13 +41,14 @@ const ABSURD: f64 = 5.0;
 const COOLING_MIN: f64 = 5.0 * KELVIN;
 /// A supply that is sampled as cooler may be this hot at other hours, m°C.
 const HOT_WATER: f64 = 70.0 * KELVIN;
-/// Days that a change has to last if the volume has changed too.
+/// The factor within which the volume has stayed as it was, and the days that a change has to last otherwise, or on coarse days.
+const STEADY: f64 = 2.0;
 const UNSTEADY_DAYS: usize = 4;
 /// The cooling has to follow half of a change, counted up to this logarithm, and by so many standard deviations.
 const FOLLOWED_MAX: f64 = 0.4;
 const FOLLOWING: f64 = 1.5;
 
-pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
+pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Check> {
     let ratios = window.series(|_, day| ratio(window, &[day]));
     let pairs = pairs_off(window);
     let logs: Vec<Option<f64>> = ratios.iter().map(|ratio| ratio.map(|ratio| ratio.log)).collect();
@@ -57,18 +61,21 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let (cooling, volume) = (LazyCell::new(|| past.cooling()), LazyCell::new(|| past.volume()));
     let is_steady =
         |day: usize| volume.get(day).copied().flatten().is_none_or(|volume| volume.ln().abs() < STEADY.ln());
-    let is_of_samples = |day: usize, change: Option<f64>| {
+    let has_witnesses = window.neighbours.share_supply;
+    // Coarse days scatter anyway.
+    let fine = |day: usize| ratios.get(day).copied().flatten().filter(|ratio| ratio.rounding < FINE);
+    let is_of_samples = |day: usize, log: f64| {
         // Without neighbours the cooling is too little known to be a witness.
-        let change = change.filter(|change| window.neighbours.share_supply && change.abs() > TOLERANCE.ln() / 2.0);
-        // Samples that miss draws of hot water make the ratio rise, so a rise is left to `factor` wherever that can judge.
+        let change =
+            usual.map(|usual| log - usual).filter(|change| has_witnesses && change.abs() > TOLERANCE.ln() / 2.0);
+        // Samples that miss draws of hot water make the ratio rise, so a rise is left to `Miscount` wherever that can judge.
         let has_risen = change > Some(0.0) && cooling.residual(day).is_some() && is_steady(day);
-        // Coarse days scatter anyway.
-        let fine = ratios.get(day).copied().flatten().filter(|ratio| ratio.rounding < FINE);
-        has_risen
-            || fine.is_some_and(|ratio| {
-                own > Some(FACTOR_SCATTER_MAX.hypot(ratio.rounding))
-                    || change.is_some_and(|change| is_contradicted(&cooling, day, change))
-            })
+        let is_of_taps = has_witnesses && log > 0.0 && own > Some(TAPS_SCATTER * log.min(GROSS.ln()));
+        let is_unlike_factor = |ratio: Ratio| {
+            own > Some(FACTOR_SCATTER_MAX.hypot(ratio.rounding))
+                || change.is_some_and(|change| is_contradicted(&cooling, day, change))
+        };
+        has_risen || is_of_taps || window.is_idle(day) || fine(day).is_some_and(is_unlike_factor)
     };
     let mut checks = window.checks(|number, day| {
         let (counted, implied) = (day.counted_energy? as f64, day.implied_energy? as f64);
@@ -91,20 +98,23 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let is_pair = pairs.get(number) == Some(&true);
         let verdict = if is_pair { Some(Verdict::Bad) } else { verdict };
         let check = Check::new(verdict, counted, Some(implied), (counted - implied).abs());
-        let change = usual.map(|usual| (counted / implied).ln() - usual);
+        let log = (counted / implied).ln();
+        let is_unsure = || !is_steady(number) || has_witnesses && fine(number).is_none();
         Some(match verdict {
             _ if is_open => check,
             // Otherwise bad days far apart would count as on end.
             None if day.is_whole() && !day.is_sparse() => Check { verdict: Some(Verdict::Between), ..check },
             Some(Verdict::Bad) if day.is_sparse() && is_absurd(window, number, day) => check,
-            Some(Verdict::Bad) if day.is_sparse() || is_of_samples(number, change) => check.excused(),
-            Some(Verdict::Bad) if !is_steady(number) && (counted / implied).ln().abs() < GROSS.ln() => {
+            Some(Verdict::Bad) if day.is_sparse() || is_of_samples(number, log) => check.excused(),
+            Some(Verdict::Bad) if log.abs() < GROSS.ln() && is_unsure() => {
                 Check { days_needed: UNSTEADY_DAYS, ..check }
             }
             _ => Check { days_needed: if is_pair { 1 } else { USUAL_DAYS }, ..check },
         })
     });
-    factor::condemn(window, &past, &mut checks);
+    if let Some(factor) = miscount.filter(|it| it.kind == Kind::EnergyMismatch) {
+        factor.condemn(&mut checks);
+    }
     checks
 }
 

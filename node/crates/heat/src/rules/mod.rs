@@ -12,7 +12,10 @@ mod cold;
 mod cooling;
 mod devices;
 mod drift;
-mod factor;
+mod fit;
+mod loss;
+mod mains;
+mod miscount;
 mod mismatch;
 mod past;
 mod shift;
@@ -24,24 +27,19 @@ mod unusual;
 mod valve;
 mod verdict;
 mod window;
+mod witnesses;
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use self::check::Check;
+use self::loss::Loss;
+use self::miscount::Miscount;
 use self::verdict::conclude;
 use self::window::Window;
 use crate::finding::{Finding, Indication, Kind};
 use crate::input::{Meter, Period};
 use crate::neighbours::neighbours;
 use crate::place::{above, trimmed};
-
-type Rule = fn(&Window<'_>) -> Vec<Check>;
-
-const OF_METERS: [(Kind, Rule); 3] = [
-    (Kind::SwappedSensors, swapped::checks),
-    (Kind::StuckMeter, stuck::checks),
-    (Kind::EnergyMismatch, mismatch::checks),
-];
 
 /// For each of `meters`, the findings that hold after the period. An open finding that is not among them has closed.
 ///
@@ -56,8 +54,14 @@ pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> 
         .zip(&neighbours)
         .map(|(meter, around)| Window::new(period, meter, around, is_main(meter)))
         .collect();
-    let mut all: Vec<Vec<Finding>> = windows.iter().map(of_meter).collect();
-    for (meter, finding) in [balance::findings(&windows, &all), climate::findings(&windows)].concat() {
+    let circuits = mains::circuits(&windows);
+    let losses = circuits
+        .iter()
+        .flat_map(|circuit| circuit.homes.iter().filter_map(|home| Some((*home, circuit.loss.as_ref()?))));
+    let losses: HashMap<_, _> = losses.collect();
+    let judge = |(meter, window)| of_meter(window, losses.get(&meter).copied());
+    let mut all: Vec<Vec<Finding>> = windows.iter().enumerate().map(judge).collect();
+    for (meter, finding) in [balance::findings(&windows, &circuits, &all), climate::findings(&windows)].concat() {
         if let Some(found) = all.get_mut(meter) {
             found.push(finding);
         }
@@ -65,23 +69,27 @@ pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> 
     all
 }
 
-fn of_meter(window: &Window<'_>) -> Vec<Finding> {
+/// `loss` is that of its building.
+fn of_meter(window: &Window<'_>, loss: Option<&Loss>) -> Vec<Finding> {
     let mut found = Vec::from_iter(conclude(Kind::ValveLeak, &valve::checks(window), window));
     found.extend(calibration::finding(window));
     let mut sound = window.clone();
-    for (kind, rule) in OF_METERS {
-        let checks = rule(&sound);
+    let mut judge_meter = |kind, checks: Vec<Check>, sound: &mut Window<'_>| {
         found.extend(conclude(kind, &checks, window));
         sound.hide(checks.iter().map(Check::is_bad));
-    }
+    };
+    judge_meter(Kind::SwappedSensors, swapped::checks(&sound), &mut sound);
+    judge_meter(Kind::StuckMeter, stuck::checks(&sound), &mut sound);
+    let miscount = Miscount::of(&sound, loss);
+    judge_meter(Kind::EnergyMismatch, mismatch::checks(&sound, miscount.as_ref()), &mut sound);
     // A meter needs one visit, whatever else its fault looks like.
     if found.iter().any(|finding| finding.kind.is_meter_fault()) {
         return found;
     }
-    let judge = |kind, rule: Rule| conclude(kind, &rule(&sound), window);
-    let (drift, cooling) = (judge(Kind::SensorDrift, drift::checks), judge(Kind::PoorCooling, cooling::checks));
+    let drift = conclude(Kind::SensorDrift, &drift::checks(&sound, miscount.as_ref()), window);
+    let cooling = conclude(Kind::PoorCooling, &cooling::checks(&sound), window);
     // No sensor makes more water flow.
     found.extend(cooling.filter(|cooling| drift.is_none() || cooling.indication == Some(Indication::NewBypass)));
-    found.extend(drift.or_else(|| judge(Kind::UnusualUse, unusual::checks)));
+    found.extend(drift.or_else(|| conclude(Kind::UnusualUse, &unusual::checks(&sound), window)));
     found
 }

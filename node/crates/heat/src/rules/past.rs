@@ -5,27 +5,31 @@
 
 use std::ops::Range;
 
-use super::window::{Load, REFERENCE_DAYS, Window};
+use super::fit::{self, Fit};
+use super::window::{Load, ROUNDED, Window};
 use crate::finding::Kind;
 use crate::physics::{self, KELVIN};
-use crate::regression::{Point, Prior, Regression};
+use crate::regression::{Point, Prior};
 use crate::statistics::median;
 use crate::summary::DaySummary;
+use crate::throughput::Throughput;
 
-/// The newest days are no reference: a fault may be growing in them.
-pub(super) const RECENT_DAYS: usize = 6;
 /// A day is judged if the steps of the displays scatter it by at most this share.
 const ROUNDING_MAX: f64 = 0.3;
-/// The standard deviation of the difference of two rounded values, in steps.
-const ROUNDED: f64 = 0.41;
 /// How well a day is known at best: as a logarithm, and its supply beside the neighbours' and beside the weather in mK.
 const LOG_NOISE: f64 = 0.015;
 const SUPPLY_NOISE: f64 = 0.2 * KELVIN;
 const CURVE_NOISE: f64 = KELVIN;
+/// The cooling of a day within a gap differs by this share from that of the whole gap.
+const SHARED_DOUBT: f64 = 0.05;
 /// A meter that counts no energy has a logarithm too: its cooling is taken as so many mK.
 const COOLING_MIN: f64 = 0.3 * KELVIN;
 
-/// Of the cooling, in logarithms: by the supply above the room, and by the neighbours' heat, which opens more radiators.
+/// Of the cooling, in logarithms: by that of neighbours on the same water, which shows all that the building shares, and by their
+/// volume, where the meter's own is taken as a multiple of it.
+const BY_COOLING_AROUND: Prior = Prior { slope: 1.0, deviation: 0.15 };
+const BY_VOLUME_AROUND: Prior = Prior { slope: 0.0, deviation: 0.2 };
+/// Without such neighbours: by the supply above the room, and by the neighbours' heat, which opens more radiators.
 const BY_SUPPLY: Prior = Prior { slope: 1.05, deviation: 0.15 };
 const BY_LOAD: Prior = Prior { slope: 0.3, deviation: 0.2 };
 /// A meter's own few samples say little of the day's supply.
@@ -34,38 +38,10 @@ const BY_SAMPLED_SUPPLY: Prior = Prior { slope: 0.3, deviation: 0.3 };
 const BY_VOLUME_ALONE: Prior = Prior { slope: -0.15, deviation: 0.2 };
 /// Of the supply, by the inverse of the volume: slow water loses more on its way.
 const LOSS: Prior = Prior { slope: -0.7 * KELVIN, deviation: KELVIN };
+/// Flowing water arrives up to so many mK cooler than the neighbours'.
+const BRANCH_LOSS: f64 = 2.0 * KELVIN;
 /// A trickle cannot cool without end, so the inverse counts up to this multiple of the usual one.
 const SLOWNESS_MAX: f64 = 4.0;
-
-/// A figure of each day, and what it would have been had the meter stayed as it was.
-pub(super) struct Fit<const N: usize> {
-    points: Vec<Option<Point<N>>>,
-    /// `None` with too few earlier days.
-    regression: Option<Regression<N>>,
-}
-
-impl<const N: usize> Fit<N> {
-    pub fn value(&self, day: usize) -> Option<f64> {
-        Some(self.point(day)?.value)
-    }
-
-    pub fn residual(&self, day: usize) -> Option<f64> {
-        Some(self.regression.as_ref()?.residual(&self.point(day)?))
-    }
-
-    pub fn expected(&self, day: usize) -> Option<f64> {
-        Some(self.value(day)? - self.residual(day)?)
-    }
-
-    /// Of the mean residual of `days`.
-    pub fn deviation(&self, days: &[usize]) -> Option<f64> {
-        self.regression.as_ref()?.deviation(&Vec::from_iter(days.iter().filter_map(|day| self.point(*day))))
-    }
-
-    fn point(&self, day: usize) -> Option<Point<N>> {
-        *self.points.get(day)?
-    }
-}
 
 pub(super) struct OwnPast<'a> {
     window: &'a Window<'a>,
@@ -77,7 +53,7 @@ pub(super) struct OwnPast<'a> {
 impl<'a> OwnPast<'a> {
     /// From the last repair up to the open finding of `kind`, if there is one.
     pub fn of(window: &'a Window<'a>, kind: Kind) -> Self {
-        let end = window.len().saturating_sub(RECENT_DAYS.max(window.days_open(kind) + 1));
+        let end = window.reference_end(kind);
         let first = (0..end).find(|day| Some(window.date(*day)) > window.meter.faulty_until).unwrap_or(end);
         let has_weather = (0..window.len()).any(|day| window.outdoor(day).is_some());
         Self { window, reference: first..end, by: window.best_load(), has_weather }
@@ -86,31 +62,57 @@ impl<'a> OwnPast<'a> {
     /// The logarithm of the registers' cooling in mK.
     pub fn cooling(&self) -> Fit<3> {
         let window = self.window;
-        let coolings = window.series(|_, day| physics::cooling(day.counted_energy? as f64, day.counted_volume? as f64));
+        let coolings = window.series(|number, _| window.heated(number)?.cooling());
         let usual = self.usual(&coolings);
-        let points = window.series(|number, day| {
-            let rounding = rounding(window, day, usual?)?;
-            let load = if self.by == Load::Neighbours { self.load(number)? } else { 1.0 };
-            let at = [window.cooling_max(number)?, volume(day)?, load].map(f64::ln);
-            Some(Point { at, value: (*coolings.get(number)?)?.max(COOLING_MIN).ln(), rounding })
+        let points = window.series(|number, _| {
+            let (day, around) = (window.heated(number)?, window.neighbours.on(number));
+            let at = if window.neighbours.share_supply {
+                [around.cooling_index?, day.volume / around.volume_index?, around.volume_index?]
+            } else {
+                let load = if self.by == Load::Neighbours { self.load(number)? } else { 1.0 };
+                [window.cooling_max(number)?, day.volume, load]
+            };
+            let value = day.cooling()?.max(COOLING_MIN).ln();
+            Some(Point {
+                at: at.map(f64::ln),
+                value,
+                rounding: rounding(window, day, usual?)?,
+                doubt: if day.is_shared { SHARED_DOUBT } else { 0.0 },
+            })
         });
         let used =
             self.usual(&window.series(|number, _| Some((*coolings.get(number)?)? / window.cooling_max(number)?)));
-        let is_sampled = !window.neighbours.share_supply && window.is_sparse(self.reference.clone());
-        let by_supply = if is_sampled { BY_SAMPLED_SUPPLY } else { BY_SUPPLY };
         let by_volume = used.filter(|_| self.by == Load::Neighbours).map_or(BY_VOLUME_ALONE, by_volume);
-        self.fit(points, [by_supply, by_volume, BY_LOAD], LOG_NOISE)
+        let priors = match window.neighbours.share_supply {
+            true => [BY_COOLING_AROUND, by_volume, BY_VOLUME_AROUND],
+            false if window.is_sparse(self.reference.clone()) => [BY_SAMPLED_SUPPLY, by_volume, BY_LOAD],
+            false => [BY_SUPPLY, by_volume, BY_LOAD],
+        };
+        self.fit(points, priors, LOG_NOISE)
     }
 
     /// The logarithm of counted over implied energy.
     pub fn ratio(&self) -> Fit<1> {
-        let points = self.window.series(|_, day| {
+        let points = self.window.series(|number, day| {
             let cooling = |energy: Option<i64>| physics::cooling(energy? as f64, day.counted_volume? as f64);
             let (counted, implied) = (cooling(day.counted_energy)?, cooling(day.implied_energy)?);
             let value = (counted.max(COOLING_MIN) / implied.max(COOLING_MIN)).ln();
-            Some(Point { at: [volume(day)?.ln()], value, rounding: rounding(self.window, day, counted.max(implied))? })
+            let doubt = if day.is_sparse() { self.standing(number).unwrap_or(0.0) } else { 0.0 };
+            let day = self.window.heated(number).filter(|day| !day.is_shared)?;
+            Some(Point {
+                at: [day.volume.ln()],
+                value,
+                rounding: rounding(self.window, day, counted.max(implied))?,
+                doubt,
+            })
         });
         self.fit(points, [Prior { slope: 0.0, deviation: 0.1 }], LOG_NOISE)
+    }
+
+    /// The share of their warmth that the few samples of a day lack beside the neighbours': their water has stood in the pipe.
+    fn standing(&self, day: usize) -> Option<f64> {
+        let lacking = self.window.supply_around(day)? - f64::from(self.window.day(day)?.supply?) - BRANCH_LOSS;
+        Some(lacking.max(0.0) / self.window.cooling_max(day)?)
     }
 
     /// By the neighbours' supply, m°C.
@@ -125,10 +127,11 @@ impl<'a> OwnPast<'a> {
     }
 
     fn supply_by(&self, prior: Prior, noise_min: f64, cause: impl Fn(usize) -> Option<f64>) -> Fit<2> {
-        let usual = self.usual(&self.window.series(|_, day| volume(day)));
+        let volume = |day| Some(self.window.heated(day)?.volume).filter(|volume| *volume > 0.0);
+        let usual = self.usual(&self.window.series(|number, _| volume(number)));
         let points = self.window.series(|number, day| {
-            let slowness = (usual? / volume(day)?).min(SLOWNESS_MAX);
-            Some(Point { at: [cause(number)?, slowness], value: day.supply?.into(), rounding: 0.0 })
+            let slowness = (usual? / volume(number)?).min(SLOWNESS_MAX);
+            Some(Point { at: [cause(number)?, slowness], value: day.supply?.into(), rounding: 0.0, doubt: 0.0 })
         });
         self.fit(points, [prior, LOSS], noise_min)
     }
@@ -136,12 +139,14 @@ impl<'a> OwnPast<'a> {
     /// The volume as a multiple of what it used to be beside the neighbours', or in such weather.
     pub fn volume(&self) -> Vec<Option<f64>> {
         let load = |number| self.window.neighbours.on(number).volume_index.or_else(|| self.load(number));
-        self.relative(self.window.series(|number, day| Some(day.daily_volume()? / load(number)?)))
+        self.relative(self.window.series(|number, _| Some(self.window.throughput(number)?.volume / load(number)?)))
     }
 
     /// The same of the energy.
     pub fn energy(&self) -> Vec<Option<f64>> {
-        self.relative(self.window.series(|number, day| Some(day.measured_energy()? / self.load(number)?)))
+        let energy =
+            |number, day: &DaySummary| self.window.throughput(number).map(|it| it.energy).or(day.measured_energy());
+        self.relative(self.window.series(|number, day| Some(energy(number, day)? / self.load(number)?)))
     }
 
     /// Without neighbours and weather, all days are taken to be alike.
@@ -151,7 +156,7 @@ impl<'a> OwnPast<'a> {
 
     /// The median of the reference days, unless they are too few.
     pub fn usual(&self, series: &[Option<f64>]) -> Option<f64> {
-        self.earlier(series).and_then(median)
+        fit::enough(series, self.reference.clone()).and_then(median)
     }
 
     /// As multiples of the usual day that had any.
@@ -161,14 +166,7 @@ impl<'a> OwnPast<'a> {
     }
 
     fn fit<const N: usize>(&self, points: Vec<Option<Point<N>>>, priors: [Prior; N], noise_min: f64) -> Fit<N> {
-        let regression = self.earlier(&points).and_then(|earlier| Regression::of(&earlier, priors, noise_min));
-        Fit { points, regression }
-    }
-
-    /// Those of the reference days, unless they are too few.
-    fn earlier<T: Copy>(&self, series: &[Option<T>]) -> Option<Vec<T>> {
-        let earlier = Vec::from_iter(series.get(self.reference.clone())?.iter().flatten().copied());
-        Some(earlier).filter(|earlier| earlier.len() >= REFERENCE_DAYS)
+        Fit::of(points, self.reference.clone(), priors, noise_min)
     }
 }
 
@@ -180,13 +178,8 @@ fn by_volume(used: f64) -> Prior {
     Prior { slope: 0.85 * of_radiator, deviation: 0.05 - 0.3 * of_radiator }
 }
 
-fn volume(day: &DaySummary) -> Option<f64> {
-    day.daily_volume().filter(|volume| *volume > 0.0)
-}
-
 /// The share of a day with this `cooling` by which the steps of the two displays scatter it, unless that is too much.
-fn rounding(window: &Window<'_>, day: &DaySummary, cooling: f64) -> Option<f64> {
-    let volume = day.counted_volume? as f64;
-    let steps = (window.energy_step / physics::energy(volume, cooling)).hypot(window.volume_step / volume);
+fn rounding(window: &Window<'_>, day: Throughput, cooling: f64) -> Option<f64> {
+    let steps = (window.energy_step / physics::energy(day.volume, cooling)).hypot(window.volume_step / day.volume);
     Some(ROUNDED * steps).filter(|rounding| *rounding <= ROUNDING_MAX)
 }

@@ -10,15 +10,23 @@ use crate::neighbours::Neighbours;
 use crate::physics::{CUBIC_METRE, KELVIN, KWH, ROOM};
 use crate::statistics::{mean, median};
 use crate::summary::DaySummary;
+use crate::throughput::Throughput;
 
 /// What is usual for a meter is taken from at least so many days.
 pub(super) const REFERENCE_DAYS: usize = 7;
+/// The newest days are no reference: a fault may be growing in them.
+pub(super) const RECENT_DAYS: usize = 6;
+/// The standard deviation of the difference of two rounded values, in steps.
+pub(super) const ROUNDED: f64 = 0.41;
 /// On colder days every building is heated, °C.
 const COLD: f64 = 12.0;
 /// Use rises with the degrees below this: a heating limit of 18 °C, and 2 K for hot water and losses.
 const NO_LOAD: f64 = 20.0;
 /// Neighbours that use less than this share of their mean have stopped heating.
 const LOAD_MIN: f64 = 0.2;
+/// A home that takes less than these shares of its neighbours' heat and water is hardly heated.
+const IDLE_HEAT: f64 = 0.15;
+const IDLE_WATER: f64 = 0.6;
 
 #[derive(Debug, Clone)]
 pub(super) struct Window<'a> {
@@ -32,6 +40,7 @@ pub(super) struct Window<'a> {
     pub is_main: bool,
     outdoor: &'a [Option<i32>],
     days: Vec<Option<&'a DaySummary>>,
+    throughputs: Vec<Option<Throughput>>,
 }
 
 /// What a meter's use should be in proportion to.
@@ -56,6 +65,7 @@ impl<'a> Window<'a> {
             is_main,
             outdoor: period.outdoor,
             days: meter.days.iter().map(Option::as_ref).collect(),
+            throughputs: Throughput::of_days(meter.days),
         }
     }
 
@@ -65,6 +75,15 @@ impl<'a> Window<'a> {
 
     pub fn day(&self, day: usize) -> Option<&'a DaySummary> {
         *self.days.get(day)?
+    }
+
+    pub fn throughput(&self, day: usize) -> Option<Throughput> {
+        self.day(day).and(*self.throughputs.get(day)?)
+    }
+
+    /// Of a day that is not [idle](Self::is_idle).
+    pub fn heated(&self, day: usize) -> Option<Throughput> {
+        self.throughput(day).filter(|_| !self.is_idle(day))
     }
 
     pub fn date(&self, day: usize) -> Date {
@@ -93,6 +112,11 @@ impl<'a> Window<'a> {
         self.open(kind).and_then(|open| usize::try_from((self.last - open.since).get_days() + 1).ok()).unwrap_or(0)
     }
 
+    /// The number of the first day that is recent, or of the open finding of `kind`, which may have begun on the day before.
+    pub fn reference_end(&self, kind: Kind) -> usize {
+        self.len().saturating_sub(RECENT_DAYS.max(self.days_open(kind) + 1))
+    }
+
     /// The median of its building, m°C.
     pub fn supply_around(&self, day: usize) -> Option<f64> {
         self.neighbours.on(day).supply.filter(|_| self.neighbours.share_supply)
@@ -113,6 +137,16 @@ impl<'a> Window<'a> {
     /// Most of `days` have too few readings to give their mean temperatures.
     pub fn is_sparse(&self, days: impl IntoIterator<Item = usize>) -> bool {
         mean(days.into_iter().filter_map(|day| Some(f64::from(self.day(day)?.is_sparse())))) > Some(0.5)
+    }
+
+    /// Its little water is for taps, or only keeps a pipe warm, and is not cooled as by radiators.
+    pub fn is_idle(&self, day: usize) -> bool {
+        let around = self.neighbours.on(day);
+        self.throughput(day).zip(around.energy.zip(around.volume)).is_some_and(|(own, (energy, volume))| {
+            self.neighbours.share_supply
+                && own.energy < IDLE_HEAT * energy - self.energy_step / 2.0
+                && own.volume < IDLE_WATER * volume
+        })
     }
 
     pub fn is_mild(&self, day: usize) -> bool {

@@ -129,3 +129,44 @@ fn a_meter_that_counts_next_to_nothing_unbalances_no_building() {
     assert_eq!(first_day(&building, Kind::EnergyMismatch), Some(BEGIN + 1));
     assert!(building.story_of(MAIN).iter().all(|(_, days)| days.start > BEGIN + 18), "{:?}", building.story_of(MAIN));
 }
+
+#[test]
+fn a_step_in_the_water_is_no_bypass_if_it_brings_more_heat_or_a_cooling_that_the_home_has_had() {
+    assert_eq!(first_day(&since_begin(1, |_, hour| cooled_by(14.0, scaled(hour, 1.7))), Kind::PoorCooling), None);
+    let every_week = Building::new(
+        1,
+        |meter, number, hour| if meter == HOME && number / 24 % 7 < 3 { cooled_by(17.0, hour) } else { hour },
+    );
+    assert_eq!(first_day(&every_week, Kind::PoorCooling), None);
+}
+
+#[test]
+fn a_home_whose_heating_is_off_keeps_a_pipe_warm_without_a_finding() {
+    let idle = |hour: Hour| cooled_by(3.0, scaled(hour, 0.04));
+    assert_eq!(on_days(BEGIN..BEGIN + 25, idle).story_of(HOME), []);
+}
+
+#[test]
+fn the_main_meter_tells_a_drifting_return_sensor_from_a_home_that_takes_less_heat() {
+    let building = |is_true: bool| {
+        Building::new(1, |meter, number, hour| {
+            let less = if number / 24 >= BEGIN { 0.13 * healthy(HOME, number).energy } else { 0.0 };
+            let with_less =
+                Hour { energy: hour.energy - less, return_: hour.return_ + 30.0 * KELVIN * less / hour.energy, ..hour };
+            if meter == HOME || meter == MAIN && is_true { with_less } else { hour }
+        })
+    };
+    assert!(first_day(&building(false), Kind::SensorDrift).is_some_and(|day| day < BEGIN + 6));
+    assert_eq!(building(true).story_of(HOME), []);
+}
+
+#[test]
+fn a_drift_is_found_though_every_third_daily_reading_is_missing() {
+    let mut building = since_begin(24, |_, hour| Hour { energy: hour.energy * 0.8, return_: 46.0 * KELVIN, ..hour });
+    for (_, day) in
+        building.meters.iter_mut().skip(HOME).take(1).flatten().enumerate().skip(BEGIN).filter(|(day, _)| day % 3 > 0)
+    {
+        *day = day.map(|it| DaySummary { energy: it.energy, volume: it.volume, ..DaySummary::default() });
+    }
+    assert!(first_day(&building, Kind::SensorDrift).is_some_and(|day| day <= BEGIN + 3));
+}

@@ -1,0 +1,131 @@
+//! What a main meter counts beyond its homes, beside earlier days. Pipes lose much the same from day to day, so the heat that one
+//! home's meter begins to miss turns up here. Whatever people do, both sides count alike.
+
+use std::ops::Range;
+
+use super::fit::Fit;
+use super::shift::{Noise, Shift};
+use super::window::{ROUNDED, Window};
+use crate::finding::Kind;
+use crate::physics::{KELVIN, ROOM};
+use crate::regression::{Point, Prior};
+use crate::statistics::{mean, median};
+
+/// Shares of the homes' usual heat: how well a day's loss is known at best, and what sound meters differ by.
+const NOISE_MIN: f64 = 0.001;
+const TOLERANCE: f64 = 0.03;
+/// So much of the loss goes by the warmth of the supply, and the rest by the homes' heat. Half of either is uncertain.
+const BY_SUPPLY: f64 = 0.7;
+/// An estimate is off by this share by chance, and by this share together with all others of its day.
+const ESTIMATE_ERROR: f64 = 0.15;
+const COMMON_ERROR: f64 = 0.03;
+/// A day counts if at most this share of it is estimated.
+const ESTIMATED_MAX: f64 = 0.15;
+/// Interpolation between daily readings flattens a peak by up to a quarter of its second difference, each meter by another share.
+const BY_PEAK: Prior = Prior { slope: 0.0, deviation: 0.1 };
+/// This share of what the loss was off by on so many days before a shift is taken to last.
+const LEVEL_SHARE: f64 = 0.6;
+const LEVEL_DAYS: usize = 4;
+/// A rise is a fault of the building if it lasts so many days and is so many scales. It also has to be this share of the homes' heat,
+/// and this share of one home's, which a fault of its meter may hide.
+const RISE_DAYS: usize = 4;
+const RISE_DISTANCE: f64 = 5.0;
+const RISE_MIN: f64 = 0.05;
+const OF_HOME: f64 = 0.9;
+
+/// In J a day. A home's meter that has begun to count wrongly is left out on all days.
+pub(super) struct Loss {
+    fit: Fit<3>,
+    /// The days that the fit has not learnt from.
+    recent: Range<usize>,
+    rise_min: f64,
+}
+
+impl Loss {
+    /// `None` if a main meter has begun to count wrongly.
+    pub fn of(mains: &[&Window<'_>], homes: &[&Window<'_>]) -> Option<Self> {
+        let main = *mains.first().filter(|_| !mains.iter().any(|main| is_newly_faulty(main)))?;
+        let homes = Vec::from_iter(homes.iter().copied().filter(|home| !is_newly_faulty(home)));
+        let total = |meters: &[&Window<'_>], day| -> Option<f64> {
+            meters.iter().map(|meter| Some(meter.day(day)?.energy? as f64)).sum()
+        };
+        let used = main.series(|day, _| total(&homes, day));
+        let losses = main.series(|day, _| Some(total(mains, day)? - (*used.get(day)?)?));
+        let warmths =
+            main.series(|day, own| Some(homes.first()?.supply_around(day).or(own.supply.map(f64::from))? - ROOM));
+        let [usual, loss, warmth] = [&used, &losses, &warmths].map(|series| median(series.iter().flatten().copied()));
+        let (usual, loss) = (usual.filter(|usual| *usual > 0.0)?, loss?);
+        let all = || mains.iter().chain(&homes);
+        let rounding = ROUNDED * all().map(|meter| meter.energy_step.powi(2)).sum::<f64>().sqrt();
+        let points = main.series(|day, _| {
+            let estimates = || all().filter_map(|meter| Some(meter.day(day)?.estimated_energy as f64));
+            let estimated = Some(estimates().sum::<f64>()).filter(|sum| *sum <= ESTIMATED_MAX * usual)?;
+            let by_chance = ESTIMATE_ERROR * estimates().map(|energy| energy.powi(2)).sum::<f64>().sqrt();
+            let used = |day: usize| *used.get(day)?;
+            let beside = mean([day.checked_sub(1), Some(day + 1)].into_iter().flatten().filter_map(used))?;
+            let warmth = warmths.get(day)?.zip(warmth).map_or(1.0, |(day, usual)| day / usual.max(KELVIN));
+            let at = [warmth * loss, used(day)?, 2.0 * (beside - used(day)?)];
+            Some(Point { at, value: (*losses.get(day)?)?, rounding, doubt: by_chance.hypot(COMMON_ERROR * estimated) })
+        });
+        let by_use = (1.0 - BY_SUPPLY) * loss / usual;
+        let priors = [
+            Prior { slope: BY_SUPPLY, deviation: BY_SUPPLY / 2.0 },
+            Prior { slope: by_use, deviation: TOLERANCE.hypot(by_use) },
+            BY_PEAK,
+        ];
+        let end = main.reference_end(Kind::Imbalance);
+        let rise_min = usual * RISE_MIN.max(OF_HOME / homes.len() as f64);
+        Some(Self { fit: Fit::of(points, 0..end, priors, NOISE_MIN * usual), recent: end..main.len(), rise_min })
+    }
+
+    /// As a witness for one of the homes. It is taken beside the days just before, since a fault that nobody has found may have
+    /// moved the loss earlier.
+    pub fn shift(&self, home: &Window<'_>, days: &[usize]) -> Option<Shift> {
+        let before = (0..*days.first()?).rev().skip(1).take(LEVEL_DAYS).filter_map(|day| self.fit.residual(day));
+        let shift = Shift::of(&self.fit, days, Noise::WILD).filter(|_| !is_newly_faulty(home))?;
+        Some(shift.beyond(LEVEL_SHARE * median(before).unwrap_or(0.0)))
+    }
+
+    /// For each day of a rise that lasts until now, by how much. It shows less than the limits of single days do.
+    pub fn risen(&self) -> Vec<Option<f64>> {
+        let rise = |day: usize| self.fit.residual(day);
+        let judged = self.recent.clone().rev().filter(|day| rise(*day).is_some());
+        let days = Vec::from_iter(judged.take_while(|day| rise(*day) > Some(self.rise_min / 2.0)));
+        let shift = Shift::of(&self.fit, &days, Noise::WILD).filter(|_| days.len() >= RISE_DAYS);
+        let has_risen = shift.is_some_and(|shift| shift.size > self.rise_min && shift.distance() > RISE_DISTANCE);
+        (0..self.recent.end).map(|day| rise(day).filter(|_| has_risen && days.contains(&day))).collect()
+    }
+}
+
+/// Since a day of the window. An older fault is part of the usual loss.
+fn is_newly_faulty(meter: &Window<'_>) -> bool {
+    meter.meter.open.iter().any(|finding| finding.kind.is_meter_fault() && finding.since >= meter.date(0))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::input::{Meter, Period, WINDOW_DAYS};
+    use crate::neighbours::Neighbours;
+    use crate::summary::DaySummary;
+
+    /// Of twenty homes, whose main meter counts a tenth more than they do, and a further `share` on the newest `days`.
+    fn risen_days(share: f64, days: usize) -> usize {
+        let meter = |factor: &dyn Fn(usize) -> f64| {
+            let energy = |day| Some((factor(day) * (1e8 + 1e7 * (day as f64).sin())) as i64);
+            let day =
+                |day| Some(DaySummary { energy: energy(day), counted_energy: energy(day), ..DaySummary::default() });
+            Vec::from_iter((0..WINDOW_DAYS).map(day))
+        };
+        let days = [meter(&|day| 20.0 * (1.1 + if day + days >= WINDOW_DAYS { share } else { 0.0 })), meter(&|_| 1.0)];
+        let meters = days.each_ref().map(|days| Meter { days, ..Meter::default() });
+        let (period, neighbours) = (Period { last: Default::default(), outdoor: &[] }, Neighbours::default());
+        let [main, home] = meters.each_ref().map(|meter| Window::new(&period, meter, &neighbours, false));
+        Loss::of(&[&main], &[&home; 20]).expect("sound meters").risen().iter().flatten().count()
+    }
+
+    #[test]
+    fn a_small_rise_has_to_last_and_to_be_more_than_a_home_may_hide() {
+        assert_eq!([risen_days(0.06, 4), risen_days(0.06, 3), risen_days(0.03, 6)], [4, 0, 0]);
+    }
+}

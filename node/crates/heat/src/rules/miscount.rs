@@ -1,0 +1,70 @@
+//! A meter that has begun to count too much or too little: by a wrong factor, or with a drifting sensor. Its registers' cooling leaves
+//! its [own past](super::past). The [witnesses](super::witnesses) are heard for each recent day on which that may have begun.
+
+use super::check::{Check, USUAL_DAYS};
+use super::fit::Fit;
+use super::loss::Loss;
+use super::past::OwnPast;
+use super::window::{RECENT_DAYS, Window};
+use super::witnesses::{Cause, Fits};
+use crate::finding::Kind;
+
+/// The logarithm of the evidence that a finding needs: some 300 sound meters come for one that fails in a week.
+const EVIDENCE_MIN: f64 = 5.7;
+/// Two days may be a weekend and three a long one, so they need more.
+const BRIEF: [f64; 2] = [3.0, 1.2];
+/// So do days of few readings, whose samples may be of another state of the home for a while.
+const SAMPLED: f64 = 0.3;
+
+#[derive(Debug, Clone)]
+pub(super) struct Miscount {
+    pub kind: Kind,
+    /// For each day, whether it shows the fault.
+    shown: Vec<bool>,
+}
+
+impl Miscount {
+    /// `loss` is that of the meter's building.
+    pub fn of(window: &Window<'_>, loss: Option<&Loss>) -> Option<Self> {
+        let oldest =
+            [Kind::EnergyMismatch, Kind::SensorDrift].into_iter().max_by_key(|kind| window.days_open(*kind))?;
+        let fits = Fits::new(window, OwnPast::of(window, oldest), loss);
+        let recent = window.len().saturating_sub(RECENT_DAYS)..window.len();
+        let recent = Vec::from_iter(recent.filter(|day| fits.cooling.residual(*day).is_some()));
+        let judge = |days: &[usize]| {
+            let witnesses = fits.witnesses(days)?;
+            let ((evidence, cause), size) = (witnesses.likeliest(window, days)?, witnesses.cooling.size);
+            // One wild day must not carry the others.
+            let showing = days.iter().filter(|day| shows(&fits.cooling, **day, size) == Some(true)).count();
+            let evidence = evidence
+                - BRIEF.get(days.len().checked_sub(USUAL_DAYS)?).unwrap_or(&0.0)
+                - if window.is_sparse(days.iter().copied()) { SAMPLED } else { 0.0 };
+            (evidence > EVIDENCE_MIN && showing >= USUAL_DAYS).then_some((evidence, cause, *days.first()?, size))
+        };
+        let judged = (0..recent.len()).filter_map(|first| judge(recent.get(first..)?));
+        let (_, cause, first, size) = judged.max_by(|one, other| one.0.total_cmp(&other.0))?;
+        let (kind, shown) = match cause {
+            Cause::Factor => (Kind::EnergyMismatch, shown(window, fits.ratio(), first, size)),
+            _ => (Kind::SensorDrift, shown(window, &fits.cooling, first, size)),
+        };
+        Some(Self { kind, shown })
+    }
+
+    /// Its days open a finding.
+    pub fn condemn(&self, checks: &mut [Check]) {
+        for (check, _) in checks.iter_mut().zip(&self.shown).filter(|(check, shown)| **shown && check.value.is_some()) {
+            *check = check.condemned();
+        }
+    }
+}
+
+/// Whether a day has over half of a shift of this `size`.
+fn shows<const N: usize>(fit: &Fit<N>, day: usize, size: f64) -> Option<bool> {
+    fit.residual(day).map(|residual| residual / size > 0.5)
+}
+
+/// The days that do: from `first` on, and on end before it.
+fn shown<const N: usize>(window: &Window<'_>, fit: &Fit<N>, first: usize, size: f64) -> Vec<bool> {
+    let begin = (0..first).rfind(|day| shows(fit, *day, size) == Some(false)).map_or(0, |sound| sound + 1);
+    (0..window.len()).map(|day| day >= begin && shows(fit, day, size) == Some(true)).collect()
+}

@@ -1,0 +1,183 @@
+//! What the newest days of a meter say of each cause of a [miscount](super::miscount). People change the registers' cooling too, so
+//! other figures are heard, which each cause shifts in its own way:
+//!
+//! ```text
+//!                   cooling   counted over implied   supply beside neighbours'   building's loss
+//!   wrong factor       x               x                                               x
+//!   supply sensor      x                                        x                      x
+//!   return sensor      x                                                               x
+//!   people             x
+//! ```
+//!
+//! Their evidence adds up, and its mean is taken over the sizes that the fault may have (a Bayes factor).
+
+use std::cell::OnceCell;
+
+use super::fit::Fit;
+use super::loss::Loss;
+use super::past::OwnPast;
+use super::shift::{Noise, Shift};
+use super::window::{Load, Window};
+use crate::physics::{self, KELVIN};
+use crate::statistics::{mean, median};
+
+/// A cooling that is within so many scales of its past is not looked into.
+const GLANCE: f64 = 1.5;
+/// Without neighbours on the same water, weather and network pass for a drift. Its evidence is less by this logarithm.
+const ALONE: f64 = 7.0;
+
+/// The sizes of faults that are worth a visit: the logarithm of a factor, and a drift in mK. So many between them are tried.
+const FACTORS: (f64, f64) = (0.12, 1.0);
+const DRIFTS: (f64, f64) = (2.5 * KELVIN, 12.0 * KELVIN);
+const SIZES: i32 = 8;
+/// The least by which the days themselves have to be off: the logarithm of their ratio, and their cooling in mK.
+const RATIO_MIN: f64 = 0.07;
+pub(super) const DRIFT_MIN: f64 = 1.5 * KELVIN;
+/// A drift leaves at least this share of the counted heat. Below it, the meter is stuck.
+const LEFT_MIN: f64 = 0.05;
+
+/// Scales of what people do to the cooling. They set the room warmer or cooler, mK.
+const ROOM_SET: f64 = 0.2 * KELVIN;
+/// With fewer radiators open, the same heat takes more water and cools it less: this share of a change of the water that is
+/// opposite to the cooling's. And this share of the greatest change of the water, to which the past may not reach.
+const RADIATORS: f64 = 0.17;
+const UNSTEADY: f64 = 0.05;
+/// When the heating ends, only taps are left, and water and cooling fall together. Without neighbours to show that, this share of the
+/// water's fall counts.
+const SEASON_END: f64 = 0.4;
+/// Taps and trickles take about this share of a neighbour's water, and weigh more in a home that takes less.
+const TAPS: f64 = 0.01;
+/// Scales of lasting changes in a sound meter's ratio: at least, and as a share of what its samples are usually off by.
+const SAMPLE_BIAS: (f64, f64) = (0.01, 0.3);
+/// No drift shifts the ratio, but samples of standing water do. This share of its shift is a scale of their supply.
+const STANDING: f64 = 0.6;
+/// Scales of lasting changes in what the pipes to a home lose in mK, and in the building's loss as a share of the home's heat.
+const PIPES: f64 = 0.1 * KELVIN;
+const LOSS: f64 = 0.03;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Cause {
+    Factor,
+    SupplySensor,
+    ReturnSensor,
+}
+
+/// The figures of a meter beside its own past. Most meters need no more than the cooling, so the others are fitted on demand.
+pub(super) struct Fits<'a> {
+    window: &'a Window<'a>,
+    past: OwnPast<'a>,
+    loss: Option<&'a Loss>,
+    pub cooling: Fit<3>,
+    ratio: OnceCell<Fit<1>>,
+    supply: OnceCell<Fit<2>>,
+    water: OnceCell<Vec<Option<f64>>>,
+}
+
+impl<'a> Fits<'a> {
+    pub fn new(window: &'a Window<'a>, past: OwnPast<'a>, loss: Option<&'a Loss>) -> Self {
+        let (ratio, supply, water) = Default::default();
+        Self { window, cooling: past.cooling(), past, loss, ratio, supply, water }
+    }
+
+    pub fn ratio(&self) -> &Fit<1> {
+        self.ratio.get_or_init(|| self.past.ratio())
+    }
+
+    /// `None` if the cooling of `days` is about as it was.
+    pub fn witnesses(&self, days: &[usize]) -> Option<Witnesses> {
+        let window = self.window;
+        let expected = mean(days.iter().filter_map(|day| self.cooling.expected(*day)))?.exp();
+        let cooling = Shift::of_logarithms(&self.cooling, days, Noise::REGISTERS)?.widened(&[ROOM_SET / expected]);
+        if cooling.distance() <= GLANCE {
+            return None;
+        }
+        let heat =
+            physics::energy(mean(days.iter().filter_map(|day| Some(window.throughput(*day)?.volume)))?, expected);
+        let ratio = ratio_shift(self.ratio(), days);
+        let of_samples = ratio.map_or(0.0, |(ratio, _)| STANDING * ratio.size * expected);
+        let supply = Shift::of(self.supply.get_or_init(|| self.past.supply()), days, Noise::WILD);
+        Some(Witnesses {
+            cooling: allowing_for_people(cooling, window, days, self.water.get_or_init(|| self.past.volume())),
+            ratio,
+            supply: supply.map(|shift| shift.widened(&[PIPES, of_samples])),
+            loss: self.loss.and_then(|loss| loss.shift(window, days)).map(|shift| shift.widened(&[LOSS * heat])),
+            expected: (expected, heat),
+        })
+    }
+}
+
+/// The shifts of the newest days.
+pub(super) struct Witnesses {
+    /// As a logarithm.
+    pub cooling: Shift,
+    /// The logarithm of counted over implied energy, with what it is on these days.
+    ratio: Option<(Shift, f64)>,
+    /// mK.
+    supply: Option<Shift>,
+    /// J a day.
+    loss: Option<Shift>,
+    /// What the cooling should have been in mK, and the heat in J a day.
+    expected: (f64, f64),
+}
+
+impl Witnesses {
+    /// With the logarithm of its evidence.
+    pub fn likeliest(&self, window: &Window<'_>, days: &[usize]) -> Option<(f64, Cause)> {
+        let sign = self.cooling.size.signum();
+        // A ratio that has come nearer to one is no fault.
+        let is_factor = self.ratio.is_some_and(|(shift, whole)| (shift.size * sign).min(whole * sign) > RATIO_MIN);
+        // Any of its homes changes the cooling of a main meter. Its drift shows in the building's balance.
+        let is_drift = !window.is_main && self.cooling.size.exp_m1().abs() * self.expected.0 >= DRIFT_MIN;
+        let is_heating = !days.iter().any(|day| window.is_mild(*day));
+        let possible = [
+            (Cause::Factor, is_factor),
+            (Cause::SupplySensor, is_drift && self.supply.is_some()),
+            (Cause::ReturnSensor, is_drift && is_heating),
+        ];
+        let weigh = |cause| {
+            // Either sensor has half of the drifts.
+            let of_drift = std::f64::consts::LN_2 + if window.neighbours.share_supply { 0.0 } else { ALONE };
+            (self.evidence(cause) - if cause == Cause::Factor { 0.0 } else { of_drift }, cause)
+        };
+        let possible = possible.into_iter().filter(|(_, is_possible)| *is_possible);
+        possible.map(|(cause, _)| weigh(cause)).max_by(|one, other| one.0.total_cmp(&other.0))
+    }
+
+    /// The logarithm of its mean over all sizes.
+    fn evidence(&self, cause: Cause) -> f64 {
+        let (cooling, heat) = self.expected;
+        let (least, most) = if cause == Cause::Factor { FACTORS } else { DRIFTS };
+        let of_size = |number: i32| {
+            let size =
+                (least * (most / least).powf(f64::from(number) / f64::from(SIZES - 1))).copysign(self.cooling.size);
+            // The share of the heat that is counted too much.
+            let error = if cause == Cause::Factor { size.exp_m1() } else { (size / cooling).max(LEFT_MIN - 1.0) };
+            let own = match cause {
+                Cause::Factor => self.ratio.map(|(ratio, _)| ratio.evidence(size)),
+                Cause::SupplySensor => self.supply.map(|supply| supply.evidence(size)),
+                Cause::ReturnSensor => None,
+            };
+            let of_loss = self.loss.map(|loss| loss.evidence(-error * heat));
+            (self.cooling.evidence(error.ln_1p()) + own.unwrap_or(0.0) + of_loss.unwrap_or(0.0)).exp()
+        };
+        mean((0..SIZES).map(of_size)).map_or(f64::MIN, f64::ln)
+    }
+}
+
+/// `water` is a multiple of the usual volume.
+fn allowing_for_people(cooling: Shift, window: &Window<'_>, days: &[usize], water: &[Option<f64>]) -> Shift {
+    let changes = || days.iter().filter_map(|day| Some((*water.get(*day)?)?.ln()));
+    let change = mean(changes()).unwrap_or(0.0);
+    let opposite = (change * -cooling.size.signum()).max(0.0);
+    let fall = if window.best_load() == Load::Weather && cooling.size < 0.0 { change.min(0.0) } else { 0.0 };
+    let greatest = changes().map(f64::abs).fold(0.0, f64::max);
+    let share = |day: &usize| Some(window.throughput(*day)?.volume / window.neighbours.on(*day).volume?);
+    let share = mean(days.iter().filter_map(share)).filter(|_| window.neighbours.share_supply);
+    cooling.widened(&[RADIATORS * opposite, UNSTEADY * greatest, SEASON_END * fall, TAPS / share.unwrap_or(1.0)])
+}
+
+fn ratio_shift(ratio: &Fit<1>, days: &[usize]) -> Option<(Shift, f64)> {
+    let shift = Shift::of(ratio, days, Noise::WILD)?;
+    let whole = median(days.iter().filter_map(|day| ratio.value(*day)))?;
+    Some((shift.widened(&[SAMPLE_BIAS.0, SAMPLE_BIAS.1 * (whole - shift.size)]), whole))
+}
