@@ -1,50 +1,126 @@
 //! A blocked valve or strainer, told from one that somebody has turned down.
 //!
 //! A thermostat that is turned down first shuts, until the room has cooled, and then holds the room there by changing the water.
-//! A blocked valve passes the same little water throughout, and the room floats with the weather.
+//! A blocked valve passes the same little water throughout, and the room floats with the weather. No one sign decides: each adds to
+//! the logarithm of the odds of a blockage, by a weight that was fitted to generated homes.
 
-use super::cold::LITTLE_WATER;
 use super::devices::Room;
 use super::window::Window;
 use crate::physics;
 use crate::statistics::{mean, median};
+use crate::summary::DaySummary;
+use crate::throughput::Throughput;
 
-/// The water has been scarce for longer than a long weekend. After more days it is no longer told from a home that was left.
-const DAYS: std::ops::RangeInclusive<usize> = 4..=6;
-/// The level of the water, and the room's movement, are taken from so many of the newest days.
+/// Water is scarce below this share of the usual volume.
+const SCARCE: f64 = 0.65;
+/// It has been so for longer than a long weekend. After more days it is no longer told from a home that was left.
+const DAYS: std::ops::RangeInclusive<usize> = 4..=7;
+/// The level of water and heat is taken from so many of the newest days, and the room's earlier warmth from so many.
 const LATE_DAYS: usize = 3;
-/// People who turn a valve down mostly leave more water, or none. With at most this share of the usual water left, the room has
-/// to have fallen by so many K.
-const SCARCE: [(f64, f64); 3] = [(0.25, 2.0), (0.4, 4.5), (LITTLE_WATER, 7.0)];
-/// With less than this share left, it is the neighbours that hold the room.
-const TRICKLE: f64 = 0.1;
-/// No day had less than this share of the level.
-const DIP_MIN: f64 = 0.7;
-/// A thermostat holds the room within so many K, and changes the water by more than this factor.
-const HELD: f64 = 0.55;
-const CONTROLLED: f64 = 1.05;
+const BEFORE_DAYS: usize = 4;
+/// The room has fallen by so many K.
+const FALLEN_MIN: f64 = 1.5;
 /// Water that is cooled by less than this share of what it was only keeps a pipe warm.
-const COOLED_MIN: f64 = 0.5;
+const COOLED_MIN: f64 = 0.55;
+/// Taps change the water too, so changes are taken as shares of its level and this share of the earlier volume.
+const TAPS: f64 = 0.1;
+/// Water that has flowed for less than this share of a day has paused.
+const FLOWING: f64 = 0.97;
 
-/// Of a blockage that lasts until now. `water` is a multiple of the usual volume.
-pub(super) fn first_day(meter: &Window<'_>, water: &[Option<f64>], rooms: &[Option<Room>]) -> Option<usize> {
-    let first = water.iter().rposition(|water| water.is_some_and(|water| water > LITTLE_WATER))? + 1;
-    let volumes = meter.series(|_, day| day.daily_volume());
-    let coolings = meter.series(|_, day| physics::cooling(day.counted_energy? as f64, day.counted_volume? as f64));
+/// A measure counts by `weight` for each unit within a range.
+#[derive(Debug, Clone, Copy)]
+struct Sign {
+    weight: f64,
+    within: (f64, f64),
+}
+
+impl Sign {
+    fn of(self, measure: f64) -> f64 {
+        self.weight * (measure.clamp(self.within.0, self.within.1) - self.within.0)
+    }
+}
+
+/// The odds without any sign; with few readings, which miss most pauses; and on the first of the [`DAYS`], after which many come home.
+const START: f64 = 0.05;
+const SAMPLED: f64 = -0.5;
+const EARLY: f64 = -0.15;
+/// The share of the usual heat that is left: people who lower a thermostat leave much of it.
+const HEAT_LEFT: Sign = Sign { weight: -5.5, within: (0.25, 1.0) };
+/// K by which the room has fallen, and by which it has moved on the newest days.
+const FALLEN: Sign = Sign { weight: 0.15, within: (FALLEN_MIN, 5.0) };
+const FLOATING: Sign = Sign { weight: 1.8, within: (0.0, 1.6) };
+/// Shares of the water's level: by which its lowest day is below it, by which it has risen, and its mean change from day to day.
+const DIP: Sign = Sign { weight: -5.5, within: (0.0, 0.5) };
+const RISE: Sign = Sign { weight: -4.5, within: (0.0, 0.3) };
+const CHANGE: Sign = Sign { weight: -10.0, within: (0.0, 0.2) };
+/// These three and a pause are signs of a thermostat. If every day has heated, they may as well be of taps, and count by this share.
+const PAUSED: f64 = -1.3;
+const NEVER_SHUT: f64 = 0.5;
+
+/// Of a blockage that lasts until now. `water` and `heat` are multiples of the usual ones.
+pub(super) fn first_day(
+    meter: &Window<'_>,
+    [water, heat]: [&[Option<f64>]; 2],
+    rooms: &[Option<Room>],
+) -> Option<usize> {
+    let first = water.iter().rposition(|water| water.is_some_and(|water| water > SCARCE))? + 1;
+    let days = Some(water.len() - first).filter(|days| DAYS.contains(days))?;
     let rooms = Vec::from_iter(rooms.iter().map(|room| room.map(Room::above_target)));
-    let since = |series: &[Option<f64>]| Vec::from_iter(series.iter().skip(first).flatten().copied());
-    let late = |series| Vec::from_iter(since(series).into_iter().rev().take(LATE_DAYS));
-    let before = |series: &[Option<f64>]| median(series.iter().take(first).flatten().copied());
-    let range = |series| {
-        let late = late(series);
-        late.iter().copied().reduce(f64::min).zip(late.iter().copied().reduce(f64::max))
+    let (coldest, warmest) = range(&since(&rooms, first + days.saturating_sub(LATE_DAYS + 1).max(1)))?;
+    let fallen = before(&rooms, first)? - coldest;
+    let coolings = meter.series(|number, _| meter.throughput(number)?.cooling());
+    let cooled_min = COOLED_MIN * before(&coolings, first)?;
+    let heats = |day: Throughput| {
+        day.volume > 0.0 && day.energy + meter.energy_step / 2.0 > physics::energy(day.volume, cooled_min)
     };
-    let (level, (least, most), (coldest, warmest)) = (median(late(&volumes))?, range(&volumes)?, range(&rooms)?);
-    let left = median(late(water)).filter(|_| since(water).len() >= LATE_DAYS && level > 0.0)?;
-    let fallen = before(&rooms)? - coldest;
-    let is_starved = SCARCE.iter().any(|(left_max, fallen_min)| left < *left_max && fallen >= *fallen_min);
-    let has_shut = since(&volumes).iter().any(|volume| *volume < DIP_MIN * level);
-    let is_held = warmest - coldest < HELD && most > CONTROLLED * least && left > TRICKLE;
-    let is_heating = mean(since(&coolings))? > COOLED_MIN * before(&coolings)?;
-    (DAYS.contains(&(water.len() - first)) && is_starved && !has_shut && !is_held && is_heating).then_some(first)
+    let has_shut = !(first..water.len()).filter_map(|day| meter.throughput(day)).all(heats);
+    let odds = START
+        + if meter.is_sparse(first..water.len()) { SAMPLED } else { 0.0 }
+        + if days == *DAYS.start() { EARLY } else { 0.0 }
+        + HEAT_LEFT.of(level(heat, first).or(level(water, first))?)
+        + FALLEN.of(fallen)
+        + FLOATING.of(warmest - coldest)
+        + signs_of_thermostat(meter, first)? * if has_shut { 1.0 } else { NEVER_SHUT };
+    (mean(since(&coolings, first))? > cooled_min && fallen >= FALLEN_MIN && odds > 0.0).then_some(first)
+}
+
+/// In the water from day `first` on. `None` if it has stopped: that is how a home is shut off.
+fn signs_of_thermostat(meter: &Window<'_>, first: usize) -> Option<f64> {
+    let volumes = meter.series(|_, day| day.daily_volume());
+    let (all, level) = (since(&volumes, first), level(&volumes, first).filter(|level| *level > 0.0)?);
+    // The first day may be partly of the time before.
+    let whole = all.get(usize::from(all.len() > 2)..)?;
+    let change = mean(whole.iter().zip(whole.iter().skip(1)).map(|(one, next)| (next - one).abs()))?;
+    let share = |volume: f64| volume / (level + meter.volume_step);
+    let pause = if (first..meter.len()).filter_map(|day| meter.day(day)).any(has_paused) { PAUSED } else { 0.0 };
+    Some(
+        pause
+            + DIP.of(share(level - range(&all)?.0))
+            + RISE.of(share(whole.last()? - whole.first()?))
+            + CHANGE.of(change / (level + TAPS * before(&volumes, first)?)),
+    )
+}
+
+/// With few readings, that shows as a day on which none was of flowing water.
+fn has_paused(day: &DaySummary) -> bool {
+    day.is_whole()
+        && (day.still_supply.is_some() || f64::from(day.flow_minutes) < FLOWING * f64::from(day.observed_minutes))
+}
+
+fn since(series: &[Option<f64>], first: usize) -> Vec<f64> {
+    series.iter().skip(first).flatten().copied().collect()
+}
+
+/// Of the newest days since `first`.
+fn level(series: &[Option<f64>], first: usize) -> Option<f64> {
+    median(since(series, first).into_iter().rev().take(LATE_DAYS))
+}
+
+/// The level just before `first`, without the day on which the water began to fall.
+fn before(series: &[Option<f64>], first: usize) -> Option<f64> {
+    median(series.iter().take(first.saturating_sub(1)).flatten().rev().take(BEFORE_DAYS).copied())
+}
+
+fn range(values: &[f64]) -> Option<(f64, f64)> {
+    values.iter().copied().reduce(f64::min).zip(values.iter().copied().reduce(f64::max))
 }

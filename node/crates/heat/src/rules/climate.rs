@@ -70,9 +70,11 @@ pub(super) fn findings(windows: &[Window<'_>]) -> Vec<(usize, Finding)> {
             Building { own: within.remove(place).unwrap_or_default(), homes: within.into_values().collect() };
         let is_named = place.get(BUILDING - 1).is_some_and(|name| !name.is_empty());
         let mut found = if is_named { building.findings() } else { Vec::new() };
-        // One visit is enough for all its cold homes.
-        let is_explained = found.iter().any(|(_, finding)| finding.kind != Kind::OverheatedBuilding);
-        found.extend(building.homes.iter().filter(|_| !is_explained).filter_map(cold::finding));
+        // One visit is enough for all its cold homes, but for one that gets less of its water than the others.
+        let has = |kind| found.iter().any(|(_, finding)| finding.kind == kind);
+        let (is_cold, is_uneven) = (has(Kind::ColdBuilding), has(Kind::UnevenBuilding));
+        let homes = building.homes.iter().filter(|_| !is_uneven).filter_map(cold::finding);
+        found.extend(homes.filter(|(_, finding)| !is_cold || finding.indication == Some(Indication::LittleWater)));
         found
     };
     buildings.into_iter().flat_map(judge).collect()

@@ -7,8 +7,10 @@ use super::past::OwnPast;
 use super::verdict::conclude;
 use super::window::Window;
 use crate::finding::{Finding, Indication, Kind};
+use crate::neighbours::Medians;
 use crate::physics::KELVIN;
 use crate::statistics::median;
+use crate::throughput::Throughput;
 
 /// K below the target: a home is cold, and warm again. A blocked one is bad as soon as it is not warm.
 const COLD: f64 = 2.5;
@@ -19,6 +21,8 @@ pub(super) const LITTLE_WATER: f64 = 0.55;
 /// It takes water if it has this share of its neighbours', and this share of the heat of its own warm days.
 const ENOUGH_WATER: f64 = 0.7;
 const ENOUGH_HEAT: f64 = 0.9;
+/// Samples are typical of their day if it has counted at most this multiple of the energy that they imply.
+const TYPICAL: f64 = 1.2;
 /// With a cause in its meter; and without, longer than most holidays.
 const EXPLAINED_DAYS: usize = 3;
 const UNEXPLAINED_DAYS: usize = 14;
@@ -30,7 +34,7 @@ struct Home<'a> {
     rooms: Vec<Option<Room>>,
     /// The first day of a blockage that lasts until now.
     blocked_from: Option<usize>,
-    /// Its heat has fallen with its temperature; or it was never warm, and its valves are not wide open.
+    /// Its heat has fallen with its temperature; or it has not been warm, and its valves are not wide open.
     is_turned_down: bool,
     /// As a multiple of the usual volume.
     water: Vec<Option<f64>>,
@@ -47,24 +51,28 @@ pub(super) fn finding(devices: &PlaceDevices<'_>) -> Option<(usize, Finding)> {
     let meter = devices.meters.first().map(|(_, meter)| *meter);
     let past = meter.map(|meter| OwnPast::of(meter, Kind::ColdHome));
     let (water, heat) = past.map(|past| (past.volume(), past.energy())).unwrap_or_default();
-    let heat_if = |is_cold: bool| {
+    let heat_if = |is_taken: fn(f64) -> bool| {
         let days = rooms.iter().zip(&heat).filter_map(|(room, heat)| room.zip(*heat));
-        median(days.filter(|(room, _)| (room.above_target() < -COLD) == is_cold).map(|(_, heat)| heat))
+        median(days.filter(|(room, _)| is_taken(room.above_target())).map(|(_, heat)| heat))
     };
-    let is_turned_down = match heat_if(true).zip(heat_if(false)) {
+    let is_turned_down = match heat_if(|above| above < -COLD).zip(heat_if(|above| above >= -WARM)) {
         Some((cold, warm)) => cold < ENOUGH_HEAT * warm,
-        None => meter.is_some_and(takes_less_than_neighbours),
+        None => meter.is_some_and(is_throttled),
     };
-    let blocked_from = meter.and_then(|meter| blockage::first_day(meter, &water, &rooms));
+    let blocked_from = meter.and_then(|meter| blockage::first_day(meter, [&water, &heat], &rooms));
     let home = Home { devices, sensor, meter, rooms, blocked_from, is_turned_down, water };
     let checks =
         home.rooms.iter().enumerate().map(|(day, room)| room.map(|it| home.check(day, it)).unwrap_or_default());
     Some((number, conclude(Kind::ColdHome, &Vec::from_iter(checks), sensor)?))
 }
 
-fn takes_less_than_neighbours(meter: &Window<'_>) -> bool {
-    let shares = meter.series(|number, day| Some(day.volume? as f64 / meter.neighbours.on(number).volume?));
-    median(shares.into_iter().flatten()).is_some_and(|share| share < 1.0)
+/// Valves that are wide open pass more water than the neighbours', and cool it less.
+fn is_throttled(meter: &Window<'_>) -> bool {
+    let usual = |share: fn(Throughput, Medians) -> Option<f64>| {
+        median((0..meter.len()).filter_map(|day| share(meter.throughput(day)?, meter.neighbours.on(day))))
+    };
+    usual(|own, around| Some(own.volume / around.volume?)).is_some_and(|share| share < 1.0)
+        || usual(|own, around| Some(own.cooling()? / around.cooling?)).is_some_and(|share| share > 1.0)
 }
 
 impl Home<'_> {
@@ -96,9 +104,14 @@ impl Home<'_> {
             !is_scarce && around.map_or(day.energy > Some(0), |(own, usual)| own as f64 >= ENOUGH_WATER * usual);
         let is_cool =
             day.supply.zip(meter.supply_around(number)).is_some_and(|(own, usual)| f64::from(own) < usual - COOL_WATER);
+        // A single sample may be of the night's setback, or of standing water. Then it does not explain the day's heat.
+        let is_typical = day
+            .counted_energy
+            .zip(day.implied_energy)
+            .is_some_and(|(counted, implied)| counted as f64 <= TYPICAL * implied as f64);
         if !takes_water {
             (Some(Indication::LittleWater), self.sensor.meter.has_account.then_some(UNEXPLAINED_DAYS))
-        } else if is_cool {
+        } else if is_cool && (is_typical || !day.is_sparse()) {
             (Some(Indication::CoolWater), Some(EXPLAINED_DAYS))
         } else {
             (None, (self.sensor.meter.has_account || !self.is_turned_down).then_some(UNEXPLAINED_DAYS))

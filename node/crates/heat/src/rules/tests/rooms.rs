@@ -110,3 +110,30 @@ fn warm_homes_beside_cold_ones_are_out_of_balance_but_two_that_are_away_are_not(
     assert_eq!(found(&uneven, 30), [(MAIN, Kind::UnevenBuilding, None)]);
     assert_eq!(found(&with_rooms(|_, _, hour| hour, |home| if home <= 2 { 14.0 } else { 21.0 }), 10), []);
 }
+
+#[test]
+fn taps_hide_no_blockage_of_a_room_that_goes_on_cooling() {
+    let with_taps = |day: usize, hour| scaled(trickle(hour), [1.0, 1.4, 1.1].get(day % 3).copied().unwrap_or(1.0));
+    let mut building = one_cold(with_taps);
+    assert_eq!(found(&building, 6), []);
+    for (day, summary) in building.meters.iter_mut().skip(SENSOR).take(1).flatten().skip(BEGIN).flatten().enumerate() {
+        summary.room = RoomDay::of([18_000 - 700 * day.min(6) as i64], 20_000);
+    }
+    assert_eq!(found(&building, 6), [(SENSOR, Kind::ColdHome, Some(Indication::LittleWater))]);
+}
+
+#[test]
+fn a_blocked_home_has_its_own_finding_in_a_cold_building() {
+    let building = with_rooms(|meter, _, hour| if meter == HOME { trickle(hour) } else { hour }, |_| 16.0);
+    assert_eq!(
+        found(&building, 6),
+        [(MAIN, Kind::ColdBuilding, None), (SENSOR, Kind::ColdHome, Some(Indication::LittleWater))]
+    );
+}
+
+#[test]
+fn a_daily_sample_of_the_nights_setback_is_no_cool_water() {
+    let mut building = one_cold(|_, hour| Hour { supply: 50.0 * KELVIN, return_: 35.0 * KELVIN, ..hour });
+    building.meters.iter_mut().flatten().flatten().for_each(|day| day.intervals = day.intervals.min(1));
+    assert_eq!(found(&building, 6), []);
+}
