@@ -10,7 +10,8 @@ use super::template::{Step, first_step, render};
 
 /// The console has a function for each.
 pub const FILTERS: [&str; 13] = [
-    "changes", "day", "decimal", "distance", "end", "flag", "flags", "number", "percent", "reason", "seconds", "term", "time",
+    "changes", "day", "decimal", "distance", "end", "flag", "flags", "number", "percent", "reason", "seconds", "term",
+    "time",
 ];
 
 #[derive(Debug, Deserialize)]

@@ -63,6 +63,8 @@ use super::read::Reader;
 #[derive(Debug)]
 pub struct BillingStore {
     pub(crate) session: Session,
+    /// They share the reading of many days, and see nothing of an open transaction.
+    pub(crate) extra_sessions: Vec<Session>,
     /// The rows of the open transaction that have to last: tables and conditions.
     kept: Vec<(&'static str, String)>,
 }
@@ -85,11 +87,18 @@ impl Reader {
     pub async fn billing(&self) -> Result<BillingStore, DatabaseError> {
         self.connection.connect().await.map(BillingStore::from)
     }
+
+    /// For a store that only reads. The server reads one page at a time for each connection, with one CPU. A connection that it
+    /// refuses is done without.
+    pub async fn add_sessions(&self, store: &mut BillingStore, count: usize) {
+        let opened = futures::future::join_all((0..count).map(|_| self.connection.connect())).await;
+        store.extra_sessions = opened.into_iter().flatten().collect();
+    }
 }
 
 impl From<Session> for BillingStore {
     fn from(session: Session) -> Self {
-        Self { session, kept: Vec::new() }
+        Self { session, extra_sessions: Vec::new(), kept: Vec::new() }
     }
 }
 

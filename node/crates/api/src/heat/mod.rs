@@ -20,6 +20,8 @@ use super::errors::database_error;
 use super::{Admin, selection};
 
 const PLACES_MAX: u32 = 1_000;
+/// For a large selection, if the node has so many to spare.
+const EXTRA_CONNECTIONS: u32 = 3;
 
 fn failed(error: DatabaseError) -> Status {
     if error.is_missing_table() { coded!(error::HeatNotReady).failed_precondition() } else { database_error(error) }
@@ -71,6 +73,10 @@ impl Admin {
             }
         }
         let (page, children) = if meter.is_some() { (Vec::new(), 0) } else { selection.children(wanted) };
+        let permits = selection.is_large(&page).then(|| self.billing_permits.try_acquire_many(EXTRA_CONNECTIONS));
+        if let Some(Ok(permits)) = &permits {
+            self.reader.add_sessions(store, permits.num_permits()).await;
+        }
         let mut report = Report::new(store, &self.zone(), unit, period, asked).await.map_err(failed)?;
         report.read_sums(store, &selection, &page).await.map_err(failed)?.map_err(Message::invalid_argument)?;
         report.read_details(store, &selection, &page, (conditions, meter)).await.map_err(failed)?;

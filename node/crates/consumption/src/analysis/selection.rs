@@ -18,6 +18,7 @@ use raft_store::state::registry::PLACES;
 use super::tree::{Sources, UNIT};
 
 const HOME: usize = UNIT + 1;
+const MANY_PARTS: usize = 200;
 
 #[derive(Debug, Default)]
 pub struct Selection {
@@ -154,6 +155,11 @@ impl Selection {
         let (before, after) = self.left_out;
         let total = before + children.len() + after;
         (children.into_iter().skip(page.start.saturating_sub(before)).take(page.len()).collect(), total)
+    }
+
+    /// Whether these children and the total take the days of many meters and places.
+    pub fn is_large(&self, children: &[Place]) -> bool {
+        self.parts_for(children).len() + self.whole.as_ref().map_or(0, Sources::len) + self.units.len() > MANY_PARTS
     }
 
     /// The parts that have to be read for these children and for the total.

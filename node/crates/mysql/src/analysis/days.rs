@@ -174,14 +174,13 @@ impl BillingStore {
         let sums = Vec::from_iter(columns.iter().skip(2).map(sum)).join(", ");
         let mut days = vec![Sums::default(); period.each().len()];
         for units in units.chunks(UNITS_AT_ONCE) {
-            let sql = format!(
-                "SELECT 0 AS place_id, DATEDIFF(day, ?) AS number, {sums} FROM heat_unit_day FORCE INDEX (PRIMARY) \
-                 WHERE place_id IN ({}) AND day >= ? AND day < ? GROUP BY day",
-                list(units)
-            );
-            for more in
-                self.select(&sql, [period.from, period.from, period.to].map(day_value).to_vec(), PlaceDay::of).await?
-            {
+            let sql = |units: &str| {
+                format!(
+                    "SELECT 0 AS place_id, DATEDIFF(day, ?) AS number, {sums} FROM heat_unit_day FORCE INDEX (PRIMARY) \
+                     WHERE place_id IN ({units}) AND day >= ? AND day < ? GROUP BY day"
+                )
+            };
+            for more in self.select_days(sql, units, period, PlaceDay::of).await? {
                 days.get_mut(more.day).into_iter().for_each(|sum| *sum += more.sums);
             }
         }
@@ -197,13 +196,31 @@ impl BillingStore {
         (columns, table, id): (&str, &str, &str),
         ids: &[u64],
         period: Days,
-        read: impl Fn(&Row) -> Option<T>,
+        read: fn(&Row) -> Option<T>,
     ) -> Result<Vec<T>, DatabaseError> {
-        let sql = format!(
-            "SELECT {columns}, DATEDIFF(day, ?) AS number FROM {table} t WHERE {id} IN ({}) AND day >= ? AND day < ?",
-            list(ids)
-        );
-        self.select(&sql, [period.from, period.from, period.to].map(day_value).to_vec(), read).await
+        let sql = |ids: &str| {
+            format!(
+                "SELECT {columns}, DATEDIFF(day, ?) AS number FROM {table} t WHERE {id} IN ({ids}) AND day >= ? AND day < ?"
+            )
+        };
+        self.select_days(sql, ids, period, read).await
+    }
+
+    /// Each session takes a share of `ids`. The statement's values are the first day, twice, and the one after the last.
+    async fn select_days<T>(
+        &mut self,
+        sql: impl Fn(&str) -> String,
+        ids: &[u64],
+        period: Days,
+        read: fn(&Row) -> Option<T>,
+    ) -> Result<Vec<T>, DatabaseError> {
+        let share = ids.len().div_ceil(1 + self.extra_sessions.len()).max(1);
+        let statements = Vec::from_iter(ids.chunks(share).map(|ids| sql(&list(ids))));
+        let mut reads = Vec::new();
+        for (session, sql) in [&mut self.session].into_iter().chain(&mut self.extra_sessions).zip(&statements) {
+            reads.push(session.select(sql, [period.from, period.from, period.to].map(day_value).to_vec(), read));
+        }
+        Ok(futures::future::try_join_all(reads).await?.into_iter().flatten().collect())
     }
 
     pub async fn set_heat_days(&mut self, period: Days, days: &[HeatDay]) -> Result<(), DatabaseError> {

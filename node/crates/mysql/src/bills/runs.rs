@@ -152,7 +152,8 @@ impl BillingStore {
         let labels = billing::Device::LABELS.map(|label| format!("'$.{label}'")).join(", ");
         let sql = format!(
             "SELECT COALESCE(SUM(CRC32(CONCAT(m.meter_id, JSON_EXTRACT(m.labels, {labels})))), 0) % 4294967296 AS checksum FROM meter m \
-             WHERE m.labels IS NOT NULL AND m.meter_id IN (SELECT meter_id FROM billing_row WHERE run_id = ?)"
+             WHERE JSON_EXTRACT(m.labels, {labels}) IS NOT NULL \
+             AND (SELECT 1 FROM billing_row r WHERE r.run_id = ? AND r.meter_id = m.meter_id LIMIT 1)"
         );
         let read = |row: &Row| decimal_cell(row, "checksum")??.try_into().ok();
         Ok(self.select(&sql, vec![run.into()], read).await?.pop().unwrap_or_default())

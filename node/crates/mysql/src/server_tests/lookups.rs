@@ -62,3 +62,23 @@ async fn one_day_of_many_meters_is_read_without_their_other_days() {
     let store = &mut Reader::new(db.config()).billing().await.unwrap();
     assert!(!scans(store, async |it| assert_eq!(it.heat_days(&ids, day).await.unwrap().len(), 1_200)).await);
 }
+
+#[tokio::test]
+async fn several_sessions_read_and_add_up_what_one_does() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    db.migrated().await;
+    let rows = format!("SELECT n % 10, '2026-01-01' + INTERVAL n DIV 10 DAY, 9000000000001 FROM {} t", numbers(40));
+    db.sql(&format!("INSERT IGNORE INTO heat_unit_day (place_id, day, energy_joule) {rows}")).await;
+    let (reader, days) = (Reader::new(db.config()), billing::Days::parse("2026-01-02", "2026-01-04").unwrap());
+    let store = &mut reader.billing().await.unwrap();
+    for (sessions, units) in [(0, 10), (3, 10), (3, 2), (3, 0)] {
+        reader.add_sessions(store, sessions).await;
+        let ids = Vec::from_iter(0..units);
+        let sums = store.sum_of_units(&ids, days).await.unwrap();
+        assert_eq!(Vec::from_iter(sums.iter().map(|sums| sums.energy)), [9_000_000_000_001 * units.cast_signed(); 2]);
+        assert_eq!(
+            (store.extra_sessions.len(), store.unit_days(&ids, days).await.unwrap().len()),
+            (sessions, 2 * ids.len())
+        );
+    }
+}
