@@ -8,6 +8,9 @@ const UPLOAD_BYTES = (32 << 20) + 1;
 
 /** It may have been moved or removed since it was chosen: then it is empty. */
 export async function uploaded(file: File): Promise<Uint8Array> {
-  const read = await file.slice(0, UPLOAD_BYTES).arrayBuffer().catch(() => undefined);
+  const read = await file
+    .slice(0, UPLOAD_BYTES)
+    .arrayBuffer()
+    .catch(() => undefined);
   return new Uint8Array(read ?? new ArrayBuffer(0));
 }

@@ -18,7 +18,16 @@ const SHORT_NAME = 16;
 
 /** A line ends between two places, unless a name is long. */
 const unbroken = (place: string) =>
-  place.split(" · ").flatMap((name, index) => [index > 0 && " · ", name.length > SHORT_NAME ? name : <span key={name} class="nowrap">{name}</span>]);
+  place.split(" · ").flatMap((name, index) => [
+    index > 0 && " · ",
+    name.length > SHORT_NAME ? (
+      name
+    ) : (
+      <span key={name} class="nowrap">
+        {name}
+      </span>
+    ),
+  ]);
 
 export function FindingTable({ findings, isSortable = false }: { findings: readonly Finding[]; isSortable?: boolean }) {
   const Heading = headingOf(isSortable);
