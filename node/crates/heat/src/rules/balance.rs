@@ -8,7 +8,7 @@ use super::window::Window;
 use crate::finding::{Finding, Kind};
 use crate::statistics::median;
 
-/// RelativeDay of the main meter's energy: by which the homes may exceed it, that pipes lose at most in the heating season, and by
+/// Shares of the main meter's energy: by which the homes may exceed it, that pipes lose at most in the heating season, and by
 /// which the loss may leave its usual value.
 const SURPLUS_MAX: f64 = 0.05;
 const LOSS_MAX: f64 = 0.3;
@@ -33,13 +33,15 @@ pub(super) fn findings(windows: &[Window<'_>], circuits: &[Circuit], found: &[Ve
             };
             meters.iter().filter_map(of_meter).collect()
         };
-        let faults = [faults(mains), faults(homes)];
+        let faults: [Vec<(&Window<'_>, &Finding)>; 2] = [faults(mains), faults(homes)];
+        // The loss leaves a faulty meter out only once its finding is open.
+        let is_loss_sound = faults.iter().flatten().all(|(meter, fault)| meter.open(fault.kind).is_some());
         let building = Building {
             main: windows.get(number)?,
             mains: windows_of(mains, windows),
             homes: windows_of(homes, windows),
             faults,
-            risen: circuit.loss.as_ref().map(Loss::risen).unwrap_or_default(),
+            risen: circuit.loss.as_ref().filter(|_| is_loss_sound).map(Loss::risen).unwrap_or_default(),
         };
         Some((number, conclude(Kind::Imbalance, &building.checks(), building.main)?))
     };

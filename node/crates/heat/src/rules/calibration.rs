@@ -10,7 +10,7 @@ use crate::statistics::mean;
 
 /// Time enough to order a meter and to arrange a visit.
 const NOTICE_DAYS: i32 = 90;
-/// RelativeDay of the meter's heat that are at stake: before the date, and after it, when a bill can be disputed by about the error
+/// Shares of the meter's heat that are at stake: before the date, and after it, when a bill can be disputed by about the error
 /// that EN 1434 permits.
 const DUE_SHARE: f64 = 0.01;
 const OVERDUE_SHARE: f64 = 0.05;

@@ -9,7 +9,7 @@ use crate::physics::{self, CUBIC_METRE, KELVIN, KWH, ROOM};
 use crate::statistics::quantile;
 use crate::throughput::Throughput;
 
-/// RelativeDay of the target below which cooling is poor, and from which it is good again.
+/// Shares of the target below which cooling is poor, and from which it is good again.
 const POOR: f64 = 0.7;
 const GOOD: f64 = 0.8;
 /// Homes differ. Against its neighbours, a meter has to be below this share on this share of its heated days, and for a week
