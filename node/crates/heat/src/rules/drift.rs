@@ -2,10 +2,10 @@
 //! [miscount](super::miscount) opens its finding, which lasts until the cooling is back at the meter's [own past](super::past).
 
 use super::check::{Check, Verdict};
+use super::indicators::DRIFT_MIN;
 use super::miscount::Miscount;
 use super::past::OwnPast;
 use super::window::Window;
-use super::witnesses::DRIFT_MIN;
 use crate::finding::{Indication, Kind};
 use crate::physics;
 

@@ -78,7 +78,7 @@ impl Loss {
         Some(Self { fit: Fit::of(points, 0..end, priors, NOISE_MIN * usual), recent: end..main.len(), rise_min })
     }
 
-    /// As a witness for one of the homes. It is taken beside the days just before, since a fault that nobody has found may have
+    /// As an indicator for one of the homes. It is taken beside the days just before, since a fault that nobody has found may have
     /// moved the loss earlier.
     pub fn shift(&self, home: &Window<'_>, days: &[usize]) -> Option<Shift> {
         let before = (0..*days.first()?).rev().skip(1).take(LEVEL_DAYS).filter_map(|day| self.fit.residual(day));

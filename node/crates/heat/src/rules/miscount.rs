@@ -1,12 +1,12 @@
 //! A meter that has begun to count too much or too little: by a wrong factor, or with a drifting sensor. Its registers' cooling leaves
-//! its [own past](super::past). The [witnesses](super::witnesses) are heard for each recent day on which that may have begun.
+//! its [own past](super::past). The [indicators](super::indicators) are weighed for each recent day on which that may have begun.
 
 use super::check::{Check, USUAL_DAYS};
 use super::fit::Fit;
+use super::indicators::{Cause, Fits};
 use super::loss::Loss;
 use super::past::OwnPast;
 use super::window::{RECENT_DAYS, Window};
-use super::witnesses::{Cause, Fits};
 use crate::finding::Kind;
 
 /// The logarithm of the evidence that a finding needs: some 300 sound meters come for one that fails in a week.
@@ -32,8 +32,8 @@ impl Miscount {
         let recent = window.len().saturating_sub(RECENT_DAYS)..window.len();
         let recent = Vec::from_iter(recent.filter(|day| fits.cooling.residual(*day).is_some()));
         let judge = |days: &[usize]| {
-            let witnesses = fits.witnesses(days)?;
-            let ((evidence, cause), size) = (witnesses.likeliest(window, days)?, witnesses.cooling.size);
+            let indicators = fits.indicators(days)?;
+            let ((evidence, cause), size) = (indicators.likeliest(window, days)?, indicators.cooling.size);
             // One wild day must not carry the others.
             let showing = days.iter().filter(|day| shows(&fits.cooling, **day, size) == Some(true)).count();
             let evidence = evidence

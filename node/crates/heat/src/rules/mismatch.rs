@@ -61,16 +61,16 @@ pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Ch
     let (cooling, volume) = (LazyCell::new(|| past.cooling()), LazyCell::new(|| past.volume()));
     let is_steady =
         |day: usize| volume.get(day).copied().flatten().is_none_or(|volume| volume.ln().abs() < STEADY.ln());
-    let has_witnesses = window.neighbours.share_supply;
+    let has_neighbours = window.neighbours.share_supply;
     // Coarse days scatter anyway.
     let fine = |day: usize| ratios.get(day).copied().flatten().filter(|ratio| ratio.rounding < FINE);
     let is_of_samples = |day: usize, log: f64| {
-        // Without neighbours the cooling is too little known to be a witness.
+        // Without neighbours the cooling is too little known to be an indicator.
         let change =
-            usual.map(|usual| log - usual).filter(|change| has_witnesses && change.abs() > TOLERANCE.ln() / 2.0);
+            usual.map(|usual| log - usual).filter(|change| has_neighbours && change.abs() > TOLERANCE.ln() / 2.0);
         // Samples that miss draws of hot water make the ratio rise, so a rise is left to `Miscount` wherever that can judge.
         let has_risen = change > Some(0.0) && cooling.residual(day).is_some() && is_steady(day);
-        let is_of_taps = has_witnesses && log > 0.0 && own > Some(TAPS_SCATTER * log.min(GROSS.ln()));
+        let is_of_taps = has_neighbours && log > 0.0 && own > Some(TAPS_SCATTER * log.min(GROSS.ln()));
         let is_unlike_factor = |ratio: Ratio| {
             own > Some(FACTOR_SCATTER_MAX.hypot(ratio.rounding))
                 || change.is_some_and(|change| is_contradicted(&cooling, day, change))
@@ -99,7 +99,7 @@ pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Ch
         let verdict = if is_pair { Some(Verdict::Bad) } else { verdict };
         let check = Check::new(verdict, counted, Some(implied), (counted - implied).abs());
         let log = (counted / implied).ln();
-        let is_unsure = || !is_steady(number) || has_witnesses && fine(number).is_none();
+        let is_unsure = || !is_steady(number) || has_neighbours && fine(number).is_none();
         Some(match verdict {
             _ if is_open => check,
             // Otherwise bad days far apart would count as on end.

@@ -13,6 +13,7 @@ mod cooling;
 mod devices;
 mod drift;
 mod fit;
+mod indicators;
 mod loss;
 mod mains;
 mod miscount;
@@ -27,7 +28,6 @@ mod unusual;
 mod valve;
 mod verdict;
 mod window;
-mod witnesses;
 
 use std::collections::{HashMap, HashSet};
 

@@ -1,5 +1,5 @@
 //! What the newest days of a meter say of each cause of a [miscount](super::miscount). People change the registers' cooling too, so
-//! other figures are heard, which each cause shifts in its own way:
+//! other figures are weighed, which each cause shifts in its own way:
 //!
 //! ```text
 //!                   cooling   counted over implied   supply beside neighbours'   building's loss
@@ -84,7 +84,7 @@ impl<'a> Fits<'a> {
     }
 
     /// `None` if the cooling of `days` is about as it was.
-    pub fn witnesses(&self, days: &[usize]) -> Option<Witnesses> {
+    pub fn indicators(&self, days: &[usize]) -> Option<Indicators> {
         let window = self.window;
         let expected = mean(days.iter().filter_map(|day| self.cooling.expected(*day)))?.exp();
         let cooling = Shift::of_logarithms(&self.cooling, days, Noise::REGISTERS)?.widened(&[ROOM_SET / expected]);
@@ -96,7 +96,7 @@ impl<'a> Fits<'a> {
         let ratio = ratio_shift(self.ratio(), days);
         let of_samples = ratio.map_or(0.0, |(ratio, _)| STANDING * ratio.size * expected);
         let supply = Shift::of(self.supply.get_or_init(|| self.past.supply()), days, Noise::WILD);
-        Some(Witnesses {
+        Some(Indicators {
             cooling: allowing_for_people(cooling, window, days, self.water.get_or_init(|| self.past.volume())),
             ratio,
             supply: supply.map(|shift| shift.widened(&[PIPES, of_samples])),
@@ -107,7 +107,7 @@ impl<'a> Fits<'a> {
 }
 
 /// The shifts of the newest days.
-pub(super) struct Witnesses {
+pub(super) struct Indicators {
     /// As a logarithm.
     pub cooling: Shift,
     /// The logarithm of counted over implied energy, with what it is on these days.
@@ -120,7 +120,7 @@ pub(super) struct Witnesses {
     expected: (f64, f64),
 }
 
-impl Witnesses {
+impl Indicators {
     /// With the logarithm of its evidence.
     pub fn likeliest(&self, window: &Window<'_>, days: &[usize]) -> Option<(f64, Cause)> {
         let sign = self.cooling.size.signum();
