@@ -4,11 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ElementHandle, Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { isUsable, shows, visits } from "./visitor";
+import { click, isUsable, shows, visits } from "./visitor";
 
 const visitor = visits();
-
-const click = (page: Page, text: string) => page.locator(`::-p-text(${text})`).click();
 
 async function choose(page: Page, file: string) {
   const input = (await page.waitForSelector("input[type=file]")) as ElementHandle<HTMLInputElement>;
@@ -22,11 +20,11 @@ test("a list is compared, mended and imported, and the audit knows why", async (
   await choose(page, file);
   await shows(page, "Fix this row here");
   rmSync(file);
-  await click(page, "Skip row");
+  await click(page, "::-p-text(Skip row)");
   // Until the rows are compared again, a disabled button with the same text stands in its place.
-  await page.locator("button:enabled::-p-text(Apply 2 changes)").click();
+  await click(page, "button:enabled::-p-text(Apply 2 changes)");
   await page.locator("dialog input").fill("new numbers on the doors");
-  await page.locator("dialog .btn.main").click();
+  await click(page, "dialog .btn.main");
   await shows(page, "is imported");
   expect(visitor.demo.hearth("meter", "show", "line-001-m002")).toContain("7B");
   await page.goto(`${visitor.demo.address}/audit`);
@@ -47,8 +45,8 @@ test("a list with unknown headings, a title and totals is mapped, corrected and 
   await page.locator(".import-cell").fill("4-1");
   await page.keyboard.press("Tab");
   await page.waitForSelector(".import-cell", { hidden: true });
-  await click(page, "Apply 1 change");
-  await page.locator("dialog .btn.main").click();
+  await click(page, "::-p-text(Apply 1 change)");
+  await click(page, "dialog .btn.main");
   await shows(page, "is imported");
   expect(visitor.demo.hearth("meter", "show", "line-001-m003")).toContain("4-1");
 });
@@ -65,17 +63,17 @@ test("a workbook of the command line is the same as what is there", async () => 
 
 test("a token is shown once, works, and is refused after it was removed", async () => {
   const page = await visitor.logIn("/users/dispatcher");
-  await click(page, "New token…");
+  await click(page, "::-p-text(New token…)");
   await page.locator("dialog input[required]").fill("monitoring");
-  await page.locator("dialog .btn.main").click();
+  await click(page, "dialog .btn.main");
   const token = await (await page.waitForSelector(".made-token code"))?.evaluate((code) => code.textContent);
   const status = () =>
     page.evaluate(async (token) => (await fetch("/metrics", { credentials: "omit", headers: { authorization: `Bearer ${token}` } })).status, token);
   expect(await status()).toBe(200);
-  await click(page, "I have saved it");
+  await click(page, "::-p-text(I have saved it)");
   await page.waitForSelector(".made-token", { hidden: true });
-  await page.locator("tr ::-p-text(Remove…)").click();
-  await page.locator("dialog .btn.risk").click();
+  await click(page, "tr ::-p-text(Remove…)");
+  await click(page, "dialog .btn.risk");
   await page.waitForSelector("dialog", { hidden: true });
   await expect.poll(status, { timeout: 5_000 }).toBe(401);
 });
@@ -84,8 +82,8 @@ test("what the cluster says of a file, of a row, of a missing meter and in the a
   const file = join(tmpdir(), `hearth-chinese-${process.pid}.csv`);
   writeFileSync(file, "name,address,colour\nline-001-m001,no address,red\n");
   const page = await visitor.logIn("/import");
-  await page.locator(".who > button").click();
-  await page.locator("[role=menuitem][lang=zh]").click();
+  await click(page, ".who > button");
+  await click(page, "[role=menuitem][lang=zh]");
   await page.waitForSelector("html[lang=zh-CN]");
   await choose(page, file);
   await shows(page, "已忽略的列");

@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { isUsable, press, shows, visits } from "./visitor";
+import { click, isUsable, press, shows, visits } from "./visitor";
 
 /** Nobody waits two minutes for an alarm here. */
 const visitor = visits(undefined, '[alarms]\nopen_after = "1s"\n');
@@ -25,9 +25,9 @@ test("an alarm is acknowledged with a note, and everybody sees by whom", async (
   await shows(page, "Acknowledge");
   await shows(page, "S9");
   await isUsable(page);
-  await page.locator("tbody .btn").click();
+  await click(page, "tbody .btn");
   await page.locator("dialog input").fill("Li builds it on Monday");
-  await page.locator("dialog .btn.main").click();
+  await click(page, "dialog .btn.main");
   await shows(page, "Li builds it on Monday");
   await shows(page, "dispatcher,");
   expect(visitor.demo.hearth("alarm", "list", "-o", "json")).toContain("Li builds it on Monday");
@@ -35,13 +35,13 @@ test("an alarm is acknowledged with a note, and everybody sees by whom", async (
 
 test("messages about a place are silenced for some hours, until somebody ends that", async () => {
   const page = await visitor.logIn("/alarms");
-  await page.locator("::-p-text(Silence)").click();
+  await click(page, "::-p-text(Silence)");
   await page.locator("dialog [name=at]").fill("S9");
   await press(page, "Station S9", "dialog");
-  await page.locator("dialog .btn.main").click();
+  await click(page, "dialog .btn.main");
   await shows(page, "Active silences");
   await shows(page, "silenced until");
   await isUsable(page);
-  await page.locator("::-p-text(End silence)").click();
+  await click(page, "::-p-text(End silence)");
   await page.waitForFunction(() => !document.body.innerText.includes("Active silences"));
 });

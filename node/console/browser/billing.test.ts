@@ -1,7 +1,7 @@
 // A month's bills, from the history of a previous system to a correction. The tests are steps of one story.
 import type { ElementHandle, Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { answer, downloaded, fill, isLoaded, isUsable, press, reads, send, visits, WORKBOOK } from "./visitor";
+import { answer, click, downloaded, fill, isLoaded, isUsable, press, reads, send, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits();
 
@@ -108,9 +108,9 @@ test("the reviewed run is issued, and a corrected reading gives a correction wit
   await press(page, "Statements", ".billing-tabs");
   await page.locator(".billing-find").fill("A1-202");
   await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);
-  await page.locator("tbody .billing-last").click();
+  await click(page, "tbody .billing-last");
   await reads(page, ".billing-statement", "1,200 kWh × 0.10");
-  await page.locator("::-p-xpath(//tr[td='1\u00a0Dec\u00a02024 00:00']//button[.='Correct…'])").click();
+  await click(page, "::-p-xpath(//tr[td='1\u00a0Dec\u00a02024 00:00']//button[.='Correct…'])");
   await answer(page, { value: "5230", reason: "photo of the customer" });
   await reads(page, ".billing-note", "The issued run stays as it is.");
   await page.waitForSelector(".billing-curve figcaption .curve-replaced");
@@ -182,7 +182,7 @@ test("a building's costs are entered and shared, and a failed meter gets the mea
   await press(page, "Statements", ".billing-tabs");
   await page.locator(".billing-find").fill("A1-202");
   await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);
-  await page.locator("tbody .billing-last").click();
+  await click(page, "tbody .billing-last");
   await reads(page, ".billing-statement", "600.00 × 1,230 kWh ÷ 3,130 kWh");
   await reads(page, ".billing-statement", "1,000.00 × 60 %");
   await press(page, "It has failed…");

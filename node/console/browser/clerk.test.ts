@@ -1,7 +1,7 @@
 // A billing clerk's month and a tenant's call: for one building at a desk, for another on a phone. The tests are steps of one story.
 import type { Page } from "puppeteer-core";
 import { beforeAll, describe, expect, test } from "vitest";
-import { answer, downloaded, fill, isLoaded, isUsable, press, reads, send, visits } from "./visitor";
+import { answer, click, downloaded, fill, isLoaded, isUsable, press, reads, send, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -88,7 +88,7 @@ describe.each(HOUSES)("at $width px", ({ width, building, line, code }) => {
     await press(page, "Set a household…");
     await fill(page, "dialog", { at: building });
     await press(page, building, ".place-search");
-    await page.locator("dialog summary").click();
+    await click(page, "dialog summary");
     await fill(page, "dialog", { household: "5004", account: "Typo" });
     await reads(page, ".place-picked", "no meter is there");
     await looksRight(page);
@@ -131,7 +131,7 @@ describe.each(HOUSES)("at $width px", ({ width, building, line, code }) => {
     await reads(page, ".billing-read", "To be billed: 1250 kWh");
     expect(await page.$(".consent")).toBeNull();
     await send(page, { amount: "12" });
-    await page.locator("[name=consent]").click();
+    await click(page, "[name=consent]");
     await answer(page);
     await reads(page, ".billing-row", "12kWhchecked");
     await press(page, "Give an amount…");
@@ -148,7 +148,7 @@ describe.each(HOUSES)("at $width px", ({ width, building, line, code }) => {
 
   test("a tenant calls: from the account's number to the statement, its PDF and its explanation", async () => {
     const page = await logIn("/billing", width);
-    await page.locator(".top .find").click();
+    await click(page, ".top .find");
     await page.locator(".search input").fill(`${code}-7003`);
     await press(page, `Account ${code}-7003`, ".hits");
     await reads(page, "tbody tr:first-child", "1 Nov 2024 to 30 Nov 2024");
@@ -180,7 +180,7 @@ test("the cluster sorts by every heading of billing", async () => {
     await page.waitForSelector(".sort:not([inert] *)");
     for (const heading of await page.$$(".sort")) {
       const asked = page.waitForResponse((response) => /\/List/.test(response.url()) && response.request().method() === "POST");
-      await heading.click();
+      await heading.evaluate((button) => (button as HTMLElement).click());
       expect((await asked).headers()["grpc-message"], page.url()).toBeUndefined();
     }
   }

@@ -1,7 +1,7 @@
 // The console as people use it: a real browser, a real cluster.
 import { expect, test } from "vitest";
 import { PASSWORD, USER } from "./demo";
-import { fill, fitsPhone, isLoaded, isUsable, shows, visits } from "./visitor";
+import { click, fill, fitsPhone, isLoaded, isUsable, shows, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -12,12 +12,12 @@ test("somebody logs in, sees the day and a line, and logs out", async () => {
   await page.keyboard.press("g");
   await page.keyboard.press("l");
   await page.waitForSelector("tbody tr:nth-child(3)");
-  await page.locator("tbody tr:nth-child(2) a").click();
+  await click(page, "tbody tr:nth-child(2) a");
   await page.waitForFunction(() => location.pathname.startsWith("/lines/line-00"));
   await page.goBack();
   await page.waitForFunction(() => location.pathname === "/lines");
-  await page.locator(".who > button").click();
-  await page.locator("[role=menuitem]:last-child").click();
+  await click(page, ".who > button");
+  await click(page, "[role=menuitem]:last-child");
   await page.waitForSelector("input[name=password]");
 });
 
@@ -39,8 +39,8 @@ test.each(PAGES.split(" "))("/%s is usable by everybody, in light and dark, and 
 
 test.each(PAGES.split(" "))("/%s fits a phone in German, whose words are the longest", async (path) => {
   const page = await visitor.logIn(`/${path}`);
-  await page.locator(".who > button").click();
-  await page.locator("[role=menuitem][lang=de]").click();
+  await click(page, ".who > button");
+  await click(page, "[role=menuitem][lang=de]");
   await page.waitForSelector("html[lang=de]");
   await isLoaded(page);
   await fitsPhone(page);
@@ -52,10 +52,11 @@ test("a German browser starts in German, and days are shown and typed in German"
   await page.goto(`${visitor.demo.address}/reports?from=2024-11-01&to=2024-11-30`);
   await shows(page, "Benutzername");
   await fill(page, "form", { username: USER, password: PASSWORD });
-  await page.locator("button.main").click();
+  await click(page, "button.main");
   const first = await page.waitForSelector(".report .value-box .in");
   expect(await first?.evaluate((field) => (field as HTMLInputElement).value)).toBe("01.11.2024");
-  await first?.click({ count: 3 });
+  await first?.evaluate((field) => (field as HTMLInputElement).select());
+  await first?.focus();
   await page.keyboard.type("2.11.2024\n");
   await page.waitForFunction(() => location.search.includes("from=2024-11-02"));
 });
@@ -70,8 +71,8 @@ test("the login page is usable by everybody", async () => {
 test("the language is switched at once, and stays when the page is loaded again", async () => {
   const page = await visitor.logIn("/lines");
   await shows(page, "Worst first");
-  await page.locator(".who > button").click();
-  await page.locator("[role=menuitem][lang=zh]").click();
+  await click(page, ".who > button");
+  await click(page, "[role=menuitem][lang=zh]");
   await shows(page, "异常优先");
   await page.reload();
   await shows(page, "异常优先");

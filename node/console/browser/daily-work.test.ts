@@ -3,18 +3,18 @@ import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { downloaded, fitsPhone, isUsable, press, reads, shows, visits, WORKBOOK } from "./visitor";
+import { click, downloaded, fitsPhone, isUsable, press, reads, shows, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits();
 
 test("many meters are asked at once, after the page has said how many, and each outcome is seen", async () => {
   const page = await visitor.logIn("/commands");
-  await page.locator(".place-picker summary").click();
+  await click(page, ".place-picker summary");
   await page.locator("input[name=for]").fill("line=line-001");
   await shows(page, "4 meters on 1 line");
   await isUsable(page);
   await page.locator("aside .field input").fill("a customer asked");
-  await page.locator("aside .btn").click();
+  await click(page, "aside .btn");
   await page.waitForFunction(() => /^\/commands\/\d+$/.test(location.pathname));
   await shows(page, "4 verified");
   await isUsable(page);
@@ -55,9 +55,9 @@ test("a meter for which another one answers is missing, with the bytes that were
   await shows(page, "The response is from");
   await page.waitForSelector(".bytes .expl tr:nth-child(3)");
   await isUsable(page);
-  await page.locator("::-p-text(Read it again now)").click();
+  await click(page, "::-p-text(Read it again now)");
   await shows(page, "Read 1 meter again?");
-  await page.locator("dialog .btn.main").click();
+  await click(page, "dialog .btn.main");
   await shows(page, "1 read requested");
   writeFileSync(list, "name,identity\nline-001-m001,\n");
   visitor.demo.hearth("meter", "import", list);
@@ -68,7 +68,7 @@ test("a meter for which another one answers is missing, with the bytes that were
 test("a report of last month has no row for meters that were added today", async () => {
   const page = await visitor.logIn("/reports");
   await shows(page, "Calculate consumption");
-  await page.locator("form .btn.main").click();
+  await click(page, "form .btn.main");
   await shows(page, "none existed in this period");
   await isUsable(page);
 });

@@ -2,7 +2,7 @@
 import type { Page } from "puppeteer-core";
 import { expect, test } from "vitest";
 import { EmptyPlant } from "./empty";
-import { browses, fill, fitsPhone, isUsable, press, reads, send } from "./visitor";
+import { browses, click, fill, fitsPhone, isUsable, press, reads, send } from "./visitor";
 
 const visitor = browses(() => EmptyPlant.start());
 
@@ -30,7 +30,7 @@ test("the empty console leads to the first reading, past a wrong port, a wrong s
   await reads(page, "main", "Scanning");
   expect(await page.$("[role=status] .note")).toBeNull();
   await fill(page, ".setup-meters li:nth-child(1)", { "meter-name": "flat 1" });
-  await page.click(".setup-meters li:nth-child(2) [type=checkbox]");
+  await click(page, ".setup-meters li:nth-child(2) [type=checkbox]");
   await press(page, "Enter an address");
   await fill(page, ".setup-meters li:nth-child(3)", { "meter-address": "87654320", "meter-name": "flat 2" });
 

@@ -1,7 +1,7 @@
 // More lines than one page has, and one that listens.
 import { beforeAll, expect, test } from "vitest";
 import { KEY, post, SERIAL, telegram } from "./radio";
-import { fitsPhone, isUsable, press, reads, send, shows, textOf, visits } from "./visitor";
+import { click, fitsPhone, isUsable, press, reads, send, shows, textOf, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -13,7 +13,7 @@ beforeAll(() => {
 test("lines are sorted, paged and searched by the cluster, and the address says how", async () => {
   const page = await visitor.logIn("/lines?by=station");
   await shows(page, "1 to 50 of 123");
-  await page.locator(".more a").click();
+  await click(page, ".more a");
   await shows(page, "new-97");
   expect([new URL(page.url()).search, await textOf(page, "tbody a")]).toEqual(["?by=station&page=2", "new-48"]);
   await isUsable(page);

@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { fitsPhone, isUsable, press, reads, send, textOf, visits } from "./visitor";
+import { click, fitsPhone, isUsable, press, reads, send, textOf, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -59,7 +59,7 @@ test("the days of the lost run are billed again only after the refusal, and with
   await page.waitForSelector("dialog [name=consent]:focus:invalid");
   await isUsable(page);
   await fitsPhone(page);
-  await page.locator("dialog [name=consent]").click();
+  await click(page, "dialog [name=consent]");
   await press(page, "Issue anyway", "dialog");
   await reads(page, ".billing-state", "Issued by dispatcher");
 });

@@ -1,6 +1,6 @@
 // A meter as people use it: found, read, its valve moved.
 import { expect, test } from "vitest";
-import { press, reads, shows, textOf, visits } from "./visitor";
+import { click, press, reads, shows, textOf, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -17,13 +17,13 @@ test("a meter is found by its name, and its valve is closed when that was read b
   const meter = meterWithValve();
   await page.keyboard.press("/");
   await page.locator(".search input").fill(meter);
-  await page.locator(`.hits a[href$="${meter}"]`).click();
+  await click(page, `.hits a[href$="${meter}"]`);
   await shows(page, "Close valve…");
   // The charts are loaded with the first meter.
   await page.waitForSelector(".plot canvas");
   await press(page, "Close valve…");
   await reads(page, "dialog", "Flat");
-  await page.locator("dialog .btn.risk").click();
+  await click(page, "dialog .btn.risk");
   await shows(page, "Read back: closed");
   await shows(page, "Open valve…");
   expect(visitor.demo.hearth("command", "list", "--meter", meter)).toContain("verified");
@@ -48,10 +48,10 @@ test("down the tree stands a house, and each of its flats leads to its meter", a
   await page.waitForSelector(place);
   while (!(await page.$(flat))) {
     const before = await page.$eval("section h1", (title) => title.textContent);
-    await page.locator(place).click();
+    await click(page, place);
     await page.waitForFunction((before) => document.querySelector("section h1")?.textContent !== before, {}, before);
     await page.waitForSelector(`${place}, ${flat}`);
   }
-  await page.locator(flat).click();
+  await click(page, flat);
   await page.waitForFunction(() => location.pathname.startsWith("/meters/"));
 });

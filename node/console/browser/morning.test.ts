@@ -2,7 +2,7 @@
 import type { Page } from "puppeteer-core";
 import { beforeAll, expect, test } from "vitest";
 import { TOWN } from "./demo";
-import { answer, fill, isUsable, press, reads, send, textOf, visits } from "./visitor";
+import { answer, click, fill, isUsable, press, reads, send, textOf, visits } from "./visitor";
 
 const visitor = visits(undefined, undefined, [...TOWN, "--radio-buildings", "1"]);
 
@@ -27,7 +27,7 @@ async function isFine(page: Page): Promise<void> {
 }
 
 async function search(page: Page, text: string): Promise<void> {
-  await page.locator("button.find").click();
+  await click(page, "button.find");
   await page.locator(".search input").fill(text);
 }
 
@@ -116,7 +116,7 @@ test.each([DESK, PHONE])("at $width px, the search finds a building, and its roo
   await reads(page, ".home.in-cold", "102");
   await reads(page, ".day-charts", "Homes by room temperature");
   await isFine(page);
-  await page.locator(".home.in-cold").click();
+  await click(page, ".home.in-cold");
   await reads(page, "h1", "Flat 1-102");
   await press(page, "Overview");
   await reads(page, ".home-accounts", "A-1");
@@ -153,7 +153,7 @@ test("the cluster sorts lines, heard senders and the audit log by every heading"
     await page.waitForSelector(".sort:not([inert] *)");
     for (let column = 1; column <= 5; column++) {
       const asked = page.waitForResponse((response) => response.url().endsWith(call));
-      await page.locator(`th:nth-child(${column}) .sort:not([inert] *)`).click();
+      await click(page, `th:nth-child(${column}) .sort:not([inert] *)`);
       expect((await asked).headers()["grpc-message"], page.url()).toBeUndefined();
       await page.waitForSelector(`th:nth-child(${column})[aria-sort]:not([inert] *)`);
     }

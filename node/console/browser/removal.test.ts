@@ -1,6 +1,6 @@
 // A node dies with records that the database never got.
 import { expect, test } from "vitest";
-import { fitsPhone, isUsable, press, reads, send, textOf, visits } from "./visitor";
+import { click, fitsPhone, isUsable, press, reads, send, textOf, visits } from "./visitor";
 
 const visitor = visits("await nodes 3 voters\nawait lines-on 3 at-least 1\nawait polling\nstop database\npause 15s\nkill node 3\npause 10m\n");
 
@@ -17,7 +17,7 @@ test("its records are given up only after the refusal, and with the box ticked t
   await page.waitForSelector("dialog [name=consent]:focus:invalid");
   await isUsable(page);
   await fitsPhone(page);
-  await page.locator("dialog [name=consent]").click();
+  await click(page, "dialog [name=consent]");
   await press(page, "Remove anyway", "dialog");
   await reads(page, "main", "2 alive.");
 });

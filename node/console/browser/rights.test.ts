@@ -1,6 +1,6 @@
 // Roles and areas, as their users see them.
 import { expect, test } from "vitest";
-import { isLoaded, press, shows, textOf, visits } from "./visitor";
+import { click, isLoaded, press, shows, textOf, visits } from "./visitor";
 
 const visitor = visits();
 const METER = "line-001-m001";
@@ -15,10 +15,10 @@ test("a viewer may not command and is told which role may; an operator reads the
   visitor.demo.addUser("li", "operator");
   const viewer = await visitor.logIn(`/meters/${METER}`, "guest");
   await viewer.waitForSelector(`${READ_NOW}[aria-disabled=true][title="Needs the role operator"]`);
-  await viewer.locator(READ_NOW).click();
+  await click(viewer, READ_NOW);
 
   const operator = await visitor.logIn(`/meters/${METER}`, "li");
-  await operator.locator(`${READ_NOW}:not([aria-disabled])`).click();
+  await click(operator, `${READ_NOW}:not([aria-disabled])`);
   await expect.poll(() => commands(METER), { timeout: 30_000 }).toMatchObject([{ action: "read-now", state: "verified" }]);
 });
 

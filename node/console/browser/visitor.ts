@@ -67,7 +67,7 @@ export function visits(script?: string, settings?: string, size?: readonly strin
     await page.goto(visitor.demo.address + path);
     await page.locator("input[name=username]").fill(user);
     await page.locator("input[name=password]").fill(PASSWORD);
-    await page.locator("button.main").click();
+    await click(page, "button.main");
     await page.waitForSelector(".top");
     return page;
   };
@@ -102,7 +102,7 @@ export async function fill(page: Page, within: string, fields: Record<string, st
 export async function send(page: Page, fields: Record<string, string> = {}): Promise<void> {
   await page.waitForSelector("dialog form");
   await fill(page, "dialog", fields);
-  await page.locator("dialog .row.end :is(.main, .risk)").click();
+  await click(page, "dialog .row.end :is(.main, .risk)");
 }
 
 /** The same, and waits until it has closed. */
@@ -114,21 +114,26 @@ export async function answer(page: Page, fields: Record<string, string> = {}): P
 }
 
 /** Finds and clicks in one step: answers that arrive between two steps move the button from under the pointer. */
-export async function press(page: Page, text: string, within = "main"): Promise<void> {
-  const button = page.locator(`${within} :is(a, button):not([inert] *, :disabled, [aria-disabled])::-p-text(${text})`);
-  const click = (found: Element) => {
+export async function click(page: Page, selector: string): Promise<void> {
+  const hit = (found: Element) => {
     found.scrollIntoView({ block: "center", inline: "center" });
     const { x, y, width, height } = found.getClientRects()[0] ?? new DOMRect();
     // The locator tries again.
+    if (found.closest("[inert], :disabled")) throw new Error("disabled");
     if (!found.contains(document.elementFromPoint(x + width / 2, y + height / 2))) throw new Error("hidden or covered");
     (found as HTMLElement).focus();
     found.dispatchEvent(new MouseEvent("click", { bubbles: true, cancelable: true }));
   };
   try {
-    await button.map(click).wait();
+    await page.locator(selector).map(hit).wait();
   } catch (cause) {
-    throw new Error(`"${text}" in ${within} is missing, disabled or covered`, { cause });
+    throw new Error(`${selector} is missing, disabled or covered`, { cause });
   }
+}
+
+/** Clicks the link or the button with this text. */
+export async function press(page: Page, text: string, within = "main"): Promise<void> {
+  await click(page, `${within} :is(a, button):not([inert] *, :disabled, [aria-disabled])::-p-text(${text})`);
 }
 
 /** Waits for a text, which may go over several elements. Where it does not come, the error says what is there instead. */
