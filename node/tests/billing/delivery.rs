@@ -118,7 +118,7 @@ async fn letters_reach_their_residents_once_and_show_nobody_elses_figures() {
     let Some(()) = test_support::skip::require("letters", is_there) else { return };
     let (port, pages_port) = (free_port(), free_port());
     let settings = format!(
-        "compare_every = '500ms'\n[mail]\nserver = '127.0.0.1:{port}'\nencryption = 'none'\nfrom = 'Elm Wärme <heat@example.com>'\n\
+        "compare_every = '500ms'\n[alarms]\nfailing_after = '1s'\n[mail]\nserver = '127.0.0.1:{port}'\nencryption = 'none'\nfrom = 'Elm Wärme <heat@example.com>'\n\
          page_url = '{PAGES}'\ninformation_delay = '0s'\nretry_pause = '300ms'"
     );
     let meters = Vec::from_iter((1..=7).map(|flat| format!("m{flat},Elm,3,{flat},")));
@@ -142,6 +142,7 @@ async fn letters_reach_their_residents_once_and_show_nobody_elses_figures() {
     office.user("clerk", "--role engineer").is_refused("mail on", "admin");
     clerk.run("mail on");
     eventually("the dead server is named", async || clerk.run("mail status").contains("refused").then_some(())).await;
+    has(&office.problem("mail-not-sent").await, &[&format!("127.0.0.1:{port}"), "refused"], &[]);
 
     let server = MailServer::start(port, clerk.path(""));
     eventually("a message is under way", async || server.got("1", "stall", "to").pop()).await;
@@ -171,7 +172,11 @@ async fn letters_reach_their_residents_once_and_show_nobody_elses_figures() {
     clerk.run("mail print 1 rest.pdf");
     has(&pdf_text(clerk, "rest.pdf"), &["1-000002", "1-000003", "1-000006"], &["1-000001", "1-000004"]);
 
+    office.sql("RENAME TABLE monthly_use TO mislaid");
     clerk.run(&format!("mail on --information-from {name}"));
+    has(&office.problem("information-overdue").await, &["monthly_use"], &[]);
+    office.sql("RENAME TABLE mislaid TO monthly_use");
+    office.until_gone("information-overdue").await;
     until_states(clerk, name, "sent refused no-address waiting sent refused sent sent").await;
     let [first, newcomer, former] = ["a", "g", "f"].map(|user| server.got(name, user, "text").concat());
     assert_eq!(first.matches(": 300 kWh\n").count(), 3, "{first}");

@@ -15,6 +15,7 @@ use billing::{Mailing, MessageState};
 use mysql::{Attempt, BillingStore, MailingRow, Queued};
 use raft_store::state::Entry;
 use raft_store::state::inventory::InventoryChange;
+use status::leader_status::LeaderStatus;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
@@ -35,6 +36,7 @@ const DEFERRALS_MAX: u32 = 22;
 #[derive(Debug)]
 pub struct Sender {
     plant: Plant,
+    leader_status: LeaderStatus,
     store: Option<BillingStore>,
     /// Those of the last batch.
     letters: Option<Letters>,
@@ -58,19 +60,21 @@ fn refused(email: &str, refusal: &Refusal, deferrals: u32) -> Attempt {
 }
 
 impl Sender {
-    pub const fn new(plant: Plant) -> Self {
-        Self { plant, store: None, letters: None, unrecorded: None }
+    pub const fn new(plant: Plant, leader_status: LeaderStatus) -> Self {
+        Self { plant, leader_status, store: None, letters: None, unrecorded: None }
     }
 
     pub async fn run(mut self, stop: CancellationToken) {
         let work = async {
             let mut failure = String::new();
             while !stop.is_cancelled() {
-                let pause = match self.look(&stop).await {
+                let looked = self.look(&stop).await.map_err(|error| format!("{error:#}"));
+                let is_on = self.plant.state().inventory.mail.is_on;
+                self.leader_status.set_outbox_error(looked.clone().err().filter(|_| is_on));
+                let pause = match looked {
                     Ok(true) => Duration::ZERO,
                     Ok(false) => LOOK_EVERY,
                     Err(error) => {
-                        let error = format!("{error:#}");
                         if std::mem::replace(&mut failure, error.clone()) != error {
                             tracing::warn!(error, "mail to residents waits: retrying");
                         }
@@ -88,6 +92,7 @@ impl Sender {
             () = work => {}
             () = overdue => {}
         }
+        self.leader_status.set_outbox_error(None);
     }
 
     /// Returns whether anything was due.

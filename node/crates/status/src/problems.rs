@@ -8,6 +8,7 @@ mod alarms;
 pub(super) mod continuity;
 mod database_recovery;
 mod fleet;
+mod mail;
 mod meter_clocks;
 mod nodes;
 mod radio;
@@ -62,6 +63,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(reply.nodes.iter().flat_map(|node| access::of_node(view, node)));
     problems.extend(access::authority(view));
     problems.extend(alarms::find(view));
+    problems.extend(mail::find(view, reply));
     problems.extend(fleet::find(view));
     problems.extend(alarms::other_settings(reply));
     problems.extend(node_versions(reply));

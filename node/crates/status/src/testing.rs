@@ -157,6 +157,8 @@ pub fn leader_view() -> LeaderViewReply {
         ledger: None,
         time: Some(ClusterTime { is_known: true, behind_ms: 0 }),
         alarm_channels: Vec::new(),
+        outbox_failure: None,
+        information_failure: None,
     }
 }
 

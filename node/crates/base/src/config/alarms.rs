@@ -51,7 +51,7 @@ settings! {
         end_after: Duration as "humantime_serde" = Duration::from_secs(60),
         /// How often the leader looks.
         every: Duration as "humantime_serde" = Duration::from_secs(5),
-        /// A channel that failed for so long is a problem in the status.
+        /// A channel, or mail to residents, that failed for so long is a problem in the status.
         failing_after: Duration as "humantime_serde" = Duration::from_secs(3 * 60),
         /// The longest pause before a channel is tried again.
         retry_max: Duration as "humantime_serde" = Duration::from_secs(60),

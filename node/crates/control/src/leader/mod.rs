@@ -125,8 +125,8 @@ impl Leader {
         tasks.spawn(undelivered::run(cluster(), stop()));
         tasks.spawn(HeatAnalyser::new(cluster(), status(), config()).run(stop()));
         let plant = delivery::Plant { cluster: cluster(), config: config() };
-        tasks.spawn(delivery::InformationScheduler(plant.clone()).run(stop()));
-        tasks.spawn(delivery::Sender::new(plant).run(stop()));
+        tasks.spawn(delivery::InformationScheduler { plant: plant.clone(), leader_status: status() }.run(stop()));
+        tasks.spawn(delivery::Sender::new(plant, status()).run(stop()));
         tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(membership::Membership::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(fleet::run(cluster(), status(), config(), stop()));

@@ -17,7 +17,7 @@ use cluster::service::LeaderAnswers;
 pub use commit_watchers::WatchEnd;
 use commit_watchers::{CommitWatcher, CommitWatchers};
 use protocol::api::admin::{AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, RetentionStatus};
-use protocol::api::peer::{LeaderViewReply, RecentSlotsReply, SpoolRecord, UnreadMeters};
+use protocol::api::peer::{LeaderViewReply, MailFailure, RecentSlotsReply, SpoolRecord, UnreadMeters};
 use protocol::codes::Coded;
 use protocol::meter::MeterId;
 use raft_store::state::State;
@@ -39,7 +39,7 @@ pub struct LeaderStatus {
     slot_outcomes: Arc<Mutex<SlotOutcomes>>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct StatusValues {
     database: DatabaseStatus,
     ledger: LedgerStatus,
@@ -51,22 +51,22 @@ struct StatusValues {
     events: VecDeque<Event>,
     gateways: Arc<mysql::GatewayCoverage>,
     unread: Vec<UnreadMeters>,
+    outbox_failure: Option<MailFailure>,
+    information_failure: Option<MailFailure>,
+}
+
+/// A failure that follows another one keeps its beginning.
+fn set_failure(failure: &mut Option<MailFailure>, error: Option<String>) {
+    let since = failure.as_ref().map_or_else(|| cluster_now().0, |failure| failure.since);
+    *failure = error.map(|error| MailFailure { error, since });
 }
 
 impl LeaderStatus {
     pub fn new(config: &Config) -> Self {
         // The writer commits up to mysql.gather_rows at once: a watcher that reads without a pause must not lose any.
         let watch_records = WATCH_RECORDS.max(config.mysql.gather_rows);
-        let (database, ledger, fleet, alarm_channels, gateways, unread) = Default::default();
-        let status =
-            StatusValues { database, ledger, fleet, alarm_channels, events: VecDeque::new(), gateways, unread };
         let watchers = Arc::new(CommitWatchers::new(watch_records));
-        Self {
-            status: Arc::new(Mutex::new(status)),
-            watchers,
-            recent_slots: RecentSlots::default(),
-            slot_outcomes: Arc::default(),
-        }
+        Self { status: Arc::default(), watchers, recent_slots: RecentSlots::default(), slot_outcomes: Arc::default() }
     }
 
     fn with<T>(&self, act: impl FnOnce(&mut StatusValues) -> T) -> T {
@@ -145,6 +145,16 @@ impl LeaderStatus {
         self.with(|status| status.alarm_channels.values().cloned().collect())
     }
 
+    /// Why the outbox is not sent; `None` ends the failure.
+    pub fn set_outbox_error(&self, error: Option<String>) {
+        self.with(|status| set_failure(&mut status.outbox_failure, error));
+    }
+
+    /// Why a month's information is not in the outbox; `None` ends the failure.
+    pub fn set_information_error(&self, error: Option<String>) {
+        self.with(|status| set_failure(&mut status.information_failure, error));
+    }
+
     /// The database has committed these records.
     pub fn committed<'r>(&self, records: impl Iterator<Item = &'r SpoolRecord> + Clone, state: &State) {
         let ended = self.slot_outcomes.lock().unwrap_or_else(PoisonError::into_inner).of(records.clone(), state);
@@ -167,6 +177,8 @@ impl LeaderAnswers for LeaderStatus {
             alarm_channels: self.alarm_channels(),
             fleet: self.fleet(),
             unread: self.with(|status| status.unread.clone()),
+            outbox_failure: self.with(|status| status.outbox_failure.clone()),
+            information_failure: self.with(|status| status.information_failure.clone()),
             ..LeaderViewReply::default()
         }
     }
