@@ -33,4 +33,11 @@ CREATE TABLE IF NOT EXISTS finding_visit (
 -- The sums of each unit, for selectors across buildings. Queries of heat_place_day expect no place below a building.
 CREATE TABLE IF NOT EXISTS heat_unit_day LIKE heat_place_day;
 
+-- All units of one name lie together, day by day: they are added up in one pass.
+ALTER TABLE heat_unit_day
+  ADD COLUMN unit VARCHAR(128) NOT NULL FIRST,
+  DROP PRIMARY KEY,
+  ADD PRIMARY KEY (unit, day, place_id),
+  ADD KEY by_place (place_id, day);
+
 INSERT INTO heat_request (step, subject) SELECT 6 - depth, place_id FROM heat_place WHERE depth <= 4;

@@ -5,6 +5,7 @@
 //!   progress   which days are analysed; the plant's unit       requests   what has to be analysed
 //!   samples    single readings, thinned out                    places     the tree of places, and where each meter is
 //!   days       day summaries of meters, sums of places         findings   open and closed ones
+//!   unit_days  sums of units, and of many of them              visits     what was found on site
 //! ```
 
 mod days;
@@ -14,6 +15,7 @@ mod progress;
 mod queue;
 pub mod requests;
 mod samples;
+mod unit_days;
 mod visits;
 
 pub use days::{HeatDay, PlaceDay};

@@ -28,7 +28,7 @@ pub struct Selection {
     /// Where the total is stored, so that it needs none of `parts`.
     pub whole: Option<Sources>,
     /// The same, if it is the sum of several units.
-    pub units: Vec<u64>,
+    pub units: Vec<Place>,
     /// How many children come before and after those of `parts`, which has at least those of the page.
     left_out: (usize, usize),
 }
@@ -120,7 +120,7 @@ impl Selection {
         }
         let parts =
             Sources { stored: Vec::new(), members: store.members(Members::OfUnits(&listed)).await?, is_partial: true };
-        Ok(Self { depth: UNIT, parts, whole: Some(Sources::default()), units, left_out })
+        Ok(Self { depth: UNIT, parts, whole: Some(Sources::default()), units: places, left_out })
     }
 
     async fn of_meters(

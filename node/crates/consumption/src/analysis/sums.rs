@@ -35,7 +35,7 @@ impl Analysis<'_> {
                 changed(&totals, UNIT, self.store.unit_days(&units, slice).await?)
             };
             if self.store.begin_results(requests).await? {
-                self.store.set_place_days(slice, &of_sites).await?;
+                self.store.set_place_days(slice, &Vec::from_iter(of_sites.iter().map(|(_, day)| *day))).await?;
                 self.store.set_unit_days(slice, &of_units).await?;
                 self.store.commit().await?;
             }
@@ -46,11 +46,11 @@ impl Analysis<'_> {
 }
 
 /// The days of the places of `depth` that differ from the `stored` ones.
-fn changed(totals: &Totals, depth: usize, stored: Vec<PlaceDay>) -> Vec<PlaceDay> {
+fn changed(totals: &Totals, depth: usize, stored: Vec<PlaceDay>) -> Vec<(&Place, PlaceDay)> {
     let stored: HashMap<_, _> = stored.into_iter().map(|it| ((it.place, it.day), it.sums)).collect();
     let days = totals.iter().filter(|(place, _)| place.depth() == depth).flat_map(|(place, days)| {
-        let place = place.id();
-        days.iter().enumerate().map(move |(day, sums)| PlaceDay { place, day, sums: *sums })
+        let id = place.id();
+        days.iter().enumerate().map(move |(day, sums)| (place, PlaceDay { place: id, day, sums: *sums }))
     });
-    days.filter(|it| stored.get(&(it.place, it.day)).copied().unwrap_or_default() != it.sums).collect()
+    days.filter(|(_, it)| stored.get(&(it.place, it.day)).copied().unwrap_or_default() != it.sums).collect()
 }

@@ -1,4 +1,4 @@
-//! The tables `heat_meter_day`, `heat_place_day` and `heat_unit_day`.
+//! The tables `heat_meter_day` and `heat_place_day`.
 
 use billing::Days;
 use heat::{DaySummary, RoomDay, RoomSums, Sums};
@@ -12,9 +12,6 @@ use crate::read::places::list;
 
 const METER_DAYS: Table = Table { name: "heat_meter_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 const PLACE_DAYS: Table = Table { name: "heat_place_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
-const UNIT_DAYS: Table = Table { name: "heat_unit_day", ..PLACE_DAYS };
-/// Units that one query adds up.
-const UNITS_AT_ONCE: usize = 5_000;
 const METER_DAY: Delete = Delete { table: "heat_meter_day", key: &["meter_id", "day"], condition: "" };
 
 /// One day of one meter.
@@ -105,7 +102,7 @@ impl HeatDay {
 }
 
 impl PlaceDay {
-    fn of(row: &Row) -> Option<Self> {
+    pub(super) fn of(row: &Row) -> Option<Self> {
         let [classes @ .., temperature, target] =
             ["cold_homes", "cool_homes", "on_target_homes", "warm_homes", "hot_homes", "room_sum", "room_target_sum"]
                 .map(|column| cell(row, column).unwrap_or(0));
@@ -126,7 +123,7 @@ impl PlaceDay {
         Some(Self { place: cell(row, "place_id")?, day: cell(row, "number")?, sums })
     }
 
-    fn values(&self, period: Days) -> NamedRow {
+    pub(super) fn values(&self, period: Days) -> NamedRow {
         let it = &self.sums;
         let [cold_homes, cool_homes, on_target_homes, warm_homes, hot_homes] = it.rooms.classes;
         row! {
@@ -162,65 +159,22 @@ impl BillingStore {
         self.days_of(("t.*", PLACE_DAYS.name, "place_id"), places, period, PlaceDay::of).await
     }
 
-    pub async fn unit_days(&mut self, units: &[u64], period: Days) -> Result<Vec<PlaceDay>, DatabaseError> {
-        self.days_of(("t.*", UNIT_DAYS.name, "place_id"), units, period, PlaceDay::of).await
-    }
-
-    /// For each day of the period.
-    pub async fn sum_of_units(&mut self, units: &[u64], period: Days) -> Result<Vec<Sums>, DatabaseError> {
-        let (columns, _) = PlaceDay { place: 0, day: 0, sums: Sums::default() }.values(period);
-        // Twice as fast as the sum of integers, which the server makes in decimals. Joules are exact up to 2,500 GWh a day.
-        let sum = |column| format!("CAST(SUM({column} + 0E0) AS SIGNED) AS {column}");
-        let sums = Vec::from_iter(columns.iter().skip(2).map(sum)).join(", ");
-        let mut days = vec![Sums::default(); period.each().len()];
-        for units in units.chunks(UNITS_AT_ONCE) {
-            let sql = |units: &str| {
-                format!(
-                    "SELECT 0 AS place_id, DATEDIFF(day, ?) AS number, {sums} FROM heat_unit_day FORCE INDEX (PRIMARY) \
-                     WHERE place_id IN ({units}) AND day >= ? AND day < ? GROUP BY day"
-                )
-            };
-            for more in self.select_days(sql, units, period, PlaceDay::of).await? {
-                days.get_mut(more.day).into_iter().for_each(|sum| *sum += more.sums);
-            }
-        }
-        Ok(days)
-    }
-
-    pub async fn set_unit_days(&mut self, period: Days, days: &[PlaceDay]) -> Result<(), DatabaseError> {
-        UNIT_DAYS.insert(&mut self.session, days.iter().map(|day| day.values(period)).collect()).await
-    }
-
-    async fn days_of<T>(
+    /// Each session takes a share of `ids`.
+    pub(super) async fn days_of<T>(
         &mut self,
         (columns, table, id): (&str, &str, &str),
         ids: &[u64],
         period: Days,
         read: fn(&Row) -> Option<T>,
     ) -> Result<Vec<T>, DatabaseError> {
-        let sql = |ids: &str| {
-            format!(
-                "SELECT {columns}, DATEDIFF(day, ?) AS number FROM {table} t WHERE {id} IN ({ids}) AND day >= ? AND day < ?"
-            )
+        let statement = |ids: &[u64]| {
+            let sql = format!(
+                "SELECT {columns}, DATEDIFF(day, ?) AS number FROM {table} t WHERE {id} IN ({}) AND day >= ? AND day < ?",
+                list(ids)
+            );
+            (sql, [period.from, period.from, period.to].map(day_value).to_vec())
         };
-        self.select_days(sql, ids, period, read).await
-    }
-
-    /// Each session takes a share of `ids`. The statement's values are the first day, twice, and the one after the last.
-    async fn select_days<T>(
-        &mut self,
-        sql: impl Fn(&str) -> String,
-        ids: &[u64],
-        period: Days,
-        read: fn(&Row) -> Option<T>,
-    ) -> Result<Vec<T>, DatabaseError> {
-        let share = ids.len().div_ceil(1 + self.extra_sessions.len()).max(1);
-        let statements = Vec::from_iter(ids.chunks(share).map(|ids| sql(&list(ids))));
-        let mut reads = Vec::new();
-        for (session, sql) in [&mut self.session].into_iter().chain(&mut self.extra_sessions).zip(&statements) {
-            reads.push(session.select(sql, [period.from, period.from, period.to].map(day_value).to_vec(), read));
-        }
-        Ok(futures::future::try_join_all(reads).await?.into_iter().flatten().collect())
+        self.select_at_once(ids.chunks(self.share_of(ids.len())).map(statement).collect(), read).await
     }
 
     pub async fn set_heat_days(&mut self, period: Days, days: &[HeatDay]) -> Result<(), DatabaseError> {

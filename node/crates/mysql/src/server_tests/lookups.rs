@@ -5,7 +5,7 @@
 use sql::connection::cell;
 
 use crate::testing::{TestDatabase, numbers};
-use crate::{BillingStore, Members, Places, Reader};
+use crate::{BillingStore, Members, PlaceDay, Places, Reader};
 
 const ROWS: u64 = 5_000;
 
@@ -67,18 +67,22 @@ async fn one_day_of_many_meters_is_read_without_their_other_days() {
 async fn several_sessions_read_and_add_up_what_one_does() {
     let Some(db) = TestDatabase::shared().await else { return };
     db.migrated().await;
-    let rows = format!("SELECT n % 10, '2026-01-01' + INTERVAL n DIV 10 DAY, 9000000000001 FROM {} t", numbers(40));
-    db.sql(&format!("INSERT IGNORE INTO heat_unit_day (place_id, day, energy_joule) {rows}")).await;
-    let (reader, days) = (Reader::new(db.config()), billing::Days::parse("2026-01-02", "2026-01-04").unwrap());
+    let (reader, all_days) = (Reader::new(db.config()), billing::Days::parse("2026-01-01", "2026-01-08").unwrap());
     let store = &mut reader.billing().await.unwrap();
-    for (sessions, units) in [(0, 10), (3, 10), (3, 2), (3, 0)] {
+    let unit = |n: usize| billing::Place::of([("building", (n / 3).to_string()), ("unit", (n % 3).to_string())]);
+    let units = Vec::from_iter((0..1_800).map(unit));
+    let energy = |day: usize| 4_000_000_000_001 + i64::try_from(day).unwrap();
+    let sums = |day| heat::Sums { energy: energy(day), ..Default::default() };
+    let days =
+        units.iter().flat_map(|it| (0..7).map(move |day| (it, PlaceDay { place: it.id(), day, sums: sums(day) })));
+    store.set_unit_days(all_days, &Vec::from_iter(days)).await.unwrap();
+    let days = billing::Days::parse("2026-01-02", "2026-01-07").unwrap();
+    for (sessions, count) in [(0, 10), (3, 10), (3, 2), (3, 0), (0, 1_001), (3, 1_700)] {
         reader.add_sessions(store, sessions).await;
-        let ids = Vec::from_iter(0..units);
-        let sums = store.sum_of_units(&ids, days).await.unwrap();
-        assert_eq!(Vec::from_iter(sums.iter().map(|sums| sums.energy)), [9_000_000_000_001 * units.cast_signed(); 2]);
-        assert_eq!(
-            (store.extra_sessions.len(), store.unit_days(&ids, days).await.unwrap().len()),
-            (sessions, 2 * ids.len())
-        );
+        let (units, times) = (&units[..count], i64::try_from(count).unwrap());
+        let sums = store.sum_of_units(units, days).await.unwrap();
+        assert_eq!(Vec::from_iter(sums.iter().map(|sums| sums.energy)), [1, 2, 3, 4, 5].map(|day| energy(day) * times));
+        let stored = store.unit_days(&Vec::from_iter(units.iter().map(billing::Place::id)), days).await.unwrap();
+        assert_eq!((store.extra_sessions.len(), stored.len()), (sessions, 5 * count));
     }
 }
