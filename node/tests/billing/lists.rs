@@ -47,7 +47,7 @@ async fn a_clerk_sorts_a_run_answers_for_an_account_and_tidies_the_households() 
     searches_are_sorted_and_counted(&office).await;
     // As during an upgrade, before their migration.
     office.sql(
-        "ALTER TABLE household_entry DROP KEY homes_in_order, DROP KEY accounts_in_order; \
+        "ALTER TABLE household_entry DROP KEY homes_in_order, DROP KEY accounts_in_order, DROP KEY cancellations; \
          DELETE FROM hearth_migration WHERE version = 18",
     );
     searches_are_sorted_and_counted(&office).await;
@@ -179,12 +179,18 @@ async fn households_are_sorted_matched_with_meters_and_removed(office: &Office) 
     assert_eq!(listed("", "name").await, "1, 9, 10, 2, 5004");
     assert_eq!([listed("vacant", "").await, listed("no-meter", "").await], ["2", "5004"]);
     assert_eq!(listed("not-entered", "").await, "Oak / 1 / 1");
+    for (name, selector) in [("x", "community=Elm"), ("y", "community=Oak"), ("z", "household=1*")] {
+        office
+            .admin
+            .run(&format!("tariff set {name} --for {selector} --from 2030-01-01 --currency EUR --heat-price 1"));
+    }
+    assert_eq!(office.admin.list("tariff list", "tariffs", "homes"), ["6", "5", "1", "3"]);
     let place = [("community", "Elm"), ("building", "1"), ("household", "5004")]
         .map(|(label, name)| (label.into(), name.into()));
     let removal = api::SetHouseholdRequest { place: place.into(), remove: true, ..Default::default() };
     billing().set_household(removal.clone()).await.expect("it is removed");
     assert_eq!([listed("", "").await, listed("no-meter", "").await], ["1, 2, 9, 10", ""]);
-    assert_eq!(office.admin.list("tariff list", "tariffs", "homes"), ["5"]);
+    assert_eq!(office.admin.list("tariff list", "tariffs", "homes"), ["5", "4", "1", "3"]);
     assert_eq!(billing().set_household(removal.clone()).await.expect_err("it is gone").code(), Code::NotFound);
     let mut billed = removal;
     billed.place.insert("household".to_owned(), "9".to_owned());

@@ -129,11 +129,7 @@ impl Place {
     /// A shorter [`Self::key`], which is stored too. It has 63 bits: MariaDB uses no index for a list of numbers of which only some
     /// fit a signed BIGINT.
     pub fn id(&self) -> u64 {
-        Self::id_of(&self.key())
-    }
-
-    pub fn id_of(key: &PlaceKey) -> u64 {
-        u64::from_be_bytes(*key.first_chunk().expect("a key has 16 bytes")) >> 1
+        u64::from_be_bytes(*self.key().first_chunk().expect("a key has 16 bytes")) >> 1
     }
 
     /// The places that are charged together share it. A place without a building is on its own.

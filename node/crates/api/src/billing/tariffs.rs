@@ -18,9 +18,12 @@ async fn stored(store: &mut BillingStore, name: &str, from: &str) -> Result<Opti
     Ok(tariffs.0.into_iter().find(|tariff| tariff.message.name == name && tariff.message.from == from))
 }
 
-async fn with_homes(store: &mut BillingStore, tariff: Tariff) -> Result<api::Tariff, Status> {
-    let homes = store.count_homes(&MeterCondition::all_of(&tariff.selector)).await.map_err(failed)?;
-    Ok(api::Tariff { homes: Some(homes), ..tariff.message })
+async fn with_homes(store: &mut BillingStore, tariffs: Vec<Tariff>) -> Result<Vec<api::Tariff>, Status> {
+    let selections = BTreeMap::from_iter(tariffs.iter().map(|it| (it.message.selector.clone(), &it.selector)));
+    let conditions = Vec::from_iter(selections.values().map(|selector| MeterCondition::all_of(selector)));
+    let homes = BTreeMap::from_iter(selections.into_keys().zip(store.count_homes(&conditions).await.map_err(failed)?));
+    let counted = |Tariff { message, .. }| api::Tariff { homes: homes.get(&message.selector).copied(), ..message };
+    Ok(tariffs.into_iter().map(counted).collect())
 }
 
 impl Admin {
@@ -100,20 +103,14 @@ impl Admin {
         store.begin().await.map_err(failed)?;
         store.add_tariff_entry(&tariff, removes, &self.author()).await.map_err(failed)?;
         self.record_and_commit(store, act).await?;
-        with_homes(store, tariff).await
+        Ok(with_homes(store, vec![tariff]).await?.pop().unwrap_or_default())
     }
 
     pub(super) async fn tariffs(&self, _: api::ListTariffsRequest) -> Result<api::ListTariffsReply, Status> {
-        let (mut store, mut tariffs) = (self.billing_store().await?, Vec::new());
-        for tariff in
-            store.tariffs().await.map_err(failed)?.0.into_iter().filter(|tariff| !self.excludes(&tariff.selector))
-        {
-            let same = tariffs.iter().find(|other: &&api::Tariff| other.selector == tariff.message.selector);
-            tariffs.push(match same {
-                Some(same) => api::Tariff { homes: same.homes, ..tariff.message },
-                None => with_homes(&mut store, tariff).await?,
-            });
-        }
+        let mut store = self.billing_store().await?;
+        let mut tariffs = store.tariffs().await.map_err(failed)?.0;
+        tariffs.retain(|tariff| !self.excludes(&tariff.selector));
+        let mut tariffs = with_homes(&mut store, tariffs).await?;
         tariffs.sort_by(|one, other| (&one.name, &one.from).cmp(&(&other.name, &other.from)));
         Ok(api::ListTariffsReply { tariffs })
     }

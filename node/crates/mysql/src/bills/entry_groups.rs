@@ -113,13 +113,13 @@ impl BillingStore {
     }
 }
 
-/// The aggregate for the last value of a column, as text.
+/// The aggregate for the last value of a column, as text. Its first day and its id go before each value, as one number of 19 digits.
 macro_rules! newest {
     ($column:literal) => {
         concat!(
-            "SUBSTRING(MAX(CONCAT(COALESCE(m.from_day, '0001-01-01'), LPAD(m.entry_id, 20, '0'), m.",
+            "SUBSTRING(MAX(CONCAT((1000000 + COALESCE(TO_DAYS(m.from_day), 0)) * 1000000000000 + m.entry_id, m.",
             $column,
-            ")), 31)"
+            ")), 20)"
         )
     };
 }

@@ -1,8 +1,9 @@
 //! Pages of households, and the homes that lack either an entry or a meter.
 
 use std::collections::{HashMap, HashSet};
+use std::hash::BuildHasher as _;
 
-use billing::{Place, PlaceKey};
+use billing::Place;
 use mysql_async::{Row, Value};
 use raft_store::state::registry::PLACES;
 use sql::connection::{DatabaseError, cell};
@@ -32,16 +33,19 @@ pub enum HouseholdFilter {
     NoMeter,
 }
 
-/// By [`Place::id`], which takes half the memory of a key.
-type Homes = HashSet<u64>;
+/// The labels of a place in one column, which is read in half the time of six.
+const LABELS: &str = "CONCAT_WS(_utf8mb4 X'00', region, station, community, building, unit, household)";
 
-/// Of a row that has just the levels.
-fn levels(row: Row) -> Option<Place> {
-    let mut place = Place::default();
-    for (level, value) in place.0.iter_mut().zip(row.unwrap()) {
-        *level = mysql_async::from_value_opt(value).ok()?;
+/// By hashes of their [`LABELS`]. Of a million homes, two share one once in 30 million lists.
+#[derive(Debug, Default)]
+struct Homes(HashSet<u64>);
+
+impl Homes {
+    /// Adds the home in the first column, and returns its labels if it is new.
+    fn add(&mut self, row: &mut Row) -> Option<Option<Vec<u8>>> {
+        let labels: Vec<u8> = row.take_opt(0)?.ok()?;
+        Some(self.0.insert(self.0.hasher().hash_one(&labels)).then_some(labels))
     }
-    Some(place)
 }
 
 fn entered() -> String {
@@ -67,11 +71,11 @@ impl BillingStore {
             HouseholdFilter::All => None,
             HouseholdFilter::Vacant => Some(IS_VACANT),
             HouseholdFilter::NotEntered => {
-                let matched = self.entered_homes(conditions).await?;
+                let matched = self.homes_in(&entered(), conditions).await?;
                 return self.homes_except(matched, METERED, searched(&path()), ranking).await;
             }
             HouseholdFilter::NoMeter => {
-                let matched = self.with_metered_homes(Homes::new(), conditions).await?;
+                let matched = self.homes_in(METERED, conditions).await?;
                 return self
                     .homes_except(matched, &format!("{} AND household <> ''", entered()), of_entries, ranking)
                     .await;
@@ -92,36 +96,36 @@ impl BillingStore {
         Ok((keys.iter().filter_map(|key| places.remove(key)).collect(), total))
     }
 
-    /// The homes, by their entries or their meters, and the customers with a whole building, for which all conditions hold.
-    pub async fn count_homes(&mut self, conditions: &[MeterCondition]) -> Result<u64, DatabaseError> {
-        let entered = self.entered_homes(conditions).await?;
-        Ok(self.with_metered_homes(entered, conditions).await?.len() as u64)
-    }
-
-    async fn entered_homes(&mut self, conditions: &[MeterCondition]) -> Result<Homes, DatabaseError> {
-        let (selected, values) = MeterCondition::together(conditions);
-        let add = |homes: &mut Homes, mut row: Row| {
-            homes.insert(Place::id_of(&row.take_opt::<PlaceKey, _>(0)?.ok()?));
+    /// For each selection: the homes, by their entries or their meters, and the customers with a whole building, for which all its
+    /// conditions hold. Each table is read once.
+    pub async fn count_homes(&mut self, selections: &[Vec<MeterCondition>]) -> Result<Vec<u64>, DatabaseError> {
+        if selections.is_empty() {
+            return Ok(Vec::new());
+        }
+        let (tests, values): (Vec<_>, Vec<_>) = selections
+            .iter()
+            .map(|it| MeterCondition::together(it))
+            .map(|(sql, values)| (format!("({sql})"), values))
+            .unzip();
+        let count = |(homes, counts): &mut (Homes, Vec<u64>), mut row: Row| {
+            if homes.add(&mut row)?.is_some() {
+                let digits: Vec<u8> = row.take_opt(1)?.ok()?;
+                counts.iter_mut().zip(digits).for_each(|(count, digit)| *count += u64::from(digit == b'1'));
+            }
             Some(())
         };
-        self.session
-            .fold(&format!("SELECT place_key FROM {} AND {selected}", entered()), values, Homes::new(), add)
-            .await
+        let mut counted = (Homes::default(), vec![0; selections.len()]);
+        for rows in [&entered(), METERED] {
+            let sql = format!("SELECT {LABELS}, CONCAT({}) FROM {rows} AND ({})", tests.join(", "), tests.join(" OR "));
+            counted = self.session.fold(&sql, [values.concat(), values.concat()].concat(), counted, count).await?;
+        }
+        Ok(counted.1)
     }
 
-    async fn with_metered_homes(
-        &mut self,
-        homes: Homes,
-        conditions: &[MeterCondition],
-    ) -> Result<Homes, DatabaseError> {
+    async fn homes_in(&mut self, rows: &str, conditions: &[MeterCondition]) -> Result<Homes, DatabaseError> {
         let (selected, values) = MeterCondition::together(conditions);
-        let add = |homes: &mut Homes, row| {
-            homes.insert(levels(row)?.id());
-            Some(())
-        };
-        self.session
-            .fold(&format!("SELECT {} FROM {METERED} AND {selected}", PLACES.join(", ")), values, homes, add)
-            .await
+        let add = |homes: &mut Homes, mut row: Row| homes.add(&mut row).map(drop);
+        self.session.fold(&format!("SELECT {LABELS} FROM {rows} AND {selected}"), values, Homes::default(), add).await
     }
 
     /// A page of the homes in `rows` that are sought and not `matched`, by place.
@@ -132,14 +136,14 @@ impl BillingStore {
         (sought, values): (String, Vec<Value>),
         ranking: Ranking<Place>,
     ) -> Result<(Vec<Place>, u64), DatabaseError> {
-        let rank = |(seen, ranking): &mut (Homes, Ranking<Place>), row| {
-            let home = levels(row)?;
-            if seen.insert(home.id()) {
+        let rank = |(seen, ranking): &mut (Homes, Ranking<Place>), mut row: Row| {
+            if let Some(labels) = seen.add(&mut row)? {
+                let home = Place::of(PLACES.iter().zip(str::from_utf8(&labels).ok()?.split('\0')));
                 ranking.add(Some(home.sort_key()), Vec::new(), home);
             }
             Some(())
         };
-        let sql = format!("SELECT {} FROM {rows} AND {sought}", PLACES.join(", "));
+        let sql = format!("SELECT {LABELS} FROM {rows} AND {sought}");
         let (page, total) = self.session.fold(&sql, values, (matched, ranking), rank).await?.1.finish();
         Ok((page.into_iter().map(|(_, home)| home).collect(), total))
     }

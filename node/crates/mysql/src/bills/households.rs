@@ -15,7 +15,7 @@ const ENTRY_ROWS: usize = 5_000;
 
 /// Of an entry `m`: it is no cancellation, and none has taken it back.
 pub(super) const IN_EFFECT: &str = "NOT m.cancels AND m.entry_id NOT IN (SELECT e.entry_id FROM household_entry c \
-    STRAIGHT_JOIN household_entry e ON e.place_key = c.place_key AND e.from_day <=> c.from_day AND e.entry_id < c.entry_id WHERE c.cancels)";
+    STRAIGHT_JOIN household_entry e ON e.place_key = c.place_key AND e.from_day <=> c.from_day AND e.entry_id < c.entry_id WHERE c.cancels = TRUE)";
 
 /// From this column on.
 pub(crate) fn place(row: &Row) -> Option<Place> {
