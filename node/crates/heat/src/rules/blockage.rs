@@ -29,12 +29,12 @@ const FLOWING: f64 = 0.97;
 
 /// A measure counts by `weight` for each unit within a range.
 #[derive(Debug, Clone, Copy)]
-struct Sign {
+struct OddsTerm {
     weight: f64,
     within: (f64, f64),
 }
 
-impl Sign {
+impl OddsTerm {
     fn of(self, measure: f64) -> f64 {
         self.weight * (measure.clamp(self.within.0, self.within.1) - self.within.0)
     }
@@ -45,14 +45,14 @@ const START: f64 = 0.05;
 const SAMPLED: f64 = -0.5;
 const EARLY: f64 = -0.15;
 /// The share of the usual heat that is left: people who lower a thermostat leave much of it.
-const HEAT_LEFT: Sign = Sign { weight: -5.5, within: (0.25, 1.0) };
+const HEAT_LEFT: OddsTerm = OddsTerm { weight: -5.5, within: (0.25, 1.0) };
 /// K by which the room has fallen, and by which it has moved on the newest days.
-const FALLEN: Sign = Sign { weight: 0.15, within: (FALLEN_MIN, 5.0) };
-const FLOATING: Sign = Sign { weight: 1.8, within: (0.0, 1.6) };
+const FALLEN: OddsTerm = OddsTerm { weight: 0.15, within: (FALLEN_MIN, 5.0) };
+const FLOATING: OddsTerm = OddsTerm { weight: 1.8, within: (0.0, 1.6) };
 /// Shares of the water's level: by which its lowest day is below it, by which it has risen, and its mean change from day to day.
-const DIP: Sign = Sign { weight: -5.5, within: (0.0, 0.5) };
-const RISE: Sign = Sign { weight: -4.5, within: (0.0, 0.3) };
-const CHANGE: Sign = Sign { weight: -10.0, within: (0.0, 0.2) };
+const DIP: OddsTerm = OddsTerm { weight: -5.5, within: (0.0, 0.5) };
+const RISE: OddsTerm = OddsTerm { weight: -4.5, within: (0.0, 0.3) };
+const CHANGE: OddsTerm = OddsTerm { weight: -10.0, within: (0.0, 0.2) };
 /// These three and a pause are signs of a thermostat. If every day has heated, they may as well be of taps, and count by this share.
 const PAUSED: f64 = -1.3;
 const NEVER_SHUT: f64 = 0.5;

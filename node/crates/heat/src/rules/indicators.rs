@@ -56,14 +56,14 @@ const PIPES: f64 = 0.1 * KELVIN;
 const LOSS: f64 = 0.03;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Cause {
+pub(super) enum MeterDefect {
     Factor,
     SupplySensor,
     ReturnSensor,
 }
 
 /// The figures of a meter beside its own past. Most meters need no more than the cooling, so the others are fitted on demand.
-pub(super) struct Fits<'a> {
+pub(super) struct FittedFigures<'a> {
     window: &'a Window<'a>,
     past: OwnPast<'a>,
     loss: Option<&'a Loss>,
@@ -73,7 +73,7 @@ pub(super) struct Fits<'a> {
     water: OnceCell<Vec<Option<f64>>>,
 }
 
-impl<'a> Fits<'a> {
+impl<'a> FittedFigures<'a> {
     pub fn new(window: &'a Window<'a>, past: OwnPast<'a>, loss: Option<&'a Loss>) -> Self {
         let (ratio, supply, water) = Default::default();
         Self { window, cooling: past.cooling(), past, loss, ratio, supply, water }
@@ -122,7 +122,7 @@ pub(super) struct Indicators {
 
 impl Indicators {
     /// With the logarithm of its evidence.
-    pub fn likeliest(&self, window: &Window<'_>, days: &[usize]) -> Option<(f64, Cause)> {
+    pub fn likeliest(&self, window: &Window<'_>, days: &[usize]) -> Option<(f64, MeterDefect)> {
         let sign = self.cooling.size.signum();
         // A ratio that has come nearer to one is no fault.
         let is_factor = self.ratio.is_some_and(|(shift, whole)| (shift.size * sign).min(whole * sign) > RATIO_MIN);
@@ -130,32 +130,32 @@ impl Indicators {
         let is_drift = !window.is_main && self.cooling.size.exp_m1().abs() * self.expected.0 >= DRIFT_MIN;
         let is_heating = !days.iter().any(|day| window.is_mild(*day));
         let possible = [
-            (Cause::Factor, is_factor),
-            (Cause::SupplySensor, is_drift && self.supply.is_some()),
-            (Cause::ReturnSensor, is_drift && is_heating),
+            (MeterDefect::Factor, is_factor),
+            (MeterDefect::SupplySensor, is_drift && self.supply.is_some()),
+            (MeterDefect::ReturnSensor, is_drift && is_heating),
         ];
         let weigh = |cause| {
             // Either sensor has half of the drifts.
             let of_drift = std::f64::consts::LN_2 + if window.neighbours.share_supply { 0.0 } else { ALONE };
-            (self.evidence(cause) - if cause == Cause::Factor { 0.0 } else { of_drift }, cause)
+            (self.evidence(cause) - if cause == MeterDefect::Factor { 0.0 } else { of_drift }, cause)
         };
         let possible = possible.into_iter().filter(|(_, is_possible)| *is_possible);
         possible.map(|(cause, _)| weigh(cause)).max_by(|one, other| one.0.total_cmp(&other.0))
     }
 
     /// The logarithm of its mean over all sizes.
-    fn evidence(&self, cause: Cause) -> f64 {
+    fn evidence(&self, cause: MeterDefect) -> f64 {
         let (cooling, heat) = self.expected;
-        let (least, most) = if cause == Cause::Factor { FACTORS } else { DRIFTS };
+        let (least, most) = if cause == MeterDefect::Factor { FACTORS } else { DRIFTS };
         let of_size = |number: i32| {
             let size =
                 (least * (most / least).powf(f64::from(number) / f64::from(SIZES - 1))).copysign(self.cooling.size);
             // The share of the heat that is counted too much.
-            let error = if cause == Cause::Factor { size.exp_m1() } else { (size / cooling).max(LEFT_MIN - 1.0) };
+            let error = if cause == MeterDefect::Factor { size.exp_m1() } else { (size / cooling).max(LEFT_MIN - 1.0) };
             let own = match cause {
-                Cause::Factor => self.ratio.map(|(ratio, _)| ratio.evidence(size)),
-                Cause::SupplySensor => self.supply.map(|supply| supply.evidence(size)),
-                Cause::ReturnSensor => None,
+                MeterDefect::Factor => self.ratio.map(|(ratio, _)| ratio.evidence(size)),
+                MeterDefect::SupplySensor => self.supply.map(|supply| supply.evidence(size)),
+                MeterDefect::ReturnSensor => None,
             };
             let of_loss = self.loss.map(|loss| loss.evidence(-error * heat));
             (self.cooling.evidence(error.ln_1p()) + own.unwrap_or(0.0) + of_loss.unwrap_or(0.0)).exp()

@@ -3,7 +3,7 @@
 
 use super::check::{Check, USUAL_DAYS};
 use super::fit::Fit;
-use super::indicators::{Cause, Fits};
+use super::indicators::{FittedFigures, MeterDefect};
 use super::loss::Loss;
 use super::past::OwnPast;
 use super::window::{RECENT_DAYS, Window};
@@ -28,14 +28,14 @@ impl Miscount {
     pub fn of(window: &Window<'_>, loss: Option<&Loss>) -> Option<Self> {
         let oldest =
             [Kind::EnergyMismatch, Kind::SensorDrift].into_iter().max_by_key(|kind| window.days_open(*kind))?;
-        let fits = Fits::new(window, OwnPast::of(window, oldest), loss);
+        let figures = FittedFigures::new(window, OwnPast::of(window, oldest), loss);
         let recent = window.len().saturating_sub(RECENT_DAYS)..window.len();
-        let recent = Vec::from_iter(recent.filter(|day| fits.cooling.residual(*day).is_some()));
+        let recent = Vec::from_iter(recent.filter(|day| figures.cooling.residual(*day).is_some()));
         let judge = |days: &[usize]| {
-            let indicators = fits.indicators(days)?;
+            let indicators = figures.indicators(days)?;
             let ((evidence, cause), size) = (indicators.likeliest(window, days)?, indicators.cooling.size);
             // One wild day must not carry the others.
-            let showing = days.iter().filter(|day| shows(&fits.cooling, **day, size) == Some(true)).count();
+            let showing = days.iter().filter(|day| shows(&figures.cooling, **day, size) == Some(true)).count();
             let evidence = evidence
                 - BRIEF.get(days.len().checked_sub(USUAL_DAYS)?).unwrap_or(&0.0)
                 - if window.is_sparse(days.iter().copied()) { SAMPLED } else { 0.0 };
@@ -44,8 +44,8 @@ impl Miscount {
         let judged = (0..recent.len()).filter_map(|first| judge(recent.get(first..)?));
         let (_, cause, first, size) = judged.max_by(|one, other| one.0.total_cmp(&other.0))?;
         let (kind, shown) = match cause {
-            Cause::Factor => (Kind::EnergyMismatch, shown(window, fits.ratio(), first, size)),
-            _ => (Kind::SensorDrift, shown(window, &fits.cooling, first, size)),
+            MeterDefect::Factor => (Kind::EnergyMismatch, shown(window, figures.ratio(), first, size)),
+            _ => (Kind::SensorDrift, shown(window, &figures.cooling, first, size)),
         };
         Some(Self { kind, shown })
     }
