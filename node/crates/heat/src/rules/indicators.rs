@@ -16,19 +16,19 @@ use std::cell::OnceCell;
 use super::fit::Fit;
 use super::loss::Loss;
 use super::past::OwnPast;
-use super::shift::{Noise, Shift};
-use super::window::{Load, Window};
+use super::shift::{Noise, Shift, level_before};
+use super::window::{Load, RECENT_DAYS, Window};
 use crate::physics::{self, KELVIN};
 use crate::statistics::{mean, median};
 
 /// A cooling that is within so many scales of its past is not looked into.
-const GLANCE: f64 = 1.5;
+const GLANCE: f64 = 1.9;
 /// Without neighbours on the same water, weather and network pass for a drift. Its evidence is less by this logarithm.
 const ALONE: f64 = 7.0;
 
 /// The sizes of faults that are worth a visit: the logarithm of a factor, and a drift in mK. So many between them are tried.
-const FACTORS: (f64, f64) = (0.12, 1.0);
-const DRIFTS: (f64, f64) = (2.5 * KELVIN, 12.0 * KELVIN);
+const FACTORS: (f64, f64) = (0.15, 1.0);
+const DRIFTS: (f64, f64) = (3.0 * KELVIN, 12.0 * KELVIN);
 const SIZES: i32 = 8;
 /// The least by which the days themselves have to be off: the logarithm of their ratio, and their cooling in mK.
 const RATIO_MIN: f64 = 0.07;
@@ -37,23 +37,29 @@ pub(super) const DRIFT_MIN: f64 = 1.5 * KELVIN;
 const LEFT_MIN: f64 = 0.05;
 
 /// Scales of what people do to the cooling. They set the room warmer or cooler, mK.
-const ROOM_SET: f64 = 0.2 * KELVIN;
+const ROOM_SET: f64 = 0.16 * KELVIN;
 /// With fewer radiators open, the same heat takes more water and cools it less: this share of a change of the water that is
-/// opposite to the cooling's. And this share of the greatest change of the water, to which the past may not reach.
-const RADIATORS: f64 = 0.17;
-const UNSTEADY: f64 = 0.05;
+/// opposite to the cooling's, from its usual level and from that just before.
+const RADIATORS: f64 = 0.13;
+/// No miscount changes the water. So these shares count of any other change, and of the greatest, to which the past may not reach.
+const OTHER_USE: f64 = 0.065;
+const UNSTEADY: f64 = 0.04;
+/// People do again what they have done: these shares of the furthest that an earlier day's cooling was off to the same side, and
+/// of what it was off by just before.
+const AS_BEFORE: f64 = 0.145;
+const RESTLESS: f64 = 0.35;
 /// When the heating ends, only taps are left, and water and cooling fall together. Without neighbours to show that, this share of the
 /// water's fall counts.
-const SEASON_END: f64 = 0.4;
+const SEASON_END: f64 = 0.32;
 /// Taps and trickles take about this share of a neighbour's water, and weigh more in a home that takes less.
-const TAPS: f64 = 0.01;
+const TAPS: f64 = 0.008;
 /// Scales of lasting changes in a sound meter's ratio: at least, and as a share of what its samples are usually off by.
 const SAMPLE_BIAS: (f64, f64) = (0.01, 0.3);
 /// No drift shifts the ratio, but samples of standing water do. This share of its shift is a scale of their supply.
 const STANDING: f64 = 0.6;
 /// Scales of lasting changes in what the pipes to a home lose in mK, and in the building's loss as a share of the home's heat.
 const PIPES: f64 = 0.1 * KELVIN;
-const LOSS: f64 = 0.03;
+const LOSS: f64 = 0.024;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum MeterDefect {
@@ -97,12 +103,35 @@ impl<'a> FittedFigures<'a> {
         let of_samples = ratio.map_or(0.0, |(ratio, _)| STANDING * ratio.size * expected);
         let supply = Shift::of(self.supply.get_or_init(|| self.past.supply()), days, Noise::WILD);
         Some(Indicators {
-            cooling: allowing_for_people(cooling, window, days, self.water.get_or_init(|| self.past.volume())),
+            cooling: self.allowing_for_people(cooling, days),
             ratio,
             supply: supply.map(|shift| shift.widened(&[PIPES, of_samples])),
             loss: self.loss.and_then(|loss| loss.shift(window, days)).map(|shift| shift.widened(&[LOSS * heat])),
             expected: (expected, heat),
         })
+    }
+
+    fn allowing_for_people(&self, cooling: Shift, days: &[usize]) -> Shift {
+        let (window, side) = (self.window, cooling.size.signum());
+        let volumes = self.water.get_or_init(|| self.past.volume());
+        let water = |day: usize| Some((*volumes.get(day)?).filter(|volume| *volume > 0.0)?.ln());
+        let changes = || days.iter().filter_map(|day| water(*day));
+        let change = mean(changes()).unwrap_or(0.0);
+        let opposite = |change: f64| (change * -side).max(0.0);
+        let fall = if window.best_load() == Load::Weather && side < 0.0 { change.min(0.0) } else { 0.0 };
+        let share = |day: &usize| Some(window.throughput(*day)?.volume / window.neighbours.on(*day).volume?);
+        let share = mean(days.iter().filter_map(share)).filter(|_| window.neighbours.share_supply);
+        let earlier = (0..window.len().saturating_sub(RECENT_DAYS)).take_while(|day| !days.contains(day));
+        let earlier = earlier.filter_map(|day| self.cooling.residual(day));
+        cooling.widened(&[
+            RADIATORS * opposite(change).hypot(opposite(change - level_before(days, water))),
+            OTHER_USE * opposite(-change),
+            UNSTEADY * changes().map(f64::abs).fold(0.0, f64::max),
+            SEASON_END * fall,
+            TAPS / share.unwrap_or(1.0),
+            AS_BEFORE * earlier.map(|off| off * side).fold(0.0, f64::max),
+            RESTLESS * level_before(days, |day| self.cooling.residual(day)),
+        ])
     }
 }
 
@@ -164,20 +193,11 @@ impl Indicators {
     }
 }
 
-/// `water` is a multiple of the usual volume.
-fn allowing_for_people(cooling: Shift, window: &Window<'_>, days: &[usize], water: &[Option<f64>]) -> Shift {
-    let changes = || days.iter().filter_map(|day| Some((*water.get(*day)?)?.ln()));
-    let change = mean(changes()).unwrap_or(0.0);
-    let opposite = (change * -cooling.size.signum()).max(0.0);
-    let fall = if window.best_load() == Load::Weather && cooling.size < 0.0 { change.min(0.0) } else { 0.0 };
-    let greatest = changes().map(f64::abs).fold(0.0, f64::max);
-    let share = |day: &usize| Some(window.throughput(*day)?.volume / window.neighbours.on(*day).volume?);
-    let share = mean(days.iter().filter_map(share)).filter(|_| window.neighbours.share_supply);
-    cooling.widened(&[RADIATORS * opposite, UNSTEADY * greatest, SEASON_END * fall, TAPS / share.unwrap_or(1.0)])
-}
-
 fn ratio_shift(ratio: &Fit<1>, days: &[usize]) -> Option<(Shift, f64)> {
     let shift = Shift::of(ratio, days, Noise::WILD)?;
     let whole = median(days.iter().filter_map(|day| ratio.value(*day)))?;
-    Some((shift.widened(&[SAMPLE_BIAS.0, SAMPLE_BIAS.1 * (whole - shift.size)]), whole))
+    Some((
+        shift.beyond_earlier_level(ratio, days).widened(&[SAMPLE_BIAS.0, SAMPLE_BIAS.1 * (whole - shift.size)]),
+        whole,
+    ))
 }

@@ -1,5 +1,9 @@
 //! What a main meter counts beyond its homes, beside earlier days. Pipes lose much the same from day to day, so the heat that one
 //! home's meter begins to miss turns up here. Whatever people do, both sides count alike.
+//!
+//! The water has a balance too. Estimates, readings at different hours, draws without a meter and meters that are left out upset both
+//! balances together. A wrong factor or a drifting sensor upsets only that of the heat, so it shows best in what the water leaves
+//! unexplained.
 
 use std::ops::Range;
 
@@ -10,6 +14,7 @@ use crate::finding::Kind;
 use crate::physics::{KELVIN, ROOM};
 use crate::regression::{Point, Prior};
 use crate::statistics::{mean, median};
+use crate::summary::DaySummary;
 
 /// Shares of the homes' usual heat: how well a day's loss is known at best, and what sound meters differ by.
 const NOISE_MIN: f64 = 0.001;
@@ -23,9 +28,10 @@ const COMMON_ERROR: f64 = 0.03;
 const ESTIMATED_MAX: f64 = 0.15;
 /// Interpolation between daily readings flattens a peak by up to a quarter of its second difference, each meter by another share.
 const BY_PEAK: Prior = Prior { slope: 0.0, deviation: 0.1 };
-/// This share of what the loss was off by on so many days before a shift is taken to last.
-const LEVEL_SHARE: f64 = 0.6;
-const LEVEL_DAYS: usize = 4;
+/// Water that no home has counted has given off this share of the heat that theirs has. Some only circulates.
+const BY_WATER: Prior = Prior { slope: 0.7, deviation: 0.4 };
+/// So this share of what the water explains is uncertain.
+const WATER_DOUBT: f64 = 0.4;
 /// A rise is a fault of the building if it lasts so many days and is so many scales. It also has to be this share of the homes' heat,
 /// and this share of one home's, which a fault of its meter may hide.
 const RISE_DAYS: usize = 4;
@@ -35,7 +41,8 @@ const OF_HOME: f64 = 0.9;
 
 /// In J a day. A home's meter that has begun to count wrongly is left out on all days.
 pub(super) struct Loss {
-    fit: Fit<3>,
+    whole: Fit<3>,
+    beyond_water: Fit<4>,
     /// The days that the fit has not learnt from.
     recent: Range<usize>,
     rise_min: f64,
@@ -46,11 +53,8 @@ impl Loss {
     pub fn of(mains: &[&Window<'_>], homes: &[&Window<'_>]) -> Option<Self> {
         let main = *mains.first().filter(|_| !mains.iter().any(|main| is_newly_faulty(main)))?;
         let homes = Vec::from_iter(homes.iter().copied().filter(|home| !is_newly_faulty(home)));
-        let total = |meters: &[&Window<'_>], day| -> Option<f64> {
-            meters.iter().map(|meter| Some(meter.day(day)?.energy? as f64)).sum()
-        };
-        let used = main.series(|day, _| total(&homes, day));
-        let losses = main.series(|day, _| Some(total(mains, day)? - (*used.get(day)?)?));
+        let used = main.series(|day, _| total(&homes, day, |it| it.energy));
+        let losses = main.series(|day, _| Some(total(mains, day, |it| it.energy)? - (*used.get(day)?)?));
         let warmths =
             main.series(|day, own| Some(homes.first()?.supply_around(day).or(own.supply.map(f64::from))? - ROOM));
         let [usual, loss, warmth] = [&used, &losses, &warmths].map(|series| median(series.iter().flatten().copied()));
@@ -68,33 +72,56 @@ impl Loss {
             Some(Point { at, value: (*losses.get(day)?)?, rounding, doubt: by_chance.hypot(COMMON_ERROR * estimated) })
         });
         let by_use = (1.0 - BY_SUPPLY) * loss / usual;
-        let priors = [
-            Prior { slope: BY_SUPPLY, deviation: BY_SUPPLY / 2.0 },
-            Prior { slope: by_use, deviation: TOLERANCE.hypot(by_use) },
-            BY_PEAK,
-        ];
-        let end = main.reference_end(Kind::Imbalance);
-        let rise_min = usual * RISE_MIN.max(OF_HOME / homes.len() as f64);
-        Some(Self { fit: Fit::of(points, 0..end, priors, NOISE_MIN * usual), recent: end..main.len(), rise_min })
+        let by_supply = Prior { slope: BY_SUPPLY, deviation: BY_SUPPLY / 2.0 };
+        let by_use = Prior { slope: by_use, deviation: TOLERANCE.hypot(by_use) };
+        let with_water = points.iter().zip(heat_of_uncounted_water(mains, &homes, &used)).map(|(point, heat)| {
+            let Point { at: [warmth, used, peak], value, rounding, doubt } = (*point)?;
+            Some(Point { at: [warmth, used, peak, heat], value, rounding, doubt })
+        });
+        let (end, noise_min) = (main.reference_end(Kind::Imbalance), NOISE_MIN * usual);
+        Some(Self {
+            beyond_water: Fit::of(with_water.collect(), 0..end, [by_supply, by_use, BY_PEAK, BY_WATER], noise_min),
+            whole: Fit::of(points, 0..end, [by_supply, by_use, BY_PEAK], noise_min),
+            recent: end..main.len(),
+            rise_min: usual * RISE_MIN.max(OF_HOME / homes.len() as f64),
+        })
     }
 
-    /// As an indicator for one of the homes. It is taken beside the days just before, since a fault that nobody has found may have
-    /// moved the loss earlier.
+    /// As an indicator for one of the homes: what the water does not explain.
     pub fn shift(&self, home: &Window<'_>, days: &[usize]) -> Option<Shift> {
-        let before = (0..*days.first()?).rev().skip(1).take(LEVEL_DAYS).filter_map(|day| self.fit.residual(day));
-        let shift = Shift::of(&self.fit, days, Noise::WILD).filter(|_| !is_newly_faulty(home))?;
-        Some(shift.beyond(LEVEL_SHARE * median(before).unwrap_or(0.0)))
+        let whole = Shift::of(&self.whole, days, Noise::WILD).filter(|_| !is_newly_faulty(home))?;
+        let whole = whole.beyond_earlier_level(&self.whole, days);
+        let rest =
+            Shift::of(&self.beyond_water, days, Noise::BEYOND_WATER)?.beyond_earlier_level(&self.beyond_water, days);
+        Some(rest.widened(&[WATER_DOUBT * (whole.size - rest.size)]))
     }
 
     /// For each day of a rise that lasts until now, by how much. It shows less than the limits of single days do.
     pub fn risen(&self) -> Vec<Option<f64>> {
-        let rise = |day: usize| self.fit.residual(day);
+        let rise = |day: usize| self.whole.residual(day);
         let judged = self.recent.clone().rev().filter(|day| rise(*day).is_some());
         let days = Vec::from_iter(judged.take_while(|day| rise(*day) > Some(self.rise_min / 2.0)));
-        let shift = Shift::of(&self.fit, &days, Noise::WILD).filter(|_| days.len() >= RISE_DAYS);
+        let shift = Shift::of(&self.whole, &days, Noise::WILD).filter(|_| days.len() >= RISE_DAYS);
         let has_risen = shift.is_some_and(|shift| shift.size > self.rise_min && shift.distance() > RISE_DISTANCE);
         (0..self.recent.end).map(|day| rise(day).filter(|_| has_risen && days.contains(&day))).collect()
     }
+}
+
+fn total(meters: &[&Window<'_>], day: usize, amount: fn(&DaySummary) -> Option<i64>) -> Option<f64> {
+    meters.iter().map(|meter| Some(amount(meter.day(day)?)? as f64)).sum()
+}
+
+/// For each day, the water that the homes leave uncounted beyond what is usual, as the heat that it would have brought them. They
+/// have `used` so much. 0 without volumes.
+fn heat_of_uncounted_water(mains: &[&Window<'_>], homes: &[&Window<'_>], used: &[Option<f64>]) -> Vec<f64> {
+    let sides = |day| total(mains, day, |it| it.volume).zip(total(homes, day, |it| it.volume).filter(|it| *it > 0.0));
+    let sides = Vec::from_iter((0..used.len()).map(sides));
+    let usual = median(sides.iter().flatten().map(|(main, homes)| main - homes));
+    let heat = |sides: Option<(f64, f64)>, used: Option<f64>| {
+        let (main, homes) = sides?;
+        Some((main - homes - usual?) * used? / homes)
+    };
+    sides.iter().zip(used).map(|(sides, used)| heat(*sides, *used).unwrap_or(0.0)).collect()
 }
 
 /// Since a day of the window. An older fault is part of the usual loss.
@@ -107,7 +134,6 @@ mod tests {
     use super::*;
     use crate::input::{Meter, Period, WINDOW_DAYS};
     use crate::neighbours::Neighbours;
-    use crate::summary::DaySummary;
 
     /// Of twenty homes, whose main meter counts a tenth more than they do, and a further `share` on the newest `days`.
     fn risen_days(share: f64, days: usize) -> usize {

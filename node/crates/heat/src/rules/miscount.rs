@@ -6,15 +6,18 @@ use super::fit::Fit;
 use super::indicators::{FittedFigures, MeterDefect};
 use super::loss::Loss;
 use super::past::OwnPast;
+use super::shift::{Noise, Shift};
 use super::window::{RECENT_DAYS, Window};
 use crate::finding::Kind;
 
-/// The logarithm of the evidence that a finding needs: some 300 sound meters come for one that fails in a week.
-const EVIDENCE_MIN: f64 = 5.7;
+/// The logarithm of the evidence that a finding needs: hundreds of sound meters come for one that fails in a week.
+const EVIDENCE_MIN: f64 = 6.4;
 /// Two days may be a weekend and three a long one, so they need more.
-const BRIEF: [f64; 2] = [3.0, 1.2];
+const BRIEF: [f64; 2] = [3.6, 1.0];
 /// So do days of few readings, whose samples may be of another state of the home for a while.
 const SAMPLED: f64 = 0.3;
+/// A shift of so many scales is also followed back beyond the recent days.
+const PLAIN: f64 = 10.0;
 
 #[derive(Debug, Clone)]
 pub(super) struct Miscount {
@@ -42,6 +45,7 @@ impl Miscount {
             (evidence > EVIDENCE_MIN && showing >= USUAL_DAYS).then_some((evidence, cause, *days.first()?, size))
         };
         let judged = (0..recent.len()).filter_map(|first| judge(recent.get(first..)?));
+        let judged = judged.chain(days_of_plain_shift(&figures.cooling, &recent).and_then(|days| judge(&days)));
         let (_, cause, first, size) = judged.max_by(|one, other| one.0.total_cmp(&other.0))?;
         let (kind, shown) = match cause {
             MeterDefect::Factor => (Kind::EnergyMismatch, shown(window, figures.ratio(), first, size)),
@@ -58,6 +62,13 @@ impl Miscount {
     }
 }
 
+/// All days of a shift of the `recent` ones that is [`PLAIN`]. If it is analysed late, its older days would pass for a habit.
+fn days_of_plain_shift(cooling: &Fit<3>, recent: &[usize]) -> Option<Vec<usize>> {
+    let shift = Shift::of_logarithms(cooling, recent, Noise::REGISTERS).filter(|shift| shift.distance() > PLAIN)?;
+    let days = begin(cooling, *recent.first()?, shift.size)..=*recent.last()?;
+    Some(days.filter(|day| cooling.residual(*day).is_some()).collect())
+}
+
 /// Whether a day has over half of a shift of this `size`.
 fn shows<const N: usize>(fit: &Fit<N>, day: usize, size: f64) -> Option<bool> {
     fit.residual(day).map(|residual| residual / size > 0.5)
@@ -65,6 +76,11 @@ fn shows<const N: usize>(fit: &Fit<N>, day: usize, size: f64) -> Option<bool> {
 
 /// The days that do: from `first` on, and on end before it.
 fn shown<const N: usize>(window: &Window<'_>, fit: &Fit<N>, first: usize, size: f64) -> Vec<bool> {
-    let begin = (0..first).rfind(|day| shows(fit, *day, size) == Some(false)).map_or(0, |sound| sound + 1);
+    let begin = begin(fit, first, size);
     (0..window.len()).map(|day| day >= begin && shows(fit, day, size) == Some(true)).collect()
+}
+
+/// The oldest of the days that show it on end before `first`.
+fn begin<const N: usize>(fit: &Fit<N>, first: usize, size: f64) -> usize {
+    (0..first).rfind(|day| shows(fit, *day, size) == Some(false)).map_or(0, |sound| sound + 1)
 }

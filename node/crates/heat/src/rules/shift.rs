@@ -2,6 +2,7 @@
 
 use super::check::USUAL_DAYS;
 use super::fit::Fit;
+use crate::statistics::median;
 
 /// Days of sound meters are mostly close to their fit, and now and then far off. Their shifts follow Student's distribution with so
 /// many degrees of freedom. Its scale has these shares of the fit's deviation, and of the scatter among the shifted days.
@@ -13,13 +14,23 @@ pub(super) struct Noise {
 }
 
 impl Noise {
-    /// Registers miss nothing. Samples and the balance of a building have wilder days. Both were measured on generated homes.
-    pub const REGISTERS: Self = Self { freedom: 9.0, of_fit: 0.8, of_days: 0.2 };
+    /// Registers miss nothing. Samples and a building's loss have wilder days, the loss less so once its water is allowed for. All
+    /// were measured on generated homes.
+    pub const REGISTERS: Self = Self { freedom: 12.0, of_fit: 0.64, of_days: 0.16 };
+    pub const BEYOND_WATER: Self = Self { freedom: 4.5, of_fit: 0.44, of_days: 0.4 };
     pub const WILD: Self = Self { freedom: 3.5, of_fit: 0.55, of_days: 0.5 };
 }
 
 /// A fault is not the same on all days, so what it does to a figure is known within this share.
 const SLACK: f64 = 0.12;
+/// This share of what a figure was off by just before a shift is taken to last.
+const LEVEL_SHARE: f64 = 0.6;
+const LEVEL_DAYS: usize = 4;
+
+/// The median of `figure` on the days just before `days`, but for the last, on which a fault may have begun. 0 if none has it.
+pub(super) fn level_before(days: &[usize], figure: impl Fn(usize) -> Option<f64>) -> f64 {
+    median((0..days.first().copied().unwrap_or(0)).rev().skip(1).filter_map(figure).take(LEVEL_DAYS)).unwrap_or(0.0)
+}
 
 /// How far some days are from what was expected.
 #[derive(Debug, Clone, Copy)]
@@ -53,9 +64,9 @@ impl Shift {
         Self { scale: (self.scale.powi(2) + scales.iter().map(|scale| scale.powi(2)).sum::<f64>()).sqrt(), ..self }
     }
 
-    /// Measured from another level.
-    pub fn beyond(self, level: f64) -> Self {
-        Self { size: self.size - level, ..self }
+    /// Without what had moved the figure before `days` began, such as a habit or a fault that nobody has found.
+    pub fn beyond_earlier_level<const N: usize>(self, fit: &Fit<N>, days: &[usize]) -> Self {
+        Self { size: self.size - LEVEL_SHARE * level_before(days, |day| fit.residual(day)), ..self }
     }
 
     /// In scales.

@@ -71,6 +71,23 @@ fn since_begin(every: usize, change: impl Fn(usize, Hour) -> Hour) -> Building {
     })
 }
 
+/// The same of a change that is no miscount, so the main meter counts it too.
+fn seen_by_main(every: usize, change: impl Fn(usize, Hour) -> Hour) -> Building {
+    Building::new(every, |meter, number, hour| {
+        let (was, day) = (healthy(HOME, number), (number / 24).checked_sub(BEGIN));
+        let is = day.map_or(was, |day| change(day, was));
+        match meter {
+            HOME => is,
+            MAIN => Hour {
+                energy: hour.energy + is.energy - was.energy,
+                volume: hour.volume + is.volume - was.volume,
+                ..hour
+            },
+            _ => hour,
+        }
+    })
+}
+
 /// The same heat, from water that is cooled by so many K.
 fn cooled_by(kelvin: f64, hour: Hour) -> Hour {
     Hour { volume: hour.volume * 30.0 / kelvin, return_: hour.supply - kelvin * KELVIN, ..hour }
@@ -82,7 +99,7 @@ fn a_faint_drift_adds_up_over_days_and_closed_radiators_are_none() {
         let warmer = |_, hour: Hour| Hour { energy: hour.energy * 1.1, supply: 73.0 * KELVIN, ..hour };
         let first = first_day(&since_begin(every, warmer), Kind::SensorDrift);
         assert!(first.is_some_and(|day| day < BEGIN + 6), "every {every} h: {first:?}");
-        assert_eq!(since_begin(every, |_, hour| cooled_by(22.0, hour)).story_of(HOME), []);
+        assert_eq!(seen_by_main(every, |_, hour| cooled_by(22.0, hour)).story_of(HOME), []);
     }
 }
 
@@ -169,4 +186,29 @@ fn a_drift_is_found_though_every_third_daily_reading_is_missing() {
         *day = day.map(|it| DaySummary { energy: it.energy, volume: it.volume, ..DaySummary::default() });
     }
     assert!(first_day(&building, Kind::SensorDrift).is_some_and(|day| day <= BEGIN + 3));
+}
+
+#[test]
+fn a_faint_drift_is_found_though_heat_is_drawn_from_the_pipes_now_and_then() {
+    let building = Building::new(24, |meter, number, hour| match (meter, number / 24) {
+        (MAIN, day) => scaled(hour, 1.0 + 0.02 * (day * day % 5) as f64),
+        (HOME, BEGIN..) => Hour { energy: hour.energy * 0.9, return_: 43.0 * KELVIN, ..hour },
+        _ => hour,
+    });
+    assert!(first_day(&building, Kind::SensorDrift).is_some_and(|day| day < BEGIN + 6));
+}
+
+#[test]
+fn a_cooling_that_a_home_has_had_before_is_no_drift() {
+    let poorer = |hour: Hour| Hour { energy: hour.energy * 0.85, return_: 44.5 * KELVIN, ..hour };
+    let first = |days_before: Range<usize>| {
+        let is_poorer = |day| day >= BEGIN || days_before.contains(&day);
+        let mut building = Building::new(
+            1,
+            |meter, number, hour| if meter == HOME && is_poorer(number / 24) { poorer(hour) } else { hour },
+        );
+        building.meters.iter_mut().take(1).flatten().for_each(|main| *main = None);
+        first_day(&building, Kind::SensorDrift)
+    };
+    assert_eq!([first(0..0).is_some(), first(BEGIN - 8..BEGIN - 7).is_some()], [true, false]);
 }
