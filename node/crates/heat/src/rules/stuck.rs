@@ -25,9 +25,11 @@ const HEATED_DAYS_MIN: usize = 3;
 const MILD_DAYS_MIN: usize = 5;
 
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
-    let counted = window.series(|_, day| counted(day));
-    let habit = Habit::of(window, &counted);
     let is_warm = warm_pipes(window);
+    // The days on which a home was turned off make no habit. Those of a school at weekends do.
+    let was_off = |number| window.meter.is_of_home() && is_warm.get(number) == Some(&Some(false));
+    let counted = window.series(|number, day| counted(day).filter(|energy| *energy > 0.0 || !was_off(number)));
+    let habit = Habit::of(window, &counted);
     window.checks(|number, day| {
         let counted = day.counted_energy? as f64;
         // Water that flows tells more than any habit.

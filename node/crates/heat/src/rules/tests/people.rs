@@ -189,6 +189,16 @@ fn a_drift_is_found_though_every_third_daily_reading_is_missing() {
 }
 
 #[test]
+fn a_meter_that_sticks_soon_after_its_home_was_off_is_found() {
+    let building = seen_by_main(1, |day, hour| match day {
+        ..10 => Hour { supply: 17.0 * KELVIN, return_: 17.0 * KELVIN, ..scaled(hour, 0.0) },
+        10..14 => hour,
+        _ => scaled(hour, 0.0),
+    });
+    assert_eq!(first_day(&building, Kind::StuckMeter), Some(BEGIN + 15));
+}
+
+#[test]
 fn a_faint_drift_is_found_though_heat_is_drawn_from_the_pipes_now_and_then() {
     let building = Building::new(24, |meter, number, hour| match (meter, number / 24) {
         (MAIN, day) => scaled(hour, 1.0 + 0.02 * (day * day % 5) as f64),
