@@ -1,10 +1,12 @@
 //! A building that does not balance: its main meter counts less than its homes, or more than they and its pipes explain.
 
+use std::ptr;
+
 use super::check::{Check, Verdict};
 use super::loss::Loss;
 use super::mains::{Circuit, windows_of};
 use super::verdict::conclude;
-use super::window::Window;
+use super::window::{RECENT_DAYS, Window};
 use crate::finding::{Finding, Kind};
 use crate::statistics::median;
 
@@ -76,6 +78,9 @@ impl Building<'_> {
         // Rounding errors of many meters partly cancel.
         let steps = self.mains.iter().chain(&self.homes).map(|meter| meter.energy_step.powi(2));
         let rounding = steps.sum::<f64>();
+        // A meter that has just stopped may yet turn out to be stuck, and its building needs no visit then.
+        let unproven = self.homes.iter().filter(|home| of_homes.iter().all(|(faulty, _)| !ptr::eq(**home, *faulty)));
+        let stopped = unproven.filter_map(|home| heat_before_stop(home)).fold(0.0, f64::max) * (1.0 + GUESS_ERROR);
         self.main.checks(|day, _| {
             let guessed = [missed(of_mains, day), missed(of_homes, day)].concat();
             let explained =
@@ -86,7 +91,9 @@ impl Building<'_> {
             let is_within = |margin: f64| (least - explained + margin..=most + explained - margin).contains(&loss);
             let verdict = Verdict::of(!is_within(0.0), is_within(margin));
             let check = Check::new((main.max(homes) > 0.0).then_some(verdict), main, Some(homes), (loss - usual).abs());
-            Some(self.risen.get(day).copied().flatten().map_or(check, |cost| Check { cost, ..check.condemned() }))
+            let check =
+                self.risen.get(day).copied().flatten().map_or(check, |cost| Check { cost, ..check.condemned() });
+            Some(if loss > usual && check.cost < stopped { check.excused() } else { check })
         })
     }
 
@@ -114,6 +121,12 @@ fn uncounted(meter: &Window<'_>, fault: &Finding, day: usize) -> Option<f64> {
         // The finding's sides are of one day, on which the meter may have counted next to nothing.
         _ => (counted * (fault.expected as f64 / fault.value.max(1) as f64 - 1.0)).min(COST_MAX * fault.cost as f64),
     })
+}
+
+/// Of a meter that has counted on recent days but not on its newest: the most of such a day.
+fn heat_before_stop(meter: &Window<'_>) -> Option<f64> {
+    let mut recent = (0..meter.len()).rev().take(RECENT_DAYS + 1).filter_map(|day| meter.day(day)?.daily_energy());
+    recent.next().filter(|newest| *newest == 0.0).and_then(|_| recent.reduce(f64::max))
 }
 
 fn loss_share((main, homes): (f64, f64)) -> Option<f64> {

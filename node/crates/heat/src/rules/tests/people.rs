@@ -199,6 +199,13 @@ fn a_meter_that_sticks_soon_after_its_home_was_off_is_found() {
 }
 
 #[test]
+fn a_meter_that_sticks_early_in_a_day_raises_no_imbalance_before_it_is_found() {
+    let is_stuck = |meter, number| meter == HOME && number >= BEGIN * 24 + 2;
+    let building = Building::new(1, |meter, number, hour| scaled(hour, f64::from(!is_stuck(meter, number))));
+    assert_eq!(building.story(), [(HOME, Kind::StuckMeter, BEGIN + 2..DAYS)]);
+}
+
+#[test]
 fn a_faint_drift_is_found_though_heat_is_drawn_from_the_pipes_now_and_then() {
     let building = Building::new(24, |meter, number, hour| match (meter, number / 24) {
         (MAIN, day) => scaled(hour, 1.0 + 0.02 * (day * day % 5) as f64),
