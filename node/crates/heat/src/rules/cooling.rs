@@ -1,5 +1,7 @@
 //! Poor cooling: a meter takes more water than its heat needs, by its own past, by its target, or else by its neighbours.
 
+use std::cell::LazyCell;
+
 use super::bypass::{self, RelativeDay};
 use super::check::{Check, USUAL_DAYS, Verdict};
 use super::past::OwnPast;
@@ -76,7 +78,8 @@ fn against_past(window: &Window<'_>) -> Vec<Option<Check>> {
         let step = physics::cooling(window.energy_step, volume)? / usual? / index(number)?;
         Some(RelativeDay { cooling, step, heat, volume })
     });
-    let first = bypass::first_day(&days);
+    let fit = LazyCell::new(|| past.cooling());
+    let first = bypass::first_day(&days, |number| Some(fit.expected(number)?.exp() / usual? / index(number)?));
     window.series(|number, _| {
         let check = against(window, number, usual? * index(number)?)?;
         // The days together have shown it, whatever the rounding of each.

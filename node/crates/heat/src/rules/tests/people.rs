@@ -229,3 +229,9 @@ fn a_cooling_that_a_home_has_had_before_is_no_drift() {
     };
     assert_eq!([first(0..0).is_some(), first(BEGIN - 8..BEGIN - 7).is_some()], [true, false]);
 }
+
+#[test]
+fn a_bypass_is_found_in_two_days_though_the_home_takes_a_quarter_more_heat() {
+    let building = seen_by_main(1, |_, hour| cooled_by(13.6, scaled(hour, 1.25)));
+    assert_eq!(first_day(&building, Kind::PoorCooling), Some(BEGIN + 1));
+}
