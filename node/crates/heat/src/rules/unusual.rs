@@ -27,7 +27,8 @@ const CLOSE_FACTOR: f64 = 1.2;
 const FLAT_HIGH: f64 = 2.0;
 const FLAT_AMONG_NEIGHBOURS: f64 = 1.7;
 const FLAT_DAYS: usize = 10;
-/// A flat that used less than this share of its neighbours' median was empty, and somebody has come back.
+/// A flat that took less than this share of its neighbours' heat or water was empty, and somebody has come back. Radiators that
+/// are turned down cool their water further, so the water shows that where the heat may not.
 const FLAT_LIVED_IN: f64 = 0.7;
 /// A house that uses little for fewer days is on holiday.
 const HOLIDAY_DAYS: usize = 15;
@@ -71,8 +72,9 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
 fn allowing_for_people(check: Check, window: &Window<'_>, day: usize, (energy, expected): (f64, f64)) -> Check {
     if window.meter.is_of_home() {
         let around = window.neighbours.on(day).energy.unwrap_or(0.0);
-        let stands_out =
-            energy >= (FLAT_HIGH * expected).max(FLAT_AMONG_NEIGHBOURS * around) && expected >= FLAT_LIVED_IN * around;
+        let stands_out = energy >= (FLAT_HIGH * expected).max(FLAT_AMONG_NEIGHBOURS * around)
+            && expected >= FLAT_LIVED_IN * around
+            && !was_turned_down(window);
         let check = Check { days_needed: FLAT_DAYS, ..check };
         return if stands_out || window.open(Kind::UnusualUse).is_some() { check } else { check.excused() };
     }
@@ -82,6 +84,12 @@ fn allowing_for_people(check: Check, window: &Window<'_>, day: usize, (energy, e
         _ if energy < expected => Check { days_needed: HOLIDAY_DAYS, ..check },
         _ => Check { days_needed: USUAL_DAYS + usize::from(is_weekend), ..check },
     }
+}
+
+/// Of a flat, before the days that its finding needs.
+fn was_turned_down(window: &Window<'_>) -> bool {
+    let water = |day| Some(window.throughput(day)?.volume / window.neighbours.on(day).volume?);
+    median((0..window.len().saturating_sub(FLAT_DAYS)).filter_map(water)).is_some_and(|share| share < FLAT_LIVED_IN)
 }
 
 /// Few days do if the meter has followed its neighbours closely: valves fail when the season begins.

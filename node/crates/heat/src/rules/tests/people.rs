@@ -235,3 +235,13 @@ fn a_bypass_is_found_in_two_days_though_the_home_takes_a_quarter_more_heat() {
     let building = seen_by_main(1, |_, hour| cooled_by(13.6, scaled(hour, 1.25)));
     assert_eq!(first_day(&building, Kind::PoorCooling), Some(BEGIN + 1));
 }
+
+#[test]
+fn a_flat_whose_radiators_were_turned_down_uses_nothing_unusual_when_they_are_opened() {
+    let building = Building::new(1, |meter, number, hour| match (meter, number / 24) {
+        (HOME, ..BEGIN) => cooled_by(45.0, hour),
+        (HOME, _) => scaled(hour, 2.5),
+        _ => hour,
+    });
+    assert_eq!(first_day(&building, Kind::UnusualUse), None);
+}
