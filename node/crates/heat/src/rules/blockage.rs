@@ -41,9 +41,16 @@ impl OddsTerm {
 }
 
 /// The odds without any sign; with few readings, which miss most pauses; and on the first of the [`DAYS`], after which many come home.
-const START: f64 = 0.05;
-const SAMPLED: f64 = -0.5;
+const START: f64 = -0.9;
+const SAMPLED: f64 = -0.25;
 const EARLY: f64 = -0.15;
+/// For each day without readings of its own, on which a thermostat may have moved unseen.
+const UNREAD: f64 = -0.25;
+/// The share of its warmth that the water gives off. A trickle leaves at the temperature of the room, and the full flow of a valve
+/// that is open now and then does not.
+const COOLED: OddsTerm = OddsTerm { weight: 1.0, within: (0.0, 1.0) };
+/// What it is taken to be without temperatures.
+const USUALLY_COOLED: f64 = 0.8;
 /// The share of the usual heat that is left: people who lower a thermostat leave much of it.
 const HEAT_LEFT: OddsTerm = OddsTerm { weight: -5.5, within: (0.25, 1.0) };
 /// K by which the room has fallen, and by which it has moved on the newest days.
@@ -74,9 +81,12 @@ pub(super) fn first_day(
         day.volume > 0.0 && day.energy + meter.energy_step / 2.0 > physics::energy(day.volume, cooled_min)
     };
     let has_shut = !(first..water.len()).filter_map(|day| meter.throughput(day)).all(heats);
+    let cooled = meter.series(|number, _| Some((*coolings.get(number)?)? / meter.cooling_max(number)?));
     let odds = START
         + if meter.is_sparse(first..water.len()) { SAMPLED } else { 0.0 }
         + if days == *DAYS.start() { EARLY } else { 0.0 }
+        + UNREAD * (first..water.len()).filter(|day| !meter.day(*day).is_some_and(DaySummary::is_whole)).count() as f64
+        + COOLED.of(level(&cooled, first).unwrap_or(USUALLY_COOLED))
         + HEAT_LEFT.of(level(heat, first).or(level(water, first))?)
         + FALLEN.of(fallen)
         + FLOATING.of(warmest - coldest)

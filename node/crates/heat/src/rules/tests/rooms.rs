@@ -42,6 +42,11 @@ fn trickle(hour: Hour) -> Hour {
     scaled(hour, 20.0 * LITRE / hour.volume)
 }
 
+/// The same heat, from water that leaves at about the temperature of the room.
+fn fully_cooled(hour: Hour) -> Hour {
+    Hour { volume: hour.volume / 1.6, return_: 22.0 * KELVIN, ..hour }
+}
+
 #[test]
 fn a_cold_home_names_its_valve_or_its_water() {
     assert_eq!(found(&one_cold(|_, hour| trickle(hour)), 3), [(SENSOR, Kind::ColdHome, Some(Indication::LittleWater))]);
@@ -68,9 +73,20 @@ fn a_blocked_valve_is_found_before_the_room_is_cold_and_a_thermostat_that_holds_
         let water = |meter, day, hour| if meter == HOME { water(day, hour) } else { hour };
         with_rooms(water, |home| if home == HOME { celsius } else { 21.0 })
     };
-    let blocked = home(18.5, |_, hour| trickle(hour));
+    let blocked = home(18.5, |_, hour| fully_cooled(trickle(hour)));
+    assert_eq!(found(&home(18.5, |_, hour| trickle(hour)), 6), [], "its valve opens fully now and then");
     assert_eq!(found(&blocked, 3), [(SENSOR, Kind::ColdHome, Some(Indication::LittleWater))]);
     assert_eq!(found(&home(15.5, |day, hour| scaled(trickle(hour), 1.0 + 0.2 * (day % 2) as f64)), 20), []);
+}
+
+#[test]
+fn days_without_readings_hold_back_a_faint_blockage() {
+    let water = |meter, _, hour| if meter == HOME { fully_cooled(trickle(hour)) } else { hour };
+    let mut building = with_rooms(water, |home| if home == HOME { 18.5 } else { 21.0 });
+    for day in building.meters.iter_mut().skip(HOME).take(1).flatten().skip(BEGIN + 1).take(2) {
+        *day = day.map(|it| DaySummary { energy: it.energy, volume: it.volume, ..DaySummary::default() });
+    }
+    assert_eq!(found(&building, 3), []);
 }
 
 #[test]
