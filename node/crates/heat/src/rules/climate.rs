@@ -7,13 +7,13 @@ use super::cold;
 use super::devices::{PlaceDevices, Room, holder};
 use super::past::OwnPast;
 use super::verdict::conclude;
-use super::window::{REFERENCE_DAYS, Window};
+use super::window::Window;
 use crate::finding::{Finding, Indication, Kind};
 use crate::physics::KELVIN;
 use crate::place::{BUILDING, trimmed};
 use crate::statistics::{mean, quantile};
 
-/// So many homes tell of their building, and so many of its spread. Fewer may be away together, so they need a week.
+/// So many homes tell of their building, and so many of its spread.
 const HOMES_MIN: usize = 3;
 const MANY_HOMES: usize = 6;
 
@@ -31,6 +31,8 @@ const HOT: Limits = Limits { always: 4.0, lately: 2.5, moved: 1.8 };
 const UNEVEN: Limits = Limits { always: 6.0, lately: 3.0, moved: 2.3 };
 /// Homes that are away widen the spread too, but make no other one warmer. This is of the warmest quarter.
 const UNEVEN_WARM: Limits = Limits { always: 2.0, lately: 1.0, moved: 0.6 };
+/// A lack of heat cools that quarter too. Until it is this cold, a cold building has to last longer than a holiday.
+const COLD_WARM: Limits = Limits { always: 1.0, lately: -1.0, moved: 2.0 };
 /// A day is good from so many K within the limit.
 const MARGIN: f64 = 0.5;
 
@@ -143,14 +145,11 @@ impl Building<'_> {
                     (if homes < MANY_HOMES { f64::MIN } else { beyond.min(-low) }, sides)
                 }
             };
+            let may_be_away = kind == Kind::ColdBuilding && exceeded(COLD_WARM, |it| -it.high, spread) < 0.0;
             Check {
                 verdict: Some(Verdict::of(is_heating && beyond > 0.0, !is_heating || beyond < -MARGIN)),
                 indication: causes.get(day).copied().flatten(),
-                days_needed: if homes < MANY_HOMES && kind == Kind::ColdBuilding && high > -1.0 {
-                    REFERENCE_DAYS
-                } else {
-                    USUAL_DAYS
-                },
+                days_needed: if may_be_away { cold::UNEXPLAINED_DAYS } else { USUAL_DAYS },
                 ..check
             }
         };

@@ -25,7 +25,7 @@ const ENOUGH_HEAT: f64 = 0.9;
 const TYPICAL: f64 = 1.2;
 /// With a cause in its meter; and without, longer than most holidays.
 const EXPLAINED_DAYS: usize = 3;
-const UNEXPLAINED_DAYS: usize = 14;
+pub(super) const UNEXPLAINED_DAYS: usize = 14;
 
 struct Home<'a> {
     devices: &'a PlaceDevices<'a>,

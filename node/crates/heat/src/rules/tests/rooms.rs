@@ -153,3 +153,9 @@ fn a_daily_sample_of_the_nights_setback_is_no_cool_water() {
     building.meters.iter_mut().flatten().flatten().for_each(|day| day.intervals = day.intervals.min(1));
     assert_eq!(found(&building, 6), []);
 }
+
+#[test]
+fn a_building_whose_warmest_homes_are_as_they_were_has_to_be_cold_for_longer_than_a_holiday() {
+    let building = with_rooms(|_, _, hour| hour, |home| if home <= 4 { 17.0 } else { 21.0 });
+    assert_eq!([found(&building, 12), found(&building, 13)], [vec![], vec![(MAIN, Kind::ColdBuilding, None)]]);
+}
