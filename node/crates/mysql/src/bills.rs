@@ -239,7 +239,7 @@ fn containing(columns: &str, text: &str) -> (String, Value) {
     let sql = if text.is_empty() {
         "? = ''".to_owned()
     } else {
-        // Bytes are searched in two thirds of the time.
+        // Bytes are searched faster than characters, and in UTF-8 with the same result.
         format!("LOCATE(CAST(? AS BINARY), CAST(LOWER(CONCAT_WS('\\n', {columns})) AS BINARY)) > 0")
     };
     (sql, text.into())

@@ -33,7 +33,7 @@ pub enum HouseholdFilter {
     NoMeter,
 }
 
-/// The labels of a place in one column, which is read in half the time of six.
+/// The labels of a place in one column, so that the node decodes one value for each row.
 const LABELS: &str = "CONCAT_WS(_utf8mb4 X'00', region, station, community, building, unit, household)";
 
 /// By hashes of their [`LABELS`]. Of a million homes, two share one once in 30 million lists.
