@@ -17,6 +17,7 @@ use super::completion;
 
 pub const AFTER_HELP: &str = "\
 Days are those of the plant's time zone, and each is analysed once it is over. A main meter counts instead of the meters below it.
+A table lists the first 1,000 places; CSV, JSON and YAML have all.
 
 Examples:
   hearth heat show                                           # the plant, for the last 30 days
@@ -25,6 +26,8 @@ Examples:
   hearth heat show --meter flat-402 --days 7 --by days
   hearth heat unit GJ";
 
+/// What one call answers.
+const TABLE_PLACES_MAX: usize = 1_000;
 const WAIT_INTERVAL: Duration = Duration::from_millis(500);
 
 #[derive(Debug, Subcommand)]
@@ -135,7 +138,12 @@ async fn show(args: Show, session: &Session, out: Out) -> Result<(), Failure> {
     let (from, to) = args.period.days();
     let (meter, days, unit) = (args.meter.unwrap_or_default(), args.days.unwrap_or(0), args.unit.unwrap_or_default());
     let request = api::GetHeatRequest { selector: args.selector, meter, from, to, days, unit, ..Default::default() };
-    let reply = with_all_places(request, session).await?;
+    // JSON and YAML have all lists; a table and CSV have one.
+    let reply = if by == By::Places || out.is_for_programs() && !out.is_csv() {
+        with_places(request, (!out.is_for_programs()).then_some(TABLE_PLACES_MAX), session).await?
+    } else {
+        get_heat(request, session).await?
+    };
     if by == By::Homes && reply.homes.is_empty() {
         let text =
             "--by homes needs a building or a unit that has homes: name one, such as --for station=S1,building=12";
@@ -146,11 +154,18 @@ async fn show(args: Show, session: &Session, out: Out) -> Result<(), Failure> {
     out.show(json, || heat_text(&reply, by))
 }
 
-async fn with_all_places(request: api::GetHeatRequest, session: &Session) -> Result<api::GetHeatReply, Failure> {
+async fn get_heat(request: api::GetHeatRequest, session: &Session) -> Result<api::GetHeatReply, Failure> {
+    Ok(session.heat().get_heat(request).await.map_err(Failure::of_read)?.into_inner())
+}
+
+async fn with_places(
+    request: api::GetHeatRequest,
+    most: Option<usize>,
+    session: &Session,
+) -> Result<api::GetHeatReply, Failure> {
     let mut reply = api::GetHeatReply::default();
-    let places = all_offsets(None, "places", async |offset| {
-        let request = api::GetHeatRequest { offset, ..request.clone() };
-        reply = session.heat().get_heat(request).await.map_err(Failure::of_read)?.into_inner();
+    let places = all_offsets(most, "places", async |offset| {
+        reply = get_heat(api::GetHeatRequest { offset, ..request.clone() }, session).await?;
         Ok((std::mem::take(&mut reply.places), reply.places_total.into()))
     });
     Ok(api::GetHeatReply { places: places.await?, ..reply })
