@@ -50,6 +50,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (16, "delivery", include_str!("../../../../migrations/0016_delivery.sql")),
     (17, "rooms", include_str!("../../../../migrations/0017_rooms.sql")),
     (18, "household lists", include_str!("../../../../migrations/0018_household_lists.sql")),
+    (19, "homes by name", include_str!("../../../../migrations/0019_homes_by_name.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -67,6 +68,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,

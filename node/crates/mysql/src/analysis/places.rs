@@ -47,19 +47,20 @@ pub enum Places<'a> {
 impl BillingStore {
     pub async fn heat_places(&mut self, places: Places<'_>) -> Result<Vec<Place>, DatabaseError> {
         let (index, condition, values) = match places {
-            Places::WithIds(ids) => ("PRIMARY", format!("place_id IN ({})", list(ids)), Vec::new()),
+            Places::WithIds(ids) => ("FORCE INDEX (PRIMARY)", format!("place_id IN ({})", list(ids)), Vec::new()),
             Places::Within(ids) => {
-                ("by_parent", format!("parent_id IN ({}) AND depth <= {BUILDING}", list(ids)), Vec::new())
+                ("FORCE INDEX (by_parent)", format!("parent_id IN ({}) AND depth <= {BUILDING}", list(ids)), Vec::new())
             }
             Places::Selected(depth, conditions) => {
                 let (selected, values) = MeterCondition::together(conditions);
                 // Most places are homes: without a building, the index would lead to nearly every row.
                 let is_narrowed =
                     depth <= BUILDING + 1 || conditions.iter().any(|condition| condition.is_about("building"));
-                (if is_narrowed { "by_depth" } else { "PRIMARY" }, format!("depth = {depth} AND {selected}"), values)
+                let index = if is_narrowed { "FORCE INDEX (by_depth)" } else { "IGNORE INDEX (by_depth)" };
+                (index, format!("depth = {depth} AND {selected}"), values)
             }
         };
-        let sql = format!("SELECT {LEVELS} FROM heat_place m FORCE INDEX ({index}) WHERE {condition}");
+        let sql = format!("SELECT {LEVELS} FROM heat_place m {index} WHERE {condition}");
         self.select(&sql, values, place).await
     }
 

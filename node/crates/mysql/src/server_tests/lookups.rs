@@ -5,7 +5,7 @@
 use sql::connection::cell;
 
 use crate::testing::{TestDatabase, numbers};
-use crate::{BillingStore, Members, PlaceDay, Places, Reader};
+use crate::{BillingStore, Members, MeterCondition, PlaceDay, Places, Reader};
 
 const ROWS: u64 = 5_000;
 
@@ -29,7 +29,7 @@ async fn batches_of_keys_are_looked_up_without_a_scan_whatever_the_statistics() 
     for (table, columns, values) in [
         ("household_entry", "place_key, building_key", "n, n"),
         ("billing_edit", "meter_id, what_parameters", "n, '{}'"),
-        ("heat_place", "place_id, parent_id", "n, n"),
+        ("heat_place", "place_id, parent_id, household", "n, n, n"),
         ("heat_meter", "meter_id, place_id, site_id", "n, n, n"),
         ("finding", "meter_id, is_open, evidence", "n, 1, '[]'"),
     ] {
@@ -38,11 +38,13 @@ async fn batches_of_keys_are_looked_up_without_a_scan_whatever_the_statistics() 
         assert_eq!(db.sql(&format!("SELECT COUNT(*) FROM {table}")).await, [ROWS.to_string()], "{table}");
     }
     let store = &mut Reader::new(db.config()).billing().await.unwrap();
+    let home = [MeterCondition::new("household", "7")];
     let lookups = [
         ("households", scans(store, async |it| it.households_at(&keys).await.unwrap()).await),
         ("buildings", scans(store, async |it| it.households_in(&keys).await.unwrap()).await),
         ("edits", scans(store, async |it| it.edits_in_effect(&ids).await.unwrap()).await),
         ("places", scans(store, async |it| it.heat_places(Places::Within(&ids)).await.unwrap()).await),
+        ("homes", scans(store, async |it| it.heat_places(Places::Selected(6, &home)).await.unwrap()).await),
         ("sites", scans(store, async |it| it.members(Members::OfSites(&ids)).await.unwrap()).await),
         ("members", scans(store, async |it| it.members(Members::OfMeters(&ids)).await.unwrap()).await),
         ("findings", scans(store, async |it| it.open_findings_of(&ids).await.unwrap()).await),
