@@ -102,7 +102,9 @@ async fn homes_are_spread_around_their_target_and_a_dismissed_finding_stays_clos
 
     // Heat per m2 is that of the selected homes alone.
     town.import("billing import households", "station,building,unit,household,area\nN,1,1,1,50\nN,1,1,2,25\n");
-    for (selector, expected) in [("household=1", ("200", Some(2.0))), ("name=a3", ("300", None))] {
+    for (selector, expected) in
+        [("household=1", ("200", Some(2.0))), ("household=1,name=a*", ("100", Some(2.0))), ("name=a3", ("300", None))]
+    {
         let reply = heat(&town.heat(), selector).await;
         assert_eq!((figures(&reply).energy().to_string().as_str(), figures(&reply).kwh_per_m2), expected, "{selector}");
     }

@@ -14,7 +14,7 @@ use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
 use super::selection::Selection;
-use super::tree::{Sources, Totals};
+use super::tree::{Sources, Totals, add_to};
 use super::wording::{amount, degrees};
 
 const DAYS_USUAL: u32 = 30;
@@ -34,9 +34,11 @@ pub struct Report {
     /// °C
     outdoor: Vec<Option<f64>>,
     asked: Option<Selector>,
-    totals: Totals,
-    /// Of [`Selection::units`].
-    of_units: Option<Vec<Sums>>,
+    /// What was asked for, if that is one place.
+    place: Option<Place>,
+    total: Vec<Sums>,
+    /// The page, and the homes of `place` if it is a building or a unit.
+    listed: Totals,
     /// By the places of their meters.
     open_findings: BTreeMap<Place, u32>,
     meter_names: BTreeMap<Place, Vec<String>>,
@@ -67,9 +69,8 @@ fn previous(period: Days) -> Days {
     Days { from: period.from.saturating_sub(period.count().days()), to: period.from }
 }
 
-fn added<'a>(days: usize, all: impl IntoIterator<Item = &'a Vec<Sums>>) -> Vec<Sums> {
-    all.into_iter()
-        .fold(vec![Sums::default(); days], |sums, more| sums.iter().zip(more).map(|(a, b)| *a + *b).collect())
+fn is_listed_home(place: &Place, asked: Option<&Place>) -> bool {
+    place.is_home() && asked.is_some_and(|asked| asked.depth() >= BUILDING && asked != place)
 }
 
 fn mean(values: &[Option<f64>]) -> Option<f64> {
@@ -109,8 +110,9 @@ impl Report {
             seconds: both.each().map(|day| zone.bounds(day)).map(|(begin, end)| (end - begin) / 1_000).collect(),
             outdoor: both.each().map(|day| Some(degrees((*outdoor.get(&day)?).into()))).collect(),
             asked,
-            totals: Totals::new(),
-            of_units: None,
+            place: None,
+            total: vec![Sums::default(); both.each().len()],
+            listed: Totals::new(),
             open_findings: BTreeMap::new(),
             meter_names: BTreeMap::new(),
         })
@@ -124,17 +126,25 @@ impl Report {
         page: &[Place],
     ) -> Result<Result<(), Message>, DatabaseError> {
         let needed = selection.parts_for(page);
-        let all = || [&needed].into_iter().chain(&selection.whole);
-        let (parts, days) = (all().map(Sources::len).sum::<usize>(), self.seconds.len());
+        let (parts, days) = (needed.len() + selection.whole.as_ref().map_or(0, Sources::len), self.seconds.len());
         if parts * days > ROWS_MAX {
             return Ok(Err(coded!(error::HeatSelectionTooLarge { parts, days })));
         }
-        // The stored total comes last, and replaces that of a page.
-        for sources in all() {
-            self.totals.extend(sources.add_up(store, self.both, selection.depth).await?);
+        self.place = selection.only_place();
+        let (page, depth) = (BTreeSet::from_iter(page), selection.depth);
+        let take = |place: Place, days: Vec<Sums>| {
+            if place.depth() == depth && selection.whole.is_none() {
+                add_to(&mut self.total, &days);
+            } else if page.contains(&place) || is_listed_home(&place, self.place.as_ref()) {
+                self.listed.insert(place, days);
+            }
+        };
+        needed.add_up(store, self.both, depth, take).await?;
+        if let Some(whole) = &selection.whole {
+            whole.add_up(store, self.both, depth, |_, days| add_to(&mut self.total, &days)).await?;
         }
         if !selection.units.is_empty() {
-            self.of_units = Some(store.sum_of_units(&selection.units, self.both).await?);
+            self.total = store.sum_of_units(&selection.units, self.both).await?;
         }
         Ok(Ok(()))
     }
@@ -158,7 +168,7 @@ impl Report {
         let mut named = BTreeMap::<Place, BTreeSet<u64>>::new();
         for member in &selection.parts.members {
             let is_asked = meter.is_some() || member.place.depth() == selection.depth;
-            if is_asked || member.place.depth() <= lowest && self.totals.contains_key(&member.place) {
+            if is_asked || member.place.depth() <= lowest && self.listed.contains_key(&member.place) {
                 let meters = named.entry(if is_asked { Place::default() } else { member.place.clone() }).or_default();
                 meters.extend((meters.len() < NAMES_MAX).then_some(member.meter));
             }
@@ -172,34 +182,27 @@ impl Report {
 
     /// `has_all`: `page` has every place within.
     pub fn reply(&self, selection: &Selection, page: &[Place], has_all: bool) -> api::GetHeatReply {
-        let (asked, days): (Vec<_>, Vec<_>) =
-            self.totals.iter().filter(|(place, _)| place.depth() == selection.depth).unzip();
-        let total = self.of_units.clone().unwrap_or_else(|| added(self.seconds.len(), days));
-        let place = match asked.as_slice() {
-            [one] if self.of_units.is_none() => (*one).clone(),
-            _ => Place::default(),
-        };
-        let listed = |place: &Place| Some(self.of_place(place, self.totals.get(place)?, place));
-        let mut homes = Vec::from_iter(
-            self.totals.keys().filter(|home| home.is_home() && place.depth() >= BUILDING && **home != place),
-        );
+        let total = &self.total;
+        let listed = |place: &Place| Some(self.of_place(place, self.listed.get(place)?, place));
+        let mut homes = Vec::from_iter(self.listed.keys().filter(|home| is_listed_home(home, self.place.as_ref())));
         homes.sort_by_cached_key(|home| home.sort_key());
         let has_main =
             has_all && !page.is_empty() && selection.depth > 0 && self.meter_names.contains_key(&Place::default());
-        let below = has_main.then(|| added(total.len(), page.iter().filter_map(|child| self.totals.get(child))));
-        let mut previous_days: Vec<_> = (0..total.len()).map(|day| self.day(&total, day)).collect();
+        let mut below = vec![Sums::default(); total.len()];
+        page.iter().filter_map(|child| self.listed.get(child)).for_each(|days| add_to(&mut below, days));
+        let mut previous_days: Vec<_> = (0..total.len()).map(|day| self.day(total, day)).collect();
         let (previous_outdoor, outdoor) = self.outdoor.split_at(self.previous_days);
         api::GetHeatReply {
             unit: self.unit.name().to_owned(),
             previous_from: self.both.from.to_string(),
-            total: Some(self.of_place(&place, &total, &Place::default())),
+            total: Some(self.of_place(&self.place.clone().unwrap_or_default(), total, &Place::default())),
             days: previous_days.split_off(self.previous_days),
             previous_days,
             outdoor_celsius: mean(outdoor),
             previous_outdoor_celsius: mean(previous_outdoor),
             places: page.iter().filter_map(listed).collect(),
             homes: homes.into_iter().filter_map(listed).collect(),
-            below: below.map(|days| self.figures(&days, self.previous_days..days.len())),
+            below: has_main.then(|| self.figures(&below, self.previous_days..below.len())),
             ..api::GetHeatReply::default()
         }
     }

@@ -138,7 +138,14 @@ impl Selection {
         let mut members = store.members(Members::OfMeters(&meters)).await?;
         // A meter that has moved may have been in one of those buildings.
         members.retain(|member| !buildings.contains(&member.place.top(BUILDING).id()));
-        Ok(Self { depth, parts: Sources { stored, members, is_partial: depth < BUILDING }, ..Self::default() })
+        let is_partial = depth < BUILDING || depth == HOME;
+        Ok(Self { depth, parts: Sources { stored, members, is_partial }, ..Self::default() })
+    }
+
+    /// The asked place, unless there are several or none.
+    pub fn only_place(&self) -> Option<Place> {
+        let mut asked = self.whole.as_ref().unwrap_or(&self.parts).places().map(|place| place.top(self.depth));
+        asked.next().filter(|first| asked.all(|other| other == *first))
     }
 
     /// The place directly within the asked one that `place` is in; `None` for the asked one itself.

@@ -26,7 +26,10 @@ impl Analysis<'_> {
         let sources = Sources { stored, members: self.store.members(Members::OfSites(&ids)).await?, is_partial: false };
         let has_units = self.store.has_rooms().await?;
         for slice in slices(period, ROWS_AT_ONCE / sources.len().max(1)) {
-            let totals = sources.add_up(self.store, slice, depth).await?;
+            let mut totals = Totals::new();
+            let keep =
+                |place: Place, days| totals.extend([depth, UNIT].contains(&place.depth()).then_some((place, days)));
+            sources.add_up(self.store, slice, depth, keep).await?;
             let of_sites = changed(&totals, depth, self.store.place_days(&ids, slice).await?);
             let units = Vec::from_iter(totals.keys().filter(|place| has_units && place.depth() == UNIT).map(Place::id));
             let of_units = if units.is_empty() {

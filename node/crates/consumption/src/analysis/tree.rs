@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use billing::{Days, Decimal, Household, Households, Place};
+use billing::{BUILDING, Days, Decimal, Household, Households, Place};
 use heat::Sums;
+use jiff::civil::Date;
 use mysql::{BillingStore, DatabaseError, Member};
 
 /// The [`Place::depth`] of a unit.
-pub const UNIT: usize = billing::BUILDING + 1;
+pub const UNIT: usize = BUILDING + 1;
 /// Meters, places or buildings that one query is about.
 const QUERIED_AT_ONCE: usize = 1_000;
 
@@ -22,7 +23,7 @@ pub struct Sources {
     pub is_partial: bool,
 }
 
-/// The sums of each day of the period, for every source and the places above it.
+/// The sums of each day of the period, by place.
 pub type Totals = BTreeMap<Place, Vec<Sums>>;
 
 /// Each has an entry for every day, or none at all.
@@ -38,9 +39,10 @@ struct Node {
 
 #[derive(Debug)]
 struct Tree {
-    period: Days,
+    days: Vec<Date>,
+    /// Places of this depth are added to no other.
+    depth: usize,
     nodes: BTreeMap<Place, Node>,
-    households: Households,
 }
 
 impl Sources {
@@ -56,53 +58,88 @@ impl Sources {
         self.stored.iter().chain(self.members.iter().map(|member| &member.place))
     }
 
-    /// Up to the places of `depth`.
-    pub async fn add_up(&self, store: &mut BillingStore, period: Days, depth: usize) -> Result<Totals, DatabaseError> {
-        let mut tree = Tree { period, nodes: BTreeMap::new(), households: Households::new() };
+    /// Gives `take` the days of every source, and of the places above it up to those of `depth`. Only a few buildings are in
+    /// memory at once.
+    pub async fn add_up(
+        &self,
+        store: &mut BillingStore,
+        period: Days,
+        depth: usize,
+        mut take: impl FnMut(Place, Vec<Sums>),
+    ) -> Result<(), DatabaseError> {
+        let mut tree = Tree::new(period, depth);
         for places in self.stored.chunks(QUERIED_AT_ONCE) {
             let by_id: HashMap<u64, &Place> = places.iter().map(|place| (place.id(), place)).collect();
             let days = store.place_days(&Vec::from_iter(by_id.keys().copied()), period).await?;
             tree.add_stored(&by_id, days.iter().map(|day| (day.place, day.day, day.sums)));
+            tree.fold(BUILDING, &Households::new(), &mut take);
         }
-        for members in self.members.chunks(QUERIED_AT_ONCE) {
-            let by_id: HashMap<_, &Place> = members.iter().map(|it| ((it.meter, it.place.id()), &it.place)).collect();
-            let days =
-                store.heat_days_to_add(&Vec::from_iter(members.iter().map(|member| member.meter)), period).await?;
-            tree.add_meters(&by_id, days.iter().map(|day| ((day.meter, day.place), day.day, Sums::of(&day.summary))));
+        for batch in whole_buildings(&self.members, QUERIED_AT_ONCE) {
+            for members in batch.chunks(QUERIED_AT_ONCE) {
+                let by_id: HashMap<_, _> = members.iter().map(|it| ((it.meter, it.place.id()), &it.place)).collect();
+                let days = store.heat_days_to_add(&Vec::from_iter(members.iter().map(|it| it.meter)), period).await?;
+                tree.add_meters(&by_id, days.iter().map(|it| ((it.meter, it.place), it.day, Sums::of(&it.summary))));
+            }
+            tree.fold(BUILDING, &self.households(store, &batch).await?, &mut take);
         }
-        let places = self.members.iter().map(|member| &member.place);
+        tree.fold(0, &Households::new(), &mut take);
+        Ok(())
+    }
+
+    /// Those whose floor areas count for these members.
+    async fn households(&self, store: &mut BillingStore, members: &[&Member]) -> Result<Households, DatabaseError> {
+        let places = members.iter().map(|member| &member.place);
         let (homes, others): (Vec<_>, Vec<_>) = places.partition(|place| self.is_partial && place.is_home());
+        let mut households = Households::new();
         for homes in homes.chunks(QUERIED_AT_ONCE) {
-            tree.households.extend(store.households_at(&Vec::from_iter(homes.iter().map(|home| home.key()))).await?);
+            households.extend(store.households_at(&Vec::from_iter(homes.iter().map(|home| home.key()))).await?);
         }
         let mut buildings = Vec::from_iter(others.into_iter().map(Place::building_key));
         buildings.sort_unstable();
         buildings.dedup();
         for buildings in buildings.chunks(QUERIED_AT_ONCE) {
-            tree.households.extend(store.households_in(buildings).await?);
+            households.extend(store.households_in(buildings).await?);
         }
-        Ok(tree.fold(depth))
+        Ok(households)
     }
 }
 
-fn add_to<T: Copy + Default + std::ops::AddAssign>(sums: &mut Vec<T>, more: &[T]) {
+/// Batches of at most `size` members, or of one building that has more.
+fn whole_buildings(members: &[Member], size: usize) -> Vec<Vec<&Member>> {
+    let mut sorted = Vec::from_iter(members);
+    sorted.sort_by_key(|member| &member.place);
+    let mut batches = Vec::<Vec<&Member>>::new();
+    for building in sorted.chunk_by(|a, b| a.place.0.iter().zip(&b.place.0).take(BUILDING).all(|(a, b)| a == b)) {
+        match batches.last_mut() {
+            Some(batch) if batch.len() + building.len() <= size => batch.extend(building),
+            _ => batches.push(building.to_vec()),
+        }
+    }
+    batches
+}
+
+pub fn add_to<T: Copy + Default + std::ops::AddAssign>(sums: &mut Vec<T>, more: &[T]) {
     sums.resize(sums.len().max(more.len()), T::default());
     sums.iter_mut().zip(more).for_each(|(sum, more)| *sum += *more);
 }
 
 /// In 0.01 m2.
-fn area_on(household: &Household, day: jiff::civil::Date) -> Option<i64> {
+fn area_on(household: &Household, day: Date) -> Option<i64> {
     i64::try_from(household.area_on(day)? * Decimal::ONE_HUNDRED).ok()
 }
 
 impl Tree {
+    fn new(period: Days, depth: usize) -> Self {
+        Self { days: period.each().collect(), depth, nodes: BTreeMap::new() }
+    }
+
     /// The days of each of `places`. Rows of other keys are left out.
     fn series<'p, K: Copy + Eq + std::hash::Hash>(
         &self,
         places: &HashMap<K, &'p Place>,
         rows: impl Iterator<Item = (K, usize, Sums)>,
     ) -> Vec<(&'p Place, Vec<Sums>)> {
-        let blank = vec![Sums::default(); self.period.each().len()];
+        let blank = vec![Sums::default(); self.days.len()];
         let mut all: HashMap<K, _> = places.iter().map(|(key, place)| (*key, (*place, blank.clone()))).collect();
         for (key, day, sums) in rows {
             if let Some(slot) = all.get_mut(&key).and_then(|(_, days)| days.get_mut(day)) {
@@ -132,32 +169,37 @@ impl Tree {
         }
     }
 
-    fn fold(mut self, depth: usize) -> Totals {
-        for place in self.households.keys() {
+    /// Adds each place of the depth `from` or below to the place above it, and gives it to `take`.
+    fn fold(&mut self, from: usize, households: &Households, take: &mut impl FnMut(Place, Vec<Sums>)) {
+        for place in households.keys() {
             self.nodes.entry(place.clone()).or_default();
         }
-        let mut totals = Totals::new();
+        let mut above = BTreeMap::new();
         // A place sorts before all places within it.
         while let Some((place, node)) = self.nodes.pop_last() {
-            let household = self.households.get(&place);
-            let of_day = |(number, day)| {
+            if place.depth() < from {
+                above.insert(place, node);
+                continue;
+            }
+            let household = households.get(&place);
+            let of_day = |(number, day): (usize, &Date)| {
                 let [own, below] = [&node.own, &node.below].map(|days| days.get(number).copied().unwrap_or_default());
-                let area = household.and_then(|household| area_on(household, day));
+                let area = household.and_then(|household| area_on(household, *day));
                 let area = area.or(node.area_below.get(number).copied());
                 (Sums::of_place(own, below, area), area.unwrap_or(0))
             };
-            let (days, areas): (Vec<Sums>, Vec<i64>) = self.period.each().enumerate().map(of_day).unzip();
-            if let Some(parent) = place.parent().filter(|_| place.depth() > depth) {
+            let (days, areas): (Vec<Sums>, Vec<i64>) = self.days.iter().enumerate().map(of_day).unzip();
+            if let Some(parent) = place.parent().filter(|_| place.depth() > self.depth) {
                 let parent = self.nodes.entry(parent).or_default();
                 add_to(&mut parent.below, &days);
                 add_to(&mut parent.area_below, &areas);
                 parent.is_metered |= node.is_metered;
             }
             if node.is_metered {
-                totals.insert(place, days);
+                take(place, days);
             }
         }
-        totals
+        self.nodes = above;
     }
 }
 
@@ -180,7 +222,7 @@ mod tests {
         };
         let period = Days::parse("2026-11-01", "2026-11-03").expect("a period");
         let households = billing::households(areas.iter().map(entry).collect());
-        let mut tree = Tree { period, nodes: BTreeMap::new(), households };
+        let (mut tree, mut totals) = (Tree::new(period, 0), Totals::new());
         for (place, days) in meters {
             let sums = |energy| Sums::of(&heat::DaySummary { energy, ..Default::default() });
             tree.add_meters(
@@ -188,7 +230,22 @@ mod tests {
                 days.iter().enumerate().map(|(day, energy)| ((1, 1), day, sums(*energy))),
             );
         }
-        tree.fold(0).remove(&Place::default()).expect("the plant")
+        let mut take = |place, days| assert!(totals.insert(place, days).is_none(), "a place comes once");
+        tree.fold(BUILDING, &households, &mut take);
+        tree.fold(0, &Households::new(), &mut take);
+        totals.remove(&Place::default()).expect("the plant")
+    }
+
+    #[test]
+    fn no_batch_splits_a_building() {
+        let places = [("2", "a"), ("1", "b"), ("3", "a"), ("1", ""), ("4", "a"), ("1", "a")];
+        let member = |((building, home), meter)| Member { meter, place: place(building, home) };
+        let members = Vec::from_iter(places.into_iter().zip(0..).map(member));
+        let meters = |batch: Vec<&Member>| Vec::from_iter(batch.iter().map(|member| member.meter));
+        assert_eq!(
+            Vec::from_iter(whole_buildings(&members, 2).into_iter().map(meters)),
+            [vec![3, 5, 1], vec![0, 2], vec![4]]
+        );
     }
 
     #[test]
