@@ -171,6 +171,7 @@ async fn a_database_that_cannot_be_reached_is_a_problem_with_a_remedy_and_the_no
     let output = run(&["status", "--at", &nodes[0].address()]);
     let screen = String::from_utf8_lossy(&output.stdout);
     assert!(screen.contains(&problem.what) && screen.contains(&problem.remedy), "{screen}");
+    assert!(!screen.contains("the tables cannot be kept"), "the outage is told once: {screen}");
 }
 
 #[test]

@@ -66,10 +66,10 @@ impl TableMaintenance {
         let mut ticks = Ticks::every(MAINTENANCE_EVERY);
         let mut session = None;
         while ticks.next(&stop).await {
-            // The writer creates the tables.
+            // The writer creates the tables, and reports a database that is away.
             while matches!(
                 self.leader_status.database().state(),
-                DatabaseState::Unspecified | DatabaseState::Connecting
+                DatabaseState::Unspecified | DatabaseState::Connecting | DatabaseState::Unreachable
             ) && !stop.is_cancelled()
             {
                 tokio::time::sleep(self.config.mysql.retry_min).await;
