@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { type Answer, useAnswer } from "../../api/answer";
 import { Commands, type ListPlacesReply, type Place as Listed } from "../../api/generated/admin_pb";
+import { status } from "../../api/status";
 import { changed } from "../../browser/address";
 import { at } from "../../browser/places";
 import { number } from "../../format/number";
@@ -83,7 +84,7 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
 }
 
 export function answer({ label, places, meters, silent }: ListPlacesReply) {
-  if (silent === 0) return w.fine(meters);
+  if (silent === 0) return status.value?.reading?.pushing ? w.polledFine : w.fine(meters);
   const dark = places.filter((place) => place.silent > 0);
   const [only] = dark;
   const isOne = places.length > 1 && dark.length === 1 && only?.silent === silent;

@@ -1,6 +1,7 @@
 // What this page asks the cluster for.
 import { api } from "../../api/client";
 import type { LedgerGroup, Meter, Reading, SilentMeter } from "../../api/generated/admin_pb";
+import { codeOf } from "../../codes/missed";
 import { now, plantZone } from "../../format/clock";
 import { dayBegins, dayNumber } from "../../format/zoned";
 
@@ -18,7 +19,17 @@ export interface House {
   meters: Meter[];
   /** By the meter's name: its newest reading that was not missed. */
   readings: Map<string, Reading>;
-  silent: Map<string, SilentMeter>;
+  silent: Map<string, Pick<SilentMeter, "reason" | "since">>;
+}
+
+/** `newest` comes first. The cluster counts no radio meter as silent, so one that has missed all its newest slots is added. */
+export function houseOf(meters: Meter[], silent: readonly SilentMeter[], newest: readonly Reading[]): House {
+  const found: House = { meters, readings: new Map(), silent: new Map(silent.map((meter) => [meter.meter, meter])) };
+  for (const reading of newest) if (!reading.missed && !found.readings.has(reading.meter)) found.readings.set(reading.meter, reading);
+  for (const { meter, missed } of newest) {
+    if (!found.readings.has(meter) && !found.silent.has(meter)) found.silent.set(meter, { reason: codeOf(missed), since: 0 });
+  }
+  return found;
 }
 
 /** The meters of a place, with what they said last. */
@@ -27,11 +38,9 @@ export async function house(selector: string, sort: string, options: Options): P
     api.meters.list({ selector, sort, limit: MOST_METERS }, options),
     api.meters.listSilent({ selector, limit: MOST_METERS }, options),
   ]);
-  const readings = new Map<string, Reading>();
   const limit = READINGS_EACH * meters.length;
   const newest = limit ? (await api.readings.list({ selector, limit }, options)).readings : [];
-  for (const reading of newest) if (!reading.missed && !readings.has(reading.meter)) readings.set(reading.meter, reading);
-  return { meters, readings, silent: new Map(silent.meters.map((meter) => [meter.meter, meter])) };
+  return houseOf(meters, silent.meters, newest);
 }
 
 export interface Day {

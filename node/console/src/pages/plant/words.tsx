@@ -19,6 +19,11 @@ export const w = words({
     `${number(n)} 块热表均无缺抄。`,
     n === 1 ? "Der Zähler hier ist nicht stumm." : `Keiner der ${number(n)} Zähler hier ist stumm.`,
   ],
+  polledFine: [
+    "No polled meter is silent. What radio meters have missed is counted under Last seven days.",
+    "轮询的热表均无缺抄。无线热表的缺抄计入“最近七天”。",
+    "Kein abgefragter Zähler ist stumm. Was von Funkzählern fehlt, steht unter „Letzte sieben Tage“.",
+  ],
 
   // empty
   emptyTitle: ["No meters yet", "还没有热表", "Noch keine Zähler"],
