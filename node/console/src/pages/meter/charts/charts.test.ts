@@ -27,6 +27,11 @@ test("a line is broken by missed slots, and where nothing was due for long", () 
   expect(found.values.get("power")).toEqual([3, null, 4, 5, null, 6]);
 });
 
+test("a line stays whole where a meter was read less often", () => {
+  const slots = [10, 20, 30, 40, 41, 42, 43, 44, 45, 46];
+  expect(points(slots.map((slot) => reading(slot, 1)), ["power"]).at).toEqual(slots);
+});
+
 test.each([
   [[3.1, 2.4], true, [0, 2, 4]],
   [[0.147, 0.1], true, [0, 0.1, 0.2]],

@@ -59,23 +59,30 @@ export interface Points {
 /** So many usual distances without a reading are a gap. */
 const BROKEN = 2.5;
 
-/** The distance that most readings have to the next one. */
-function usualDistance(readings: readonly Reading[]): number {
+/** The usual distance is that of so many readings on either side: a schedule may change. */
+const AROUND = 3;
+
+const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
+
+/** Whether nothing was due for long after each reading but the last. */
+function breaks(readings: readonly Reading[]): boolean[] {
   const distances = readings.slice(1).map((reading, index) => bookedAt(reading) - bookedAt(readings[index]!));
-  return distances.sort((a, b) => a - b)[distances.length >> 1] ?? Infinity;
+  return distances.map((distance, index) => {
+    const [before, after] = [distances.slice(Math.max(0, index - AROUND), index), distances.slice(index + 1, index + 1 + AROUND)];
+    return distances.length > 1 && distance > BROKEN * Math.max(median(before), median(after));
+  });
 }
 
 export function points(readings: readonly Reading[], quantities: readonly Quantity[]): Points {
-  const limit = BROKEN * usualDistance(readings);
+  const isBroken = breaks(readings);
   const found: Points = { at: [], values: new Map(quantities.map((quantity) => [quantity, []])) };
   const put = (at: number, value: (quantity: Quantity) => number | null) => {
     found.at.push(at);
     for (const [quantity, values] of found.values) values.push(value(quantity));
   };
-  for (const reading of readings) {
-    const last = found.at.at(-1);
-    if (last !== undefined && bookedAt(reading) - last > limit) put(last + 1, () => null);
+  for (const [index, reading] of readings.entries()) {
     put(bookedAt(reading), (quantity) => (reading.missed ? null : (measured(reading, quantity) ?? null)));
+    if (isBroken[index]) put(bookedAt(reading) + 1, () => null);
   }
   return found;
 }
