@@ -1,8 +1,9 @@
 // The words of bills: counters, units, the status of an amount and its remarks.
 import type { BillRemark, BillRow } from "../api/generated/admin_pb";
 import { type Translated, said } from "../language/words";
-import { REMARKS } from "./generated/catalogue";
+import { FINDING_LABELS, REMARKS } from "./generated/catalogue";
 import { say } from "./say";
+import type { Parameters } from "./table";
 
 /** A word of a later release stays as it is. */
 export const named =
@@ -48,7 +49,11 @@ const UNITS: Readonly<Record<string, readonly string[]>> = { volume: ["m3", "L"]
 export const unitsOf = (counter: string): [string, string][] =>
   (UNITS[counter] ?? ["kWh", "MWh", "GJ", "MJ", "Gcal", "Wh"]).map((unit) => [unit, unitName(unit)]);
 
-export const remarkText = (remark: BillRemark): string => say(REMARKS, remark) ?? remark.text;
+export function remarkText({ code, parameters, text }: Pick<BillRemark, "code" | "parameters" | "text">): string {
+  const finding = code === "finding-open" && FINDING_LABELS[parameters.kind ?? ""];
+  const quoted: Parameters = finding ? { kind: said([`“${finding.name[0]}”`, `“${finding.name[1]}”`, `„${finding.name[2]}“`]) } : {};
+  return say(REMARKS, { code, parameters: { ...parameters, ...quoted } }) ?? text;
+}
 
 export const remarksText = (remarks: readonly BillRemark[]): string => remarks.map(remarkText).join(said(["; ", "；", "; "]));
 

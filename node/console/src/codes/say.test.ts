@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from "vitest";
 import { speak } from "../language/words";
 import { alarmText } from "./alarms";
+import { remarkText } from "./bills";
 import { causeStep, causeTitle } from "./causes";
 import * as generated from "./generated/catalogue";
 import { problemText } from "./problems";
@@ -88,4 +89,12 @@ test("what is wrong with a row is said in the language of the page, and in Engli
   speak("zh");
   expect(rowText(fault)).toBe("线路 l9 不存在，请先导入线路");
   expect(rowText({ ...fault, code: "of-a-later-release" })).toBe(fault.message);
+});
+
+test("a held row names its finding as the Findings page does", () => {
+  const remark = (kind: string) => remarkText({ code: "finding-open", parameters: { kind, day: "2026-12-22" }, text: "" });
+  expect(remark("stuck-meter")).toBe("the finding “Stuck meter” is open since 22\u00a0Dec\u00a02026");
+  speak("de");
+  expect(remark("stuck-meter")).toBe("der Befund „Zähler steht“ ist seit 22.12.2026 offen");
+  expect(remark("of-a-later-release")).toContain("of-a-later-release");
 });

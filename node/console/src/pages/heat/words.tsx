@@ -5,16 +5,20 @@ export const w = words({
   // the answer
   used: (energy: string, period: string) => [`${energy}, ${period}.`, `${period}用热 ${energy}。`, `${energy}, ${period}.`],
   more: (percent: number, period: string) => [
-    `Per day that is ${number(percent)} % more than in ${period}`,
+    `Per day that is ${number(percent)} % more than in the period ${period}`,
     `日均比上期（${period}）多 ${number(percent)} %`,
     `Pro Tag sind das ${number(percent)} % mehr als im Zeitraum ${period}`,
   ],
   less: (percent: number, period: string) => [
-    `Per day that is ${number(percent)} % less than in ${period}`,
+    `Per day that is ${number(percent)} % less than in the period ${period}`,
     `日均比上期（${period}）少 ${number(percent)} %`,
     `Pro Tag sind das ${number(percent)} % weniger als im Zeitraum ${period}`,
   ],
-  same: (period: string) => [`Per day that is as much as in ${period}`, `日均与上期（${period}）持平`, `Pro Tag ist das so viel wie im Zeitraum ${period}`],
+  same: (period: string) => [
+    `Per day that is as much as in the period ${period}`,
+    `日均与上期（${period}）持平`,
+    `Pro Tag ist das so viel wie im Zeitraum ${period}`,
+  ],
   colder: (kelvin: string) => [`, and it was ${kelvin} K colder outside.`, `，室外气温低 ${kelvin} K。`, `, und draußen war es ${kelvin} K kälter.`],
   warmer: (kelvin: string) => [`, and it was ${kelvin} K warmer outside.`, `，室外气温高 ${kelvin} K。`, `, und draußen war es ${kelvin} K wärmer.`],
   stop: [".", "。", "."],

@@ -41,7 +41,7 @@ export function Accounts() {
     <>
       <Head title={billing.accounts} answer={w.accountsText} acts={[Delivery.method.setAccount]} />
       <section class="stack billing-top live">
-        <Find label={w.findMessage} />
+        <Find label={billing.findStatement} />
         <Answered of={current(answer)} example={ACCOUNTS}>
           {({ accounts, total }) => (
             <>

@@ -83,7 +83,7 @@ export function Mailing({ mailing, state }: { mailing: string; state?: string })
         ))}
       </nav>
       <section class="stack live">
-        <Find label={w.findMessage} />
+        <Find label={billing.findStatement} />
         <Answered of={current(answer)} example={MESSAGES}>
           {({ messages, total }) => (
             <>

@@ -73,7 +73,6 @@ export const w = words({
 
   // one mailing
   all: ["All", "全部", "Alle"],
-  findMessage: ["Find an account, a name or a place", "查找户号、姓名或位置", "Konto, Name oder Ort suchen"],
   email: ["E-mail address", "电子邮箱", "E-Mail-Adresse"],
   send: ["Send…", "发送…", "Senden…"],
   sendAgain: (state: string) => [`Send again what is ${state}…`, `重新发送“${state}”的邮件…`, `Erneut senden: ${state}…`],
@@ -151,7 +150,7 @@ export const w = words({
     "还没有预付款。请逐笔添加，或导入文件。",
     "Noch keine Vorauszahlung. Legen Sie eine an, oder importieren Sie eine Datei.",
   ],
-  findAdvance: ["Find an account or a place", "查找户号或位置", "Konto oder Ort suchen"],
+  findAdvance: ["Account or place", "户号或位置", "Konto oder Ort"],
   addAdvance: ["Add an advance…", "添加预付款…", "Neue Vorauszahlung…"],
   advanceTitle: ["Set an advance", "设置预付款", "Vorauszahlung erfassen"],
   advanceText: [
