@@ -20,9 +20,9 @@ export const w = words({
     n === 1 ? "Der Zähler hier ist nicht stumm." : `Keiner der ${number(n)} Zähler hier ist stumm.`,
   ],
   polledFine: [
-    "No polled meter is silent. What radio meters have missed is counted under Last seven days.",
+    "No polled meter is silent. Radio meters: see the last seven days.",
     "轮询的热表均无缺抄。无线热表的缺抄计入“最近七天”。",
-    "Kein abgefragter Zähler ist stumm. Was von Funkzählern fehlt, steht unter „Letzte sieben Tage“.",
+    "Kein abgefragter Zähler ist stumm. Funkzähler: siehe die letzten sieben Tage.",
   ],
 
   // empty
