@@ -1,14 +1,23 @@
 //! Statistics that a few wild values do not move.
 
+use crate::input::WINDOW_DAYS;
+
 /// The median absolute deviation of a normal distribution, in standard deviations.
 const MAD: f64 = 0.6745;
 
 pub(crate) fn quantile(values: impl IntoIterator<Item = f64>, share: f64) -> Option<f64> {
-    let mut values: Vec<f64> = values.into_iter().collect();
-    let place = values.len().checked_sub(1)? as f64 * share;
-    let (_, below, rest) = values.select_nth_unstable_by(place as usize, f64::total_cmp);
-    let above = rest.iter().copied().reduce(f64::min).unwrap_or(*below);
-    Some(*below + (above - *below) * place.fract())
+    let mut keys = Vec::with_capacity(WINDOW_DAYS);
+    keys.extend(values.into_iter().map(|value| ordered(value.to_bits() as i64)));
+    keys.sort_unstable();
+    let place = keys.len().checked_sub(1)? as f64 * share;
+    let at = |place: usize| keys.get(place).map(|key| f64::from_bits(ordered(*key) as u64));
+    let below = at(place as usize)?;
+    Some(below + (at(place as usize + 1).unwrap_or(below) - below) * place.fract())
+}
+
+/// From the bits of a float to an integer of the same order, and back. A few integers are sorted much faster.
+const fn ordered(bits: i64) -> i64 {
+    if bits < 0 { bits ^ i64::MAX } else { bits }
 }
 
 pub(crate) fn median(values: impl IntoIterator<Item = f64>) -> Option<f64> {
@@ -30,4 +39,16 @@ pub(crate) fn scatter(series: &[f64]) -> f64 {
 pub(crate) fn deviation(values: &[f64]) -> f64 {
     let middle = median(values.iter().copied()).unwrap_or(0.0);
     median(values.iter().map(|value| (value - middle).abs())).map_or(0.0, |distance| distance / MAD)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_quantile_lies_between_its_two_values_whatever_their_signs() {
+        let at = |share| quantile([3.0, -1.0, 0.0, -8.0, 0.5], share);
+        assert_eq!([0.0, 0.125, 0.5, 1.0].map(at), [-8.0, -4.5, 0.0, 3.0].map(Some));
+        assert_eq!(median([]), None);
+    }
 }

@@ -1,16 +1,13 @@
 //! The rooms of a building: all too cold, all too warm, or some of either. Single homes that are [`cold`] follow.
 
-use std::collections::BTreeMap;
-
 use super::check::{Check, USUAL_DAYS, Verdict};
 use super::cold;
-use super::devices::{PlaceDevices, Room, holder};
+use super::devices::{Building, Room, holder};
 use super::past::OwnPast;
 use super::verdict::conclude;
 use super::window::Window;
 use crate::finding::{Finding, Indication, Kind};
 use crate::physics::KELVIN;
-use crate::place::{BUILDING, trimmed};
 use crate::statistics::{mean, quantile};
 
 /// So many homes tell of their building, and so many of its spread.
@@ -56,22 +53,9 @@ struct Spread {
 }
 
 /// Each with the number of the meter or sensor that has it.
-pub(super) fn findings(windows: &[Window<'_>]) -> Vec<(usize, Finding)> {
-    let mut buildings = BTreeMap::<&[String], BTreeMap<&[String], PlaceDevices<'_>>>::new();
-    for (number, window) in windows.iter().enumerate() {
-        let place = trimmed(window.meter.place);
-        let devices = buildings.entry(place.get(..BUILDING).unwrap_or(place)).or_default().entry(place).or_default();
-        if window.meter.has_energy() {
-            devices.meters.push((number, window));
-        } else if window.meter.is_room_sensor() {
-            devices.sensors.push((number, window));
-        }
-    }
-    let judge = |(place, mut within): (&[String], BTreeMap<_, _>)| {
-        let building =
-            Building { own: within.remove(place).unwrap_or_default(), homes: within.into_values().collect() };
-        let is_named = place.get(BUILDING - 1).is_some_and(|name| !name.is_empty());
-        let mut found = if is_named { building.findings() } else { Vec::new() };
+pub(super) fn findings(buildings: &[Building<'_>]) -> Vec<(usize, Finding)> {
+    let judge = |building: &Building<'_>| {
+        let mut found = if building.is_named { building.findings() } else { Vec::new() };
         // One visit is enough for all its cold homes, but for one that gets less of its water than the others.
         let has = |kind| found.iter().any(|(_, finding)| finding.kind == kind);
         let (is_cold, is_uneven) = (has(Kind::ColdBuilding), has(Kind::UnevenBuilding));
@@ -79,13 +63,7 @@ pub(super) fn findings(windows: &[Window<'_>]) -> Vec<(usize, Finding)> {
         found.extend(homes.filter(|(_, finding)| !is_cold || finding.indication == Some(Indication::LittleWater)));
         found
     };
-    buildings.into_iter().flat_map(judge).collect()
-}
-
-struct Building<'a> {
-    own: PlaceDevices<'a>,
-    /// And units.
-    homes: Vec<PlaceDevices<'a>>,
+    buildings.iter().flat_map(judge).collect()
 }
 
 impl Building<'_> {

@@ -1,8 +1,11 @@
 //! The room sensors and heat meters at one place.
 
+use std::collections::BTreeMap;
+
 use super::window::Window;
 use crate::finding::Kind;
 use crate::physics::KELVIN;
+use crate::place::{BUILDING, trimmed};
 use crate::statistics::mean;
 use crate::summary::DaySummary;
 
@@ -16,6 +19,40 @@ pub(super) type Device<'a> = (usize, &'a Window<'a>);
 pub(super) struct PlaceDevices<'a> {
     pub sensors: Vec<Device<'a>>,
     pub meters: Vec<Device<'a>>,
+}
+
+pub(super) struct Building<'a> {
+    /// Otherwise it only gathers homes that lack that level.
+    pub is_named: bool,
+    pub own: PlaceDevices<'a>,
+    /// And units.
+    pub homes: Vec<PlaceDevices<'a>>,
+}
+
+/// Those that have a room sensor.
+pub(super) fn buildings<'a>(windows: &'a [Window<'a>]) -> Vec<Building<'a>> {
+    let building_of = |window: &Window<'a>| {
+        let place = trimmed(window.meter.place);
+        place.get(..BUILDING).unwrap_or(place)
+    };
+    let sensors = windows.iter().filter(|window| window.meter.is_room_sensor());
+    let mut all =
+        BTreeMap::from_iter(sensors.map(|sensor| (building_of(sensor), BTreeMap::<_, PlaceDevices<'_>>::new())));
+    for (number, window) in windows.iter().enumerate() {
+        let Some(within) = all.get_mut(building_of(window)) else { continue };
+        let devices = within.entry(trimmed(window.meter.place)).or_default();
+        if window.meter.has_energy() {
+            devices.meters.push((number, window));
+        } else if window.meter.is_room_sensor() {
+            devices.sensors.push((number, window));
+        }
+    }
+    let building = |(place, mut within): (&'a [String], BTreeMap<&'a [String], _>)| Building {
+        is_named: place.get(BUILDING - 1).is_some_and(|name| !name.is_empty()),
+        own: within.remove(place).unwrap_or_default(),
+        homes: within.into_values().collect(),
+    };
+    all.into_iter().map(building).collect()
 }
 
 /// m°C.

@@ -49,6 +49,11 @@ const FOLLOWED_MAX: f64 = 0.4;
 const FOLLOWING: f64 = 1.5;
 
 pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Check> {
+    let factor = miscount.filter(|it| it.kind == Kind::EnergyMismatch);
+    let may_be_bad = |number, day: &DaySummary| !day.is_sparse() || is_absurd(window, number, day);
+    if factor.is_none() && !window.is_suspect(Kind::EnergyMismatch, may_be_bad) {
+        return Vec::new();
+    }
     let ratios = window.series(|_, day| ratio(window, &[day]));
     let pairs = pairs_off(window);
     let logs: Vec<Option<f64>> = ratios.iter().map(|ratio| ratio.map(|ratio| ratio.log)).collect();
@@ -112,7 +117,7 @@ pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Ch
             _ => Check { days_needed: if is_pair { 1 } else { USUAL_DAYS }, ..check },
         })
     });
-    if let Some(factor) = miscount.filter(|it| it.kind == Kind::EnergyMismatch) {
+    if let Some(factor) = factor {
         factor.condemn(&mut checks);
     }
     checks

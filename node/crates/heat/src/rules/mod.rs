@@ -61,7 +61,9 @@ pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> 
     let losses: HashMap<_, _> = losses.collect();
     let judge = |(meter, window)| of_meter(window, losses.get(&meter).copied());
     let mut all: Vec<Vec<Finding>> = windows.iter().enumerate().map(judge).collect();
-    for (meter, finding) in [balance::findings(&windows, &circuits, &all), climate::findings(&windows)].concat() {
+    for (meter, finding) in
+        [balance::findings(&windows, &circuits, &all), climate::findings(&devices::buildings(&windows))].concat()
+    {
         if let Some(found) = all.get_mut(meter) {
             found.push(finding);
         }

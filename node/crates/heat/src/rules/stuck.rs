@@ -3,7 +3,7 @@
 
 use super::check::{Check, URGENT_COST, USUAL_DAYS, Verdict};
 use super::window::{Load, Window};
-use crate::finding::Indication;
+use crate::finding::{Indication, Kind};
 use crate::physics::{self, KELVIN, KWH, ROOM};
 use crate::statistics::{median, quantile};
 use crate::summary::DaySummary;
@@ -25,6 +25,9 @@ const HEATED_DAYS_MIN: usize = 3;
 const MILD_DAYS_MIN: usize = 5;
 
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
+    if !window.is_suspect(Kind::StuckMeter, |_, day| day.counted_energy == Some(0)) {
+        return Vec::new();
+    }
     let is_warm = warm_pipes(window);
     // The days on which a home was turned off make no habit. Those of a school at weekends do.
     let was_off = |number| window.meter.is_of_home() && is_warm.get(number) == Some(&Some(false));

@@ -12,6 +12,9 @@ const FAR: f64 = 5.0 * KELVIN;
 const HOT_SHARE: f64 = 0.6;
 
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
+    if !window.is_suspect(Kind::SwappedSensors, |_, day| day.difference().is_some_and(|it| it < -KELVIN)) {
+        return Vec::new();
+    }
     let usual = window
         .reference(Kind::SwappedSensors, &window.series(|_, day| day.difference()), |it, middle| it * middle < 0.0);
     let is_usually_right =

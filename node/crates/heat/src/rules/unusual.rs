@@ -8,6 +8,7 @@ use super::window::{Load, REFERENCE_DAYS, Window};
 use crate::finding::Kind;
 use crate::physics::KWH;
 use crate::statistics::{median, quantile, scatter};
+use crate::summary::DaySummary;
 
 /// Factors of the usual use beyond which it is unusual.
 const HIGH: f64 = 1.5;
@@ -38,6 +39,13 @@ const LATE_DAYS: usize = 5;
 const USUAL_AFTER_DAYS: i32 = 18;
 
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
+    let may_be_bad = |number, day: &DaySummary| {
+        !window.meter.is_of_home()
+            || day.energy.is_some_and(|energy| is_above_neighbours(window, number, energy as f64))
+    };
+    if !window.is_suspect(Kind::UnusualUse, may_be_bad) {
+        return Vec::new();
+    }
     let by = window.best_load();
     let ratios = window.series(|number, day| {
         let energy = day.measured_energy().filter(|_| !day.is_mostly_closed())?;
@@ -72,7 +80,8 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
 fn allowing_for_people(check: Check, window: &Window<'_>, day: usize, (energy, expected): (f64, f64)) -> Check {
     if window.meter.is_of_home() {
         let around = window.neighbours.on(day).energy.unwrap_or(0.0);
-        let stands_out = energy >= (FLAT_HIGH * expected).max(FLAT_AMONG_NEIGHBOURS * around)
+        let stands_out = energy >= FLAT_HIGH * expected
+            && is_above_neighbours(window, day, energy)
             && expected >= FLAT_LIVED_IN * around
             && !was_turned_down(window);
         let check = Check { days_needed: FLAT_DAYS, ..check };
@@ -84,6 +93,10 @@ fn allowing_for_people(check: Check, window: &Window<'_>, day: usize, (energy, e
         _ if energy < expected => Check { days_needed: HOLIDAY_DAYS, ..check },
         _ => Check { days_needed: USUAL_DAYS + usize::from(is_weekend), ..check },
     }
+}
+
+fn is_above_neighbours(window: &Window<'_>, day: usize, energy: f64) -> bool {
+    energy >= FLAT_AMONG_NEIGHBOURS * window.neighbours.on(day).energy.unwrap_or(0.0)
 }
 
 /// Of a flat, before the days that its finding needs.

@@ -3,6 +3,7 @@
 use super::check::{Check, Verdict};
 use super::cooling::WATER_COST;
 use super::window::Window;
+use crate::finding::Kind;
 use crate::physics::{self, LITRE};
 
 const CLOSED_MINUTES_MIN: u16 = 2 * 60;
@@ -13,6 +14,9 @@ const STEPS_MAX: f64 = 2.0;
 const OPEN_DAYS: usize = 7;
 
 pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
+    if !window.is_suspect(Kind::ValveLeak, |_, day| day.closed_volume > 0) {
+        return Vec::new();
+    }
     let is_open = |day: usize| window.day(day).is_some_and(|day| day.intervals > 0 && day.closed_minutes == 0);
     window.checks(|number, day| {
         day.counted_volume?;

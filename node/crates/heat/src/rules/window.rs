@@ -107,6 +107,12 @@ impl<'a> Window<'a> {
         self.meter.open.iter().find(|finding| finding.kind == kind)
     }
 
+    /// Whether a rule has anything to judge: an open finding of its `kind`, or a day that may be bad. Most meters have neither.
+    pub fn is_suspect(&self, kind: Kind, may_be_bad: impl Fn(usize, &DaySummary) -> bool) -> bool {
+        self.open(kind).is_some()
+            || (0..self.len()).any(|number| self.day(number).is_some_and(|day| may_be_bad(number, day)))
+    }
+
     /// With the first day that showed it; 0 without such a finding.
     pub fn days_open(&self, kind: Kind) -> usize {
         self.open(kind).and_then(|open| usize::try_from((self.last - open.since).get_days() + 1).ok()).unwrap_or(0)
