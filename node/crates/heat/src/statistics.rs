@@ -29,6 +29,11 @@ pub(crate) fn mean(values: impl IntoIterator<Item = f64>) -> Option<f64> {
     (count > 0.0).then(|| sum / count)
 }
 
+/// The least and the greatest.
+pub(crate) fn range(values: impl IntoIterator<Item = f64>) -> Option<(f64, f64)> {
+    values.into_iter().map(|value| (value, value)).reduce(|all, one| (all.0.min(one.0), all.1.max(one.1)))
+}
+
 /// The standard deviation of a series. It is taken from one value to the next, so a lasting shift does not widen it.
 pub(crate) fn scatter(series: &[f64]) -> f64 {
     let steps = series.iter().zip(series.iter().skip(1)).map(|(one, next)| (next - one).abs());

@@ -7,7 +7,7 @@
 use super::devices::Room;
 use super::window::Window;
 use crate::physics;
-use crate::statistics::{mean, median};
+use crate::statistics::{mean, median, range};
 use crate::summary::DaySummary;
 use crate::throughput::Throughput;
 
@@ -15,6 +15,8 @@ use crate::throughput::Throughput;
 const SCARCE: f64 = 0.65;
 /// It has been so for longer than a long weekend. After more days it is no longer told from a home that was left.
 const DAYS: std::ops::RangeInclusive<usize> = 4..=7;
+/// Few readings miss the pauses of a thermostat, and leave open on which day the water fell. They need so many days.
+const SAMPLED_DAYS_MIN: usize = 5;
 /// The level of water and heat is taken from so many of the newest days, and the room's earlier warmth from so many.
 const LATE_DAYS: usize = 3;
 const BEFORE_DAYS: usize = 4;
@@ -40,9 +42,8 @@ impl OddsTerm {
     }
 }
 
-/// The odds without any sign; with few readings, which miss most pauses; and on the first of the [`DAYS`], after which many come home.
+/// The odds without any sign, and on the first of the [`DAYS`], after which many come home.
 const START: f64 = -0.9;
-const SAMPLED: f64 = -0.25;
 const EARLY: f64 = -0.15;
 /// For each day without readings of its own, on which a thermostat may have moved unseen.
 const UNREAD: f64 = -0.25;
@@ -72,8 +73,12 @@ pub(super) fn first_day(
 ) -> Option<usize> {
     let first = water.iter().rposition(|water| water.is_some_and(|water| water > SCARCE))? + 1;
     let days = Some(water.len() - first).filter(|days| DAYS.contains(days))?;
+    // Without a figure of the newest day, the water may be back.
+    if water.last()?.is_none() || days < SAMPLED_DAYS_MIN && meter.is_sparse(first..water.len()) {
+        return None;
+    }
     let rooms = Vec::from_iter(rooms.iter().map(|room| room.map(Room::above_target)));
-    let (coldest, warmest) = range(&since(&rooms, first + days.saturating_sub(LATE_DAYS + 1).max(1)))?;
+    let (coldest, warmest) = range(since(&rooms, first + days.saturating_sub(LATE_DAYS + 1).max(1)))?;
     let fallen = before(&rooms, first)? - coldest;
     let coolings = meter.series(|number, _| meter.throughput(number)?.cooling());
     let cooled_min = COOLED_MIN * before(&coolings, first)?;
@@ -83,7 +88,6 @@ pub(super) fn first_day(
     let has_shut = !(first..water.len()).filter_map(|day| meter.throughput(day)).all(heats);
     let cooled = meter.series(|number, _| Some((*coolings.get(number)?)? / meter.cooling_max(number)?));
     let odds = START
-        + if meter.is_sparse(first..water.len()) { SAMPLED } else { 0.0 }
         + if days == *DAYS.start() { EARLY } else { 0.0 }
         + UNREAD * (first..water.len()).filter(|day| !meter.day(*day).is_some_and(DaySummary::is_whole)).count() as f64
         + COOLED.of(level(&cooled, first).unwrap_or(USUALLY_COOLED))
@@ -105,7 +109,7 @@ fn signs_of_thermostat(meter: &Window<'_>, first: usize) -> Option<f64> {
     let pause = if (first..meter.len()).filter_map(|day| meter.day(day)).any(has_paused) { PAUSED } else { 0.0 };
     Some(
         pause
-            + DIP.of(share(level - range(&all)?.0))
+            + DIP.of(share(level - range(all.iter().copied())?.0))
             + RISE.of(share(whole.last()? - whole.first()?))
             + CHANGE.of(change / (level + TAPS * before(&volumes, first)?)),
     )
@@ -129,8 +133,4 @@ fn level(series: &[Option<f64>], first: usize) -> Option<f64> {
 /// The level just before `first`, without the day on which the water began to fall.
 fn before(series: &[Option<f64>], first: usize) -> Option<f64> {
     median(series.iter().take(first.saturating_sub(1)).flatten().rev().take(BEFORE_DAYS).copied())
-}
-
-fn range(values: &[f64]) -> Option<(f64, f64)> {
-    values.iter().copied().reduce(f64::min).zip(values.iter().copied().reduce(f64::max))
 }

@@ -159,3 +159,17 @@ fn a_building_whose_warmest_homes_are_as_they_were_has_to_be_cold_for_longer_tha
     let building = with_rooms(|_, _, hour| hour, |home| if home <= 4 { 17.0 } else { 21.0 });
     assert_eq!([found(&building, 12), found(&building, 13)], [vec![], vec![(MAIN, Kind::ColdBuilding, None)]]);
 }
+
+#[test]
+fn a_blockage_needs_a_figure_of_the_newest_day_and_with_few_readings_a_day_more() {
+    let edited = |from: usize, edit: fn(DaySummary) -> DaySummary| {
+        let mut building = one_cold(|_, hour| fully_cooled(trickle(hour)));
+        building.meters.iter_mut().skip(HOME).take(1).flatten().skip(from).flatten().for_each(|day| *day = edit(*day));
+        building
+    };
+    let sampled = edited(0, |day| DaySummary { intervals: 1, ..day });
+    assert_eq!([found(&sampled, 3).len(), found(&sampled, 4).len()], [0, 1]);
+    let silent =
+        edited(BEGIN + 3, |day| DaySummary { energy: day.energy, volume: day.volume, ..DaySummary::default() });
+    assert_eq!(found(&silent, 6), []);
+}
