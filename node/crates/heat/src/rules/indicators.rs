@@ -124,13 +124,13 @@ impl<'a> FittedFigures<'a> {
         let earlier = (0..window.len().saturating_sub(RECENT_DAYS)).take_while(|day| !days.contains(day));
         let earlier = earlier.filter_map(|day| self.cooling.residual(day));
         cooling.widened(&[
-            RADIATORS * opposite(change).hypot(opposite(change - level_before(days, water))),
+            RADIATORS * opposite(change).hypot(opposite(change - level_before(days, water).unwrap_or(0.0))),
             OTHER_USE * opposite(-change),
             UNSTEADY * changes().map(f64::abs).fold(0.0, f64::max),
             SEASON_END * fall,
             TAPS / share.unwrap_or(1.0),
             AS_BEFORE * earlier.map(|off| off * side).fold(0.0, f64::max),
-            RESTLESS * level_before(days, |day| self.cooling.residual(day)),
+            RESTLESS * level_before(days, |day| self.cooling.residual(day)).unwrap_or(0.0),
         ])
     }
 }

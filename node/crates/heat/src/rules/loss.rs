@@ -87,10 +87,15 @@ impl Loss {
         })
     }
 
-    /// As an indicator for one of the homes: what the water does not explain.
-    pub fn shift(&self, home: &Window<'_>, days: &[usize]) -> Option<Shift> {
+    /// As an indicator for one of the homes, whose meter may have missed water too.
+    pub fn whole_shift(&self, home: &Window<'_>, days: &[usize]) -> Option<Shift> {
         let whole = Shift::of(&self.whole, days, Noise::WILD).filter(|_| !is_newly_faulty(home))?;
-        let whole = whole.beyond_earlier_level(&self.whole, days);
+        Some(whole.beyond_earlier_level(&self.whole, days))
+    }
+
+    /// The same of what the water does not explain.
+    pub fn shift(&self, home: &Window<'_>, days: &[usize]) -> Option<Shift> {
+        let whole = self.whole_shift(home, days)?;
         let rest =
             Shift::of(&self.beyond_water, days, Noise::BEYOND_WATER)?.beyond_earlier_level(&self.beyond_water, days);
         Some(rest.widened(&[WATER_DOUBT * (whole.size - rest.size)]))

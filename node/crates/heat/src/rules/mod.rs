@@ -20,6 +20,7 @@ mod miscount;
 mod mismatch;
 mod past;
 mod shift;
+mod standstill;
 mod stuck;
 mod swapped;
 #[cfg(test)]
@@ -28,14 +29,15 @@ mod unusual;
 mod valve;
 mod verdict;
 mod window;
+mod witnesses;
 
 use std::collections::{HashMap, HashSet};
 
 use self::check::Check;
-use self::loss::Loss;
 use self::miscount::Miscount;
 use self::verdict::conclude;
 use self::window::Window;
+use self::witnesses::Witnesses;
 use crate::finding::{Finding, Indication, Kind};
 use crate::input::{Meter, Period};
 use crate::neighbours::neighbours;
@@ -59,11 +61,15 @@ pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> 
         .iter()
         .flat_map(|circuit| circuit.homes.iter().filter_map(|home| Some((*home, circuit.loss.as_ref()?))));
     let losses: HashMap<_, _> = losses.collect();
-    let judge = |(meter, window)| of_meter(window, losses.get(&meter).copied());
+    let buildings = devices::buildings(&windows);
+    let homes = buildings.iter().flat_map(|building| &building.homes);
+    let homes: HashMap<_, _> =
+        homes.flat_map(|home| home.meters.iter().map(move |(meter, _)| (*meter, home))).collect();
+    let judge = |(meter, window)| {
+        of_meter(window, Witnesses { loss: losses.get(&meter).copied(), home: homes.get(&meter).copied() })
+    };
     let mut all: Vec<Vec<Finding>> = windows.iter().enumerate().map(judge).collect();
-    for (meter, finding) in
-        [balance::findings(&windows, &circuits, &all), climate::findings(&devices::buildings(&windows))].concat()
-    {
+    for (meter, finding) in [balance::findings(&windows, &circuits, &all), climate::findings(&buildings)].concat() {
         if let Some(found) = all.get_mut(meter) {
             found.push(finding);
         }
@@ -71,8 +77,7 @@ pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> 
     all
 }
 
-/// `loss` is that of its building.
-fn of_meter(window: &Window<'_>, loss: Option<&Loss>) -> Vec<Finding> {
+fn of_meter(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Finding> {
     let mut found = Vec::from_iter(conclude(Kind::ValveLeak, &valve::checks(window), window));
     found.extend(calibration::finding(window));
     let mut sound = window.clone();
@@ -81,8 +86,8 @@ fn of_meter(window: &Window<'_>, loss: Option<&Loss>) -> Vec<Finding> {
         sound.hide(checks.iter().map(Check::is_bad));
     };
     judge_meter(Kind::SwappedSensors, swapped::checks(&sound), &mut sound);
-    judge_meter(Kind::StuckMeter, stuck::checks(&sound), &mut sound);
-    let miscount = Miscount::of(&sound, loss);
+    judge_meter(Kind::StuckMeter, stuck::checks(&sound, witnesses), &mut sound);
+    let miscount = Miscount::of(&sound, witnesses.loss);
     judge_meter(Kind::EnergyMismatch, mismatch::checks(&sound, miscount.as_ref()), &mut sound);
     // A meter needs one visit, whatever else its fault looks like.
     if found.iter().any(|finding| finding.kind.is_meter_fault()) {

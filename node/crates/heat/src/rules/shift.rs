@@ -27,9 +27,9 @@ const SLACK: f64 = 0.12;
 const LEVEL_SHARE: f64 = 0.6;
 const LEVEL_DAYS: usize = 4;
 
-/// The median of `figure` on the days just before `days`, but for the last, on which a fault may have begun. 0 if none has it.
-pub(super) fn level_before(days: &[usize], figure: impl Fn(usize) -> Option<f64>) -> f64 {
-    median((0..days.first().copied().unwrap_or(0)).rev().skip(1).filter_map(figure).take(LEVEL_DAYS)).unwrap_or(0.0)
+/// The median of `figure` on the days just before `days`, but for the last, on which a fault may have begun.
+pub(super) fn level_before(days: &[usize], figure: impl Fn(usize) -> Option<f64>) -> Option<f64> {
+    median((0..days.first().copied().unwrap_or(0)).rev().skip(1).filter_map(figure).take(LEVEL_DAYS))
 }
 
 /// How far some days are from what was expected.
@@ -66,7 +66,7 @@ impl Shift {
 
     /// Without what had moved the figure before `days` began, such as a habit or a fault that nobody has found.
     pub fn beyond_earlier_level<const N: usize>(self, fit: &Fit<N>, days: &[usize]) -> Self {
-        Self { size: self.size - LEVEL_SHARE * level_before(days, |day| fit.residual(day)), ..self }
+        Self { size: self.size - LEVEL_SHARE * level_before(days, |day| fit.residual(day)).unwrap_or(0.0), ..self }
     }
 
     /// In scales.

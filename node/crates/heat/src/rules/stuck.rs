@@ -1,8 +1,10 @@
 //! A stuck meter: the energy register stands still for a day on which it should have moved. In a home that is turned off, the
-//! pipes cool down.
+//! pipes cool down. Few readings do not show that for sure, so [others](super::standstill) are asked too.
 
 use super::check::{Check, URGENT_COST, USUAL_DAYS, Verdict};
+use super::standstill;
 use super::window::{Load, Window};
+use super::witnesses::Witnesses;
 use crate::finding::{Indication, Kind};
 use crate::physics::{self, KELVIN, KWH, ROOM};
 use crate::statistics::{median, quantile};
@@ -24,7 +26,7 @@ const HEATED_DAYS_MIN: usize = 3;
 /// A meter that has counted on so many mild days also serves hot water.
 const MILD_DAYS_MIN: usize = 5;
 
-pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
+pub(super) fn checks(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Check> {
     if !window.is_suspect(Kind::StuckMeter, |_, day| day.counted_energy == Some(0)) {
         return Vec::new();
     }
@@ -33,7 +35,9 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     let was_off = |number| window.meter.is_of_home() && is_warm.get(number) == Some(&Some(false));
     let counted = window.series(|number, day| counted(day).filter(|energy| *energy > 0.0 || !was_off(number)));
     let habit = Habit::of(window, &counted);
+    let heated = standstill::heated_days(window, witnesses, |number| habit.expected(window, number));
     window.checks(|number, day| {
+        let is_heated = heated.as_ref().is_some_and(|days| days.contains(&number));
         let counted = day.counted_energy? as f64;
         // Water that flows tells more than any habit.
         let by_water = day.implied_energy.filter(|_| day.counted_volume > Some(0)).map(|implied| implied as f64);
@@ -42,13 +46,13 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let most =
             water.zip(window.cooling_max(number)).map_or(f64::MAX, |(it, most)| physics::energy(it as f64, most));
         let expected = by_water.or_else(|| Some(habit.expected(window, number)?.min(most))).filter(|_| is_cooled);
-        let is_bad = self::counted(day) == Some(0.0)
+        let is_bad = (is_heated || self::counted(day) == Some(0.0))
             && expected.is_some_and(|expected| expected >= ENERGY_MIN.max(window.energy_step));
         let (has_water, is_warm) = (day.counted_volume > Some(0), *is_warm.get(number)?);
         // A large consumer that is off is worth a call, too.
-        let is_bad = is_bad && (has_water || is_warm != Some(false) || expected >= Some(URGENT_COST));
+        let is_bad = is_bad && (has_water || is_heated || is_warm != Some(false) || expected >= Some(URGENT_COST));
         let indication = match day.counted_volume {
-            Some(0) => (is_warm == Some(true)).then_some(Indication::FlowSensor),
+            Some(0) => (is_heated || is_warm == Some(true)).then_some(Indication::FlowSensor),
             _ => by_water.map(|_| Indication::Calculator),
         };
         let verdict = (is_bad || counted > 0.0).then_some(Verdict::of(is_bad, true));

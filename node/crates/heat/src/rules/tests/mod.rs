@@ -1,5 +1,6 @@
 //! Rules on a made-up building, from its readings on: a main meter and six homes, in changing winter weather.
 
+mod daily;
 mod people;
 mod rooms;
 

@@ -1,0 +1,86 @@
+//! Registers that have stood still for days, in a home that is seldom read. Its pipes may be cold at each reading, and its valve shut,
+//! because it is read during the night's setback or between two runs of its thermostat. Other witnesses have to tell a stuck meter
+//! from a home that is off. Each adds to the logarithm of the odds:
+//!
+//! ```text
+//!                      stuck                      off
+//!   pipes              warm now and then          always as cold
+//!   room               stays warm                 cools down
+//!   building's loss    rises by the home's heat   stays
+//! ```
+
+use std::ops::RangeInclusive;
+
+use super::shift::level_before;
+use super::window::Window;
+use super::witnesses::Witnesses;
+use crate::physics::{KELVIN, ROOM};
+use crate::statistics::{mean, median, range};
+
+/// A room may keep its warmth for a weekend. After a week, the days before tell little.
+const DAYS: RangeInclusive<usize> = 3..=7;
+/// More homes are turned off than meters stick.
+const ODDS_MIN: f64 = 3.0;
+/// What the pipes or the room count for.
+const WITNESS: f64 = 4.0;
+/// Pipes through which water has passed differ from day to day: by this share of the supply's warmth, and by so many mK at least.
+const PIPES_SHARE: f64 = 0.25;
+const PIPES_MIN: f64 = 6.0 * KELVIN;
+/// In K. A room that has fallen by less than the first has been heated. One that has fallen by the second has not, nor one that is so
+/// far below its target.
+const FALLEN: (f64, f64) = (0.7, 2.0);
+const COLD: f64 = 3.5;
+/// A home that took less than this share of its usual heat was being turned off, and one with less than this of its neighbours' may be
+/// kept warm by them.
+const HEATED: f64 = 0.5;
+
+/// The days up to the newest reading on which the meter has counted nothing, if its home was heated on them. `expected` gives the
+/// heat of a day.
+pub(super) fn heated_days(
+    meter: &Window<'_>,
+    witnesses: Witnesses<'_>,
+    expected: impl Fn(usize) -> Option<f64>,
+) -> Option<RangeInclusive<usize>> {
+    let read =
+        (0..meter.len()).rev().filter_map(|number| Some((number, meter.day(number).filter(|day| day.is_whole())?)));
+    let still = read.take_while(|(_, day)| day.counted_energy == Some(0) && day.counted_volume.unwrap_or(0) == 0);
+    let still = Vec::from_iter(still.map(|(number, _)| number));
+    let span = *still.last()?..=*still.first()?;
+    let days = Vec::from_iter(span.clone());
+    let before = level_before(&days, |day| Some(meter.day(day)?.daily_energy()? / expected(day)?))?;
+    if !DAYS.contains(&days.len()) || !meter.is_sparse(still) || before < HEATED {
+        return None;
+    }
+    let heat = mean(days.iter().filter_map(|day| expected(*day)))?;
+    let of_loss = witnesses.loss.and_then(|loss| loss.whole_shift(meter, &days)).map(|shift| shift.evidence(heat));
+    let odds: f64 =
+        [of_pipes(meter, &days), of_room(meter, witnesses, &days, heat), of_loss].into_iter().flatten().sum();
+    (odds > ODDS_MIN).then_some(span)
+}
+
+fn of_room(meter: &Window<'_>, witnesses: Witnesses<'_>, days: &[usize], heat: f64) -> Option<f64> {
+    let now = days.iter().skip(DAYS.start() - 1).filter_map(|day| witnesses.room(*day)).next_back()?;
+    let fallen = level_before(days, |day| witnesses.room(day))? - now;
+    if fallen > FALLEN.1 || now < -COLD {
+        return Some(-WITNESS);
+    }
+    let around = mean(days.iter().filter_map(|day| meter.neighbours.on(*day).energy))?;
+    let needs_heat = heat >= HEATED * around && !days.iter().any(|day| meter.is_mild(*day));
+    (fallen < FALLEN.0 && needs_heat).then_some(WITNESS)
+}
+
+fn of_pipes(meter: &Window<'_>, days: &[usize]) -> Option<f64> {
+    let samples = Vec::from_iter(days.iter().filter_map(|day| meter.day(*day)?.still_supply.map(f64::from)));
+    // The heating may have come on just before the newest one.
+    let (newest, earlier) = samples.split_last()?;
+    let (coldest, warmest) = range(earlier.iter().copied())?;
+    let supply = median(days.iter().filter_map(|day| meter.supply_around(*day))).unwrap_or(warmest);
+    if warmest - coldest.min(*newest) > PIPES_MIN.max(PIPES_SHARE * (supply - ROOM)) {
+        return Some(WITNESS);
+    }
+    // Pipes that stay as they are speak against it, unless the meter is often read in a pause. A heated day without flowing water had
+    // two such readings.
+    let heated = (0..meter.len()).filter_map(|day| meter.day(day)).filter(|day| day.counted_energy > Some(0));
+    let chance_of_pause = mean(heated.map(|day| f64::from(day.still_supply.is_some())))?.sqrt();
+    Some((samples.len() as f64 * chance_of_pause.ln()).max(-WITNESS / 2.0))
+}
