@@ -6,6 +6,7 @@ use super::bypass::{self, RelativeDay};
 use super::check::{Check, USUAL_DAYS, Verdict};
 use super::past::OwnPast;
 use super::window::{REFERENCE_DAYS, Window};
+use super::witnesses::Witnesses;
 use crate::finding::{Indication, Kind};
 use crate::physics::{self, CUBIC_METRE, KELVIN, KWH, ROOM};
 use crate::statistics::quantile;
@@ -21,12 +22,14 @@ const ALWAYS_DAYS: f64 = 0.75;
 const UNCOOLED: f64 = 0.2;
 /// Less excess water a day is not worth a visit, mL.
 const EXCESS_MIN: f64 = 0.25 * CUBIC_METRE;
+/// A bypass warms no room. Water that warms it by so many K passes radiators that somebody has opened.
+const WARMING_MAX: f64 = 1.5;
 /// J that a mL of excess water costs in pumping and losses. Near a target of 30 K that is 1 % of the heat for each K, which is
 /// what Danish tariffs charge.
 pub(super) const WATER_COST: f64 = 10.0 * KWH / CUBIC_METRE;
 
-pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
-    let (open, by_past) = (window.open(Kind::PoorCooling), against_past(window));
+pub(super) fn checks(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Check> {
+    let (open, by_past) = (window.open(Kind::PoorCooling), against_past(window, witnesses));
     let shares = window.series(|number, _| Some(window.heated(number)?.cooling()? / of_neighbours(window, number)?));
     let is_always_poor = quantile(shares.into_iter().flatten(), ALWAYS_DAYS).is_some_and(|share| share < ALWAYS_POOR);
     let bypass = open.filter(|open| open.indication == Some(Indication::NewBypass));
@@ -63,7 +66,7 @@ fn of_neighbours(window: &Window<'_>, day: usize) -> Option<f64> {
 }
 
 /// The days of a new bypass have its indication.
-fn against_past(window: &Window<'_>) -> Vec<Option<Check>> {
+fn against_past(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Option<Check>> {
     let past = OwnPast::of(window, Kind::PoorCooling);
     let has_temperatures = (0..window.len()).any(|number| window.cooling_max(number).is_some());
     let index = |number| match window.neighbours.on(number).cooling_index {
@@ -80,6 +83,7 @@ fn against_past(window: &Window<'_>) -> Vec<Option<Check>> {
     });
     let fit = LazyCell::new(|| past.cooling());
     let first = bypass::first_day(&days, |number| Some(fit.expected(number)?.exp() / usual? / index(number)?));
+    let first = first.filter(|first| witnesses.warming(*first).is_none_or(|warming| warming < WARMING_MAX));
     window.series(|number, _| {
         let check = against(window, number, usual? * index(number)?)?;
         // The days together have shown it, whatever the rounding of each.

@@ -55,6 +55,9 @@ const SEASON_END: f64 = 0.32;
 const TAPS: f64 = 0.008;
 /// Scales of lasting changes in a sound meter's ratio: at least, and as a share of what its samples are usually off by.
 const SAMPLE_BIAS: (f64, f64) = (0.01, 0.3);
+/// Few samples are of the same hours every day, and miss what people change at others. This share of the cooling's shift is then a
+/// scale of the ratio's.
+const UNSEEN: f64 = 0.2;
 /// No drift shifts the ratio, but samples of standing water do. This share of its shift is a scale of their supply.
 const STANDING: f64 = 0.6;
 /// Scales of lasting changes in what the pipes to a home lose in mK, and in the building's loss as a share of the home's heat.
@@ -102,9 +105,10 @@ impl<'a> FittedFigures<'a> {
         let ratio = ratio_shift(self.ratio(), days);
         let of_samples = ratio.map_or(0.0, |(ratio, _)| STANDING * ratio.size * expected);
         let supply = Shift::of(self.supply.get_or_init(|| self.past.supply()), days, Noise::WILD);
+        let unseen = if window.is_sparse(days.iter().copied()) { UNSEEN * cooling.size } else { 0.0 };
         Some(Indicators {
             cooling: self.allowing_for_people(cooling, days),
-            ratio,
+            ratio: ratio.map(|(shift, whole)| (shift.widened(&[unseen]), whole)),
             supply: supply.map(|shift| shift.widened(&[PIPES, of_samples])),
             loss: self.loss.and_then(|loss| loss.shift(window, days)).map(|shift| shift.widened(&[LOSS * heat])),
             expected: (expected, heat),

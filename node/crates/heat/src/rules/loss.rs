@@ -24,8 +24,8 @@ const BY_SUPPLY: f64 = 0.7;
 /// An estimate is off by this share by chance, and by this share together with all others of its day.
 const ESTIMATE_ERROR: f64 = 0.15;
 const COMMON_ERROR: f64 = 0.03;
-/// A day counts if at most this share of it is estimated.
-const ESTIMATED_MAX: f64 = 0.15;
+/// A day counts if at most this share of it is estimated: one missing reading is much of a small building.
+const ESTIMATED_MAX: f64 = 0.35;
 /// Interpolation between daily readings flattens a peak by up to a quarter of its second difference, each meter by another share.
 const BY_PEAK: Prior = Prior { slope: 0.0, deviation: 0.1 };
 /// Water that no home has counted has given off this share of the heat that theirs has. Some only circulates.

@@ -4,10 +4,10 @@
 use super::check::{Check, USUAL_DAYS};
 use super::fit::Fit;
 use super::indicators::{FittedFigures, MeterDefect};
-use super::loss::Loss;
 use super::past::OwnPast;
 use super::shift::{Noise, Shift};
 use super::window::{RECENT_DAYS, Window};
+use super::witnesses::Witnesses;
 use crate::finding::Kind;
 
 /// The logarithm of the evidence that a finding needs: hundreds of sound meters come for one that fails in a week.
@@ -16,6 +16,9 @@ const EVIDENCE_MIN: f64 = 6.4;
 const BRIEF: [f64; 2] = [3.6, 1.0];
 /// So do days of few readings, whose samples may be of another state of the home for a while.
 const SAMPLED: f64 = 0.3;
+/// And days on which the room has become warmer or cooler by over so many K: somebody has changed the heating.
+const ROOM_MOVED: f64 = 2.0;
+const PEOPLE: f64 = 2.0;
 /// A shift of so many scales is also followed back beyond the recent days.
 const PLAIN: f64 = 10.0;
 
@@ -27,11 +30,10 @@ pub(super) struct Miscount {
 }
 
 impl Miscount {
-    /// `loss` is that of the meter's building.
-    pub fn of(window: &Window<'_>, loss: Option<&Loss>) -> Option<Self> {
+    pub fn of(window: &Window<'_>, witnesses: Witnesses<'_>) -> Option<Self> {
         let oldest =
             [Kind::EnergyMismatch, Kind::SensorDrift].into_iter().max_by_key(|kind| window.days_open(*kind))?;
-        let figures = FittedFigures::new(window, OwnPast::of(window, oldest), loss);
+        let figures = FittedFigures::new(window, OwnPast::of(window, oldest), witnesses.loss);
         let recent = window.len().saturating_sub(RECENT_DAYS)..window.len();
         let recent = Vec::from_iter(recent.filter(|day| figures.cooling.residual(*day).is_some()));
         let judge = |days: &[usize]| {
@@ -39,7 +41,9 @@ impl Miscount {
             let ((evidence, cause), size) = (indicators.likeliest(window, days)?, indicators.cooling.size);
             // One wild day must not carry the others.
             let showing = days.iter().filter(|day| shows(&figures.cooling, **day, size) == Some(true)).count();
+            let has_moved = witnesses.warming(*days.first()?).is_some_and(|warming| warming.abs() > ROOM_MOVED);
             let evidence = evidence
+                - if has_moved { PEOPLE } else { 0.0 }
                 - BRIEF.get(days.len().checked_sub(USUAL_DAYS)?).unwrap_or(&0.0)
                 - if window.is_sparse(days.iter().copied()) { SAMPLED } else { 0.0 };
             (evidence > EVIDENCE_MIN && showing >= USUAL_DAYS).then_some((evidence, cause, *days.first()?, size))

@@ -87,14 +87,14 @@ fn of_meter(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Finding> {
     };
     judge_meter(Kind::SwappedSensors, swapped::checks(&sound), &mut sound);
     judge_meter(Kind::StuckMeter, stuck::checks(&sound, witnesses), &mut sound);
-    let miscount = Miscount::of(&sound, witnesses.loss);
+    let miscount = Miscount::of(&sound, witnesses);
     judge_meter(Kind::EnergyMismatch, mismatch::checks(&sound, miscount.as_ref()), &mut sound);
     // A meter needs one visit, whatever else its fault looks like.
     if found.iter().any(|finding| finding.kind.is_meter_fault()) {
         return found;
     }
     let drift = conclude(Kind::SensorDrift, &drift::checks(&sound, miscount.as_ref()), window);
-    let cooling = conclude(Kind::PoorCooling, &cooling::checks(&sound), window);
+    let cooling = conclude(Kind::PoorCooling, &cooling::checks(&sound, witnesses), window);
     // No sensor makes more water flow.
     found.extend(cooling.filter(|cooling| drift.is_none() || cooling.indication == Some(Indication::NewBypass)));
     found.extend(drift.or_else(|| conclude(Kind::UnusualUse, &unusual::checks(&sound), window)));

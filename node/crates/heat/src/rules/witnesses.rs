@@ -2,6 +2,9 @@
 
 use super::devices::PlaceDevices;
 use super::loss::Loss;
+use super::shift::level_before;
+use crate::input::WINDOW_DAYS;
+use crate::statistics::mean;
 
 #[derive(Clone, Copy)]
 pub(super) struct Witnesses<'a> {
@@ -13,5 +16,11 @@ impl Witnesses<'_> {
     /// K above its target.
     pub fn room(&self, day: usize) -> Option<f64> {
         Some(self.home?.room(day)?.above_target())
+    }
+
+    /// By how many K the room has been warmer after day `first` than just before it. People do that, and no fault of a meter.
+    pub fn warming(&self, first: usize) -> Option<f64> {
+        let room = |day| self.room(day);
+        Some(mean((first + 1..WINDOW_DAYS).filter_map(room))? - level_before(&[first], room)?)
     }
 }

@@ -66,3 +66,52 @@ fn pipes_that_are_warm_now_and_then_show_a_stuck_meter_unless_the_heating_has_ju
         [1, 0]
     );
 }
+
+#[test]
+fn water_that_warms_the_room_passes_no_bypass() {
+    let more = |day, hour: Hour| {
+        if day < 0 { hour } else { Hour { volume: hour.volume * 2.0, return_: 55.0 * KELVIN, ..hour } }
+    };
+    let first = |celsius| first_day(&home(false, more).with_room(celsius), Kind::PoorCooling);
+    assert_eq!([first(21.0), first(23.0)], [Some(BEGIN + 1), None]);
+}
+
+/// How many ever fainter faults are found within six days. `building` gets the share of the energy that is counted.
+fn found_of_faint(building: impl Fn(f64) -> Building) -> usize {
+    let is_found = |share: &f64| {
+        let building = building(*share);
+        (BEGIN..BEGIN + 6).any(|day| !building.findings(day, &[]).swap_remove(HOME).is_empty())
+    };
+    (80..98).map(|percent| f64::from(percent) / 100.0).take_while(is_found).count()
+}
+
+fn drifting(share: f64) -> Building {
+    home(true, |day, hour| {
+        let share = if day < 0 { 1.0 } else { share };
+        Hour { energy: hour.energy * share, return_: hour.supply - 30.0 * KELVIN * share, ..hour }
+    })
+}
+
+#[test]
+fn a_drift_has_to_be_clearer_if_the_room_has_changed_too() {
+    let found = |celsius| found_of_faint(|share| drifting(share).without_main().with_room(celsius));
+    assert!((1..found(21.0)).contains(&found(24.0)), "{} {}", found(21.0), found(24.0));
+}
+
+#[test]
+fn the_main_meter_is_evidence_though_a_neighbour_is_estimated() {
+    let with_estimates = |share| {
+        let mut building = drifting(share);
+        for day in building.meters.iter_mut().skip(6).flatten().skip(BEGIN).flatten() {
+            day.estimated_energy = day.energy.unwrap_or(0);
+        }
+        building
+    };
+    assert!(found_of_faint(with_estimates) > found_of_faint(|share| drifting(share).without_main()));
+}
+
+#[test]
+fn more_water_at_hours_that_are_never_read_is_no_wrong_factor() {
+    let more = home(false, |day, hour| Hour { volume: hour.volume * if day < 0 { 1.0 } else { 1.25 }, ..hour });
+    assert_eq!(more.story_of(HOME), []);
+}
