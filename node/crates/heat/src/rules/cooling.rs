@@ -4,9 +4,9 @@ use std::cell::LazyCell;
 
 use super::bypass::{self, RelativeDay};
 use super::check::{Check, USUAL_DAYS, Verdict};
+use super::cross_checks::CrossChecks;
 use super::past::OwnPast;
 use super::window::{REFERENCE_DAYS, Window};
-use super::witnesses::Witnesses;
 use crate::finding::{Indication, Kind};
 use crate::physics::{self, CUBIC_METRE, KELVIN, KWH, ROOM};
 use crate::statistics::quantile;
@@ -28,8 +28,8 @@ const WARMING_MAX: f64 = 1.5;
 /// what Danish tariffs charge.
 pub(super) const WATER_COST: f64 = 10.0 * KWH / CUBIC_METRE;
 
-pub(super) fn checks(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Check> {
-    let (open, by_past) = (window.open(Kind::PoorCooling), against_past(window, witnesses));
+pub(super) fn checks(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Check> {
+    let (open, by_past) = (window.open(Kind::PoorCooling), against_past(window, cross_checks));
     let shares = window.series(|number, _| Some(window.heated(number)?.cooling()? / of_neighbours(window, number)?));
     let is_always_poor = quantile(shares.into_iter().flatten(), ALWAYS_DAYS).is_some_and(|share| share < ALWAYS_POOR);
     let bypass = open.filter(|open| open.indication == Some(Indication::NewBypass));
@@ -66,7 +66,7 @@ fn of_neighbours(window: &Window<'_>, day: usize) -> Option<f64> {
 }
 
 /// The days of a new bypass have its indication.
-fn against_past(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Option<Check>> {
+fn against_past(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Option<Check>> {
     let past = OwnPast::of(window, Kind::PoorCooling);
     let has_temperatures = (0..window.len()).any(|number| window.cooling_max(number).is_some());
     let index = |number| match window.neighbours.on(number).cooling_index {
@@ -83,7 +83,7 @@ fn against_past(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Option<Che
     });
     let fit = LazyCell::new(|| past.cooling());
     let first = bypass::first_day(&days, |number| Some(fit.expected(number)?.exp() / usual? / index(number)?));
-    let first = first.filter(|first| witnesses.warming(*first).is_none_or(|warming| warming < WARMING_MAX));
+    let first = first.filter(|first| cross_checks.warming(*first).is_none_or(|warming| warming < WARMING_MAX));
     window.series(|number, _| {
         let check = against(window, number, usual? * index(number)?)?;
         // The days together have shown it, whatever the rounding of each.

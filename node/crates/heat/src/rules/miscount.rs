@@ -2,12 +2,12 @@
 //! its [own past](super::past). The [indicators](super::indicators) are weighed for each recent day on which that may have begun.
 
 use super::check::{Check, USUAL_DAYS};
+use super::cross_checks::CrossChecks;
 use super::fit::Fit;
 use super::indicators::{FittedFigures, MeterDefect};
 use super::past::OwnPast;
 use super::shift::{Noise, Shift};
 use super::window::{RECENT_DAYS, Window};
-use super::witnesses::Witnesses;
 use crate::finding::Kind;
 
 /// The logarithm of the evidence that a finding needs: hundreds of sound meters come for one that fails in a week.
@@ -30,10 +30,10 @@ pub(super) struct Miscount {
 }
 
 impl Miscount {
-    pub fn of(window: &Window<'_>, witnesses: Witnesses<'_>) -> Option<Self> {
+    pub fn of(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Option<Self> {
         let oldest =
             [Kind::EnergyMismatch, Kind::SensorDrift].into_iter().max_by_key(|kind| window.days_open(*kind))?;
-        let figures = FittedFigures::new(window, OwnPast::of(window, oldest), witnesses.loss);
+        let figures = FittedFigures::new(window, OwnPast::of(window, oldest), cross_checks.loss);
         let recent = window.len().saturating_sub(RECENT_DAYS)..window.len();
         let recent = Vec::from_iter(recent.filter(|day| figures.cooling.residual(*day).is_some()));
         let judge = |days: &[usize]| {
@@ -41,7 +41,7 @@ impl Miscount {
             let ((evidence, cause), size) = (indicators.likeliest(window, days)?, indicators.cooling.size);
             // One wild day must not carry the others.
             let showing = days.iter().filter(|day| shows(&figures.cooling, **day, size) == Some(true)).count();
-            let has_moved = witnesses.warming(*days.first()?).is_some_and(|warming| warming.abs() > ROOM_MOVED);
+            let has_moved = cross_checks.warming(*days.first()?).is_some_and(|warming| warming.abs() > ROOM_MOVED);
             let evidence = evidence
                 - if has_moved { PEOPLE } else { 0.0 }
                 - BRIEF.get(days.len().checked_sub(USUAL_DAYS)?).unwrap_or(&0.0)

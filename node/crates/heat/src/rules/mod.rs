@@ -10,6 +10,7 @@ mod check;
 mod climate;
 mod cold;
 mod cooling;
+mod cross_checks;
 mod devices;
 mod drift;
 mod fit;
@@ -29,15 +30,14 @@ mod unusual;
 mod valve;
 mod verdict;
 mod window;
-mod witnesses;
 
 use std::collections::{HashMap, HashSet};
 
 use self::check::Check;
+use self::cross_checks::CrossChecks;
 use self::miscount::Miscount;
 use self::verdict::conclude;
 use self::window::Window;
-use self::witnesses::Witnesses;
 use crate::finding::{Finding, Indication, Kind};
 use crate::input::{Meter, Period};
 use crate::neighbours::neighbours;
@@ -66,7 +66,7 @@ pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> 
     let homes: HashMap<_, _> =
         homes.flat_map(|home| home.meters.iter().map(move |(meter, _)| (*meter, home))).collect();
     let judge = |(meter, window)| {
-        of_meter(window, Witnesses { loss: losses.get(&meter).copied(), home: homes.get(&meter).copied() })
+        of_meter(window, CrossChecks { loss: losses.get(&meter).copied(), home: homes.get(&meter).copied() })
     };
     let mut all: Vec<Vec<Finding>> = windows.iter().enumerate().map(judge).collect();
     for (meter, finding) in [balance::findings(&windows, &circuits, &all), climate::findings(&buildings)].concat() {
@@ -77,7 +77,7 @@ pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> 
     all
 }
 
-fn of_meter(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Finding> {
+fn of_meter(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Finding> {
     let mut found = Vec::from_iter(conclude(Kind::ValveLeak, &valve::checks(window), window));
     found.extend(calibration::finding(window));
     let mut sound = window.clone();
@@ -86,15 +86,15 @@ fn of_meter(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Finding> {
         sound.hide(checks.iter().map(Check::is_bad));
     };
     judge_meter(Kind::SwappedSensors, swapped::checks(&sound), &mut sound);
-    judge_meter(Kind::StuckMeter, stuck::checks(&sound, witnesses), &mut sound);
-    let miscount = Miscount::of(&sound, witnesses);
+    judge_meter(Kind::StuckMeter, stuck::checks(&sound, cross_checks), &mut sound);
+    let miscount = Miscount::of(&sound, cross_checks);
     judge_meter(Kind::EnergyMismatch, mismatch::checks(&sound, miscount.as_ref()), &mut sound);
     // A meter needs one visit, whatever else its fault looks like.
     if found.iter().any(|finding| finding.kind.is_meter_fault()) {
         return found;
     }
     let drift = conclude(Kind::SensorDrift, &drift::checks(&sound, miscount.as_ref()), window);
-    let cooling = conclude(Kind::PoorCooling, &cooling::checks(&sound, witnesses), window);
+    let cooling = conclude(Kind::PoorCooling, &cooling::checks(&sound, cross_checks), window);
     // No sensor makes more water flow.
     found.extend(cooling.filter(|cooling| drift.is_none() || cooling.indication == Some(Indication::NewBypass)));
     found.extend(drift.or_else(|| conclude(Kind::UnusualUse, &unusual::checks(&sound), window)));

@@ -1,5 +1,5 @@
 //! Registers that have stood still for days, in a home that is seldom read. Its pipes may be cold at each reading, and its valve shut,
-//! because it is read during the night's setback or between two runs of its thermostat. Other witnesses have to tell a stuck meter
+//! because it is read during the night's setback or between two runs of its thermostat. Other signs have to tell a stuck meter
 //! from a home that is off. Each adds to the logarithm of the odds:
 //!
 //! ```text
@@ -11,9 +11,9 @@
 
 use std::ops::RangeInclusive;
 
+use super::cross_checks::CrossChecks;
 use super::shift::level_before;
 use super::window::Window;
-use super::witnesses::Witnesses;
 use crate::physics::{KELVIN, ROOM};
 use crate::statistics::{mean, median, range};
 
@@ -22,7 +22,7 @@ const DAYS: RangeInclusive<usize> = 3..=7;
 /// More homes are turned off than meters stick.
 const ODDS_MIN: f64 = 3.0;
 /// What the pipes or the room count for.
-const WITNESS: f64 = 4.0;
+const SIGN_ODDS: f64 = 4.0;
 /// Pipes through which water has passed differ from day to day: by this share of the supply's warmth, and by so many mK at least.
 const PIPES_SHARE: f64 = 0.25;
 const PIPES_MIN: f64 = 6.0 * KELVIN;
@@ -38,7 +38,7 @@ const HEATED: f64 = 0.5;
 /// heat of a day.
 pub(super) fn heated_days(
     meter: &Window<'_>,
-    witnesses: Witnesses<'_>,
+    cross_checks: CrossChecks<'_>,
     expected: impl Fn(usize) -> Option<f64>,
 ) -> Option<RangeInclusive<usize>> {
     let read =
@@ -52,21 +52,21 @@ pub(super) fn heated_days(
         return None;
     }
     let heat = mean(days.iter().filter_map(|day| expected(*day)))?;
-    let of_loss = witnesses.loss.and_then(|loss| loss.whole_shift(meter, &days)).map(|shift| shift.evidence(heat));
+    let of_loss = cross_checks.loss.and_then(|loss| loss.whole_shift(meter, &days)).map(|shift| shift.evidence(heat));
     let odds: f64 =
-        [of_pipes(meter, &days), of_room(meter, witnesses, &days, heat), of_loss].into_iter().flatten().sum();
+        [of_pipes(meter, &days), of_room(meter, cross_checks, &days, heat), of_loss].into_iter().flatten().sum();
     (odds > ODDS_MIN).then_some(span)
 }
 
-fn of_room(meter: &Window<'_>, witnesses: Witnesses<'_>, days: &[usize], heat: f64) -> Option<f64> {
-    let now = days.iter().skip(DAYS.start() - 1).filter_map(|day| witnesses.room(*day)).next_back()?;
-    let fallen = level_before(days, |day| witnesses.room(day))? - now;
+fn of_room(meter: &Window<'_>, cross_checks: CrossChecks<'_>, days: &[usize], heat: f64) -> Option<f64> {
+    let now = days.iter().skip(DAYS.start() - 1).filter_map(|day| cross_checks.room(*day)).next_back()?;
+    let fallen = level_before(days, |day| cross_checks.room(day))? - now;
     if fallen > FALLEN.1 || now < -COLD {
-        return Some(-WITNESS);
+        return Some(-SIGN_ODDS);
     }
     let around = mean(days.iter().filter_map(|day| meter.neighbours.on(*day).energy))?;
     let needs_heat = heat >= HEATED * around && !days.iter().any(|day| meter.is_mild(*day));
-    (fallen < FALLEN.0 && needs_heat).then_some(WITNESS)
+    (fallen < FALLEN.0 && needs_heat).then_some(SIGN_ODDS)
 }
 
 fn of_pipes(meter: &Window<'_>, days: &[usize]) -> Option<f64> {
@@ -76,11 +76,11 @@ fn of_pipes(meter: &Window<'_>, days: &[usize]) -> Option<f64> {
     let (coldest, warmest) = range(earlier.iter().copied())?;
     let supply = median(days.iter().filter_map(|day| meter.supply_around(*day))).unwrap_or(warmest);
     if warmest - coldest.min(*newest) > PIPES_MIN.max(PIPES_SHARE * (supply - ROOM)) {
-        return Some(WITNESS);
+        return Some(SIGN_ODDS);
     }
     // Pipes that stay as they are speak against it, unless the meter is often read in a pause. A heated day without flowing water had
     // two such readings.
     let heated = (0..meter.len()).filter_map(|day| meter.day(day)).filter(|day| day.counted_energy > Some(0));
     let chance_of_pause = mean(heated.map(|day| f64::from(day.still_supply.is_some())))?.sqrt();
-    Some((samples.len() as f64 * chance_of_pause.ln()).max(-WITNESS / 2.0))
+    Some((samples.len() as f64 * chance_of_pause.ln()).max(-SIGN_ODDS / 2.0))
 }

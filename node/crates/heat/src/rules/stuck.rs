@@ -2,9 +2,9 @@
 //! pipes cool down. Few readings do not show that for sure, so [others](super::standstill) are asked too.
 
 use super::check::{Check, URGENT_COST, USUAL_DAYS, Verdict};
+use super::cross_checks::CrossChecks;
 use super::standstill;
 use super::window::{Load, Window};
-use super::witnesses::Witnesses;
 use crate::finding::{Indication, Kind};
 use crate::physics::{self, KELVIN, KWH, ROOM};
 use crate::statistics::{median, quantile};
@@ -26,7 +26,7 @@ const HEATED_DAYS_MIN: usize = 3;
 /// A meter that has counted on so many mild days also serves hot water.
 const MILD_DAYS_MIN: usize = 5;
 
-pub(super) fn checks(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Check> {
+pub(super) fn checks(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Check> {
     if !window.is_suspect(Kind::StuckMeter, |_, day| day.counted_energy == Some(0)) {
         return Vec::new();
     }
@@ -35,7 +35,7 @@ pub(super) fn checks(window: &Window<'_>, witnesses: Witnesses<'_>) -> Vec<Check
     let was_off = |number| window.meter.is_of_home() && is_warm.get(number) == Some(&Some(false));
     let counted = window.series(|number, day| counted(day).filter(|energy| *energy > 0.0 || !was_off(number)));
     let habit = Habit::of(window, &counted);
-    let heated = standstill::heated_days(window, witnesses, |number| habit.expected(window, number));
+    let heated = standstill::heated_days(window, cross_checks, |number| habit.expected(window, number));
     window.checks(|number, day| {
         let is_heated = heated.as_ref().is_some_and(|days| days.contains(&number));
         let counted = day.counted_energy? as f64;

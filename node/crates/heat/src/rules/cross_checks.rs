@@ -1,4 +1,4 @@
-//! What else has seen the heat of a home: its building's main meter, and its room sensors.
+//! Other measurements of the heat of a home: its building's main meter, and its room sensors.
 
 use super::devices::PlaceDevices;
 use super::loss::Loss;
@@ -7,12 +7,12 @@ use crate::input::WINDOW_DAYS;
 use crate::statistics::mean;
 
 #[derive(Clone, Copy)]
-pub(super) struct Witnesses<'a> {
+pub(super) struct CrossChecks<'a> {
     pub loss: Option<&'a Loss>,
     pub home: Option<&'a PlaceDevices<'a>>,
 }
 
-impl Witnesses<'_> {
+impl CrossChecks<'_> {
     /// K above its target.
     pub fn room(&self, day: usize) -> Option<f64> {
         Some(self.home?.room(day)?.above_target())
