@@ -53,7 +53,7 @@ impl BillingStore {
             }
             Places::Selected(depth, conditions) => {
                 let (selected, values) = MeterCondition::together(conditions);
-                // Most places are homes: without a building, the index would lead to nearly every row.
+                // Most places are homes: without a building, by_depth would lead to nearly every row.
                 let is_narrowed =
                     depth <= BUILDING + 1 || conditions.iter().any(|condition| condition.is_about("building"));
                 let index = if is_narrowed { "FORCE INDEX (by_depth)" } else { "IGNORE INDEX (by_depth)" };
