@@ -400,6 +400,53 @@ async fn two_writers_at_once_leave_every_slot_read_or_missed() {
     assert_eq!(db.sql("SELECT COUNT(*) FROM missed").await, ["500"]);
 }
 
+#[tokio::test]
+async fn missed_slots_take_few_statements_and_wait_for_no_row_of_another_meter() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (mut writer, mut other) = (db.migrated().await, db.session().await);
+    other.begin().await.unwrap();
+    for table in ["missed", "reading"] {
+        let insert =
+            format!("INSERT IGNORE INTO {table} (meter_id, slot, kind) VALUES (9000, '2026-11-23 09:00:00', 1)");
+        other.execute(&insert).await.unwrap();
+    }
+    let misses = Vec::from_iter((1..=1_200).map(|meter| miss(meter, NINE, "no-answer")));
+    assert_eq!(writer.write_all(&misses).await.unwrap(), all(1_200));
+    let counts = writer.session.query_text("SHOW SESSION STATUS LIKE 'Com_delete%'".to_owned()).await.unwrap();
+    let deletes: u64 = counts.iter().map(|row| sql::connection::cell::<u64>(row, "Value").unwrap()).sum();
+    assert!((1..10).contains(&deletes), "{deletes}");
+}
+
+#[tokio::test]
+async fn a_missed_slot_waits_for_its_reading_that_is_being_written_and_gives_way_to_it() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (mut writer, mut other) = (db.migrated().await, db.session().await);
+    for meters in [1, 50] {
+        other.begin().await.unwrap();
+        let insert = "INSERT IGNORE INTO reading (meter_id, slot, kind) VALUES (1, '2026-11-23 09:00:00', 1)";
+        other.execute(insert).await.unwrap();
+        let misses = Vec::from_iter((1..=meters).map(|meter| miss(meter, NINE, "no-answer")));
+        let commit_once_awaited = async {
+            let waits =
+                "SELECT 1 FROM information_schema.processlist WHERE db = DATABASE() AND info LIKE 'DELETE missed%'";
+            while db.sql(waits).await.is_empty() {
+                tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+            }
+            other.execute("COMMIT").await.unwrap();
+            std::future::pending::<()>().await;
+        };
+        tokio::select! {
+            written = writer.write_all(&misses) => assert_eq!(written.unwrap(), all(meters)),
+            () = commit_once_awaited => {}
+        }
+        assert_eq!(
+            db.sql("SELECT COUNT(*), COALESCE(MIN(meter_id), 2) FROM missed").await,
+            [format!("{}|2", meters - 1)]
+        );
+        db.sql("DELETE FROM reading").await;
+    }
+}
+
 async fn until_written(writer: &mut RecordWriter, records: &[SpoolRecord]) -> u64 {
     loop {
         match writer.write_all(records).await {

@@ -64,10 +64,10 @@ const MISSED: Insert = Insert {
     ),
 };
 const MISSED_BY_KEY: Delete = Delete { table: "missed", key: &["meter_id", "slot", "kind"], condition: "" };
-/// Deletes rows of missed slots only where a reading of the slot exists.
+/// Deletes rows of missed slots only where a reading of the slot exists. The servers would make a join of EXISTS, and might scan.
 pub const MISSED_BUT_READ: Delete = Delete {
-    condition: " AND EXISTS (SELECT 1 FROM reading r WHERE r.meter_id = missed.meter_id AND r.slot = missed.slot \
-                AND r.kind = missed.kind)",
+    condition: " AND (SELECT 1 FROM reading r FORCE INDEX (PRIMARY) \
+                WHERE r.meter_id = missed.meter_id AND r.slot = missed.slot AND r.kind = missed.kind) IS NOT NULL",
     ..MISSED_BY_KEY
 };
 /// The first columns of both tables are their key.

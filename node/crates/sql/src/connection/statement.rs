@@ -11,6 +11,8 @@ use super::session::Session;
 
 /// Bytes of one statement, at most; larger ones are no faster.
 const CHUNK_BYTES: usize = 4 << 20;
+/// Keys of one DELETE. With many thousands MariaDB gives up planning a range for each, and scans.
+const KEYS_AT_ONCE: usize = 500;
 
 /// A row, or a key, for a statement.
 pub trait StatementRow {
@@ -90,7 +92,7 @@ impl Insert {
                 }
                 Statement::Text => {
                     let mut sql = self.head().into_bytes();
-                    push_list(&mut sql, &chunk);
+                    push_list(&mut sql, "", &chunk);
                     sql.extend_from_slice(self.tail(server).as_bytes());
                     session.execute_bytes(sql).await?;
                 }
@@ -128,23 +130,23 @@ impl Insert {
 }
 
 impl Delete {
+    /// By lists of keys on every server: MariaDB runs a bulk DELETE as one statement for each key, which takes ten times as long.
     pub async fn delete(&self, session: &mut Session, keys: Vec<Vec<Value>>) -> Result<(), DatabaseError> {
-        let Self { table, condition, .. } = self;
-        for chunk in chunks(keys, session.packet_bytes()) {
-            match session.insert_method().statement {
-                Statement::Bulk => {
-                    let key = self.key.iter().map(|column| format!("{table}.{column} = ?"));
-                    let key = key.collect::<Vec<_>>().join(" AND ");
-                    let sql = format!("DELETE FROM {table} WHERE {key}{condition}");
-                    session.execute_for_each(&sql, chunk).await?;
-                }
-                Statement::Text => {
-                    let mut sql = format!("DELETE FROM {table} WHERE ({}) IN (", self.key.join(", ")).into_bytes();
-                    push_list(&mut sql, &chunk);
-                    sql.extend_from_slice(format!("){condition}").as_bytes());
-                    session.execute_bytes(sql).await?;
-                }
+        let Self { table, key, condition } = self;
+        let key = key.join(", ");
+        // A scan would lock the rows of other writers. Only this form of DELETE takes a hint, and MySQL follows it only in a join.
+        let (head, row, tail) = match session.server() {
+            ServerKind::MariaDb => (format!("{table} FORCE INDEX (PRIMARY) WHERE ({key}) IN ("), "", ")".to_owned()),
+            ServerKind::MySql => {
+                let join = format!(") k ({key}) STRAIGHT_JOIN {table} FORCE INDEX (PRIMARY) USING ({key}) WHERE TRUE");
+                ("(VALUES ".to_owned(), "ROW", join)
             }
+        };
+        for keys in chunks(keys, session.packet_bytes()).iter().flat_map(|keys| keys.chunks(KEYS_AT_ONCE)) {
+            let mut sql = format!("DELETE {table} FROM {head}").into_bytes();
+            push_list(&mut sql, row, keys);
+            sql.extend_from_slice(format!("{tail}{condition}").as_bytes());
+            session.execute_bytes(sql).await?;
         }
         Ok(())
     }
@@ -175,11 +177,12 @@ fn values_of<R: StatementRow>(rows: Vec<R>) -> Vec<Vec<Value>> {
 }
 
 /// Appends `(1,'a'),(2,'b')`.
-fn push_list<R: StatementRow>(sql: &mut Vec<u8>, rows: &[R]) {
+fn push_list<R: StatementRow>(sql: &mut Vec<u8>, before_each: &str, rows: &[R]) {
     for (row, number) in rows.iter().zip(0..) {
         if number > 0 {
             sql.push(b',');
         }
+        sql.extend_from_slice(before_each.as_bytes());
         row.push_text(sql);
     }
 }
