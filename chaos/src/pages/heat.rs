@@ -36,9 +36,10 @@ impl Pages {
             calls.push((format!("heat of a {level}, a year"), figures(&selector, 365)));
             calls.push((format!("findings of a {level}"), findings(&selector, "", "")));
         }
-        calls.extend(
-            ["unit=1", "household=1-101"].map(|selector| (format!("heat of {selector}"), figures(selector, 30))),
-        );
+        for selector in ["unit=1", "household=1-101"] {
+            calls.push((format!("heat of {selector}"), figures(selector, 30)));
+            calls.push((format!("heat of {selector}, a year"), figures(selector, 365)));
+        }
         let (id, meter) = (finding.id, finding.meter);
         let year = api::GetHeatRequest { meter: meter.clone(), days: 365, ..Default::default() };
         let from = Stamp::now().wall.cast_unsigned() / 1_000 - YEAR_MS;

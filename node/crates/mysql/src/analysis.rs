@@ -6,10 +6,12 @@
 //!   samples    single readings, thinned out                    places     the tree of places, and where each meter is
 //!   days       day summaries of meters, sums of places         findings   open and closed ones
 //!   unit_days  sums of units, and of many of them              visits     what was found on site
+//!   names      sums of the units or homes that share a name
 //! ```
 
 mod days;
 mod findings;
+mod names;
 mod places;
 mod progress;
 mod queue;
@@ -20,6 +22,7 @@ mod visits;
 
 pub use days::{HeatDay, PlaceDay};
 pub use findings::{FINDING_COLUMNS, FindingFilter, StoredFinding};
+pub use names::Name;
 pub use places::{Member, Members, Places};
 pub use progress::AnalysedDays;
 pub use requests::{Request, Requests, Step};

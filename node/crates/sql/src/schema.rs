@@ -51,6 +51,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (17, "rooms", include_str!("../../../../migrations/0017_rooms.sql")),
     (18, "household lists", include_str!("../../../../migrations/0018_household_lists.sql")),
     (19, "homes by name", include_str!("../../../../migrations/0019_homes_by_name.sql")),
+    (20, "sums by name", include_str!("../../../../migrations/0020_sums_by_name.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -68,6 +69,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,

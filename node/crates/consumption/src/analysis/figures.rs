@@ -13,6 +13,7 @@ use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
+use super::names;
 use super::selection::Selection;
 use super::tree::{Sources, Totals, add_to};
 use super::wording::{amount, degrees};
@@ -146,6 +147,7 @@ impl Report {
         if !selection.units.is_empty() {
             self.total = store.sum_of_units(&selection.units, self.both).await?;
         }
+        names::add_stored(store, &selection.names, self.both, &mut self.total).await?;
         Ok(Ok(()))
     }
 

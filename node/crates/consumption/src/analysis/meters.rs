@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use billing::{BUILDING, Counter, Days, Device, Place};
+use billing::{Counter, Days, Device, Place};
 use heat::{DaySummary, Sample, Used};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
@@ -96,11 +96,9 @@ impl Analysis<'_> {
         }
         self.forget_former(&batch).await?;
         // Not only what has changed: an interrupted leader may have stored more.
-        let places: BTreeSet<_> = batch.known.union(&batch.found).map(|member| member.place.top(BUILDING)).collect();
-        Ok(places
-            .iter()
-            .flat_map(|place| [Request::sums(place, Some(compared_from)), Request::findings(place)])
-            .collect())
+        let next =
+            |Member { place, .. }| Request::all_sums(&place, Some(compared_from)).chain([Request::findings(&place)]);
+        Ok(batch.known.union(&batch.found).cloned().flat_map(next).collect())
     }
 
     async fn summarise_slice(&mut self, batch: &mut Batch<'_>, period: Days) -> Result<(), DatabaseError> {
@@ -166,7 +164,7 @@ impl Analysis<'_> {
         if !former.is_empty() && self.store.begin_results(batch.requests).await? {
             let above = former.iter().flat_map(|member| member.place.lineage());
             self.store
-                .request_analysis(above.map(|it| Request::sums(&it, Some(batch.compared_from))).collect())
+                .request_analysis(above.flat_map(|it| Request::all_sums(&it, Some(batch.compared_from))).collect())
                 .await?;
             self.store.remove_members_without_days(&former).await?;
             let placed: BTreeSet<u64> = batch.found.iter().map(|member| member.meter).collect();

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   a day ends, weather --> all meters --+
-//!   late readings, imports, edits, labels +--> meters --+--> sums: buildings, communities .. the plant
+//!   late readings, imports, edits, labels +--> meters --+--> sums: buildings, communities .. the plant; common names
 //!   floor areas ----------------------------------------^
 //!                                              meters -----> findings of each community --> alarms
 //! ```
@@ -15,19 +15,21 @@ pub mod figures;
 mod findings;
 pub mod labels;
 mod meters;
+mod names;
 mod rooms;
 pub mod selection;
 mod sums;
 pub mod tree;
 pub mod wording;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use base::config::Sanity;
 use billing::{BUILDING, Days};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::{AnalysedDays, BillingStore, DatabaseError, PlantZone, Request, Requests, Step};
+use mysql::{AnalysedDays, BillingStore, DatabaseError, Name, PlantZone, Request, Requests, Step};
 use raft_store::state::{State, UnixMillis};
 
 use crate::bills::PAGE_METERS;
@@ -55,6 +57,8 @@ pub struct Analysis<'a> {
     zone: PlantZone,
     days: AnalysedDays,
     now: UnixMillis,
+    /// The names that have stored sums, by the ids of their parts.
+    common: BTreeMap<u64, Name>,
 }
 
 impl<'a> Analysis<'a> {
@@ -77,7 +81,7 @@ impl<'a> Analysis<'a> {
             store.set_analysed_days(&days).await?;
             store.commit().await?;
         }
-        Ok(Self { store, state, sanity, zone, days, now })
+        Ok(Self { store, state, sanity, zone, days, now, common: BTreeMap::new() })
     }
 
     pub async fn run(mut self) -> Result<(), DatabaseError> {
@@ -93,6 +97,8 @@ impl<'a> Analysis<'a> {
             }
         }
         self.work_off(Step::Findings, PAGE_COMMUNITIES).await?;
+        self.find_common_names().await?;
+        self.work_off(Step::Names, names::PAGE_PARTS).await?;
         self.days.complete_to = Some(self.days.requested.to);
         self.store.set_analysed_days(&self.days).await
     }
@@ -109,6 +115,7 @@ impl<'a> Analysis<'a> {
                 Step::Meter => self.summarise_meters(&requests).await?,
                 Step::Sums(depth) => self.sum_up_sites(&requests, depth).await?,
                 Step::Findings => self.judge_communities(&requests).await?,
+                Step::Names => self.sum_up_names(&requests).await?,
             };
             self.store.finish_requests(&requests, next).await?;
         }

@@ -4,6 +4,7 @@
 //! |---|---|---|
 //! | places, down to a building | the sums of those places | the sums of their places, the days of their homes |
 //! | units of several buildings | the sums of those units | the days of the homes on the page |
+//! | all units or homes of a common name | the sums of that name | the same |
 //! | a unit or a home | the days of its meters | the same |
 //! | any other label or field | the sums of whole buildings, the days of the other meters | the same |
 
@@ -11,13 +12,13 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use billing::{BUILDING, Place};
-use mysql::{BillingStore, DatabaseError, Members, MeterCondition, Places};
+use mysql::{BillingStore, DatabaseError, Members, MeterCondition, Name, Places};
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
-use super::tree::{Sources, UNIT};
+use super::names;
+use super::tree::{HOME, Sources, UNIT};
 
-const HOME: usize = UNIT + 1;
 const MANY_PARTS: usize = 200;
 
 #[derive(Debug, Default)]
@@ -27,8 +28,9 @@ pub struct Selection {
     pub parts: Sources,
     /// Where the total is stored, so that it needs none of `parts`.
     pub whole: Option<Sources>,
-    /// The same, if it is the sum of several units.
+    /// The total also has the sums of these units and names.
     pub units: Vec<Place>,
+    pub names: Vec<Name>,
     /// How many children come before and after those of `parts`, which has at least those of the page.
     left_out: (usize, usize),
 }
@@ -40,6 +42,11 @@ fn depth_of(selector: &Selector) -> usize {
 
 fn ids<'a>(places: impl IntoIterator<Item = &'a Place>) -> Vec<u64> {
     Vec::from_iter(places.into_iter().map(|place| place.top(BUILDING).id()).collect::<BTreeSet<_>>())
+}
+
+/// `names` are in order.
+fn has_one_of(names: &[Name], place: &Place) -> bool {
+    Name::of(place).is_some_and(|name| names.binary_search(&name).is_ok())
 }
 
 impl Selection {
@@ -79,12 +86,7 @@ impl Selection {
             return Self::of_units(store, places, page).await;
         }
         if (depth, lowest) == (HOME, HOME) {
-            let members = store.members(Members::AtPlaces(&Vec::from_iter(places.iter().map(Place::id)))).await?;
-            return Ok(Self {
-                depth,
-                parts: Sources { stored: Vec::new(), members, is_partial: true },
-                ..Self::default()
-            });
+            return Self::of_homes(store, &places).await;
         }
         let sites = ids(&places);
         let stored = Sources { stored: places, ..Sources::default() };
@@ -96,6 +98,13 @@ impl Selection {
             parts.stored = store.heat_places(Places::Within(&sites)).await?;
         }
         Ok(Self { depth, parts, whole: (lowest <= BUILDING).then_some(stored), ..Self::default() })
+    }
+
+    async fn of_homes(store: &mut BillingStore, homes: &[Place]) -> Result<Self, DatabaseError> {
+        let (parts, names) = (Sources::of_homes(store, homes).await?, names::stored_among(store, homes).await?);
+        let members = parts.members.iter().filter(|member| !has_one_of(&names, &member.place)).cloned().collect();
+        let whole = (!names.is_empty()).then_some(Sources { stored: Vec::new(), members, is_partial: true });
+        Ok(Self { depth: HOME, parts, whole, names, ..Self::default() })
     }
 
     async fn of_units(
@@ -120,7 +129,9 @@ impl Selection {
         }
         let parts =
             Sources { stored: Vec::new(), members: store.members(Members::OfUnits(&listed)).await?, is_partial: true };
-        Ok(Self { depth: UNIT, parts, whole: Some(Sources::default()), units: places, left_out })
+        let names = names::stored_among(store, &places).await?;
+        places.retain(|unit| !has_one_of(&names, unit));
+        Ok(Self { depth: UNIT, parts, whole: Some(Sources::default()), units: places, names, left_out })
     }
 
     async fn of_meters(
@@ -145,7 +156,7 @@ impl Selection {
     /// The asked place, unless there are several or none.
     pub fn only_place(&self) -> Option<Place> {
         let mut asked = self.whole.as_ref().unwrap_or(&self.parts).places().map(|place| place.top(self.depth));
-        asked.next().filter(|first| asked.all(|other| other == *first))
+        asked.next().filter(|first| self.names.is_empty() && asked.all(|other| other == *first))
     }
 
     /// The place directly within the asked one that `place` is in; `None` for the asked one itself.

@@ -1,6 +1,6 @@
 //! The stored sums of sites: buildings, the places above them, and their units.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use billing::{Days, Place};
 use mysql::{DatabaseError, Members, PlaceDay, Places, Request, Requests};
@@ -44,7 +44,9 @@ impl Analysis<'_> {
             }
         }
         let parents = sites.iter().filter_map(Place::parent);
-        Ok(parents.map(|parent| Request::sums(&parent, Some(period.from))).collect())
+        let units: BTreeSet<_> = sources.members.iter().map(|member| member.place.top(UNIT)).collect();
+        let names = units.iter().filter_map(|unit| Request::name(unit, Some(period.from)));
+        Ok(parents.map(|parent| Request::sums(&parent, Some(period.from))).chain(names).collect())
     }
 }
 

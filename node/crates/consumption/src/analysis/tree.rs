@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, HashMap};
 use billing::{BUILDING, Days, Decimal, Household, Households, Place};
 use heat::Sums;
 use jiff::civil::Date;
-use mysql::{BillingStore, DatabaseError, Member};
+use mysql::{BillingStore, DatabaseError, Member, Members};
 
 /// The [`Place::depth`] of a unit.
 pub const UNIT: usize = BUILDING + 1;
+pub const HOME: usize = UNIT + 1;
 /// Meters, places or buildings that one query is about.
 const QUERIED_AT_ONCE: usize = 1_000;
 
@@ -46,6 +47,11 @@ struct Tree {
 }
 
 impl Sources {
+    pub async fn of_homes(store: &mut BillingStore, homes: &[Place]) -> Result<Self, DatabaseError> {
+        let members = store.members(Members::AtPlaces(&Vec::from_iter(homes.iter().map(Place::id)))).await?;
+        Ok(Self { stored: Vec::new(), members, is_partial: true })
+    }
+
     pub fn len(&self) -> usize {
         self.stored.len() + self.members.len()
     }

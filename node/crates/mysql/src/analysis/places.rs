@@ -16,7 +16,7 @@ const PLACES: Table = Table { name: "heat_place", on_duplicate: OnDuplicate::Kee
 const MEMBERS: Table = Table { name: "heat_meter", on_duplicate: OnDuplicate::Keep };
 const FORMER_MEMBERS: Delete = Delete { table: "heat_meter", key: &["meter_id", "place_id"], condition: "" };
 /// Of a table `m`.
-const LEVELS: &str = "m.region, m.station, m.community, m.building, m.unit, m.household";
+pub(super) const LEVELS: &str = "m.region, m.station, m.community, m.building, m.unit, m.household";
 
 /// A heat meter, and a place where it is or was.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

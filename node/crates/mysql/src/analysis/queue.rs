@@ -13,7 +13,11 @@ use crate::read::places::list;
 use crate::rollup::PlantZone;
 
 impl BillingStore {
-    pub async fn request_analysis(&mut self, requests: Vec<Request>) -> Result<(), DatabaseError> {
+    pub async fn request_analysis(&mut self, mut requests: Vec<Request>) -> Result<(), DatabaseError> {
+        // A leader of an earlier release would never take them.
+        if requests.iter().any(|request| request.part().is_some()) && !self.has_names().await? {
+            requests.retain(|request| request.part().is_none());
+        }
         request(&mut self.session, requests).await
     }
 
@@ -90,8 +94,13 @@ impl BillingStore {
     }
 
     /// Replaces `done` by the requests that follow from them.
-    pub async fn finish_requests(&mut self, done: &Requests, next: Vec<Request>) -> Result<(), DatabaseError> {
+    pub async fn finish_requests(&mut self, done: &Requests, mut next: Vec<Request>) -> Result<(), DatabaseError> {
         if self.begin_results(done).await? {
+            // Most homes may have a name of their own. A part that is stored later is added up whole.
+            if next.iter().any(|request| request.part().is_some()) {
+                let stored = self.stored_parts().await?;
+                next.retain(|request| request.part().is_none_or(|part| stored.contains(&part)));
+            }
             self.request_analysis(next).await?;
             self.session
                 .execute(&format!("DELETE FROM heat_request WHERE request_id IN ({})", list(&done.ids)))

@@ -10,6 +10,8 @@ use jiff::civil::Date;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, day_value};
 use sql::row;
 
+use super::Name;
+
 const REQUESTS: Table = Table { name: "heat_request", on_duplicate: OnDuplicate::Keep };
 
 /// Each step requests later ones.
@@ -21,6 +23,8 @@ pub enum Step {
     Sums(usize),
     /// Of the meters of a community.
     Findings,
+    /// The sums of a part of a [`Name`].
+    Names,
 }
 
 impl Step {
@@ -31,6 +35,7 @@ impl Step {
             Self::Meter => 1,
             Self::Sums(depth) => 2 + BUILDING - depth,
             Self::Findings => 3 + BUILDING,
+            Self::Names => 4 + BUILDING,
         }
     }
 }
@@ -56,6 +61,25 @@ impl Request {
     pub fn sums(place: &Place, from: Option<Date>) -> Self {
         let site = place.top(BUILDING);
         Self { step: Step::Sums(site.depth()).number(), subject: site.id(), from }
+    }
+
+    /// Those that a change in `place` needs first. The sums of a building go on to request the names of its units.
+    pub fn all_sums(place: &Place, from: Option<Date>) -> impl Iterator<Item = Self> + use<> {
+        [Self::sums(place, from)].into_iter().chain(Self::name(place, from))
+    }
+
+    /// Of the name of a unit or a home. `None` for any other place.
+    pub fn name(place: &Place, from: Option<Date>) -> Option<Self> {
+        Some(Self { from, ..Self::whole_part(Name::part_of(place)?) })
+    }
+
+    pub const fn whole_part(part: u64) -> Self {
+        Self { step: Step::Names.number(), subject: part, from: None }
+    }
+
+    /// If it is about a part of a name.
+    pub(super) fn part(&self) -> Option<u64> {
+        (self.step == Step::Names.number()).then_some(self.subject)
     }
 
     /// Of the community that `place` is in.

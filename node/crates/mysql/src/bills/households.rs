@@ -51,7 +51,7 @@ impl BillingStore {
     ) -> Result<(), DatabaseError> {
         // The first floor area that is known also holds for the time before.
         let with_area = entries.iter().filter(|entry| entry.area.is_some() || entry.cancels);
-        self.request_analysis(with_area.map(|entry| Request::sums(&entry.place, None)).collect()).await?;
+        self.request_analysis(with_area.flat_map(|entry| Request::all_sums(&entry.place, None)).collect()).await?;
         for entries in entries.chunks(ENTRY_ROWS) {
             let now = self.keep_new(ENTRIES.name, "entered_at").await?;
             let row = |entry: &HouseholdEntry| {

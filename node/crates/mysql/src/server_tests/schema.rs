@@ -46,6 +46,7 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
             "rooms|0",
             "household lists|0",
             "homes by name|0",
+            "sums by name|0",
         ]
     );
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
@@ -152,6 +153,7 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
             "rooms|0",
             "household lists|0",
             "homes by name|0",
+            "sums by name|0",
             "later|0"
         ]
     );

@@ -1,0 +1,72 @@
+//! Selectors that name a unit or a home in so many buildings that their sums are stored.
+
+use protocol::api::admin as api;
+
+use super::heat;
+use super::town::{DAYS, KWH, Town};
+
+const BUILDINGS: i64 = 202;
+
+/// Of the last ten days: kWh, kWh per m2, and the number of places within. The stored sums must give what the meters give, which
+/// are added up one by one if the selector is also about a line.
+async fn total(town: &Town, selector: &str) -> (f64, Option<f64>, u32) {
+    town.until_analysed().await;
+    let client = town.heat();
+    let [stored, added] = [heat(&client, selector).await, heat(&client, &format!("{selector},line=nowhere")).await];
+    let shown = |reply: &api::GetHeatReply| (reply.total.clone().map(|it| (it.figures, it.meters)), reply.days.clone());
+    assert_eq!(shown(&stored), shown(&added), "{selector}");
+    let figures = super::figures(&stored);
+    (figures.energy(), figures.kwh_per_m2, stored.places_total)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_sums_of_a_common_name_follow_readings_areas_and_moves_and_go_when_it_is_rare() {
+    let Some(town) = Town::open(1, "").await else { return };
+    let row = |n| format!("h{n},T,{n},A,left,nowhere,mbus,{},daily 00:00\n", 10 + n);
+    let rows: String = (1..=BUILDINGS).map(row).collect();
+    town.import("meter import", &format!("name,station,building,unit,household,line,dialect,address,schedule\n{rows}"));
+    town.until(&format!("SELECT COUNT(*) = {BUILDINGS} FROM meter WHERE unit = 'A'")).await;
+    // Each home takes 10 kWh a day. The last reading of h2 comes later.
+    let days =
+        (0..=DAYS).map(|day| format!("SELECT '{}' AS slot, {} AS joules", town.midnight(day), (100 + day) * 10 * KWH));
+    let readings = format!(
+        "INSERT INTO reading (meter_id, slot, kind, read_at, node_id, line_id, epoch, energy_joule, quality, attempts, identity, raw) \
+         SELECT meter_id, slot, 1, slot, 1, 1, 1, joules, 0, 1, CONCAT(70000000 + meter_id), '' FROM meter JOIN ({}) d \
+         WHERE unit = 'A' AND NOT (name = 'h2' AND slot = '{}')",
+        Vec::from_iter(days).join(" UNION "),
+        town.midnight(DAYS)
+    );
+    town.server.sql(&readings).expect("the readings are written");
+    town.store(|_, day| Some(day));
+    town.analyse().await;
+    town.until("SELECT COUNT(*) = 64 FROM heat_name_part").await;
+    assert_eq!(total(&town, "unit=A").await, (20_200.0, None, 202));
+    assert_eq!(total(&town, "household=left").await, (20_200.0, None, 0));
+    assert_eq!(total(&town, "household=*").await, (22_000.0, None, 0), "with the homes of other names");
+
+    town.import("billing import households", "station,building,unit,household,area\nT,7,A,left,50\n");
+    town.run(&format!("meter assign h1 unit=B household=right --from {} --reason moved", town.day(4)));
+    town.import(
+        "billing import readings --reason late",
+        &format!("meter,time,energy kWh\nh2,{} 00:00,1215\n", town.day(0)),
+    );
+    assert_eq!(total(&town, "household=left").await, (20_165.0, Some(2.0), 0));
+    assert_eq!(total(&town, "unit=A").await, (20_165.0, Some(2.0), 202));
+    assert_eq!(total(&town, "unit=*").await, (20_205.0, Some(2.0), 203));
+
+    // They are what is read, but only if every place of the name is selected.
+    town.run(&format!("meter assign h3 station=U --from {} --reason wrong", town.day(DAYS + 100)));
+    town.until_analysed().await;
+    town.server.sql("UPDATE heat_name_day SET energy_joule = 2 * energy_joule").expect("they are marked");
+    for (selector, kwh) in [("household=left", 40_330.0), ("unit=A", 40_330.0), ("station=T,household=left", 20_065.0)]
+    {
+        assert_eq!(super::figures(&heat(&town.heat(), selector).await).energy(), kwh, "{selector}");
+    }
+
+    for meter in 4..=7 {
+        town.run(&format!("meter set h{meter} household=right"));
+        town.run(&format!("meter assign h{meter} household=right --from {} --reason wrong", town.day(DAYS + 100)));
+    }
+    town.until("SELECT COUNT(DISTINCT place_id) = 32 FROM heat_name_day").await;
+    assert_eq!(total(&town, "household=left").await, (19_765.0, None, 0));
+}
