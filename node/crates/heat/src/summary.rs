@@ -21,6 +21,8 @@ const REVERSED_BELOW: f64 = -KELVIN;
 const HEATING_WATER: f64 = 25.0 * KELVIN;
 /// A valve that is closed in so many intervals on end has not opened between the readings.
 const CLOSED_INTERVALS: usize = 6;
+/// The temperatures of a leak explain at least this share of its heat. Those of standing water draw together, and explain less.
+const EXPLAINED: f64 = 0.85;
 
 /// What a meter showed at one moment, not validated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -248,9 +250,18 @@ impl Interval<'_> {
         self.ends().all(|end| end.is_closed)
     }
 
-    /// A thermostat may have opened the valve between two readings: then water passed, but none flows at the ends.
+    /// A thermostat may have opened the valve between two readings: then water passed, but it stands at the ends.
     fn is_closed(&self) -> bool {
-        let has_opened = self.volume() != Some(0) && self.ends().any(|end| end.flow == Some(0));
+        let has_opened = self.volume() != Some(0) && self.ends().any(|end| self.stands_at(end));
         self.has_closed_ends() && !has_opened
+    }
+
+    /// Without a flow, the temperatures of a long interval tell.
+    fn stands_at(&self, end: &Sample) -> bool {
+        let has_cooled = |(supply, return_): (f64, f64)| {
+            let implied = physics::energy(self.volume().unwrap_or(0) as f64, supply - return_);
+            supply < HEATING_WATER || implied < EXPLAINED * self.energy().unwrap_or(0) as f64
+        };
+        end.flow.map_or_else(|| self.length() > BRIEF && end.temperatures().is_some_and(has_cooled), |flow| flow == 0)
     }
 }

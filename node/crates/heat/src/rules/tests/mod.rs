@@ -3,6 +3,7 @@
 mod daily;
 mod people;
 mod rooms;
+mod valves;
 
 use std::ops::Range;
 
@@ -75,6 +76,11 @@ fn healthy(meter: usize, hour: usize) -> Hour {
 
 /// Its displays show whole kWh and tens of litres. It is read every so many hours.
 fn days(every: usize, hours: impl Fn(usize) -> Hour) -> Vec<Option<DaySummary>> {
+    days_as_sent(every, hours, |sample| sample)
+}
+
+/// The same of a meter that does not send all that it shows.
+fn days_as_sent(every: usize, hours: impl Fn(usize) -> Hour, sent: fn(Sample) -> Sample) -> Vec<Option<DaySummary>> {
     let (mut energy, mut volume, mut samples) = (5_000.0 * KWH, 90_000.0 * LITRE, Vec::new());
     let shown = |value: f64, step: f64| Some((value / step) as i64 * step as i64);
     for (number, hour) in (0..=DAYS * 24).map(hours).enumerate() {
@@ -89,6 +95,7 @@ fn days(every: usize, hours: impl Fn(usize) -> Hour) -> Vec<Option<DaySummary>> 
         }));
         (energy, volume) = (energy + hour.energy, volume + hour.volume);
     }
+    let samples = Vec::from_iter(samples.into_iter().map(sent));
     let at = |at| samples.get(samples.binary_search_by_key(&at, |sample| sample.at).ok()?);
     let summary = |from| {
         let (begin, end) = (at(from)?, at(from + DAY)?);
