@@ -64,6 +64,13 @@ const CHANGE: OddsTerm = OddsTerm { weight: -10.0, within: (0.0, 0.2) };
 /// These three and a pause are signs of a thermostat. If every day has heated, they may as well be of taps, and count by this share.
 const PAUSED: f64 = -1.3;
 const NEVER_SHUT: f64 = 0.5;
+/// Few readings miss the hours for which a thermostat shuts at first, so it has to show in how the days began. Water that is held
+/// back is cooled more from the first day on, and water that stops is not: the least cooling, as a multiple of that before.
+const HELD_BACK: OddsTerm = OddsTerm { weight: 5.0, within: (0.8, 1.4) };
+/// And a room without any heat cools faster: its greatest fall from one day to the next, K.
+const PLUNGE: OddsTerm = OddsTerm { weight: -0.65, within: (1.0, 4.0) };
+/// What the two add up to in a home that may be either is taken off.
+const ONSET: f64 = -1.0;
 
 /// Of a blockage that lasts until now. `water` and `heat` are multiples of the usual ones.
 pub(super) fn first_day(
@@ -73,8 +80,9 @@ pub(super) fn first_day(
 ) -> Option<usize> {
     let first = water.iter().rposition(|water| water.is_some_and(|water| water > SCARCE))? + 1;
     let days = Some(water.len() - first).filter(|days| DAYS.contains(days))?;
+    let is_sparse = meter.is_sparse(first..water.len());
     // Without a figure of the newest day, the water may be back.
-    if water.last()?.is_none() || days < SAMPLED_DAYS_MIN && meter.is_sparse(first..water.len()) {
+    if water.last()?.is_none() || days < SAMPLED_DAYS_MIN && is_sparse {
         return None;
     }
     let rooms = Vec::from_iter(rooms.iter().map(|room| room.map(Room::above_target)));
@@ -87,7 +95,9 @@ pub(super) fn first_day(
     };
     let has_shut = !(first..water.len()).filter_map(|day| meter.throughput(day)).all(heats);
     let cooled = meter.series(|number, _| Some((*coolings.get(number)?)? / meter.cooling_max(number)?));
+    let onset = signs_of_onset(meter, &coolings, &rooms, first).filter(|_| is_sparse);
     let odds = START
+        + onset.unwrap_or(0.0)
         + if days == *DAYS.start() { EARLY } else { 0.0 }
         + UNREAD * (first..water.len()).filter(|day| !meter.day(*day).is_some_and(DaySummary::is_whole)).count() as f64
         + COOLED.of(level(&cooled, first).unwrap_or(USUALLY_COOLED))
@@ -96,6 +106,15 @@ pub(super) fn first_day(
         + FLOATING.of(warmest - coldest)
         + signs_of_thermostat(meter, first)? * if has_shut { 1.0 } else { NEVER_SHUT };
     (mean(since(&coolings, first))? > cooled_min && fallen >= FALLEN_MIN && odds > 0.0).then_some(first)
+}
+
+/// In the water and the room from day `first` on.
+fn signs_of_onset(meter: &Window<'_>, coolings: &[Option<f64>], rooms: &[Option<f64>], first: usize) -> Option<f64> {
+    let at_best = |day: Throughput| physics::cooling(day.energy + meter.energy_step / 2.0, day.volume).unwrap_or(0.0);
+    let (least, _) = range((first..meter.len()).filter_map(|day| meter.throughput(day)).map(at_best))?;
+    let days = rooms.iter().zip(rooms.iter().skip(1)).skip(first.saturating_sub(2));
+    let plunge = days.filter_map(|(one, next)| Some((*one)? - (*next)?)).fold(0.0, f64::max);
+    Some(ONSET + HELD_BACK.of(least / before(coolings, first)?) + PLUNGE.of(plunge))
 }
 
 /// In the water from day `first` on. `None` if it has stopped: that is how a home is shut off.

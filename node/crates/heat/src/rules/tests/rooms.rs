@@ -173,3 +173,25 @@ fn a_blockage_needs_a_figure_of_the_newest_day_and_with_few_readings_a_day_more(
         edited(BEGIN + 3, |day| DaySummary { energy: day.energy, volume: day.volume, ..DaySummary::default() });
     assert_eq!(found(&silent, 6), []);
 }
+
+/// The home of `water` has few readings, and its room has so many °C on the days from [`BEGIN`] on.
+fn sampled(water: fn(usize, Hour) -> Hour, celsius: [f64; 5]) -> Building {
+    let mut building = one_cold(water);
+    building.meters.iter_mut().skip(HOME).take(1).flatten().flatten().for_each(|day| day.intervals = 1);
+    for (day, celsius) in building.meters.iter_mut().skip(SENSOR).take(1).flatten().skip(BEGIN).flatten().zip(celsius) {
+        day.room = RoomDay::of([(celsius * KELVIN) as i64], 20_000);
+    }
+    building
+}
+
+#[test]
+fn few_readings_tell_a_thermostat_by_a_room_that_plunges_and_water_that_is_at_first_cooled_no_more() {
+    let (slowly, at_once) = ([19.5, 18.0, 17.5, 17.5, 17.5], [17.5; 5]);
+    let held_back = |_, hour| Hour { volume: trickle(hour).volume / 1.2, return_: 34.0 * KELVIN, ..trickle(hour) };
+    let shut_at_first = |day, hour| match day {
+        0 => Hour { energy: trickle(hour).energy * 0.7, volume: trickle(hour).volume / 1.2, ..hour },
+        _ => Hour { volume: trickle(hour).volume / 1.2, return_: 34.0 * KELVIN, ..trickle(hour) },
+    };
+    let homes = [sampled(held_back, slowly), sampled(held_back, at_once), sampled(shut_at_first, slowly)];
+    assert_eq!(homes.map(|building| found(&building, 4).len()), [1, 0, 0]);
+}
