@@ -6,7 +6,7 @@ use std::rc::Rc;
 use crate::input::Meter;
 use crate::physics;
 use crate::place::{BUILDING, above, trimmed};
-use crate::statistics::{mean, median};
+use crate::statistics::{mean, median, robust_mean};
 use crate::summary::DaySummary;
 
 /// With the meter itself, which moves a median of so many but little.
@@ -21,7 +21,7 @@ pub(crate) struct Neighbours {
     pub share_supply: bool,
 }
 
-/// Of one day. An index is the median of each meter's value over its own mean: it does not change with which of them were read.
+/// Of one day. An index is the middle of each meter's value over its own mean: it does not change with which of them were read.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Medians {
     /// The index of the energy.
@@ -61,7 +61,7 @@ impl Neighbours {
     fn of(members: &[&Meter<'_>], share_supply: bool) -> Self {
         let days = members.iter().map(|meter| meter.days.len()).max().unwrap_or(0);
         // For each day the median, and the index.
-        let medians = |figure: fn(&DaySummary) -> Option<f64>| {
+        let medians = |figure: fn(&DaySummary) -> Option<f64>, index: fn(&[f64]) -> Option<f64>| {
             let usual =
                 |meter: &&Meter<'_>| mean(meter.days.iter().flatten().filter_map(figure)).filter(|mean| *mean > 0.0);
             let usual = Vec::from_iter(members.iter().map(usual));
@@ -71,14 +71,15 @@ impl Neighbours {
                 let values = if values.len() < VALUES_MIN { &[][..] } else { &values };
                 (
                     median(values.iter().map(|(value, _)| *value)),
-                    median(values.iter().map(|(value, usual)| value / usual)),
+                    index(&Vec::from_iter(values.iter().map(|(value, usual)| value / usual))),
                 )
             }
         };
-        let energy = medians(|day| day.measured_energy().or(day.daily_energy()));
-        let volume = medians(DaySummary::daily_volume);
-        let cooling = medians(|day| physics::cooling(day.daily_energy()?, day.daily_volume()?));
-        let supply = medians(|day| day.supply.map(f64::from));
+        let middle = |shares: &[f64]| median(shares.iter().copied());
+        let energy = medians(|day| day.measured_energy().or(day.daily_energy()), middle);
+        let volume = medians(DaySummary::daily_volume, middle);
+        let cooling = medians(|day| physics::cooling(day.daily_energy()?, day.daily_volume()?), robust_mean);
+        let supply = medians(|day| day.supply.map(f64::from), |_| None);
         let on = |day| {
             let [(energy, load), (volume, volume_index), (cooling, cooling_index), (supply, _)] =
                 [energy(day), volume(day), cooling(day), supply(day)];

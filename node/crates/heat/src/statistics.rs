@@ -4,6 +4,8 @@ use crate::input::WINDOW_DAYS;
 
 /// The median absolute deviation of a normal distribution, in standard deviations.
 const MAD: f64 = 0.6745;
+/// A value so many standard deviations off counts half. Of normal values, such a mean is 95 % as efficient as the plain one.
+const CAUCHY: f64 = 2.385;
 
 pub(crate) fn quantile(values: impl IntoIterator<Item = f64>, share: f64) -> Option<f64> {
     let mut keys = Vec::with_capacity(WINDOW_DAYS);
@@ -27,6 +29,14 @@ pub(crate) fn median(values: impl IntoIterator<Item = f64>) -> Option<f64> {
 pub(crate) fn mean(values: impl IntoIterator<Item = f64>) -> Option<f64> {
     let (count, sum) = values.into_iter().fold((0.0, 0.0), |(count, sum), value| (count + 1.0, sum + value));
     (count > 0.0).then(|| sum / count)
+}
+
+/// A mean in which values count less the further they are from the median. Of a few values it scatters less than that does.
+pub(crate) fn robust_mean(values: &[f64]) -> Option<f64> {
+    let (middle, far) = (median(values.iter().copied())?, CAUCHY * deviation(values));
+    let weight = |value: &f64| (1.0 + ((value - middle) / far).powi(2)).recip();
+    let weighted = values.iter().map(|value| weight(value) * value).sum::<f64>();
+    Some(if far > 0.0 { weighted / values.iter().map(weight).sum::<f64>() } else { middle })
 }
 
 /// The least and the greatest.
@@ -55,5 +65,12 @@ mod tests {
         let at = |share| quantile([3.0, -1.0, 0.0, -8.0, 0.5], share);
         assert_eq!([0.0, 0.125, 0.5, 1.0].map(at), [-8.0, -4.5, 0.0, 3.0].map(Some));
         assert_eq!(median([]), None);
+    }
+
+    #[test]
+    fn a_robust_mean_follows_near_values_and_no_wild_one() {
+        let of = |last| robust_mean(&[0.9, 1.0, 1.0, 1.1, last]).expect("values");
+        assert!((1.02..1.04).contains(&of(1.2)) && of(9.0) < 1.01, "{} {}", of(1.2), of(9.0));
+        assert_eq!([robust_mean(&[2.0, 2.0, 9.0]), robust_mean(&[])], [Some(2.0), None]);
     }
 }

@@ -14,13 +14,11 @@ use crate::finding::Kind;
 const EVIDENCE_MIN: f64 = 6.4;
 /// Two days may be a weekend and three a long one, so they need more.
 const BRIEF: [f64; 2] = [3.6, 1.0];
-/// So do days of few readings, whose samples may be of another state of the home for a while.
-const SAMPLED: f64 = 0.3;
-/// And days on which the room has become warmer or cooler by over so many K: somebody has changed the heating.
+/// So do days on which the room has become warmer or cooler by over so many K: somebody has changed the heating.
 const ROOM_MOVED: f64 = 2.0;
 const PEOPLE: f64 = 2.0;
 /// A shift of so many scales is also followed back beyond the recent days.
-const PLAIN: f64 = 10.0;
+const PLAIN: f64 = 12.0;
 
 #[derive(Debug, Clone)]
 pub(super) struct Miscount {
@@ -44,8 +42,7 @@ impl Miscount {
             let has_moved = cross_checks.warming(*days.first()?).is_some_and(|warming| warming.abs() > ROOM_MOVED);
             let evidence = evidence
                 - if has_moved { PEOPLE } else { 0.0 }
-                - BRIEF.get(days.len().checked_sub(USUAL_DAYS)?).unwrap_or(&0.0)
-                - if window.is_sparse(days.iter().copied()) { SAMPLED } else { 0.0 };
+                - BRIEF.get(days.len().checked_sub(USUAL_DAYS)?).unwrap_or(&0.0);
             (evidence > EVIDENCE_MIN && showing >= USUAL_DAYS).then_some((evidence, cause, *days.first()?, size))
         };
         let judged = (0..recent.len()).filter_map(|first| judge(recent.get(first..)?));

@@ -20,6 +20,7 @@ mod mains;
 mod miscount;
 mod mismatch;
 mod past;
+mod people;
 mod shift;
 mod standstill;
 mod stuck;

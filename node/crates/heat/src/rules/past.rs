@@ -20,6 +20,8 @@ const ROUNDING_MAX: f64 = 0.3;
 const LOG_NOISE: f64 = 0.015;
 const SUPPLY_NOISE: f64 = 0.2 * KELVIN;
 const CURVE_NOISE: f64 = KELVIN;
+/// The same of the return of standing water.
+const STILL_NOISE: f64 = 0.3 * KELVIN;
 /// The cooling of a day within a gap differs by this share from that of the whole gap.
 const SHARED_DOUBT: f64 = 0.05;
 /// A meter that counts no energy has a logarithm too: its cooling is taken as so many mK.
@@ -40,6 +42,8 @@ const BY_VOLUME_ALONE: Prior = Prior { slope: -0.15, deviation: 0.2 };
 const LOSS: Prior = Prior { slope: -0.7 * KELVIN, deviation: KELVIN };
 /// Flowing water arrives up to so many mK cooler than the neighbours'.
 const BRANCH_LOSS: f64 = 2.0 * KELVIN;
+/// Standing water cools towards its surroundings in both pipes, so the return keeps a like share of its lesser warmth.
+pub(super) const BY_STILL_SUPPLY: Prior = Prior { slope: 0.3, deviation: 0.2 };
 /// A trickle cannot cool without end, so the inverse counts up to this multiple of the usual one.
 const SLOWNESS_MAX: f64 = 4.0;
 
@@ -80,15 +84,22 @@ impl<'a> OwnPast<'a> {
                 doubt: if day.is_shared { SHARED_DOUBT } else { 0.0 },
             })
         });
-        let used =
-            self.usual(&window.series(|number, _| Some((*coolings.get(number)?)? / window.cooling_max(number)?)));
-        let by_volume = used.filter(|_| self.by == Load::Neighbours).map_or(BY_VOLUME_ALONE, by_volume);
+        let by_volume =
+            self.radiator_slope().filter(|_| self.by == Load::Neighbours).map_or(BY_VOLUME_ALONE, by_volume);
         let priors = match window.neighbours.share_supply {
             true => [BY_COOLING_AROUND, by_volume, BY_VOLUME_AROUND],
             false if window.is_sparse(self.reference.clone()) => [BY_SAMPLED_SUPPLY, by_volume, BY_LOAD],
             false => [BY_SUPPLY, by_volume, BY_LOAD],
         };
         self.fit(points, priors, LOG_NOISE)
+    }
+
+    /// How the cooling of its radiators follows their water, in logarithms. Water that is nearly as cool as the room cannot get cooler.
+    pub fn radiator_slope(&self) -> Option<f64> {
+        let used =
+            |number, _: &DaySummary| Some(self.window.heated(number)?.cooling()? / self.window.cooling_max(number)?);
+        let used = self.usual(&self.window.series(used))?.clamp(0.05, 0.9);
+        Some((1.0 - used) * (1.0 - used).ln() / used)
     }
 
     /// The logarithm of counted over implied energy.
@@ -136,6 +147,15 @@ impl<'a> OwnPast<'a> {
         self.fit(points, [prior, LOSS], noise_min)
     }
 
+    /// The return of a heated day's standing water by its supply, m°C.
+    pub fn still_return(&self) -> Fit<1> {
+        let points = self.window.series(|number, day| {
+            self.window.heated(number)?;
+            Some(Point { at: [day.still_supply?.into()], value: day.still_return?.into(), rounding: 0.0, doubt: 0.0 })
+        });
+        self.fit(points, [BY_STILL_SUPPLY], STILL_NOISE)
+    }
+
     /// The volume as a multiple of what it used to be beside the neighbours', or in such weather.
     pub fn volume(&self) -> Vec<Option<f64>> {
         let load = |number| self.window.neighbours.on(number).volume_index.or_else(|| self.load(number));
@@ -170,12 +190,9 @@ impl<'a> OwnPast<'a> {
     }
 }
 
-/// How the cooling follows the volume, in logarithms, if it is the share `used` of the most that it can be. Water that is nearly
-/// as cool as the room cannot get cooler. A valve that only opens and shuts flattens the slope of a radiator.
-fn by_volume(used: f64) -> Prior {
-    let used = used.clamp(0.05, 0.9);
-    let of_radiator = (1.0 - used) * (1.0 - used).ln() / used;
-    Prior { slope: 0.85 * of_radiator, deviation: 0.05 - 0.3 * of_radiator }
+/// A valve that only opens and shuts flattens the slope of its radiators.
+fn by_volume(of_radiators: f64) -> Prior {
+    Prior { slope: 0.65 * of_radiators, deviation: 0.1 - 0.3 * of_radiators }
 }
 
 /// The share of a day with this `cooling` by which the steps of the two displays scatter it, unless that is too much.

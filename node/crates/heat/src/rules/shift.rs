@@ -11,20 +11,20 @@ pub(super) struct Noise {
     freedom: f64,
     of_fit: f64,
     of_days: f64,
+    /// This share of what a figure was off by just before a shift is taken to last.
+    lasting: f64,
 }
 
 impl Noise {
     /// Registers miss nothing. Samples and a building's loss have wilder days, the loss less so once its water is allowed for. All
     /// were measured on generated homes.
-    pub const REGISTERS: Self = Self { freedom: 12.0, of_fit: 0.64, of_days: 0.16 };
-    pub const BEYOND_WATER: Self = Self { freedom: 4.5, of_fit: 0.44, of_days: 0.4 };
-    pub const WILD: Self = Self { freedom: 3.5, of_fit: 0.55, of_days: 0.5 };
+    pub const REGISTERS: Self = Self { freedom: 9.0, of_fit: 0.54, of_days: 0.12, lasting: 0.3 };
+    pub const BEYOND_WATER: Self = Self { freedom: 4.5, of_fit: 0.44, of_days: 0.4, lasting: 0.6 };
+    pub const WILD: Self = Self { freedom: 3.5, of_fit: 0.55, of_days: 0.5, lasting: 0.6 };
 }
 
 /// A fault is not the same on all days, so what it does to a figure is known within this share.
 const SLACK: f64 = 0.12;
-/// This share of what a figure was off by just before a shift is taken to last.
-const LEVEL_SHARE: f64 = 0.6;
 const LEVEL_DAYS: usize = 4;
 
 /// The median of `figure` on the days just before `days`, but for the last, on which a fault may have begun.
@@ -37,7 +37,7 @@ pub(super) fn level_before(days: &[usize], figure: impl Fn(usize) -> Option<f64>
 pub(super) struct Shift {
     pub size: f64,
     scale: f64,
-    freedom: f64,
+    noise: Noise,
 }
 
 impl Shift {
@@ -56,7 +56,7 @@ impl Shift {
         let size = residuals.iter().map(|(weight, residual)| weight * residual).sum::<f64>() / total;
         let variance = residuals.iter().map(|(weight, it)| weight * (it - size).powi(2)).sum::<f64>() / total;
         let scale = (noise.of_fit * fit.deviation(days)?).hypot(noise.of_days * variance.sqrt());
-        (residuals.len() >= USUAL_DAYS).then_some(Self { size, scale, freedom: noise.freedom })
+        (residuals.len() >= USUAL_DAYS).then_some(Self { size, scale, noise })
     }
 
     /// With further scales of changes that are no fault.
@@ -66,7 +66,10 @@ impl Shift {
 
     /// Without what had moved the figure before `days` began, such as a habit or a fault that nobody has found.
     pub fn beyond_earlier_level<const N: usize>(self, fit: &Fit<N>, days: &[usize]) -> Self {
-        Self { size: self.size - LEVEL_SHARE * level_before(days, |day| fit.residual(day)).unwrap_or(0.0), ..self }
+        Self {
+            size: self.size - self.noise.lasting * level_before(days, |day| fit.residual(day)).unwrap_or(0.0),
+            ..self
+        }
     }
 
     /// In scales.
@@ -77,10 +80,11 @@ impl Shift {
     /// The logarithm of how much likelier it is with a cause that shifts the figure by `caused` than without one. It grows only
     /// slowly with the distance, so no single wild figure decides.
     pub fn evidence(self, caused: f64) -> f64 {
+        let freedom = self.noise.freedom;
         let density = |centre: f64| {
             let variance = self.scale.powi(2) + (SLACK * centre).powi(2);
             let squared = (self.size - centre).powi(2) / variance;
-            -(variance.ln() + (self.freedom + 1.0) * (squared / self.freedom).ln_1p()) / 2.0
+            -(variance.ln() + (freedom + 1.0) * (squared / freedom).ln_1p()) / 2.0
         };
         density(caused) - density(0.0)
     }

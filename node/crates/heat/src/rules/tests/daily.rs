@@ -115,3 +115,53 @@ fn more_water_at_hours_that_are_never_read_is_no_wrong_factor() {
     let more = home(false, |day, hour| Hour { volume: hour.volume * if day < 0 { 1.0 } else { 1.25 }, ..hour });
     assert_eq!(more.story_of(HOME), []);
 }
+
+/// The meter is always read in a pause. From [`BEGIN`] on it counts this `share` of the heat, and its return is so many K warmer.
+fn read_in_pauses(share: f64, kelvin: f64) -> Building {
+    let mut building = home(true, |day, hour| {
+        let (share, kelvin) = if day < 0 { (1.0, 0.0) } else { (share, kelvin) };
+        let warmth = (10 + day.rem_euclid(3) * 5) as f64;
+        let (supply, return_) = ((20.0 + warmth) * KELVIN, (20.0 + 0.3 * warmth + kelvin) * KELVIN);
+        Hour { energy: hour.energy * share, supply, return_, ..hour }
+    });
+    for day in building.meters.iter_mut().skip(HOME).take(1).flatten().flatten() {
+        (day.still_supply, day.still_return, day.implied_energy) = (day.supply.take(), day.return_.take(), None);
+    }
+    building.without_main()
+}
+
+#[test]
+fn standing_water_shows_a_drifting_sensor() {
+    let first = |kelvin| first_day(&read_in_pauses(0.9, kelvin), Kind::SensorDrift);
+    assert!(first(3.0).is_some_and(|day| day < BEGIN + 6) && first(0.0).is_none(), "{:?}", [first(3.0), first(0.0)]);
+}
+
+#[test]
+fn a_wrong_factor_is_found_though_the_meter_is_never_read_while_water_flows() {
+    assert!(first_day(&read_in_pauses(0.8, 0.0), Kind::SensorDrift).is_some_and(|day| day < BEGIN + 6));
+}
+
+/// As [`drifting`] without a main meter, and with so many times the water and the heat.
+fn drifting_with_water(share: f64, water: f64) -> Building {
+    let change =
+        |hour: Hour| Hour { energy: hour.energy * share, return_: hour.supply - 30.0 * KELVIN * share, ..hour };
+    home(true, |day, hour| if day < 0 { hour } else { scaled(change(hour), water) }).without_main()
+}
+
+#[test]
+fn a_drift_has_to_be_clearer_if_the_water_has_changed_too() {
+    let found = |water| found_of_faint(|share| drifting_with_water(share, water));
+    assert!(found(0.6) < found(1.0), "{} {}", found(0.6), found(1.0));
+}
+
+#[test]
+fn a_cooling_that_is_coming_back_is_no_drift() {
+    let found = |newest: f64| {
+        let building = home(true, |day, hour| {
+            let share = [0.8, 0.8, 0.8, newest].get(day as usize).copied().unwrap_or(1.0);
+            Hour { energy: hour.energy * share, return_: hour.supply - 30.0 * KELVIN * share, ..hour }
+        });
+        building.without_main().findings(BEGIN + 3, &[]).swap_remove(HOME).len()
+    };
+    assert_eq!([found(0.8), found(0.97)], [1, 0]);
+}
