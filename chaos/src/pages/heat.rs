@@ -38,7 +38,10 @@ impl Pages {
         }
         for selector in ["unit=1", "household=1-101"] {
             calls.push((format!("heat of {selector}"), figures(selector, 30)));
-            calls.push((format!("heat of {selector}, a year"), figures(selector, 365)));
+            // As many homes as the console asks for.
+            let year =
+                api::GetHeatRequest { selector: selector.to_owned(), days: 365, limit: 200, ..Default::default() };
+            calls.push((format!("heat of {selector}, a year"), call!(heat(), get_heat, year)));
         }
         let (id, meter) = (finding.id, finding.meter);
         let year = api::GetHeatRequest { meter: meter.clone(), days: 365, ..Default::default() };

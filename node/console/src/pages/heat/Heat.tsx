@@ -21,7 +21,8 @@ import { answer, remarks } from "./answer";
 import { Charts } from "./Charts";
 import { Homes } from "./Homes";
 import { askedPeriod, Period } from "./Period";
-import { askedOffset, Places } from "./Places";
+import { Places } from "./Places";
+import { askedOffset, pageSize } from "./pages";
 import { Unit } from "./Unit";
 import { w } from "./words";
 
@@ -31,7 +32,7 @@ export function Heat() {
 }
 
 function HeatOf({ place, meter }: Required<Subject>) {
-  const request = { selector: place, meter, offset: askedOffset(), ...askedPeriod() };
+  const request = { selector: place, meter, offset: askedOffset(), limit: pageSize(place), ...askedPeriod() };
   const heat = useAnalysed((options) => api.heat.getHeat(request, options), [JSON.stringify(request)]);
   const labels = heat.value?.total?.place ?? {};
   const tenancy = useTenancy(labels.household ? labels : {});

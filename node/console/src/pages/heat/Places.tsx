@@ -10,15 +10,12 @@ import { RoomBar } from "../../parts/heat/Rooms";
 import { Say } from "../../parts/Mark";
 import { placeName, placeText } from "../../parts/placeNames";
 import { askedSort, SortHeading, sortedBy } from "../../parts/SortHeading";
+import { askedOffset, PAGE, pageSize } from "./pages";
 import { w } from "./words";
 
 const SHOWN_FIRST = 50;
-/** The cluster gives no more at once. */
-const PAGE = 1_000;
 /** What a narrow table leaves out. */
 const NARROW: Readonly<Record<string, string>> = { power: "from-850", volume: "from-850", supply: "from-770", return: "from-600", area: "from-600" };
-
-export const askedOffset = (): number => Number(/^\d{1,7}$/.exec(asked("offset", ""))?.[0] ?? 0);
 
 interface Column {
   key: string;
@@ -160,7 +157,7 @@ function Pages({ count, total }: { count: number; total: number }) {
   return (
     <p class="row wrap small more">
       <span class="dim">{w.page(offset + 1, offset + count, total)}</span>
-      {offset > 0 && link(offset - PAGE, w.previousPage)}
+      {offset > 0 && link(offset - pageSize(asked("place", "")), w.previousPage)}
       {offset + count < total && link(offset + count, w.nextPage)}
     </p>
   );
