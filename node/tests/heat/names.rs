@@ -38,6 +38,8 @@ async fn the_sums_of_a_common_name_follow_readings_areas_and_moves_and_go_when_i
     );
     town.server.sql(&readings).expect("the readings are written");
     town.store(|_, day| Some(day));
+    // Each day that is rolled up would have all meters analysed again, at any point of the test.
+    town.server.sql("UPDATE rollup_due SET marked_at = marked_at + INTERVAL 1 DAY").expect("they wait");
     town.analyse().await;
     town.until("SELECT COUNT(*) = 64 FROM heat_name_part").await;
     assert_eq!(total(&town, "unit=A").await, (20_200.0, None, 202));
