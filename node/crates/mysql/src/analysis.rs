@@ -22,7 +22,7 @@ mod visits;
 
 pub use days::{HeatDay, PlaceDay};
 pub use findings::{FINDING_COLUMNS, FindingFilter, StoredFinding};
-pub use names::Name;
+pub use names::PlaceName;
 pub use places::{Member, Members, Places};
 pub use progress::AnalysedDays;
 pub use requests::{Request, Requests, Step};

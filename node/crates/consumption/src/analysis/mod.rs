@@ -29,7 +29,7 @@ use base::config::Sanity;
 use billing::{BUILDING, Days};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::{AnalysedDays, BillingStore, DatabaseError, Name, PlantZone, Request, Requests, Step};
+use mysql::{AnalysedDays, BillingStore, DatabaseError, PlaceName, PlantZone, Request, Requests, Step};
 use raft_store::state::{State, UnixMillis};
 
 use crate::bills::PAGE_METERS;
@@ -58,7 +58,7 @@ pub struct Analysis<'a> {
     days: AnalysedDays,
     now: UnixMillis,
     /// The names that have stored sums, by the ids of their parts.
-    common: BTreeMap<u64, Name>,
+    common: BTreeMap<u64, PlaceName>,
 }
 
 impl<'a> Analysis<'a> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use billing::{Days, Place};
 use heat::Sums;
-use mysql::{BillingStore, DatabaseError, Name, PlaceDay, Request, Requests};
+use mysql::{BillingStore, DatabaseError, PlaceDay, PlaceName, Request, Requests};
 
 use super::tree::{HOME, Sources, add_to};
 use super::{Analysis, slices};
@@ -62,7 +62,7 @@ impl Analysis<'_> {
 /// For each day of the period.
 async fn sum_of(
     store: &mut BillingStore,
-    name: &Name,
+    name: &PlaceName,
     places: &[Place],
     period: Days,
 ) -> Result<Vec<Sums>, DatabaseError> {
@@ -75,9 +75,9 @@ async fn sum_of(
 }
 
 /// Of these units or homes, the names of which they are all places, and whose sums are stored.
-pub async fn stored_among(store: &mut BillingStore, places: &[Place]) -> Result<Vec<Name>, DatabaseError> {
-    let mut counts = BTreeMap::<Name, usize>::new();
-    places.iter().filter_map(Name::of).for_each(|name| *counts.entry(name).or_default() += 1);
+pub async fn stored_among(store: &mut BillingStore, places: &[Place]) -> Result<Vec<PlaceName>, DatabaseError> {
+    let mut counts = BTreeMap::<PlaceName, usize>::new();
+    places.iter().filter_map(PlaceName::of).for_each(|name| *counts.entry(name).or_default() += 1);
     counts.retain(|_, count| *count >= COMMON);
     if counts.is_empty() {
         return Ok(Vec::new());
@@ -94,7 +94,7 @@ pub async fn stored_among(store: &mut BillingStore, places: &[Place]) -> Result<
 /// Adds the stored days of these names to `total`.
 pub async fn add_stored(
     store: &mut BillingStore,
-    names: &[Name],
+    names: &[PlaceName],
     period: Days,
     total: &mut [Sums],
 ) -> Result<(), DatabaseError> {

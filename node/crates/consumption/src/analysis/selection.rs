@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use billing::{BUILDING, Place};
-use mysql::{BillingStore, DatabaseError, Members, MeterCondition, Name, Places};
+use mysql::{BillingStore, DatabaseError, Members, MeterCondition, PlaceName, Places};
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
@@ -30,7 +30,7 @@ pub struct Selection {
     pub whole: Option<Sources>,
     /// The total also has the sums of these units and names.
     pub units: Vec<Place>,
-    pub names: Vec<Name>,
+    pub names: Vec<PlaceName>,
     /// How many children come before and after those of `parts`, which has at least those of the page.
     left_out: (usize, usize),
 }
@@ -45,8 +45,8 @@ fn ids<'a>(places: impl IntoIterator<Item = &'a Place>) -> Vec<u64> {
 }
 
 /// `names` are in order.
-fn has_one_of(names: &[Name], place: &Place) -> bool {
-    Name::of(place).is_some_and(|name| names.binary_search(&name).is_ok())
+fn has_one_of(names: &[PlaceName], place: &Place) -> bool {
+    PlaceName::of(place).is_some_and(|name| names.binary_search(&name).is_ok())
 }
 
 impl Selection {

@@ -15,8 +15,8 @@ use std::cell::OnceCell;
 
 use super::fit::Fit;
 use super::loss::Loss;
+use super::occupants::OccupantBehaviour;
 use super::past::{BY_STILL_SUPPLY, OwnPast};
-use super::people::People;
 use super::shift::{Noise, Shift};
 use super::window::Window;
 use crate::physics::{self, KELVIN};
@@ -66,7 +66,7 @@ pub(super) struct FittedFigures<'a> {
     ratio: OnceCell<Fit<1>>,
     supply: OnceCell<Fit<2>>,
     still_return: OnceCell<Fit<1>>,
-    people: OnceCell<People<'a>>,
+    people: OnceCell<OccupantBehaviour<'a>>,
 }
 
 impl<'a> FittedFigures<'a> {
@@ -94,7 +94,7 @@ impl<'a> FittedFigures<'a> {
         let supply = Shift::of(self.supply.get_or_init(|| self.past.supply()), days, Noise::WILD);
         let unseen = if window.is_sparse(days.iter().copied()) { UNSEEN * cooling.size } else { 0.0 };
         let still_return = Shift::of(self.still_return.get_or_init(|| self.past.still_return()), days, Noise::WILD);
-        let people = self.people.get_or_init(|| People::of(window, &self.past));
+        let people = self.people.get_or_init(|| OccupantBehaviour::of(window, &self.past));
         Some(Indicators {
             cooling: people.widen(cooling.beyond_earlier_level(&self.cooling, days), &self.cooling, days),
             still_return: still_return.map(|shift| shift.widened(&[SURROUNDINGS])),
@@ -120,7 +120,7 @@ pub(super) struct Indicators {
     loss: Option<Shift>,
     /// What the cooling should have been in mK, and the heat in J a day.
     expected: (f64, f64),
-    /// The logarithm of the [evidence](People::evidence) that people have done it.
+    /// The logarithm of the [evidence](OccupantBehaviour::evidence) that people have done it.
     of_people: f64,
 }
 

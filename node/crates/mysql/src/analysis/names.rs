@@ -21,9 +21,9 @@ const PARTS: u64 = 32;
 
 /// What a unit or a home is called, without the places above it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Name(Place);
+pub struct PlaceName(Place);
 
-impl Name {
+impl PlaceName {
     pub fn of(place: &Place) -> Option<Self> {
         (place.depth() > BUILDING).then(|| Self(Place::of(place.levels().last())))
     }
@@ -50,7 +50,7 @@ impl Name {
     }
 }
 
-/// The column with the names, and a clause FROM that ends with that column.
+/// The column with the names, and a clause FROM that ends with that column. Units have the depth 5.
 const fn places_by_name(of_homes: bool) -> (&'static str, &'static str) {
     if of_homes {
         ("household", "FROM heat_place m FORCE INDEX (by_household) WHERE household")
@@ -66,22 +66,22 @@ impl BillingStore {
     }
 
     /// Those that at least so many places have.
-    pub async fn common_names(&mut self, places: usize) -> Result<Vec<Name>, DatabaseError> {
+    pub async fn common_names(&mut self, places: usize) -> Result<Vec<PlaceName>, DatabaseError> {
         let mut names = Vec::new();
         for (column, from) in [false, true].map(places_by_name) {
             let sql = format!("SELECT {column} {from} > '' GROUP BY {column} HAVING COUNT(*) >= {places}");
-            let read = |row: &_| Some(Name(Place::of([(column, cell::<String>(row, column)?)])));
+            let read = |row: &_| Some(PlaceName(Place::of([(column, cell::<String>(row, column)?)])));
             names.extend(self.select(&sql, Vec::new(), read).await?);
         }
         Ok(names)
     }
 
-    pub async fn count_places_named(&mut self, name: &Name) -> Result<u64, DatabaseError> {
+    pub async fn count_places_named(&mut self, name: &PlaceName) -> Result<u64, DatabaseError> {
         let (from, values) = name.places();
         self.number(&format!("SELECT COUNT(*) {from}"), values).await
     }
 
-    pub async fn places_of_part(&mut self, name: &Name, part: u64) -> Result<Vec<Place>, DatabaseError> {
+    pub async fn places_of_part(&mut self, name: &PlaceName, part: u64) -> Result<Vec<Place>, DatabaseError> {
         let (from, values) = name.places();
         let sql = format!("SELECT {LEVELS} {from} AND place_id % {PARTS} = {}", part % PARTS);
         self.select(&sql, values, place).await

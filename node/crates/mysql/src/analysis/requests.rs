@@ -10,7 +10,7 @@ use jiff::civil::Date;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, day_value};
 use sql::row;
 
-use super::Name;
+use super::PlaceName;
 
 const REQUESTS: Table = Table { name: "heat_request", on_duplicate: OnDuplicate::Keep };
 
@@ -23,7 +23,7 @@ pub enum Step {
     Sums(usize),
     /// Of the meters of a community.
     Findings,
-    /// The sums of a part of a [`Name`].
+    /// The sums of a part of a [`PlaceName`].
     Names,
 }
 
@@ -70,7 +70,7 @@ impl Request {
 
     /// Of the name of a unit or a home. `None` for any other place.
     pub fn name(place: &Place, from: Option<Date>) -> Option<Self> {
-        Some(Self { from, ..Self::whole_part(Name::part_of(place)?) })
+        Some(Self { from, ..Self::whole_part(PlaceName::part_of(place)?) })
     }
 
     pub const fn whole_part(part: u64) -> Self {

@@ -35,7 +35,7 @@ const WATER_CHANGED: f64 = 2.0;
 /// The odds of people grow with that distance as the tail of Student's distribution falls, by this power.
 const BY_WATER: f64 = 1.65;
 
-pub(super) struct People<'a> {
+pub(super) struct OccupantBehaviour<'a> {
     window: &'a Window<'a>,
     /// The logarithm of each day's volume over the usual one, and its standard deviation on the older days.
     water: Vec<Option<f64>>,
@@ -44,7 +44,7 @@ pub(super) struct People<'a> {
     slope: f64,
 }
 
-impl<'a> People<'a> {
+impl<'a> OccupantBehaviour<'a> {
     pub fn of(window: &'a Window<'a>, past: &OwnPast<'_>) -> Self {
         let water = Vec::from_iter(past.volume().into_iter().map(|volume| Some(volume.filter(|it| *it > 0.0)?.ln())));
         let older = Vec::from_iter(water.iter().rev().skip(RECENT_DAYS).flatten().copied());
