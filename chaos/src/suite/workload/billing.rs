@@ -32,7 +32,7 @@ const PAUSE: Duration = Duration::from_secs(5);
 /// Statuses in a row that name a loss, before it is accepted: about a minute, in which nothing is billed or exported.
 const LOSS_PATIENCE: usize = 120;
 
-/// Imports what the homes' registers showed at each past midnight.
+/// Imports what the homes' registers showed at each past midnight, and bills the first day.
 pub async fn prepare(bed: &Testbed, field: &Field) -> Result<()> {
     let (line, today) = (field.line(HOMES_LINE)?, now() / DAY * DAY);
     let (mut file, mut midnights) = ("meter,time,energy [MJ]\n".to_owned(), BTreeMap::<_, BTreeMap<_, _>>::new());
@@ -48,6 +48,27 @@ pub async fn prepare(bed: &Testbed, field: &Field) -> Result<()> {
     let import = async || bed.api.hearth(&["billing", "import", "readings", &path, "--reason", "the past"]).await;
     retry("the import of past readings", import).await?;
     bed.recorder.with(|history| history.bills.midnights = midnights);
+    bill_first_day(bed, today - PAST_DAYS * DAY).await
+}
+
+/// This run has to outlast every fault. On a slow machine, the faults may leave the clients no time to issue another.
+async fn bill_first_day(bed: &Testbed, midnight: Ms) -> Result<()> {
+    let (api, mut random) = (&bed.api, Random::new(bed.seed));
+    let run = retry("the first billing run", async || {
+        let node = api.any_node(&mut random);
+        // An attempt that got no answer may have issued it.
+        if let Some(run) = list_issued(bed, &node).await?.pop() {
+            return Ok(run);
+        }
+        let request = draft_request(Span::new(midnight, midnight + DAY));
+        let run = api.call_patiently(&node, async |console| draft(console, request).await).await?;
+        let request = RunRequest { run, ..Default::default() };
+        let run =
+            api.call_patiently(&node, async |console| BillingClient::new(console).issue_run(request).await).await?;
+        Ok(api.call(&node, async |console| with_amounts(console, &run).await).await?)
+    });
+    let run = run.await?;
+    bed.recorder.with(|history| history.bills.issued.push(run));
     Ok(())
 }
 
@@ -70,13 +91,7 @@ pub async fn run(mut client: Client<'_>, length: Duration) {
 }
 
 async fn bill(client: &mut Client<'_>, period: Span) -> Result<(), Status> {
-    let api = &client.bed.api;
-    let request = DraftRunRequest {
-        from: date(period.from),
-        to: date(period.to),
-        selector: HOMES.to_owned(),
-        ..Default::default()
-    };
+    let (api, request) = (&client.bed.api, draft_request(period));
     let run = api.call(&client.any_node(), async |console| draft(console, request).await).await?;
     let request = RunRequest { run, ..Default::default() };
     let run =
@@ -87,6 +102,10 @@ async fn bill(client: &mut Client<'_>, period: Span) -> Result<(), Status> {
     let again = DraftRunRequest { run: request.run, ..Default::default() };
     let _ = api.call(&client.any_node(), async |console| draft(console, again).await).await;
     api.call(&client.any_node(), async |console| BillingClient::new(console).discard_run(request).await).await.map(drop)
+}
+
+fn draft_request(period: Span) -> DraftRunRequest {
+    DraftRunRequest { from: date(period.from), to: date(period.to), selector: HOMES.to_owned(), ..Default::default() }
 }
 
 async fn draft(console: Console, request: DraftRunRequest) -> Result<Response<u64>, Status> {
@@ -127,19 +146,21 @@ pub async fn issued_runs(bed: &Testbed) -> Result<()> {
     let mut random = Random::new(bed.seed);
     let runs = retry("the list of billing runs", async || {
         accept_loss(bed, 1).await;
-        let (node, mut runs) = (bed.api.any_node(&mut random), Vec::new());
-        let listed = bed
-            .api
-            .call(&node, async |console| BillingClient::new(console).list_runs(ListRunsRequest {}).await)
-            .await?;
-        for run in listed.runs.iter().filter(|run| run.state == "issued") {
-            runs.push(bed.api.call(&node, async |console| with_amounts(console, run).await).await?);
-        }
-        Ok(runs)
+        Ok(list_issued(bed, &bed.api.any_node(&mut random)).await?)
     });
     let runs = runs.await?;
     bed.recorder.with(|history| history.bills.issued_at_end = Some(runs));
     Ok(())
+}
+
+async fn list_issued(bed: &Testbed, node: &str) -> Result<Vec<BillingRun>, Status> {
+    let (api, mut runs) = (&bed.api, Vec::new());
+    let listed =
+        api.call(node, async |console| BillingClient::new(console).list_runs(ListRunsRequest {}).await).await?;
+    for run in listed.runs.iter().filter(|run| run.state == "issued") {
+        runs.push(api.call(node, async |console| with_amounts(console, run).await).await?);
+    }
+    Ok(runs)
 }
 
 /// Only days that are over can be billed. So the meters are taken out of service, and all nodes start again a day later.
