@@ -48,6 +48,7 @@ mod names;
 mod natural_order;
 mod page;
 mod place_index;
+mod place_paths;
 mod place_search;
 mod places;
 mod plant;

@@ -104,8 +104,8 @@ impl Admin {
     async fn list_silent(&self, request: api::ListSilentRequest) -> Result<api::ListSilentReply, Status> {
         let limit = rows(request.limit, &self.config.admin)? as usize;
         let meters = self.all_silent_meters().await?;
-        let state = self.state();
-        run_blocking(move || silent_page(&state, &meters, &request, limit)).await
+        let (admin, state) = (self.clone(), self.state());
+        run_blocking(move || silent_page(&state, &admin.place_index(&state), &meters, &request, limit)).await
     }
 
     async fn list_places(&self, request: api::ListPlacesRequest) -> Result<api::ListPlacesReply, Status> {
@@ -188,19 +188,18 @@ fn wrong_token(token: &str) -> Status {
 
 fn silent_page(
     state: &State,
+    index: &PlaceIndex,
     meters: &[ListedMeter],
     request: &api::ListSilentRequest,
     limit: usize,
 ) -> Result<api::ListSilentReply, Status> {
     let selector = selector(state, &request.selector)?;
-    let is_selected = |silent: &ListedMeter| {
-        selector.as_ref().is_none_or(|selector| selector.selects(&state.registry, &silent.meter))
-    };
+    let selected = index.selected_silent(&state.registry, selector.as_ref(), meters).flat_map(|line| line.selected);
     let has_cause = |silent: &ListedMeter| {
         (request.code.is_empty() || request.code == silent.why.code)
             && (request.subject.is_empty() || request.subject == silent.why.subject)
     };
-    let meters: Vec<_> = meters.iter().filter(|silent| has_cause(silent) && is_selected(silent)).collect();
+    let meters: Vec<_> = selected.filter(|silent| has_cause(silent)).collect();
     let total = u32::try_from(meters.len()).unwrap_or(u32::MAX);
     if !request.sort.is_empty() {
         let (sort, page) = ((&*request.sort, sorted_meters::SILENT_COLUMNS), (&*request.page_token, limit));
@@ -212,8 +211,8 @@ fn silent_page(
         });
     }
     // A token is the line and the meter that the page before ended with.
-    let is_after = |silent: &&ListedMeter| token(silent.names()) > request.page_token;
-    let mut rest = meters.into_iter().skip_while(|silent| !is_after(silent));
+    let before = meters.partition_point(|silent| token(silent.names()) <= request.page_token);
+    let mut rest = meters.into_iter().skip(before);
     let page: Vec<_> = rest.by_ref().take(limit).map(|silent| silent.message(state)).collect();
     let last = page.last().filter(|_| rest.next().is_some());
     let next_page_token = last.map(|last| token((&last.line, &last.meter))).unwrap_or_default();
@@ -296,16 +295,17 @@ mod tests {
         let all = [("m1", "line-silent"), ("m2", "line-silent"), ("m3", "x")];
         let all = all.map(|(name, code)| ListedMeter::sample(&state, name, 0, code));
         let messages = all.each_ref().map(|listed| listed.message(&state));
+        let index = crate::place_index::PlaceIndexes::default().of(String::new(), &state.registry);
         for _ in 0..2 {
             let request = api::ListSilentRequest { page_token: token, ..Default::default() };
-            let page = silent_page(&state, &all, &request, 2).expect("a page");
+            let page = silent_page(&state, &index, &all, &request, 2).expect("a page");
             assert_eq!(page.total, 3);
             seen.extend(page.meters);
             token = page.next_page_token;
         }
         assert_eq!((seen.as_slice(), token.as_str()), (&messages[..], ""));
         let request = api::ListSilentRequest { code: "x".to_owned(), ..Default::default() };
-        let of_cause = silent_page(&state, &all, &request, 2).expect("a page");
+        let of_cause = silent_page(&state, &index, &all, &request, 2).expect("a page");
         assert_eq!((of_cause.total, of_cause.meters.as_slice()), (1, &messages[2..]));
     }
 

@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use protocol::meter::LineId;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::{Line, Meter, Meters, PLACES, Registry};
+use status::silent_meters::ListedMeter;
 
 /// Areas whose indexes are kept.
 const AREAS_MAX: usize = 32;
@@ -54,6 +55,14 @@ impl LineMeters {
     }
 }
 
+#[derive(Debug)]
+pub struct SilentOfLine<'a> {
+    pub line: &'a Line,
+    /// All meters of the line.
+    pub meters: LineMeters,
+    pub selected: Vec<&'a ListedMeter>,
+}
+
 impl PlaceIndex {
     fn update(&mut self, registry: &Registry) {
         let before = std::mem::replace(&mut self.meters, registry.meters.clone());
@@ -95,6 +104,23 @@ impl PlaceIndex {
     ) -> impl Iterator<Item = &'a Meter> + use<'a> {
         let meters = self.lines(registry, Some(selector)).into_iter().flat_map(|(line, _)| registry.meters_of(line.id));
         meters.filter(|meter| selector.selects(registry, meter))
+    }
+
+    /// Those of `silent` that `selector` selects, in their order. Where a line decides for all its meters, none is looked at.
+    pub fn selected_silent<'a>(
+        &'a self,
+        registry: &'a Registry,
+        selector: Option<&'a Selector>,
+        silent: &'a [ListedMeter],
+    ) -> impl Iterator<Item = SilentOfLine<'a>> {
+        let lines = self.lines(registry, selector).into_iter();
+        let lines: BTreeMap<_, _> = lines.map(|(line, meters)| (line.id, (line, meters))).collect();
+        silent.chunk_by(|one, next| one.why.line == next.why.line).filter_map(move |silent| {
+            let (line, meters) = *lines.get(&silent.first()?.meter.line)?;
+            let selector = selector.filter(|selector| !selector.names().all(|name| meters.inherit(name)));
+            let is_selected = |it: &&ListedMeter| selector.is_none_or(|selector| selector.selects(registry, &it.meter));
+            Some(SilentOfLine { line, meters, selected: silent.iter().filter(is_selected).collect() })
+        })
     }
 }
 

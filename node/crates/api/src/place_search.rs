@@ -1,22 +1,22 @@
 //! Finds places by the words of their paths.
 
-use std::collections::HashMap;
+use std::borrow::Cow;
 
 use protocol::api::admin as api;
 use raft_store::state::plant::Selector;
-use raft_store::state::registry::{Meter, PLACES, Registry};
+use raft_store::state::registry::{PLACES, Registry};
+
+use super::place_paths::{PlacePath, PlacePaths};
 
 const FOUND_MAX: usize = 20;
 /// Further words are ignored.
 const WORDS_MAX: usize = 16;
 
-type Path<'a> = [Option<&'a str>; PLACES.len()];
-
 /// A number has to stand alone: 12 is not in 112.
 fn has_word(name: &str, word: &str) -> bool {
     let is_number = word.bytes().all(|digit| digit.is_ascii_digit());
     if is_number {
-        name.split(|it: char| !it.is_ascii_digit()).any(|number| number == word)
+        name.as_bytes().split(|it| !it.is_ascii_digit()).any(|number| number == word.as_bytes())
     } else {
         name.contains(word)
     }
@@ -29,17 +29,23 @@ pub fn find(registry: &Registry, text: &str) -> api::ListPlacesReply {
     let words = Vec::from_iter(words.take(WORDS_MAX));
     // A bit for each word that a name has.
     let words_in = |name: &str| {
-        let name = name.to_lowercase();
+        let is_lowercase = name.bytes().all(|byte| byte.is_ascii() && !byte.is_ascii_uppercase());
+        let name = if is_lowercase { Cow::Borrowed(name) } else { Cow::Owned(name.to_lowercase()) };
         words.iter().fold(0_u32, |bits, word| bits << 1 | u32::from(has_word(&name, word)))
     };
-    let (mut known, mut found) = (HashMap::new(), Vec::<Path<'_>>::new());
+    let mut found = Vec::<PlacePath<'_>>::new();
+    // Most names are those of the meter before.
+    let (mut paths, mut last) = (PlacePaths::new(registry), [(None, 0); PLACES.len()]);
     for meter in registry.meters.values() {
-        let (mut path, mut missing): (Path<'_>, u32) = (path_of(registry, meter), (1 << words.len()) - 1);
-        for level in &mut path {
+        let (mut path, mut missing) = (paths.of(meter), (1_u32 << words.len()) - 1);
+        for (level, (last_name, bits)) in path.iter_mut().zip(&mut last) {
             *level = level.filter(|_| missing != 0);
-            missing &= !level.map_or(0, |name| *known.entry(name).or_insert_with(|| words_in(name)));
+            if std::mem::replace(last_name, *level) != *level {
+                *bits = level.map_or(0, words_in);
+            }
+            missing &= !*bits;
         }
-        if missing == 0 && path != Path::default() && !found.contains(&path) {
+        if missing == 0 && path != PlacePath::default() && !found.contains(&path) {
             found.push(path);
         }
         if found.len() == FOUND_MAX {
@@ -50,18 +56,7 @@ pub fn find(registry: &Registry, text: &str) -> api::ListPlacesReply {
     api::ListPlacesReply { places: found.iter().map(place).collect(), ..Default::default() }
 }
 
-/// Reads the labels once.
-fn path_of<'a>(registry: &'a Registry, meter: &'a Meter) -> Path<'a> {
-    let mut path = Path::default();
-    for (label, name) in registry.labels(meter) {
-        if let Some((_, level)) = PLACES.iter().zip(&mut path).find(|(level, _)| **level == label) {
-            *level = Some(name);
-        }
-    }
-    path
-}
-
-fn place(path: &Path<'_>) -> api::Place {
+fn place(path: &PlacePath<'_>) -> api::Place {
     let levels =
         || PLACES.iter().zip(path).filter_map(|(label, name)| Some(((*label).to_owned(), (*name)?.to_owned())));
     api::Place {
@@ -92,5 +87,15 @@ mod tests {
         let twelve = find(&registry, "12").places;
         assert_eq!(Vec::from_iter(twelve.iter().map(|place| place.labels.len())), [2, 3], "a building, then a home");
         assert!(found("30").is_empty() && found(" / ").is_empty());
+    }
+
+    #[test]
+    fn capitals_are_ignored_in_every_script() {
+        let mut registry = testing::cluster_of_three().registry;
+        for (meter, community) in [(1, "Östring"), (2, "ЮГ"), (3, "ostring")] {
+            registry.change_meter(MeterId(meter), |meter| meter.labels = [("community", community)].into());
+        }
+        let found = |text| Vec::from_iter(find(&registry, text).places.into_iter().map(|place| place.name));
+        assert_eq!([found("öst"), found("юг"), found("OST")], [["Östring"], ["ЮГ"], ["ostring"]]);
     }
 }

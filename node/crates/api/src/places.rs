@@ -18,7 +18,7 @@ use status::silent_meters::ListedMeter;
 use tonic::Status;
 
 use super::natural_order::NaturalOrder;
-use super::place_index::{LineMeters, PlaceIndex};
+use super::place_index::{LineMeters, PlaceIndex, SilentOfLine};
 use super::selection::selector;
 
 /// The most places in one answer. A plant with more on one level needs a level between them.
@@ -61,9 +61,11 @@ pub fn within(
 ) -> Result<api::ListPlacesReply, Status> {
     let (registry, selector) = (&state.registry, selector(state, within)?);
     let (label, mut level) = next_level(registry, &index.lines(registry, selector.as_ref()), selector.as_ref());
-    for ListedMeter { meter, since, .. } in silent {
-        if selector.as_ref().is_none_or(|selector| selector.selects(registry, meter)) {
-            level.entry(registry.label(meter, label)).or_default().add_silent(*since);
+    for SilentOfLine { line, meters, selected } in index.selected_silent(registry, selector.as_ref(), silent) {
+        let (of_line, is_inherited) = (line.spec.labels.get(label).map(String::as_str), meters.inherit(label));
+        for ListedMeter { meter, since, .. } in selected {
+            let own = if is_inherited { None } else { meter.labels.get(label) };
+            level.entry(own.or(of_line)).or_default().add_silent(*since);
         }
     }
     let (meters, silent) = level.values().fold((0, 0), |(meters, silent), at| (meters + at.meters, silent + at.silent));
@@ -147,9 +149,12 @@ mod tests {
                 lines.dedup();
                 (meters, lines.len())
             };
-            let reply = within(&state, &text, &[]).expect("places");
-            assert_eq!(reply.meters as usize, counted(&text).0);
+            let mut silent = ["m1", "m2", "m3"].map(|name| ListedMeter::sample(&state, name, 0, ""));
+            silent.sort_by(|one, other| one.names().cmp(&other.names()));
+            let reply = within(&state, &text, &silent).expect("places");
+            assert_eq!((reply.meters as usize, reply.silent), (counted(&text).0, reply.meters));
             for place in reply.places {
+                assert_eq!(place.silent, place.meters);
                 assert_eq!((place.meters as usize, place.lines as usize), counted(&place.selector));
             }
         }

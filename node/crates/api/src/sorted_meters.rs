@@ -2,21 +2,39 @@
 
 use std::cmp::Ordering;
 
-use raft_store::state::registry::{Meter, PLACES, Registry};
+use mysql::{Columns, Order};
+use raft_store::state::registry::{Meter, Registry};
 use status::silent_meters::ListedMeter;
 use tonic::Status;
 
 use super::natural_order::NaturalOrder;
-use super::sorting;
+use super::place_paths::{PlacePath, PlacePaths};
+use super::sorting::{self, Compare};
 
-type Compare<T> = sorting::Compare<Registry, T>;
+pub enum MeterColumn<T> {
+    Plain(Compare<Registry, T>),
+    /// Of this meter of a row. Its labels are read once, and not for every comparison.
+    Place(fn(&T) -> &Meter),
+}
 
-pub const METER_COLUMNS: &[(&str, Compare<Meter>)] = &[("name", by_name), ("line", by_line), ("place", by_place)];
-pub const SILENT_COLUMNS: &[(&str, Compare<ListedMeter>)] = &[
-    ("meter", |registry, one, other| by_name(registry, &one.meter, &other.meter)),
-    ("place", |registry, one, other| by_place(registry, &one.meter, &other.meter)),
-    ("reason", |_, one, other| one.why.reason.cmp(&other.why.reason)),
-    ("since", |_, one, other| one.since.cmp(&other.since)),
+impl<T> Copy for MeterColumn<T> {}
+
+impl<T> Clone for MeterColumn<T> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+pub const METER_COLUMNS: &Columns<MeterColumn<Meter>> = &[
+    ("name", MeterColumn::Plain(by_name)),
+    ("line", MeterColumn::Plain(by_line)),
+    ("place", MeterColumn::Place(|meter| meter)),
+];
+pub const SILENT_COLUMNS: &Columns<MeterColumn<ListedMeter>> = &[
+    ("meter", MeterColumn::Plain(|registry, one, other| by_name(registry, &one.meter, &other.meter))),
+    ("place", MeterColumn::Place(|silent| &silent.meter)),
+    ("reason", MeterColumn::Plain(|_, one, other| one.why.reason.cmp(&other.why.reason))),
+    ("since", MeterColumn::Plain(|_, one, other| one.since.cmp(&other.since))),
 ];
 
 fn by_name(_: &Registry, one: &Meter, other: &Meter) -> Ordering {
@@ -28,19 +46,29 @@ fn by_line(registry: &Registry, one: &Meter, other: &Meter) -> Ordering {
     name(one).cmp(&name(other))
 }
 
-fn by_place(registry: &Registry, one: &Meter, other: &Meter) -> Ordering {
-    let levels = |meter| PLACES.into_iter().map(move |level| registry.label(meter, level).map(NaturalOrder));
-    levels(one).cmp(levels(other))
+fn by_place<T>((): &(), (one, _): &(PlacePath<'_>, T), (other, _): &(PlacePath<'_>, T)) -> Ordering {
+    let first_unequal = one.iter().zip(other).find(|(one, other)| one != other);
+    first_unequal.map_or(Ordering::Equal, |(one, other)| one.map(NaturalOrder).cmp(&other.map(NaturalOrder)))
 }
 
 /// The page, and the token of the next. Ties keep the order of `all`.
 pub fn page<'a, T>(
-    registry: &Registry,
+    registry: &'a Registry,
     all: impl IntoIterator<Item = &'a T>,
-    (sort, columns): (&str, &[(&'static str, Compare<T>)]),
+    (sort, columns): (&str, &Columns<MeterColumn<T>>),
     (token, limit): (&str, usize),
 ) -> Result<(Vec<&'a T>, String), Status> {
-    Ok(sorting::page(registry, all, sorting::order(sort, columns)?, (sorting::rows_before(token)?, limit)))
+    let Order { by, is_descending } = sorting::order(sort, columns)?;
+    let rows = (sorting::rows_before(token)?, limit);
+    Ok(match by {
+        MeterColumn::Plain(by) => sorting::page(registry, all, Order { by, is_descending }, rows),
+        MeterColumn::Place(meter_of) => {
+            let mut paths = PlacePaths::new(registry);
+            let placed = all.into_iter().map(|row| (paths.of(meter_of(row)), row));
+            let (page, token) = sorting::page(&(), placed, Order { by: by_place::<&T>, is_descending }, rows);
+            (page.into_iter().map(|(_, row)| row).collect(), token)
+        }
+    })
 }
 
 #[cfg(test)]

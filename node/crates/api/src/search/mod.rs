@@ -9,6 +9,7 @@ mod texts;
 mod words;
 
 use std::collections::{BTreeMap, HashSet};
+use std::fmt::Write as _;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -23,6 +24,7 @@ use words::Word;
 const LOOKED_AT_MAX: usize = 100_000;
 /// The texts take about 90 bytes for each meter. They are forgotten if nobody has searched for so long.
 const TEXTS_LIFE: Duration = Duration::from_secs(600);
+const USUAL_TEXT_BYTES: usize = 128;
 
 /// Clones share the texts.
 #[derive(Debug, Clone, Default)]
@@ -175,12 +177,15 @@ fn line_text(line: &Line) -> String {
 
 /// Each value on a line of its own, so that no word is found across two of them.
 fn own_text<'a>(meter: &Meter, labels: impl Iterator<Item = &'a str>) -> String {
-    let mut text = format!("{}\n{}\n{}\n", meter.name, meter.address, meter.identity.as_deref().unwrap_or_default());
+    let mut text = String::with_capacity(USUAL_TEXT_BYTES);
+    // Writing into a String cannot fail.
+    let _ = writeln!(text, "{}\n{}\n{}", meter.name, meter.address, meter.identity.as_deref().unwrap_or_default());
     for value in labels {
         text.push_str(value);
         text.push('\n');
     }
-    text.to_lowercase()
+    text.make_ascii_lowercase();
+    if text.is_ascii() { text } else { text.to_lowercase() }
 }
 
 /// Exactly: a label of the meter replaces that of its line.
