@@ -43,11 +43,16 @@ pub async fn play(schedule: &Schedule, programs: &Programs, dir: &Path) -> Resul
 }
 
 async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()> {
-    let has_billing = !schedule.mixed_versions;
+    let (has_billing, has_planted_bug) = (!schedule.mixed_versions, std::env::var_os(bugs::VARIABLE).is_some());
+    // With a planted bug, a refusal can be right.
+    let must_bill = has_billing && !has_planted_bug;
     until_healed(bed, now(), false).await.context("the cluster does not come up")?;
     let token = workload::prepare(bed, &field, schedule.mixed_versions).await?;
+    if must_bill {
+        workload::bill_first_day(bed).await?;
+    }
     // A planted bug is to lose recent writes. One that loses the cluster's founding leaves nothing to judge.
-    if std::env::var_os(bugs::VARIABLE).is_some() {
+    if has_planted_bug {
         for server in &bed.servers {
             server.machine.lock().await.disk().map_or(Ok(()), Disk::sync)?;
         }
@@ -74,6 +79,9 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
     }
     read_tables(bed).await?;
     if has_billing && bed.recorder.with(|history| history.unfinished.is_empty()) {
+        if must_bill {
+            note(workload::bill_last_day(bed).await);
+        }
         note(workload::issued_runs(bed).await);
         workload::export_at_end(bed).await;
         if bed.programs.can_meet(Need::Faketime) {

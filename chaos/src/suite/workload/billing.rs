@@ -32,7 +32,7 @@ const PAUSE: Duration = Duration::from_secs(5);
 /// Statuses in a row that name a loss, before it is accepted: about a minute, in which nothing is billed or exported.
 const LOSS_PATIENCE: usize = 120;
 
-/// Imports what the homes' registers showed at each past midnight, and bills the first day.
+/// Imports what the homes' registers showed at each past midnight.
 pub async fn prepare(bed: &Testbed, field: &Field) -> Result<()> {
     let (line, today) = (field.line(HOMES_LINE)?, now() / DAY * DAY);
     let (mut file, mut midnights) = ("meter,time,energy [MJ]\n".to_owned(), BTreeMap::<_, BTreeMap<_, _>>::new());
@@ -48,19 +48,34 @@ pub async fn prepare(bed: &Testbed, field: &Field) -> Result<()> {
     let import = async || bed.api.hearth(&["billing", "import", "readings", &path, "--reason", "the past"]).await;
     retry("the import of past readings", import).await?;
     bed.recorder.with(|history| history.bills.midnights = midnights);
-    bill_first_day(bed, today - PAST_DAYS * DAY).await
+    Ok(())
 }
 
-/// This run has to outlast every fault. On a slow machine, the faults may leave the clients no time to issue another.
-async fn bill_first_day(bed: &Testbed, midnight: Ms) -> Result<()> {
-    let (api, mut random) = (&bed.api, Random::new(bed.seed));
-    let run = retry("the first billing run", async || {
+/// This run has to outlast every fault. The faults may leave the clients no time to issue another.
+pub async fn bill_first_day(bed: &Testbed) -> Result<()> {
+    bill_day(bed, last_midnight(bed)? - PAST_DAYS * DAY).await.context("before the first fault")
+}
+
+/// After the last fault, a run has to be issued again. The clients leave the last day for it.
+pub async fn bill_last_day(bed: &Testbed) -> Result<()> {
+    bill_day(bed, last_midnight(bed)? - DAY).await.context("after the last fault")
+}
+
+fn last_midnight(bed: &Testbed) -> Result<Ms> {
+    let last = bed.recorder.with(|history| history.bills.midnights.values().flat_map(BTreeMap::keys).max().copied());
+    last.context("no past readings were imported")
+}
+
+async fn bill_day(bed: &Testbed, midnight: Ms) -> Result<()> {
+    let (api, mut random, period) = (&bed.api, Random::new(bed.seed), Span::new(midnight, midnight + DAY));
+    let run = retry("a billing run", async || {
+        accept_loss(bed, 1).await;
         let node = api.any_node(&mut random);
         // An attempt that got no answer may have issued it.
-        if let Some(run) = list_issued(bed, &node).await?.pop() {
+        if let Some(run) = list_issued(bed, &node).await?.into_iter().find(|run| run.period == period) {
             return Ok(run);
         }
-        let request = draft_request(Span::new(midnight, midnight + DAY));
+        let request = draft_request(period);
         let run = api.call_patiently(&node, async |console| draft(console, request).await).await?;
         let request = RunRequest { run, ..Default::default() };
         let run =
@@ -83,7 +98,7 @@ pub async fn run(mut client: Client<'_>, length: Duration) {
         accept_loss(client.bed, LOSS_PATIENCE).await;
         // The days go by with the run, so that neither a lost answer nor a lost database keeps the clients on days that are billed.
         let day = (now() - began) / day_every - Ms::from(client.is_one_in(2));
-        let from = first + DAY * day.clamp(0, PAST_DAYS - 2);
+        let from = first + DAY * day.clamp(0, PAST_DAYS - 3);
         let to = from + DAY * (1 + Ms::from(client.is_one_in(2)));
         // A refusal is no violation; what was issued without an answer is found at the end.
         let _ = bill(&mut client, Span::new(from, to)).await;
@@ -194,8 +209,7 @@ pub async fn bill_the_run(bed: &Testbed) -> Result<()> {
         machines.push(machine);
     }
     machines.iter_mut().try_for_each(|machine| machine.start(&bed.recorder))?;
-    let first = bed.recorder.with(|history| history.bills.midnights.values().flat_map(BTreeMap::keys).max().copied());
-    let (from, to) = (first.context("the first day")? as u64, (now() / DAY * DAY + DAY) as u64);
+    let (from, to) = (last_midnight(bed)? as u64, (now() / DAY * DAY + DAY) as u64);
     for counter in ["energy", "volume"] {
         let request = BillRequest { from, to, counter: counter.to_owned(), ..Default::default() };
         let ask = async || {

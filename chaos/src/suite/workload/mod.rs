@@ -16,7 +16,7 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 pub use archive::{export_at_end, until_all_archived};
-pub use billing::{bill_the_run, issued_runs};
+pub use billing::{bill_first_day, bill_last_day, bill_the_run, issued_runs};
 pub use commands::ask_for_outcomes;
 pub use radio::read_broker_log;
 pub use registers::USER_REGISTER;
