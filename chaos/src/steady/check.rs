@@ -194,6 +194,15 @@ impl Book {
         i64::from(self.plant.interval_s) * 1000
     }
 
+    /// The slots that a request may have been for. One from the end of a slot can reach a busy field in the next. That only
+    /// matters where the run ends within the next slot: in any other, the meter is asked again.
+    fn asked_for(&self, given: &Given) -> [i64; 2] {
+        let slot = self.plant.slot_ms(given.meter, given.asked_ms);
+        let is_cut_short = self.end_ms < slot + self.interval_ms();
+        let delay = if is_cut_short { CLOCK_TOLERANCE_MS } else { 0 };
+        [slot, self.plant.slot_ms(given.meter, given.asked_ms - delay)]
+    }
+
     /// Accepted readings without a row, lost and denied.
     fn unstored(&self, meter: u32, faults: &HashSet<(u32, i64)>) -> (u64, u64) {
         let (Some(readings), Some(rows)) = (self.readings.get(meter as usize), self.rows.get(meter as usize)) else {
@@ -206,7 +215,7 @@ impl Book {
             let slot = self.plant.slot_ms(meter, moment);
             let after =
                 readings.iter().skip(place + 1).take_while(|later| later.given.at.wall / 1000 <= moment + repeated);
-            let has_row = rows.contains(&slot) || rows.contains(&self.plant.slot_ms(meter, kept.given.asked_ms));
+            let has_row = rows.contains(&slot) || self.asked_for(&kept.given).iter().any(|slot| rows.contains(slot));
             if has_row || after.into_iter().any(|later| later.is_held) {
                 continue;
             }
@@ -288,6 +297,14 @@ mod tests {
             let notes = [given(3, 10), Note::Given(Given::new(2, asked_ms, at, &values(20)))];
             assert_eq!(judged(&notes, &[row(2, 10)], &[]).missing, missing);
         }
+    }
+
+    #[test]
+    fn a_second_request_that_arrives_just_within_the_last_slot_is_not_missing() {
+        let rows = [row(32, 10)];
+        assert_eq!(judged(&[given(33, 10), given(42, 20)], &rows, &[]).missing, 0);
+        assert_eq!(judged(&[given(33, 10), given(44, 20)], &rows, &[]).missing, 1, "no request takes so long");
+        assert_eq!(judged(&[given(42, 20)], &[], &[]).missing, 1, "neither slot has a row");
     }
 
     #[test]
