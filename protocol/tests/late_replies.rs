@@ -181,10 +181,12 @@ impl Line {
         self.under_way.extend(fate.copy_after_ms.map(|after| (at + after, reply)));
     }
 
-    fn carry(&mut self, exchange: &mut Exchange) -> Answer {
+    /// `None`: the slot was over at `deadline_ms`, and nothing more could be sent.
+    fn carry(&mut self, exchange: &mut Exchange, deadline_ms: u64) -> Option<Answer> {
         loop {
             match exchange.poll() {
-                Step::Done(answer) => return answer,
+                Step::Done(answer) => return Some(answer),
+                Step::Send(_) if self.now_ms >= deadline_ms => return None,
                 Step::Send(request) => self.send(&request),
                 Step::Await(wait) => {
                     let until = self.now_ms + wait.as_millis() as u64;
@@ -205,12 +207,23 @@ impl Line {
 
 /// Reads the meters in this order, each after a pause. Returns how many readings there were; fails on a wrong one.
 fn read_all(bus: Bus, repeats: u8, fates: &[Fate], turns: &[(u8, u64)]) -> Result<usize, TestCaseError> {
+    read_each_within(u64::MAX, bus, repeats, fates, turns).map(|readings| readings.len())
+}
+
+/// The same, with so much time for each read. Returns the numbers of the reads that gave a reading, from 1.
+fn read_each_within(
+    limit_ms: u64,
+    bus: Bus,
+    repeats: u8,
+    fates: &[Fate],
+    turns: &[(u8, u64)],
+) -> Result<Vec<u32>, TestCaseError> {
     static CATALOGUE: std::sync::LazyLock<Catalogue> =
         std::sync::LazyLock::new(|| Catalogue::with([("three-blocks.toml", THREE_BLOCKS)]).unwrap());
     let (fates, under_way) = (fates.iter().copied().collect(), VecDeque::new());
     let mut line =
         Line { bus, now_ms: 0, read: 0, fates, under_way, slaves: Default::default(), selected: 1, trace: Vec::new() };
-    let (mut pending, mut readings) = (PendingRequests::default(), 0);
+    let (mut pending, mut readings) = (PendingRequests::default(), Vec::new());
     for (meter, pause_ms) in turns {
         (line.read, line.now_ms) = (line.read + 1, line.now_ms + pause_ms);
         let address = line.address(*meter);
@@ -221,9 +234,9 @@ fn read_all(bus: Bus, repeats: u8, fates: &[Fate], turns: &[(u8, u64)]) -> Resul
             exchange = exchange.over_modbus_tcp(line.read as u16 * 1_024);
         }
         exchange.begin(&mut pending, line.now_ms);
-        let answer = line.carry(&mut exchange);
+        let answer = line.carry(&mut exchange, line.now_ms.saturating_add(limit_ms));
         exchange.end(&mut pending, line.now_ms);
-        let Answer::Reading(reading) = answer else { continue };
+        let Some(Answer::Reading(reading)) = answer else { continue };
         let mut wanted = right(bus, *meter, line.read);
         if reading.quality.has(Quality::INCOMPLETE) {
             wanted.truncate(1);
@@ -231,7 +244,7 @@ fn read_all(bus: Bus, repeats: u8, fates: &[Fate], turns: &[(u8, u64)]) -> Resul
         let values: Vec<_> = reading.measurements.iter().map(|found| (found.quantity, found.value)).collect();
         let shown = |(ms, read, way, bytes): &(u64, u32, char, Vec<u8>)| format!("\n{ms:6} {read} {way} {bytes:02X?}");
         prop_assert_eq!(values, wanted, "{}", line.trace.iter().map(shown).collect::<String>());
-        readings += 1;
+        readings.push(line.read);
     }
     Ok(readings)
 }
@@ -249,6 +262,23 @@ proptest! {
     ) {
         for bus in BUSES {
             read_all(bus, repeats, &fates, &turns).map_err(|why| TestCaseError::fail(format!("{bus:?}: {why}")))?;
+        }
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+    #[test]
+    fn a_line_that_is_prompt_again_gives_readings_again_although_slots_cut_the_reads_short(
+        limit_ms in 500..3_000_u64,
+        fates in prop::collection::vec(fate(), 0..12),
+        meters in 1..=2_u8,
+    ) {
+        let turns = Vec::from_iter((0..30).map(|read| (1 + read % meters, 500)));
+        for bus in BUSES {
+            let readings = read_each_within(limit_ms, bus, 2, &fates, &turns)?;
+            prop_assert!(readings.ends_with(&[29, 30]), "{:?}: only the reads {:?} gave a reading", bus, readings);
         }
     }
 }

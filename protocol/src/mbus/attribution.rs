@@ -90,6 +90,14 @@ impl PendingReplies {
         origin
     }
 
+    /// How many more acknowledgements it takes, at most, until no telegram that earlier dialogues asked this slave for can come.
+    pub(super) fn barriers_needed(&self, of: Asked) -> usize {
+        let last = self.requests.iter().rposition(|sent| sent.is_stale() && sent.request == Awaited::Data(of.0));
+        let acks_before = |last| self.requests.iter().take(last).filter(|sent| sent.request == Awaited::Ack).count();
+        // Every second one may be a duplicate.
+        last.map_or(0, |last| 2 * (acks_before(last) + 1))
+    }
+
     /// How many telegrams that earlier dialogues asked this slave for may still come.
     pub(super) fn stale_data(&self, of: Asked) -> usize {
         self.requests.iter().filter(|sent| sent.is_stale() && sent.request == Awaited::Data(of.0)).count()

@@ -31,7 +31,8 @@ use crate::choice::Choice;
 use crate::dialogue::{Answer, LineFault, Reach, Refusal, Step, Timing};
 use crate::meter::{Action, Quality};
 
-/// How often the reset or selection is sent again to let the stale telegrams of an earlier dialogue go by, at most.
+/// How often the reset or selection is sent again to let the stale telegrams of an earlier dialogue go by, at most. More are
+/// sent only where they are enough to settle all.
 const MOST_BARRIERS: u8 = 3;
 /// With the barriers, the most requests beyond the retries: one for each telegram that has to count as stale.
 const MOST_CATCH_UPS: u8 = 24;
@@ -265,9 +266,7 @@ impl Dialogue {
         self.pending.settle_ack();
         match self.stage {
             Stage::Reset if self.asked().is_secondary() => self.pass(Stage::Select),
-            Stage::Reset | Stage::Select
-                if self.barriers < MOST_BARRIERS && self.pending.stale_data(self.asked()) > 0 =>
-            {
+            Stage::Reset | Stage::Select if self.needs_barrier() => {
                 self.barriers += 1;
                 self.pass(self.stage);
             }
@@ -292,6 +291,14 @@ impl Dialogue {
             Stage::Read if self.link == Link::Reset => {}
             Stage::Read => self.note(LineFault::NoData),
         }
+    }
+
+    /// Barriers go on for as long as they can still settle every stale request. Catching up by data requests takes a timeout
+    /// each, and where the end of the slot cuts that short, it leaves as many stale requests as it has settled.
+    fn needs_barrier(&self) -> bool {
+        let can_settle_all = |needed: usize| usize::from(self.barriers) + needed <= MOST_CATCH_UPS.into();
+        let needed = self.pending.barriers_needed(self.asked());
+        needed > 0 && (self.barriers < MOST_BARRIERS || can_settle_all(needed))
     }
 
     fn heard_without_reset(&mut self) {
