@@ -1,8 +1,8 @@
 //! Scores the rules on generated towns.
 //!
-//! A planted fault is found if a finding opens on its home, or on its building, within a week. Any other finding that opens is
-//! false, unless its home or its whole building has a fault by then. The first four weeks are not counted: their findings are of
-//! what was always so.
+//! A planted fault is found if a finding opens within a week where it was planted: on that home, or on that building. Any other
+//! finding that opens is false, unless its home or its whole building has a fault by then; those days of a meter are left out of
+//! the rate too. The first four weeks are not counted: their findings are of what was always so.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ struct Score {
     faults: BTreeMap<FaultKind, [usize; 3]>,
     false_ones: BTreeMap<Kind, usize>,
     standing: usize,
-    /// Of 1,000 meters.
+    /// Of 1,000 meters without a fault.
     months: f64,
 }
 
@@ -51,21 +51,28 @@ const fn describing(fault: FaultKind) -> Kind {
     }
 }
 
+const fn first_day(fault: &Fault) -> u64 {
+    fault.begins * 1_000 / DAY
+}
+
+/// Water that is too cool, too hot or badly shared is so in each home.
+fn reaches(fault: &Fault, (building, household): (&str, &str)) -> bool {
+    fault.building == building && (fault.household == household || describing(fault.kind).is_of_building())
+}
+
 impl Opened<'_> {
-    fn is_at(&self, fault: &Fault) -> bool {
-        let household = if self.finding.kind.is_of_building() { "" } else { &self.device.household };
-        self.day >= fault.begins * 1_000 / DAY
-            && (&self.device.building, household) == (&fault.building, &fault.household)
+    fn place(&self) -> (&str, &str) {
+        (&self.device.building, if self.finding.kind.is_of_building() { "" } else { &self.device.household })
     }
 
     fn finds(&self, fault: &Fault) -> bool {
-        self.is_at(fault) && (self.day + 1) * DAY <= fault.begins * 1_000 + FOUND_WITHIN
+        self.place() == (&fault.building, &fault.household)
+            && self.day >= first_day(fault)
+            && (self.day + 1) * DAY <= fault.begins * 1_000 + FOUND_WITHIN
     }
 
-    /// Water that is too cool, too hot or badly shared is so in each home.
     fn follows_from(&self, fault: &Fault) -> bool {
-        let is_everywhere = describing(fault.kind).is_of_building() && self.device.building == fault.building;
-        self.is_at(fault) || is_everywhere && self.day >= fault.begins * 1_000 / DAY
+        self.day >= first_day(fault) && reaches(fault, self.place())
     }
 }
 
@@ -125,8 +132,11 @@ impl Score {
                 self.false_ones.entry(it.finding.kind).or_default()
             } += 1;
         }
-        let meters = town.devices.iter().filter(|device| !device.is_room_sensor).count();
-        self.months += meters as f64 / 1_000.0 * (analysis.days.end - counted_from) as f64 / 30.0;
+        for meter in town.devices.iter().filter(|device| !device.is_room_sensor) {
+            let faults = town.faults.iter().filter(|fault| reaches(fault, (&meter.building, &meter.household)));
+            let healthy_to = faults.map(first_day).fold(analysis.days.end, u64::min);
+            self.months += healthy_to.saturating_sub(counted_from) as f64 / 1_000.0 / 30.0;
+        }
     }
 
     /// Returns whether the aims are reached.
