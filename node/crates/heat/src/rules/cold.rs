@@ -12,7 +12,7 @@ use crate::physics::KELVIN;
 use crate::statistics::median;
 use crate::throughput::Throughput;
 
-/// K below the target: a home is cold, and warm again. A blocked one is bad as soon as it is not warm.
+/// K below the target: a home is cold, and warm again. A blocked one is not warm until it has its target.
 const COLD: f64 = 2.5;
 const WARM: f64 = 1.0;
 /// mK below the usual supply, and the share of the usual volume.
@@ -44,7 +44,7 @@ struct Home<'a> {
 pub(super) fn finding(devices: &PlaceDevices<'_>) -> Option<(usize, Finding)> {
     let (number, sensor) = holder(devices.sensors.iter().copied(), Kind::ColdHome)?;
     let rooms = Vec::from_iter((0..sensor.len()).map(|day| devices.room(day)));
-    let is_cool = |room: &Room| room.above_target() < -WARM;
+    let is_cool = |room: &Room| room.above_target() < 0.0;
     if sensor.open(Kind::ColdHome).is_none() && !rooms.iter().flatten().next_back().is_some_and(is_cool) {
         return None;
     }
@@ -78,7 +78,8 @@ fn is_throttled(meter: &Window<'_>) -> bool {
 impl Home<'_> {
     fn check(&self, day: usize, room: Room) -> Check {
         let (open, (indication, days_needed)) = (self.sensor.open(Kind::ColdHome), self.cause(day));
-        let is_good = !self.devices.is_heated(day) || room.above_target() >= -WARM;
+        let warm = if self.is_blocked(day) || self.stays_blocked(day) { 0.0 } else { WARM };
+        let is_good = !self.devices.is_heated(day) || room.above_target() >= -warm;
         let is_cold = room.above_target() < -COLD || self.is_blocked(day);
         let is_bad = !is_good && is_cold && (days_needed.is_some() || open.is_some());
         let energy = self.meter.and_then(|meter| meter.neighbours.on(day).energy).or(self.devices.energy(day));
@@ -120,5 +121,11 @@ impl Home<'_> {
 
     fn is_blocked(&self, day: usize) -> bool {
         self.blocked_from.is_some_and(|first| day >= first)
+    }
+
+    /// Its open finding is of too little water, and that has not come back.
+    fn stays_blocked(&self, day: usize) -> bool {
+        self.sensor.open(Kind::ColdHome).is_some_and(|open| open.indication == Some(Indication::LittleWater))
+            && self.water.get(day).copied().flatten().is_some_and(|water| water <= blockage::SCARCE)
     }
 }

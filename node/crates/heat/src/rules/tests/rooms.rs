@@ -195,3 +195,57 @@ fn few_readings_tell_a_thermostat_by_a_room_that_plunges_and_water_that_is_at_fi
     let homes = [sampled(held_back, slowly), sampled(held_back, at_once), sampled(shut_at_first, slowly)];
     assert_eq!(homes.map(|building| found(&building, 4).len()), [1, 0, 0]);
 }
+
+/// The water of a faint blockage, whose room has so many °C.
+fn faintly_blocked(celsius: f64) -> Building {
+    let water = |meter, _, hour| if meter == HOME { fully_cooled(trickle(hour)) } else { hour };
+    with_rooms(water, |home| if home == HOME { celsius } else { 21.0 })
+}
+
+#[test]
+fn a_blocked_home_has_a_finding_while_it_is_below_its_target() {
+    let blocked = [(SENSOR, Kind::ColdHome, Some(Indication::LittleWater))];
+    assert_eq!([3, 12].map(|days| found(&faintly_blocked(19.4), days)), [blocked; 2]);
+    let mut warmer = faintly_blocked(20.2);
+    for day in warmer.meters.iter_mut().skip(SENSOR).take(1).flatten().take(BEGIN).flatten() {
+        day.room = RoomDay::of([23_000], 20_000);
+    }
+    assert_eq!(found(&warmer, 6), []);
+}
+
+#[test]
+fn a_room_whose_warmth_has_often_changed_needs_more_signs_of_a_blockage() {
+    let mut building = faintly_blocked(18.5);
+    assert_eq!(found(&building, 3).len(), 1);
+    let earlier = building.meters.iter_mut().skip(SENSOR).take(1).flatten().take(BEGIN).flatten();
+    for (day, celsius) in earlier.zip([20_000, 21_000, 22_000].into_iter().cycle()) {
+        day.room = RoomDay::of([celsius], 20_000);
+    }
+    assert_eq!(found(&building, 6), []);
+}
+
+#[test]
+fn steady_water_is_no_sign_of_a_blockage_if_it_has_always_been_steady() {
+    let found_with = |before: fn(Hour) -> Hour| {
+        let hour = |number: usize| match healthy(HOME, number) {
+            hour if number / 24 < BEGIN => before(hour),
+            hour => scaled(fully_cooled(trickle(hour)), if (number / 24).is_multiple_of(2) { 1.0 } else { 1.04 }),
+        };
+        let mut building = faintly_blocked(17.0);
+        building.meters.splice(HOME..=HOME, [days(1, hour)]);
+        found(&building, 6).len()
+    };
+    assert_eq!([found_with(|hour| hour), found_with(|hour| scaled(trickle(hour), 4.0))], [1, 0]);
+}
+
+#[test]
+fn a_blockage_is_found_though_each_daily_reading_comes_after_its_day_is_judged() {
+    let found_without = |days: usize| {
+        let mut building = sampled(|_, hour| fully_cooled(trickle(hour)), [19.5, 18.0, 17.5, 17.0, 16.5]);
+        for day in building.meters.iter_mut().skip(HOME).take(1).flatten().skip(BEGIN + 6 - days) {
+            *day = day.map(|it| DaySummary { energy: it.energy, volume: it.volume, ..DaySummary::default() });
+        }
+        building.findings(BEGIN + 5, &[]).swap_remove(SENSOR).len()
+    };
+    assert_eq!([found_without(1), found_without(2)], [1, 0]);
+}
