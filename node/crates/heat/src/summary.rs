@@ -8,6 +8,7 @@
 
 use crate::physics::{self, KELVIN};
 use crate::rooms::RoomDay;
+use crate::statistics::mean;
 use crate::used::Used;
 use crate::{DAILY, HOUR, MINUTE};
 
@@ -21,6 +22,8 @@ const REVERSED_BELOW: f64 = -KELVIN;
 const HEATING_WATER: f64 = 25.0 * KELVIN;
 /// A valve that is closed in so many intervals on end has not opened between the readings.
 const CLOSED_INTERVALS: usize = 6;
+/// A leak passes less than this share of the water that its valve does while it is at work.
+const LEAK_MAX: f64 = 0.5;
 /// The temperatures of a leak explain at least this share of its heat. Those of standing water draw together, and explain less.
 const EXPLAINED: f64 = 0.85;
 
@@ -74,8 +77,7 @@ impl DaySummary {
     pub fn of(day: (u64, u64), energy: Option<Used>, volume: Option<Used>, samples: &[Sample]) -> Self {
         let intervals = intervals(day, samples);
         let flowing = || intervals.iter().filter(|interval| interval.has_flow());
-        let stays_closed = intervals.len() >= CLOSED_INTERVALS && intervals.iter().all(Interval::has_closed_ends);
-        let closed = || intervals.iter().filter(|interval| stays_closed || interval.is_closed());
+        let closed = closed(&intervals);
         let temperatures = weighted_temperatures(&intervals);
         let still =
             intervals.iter().filter(|_| temperatures.is_none()).filter_map(|interval| interval.end.temperatures());
@@ -93,12 +95,12 @@ impl DaySummary {
             counted_energy: total(&intervals, Interval::energy),
             counted_volume: total(&intervals, Interval::volume),
             implied_energy: total(&intervals, |interval| interval.implied_energy(temperatures)),
-            closed_volume: closed().filter_map(Interval::volume).fold(0, i64::saturating_add),
+            closed_volume: closed.iter().filter_map(|interval| interval.volume()).fold(0, i64::saturating_add),
             intervals: u16::try_from(intervals.len()).unwrap_or(u16::MAX),
             observed_minutes: minutes(intervals.iter()),
             flow_minutes: minutes(flowing()),
             reversed_minutes: minutes(flowing().filter(|interval| interval.is_reversed())),
-            closed_minutes: minutes(closed()),
+            closed_minutes: minutes(closed.into_iter()),
         }
     }
 
@@ -172,6 +174,32 @@ fn intervals((from, to): (u64, u64), samples: &[Sample]) -> Vec<Interval<'_>> {
 fn boundary(samples: &[&Sample], midnight: u64) -> u64 {
     let close = samples.iter().map(|sample| sample.at).filter(|at| at.abs_diff(midnight) <= AT_BOUNDARY);
     close.min_by_key(|at| at.abs_diff(midnight)).unwrap_or(midnight)
+}
+
+/// Those in which the valve has not opened.
+fn closed<'a, 'b>(intervals: &'b [Interval<'a>]) -> Vec<&'b Interval<'a>> {
+    if intervals.len() >= CLOSED_INTERVALS && intervals.iter().all(Interval::has_closed_ends) {
+        return intervals.iter().collect();
+    }
+    let at_work = mean_flow(intervals.iter().filter(|interval| !interval.has_closed_ends()));
+    let of_run = |run: &'b [Interval<'a>]| {
+        let has_rested = run.len() >= CLOSED_INTERVALS
+            && mean_flow(run.iter()) < at_work.map(|flow| LEAK_MAX * flow)
+            && !has_cooled(run);
+        run.iter().filter(move |interval| interval.is_closed() && (has_rested || !interval.may_hide_cycle()))
+    };
+    intervals.chunk_by(|one, next| one.has_closed_ends() == next.has_closed_ends()).flat_map(of_run).collect()
+}
+
+/// The temperatures of a `run` explain too little of its heat to be those of flowing water.
+fn has_cooled(run: &[Interval<'_>]) -> bool {
+    let sides = total(run, |interval| interval.implied_energy(None)).zip(total(run, Interval::energy));
+    sides.is_some_and(|(implied, counted)| (implied as f64) < EXPLAINED * counted as f64)
+}
+
+/// By the register, mL/ms.
+fn mean_flow<'a>(intervals: impl Iterator<Item = &'a Interval<'a>>) -> Option<f64> {
+    mean(intervals.filter_map(|interval| Some(interval.volume()? as f64 / interval.length().max(1) as f64)))
 }
 
 fn total<'a>(intervals: &[Interval<'a>], amount: impl Fn(&Interval<'a>) -> Option<i64>) -> Option<i64> {
@@ -254,6 +282,11 @@ impl Interval<'_> {
     fn is_closed(&self) -> bool {
         let has_opened = self.volume() != Some(0) && self.ends().any(|end| self.stands_at(end));
         self.has_closed_ends() && !has_opened
+    }
+
+    /// Water has passed, and no flow tells whether the valve has opened for it.
+    fn may_hide_cycle(&self) -> bool {
+        self.length() <= BRIEF && self.volume() > Some(0) && self.ends().any(|end| end.flow.is_none())
     }
 
     /// Without a flow, the temperatures of a long interval tell.

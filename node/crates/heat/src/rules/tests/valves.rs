@@ -1,4 +1,4 @@
-//! Valves of meters that are read once a day, and send no flow.
+//! Valves of meters that send no flow. Most are read once a day.
 
 use super::*;
 
@@ -44,4 +44,25 @@ fn nor_does_one_that_has_now_and_then_just_closed_when_it_is_read() {
 fn a_leak_is_found_by_its_warm_pipes_and_later_without_temperatures() {
     let leaking = |number, hour| if number < BEGIN * 24 { hour } else { Hour { is_closed: true, ..scaled(hour, 0.3) } };
     assert_eq!([first_leak(no_flow, leaking), first_leak(registers_only, leaking)], [BEGIN + 1, BEGIN + 4].map(Some));
+}
+
+/// The same with hourly readings. The valve is read as closed in these `hours` of each day, and this `share` of the water passes.
+fn first_hourly_leak(hours: fn(usize) -> bool, share: f64) -> Option<usize> {
+    let hour = |number| match healthy(HOME, number) {
+        hour if number >= BEGIN * 24 && hours(number % 24) => Hour { is_closed: true, ..scaled(hour, share) },
+        hour => hour,
+    };
+    let mut building = Building::new(24, |_, _, hour| hour);
+    building.meters.splice(HOME..=HOME, [days_as_sent(1, hour, no_flow)]);
+    first_day(&building, Kind::ValveLeak)
+}
+
+#[test]
+fn a_valve_that_cycles_between_hourly_readings_does_not_leak() {
+    assert_eq!([first_hourly_leak(|hour| hour % 4 > 0, 0.3), first_hourly_leak(|hour| hour < 9, 0.9)], [None; 2]);
+}
+
+#[test]
+fn hourly_readings_show_the_leak_of_a_valve_that_is_closed_for_a_night_or_for_good() {
+    assert_eq!([first_hourly_leak(|hour| hour < 9, 0.2), first_hourly_leak(|_| true, 0.9)], [Some(BEGIN + 1); 2]);
 }
