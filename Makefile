@@ -376,8 +376,8 @@ bench-findings: needs-compiler ## false findings and planted faults in real seri
 	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- $(DATA) $(ARGS)
 
 .PHONY: bench-towns
-bench-towns: needs-compiler ## false findings and planted faults in generated towns, on which the rules are never tuned (about 10 minutes; SEEDS="1 2")
-	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- towns $(or $(SEEDS),$$(seq 43 54))
+bench-towns: needs-compiler ## false findings and planted faults in generated towns, on which the rules are never tuned (about 20 minutes; SEEDS="1 2")
+	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- towns $(or $(SEEDS),$$(seq 55 66))
 
 .PHONY: bench-billing
 bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 3 minutes; ARGS="--meters 1000,10000")
