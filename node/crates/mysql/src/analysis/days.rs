@@ -1,7 +1,10 @@
 //! The tables `heat_meter_day` and `heat_place_day`.
 
+use std::sync::LazyLock;
+
 use billing::Days;
 use heat::{DaySummary, RoomDay, RoomSums, Sums};
+use jiff::civil::Date;
 use mysql_async::Row;
 use mysql_async::prelude::FromValue;
 use sql::connection::{DatabaseError, Delete, NamedRow, OnDuplicate, Table, cell, day_value};
@@ -13,6 +16,14 @@ use crate::read::places::list;
 const METER_DAYS: Table = Table { name: "heat_meter_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 const PLACE_DAYS: Table = Table { name: "heat_place_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 const METER_DAY: Delete = Delete { table: "heat_meter_day", key: &["meter_id", "day"], condition: "" };
+/// The last of the [`SUMS`] are of rooms.
+const ROOM_SUMS: usize = 7;
+
+/// The columns of a place's day, after its key.
+pub(super) static SUMS: LazyLock<Vec<&str>> = LazyLock::new(|| {
+    let any_period = Days { from: Date::ZERO, to: Date::MAX };
+    PlaceDay { place: 0, day: 0, sums: Sums::default() }.values(any_period).0.iter().skip(2).copied().collect()
+});
 
 /// One day of one meter.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -31,6 +42,11 @@ pub struct PlaceDay {
     /// Its number in the period, from 0.
     pub day: usize,
     pub sums: Sums,
+}
+
+/// A page may read a million rows, and to find their columns by name takes a third of that time.
+fn at<T: FromValue>(row: &Row, position: usize) -> Option<T> {
+    row.get_opt(position)?.ok()
 }
 
 impl HeatDay {
@@ -65,11 +81,7 @@ impl HeatDay {
         Some(Self { meter: cell(row, "meter_id")?, day: cell(row, "number")?, place: cell(row, "place_id")?, summary })
     }
 
-    /// By the positions of the columns: a page may read a million of these.
     fn to_add(row: &Row) -> Option<Self> {
-        fn at<T: FromValue>(row: &Row, position: usize) -> Option<T> {
-            row.get_opt(position)?.ok()
-        }
         let (room, target): (Option<i32>, Option<i32>) = (at(row, 8)?, at(row, 9)?);
         let summary = DaySummary {
             energy: at(row, 2)?,
@@ -102,25 +114,27 @@ impl HeatDay {
 }
 
 impl PlaceDay {
+    /// Of the place's id, the [`SUMS`] and the day's number.
     pub(super) fn of(row: &Row) -> Option<Self> {
-        let [classes @ .., temperature, target] =
-            ["cold_homes", "cool_homes", "on_target_homes", "warm_homes", "hot_homes", "room_sum", "room_target_sum"]
-                .map(|column| cell(row, column).unwrap_or(0));
         let sums = Sums {
-            rooms: RoomSums { classes, temperature, target },
-            energy: cell(row, "energy_joule")?,
-            estimated_energy: cell(row, "estimated_energy_joule")?,
-            volume: cell(row, "volume_millilitre")?,
-            estimated_volume: cell(row, "estimated_volume_millilitre")?,
-            energy_with_volume: cell(row, "energy_with_volume_joule")?,
-            weight: cell(row, "weight")?,
-            weighted_supply: cell(row, "weighted_supply")?,
-            weighted_return: cell(row, "weighted_return")?,
-            energy_with_area: cell(row, "energy_with_area_joule")?,
-            area_days: cell(row, "area_days")?,
-            meter_days: cell(row, "meter_days")?,
+            energy: at(row, 1)?,
+            estimated_energy: at(row, 2)?,
+            volume: at(row, 3)?,
+            estimated_volume: at(row, 4)?,
+            energy_with_volume: at(row, 5)?,
+            energy_with_area: at(row, 6)?,
+            weight: at(row, 7)?,
+            weighted_supply: at(row, 8)?,
+            weighted_return: at(row, 9)?,
+            area_days: at(row, 10)?,
+            meter_days: at(row, 11)?,
+            rooms: RoomSums {
+                classes: [at(row, 12)?, at(row, 13)?, at(row, 14)?, at(row, 15)?, at(row, 16)?],
+                temperature: at(row, 17)?,
+                target: at(row, 18)?,
+            },
         };
-        Some(Self { place: cell(row, "place_id")?, day: cell(row, "number")?, sums })
+        Some(Self { place: at(row, 0)?, day: at(row, 19)?, sums })
     }
 
     pub(super) fn values(&self, period: Days) -> NamedRow {
@@ -156,11 +170,25 @@ impl BillingStore {
     }
 
     pub async fn place_days(&mut self, places: &[u64], period: Days) -> Result<Vec<PlaceDay>, DatabaseError> {
-        self.days_of(("t.*", PLACE_DAYS.name, "place_id"), places, period, PlaceDay::of).await
+        self.sums_in(&PLACE_DAYS, places, period).await
+    }
+
+    pub(super) async fn sums_in(
+        &mut self,
+        table: &Table,
+        ids: &[u64],
+        period: Days,
+    ) -> Result<Vec<PlaceDay>, DatabaseError> {
+        let mut sums = SUMS.clone();
+        if !self.has_rooms().await? {
+            sums.iter_mut().rev().take(ROOM_SUMS).for_each(|column| *column = "0");
+        }
+        self.days_of((&format!("place_id, {}", sums.join(", ")), table.name, "place_id"), ids, period, PlaceDay::of)
+            .await
     }
 
     /// Each session takes a share of `ids`.
-    pub(super) async fn days_of<T>(
+    async fn days_of<T>(
         &mut self,
         (columns, table, id): (&str, &str, &str),
         ids: &[u64],
@@ -187,6 +215,6 @@ impl BillingStore {
     }
 
     pub async fn set_place_days(&mut self, period: Days, days: &[PlaceDay]) -> Result<(), DatabaseError> {
-        self.insert_analysed(&PLACE_DAYS, days.iter().map(|day| day.values(period)).collect(), 7).await
+        self.insert_analysed(&PLACE_DAYS, days.iter().map(|day| day.values(period)).collect(), ROOM_SUMS).await
     }
 }

@@ -94,7 +94,7 @@ impl BillingStore {
     }
 
     pub async fn part_days(&mut self, parts: &[u64], period: Days) -> Result<Vec<PlaceDay>, DatabaseError> {
-        self.days_of(("t.*", NAME_DAYS.name, "place_id"), parts, period, PlaceDay::of).await
+        self.sums_in(&NAME_DAYS, parts, period).await
     }
 
     /// `days` are those of the period.

@@ -5,11 +5,11 @@ use std::sync::LazyLock;
 
 use billing::{Days, Place};
 use heat::Sums;
-use jiff::civil::Date;
 use mysql_async::Value;
 use sql::connection::{DatabaseError, OnDuplicate, Table, day_value};
 
 use super::PlaceDay;
+use super::days::SUMS;
 use crate::bills::BillingStore;
 use crate::read::places::list;
 
@@ -19,10 +19,7 @@ const KEY_COLUMNS: usize = 3;
 /// So many units are looked up one by one. More are picked from all units with their names.
 const FEW_UNITS: usize = 1_000;
 
-static COLUMNS: LazyLock<Vec<&str>> = LazyLock::new(|| {
-    let any_period = Days { from: Date::ZERO, to: Date::MAX };
-    [&["unit"], PlaceDay { place: 0, day: 0, sums: Sums::default() }.values(any_period).0].concat()
-});
+static COLUMNS: LazyLock<Vec<&str>> = LazyLock::new(|| [&["unit", "place_id", "day"], SUMS.as_slice()].concat());
 
 fn name(Place([_, _, _, _, unit, _]): &Place) -> &str {
     unit
@@ -30,14 +27,14 @@ fn name(Place([_, _, _, _, unit, _]): &Place) -> &str {
 
 impl BillingStore {
     pub async fn unit_days(&mut self, units: &[u64], period: Days) -> Result<Vec<PlaceDay>, DatabaseError> {
-        self.days_of(("t.*", UNIT_DAYS.name, "place_id"), units, period, PlaceDay::of).await
+        self.sums_in(&UNIT_DAYS, units, period).await
     }
 
     /// For each day of the period. Each session takes a share of the days.
     pub async fn sum_of_units(&mut self, units: &[Place], period: Days) -> Result<Vec<Sums>, DatabaseError> {
         // Twice as fast as the sum of integers, which the server makes in decimals. Joules are exact up to 2,500 GWh a day.
         let sum = |column| format!("CAST(SUM({column} + 0E0) AS SIGNED) AS {column}");
-        let sums = Vec::from_iter(COLUMNS.iter().skip(KEY_COLUMNS).map(sum)).join(", ");
+        let sums = Vec::from_iter(SUMS.iter().map(sum)).join(", ");
         let (ids, names) = (Vec::from_iter(units.iter().map(Place::id)), BTreeSet::from_iter(units.iter().map(name)));
         let (selected, names) = if units.len() <= FEW_UNITS || names.len() > FEW_UNITS {
             ("FORCE INDEX (by_place) WHERE place_id".to_owned(), BTreeSet::new())
@@ -49,7 +46,7 @@ impl BillingStore {
             )
         };
         let sql = format!(
-            "SELECT 0 AS place_id, DATEDIFF(day, ?) AS number, {sums} FROM heat_unit_day {selected} IN ({}) \
+            "SELECT 0 AS place_id, {sums}, DATEDIFF(day, ?) AS number FROM heat_unit_day {selected} IN ({}) \
              AND day BETWEEN ? AND ? GROUP BY day",
             list(&ids)
         );

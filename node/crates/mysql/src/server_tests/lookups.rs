@@ -88,3 +88,31 @@ async fn several_sessions_read_and_add_up_what_one_does() {
         assert_eq!((store.extra_sessions.len(), stored.len()), (sessions, 5 * count));
     }
 }
+
+#[tokio::test]
+async fn each_sum_of_a_place_is_read_as_it_was_written() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    db.migrated().await;
+    let store = &mut Reader::new(db.config()).billing().await.unwrap();
+    let (unit, days) = (billing::Place::of([("unit", "1")]), billing::Days::parse("2026-01-01", "2026-01-03").unwrap());
+    let sums = heat::Sums {
+        energy: 2,
+        estimated_energy: 3,
+        volume: 4,
+        estimated_volume: 5,
+        energy_with_volume: 6,
+        energy_with_area: 7,
+        weight: 8,
+        weighted_supply: 9,
+        weighted_return: 10,
+        area_days: 11,
+        meter_days: 12,
+        rooms: heat::RoomSums { classes: [13, 14, 15, 16, 17], temperature: 18, target: 19 },
+    };
+    let day = PlaceDay { place: unit.id(), day: 1, sums };
+    store.set_place_days(days, &[day]).await.unwrap();
+    store.set_unit_days(days, &[(&unit, day)]).await.unwrap();
+    assert_eq!(store.place_days(&[unit.id()], days).await.unwrap(), [day]);
+    assert_eq!(store.unit_days(&[unit.id()], days).await.unwrap(), [day]);
+    assert_eq!(store.sum_of_units(&[unit], days).await.unwrap(), [heat::Sums::default(), sums]);
+}
