@@ -151,8 +151,8 @@ impl BillingStore {
         count.div_ceil(1 + self.extra_sessions.len()).max(1)
     }
 
-    /// The rows of at most one statement for each session.
-    pub(crate) async fn select_at_once<T>(
+    /// The rows of at most one statement for each session. Each is read as it comes, while the server finds the next.
+    pub(crate) async fn select_at_once<T: Send + 'static>(
         &mut self,
         statements: Vec<(String, Vec<Value>)>,
         read: fn(&Row) -> Option<T>,
@@ -161,9 +161,13 @@ impl BillingStore {
         let mut reads = Vec::new();
         for (session, (sql, values)) in [&mut self.session].into_iter().chain(&mut self.extra_sessions).zip(&statements)
         {
-            reads.push(session.select(sql, values.clone(), read));
+            reads.push(
+                session.fold(sql, values.clone(), (Vec::new(), read), |(all, read), row| {
+                    read(&row).map(|it| all.push(it))
+                }),
+            );
         }
-        Ok(futures::future::try_join_all(reads).await?.into_iter().flatten().collect())
+        Ok(futures::future::try_join_all(reads).await?.into_iter().flat_map(|(all, _)| all).collect())
     }
 
     /// A page of the rows of a clause FROM with its values, and the number of all.

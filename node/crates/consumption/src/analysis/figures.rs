@@ -15,7 +15,7 @@ use raft_store::state::registry::PLACES;
 
 use super::names;
 use super::selection::Selection;
-use super::tree::{Sources, Totals, add_to};
+use super::tree::{Sources, add_to};
 use super::wording::{amount, degrees};
 
 const DAYS_USUAL: u32 = 30;
@@ -38,8 +38,10 @@ pub struct Report {
     /// What was asked for, if that is one place.
     place: Option<Place>,
     total: Vec<Sums>,
-    /// The page, and the homes of `place` if it is a building or a unit.
-    listed: Totals,
+    /// The sums of the places on the page.
+    below: Vec<Sums>,
+    /// The page, and the homes of `place` if it is a building or a unit, each with its figures of both periods.
+    listed: BTreeMap<Place, [api::HeatFigures; 2]>,
     /// By the places of their meters.
     open_findings: BTreeMap<Place, u32>,
     meter_names: BTreeMap<Place, Vec<String>>,
@@ -113,7 +115,8 @@ impl Report {
             asked,
             place: None,
             total: vec![Sums::default(); both.each().len()],
-            listed: Totals::new(),
+            below: Vec::new(),
+            listed: BTreeMap::new(),
             open_findings: BTreeMap::new(),
             meter_names: BTreeMap::new(),
         })
@@ -132,15 +135,18 @@ impl Report {
             return Ok(Err(coded!(error::HeatSelectionTooLarge { parts, days })));
         }
         self.place = selection.only_place();
-        let (page, depth) = (BTreeSet::from_iter(page), selection.depth);
+        let (page, depth, both) = (BTreeSet::from_iter(page), selection.depth, self.both);
         let take = |place: Place, days: Vec<Sums>| {
             if place.depth() == depth && selection.whole.is_none() {
                 add_to(&mut self.total, &days);
             } else if page.contains(&place) || is_listed_home(&place, self.place.as_ref()) {
-                self.listed.insert(place, days);
+                if page.contains(&place) {
+                    add_to(&mut self.below, &days);
+                }
+                self.listed.insert(place, self.of_both_periods(&days));
             }
         };
-        needed.add_up(store, self.both, depth, take).await?;
+        needed.add_up(store, both, depth, take).await?;
         if let Some(whole) = &selection.whole {
             whole.add_up(store, self.both, depth, |_, days| add_to(&mut self.total, &days)).await?;
         }
@@ -185,34 +191,34 @@ impl Report {
     /// `has_all`: `page` has every place within.
     pub fn reply(&self, selection: &Selection, page: &[Place], has_all: bool) -> api::GetHeatReply {
         let total = &self.total;
-        let listed = |place: &Place| Some(self.of_place(place, self.listed.get(place)?, place));
+        let listed = |place: &Place| Some(self.of_place(place, *self.listed.get(place)?, place));
         let mut homes = Vec::from_iter(self.listed.keys().filter(|home| is_listed_home(home, self.place.as_ref())));
         homes.sort_by_cached_key(|home| home.sort_key());
         let has_main =
             has_all && !page.is_empty() && selection.depth > 0 && self.meter_names.contains_key(&Place::default());
-        let mut below = vec![Sums::default(); total.len()];
-        page.iter().filter_map(|child| self.listed.get(child)).for_each(|days| add_to(&mut below, days));
         let mut previous_days: Vec<_> = (0..total.len()).map(|day| self.day(total, day)).collect();
         let (previous_outdoor, outdoor) = self.outdoor.split_at(self.previous_days);
         api::GetHeatReply {
             unit: self.unit.name().to_owned(),
             previous_from: self.both.from.to_string(),
-            total: Some(self.of_place(&self.place.clone().unwrap_or_default(), total, &Place::default())),
+            total: Some(self.of_place(
+                &self.place.clone().unwrap_or_default(),
+                self.of_both_periods(total),
+                &Place::default(),
+            )),
             days: previous_days.split_off(self.previous_days),
             previous_days,
             outdoor_celsius: mean(outdoor),
             previous_outdoor_celsius: mean(previous_outdoor),
             places: page.iter().filter_map(listed).collect(),
             homes: homes.into_iter().filter_map(listed).collect(),
-            below: has_main.then(|| self.figures(&below, self.previous_days..below.len())),
+            below: has_main.then(|| self.figures(&self.below, self.previous_days..total.len())),
             ..api::GetHeatReply::default()
         }
     }
 
     /// Its findings and meters are kept under `details`: for the total that is the plant.
-    fn of_place(&self, place: &Place, days: &[Sums], details: &Place) -> api::HeatOfPlace {
-        let [previous, figures] =
-            [0..self.previous_days, self.previous_days..days.len()].map(|part| self.figures(days, part));
+    fn of_place(&self, place: &Place, [previous, figures]: [api::HeatFigures; 2], details: &Place) -> api::HeatOfPlace {
         let daily = |figures: &api::HeatFigures| Some(figures.energy_joule? as f64 / f64::from(figures.days));
         let change = daily(&figures)
             .zip(daily(&previous).filter(|before| *before > 0.0))
@@ -242,6 +248,10 @@ impl Report {
         let (figures, outdoor_celsius) =
             (Some(self.figures(days, day..day + 1)), self.outdoor.get(day).copied().flatten());
         api::HeatDay { day: self.both.day(day).to_string(), figures, outdoor_celsius }
+    }
+
+    fn of_both_periods(&self, days: &[Sums]) -> [api::HeatFigures; 2] {
+        [0..self.previous_days, self.previous_days..days.len()].map(|part| self.figures(days, part))
     }
 
     fn figures(&self, days: &[Sums], part: std::ops::Range<usize>) -> api::HeatFigures {

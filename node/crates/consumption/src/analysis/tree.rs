@@ -12,6 +12,8 @@ pub const UNIT: usize = BUILDING + 1;
 pub const HOME: usize = UNIT + 1;
 /// Meters, places or buildings that one query is about.
 const QUERIED_AT_ONCE: usize = 1_000;
+/// And their days. Memory that is used again is much faster than fresh pages.
+const DAYS_AT_ONCE: usize = 60_000;
 
 /// What is added up. None of it lies within one of `stored`.
 #[derive(Debug, Clone, Default)]
@@ -74,14 +76,15 @@ impl Sources {
         mut take: impl FnMut(Place, Vec<Sums>),
     ) -> Result<(), DatabaseError> {
         let mut tree = Tree::new(period, depth);
-        for places in self.stored.chunks(QUERIED_AT_ONCE) {
+        let at_once = (DAYS_AT_ONCE / tree.days.len().max(1)).clamp(1, QUERIED_AT_ONCE);
+        for places in self.stored.chunks(at_once) {
             let by_id: HashMap<u64, &Place> = places.iter().map(|place| (place.id(), place)).collect();
             let days = store.place_days(&Vec::from_iter(by_id.keys().copied()), period).await?;
             tree.add_stored(&by_id, days.iter().map(|day| (day.place, day.day, day.sums)));
             tree.fold(BUILDING, &Households::new(), &mut take);
         }
-        for batch in whole_buildings(&self.members, QUERIED_AT_ONCE) {
-            for members in batch.chunks(QUERIED_AT_ONCE) {
+        for batch in whole_buildings(&self.members, at_once) {
+            for members in batch.chunks(at_once) {
                 let by_id: HashMap<_, _> = members.iter().map(|it| ((it.meter, it.place.id()), &it.place)).collect();
                 let days = store.heat_days_to_add(&Vec::from_iter(members.iter().map(|it| it.meter)), period).await?;
                 tree.add_meters(&by_id, days.iter().map(|it| ((it.meter, it.place), it.day, Sums::of(&it.summary))));

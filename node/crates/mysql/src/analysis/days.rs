@@ -7,7 +7,7 @@ use heat::{DaySummary, RoomDay, RoomSums, Sums};
 use jiff::civil::Date;
 use mysql_async::Row;
 use mysql_async::prelude::FromValue;
-use sql::connection::{DatabaseError, Delete, NamedRow, OnDuplicate, Table, cell, day_value};
+use sql::connection::{DatabaseError, Delete, NamedRow, OnDuplicate, Table, day_value};
 use sql::row;
 
 use crate::bills::BillingStore;
@@ -16,6 +16,17 @@ use crate::read::places::list;
 const METER_DAYS: Table = Table { name: "heat_meter_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 const PLACE_DAYS: Table = Table { name: "heat_place_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 const METER_DAY: Delete = Delete { table: "heat_meter_day", key: &["meter_id", "day"], condition: "" };
+/// The columns of a meter's day, in two parts. The last two of each came with the rooms.
+const TO_ADD: [&str; 2] = [
+    "meter_id, place_id, energy_joule, estimated_energy_joule, volume_millilitre, estimated_volume_millilitre, \
+     supply_milli_celsius, return_milli_celsius",
+    "room_milli_celsius, room_target_milli_celsius",
+];
+const TO_JUDGE: [&str; 2] = [
+    "counted_energy_joule, counted_volume_millilitre, implied_energy_joule, closed_volume_millilitre, intervals, \
+     observed_minutes, flow_minutes, reversed_minutes, closed_minutes",
+    "still_supply_milli_celsius, still_return_milli_celsius",
+];
 /// The last of the [`SUMS`] are of rooms.
 const ROOM_SUMS: usize = 7;
 
@@ -50,37 +61,27 @@ fn at<T: FromValue>(row: &Row, position: usize) -> Option<T> {
 }
 
 impl HeatDay {
+    /// Of the columns [`TO_ADD`], [`TO_JUDGE`] and the day's number.
     fn of(row: &Row) -> Option<Self> {
-        let [still_supply, still_return, room, target] = [
-            "still_supply_milli_celsius",
-            "still_return_milli_celsius",
-            "room_milli_celsius",
-            "room_target_milli_celsius",
-        ]
-        .map(|column| cell::<Option<i32>>(row, column).flatten());
+        let day = Self::to_add(row)?;
         let summary = DaySummary {
-            still_supply,
-            still_return,
-            room: room.zip(target).map(|(mean, target)| RoomDay { mean, target }),
-            energy: cell(row, "energy_joule")?,
-            volume: cell(row, "volume_millilitre")?,
-            estimated_energy: cell(row, "estimated_energy_joule")?,
-            estimated_volume: cell(row, "estimated_volume_millilitre")?,
-            supply: cell(row, "supply_milli_celsius")?,
-            return_: cell(row, "return_milli_celsius")?,
-            counted_energy: cell(row, "counted_energy_joule")?,
-            counted_volume: cell(row, "counted_volume_millilitre")?,
-            implied_energy: cell(row, "implied_energy_joule")?,
-            closed_volume: cell(row, "closed_volume_millilitre")?,
-            intervals: cell(row, "intervals")?,
-            observed_minutes: cell(row, "observed_minutes")?,
-            flow_minutes: cell(row, "flow_minutes")?,
-            reversed_minutes: cell(row, "reversed_minutes")?,
-            closed_minutes: cell(row, "closed_minutes")?,
+            counted_energy: at(row, 10)?,
+            counted_volume: at(row, 11)?,
+            implied_energy: at(row, 12)?,
+            closed_volume: at(row, 13)?,
+            intervals: at(row, 14)?,
+            observed_minutes: at(row, 15)?,
+            flow_minutes: at(row, 16)?,
+            reversed_minutes: at(row, 17)?,
+            closed_minutes: at(row, 18)?,
+            still_supply: at(row, 19)?,
+            still_return: at(row, 20)?,
+            ..day.summary
         };
-        Some(Self { meter: cell(row, "meter_id")?, day: cell(row, "number")?, place: cell(row, "place_id")?, summary })
+        Some(Self { summary, ..day })
     }
 
+    /// Of a row that begins with the columns [`TO_ADD`], and ends with the day's number.
     fn to_add(row: &Row) -> Option<Self> {
         let (room, target): (Option<i32>, Option<i32>) = (at(row, 8)?, at(row, 9)?);
         let summary = DaySummary {
@@ -93,7 +94,7 @@ impl HeatDay {
             room: room.zip(target).map(|(mean, target)| RoomDay { mean, target }),
             ..DaySummary::default()
         };
-        Some(Self { meter: at(row, 0)?, place: at(row, 1)?, day: at(row, 10)?, summary })
+        Some(Self { meter: at(row, 0)?, place: at(row, 1)?, day: at(row, row.len().checked_sub(1)?)?, summary })
     }
 
     fn values(&self, period: Days) -> NamedRow {
@@ -155,18 +156,24 @@ impl PlaceDay {
 
 impl BillingStore {
     pub async fn heat_days(&mut self, meters: &[u64], period: Days) -> Result<Vec<HeatDay>, DatabaseError> {
-        self.days_of(("t.*", METER_DAYS.name, "meter_id"), meters, period, HeatDay::of).await
+        self.meter_days(&[TO_ADD, TO_JUDGE], meters, period, HeatDay::of).await
     }
 
     /// Only with what [`Sums::of`] needs, which is read in half the time.
     pub async fn heat_days_to_add(&mut self, meters: &[u64], period: Days) -> Result<Vec<HeatDay>, DatabaseError> {
-        let rooms =
-            if self.has_rooms().await? { "room_milli_celsius, room_target_milli_celsius" } else { "NULL, NULL" };
-        let columns = format!(
-            "meter_id, place_id, energy_joule, estimated_energy_joule, volume_millilitre, estimated_volume_millilitre, \
-             supply_milli_celsius, return_milli_celsius, {rooms}"
-        );
-        self.days_of((&columns, METER_DAYS.name, "meter_id"), meters, period, HeatDay::to_add).await
+        self.meter_days(&[TO_ADD], meters, period, HeatDay::to_add).await
+    }
+
+    async fn meter_days(
+        &mut self,
+        parts: &[[&str; 2]],
+        meters: &[u64],
+        period: Days,
+        read: fn(&Row) -> Option<HeatDay>,
+    ) -> Result<Vec<HeatDay>, DatabaseError> {
+        let has_rooms = self.has_rooms().await?;
+        let columns = parts.iter().flat_map(|[older, newer]| [*older, if has_rooms { newer } else { "NULL, NULL" }]);
+        self.days_of((&Vec::from_iter(columns).join(", "), METER_DAYS.name, "meter_id"), meters, period, read).await
     }
 
     pub async fn place_days(&mut self, places: &[u64], period: Days) -> Result<Vec<PlaceDay>, DatabaseError> {
@@ -188,7 +195,7 @@ impl BillingStore {
     }
 
     /// Each session takes a share of `ids`.
-    async fn days_of<T>(
+    async fn days_of<T: Send + 'static>(
         &mut self,
         (columns, table, id): (&str, &str, &str),
         ids: &[u64],
@@ -197,7 +204,7 @@ impl BillingStore {
     ) -> Result<Vec<T>, DatabaseError> {
         let statement = |ids: &[u64]| {
             let sql = format!(
-                "SELECT {columns}, DATEDIFF(day, ?) AS number FROM {table} t WHERE {id} IN ({}) AND day >= ? AND day < ?",
+                "SELECT {columns}, DATEDIFF(day, ?) AS number FROM {table} WHERE {id} IN ({}) AND day >= ? AND day < ?",
                 list(ids)
             );
             (sql, [period.from, period.from, period.to].map(day_value).to_vec())
