@@ -75,6 +75,8 @@ impl History {
         self.conn.query_drop("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED").await?;
         let today = date(self.town.today);
         self.conn.query_drop(format!("REPLACE INTO keeper_progress VALUES ('rolled', '{today}', 0, 'UTC')")).await?;
+        // The readings of days before its tables were made are searched for late ones, as after an upgrade.
+        self.conn.query_drop("UPDATE hearth_migration SET changed_at = '2000-01-01' WHERE version > 0").await?;
         let (count, at_once) = (meters(&self.town).count(), (ROWS_AT_ONCE / moments.len()).max(1));
         for skipped in (0..count).step_by(at_once) {
             let (town, ids, moments) = (Arc::clone(&self.town), Arc::clone(&self.ids), moments.to_vec());
