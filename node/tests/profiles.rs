@@ -8,7 +8,8 @@ use protocol::api::admin::commands_client::CommandsClient;
 use protocol::api::admin::lines_client::LinesClient;
 use protocol::api::admin::meters_client::MetersClient;
 use protocol::api::admin::{
-    GetCommandRequest, ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec, SubmitCommandRequest,
+    CheckProfileRequest, GetCommandRequest, GetProfileRequest, ImportLinesRequest, ImportMetersRequest, LineSpec,
+    MeterSpec, SubmitCommandRequest,
 };
 use protocol::api::peer::spool_client::SpoolClient;
 use protocol::api::peer::spool_record::{Content, Kind};
@@ -190,6 +191,25 @@ async fn stored(node: &Node) -> Vec<SpooledReading> {
     contents.filter_map(reading).collect()
 }
 
+async fn checks_as_the_command_line_does_and_installs_nothing(node: &Node, dir: &Path) {
+    let checked = async |text: &str| {
+        let request = CheckProfileRequest { file: text.into(), telegram: WATERSTAR.to_owned() };
+        let reply = MetersClient::new(node.channel()).check_profile(request).await.expect("answered").into_inner();
+        let path = written(dir, "draft.toml", text);
+        (reply, json(&["profile", "check", path.to_str().expect("text")])["profiles"][0].take())
+    };
+    let (reply, told) = checked(&waterstar().replace("storage = 1", "storage = 0")).await;
+    assert_eq!((reply.ok, reply.golden[0].differences.len()), (false, 1));
+    assert_eq!(serde_json::json!(reply.golden[0].differences), told["golden"][0]["differences"]);
+    assert_eq!(reply.tried.and_then(|tried| tried.reading).expect("decoded").values[0].value, 332_000);
+    let (reply, told) = checked(&waterstar().replace("storage = 1", "storrage = 1")).await;
+    let refusal = reply.refusal.expect("misspelt");
+    let ending = format!("line {}: {}", refusal.row, refusal.message);
+    assert!(told["error"].as_str().expect("text").ends_with(&ending), "{told}: {ending}");
+    let kept = MetersClient::new(node.channel()).get_profile(GetProfileRequest { name: "waterstar".to_owned() }).await;
+    assert_eq!(kept.expect("known").into_inner().text, waterstar());
+}
+
 #[tokio::test]
 async fn a_model_added_by_one_file_is_recognised_or_named_and_its_readings_are_stored_by_its_columns() {
     let dir = tempfile::tempdir().expect("a scratch directory");
@@ -205,6 +225,7 @@ async fn a_model_added_by_one_file_is_recognised_or_named_and_its_readings_are_s
     let log = std::fs::read_to_string(node.log()).expect("it has a log");
     let stands_in = |line: &str| line.contains("mbus-generic") && line.contains("generic.toml");
     assert!(log.lines().any(|line| stands_in(line) && line.contains("replaces the built-in profile")), "{log}");
+    checks_as_the_command_line_does_and_installs_nothing(&node, dir.path()).await;
 
     let (first, second, third) = (meter(WATERSTAR).await, meter(WATERSTAR).await, meter(WATERSTAR).await);
     let lines = [("first", first.as_str()), ("second", second.as_str()), ("third", third.as_str())];

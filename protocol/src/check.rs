@@ -14,11 +14,53 @@ pub use crate::difference::Difference;
 use crate::difference::differs;
 use crate::exchange::{Answer, Exchange, MeterDialogue, Step, Target, Timing};
 use crate::golden::Golden;
-use crate::meter::{Action, Address, Reading, ValveState};
-use crate::profile::{Catalogue, Entry};
+use crate::meter::{Action, Address, Dialect, Reading, ValveState};
+use crate::profile::{Catalogue, Entry, LorawanEntry, ProfileFault};
 
 /// The most steps of one dialogue.
 const MOST_STEPS: usize = 10_000;
+
+/// A user's profile, with the results of its tests.
+#[derive(Debug)]
+pub struct CheckedProfile {
+    /// The built-in profiles and this one.
+    pub catalogue: Catalogue,
+    /// Its name.
+    pub name: String,
+    /// The dialect of its meters.
+    pub dialect: Dialect,
+    /// By what an unnamed meter is known as its model, in words; `None`: by nothing.
+    pub recognised_by: Option<String>,
+    /// Whether it stands for every meter of its dialect that no other profile knows.
+    pub is_generic: bool,
+    /// Whether it has golden telegrams, or needs none.
+    pub is_covered: bool,
+    /// The action of each recorded dialogue, and which values differ.
+    pub golden: Vec<(&'static str, Vec<Difference>)>,
+}
+
+impl CheckedProfile {
+    /// Checks the profile in `text`, which stands in `path`.
+    pub fn of(path: &str, text: &str) -> Result<Self, ProfileFault> {
+        let catalogue = Catalogue::with([(path, text)])?;
+        let own = catalogue.summaries().find(|entry| entry.path.is_some()).expect("the file was just added");
+        let (dialect, is_covered, golden) = if let Some(entry) = catalogue.named(own.name) {
+            let actions = entry.about.golden.iter().map(|golden| golden.action.name());
+            (entry.about.dialect, is_covered(entry), actions.zip(check(&catalogue, entry)).collect())
+        } else {
+            let uplinks =
+                catalogue.lorawan_entries().filter(|entry| entry.path.is_some()).flat_map(LorawanEntry::check);
+            (Dialect::Lorawan, own.golden > 0, uplinks.map(|differences| ("uplink", differences)).collect())
+        };
+        let (name, recognised_by, is_generic) = (own.name.to_owned(), own.recognised_by, own.is_generic);
+        Ok(Self { catalogue, name, dialect, recognised_by, is_generic, is_covered, golden })
+    }
+
+    /// Whether it is covered, and no test differs.
+    pub fn is_correct(&self) -> bool {
+        self.is_covered && self.golden.iter().all(|(_, differences)| differences.is_empty())
+    }
+}
 
 /// What differs in each golden dialogue of `entry`, which stands in `catalogue`, in their order.
 pub fn check(catalogue: &Catalogue, entry: &Entry) -> Vec<Vec<Difference>> {

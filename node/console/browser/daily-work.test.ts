@@ -1,9 +1,9 @@
 // What a dispatcher does every day: see what is missing, ask many meters, make a bill.
-import { rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { click, downloaded, fitsPhone, isUsable, press, reads, shows, visits, WORKBOOK } from "./visitor";
+import { click, downloaded, fill, fitsPhone, isUsable, press, reads, shows, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits();
 
@@ -70,6 +70,32 @@ test("a report of last month has no row for meters that were added today", async
   await shows(page, "Calculate consumption");
   await click(page, "form .btn.main");
   await shows(page, "none existed in this period");
+  await isUsable(page);
+});
+
+test("a profile is opened, corrected, tried on a telegram and saved, and its text stays text", async () => {
+  const manual = readFileSync(new URL("../../../docs/guide/profiles.md", import.meta.url), "utf8");
+  const profile = /```toml\n(.*?)```/s.exec(manual)![1]!;
+  const page = await visitor.logIn("/profiles");
+  const checks = async (fields: Record<string, string>, result: string) => {
+    await fill(page, "main", fields);
+    await press(page, "Check");
+    await reads(page, ".profiles-result", result);
+  };
+  const choose = async (text: string) => (await page.waitForSelector("input[type=file]"))?.uploadFile(visitor.demo.file("own.toml", text));
+  await reads(page, "select", "mbus-generic");
+  await checks({ known: "mbus-generic" }, "mbus-generic passes");
+  await choose("#".repeat(1 << 20));
+  await reads(page, ".profiles-result", "at most 65,536 bytes");
+  await choose(profile.replace("storage = 1", '"<b>" = 1'));
+  await reads(page, ".profiles-result", "unknown field `<b>`");
+  await press(page, "Show line");
+  expect(await page.$eval("textarea", (text) => text.value.slice(text.selectionStart, text.selectionEnd))).toMatch(/^"<b>" = 1.*date$/);
+  await checks({ profile: profile.replace("331000", "5") }, "volume: expected 5, got 331000");
+  await checks({ profile, telegram: profile.split('"""')[1]! }, "waterstar passes");
+  await reads(page, ".vals", "0.331m³");
+  expect(await downloaded(page, "Download TOML", "main")).toBe(profile);
+  await fitsPhone(page);
   await isUsable(page);
 });
 

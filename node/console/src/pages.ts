@@ -16,6 +16,7 @@ import { Meter } from "./pages/meter/Meter";
 import { Missing } from "./pages/missing/Missing";
 import { Nodes } from "./pages/nodes/Nodes";
 import { Plant } from "./pages/plant/Plant";
+import { Profiles } from "./pages/profiles/Profiles";
 import { Radio } from "./pages/radio/Radio";
 import { Reports } from "./pages/reports/Reports";
 import { Schedules } from "./pages/schedules/Schedules";
@@ -70,6 +71,7 @@ export const GROUPS: readonly Group[] = [
       { path: at.commands(), title: ["Commands", "指令", "Befehle"], key: "c", View: Commands },
       { path: at.schedules(), title: ["Schedules", "抄表计划", "Zeitpläne"], about: ["time zone season", "时区 供暖季", "Zeitzone Heizperiode"], key: "s", View: Schedules },
       { path: at.import(), title: ["Import", "导入", "Import"], key: "i", View: Import },
+      { path: at.profiles(), title: ["Profiles", "型号配置", "Profile"], about: ["model TOML decode telegram", "型号 解析 报文", "Modell TOML dekodieren Telegramm"], View: Profiles },
     ],
   },
   {

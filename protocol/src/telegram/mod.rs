@@ -12,6 +12,7 @@ pub mod explain;
 mod fault;
 mod fields;
 mod heard;
+pub mod hex;
 pub mod json;
 mod lorawan;
 mod mbus;

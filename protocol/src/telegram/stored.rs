@@ -1,9 +1,16 @@
-//! What would be stored of a reading, as JSON.
+//! What would be stored of a reading.
 
 use super::json::Json;
 use crate::exchange::LineFault;
-use crate::meter::{Reading, ValveState};
+use crate::meter::{Measurement, Quality, Reading, ValveState};
 use crate::wmbus::Extra;
+
+/// Sets the flag that a node would set for a value beyond its range.
+pub fn flag_implausible(reading: &mut Reading) {
+    if !reading.measurements.iter().all(Measurement::is_plausible) {
+        reading.quality = reading.quality.with(Quality::IMPLAUSIBLE);
+    }
+}
 
 /// The name, the number and the fixed unit of each value.
 pub fn values(reading: &Reading, extras: &[Extra]) -> impl Iterator<Item = (&'static str, i64, &'static str)> {

@@ -31,6 +31,7 @@ export const at = {
   nodes: () => "/nodes",
   alarms: () => "/alarms",
   commands: () => "/commands",
+  profiles: () => "/profiles",
   import: (what?: "lines" | "meters") => where("/import", { what }),
   billing: (tab?: "mail" | "households" | "accounts" | "tariffs" | "costs" | "advances" | "issuers" | "edits" | "import") => where("/billing", { tab }),
   account: (account: string) => `/accounts/${name(account)}`,

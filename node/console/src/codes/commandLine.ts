@@ -17,6 +17,7 @@ const PLACES: readonly (readonly [command: RegExp, name: Translated<string>, hre
   [/^(calendar|schedule) /, page(["Schedules", "抄表计划", "Zeitpläne"]), at.schedules()],
   [/^ledger /, page(["Missing", "缺抄", "Fehlend"]), at.missing()],
   [/^line (add|list|show|trace)/, LINES, at.lines()],
+  [/^profile /, page(["Profiles", "型号配置", "Profile"]), at.profiles()],
   [/^meter list/, page(["Plant", "热网", "Anlage"]), at.plant()],
   [/^(decode|reading (list|redecode))/, ["the meter's page", "该热表的页面", "Seite des Zählers"], at.plant()],
   [/^radio (gateways|forget)/, RADIO, at.radio({ tab: "gateways" })],

@@ -7,9 +7,9 @@ export const ENCODINGS = ["utf-8", "utf-16le", "gb18030", "big5", "windows-1252"
 const UPLOAD_BYTES = (32 << 20) + 1;
 
 /** It may have been moved or removed since it was chosen: then it is empty. */
-export async function uploaded(file: File): Promise<Uint8Array> {
+export async function uploaded(file: File, most = UPLOAD_BYTES): Promise<Uint8Array> {
   const read = await file
-    .slice(0, UPLOAD_BYTES)
+    .slice(0, most)
     .arrayBuffer()
     .catch(() => undefined);
   return new Uint8Array(read ?? new ArrayBuffer(0));

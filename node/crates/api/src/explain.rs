@@ -28,7 +28,7 @@ pub(super) fn explain(request: &api::ExplainRequest, catalogue: &Catalogue) -> R
     Ok(api::ExplainReply { parts: parts.into_iter().map(part_message).collect(), fault, code })
 }
 
-fn check_length(length: usize) -> Result<(), Status> {
+pub(super) fn check_length(length: usize) -> Result<(), Status> {
     match length {
         0 => Err(coded!(error::TelegramEmpty).invalid_argument()),
         1..=TELEGRAM_BYTES_MAX => Ok(()),

@@ -52,6 +52,7 @@ mod place_paths;
 mod place_search;
 mod places;
 mod plant;
+mod profiles;
 mod radio;
 mod readings;
 mod recent_slots;

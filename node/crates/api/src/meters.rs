@@ -9,8 +9,7 @@ use imports::meter_message;
 use protocol::api::admin as api;
 use protocol::api::admin::meters_server::Meters;
 use protocol::coded;
-use protocol::meter::{Dialect, LineId, MeterId};
-use protocol::profile::{About, LorawanEntry};
+use protocol::meter::{LineId, MeterId};
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::Meter;
 use raft_store::state::{Entry, State};
@@ -22,7 +21,7 @@ use super::page::{Page, rows};
 use super::place_index::PlaceIndex;
 use super::search::{MeterSearch, Search};
 use super::selection::selector;
-use super::{Admin, place_search, places, run_blocking, sorted_meters};
+use super::{Admin, place_search, places, profiles, run_blocking, sorted_meters};
 
 /// So many meters are sorted for one page of a list. Of more, a page is found sooner among all names, which are sorted already.
 const SORTED_METERS_MAX: u32 = 20_000;
@@ -45,20 +44,21 @@ impl Meters for Admin {
         &self,
         _: Request<api::ListProfilesRequest>,
     ) -> Result<Response<api::ListProfilesReply>, Status> {
-        let profile = |About { name, dialect, maker, model, .. }: &About| api::MeterProfile {
-            name: name.clone(),
-            dialect: dialect.name().to_owned(),
-            description: format!("{maker} {model}").trim().to_owned(),
-        };
-        let of_lorawan = |entry: &LorawanEntry| api::MeterProfile {
-            name: entry.profile.name().to_owned(),
-            dialect: Dialect::Lorawan.name().to_owned(),
-            description: format!("{} {}", entry.maker, entry.model).trim().to_owned(),
-        };
-        let wired = self.catalogue.entries().map(|entry| profile(&entry.about));
-        let mut profiles: Vec<_> = wired.chain(self.catalogue.lorawan_entries().map(of_lorawan)).collect();
-        profiles.sort_by(|one, other| one.name.cmp(&other.name));
-        Ok(Response::new(api::ListProfilesReply { profiles }))
+        Ok(Response::new(profiles::list(&self.catalogue)))
+    }
+
+    async fn get_profile(
+        &self,
+        request: Request<api::GetProfileRequest>,
+    ) -> Result<Response<api::GetProfileReply>, Status> {
+        profiles::get(&self.catalogue, &request.get_ref().name).map(Response::new)
+    }
+
+    async fn check_profile(
+        &self,
+        request: Request<api::CheckProfileRequest>,
+    ) -> Result<Response<api::CheckProfileReply>, Status> {
+        self.with_timeout(run_blocking(move || profiles::check(request.get_ref()))).await
     }
 }
 

@@ -271,7 +271,7 @@ fn spooled_value(value: &SpooledValue) -> Option<api::Value> {
     own.or_else(|| ExtraQuantity::of_number(value.quantity).map(extra))
 }
 
-fn value_message(quantity: Quantity, value: i64) -> api::Value {
+pub(super) fn value_message(quantity: Quantity, value: i64) -> api::Value {
     api::Value { quantity: quantity.name().to_owned(), value, unit: quantity.unit().to_owned() }
 }
 

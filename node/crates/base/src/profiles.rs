@@ -6,6 +6,9 @@ use std::path::{Path, PathBuf};
 
 use protocol::profile::{Catalogue, MOST_FILES, MOST_TEXT, ProfileFault};
 
+/// A longer file is no profile: no encoding takes more than four bytes for a byte of UTF-8.
+pub const FILE_BYTES_MAX: usize = 4 * (MOST_TEXT + 1);
+
 #[derive(Debug, thiserror::Error)]
 pub enum ProfilesError {
     #[error("profiles {path}: {source}: name a .toml file, or a folder of them, that this user can read")]
@@ -34,9 +37,7 @@ pub fn load(folder: Option<&Path>) -> Result<Catalogue, ProfilesError> {
 
 /// The text of a profile file. Of a file that is too long only so much is read that it is refused.
 pub fn read(path: &Path) -> Result<String, ProfilesError> {
-    // No encoding takes more than four bytes for a byte of UTF-8.
-    let most = 4 * (MOST_TEXT as u64 + 1);
-    let text = std::fs::File::open(path).and_then(|file| crate::encoding::read(file.take(most)));
+    let text = std::fs::File::open(path).and_then(|file| crate::encoding::read(file.take(FILE_BYTES_MAX as u64)));
     text.map_err(|source| ProfilesError::Unreadable { path: path.to_owned(), source })
 }
 

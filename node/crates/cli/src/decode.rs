@@ -22,6 +22,7 @@ use protocol::detect;
 use protocol::heard::{self, Source};
 use protocol::mbus::compact::Formats;
 use protocol::meter::Dialect;
+use protocol::telegram::hex::digits;
 use protocol::telegram::json::Json;
 use protocol::telegram::{Fault, Told, explain, front, next_telegram, pushed, reply, rules};
 use protocol::wmbus::{self, Key};
@@ -293,39 +294,4 @@ fn tell(told: Result<Told, Fault>, parts: Option<Vec<explain::Part>>, format: Fo
 /// Text goes out as it is: a JSON number of [`Json`] has digits that no float holds.
 fn line_out(text: String) -> Result<(), Failure> {
     Out::new(Format::Table).item(|| serde_json::Value::Null, || text)
-}
-
-/// The bytes of hex digits.
-fn digits(text: &str) -> Result<Vec<u8>, Fault> {
-    let mut bytes = Vec::new();
-    let mut half = None;
-    for (offset, sign) in text.chars().enumerate().filter(|(_, c)| !c.is_whitespace() && *c != ':') {
-        let wrong = || Fault::new("bad-hex", format!("'{sign}' is no hex digit: write 0-9 and a-f"), offset);
-        let digit = sign.to_digit(16).and_then(|digit| u8::try_from(digit).ok()).ok_or_else(wrong)?;
-        half = match half {
-            None => Some(digit),
-            Some(high) => {
-                bytes.push(high << 4 | digit);
-                None
-            }
-        };
-    }
-    match half {
-        None if bytes.is_empty() => Err(Fault::new("empty", "there are no bytes: write hex digits", 0)),
-        None => Ok(bytes),
-        Some(_) => Err(Fault::new("bad-hex", "half a byte at the end: digits come in pairs", text.len())),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn hex_digits_may_be_set_apart_and_come_in_pairs() {
-        assert_eq!(digits("68 0d:0D\n68"), Ok(vec![0x68, 0x0D, 0x0D, 0x68]));
-        let code = |text: &str| digits(text).expect_err("no bytes").code;
-        assert_eq!([code(""), code("6"), code("6g")], ["empty", "bad-hex", "bad-hex"]);
-        assert_eq!(digits("68 6g").expect_err("no digit").offset, 4);
-    }
 }

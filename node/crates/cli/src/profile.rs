@@ -2,13 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use anyhow::Context as _;
 use base::profiles;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::output::{Format, Out, table};
-use protocol::check::{Difference, check, is_covered};
-use protocol::profile::{Catalogue, Entry, LorawanEntry, Summary};
+use protocol::check::{CheckedProfile, Difference};
+use protocol::profile::{Catalogue, Entry, Summary};
 use serde_json::{Value, json};
 
 #[derive(Debug, Subcommand)]
@@ -75,11 +74,11 @@ fn origin<'a>(entry: &Summary<'a>) -> &'a str {
 }
 
 /// By what in its answers a meter is recognised as this model.
-fn recognised_by(entry: &Summary<'_>) -> String {
-    match entry.recognised_by.clone() {
+fn recognised_by(words: Option<&str>, is_generic: bool) -> &str {
+    match words {
         Some(words) => words,
-        None if entry.is_generic => "every other meter".to_owned(),
-        None => "its name only".to_owned(),
+        None if is_generic => "every other meter",
+        None => "its name only",
     }
 }
 
@@ -96,26 +95,11 @@ fn profiles_json(catalogue: &Catalogue) -> Value {
 
 fn profiles_table(catalogue: &Catalogue) -> String {
     let row = |about: Summary<'_>| {
-        let known_by = recognised_by(&about);
-        [about.name, about.dialect, about.maker, about.model, &known_by, origin(&about), about.source]
-            .map(str::to_owned)
+        let known_by = recognised_by(about.recognised_by.as_deref(), about.is_generic);
+        [about.name, about.dialect, about.maker, about.model, known_by, origin(&about), about.source].map(str::to_owned)
     };
     let header = ["NAME", "DIALECT", "MAKER", "MODEL", "RECOGNISED BY", "ORIGIN", "SOURCE"];
     table(header, &[], catalogue.summaries().map(row))
-}
-
-struct CheckedProfile {
-    name: String,
-    recognised_by: String,
-    is_covered: bool,
-    /// The action of each recorded dialogue, and which values differ.
-    golden: Vec<(&'static str, Vec<Difference>)>,
-}
-
-impl CheckedProfile {
-    fn is_correct(&self) -> bool {
-        self.is_covered && self.golden.iter().all(|(_, differences)| differences.is_empty())
-    }
 }
 
 fn check_all(files: &[PathBuf], format: Format) -> Result<(), Failure> {
@@ -136,18 +120,7 @@ fn check_all(files: &[PathBuf], format: Format) -> Result<(), Failure> {
 }
 
 fn check_file(path: &Path) -> anyhow::Result<CheckedProfile> {
-    let (text, file) = (profiles::read(path)?, path.display().to_string());
-    let catalogue = Catalogue::with([(file.as_str(), text.as_str())])?;
-    let own = catalogue.summaries().find(|entry| entry.path.is_some()).context("the file holds no profile")?;
-    let (name, recognised_by) = (own.name.to_owned(), recognised_by(&own));
-    let Some(entry) = catalogue.named(&name) else {
-        let uplinks = catalogue.lorawan_entries().filter(|entry| entry.path.is_some()).flat_map(LorawanEntry::check);
-        let golden = uplinks.map(|differences| ("uplink", differences)).collect();
-        return Ok(CheckedProfile { name, recognised_by, is_covered: own.golden > 0, golden });
-    };
-    let actions = entry.about.golden.iter().map(|golden| golden.action.name());
-    let golden = actions.zip(check(&catalogue, entry)).collect();
-    Ok(CheckedProfile { name, recognised_by, is_covered: is_covered(entry), golden })
+    Ok(CheckedProfile::of(&path.display().to_string(), &profiles::read(path)?)?)
 }
 
 /// A profile without any recorded telegram cannot be checked.
@@ -183,7 +156,8 @@ fn show_checked(path: &Path, checked: anyhow::Result<CheckedProfile>) -> Result<
             return Ok(());
         }
     };
-    let mut lines = vec![format!("{}: {}, recognised by: {}", path.display(), checked.name, checked.recognised_by)];
+    let known_by = recognised_by(checked.recognised_by.as_deref(), checked.is_generic);
+    let mut lines = vec![format!("{}: {}, recognised by: {known_by}", path.display(), checked.name)];
     for (nth, (action, differences)) in (1..).zip(&checked.golden) {
         let verdict = if differences.is_empty() { "ok" } else { "differs" };
         lines.push(format!("  golden {nth}  {action}  {verdict}"));

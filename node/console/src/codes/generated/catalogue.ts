@@ -429,6 +429,8 @@ export const ERRORS: Table = {
   "broker-password-too-long": [{ zh: "密码超过 {most} 字节：请只填写密码", de: "Das Passwort hat mehr als {most} Bytes: Geben Sie nur das Passwort an" }],
   "telegram-empty": [{ zh: "报文为空：请提供其字节", de: "Das Telegramm ist leer: Geben Sie seine Bytes an" }],
   "telegram-too-long": [{ zh: "报文有 {bytes} 字节，一次最多 {most} 字节", de: "Das Telegramm hat {bytes} Bytes: Geben Sie höchstens {most} auf einmal an" }],
+  "profile-too-long": [{ en: "a profile has at most {most|number} bytes, and this file has more: choose the profile's TOML file, or remove comments and test telegrams", zh: "型号配置最多 {most|number} 字节，此文件超出上限：请选择型号配置的 TOML 文件，或删减注释和测试报文", de: "Ein Profil hat höchstens {most|number} Bytes, und diese Datei hat mehr: Wählen Sie die TOML-Datei des Profils, oder entfernen Sie Kommentare und Testtelegramme" }],
+  "profile-not-wired": [{ zh: "型号配置 {profile} 用于 LoRaWAN，而只能试解有线热表的报文：请把上行报文作为 [[golden]] 测试写入配置", de: "Das Profil {profile} gilt für LoRaWAN, ausprobieren lassen sich aber nur Telegramme drahtgebundener Zähler: Tragen Sie den Uplink als [[golden]]-Test ins Profil ein" }],
   "profile-not-found": [{ zh: "没有型号“{profile}”：`hearth profile list` 列出全部型号", de: "Das Profil „{profile}“ ist unbekannt: `hearth profile list` nennt alle" }],
   "no-registered-meter": [{ zh: "没有选中已登记的热表", de: "Kein registrierter Zähler ist ausgewählt: siehe `hearth meter list`" }],
   "exports-too-many": [{ zh: "已有 {most} 个导出正在进行（admin.exports）：请使用其他节点", de: "Es laufen {most} Exporte (admin.exports): Versuchen Sie einen anderen Knoten" }],

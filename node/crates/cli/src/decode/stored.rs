@@ -8,7 +8,7 @@ use protocol::api::admin::Value;
 use protocol::decoded::Decoded;
 use protocol::detect::Frame;
 use protocol::mbus::frame::Frame as MbusFrame;
-use protocol::meter::{Dialect, Measurement, Quality, Reading};
+use protocol::meter::{Dialect, Quality, Reading};
 use protocol::modbus::frame::Direction;
 use protocol::profile::Catalogue;
 use protocol::stored;
@@ -72,9 +72,7 @@ impl<'a> StoredPreview<'a> {
 
 /// Adds `profile` and `stored` to what is told of a telegram.
 pub(super) fn show(Decoded { mut reading, unread }: Decoded, extras: &[Extra], (fields, text): &mut Told) {
-    if !reading.measurements.iter().all(Measurement::is_plausible) {
-        reading.quality = reading.quality.with(Quality::IMPLAUSIBLE);
-    }
+    preview::flag_implausible(&mut reading);
     fields.extend([("profile", Json::text(&reading.profile)), ("stored", preview::json(&reading, extras, &unread))]);
     text.push_str(&format!("\nprofile: {}\nstored:  {}", reading.profile, words(&reading, extras)));
     for register in unread {
