@@ -73,6 +73,13 @@ test("a report of last month has no row for meters that were added today", async
   await isUsable(page);
 });
 
+test("readings are saved as Parquet", async () => {
+  const page = await visitor.logIn("/reports");
+  await press(page, "Readings");
+  expect(await downloaded(page, "Download Parquet", "main")).toMatch(/^PAR1.*energy_joule.*hearth\.zone.*PAR1$/s);
+  await fitsPhone(page);
+});
+
 test("a profile is opened, corrected, tried on a telegram and saved, and its text stays text", async () => {
   const manual = readFileSync(new URL("../../../docs/guide/profiles.md", import.meta.url), "utf8");
   const profile = /```toml\n(.*?)```/s.exec(manual)![1]!;

@@ -1,10 +1,11 @@
-//! A node writes the same workbooks as the command line.
+//! A node writes the same workbooks and Parquet files as the command line.
 
 use std::io::Cursor;
 
 use calamine::{Data, Reader as _, Xlsx};
 use futures::TryStreamExt as _;
 use protocol::api::admin as api;
+use protocol::api::admin::readings_client::ReadingsClient;
 use protocol::api::admin::workbooks_client::WorkbooksClient;
 use tonic::{Response, Status, Streaming};
 
@@ -19,14 +20,18 @@ pub fn sheets(file: Vec<u8>) -> Sheets {
 }
 
 pub async fn downloaded(parts: Result<Response<Streaming<api::ListPart>>, Status>) -> Sheets {
-    sheets(parts.expect("it begins").into_inner().map_ok(|part| part.data).try_concat().await.expect("it ends"))
+    sheets(whole(parts).await)
+}
+
+async fn whole(parts: Result<Response<Streaming<api::ListPart>>, Status>) -> Vec<u8> {
+    parts.expect("it begins").into_inner().map_ok(|part| part.data).try_concat().await.expect("it ends")
 }
 
 /// Four meters have a reading on each day of November 2025.
 pub async fn are_those_of_the_command_line(office: &Office) {
-    let written = |line: &str| {
-        office.admin.run(&format!("{line} --from 2025-11-01 --to 2025-12-01 --for community=Elm --force a.xlsx"));
-        sheets(std::fs::read(office.admin.path("a.xlsx")).expect("written"))
+    let written = |line: &str, file: &str| {
+        office.admin.run(&format!("{line} --from 2025-11-01 --to 2025-12-01 --for community=Elm --force {file}"));
+        std::fs::read(office.admin.path(file)).expect("written")
     };
     // Midnights in Berlin.
     let (from, to, selector) = (1_761_951_600_000, 1_764_543_600_000, "community=Elm".to_owned());
@@ -35,9 +40,11 @@ pub async fn are_those_of_the_command_line(office: &Office) {
     let request = api::BillRequest { from, to, selector: selector.clone(), by, unit, ..Default::default() };
     let bill = downloaded(workbooks.bill(request).await).await;
     assert_eq!((bill.len(), bill[0].1.len()), (3, 1 + 4));
-    assert_eq!(bill, written("report bill --by account --unit GJ"));
+    assert_eq!(bill, sheets(written("report bill --by account --unit GJ", "a.xlsx")));
     let request = api::ExportReadingsRequest { from, to, selector, ..Default::default() };
-    let readings = downloaded(workbooks.readings(request).await).await;
+    let readings = downloaded(workbooks.readings(request.clone()).await).await;
     assert_eq!((readings[0].1.len(), readings[0].1[0][3].to_string().as_str()), (1 + 4 * 30, "slot [Europe/Berlin]"));
-    assert_eq!(readings, written("reading export"));
+    assert_eq!(readings, sheets(written("reading export", "a.xlsx")));
+    let parquet = whole(ReadingsClient::new(office.node.channel()).export_parquet(request).await).await;
+    assert_eq!(parquet, written("reading export", "a.parquet"));
 }

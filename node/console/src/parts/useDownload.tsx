@@ -20,6 +20,7 @@ const w = words({
 
 const TYPES = {
   xlsx: "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+  parquet: "application/vnd.apache.parquet",
   csv: "text/csv;charset=utf-8",
   html: "text/html;charset=utf-8",
   pdf: "application/pdf",

@@ -72,6 +72,11 @@ pub(super) struct ReadingExport {
 }
 
 impl ReadingExport {
+    /// Of all its rows; no less than were returned.
+    pub(super) fn low_estimate(&self) -> u64 {
+        self.export.low_estimate()
+    }
+
     /// The rows of the next page, in parts; `None` at the end.
     pub(super) async fn next(&mut self) -> Result<Option<Vec<Vec<api::ExportRow>>>, Status> {
         let Some(rows) = self.export.next().await.map_err(database_error)? else { return Ok(None) };

@@ -47,6 +47,7 @@ mod meters;
 mod names;
 mod natural_order;
 mod page;
+mod parquet_export;
 mod place_index;
 mod place_paths;
 mod place_search;

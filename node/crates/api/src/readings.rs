@@ -37,12 +37,14 @@ const LISTED_METERS_MAX: usize = 10_000;
 
 impl Readings for Admin {
     type WatchStream = ClientStream<api::Reading>;
+    type ExportParquetStream = ClientStream<api::ListPart>;
     type ExportStream = ClientStream<api::ExportPart>;
     type RedecodeStream = ClientStream<api::RedecodedMeter>;
 
     calls! {
         redecode(api::RedecodeRequest) -> Self::RedecodeStream = start_redecode;
         export(api::ExportReadingsRequest) -> Self::ExportStream = start_export;
+        export_parquet(api::ExportReadingsRequest) -> Self::ExportParquetStream = start_parquet_export;
         list(api::ListReadingsRequest) -> api::ListReadingsReply = list_readings;
         series(api::SeriesRequest) -> api::SeriesReply = meter_series;
     }

@@ -147,6 +147,7 @@ impl Commands for FakeNode {
 impl Readings for FakeNode {
     type WatchStream = Answers<api::Reading>;
     type ExportStream = Answers<api::ExportPart>;
+    type ExportParquetStream = Answers<api::ListPart>;
 
     async fn list(&self, _: Request<api::ListReadingsRequest>) -> Result<Response<api::ListReadingsReply>, Status> {
         no_answer()
@@ -162,6 +163,12 @@ impl Readings for FakeNode {
         no_answer()
     }
     async fn watch(&self, _: Request<api::WatchReadingsRequest>) -> Result<Response<Self::WatchStream>, Status> {
+        no_answer()
+    }
+    async fn export_parquet(
+        &self,
+        _: Request<api::ExportReadingsRequest>,
+    ) -> Result<Response<Self::ExportParquetStream>, Status> {
         no_answer()
     }
     async fn export(&self, _: Request<api::ExportReadingsRequest>) -> Result<Response<Self::ExportStream>, Status> {

@@ -99,11 +99,6 @@ impl Zone {
         self.local_time(unix_ms).map_or_else(String::new, |time| time.strftime("%Y-%m-%d %H:%M:%S").to_string())
     }
 
-    /// The local time as if it were one of UTC, Unix ms: how XLSX and Parquet files write local times.
-    pub fn local_ms(&self, unix_ms: u64) -> Option<i64> {
-        lists::local_time::local_ms(&self.rules, unix_ms)
-    }
-
     /// The moment given with `option`, Unix ms; 0 where it was not given.
     pub fn unix_ms(&self, option: &str, moment: Option<Moment>) -> Result<u64, Failure> {
         let Some(moment) = moment else { return Ok(0) };

@@ -472,6 +472,7 @@ export const ERRORS: Table = {
   "present-password-wrong": [{ zh: "当前密码错误", de: "Das aktuelle Passwort ist falsch" }],
   "token-invalid": [{ zh: "登录已失效，请重新登录", de: "Das Token ist nicht oder nicht mehr gültig: Melden Sie sich erneut an" }],
   "meters-unknown": [{ zh: "所列 {listed} 块热表中有 {unknown} 块不存在：{names}", de: "{unknown} von {listed} aufgeführten Zählern gibt es nicht: {names}" }],
+  "parquet-too-long": [{ en: "a Parquet file from a node has at most {most|number} rows, and this one would have about {rows|number} or more: choose a smaller place or a shorter time, or use `hearth reading export`", zh: "节点生成的 Parquet 文件最多 {most|number} 行，本次约有 {rows|number} 行或更多：请缩小范围或时间段，或使用 `hearth reading export`", de: "Eine Parquet-Datei von einem Knoten hat höchstens {most|number} Zeilen, und diese hätte etwa {rows|number} oder mehr: Wählen Sie einen kleineren Ort oder Zeitraum, oder nutzen Sie `hearth reading export`" }],
   "workbook-too-long": [{ zh: "节点生成的 XLSX 文件最多 {most} 行，本次超出上限：请缩小范围或时间段，或使用命令行", de: "Eine XLSX-Datei von einem Knoten hat höchstens {most} Zeilen, und diese hätte mehr: Wählen Sie einen kleineren Ort oder Zeitraum, oder nutzen Sie die Kommandozeile" }],
   "offset-too-large": [{ zh: "偏移量 {offset} 超过 {most}：请缩小列表范围或反向排序", de: "Der Versatz {offset} liegt über {most}: Grenzen Sie die Liste ein, oder kehren Sie ihre Reihenfolge um" }],
   "list-too-long": [{ zh: "列出了 {listed} 块热表，最多 {most} 块：请分批提交", de: "{listed} Zähler sind aufgeführt, höchstens {most} sind erlaubt: Senden Sie mehrere Listen" }],

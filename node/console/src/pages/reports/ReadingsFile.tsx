@@ -5,7 +5,7 @@ import { noted } from "../../api/session";
 import { plantZone } from "../../format/clock";
 import { Copied } from "../../parts/Copied";
 import { saveText } from "../../parts/csvFile";
-import { useDownload } from "../../parts/useDownload";
+import { type Format, useDownload } from "../../parts/useDownload";
 import { exported } from "./readings";
 import { type Days, moments } from "../../format/days";
 import { w } from "./words";
@@ -32,11 +32,11 @@ export function ReadingsFile({ days, selector }: { days: Days; selector: string 
     setPresent({ text: w.saved(end.rows) });
   };
   const { download, line } = useDownload();
-  const saveWorkbook = () => {
+  const saveFromNode = (format: Format, call: typeof api.workbooks.readings) => {
     const span = moments(days, zone);
     if (!span || span.from >= span.to) return setPresent({ text: w.wrongDays, isWrong: true });
     setPresent(undefined);
-    download(`readings-${days.first}-${days.last}`, "xlsx", (options) => api.workbooks.readings({ ...span, selector, missed: withMissed }, options));
+    download(`readings-${days.first}-${days.last}`, format, (options) => call({ ...span, selector, missed: withMissed }, options));
   };
   const begin = () => {
     setRunning(true);
@@ -60,8 +60,11 @@ export function ReadingsFile({ days, selector }: { days: Days; selector: string 
             {w.save}
           </button>
         )}
-        <button class="btn" onClick={saveWorkbook}>
+        <button class="btn" onClick={() => saveFromNode("xlsx", api.workbooks.readings)}>
           {w.workbook}
+        </button>
+        <button class="btn" onClick={() => saveFromNode("parquet", api.readings.exportParquet)}>
+          {w.parquet}
         </button>
         {line}
         <span class={`small ${present?.isWrong ? "bad" : "dim"}`} role="status">
@@ -69,6 +72,7 @@ export function ReadingsFile({ days, selector }: { days: Days; selector: string 
         </span>
       </div>
       {present?.about && <Copied text={command(days, selector, withMissed)} />}
+      <p class="small dim">{w.limits}</p>
     </div>
   );
 }

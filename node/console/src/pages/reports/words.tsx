@@ -86,6 +86,12 @@ export const w = words({
   // readings as a file
   missed: ["Include missed slots, with the reason", "包括缺抄记录及原因", "Verpasste Termine mit Grund aufnehmen"],
   save: ["Download CSV", "下载 CSV", "CSV herunterladen"],
+  parquet: ["Download Parquet", "下载 Parquet", "Parquet herunterladen"],
+  limits: [
+    "Up to 1,000,000 rows as CSV, 250,000 as XLSX, and 5,000,000 as Parquet, a format for data analysis.",
+    "CSV 最多 1,000,000 行，XLSX 最多 250,000 行，用于数据分析的 Parquet 最多 5,000,000 行。",
+    "Bis 1.000.000 Zeilen als CSV, 250.000 als XLSX und 5.000.000 als Parquet, einem Format für Datenanalysen.",
+  ],
   stop: ["Stop", "停止", "Stopp"],
   rows: (n: number, about: number) => [
     about > n ? `${number(n)} of about ${number(about)} rows` : `${number(n)} rows`,

@@ -7,7 +7,6 @@
 //!
 //! FILE appears only when it is complete: when it has as many rows as the node says in its last part.
 
-mod parquet;
 #[cfg(test)]
 mod tests;
 mod writer;

@@ -4,8 +4,6 @@
 use std::fs::File;
 use std::path::Path;
 
-use ::parquet::file::reader::{FileReader as _, SerializedFileReader};
-use ::parquet::record::Field;
 use calamine::{Data, Reader as _, Xlsx as Workbook, open_workbook};
 use client::failure::Failure;
 use client::fake_node;
@@ -13,14 +11,16 @@ use client::fake_node::FakeNode;
 use client::session::Session;
 use client::target::Target;
 use client::time::{Zone, parse_moment};
+use parquet::file::reader::{FileReader as _, SerializedFileReader};
+use parquet::record::Field;
 use protocol::api::admin as api;
 use protocol::api::admin::ExportRow;
 use protocol::meter::Quality;
 use tonic::Status;
 
-use super::parquet::GROUP_ROWS;
 use super::writer::{self, WriteJob};
 use super::{Args, Format, format_by_ending, run};
+use lists::reading_export::parquet::GROUP_ROWS;
 use lists::reading_export::xlsx::XlsxWriter;
 
 /// 2026-11-23 09:00:00 UTC.

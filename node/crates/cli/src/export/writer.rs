@@ -9,12 +9,12 @@ use client::bom;
 use client::time::Zone;
 use lists::csv_writer::CsvWriter;
 use lists::reading_export::columns::{Cell, Column, columns, utc_text};
+use lists::reading_export::parquet::ParquetWriter;
 use lists::reading_export::xlsx::{self, XlsxWriter};
 use protocol::api::admin::ExportRow;
 use tokio::sync::mpsc::Receiver;
 
 use super::Format;
-use super::parquet::ParquetWriter;
 
 /// What the writing thread is sent.
 #[derive(Debug)]
@@ -27,7 +27,7 @@ pub(super) enum WriteJob {
 enum FormatWriter {
     Csv(Box<CsvReadings>),
     Xlsx(Box<XlsxWriter>, BufWriter<File>),
-    Parquet(Box<ParquetWriter>),
+    Parquet(Box<ParquetWriter<BufWriter<File>>>),
 }
 
 /// Writes rows to `file` until it is finished, and returns their number; `None` if it was not finished. What does not fit
@@ -59,7 +59,7 @@ impl FormatWriter {
         Ok(match format {
             Format::Csv => Self::Csv(Box::new(CsvReadings::new(file, zone)?)),
             Format::Xlsx => Self::Xlsx(Box::new(XlsxWriter::new(dir, zone.rules(), xlsx::SHEET_ROWS)?), file),
-            Format::Parquet => Self::Parquet(Box::new(ParquetWriter::new(file, zone)?)),
+            Format::Parquet => Self::Parquet(Box::new(ParquetWriter::new(file, zone.rules())?)),
         })
     }
 
@@ -67,7 +67,7 @@ impl FormatWriter {
         match self {
             Self::Csv(csv) => csv.rows(rows),
             Self::Xlsx(xlsx, _) => Ok(xlsx.rows(rows)?),
-            Self::Parquet(parquet) => parquet.rows(rows),
+            Self::Parquet(parquet) => Ok(parquet.rows(rows)?),
         }
     }
 
@@ -75,7 +75,7 @@ impl FormatWriter {
         match self {
             Self::Csv(csv) => csv.finish()?,
             Self::Xlsx(xlsx, file) => finish_xlsx(*xlsx, file)?,
-            Self::Parquet(parquet) => parquet.finish()?,
+            Self::Parquet(parquet) => parquet.finish()?.flush()?,
         }
         Ok(())
     }

@@ -1,4 +1,5 @@
-//! Readings as a table, and as a workbook.
+//! Readings as a table, a workbook or a Parquet file.
 
 pub mod columns;
+pub mod parquet;
 pub mod xlsx;

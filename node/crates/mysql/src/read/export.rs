@@ -83,7 +83,16 @@ impl Reader {
 impl Export {
     /// An estimate of the rows in the whole export; exact once all were returned.
     pub fn about(&self) -> u64 {
-        let mut spans = self.spans.iter().map(|span| span.about);
+        self.estimate(|span| span.about)
+    }
+
+    /// The same without the estimates that may be far too high, so that an export can be refused by it.
+    pub fn low_estimate(&self) -> u64 {
+        self.estimate(|span| if span.is_rough { 0 } else { span.about })
+    }
+
+    fn estimate(&self, rows: fn(&ExportSpan) -> u64) -> u64 {
+        let mut spans = self.spans.iter().map(rows);
         let rest_of_first = spans.next().unwrap_or(0).saturating_sub(self.returned_of_span);
         self.returned + rest_of_first + spans.sum::<u64>()
     }

@@ -36,6 +36,8 @@ pub struct ExportSpan {
     pub to: Option<u64>,
     /// An estimate of the rows in it.
     pub about: u64,
+    /// It is in the first or the last partition, so `about` may be far too high.
+    pub is_rough: bool,
 }
 
 /// Where a partition ends, Unix ms (`None`: it takes all later rows), and an estimate of its rows.
@@ -84,7 +86,9 @@ fn cut(partitions: &[Partition], from: u64, to: Option<u64>) -> VecDeque<ExportS
     let mut begin = from;
     for end in ends.into_iter().map(Some).chain([to]) {
         if end.is_none_or(|end| end > begin) {
-            spans.push_back(ExportSpan { from: begin, to: end, about: 0 });
+            let before = partitions.iter().filter(|(end, _)| end.is_some_and(|end| end <= begin)).count();
+            let is_rough = before == 0 || before + 1 >= partitions.len();
+            spans.push_back(ExportSpan { from: begin, to: end, about: 0, is_rough });
         }
         begin = end.unwrap_or(begin);
     }
@@ -132,10 +136,11 @@ mod tests {
 
     #[test]
     fn a_partition_counts_by_its_share_in_the_span_and_the_first_and_last_count_whole() {
-        let about = |from, to| rows_within(&PARTITIONS, ExportSpan { from, to, about: 0 });
+        let about = |from, to| rows_within(&PARTITIONS, ExportSpan { from, to, about: 0, is_rough: false });
         assert_eq!(about(0, None), 1022);
         assert_eq!(about(150, Some(200)), 500);
         assert_eq!(about(50, Some(60)), 7);
         assert_eq!(about(900, Some(901)), 5);
+        assert!(cut(&PARTITIONS, 50, None).iter().map(|span| span.is_rough).eq([true, false, false, true]));
     }
 }

@@ -1,24 +1,24 @@
 //! The Parquet format: the stored integers, with the unit in the column's name. An absent value is null.
 
 use std::borrow::Cow;
-use std::fs::File;
-use std::io::{BufWriter, Write as _};
+use std::io::Write;
 use std::sync::Arc;
 
-use anyhow::Result;
-use client::time::Zone;
+use jiff::tz::TimeZone;
 use parquet::basic::Compression;
 use parquet::data_type::{ByteArray, ByteArrayType, Int32Type, Int64Type};
+use parquet::errors::Result;
 use parquet::file::metadata::KeyValue;
 use parquet::file::properties::WriterProperties;
 use parquet::file::writer::SerializedFileWriter;
 use parquet::schema::parser::parse_message_type;
 use protocol::api::admin::ExportRow;
 
-use lists::reading_export::columns::quality_words;
+use super::columns::quality_words;
+use crate::local_time::local_ms;
 
 /// Rows of a row group: so many are kept in memory.
-pub(super) const GROUP_ROWS: usize = 50_000;
+pub const GROUP_ROWS: usize = 50_000;
 
 const SCHEMA: &str = "message reading {
   REQUIRED BYTE_ARRAY meter (UTF8);
@@ -53,9 +53,9 @@ const SCHEMA: &str = "message reading {
   OPTIONAL BYTE_ARRAY labels (UTF8);
 }";
 
-pub(super) struct ParquetWriter {
-    file: SerializedFileWriter<BufWriter<File>>,
-    zone: Zone,
+pub struct ParquetWriter<W: Write> {
+    file: SerializedFileWriter<W>,
+    zone: TimeZone,
     columns: Vec<Column>,
     /// In the current row group.
     rows: usize,
@@ -77,11 +77,18 @@ enum Field<'r> {
     Nothing,
 }
 
-impl ParquetWriter {
-    pub(super) fn new(file: BufWriter<File>, zone: &Zone) -> Result<Self> {
+impl ParquetWriter<Vec<u8>> {
+    /// Removes the bytes that were written so far, so that they can be sent.
+    pub fn take(&mut self) -> Vec<u8> {
+        std::mem::take(self.file.inner_mut())
+    }
+}
+
+impl<W: Write + Send> ParquetWriter<W> {
+    pub fn new(file: W, zone: &TimeZone) -> Result<Self> {
         let schema = Arc::new(parse_message_type(SCHEMA)?);
         let created_by = format!("hearth {}", env!("CARGO_PKG_VERSION"));
-        let metadata = vec![KeyValue::new("hearth.zone".to_owned(), zone.name().to_owned())];
+        let metadata = vec![KeyValue::new("hearth.zone".to_owned(), zone.iana_name().unwrap_or("UTC").to_owned())];
         let properties = WriterProperties::builder().set_compression(Compression::SNAPPY).set_created_by(created_by);
         let properties = properties.set_key_value_metadata(Some(metadata));
         let file = SerializedFileWriter::new(file, schema, Arc::new(properties.build()))?;
@@ -89,7 +96,7 @@ impl ParquetWriter {
         Ok(Self { file, zone: zone.clone(), columns, rows: 0 })
     }
 
-    pub(super) fn rows(&mut self, rows: &[ExportRow]) -> Result<()> {
+    pub fn rows(&mut self, rows: &[ExportRow]) -> Result<()> {
         for row in rows {
             for (column, field) in self.columns.iter_mut().zip(fields(row, &self.zone)?) {
                 column.push(&field);
@@ -122,26 +129,26 @@ impl ParquetWriter {
         Ok(())
     }
 
-    pub(super) fn finish(mut self) -> Result<()> {
+    pub fn finish(mut self) -> Result<W> {
         if self.rows > 0 {
             self.write_group()?;
         }
-        Ok(self.file.into_inner()?.flush()?)
+        self.file.into_inner()
     }
 }
 
 /// In the order of [`SCHEMA`].
-fn fields<'r>(row: &'r ExportRow, zone: &Zone) -> Result<[Field<'r>; 30]> {
+fn fields<'r>(row: &'r ExportRow, zone: &TimeZone) -> Result<[Field<'r>; 30]> {
     let text = |text: &'r str| Field::Text(Cow::Borrowed(text));
     let optional = |words: &'r str| if words.is_empty() { Field::Nothing } else { text(words) };
     Ok([
         text(&row.meter),
         text(&row.line),
         Field::Long(Some(i64::try_from(row.slot)?)),
-        Field::Long(zone.local_ms(row.slot)),
+        Field::Long(local_ms(zone, row.slot)),
         text(&row.kind),
         Field::Long(Some(i64::try_from(row.read_at)?)),
-        Field::Long(zone.local_ms(row.read_at)),
+        Field::Long(local_ms(zone, row.read_at)),
         Field::Long(row.energy_joule),
         Field::Long(row.cooling_energy_joule),
         Field::Long(row.volume_millilitre),
@@ -205,5 +212,23 @@ impl Column {
             Self::Long(values, levels) => (values.clear(), levels.clear()),
             Self::Bits(values, levels) => (values.clear(), levels.clear()),
         };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_that_is_taken_in_parts_is_the_same_as_a_whole_one() {
+        let rows = Vec::from_iter((0..=GROUP_ROWS as u64).map(|slot| ExportRow { slot, ..ExportRow::default() }));
+        let [whole, mut parted] = [(); 2].map(|()| {
+            let mut parquet = ParquetWriter::new(Vec::new(), &TimeZone::UTC).expect("begun");
+            parquet.rows(&rows).expect("written");
+            parquet
+        });
+        let (first, rest) = (parted.take(), parted.finish().expect("ended"));
+        assert!(first.len() > rest.len());
+        assert!([first, rest].concat() == whole.finish().expect("ended"));
     }
 }
