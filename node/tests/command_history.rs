@@ -51,6 +51,9 @@ async fn a_file_names_the_meters_and_the_history_is_grouped_sorted_and_saved() {
     let saved = downloaded(parts).await;
     assert_eq!(saved[0].1.len() as u64, 1 + MANY + 3);
     assert_eq!(saved, sheets(std::fs::read(office.admin.path("all.xlsx")).expect("written")));
+    let request = api::ListCommandsRequest { batch: 1, workbook_language: "de".to_owned(), ..Default::default() };
+    let german = downloaded(WorkbooksClient::new(office.node.channel()).commands(request).await).await;
+    assert_eq!([0, 1].map(|row| german[0].1[row][3].to_string()), ["Aktion", "Bytes senden: 00"]);
 }
 
 async fn submissions_are_grouped(office: &Office) {

@@ -1,8 +1,11 @@
 //! Writes the catalogue of codes as Rust, as TypeScript for the console, and as a page of the manual.
 
-use super::catalogue::{Entry, FILTERS, Labels, Subject, Texts};
+use super::catalogue::{Case, Entry, FILTERS, Labels, Subject, Texts};
 
-const NOTICE: &str = "Generated from protocol/codes by `make codes`. Do not edit.";
+pub const NOTICE: &str = "Generated from protocol/codes by `make codes`. Do not edit.";
+
+/// The subjects whose Chinese and German a node writes into files.
+const TRANSLATED: [&str; 4] = ["finding", "indication", "reason", "remark"];
 
 const PAGE_HEAD: &str = "\
 # Codes
@@ -22,14 +25,15 @@ Internal errors, and errors passed on from a library or another system, have no 
 braces; `{meters:meter}` is a number with its noun, as in `2 meters`.
 ";
 
-fn each<T>(items: impl IntoIterator<Item = T>, text: impl FnMut(T) -> String) -> String {
+pub fn each<T>(items: impl IntoIterator<Item = T>, text: impl FnMut(T) -> String) -> String {
     items.into_iter().map(text).collect()
 }
 
 /// A module for each subject, with a struct for each code.
 pub fn rust(subjects: &[Subject]) -> String {
     let modules = each(subjects, |Subject { name, title, codes, .. }| {
-        let (all, types) = (each(codes, |entry| definition(entry) + ",\n"), each(codes.iter().enumerate(), rust_type));
+        let all = each(codes, |entry| definition(entry, TRANSLATED.contains(&name.as_str())) + ",\n");
+        let types = each(codes.iter().enumerate(), rust_type);
         format!(
             "/// {title}.\n#[allow(missing_docs, clippy::indexing_slicing)]\npub mod {name} {{\nuse super::Definition;\n\
              pub static ALL: &[Definition] = &[\n{all}];\n{types}}}\n"
@@ -39,7 +43,7 @@ pub fn rust(subjects: &[Subject]) -> String {
     format!("{modules}#[cfg(test)]\nstatic SUBJECTS: &[(&str, &[Definition])] = &[{list}];\n")
 }
 
-fn definition(entry: &Entry) -> String {
+fn definition(entry: &Entry, is_translated: bool) -> String {
     let Entry { code, parameters, .. } = entry;
     let texts: Vec<_> = entry.en.iter().filter(|_| entry.means.is_none()).chain(&entry.formerly).collect();
     let templates: Vec<_> = entry.refines.iter().filter(|(name, _)| *name != "code").collect();
@@ -48,16 +52,33 @@ fn definition(entry: &Entry) -> String {
     let means = entry.means.as_deref().unwrap_or_default();
     let fields = format!("code: {code:?}, parameters: &{parameters:?}, means: {means:?}, texts: &{texts:?}");
     let advice = match (&entry.means, entry.texts()) {
-        (None, [_, Some(zh), Some(de), Some(remedy_en), Some(remedy_zh), Some(remedy_de)]) => {
-            let remedies = format!("remedy_en: {remedy_en:?}, remedy_zh: {remedy_zh:?}, remedy_de: {remedy_de:?}");
-            let formats = Vec::from_iter(&entry.formats);
-            format!("Some(super::Advice {{ zh: {zh:?}, de: {de:?}, formats: &{formats:?}, {remedies} }})")
+        (None, [.., Some(en), Some(zh), Some(de)]) => {
+            format!("Some(super::Advice {{ remedy_en: {en:?}, remedy_zh: {zh:?}, remedy_de: {de:?} }})")
         }
         _ => "None".to_owned(),
     };
     let series =
         entry.labels.as_ref().map(|Labels { value: [value, ..], expected: [expected, ..], .. }| [value, expected]);
+    let name = entry.labels.as_ref().map(|labels| &labels.name);
+    let translations = if is_translated { translations(entry) } else { String::new() };
+    let fields = format!("{fields}, name: {name:?}, translations: &[{translations}]");
     format!("Definition {{ {fields}, refines: {refines}, advice: {advice}, series: {series:?} }}")
+}
+
+fn translations(entry: &Entry) -> String {
+    let conditions = |case: &Case| each(&case.when, |(name, values)| format!("({name:?}, &{values:?}),"));
+    let cases = entry.case.iter().map(|case| (conditions(case), case.texts()));
+    let translation = |(when, [_, zh, de, ..]): (String, Texts<'_>)| {
+        let (zh, de) = (formatted(entry, zh?), formatted(entry, de?));
+        Some(format!("super::Translation {{ when: &[{when}], zh: {zh:?}, de: {de:?} }},"))
+    };
+    cases.chain([(String::new(), entry.texts())]).filter_map(translation).collect()
+}
+
+/// With the filters of the entry's `formats` written into it.
+fn formatted(entry: &Entry, text: &str) -> String {
+    let add = |text: String, (name, filter)| text.replace(&format!("{{{name}}}"), &format!("{{{name}|{filter}}}"));
+    entry.formats.iter().fold(text.to_owned(), add)
 }
 
 fn rust_type((index, entry): (usize, &Entry)) -> String {
@@ -96,13 +117,10 @@ pub fn typescript(subjects: &[Subject]) -> String {
 }
 
 fn typescript_entry(entry: &Entry) -> String {
-    let formatted = |text: &String| {
-        let add = |text: String, (name, filter)| text.replace(&format!("{{{name}}}"), &format!("{{{name}|{filter}}}"));
-        entry.formats.iter().fold(text.clone(), add)
-    };
     let wording = |when: String, texts: Texts<'_>| {
         let texts = ["en", "zh", "de", "remedyEn", "remedyZh", "remedyDe"].into_iter().zip(texts);
-        let texts: Vec<_> = texts.filter_map(|(key, text)| Some(format!("{key}: {:?}", formatted(text?)))).collect();
+        let texts: Vec<_> =
+            texts.filter_map(|(key, text)| Some(format!("{key}: {:?}", formatted(entry, text?)))).collect();
         format!("{{ {when}{} }}", texts.join(", "))
     };
     let cases = each(&entry.case, |case| wording(format!("when: {:?}, ", case.when), case.texts()) + ", ");

@@ -7,6 +7,7 @@ mod generate;
 mod services;
 #[path = "../src/codes/template.rs"]
 mod template;
+mod words;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo::rerun-if-changed=proto");
@@ -22,15 +23,21 @@ fn codes(out: &std::path::Path) -> std::io::Result<()> {
     let mut files = Vec::new();
     for file in std::fs::read_dir("codes")? {
         let name = file?.file_name().to_string_lossy().into_owned();
-        if name.ends_with(".toml") && name != "subjects.toml" && !name.starts_with('.') {
+        if name.ends_with(".toml")
+            && !["subjects.toml", "words.toml"].contains(&name.as_str())
+            && !name.starts_with('.')
+        {
             files.push((name.clone(), std::fs::read_to_string(format!("codes/{name}"))?));
         }
     }
     // The order of the entries decides which one a stored text gets: SUBJECT.toml, with the general texts, comes last.
     files.sort_by_key(|(name, _)| (name.matches('.').count() == 1, name.clone()));
+    let words = toml::from_str(&std::fs::read_to_string("codes/words.toml")?)
+        .map_err(|error| std::io::Error::other(format!("protocol/codes/words.toml: {error}")))?;
+    std::fs::write(out.join("words.ts"), words::typescript(&words))?;
     match catalogue::read(&std::fs::read_to_string("codes/subjects.toml")?, &files) {
         Ok(subjects) => {
-            std::fs::write(out.join("codes.rs"), generate::rust(&subjects))?;
+            std::fs::write(out.join("codes.rs"), generate::rust(&subjects) + &words::rust(&words))?;
             std::fs::write(out.join("catalogue.ts"), generate::typescript(&subjects))?;
             std::fs::write(out.join("codes.md"), generate::markdown(&subjects))?;
         }

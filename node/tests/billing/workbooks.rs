@@ -38,13 +38,21 @@ pub async fn are_those_of_the_command_line(office: &Office) {
     let mut workbooks = WorkbooksClient::new(office.node.channel());
     let [by, unit] = ["account", "GJ"].map(str::to_owned);
     let request = api::BillRequest { from, to, selector: selector.clone(), by, unit, ..Default::default() };
-    let bill = downloaded(workbooks.bill(request).await).await;
+    let bill = downloaded(workbooks.bill(request.clone()).await).await;
     assert_eq!((bill.len(), bill[0].1.len()), (3, 1 + 4));
     assert_eq!(bill, sheets(written("report bill --by account --unit GJ", "a.xlsx")));
+    let in_language = |code: &str| api::BillRequest { workbook_language: code.to_owned(), ..request.clone() };
+    let german = downloaded(workbooks.bill(in_language("de")).await).await;
+    assert_eq!((german[1].0.as_str(), german[0].1[0][13].to_string().as_str()), ("Je Konto", "Verbrauch [GJ]"));
+    assert_eq!(german[1].1[1..], bill[1].1[1..]);
+    assert!(workbooks.bill(in_language("fr")).await.expect_err("no French").message().contains("en, zh, de"));
     let request = api::ExportReadingsRequest { from, to, selector, ..Default::default() };
     let readings = downloaded(workbooks.readings(request.clone()).await).await;
     assert_eq!((readings[0].1.len(), readings[0].1[0][3].to_string().as_str()), (1 + 4 * 30, "slot [Europe/Berlin]"));
     assert_eq!(readings, sheets(written("reading export", "a.xlsx")));
+    let request = api::ExportReadingsRequest { workbook_language: "zh".to_owned(), ..request };
+    let chinese = downloaded(workbooks.readings(request.clone()).await).await;
+    assert_eq!([0, 1].map(|row| chinese[0].1[row][4].to_string()), ["类型", "定时抄读"]);
     let parquet = whole(ReadingsClient::new(office.node.channel()).export_parquet(request).await).await;
     assert_eq!(parquet, written("reading export", "a.parquet"));
 }

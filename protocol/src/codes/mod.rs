@@ -5,7 +5,6 @@
 //!                                 --> the console's table, the manual's page
 //! ```
 
-mod german;
 #[cfg(feature = "api")]
 mod status;
 mod stored;
@@ -17,10 +16,13 @@ use std::collections::HashMap;
 use std::fmt;
 use std::ops::Deref;
 
+pub use template::render_filtered;
+
 include!(concat!(env!("OUT_DIR"), "/codes.rs"));
 
 /// The files that `make codes` writes, by their path in the repository.
-pub const GENERATED: [(&str, &str); 2] = [
+pub const GENERATED: [(&str, &str); 3] = [
+    ("node/console/src/codes/generated/words.ts", include_str!(concat!(env!("OUT_DIR"), "/words.ts"))),
     ("node/console/src/codes/generated/catalogue.ts", include_str!(concat!(env!("OUT_DIR"), "/catalogue.ts"))),
     ("docs/reference/codes.md", include_str!(concat!(env!("OUT_DIR"), "/codes.md"))),
 ];
@@ -57,19 +59,33 @@ pub struct Definition {
     texts: &'static [&'static str],
     /// The general error of which this is a case, with a template for each of its parameters.
     refines: Option<(&'static str, &'static [(&'static str, &'static str)])>,
+    /// The short name of a finding, in English, Chinese and German.
+    pub name: Option<[&'static str; 3]>,
+    /// The first that fits counts. Only codes that a node writes into files have any.
+    translations: &'static [Translation],
     /// Of a finding.
     pub advice: Option<Advice>,
     /// What the value and the expected value of a finding's evidence are.
     pub series: Option<[&'static str; 2]>,
 }
 
-/// What a node needs to write a work list in each language.
+/// Keywords, each with its English, Chinese and German.
+pub type Words = [(&'static str, [&'static str; 3])];
+
+/// The templates of a code in other languages.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Translation {
+    /// It fits if each of these parameters has one of these values.
+    when: &'static [(&'static str, &'static [&'static str])],
+    /// Chinese.
+    pub zh: &'static str,
+    /// German.
+    pub de: &'static str,
+}
+
+/// The remedy of a finding.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Advice {
-    zh: &'static str,
-    de: &'static str,
-    /// The filters of parameters, by their names.
-    formats: &'static [(&'static str, &'static str)],
     /// What to check on site, in English.
     pub remedy_en: &'static str,
     /// The same in Chinese.
@@ -78,26 +94,15 @@ pub struct Advice {
     pub remedy_de: &'static str,
 }
 
-impl Advice {
-    /// The Chinese text of the finding.
-    pub fn chinese(&self, parameters: &Parameters) -> String {
-        render(self.zh, parameters)
-    }
-
-    /// The German text of the finding, with German days and decimals.
-    pub fn german(&self, parameters: &Parameters) -> String {
-        template::render(self.de, |name| {
-            let value = parameters.get(name).map_or("", String::as_str);
-            match self.formats.iter().find(|(formatted, _)| *formatted == name) {
-                Some((_, "day")) => german::day(value),
-                Some((_, "decimal")) => german::decimal(value),
-                _ => value.to_owned(),
-            }
-        })
-    }
-}
-
 impl Definition {
+    /// The one that fits these parameters.
+    pub fn translation(&self, parameters: &Parameters) -> Option<&'static Translation> {
+        let holds = |(name, values): &(&str, &[&str])| {
+            values.iter().any(|value| render(value, parameters) == parameters.get(*name).map_or("", String::as_str))
+        };
+        self.translations.iter().find(|translation| translation.when.iter().all(holds))
+    }
+
     fn coded<const N: usize>(&self, values: [String; N]) -> Coded {
         let parameters = self.parameters.iter().map(|name| (*name).to_owned()).zip(values).collect();
         Coded { code: self.code.to_owned(), parameters }

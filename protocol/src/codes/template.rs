@@ -23,9 +23,14 @@ pub fn first_step(template: &str) -> Option<Step<'_>> {
 
 /// Replaces each parameter by its `value`. Braces within a value stay as they are.
 pub fn render(template: &str, value: impl Fn(&str) -> String) -> String {
+    render_filtered(template, |name, _| value(name))
+}
+
+/// The same, where `value` also gets the parameter's filter.
+pub fn render_filtered(template: &str, value: impl Fn(&str, Option<&str>) -> String) -> String {
     let (mut text, mut rest) = (String::new(), template);
     while let Some(step) = first_step(rest) {
-        let value = value(step.name);
+        let value = value(step.name, step.filter);
         text.extend([step.before, &value]);
         if let Some(noun) = step.noun {
             let (one, many, ending) = noun.split_once('/').map_or((noun, noun, "s"), |(one, many)| (one, many, ""));

@@ -30,22 +30,6 @@ fn a_noun_with_both_forms_follows_its_number() {
 }
 
 #[test]
-fn a_german_finding_has_german_days_and_decimals_and_leaves_names_alone() {
-    let german = |Message { code, parameters, .. }| {
-        let definition = finding::ALL.iter().find(|known| known.code == code);
-        definition.and_then(|known| known.advice.as_ref()).expect("advice").german(&parameters)
-    };
-    assert_eq!(
-        german(coded!(finding::CalibrationDue { meter: "1-2-3", day: "2026-12-31" })),
-        "Die Eichfrist des Zählers 1-2-3 läuft bis 31.12.2026"
-    );
-    assert_eq!(
-        german(coded!(finding::ValveLeak { meter: "m.1", water: "0.25" })),
-        "Zähler m.1 zählt 0,25 m³ pro Tag, obwohl sein Ventil geschlossen ist"
-    );
-}
-
-#[test]
 fn a_refined_error_becomes_the_general_one_with_the_same_text() {
     let message = coded!(row::DialectWrong { text: "knx", dialects: "a, b" });
     assert_eq!(message, "dialect \"knx\" is not understood: expected one of a, b");

@@ -2,6 +2,7 @@
 import type { BillRemark, BillRow } from "../api/generated/admin_pb";
 import { type Translated, said } from "../language/words";
 import { FINDING_LABELS, REMARKS } from "./generated/catalogue";
+import { COUNTER_NAMES, STATUSES, UNIT_NAMES } from "./generated/words";
 import { say } from "./say";
 import type { Parameters } from "./table";
 
@@ -13,13 +14,7 @@ export const named =
 
 export const COUNTERS = ["energy", "cooling_energy", "volume", "allocator_units", "open_time"] as const;
 
-export const counterName = named({
-  energy: ["Heat", "热量", "Wärme"],
-  cooling_energy: ["Cooling", "冷量", "Kälte"],
-  volume: ["Water", "水量", "Wasser"],
-  allocator_units: ["Allocator", "热分配计", "Heizkostenverteiler"],
-  open_time: ["Open time", "开启时间", "Öffnungszeit"],
-});
+export const counterName = named(COUNTER_NAMES);
 
 export const partName = named({
   joint: ["Heating and hot water", "供暖和热水", "Heizung und Warmwasser"],
@@ -28,12 +23,7 @@ export const partName = named({
 });
 
 /** Of a statement or of many rows, where the cluster counts checked ones as manual. */
-export const statusName = named({
-  measured: ["measured", "实测", "gemessen"],
-  manual: ["checked or manual", "已核定或人工", "geprüft oder manuell"],
-  estimated: ["estimated", "估算", "geschätzt"],
-  held: ["held", "待复核", "in Prüfung"],
-});
+export const statusName = named(STATUSES);
 
 /** A row that a person has accepted or settled is checked: nobody need have entered a reading. */
 export function rowStatusName({ status, remarks }: Pick<BillRow, "status" | "remarks">): string {
@@ -41,7 +31,7 @@ export function rowStatusName({ status, remarks }: Pick<BillRow, "status" | "rem
   return said(remarks.some(({ code }) => code === "settled") ? ["checked", "已核定", "geprüft"] : ["manual", "人工", "manuell"]);
 }
 
-export const unitName = named({ m2: ["m²", "m²", "m²"], m3: ["m³", "m³", "m³"], m2h: ["m²·h", "m²·h", "m²·h"], units: ["units", "单位", "Einheiten"] });
+export const unitName = named(UNIT_NAMES);
 
 const UNITS: Readonly<Record<string, readonly string[]>> = { volume: ["m3", "L"], allocator_units: ["units"], open_time: ["h"] };
 

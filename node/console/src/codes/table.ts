@@ -25,3 +25,6 @@ export type Table = Readonly<Record<string, readonly Wording[]>>;
 
 /** By the kind of a finding. */
 export type Labels = Readonly<Record<string, Readonly<Record<"name" | "chart" | "value" | "expected", Translated<string>>>>>;
+
+/** By a keyword of the API. */
+export type Words = Readonly<Record<string, Translated<string>>>;

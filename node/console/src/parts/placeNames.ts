@@ -1,18 +1,12 @@
 // Places are labels: station=S1,building=12. This is how people say them.
 import { named } from "../codes/bills";
+import { LEVEL_NAMES } from "../codes/generated/words";
 import { said, type Translated } from "../language/words";
 
 /** From the largest to the smallest. */
 export const LEVELS = ["region", "station", "community", "building", "unit", "household"] as const;
 
-export const levelName = named({
-  region: ["Region", "区域", "Region"],
-  station: ["Station", "换热站", "Station"],
-  community: ["Community", "小区", "Liegenschaft"],
-  building: ["Building", "楼栋", "Gebäude"],
-  unit: ["Unit", "单元", "Aufgang"],
-  household: ["Flat", "房号", "Wohnung"],
-});
+export const levelName = named(LEVEL_NAMES);
 
 const NUMBERED: Readonly<Record<string, (value: string) => Translated<string>>> = {
   region: (value) => [`Region ${value}`, `${value} 区域`, `Region ${value}`],

@@ -5,7 +5,9 @@ use std::fs::File;
 use std::io::Seek as _;
 use std::path::PathBuf;
 
+use lists::language::Language;
 use protocol::api::admin as api;
+use protocol::codes::Message;
 use tokio::io::AsyncReadExt as _;
 use tonic::Status;
 
@@ -17,6 +19,10 @@ pub const PARTS_QUEUED: usize = 4;
 
 pub fn unwritten(error: impl Display) -> Status {
     Status::internal(format!("the file was not written: {error}"))
+}
+
+pub fn workbook_language(code: &str) -> Result<Language, Status> {
+    billing::choice("workbook_language", code, &Language::ALL).map_err(Message::invalid_argument)
 }
 
 /// Its `data` is cut into parts of a size that every client takes.

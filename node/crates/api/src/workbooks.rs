@@ -10,7 +10,7 @@ use protocol::coded;
 use tonic::Status;
 
 use crate::client_stream::ClientStream;
-use crate::download::{PARTS_QUEUED, send_workbook, unwritten};
+use crate::download::{PARTS_QUEUED, send_workbook, unwritten, workbook_language};
 use crate::errors::database_error;
 use crate::{Admin, run_blocking};
 
@@ -48,6 +48,7 @@ fn add_rows(xlsx: &mut XlsxWriter, rows: &[Vec<lists::sheet::Cell>]) -> Result<(
 
 impl Admin {
     async fn bill_workbook(&self, request: api::BillRequest) -> Result<Download, Status> {
+        let language = workbook_language(&request.workbook_language)?;
         let (permit, mut report) = (self.export_permit()?, self.report(&request).await?);
         check_rows(report.ids.len(), METERS_MAX)?;
         let (dir, zone) = (self.config.node.data_dir.clone(), self.time_zone());
@@ -60,7 +61,11 @@ impl Admin {
             let xlsx = run_blocking(move || {
                 bill_report::sort(&mut rows);
                 let report = BillReport { rows: &rows, by: &request.by, groups: &groups, unit: &sum.unit };
-                report.tables(&zone).into_iter().try_for_each(|table| add_table(&mut xlsx, table)).map(|()| xlsx)
+                report
+                    .tables(&zone, language)
+                    .into_iter()
+                    .try_for_each(|table| add_table(&mut xlsx, table))
+                    .map(|()| xlsx)
             });
             let xlsx = xlsx.await?;
             send_workbook(dir, |file| xlsx.finish(file), &sender).await
@@ -68,8 +73,9 @@ impl Admin {
     }
 
     async fn readings_workbook(&self, request: api::ExportReadingsRequest) -> Result<Download, Status> {
+        let language = workbook_language(&request.workbook_language)?;
         let (mut export, dir) = (self.reading_export(&request).await?, self.config.node.data_dir.clone());
-        let mut xlsx = xlsx::XlsxWriter::new(&dir, &self.time_zone(), xlsx::SHEET_ROWS).map_err(unwritten)?;
+        let mut xlsx = xlsx::XlsxWriter::new(&dir, &self.time_zone(), language, xlsx::SHEET_ROWS).map_err(unwritten)?;
         Ok(self.stream(None, PARTS_QUEUED, self.config.admin.export_patience, async move |sender| {
             let mut count = 0;
             while let Some(parts) = export.next().await? {
@@ -83,10 +89,11 @@ impl Admin {
     }
 
     async fn commands_workbook(&self, request: api::ListCommandsRequest) -> Result<Download, Status> {
+        let language = workbook_language(&request.workbook_language)?;
         let (permit, admin, dir) = (self.export_permit()?, self.clone(), self.config.node.data_dir.clone());
         let mut request = api::ListCommandsRequest { sort: String::new(), offset: 0, ..request };
         let mut xlsx = XlsxWriter::on_disk(&dir).map_err(unwritten)?;
-        add_table(&mut xlsx, lists::command_export::table(&[]))?;
+        add_table(&mut xlsx, lists::command_export::table(&[], language))?;
         Ok(self.stream(None, PARTS_QUEUED, self.config.admin.export_patience, async move |sender| {
             let (_permit, mut count) = (permit, 0);
             loop {
@@ -97,8 +104,9 @@ impl Admin {
                 let Some(last) = page.commands.last() else { break };
                 (request.before, count) = (last.id, count + page.commands.len());
                 check_rows(count, ROWS_MAX)?;
-                let write =
-                    move || add_rows(&mut xlsx, &lists::command_export::table(&page.commands).rows).map(|()| xlsx);
+                let write = move || {
+                    add_rows(&mut xlsx, &lists::command_export::table(&page.commands, language).rows).map(|()| xlsx)
+                };
                 xlsx = run_blocking(write).await?;
             }
             send_workbook(dir, |file| xlsx.finish(file), &sender).await

@@ -4,8 +4,10 @@ use std::collections::{BTreeSet, HashMap};
 
 use jiff::tz::TimeZone;
 use protocol::api::admin as api;
+use protocol::codes::words::{STATUSES, UNIT_NAMES};
 use raft_store::state::registry::PLACES;
 
+use crate::language::Language;
 use crate::local_time::local_time;
 use crate::sheet::{Cell, FileTable};
 
@@ -24,7 +26,7 @@ pub fn sort(rows: &mut [api::BillRow]) {
 }
 
 pub fn remarks(remarks: &[api::BillRemark]) -> String {
-    remarks.iter().map(|remark| remark.text.as_str()).collect::<Vec<_>>().join("; ")
+    Language::English.remarks(remarks)
 }
 
 fn label(row: &api::BillRow, name: &str) -> String {
@@ -42,18 +44,18 @@ impl<'a> BillReport<'a> {
     }
 
     /// The bill, the groups if there are any, and the rows with a remark.
-    pub fn tables(&self, zone: &TimeZone) -> Vec<FileTable> {
-        let bill = self.bill_sheet(zone);
+    pub fn tables(&self, zone: &TimeZone, language: Language) -> Vec<FileTable> {
+        let bill = self.bill_sheet(zone, language);
         let remarked = bill.rows.iter().zip(self.rows).filter(|(_, row)| !row.remarks.is_empty());
         let rows = remarked.map(|(cells, _)| cells.clone()).collect();
-        let to_check = FileTable { name: "to check".to_owned(), header: bill.header.clone(), rows };
-        let groups = (!self.by.is_empty()).then(|| self.groups_sheet());
+        let to_check = FileTable { name: language.heading("to check"), header: bill.header.clone(), rows };
+        let groups = (!self.by.is_empty()).then(|| self.groups_sheet(language));
         [Some(bill), groups, Some(to_check)].into_iter().flatten().collect()
     }
 
     /// Programs may count columns: new ones go behind the others, and the labels last.
-    fn bill_sheet(&self, zone: &TimeZone) -> FileTable {
-        let unit = self.unit;
+    fn bill_sheet(&self, zone: &TimeZone, language: Language) -> FileTable {
+        let unit = language.word(UNIT_NAMES, self.unit);
         let mut header = Vec::from(PLACES.map(str::to_owned));
         header.extend(["meter", "identity", "line"].map(str::to_owned));
         for end in ["begin", "end"] {
@@ -64,11 +66,12 @@ impl<'a> BillReport<'a> {
         if !self.by.is_empty() {
             header.extend(["group".to_owned(), format!("group total [{unit}]")]);
         }
+        let mut header = Vec::from_iter(header.iter().map(|name| language.heading(name)));
         let labels = self.rows.iter().flat_map(|row| row.labels.keys().map(String::as_str));
         let labels: BTreeSet<_> = labels.filter(|name| !PLACES.contains(name)).collect();
         for name in &labels {
             let is_taken = header.iter().any(|column| column == name);
-            header.push(if is_taken { format!("label {name}") } else { (*name).to_owned() });
+            header.push(if is_taken { format!("{} {name}", language.heading("label")) } else { (*name).to_owned() });
         }
         let totals = self.totals();
         let time = |at: u64| local_time(zone, at).filter(|_| at > 0).map_or(Cell::Text(String::new()), Cell::Time);
@@ -77,7 +80,8 @@ impl<'a> BillReport<'a> {
             let mut cells = Vec::from(PLACES.map(|place| Cell::Text(label(row, place))));
             cells.extend([&row.meter, &row.identity, &row.line].map(text));
             cells.extend([number(&row.begin_in_unit), time(row.begin_at), number(&row.end_in_unit), time(row.end_at)]);
-            cells.extend([number(&row.used_in_unit), Cell::Text(remarks(&row.remarks)), text(&row.status)]);
+            cells.extend([number(&row.used_in_unit), Cell::Text(language.remarks(&row.remarks))]);
+            cells.push(Cell::Text(language.word(STATUSES, &row.status).to_owned()));
             cells.extend([Cell::day(&row.from), Cell::day(&row.to), text(&row.account)]);
             if !self.by.is_empty() {
                 cells.extend([text(&row.group), number(totals.get(row.group.as_str()).unwrap_or(&""))]);
@@ -85,18 +89,21 @@ impl<'a> BillReport<'a> {
             cells.extend(labels.iter().map(|name| Cell::Text(label(row, name))));
             cells
         };
-        FileTable { name: "bill".to_owned(), header, rows: self.rows.iter().map(cells).collect() }
+        FileTable { name: language.heading("bill"), header, rows: self.rows.iter().map(cells).collect() }
     }
 
-    fn groups_sheet(&self) -> FileTable {
-        let unit = self.unit;
-        let header = [self.by, "rows", &format!("used [{unit}]"), "to check", "without value", "held"];
+    fn groups_sheet(&self, language: Language) -> FileTable {
+        let unit = language.word(UNIT_NAMES, self.unit);
+        let header = ["rows", &format!("used [{unit}]"), "to check", "without value", "held"];
         let cells = |group: &api::BillGroup| {
             let counts = [group.rows, group.to_check, group.missing, group.held];
             let [rows, to_check, missing, held] = counts.map(|count| Cell::Number(count.to_string()));
             vec![Cell::Text(group.name.clone()), rows, number(&group.used_in_unit), to_check, missing, held]
         };
-        let (name, header) = (format!("by {}", self.by), header.map(str::to_owned).to_vec());
+        let is_label = !PLACES.contains(&self.by) && !["account", "line"].contains(&self.by);
+        let by = if is_label { self.by.to_owned() } else { language.heading(self.by) };
+        let name = language.pick(["by #", "按#汇总", "Je #"]).replace('#', &by);
+        let header = std::iter::once(by).chain(header.map(|name| language.heading(name))).collect();
         FileTable { name, header, rows: self.groups.iter().map(cells).collect() }
     }
 }
@@ -117,8 +124,8 @@ mod tests {
             ..Default::default()
         };
         let group = api::BillGroup { name: text("Elm / 3"), used_in_unit: text("21.6"), ..Default::default() };
-        let sheet =
-            BillReport { rows: &[row], by: "building", groups: &[group], unit: "GJ" }.bill_sheet(&TimeZone::UTC);
+        let sheet = BillReport { rows: &[row], by: "building", groups: &[group], unit: "GJ" }
+            .bill_sheet(&TimeZone::UTC, Language::English);
         assert_eq!(
             sheet.header.join(","),
             "region,station,community,building,unit,household,meter,identity,line,begin [GJ],begin read [UTC],end [GJ],\

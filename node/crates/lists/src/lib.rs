@@ -12,6 +12,7 @@ pub mod command_export;
 pub mod csv_writer;
 pub mod import_columns;
 pub mod keys;
+pub mod language;
 pub mod local_time;
 pub mod meter_names;
 pub mod reading_export;

@@ -3,9 +3,10 @@
 use std::io::{self, Cursor};
 
 use protocol::api::admin::Finding;
-use protocol::codes::{Advice, Definition, finding, indication};
+use protocol::codes::{Definition, finding, indication};
 
 use crate::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
+use crate::language::Language;
 use crate::sheet::{Cell, XlsxWriter};
 
 /// In English, Chinese and German.
@@ -38,33 +39,13 @@ pub enum Format {
     Csv { has_byte_order_mark: bool },
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Language {
-    English,
-    Chinese,
-    German,
-}
-
-impl Language {
-    pub const ALL: [(&str, Self); 3] = [("en", Self::English), ("zh", Self::Chinese), ("de", Self::German)];
-
-    const fn pick(self, [english, chinese, german]: [&str; 3]) -> &str {
-        match self {
-            Self::English => english,
-            Self::Chinese => chinese,
-            Self::German => german,
-        }
-    }
-}
-
 /// What was found, and what to check.
 fn sentences(it: &Finding, language: Language) -> (String, &str) {
-    let advice = |all: &'static [Definition], code: &str| all.iter().find(|known| known.code == code)?.advice.as_ref();
-    let all = [advice(finding::ALL, &it.kind), advice(indication::ALL, &it.indication)].into_iter().flatten();
-    let translated = |advice: &'static Advice| match language {
-        Language::English => None,
-        Language::Chinese => Some((advice.chinese(&it.parameters), advice.remedy_zh)),
-        Language::German => Some((advice.german(&it.parameters), advice.remedy_de)),
+    let all = [(finding::ALL, &it.kind), (indication::ALL, &it.indication)].into_iter();
+    let translated = |(all, code): (&'static [Definition], &String)| {
+        let advice = all.iter().find(|known| known.code == code)?.advice.as_ref()?;
+        let check = language.pick([advice.remedy_en, advice.remedy_zh, advice.remedy_de]);
+        Some((language.sentence(all, code, &it.parameters)?, check))
     };
     let joined = |(what, _): (String, _), (more, check)| {
         (what + language.pick([": ", "：", ": "]) + String::as_str(&more), check)

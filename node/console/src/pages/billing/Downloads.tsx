@@ -1,7 +1,7 @@
 // A run as files. The cluster writes them.
 import { api } from "../../api/client";
 import { Billing } from "../../api/generated/billing_pb";
-import { LANGUAGES } from "../../language/words";
+import { LANGUAGES, language as spoken } from "../../language/words";
 import { Act } from "../../parts/Act";
 import { Dialog } from "../../parts/Dialog";
 import { Select, useForm } from "../../parts/Field";
@@ -12,6 +12,7 @@ interface Wanted {
   format: Format;
   table?: string;
   language?: string;
+  workbookLanguage?: string;
   statement?: string;
 }
 
@@ -38,7 +39,7 @@ export function Downloads({ run, onClose }: { run: number; onClose: () => void }
       <div class="dlg billing-downloads">
         <h2 class="h2">{w.downloadTitle(run)}</h2>
         <p class="small dim ask">{w.workbook}</p>
-        <div class="row wrap">{button("XLSX", { format: "xlsx" })}</div>
+        <div class="row wrap">{button("XLSX", { format: "xlsx", workbookLanguage: spoken.value })}</div>
         <p class="small dim ask">{w.csv}</p>
         <div class="row wrap">
           {button(w.statements, { format: "csv", table: "statements" })}

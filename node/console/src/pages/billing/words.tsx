@@ -1,13 +1,9 @@
 import { named } from "../../codes/bills";
+import { RUN_STATES } from "../../codes/generated/words";
 import { counted, number } from "../../format/number";
 import { words } from "../../language/words";
 
-export const stateName = named({
-  drafting: ["calculating", "计算中", "wird berechnet"],
-  draft: ["draft", "草稿", "Entwurf"],
-  issued: ["issued", "已出账", "ausgestellt"],
-  discarded: ["discarded", "已作废", "verworfen"],
-});
+export const stateName = named(RUN_STATES);
 
 export const w = words({
   title: ["Billing", "计费", "Abrechnung"],

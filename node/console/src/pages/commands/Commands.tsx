@@ -4,6 +4,7 @@ import { api } from "../../api/client";
 import { Commands as Calls, Workbooks } from "../../api/generated/admin_pb";
 import { status } from "../../api/status";
 import { asked } from "../../browser/address";
+import { language } from "../../language/words";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Choice } from "../../parts/Choice";
@@ -30,7 +31,7 @@ export function Commands({ name }: { name?: string }) {
 function All() {
   const days = DAYS.find((days) => days === asked<string>("days", "")) ?? DAYS[0];
   const { download, line } = useDownload();
-  const save = () => download("commands", "xlsx", (options) => api.workbooks.commands({ from: since(Number(days)) }, options));
+  const save = () => download("commands", "xlsx", (options) => api.workbooks.commands({ from: since(Number(days)), workbookLanguage: language.value }, options));
   // The status comes by itself: whatever moves in it is a reason to ask again.
   const { queued = 0, running = 0, ended = 0 } = status.value?.commands ?? {};
   const found = useAnswer((options) => recent(Number(days), options), [days, JSON.stringify(askedPage()), queued, running, ended], EVERY_MS);

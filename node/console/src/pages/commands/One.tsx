@@ -7,6 +7,7 @@ import { status } from "../../api/status";
 import { at } from "../../browser/places";
 import { actionName, stateName } from "../../codes/actions";
 import { atSecond, when } from "../../format/time";
+import { language } from "../../language/words";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Head } from "../../parts/Head";
@@ -42,7 +43,7 @@ export function One({ id }: { id: number }) {
 function Shown({ whole: { asked, commands }, onChanged }: { whole: Whole; onChanged: () => void }) {
   const [only] = commands;
   const { download, line } = useDownload();
-  const save = () => download(`commands-${asked.id}`, "xlsx", (options) => api.workbooks.commands({ batch: asked.id }, options));
+  const save = () => download(`commands-${asked.id}`, "xlsx", (options) => api.workbooks.commands({ batch: asked.id, workbookLanguage: language.value }, options));
   const title = `${actionName(asked.action)}${w.comma}${asked.meters > 1 ? w.count(asked.meters) : asked.meter}`;
   const answer = [asked.selector, history(asked)].filter(Boolean).join(" · ");
   if (asked.meters === 1 && only) {

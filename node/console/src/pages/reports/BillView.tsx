@@ -6,6 +6,7 @@ import { asked } from "../../browser/address";
 import { unitName } from "../../codes/bills";
 import { now, plantZone } from "../../format/clock";
 import { total } from "../../format/number";
+import { language } from "../../language/words";
 import { Choice } from "../../parts/Choice";
 import { saveCsv } from "../../parts/csvFile";
 import { useDownload } from "../../parts/useDownload";
@@ -77,7 +78,7 @@ function Whole({ rows: unsorted, groups, sum, request }: WholeProps) {
           <button class="btn" onClick={save}>
             {w.download}
           </button>
-          <button class="btn" onClick={() => download("consumption", "xlsx", (options) => api.workbooks.bill(request, options))}>
+          <button class="btn" onClick={() => download("consumption", "xlsx", (options) => api.workbooks.bill({ ...request, workbookLanguage: language.value }, options))}>
             {w.workbook}
           </button>
         </div>

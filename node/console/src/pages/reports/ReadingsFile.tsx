@@ -3,6 +3,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { api } from "../../api/client";
 import { noted } from "../../api/session";
 import { plantZone } from "../../format/clock";
+import { language } from "../../language/words";
 import { Copied } from "../../parts/Copied";
 import { saveText } from "../../parts/csvFile";
 import { type Format, useDownload } from "../../parts/useDownload";
@@ -36,7 +37,7 @@ export function ReadingsFile({ days, selector }: { days: Days; selector: string 
     const span = moments(days, zone);
     if (!span || span.from >= span.to) return setPresent({ text: w.wrongDays, isWrong: true });
     setPresent(undefined);
-    download(`readings-${days.first}-${days.last}`, format, (options) => call({ ...span, selector, missed: withMissed }, options));
+    download(`readings-${days.first}-${days.last}`, format, (options) => call({ ...span, selector, missed: withMissed, workbookLanguage: language.value }, options));
   };
   const begin = () => {
     setRunning(true);

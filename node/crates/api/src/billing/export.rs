@@ -6,9 +6,9 @@ use std::sync::Arc;
 use billing::{Row, Run, RunRow, Statement, Unit};
 use delivery::files::{self, LetterFile};
 use delivery::letters::Letters;
-use documents::Language;
 use lists::billing_export::tables::{self, RunTable};
 use lists::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
+use lists::language::Language;
 use lists::sheet::{Cell, XlsxWriter};
 use mysql::BillingStore;
 use protocol::api::admin as api;
@@ -18,7 +18,7 @@ use tonic::Status;
 
 use super::shared::{Store, failed};
 use crate::client_stream::{ClientStream, StreamSender};
-use crate::download::{PARTS_QUEUED, send, send_workbook, unwritten};
+use crate::download::{PARTS_QUEUED, send, send_workbook, unwritten, workbook_language};
 use crate::{Admin, run_blocking};
 
 const PAGE_ROWS: u32 = 500;
@@ -62,9 +62,10 @@ impl Admin {
     ) -> Result<ClientStream<api::ListPart>, Status> {
         let format = billing::choice("format", &request.format, &FORMATS).map_err(Message::invalid_argument)?;
         let table = billing::choice("table", &request.table, &RunTable::ALL).map_err(Message::invalid_argument)?;
-        let language =
-            billing::choice("language", &request.language, &Language::ALL).map_err(Message::invalid_argument)?;
+        let language = billing::choice("language", &request.language, &documents::Language::ALL)
+            .map_err(Message::invalid_argument)?;
         let language = (!request.language.is_empty()).then_some(language);
+        let workbook_language = workbook_language(&request.workbook_language)?;
         let permit = self.export_permit()?;
         self.require_whole_database()?;
         let mut store = self.billing_store().await?;
@@ -82,7 +83,7 @@ impl Admin {
         Ok(self.stream(None, PARTS_QUEUED, self.config.admin.export_patience, async move |sender| {
             let (_permit, mut export) = (permit, Export { admin, store, run, named, sender });
             match format {
-                Format::Xlsx => export.workbook().await,
+                Format::Xlsx => export.workbook(workbook_language).await,
                 Format::Csv => export.csv(table, request.byte_order_mark).await,
                 Format::Letters(format) => export.letters(format, language).await,
             }
@@ -127,36 +128,40 @@ impl Export {
     }
 
     /// The next records of a table; `None` at the end.
-    async fn cells(&mut self, table: RunTable, position: &mut Position) -> Result<Option<Vec<Vec<Cell>>>, Status> {
+    async fn cells(
+        &mut self,
+        table: RunTable,
+        language: Language,
+        position: &mut Position,
+    ) -> Result<Option<Vec<Vec<Cell>>>, Status> {
         let (run, zone) = (self.run.clone().into(), self.admin.time_zone());
         Ok(match table {
             RunTable::Statements => self
                 .statements(position)
                 .await?
-                .map(|all| all.iter().map(|one| tables::statement(&run, &one.message())).collect()),
-            RunTable::Charges => self
-                .statements(position)
-                .await?
-                .map(|all| all.iter().flat_map(|one| Vec::from_iter(tables::charges(&run, &one.message()))).collect()),
+                .map(|all| all.iter().map(|one| tables::statement(&run, &one.message(), language)).collect()),
+            RunTable::Charges => self.statements(position).await?.map(|all| {
+                all.iter().flat_map(|one| Vec::from_iter(tables::charges(&run, &one.message(), language))).collect()
+            }),
             RunTable::Rows => self
                 .rows(position)
                 .await?
-                .map(|all| all.iter().map(|one| tables::row(&run, &one.message(Unit::KWH), &zone)).collect()),
+                .map(|all| all.iter().map(|one| tables::row(&run, &one.message(Unit::KWH), &zone, language)).collect()),
             // The file of one statement tells nothing of the neighbours.
             RunTable::Balances if self.named.is_some() || std::mem::replace(&mut position.has_balances, true) => None,
             RunTable::Balances => {
                 let all = self.store.balances(self.run.id).await.map_err(failed)?;
-                Some(all.iter().map(|one| tables::balance(&run, &one.message())).collect())
+                Some(all.iter().map(|one| tables::balance(&run, &one.message(), language)).collect())
             }
         })
     }
 
     async fn csv(&mut self, table: RunTable, has_byte_order_mark: bool) -> Result<(), Status> {
         let mut csv = CsvWriter::new(Vec::from(if has_byte_order_mark { BYTE_ORDER_MARK } else { "" }));
-        csv.row(table.header()).map_err(unwritten)?;
+        csv.row(table.header(Language::English)).map_err(unwritten)?;
         self.send(&csv.finish()?).await?;
         let mut position = Position::default();
-        while let Some(records) = self.cells(table, &mut position).await? {
+        while let Some(records) = self.cells(table, Language::English, &mut position).await? {
             let mut csv = CsvWriter::new(Vec::new());
             records.iter().try_for_each(|cells| csv.cells(cells)).map_err(unwritten)?;
             self.send(&csv.finish()?).await?;
@@ -164,14 +169,14 @@ impl Export {
         Ok(())
     }
 
-    async fn workbook(&mut self) -> Result<(), Status> {
+    async fn workbook(&mut self, language: Language) -> Result<(), Status> {
         let dir = self.admin.config.node.data_dir.clone();
         let mut xlsx = XlsxWriter::on_disk(&dir).map_err(unwritten)?;
-        xlsx.set_page_header(&tables::page_header(&self.run.clone().into()));
+        xlsx.set_page_header(&tables::page_header(&self.run.clone().into(), language));
         for (name, table) in RunTable::ALL {
-            xlsx.sheet(name, table.header()).map_err(unwritten)?;
+            xlsx.sheet(&language.heading(name), table.header(language)).map_err(unwritten)?;
             let mut position = Position::default();
-            while let Some(records) = self.cells(table, &mut position).await? {
+            while let Some(records) = self.cells(table, language, &mut position).await? {
                 let write =
                     move || records.iter().try_for_each(|cells| xlsx.row(cells)).map(|()| xlsx).map_err(unwritten);
                 xlsx = run_blocking(write).await?;
@@ -180,7 +185,7 @@ impl Export {
         send_workbook(dir, |file| xlsx.finish(file), &self.sender).await
     }
 
-    async fn letters(&mut self, format: files::Format, language: Option<Language>) -> Result<(), Status> {
+    async fn letters(&mut self, format: files::Format, language: Option<documents::Language>) -> Result<(), Status> {
         let mut letters =
             Letters::of_run(&self.admin.delivery_plant(), &mut self.store, &self.run).await.map_err(failed)?;
         letters.language = language;

@@ -1,6 +1,6 @@
 //! Findings as a file for those who go on site.
 
-use lists::work_list::Language;
+use lists::language::Language;
 use lists::work_list::{self, Format};
 use mysql::Page;
 use protocol::api::admin as api;

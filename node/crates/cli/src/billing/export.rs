@@ -61,6 +61,7 @@ pub async fn run(args: Args, session: &Session) -> Result<(), Failure> {
         language: args.language.unwrap_or_default(),
         statement: args.statement.or(args.account).unwrap_or_default(),
         byte_order_mark: !bom::text().is_empty(),
+        workbook_language: String::new(),
     };
     let name = target.name();
     target.download(session.billing().export_run(request)).await?;

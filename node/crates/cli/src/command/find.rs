@@ -7,6 +7,7 @@ use client::output::{List, Out};
 use client::session::{PAGE_ROWS, Session};
 use client::table_file;
 use client::time::parse_utc_ms;
+use lists::language::Language;
 use protocol::api::admin as api;
 
 use super::commands_table;
@@ -84,7 +85,7 @@ pub(super) async fn list(args: &ListArgs, session: &Session, out: Out) -> Result
 
 pub(super) async fn export(args: &ExportArgs, session: &Session) -> Result<(), Failure> {
     let found = find(session, args.filter.request(), usize::MAX).await?;
-    table_file::write(&args.file, args.force, &[lists::command_export::table(&found)])
+    table_file::write(&args.file, args.force, &[lists::command_export::table(&found, Language::English)])
 }
 
 /// Page by page, the newest first.

@@ -112,6 +112,7 @@ pub async fn run(args: Args, session: &Session) -> Result<(), Failure> {
         to: zone.unix_ms("--to", args.to)?,
         missed: args.missed,
         selector: args.selector,
+        workbook_language: String::new(),
     };
     let rows = tokio::select! {
         rows = transfer(request, session, &target, format, &zone) => rows?,

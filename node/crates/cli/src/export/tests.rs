@@ -20,6 +20,7 @@ use tonic::Status;
 
 use super::writer::{self, WriteJob};
 use super::{Args, Format, format_by_ending, run};
+use lists::language::Language;
 use lists::reading_export::parquet::GROUP_ROWS;
 use lists::reading_export::xlsx::XlsxWriter;
 
@@ -171,7 +172,7 @@ fn xlsx_has_numbers_and_text_where_a_spreadsheet_would_round_them() {
 fn a_sheet_that_is_full_is_continued_on_the_next_one_under_the_same_header() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let path = dir.path().join("a.xlsx");
-    let mut xlsx = XlsxWriter::new(dir.path(), &jiff::tz::TimeZone::UTC, 3).expect("a workbook");
+    let mut xlsx = XlsxWriter::new(dir.path(), &jiff::tz::TimeZone::UTC, Language::English, 3).expect("a workbook");
     let row = |n: i64| ExportRow { meter: "m".to_owned(), energy_joule: Some(n * 3_600_000), ..ExportRow::default() };
     xlsx.rows(&(1..=5).map(row).collect::<Vec<_>>()).expect("written");
     xlsx.finish(File::create(&path).expect("a file")).expect("packed");

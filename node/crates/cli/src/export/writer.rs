@@ -8,6 +8,7 @@ use anyhow::Result;
 use client::bom;
 use client::time::Zone;
 use lists::csv_writer::CsvWriter;
+use lists::language::Language;
 use lists::reading_export::columns::{Cell, Column, columns, utc_text};
 use lists::reading_export::parquet::ParquetWriter;
 use lists::reading_export::xlsx::{self, XlsxWriter};
@@ -58,7 +59,9 @@ impl FormatWriter {
         let file = BufWriter::new(file);
         Ok(match format {
             Format::Csv => Self::Csv(Box::new(CsvReadings::new(file, zone)?)),
-            Format::Xlsx => Self::Xlsx(Box::new(XlsxWriter::new(dir, zone.rules(), xlsx::SHEET_ROWS)?), file),
+            Format::Xlsx => {
+                Self::Xlsx(Box::new(XlsxWriter::new(dir, zone.rules(), Language::English, xlsx::SHEET_ROWS)?), file)
+            }
             Format::Parquet => Self::Parquet(Box::new(ParquetWriter::new(file, zone.rules())?)),
         })
     }

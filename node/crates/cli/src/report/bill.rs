@@ -15,6 +15,7 @@ use client::time::{Moment, Zone, parse_moment};
 use client::{json, progress, table_file};
 use jiff::civil::Date;
 use lists::bill_report::{self, BillReport};
+use lists::language::Language;
 use protocol::api::admin as api;
 use protocol::codes::counted;
 use serde_json::{Value, json};
@@ -102,6 +103,7 @@ pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure
         counter: args.of.clone(),
         by: args.by.clone(),
         unit: args.unit.clone(),
+        workbook_language: String::new(),
     };
     let bill = fetch(session, request).await?;
     let Some(sum) = &bill.sum else {
@@ -115,7 +117,7 @@ pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure
     let Some(file) = &args.file else {
         return if out.is_csv() { bill.show_rows(out) } else { out.show(|| bill.json(), || bill.text(sum, &zone)) };
     };
-    table_file::write(file, args.force, &bill.report(&sum.unit).tables(zone.rules()))?;
+    table_file::write(file, args.force, &bill.report(&sum.unit).tables(zone.rules(), Language::English))?;
     eprintln!("{}", summary(sum));
     Ok(())
 }

@@ -2,10 +2,12 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use protocol::api::admin::{Balance, BillRemark, Charge, Run, RunRow, Statement};
+use protocol::api::admin::{Balance, Charge, Run, RunRow, Statement};
+use protocol::codes::words;
 use raft_store::state::registry::PLACES;
 
 use super::{is_draft, last_day};
+use crate::language::Language;
 use crate::sheet::Cell;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,39 +29,41 @@ impl RunTable {
         ("balances", Self::Balances),
     ];
 
-    pub fn header(self) -> Vec<String> {
+    pub fn header(self, language: Language) -> Vec<String> {
         let (run, owner) = (Run::default(), Statement::default());
         let record = match self {
-            Self::Statements => statement_record(&run, &owner),
-            Self::Charges => charge_record(&run, &owner, &Charge::default()),
-            Self::Rows => row_record(&run, &RunRow::default(), &TimeZone::UTC),
-            Self::Balances => balance_record(&run, &Balance::default()),
+            Self::Statements => statement_record(&run, &owner, language),
+            Self::Charges => charge_record(&run, &owner, &Charge::default(), language),
+            Self::Rows => row_record(&run, &RunRow::default(), &TimeZone::UTC, language),
+            Self::Balances => balance_record(&run, &Balance::default(), language),
         };
-        record.into_iter().map(|(name, _)| name.to_owned()).collect()
+        record.into_iter().map(|(name, _)| language.heading(name)).collect()
     }
 }
 
-pub fn statement(run: &Run, statement: &Statement) -> Vec<Cell> {
-    cells(statement_record(run, statement))
+pub fn statement(run: &Run, statement: &Statement, language: Language) -> Vec<Cell> {
+    cells(statement_record(run, statement, language))
 }
 
-pub fn charges(run: &Run, statement: &Statement) -> impl Iterator<Item = Vec<Cell>> {
-    statement.charges.iter().map(|charge| cells(charge_record(run, statement, charge)))
+pub fn charges(run: &Run, statement: &Statement, language: Language) -> impl Iterator<Item = Vec<Cell>> {
+    statement.charges.iter().map(move |charge| cells(charge_record(run, statement, charge, language)))
 }
 
 /// Times are in `zone`.
-pub fn row(run: &Run, row: &RunRow, zone: &TimeZone) -> Vec<Cell> {
-    cells(row_record(run, row, zone))
+pub fn row(run: &Run, row: &RunRow, zone: &TimeZone, language: Language) -> Vec<Cell> {
+    cells(row_record(run, row, zone, language))
 }
 
-pub fn balance(run: &Run, balance: &Balance) -> Vec<Cell> {
-    cells(balance_record(run, balance))
+pub fn balance(run: &Run, balance: &Balance, language: Language) -> Vec<Cell> {
+    cells(balance_record(run, balance, language))
 }
 
 /// For the printed pages of a workbook.
-pub fn page_header(run: &Run) -> String {
-    let mark = if is_draft(run) { "DRAFT: " } else { "" };
-    format!("{mark}billing run {}, {} to {}", run.id, run.from, last_day(&run.to))
+pub fn page_header(run: &Run, language: Language) -> String {
+    let mark = if is_draft(run) { language.pick(["DRAFT: ", "草稿：", "ENTWURF: "]) } else { "" };
+    let (name, to) =
+        (language.pick(["billing run", "结算批次", "Abrechnungslauf"]), language.pick(["to", "至", "bis"]));
+    format!("{mark}{name} {}, {} {to} {}", run.id, run.from, last_day(&run.to))
 }
 
 fn cells(record: Record) -> Vec<Cell> {
@@ -74,9 +78,13 @@ fn number(number: &impl ToString) -> Cell {
     Cell::Number(number.to_string())
 }
 
-fn of_run(run: &Run) -> Record {
+fn of_run(run: &Run, language: Language) -> Record {
     let corrects = if run.corrects == 0 { text("") } else { number(&run.corrects) };
-    vec![("run", number(&run.id)), ("state", text(&run.state)), ("corrects", corrects)]
+    vec![
+        ("run", number(&run.id)),
+        ("state", text(language.word(words::RUN_STATES, &run.state))),
+        ("corrects", corrects),
+    ]
 }
 
 fn of_owner(statement: &Statement) -> Record {
@@ -93,29 +101,26 @@ fn of_days(from: &str, to: &str) -> Record {
 }
 
 /// Empty unless the run is a correction.
-fn changed(run: &Run, is_changed: bool) -> Cell {
-    text(&if run.corrects == 0 { String::new() } else { is_changed.to_string() })
+fn changed(run: &Run, is_changed: bool, language: Language) -> Cell {
+    let word = language.pick(if is_changed { ["true", "是", "ja"] } else { ["false", "否", "nein"] });
+    text(if run.corrects == 0 { "" } else { word })
 }
 
-fn joined(remarks: &[BillRemark], part: fn(&BillRemark) -> &str) -> Cell {
-    Cell::Text(remarks.iter().map(part).collect::<Vec<_>>().join("; "))
-}
-
-fn statement_record(run: &Run, it: &Statement) -> Record {
+fn statement_record(run: &Run, it: &Statement, language: Language) -> Record {
     let values = vec![
         ("days", number(&it.days)),
         ("area_m2", number(&it.area)),
         ("heat_kwh", number(&it.heat_kwh)),
         ("cooling_kwh", number(&it.cooling_kwh)),
-        ("status", text(&it.status)),
+        ("status", text(language.word(words::STATUSES, &it.status))),
         ("currency", text(&it.currency)),
         ("amount", number(&it.amount)),
-        ("changed", changed(run, it.changed)),
+        ("changed", changed(run, it.changed, language)),
         ("previous_heat_kwh", number(&it.previous_heat_kwh)),
         ("heat_difference_kwh", number(&it.heat_difference_kwh)),
         ("previous_amount", number(&it.previous_amount)),
         ("difference", number(&it.difference)),
-        ("problems", joined(&it.problems, |problem| &problem.text)),
+        ("problems", Cell::Text(language.remarks(&it.problems))),
     ];
     let tax = it.taxes.iter().filter_map(|tax| tax.tax.parse::<billing::Decimal>().ok()).reduce(|sum, tax| sum + tax);
     let owed = vec![
@@ -126,39 +131,40 @@ fn statement_record(run: &Run, it: &Statement) -> Record {
         ("balance", number(&it.balance)),
         ("balance_difference", number(&it.balance_difference)),
     ];
-    [of_run(run), of_owner(it), of_days(&it.from, &it.to), values, of_place(&it.place), owed].concat()
+    [of_run(run, language), of_owner(it), of_days(&it.from, &it.to), values, of_place(&it.place), owed].concat()
 }
 
-fn charge_record(run: &Run, statement: &Statement, it: &Charge) -> Record {
+fn charge_record(run: &Run, statement: &Statement, it: &Charge, language: Language) -> Record {
     let values = vec![
-        ("item", text(&it.item)),
+        ("item", text(language.word(words::CHARGE_ITEMS, &it.item))),
         ("tariff", text(&it.tariff)),
         ("quantity", number(&it.quantity)),
-        ("quantity_unit", text(&it.unit)),
+        ("quantity_unit", text(language.word(words::UNIT_NAMES, &it.unit))),
         ("price", number(&it.price)),
         ("periods", number(&it.periods)),
-        ("per", text(&it.per)),
+        ("per", text(language.word(words::CHARGE_PERIODS, &it.per))),
         ("currency", text(&statement.currency)),
         ("amount", number(&it.amount)),
         ("pool", number(&it.pool)),
         ("all_quantity", number(&it.all_quantity)),
     ];
-    [of_run(run), of_owner(statement), of_days(&it.from, &it.to), values].concat()
+    [of_run(run, language), of_owner(statement), of_days(&it.from, &it.to), values].concat()
 }
 
-fn balance_record(run: &Run, it: &Balance) -> Record {
+fn balance_record(run: &Run, it: &Balance, language: Language) -> Record {
     let values = vec![
-        ("counter", text(&it.counter)),
+        ("counter", text(language.word(words::COUNTER_NAMES, &it.counter))),
         ("metered_kwh", number(&it.metered_kwh)),
         ("billed_kwh", number(&it.billed_kwh)),
         ("losses_kwh", number(&it.losses_kwh)),
         ("vacant_kwh", number(&it.vacant_kwh)),
         ("not_billed_kwh", number(&it.not_billed_kwh)),
     ];
-    [of_run(run), vec![("place", text(&it.path))], of_days(&run.from, &run.to), values, of_place(&it.place)].concat()
+    [of_run(run, language), vec![("place", text(&it.path))], of_days(&run.from, &run.to), values, of_place(&it.place)]
+        .concat()
 }
 
-fn row_record(run: &Run, of_run_row: &RunRow, zone: &TimeZone) -> Record {
+fn row_record(run: &Run, of_run_row: &RunRow, zone: &TimeZone, language: Language) -> Record {
     let none = Default::default();
     let it = of_run_row.row.as_ref().unwrap_or(&none);
     let time = |ms: u64| {
@@ -170,7 +176,7 @@ fn row_record(run: &Run, of_run_row: &RunRow, zone: &TimeZone) -> Record {
     let meter = vec![
         ("meter_id", number(&it.meter_id)),
         ("meter", text(&it.meter)),
-        ("counter", text(&it.counter)),
+        ("counter", text(language.word(words::COUNTER_NAMES, &it.counter))),
         ("part", number(&it.part)),
         ("identity", text(&it.identity)),
         ("account", text(&it.account)),
@@ -179,17 +185,17 @@ fn row_record(run: &Run, of_run_row: &RunRow, zone: &TimeZone) -> Record {
     let values = vec![
         ("begin_at", time(it.begin_at)),
         ("end_at", time(it.end_at)),
-        ("value_unit", text(&it.unit)),
+        ("value_unit", text(language.word(words::UNIT_NAMES, &it.unit))),
         ("begin", number(&it.begin_in_unit)),
         ("end", number(&it.end_in_unit)),
         ("used", number(&it.used_in_unit)),
-        ("status", text(&it.status)),
-        ("changed", changed(run, of_run_row.changed)),
+        ("status", text(language.word(words::STATUSES, &it.status))),
+        ("changed", changed(run, of_run_row.changed, language)),
         ("previous_used", number(&of_run_row.previous_used_in_unit)),
         ("used_difference", if run.corrects == 0 { text("") } else { number(&difference) }),
-        ("remarks", joined(&it.remarks, |remark| &remark.text)),
-        ("remark_codes", joined(&it.remarks, |remark| &remark.code)),
+        ("remarks", Cell::Text(language.remarks(&it.remarks))),
+        ("remark_codes", Cell::Text(Vec::from_iter(it.remarks.iter().map(|remark| remark.code.as_str())).join("; "))),
     ];
     let rated = vec![("rating_factor", number(&it.rating_factor)), ("rated_units", number(&it.rated_units))];
-    [of_run(run), meter, of_days(&it.from, &it.to), values, of_place(&it.labels), rated].concat()
+    [of_run(run, language), meter, of_days(&it.from, &it.to), values, of_place(&it.labels), rated].concat()
 }

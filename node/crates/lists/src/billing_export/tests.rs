@@ -5,6 +5,7 @@ use protocol::api::admin::{BillRemark, BillRow, Charge, Run, RunRow, Statement};
 
 use super::tables::{self, RunTable};
 use crate::csv_writer::CsvWriter;
+use crate::language::Language::{English, German};
 use crate::sheet::Cell;
 
 /// Sets fields of text.
@@ -48,7 +49,7 @@ fn corrected() -> (Statement, BillRow) {
 
 fn csv(table: RunTable, rows: impl IntoIterator<Item = Vec<Cell>>) -> Vec<String> {
     let mut csv = CsvWriter::with_line_feeds(Vec::new());
-    csv.row(table.header()).expect("written");
+    csv.row(table.header(English)).expect("written");
     rows.into_iter().try_for_each(|row| csv.cells(&row)).expect("written");
     String::from_utf8(csv.finish().expect("written")).expect("text").lines().map(str::to_owned).collect()
 }
@@ -56,7 +57,7 @@ fn csv(table: RunTable, rows: impl IntoIterator<Item = Vec<Cell>>) -> Vec<String
 #[test]
 fn the_columns_of_the_tables_stay_as_billing_systems_and_the_manual_know_them() {
     let (run, (statement, row)) = (run("draft"), corrected());
-    assert!(tables::page_header(&run).starts_with("DRAFT"));
+    assert!(tables::page_header(&run, English).starts_with("DRAFT"));
     let owner = r#"8,draft,7,ab12,'=A1,"<b>Li</b> & ""Sohn""",Elm / 3 / 0401,2026-11-01,2026-11-30"#;
     let expected = [
         "run,state,corrects,statement,account,name,place,first_day,last_day,days,area_m2,heat_kwh,cooling_kwh,status,currency,amount,\
@@ -66,13 +67,13 @@ fn the_columns_of_the_tables_stay_as_billing_systems_and_the_manual_know_them() 
             "{owner},30,90,6000,0,estimated,CNY,1080.00,true,6100,-100,1096.00,-16.00,,,,Elm,3,,0401,8-000001,,1080.00,80.00,1000.00,-16.00"
         ),
     ];
-    assert_eq!(csv(RunTable::Statements, [tables::statement(&run, &statement)]), expected);
+    assert_eq!(csv(RunTable::Statements, [tables::statement(&run, &statement, English)]), expected);
     let expected = [
         "run,state,corrects,statement,account,name,place,first_day,last_day,item,tariff,quantity,quantity_unit,price,periods,per,currency,amount,\
          pool,all_quantity",
         &format!("{owner},area,City,90,m2,12,0.25,term,CNY,270.00,,"),
     ];
-    assert_eq!(csv(RunTable::Charges, tables::charges(&run, &statement).take(1)), expected);
+    assert_eq!(csv(RunTable::Charges, tables::charges(&run, &statement, English).take(1)), expected);
     let row = with!(RunRow { row: Some(row), changed: true, ..RunRow::default() }, previous_used_in_unit: "5600");
     let expected = [
         "run,state,corrects,meter_id,meter,counter,part,identity,account,place,first_day,last_day,begin_at,end_at,value_unit,begin,end,used,\
@@ -82,12 +83,24 @@ fn the_columns_of_the_tables_stay_as_billing_systems_and_the_manual_know_them() 
          estimated,true,5600,-99.5,estimated from neighbours; internal,by-neighbours; settled,,,Elm,3,,0401,,",
     ];
     assert_eq!(
-        csv(RunTable::Rows, [tables::row(&run, &row, &TimeZone::get("Asia/Shanghai").expect("known"))]),
+        csv(RunTable::Rows, [tables::row(&run, &row, &TimeZone::get("Asia/Shanghai").expect("known"), English)]),
         expected
     );
     let manual = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reference/billing-files.md");
     let manual = std::fs::read_to_string(manual).expect("the manual");
-    for name in RunTable::ALL.iter().flat_map(|(_, table)| table.header()) {
+    for name in RunTable::ALL.iter().flat_map(|(_, table)| table.header(English)) {
         assert!(manual.contains(&format!("`{name}`")), "docs/reference/billing-files.md lacks `{name}`");
     }
+}
+
+#[test]
+fn a_german_table_has_words_for_codes_and_leaves_names_and_numbers_alone() {
+    let (run, (statement, row)) = (run("draft"), corrected());
+    let line = |cells: Vec<Cell>| Vec::from_iter(cells.iter().map(Cell::text)).join("|");
+    let charge = line(tables::charges(&run, &with!(statement, name: "draft"), German).next().expect("a charge"));
+    assert!(charge.starts_with("8|Entwurf|7|ab12|=A1|draft|"), "{charge}");
+    assert!(charge.contains("|Flächenpreis|City|90|m²|12|0.25|Heizperiode|CNY|270.00"), "{charge}");
+    let row = line(tables::row(&run, &RunRow { row: Some(row), ..RunRow::default() }, &TimeZone::UTC, German));
+    assert!(row.contains("|geschätzt|nein||5500.5|nach dem Verbrauch der Nachbarn geschätzt; "), "{row}");
+    assert!(row.contains("|by-neighbours; settled|"), "{row}");
 }

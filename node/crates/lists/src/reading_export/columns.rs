@@ -8,12 +8,28 @@ use std::fmt;
 
 use jiff::tz::TimeZone;
 use protocol::api::admin::ExportRow;
+use protocol::codes::words::{READING_KINDS, VALVE_STATES};
 use protocol::meter::Quality;
+
+use crate::language::Language;
 
 #[derive(Debug)]
 pub struct Column {
     header: &'static str,
     pub cell: for<'r> fn(&'r ExportRow) -> Cell<'r>,
+}
+
+impl Column {
+    /// Its cell, with words in place of codes.
+    pub(super) fn worded<'r>(&self, row: &'r ExportRow, language: Language) -> Cell<'r> {
+        match (self.header, (self.cell)(row)) {
+            ("kind", _) => text(language.word(READING_KINDS, &row.kind)),
+            ("valve", _) => text(language.word(VALVE_STATES, &row.valve)),
+            ("quality_words", Cell::Text(flags)) => Cell::Text(language.flags(&flags, "+").into()),
+            ("missed", Cell::Text(reason)) => Cell::Text(language.reason(&reason).into()),
+            (_, cell) => cell,
+        }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

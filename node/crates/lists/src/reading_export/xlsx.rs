@@ -10,6 +10,7 @@ use protocol::api::admin::ExportRow;
 use rust_xlsxwriter::{Format, Workbook, Worksheet, XlsxError};
 
 use super::columns::{Cell, Column, Decimal, columns, utc_text};
+use crate::language::Language;
 use crate::local_time::local_ms;
 
 /// With the header: spreadsheets cannot read more.
@@ -30,6 +31,7 @@ const UNIX_EPOCH_DAYS: f64 = 25_569.0;
 pub struct XlsxWriter {
     workbook: Workbook,
     zone: TimeZone,
+    language: Language,
     columns: Vec<(String, &'static Column)>,
     sheet_rows: u32,
     sheets: usize,
@@ -44,13 +46,14 @@ pub struct XlsxWriter {
 
 impl XlsxWriter {
     /// Rows are kept in `dir` until the file is finished.
-    pub fn new(dir: &Path, zone: &TimeZone, sheet_rows: u32) -> Result<Self, XlsxError> {
+    pub fn new(dir: &Path, zone: &TimeZone, language: Language, sheet_rows: u32) -> Result<Self, XlsxError> {
         let mut workbook = Workbook::new();
         workbook.set_tempdir(dir)?;
         let format = |text| Format::new().set_num_format(text);
         let mut xlsx = Self {
             workbook,
             zone: zone.clone(),
+            language,
             columns: columns(zone),
             sheet_rows,
             sheets: 0,
@@ -69,11 +72,11 @@ impl XlsxWriter {
         (self.rows, self.bytes) = (1, 0);
         let bold = Format::new().set_bold();
         let sheet = self.workbook.add_worksheet_with_constant_memory()?;
-        sheet.set_name(format!("readings {}", self.sheets))?.set_freeze_panes(1, 0)?;
+        sheet.set_name(format!("{} {}", self.language.heading("readings"), self.sheets))?.set_freeze_panes(1, 0)?;
         for (at, (name, _)) in (0..).zip(&self.columns) {
             let is_long = ["slot", "read_at", "meter"].iter().any(|word| name.starts_with(word));
             sheet.set_column_width(at, if is_long { 24 } else { 16 })?;
-            sheet.write_string_with_format(0, at, name, &bold)?;
+            sheet.write_string_with_format(0, at, self.language.heading(name), &bold)?;
         }
         Ok(())
     }
@@ -85,7 +88,7 @@ impl XlsxWriter {
             }
             let sheet = self.workbook.worksheet_from_index(self.sheets - 1)?;
             for (at, (name, column)) in (0..).zip(&self.columns) {
-                let cell = (column.cell)(row);
+                let cell = column.worded(row, self.language);
                 self.bytes += match &cell {
                     Cell::Empty => 0,
                     Cell::Text(text) => CELL_BYTES_MAX + text.bytes().map(escaped_bytes).sum::<u64>(),

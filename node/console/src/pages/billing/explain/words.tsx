@@ -1,4 +1,5 @@
 import { named } from "../../../codes/bills";
+import { CHARGE_ITEMS } from "../../../codes/generated/words";
 import { counted, number } from "../../../format/number";
 import { words } from "../../../language/words";
 
@@ -17,17 +18,7 @@ export const sourceName = named({
   "due-date": ["due date", "结算日", "Stichtag"],
 });
 
-export const itemName = named({
-  fixed: ["Fixed part", "固定费用", "Grundpreis"],
-  area: ["By area", "基本热费", "Flächenpreis"],
-  heat: ["Heat", "计量热费", "Wärme"],
-  cooling: ["Cooling", "计量冷费", "Kälte"],
-  cap: ["Cap", "封顶减免", "Kürzung auf den Höchstbetrag"],
-  "heating-use": ["Heating by use", "供暖费（按用量）", "Verbrauchskosten Heizung"],
-  "heating-area": ["Heating by area", "供暖费（按面积）", "Grundkosten Heizung"],
-  "hot-water-use": ["Hot water by use", "热水费（按用量）", "Verbrauchskosten Warmwasser"],
-  "hot-water-area": ["Hot water by area", "热水费（按面积）", "Grundkosten Warmwasser"],
-});
+export const itemName = named(CHARGE_ITEMS);
 
 export const w = words({
   title: ["Explanation", "计费依据", "Erläuterung"],

@@ -22,6 +22,7 @@ use super::columns::READINGS;
 use super::harmless::{Subject, is_measured};
 use super::units::FileUnit;
 use super::{Format, Import, Options, Origin, Report, Tally};
+use crate::language::Language;
 use crate::table::{Mark, Marks, Row, Table, fold, key, shortened};
 
 const REGISTERS: [&str; 5] = ["energy", "cooling_energy", "volume", "allocator_units", "open_time"];
@@ -36,6 +37,8 @@ const FORMAT: Format = Format {
 };
 /// The heading by which a file of `hearth reading export` is known.
 const EXPORTED_TIME: &str = "read_at [UTC]";
+/// A translated export is known only with this one beside it: other programs use the same words for the time.
+const EXPORTED_SLOT: &str = "slot [UTC]";
 /// Elvaco's gateways write their own number below it.
 const GATEWAY_SERIAL: &str = "#serial-number";
 
@@ -79,7 +82,11 @@ pub struct Value {
 }
 
 fn is_export(table: &Table) -> bool {
-    table.heading_rows().all(|row| row.heading("time") == Some(EXPORTED_TIME))
+    Language::ALL.into_iter().any(|(_, language)| {
+        let [time, slot] = [EXPORTED_TIME, EXPORTED_SLOT].map(|name| language.heading(name));
+        table.heading_rows().all(|row| row.heading("time") == Some(time.as_str()))
+            && (language == Language::English || table.unread().any(|column| column.heading == slot))
+    })
 }
 
 /// The register that a text means, as a heading would.

@@ -1,8 +1,11 @@
 //! Every column and every row of a file is read, or harmless, or stops the import.
 
 use proptest::prelude::*;
+use protocol::api::admin::ExportRow;
 
 use super::*;
+use crate::language::Language;
+use crate::reading_export::xlsx::{SHEET_ROWS, XlsxWriter};
 
 fn mapped(pairs: &[(&str, &str)]) -> Options {
     let columns = pairs.iter().map(|(heading, column)| ((*heading).to_owned(), (*column).to_owned())).collect();
@@ -163,6 +166,33 @@ fn an_export_is_imported_whatever_its_other_columns_have() {
     assert_eq!((read.len(), read.last().map(String::as_str)), (12, Some("1 11-06 00:00 1.5 m3")));
     let saved_again = "meter;read_at [UTC];volume [m3]\nM1;2026-11-01;1,5\nM1;2026-11-02;1,625";
     assert_eq!(readings(saved_again), ["1 11-01 00:00 1.5 m3", "1 11-02 00:00 1.625 m3"]);
+}
+
+#[test]
+fn an_exported_workbook_is_imported_in_every_language() {
+    let row = ExportRow {
+        meter: "M1".to_owned(),
+        kind: "scheduled".to_owned(),
+        slot: 1_793_491_200_000,
+        read_at: 1_793_491_260_000,
+        energy_joule: Some(7_200_000),
+        cooling_energy_joule: Some(3_600_000),
+        volume_millilitre: Some(1_500_000),
+        flow_millilitre_per_hour: Some(7),
+        meter_time: "2026-11-01T05:00:00".to_owned(),
+        station: "M2".to_owned(),
+        unit: "1".to_owned(),
+        ..ExportRow::default()
+    };
+    for (code, language) in Language::ALL {
+        let mut xlsx = XlsxWriter::new(&std::env::temp_dir(), &berlin(), language, SHEET_ROWS).expect("a workbook");
+        let mut file = std::io::Cursor::new(Vec::new());
+        xlsx.rows(std::slice::from_ref(&row)).and_then(|()| xlsx.finish(&mut file)).expect("written");
+        let expected = ["1 11-01 00:01 2 kWh", "1 11-01 00:01 1 kWh cooling", "1 11-01 00:01 1.5 m3"];
+        assert_eq!(readings(file.into_inner()), expected, "{code}");
+    }
+    let foreign = readings("Zähler,Ablesezeit [UTC],Energie [kWh],Faktor\nM1,2026-11-01 00:00,2,10");
+    assert!(foreign.concat().contains("columns-unexplained"), "{foreign:?}");
 }
 
 proptest! {
