@@ -24,7 +24,12 @@ test("the empty console leads to the first reading, past a wrong port, a wrong s
   await press(page, "Save and scan");
   await reads(page, "[role=status]", "No meter answers at 2400 bit/s with parity even: try another speed");
 
-  await fill(page, "main", { baud: "9600" });
+  await click(page, "summary::-p-text(Addresses to try)");
+  await fill(page, "main", { mask: "12x" });
+  await press(page, "Scan");
+  await reads(page, "main", '"12X": write 8 digits');
+
+  await fill(page, "main", { baud: "9600", mask: "" });
   await press(page, "Save and scan");
   await expect.poll(() => names(page), { timeout: 30_000 }).toEqual(["cellar-12345678", "cellar-87654321"]);
   await reads(page, "main", "Scanning");

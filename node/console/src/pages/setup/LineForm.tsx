@@ -1,4 +1,5 @@
 // Step 1: where the line is. It stays on the page during the scan, so that a wrong setting is corrected in place.
+import { useState } from "preact/hooks";
 import { api } from "../../api/client";
 import { type LineSpec, Lines } from "../../api/generated/admin_pb";
 import { status } from "../../api/status";
@@ -9,6 +10,7 @@ import { useImportOne } from "../../parts/importOne";
 import { ValueInput } from "../../parts/ValueInput";
 import { type Change, type Draft, keepDraft, NEW_DRAFT } from "./draft";
 import { COLUMNS, fieldsOf, type LineFields, SCHEMES, type Scheme, specOf } from "./lineFields";
+import { scanFields } from "./scanFields";
 import { StepForm } from "./StepForm";
 import { w } from "./words";
 
@@ -33,6 +35,8 @@ export function LineForm({ spec, draft, change, onSaved }: Props) {
     value: fields[name],
     onValue: (value) => change((draft) => ({ fields: { ...draft.fields, [name]: value } })),
   });
+  // An option that is left from an earlier scan must be seen.
+  const [hadOptions] = useState(Boolean(fields.from || fields.to || fields.mask || fields.digits));
   const check = useImportOne();
   const line = specOf(fields);
   const isChanged = !spec || JSON.stringify(line) !== JSON.stringify(specOf(saved));
@@ -43,7 +47,7 @@ export function LineForm({ spec, draft, change, onSaved }: Props) {
       await apply();
       onSaved?.();
     }
-    const kept = { methods: fields.methods };
+    const kept = scanFields(fields);
     if (spec) return change((draft) => ({ fields: kept, found: [], scan: draft.scan + 1 }));
     keepDraft("", NEW_DRAFT);
     keepDraft(line.name, { ...NEW_DRAFT, fields: kept, scan: 1 });
@@ -76,6 +80,23 @@ export function LineForm({ spec, draft, change, onSaved }: Props) {
         <Select label={w.protocol} among={methods} {...field("methods")} />
       </div>
       <p class="small dim setup-hint">{isOfPort ? w.setByHearth : w.setOnGateway}</p>
+      <details class="setup-hint" open={hadOptions}>
+        <summary class="small dim">{w.scanOptions}</summary>
+        <div class="fields setup-hint setup-options">
+          <ValueInput label={w.firstAddress} kind="whole" min="0" max="250" {...field("from")} />
+          <ValueInput label={w.lastAddress} kind="whole" min="0" max="250" {...field("to")} />
+          <Input label={w.mask} placeholder="1234FFFF" {...field("mask")} />
+          <Select
+            label={w.hexDigits}
+            among={[
+              ["", w.ifNeeded],
+              ["hex", w.always],
+            ]}
+            {...field("digits")}
+          />
+        </div>
+        <p class="small dim setup-hint">{w.scanOptionsHint}</p>
+      </details>
     </StepForm>
   );
 }

@@ -1,10 +1,11 @@
 // A line as the fields of its form, and back.
 import type { LineSpec } from "../../api/generated/admin_pb";
+import { type ScanFields, scanFields } from "./scanFields";
 
 export const SCHEMES = ["tcp", "serial", "rfc2217", "udp", "modbus-tcp", "dialin"] as const;
 export type Scheme = (typeof SCHEMES)[number];
 
-export interface LineFields {
+export interface LineFields extends ScanFields {
   name: string;
   scheme: string;
   address: string;
@@ -12,8 +13,6 @@ export interface LineFields {
   parity: string;
   stopBits: string;
   extraAnswerMs: string;
-  /** Of the scan; empty: the cluster chooses. */
-  methods: string;
 }
 
 /** The columns of an import that the form has. The line's others stay as they are. */
@@ -21,7 +20,7 @@ export const COLUMNS = ["name", "endpoint", "baud", "parity", "stop_bits", "extr
 
 export function fieldsOf({ name = "", endpoint = "tcp://", baud = 2400, parity = "even", stopBits, extraAnswerMs = 0 }: Partial<LineSpec>): LineFields {
   const [scheme = "", address = ""] = endpoint.split("://");
-  return { name, scheme, address, baud: String(baud), parity, stopBits: String(stopBits || 1), extraAnswerMs: String(extraAnswerMs), methods: "" };
+  return { name, scheme, address, baud: String(baud), parity, stopBits: String(stopBits || 1), extraAnswerMs: String(extraAnswerMs), ...scanFields({}) };
 }
 
 /** A whole endpoint or the path of a device may be pasted, whatever connection is chosen. */

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { withReport } from "./draft";
 import { fieldsOf, specOf } from "./lineFields";
+import { scanRequest } from "./scanFields";
 
 const NOTHING = { profile: "", fault: "", serial: "", manufacturer: "", freeName: "", registered: "", mayBe: "" };
 const meter = (address: string, secondary: string) => ({ ...NOTHING, dialect: "mbus", address, secondary });
@@ -24,4 +25,14 @@ test("an address gets the scheme of its connection, unless it is a whole endpoin
   const endpoint = (address: string) => specOf({ ...fieldsOf({}), address }).endpoint;
   expect([" gateway:4001 ", "udp://gateway:4001", "/dev/ttyUSB0"].map(endpoint)).toEqual(["tcp://gateway:4001", "udp://gateway:4001", "serial:///dev/ttyUSB0"]);
   expect(fieldsOf({ endpoint: "serial:///dev/ttyS0" })).toMatchObject({ scheme: "serial", address: "/dev/ttyS0" });
+});
+
+test("a scan may begin at address 0, which is not the same as an empty field", () => {
+  expect(scanRequest({ from: "0", to: "", mask: " 1234ffff", digits: "hex" })).toEqual({
+    methods: [],
+    from: 0,
+    to: undefined,
+    mask: "1234FFFF",
+    hexDigits: true,
+  });
 });

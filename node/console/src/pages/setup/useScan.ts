@@ -6,6 +6,7 @@ import type { Failure } from "../../api/failure";
 import type { ScanReport } from "../../api/generated/admin_pb";
 import { noted } from "../../api/session";
 import { type Change, type Draft, withReport } from "./draft";
+import { scanRequest } from "./scanFields";
 
 /** The line's former scan ends with the probe that it is making. So long is waited for that. */
 const ATTEMPTS = 40;
@@ -24,10 +25,10 @@ export function useScan(name: string, draft: Draft, change: Change): Scan {
   useEffect(() => {
     if (!name || draft.scan === 0) return;
     const stop = new AbortController();
-    const methods = draft.fields.methods?.split(" ").filter(Boolean);
+    const request = { name, ...scanRequest(draft.fields) };
     const follow = async (attempt: number): Promise<void> => {
       try {
-        for await (const report of api.lines.scan({ name, methods }, { signal: stop.signal })) {
+        for await (const report of api.lines.scan(request, { signal: stop.signal })) {
           setScan({ report });
           if (report.meters.length > 0 || report.over) change(({ found }) => ({ found: withReport(found, report.meters, report.over) }));
           // Any other end leaves the scan wanted: a reload makes it again, and shows its advice.

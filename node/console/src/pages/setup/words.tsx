@@ -30,6 +30,18 @@ export const w = words({
   extra: ["Extra response time, ms", "附加应答时间（毫秒）", "Zusätzliche Antwortzeit, ms"],
   protocol: ["Protocol", "协议", "Protokoll"],
   detect: ["automatic", "自动", "automatisch"],
+  scanOptions: ["Addresses to try", "搜索的地址范围", "Zu suchende Adressen"],
+  firstAddress: ["First address", "起始地址", "Erste Adresse"],
+  lastAddress: ["Last address", "结束地址", "Letzte Adresse"],
+  mask: ["Secondary addresses", "二次地址", "Sekundäradressen"],
+  hexDigits: ["Try the digits A to E", "尝试 A 至 E", "Ziffern A bis E versuchen"],
+  ifNeeded: ["if needed", "必要时", "bei Bedarf"],
+  always: ["always", "始终", "immer"],
+  scanOptionsHint: [
+    "Primary and Modbus addresses are tried from 1; an M-Bus meter without one has 0. In a secondary address, F stands for any digit.",
+    "一次地址和 Modbus 地址默认从 1 开始；未设地址的 M-Bus 热表为 0。二次地址中的 F 表示任意数字。",
+    "Primär- und Modbus-Adressen werden ab 1 versucht; ein M-Bus-Zähler ohne Adresse hat 0. In einer Sekundäradresse steht F für jede Ziffer.",
+  ],
   setByHearth: [
     "Most meters use 2400 bit/s with even parity.",
     "多数热表使用 2400 bit/s、偶校验。",
