@@ -10,7 +10,7 @@ use hearth_heat::{Finding, Kind, Sample, WINDOW_DAYS};
 
 use crate::analysis::Analysis;
 use crate::data::Site;
-use crate::town::{Device, Fault, FaultKind, Reading, Readout, Town, town};
+use crate::town::{Device, Fault, FaultKind, Reading, Readout, Town};
 use crate::{DAY, KWH};
 
 const FOUND_WITHIN: u64 = 7 * DAY;
@@ -160,7 +160,7 @@ impl Score {
 }
 
 /// Returns whether the aims are reached.
-pub fn score(seeds: &[u64]) -> bool {
+pub fn score(town: fn(u64, Readout) -> Town, seeds: &[u64]) -> bool {
     let of_readout = |readout: Readout| {
         let mut score = Score::default();
         seeds.iter().for_each(|seed| score.add(&town(*seed, readout)));

@@ -13,7 +13,7 @@ mod types;
 mod weather;
 
 use self::building::Building;
-use self::random::Random;
+pub use self::random::Random;
 pub use self::types::*;
 use self::weather::Weather;
 

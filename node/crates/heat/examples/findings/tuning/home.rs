@@ -1,0 +1,181 @@
+//! One home: its valve, its radiators and its room.
+
+use super::meter::Water;
+use super::people::{Customs, Demand, People};
+use super::{Moment, STEP_HOURS, STEPS_A_DAY, STEPS_AN_HOUR, WATER, maybe};
+use crate::town::Random;
+
+/// Of all homes of a building.
+#[derive(Clone, Copy)]
+pub struct Design {
+    /// °C at -12 °C outdoors, and the share of its warmth that it gives off then.
+    pub supply: f64,
+    cooled: f64,
+    /// kW/K outwards, and the multiple of that which passes to the neighbours.
+    loss: f64,
+    walls: f64,
+    /// The room's time constant, h.
+    inertia: f64,
+    /// The shares of homes with a valve that only opens and shuts, and with one that is set by hand.
+    switched: f64,
+    by_hand: f64,
+    /// The others have controllers that supply what the room loses, and make up a difference in so many h. `None`: thermostats.
+    recovery: Option<f64>,
+    /// K from a shut thermostat to an open one, and the multiple of the design flow that this passes.
+    band: f64,
+    reserve: f64,
+    /// The power of the transfer units that the cooling follows, and the share of the water that passes uncooled.
+    exponent: f64,
+    mixed: f64,
+    /// The scatter from day to day of the radiators' output, and from hour to hour of the flow.
+    scatter: (f64, f64),
+    /// m³/h: a trickle that keeps the pipe warm, and the flow that loses 63 % of its warmth on the way.
+    trickle: f64,
+    branch: f64,
+    customs: Customs,
+}
+
+impl Design {
+    pub fn new(random: &mut Random) -> Self {
+        let (supply, cooled) = match random.chance(0.2) {
+            true => (random.between(40.0, 50.0), random.between(0.3, 0.5)),
+            false => (random.between(58.0, 82.0), random.between(0.35, 0.65)),
+        };
+        Self {
+            supply,
+            cooled,
+            loss: 0.1 * random.factor(0.35),
+            walls: maybe(random, 0.8, 1.5),
+            inertia: 40.0 * random.factor(0.6),
+            switched: if random.chance(0.15) { 1.0 } else { maybe(random, 0.4, 0.4) },
+            by_hand: maybe(random, 0.4, 0.35),
+            recovery: random.chance(0.35).then(|| 12.0 * random.factor(0.7)),
+            band: random.between(1.0, 4.0),
+            reserve: random.between(1.0, 2.0),
+            exponent: random.between(0.7, 1.0),
+            mixed: maybe(random, 0.5, 0.15),
+            scatter: (maybe(random, 0.7, 0.08), maybe(random, 0.5, 0.12)),
+            trickle: maybe(random, 0.25, 0.006),
+            branch: maybe(random, 0.7, 0.002),
+            customs: Customs::new(random),
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Valve {
+    Thermostat,
+    Controller(f64),
+    Switched,
+    ByHand,
+}
+
+pub struct Home {
+    design: Design,
+    pub people: People,
+    valve: Valve,
+    /// From 0 to 1, and where a hand has left it.
+    opening: f64,
+    setting: f64,
+    /// kW/K of the radiators, and m³/h through the open valve.
+    radiators: f64,
+    flow_max: f64,
+    scatter: (f64, f64),
+    sunny: f64,
+    pub room: f64,
+    /// K by which its radiators have just cooled their water.
+    cooling: f64,
+    /// Of the last days, m³/h.
+    usual_flow: f64,
+    /// The share of `flow_max` that a blockage will leave, leaves now, and the share of the way there that it goes in a step.
+    blockage: (f64, f64, f64),
+    /// It scales the flow at any opening. Otherwise it only caps it.
+    is_scaled: bool,
+    bypass: f64,
+}
+
+impl Home {
+    pub fn new(design: Design, random: &mut Random) -> Self {
+        let (loss, inertia) = (design.loss * random.factor(0.3), design.inertia * random.factor(0.2));
+        let flow = loss * 33.0 / (WATER * design.cooled * (design.supply - 20.0));
+        let other =
+            random.either(design.by_hand, Valve::ByHand, design.recovery.map_or(Valve::Thermostat, Valve::Controller));
+        Self {
+            design: Design { loss, inertia, trickle: random.either(0.6, design.trickle, 0.0), ..design },
+            people: People::new(design.customs, random),
+            valve: random.either(design.switched, Valve::Switched, other),
+            opening: 0.3,
+            setting: 0.4 / design.reserve,
+            radiators: -(1.0 - design.cooled).ln() * WATER * flow * 1.15 * random.factor(0.18),
+            flow_max: flow * design.reserve * random.factor(0.15),
+            scatter: (0.0, 0.0),
+            sunny: random.between(2.0, 14.0),
+            room: 21.0,
+            cooling: 20.0,
+            usual_flow: flow / 2.0,
+            blockage: (1.0, 1.0, 1.0),
+            is_scaled: random.chance(0.5),
+            bypass: 0.0,
+        }
+    }
+
+    pub fn block(&mut self, random: &mut Random) {
+        let usual = self.usual_flow / self.flow_max;
+        let left = if random.chance(0.6) { usual * random.between(0.08, 0.5) } else { random.between(0.03, 0.2) };
+        self.blockage = (left.min(0.6 * usual), usual, random.either(0.8, 1.0, STEP_HOURS / 20.0));
+    }
+
+    pub fn open_bypass(&mut self, random: &mut Random) {
+        self.bypass = (self.usual_flow * 1.6 * random.factor(0.5)).max(0.02);
+    }
+
+    /// `pressure` multiplies the flow, and the neighbours have `around` °C.
+    pub fn step(&mut self, now: Moment, [supply, pressure, around]: [f64; 3], random: &mut Random) -> Water {
+        let (design, demand) = (self.design, self.people.demand(now, random));
+        if now.begins(STEPS_A_DAY) {
+            self.scatter.0 = random.wander(self.scatter.0, 0.6, design.scatter.0);
+        }
+        if now.begins(STEPS_AN_HOUR) {
+            self.scatter.1 = random.normal(design.scatter.1);
+        }
+        let lost = demand.airing * (self.room - now.outdoor) + design.walls * (self.room - around);
+        let lost = design.loss * (lost - self.sunny * now.sun) - demand.gains;
+        self.opening = self.control(now, &demand, lost, random).clamp(0.0, 1.0);
+        self.blockage.1 += (self.blockage.0 - self.blockage.1) * self.blockage.2;
+        let passed = if self.is_scaled { self.opening * self.blockage.1 } else { self.opening.min(self.blockage.1) };
+        let heating = passed * self.flow_max * pressure * (1.0 + self.scatter.1);
+        let uncooled = (design.trickle + self.bypass) * pressure;
+        let flow = heating + uncooled + demand.taps / (WATER * (supply - 18.0).max(15.0));
+        let warmth = (supply - self.room) * (-design.branch / flow.max(1e-6)).exp();
+        let radiators = self.radiators * demand.radiators * (1.0 + self.scatter.0);
+        let units = radiators * (warmth.max(0.0) / (design.supply - 20.0)).sqrt().sqrt() / (WATER * heating.max(1e-6));
+        let heat = WATER * heating * warmth * (1.0 - design.mixed) * -(-units.powf(design.exponent)).exp_m1();
+        let (supply, is_closed) = (self.room + warmth, self.valve == Valve::Switched && flow == 0.0);
+        self.room += (heat - lost) / design.loss * STEP_HOURS / design.inertia;
+        self.cooling = if heating > 0.0 { (heat / (WATER * heating)).max(3.0) } else { self.cooling };
+        self.usual_flow += (heating - self.usual_flow) * STEP_HOURS / 150.0;
+        let power = heat + demand.taps + WATER * design.trickle * 0.15 * warmth;
+        Water { flow, supply, cooling: power / (WATER * flow.max(1e-9)), is_closed }
+    }
+
+    /// The room loses `lost` kW.
+    fn control(&mut self, now: Moment, demand: &Demand, lost: f64, random: &mut Random) -> f64 {
+        let lacking = demand.wanted - self.room;
+        match self.valve {
+            Valve::Thermostat => self.opening.midpoint(0.3 + lacking / self.design.band),
+            Valve::Controller(hours) => {
+                let wanted = lost + lacking * self.design.loss * self.design.inertia / hours;
+                wanted / (WATER * self.cooling * self.flow_max)
+            }
+            Valve::Switched if lacking.abs() > 0.1 * self.design.band => f64::from(lacking > 0.0),
+            Valve::Switched => self.opening.round(),
+            Valve::ByHand if self.people.are_away(now) => self.setting * (1.0 - (demand.comfort - demand.wanted) / 7.0),
+            Valve::ByHand => {
+                if !now.is_night() && lacking.abs() > 1.0 && random.chance(0.015) {
+                    self.setting = (self.setting * (0.15 * lacking.clamp(-3.0, 3.0)).exp()).clamp(0.03, 1.0);
+                }
+                self.setting
+            }
+        }
+    }
+}
