@@ -1,5 +1,5 @@
 # hearth: everything a person or a machine does with this tree, by name. `make` alone lists it.
-# Only `make console`, `make codes` and `make lint-fix` edit files that are kept in version control, and no service of the system is started or enabled.
+# Only `make console`, `make codes`, `make train-findings` and `make lint-fix` edit files that are kept in version control, and no service of the system is started or enabled.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -377,7 +377,12 @@ bench-findings: needs-compiler ## false findings and planted faults in real seri
 
 .PHONY: bench-towns
 bench-towns: needs-compiler ## false findings and planted faults in generated towns, on which the rules are never tuned (about 20 minutes; SEEDS="1 2")
-	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- towns $(or $(SEEDS),$$(seq 55 66))
+	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- towns $(or $(SEEDS),$$(seq 67 78))
+
+.PHONY: train-findings
+train-findings: needs-compiler ## trains the classifier of findings on the towns for tuning, and scores it on ten others (about an hour)
+	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- train
+	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- tuning $$(seq 10)
 
 .PHONY: bench-billing
 bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 3 minutes; ARGS="--meters 1000,10000")

@@ -8,7 +8,7 @@
 
 use crate::physics::{self, KELVIN};
 use crate::rooms::RoomDay;
-use crate::statistics::mean;
+use crate::statistics::{mean, quantile};
 use crate::used::Used;
 use crate::{DAILY, HOUR, MINUTE};
 
@@ -26,6 +26,8 @@ const CLOSED_INTERVALS: usize = 6;
 const LEAK_MAX: f64 = 0.5;
 /// The temperatures of a leak explain at least this share of its heat. Those of standing water draw together, and explain less.
 const EXPLAINED: f64 = 0.85;
+/// This share of a day's readings has less than its base flow.
+const BELOW_BASE: f64 = 0.15;
 
 /// What a meter showed at one moment, not validated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -54,6 +56,8 @@ pub struct DaySummary {
     /// Of the reading with the warmest supply, if none is of flowing water.
     pub still_supply: Option<i32>,
     pub still_return: Option<i32>,
+    /// mL/h: the flow that most of its readings reach. Unlike the volume, it shows pauses and no taps.
+    pub base_flow: Option<i64>,
     /// How far the registers rose in the intervals; `None` if one fell.
     pub counted_energy: Option<i64>,
     pub counted_volume: Option<i64>,
@@ -84,6 +88,7 @@ impl DaySummary {
         let still = still.max_by(|one, other| one.0.total_cmp(&other.0));
         Self {
             room: None,
+            base_flow: quantile(intervals.iter().filter_map(Interval::flow), BELOW_BASE).map(|flow| flow as i64),
             still_supply: still.map(|(supply, _)| supply.round() as i32),
             still_return: still.map(|(_, return_)| return_.round() as i32),
             energy: energy.map(|used| used.amount),
@@ -122,6 +127,11 @@ impl DaySummary {
     /// The same in mL.
     pub(crate) fn daily_volume(&self) -> Option<f64> {
         self.in_24_hours(self.counted_volume?)
+    }
+
+    /// mL in 24 hours of its base flow.
+    pub(crate) fn daily_base_volume(&self) -> Option<f64> {
+        Some(self.base_flow? as f64 * 24.0)
     }
 
     fn in_24_hours(&self, amount: i64) -> Option<f64> {
@@ -243,6 +253,13 @@ impl Interval<'_> {
 
     fn volume(&self) -> Option<i64> {
         self.end.volume?.checked_sub(self.begin.volume?).filter(|rise| *rise >= 0)
+    }
+
+    /// mL/h at its end. The register of a brief one stands in for the flow of a meter that sends none.
+    fn flow(&self) -> Option<f64> {
+        let volume = self.volume().filter(|_| self.length() <= BRIEF);
+        let by_register = volume.map(|volume| volume as f64 * HOUR as f64 / self.length().max(1) as f64);
+        self.end.flow.map(|flow| flow.max(0) as f64).or(by_register)
     }
 
     /// Energy stands in for the volume of a meter that sends none.

@@ -52,6 +52,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (18, "household lists", include_str!("../../../../migrations/0018_household_lists.sql")),
     (19, "homes by name", include_str!("../../../../migrations/0019_homes_by_name.sql")),
     (20, "sums by name", include_str!("../../../../migrations/0020_sums_by_name.sql")),
+    (21, "base flow", include_str!("../../../../migrations/0021_base_flow.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -69,6 +70,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,

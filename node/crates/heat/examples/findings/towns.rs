@@ -76,7 +76,7 @@ impl Opened<'_> {
     }
 }
 
-fn site(town: &Town) -> Site {
+pub fn site(town: &Town) -> Site {
     let scaled = |value: Option<f64>, unit: f64| value.map(|value| (value * unit).round() as i64);
     let sample = |it: &Reading| Sample {
         at: it.at * 1_000,

@@ -3,7 +3,10 @@
 //! a cooling that they had before.
 
 use super::check::USUAL_DAYS;
+use super::cooling_features::CoolingChange;
+use super::step::{Step, average, least, log, most};
 use super::window::{RECENT_DAYS, REFERENCE_DAYS, ROUNDED};
+use crate::classifier::{Suspicion, features};
 use crate::statistics::{mean, median, quantile};
 
 /// A bypass leaves at most this share of the known cooling: the geometric mean of the poorest but one, and of what the radiators
@@ -26,6 +29,10 @@ const NEWEST_DAYS: usize = 12;
 /// It may leave only this share as much while it may be a weekend, and once it is no longer recent: then fewer earlier days are left
 /// to tell what is known.
 const UNSURE: f64 = 0.85;
+/// A flat's recent bypass is plain if it leaves this share as much. The classifier judges the others.
+pub(super) const PLAIN: f64 = 0.85;
+/// It is asked about the newest days that are mostly below this share of the usual cooling, with this multiple of the water.
+const FAINT: (f64, f64) = (0.85, 1.1);
 
 /// Cooling and heat are multiples of what is usual beside the neighbours, or in such weather.
 #[derive(Debug, Clone, Copy)]
@@ -38,14 +45,57 @@ pub(super) struct RelativeDay {
     pub volume: f64,
 }
 
-/// Of a bypass that is open until now. `of_radiators` gives the cooling to expect for the volume of a day, as such a multiple.
-pub(super) fn first_day(days: &[Option<RelativeDay>], of_radiators: impl Fn(usize) -> Option<f64>) -> Option<usize> {
-    let newest = days.iter().enumerate().rev().take(NEWEST_DAYS).filter_map(|(number, day)| Some((number, (*day)?)));
-    let poor = newest.take_while(|(_, day)| day.cooling < POOR);
-    poor.map(|(first, _)| first).filter(|first| has_opened(days, *first, &of_radiators) == Some(true)).last()
+/// Of a bypass that is open until now, and, if recent, leaves at most this `share` of the cooling that one may. `of_radiators` gives the cooling to
+/// expect for the volume of a day, as such a multiple.
+pub(super) fn first_day(
+    days: &[Option<RelativeDay>],
+    of_radiators: impl Fn(usize) -> Option<f64>,
+    share: f64,
+) -> Option<usize> {
+    let poor = newest(days, NEWEST_DAYS).take_while(|(_, day)| day.cooling < POOR).map(|(first, _)| first);
+    let most = |first: usize| if days.len() - first <= RECENT_DAYS { share } else { 1.0 };
+    poor.filter(|first| share_left(days, *first, &of_radiators).is_some_and(|left| left <= most(*first))).last()
 }
 
-fn has_opened(days: &[Option<RelativeDay>], first: usize, of_radiators: impl Fn(usize) -> Option<f64>) -> Option<bool> {
+fn newest(days: &[Option<RelativeDay>], count: usize) -> impl Iterator<Item = (usize, RelativeDay)> {
+    days.iter().enumerate().rev().take(count).filter_map(|(number, day)| Some((number, (*day)?)))
+}
+
+/// The first of the recent days that are poorest together, if they began in a step, with more water but hardly more heat.
+pub(super) fn first_suspect_day(days: &[Option<RelativeDay>]) -> Option<usize> {
+    let lacking = newest(days, RECENT_DAYS + 1).scan(0.0, |sum, (number, day)| {
+        *sum += FAINT.0 - day.cooling;
+        Some((number, *sum))
+    });
+    let (first, _) = lacking.max_by(|one, other| one.1.total_cmp(&other.1)).filter(|(_, sum)| *sum > 0.0)?;
+    let (cooling, volume) = (step(days, first, |day| day.cooling), step(days, first, |day| day.volume));
+    let heat = step(days, first, |day| day.heat);
+    let is_step = least(cooling.since.get(..USUAL_DAYS)?)? < POOR * cooling.earlier.last()?;
+    let has_more_water =
+        volume.level()? > FAINT.1 * volume.before()? && heat.level()? < HEAT_MAX * heat.before()?.max(1.0);
+    (is_step && has_more_water && cooling.level()? < POOR).then_some(first)
+}
+
+fn step(days: &[Option<RelativeDay>], first: usize, figure: fn(RelativeDay) -> f64) -> Step {
+    Step::at(first, &Vec::from_iter(days.iter().map(|day| day.map(figure))))
+}
+
+/// Asks the classifier.
+pub(super) fn explains(change: &CoolingChange<'_>, days: &[Option<RelativeDay>], is_plain: bool) -> Option<bool> {
+    let first = *change.days.first()?;
+    let (cooling, heat) = (step(days, first, |day| day.cooling), step(days, first, |day| day.heat));
+    let own = features! {
+        cooling_left: log(cooling.level()? / cooling.before()?),
+        cooling_below_earlier: log(most(&cooling.settled)? / cooling.quantile(0.1)?),
+        heat_level: log(heat.level()?),
+        heat_before: log(heat.before()?),
+    };
+    let features = [own, change.features(log(average(&cooling.since)?))].concat();
+    Some(change.window.is_fault(Suspicion::Bypass, is_plain, features))
+}
+
+/// The cooling from day `first` on, over the most that a bypass leaves. `None` if none has opened then.
+fn share_left(days: &[Option<RelativeDay>], first: usize, of_radiators: impl Fn(usize) -> Option<f64>) -> Option<f64> {
     // The day on which a bypass opens is partly of it.
     let earlier = Vec::from_iter(days.get(..first.checked_sub(1)?)?.iter().flatten().copied());
     let since = Vec::from_iter(days.get(first..)?.iter().flatten().copied());
@@ -56,7 +106,7 @@ fn has_opened(days: &[Option<RelativeDay>], first: usize, of_radiators: impl Fn(
     let volumes = |days: &[RelativeDay], share| quantile(days.iter().map(|day| day.volume), share);
     let start = since.get(..BEFORE_DAYS).unwrap_or(&since);
     if volumes(start, 0.5)? < STEP * volumes(before, 0.5)? {
-        return Some(false);
+        return None;
     }
     let clearance = (volumes(start, 0.0)? / volumes(before, 1.0)?).min(CLEARANCE_MAX);
     let poor = quantile(earlier.iter().map(|day| day.cooling), 1.0 / (earlier.len() - 1) as f64)?;
@@ -65,9 +115,6 @@ fn has_opened(days: &[Option<RelativeDay>], first: usize, of_radiators: impl Fn(
     let more_heat = heat(start)? / heat(before)?.midpoint(median(earlier.iter().map(|day| day.heat))?);
     let cooling = mean(start.iter().map(|day| day.cooling + ROUNDED * day.step / start.len() as f64))?;
     let left = COOLING_LEFT * if since.len() > USUAL_DAYS && days.len() - first <= RECENT_DAYS { 1.0 } else { UNSURE };
-    Some(
-        cooling < POOR_START
-            && more_heat <= HEAT_MAX
-            && cooling * more_heat.max(1.0) <= left * known * clearance.powf(BY_CLEARANCE),
-    )
+    (cooling < POOR_START && more_heat <= HEAT_MAX)
+        .then(|| cooling * more_heat.max(1.0) / (left * known * clearance.powf(BY_CLEARANCE)))
 }

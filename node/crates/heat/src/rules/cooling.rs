@@ -4,6 +4,7 @@ use std::cell::LazyCell;
 
 use super::bypass::{self, RelativeDay};
 use super::check::{Check, USUAL_DAYS, Verdict};
+use super::cooling_features::CoolingChange;
 use super::cross_checks::CrossChecks;
 use super::past::OwnPast;
 use super::window::{REFERENCE_DAYS, Window};
@@ -82,7 +83,17 @@ fn against_past(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Optio
         Some(RelativeDay { cooling, step, heat, volume })
     });
     let fit = LazyCell::new(|| past.cooling());
-    let first = bypass::first_day(&days, |number| Some(fit.expected(number)?.exp() / usual? / index(number)?));
+    let of_radiators = |number| Some(fit.expected(number)?.exp() / usual? / index(number)?);
+    let first = if window.is_of_flat() && window.open(Kind::PoorCooling).is_none() {
+        let plain = bypass::first_day(&days, of_radiators, bypass::PLAIN);
+        plain.or_else(|| bypass::first_suspect_day(&days)).filter(|first| {
+            let since = Vec::from_iter((*first..window.len()).filter(|day| window.heated(*day).is_some()));
+            let change = CoolingChange { window, cross_checks, past: &past, cooling: &fit, days: &since };
+            bypass::explains(&change, &days, plain.is_some()) == Some(true)
+        })
+    } else {
+        bypass::first_day(&days, of_radiators, 1.0)
+    };
     let first = first.filter(|first| cross_checks.warming(*first).is_none_or(|warming| warming < WARMING_MAX));
     window.series(|number, _| {
         let check = against(window, number, usual? * index(number)?)?;

@@ -19,6 +19,7 @@ use super::occupants::OccupantBehaviour;
 use super::past::{BY_STILL_SUPPLY, OwnPast};
 use super::shift::{Noise, Shift};
 use super::window::Window;
+use crate::classifier::{Feature, features};
 use crate::physics::{self, KELVIN};
 use crate::statistics::{mean, median};
 
@@ -60,7 +61,7 @@ pub(super) enum MeterDefect {
 /// The figures of a meter beside its own past. Most meters need no more than the cooling, so the others are fitted on demand.
 pub(super) struct FittedFigures<'a> {
     window: &'a Window<'a>,
-    past: OwnPast<'a>,
+    pub past: OwnPast<'a>,
     loss: Option<&'a Loss>,
     pub cooling: Fit<3>,
     ratio: OnceCell<Fit<1>>,
@@ -150,6 +151,27 @@ impl Indicators {
         // Only the ratio tells a factor from a drift.
         let named = weighed.into_iter().filter(|(_, cause)| is_factor || *cause != MeterDefect::Factor);
         named.max_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, cause)| (together - self.of_people, cause))
+    }
+
+    pub fn features(&self) -> Vec<Feature> {
+        let (size, (cooling, heat)) = (self.cooling.size, self.expected);
+        features! {
+            is_more: size > 0.0,
+            kelvin: (size.exp_m1().abs() * cooling / KELVIN).ln(),
+            distance_beyond_people: self.cooling.distance().asinh(),
+            people: self.of_people,
+            ratio: self.ratio?.1 * size.signum(),
+            ratio_shift: (self.ratio?.0.size / size).asinh(),
+            ratio_distance: self.ratio?.0.along(size).asinh(),
+            supply_shift: (self.supply?.size * size.signum() / KELVIN).asinh(),
+            supply_distance: self.supply?.along(size).asinh(),
+            still_distance: self.still_return?.along(size).asinh(),
+            loss_distance: self.loss?.along(size).asinh(),
+            loss_evidence: self.loss?.evidence(-size.exp_m1() * heat),
+            factor_evidence: self.evidence(MeterDefect::Factor),
+            supply_evidence: self.evidence(MeterDefect::SupplySensor),
+            return_evidence: self.evidence(MeterDefect::ReturnSensor),
+        }
     }
 
     /// The logarithm of its mean over all sizes.

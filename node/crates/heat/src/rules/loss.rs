@@ -137,6 +137,7 @@ fn is_newly_faulty(meter: &Window<'_>) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::classifier::Trained;
     use crate::input::{Meter, Period, WINDOW_DAYS};
     use crate::neighbours::Neighbours;
 
@@ -151,7 +152,7 @@ mod tests {
         let days = [meter(&|day| 20.0 * (1.1 + if day + days >= WINDOW_DAYS { share } else { 0.0 })), meter(&|_| 1.0)];
         let meters = days.each_ref().map(|days| Meter { days, ..Meter::default() });
         let (period, neighbours) = (Period { last: Default::default(), outdoor: &[] }, Neighbours::default());
-        let [main, home] = meters.each_ref().map(|meter| Window::new(&period, meter, &neighbours, false));
+        let [main, home] = meters.each_ref().map(|meter| Window::new(&period, meter, &neighbours, false, &Trained));
         Loss::of(&[&main], &[&home; 20]).expect("sound meters").risen().iter().flatten().count()
     }
 

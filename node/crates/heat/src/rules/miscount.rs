@@ -2,16 +2,20 @@
 //! its [own past](super::past). The [indicators](super::indicators) are weighed for each recent day on which that may have begun.
 
 use super::check::{Check, USUAL_DAYS};
+use super::cooling_features::CoolingChange;
 use super::cross_checks::CrossChecks;
 use super::fit::Fit;
 use super::indicators::{FittedFigures, MeterDefect};
 use super::past::OwnPast;
 use super::shift::{Noise, Shift};
 use super::window::{RECENT_DAYS, Window};
+use crate::classifier::Suspicion;
 use crate::finding::Kind;
 
 /// The logarithm of the evidence that a finding needs: hundreds of sound meters come for one that fails in a week.
 const EVIDENCE_MIN: f64 = 6.4;
+/// That of a flat is left to the classifier between these.
+const DOUBTFUL: (f64, f64) = (0.5, 7.8);
 /// Two days may be a weekend and three a long one, so they need more.
 const BRIEF: [f64; 2] = [3.6, 1.0];
 /// So do days on which the room has become warmer or cooler by over so many K: somebody has changed the heating.
@@ -43,11 +47,24 @@ impl Miscount {
             let evidence = evidence
                 - if has_moved { PEOPLE } else { 0.0 }
                 - BRIEF.get(days.len().checked_sub(USUAL_DAYS)?).unwrap_or(&0.0);
-            (evidence > EVIDENCE_MIN && showing >= USUAL_DAYS).then_some((evidence, cause, *days.first()?, size))
+            (showing >= USUAL_DAYS).then(|| (evidence, cause, days.to_vec(), indicators))
         };
         let judged = (0..recent.len()).filter_map(|first| judge(recent.get(first..)?));
         let judged = judged.chain(days_of_plain_shift(&figures.cooling, &recent).and_then(|days| judge(&days)));
-        let (_, cause, first, size) = judged.max_by(|one, other| one.0.total_cmp(&other.0))?;
+        let (evidence, cause, days, indicators) = judged.max_by(|one, other| one.0.total_cmp(&other.0))?;
+        let (first, size) = (*days.first()?, indicators.cooling.size);
+        let is_fault = if window.is_of_flat() && window.open(oldest).is_none() {
+            let change =
+                CoolingChange { window, cross_checks, past: &figures.past, cooling: &figures.cooling, days: &days };
+            let features =
+                || [vec![("evidence", Some(evidence))], indicators.features(), change.features(size)].concat();
+            evidence > DOUBTFUL.0 && window.is_fault(Suspicion::Miscount, evidence > DOUBTFUL.1, features())
+        } else {
+            evidence > EVIDENCE_MIN
+        };
+        if !is_fault {
+            return None;
+        }
         let (kind, shown) = match cause {
             MeterDefect::Factor => (Kind::EnergyMismatch, shown(window, figures.ratio(), first, size)),
             _ => (Kind::SensorDrift, shown(window, &figures.cooling, first, size)),

@@ -10,6 +10,7 @@ mod check;
 mod climate;
 mod cold;
 mod cooling;
+mod cooling_features;
 mod cross_checks;
 mod devices;
 mod drift;
@@ -23,6 +24,7 @@ mod occupants;
 mod past;
 mod shift;
 mod standstill;
+mod step;
 mod stuck;
 mod swapped;
 #[cfg(test)]
@@ -39,6 +41,7 @@ use self::cross_checks::CrossChecks;
 use self::miscount::Miscount;
 use self::verdict::conclude;
 use self::window::Window;
+use crate::classifier::{Classifier, Trained};
 use crate::finding::{Finding, Indication, Kind};
 use crate::input::{Meter, Period};
 use crate::neighbours::neighbours;
@@ -48,6 +51,11 @@ use crate::place::{above, trimmed};
 ///
 /// Neighbours are taken from `meters`, and a building is balanced with those of its meters that are there.
 pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> {
+    findings_by(&Trained, period, meters)
+}
+
+/// The same, with another `classifier` than the trained one.
+pub fn findings_by(classifier: &dyn Classifier, period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> {
     let neighbours = neighbours(meters);
     let outer: HashSet<_> =
         meters.iter().filter(|meter| meter.has_energy()).flat_map(|meter| above(meter.place)).collect();
@@ -55,7 +63,7 @@ pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> 
     let windows: Vec<Window<'_>> = meters
         .iter()
         .zip(&neighbours)
-        .map(|(meter, around)| Window::new(period, meter, around, is_main(meter)))
+        .map(|(meter, around)| Window::new(period, meter, around, is_main(meter), classifier))
         .collect();
     let circuits = mains::circuits(&windows);
     let losses = circuits

@@ -185,7 +185,7 @@ impl<'a> OwnPast<'a> {
         series.into_iter().map(|value| Some(value? / usual?)).collect()
     }
 
-    fn fit<const N: usize>(&self, points: Vec<Option<Point<N>>>, priors: [Prior; N], noise_min: f64) -> Fit<N> {
+    pub fn fit<const N: usize>(&self, points: Vec<Option<Point<N>>>, priors: [Prior; N], noise_min: f64) -> Fit<N> {
         Fit::of(points, self.reference.clone(), priors, noise_min)
     }
 }

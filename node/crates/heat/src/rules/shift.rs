@@ -77,6 +77,11 @@ impl Shift {
         self.size.abs() / self.scale
     }
 
+    /// The same, but negative if it is opposite to `change`.
+    pub fn along(self, change: f64) -> f64 {
+        self.size * change.signum() / self.scale
+    }
+
     /// The logarithm of how much likelier it is with a cause that shifts the figure by `caused` than without one. It grows only
     /// slowly with the distance, so no single wild figure decides.
     pub fn evidence(self, caused: f64) -> f64 {

@@ -3,6 +3,7 @@
 
 use super::check::{Check, URGENT_COST, USUAL_DAYS, Verdict};
 use super::cross_checks::CrossChecks;
+use super::shift::level_before;
 use super::standstill;
 use super::window::{Load, Window};
 use crate::finding::{Indication, Kind};
@@ -19,6 +20,8 @@ const DIFFERENCE_MIN: f64 = 3.0 * KELVIN;
 /// water is today.
 const WARM_AMONG_NEIGHBOURS: f64 = 0.85;
 const WARM_ALONE: f64 = 0.6;
+/// Without temperatures of the pipes, a room that has fallen by so many K shows that its home is off.
+const ROOM_FALLEN: f64 = 1.5;
 /// A meter that rests on more than this share of its days is not expected to count.
 const RESTING_SHARE: f64 = 0.15;
 /// So many heated days make a habit. They are few, because meters stick when the season begins and dirt comes loose.
@@ -49,8 +52,9 @@ pub(super) fn checks(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<
         let is_bad = (is_heated || self::counted(day) == Some(0.0))
             && expected.is_some_and(|expected| expected >= ENERGY_MIN.max(window.energy_step));
         let (has_water, is_warm) = (day.counted_volume > Some(0), *is_warm.get(number)?);
+        let is_off = is_warm.map_or_else(|| has_room_cooled(window, cross_checks, number), |is_warm| !is_warm);
         // A large consumer that is off is worth a call, too.
-        let is_bad = is_bad && (has_water || is_heated || is_warm != Some(false) || expected >= Some(URGENT_COST));
+        let is_bad = is_bad && (has_water || is_heated || !is_off || expected >= Some(URGENT_COST));
         let indication = match day.counted_volume {
             Some(0) => (is_heated || is_warm == Some(true)).then_some(Indication::FlowSensor),
             _ => by_water.map(|_| Indication::Calculator),
@@ -76,6 +80,14 @@ fn warm_pipes(window: &Window<'_>) -> Vec<Option<bool>> {
         let warmth = f64::from(day.still_supply?) - ROOM;
         if warmth < DIFFERENCE_MIN { Some(false) } else { Some(warmth >= share * usual? * around(number)) }
     })
+}
+
+/// Since the meter last counted before `day`.
+fn has_room_cooled(window: &Window<'_>, cross_checks: CrossChecks<'_>, day: usize) -> bool {
+    let room = |day| cross_checks.room(day);
+    let last = (0..day).rfind(|day| window.day(*day).is_some_and(|day| day.counted_energy > Some(0)));
+    let fallen = last.and_then(|last| Some(level_before(&[last], room)? - (last..=day).rev().find_map(room)?));
+    fallen > Some(ROOM_FALLEN)
 }
 
 /// Of most of a day with the valve open.

@@ -10,6 +10,7 @@ use mysql_async::prelude::FromValue;
 use sql::connection::{DatabaseError, Delete, NamedRow, OnDuplicate, Table, day_value};
 use sql::row;
 
+use super::progress::{BASE_FLOW, ROOMS};
 use crate::bills::BillingStore;
 use crate::read::places::list;
 
@@ -61,7 +62,7 @@ fn at<T: FromValue>(row: &Row, position: usize) -> Option<T> {
 }
 
 impl HeatDay {
-    /// Of the columns [`TO_ADD`], [`TO_JUDGE`] and the day's number.
+    /// Of the columns [`TO_ADD`], [`TO_JUDGE`], the base flow and the day's number.
     fn of(row: &Row) -> Option<Self> {
         let day = Self::to_add(row)?;
         let summary = DaySummary {
@@ -76,6 +77,7 @@ impl HeatDay {
             closed_minutes: at(row, 18)?,
             still_supply: at(row, 19)?,
             still_return: at(row, 20)?,
+            base_flow: at(row, 21)?,
             ..day.summary
         };
         Some(Self { summary, ..day })
@@ -110,6 +112,7 @@ impl HeatDay {
             reversed_minutes: it.reversed_minutes, closed_minutes: it.closed_minutes,
             still_supply_milli_celsius: it.still_supply, still_return_milli_celsius: it.still_return,
             room_milli_celsius: it.room.map(|room| room.mean), room_target_milli_celsius: it.room.map(|room| room.target),
+            base_flow_millilitre_per_hour: it.base_flow,
         }
     }
 }
@@ -156,24 +159,21 @@ impl PlaceDay {
 
 impl BillingStore {
     pub async fn heat_days(&mut self, meters: &[u64], period: Days) -> Result<Vec<HeatDay>, DatabaseError> {
-        self.meter_days(&[TO_ADD, TO_JUDGE], meters, period, HeatDay::of).await
+        let base_flow = if self.has_migration(BASE_FLOW).await? { "base_flow_millilitre_per_hour" } else { "NULL" };
+        let columns = format!("{}, {base_flow}", self.meter_columns(&[TO_ADD, TO_JUDGE]).await?);
+        self.days_of((&columns, METER_DAYS.name, "meter_id"), meters, period, HeatDay::of).await
     }
 
     /// Only with what [`Sums::of`] needs, which is read in half the time.
     pub async fn heat_days_to_add(&mut self, meters: &[u64], period: Days) -> Result<Vec<HeatDay>, DatabaseError> {
-        self.meter_days(&[TO_ADD], meters, period, HeatDay::to_add).await
+        let columns = self.meter_columns(&[TO_ADD]).await?;
+        self.days_of((&columns, METER_DAYS.name, "meter_id"), meters, period, HeatDay::to_add).await
     }
 
-    async fn meter_days(
-        &mut self,
-        parts: &[[&str; 2]],
-        meters: &[u64],
-        period: Days,
-        read: fn(&Row) -> Option<HeatDay>,
-    ) -> Result<Vec<HeatDay>, DatabaseError> {
+    async fn meter_columns(&mut self, parts: &[[&str; 2]]) -> Result<String, DatabaseError> {
         let has_rooms = self.has_rooms().await?;
         let columns = parts.iter().flat_map(|[older, newer]| [*older, if has_rooms { newer } else { "NULL, NULL" }]);
-        self.days_of((&Vec::from_iter(columns).join(", "), METER_DAYS.name, "meter_id"), meters, period, read).await
+        Ok(Vec::from_iter(columns).join(", "))
     }
 
     pub async fn place_days(&mut self, places: &[u64], period: Days) -> Result<Vec<PlaceDay>, DatabaseError> {
@@ -213,7 +213,12 @@ impl BillingStore {
     }
 
     pub async fn set_heat_days(&mut self, period: Days, days: &[HeatDay]) -> Result<(), DatabaseError> {
-        self.insert_analysed(&METER_DAYS, days.iter().map(|day| day.values(period)).collect(), 4).await
+        self.insert_analysed(
+            &METER_DAYS,
+            days.iter().map(|day| day.values(period)).collect(),
+            &[(BASE_FLOW, 1), (ROOMS, 4)],
+        )
+        .await
     }
 
     pub async fn remove_heat_days(&mut self, period: Days, days: &[HeatDay]) -> Result<(), DatabaseError> {
@@ -222,6 +227,7 @@ impl BillingStore {
     }
 
     pub async fn set_place_days(&mut self, period: Days, days: &[PlaceDay]) -> Result<(), DatabaseError> {
-        self.insert_analysed(&PLACE_DAYS, days.iter().map(|day| day.values(period)).collect(), ROOM_SUMS).await
+        self.insert_analysed(&PLACE_DAYS, days.iter().map(|day| day.values(period)).collect(), &[(ROOMS, ROOM_SUMS)])
+            .await
     }
 }

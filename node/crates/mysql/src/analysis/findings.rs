@@ -10,6 +10,7 @@ use raft_store::state::registry::PLACES;
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Table, as_ms, cell, day_cell, day_value, only};
 use sql::row;
 
+use super::progress::ROOMS;
 use crate::bills::households::place;
 use crate::bills::order::{Columns, Order};
 use crate::bills::{BillingStore, Page, json_cell};
@@ -205,7 +206,7 @@ impl BillingStore {
             let row = |finding: &StoredFinding| Ok(finding.values(self.session.moment(finding.opened_at)?));
             let rows = findings.iter().filter(|finding| (finding.id == 0) == is_new).map(row);
             let rows = rows.collect::<Result<_, DatabaseError>>()?;
-            self.insert_analysed(&FINDINGS, rows, 1).await?;
+            self.insert_analysed(&FINDINGS, rows, &[(ROOMS, 1)]).await?;
         }
         Ok(())
     }

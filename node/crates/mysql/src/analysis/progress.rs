@@ -10,6 +10,10 @@ use crate::bills::BillingStore;
 use crate::clocks::Clocks;
 use crate::rollup::RollupSpan;
 
+/// Migrations that add columns to the tables of the analysis.
+pub(super) const ROOMS: u32 = 17;
+pub(super) const BASE_FLOW: u32 = 21;
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AnalysedDays {
     /// Whose days they are.
@@ -32,19 +36,22 @@ impl BillingStore {
 
     /// Whether the tables have rooms, indications and units, which wait for their feature level during an upgrade.
     pub async fn has_rooms(&mut self) -> Result<bool, DatabaseError> {
-        self.has_migration(17).await
+        self.has_migration(ROOMS).await
     }
 
-    /// The last `newer` columns of `rows` are those that [`Self::has_rooms`] is about.
+    /// `rows` end with `newer` columns: for each migration, the newest first, how many it adds.
     pub(super) async fn insert_analysed(
         &mut self,
         table: &Table,
         mut rows: Vec<NamedRow>,
-        newer: usize,
+        newer: &[(u32, usize)],
     ) -> Result<(), DatabaseError> {
-        if !rows.is_empty() && !self.has_rooms().await? {
+        for (migration, count) in newer {
+            if rows.is_empty() || self.has_migration(*migration).await? {
+                break;
+            }
             for (columns, values) in &mut rows {
-                values.truncate(columns.len() - newer);
+                values.truncate(columns.len() - count);
                 *columns = columns.split_at(values.len()).0;
             }
         }

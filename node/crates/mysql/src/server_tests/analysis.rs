@@ -36,7 +36,7 @@ async fn a_request_that_comes_during_an_analysis_stays_and_a_deposed_leader_stor
 }
 
 #[tokio::test]
-async fn days_are_read_as_they_were_written_also_before_the_tables_have_rooms() {
+async fn days_are_read_as_they_were_written_also_before_the_tables_have_all_columns() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut store = BillingStore::from(db.migrated().await.session);
     let period = billing::Days::parse("2026-01-01", "2026-01-08").unwrap();
@@ -49,6 +49,7 @@ async fn days_are_read_as_they_were_written_also_before_the_tables_have_rooms() 
         return_: Some(6),
         still_supply: Some(7),
         still_return: Some(8),
+        base_flow: Some(32),
         counted_energy: Some(9),
         counted_volume: Some(10),
         implied_energy: Some(11),
@@ -72,6 +73,11 @@ async fn days_are_read_as_they_were_written_also_before_the_tables_have_rooms() 
         (whole, store.place_days(&[31], period).await.unwrap())
     };
     assert_eq!(stored().await, (vec![meter], vec![place]));
+
+    db.sql("DELETE FROM hearth_migration WHERE version >= 21").await;
+    db.sql("ALTER TABLE heat_meter_day DROP base_flow_millilitre_per_hour").await;
+    let summary = DaySummary { base_flow: None, ..summary };
+    assert_eq!(stored().await, (vec![HeatDay { summary, ..meter }], vec![place]));
 
     db.sql("DELETE FROM hearth_migration WHERE version >= 17").await;
     for (table, columns) in [

@@ -309,8 +309,8 @@ async fn small_plant() -> Option<TestDatabase> {
     // A home, and the main meter of its building.
     for rows in [
         "heat_place VALUES (1, 2, 6, '', 'S', 'C1', 'B1', '', '101'), (2, NULL, 4, '', 'S', 'C1', 'B1', '', '')",
-        "heat_meter_day VALUES (1, '2026-03-01', 1, 7200000, 0, 3600000, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL), \
-         (3, '2026-03-01', 2, 10800000, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL)",
+        "heat_meter_day VALUES (1, '2026-03-01', 1, 7200000, 0, 3600000, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL, NULL), \
+         (3, '2026-03-01', 2, 10800000, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, NULL, NULL, NULL, NULL, NULL)",
         "heat_place_day VALUES (1, '2026-03-01', 7200000, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0), \
          (2, '2026-03-01', 10800000, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0)",
     ] {

@@ -350,6 +350,26 @@ fn a_valve_that_opens_between_readings_does_not_leak() {
 }
 
 #[test]
+fn the_base_flow_shows_a_pause_and_no_tap_and_comes_from_the_register_only_if_that_is_read_often() {
+    let base = |every, paused_hours: usize, sent| {
+        let litres = |hour: usize| {
+            if hour < paused_hours {
+                0.0
+            } else if hour == 19 {
+                300.0
+            } else {
+                20.0
+            }
+        };
+        let hour = |number: usize| Hour { volume: litres(number % 24) * LITRE, ..healthy(HOME, number) };
+        days_as_sent(every, hour, sent).remove(1)?.base_flow
+    };
+    let [all, no_flow]: [fn(Sample) -> Sample; 2] = [|sample| sample, |sample| Sample { flow: None, ..sample }];
+    assert_eq!([base(1, 0, all), base(1, 0, no_flow), base(24, 0, all)], [Some(20_000); 3]);
+    assert_eq!([base(1, 6, all), base(1, 6, no_flow), base(24, 0, no_flow)], [Some(0), Some(0), None]);
+}
+
+#[test]
 fn a_calibration_is_due_ninety_days_ahead_and_costs_more_once_it_has_run_out() {
     let building = Building { calibration_due: Some(day_of(100)), ..Building::new(24, |_, _, hour| hour) };
     assert_eq!(building.story_of(HOME), [(Kind::CalibrationDue, 10..DAYS)]);

@@ -161,14 +161,14 @@ fn a_building_whose_warmest_homes_are_as_they_were_has_to_be_cold_for_longer_tha
 }
 
 #[test]
-fn a_blockage_needs_a_figure_of_the_newest_day_and_with_few_readings_a_day_more() {
+fn a_blockage_needs_a_figure_of_the_newest_day_and_more_than_a_long_weekend() {
     let edited = |from: usize, edit: fn(DaySummary) -> DaySummary| {
         let mut building = one_cold(|_, hour| fully_cooled(trickle(hour)));
         building.meters.iter_mut().skip(HOME).take(1).flatten().skip(from).flatten().for_each(|day| *day = edit(*day));
         building
     };
     let sampled = edited(0, |day| DaySummary { intervals: 1, ..day });
-    assert_eq!([found(&sampled, 3).len(), found(&sampled, 4).len()], [0, 1]);
+    assert_eq!([found(&sampled, 2).len(), found(&sampled, 3).len()], [0, 1]);
     let silent =
         edited(BEGIN + 3, |day| DaySummary { energy: day.energy, volume: day.volume, ..DaySummary::default() });
     assert_eq!(found(&silent, 6), []);
@@ -185,15 +185,11 @@ fn sampled(water: fn(usize, Hour) -> Hour, celsius: [f64; 5]) -> Building {
 }
 
 #[test]
-fn few_readings_tell_a_thermostat_by_a_room_that_plunges_and_water_that_is_at_first_cooled_no_more() {
-    let (slowly, at_once) = ([19.5, 18.0, 17.5, 17.5, 17.5], [17.5; 5]);
-    let held_back = |_, hour| Hour { volume: trickle(hour).volume / 1.2, return_: 34.0 * KELVIN, ..trickle(hour) };
-    let shut_at_first = |day, hour| match day {
-        0 => Hour { energy: trickle(hour).energy * 0.7, volume: trickle(hour).volume / 1.2, ..hour },
-        _ => Hour { volume: trickle(hour).volume / 1.2, return_: 34.0 * KELVIN, ..trickle(hour) },
-    };
-    let homes = [sampled(held_back, slowly), sampled(held_back, at_once), sampled(shut_at_first, slowly)];
-    assert_eq!(homes.map(|building| found(&building, 4).len()), [1, 0, 0]);
+fn few_readings_tell_a_thermostat_by_a_room_that_plunges_while_the_water_pauses() {
+    let held_back = |_, hour| fully_cooled(trickle(hour));
+    let shut_at_first = |day, hour| scaled(fully_cooled(trickle(hour)), if day == 0 { 0.0 } else { 1.0 });
+    let homes = [sampled(held_back, [19.5, 18.0, 17.5, 17.5, 17.5]), sampled(shut_at_first, [17.5; 5])];
+    assert_eq!(homes.map(|building| found(&building, 4).len()), [1, 0]);
 }
 
 /// The water of a faint blockage, whose room has so many °C.
@@ -225,17 +221,9 @@ fn a_room_whose_warmth_has_often_changed_needs_more_signs_of_a_blockage() {
 }
 
 #[test]
-fn steady_water_is_no_sign_of_a_blockage_if_it_has_always_been_steady() {
-    let found_with = |before: fn(Hour) -> Hour| {
-        let hour = |number: usize| match healthy(HOME, number) {
-            hour if number / 24 < BEGIN => before(hour),
-            hour => scaled(fully_cooled(trickle(hour)), if (number / 24).is_multiple_of(2) { 1.0 } else { 1.04 }),
-        };
-        let mut building = faintly_blocked(17.0);
-        building.meters.splice(HOME..=HOME, [days(1, hour)]);
-        found(&building, 6).len()
-    };
-    assert_eq!([found_with(|hour| hour), found_with(|hour| scaled(trickle(hour), 4.0))], [1, 0]);
+fn a_steady_trickle_that_only_keeps_a_pipe_warm_is_no_blockage() {
+    let hardly_cooled = |_, hour| Hour { energy: trickle(hour).energy / 6.0, return_: 65.0 * KELVIN, ..trickle(hour) };
+    assert_eq!(found(&one_cold(hardly_cooled), 12), []);
 }
 
 #[test]
@@ -248,4 +236,22 @@ fn a_blockage_is_found_though_each_daily_reading_comes_after_its_day_is_judged()
         building.findings(BEGIN + 5, &[]).swap_remove(SENSOR).len()
     };
     assert_eq!([found_without(1), found_without(2)], [1, 0]);
+}
+
+#[test]
+fn its_room_tells_a_home_that_is_off_from_a_stuck_meter_that_sends_no_temperatures() {
+    for every in [1, 24] {
+        let is_stuck_at = |celsius: f64| {
+            let hour = |number: usize| scaled(healthy(HOME, number), f64::from(number / 24 < BEGIN));
+            let days = days_as_sent(every, hour, |sample| Sample { supply: None, return_: None, ..sample });
+            let water = |meter, day, hour: Hour| match meter {
+                MAIN => scaled(hour, 1.0 - 1.08 * healthy(HOME, (BEGIN + day) * 24).energy / hour.energy),
+                _ => hour,
+            };
+            let mut building = with_rooms(water, |home| if home == HOME { celsius } else { 21.0 });
+            building.meters.splice(HOME..=HOME, [days]);
+            first_day(&building, Kind::StuckMeter).is_some()
+        };
+        assert_eq!([21.0, 17.0].map(is_stuck_at), [true, false], "every {every} h");
+    }
 }
