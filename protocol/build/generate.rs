@@ -52,8 +52,8 @@ fn definition(entry: &Entry, is_translated: bool) -> String {
     let means = entry.means.as_deref().unwrap_or_default();
     let fields = format!("code: {code:?}, parameters: &{parameters:?}, means: {means:?}, texts: &{texts:?}");
     let advice = match (&entry.means, entry.texts()) {
-        (None, [.., Some(en), Some(zh), Some(de)]) => {
-            format!("Some(super::Advice {{ remedy_en: {en:?}, remedy_zh: {zh:?}, remedy_de: {de:?} }})")
+        (None, [_, Some(text), _, Some(en), Some(zh), Some(de)]) => {
+            format!("Some(super::Advice {{ zh: {text:?}, remedy_en: {en:?}, remedy_zh: {zh:?}, remedy_de: {de:?} }})")
         }
         _ => "None".to_owned(),
     };

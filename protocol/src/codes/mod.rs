@@ -86,12 +86,20 @@ pub struct Translation {
 /// The remedy of a finding.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Advice {
+    zh: &'static str,
     /// What to check on site, in English.
     pub remedy_en: &'static str,
     /// The same in Chinese.
     pub remedy_zh: &'static str,
     /// The same in German.
     pub remedy_de: &'static str,
+}
+
+impl Advice {
+    /// The Chinese text of the finding. Programs written against release 0.2.0 call this.
+    pub fn chinese(&self, parameters: &Parameters) -> String {
+        render(self.zh, parameters)
+    }
 }
 
 impl Definition {
