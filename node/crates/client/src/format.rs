@@ -4,15 +4,7 @@ use protocol::api::admin::Value;
 
 /// `1234567` as `1,234,567`.
 pub fn count(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
+    lists::language::Language::English.count(number)
 }
 
 /// Empty for 0, which stands for no time.

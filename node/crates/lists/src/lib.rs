@@ -2,7 +2,8 @@
 //! this, and a node those that the console uploads.
 //!
 //! The files of billing are in [`billing_import`] and [`billing_export`], findings in [`work_list`], and the keys of
-//! radio meters in [`keys`]. Both the command line and a node write [`bill_report`], [`reading_export`] and [`command_export`].
+//! radio meters in [`keys`]. Both the command line and a node write [`bill_report`], [`day_report`],
+//! [`reading_export`] and [`command_export`].
 
 pub mod bill_report;
 pub mod billing_export;
@@ -10,6 +11,7 @@ pub mod billing_import;
 mod columns;
 pub mod command_export;
 pub mod csv_writer;
+pub mod day_report;
 pub mod import_columns;
 pub mod keys;
 pub mod language;

@@ -2,7 +2,6 @@
 
 pub(crate) mod bill;
 mod day;
-mod html;
 mod readings;
 
 use clap::Subcommand;

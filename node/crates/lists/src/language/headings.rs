@@ -33,6 +33,17 @@ pub(super) const HEADINGS: &[[&str; 3]] = &[
     ["quality_words", "质量标志", "Qualitätshinweise"],
     ["missed", "缺抄原因", "Ausfallgrund"],
     ["labels", "标签", "Labels"],
+    // the report of a day
+    ["not read", "未抄到", "Nicht abgelesen"],
+    ["model", "型号", "Modell"],
+    ["reason", "原因", "Grund"],
+    ["slots", "次数", "Termine"],
+    ["last read", "上次抄到", "Zuletzt abgelesen"],
+    ["due", "应抄", "Fällig"],
+    ["on time", "准时", "Pünktlich"],
+    ["late", "迟到", "Verspätet"],
+    ["backfilled", "补抄", "Nachgeholt"],
+    ["read", "抄到率", "Abgelesen"],
     // commands
     ["id", "编号", "Befehl"],
     ["batch", "批量指令", "Sammelbefehl"],

@@ -6,6 +6,7 @@ mod sentences;
 mod tests;
 
 use headings::HEADINGS;
+use jiff::civil::Date;
 use protocol::codes::{Words, words};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -24,6 +25,23 @@ impl Language {
             Self::Chinese => chinese,
             Self::German => german,
         }
+    }
+
+    /// With its thousands set apart.
+    pub fn count(self, number: u64) -> String {
+        let digits = number.to_string();
+        let mut text = String::new();
+        for (place, digit) in digits.chars().enumerate() {
+            if place > 0 && (digits.len() - place).is_multiple_of(3) {
+                text.push_str(self.pick([",", ",", "."]));
+            }
+            text.push(digit);
+        }
+        text
+    }
+
+    pub(crate) fn day(self, day: Date) -> String {
+        day.strftime(self.pick(["%F", "%F", "%d.%m.%Y"])).to_string()
     }
 
     /// Of a column or a sheet. A unit or a zone may follow the name, as in `energy [kWh]`.

@@ -28,7 +28,7 @@ impl Language {
     /// `None`: the value stays as it is.
     fn filtered(self, filter: &str, value: &str) -> Option<String> {
         let day = || Date::strptime("%F", value).ok();
-        let written = |day: Date| day.strftime(self.pick(["%F", "%F", "%d.%m.%Y"])).to_string();
+        let written = |day| self.day(day);
         match filter {
             "day" => day().map(written),
             "end" => day()?.yesterday().ok().map(written),
