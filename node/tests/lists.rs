@@ -3,8 +3,10 @@
 use std::path::Path;
 
 use protocol::api::admin::lists_client::ListsClient;
+use protocol::api::admin::workbooks_client::WorkbooksClient;
 use protocol::api::admin::{ExportListRequest, ReadListRequest};
 
+use crate::billing::workbooks::{downloaded, sheets};
 use crate::harness::{Node, cluster, complaint, run};
 
 const LINES: &str = "名称,通道\nL1,tcp://127.0.0.1：1\n";
@@ -84,6 +86,12 @@ async fn text_stays_text_in_every_csv_and_an_export_is_imported_unchanged() {
         let path = dir.path().join(name).display().to_string();
         said(node, &["meter", "export", &path, "--bom"]);
         assert_eq!(said(node, &["meter", "import", &path]).0, "0 created, 0 changed, 2 unchanged\n");
+    }
+    for kind in ["line", "meter"] {
+        let path = dir.path().join(format!("{kind}s.xlsx")).display().to_string();
+        said(node, &[kind, "export", &path]);
+        let parts = WorkbooksClient::new(node.channel()).list(ExportListRequest { kind: format!("{kind}s") }).await;
+        assert_eq!(downloaded(parts).await, sheets(std::fs::read(path).expect("written")));
     }
     let listed = said(node, &["meter", "list", "-o", "csv", "--bom"]).0;
     assert!(listed.starts_with("\u{feff}id,") && listed.contains(",'=2+2,"), "{listed}");

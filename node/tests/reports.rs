@@ -1,8 +1,12 @@
 //! Reports by the program itself, from a real database.
 
 use calamine::{Data, Reader as _, Xlsx, open_workbook};
+use protocol::api::admin::readings_client::ReadingsClient;
+use protocol::api::admin::reports_client::ReportsClient;
+use protocol::api::admin::{DayReportRequest, ExportReadingsRequest};
 use serde_json::Value;
 
+use crate::billing::workbooks::{downloaded, sheets, whole};
 use crate::export::plant;
 use crate::harness::{Node, complaint, eventually, run};
 
@@ -165,6 +169,38 @@ async fn the_report_of_a_day_is_a_page_and_a_workbook() {
     );
     let report = json(&nodes[0], &["report", "readings"]).await;
     assert!(report["total"]["due"].is_u64() && report["by"]["region"].is_array(), "{report:#}");
+
+    let (mut reports, day) = (ReportsClient::new(nodes[0].channel()), report["day"].as_str().expect("a day"));
+    let request =
+        |day: &str, format: &str| DayReportRequest { day: day.into(), format: format.into(), ..Default::default() };
+    let written = |ending: &str| std::fs::read(folder.join(format!("readings-{day}.{ending}"))).expect("written");
+    assert_eq!(whole(reports.day(request(day, "html")).await).await, written("html"));
+    assert_eq!(downloaded(reports.day(request(day, "")).await).await, sheets(written("xlsx")));
+    for (day, format, remedy) in [
+        (day, "pdf", "xlsx, html"),
+        ("2026-02-30", "", "YYYY-MM-DD"),
+        ("1969-01-01", "", "after 1970"),
+        ("2999-01-01", "", "today at the latest"),
+    ] {
+        let refused = reports.day(request(day, format)).await.expect_err("no report");
+        assert!(refused.message().contains(remedy), "{refused}");
+    }
+}
+
+#[tokio::test]
+async fn the_low_estimate_of_an_old_day_leaves_out_the_rest_of_the_history() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some((server, nodes)) = plant(dir.path(), "").await else { return };
+    let fill = "INSERT INTO reading (meter_id, slot, kind, read_at, node_id, line_id, epoch, quality, attempts, identity, raw) \
+        SELECT 1, '2025-01-01' + INTERVAL seq HOUR, 1, '2025-01-01', 1, 1, 1, 0, 1, '', '' FROM seq_0_to_1999; \
+        ANALYZE TABLE reading";
+    server.sql(fill).expect("the table is filled");
+    let first_day = ExportReadingsRequest { from: 1_735_689_600_000, to: 1_735_776_000_000, ..Default::default() };
+    let mut parts = ReadingsClient::new(nodes[0].channel()).export(first_day).await.expect("it begins").into_inner();
+    let first = parts.message().await.expect("sound").expect("a part");
+    assert!(first.about > 1_000 && first.low_estimate == 0, "{first:?}");
+    let next = parts.message().await.expect("sound").expect("a part");
+    assert_eq!((next.rows.len(), next.low_estimate), (24, 24));
 }
 
 /// Slots of the last day that the cluster counts from its memory, by what became of them.

@@ -23,7 +23,7 @@ pub async fn downloaded(parts: Result<Response<Streaming<api::ListPart>>, Status
     sheets(whole(parts).await)
 }
 
-async fn whole(parts: Result<Response<Streaming<api::ListPart>>, Status>) -> Vec<u8> {
+pub async fn whole(parts: Result<Response<Streaming<api::ListPart>>, Status>) -> Vec<u8> {
     parts.expect("it begins").into_inner().map_ok(|part| part.data).try_concat().await.expect("it ends")
 }
 

@@ -87,21 +87,26 @@ impl ReadingExport {
         Ok(Some(parts(rows, &self.names, &self.admin.config.admin).collect()))
     }
 
+    fn part(&self, rows: Vec<api::ExportRow>) -> api::ExportPart {
+        api::ExportPart { about: self.export.about(), low_estimate: self.low_estimate(), rows, total: None }
+    }
+
     async fn send(mut self, sender: Arc<StreamSender<api::ExportPart>>) -> Result<(), Status> {
-        let (about, mut sent) = (self.export.about(), 0);
-        if sender.send(api::ExportPart { about, ..Default::default() }).await.is_err() {
+        let mut sent = 0;
+        if sender.send(self.part(Vec::new())).await.is_err() {
             return Ok(());
         }
         while let Some(parts) = self.next().await? {
             for rows in parts {
                 sent += rows.len() as u64;
-                if sender.send(api::ExportPart { about: self.export.about(), rows, total: None }).await.is_err() {
+                if sender.send(self.part(rows)).await.is_err() {
                     return Ok(());
                 }
             }
         }
         // Without this part the console takes the export for incomplete.
-        let _ = sender.send(api::ExportPart { about: sent, rows: Vec::new(), total: Some(sent) }).await;
+        let _ =
+            sender.send(api::ExportPart { about: sent, low_estimate: sent, rows: Vec::new(), total: Some(sent) }).await;
         Ok(())
     }
 }

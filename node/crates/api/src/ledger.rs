@@ -34,7 +34,10 @@ impl Ledger for Admin {
 }
 
 impl Admin {
-    async fn ledger_summary(&self, request: api::LedgerSummaryRequest) -> Result<api::LedgerSummaryReply, Status> {
+    pub(super) async fn ledger_summary(
+        &self,
+        request: api::LedgerSummaryRequest,
+    ) -> Result<api::LedgerSummaryReply, Status> {
         let (filter, by) = (self.slot_filter(request.span).await?, groups(&request.by)?);
         let plant = self.plant_zone(&request.zone)?;
         let LedgerSummary { groups: counts, counted_at } =
@@ -49,7 +52,7 @@ impl Admin {
         Ok(api::LedgerSummaryReply { groups, total: Some(total), horizon, begins, zone, counted_at })
     }
 
-    async fn unread(&self, request: api::UnreadRequest) -> Result<api::UnreadReply, Status> {
+    pub(super) async fn unread(&self, request: api::UnreadRequest) -> Result<api::UnreadReply, Status> {
         let (filter, limit) = (self.slot_filter(request.span).await?, rows(request.limit, &self.config.admin)?);
         let page = match request.sort.as_str() {
             "" => UnreadPage::After(page_start(&request.page_token)?),

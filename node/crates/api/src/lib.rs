@@ -28,6 +28,7 @@ mod cluster;
 mod commands;
 mod conditions;
 mod database;
+mod day_report;
 mod download;
 mod errors;
 mod explain;

@@ -74,11 +74,11 @@ impl Admin {
     }
 }
 
-fn meter_names(state: &State) -> Box<dyn Iterator<Item = &String> + Send + '_> {
+pub(super) fn meter_names(state: &State) -> Box<dyn Iterator<Item = &String> + Send + '_> {
     Box::new(state.registry.meters_by_name(Bound::Unbounded).map(|meter| &meter.name))
 }
 
-fn is_lines(kind: &str) -> Result<bool, Status> {
+pub(super) fn is_lines(kind: &str) -> Result<bool, Status> {
     match kind {
         "lines" | "meters" => Ok(kind == "lines"),
         _ => Err(coded!(error::TextWrong { kind: "kind", text: kind, expected: "lines or meters" }).invalid_argument()),

@@ -94,7 +94,7 @@ fn try_telegram(profile: &CheckedProfile, digits: &str) -> Result<api::TriedTele
     })
 }
 
-fn tried_message(Decoded { mut reading, unread }: Decoded, raw: Vec<u8>) -> api::TriedTelegram {
+pub(super) fn tried_message(Decoded { mut reading, unread }: Decoded, raw: Vec<u8>) -> api::TriedTelegram {
     preview::flag_implausible(&mut reading);
     let reading = api::Reading {
         values: reading.measurements.iter().map(|one| value_message(one.quantity, one.value)).collect(),

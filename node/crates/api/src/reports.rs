@@ -25,9 +25,11 @@ const PART_GROUPS: usize = 2_000;
 
 impl Reports for Admin {
     type BillStream = ClientStream<api::BillPart>;
+    type DayStream = ClientStream<api::ListPart>;
 
     calls! {
         bill(api::BillRequest) -> Self::BillStream = bill_report;
+        day(api::DayReportRequest) -> Self::DayStream = day_report;
     }
 }
 

@@ -1,5 +1,6 @@
 //! Meters that push: what is heard, and the secrets that it takes.
 
+mod decode;
 mod heard;
 mod keys;
 mod tokens;
@@ -25,6 +26,7 @@ impl Radio for Admin {
         list_heard(api::ListHeardRequest) -> api::ListHeardReply = heard_senders;
         list_gateways(api::ListGatewaysRequest) -> api::ListGatewaysReply = radio_gateways;
         forget_gateway(api::ForgetGatewayRequest) -> api::ForgetGatewayReply = forget_radio_gateway;
+        decode(api::DecodeRadioRequest) -> api::DecodeRadioReply = decode_pasted;
         add_keys(api::AddKeysRequest) -> api::AddKeysReply = add_meter_keys;
         list_keys(api::ListKeysRequest) -> api::ListKeysReply = count_meter_keys;
         remove_keys(api::RemoveKeysRequest) -> api::RemoveKeysReply = remove_meter_keys;

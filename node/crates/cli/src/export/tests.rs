@@ -373,7 +373,7 @@ async fn received(parts: Vec<Result<api::ExportPart, Status>>) -> (Option<Failur
 }
 
 fn part(rows: usize, total: Option<u64>) -> Result<api::ExportPart, Status> {
-    Ok(api::ExportPart { about: 9, rows: vec![ExportRow::default(); rows], total })
+    Ok(api::ExportPart { about: 9, low_estimate: 0, rows: vec![ExportRow::default(); rows], total })
 }
 
 #[tokio::test]
