@@ -76,7 +76,9 @@ export async function exported(
   let [rows, about] = [0, 0];
   for await (const part of api.readings.export(wanted, { signal })) {
     about = part.about || about;
-    if (about > ROWS_MAX) return { tooMany: about };
+    // A node of an earlier release gives no low estimate.
+    const least = Math.max(part.lowEstimate, rows + part.rows.length);
+    if (least > ROWS_MAX) return { tooMany: least };
     if (part.rows.length > 0) parts.push(new Blob([lines(part.rows, zone)]));
     rows += part.rows.length;
     onRows(rows, about);
