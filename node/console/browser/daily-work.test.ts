@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { click, downloaded, fill, fitsPhone, isUsable, press, reads, shows, visits, WORKBOOK } from "./visitor";
+import { click, downloaded, fill, fitsPhone, isLoaded, isUsable, press, reads, shows, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits();
 
@@ -63,6 +63,50 @@ test("a meter for which another one answers is missing, with the bytes that were
   visitor.demo.hearth("meter", "import", list);
   rmSync(list);
   await shows(page, "Nothing is missing");
+});
+
+test("the rejected responses of that meter are among the flagged readings, and a flag narrows the list", async () => {
+  await expect.poll(() => visitor.demo.hearth("reading", "list", "--flagged"), { timeout: 20_000, interval: 500 }).toContain("wrong-meter");
+  const page = await visitor.logIn("/missing");
+  await press(page, "Flagged readings");
+  await reads(page, "tr[data-href$=line-001-m001]", "rejected: wrong-meter");
+  await fitsPhone(page);
+  await fill(page, "main", { flag: "unit-changed" });
+  await press(page, "Show readings");
+  await shows(page, "No such reading");
+  expect(page.url()).toContain("flag=unit-changed");
+});
+
+test("the daily report and the list of meters are saved", async () => {
+  const page = await visitor.logIn("/missing");
+  await press(page, "Daily report");
+  expect(await downloaded(page, "Download HTML", "main")).toContain("<h1>Readings of 20");
+  await shows(page, "Saved: readings-");
+  expect(await downloaded(page, "Download XLSX", "main")).toMatch(WORKBOOK);
+  await page.goto(`${visitor.demo.address}/import?what=meters`);
+  expect(await downloaded(page, "Download XLSX", "main")).toMatch(WORKBOOK);
+  await shows(page, "Saved: meters.xlsx");
+  expect(await downloaded(page, "Download CSV", "main")).toContain("line-001-m001");
+});
+
+test("a pasted radio telegram is decrypted, and its key is in no address, storage or audit entry", async () => {
+  // An invented meter and key.
+  const text = "2D443A630100009001048D202A01020320BA9E14A9952C340E91911463B16406C8242F54335FFAACC562B595CC97";
+  const key = "616E20696E76656E746564206B65792E";
+  const page = await visitor.logIn("/radio?tab=decode");
+  const traces: string[] = [];
+  page.on("request", (request) => traces.push(request.url()));
+  await isLoaded(page);
+  await fill(page, "main", { text });
+  await press(page, "Decode", ".trial");
+  await reads(page, ".trial .bad", "give the meter's key");
+  await fill(page, "main", { key });
+  await press(page, "Decode", ".trial");
+  await reads(page, ".vals", "Energy at due date");
+  await fitsPhone(page);
+  await isUsable(page);
+  traces.push(page.url(), visitor.demo.hearth("audit"), await page.evaluate(() => JSON.stringify([localStorage, sessionStorage])));
+  expect(traces.join()).not.toContain(key);
 });
 
 test("a report of last month has no row for meters that were added today", async () => {

@@ -67,10 +67,10 @@ export const GROUPS: readonly Group[] = [
       { path: at.plant(), title: ["Plant", "热网", "Anlage"], key: "p", View: Plant },
       { path: at.missing(), title: ["Missing", "缺抄", "Fehlend"], key: "m", View: Missing },
       { path: at.lines(), title: ["Lines", "线路", "Linien"], key: "l", View: Lines },
-      { path: at.radio(), title: ["Radio", "无线", "Funk"], about: ["wireless M-Bus LoRaWAN MQTT gateway keys", "网关 密钥 数据源", "Wireless M-Bus LoRaWAN MQTT Gateway Schlüssel"], key: "o", View: Radio },
+      { path: at.radio(), title: ["Radio", "无线", "Funk"], about: ["wireless M-Bus LoRaWAN MQTT gateway keys decode telegram", "网关 密钥 数据源 解码 报文", "Wireless M-Bus LoRaWAN MQTT Gateway Schlüssel dekodieren Telegramm"], key: "o", View: Radio },
       { path: at.commands(), title: ["Commands", "指令", "Befehle"], key: "c", View: Commands },
       { path: at.schedules(), title: ["Schedules", "抄表计划", "Zeitpläne"], about: ["time zone season", "时区 供暖季", "Zeitzone Heizperiode"], key: "s", View: Schedules },
-      { path: at.import(), title: ["Import", "导入", "Import"], key: "i", View: Import },
+      { path: at.import(), title: ["Import", "导入", "Import"], about: ["export list XLSX", "导出 清单 XLSX", "Export Liste XLSX"], key: "i", View: Import },
       { path: at.profiles(), title: ["Profiles", "型号配置", "Profile"], about: ["model TOML decode telegram", "型号 解析 报文", "Modell TOML dekodieren Telegramm"], View: Profiles },
     ],
   },
@@ -78,7 +78,7 @@ export const GROUPS: readonly Group[] = [
     title: ["Billing", "计费", "Abrechnung"],
     pages: [
       { path: at.billing(), title: ["Billing", "计费", "Abrechnung"], about: ["invoice tariff household", "账单 价格 住户", "Rechnung Tarif Nutzeinheit Nutzer"], key: "b", View: Billing },
-      { path: at.reports(), title: ["Reports", "报表", "Berichte"], about: ["consumption export", "用量 导出", "Verbrauch Export"], key: "r", View: Reports },
+      { path: at.reports(), title: ["Reports", "报表", "Berichte"], about: ["consumption export daily report flagged readings", "用量 导出 日报 可疑读数 质量标志", "Verbrauch Export Tagesbericht auffällige Ablesungen"], key: "r", View: Reports },
     ],
   },
   {

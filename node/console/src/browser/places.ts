@@ -27,7 +27,7 @@ export const at = {
   /** The steps to the first reading; without a line, for a new one. */
   setup: (line?: string, step?: "values") => where("/setup", { line, step }),
   /** Without a tab, what is heard. */
-  radio: (of: { tab?: "gateways" | "keys" | "delivery"; source?: string } = {}) => where("/radio", of),
+  radio: (of: { tab?: "gateways" | "keys" | "delivery" | "decode"; source?: string } = {}) => where("/radio", of),
   nodes: () => "/nodes",
   alarms: () => "/alarms",
   commands: () => "/commands",
@@ -39,7 +39,7 @@ export const at = {
   run: (run: number, list: { show?: string; sort?: string } = {}) => where(`/billing/${run}`, list),
   /** An amount of a run; without a run, what a meter counted from `from` to the day before `to`. */
   explain: (what: Partial<Record<"run" | "meter" | "statement" | "from" | "to" | "counter" | "unit", string>>) => where("/explain", what),
-  reports: () => "/reports",
+  reports: (what?: "flagged" | "daily") => where("/reports", { what }),
   schedules: () => "/schedules",
   users: () => "/users",
   audit: () => "/audit",

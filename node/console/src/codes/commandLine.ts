@@ -19,6 +19,7 @@ const PLACES: readonly (readonly [command: RegExp, name: Translated<string>, hre
   [/^line (add|list|show|trace)/, LINES, at.lines()],
   [/^profile /, page(["Profiles", "型号配置", "Profile"]), at.profiles()],
   [/^meter list/, page(["Plant", "热网", "Anlage"]), at.plant()],
+  [/^reading list --flag/, page(["Reports", "报表", "Berichte"]), at.reports("flagged")],
   [/^(decode|reading (list|redecode))/, ["the meter's page", "该热表的页面", "Seite des Zählers"], at.plant()],
   [/^radio (gateways|forget)/, RADIO, at.radio({ tab: "gateways" })],
   [/^radio password/, RADIO, at.radio({ tab: "delivery" })],

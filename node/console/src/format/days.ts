@@ -35,6 +35,12 @@ export function thisMonth(now: number, zone: string): Days | undefined {
 /** Empty for what is no day, such as an open end. */
 const shifted = (day: string, by: number): string => (Number.isFinite(numbered(day)) ? written(numbered(day) + by) : "");
 
+/** The seven days that end today. */
+export function lastSevenDays(now: number, zone: string): Days {
+  const today = dayNumber(now, zone);
+  return { first: written(today - 6), last: written(today) };
+}
+
 export const dayAfter = (day: string): string => shifted(day, 1);
 export const dayBefore = (day: string): string => shifted(day, -1);
 

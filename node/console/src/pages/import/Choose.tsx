@@ -1,10 +1,8 @@
 // Before a file is chosen: the file, the present list as a beginning, and what the columns mean.
 import { useState } from "preact/hooks";
 import { api } from "../../api/client";
-import type { Failure } from "../../api/failure";
 import { whyNot } from "../../api/rights";
-import { noted } from "../../api/session";
-import { saveFile } from "../../parts/csvFile";
+import { useDownload } from "../../parts/useDownload";
 import { ChooseFile } from "./ChooseFile";
 import { openFile } from "./draft";
 import { KINDS, PLACES, type What } from "./kinds";
@@ -38,31 +36,21 @@ export function Choose({ what }: { what: What }) {
   );
 }
 
-async function savePresent(kind: What): Promise<void> {
-  const parts: BlobPart[] = [];
-  for await (const { data } of api.lists.export({ kind })) parts.push(data.slice());
-  saveFile(`${kind}.csv`, parts);
-}
-
 function Present({ what }: { what: What }) {
-  const [isBusy, setBusy] = useState(false);
-  const [failure, setFailure] = useState<Failure>();
-  const save = async () => {
-    setBusy(true);
-    await savePresent(what).catch((error: unknown) => setFailure(noted(error)));
-    setBusy(false);
-  };
+  const { download, line } = useDownload();
   return (
-    <div class="panel row wrap">
-      <button class="btn" onClick={() => void save()} disabled={isBusy}>
-        {w.present}
-      </button>
-      <p class="small dim">{w.presentText}</p>
-      {failure && (
-        <p class="small bad" role="alert">
-          {failure.text}
-        </p>
-      )}
+    <div class="panel">
+      <h2 class="h2">{w.present}</h2>
+      <p class="small dim import-about">{w.presentText}</p>
+      <div class="row wrap">
+        <button type="button" class="btn" onClick={() => download(what, "xlsx", (options) => api.workbooks.list({ kind: what }, options))}>
+          {w.presentAs("XLSX")}
+        </button>
+        <button type="button" class="btn" onClick={() => download(what, "csv", (options) => api.lists.export({ kind: what }, options))}>
+          {w.presentAs("CSV")}
+        </button>
+        {line}
+      </div>
     </div>
   );
 }

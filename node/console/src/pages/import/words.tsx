@@ -21,6 +21,7 @@ export const w = words({
     "Oder hier ablegen. XLSX, XLS, ODS oder CSV, wie Ihre Tabellenkalkulation es speichert, bis 32 MiB und 200.000 Zeilen.",
   ],
   present: ["Export the current list", "导出现有清单", "Aktuelle Liste exportieren"],
+  presentAs: (format: string) => [`Download ${format}`, `下载 ${format}`, `${format} herunterladen`],
   presentText: [
     "Edit it in a spreadsheet and import it again. Only the differences are applied.",
     "在电子表格中修改后重新导入，只会更改有差异的内容。",

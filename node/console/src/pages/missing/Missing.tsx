@@ -7,6 +7,7 @@ import { Head } from "../../parts/Head";
 import { EXAMPLE } from "./example";
 import { Now } from "./Now";
 import { Past } from "./Past";
+import { ReportLinks } from "./ReportLinks";
 import { type Span, Spans } from "./Spans";
 import { w } from "./words";
 import "./missing.css";
@@ -19,6 +20,7 @@ export function Missing() {
     <>
       <Head title={w.title} answer={status.value && answer(status.value)}>
         <Spans chosen={span} />
+        <ReportLinks />
       </Head>
       <Answered of={status} example={EXAMPLE}>
         {(status) => <Now status={status} />}

@@ -20,6 +20,7 @@ import { Mark } from "../../parts/Mark";
 import { askedSort, SortHeading } from "../../parts/SortHeading";
 import { EXAMPLE_UNREAD } from "./example";
 import { Export } from "./Export";
+import { ReportLinks } from "./ReportLinks";
 import { type Span, Spans } from "./Spans";
 import { w } from "./words";
 
@@ -54,6 +55,7 @@ export function Past({ span }: { span: Span }) {
       <Head title={w.title} answer={sums.value && answer(sums.value)}>
         <Spans chosen={span} />
         <Export save={() => exportList(from)} />
+        <ReportLinks />
       </Head>
       <div class="live missing">
         <Reasons sums={sums.value} />

@@ -14,6 +14,8 @@ export const w = words({
   last: ["Last reading", "最近一次", "Letzte Ablesung"],
   today: ["Since midnight", "今日", "Seit Mitternacht"],
   week: ["7 days", "7 天", "7 Tage"],
+  flaggedReadings: ["Flagged readings", "可疑读数", "Auffällige Ablesungen"],
+  dailyReport: ["Daily report", "日报", "Tagesbericht"],
   export: ["Export", "导出", "Exportieren"],
 
   // the causes

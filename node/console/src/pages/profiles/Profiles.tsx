@@ -10,6 +10,7 @@ import { Head } from "../../parts/Head";
 import { Checked } from "./Checked";
 import { check, draft, edit, open, startFrom } from "./draft";
 import { w } from "./words";
+import "../../parts/trial.css";
 import "./profiles.css";
 
 const CODE = { class: "in mono", spellcheck: false, autocapitalize: "off" } as const;
@@ -38,7 +39,7 @@ export function Profiles() {
   return (
     <>
       <Head title={w.title} answer={w.about} acts={[Meters.method.checkProfile]} />
-      <div class="profiles">
+      <div class="trial">
         <div>
           <div class="row wrap profiles-source">
             <Select label={w.startFrom} name="known" value={known} onValue={startFrom} among={[["", w.choose], ...among]} />

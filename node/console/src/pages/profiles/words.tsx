@@ -48,12 +48,4 @@ export const w = words({
     "如需安装，请管理员把文件复制到每个节点的 node.profiles 所指目录，并逐个重启节点。",
     "Zum Installieren kopiert ein Administrator die Datei auf jedem Knoten in den Ordner, den node.profiles nennt, und startet die Knoten nacheinander neu.",
   ],
-
-  // the telegram
-  reading: ["The telegram gives this reading", "报文解析出的读数", "Das Telegramm ergibt diese Ablesung"],
-  noReading: ["The telegram gives no reading", "报文未解析出读数", "Das Telegramm ergibt keine Ablesung"],
-  values: ["In stored units", "按存储单位", "In Speichereinheiten"],
-  flags: ["Quality flags", "质量标志", "Qualitätshinweise"],
-  unread: ["Unread registers", "未保存的累计值", "Ungelesene Register"],
-  bytes: ["What each byte means", "各字节的含义", "Bedeutung der Bytes"],
 });

@@ -10,6 +10,7 @@ import { at } from "../../browser/places";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
 import { AddSource } from "./AddSource";
+import { Decode } from "./Decode";
 import { Delivery } from "./Delivery";
 import { LINES } from "./example";
 import { Gateways } from "./Gateways";
@@ -24,6 +25,7 @@ const TABS = {
   gateways: { View: Gateways, call: Calls.method.listGateways },
   keys: { View: Keys, call: Calls.method.listKeys },
   delivery: { View: Delivery, call: Calls.method.listDeliveryTokens },
+  decode: { View: Decode, call: Calls.method.decode },
 };
 type Tab = keyof typeof TABS;
 
@@ -56,8 +58,8 @@ function Shown({ tab, lines, onAdded }: { tab: Tab; lines: readonly Line[]; onAd
   // The cluster would record each refusal.
   const lacked = lackedRole([call]);
   if (lacked) return <Blank title={w[tab]}>{w.needs(lacked)}</Blank>;
-  // Keys often come before the meters do.
-  if (lines.length > 0 || tab === "keys") return <View lines={lines} />;
+  // Keys and sample telegrams often come before the meters do.
+  if (lines.length > 0 || tab === "keys" || tab === "decode") return <View lines={lines} />;
   return (
     <Blank title={w.emptyTitle} next={<AddSource look="main" onAdded={onAdded} />}>
       {w.emptyText}

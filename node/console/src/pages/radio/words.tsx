@@ -251,4 +251,25 @@ export const w = words({
   removePassword: ["Remove password", "删除密码", "Passwort entfernen"],
   passwordSaved: (line: string) => [`The password of ${line} is saved.`, `已保存 ${line} 的密码。`, `Das Passwort von ${line} ist gespeichert.`],
   passwordRemoved: (line: string) => [`The password of ${line} is removed.`, `已删除 ${line} 的密码。`, `Das Passwort von ${line} ist entfernt.`],
+
+  // pasted telegrams
+  decode: ["Decode", "解码", "Dekodieren"],
+  decodeTitle: ["Decode a telegram", "解码报文", "Telegramm dekodieren"],
+  decodeText: [
+    "See what a telegram says, and whether a key fits. Neither is stored.",
+    "查看报文的内容，检验密钥是否正确。报文和密钥都不会保存。",
+    "Sehen Sie, was ein Telegramm enthält und ob ein Schlüssel passt. Beides wird nicht gespeichert.",
+  ],
+  pasted: ["Telegrams", "报文", "Telegramme"],
+  pastedHint: [
+    "Up to 20, one on each line: hex digits, or the messages of a receiver or network server.",
+    "最多 20 条，每行一条：十六进制数字，或接收器、网络服务器的消息。",
+    "Bis zu 20, eines je Zeile: Hex-Ziffern oder die Nachrichten eines Empfängers oder Netzwerkservers.",
+  ],
+  pastedDialect: ["Protocol", "协议", "Protokoll"],
+  pastedKey: ["Key (optional)", "密钥（可选）", "Schlüssel (optional)"],
+  uplinkPort: ["Port (FPort)", "端口（FPort）", "Port (FPort)"],
+  uplinkPortHint: ["Only for a payload in hex digits", "仅十六进制载荷需要填写", "Nur für Nutzdaten in Hex-Ziffern"],
+  readBy: (profile: string) => [`Profile: ${profile}`, `型号配置：${profile}`, `Profil: ${profile}`],
+  technical: ["Technical details", "技术细节（英文）", "Technische Details (englisch)"],
 });

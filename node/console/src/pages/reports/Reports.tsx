@@ -10,32 +10,31 @@ import { Head } from "../../parts/Head";
 import { PlacePicker } from "../../parts/PlacePicker";
 import { ValueInput } from "../../parts/ValueInput";
 import { BillView } from "./BillView";
+import { DailyReport } from "./DailyReport";
+import { Flagged } from "./Flagged";
 import { ReadingsFile } from "./ReadingsFile";
 import { w } from "./words";
 import "./reports.css";
 
-type What = "bill" | "readings";
+const REPORTS = ["bill", "readings", "flagged", "daily"] as const;
+type What = (typeof REPORTS)[number];
 const isEnergy = (counter: string): boolean => counter.endsWith("energy");
 const UNITS = ["kWh", "MWh", "GJ", "Gcal"];
 const GROUPS = ["household", "building", "community", "station", "region", "account", "line"] as const;
 
 export function Reports() {
-  const what = asked<What>("what", "bill");
+  const what = REPORTS.find((report) => report === asked<string>("what", "")) ?? "bill";
   return (
     <>
-      <Head title={w.title} answer={what === "bill" ? w.billText : w.readingsText}>
-        <Choice
-          name="what"
-          label={w.what}
-          chosen={what}
-          among={[
-            ["bill", w.bill],
-            ["readings", w.readings],
-          ]}
-        />
+      <Head title={w.title} answer={w[`${what}Text`]}>
+        <div class="report-choice">
+          <Choice name="what" label={w.what} chosen={what} among={REPORTS.map((report) => [report, w[report]])} />
+        </div>
       </Head>
       {/* A sent link, or the way back, fills the form anew. */}
-      <Form key={`${what} ${JSON.stringify(inAddress())}`} what={what} />
+      {(what === "bill" || what === "readings") && <Form key={`${what} ${JSON.stringify(inAddress())}`} what={what} />}
+      {what === "flagged" && <Flagged />}
+      {what === "daily" && <DailyReport />}
     </>
   );
 }

@@ -22,6 +22,48 @@ export const w = words({
     "Alle Ablesungen eines Zeitraums, als Datei für Tabellenkalkulationen und andere Programme",
   ],
 
+  // the daily report
+  daily: ["Daily report", "日报", "Tagesbericht"],
+  dailyText: [
+    "A day's read rate by region, model and line, and the meters that were not read",
+    "某一天按区域、型号和线路统计的抄到率，以及未抄到的表",
+    "Die Ablesequote eines Tages je Region, Modell und Linie, und die nicht abgelesenen Zähler",
+  ],
+  day: ["Day", "日期", "Tag"],
+  html: ["Download HTML", "下载 HTML", "HTML herunterladen"],
+  dailyFiles: [
+    "The HTML file is for reading, printing and mailing, with the worst 200 rows of each table. The XLSX file has all rows.",
+    "HTML 文件便于阅读、打印和发送，每张表只列最差的 200 行；XLSX 文件包含全部行。",
+    "Die HTML-Datei ist zum Lesen, Drucken und Versenden, mit den 200 schlechtesten Zeilen jeder Tabelle. Die XLSX-Datei hat alle Zeilen.",
+  ],
+
+  // flagged readings
+  flagged: ["Flagged", "可疑读数", "Auffällig"],
+  flaggedText: [
+    "Readings with a quality flag, and rejected responses, the newest first",
+    "带质量标志的读数和被拒收的应答，最新的在前",
+    "Ablesungen mit Qualitätshinweis und abgelehnte Antworten, die neuesten zuerst",
+  ],
+  flag: ["Quality flag", "质量标志", "Qualitätshinweis"],
+  anyFlag: ["all that raise doubt", "全部可疑标志", "alle, die Zweifel wecken"],
+  find: ["Show readings", "查询读数", "Ablesungen zeigen"],
+  meter: ["Meter", "热表", "Zähler"],
+  slot: ["Time", "时间", "Zeit"],
+  register: ["Reading", "读数", "Stand"],
+  rejected: (why: string) => [`rejected: ${why}`, `已拒收：${why}`, `abgelehnt: ${why}`],
+  noFlagged: ["No such reading in this period", "此期间没有这样的读数", "Keine solche Ablesung in diesem Zeitraum"],
+  archived: [
+    "Archived days are searched only if you choose a place.",
+    "只有选定范围后，才会查询已归档的日期。",
+    "Archivierte Tage werden nur durchsucht, wenn Sie einen Ort wählen.",
+  ],
+  older: ["Show older ones", "显示更早的", "Ältere zeigen"],
+  newestOnly: (n: number) => [
+    `These are the newest ${number(n)}. For others, choose a place, a flag or an earlier last day.`,
+    `仅显示最新的 ${number(n)} 条。如需其他读数，请选择范围、标志或更早的截止日。`,
+    `Dies sind die neuesten ${number(n)}. Für weitere wählen Sie einen Ort, einen Hinweis oder einen früheren letzten Tag.`,
+  ],
+
   // what is asked for
   first: ["First day", "起始日", "Erster Tag"],
   last: ["Last day", "截止日", "Letzter Tag"],
@@ -100,8 +142,8 @@ export const w = words({
   ],
   saved: (n: number) => [`Saved: ${counted(n, "row")}`, `已保存 ${number(n)} 行`, `Gespeichert: ${counted(n, "Zeile", "Zeilen")}`],
   tooMany: (about: number) => [
-    `About ${number(about)} rows are too many for a browser. The command line writes them:`,
-    `约 ${number(about)} 行，超出浏览器的处理能力。请使用命令行：`,
-    `Etwa ${number(about)} Zeilen sind zu viele für einen Browser. Die Kommandozeile schreibt sie:`,
+    `About ${number(about)} rows or more are too many for a browser. The command line writes them:`,
+    `约 ${number(about)} 行或更多，超出浏览器的处理能力。请使用命令行：`,
+    `Etwa ${number(about)} Zeilen oder mehr sind zu viele für einen Browser. Die Kommandozeile schreibt sie:`,
   ],
 });
