@@ -77,6 +77,33 @@ test("the rejected responses of that meter are among the flagged readings, and a
   expect(page.url()).toContain("flag=unit-changed");
 });
 
+test("the read rate has the ledger's figures for that meter, on the page and in its file", async () => {
+  const ledger = () => JSON.parse(visitor.demo.hearth("ledger", "--from", "1h", "--meter", "line-001-m001", "--output", "json")).total;
+  const before = ledger();
+  const page = await visitor.logIn("/missing");
+  await press(page, "Read rate");
+  await reads(page, ".read-rate", "Nothing is counted before");
+  await fill(page, "main", { last: "2099-12-31", selector: "line=line-001", group: "meter" });
+  await press(page, "Show read rate");
+  await press(page, "Read rate", "thead");
+  await page.waitForSelector("th[aria-sort=descending]");
+  const [heading, ...rows] = (await downloaded(page, "Download CSV", "main")).trim().split("\r\n");
+  expect(heading).toBe("meter,due,on_time,late,backfilled,missed,waiting,open,unaccounted,success_percent");
+  expect(rows).toHaveLength(4);
+  const [due = 0, onTime = 0, late = 0, , missed = 0, , , , rate = 0] = rows[3]!.split(",").slice(1).map(Number);
+  // The meter is read on meanwhile.
+  const after = ledger();
+  for (const [name, count] of Object.entries({ due, on_time: onTime, late, missed })) {
+    expect(count, name).toBeGreaterThanOrEqual(before[name]);
+    expect(count, name).toBeLessThanOrEqual(after[name]);
+  }
+  expect(missed).toBeGreaterThan(0);
+  expect(rate).toBe(Math.floor((10_000 * (onTime + late)) / (onTime + late + missed)) / 100);
+  const cells = await page.$$eval("tbody tr:last-child td", (cells) => cells.map((cell) => cell.textContent));
+  expect([...cells.slice(0, 6), cells.at(-1)]).toEqual(["line-001-m001", due, onTime, late, 0, missed, `${rate.toFixed(2)} %`].map(String));
+  await fitsPhone(page);
+});
+
 test("the daily report and the list of meters are saved", async () => {
   const page = await visitor.logIn("/missing");
   await press(page, "Daily report");

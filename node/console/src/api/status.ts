@@ -78,3 +78,5 @@ export function followStatus(): void {
     return () => stop.abort();
   });
 }
+
+export const nodeName = (id: number): string => status.value?.nodes.find((node) => node.id === id)?.name ?? `#${id}`;

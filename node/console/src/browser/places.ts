@@ -39,7 +39,7 @@ export const at = {
   run: (run: number, list: { show?: string; sort?: string } = {}) => where(`/billing/${run}`, list),
   /** An amount of a run; without a run, what a meter counted from `from` to the day before `to`. */
   explain: (what: Partial<Record<"run" | "meter" | "statement" | "from" | "to" | "counter" | "unit", string>>) => where("/explain", what),
-  reports: (what?: "flagged" | "daily") => where("/reports", { what }),
+  reports: (what?: "flagged" | "rate" | "daily") => where("/reports", { what }),
   schedules: () => "/schedules",
   users: () => "/users",
   audit: () => "/audit",

@@ -3,7 +3,7 @@ import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import { type Command, Commands, Workbooks } from "../../api/generated/admin_pb";
 import { noted } from "../../api/session";
-import { status } from "../../api/status";
+import { nodeName, status } from "../../api/status";
 import { at } from "../../browser/places";
 import { actionName, stateName } from "../../codes/actions";
 import { atSecond, when } from "../../format/time";
@@ -85,8 +85,6 @@ function Cancel({ command, onChanged }: { command: Command; onChanged: () => voi
     </Act>
   );
 }
-
-const nodeName = (id: number): string => status.value?.nodes.find((node) => node.id === id)?.name ?? `#${id}`;
 
 function Single({ command }: { command: Command }) {
   return (

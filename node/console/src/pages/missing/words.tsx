@@ -15,6 +15,7 @@ export const w = words({
   today: ["Since midnight", "今日", "Seit Mitternacht"],
   week: ["7 days", "7 天", "7 Tage"],
   flaggedReadings: ["Flagged readings", "可疑读数", "Auffällige Ablesungen"],
+  readRate: ["Read rate", "抄见率", "Ablesequote"],
   dailyReport: ["Daily report", "日报", "Tagesbericht"],
   export: ["Export", "导出", "Exportieren"],
 

@@ -6,9 +6,8 @@ import { DOUBTS } from "../../codes/generated/words";
 import { now, plantZone } from "../../format/clock";
 import { lastSevenDays, moments } from "../../format/days";
 import { Select, useForm } from "../../parts/Field";
-import { PlacePicker } from "../../parts/PlacePicker";
-import { ValueInput } from "../../parts/ValueInput";
 import { FlaggedList } from "./FlaggedList";
+import { PlaceAndDays } from "./PlaceAndDays";
 import { w } from "./words";
 
 type Chosen = Record<"first" | "last" | "selector" | "flag", string>;
@@ -20,7 +19,7 @@ export function Flagged() {
 }
 
 function Search({ given }: { given: Chosen }) {
-  const [form, field, set] = useForm(given);
+  const [form, field] = useForm(given);
   const [turn, setTurn] = useState(0);
   const find = (event: Event) => {
     event.preventDefault();
@@ -32,11 +31,7 @@ function Search({ given }: { given: Chosen }) {
   return (
     <>
       <form class="row wrap report" onSubmit={find}>
-        <div class="wider">
-          <PlacePicker label={w.which} value={form.selector} onValue={(selector) => set({ selector })} />
-        </div>
-        <ValueInput label={w.first} kind="day" required min="1970-01-02" {...field("first")} />
-        <ValueInput label={w.last} kind="day" required {...field("last")} />
+        <PlaceAndDays field={field} />
         <Select label={w.flag} class="flag" among={[["", w.anyFlag], ...flags]} {...field("flag")} />
         <button type="submit" class="btn main">
           {w.find}

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { asked, changed, go } from "../../browser/address";
 import { COUNTERS, counterName } from "../../codes/bills";
 import { now, plantZone } from "../../format/clock";
-import { type Days, lastMonth, moments, thisMonth } from "../../format/days";
+import { type Days, lastMonth, moments } from "../../format/days";
 import { Choice } from "../../parts/Choice";
 import { Field } from "../../parts/Field";
 import { Head } from "../../parts/Head";
@@ -12,11 +12,13 @@ import { ValueInput } from "../../parts/ValueInput";
 import { BillView } from "./BillView";
 import { DailyReport } from "./DailyReport";
 import { Flagged } from "./Flagged";
+import { Presets } from "./Presets";
+import { ReadRate } from "./rate/ReadRate";
 import { ReadingsFile } from "./ReadingsFile";
 import { w } from "./words";
 import "./reports.css";
 
-const REPORTS = ["bill", "readings", "flagged", "daily"] as const;
+const REPORTS = ["bill", "readings", "flagged", "rate", "daily"] as const;
 type What = (typeof REPORTS)[number];
 const isEnergy = (counter: string): boolean => counter.endsWith("energy");
 const UNITS = ["kWh", "MWh", "GJ", "Gcal"];
@@ -34,6 +36,7 @@ export function Reports() {
       {/* A sent link, or the way back, fills the form anew. */}
       {(what === "bill" || what === "readings") && <Form key={`${what} ${JSON.stringify(inAddress())}`} what={what} />}
       {what === "flagged" && <Flagged />}
+      {what === "rate" && <ReadRate />}
       {what === "daily" && <DailyReport />}
     </>
   );
@@ -135,22 +138,5 @@ function Fields({ form, set, isBill }: FieldsProps) {
         </Field>
       )}
     </>
-  );
-}
-
-function Presets({ set }: { set: (days: Days) => void }) {
-  const zone = plantZone.value;
-  const present = thisMonth(now(), zone);
-  return (
-    <p class="row wrap small presets">
-      <button type="button" class="btn bare" onClick={() => set(lastMonth(now(), zone))}>
-        {w.lastMonth}
-      </button>
-      {present && (
-        <button type="button" class="btn bare" onClick={() => set(present)}>
-          {w.thisMonth}
-        </button>
-      )}
-    </p>
   );
 }

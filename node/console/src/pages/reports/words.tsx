@@ -22,6 +22,9 @@ export const w = words({
     "Alle Ablesungen eines Zeitraums, als Datei für Tabellenkalkulationen und andere Programme",
   ],
 
+  rate: ["Read rate", "抄见率", "Ablesequote"],
+  rateText: ["How many of the due readings were received", "应抄的读数中抄到了多少", "Wie viele der fälligen Ablesungen eingegangen sind"],
+
   // the daily report
   daily: ["Daily report", "日报", "Tagesbericht"],
   dailyText: [
