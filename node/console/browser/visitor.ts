@@ -49,8 +49,9 @@ export function browses<Cluster extends { stop(): Promise<void> }>(start: () => 
     const page = await (await browser.createBrowserContext()).newPage();
     complaints = [];
     page.on("pageerror", (error) => complaints.push(String(error)));
-    // The browser notes every refused request as an error, also those that show whether somebody is logged in.
-    page.on("console", (message) => message.type() === "error" && !message.text().includes("401") && complaints.push(message.text()));
+    // The browser notes every refused request as an error, also those that show whether somebody is logged in. It also cancels
+    // requests of its own accord if it thinks that the machine's network has changed.
+    page.on("console", (message) => message.type() === "error" && !/401|ERR_NETWORK_CHANGED/.test(message.text()) && complaints.push(message.text()));
     if (process.env.CONSOLE_DIST) await serveFrom(process.env.CONSOLE_DIST, page);
     // Colours that are just changing are not judged.
     await page.emulateMediaFeatures([{ name: "prefers-reduced-motion", value: "reduce" }]);
