@@ -29,7 +29,7 @@ export const w = words({
   daily: ["Daily report", "日报", "Tagesbericht"],
   dailyText: [
     "A day's read rate by region, model and line, and the meters that were not read",
-    "某一天按区域、型号和线路统计的抄到率，以及未抄到的表",
+    "某一天按区域、型号和线路统计的抄见率，以及未抄到的表",
     "Die Ablesequote eines Tages je Region, Modell und Linie, und die nicht abgelesenen Zähler",
   ],
   day: ["Day", "日期", "Tag"],

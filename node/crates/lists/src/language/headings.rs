@@ -43,7 +43,7 @@ pub(super) const HEADINGS: &[[&str; 3]] = &[
     ["on time", "准时", "Pünktlich"],
     ["late", "迟到", "Verspätet"],
     ["backfilled", "补抄", "Nachgeholt"],
-    ["read", "抄到率", "Abgelesen"],
+    ["read", "抄见率", "Abgelesen"],
     // commands
     ["id", "编号", "Befehl"],
     ["batch", "批量指令", "Sammelbefehl"],
