@@ -26,6 +26,8 @@ const SPARSE_SCATTER_MAX: f64 = 0.15;
 const FACTOR_SCATTER_MAX: f64 = 0.08;
 /// So is one that is too high, and scatters by this share of that.
 const TAPS_SCATTER: f64 = 0.15;
+/// Water pauses if its base flow is less than this share of its mean.
+const PAUSING: f64 = 0.5;
 /// Standard deviations of the meter's own days that are tolerated, if that is more.
 const DEVIATIONS: f64 = 3.0;
 /// How far a displayed temperature difference may be off, mK.
@@ -76,11 +78,12 @@ pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Ch
         // Samples that miss draws of hot water make the ratio rise, so a rise is left to `Miscount` wherever that can judge.
         let has_risen = change > Some(0.0) && cooling.residual(day).is_some() && is_steady(day);
         let is_of_taps = has_neighbours && log > 0.0 && own > Some(TAPS_SCATTER * log.min(GROSS.ln()));
+        let is_of_pauses = has_neighbours && log.abs() < GROSS.ln() && is_biased_by_pauses(window, usual, own);
         let is_unlike_factor = |ratio: Ratio| {
             own > Some(FACTOR_SCATTER_MAX.hypot(ratio.rounding))
                 || change.is_some_and(|change| is_contradicted(&cooling, day, change))
         };
-        has_risen || is_of_taps || window.is_idle(day) || fine(day).is_some_and(is_unlike_factor)
+        has_risen || is_of_taps || is_of_pauses || window.is_idle(day) || fine(day).is_some_and(is_unlike_factor)
     };
     let mut checks = window.checks(|number, day| {
         let (counted, implied) = (day.counted_energy? as f64, day.implied_energy? as f64);
@@ -121,6 +124,14 @@ pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Ch
         factor.condemn(&mut checks);
     }
     checks
+}
+
+/// After each pause the return first brings the water that has cooled in the radiators, so samples imply more than was given off.
+/// The `usual` ratio is then low, and unlike a wrong factor it has a `scatter`. It takes a week to know these.
+fn is_biased_by_pauses(window: &Window<'_>, usual: Option<f64>, scatter: Option<f64>) -> bool {
+    let base = window.series(|number, day| Some(day.daily_base_volume()? / window.heated(number)?.volume.max(1.0)));
+    usual.zip(scatter).is_none_or(|(usual, scatter)| usual < -TOLERANCE.ln() && scatter > -TAPS_SCATTER * usual)
+        && median(base.into_iter().flatten()).is_some_and(|share| share < PAUSING)
 }
 
 /// The ratio of `day` has changed by this logarithm, and the registers' cooling has not followed it.

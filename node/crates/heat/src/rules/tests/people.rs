@@ -140,6 +140,22 @@ fn a_factor_that_counts_too_much_is_found_and_taps_that_the_samples_miss_are_non
 }
 
 #[test]
+fn water_that_has_cooled_in_a_pause_is_no_mismatch_and_hides_no_wrong_factor() {
+    let mismatch = |cooled: f64, factor: f64, from_day: usize| {
+        let pausing = |number: usize, hour: Hour| {
+            let return_ = hour.return_ - cooled * KELVIN * (1.0 + 0.25 * (2.4 * (number / 24) as f64).sin());
+            let energy = hour.energy * if number / 24 >= from_day { factor } else { 1.0 };
+            scaled(Hour { return_, energy, ..hour }, if number.is_multiple_of(3) { 0.0 } else { 1.5 })
+        };
+        let building = Building::new(1, |meter, number, hour| if meter == HOME { pausing(number, hour) } else { hour });
+        first_day(&building, Kind::EnergyMismatch)
+    };
+    assert_eq!(mismatch(11.0, 1.0, 0), None);
+    assert!(mismatch(11.0, 0.7, BEGIN).is_some_and(|day| (BEGIN..BEGIN + 4).contains(&day)));
+    assert!(mismatch(0.0, 0.7, 0).is_some_and(|day| day < 10));
+}
+
+#[test]
 fn a_meter_that_counts_next_to_nothing_unbalances_no_building() {
     let building =
         since_begin(24, |day, hour| Hour { energy: hour.energy * if day % 4 == 3 { 0.02 } else { 0.4 }, ..hour });
