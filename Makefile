@@ -376,11 +376,11 @@ bench-findings: needs-compiler ## false findings and planted faults in real seri
 	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- $(DATA) $(ARGS)
 
 .PHONY: bench-towns
-bench-towns: needs-compiler ## false findings and planted faults in generated towns, on which the rules are never tuned (about 20 minutes; SEEDS="1 2")
-	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- towns $(or $(SEEDS),$$(seq 67 78))
+bench-towns: needs-compiler ## false findings and planted faults in generated towns, on which the rules are never tuned (about 25 minutes; SEEDS="1 2")
+	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- towns $(or $(SEEDS),$$(seq 79 102))
 
 .PHONY: train-findings
-train-findings: needs-compiler ## trains the classifier of findings on the towns for tuning, and scores it on ten others (about an hour)
+train-findings: needs-compiler ## trains the classifier of findings on the towns for tuning, and scores it on ten others (about two hours)
 	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- train
 	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- tuning $$(seq 10)
 

@@ -1,6 +1,7 @@
-//! Tells a faint fault in a home from what its people do. A rule finds the change and describes it by features; a small neural
-//! network weighs them. `make train-findings` writes the weights beside this file.
+//! Tells a faint fault in a home from what its people do. A rule finds the change and describes it by features; small neural
+//! networks weigh them. `make train-findings` writes the weights beside this file.
 
+mod model;
 mod network;
 
 use std::fmt::Debug;
@@ -8,7 +9,8 @@ use std::sync::LazyLock;
 
 use jiff::civil::Date;
 
-pub use self::network::{Input, Network, UNITS, Weights};
+pub use self::model::{Model, Scale};
+pub use self::network::{Activations, DAY_UNITS, Inputs, Layer, Network, PHASES, add};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Suspicion {
@@ -32,6 +34,33 @@ pub(crate) fn feature(name: &'static str, value: &dyn Fn() -> Option<f64>) -> Fe
     (name, value().filter(|value| value.is_finite()))
 }
 
+#[derive(Debug, Default)]
+pub struct Description {
+    /// Of the change as a whole, and of each day of the window. All days have the same ones.
+    pub features: Vec<Feature>,
+    pub days: Vec<Vec<Feature>>,
+    /// The day from which it shows.
+    pub first: usize,
+}
+
+impl Description {
+    /// Of its features, and of those of a day.
+    pub fn names(&self) -> [Vec<&'static str>; 2] {
+        [Some(&self.features), self.days.first()].map(|all| all.into_iter().flatten().map(|(name, _)| *name).collect())
+    }
+
+    /// A missing one is NaN.
+    pub fn values(&self) -> Inputs {
+        let value = |(_, value): &Feature| value.map_or(f32::NAN, |value| value as f32);
+        Inputs {
+            whole: self.features.iter().map(value).collect(),
+            days: self.days.iter().flatten().map(value).collect(),
+            per_day: self.days.first().map_or(0, Vec::len),
+            first: self.first,
+        }
+    }
+}
+
 /// A change at one place that lasts until `day`.
 #[derive(Debug)]
 pub struct Case<'a> {
@@ -40,7 +69,7 @@ pub struct Case<'a> {
     pub day: Date,
     /// Its rule has no doubt.
     pub is_plain: bool,
-    pub features: Vec<Feature>,
+    pub description: Description,
 }
 
 /// Training records the cases through this.
@@ -51,24 +80,25 @@ pub trait Classifier: Debug {
 #[derive(Debug)]
 pub struct Trained;
 
-static NETWORKS: LazyLock<[Network; 3]> = LazyLock::new(|| {
+static MODELS: LazyLock<[Model; 3]> = LazyLock::new(|| {
     [include_str!("blockage.tsv"), include_str!("miscount.tsv"), include_str!("bypass.tsv")]
-        .map(|text| Network::parse(text).expect("training has written it"))
+        .map(|text| Model::parse(text).expect("training has written it"))
 });
 
 impl Classifier for Trained {
-    /// A network never overrules a plain case, which may be unlike any that it has seen.
+    /// A model never overrules a plain case, which may be unlike any that it has seen.
     fn is_fault(&self, case: &Case<'_>) -> bool {
-        let [blockage, miscount, bypass] = &*NETWORKS;
-        let network = match case.suspicion {
+        let [blockage, miscount, bypass] = &*MODELS;
+        let model = match case.suspicion {
             Suspicion::Blockage => blockage,
             Suspicion::Miscount => miscount,
             Suspicion::Bypass => bypass,
         };
-        debug_assert!(
-            network.inputs.iter().map(|input| input.name).eq(case.features.iter().map(|(name, _)| *name)),
+        debug_assert_eq!(
+            [&model.features, &model.daily].map(|scales| Vec::from_iter(scales.iter().map(|scale| scale.name))),
+            case.description.names(),
             "the features have changed: run `make train-findings`"
         );
-        case.is_plain || network.score(&network.scaled(&case.features)) > network.threshold
+        case.is_plain || model.score(&case.description.values()) > model.threshold
     }
 }

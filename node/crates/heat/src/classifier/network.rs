@@ -1,86 +1,126 @@
-//! A perceptron with one hidden layer of rectified units, and its text: a line for each row, with tabs between the cells.
+//! A small neural network of rectified units.
 //!
 //! ```text
-//!   threshold   the score above which a case is a fault
-//!   output      a weight for each unit
-//!   bias        a weight for each unit
-//!   FEATURE     its least and greatest value; a weight for each unit; another for each, which counts if the value is missing
+//!   each day, with the day before --> convolution --> mean of each phase --+
+//!   the case as a whole ---------------------------------------------------+--> two hidden layers --> score
 //! ```
 
-use std::fmt;
+use std::ops::Range;
 
-use super::Feature;
+pub const DAY_UNITS: usize = 16;
+pub const HIDDEN_UNITS: [usize; 2] = [32, 16];
+pub const PHASES: usize = 6;
+/// So many days are just before a change.
+const BEFORE_DAYS: usize = 4;
 
-pub const UNITS: usize = 24;
-pub type Weights = [f32; UNITS];
-
-#[derive(Debug, Clone, PartialEq, Default)]
-pub struct Input {
-    pub name: &'static str,
-    /// Values count only within it, so that none that is wild decides alone.
-    pub range: [f32; 2],
-    pub known: Weights,
-    pub missing: Weights,
+/// The numbers of a case.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Inputs {
+    pub whole: Vec<f32>,
+    /// Day after day, with so many numbers `per_day`.
+    pub days: Vec<f32>,
+    pub per_day: usize,
+    /// The day from which the change shows.
+    pub first: usize,
 }
 
-#[derive(Debug, Clone, PartialEq, Default)]
+impl Inputs {
+    /// Each day but the oldest, after the day before it.
+    pub fn pairs(&self) -> impl ExactSizeIterator<Item = &[f32]> {
+        self.days.windows(2 * self.per_day.max(1)).step_by(self.per_day.max(1))
+    }
+
+    /// Of the [`pairs`](Self::pairs): all earlier days, the last of those, the day on which the change may have begun, its first
+    /// day, the others, and the newest one. A case without days has none.
+    pub fn phases(&self) -> impl Iterator<Item = Range<usize>> + use<> {
+        let end = self.pairs().len();
+        let [before, onset, first, second] = [2 + BEFORE_DAYS, 2, 1, 0].map(|back| self.first.saturating_sub(back));
+        let phases: [_; PHASES] =
+            [0..onset, before..onset, onset..first, first..second, second..end, end.saturating_sub(1)..end];
+        phases.into_iter().filter(move |_| end > 0)
+    }
+}
+
+/// The biases of its units, and then their weights for each input.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Layer<const UNITS: usize>(pub Vec<[f32; UNITS]>);
+
+impl<const UNITS: usize> Layer<UNITS> {
+    fn zero(inputs: usize) -> Self {
+        Self(vec![[0.0; UNITS]; 1 + inputs])
+    }
+
+    fn sums(&self, inputs: &[f32]) -> [f32; UNITS] {
+        let Some((biases, rows)) = self.0.split_first() else { return [0.0; UNITS] };
+        let mut sums = *biases;
+        rows.iter().zip(inputs).for_each(|(weights, input)| add(&mut sums, *input, weights));
+        sums
+    }
+
+    fn activations(&self, inputs: &[f32]) -> [f32; UNITS] {
+        self.sums(inputs).map(|sum| sum.max(0.0))
+    }
+
+    fn rows(&mut self) -> Vec<&mut [f32]> {
+        self.0.iter_mut().map(<[f32; UNITS]>::as_mut_slice).collect()
+    }
+}
+
+/// `sums` += `factor` x `more`.
+#[inline]
+pub fn add<const N: usize>(sums: &mut [f32; N], factor: f32, more: &[f32; N]) {
+    sums.iter_mut().zip(more).for_each(|(sum, more)| *sum += factor * more);
+}
+
+#[derive(Debug, Clone, PartialEq)]
 pub struct Network {
-    pub threshold: f32,
-    pub output: Weights,
-    pub bias: Weights,
-    pub inputs: Vec<Input>,
+    pub convolution: Layer<DAY_UNITS>,
+    pub first: Layer<{ HIDDEN_UNITS[0] }>,
+    pub second: Layer<{ HIDDEN_UNITS[1] }>,
+    pub output: Layer<1>,
+}
+
+/// What each layer has given. Training needs all of it.
+#[derive(Debug)]
+pub struct Activations {
+    pub days: Vec<[f32; DAY_UNITS]>,
+    /// The means of the phases, and then the inputs of the whole case.
+    pub joined: Vec<f32>,
+    pub first: [f32; HIDDEN_UNITS[0]],
+    pub second: [f32; HIDDEN_UNITS[1]],
+    /// The logarithm of the odds of a fault, up to a constant.
+    pub score: f32,
 }
 
 impl Network {
-    /// Each from -2 to 2 over its range.
-    pub fn scaled(&self, features: &[Feature]) -> Vec<Option<f32>> {
-        let scaled = |(Input { range: [least, most], .. }, (_, value)): (&Input, &Feature)| {
-            Some(4.0 * (((*value)? as f32 - least) / (most - least).max(f32::EPSILON)).clamp(0.0, 1.0) - 2.0)
-        };
-        self.inputs.iter().zip(features).map(scaled).collect()
-    }
-
-    pub fn activations(&self, scaled: &[Option<f32>]) -> Weights {
-        let mut sums = self.bias;
-        for (input, value) in self.inputs.iter().zip(scaled) {
-            let (weights, value) = value.map_or((&input.missing, 1.0), |value| (&input.known, value));
-            sums.iter_mut().zip(weights).for_each(|(sum, weight)| *sum += weight * value);
+    /// For so many inputs of the `whole` case, and `per_day`.
+    pub(super) fn zero(whole: usize, per_day: usize) -> Self {
+        Self {
+            convolution: Layer::zero(2 * per_day),
+            first: Layer::zero(whole + if per_day > 0 { PHASES * DAY_UNITS } else { 0 }),
+            second: Layer::zero(HIDDEN_UNITS[0]),
+            output: Layer::zero(HIDDEN_UNITS[1]),
         }
-        sums.map(|sum| sum.max(0.0))
     }
 
-    /// The logarithm of the odds of a fault, up to a constant.
-    pub fn score(&self, scaled: &[Option<f32>]) -> f32 {
-        self.activations(scaled).iter().zip(self.output).map(|(activation, weight)| activation * weight).sum()
+    /// The rows of each.
+    pub fn layers(&mut self) -> [Vec<&mut [f32]>; 4] {
+        [self.convolution.rows(), self.first.rows(), self.second.rows(), self.output.rows()]
     }
 
-    pub(super) fn parse(text: &'static str) -> Option<Self> {
-        let mut rows = text.lines().map(|line| {
-            let (name, cells) = line.split_once('\t')?;
-            Some((name, cells.split('\t').map(|cell| cell.parse().ok()).collect::<Option<Vec<f32>>>()?))
-        });
-        let input = |(name, cells): (_, Vec<f32>)| {
-            let (range, weights) = cells.split_first_chunk()?;
-            let (known, missing) = weights.split_first_chunk()?;
-            Some(Input { name, range: *range, known: *known, missing: missing.try_into().ok()? })
+    #[inline]
+    pub fn activations(&self, inputs: &Inputs) -> Activations {
+        let days = Vec::from_iter(inputs.pairs().map(|pair| self.convolution.activations(pair)));
+        let mean = |phase| {
+            let (days, mut mean): (&[_], _) = (days.get(phase).unwrap_or_default(), [0.0; DAY_UNITS]);
+            days.iter().for_each(|day| add(&mut mean, (days.len() as f32).recip(), day));
+            mean
         };
-        Some(Self {
-            threshold: *rows.next()??.1.first()?,
-            output: rows.next()??.1.try_into().ok()?,
-            bias: rows.next()??.1.try_into().ok()?,
-            inputs: rows.map(|row| input(row?)).collect::<Option<_>>()?,
-        })
-    }
-}
-
-impl fmt::Display for Network {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let cell = |value: &f32| format!("\t{}", (value * 1e3).round() / 1e3);
-        let mut row = |name: &str, cells: &[f32]| writeln!(out, "{name}{}", String::from_iter(cells.iter().map(cell)));
-        row("threshold", &[self.threshold])?;
-        row("output", &self.output)?;
-        row("bias", &self.bias)?;
-        self.inputs.iter().try_for_each(|it| row(it.name, &[it.range.as_slice(), &it.known, &it.missing].concat()))
+        let joined = [Vec::from_iter(inputs.phases().map(mean)).as_flattened(), &inputs.whole].concat();
+        let first = self.first.activations(&joined);
+        let second = self.second.activations(&first);
+        let [score] = self.output.sums(&second);
+        Activations { days, joined, first, second, score }
     }
 }
 
@@ -89,11 +129,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_counts_within_its_range_and_a_missing_one_has_its_own_weights() {
-        let input = Input { name: "fall", range: [0.0, 8.0], known: [1.0; UNITS], missing: [0.5; UNITS] };
-        let network = Network { threshold: 0.25, output: [0.125; UNITS], bias: [1.0; UNITS], inputs: vec![input] };
-        let score = |value| network.score(&network.scaled(&[("fall", value)]));
-        assert_eq!([Some(0.0), Some(6.0), Some(8.0), Some(1e300), None].map(score), [0.0, 6.0, 9.0, 9.0, 4.5]);
-        assert_eq!(Network::parse(network.to_string().leak()), Some(network));
+    fn each_phase_is_the_mean_of_its_days_and_one_without_days_is_zero() {
+        let mut network = Network::zero(1, 1);
+        network.convolution = Layer([0.0, 0.0, 1.0].map(|weight| [weight; DAY_UNITS]).to_vec());
+        let joined = |first| {
+            let inputs = Inputs { whole: vec![-1.0], days: (0..12_u8).map(f32::from).collect(), per_day: 1, first };
+            Vec::from_iter(
+                network.activations(&inputs).joined.into_iter().step_by(DAY_UNITS).map(|it| (it * 10.0).round()),
+            )
+        };
+        assert_eq!(joined(9), [40.0, 55.0, 80.0, 90.0, 105.0, 110.0, -10.0]);
+        assert_eq!(joined(0), [0.0, 0.0, 0.0, 0.0, 60.0, 110.0, -10.0]);
     }
 }

@@ -6,7 +6,7 @@ use super::check::USUAL_DAYS;
 use super::cooling_features::CoolingChange;
 use super::step::{Step, average, least, log, most};
 use super::window::{RECENT_DAYS, REFERENCE_DAYS, ROUNDED};
-use crate::classifier::{Suspicion, features};
+use crate::classifier::{Description, Suspicion, features};
 use crate::statistics::{mean, median, quantile};
 
 /// A bypass leaves at most this share of the known cooling: the geometric mean of the poorest but one, and of what the radiators
@@ -91,7 +91,7 @@ pub(super) fn explains(change: &CoolingChange<'_>, days: &[Option<RelativeDay>],
         heat_before: log(heat.before()?),
     };
     let features = [own, change.features(log(average(&cooling.since)?))].concat();
-    Some(change.window.is_fault(Suspicion::Bypass, is_plain, features))
+    Some(change.window.is_fault(Suspicion::Bypass, is_plain, Description { features, ..Description::default() }))
 }
 
 /// The cooling from day `first` on, over the most that a bypass leaves. `None` if none has opened then.

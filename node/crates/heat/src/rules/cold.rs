@@ -13,7 +13,7 @@ use crate::statistics::median;
 use crate::throughput::Throughput;
 
 /// K below the target: a home is cold, and warm again. A blocked one is not warm until it has its target.
-const COLD: f64 = 2.5;
+pub(super) const COLD: f64 = 2.5;
 const WARM: f64 = 1.0;
 /// mK below the usual supply, and the share of the usual volume.
 pub(super) const COOL_WATER: f64 = 5.0 * KELVIN;

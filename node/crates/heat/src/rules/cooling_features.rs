@@ -42,7 +42,7 @@ impl CoolingChange<'_> {
         [self.course(size), self.water(), self.shifts(size)].concat()
     }
 
-    fn step(&self, figure: &dyn Fn(usize, &DaySummary) -> Option<f64>) -> Step {
+    pub fn step(&self, figure: &dyn Fn(usize, &DaySummary) -> Option<f64>) -> Step {
         Step::at(self.days.first().copied().unwrap_or(0), &self.window.series(figure))
     }
 
@@ -98,15 +98,10 @@ impl CoolingChange<'_> {
 
     fn shifts(&self, size: f64) -> Vec<Feature> {
         let window = self.window;
+        let [sampled, counted] = self.by_volume();
         let fits = [
-            self.radiators(&|number, day| {
-                Some([day.difference()?, day.supply?.into(), window.heated(number)?.volume, 0.0])
-            }),
-            self.radiators(&|number, _| {
-                let day = window.heated(number)?;
-                let steps = (window.energy_step / day.energy).min(1.0).hypot(window.volume_step / day.volume);
-                Some([day.cooling()?, window.cooling_max(number)? + ROOM, day.volume, ROUNDED * steps])
-            }),
+            sampled,
+            counted,
             self.demand(&|day| Some([window.heated(day)?.energy, window.neighbours.on(day).load?])),
             self.demand(&|day| Some([window.heated(day)?.volume, window.neighbours.on(day).volume_index?])),
         ];
@@ -131,6 +126,21 @@ impl CoolingChange<'_> {
         }
     }
 
+    /// The cooling of the samples, and that of the registers, by what its radiators make of the day's volume.
+    pub fn by_volume(&self) -> [Fit<2>; 2] {
+        let window = self.window;
+        [
+            self.radiators(&|number, day| {
+                Some([day.difference()?, day.supply?.into(), window.heated(number)?.volume, 0.0])
+            }),
+            self.radiators(&|number, _| {
+                let day = window.heated(number)?;
+                let steps = (window.energy_step / day.energy).min(1.0).hypot(window.volume_step / day.volume);
+                Some([day.cooling()?, window.cooling_max(number)? + ROOM, day.volume, ROUNDED * steps])
+            }),
+        ]
+    }
+
     /// K above its target, when it was last known.
     fn room(&self, day: usize) -> f64 {
         (0..=day).rev().find_map(|day| self.cross_checks.room(day)).unwrap_or(USUAL_ROOM)
@@ -138,7 +148,7 @@ impl CoolingChange<'_> {
 
     /// The logarithm of a cooling, by that of a heat exchanger (effectiveness-NTU). `of_day` gives the cooling, its supply, its
     /// volume and its rounding.
-    fn radiators(&self, of_day: &dyn Fn(usize, &DaySummary) -> Option<[f64; 4]>) -> Fit<2> {
+    pub fn radiators(&self, of_day: &dyn Fn(usize, &DaySummary) -> Option<[f64; 4]>) -> Fit<2> {
         let days = self.window.series(|number, day| {
             let [cooling, supply, volume, rounding] = of_day(number, day)?;
             let warmth = supply - ROOM - self.room(number) * KELVIN;

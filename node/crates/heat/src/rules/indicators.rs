@@ -80,6 +80,10 @@ impl<'a> FittedFigures<'a> {
         self.ratio.get_or_init(|| self.past.ratio())
     }
 
+    pub fn supply(&self) -> &Fit<2> {
+        self.supply.get_or_init(|| self.past.supply())
+    }
+
     /// `None` if the cooling of `days` is about as it was.
     pub fn indicators(&self, days: &[usize]) -> Option<Indicators> {
         let window = self.window;
@@ -92,7 +96,7 @@ impl<'a> FittedFigures<'a> {
             physics::energy(mean(days.iter().filter_map(|day| Some(window.throughput(*day)?.volume)))?, expected);
         let ratio = ratio_shift(self.ratio(), days);
         let of_samples = ratio.map_or(0.0, |(ratio, _)| STANDING * ratio.size * expected);
-        let supply = Shift::of(self.supply.get_or_init(|| self.past.supply()), days, Noise::WILD);
+        let supply = Shift::of(self.supply(), days, Noise::WILD);
         let unseen = if window.is_sparse(days.iter().copied()) { UNSEEN * cooling.size } else { 0.0 };
         let still_return = Shift::of(self.still_return.get_or_init(|| self.past.still_return()), days, Noise::WILD);
         let people = self.people.get_or_init(|| OccupantBehaviour::of(window, &self.past));
@@ -153,11 +157,16 @@ impl Indicators {
         named.max_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, cause)| (together - self.of_people, cause))
     }
 
+    /// What is counted too much if the whole shift is a fault: mK, and J a day.
+    pub fn miscounted(&self) -> [f64; 2] {
+        [self.expected.0, self.expected.1].map(|expected| self.cooling.size.exp_m1() * expected)
+    }
+
     pub fn features(&self) -> Vec<Feature> {
-        let (size, (cooling, heat)) = (self.cooling.size, self.expected);
+        let (size, [cooling, heat]) = (self.cooling.size, self.miscounted());
         features! {
             is_more: size > 0.0,
-            kelvin: (size.exp_m1().abs() * cooling / KELVIN).ln(),
+            kelvin: (cooling.abs() / KELVIN).ln(),
             distance_beyond_people: self.cooling.distance().asinh(),
             people: self.of_people,
             ratio: self.ratio?.1 * size.signum(),
@@ -167,7 +176,7 @@ impl Indicators {
             supply_distance: self.supply?.along(size).asinh(),
             still_distance: self.still_return?.along(size).asinh(),
             loss_distance: self.loss?.along(size).asinh(),
-            loss_evidence: self.loss?.evidence(-size.exp_m1() * heat),
+            loss_evidence: self.loss?.evidence(-heat),
             factor_evidence: self.evidence(MeterDefect::Factor),
             supply_evidence: self.evidence(MeterDefect::SupplySensor),
             return_evidence: self.evidence(MeterDefect::ReturnSensor),

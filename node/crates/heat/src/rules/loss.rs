@@ -101,6 +101,11 @@ impl Loss {
         Some(rest.widened(&[WATER_DOUBT * (whole.size - rest.size)]))
     }
 
+    /// By how much it is above the usual one: as a whole, and beyond what the water explains.
+    pub fn residuals(&self, day: usize) -> [Option<f64>; 2] {
+        [self.whole.residual(day), self.beyond_water.residual(day)]
+    }
+
     /// For each day of a rise that lasts until now, by how much. It shows less than the limits of single days do.
     pub fn risen(&self) -> Vec<Option<f64>> {
         let rise = |day: usize| self.whole.residual(day);

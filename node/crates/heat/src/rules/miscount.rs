@@ -6,6 +6,7 @@ use super::cooling_features::CoolingChange;
 use super::cross_checks::CrossChecks;
 use super::fit::Fit;
 use super::indicators::{FittedFigures, MeterDefect};
+use super::miscount_features::describe;
 use super::past::OwnPast;
 use super::shift::{Noise, Shift};
 use super::window::{RECENT_DAYS, Window};
@@ -56,9 +57,8 @@ impl Miscount {
         let is_fault = if window.is_of_flat() && window.open(oldest).is_none() {
             let change =
                 CoolingChange { window, cross_checks, past: &figures.past, cooling: &figures.cooling, days: &days };
-            let features =
-                || [vec![("evidence", Some(evidence))], indicators.features(), change.features(size)].concat();
-            evidence > DOUBTFUL.0 && window.is_fault(Suspicion::Miscount, evidence > DOUBTFUL.1, features())
+            let description = || describe(&change, &figures, (evidence, &indicators));
+            evidence > DOUBTFUL.0 && window.is_fault(Suspicion::Miscount, evidence > DOUBTFUL.1, description())
         } else {
             evidence > EVIDENCE_MIN
         };

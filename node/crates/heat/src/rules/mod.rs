@@ -4,6 +4,7 @@
 
 mod balance;
 mod blockage;
+mod blockage_features;
 mod bypass;
 mod calibration;
 mod check;
@@ -19,6 +20,7 @@ mod indicators;
 mod loss;
 mod mains;
 mod miscount;
+mod miscount_features;
 mod mismatch;
 mod occupants;
 mod past;

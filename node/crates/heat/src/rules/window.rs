@@ -4,7 +4,7 @@ use jiff::ToSpan as _;
 use jiff::civil::Date;
 
 use super::check::Check;
-use crate::classifier::{Case, Classifier, Feature, Suspicion};
+use crate::classifier::{Case, Classifier, Description, Suspicion};
 use crate::finding::{Finding, Kind};
 use crate::input::{Meter, Period};
 use crate::neighbours::Neighbours;
@@ -127,8 +127,8 @@ impl<'a> Window<'a> {
         self.neighbours.share_supply && !self.is_main
     }
 
-    pub fn is_fault(&self, suspicion: Suspicion, is_plain: bool, features: Vec<Feature>) -> bool {
-        self.classifier.is_fault(&Case { suspicion, place: self.meter.place, day: self.last, is_plain, features })
+    pub fn is_fault(&self, suspicion: Suspicion, is_plain: bool, description: Description) -> bool {
+        self.classifier.is_fault(&Case { suspicion, place: self.meter.place, day: self.last, is_plain, description })
     }
 
     /// With the first day that showed it; 0 without such a finding.

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use hearth_heat::WINDOW_DAYS;
-use hearth_heat::classifier::{Case, Classifier, Feature, Suspicion};
+use hearth_heat::classifier::{Case, Classifier, Inputs, Suspicion};
 
 use crate::analysis::date_of;
 use crate::town::{FaultKind, Town};
@@ -17,7 +17,8 @@ pub struct Example {
     pub home: (u64, String),
     pub suspicion: Suspicion,
     pub truth: Option<Suspicion>,
-    pub features: Vec<Feature>,
+    pub names: [Vec<&'static str>; 2],
+    pub values: Inputs,
 }
 
 /// Confirms each fault at the last moment, so the examples do not depend on the present weights.
@@ -48,8 +49,13 @@ impl Classifier for Recorder<'_> {
         });
         if days_since(self.town.first_day) >= WINDOW_DAYS as i32 && age.is_none_or(|age| (1..=DAYS_MAX).contains(&age))
         {
-            let (home, features) = ((self.seed, format!("{building}/{household}")), case.features.clone());
-            self.examples.borrow_mut().push(Example { home, suspicion: case.suspicion, truth, features });
+            self.examples.borrow_mut().push(Example {
+                home: (self.seed, format!("{building}/{household}")),
+                suspicion: case.suspicion,
+                truth,
+                names: case.description.names(),
+                values: case.description.values(),
+            });
         }
         truth == Some(case.suspicion) && age >= Some(DAYS_MAX)
     }

@@ -2,6 +2,8 @@
 
 mod descent;
 mod examples;
+mod gradient;
+mod models;
 
 use std::ops::RangeInclusive;
 
@@ -11,20 +13,25 @@ use crate::town::Readout;
 use crate::{towns, tuning};
 
 /// Lower ones are left for scoring.
-const SEEDS: RangeInclusive<u64> = 101..=228;
+const SEEDS: RangeInclusive<u64> = 101..=400;
+/// The towns that set the thresholds. All are read daily, which gives more false findings.
+const VALIDATION_SEEDS: RangeInclusive<u64> = 401..=440;
 /// One in so many towns is read hourly. Daily readings are harder to learn.
-const HOURLY_EVERY: u64 = 4;
+const HOURLY_EVERY: u64 = 8;
 
-fn examples(seed: u64) -> Vec<Example> {
-    let town = tuning::town(seed, if seed.is_multiple_of(HOURLY_EVERY) { Readout::Hourly } else { Readout::Daily });
+fn examples(seed: u64, is_hourly: bool) -> Vec<Example> {
+    let town = tuning::town(seed, if is_hourly { Readout::Hourly } else { Readout::Daily });
     let recorder = Recorder::new(seed, &town);
     Analysis::by(&recorder, &towns::site(&town));
     recorder.examples.into_inner()
 }
 
 pub fn write_networks() -> std::io::Result<()> {
-    for (name, network) in descent::networks(&Vec::from_iter(SEEDS.flat_map(examples)), SEEDS.count()) {
-        std::fs::write(format!("{}/src/classifier/{name}.tsv", env!("CARGO_MANIFEST_DIR")), network.to_string())?;
+    let unseen = Vec::from_iter(VALIDATION_SEEDS.flat_map(|seed| examples(seed, false)));
+    let examples = Vec::from_iter(SEEDS.flat_map(|seed| examples(seed, seed.is_multiple_of(HOURLY_EVERY))));
+    for plan in models::PLANS {
+        let path = format!("{}/src/classifier/{}.tsv", env!("CARGO_MANIFEST_DIR"), plan.name);
+        std::fs::write(path, plan.model(&examples, (&unseen, VALIDATION_SEEDS.count())).to_string())?;
     }
     Ok(())
 }
