@@ -23,12 +23,18 @@ export function RateTable({ rows, total, by }: { rows: readonly LedgerGroup[]; t
           <thead>
             <tr>
               {by.map((group) => (
-                <SortHeading key={group} by={group}>{groupTitles().get(group)}</SortHeading>
+                <SortHeading key={group} by={group}>
+                  {groupTitles().get(group)}
+                </SortHeading>
               ))}
               {counts.map((count) => (
-                <SortHeading key={count} by={count} class={look(count)}>{w[count]}</SortHeading>
+                <SortHeading key={count} by={count} class={look(count)}>
+                  {w[count]}
+                </SortHeading>
               ))}
-              <SortHeading by="rate" class="num">{w.rate}</SortHeading>
+              <SortHeading by="rate" class="num">
+                {w.rate}
+              </SortHeading>
             </tr>
           </thead>
           <tbody>

@@ -40,7 +40,12 @@ export function RateView(props: Props) {
 
 function Sums({ span, by, days, reply: { groups, total, begins, countedAt } }: Props & { reply: LedgerSummaryReply }) {
   const beginning = begins > span.from && w.begins(when(begins));
-  if (!total?.due) return <Blank title={w.noneDue}>{beginning} {w.chooseOthers}</Blank>;
+  if (!total?.due)
+    return (
+      <Blank title={w.noneDue}>
+        {beginning} {w.chooseOthers}
+      </Blank>
+    );
   const [read, closed] = [readSlots(total), closedSlots(total)];
   const rows = inOrder(groups, by);
   return (
